@@ -1,3 +1,4 @@
+import "./english.js";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { backgroundFor } from "../static/js/attachments/canvas.js";
@@ -75,16 +76,16 @@ test("files in words", () => {
   const said = [[photo], [photo, photo], [{ ...photo, preview: 0 }], [photo, { name: "b" }], [{ file: "2", wave: "A", duration_ms: 11_600 }], []]
     .map(describeFiles);
   assert.deepEqual(said, ["Photo", "2 photos", "a.jpg", "2 files", "Voice note, 0:12", ""]);
-  assert.deepEqual([0, 2_400_000, 4e9].map(formatSize), ["0 B", "2.4 MB", "4 GB"]);
+  assert.deepEqual([0, 999, 1000, 999_960, 2_400_000, 4e9].map(formatSize), ["0 bytes", "999 bytes", "1 kB", "1 MB", "2.4 MB", "4 GB"]);
 });
 
 test("the media type decides how a file is displayed, whatever its sender measured", () => {
   const want = {
-    "image/jpeg": "Photo", "image/avif": "Photo", "video/mp4": "Video", "audio/webm;codecs=opus": "Audio", "audio/flac": "Audio",
-    "image/svg+xml": "File", "image/heic": "File", "video/mp2t": "File", "application/octet-stream": "File",
+    "image/jpeg": "photo", "image/avif": "photo", "video/mp4": "video", "audio/webm;codecs=opus": "audio", "audio/flac": "audio",
+    "image/svg+xml": "file", "image/heic": "file", "video/mp2t": "file", "application/octet-stream": "file",
   };
   for (const [type, kind] of Object.entries(want)) assert.equal(kindOf({ name: "a", file: "1", type }), kind, type);
-  assert.equal(kindOf({ name: "a", url: "https://example.org/a.png", type: "image/png" }), "File");
+  assert.equal(kindOf({ name: "a", url: "https://example.org/a.png", type: "image/png" }), "file");
   assert.equal(describeFiles([{ name: "song.mp3", file: "1", type: "audio/mpeg" }]), "song.mp3");
 });
 

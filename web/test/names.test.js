@@ -1,5 +1,8 @@
+import "./english.js";
 import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
+import { catalog, keyOf, locale, setCatalog } from "../static/js/i18n/translate.js";
 import { initials, isOpaque, Labels, shortName } from "../static/js/people/names.js";
 import { foldReactions, noted } from "../static/js/messages/entries.js";
 
@@ -37,6 +40,24 @@ test("a name cannot be blank, turn the line around, or pass for the reader or fo
   for (const [name, want] of [["\u3164 ", "u1"], ["\u202eEve", "Eve"], ["a\r\n\u0085b", "a b"], ["\u0007", "u1"], ["You", "You (u1)"], ["bob", "bob (u1)"]]) {
     labels.set("u1", name);
     assert.equal(labels.get("u1"), want);
+  }
+});
+
+test("a name cannot pass for the reader in any language", (context) => {
+  const [english, englishLocale] = [catalog, locale];
+  context.after(() => setCatalog(english, englishLocale));
+  const locales = new URL("../locales/", import.meta.url);
+  const imitations = { "de.json": ["DU", "dich"], "es.json": ["Tu"], "ar.json": ["أنـتَ"] };
+  for (const file of readdirSync(locales).filter((name) => name.endsWith(".json"))) {
+    const { common, people } = JSON.parse(readFileSync(new URL(file, locales), "utf8"));
+    setCatalog({ ...english, messages: { [keyOf("common.you")]: common.you, [keyOf("people.formsOfYou")]: people.formsOfYou } }, englishLocale);
+    const labels = new Labels();
+    for (const name of ["You", common.you, ...(imitations[file] ?? [])]) {
+      labels.set("u1", name);
+      assert.match(labels.get("u1"), / \(u1\)$/, `${name} in ${file}`);
+    }
+    labels.set("u1", "Alma");
+    assert.equal(labels.get("u1"), "Alma");
   }
 });
 

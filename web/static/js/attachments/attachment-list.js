@@ -14,9 +14,9 @@ export const loadFiles = (model) => Attachments.load().then(({ startFiles }) => 
 
 /** A file that is kept elsewhere. The page opens none by itself. @param {Attachment} attachment */
 function elsewhere({ name, url = "", size, alt }) {
-  const about = [size && formatSize(size), alt].filter(Boolean).join(", ");
+  const about = [size && formatSize(size), alt].filter(Boolean).join(" · ");
   const text = html`<${Icon} name="file" />
-    <span class="grow"><b dir="auto">${printable(name)}</b>${about && html`<small class="soft">${about}</small>`}</span>`;
+    <span class="grow"><b dir="auto">${printable(name)}</b>${about && html`<small class="soft" dir="auto">${about}</small>`}</span>`;
   if (!/^https?:/i.test(url)) return html`<li><span>${text}</span></li>`;
   return html`<li><a href=${url} target="_blank" rel="noopener noreferrer">${text}</a></li>`;
 }

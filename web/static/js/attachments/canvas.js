@@ -1,4 +1,6 @@
 // Drawing pictures smaller, and packing them.
+import { UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 
 /** @typedef {HTMLImageElement | HTMLVideoElement | HTMLCanvasElement} Drawable */
 
@@ -60,7 +62,7 @@ export function flattened(canvas) {
 
 /** @param {HTMLCanvasElement} canvas @returns {Promise<Blob>} */
 export const packed = (canvas, type = "image/jpeg", quality = 0.85) =>
-  new Promise((done, fail) => canvas.toBlob((blob) => (blob ? done(blob) : fail(new Error("The picture is too large for this browser."))), type, quality));
+  new Promise((done, fail) => canvas.toBlob((blob) => (blob ? done(blob) : fail(new UserError(t("attachments.imageTooLarge")))), type, quality));
 
 /** A JPEG that is as good as fits. @param {HTMLCanvasElement} canvas @param {number} bytesMax */
 export async function packedWithin(canvas, bytesMax) {

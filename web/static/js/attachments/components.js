@@ -1,7 +1,9 @@
 // The small parts that bubbles, the tray, the viewer and the gallery share.
 import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { locale, t } from "../i18n/translate.js";
 import { printable } from "../people/names.js";
 import { Icon } from "../ui/icons.js";
+import { kindOf } from "./describe.js";
 import { inlinePixelsMax } from "./source.js";
 import { decode } from "./thumbhash.js";
 
@@ -72,19 +74,31 @@ export function choose(options, take) {
   input.click();
 }
 
-/** How far a file has come. Pressed, it cancels, or begins again. @param {{piece: import("./upload.js").Upload}} props */
+/**
+ * Returns the accessible name of a photo or video, with its position among `total` others if that is known.
+ * @param {import("../../sdk/index.js").Attachment} file @param {number} [position] from 1 @param {number} [total]
+ */
+export function mediaLabel(file, position, total) {
+  const video = kindOf(file) === "video";
+  if (total) return video ? t("attachments.videoOfTotal", { position, total }) : t("attachments.photoOfTotal", { position, total });
+  if (position) return video ? t("attachments.videoNumber", { position }) : t("attachments.photoNumber", { position });
+  return video ? t("attachments.video") : t("push.photo");
+}
+
+/** Shows the progress of an upload. A click cancels or retries it. @param {{piece: import("./upload.js").Upload}} props */
 export function ProgressRing({ piece }) {
   const { state, sent, attachment } = piece;
   const percent = state === "done" ? 100 : Math.floor((100 * sent) / (attachment.size || 1));
+  const values = { name: attachment.name, percent: (percent / 100).toLocaleString(locale, { style: "percent" }) };
   const cancel = () => piece.batch.remove(piece);
   const [sign, text, onClick] = {
-    failed: ["retry", "Try again", () => piece.start()],
-    missing: ["clip", "Choose the file again", () => choose({}, ([file]) => file && piece.supply(file))],
-    refused: ["close", "Remove", cancel],
-    waiting: ["pause", "Paused until there is a connection. Cancel", cancel],
-  }[state] ?? ["close", `${percent} % sent. Cancel`, cancel];
+    failed: ["retry", t("attachments.retryUpload", values), () => piece.start()],
+    missing: ["clip", t("attachments.selectAgain", values), () => choose({}, ([file]) => file && piece.supply(file))],
+    refused: ["close", t("attachments.remove", values), cancel],
+    waiting: ["pause", t("attachments.cancelPausedUpload", values), cancel],
+  }[state] ?? ["close", t("attachments.cancelUpload", values), cancel];
   const stopped = !!piece.why;
-  return html`<button type="button" class=${stopped ? "ring stopped" : "ring"} aria-label="${attachment.name}: ${text}" title=${text} onClick=${onClick}>
+  return html`<button type="button" class=${stopped ? "ring stopped" : "ring"} aria-label=${text} title=${text} onClick=${onClick}>
     <svg viewBox="0 0 44 44" aria-hidden="true"><circle cx="22" cy="22" r="19" />
       ${!stopped && html`<circle cx="22" cy="22" r="19" pathLength="100" stroke-dasharray="${percent} 100" />`}</svg><${FileIcon} name=${sign} /></button>`;
 }

@@ -1,15 +1,18 @@
 // What kind of file an attachment is, and how it is put into words.
 import { structureOf } from "../../sdk/index.js";
+import { locale, t } from "../i18n/translate.js";
 
 /** @import { SealedAttachment as Attachment } from "../../sdk/sealed/index.js" */
 
 /** Of a message that is on its way, or in the log. @returns {Attachment[]} */
 export const filesOf = (message) => message.attachments ?? structureOf(message).attachments ?? [];
 
-const number = new Intl.NumberFormat("en", { notation: "compact", style: "unit", unit: "byte", unitDisplay: "narrow", maximumFractionDigits: 1 });
-
-/** "2.4 MB" @param {number} bytes */
-export const formatSize = (bytes) => number.format(bytes).replace(/(\d)(\D?)B/, (_, digit, prefix) => `${digit} ${prefix === "B" ? "G" : prefix}B`);
+/** Formats a size, as in "2.4 MB". @param {number} bytes */
+export function formatSize(bytes) {
+  const power = [1, 1e3, 1e6].filter((scale) => bytes >= 999.95 * scale).length; // more would be rounded to 1,000
+  const unit = `${["", "kilo", "mega", "giga"][power]}byte`;
+  return (bytes / 1000 ** power).toLocaleString(locale, { style: "unit", unit, unitDisplay: power ? "short" : "long", maximumFractionDigits: 1 });
+}
 
 /** "0:12" @param {number} ms */
 export function formatDuration(ms = 0) {
@@ -23,24 +26,29 @@ const shownTypes = /^(image\/(jpeg|png|gif|webp|avif)|video\/(mp4|webm|ogg|quick
  * Returns how an attachment is displayed. The media type decides, because the server detects it and many senders measure nothing. A file
  * of another type, such as HEIC, is displayed only if its sender could open it.
  * @param {Attachment} attachment
- * @returns {string} "Photo", "Video", "Audio", "Voice note" or "File"
+ * @returns {"photo" | "video" | "audio" | "voice" | "file"}
  */
 export function kindOf({ file, type = "", wave, width, height, duration_ms, preview }) {
-  if (!file) return "File";
-  if (wave) return "Voice note";
-  if (shownTypes.test(type)) return { i: "Photo", v: "Video" }[type[0]] ?? "Audio";
-  if (!width || !height) return "File";
-  return duration_ms ? "Video" : preview ? "Photo" : "File";
+  if (!file) return "file";
+  if (wave) return "voice";
+  if (shownTypes.test(type)) return type[0] === "i" ? "photo" : type[0] === "v" ? "video" : "audio";
+  if (!width || !height) return "file";
+  return duration_ms ? "video" : preview ? "photo" : "file";
 }
 
 /** Whether it is shown as a picture. @param {Attachment} file */
-export const isVisual = (file) => ["Photo", "Video"].includes(kindOf(file));
+export const isVisual = (file) => ["photo", "video"].includes(kindOf(file));
 
-/** Files where there is one line for them: "Photo", "3 photos", "Voice note, 0:12", or a name. @param {Attachment[]} files */
+/** Summarizes files in one line: "Photo", "3 photos", "Voice note, 0:12", or a file name. @param {Attachment[]} files */
 export function describeFiles(files) {
   const [file] = files;
-  const kind = file && kindOf(file).replace("Audio", "File"); // its name says more
-  if (files.length > 1) return `${files.length} ${files.every((other) => kindOf(other) === kind) ? kind.toLowerCase() : "file"}s`;
-  if (!file || kind === "File") return file?.name ?? "";
-  return file.duration_ms ? `${kind}, ${formatDuration(file.duration_ms)}` : kind;
+  if (!file) return "";
+  const kind = files.every((other) => kindOf(other) === kindOf(file)) ? kindOf(file) : "file";
+  const values = { count: files.length, duration: formatDuration(file.duration_ms) };
+  if (files.length > 1)
+    return { photo: t("push.photos", values), video: t("push.videos", values), voice: t("push.voiceNotes", values) }[kind] ?? t("push.files", values);
+  if (kind === "photo") return t("push.photo");
+  if (kind === "video") return file.duration_ms ? t("push.video", values) : t("attachments.video");
+  if (kind === "voice") return file.duration_ms ? t("push.voiceNoteWithDuration", values) : t("push.voiceNote");
+  return file.name;
 }

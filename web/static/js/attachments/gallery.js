@@ -1,5 +1,6 @@
 // All files of a conversation, the newest first.
 import { html, useEffect, useRef, useState } from "../ui/view.js";
+import { locale, t } from "../i18n/translate.js";
 import { shortTime } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { Panel } from "../ui/panel.js";
@@ -7,17 +8,19 @@ import { isVisual, kindOf } from "./describe.js";
 import { FileItem, Picture } from "./media.js";
 import { useFileList } from "./use-file-list.js";
 
-const month = new Intl.DateTimeFormat("en", { month: "long", year: "numeric" });
+const month = new Intl.DateTimeFormat(locale, { month: "long", year: "numeric" });
 
-/** @type {Record<string, [has: (file: any) => boolean, none: string]>} */
+/** @type {Record<string, {label: string, empty: string, has: (file: any) => boolean}>} */
 const tabs = {
-  Photos: [isVisual, "Nobody has sent a photo or video here."],
-  Files: [(file) => ["File", "Audio"].includes(kindOf(file)), "Nobody has sent a file here."],
-  Voice: [(file) => kindOf(file) === "Voice note", "Nobody has sent a voice note here."],
+  media: { label: t("attachments.mediaTab"), empty: t("attachments.noMedia"), has: isVisual },
+  files: { label: t("attachments.files"), empty: t("attachments.noFiles"), has: (file) => ["file", "audio"].includes(kindOf(file)) },
+  voice: { label: t("attachments.voiceTab"), empty: t("attachments.noVoiceNotes"), has: (file) => kindOf(file) === "voice" },
 };
 
+const datedLabel = (file, time) => (kindOf(file) === "video" ? t("attachments.videoWithTime", { time }) : t("attachments.photoWithTime", { time }));
+
 export function Gallery({ model, room, onClose }) {
-  const [tab, setTab] = useState("Photos");
+  const [tab, setTab] = useState("media");
   const shelf = useFileList(model, room.id);
   const end = useRef();
   useChanges(model.people);
@@ -29,23 +32,23 @@ export function Gallery({ model, room, onClose }) {
     observer.observe(end.current);
     return () => observer.disconnect();
   }, [shelf.entries, tab]);
-  const [has, none] = tabs[tab];
+  const { has, empty } = tabs[tab];
   const items = shelf.items.filter(({ file }) => has(file)).reverse();
   const props = (file) => ({ store: model.files, conv: room.id, file });
-  const picture = ({ entry, file }) => html`<${Picture} key=${file.file} ...${props(file)} thumbnail label="${kindOf(file)}, ${shortTime(entry.time)}"
+  const picture = ({ entry, file }) => html`<${Picture} key=${file.file} ...${props(file)} thumbnail label=${datedLabel(file, shortTime(entry.time))}
     onOpen=${() => model.files.view({ conv: room.id, item: entry, file: file.file })} />`;
   const row = ({ entry, file }) => html`<li key=${file.file}>
     <${FileItem} ...${props(file)}
-      more=${html`, <bdi translate="no">${model.people.name(entry.sender)}</bdi>, ${shortTime(entry.time)}`} /></li>`;
+      more=${html` · <bdi translate="no">${model.people.name(entry.sender)}</bdi> · ${shortTime(entry.time)}`} /></li>`;
   const section = ([name, list]) => html`<section key=${name}><div class="head"><h3>${name}</h3></div>
-    ${tab === "Photos" ? html`<div class="squares">${list.map(picture)}</div>` : html`<ul class="papers">${list.map(row)}</ul>`}</section>`;
-  return html`<${Panel} title="Photos and files" sub=${model.title(room)} onClose=${onClose}>
-    <div class="pad"><div class="seg" role="group" aria-label="Show">
-      ${Object.keys(tabs).map((name) => html`<button aria-pressed=${tab === name} onClick=${() => setTab(name)}>${name}</button>`)}</div></div>
+    ${tab === "media" ? html`<div class="squares">${list.map(picture)}</div>` : html`<ul class="papers">${list.map(row)}</ul>`}</section>`;
+  return html`<${Panel} title=${t("attachments.galleryTitle")} sub=${model.title(room)} onClose=${onClose}>
+    <div class="pad"><div class="seg" role="group" aria-label=${t("attachments.fileType")}>
+      ${Object.keys(tabs).map((name) => html`<button aria-pressed=${tab === name} onClick=${() => setTab(name)}>${tabs[name].label}</button>`)}</div></div>
     <div class="scroll" key=${tab}>${[...byMonth(items)].map(section)}
-      ${!items.length && !shelf.more.before && html`<div class="void"><p>${none}</p></div>`}
-      ${shelf.failed && html`<p class="note bad" role="alert"><span class="grow">No answer from the server.</span>
-        <button class="btn bare s" onClick=${() => shelf.load("before")}>Try again</button></p>`}
+      ${!items.length && !shelf.more.before && html`<div class="void"><p>${empty}</p></div>`}
+      ${shelf.failed && html`<p class="note bad" role="alert"><span class="grow">${t("attachments.unreachable")}</span>
+        <button class="btn bare s" onClick=${() => shelf.load("before")}>${t("common.retry")}</button></p>`}
       <div ref=${end}></div></div><//>`;
 }
 

@@ -2,12 +2,13 @@
 import { html, useState } from "../ui/view.js";
 import { filePath } from "../../sdk/files.js";
 import { isPrivate } from "../../sdk/index.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
-import { Blur, Name, ProgressRing, FileIcon, SafeImage } from "./components.js";
+import { Blur, mediaLabel, Name, ProgressRing, FileIcon, SafeImage } from "./components.js";
 import { describeFiles, isVisual, kindOf, formatDuration, formatSize } from "./describe.js";
 import { pixelsMax } from "./measure.js";
 import { mosaic } from "./mosaic.js";
-import { inlinePath, previewPath, useSource, whyLost } from "./source.js";
+import { inlinePath, previewPath, unavailableText, useSource } from "./source.js";
 import { Voice } from "./voice.js";
 
 const side = 420; // pixels of the longer side of a single picture
@@ -16,7 +17,10 @@ const [narrowest, widest] = [0.56, 2.2]; // width by height
 
 const unmeasured = { width: 320, height: 240 };
 
-const endingOf = (name) => name.match(/\.(\w{1,4})$/)?.[1].toUpperCase() ?? "FILE";
+const extensionOf = (name) => name.match(/\.(\w{1,4})$/)?.[1].toUpperCase();
+
+/** @param {import("./upload.js").Upload} piece */
+const progressText = ({ sent, attachment }) => t("attachments.uploadProgress", { sent: formatSize(sent), total: formatSize(attachment.size ?? 0) });
 
 /** @param {{width?: number, height?: number}} file */
 const sizeOf = ({ width, height }) => (width && height ? { width, height } : unmeasured);
@@ -29,23 +33,25 @@ export function usePreview(store, conv, file, piece, path = previewPath(conv, fi
 
 /** Returns the text in the corner of a picture. */
 function badgeOf(file, piece) {
-  if (kindOf(file) !== "Video") return file.type === "image/gif" && "GIF";
-  if (piece?.state === "sending") return `${formatSize(piece.sent)} of ${formatSize(file.size)}`;
+  if (kindOf(file) !== "video") return file.type === "image/gif" && t("attachments.gif");
+  if (piece?.state === "sending") return progressText(piece);
   return file.duration_ms && formatDuration(file.duration_ms);
 }
 
 /** A picture in a box of its own shape, so that nothing moves when it comes. With `thumbnail`, it is never animated. */
-export function Picture({ store, conv, file, piece, style, thumbnail, label = kindOf(file), onOpen }) {
+export function Picture({ store, conv, file, piece, style, thumbnail, label = mediaLabel(file), onOpen }) {
   const [there, setThere] = useState(false);
   const small = previewPath(conv, file);
   const path = thumbnail || piece || (file.type !== "image/gif" && store.copyOf(small)) ? small : inlinePath(conv, file);
   const source = usePreview(store, conv, file, piece, path);
-  const film = kindOf(file) === "Video";
-  const open = !piece && html`<button class="press" aria-label=${file.alt ? `${label}: ${file.alt}` : label} title=${file.alt} onClick=${onOpen}>
+  const film = kindOf(file) === "video";
+  const { alt } = file;
+  const described = alt && (film ? t("attachments.videoWithAltText", { alt }) : t("attachments.photoWithAltText", { alt }));
+  const open = !piece && html`<button class="press" aria-label=${described || label} title=${alt} onClick=${onOpen}>
     ${film && html`<span class="play"><${FileIcon} name="play" /></span>`}</button>`;
   if (source.lost) {
     const exists = ["unreadable", "oversized"].includes(source.lost); // so it can be saved in the viewer
-    return html`<div class="picture lost" style=${style}><p><${FileIcon} name="picture" />${whyLost(source.lost, file)}</p>${exists && open}</div>`;
+    return html`<div class="picture lost" style=${style}><p><${FileIcon} name="picture" />${unavailableText(source.lost)}</p>${exists && open}</div>`;
   }
   const badge = badgeOf(file, piece);
   const { width, height } = sizeOf(file);
@@ -66,17 +72,17 @@ function boxOf({ width, height }) {
 
 function album(files, picture) {
   const { height, boxes } = mosaic(files.map(sizeOf).map((size) => size.width / size.height));
-  const place = (box) => Object.fromEntries(["left", "top", "width", "height"].map((name, i) => [name, `${(box[i] * 100).toFixed(2)}%`]));
+  const place = (box) => Object.fromEntries(["insetInlineStart", "top", "width", "height"].map((name, i) => [name, `${(box[i] * 100).toFixed(2)}%`]));
   return html`<div class="album" role="group" aria-label=${describeFiles(files)} style=${{ aspectRatio: (1 / height).toFixed(2) }}>
-    ${files.map((file, i) => picture(file, place(boxes[i]), `${kindOf(file)} ${i + 1} of ${files.length}`))}</div>`;
+    ${files.map((file, i) => picture(file, place(boxes[i]), mediaLabel(file, i + 1, files.length)))}</div>`;
 }
 
 /** A file without a picture. A press saves it. */
 function FileRow({ store, conv, file, piece, more }) {
   const [lost, setLost] = useState(null);
-  const size = piece?.state === "sending" ? `${formatSize(piece.sent)} of ${formatSize(file.size)}` : formatSize(file.size ?? 0);
-  const inner = html`<span class="sheet" aria-hidden="true"><${FileIcon} name="download" /><b>${endingOf(file.name)}</b></span>
-    <span class="grow"><${Name} name=${file.name} /><small class="soft" role=${lost && "alert"}>${lost ? whyLost(lost, file) : [size, more]}</small></span>`;
+  const size = piece?.state === "sending" ? progressText(piece) : formatSize(file.size ?? 0);
+  const inner = html`<span class="sheet" aria-hidden="true"><${FileIcon} name="download" /><b translate="no">${extensionOf(file.name)}</b></span>
+    <span class="grow"><${Name} name=${file.name} /><small class="soft" role=${lost && "alert"}>${lost ? unavailableText(lost) : [size, more]}</small></span>`;
   if (piece) return html`<div class="paper"><${ProgressRing} piece=${piece} />${inner}</div>`;
   const save = (event) => {
     event.preventDefault();
@@ -92,12 +98,12 @@ function FileRow({ store, conv, file, piece, more }) {
 /** A file that is not displayed as a picture. An audio file gets a player below its name. */
 export function FileItem(props) {
   const kind = kindOf(props.file);
-  if (kind === "Voice note") return html`<${Voice} ...${props} />`;
-  return [html`<${FileRow} ...${props} />`, kind === "Audio" && html`<${Voice} ...${props} more=${null} />`];
+  if (kind === "voice") return html`<${Voice} ...${props} />`;
+  return [html`<${FileRow} ...${props} />`, kind === "audio" && html`<${Voice} ...${props} more=${null} />`];
 }
 
-const trouble = (piece) => html`<p class="trouble" role="alert"><span><bdi>${piece.attachment.name}</bdi>: ${piece.why}</span>
-  <button class="btn bare s bad" onClick=${() => piece.batch.remove(piece)}>Remove</button></p>`;
+const trouble = (piece) => html`<p class="trouble" role="alert"><span><bdi translate="no">${piece.attachment.name}</bdi><br />${piece.why}</span>
+  <button class="btn bare s bad" onClick=${() => piece.batch.remove(piece)}>${t("common.remove")}</button></p>`;
 
 export function Media({ store, conv, item, files }) {
   const { batch } = item; // while its files are being uploaded

@@ -1,5 +1,7 @@
 // Chooses and cuts the picture of the user or of a conversation.
 import { html, useEffect, useRef, useState } from "../ui/view.js";
+import { errorText, UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { FormDialog } from "../ui/dialog.js";
 import { canvasIsReadable, packedWithin, scaled } from "./canvas.js";
 import { choose, FileIcon } from "./components.js";
@@ -24,13 +26,14 @@ export function PictureEditor({ model, room }) {
   const take = async ([file]) => {
     if (!file) return;
     const shape = file.type.startsWith("image/") && (await measure(file));
-    setFailure(shape ? null : "This browser cannot open that picture. Choose a JPEG or PNG.");
+    setFailure(shape ? null : t("attachments.unsupportedImage"));
     if (shape) setChosen({ file, shape });
   };
+  const remove = () => set(null).catch((error) => setFailure(errorText(error)));
   return html`<div class="picture-acts">
     <button type="button" class="btn bare s" onClick=${() => choose({ accept: "image/jpeg,image/png,image/webp,image/gif" }, take)}>
-      ${has ? "Change picture" : "Add a picture"}</button>
-    ${has && html`<button type="button" class="btn bare s" onClick=${() => set(null).catch((error) => setFailure(error.message))}>Remove picture</button>`}
+      ${has ? t("attachments.changePhoto") : t("attachments.uploadPhoto")}</button>
+    ${has && html`<button type="button" class="btn bare s" onClick=${remove}>${t("attachments.removePhoto")}</button>`}
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
     ${chosen && html`<${Crop} ...${chosen} square=${!!room} onCut=${set} onClose=${() => setChosen(null)} />`}</div>`;
 }
@@ -63,19 +66,19 @@ function Crop({ file, shape: { width, height }, square, onCut, onClose }) {
   const size = sizeAt(cut.zoom);
   const [left, top] = [cut.x - size / 2, cut.y - size / 2];
   const run = async () => {
-    if (!canvasIsReadable()) throw new Error("The browser does not let this page read pictures. Allow canvas data for this site.");
+    if (!canvasIsReadable()) throw new UserError(t("attachments.canvasBlocked"));
     const picture = await packedWithin(scaled(frame.current.querySelector("img"), [left, top, size, size], Math.min(1, side / size)), bytesMax);
-    if (!picture) throw new Error("This picture does not become small enough. Choose another one.");
+    if (!picture) throw new UserError(t("attachments.imageTooLarge"));
     await onCut(picture);
   };
   const percent = (pixels) => `${(100 * pixels) / size}%`;
-  return html`<${FormDialog} title="Picture" button="Save" run=${run} onClose=${onClose}>
+  return html`<${FormDialog} title=${t("attachments.cropTitle")} button=${t("common.save")} run=${run} onClose=${onClose}>
     <div ref=${frame} class=${square ? "crop square" : "crop"} tabindex="0" role="group"
-      aria-label="The part that is shown. The arrows of the keyboard move the picture." onKeyDown=${onKeyDown} ...${gestures}>
+      aria-label=${t("attachments.cropArea")} onKeyDown=${onKeyDown} ...${gestures}>
       <img src=${url} alt="" draggable="false"
         style=${{ left: percent(-left), top: percent(-top), width: percent(width), height: percent(height) }} /><i></i></div>
     <div class="crop-zoom"><${FileIcon} name="minus" s />
-      <input type="range" min="1" max=${zoomMax} step="0.05" value=${cut.zoom} aria-label="Size"
+      <input type="range" min="1" max=${zoomMax} step="0.05" value=${cut.zoom} aria-label=${t("attachments.zoom")}
         onInput=${({ target }) => change(() => ({ zoom: Number(target.value) }))} />
       <${FileIcon} name="plus" s /></div><//>`;
 }

@@ -1,5 +1,6 @@
 // Records voice notes. A press begins one that goes on until Send or Delete; holding sends on release, and sliding away cancels.
 import { html, useEffect, useRef, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { IconButton } from "../ui/icon-button.js";
 import { bars, encodeWave, icon } from "./components.js";
 import { formatDuration } from "./describe.js";
@@ -12,8 +13,8 @@ const slideAway = 80; // pixels
 const lengthMax = 3_600_000; // ms
 
 const refusals = {
-  NotAllowedError: "The browser does not allow the microphone here. Change that in its settings for this site.",
-  NotFoundError: "This device has no microphone.",
+  NotAllowedError: t("attachments.microphoneBlocked"),
+  NotFoundError: t("attachments.noMicrophone"),
 };
 
 /** The loudest of each stretch, with the loudest of all as 1. @param {number[]} levels */
@@ -90,7 +91,7 @@ export function Microphone({ tray, onSend, children }) {
     if (now.asking || now.recording) return;
     now.asking = true;
     setRefusal(null);
-    const refused = (error) => setRefusal(refusals[error.name] ?? "The microphone does not start.");
+    const refused = (error) => setRefusal(refusals[error.name] ?? t("attachments.microphoneFailed"));
     const stream = await navigator.mediaDevices.getUserMedia({ audio: true }).catch(refused);
     now.asking = false;
     if (!stream) return;
@@ -117,10 +118,10 @@ export function Microphone({ tray, onSend, children }) {
     onClick: (event) => event.detail === 0 && begin(), // by a key or a screen reader
   };
   if (!navigator.mediaDevices || !globalThis.MediaRecorder) return children; // browsers record only with HTTPS and on localhost
-  return html`<${IconButton} class="tool mic" icon=${icon("mic")} label="Record a voice note" ...${gestures} />
+  return html`<${IconButton} class="tool mic" icon=${icon("mic")} label=${t("attachments.record")} ...${gestures} />
     ${now.recording && html`<${Recorder} recording=${now.recording} held=${now.finger !== null} end=${end} />`}
     ${refusal && html`<p class="note bad refusal" role="alert"><span class="grow">${refusal}</span>
-      <button class="btn bare s" onClick=${() => setRefusal(null)}>Close</button></p>`}`;
+      <button class="btn bare s" onClick=${() => setRefusal(null)}>${t("common.close")}</button></p>`}`;
 }
 
 /** Covers the box while somebody speaks. */
@@ -134,10 +135,10 @@ function Recorder({ recording, held, end }) {
     return () => covered.forEach((element) => (element.inert = false));
   }, []);
   const levels = recording.levels.slice(-200);
-  return html`<div class="recorder" role="group" aria-label="Recording" onKeyDown=${({ key }) => key === "Escape" && end("keep")}>
-    <${IconButton} icon="trash" label="Delete the recording" onClick=${() => end("delete")} />
+  return html`<div class="recorder" role="group" aria-label=${t("attachments.recording")} onKeyDown=${({ key }) => key === "Escape" && end("keep")}>
+    <${IconButton} icon="trash" label=${t("attachments.deleteRecording")} onClick=${() => end("delete")} />
     <span class="rec num" role="timer">${formatDuration(recording.ms)}</span>
-    ${held && html`<span class="soft">Slide to cancel</span>`}
+    ${held && html`<span class="soft">${t("attachments.slideToCancel")}</span>`}
     <svg class="grow" viewBox="0 0 600 24" preserveAspectRatio="xMaxYMid slice" aria-hidden="true"><path d=${bars(levels, 200 - levels.length)} /></svg>
-    <${IconButton} class="go" ref=${send} icon="send" label="Send the voice note" onClick=${() => end("send")} /></div>`;
+    <${IconButton} class="go" ref=${send} icon="send" label=${t("attachments.sendVoiceNote")} onClick=${() => end("send")} /></div>`;
 }

@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from "../ui/view.js";
 import { filePath } from "../../sdk/files.js";
 import { isPrivate } from "../../sdk/index.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { kindOf } from "./describe.js";
 
@@ -26,7 +27,7 @@ export const pathOf = (conv, { file = "", sha256, key, sealed_preview: small }) 
   filePath(conv, file) + (isPrivate(conv) ? `#${sha256} ${key} ${small?.sha256} ${small?.key}` : "");
 
 /** @param {Attachment} file */
-const fitsInline = (file) => kindOf(file) === "Photo" && (file.size ?? 0) <= inlineBytesMax && (file.width ?? 0) * (file.height ?? 0) <= inlinePixelsMax;
+const fitsInline = (file) => kindOf(file) === "photo" && (file.size ?? 0) <= inlineBytesMax && (file.width ?? 0) * (file.height ?? 0) <= inlinePixelsMax;
 
 /** Returns the path of a file's thumbnail, or of a small original that has none. @param {string} conv @param {Attachment} file */
 export function previewPath(conv, file) {
@@ -48,14 +49,13 @@ export function inlinePath(conv, file) {
   return fitsInline(file) && (needsOriginal || isLong) ? pathOf(conv, file) : previewPath(conv, file);
 }
 
-/** Why a file is not there, in the user's words. @param {string} code @param {Attachment} file */
-export function whyLost(code, file) {
-  const kind = kindOf(file).toLowerCase();
-  if (code === "expired") return `This ${kind} is no longer kept.`;
-  if (code === "corrupt") return `This is not the ${kind} that was sent.`;
-  if (code === "oversized") return `This ${kind} is too large to display.`;
-  if (code === "unreadable") return `This browser cannot open the ${kind}.`;
-  return ["not_found", "forbidden"].includes(code) ? `This ${kind} is not available.` : "No answer from the server. Try again.";
+/** Explains why a file cannot be displayed or downloaded. @param {string} code an error code, "oversized" or "unreadable" */
+export function unavailableText(code) {
+  if (code === "expired") return t("attachments.expired");
+  if (code === "corrupt") return t("attachments.corrupt");
+  if (code === "oversized") return t("attachments.oversized");
+  if (code === "unreadable") return t("attachments.unsupported");
+  return ["not_found", "forbidden"].includes(code) ? t("attachments.unavailable") : t("attachments.unreachable");
 }
 
 /**

@@ -117,7 +117,7 @@ export class UploadBatch extends Observable {
   /** @param {boolean} full */
   setFull(full) {
     this.full = full;
-    for (const piece of this.pieces) if (kindOf(piece.attachment) === "Photo") piece.start(true);
+    for (const piece of this.pieces) if (kindOf(piece.attachment) === "photo") piece.start(true);
   }
 
   /** Sends what is in the tray. More files than a message takes become further messages, without the text. */

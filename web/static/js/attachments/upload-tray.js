@@ -1,5 +1,6 @@
 // The clip of the box, and the tray with the files that go with the next message.
 import { html, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
@@ -19,9 +20,9 @@ const touch = matchMedia("(pointer: coarse)");
 // Phones have no one chooser for everything. Asked for JPEG, they convert photos that other browsers cannot open.
 /** @type {[icon: string, text: string, options: object][]} */
 const sources = [
-  ["picture", "Photos and videos", { multiple: "", accept: "image/jpeg,image/png,image/gif,image/webp,video/*" }],
-  ["camera", "Camera", { accept: "image/*", capture: "environment" }],
-  ["file", "Files", { multiple: "" }],
+  ["picture", t("attachments.photosAndVideos"), { multiple: "", accept: "image/jpeg,image/png,image/gif,image/webp,video/*" }],
+  ["camera", t("attachments.camera"), { accept: "image/*", capture: "environment" }],
+  ["file", t("attachments.files"), { multiple: "" }],
 ];
 
 export function UploadTray({ tray, box }) {
@@ -36,25 +37,26 @@ export function UploadTray({ tray, box }) {
   const actions = sources.map(([name, text, options]) => ({ icon: icon(name), text, run: () => choose(options, take) }));
   const place = target && Object.fromEntries(["left", "top", "width", "height"].map((name) => [name, `${target[name]}px`]));
   return html`${tray.pieces.length > 0 && html`<${Tray} tray=${tray} onAdd=${open} />`}
-    <${IconButton} icon="clip" label="Attach files" expanded=${touch.matches ? menu : undefined} onClick=${open} />
-    ${menu && html`<${Menu} label="Attach" actions=${actions} onClose=${() => setMenu(false)} />`}
+    <${IconButton} icon="clip" label=${t("attachments.attachFiles")} expanded=${touch.matches ? menu : undefined} onClick=${open} />
+    ${menu && html`<${Menu} label=${t("attachments.attachMenu")} actions=${actions} onClose=${() => setMenu(false)} />`}
     ${target && html`<div class="drop" style=${place}><div><${FileIcon} name="picture" />
-      <h2>Drop files here</h2><p>You can add a text before they are sent.</p></div></div>`}`;
+      <h2>${t("attachments.dropHere")}</h2><p>${t("attachments.dropHint")}</p></div></div>`}`;
 }
 
 function Tray({ tray, onAdd }) {
   const [captioned, setCaptioned] = useState(null);
   const { pieces, going, full } = tray;
-  const photos = going.filter(({ attachment }) => kindOf(attachment) === "Photo");
+  const photos = going.filter(({ attachment }) => kindOf(attachment) === "photo");
   const chosen = photos.reduce((sum, { record }) => sum + record.size, 0);
   const shrunk = full || photos.some(({ attachment, record }) => attachment.size !== record.size);
-  return html`<div class="tray"><ul aria-label="Files">
+  return html`<div class="tray"><ul aria-label=${t("attachments.files")}>
       ${pieces.map((piece) => html`<${TrayPiece} key=${piece.record.key} piece=${piece} onOpen=${() => setCaptioned(piece)} />`)}
-      ${pieces.length < trayMax && html`<li key="add"><${IconButton} class="add" icon="plus" label="Add more" onClick=${onAdd} /></li>`}</ul>
+      ${pieces.length < trayMax && html`<li key="add"><${IconButton} class="add" icon="plus" label=${t("attachments.addMore")} onClick=${onAdd} /></li>`}</ul>
     ${photos.length > 0 && shrunk && html`<label class="full"><input type="checkbox" checked=${full} onChange=${() => tray.setFull(!full)} />
-      <span>Full size<span class="soft num">, ${formatSize(chosen)}</span></span></label>`}
-    ${going.length > filesMax && html`<p class="full soft" role="status">${going.length} files go as ${Math.ceil(going.length / filesMax)} messages.
-      ${pieces.length >= trayMax && " Send them before you add more."}</p>`}
+      <span>${t("attachments.originalQuality", { size: formatSize(chosen) })}</span></label>`}
+    ${going.length > filesMax && html`<p class="full soft" role="status">
+      <span>${t("attachments.splitIntoMessages", { count: Math.ceil(going.length / filesMax) })}</span>
+      ${pieces.length >= trayMax && html`<span>${t("attachments.trayFull")}</span>`}</p>`}
     ${captioned && html`<${Caption} piece=${captioned} onClose=${() => setCaptioned(null)} />`}</div>`;
 }
 
@@ -65,21 +67,23 @@ function TrayPiece({ piece, onOpen }) {
   const visual = isVisual(file) && !why && !!(source.url || file.width);
   const ring = !["done", "refused"].includes(state) && html`<${ProgressRing} piece=${piece} />`;
   const picture = html`${source.url ? html`<${SafeImage} source=${source} max=${pixelsMax} />` : file.blur && html`<${Blur} hash=${file.blur} />`}
-    ${ring || html`<button type="button" class="press" aria-label="${file.name}: caption" onClick=${onOpen}></button>`}
-    ${(file.alt || file.duration_ms) && html`<span class="shade length num">${file.alt ? "Caption" : formatDuration(file.duration_ms)}</span>`}`;
+    ${ring || html`<button type="button" class="press" aria-label=${t("attachments.editAltText", { name: file.name })} onClick=${onOpen}></button>`}
+    ${(file.alt || file.duration_ms) &&
+      html`<span class="shade length num">${file.alt ? t("attachments.altTextBadge") : formatDuration(file.duration_ms)}</span>`}`;
   const row = html`${ring || html`<${FileIcon} name=${why ? "alert" : file.wave ? "mic" : "file"} />`}
     <span class="grow"><${Name} name=${file.wave ? describeFiles([file]) : file.name} />
       <small class="soft" role=${why ? "alert" : null}>${why || formatSize(file.size)}</small></span>`;
   return html`<li class="piece ${visual ? "visual" : ""} ${why ? "wrong" : ""}">${visual ? picture : row}
-    ${(why || !ring) && html`<${IconButton} class="off" icon="close" s label="Remove ${file.name}" onClick=${() => batch.remove(piece)} />`}</li>`;
+    ${(why || !ring) && html`<${IconButton} class="off" icon="close" s label=${t("attachments.remove", { name: file.name })}
+      onClick=${() => batch.remove(piece)} />`}</li>`;
 }
 
 function Caption({ piece, onClose }) {
   const { attachment: file, batch } = piece;
   const [text, setText] = useState(file.alt ?? "");
   const { url } = usePreview(batch.store, batch.conv, file, piece);
-  return html`<${FormDialog} title="Caption" button="Done" run=${() => piece.caption(text.trim())} onClose=${onClose}>
+  return html`<${FormDialog} title=${t("attachments.altTextTitle")} button=${t("common.done")} run=${() => piece.caption(text.trim())} onClose=${onClose}>
     ${url && html`<img class="large" src=${url} alt="" />`}
-    <${Field} id="caption" label="What it shows" value=${text} onInput=${(event) => setText(event.target.value)} maxlength="250" dir="auto" autofocus
-      autocomplete="off" hint="It stands below the picture when that is opened, and is read to those who cannot see it." /><//>`;
+    <${Field} id="caption" label=${t("attachments.altText")} value=${text} onInput=${(event) => setText(event.target.value)}
+      maxlength="250" dir="auto" autofocus autocomplete="off" hint=${t("attachments.altTextHint")} /><//>`;
 }

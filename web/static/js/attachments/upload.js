@@ -1,5 +1,7 @@
 import { newID } from "../../sdk/ids.js";
 import { isPrivate } from "../../sdk/index.js";
+import { errorText, UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { formatSize } from "./describe.js";
 import { measure } from "./measure.js";
 import { previewPath } from "./source.js";
@@ -20,10 +22,11 @@ function cleanName(name) {
   return letters.join("") || "file";
 }
 
-const reasons = {
-  disk_full: "The server has no room for files.",
-  forbidden: "You can only read here now.",
-  not_found: "You are no longer in this conversation.",
+// For errors without a reason, these say more than the general text of the code.
+const textByCode = {
+  disk_full: t("attachments.storageFull"),
+  forbidden: t("attachments.uploadForbidden"),
+  not_found: t("messages.notMember"),
 };
 
 /**
@@ -82,12 +85,12 @@ export class Upload {
     this.source = kept instanceof File ? kept : null;
     if (this.source && this.doubtful) this.start();
     else if (this.record.doneAt) this.#set("done");
-    else this.#set("missing", "Choose the file again to go on.");
+    else this.#set("missing", t("attachments.selectToResume"));
   }
 
   /** Takes the file that was missing. @param {File} source */
   supply(source) {
-    if (source.name !== this.record.name || source.size !== this.record.size) return this.#set("missing", "That is another file. Choose this one again.");
+    if (source.name !== this.record.name || source.size !== this.record.size) return this.#set("missing", t("attachments.differentFile"));
     this.source = source;
     this.start();
   }
@@ -106,7 +109,7 @@ export class Upload {
       if (running.signal.aborted) return;
       if (error.code === "conflict" && !anew) return this.start(true); // the browser has packed the photo otherwise this time
       if (error.refused) this.batch.storage.delete(this.sourceKey).catch(() => {});
-      this.#set(error.refused ? "refused" : "failed", reasons[error.code] ?? sentence(error.message));
+      this.#set(error.refused ? "refused" : "failed", (!error.reason && textByCode[error.code]) || errorText(error));
     });
   }
 
@@ -114,15 +117,15 @@ export class Upload {
   async #run(source, signal) {
     const { store, conv, full } = this.batch;
     const max = (store.model.client.welcome?.limits.file_bytes ?? Infinity) / (isPrivate(conv) ? sealedGrowth : 1);
-    const refuse = (why) => Promise.reject(Object.assign(new Error(why), { refused: true }));
-    await source.slice(0, 1).arrayBuffer().catch(() => refuse("It cannot be read. Pack a folder into one file first."));
+    const refuse = (why) => Promise.reject(Object.assign(new UserError(why), { refused: true }));
+    await source.slice(0, 1).arrayBuffer().catch(() => refuse(t("attachments.unreadableUpload")));
     const shape = this.attachment.wave ? null : await measure(source);
     signal.throwIfAborted();
     if (shape) {
       if (!shape.duration_ms) this.local ??= URL.createObjectURL(source);
       this.#describe({ ...shape, preview: previewToCome });
     }
-    const { prepare } = await import("./prepare.js").catch(() => Promise.reject(new Error("No answer from the server.")));
+    const { prepare } = await import("./prepare.js").catch(() => Promise.reject(new UserError(t("attachments.unreachable"))));
     const { blob, preview, facts } = await prepare(source, shape, full);
     signal.throwIfAborted();
     const name = blob.type === source.type ? source.name : source.name.replace(/(\.\w{1,5})?$/, blob.type === "image/png" ? ".png" : ".jpg");
@@ -134,7 +137,7 @@ export class Upload {
     keepPicture(described);
     this.#dropLocal();
     this.#describe(described);
-    if (blob.size > max) await refuse(`Too large: at most ${formatSize(max)}.`);
+    if (blob.size > max) await refuse(t("attachments.tooLarge", { size: formatSize(max) }));
     /** @param {import("../../sdk/index.js").Progress} progress */
     const progress = ({ sent, waiting }) => {
       this.sent = sent;
@@ -195,5 +198,3 @@ export class Upload {
     else this.batch.settle();
   }
 }
-
-const sentence = (text) => text.replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, ".");

@@ -1,17 +1,18 @@
 // Pictures and films on the whole screen. Two fingers, a double press or the wheel enlarge; a finger
 // moves to the next one, or down and out.
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { catalog, t } from "../i18n/translate.js";
 import { since } from "../lib/format.js";
 import { textOf } from "../messages/entries.js";
 import { inOneLine } from "../messages/markdown.js";
 import { addressOf } from "../shell/links.js";
 import { Avatar } from "../ui/avatar.js";
 import { IconButton } from "../ui/icon-button.js";
-import { Blur, icon, SafeImage } from "./components.js";
+import { Blur, icon, mediaLabel, SafeImage } from "./components.js";
 import { isVisual, kindOf } from "./describe.js";
 import { pointOf, useGestures } from "./gestures.js";
 import { pixelsMax } from "./measure.js";
-import { pathOf, previewPath, usePlayer, useSource, whyLost } from "./source.js";
+import { pathOf, previewPath, unavailableText, usePlayer, useSource } from "./source.js";
 import { useFileList } from "./use-file-list.js";
 import { playAlone } from "./voice.js";
 
@@ -21,6 +22,10 @@ const zoomOnDoubleClick = 2.5;
 const zoomStep = 1.5;
 const swipe = 80; // pixels that a finger has to go
 const stripReach = 8; // small pictures on each side of the one that is shown
+
+// In a right-to-left layout, the next picture is on the left.
+const rtl = catalog.dir === "rtl";
+const stepRight = rtl ? -1 : 1;
 
 export function Viewer({ store, conv, item, file: first, go, onForward, onClose }) {
   const shelf = useFileList(store.model, conv, item);
@@ -51,11 +56,12 @@ export function Viewer({ store, conv, item, file: first, go, onForward, onClose 
   if (at < 0) return null;
 
   const { entry, file } = items[at];
-  const film = kindOf(file) === "Video";
+  const film = kindOf(file) === "video";
   const name = store.model.people.name(entry.sender);
-  const counted = !shelf.more.before && !shelf.more.after && `${at + 1} of ${items.length}`;
+  const total = !shelf.more.before && !shelf.more.after && items.length;
+  const label = total ? mediaLabel(file, at + 1, total) : mediaLabel(file);
   const onKeyDown = (event) => {
-    const turns = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: items.length - 1 };
+    const turns = { ArrowLeft: at - stepRight, ArrowRight: at + stepRight, Home: 0, End: items.length - 1 };
     const zooms = { "+": zoomStep, "=": zoomStep, "-": 1 / zoomStep, 0: 0 };
     if (event.target.matches("video") || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key in turns) turnTo(turns[event.key]);
@@ -71,7 +77,7 @@ export function Viewer({ store, conv, item, file: first, go, onForward, onClose 
     close();
     onForward({ room: store.model.room(conv), item: entry });
   };
-  const save = () => store.save(conv, file).catch((error) => setFailure(whyLost(error.code, file)));
+  const save = () => store.save(conv, file).catch((error) => setFailure(unavailableText(error.code)));
   const { width, height } = measured?.file === shown ? measured : file.width && file.height ? file : { width: 1280, height: 720 };
   const onMeasured = (size) => setMeasured({ file: shown, ...size });
   const variables = { "--shape": width / height, "--zoom": view.zoom };
@@ -80,23 +86,26 @@ export function Viewer({ store, conv, item, file: first, go, onForward, onClose 
   const thumb = ({ file: other }, i) =>
     Math.abs(i - at) <= stripReach && html`<${Thumb} key=${other.file} store=${store} conv=${conv} file=${other}
       n=${i + 1} current=${i === at} onClick=${() => turnTo(i)} />`;
-  return html`<dialog ref=${dialog} class="viewer" aria-label="${kindOf(file)} ${counted || ""}" onClose=${onClose} onKeyDown=${onKeyDown}>
+  return html`<dialog ref=${dialog} class="viewer" aria-label=${label} onClose=${onClose} onKeyDown=${onKeyDown}>
     <div class="top"><${Avatar} id=${entry.sender} name=${name} size="s" />
       <p class="grow"><b class="cut" dir="auto" translate="no">${name}</b><span class="num">${since(entry.time)}</span></p>
-      <span class="num many" role="status">${counted}</span>
-      <${IconButton} class="tool wide" icon=${icon("minus")} label="Smaller" hint="−" disabled=${film} onClick=${() => zoom(1 / zoomStep)} />
-      <${IconButton} class="tool wide" icon="plus" label="Larger" hint="+" disabled=${film} onClick=${() => zoom(zoomStep)} />
-      ${entry.seq && html`<${IconButton} icon="thread" label="Show in the conversation" onClick=${locate} />`}
-      ${entry.seq && store.model.has("forward") && html`<${IconButton} icon="forward" label="Forward" onClick=${forward} />`}
-      <${IconButton} icon=${icon("download")} label="Save" onClick=${save} />
-      <${IconButton} icon="close" label="Close" hint="Esc" autofocus onClick=${close} /></div>
+      <span class="num many" role="status">${total && t("attachments.position", { position: at + 1, total })}</span>
+      <${IconButton} class="tool wide" icon=${icon("minus")} label=${t("attachments.zoomOut")} hint="−" disabled=${film}
+        onClick=${() => zoom(1 / zoomStep)} />
+      <${IconButton} class="tool wide" icon="plus" label=${t("attachments.zoomIn")} hint="+" disabled=${film} onClick=${() => zoom(zoomStep)} />
+      ${entry.seq && html`<${IconButton} icon="thread" label=${t("attachments.showInChat")} onClick=${locate} />`}
+      ${entry.seq && store.model.has("forward") && html`<${IconButton} icon="forward" label=${t("attachments.forward")} onClick=${forward} />`}
+      <${IconButton} icon=${icon("download")} label=${t("common.download")} onClick=${save} />
+      <${IconButton} icon="close" label=${t("common.close")} hint="Esc" autofocus onClick=${close} /></div>
     <div class="scene" ref=${stage} ...${handlers(film)} onDblClick=${(event) => film || toggleZoom(pointOf(event))}>
       <${film ? Film : Photo} key=${shown} store=${store} conv=${conv} file=${file} style=${style} autoplay=${shown === first}
         onMeasured=${onMeasured} /></div>
-    ${at > 0 && html`<${IconButton} class="tool turn" icon="back" label="Previous" hint="←" onClick=${() => turnTo(at - 1)} />`}
-    ${at < items.length - 1 && html`<${IconButton} class="tool turn next" icon=${icon("right")} label="Next" hint="→" onClick=${() => turnTo(at + 1)} />`}
+    ${at > 0 && html`<${IconButton} class="tool turn" icon="back" label=${t("attachments.previous")} hint=${rtl ? "→" : "←"}
+      onClick=${() => turnTo(at - 1)} />`}
+    ${at < items.length - 1 && html`<${IconButton} class="tool turn next" icon=${icon("right")} flip label=${t("attachments.next")} hint=${rtl ? "←" : "→"}
+      onClick=${() => turnTo(at + 1)} />`}
     <div class="foot">${caption && html`<p dir="auto" role=${failure && "alert"}>${caption}</p>`}
-      ${items.length > 1 && html`<ul class="strip" aria-label="Others">${items.map(thumb)}</ul>`}</div></dialog>`;
+      ${items.length > 1 && html`<ul class="strip" aria-label=${t("attachments.thumbnails")}>${items.map(thumb)}</ul>`}</div></dialog>`;
 }
 
 /** How the picture is enlarged and moved. One that is not enlarged follows the finger, and turns or closes on release. */
@@ -139,7 +148,7 @@ function useZoom(shown, turn, close) {
   const end = () => {
     if (view.zoom > 1) return;
     reset();
-    if (Math.abs(view.x) > Math.max(swipe, Math.abs(view.y))) turn(-Math.sign(view.x));
+    if (Math.abs(view.x) > Math.max(swipe, Math.abs(view.y))) turn(-Math.sign(view.x) * stepRight);
     else if (view.y > swipe) close();
   };
   const gestures = useGestures({ drag, zoom, end });
@@ -149,13 +158,19 @@ function useZoom(shown, turn, close) {
   return { view, stage, zoom, toggleZoom, handlers };
 }
 
+/** Returns whether a file that cannot be displayed still exists on the server. @param {string} code */
+const isDownloadable = (code) => code === "unreadable" || code === "oversized";
+
+/** @param {{code: string}} props */
+const Unavailable = ({ code }) =>
+  html`<p role="alert"><span>${unavailableText(code)}</span> ${isDownloadable(code) && html`<span>${t("attachments.downloadToView")}</span>`}</p>`;
+
 /** The preview shows until the whole picture has come, and stays if this browser cannot open that. */
 function Photo({ store, conv, file, style, onMeasured }) {
   const small = useSource(store, file.preview ? previewPath(conv, file) : null, conv, file);
   const large = useSource(store, pathOf(conv, file), conv, file);
   const [there, setThere] = useState(false);
-  const exists = ["unreadable", "oversized"].includes(large.lost);
-  if (large.lost && !(exists && small.url)) return html`<p role="alert">${whyLost(large.lost, file)}${exists && " Save it to view it."}</p>`;
+  if (large.lost && !(isDownloadable(large.lost) && small.url)) return html`<${Unavailable} code=${large.lost} />`;
   const onShown = ({ naturalWidth: width, naturalHeight: height }) => {
     setThere(true);
     onMeasured({ width, height });
@@ -170,9 +185,9 @@ function Photo({ store, conv, file, style, onMeasured }) {
  * @param {HTMLVideoElement & {webkitAudioDecodedByteCount?: number, mozHasAudio?: boolean}} video
  */
 function missingTrack({ videoWidth, currentTime, muted, webkitAudioDecodedByteCount: audioBytes, mozHasAudio }) {
-  if (!videoWidth) return "Sound only: this browser cannot decode the picture. Save the video to watch it.";
+  if (!videoWidth) return t("attachments.audioOnly");
   const silent = currentTime > 0.5 && !muted && (audioBytes === 0 || mozHasAudio === false);
-  return silent ? "No sound: the video has none, or this browser cannot decode it." : "";
+  return silent ? t("attachments.noSound") : "";
 }
 
 /** Only the film that the user has pressed begins by itself. */
@@ -182,17 +197,17 @@ function Film({ store, conv, file, style, autoplay, onMeasured }) {
   const [started, setStarted] = useState(autoplay);
   const [missing, setMissing] = useState("");
   useLayoutEffect(() => void (started && play()), [started]);
-  if (lost) return html`<p role="alert">${whyLost(lost, file)}${lost === "unreadable" && " Save it to watch it."}</p>`;
+  if (lost) return html`<${Unavailable} code=${lost} />`;
   const onLoaded = ({ target: { videoWidth: width, videoHeight: height } }) => width && onMeasured({ width, height });
   return html`<div class="shown" style=${style}>${!started && html`<${SafeImage} source=${poster} />`}
     <video ref=${ref} controls=${started} playsinline crossorigin="anonymous" aria-label=${file.alt ?? file.name} onPlay=${playAlone} onError=${onError}
       onLoadedMetadata=${onLoaded} onTimeUpdate=${({ target }) => target.readyState > 1 && setMissing(missingTrack(target))}></video>
-    ${!started && html`<${IconButton} class="play" icon=${icon("play")} label="Play" onClick=${() => setStarted(true)} />`}</div>
+    ${!started && html`<${IconButton} class="play" icon=${icon("play")} label=${t("attachments.play")} onClick=${() => setStarted(true)} />`}</div>
     ${missing && html`<p class="missing" role="status">${missing}</p>`}`;
 }
 
 function Thumb({ store, conv, file, n, current, onClick }) {
   const source = useSource(store, previewPath(conv, file), conv, file);
-  return html`<li><button aria-label="${kindOf(file)} ${n}" aria-current=${current || null} onClick=${onClick}>
+  return html`<li><button aria-label=${mediaLabel(file, n)} aria-current=${current || null} onClick=${onClick}>
     <${SafeImage} source=${source} loading="lazy" /></button></li>`;
 }

@@ -1,7 +1,9 @@
 import { html, useEffect, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
+import { count } from "../lib/format.js";
 import { bars, decodeWave, ProgressRing, FileIcon } from "./components.js";
 import { formatDuration } from "./describe.js";
-import { usePlayer, whyLost } from "./source.js";
+import { unavailableText, usePlayer } from "./source.js";
 
 const speeds = [1, 1.5, 2];
 const flatWave = Array(48).fill(0.15); // for audio files, which have no waveform
@@ -21,7 +23,7 @@ export function Voice({ store, conv, file, piece, more }) {
   const [measured, setMeasured] = useState(0); // ms, for a file whose sender gave no duration
   const length = file.duration_ms || measured || 1;
   const levels = file.wave ? decodeWave(file.wave) : flatWave;
-  const kind = file.wave ? "voice note" : "audio";
+  const playLabel = file.wave ? t("attachments.playVoiceNote") : t("attachments.playAudio");
   const times = [ms > 0 && formatDuration(ms), length > 1 && formatDuration(length)].filter(Boolean).join(" / ") || "–:––";
   const heard = Math.round(Math.min(1, ms / length) * levels.length);
   const pace = (next) => setSpeed((store.speed = ref.current.playbackRate = next));
@@ -40,16 +42,16 @@ export function Voice({ store, conv, file, piece, more }) {
     if (file.wave) target.closest(".msg")?.nextElementSibling?.querySelector(".voice:first-child .go")?.click(); // the next one follows
   };
   const toggle = () => (playing ? ref.current.pause() : play(ms / 1000));
-  const button = html`<button class="go" aria-label=${playing ? "Pause" : `Play ${kind}`} onClick=${toggle}>
+  const button = html`<button class="go" aria-label=${playing ? t("attachments.pause") : playLabel} onClick=${toggle}>
     <${FileIcon} name=${playing ? "pause" : "play"} /></button>`;
   return html`<div class="voice">${piece ? html`<${ProgressRing} piece=${piece} />` : button}
     <div class="grow"><div class="wave" dir="ltr">
       <input type="range" min="0" max=${length} step=${Math.ceil(length / 100)} value=${ms} disabled=${!!piece} onInput=${seek}
-        aria-label="Place in the ${kind}" aria-valuetext="${formatDuration(ms)} of ${formatDuration(length)}" />
+        aria-label=${t("attachments.seek")} aria-valuetext=${t("attachments.position", { position: formatDuration(ms), total: formatDuration(length) })} />
       <svg viewBox="0 0 ${levels.length * 3} 24" preserveAspectRatio="none" aria-hidden="true">
         <path d=${bars(levels.slice(heard), heard)} /><path class="heard" d=${bars(levels.slice(0, heard))} /></svg></div>
-      <span class="soft num" role=${lost && "alert"}>${lost ? whyLost(lost, file) : [times, more]}</span>
-      ${playing && html`<button class="speed num" aria-label="Speed ${speed}×" onClick=${faster}>${speed}×</button>`}</div>
+      <span class="soft num" role=${lost && "alert"}>${lost ? unavailableText(lost) : html`<bdi dir="ltr">${times}</bdi>${more}`}</span>
+      ${playing && html`<button class="speed num" dir="ltr" aria-label=${t("attachments.speed", { speed })} onClick=${faster}>${count(speed)}×</button>`}</div>
     <audio ref=${ref} preload="none" crossorigin="anonymous" onPlay=${onPlay} onPause=${() => setPlaying(false)} onEnded=${onEnded} onError=${onError}
       onDurationChange=${({ target }) => Number.isFinite(target.duration) && setMeasured(target.duration * 1000)}
       onTimeUpdate=${({ target }) => target.ended || setMs(target.currentTime * 1000)}></audio></div>`;

@@ -2,12 +2,13 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { deleteAllMessages, reportMessage } from "../../sdk/moderate.js";
 import { banUser, inviteLinkOf, listRestrictions, restrictUser, revokeInviteLink, unbanUser, unrestrictUser } from "../../sdk/moderation.js";
-import { since, spanName } from "../lib/format.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
+import { dateAndTime } from "../lib/date-time.js";
+import { spanName } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
-import { isolated } from "../people/names.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
-import { deadline } from "./deadline.js";
 
 /** @typedef {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, onClose: () => void}} DialogProps */
 
@@ -16,8 +17,8 @@ const durations = [hour / 6, hour, 8 * hour, 24 * hour, 7 * 24 * hour, 30 * 24 *
 const listedMax = 100;
 
 /** @param {{value: string, onChange: (value: string) => void, hint: string, max?: number}} props */
-const Reason = ({ value, onChange, hint, max = 500 }) => html`<${Field} id="reason" label="Reason (optional)" hint=${hint} dir="auto" maxlength=${max}
-  autocomplete="off" value=${value} onInput=${(event) => onChange(event.target.value)} />`;
+const Reason = ({ value, onChange, hint, max = 500 }) => html`<${Field} id="reason" label=${t("moderation.reason")} hint=${hint} dir="auto"
+  maxlength=${max} autocomplete="off" value=${value} onInput=${(event) => onChange(event.target.value)} />`;
 
 /** @param {{id: string, text: string, on: boolean, onChange: (on: boolean) => void}} props */
 const Option = ({ id, text, on, onChange }) =>
@@ -32,10 +33,11 @@ export function ReportDialog({ model, room, item, onClose }) {
     setSent(true);
     return new Promise(() => {}); // the confirmation replaces the form, and closes the dialog
   };
-  if (sent) return html`<${InfoDialog} key="sent" title="Report sent" onClose=${onClose}><p>The server administrators will review the message.</p><//>`;
-  return html`<${FormDialog} title="Report this message?" button="Report" danger run=${run} onClose=${onClose}>
-    <p>The server administrators get a copy of the message, and can see that you reported it. The sender is not notified.</p>
-    <${Reason} value=${reason} onChange=${setReason} max=${1000} hint="For example: spam, harassment or illegal content." /><//>`;
+  if (sent)
+    return html`<${InfoDialog} key="sent" title=${t("moderation.reportSent")} onClose=${onClose}><p>${t("moderation.reportSentExplanation")}</p><//>`;
+  return html`<${FormDialog} title=${t("moderation.reportTitle")} button=${t("moderation.report")} danger run=${run} onClose=${onClose}>
+    <p>${t("moderation.reportExplanation")}</p>
+    <${Reason} value=${reason} onChange=${setReason} max=${1000} hint=${t("moderation.reportReasonHint")} /><//>`;
 }
 
 /**
@@ -56,28 +58,29 @@ export function BanDialog({ model, room, item, user = item?.sender ?? "", onClos
     if (link && revokes) await revokeInviteLink(client, room.id, link.id);
     if (erases) await deleteAllMessages(client, room.id, user);
   };
-  const name = isolated(people.name(user));
+  const name = people.name(user);
   const canErase = model.has("erase_all");
-  return html`<${FormDialog} title="Ban ${name}?" button="Ban" danger disabled=${link === undefined} run=${run} onClose=${onClose}>
-    <p>They are removed from “${isolated(model.title(room))}”, and cannot read or rejoin it until an admin lifts the ban.</p>
-    <${Reason} value=${reason} onChange=${setReason} hint="Visible to the admins and to ${name}." />
-    ${(canErase || link) && html`<fieldset class="choice"><legend class="sr">Additional actions</legend>
-      ${canErase && html`<${Option} id="erase" text="Delete all their messages here. This can’t be undone." on=${erases} onChange=${setErases} />`}
-      ${link && html`<${Option} id="revoke" text="Revoke the invite link that they joined with" on=${revokes} onChange=${setRevokes} />`}</fieldset>`}<//>`;
+  return html`<${FormDialog} title=${t("moderation.banTitle", { name })} button=${t("moderation.ban")} danger disabled=${link === undefined}
+    run=${run} onClose=${onClose}>
+    <p>${t("moderation.banExplanation", { title: model.title(room) })}</p>
+    <${Reason} value=${reason} onChange=${setReason} hint=${t("moderation.reasonVisibility", { name })} />
+    ${(canErase || link) && html`<fieldset class="choice"><legend class="sr">${t("moderation.additionalActions")}</legend>
+      ${canErase && html`<${Option} id="erase" text=${t("moderation.deleteAllMessages")} on=${erases} onChange=${setErases} />`}
+      ${link && html`<${Option} id="revoke" text=${t("moderation.revokeLink")} on=${revokes} onChange=${setRevokes} />`}</fieldset>`}<//>`;
 }
 
 /** @param {DialogProps & {user: string}} props */
 export function RestrictDialog({ model, room, user, onClose }) {
   const [reason, setReason] = useState("");
   const [duration, setDuration] = useState(hour);
-  const name = isolated(model.people.name(user));
+  const name = model.people.name(user);
   const run = () => restrictUser(model.client, room.id, user, duration, reason.trim());
-  return html`<${FormDialog} title="Restrict ${name}?" button="Restrict" danger run=${run} onClose=${onClose}>
-    <p>They can still read “${isolated(model.title(room))}”, but cannot post, edit or react there.</p>
-    <div class="field"><label for="duration">Duration</label>
+  return html`<${FormDialog} title=${t("moderation.restrictTitle", { name })} button=${t("moderation.restrict")} danger run=${run} onClose=${onClose}>
+    <p>${t("moderation.restrictExplanation", { title: model.title(room) })}</p>
+    <div class="field"><label for="duration">${t("moderation.duration")}</label>
       <select class="input" id="duration" value=${duration} onChange=${(event) => setDuration(Number(event.target.value))}>
         ${durations.map((ms) => html`<option value=${ms}>${spanName(ms)}</option>`)}</select></div>
-    <${Reason} value=${reason} onChange=${setReason} hint="Visible to the admins and to ${name}." /><//>`;
+    <${Reason} value=${reason} onChange=${setReason} hint=${t("moderation.reasonVisibility", { name })} /><//>`;
 }
 
 /** Lists a conversation's bans and restrictions, most recent first, and lifts them. @param {DialogProps} props */
@@ -87,24 +90,26 @@ export function RestrictionsDialog({ model, room, onClose }) {
   const [all, setAll] = useState(null);
   const [text, setText] = useState("");
   const [failure, setFailure] = useState(null);
-  const failed = (error) => setFailure(error.message);
+  const failed = (error) => setFailure(errorText(error));
   const load = () => listRestrictions(client, room.id).then((list) => setAll(list.sort((a, b) => b.time - a.time)), failed);
   useEffect(() => void load(), []);
   const lift = ({ user, banned }) => (banned ? unbanUser : unrestrictUser)(client, room.id, user).then(() => setFailure(null), failed).then(load);
   const row = (r) => {
     const name = people.name(r.user);
-    const by = isolated(people.name(r.by));
+    const by = people.name(r.by);
+    const [summary, label, action] = r.banned
+      ? [t("moderation.bannedBy", { name: by, time: dateAndTime(r.time) }), t("moderation.unbanUser", { name }), t("moderation.unban")]
+      : [t("moderation.restrictedBy", { name: by, time: dateAndTime(r.until) }), t("moderation.unrestrictUser", { name }), t("moderation.unrestrict")];
     return html`<li key=${r.user}><span class="grow"><b><bdi translate="no">${name}</bdi></b>
-        <small>${r.banned ? `Banned by ${by}, ${since(r.time)}` : `Restricted by ${by} until ${deadline(r.until)}`}</small>
+        <small>${summary}</small>
         ${r.reason && html`<small dir="auto">${r.reason}</small>`}</span>
-      <button type="button" class="btn s" aria-label=${r.banned ? `Unban ${name}` : `Lift restriction of ${name}`}
-        onClick=${() => lift(r)}>${r.banned ? "Unban" : "Lift restriction"}</button></li>`;
+      <button type="button" class="btn s" aria-label=${label} onClick=${() => lift(r)}>${action}</button></li>`;
   };
   const shown = all?.filter(({ user }) => user.toLowerCase().includes(text.trim().toLowerCase()));
-  return html`<${InfoDialog} title="Banned and restricted users" onClose=${onClose}>
+  return html`<${InfoDialog} title=${t("moderation.restrictionsTitle")} onClose=${onClose}>
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
-    ${all?.length > listedMax && html`<${Field} id="banned" type="search" label="Username" value=${text}
-      hint="Only the ${listedMax} most recent matches are shown." onInput=${(event) => setText(event.target.value)} />`}
+    ${all?.length > listedMax && html`<${Field} id="banned" type="search" label=${t("common.username")} value=${text}
+      hint=${t("moderation.listLimit", { limit: listedMax })} onInput=${(event) => setText(event.target.value)} />`}
     ${shown?.length > 0 && html`<ul class="records">${shown.slice(0, listedMax).map(row)}</ul>`}
-    ${all?.length === 0 && html`<p class="soft" role="status">No one is banned or restricted.</p>`}<//>`;
+    ${all?.length === 0 && html`<p class="soft" role="status">${t("moderation.noRestrictions")}</p>`}<//>`;
 }

@@ -1,5 +1,5 @@
 // Display names are chosen freely, in any script. These functions keep them from misleading the reader.
-import { isolated } from "../i18n/translate.js";
+import { isolated, t } from "../i18n/translate.js";
 
 export { isolated };
 export { fold as folded } from "../../sdk/searchtext.js";
@@ -32,7 +32,7 @@ const latin = "abehhljkmopcstyxdabezhlkmnoptyxloll";
 const skeleton = (name) =>
   name
     .normalize("NFKD")
-    .replace(/[\p{M}\p{DI}]/gu, "")
+    .replace(/[\p{M}\p{DI}\u0640]/gu, "") // U+0640 only stretches an Arabic word
     .toLowerCase()
     .replace(/\(.*|[\s\u2800]/g, "")
     .replace(/./g, (letter) => latin[twins.indexOf(letter)] ?? letter)
@@ -42,7 +42,8 @@ const skeleton = (name) =>
 export class Labels {
   /** @type {Map<string, {name: string, key: string, address?: string}>} */
   #users = new Map();
-  #counts = new Map([["you", 1], ["", 1]]); // by skeleton; "You" is what the page calls the reader
+  // By skeleton. The words for the reader are taken: "You", which untranslated messages use, its translation, and its other grammatical forms.
+  #counts = new Map(["", "You", t("common.you"), ...t("people.formsOfYou").split(" ")].map((name) => [skeleton(name), 1]));
 
   /** @param {string} user @param {string} chosen the name in the profile @param {string} [address] from an identity provider */
   set(user, chosen = "", address) {

@@ -1,4 +1,5 @@
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { catalog } from "../i18n/translate.js";
 
 const gap = 8; // pixels, to what was pressed and to the edges of the window
 const popover = "showPopover" in HTMLElement.prototype && "manual";
@@ -16,7 +17,10 @@ export function Popover({ label, beside, onClose, children }) {
     const before = /** @type {HTMLElement | null} */ (document.activeElement);
     const place = () => {
       const { offsetWidth: width, offsetHeight: height } = card;
-      const x = anchor.right + width + 2 * gap < innerWidth ? anchor.right + gap : anchor.left - gap - width;
+      const [left, right] = [anchor.left - gap - width, anchor.right + gap];
+      const rightmost = innerWidth - width - gap;
+      const onRight = catalog.dir === "rtl" ? left < gap : right < rightmost; // after the element in reading order, if it fits
+      const x = Math.min(onRight ? right : left, rightmost);
       card.style.setProperty("--x", `${Math.max(gap, x)}px`);
       card.style.setProperty("--y", `${Math.max(gap, Math.min(anchor.top, innerHeight - height - gap))}px`);
     };

@@ -4,20 +4,23 @@ import { privateID } from "../../sdk/index.js";
 import { findMembers } from "../../sdk/people.js";
 import { manages, ranks, setRole } from "../details/roles.js";
 import { Encryption } from "../encryption/loader.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
-import { roles } from "../messages/system-messages.js";
 import { Moderation } from "../moderation/loader.js";
 import { mayBan } from "../moderation/rules.js";
 import { notifyActions } from "../notifications/conversation-menu.js";
 import { addressOf } from "../shell/links.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
-import { isolated, shortName } from "./names.js";
+import { shortName } from "./names.js";
 import { Popover } from "./popover.js";
 import { InCommon, Profile } from "./profile.js";
 
 /** @import { Model } from "../state/model.js" */
 /** @import { Room } from "../state/room.js" */
+
+const roleNames = { owner: t("common.owner"), admin: t("common.admin"), writer: t("common.member"), reader: t("common.readOnly") };
 
 const Row = ({ icon, text, bad, run, ...more }) =>
   html`<li><button class=${bad ? "rowb bad" : "rowb"} onClick=${run} ...${more}><${Icon} name=${icon} /><span class="grow cut">${text}</span></button></li>`;
@@ -31,22 +34,22 @@ export function ProfileCard({ model, room, user, beside, go, onClose }) {
   const short = shortName(name);
   const frame = (body) =>
     html`<${Popover} label=${name} beside=${beside} onClose=${onClose}><${Profile} model=${model} user=${user} heading="h2" />${body}<//>`;
-  const failed = (error) => setFailure(error.message);
+  const failed = (error) => setFailure(errorText(error));
   const problem = failure && html`<p class="note bad" role="alert">${failure}</p>`;
   const membership =
     room && !room.direct && html`<${Membership} model=${model} room=${room} user=${user} onAsk=${setOpen} onFailure=${failed} />`;
   if (user === model.me)
     return frame(html`${problem}<ul class="rows last">
-      <${Row} icon="edit" text="Change your profile" run=${() => go("/#settings/profile")} />${membership}</ul>`);
+      <${Row} icon="edit" text=${t("people.editProfile")} run=${() => go("/#settings/profile")} />${membership}</ul>`);
 
   const direct = model.room(model.directID(user));
   if (open === "block")
-    return html`<${FormDialog} title="Block ${isolated(name)}?" button="Block" danger run=${() => direct.set({ blocked: true })} onClose=${onClose}>
-      <p>They can no longer write to you, or add you to a group. In groups that you share you still see each other’s messages,
-        but their mentions do not notify you.</p><//>`;
+    return html`<${FormDialog} title=${t("people.blockTitle", { name })} button=${t("people.block")} danger
+      run=${() => direct.set({ blocked: true })} onClose=${onClose}><p>${t("people.blockExplanation")}</p><//>`;
   if (open === "remove" && room)
-    return html`<${FormDialog} title="Remove ${isolated(name)}?" button="Remove" danger run=${() => setRole(model, room, user, "none")} onClose=${onClose}>
-      <p>They get nothing new from “${isolated(model.title(room))}”. Links that were made until now do not bring them back.</p><//>`;
+    return html`<${FormDialog} title=${t("people.removeTitle", { name })} button=${t("common.remove")} danger
+      run=${() => setRole(model, room, user, "none")} onClose=${onClose}>
+      <p>${t("people.removeExplanation", { title: model.title(room) })}</p><//>`;
   if (open === "ban" || open === "restrict")
     return html`<${Moderation} part=${open === "ban" ? "BanDialog" : "RestrictDialog"} model=${model} room=${room} user=${user} onClose=${onClose} />`;
 
@@ -55,9 +58,10 @@ export function ProfileCard({ model, room, user, beside, go, onClose }) {
   const write = () => go(addressOf(privately ? privateID(model.me, user) : direct.id));
   const muting = open === "mute";
   const choice = (action) => html`<${Row} icon=${action.icon} text=${action.text} run=${action.run} aria-pressed=${action.on} />`;
-  return frame(html`<div class="deeds"><button class="btn main" onClick=${write}><${Icon} name=${privately ? "lock" : "compose"} />Write</button>
+  return frame(html`<div class="deeds"><button class="btn main" onClick=${write}>
+        <${Icon} name=${privately ? "lock" : "compose"} />${t("people.message")}</button>
       <button class="btn" aria-expanded=${muting} onClick=${() => setOpen(muting ? "" : "mute")}>
-        <${Icon} name=${direct.muted ? "mute" : "bell"} />${direct.muted ? "Muted" : "Mute"}</button></div>
+        <${Icon} name=${direct.muted ? "mute" : "bell"} />${direct.muted ? t("notifications.muted") : t("notifications.mute")}</button></div>
     ${muting && html`<ul class="rows">${notifyActions(model, direct, setFailure).map(choice)}</ul>`}
     ${problem}
     ${room?.private && html`<${Encryption} part="PersonCode" model=${model} user=${user} />`}
@@ -65,8 +69,8 @@ export function ProfileCard({ model, room, user, beside, go, onClose }) {
     <ul class="rows last">
       ${membership}
       ${direct.row.blocked
-        ? html`<${Row} icon="lock" text="Unblock ${short}" run=${() => direct.set({ blocked: false }).catch(failed)} />`
-        : html`<${Row} icon="lock" text="Block ${short}" bad run=${() => setOpen("block")} />`}</ul>`);
+        ? html`<${Row} icon="lock" text=${t("people.unblockUser", { name: short })} run=${() => direct.set({ blocked: false }).catch(failed)} />`
+        : html`<${Row} icon="lock" text=${t("people.blockUser", { name: short })} bad run=${() => setOpen("block")} />`}</ul>`);
 }
 
 /** The role of a user in a conversation, undefined for none. `info` lists only the first members of a large one. */
@@ -87,16 +91,18 @@ function Membership({ model, room, user, onAsk, onFailure }) {
   const [choosing, setChoosing] = useState(false);
   const has = useRole(model, room, user);
   const own = room.info?.role;
-  const ban = mayBan(model, room, user, has) && html`<${Row} icon="ban" text="Ban from ${isolated(model.title(room))}" bad run=${() => onAsk("ban")} />`;
+  const title = model.title(room);
+  const ban = mayBan(model, room, user, has) && html`<${Row} icon="ban" text=${t("people.banFrom", { title })} bad run=${() => onAsk("ban")} />`;
   if (!has || !manages(own)) return ban; // a former member can be banned too
-  const title = isolated(model.title(room));
-  const give = (role) => html`<${Row} icon=${role === has ? "check" : "none"} text=${role === has ? `Is ${roles[role]}` : `Make ${roles[role]}`}
+  const give = (role) => html`<${Row} icon=${role === has ? "check" : "none"} text=${roleNames[role]} aria-pressed=${role === has}
     run=${() => role === has || setRole(model, room, user, role).catch(onFailure)} />`;
+  const current = html`${t("people.changeRole")}<small>${roleNames[has]}</small>`;
   return [
-    own === "owner" && html`<${Row} icon="user" text="Role: ${roles[has].split(" ")[1]}" aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
+    own === "owner" && html`<${Row} icon="user" text=${current} aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
     choosing && own === "owner" && ranks.map(give),
-    ban && has === "writer" && html`<${Row} icon="clock" text="Restrict from posting" run=${() => onAsk("restrict")} />`,
-    user !== model.me && (own === "owner" || !manages(has)) && html`<${Row} icon="exit" text="Remove from ${title}" bad run=${() => onAsk("remove")} />`,
+    ban && has === "writer" && html`<${Row} icon="clock" text=${t("people.restrict")} run=${() => onAsk("restrict")} />`,
+    user !== model.me && (own === "owner" || !manages(has)) &&
+      html`<${Row} icon="exit" text=${t("people.removeFrom", { title })} bad run=${() => onAsk("remove")} />`,
     ban,
   ];
 }

@@ -1,7 +1,8 @@
 // What a person's card and the details of a direct conversation both show.
 import { html, useEffect, useState } from "../ui/view.js";
 import { inCommon } from "../../sdk/people.js";
-import { plural, since } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
+import { clock, day, since } from "../lib/format.js";
 import { addressOf } from "../shell/links.js";
 import { Avatar } from "../ui/avatar.js";
 import { printable } from "./names.js";
@@ -12,11 +13,12 @@ const commonShown = 3;
 
 /** @param {About} about */
 function statusOf({ model, user }) {
-  if (model.people.disabled(user)) return "Account disabled";
+  if (model.people.disabled(user)) return t("people.accountDisabled");
   const state = model.presence(user);
-  if (state) return state === "on" ? "Online" : "Away";
+  if (state) return state === "on" ? t("people.online") : t("people.away");
   const { seen } = model.client.presenceOf(user);
-  return seen ? `Last seen ${since(seen)}` : "";
+  if (!seen) return "";
+  return day(seen) === day(Date.now()) ? t("people.lastSeenToday", { time: clock(seen) }) : t("people.lastSeenOn", { date: since(seen) });
 }
 
 /** @param {About & {heading?: string}} props */
@@ -28,7 +30,7 @@ export function Profile({ model, user, heading = "h3" }) {
   const about = people.about(user);
   return html`<div class="hero"><${Avatar} id=${user} name=${name} presence=${user === me ? "on" : model.presence(user)} size="xl" />
     <${heading} dir="auto" translate="no">${name}<//>
-    <p class="soft"><span class="mono" translate="no">${people.handle(user) || user}</span>${status && ` · ${status}`}</p>
+    <p class="soft"><span class="mono" dir="ltr" translate="no">${people.handle(user) || user}</span>${status && ` · ${status}`}</p>
     ${people.status(user) && html`<p class="custom-status" dir="auto">${people.status(user)}</p>`}
     ${about && html`<p dir="auto">${about}</p>`}</div>`;
 }
@@ -44,7 +46,8 @@ export function InCommon({ model, user, go }) {
   const row = ({ conv, title }, i) => html`<li key=${i}><button class="rowb" onClick=${() => go(addressOf(conv))}>
     <${Avatar} room id=${conv} size="s" /><span class="grow cut" dir="auto">${printable(title) || conv}</span></button></li>`;
   // It has the key of the first row that it reveals, which so inherits the focus.
-  const more = html`<li key=${commonShown}><button class="rowb further" onClick=${() => setAll(true)}>${plural(hidden, "more conversation")}</button></li>`;
-  return html`<div class="head"><h3>You share</h3></div>
+  const more = html`<li key=${commonShown}><button class="rowb further" onClick=${() => setAll(true)}>
+    ${t("people.moreInCommon", { count: hidden })}</button></li>`;
+  return html`<div class="head"><h3>${t("people.groupsInCommon")}</h3></div>
     <ul class="rows common">${shared.slice(0, shared.length - hidden).map(row)}${hidden > 0 && more}</ul>`;
 }

@@ -1,4 +1,6 @@
 import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
+import { listOf } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { Avatar } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
@@ -26,8 +28,12 @@ function candidates(model, text, remote, without) {
 
 const canRegister = (user) => /^[a-z\d][a-z\d._-]{1,29}$/.test(user);
 
-const consequence = (direct) =>
-  direct ? "Whoever registers the name does not see what you write before." : "This only invites: send them the invitation link, too.";
+/** Explains what happens to a username that no one has yet. @param {{invites: boolean, direct?: boolean, privately?: boolean}} options */
+function unregisteredHint({ invites, direct, privately }) {
+  if (privately) return t("people.mustSignInFirst");
+  if (!invites) return t("people.futureUserCanRead");
+  return direct ? t("people.futureUserMissesMessages") : t("people.futureUserNeedsLink");
+}
 
 // Picks users by name, id or address. Enter takes the one that is highlighted.
 export function UserPicker({ model, label, users, onChange, max = Infinity, without = [], hint, direct, privately }) {
@@ -48,8 +54,9 @@ export function UserPicker({ model, label, users, onChange, max = Infinity, with
   for (const user of remote.users) seen.add(user);
   const invites = people.invites && !privately;
   const unsure = users.filter((user) => invites && canRegister(user) && !seen.has(user) && !people.person(user).name && !strangers.includes(user));
+  const consequence = unregisteredHint({ invites, direct, privately });
   // A name that was typed but not picked must not be left out silently.
-  useLayoutEffect(() => input.current.setCustomValidity(typed && "Pick this person from the list, or clear the field."), [typed]);
+  useLayoutEffect(() => input.current.setCustomValidity(typed && t("people.pickOrClear")), [typed]);
   const type = (next) => {
     setText(next);
     pick(null);
@@ -69,7 +76,7 @@ export function UserPicker({ model, label, users, onChange, max = Infinity, with
     event.preventDefault();
   };
   const pill = (user) => html`<span key=${user}><${Avatar} id=${user} name=${people.name(user)} size="xs" /><bdi class="cut">${people.name(user)}</bdi>
-    <button type="button" aria-label="Remove ${people.name(user)}" onClick=${() => onChange(users.filter((u) => u !== user))}>
+    <button type="button" aria-label=${t("people.removeUser", { name: people.name(user) })} onClick=${() => onChange(users.filter((u) => u !== user))}>
       <${Icon} name="close" s /></button></span>`;
   const offer = (user, i) => html`<li key=${user} role="none">
     <button type="button" id="found-${i}" role="option" aria-selected=${i === at} onClick=${() => add(user)}>
@@ -78,14 +85,13 @@ export function UserPicker({ model, label, users, onChange, max = Infinity, with
     <div class="input pills">${users.map(pill)}
       <input id="people" ref=${input} dir="auto" value=${text} onInput=${(event) => type(event.target.value)} onKeyDown=${onKeyDown}
         aria-controls=${found[0] && "found"} aria-activedescendant=${found[at] && `found-${at}`}
-        placeholder="Name or user name" autocomplete="off" autocapitalize="none" spellcheck="false" autofocus /></div>
+        placeholder=${t("people.searchPlaceholder")} autocomplete="off" autocapitalize="none" spellcheck="false" autofocus /></div>
     ${strangers.length > 0 && html`<p class="error" role="alert"><${Icon} name="alert" s />
-      Nobody has signed in as ${strangers.join(", ")} yet. ${
-        privately ? "They can join once they have." : people.invites ? consequence(direct) : "Whoever gets the name can read this conversation."}</p>`}
-    ${disabled.length > 0 && html`<p class="error" role="alert"><${Icon} name="alert" s />Account disabled: ${disabled.join(", ")}</p>`}
-    ${unsure.length > 0 && html`<p class="hint" role="status">Not found: ${unsure.join(", ")}.
-      If nobody has that name yet, ${consequence(direct).replace(/^./, (first) => first.toLowerCase())}</p>`}
-    ${found.length > 0 && html`<ul class="found" id="found" role="listbox" aria-label="Suggestions">${found.map(offer)}</ul>`}
-    ${typed && !full && !found.length && !remote.waiting && html`<p class="hint" role="status">Nobody found. A user name works, too.</p>`}
-    ${(full || hint) && html`<p class="hint">${full ? `You can add up to ${max} people at once.` : hint}</p>`}</div>`;
+      <span><span>${t("people.notRegistered", { names: listOf(strangers) })}</span> <span>${consequence}</span></span></p>`}
+    ${disabled.length > 0 && html`<p class="error" role="alert"><${Icon} name="alert" s />${t("people.disabledUsers", { names: listOf(disabled) })}</p>`}
+    ${unsure.length > 0 && html`<p class="hint" role="status">
+      <span>${t("people.notFound", { names: listOf(unsure) })}</span> <span>${consequence}</span></p>`}
+    ${found.length > 0 && html`<ul class="found" id="found" role="listbox" aria-label=${t("people.suggestions")}>${found.map(offer)}</ul>`}
+    ${typed && !full && !found.length && !remote.waiting && html`<p class="hint" role="status">${t("people.noMatches")}</p>`}
+    ${(full || hint) && html`<p class="hint">${full ? t("people.selectionLimit", { count: max }) : hint}</p>`}</div>`;
 }

@@ -68,5 +68,5 @@ export function Person({ people, user, presence }) {
   const handle = people.handle(user);
   const name = handle ? label.replace(` (${handle})`, "") : label;
   return html`<${Avatar} id=${user} name=${name} size="s" presence=${presence} />
-    <span class="cut" dir="auto" translate="no">${name}</span><small class="soft cut" translate="no">${handle}</small>`;
+    <span class="cut" dir="auto" translate="no">${name}</span><small class="soft cut" dir="ltr" translate="no">${handle}</small>`;
 }

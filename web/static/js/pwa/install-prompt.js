@@ -1,5 +1,6 @@
 // The page as an app: it is kept for times without a network, and from the second day on a card offers to install it.
 import { html, useEffect, useState } from "../ui/view.js";
+import { rich, t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { workers } from "../notifications/push.js";
 import { IconButton } from "../ui/icon-button.js";
@@ -56,8 +57,8 @@ export function InstallPrompt() {
     event.prompt();
   };
   const how = event
-    ? html`<b>chatnode as an app</b><p>With a window and an icon of its own.</p><button class="btn s" onClick=${install}>Install</button>`
-    : html`<b>chatnode on your Home Screen</b><p>Press <b>Share</b>, then <b>Add to Home Screen</b>.</p>`;
+    ? html`<b>${t("pwa.installTitle")}</b><p>${t("pwa.installBenefit")}</p><button class="btn s" onClick=${install}>${t("pwa.install")}</button>`
+    : html`<b>${t("pwa.homeScreenTitle")}</b><p>${rich("pwa.homeScreenSteps", { b: (text) => html`<b>${text}</b>` })}</p>`;
   return html`<div class="tip install" role="note"><${Icon} name=${event ? "laptop" : "phone"} /><div class="grow">${how}</div>
-    <${IconButton} icon="close" label="Close" s onClick=${close} /></div>`;
+    <${IconButton} icon="close" label=${t("common.close")} s onClick=${close} /></div>`;
 }
