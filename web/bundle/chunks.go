@@ -15,12 +15,15 @@ var chunks = map[string][]string{
 	// Frequently used components, which are downloaded as soon as the page is idle.
 	"js/lazy/everyday.js": {
 		"composer/attached-urls.js", "composer/autocomplete.js", "composer/draft-context.js", "composer/formatting.js", "composer/hints.js",
-		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/status-line.js", "drafts/sync.js",
-		"list/first-steps.js", "list/mention-list.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js",
-		"messages/copy-button.js", "messages/webhook-author.js",
-		"notifications/conversation-menu.js", "search/quick-switcher.js", "state/device-sync.js", "ui/menu.js",
+		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/history-button.js",
+		"conversation/jump-buttons.js", "conversation/status-line.js", "conversation/timeline-keys.js", "conversation/unknown-user-notice.js",
+		"drafts/sync.js", "list/first-steps.js", "list/list-keys.js", "list/mention-list.js",
+		"messages/copy-button.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js", "messages/webhook-author.js",
+		"notifications/conversation-menu.js", "search/quick-switcher.js", "shell/background.js", "state/device-sync.js", "ui/menu.js",
 	},
 	"js/lazy/sharing.js": {"messages/delete-dialog.js", "messages/forward.js", "messages/link-preview.js", "messages/reactions.js"},
+	// What ui/lazy.js loads together with every component.
+	"js/lazy/icons.js": {"i18n/error-messages.js", "ui/extra-icons.js"},
 	// Panels, dialogs and settings.
 	"js/lazy/index.js": {
 		"attachments/optional.js", "conversation/thread-panel.js", "details/details-panel.js", "details/history-panel.js",
@@ -31,13 +34,13 @@ var chunks = map[string][]string{
 	"js/lazy/attach.js":        {"composer/attach-url-dialog.js"},
 	"js/lazy/files/index.js":   {"attachments/index.js"},
 	"js/lazy/files/later.js":   {"attachments/gallery.js", "attachments/picture-editor.js", "attachments/prepare.js", "attachments/viewer.js"},
-	"js/lazy/icons.js":         {"ui/extra-icons.js"},
 	"js/lazy/install.js":       {"pwa/install-prompt.js"},
 	"js/lazy/moderation.js":    {"moderation/dialogs.js"},
 	"js/lazy/notifier.js":      {"notifications/notifier.js"},
 	"js/lazy/person.js":        {"people/profile-card.js"},
 	"js/lazy/private/index.js": {"encryption/index.js"},
 	"js/lazy/signin.js":        {"auth/sign-in.js", "auth/ticket.js", "invitations/join-dialog.js"},
+	"js/lazy/system-text.js":   {"messages/system-text.js"},
 }
 
 // chunkOf returns the name of the output file that contains a dynamically imported module.

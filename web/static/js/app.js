@@ -6,19 +6,21 @@ import { Attachments } from "./attachments/attachment-list.js";
 import { Conversation } from "./conversation/conversation.js";
 import { forgetDrafts } from "./drafts/draft.js";
 import { Encryption } from "./encryption/loader.js";
-import { clock, count } from "./lib/format.js";
+import { errorText } from "./i18n/error-text.js";
+import { rich, t } from "./i18n/translate.js";
+import { clock } from "./lib/format.js";
 import { useChanges } from "./lib/observable.js";
 import { scoped } from "./lib/storage.js";
 import { postToTabs } from "./lib/tabs.js";
 import "./lib/user-activity.js";
 import { FirstSteps, ConversationList } from "./list/conversation-list.js";
+import { SystemText } from "./messages/system-messages.js";
 import { endPush, followPush } from "./notifications/push.js";
 import { ProfileCards } from "./people/profile-cards.js";
 import { showBadge } from "./pwa/installable.js";
 import "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
 import { addressOf, resumeLink, takeLink } from "./shell/links.js";
-import { Shortcuts } from "./shell/shortcuts.js";
 import { Model } from "./state/model.js";
 import { Avatar } from "./ui/avatar.js";
 import { lazy, preloadAll, preloadWhenIdle } from "./ui/lazy.js";
@@ -27,6 +29,7 @@ const storage = new BrowserStorage();
 const memory = new MemoryStorage(); // where the browser stores nothing
 const nodes = new Nodes(location.origin);
 
+const Background = lazy(() => import("./shell/background.js"), "Background", "idle");
 const SignIn = lazy(() => import("./auth/sign-in.js"), "SignIn");
 const JoinDialog = lazy(() => import("./invitations/join-dialog.js"), "JoinDialog");
 const Restored = lazy(() => import("./shell/restored.js"), "Restored");
@@ -103,38 +106,33 @@ function Chat({ model, onSignOut }) {
 
   const title = room ? model.title(room) : "chatnode";
   useEffect(() => {
-    document.title = model.unread ? `(${count(model.unread)}) ${title}` : title;
+    document.title = model.unread ? t("app.titleWithUnread", { unread: model.unread, title }) : title;
   });
   // Until the list has come, the number that a push has set is the newer one.
   useEffect(() => void (model.loaded && showBadge(model.unread)), [model.loaded, model.unread]);
   const shared = { model, room, place, at, go, tell };
-  const shortcuts = html`<${Shortcuts} ...${shared} />`;
+  const background = html`<${Background} ...${shared} />`;
   if (place.settings)
-    return html`${shortcuts}<${Settings} model=${model} at=${place.page} go=${go} onSignOut=${onSignOut} onClose=${() => go("/")} />`;
+    return html`${background}<${Settings} model=${model} at=${place.page} go=${go} onSignOut=${onSignOut} onClose=${() => go("/")} />`;
 
   const panel = room && !room.row.deleted && panels[place.panel];
-  const closePanel = () => go(addressOf(room.id));
-  const onKeyDown = (event) => {
-    if (event.key !== "Escape" || event.defaultPrevented || event.target.closest("dialog")) return;
-    if (panel) closePanel();
-    document.querySelector(".composer")?.querySelector("textarea")?.focus();
-  };
   const dialog = dialogs[over] ?? (room && roomDialogs[over]);
-  return html`${shortcuts}<main class="app ${room ? "inside" : ""} ${panel ? "beside" : ""}" onKeyDown=${onKeyDown}><h1 class="sr">${title}</h1>
+  return html`${background}<main class="app ${room ? "inside" : ""} ${panel ? "beside" : ""}"><h1 class="sr">${title}</h1>
     <${ConversationList} open=${room} ...${shared} />
     <${room ? Conversation : NoConversation} key=${room && room.id + room.turn} ...${shared} />
-    ${panel && html`<${panel} key="panel ${room.id} ${room.turn} ${place.of}" ...${shared} onClose=${closePanel} />`}
+    ${panel && html`<${panel} key="panel ${room.id} ${room.turn} ${place.of}" ...${shared} onClose=${() => go(addressOf(room.id))} />`}
     ${model.files && html`<${Attachments} part="Overlay" ...${shared} />`}
     ${dialog && html`<${dialog} ...${shared} onClose=${() => setOver(null)} />`}
     <${ProfileCards} ...${shared} /></main>`;
 }
 
 function NoConversation({ model, tell }) {
+  const keys = html`<span dir="ltr"><kbd>${keyName("Ctrl")}</kbd> <kbd>K</kbd></span>`;
   const advice =
     model.list().length > 0 || !model.loaded
-      ? html`<h2>Pick a conversation</h2><p><kbd>${keyName("Ctrl")}</kbd> <kbd>K</kbd> goes to one by its name.</p>`
-      : html`<h2>Write your first message</h2><${FirstSteps} model=${model} tell=${tell} />`;
-  return html`<section class="talk none" aria-label="No conversation">
+      ? html`<h2>${t("app.selectConversation")}</h2><p>${rich("app.searchHint", { keys })}</p>`
+      : html`<h2>${t("app.startConversation")}</h2><${FirstSteps} model=${model} tell=${tell} />`;
+  return html`<section class="talk none" aria-label=${t("app.noConversation")}>
     <div class="void"><${Avatar} room id=${location.host} size="xl" />${advice}</div></section>`;
 }
 
@@ -146,7 +144,7 @@ async function arrive(link) {
     const { signInWithTicket } = await import("./auth/ticket.js");
     return { session: await signInWithTicket(nodes, link.value, storage) };
   } catch (error) {
-    return { session: await saved(), reason: error.message };
+    return { session: await saved(), reason: errorText(error) };
   }
 }
 
@@ -161,7 +159,7 @@ function App({ taken }) {
     setLink(null);
   };
   const start = async (session, left = link) => {
-    const next = await begin(session, () => end({ keep: false, why: "You have signed out." }));
+    const next = await begin(session, () => end({ keep: false, why: t("app.signedOut") }));
     setReason(null);
     if (left?.kind !== "join") dropLink();
     if (left?.kind === "ticket") resumeLink();
@@ -198,7 +196,7 @@ function App({ taken }) {
   const ended = model?.status.now === "unauthenticated";
   useEffect(() => {
     if (!ended) return;
-    end({ keep: true, why: "Your sign-in has ended. Sign in to go on; nothing you wrote is lost." });
+    end({ keep: true, why: t("app.sessionExpired") });
   }, [ended]);
 
   if (model === undefined || ended) return null;
@@ -209,5 +207,7 @@ function App({ taken }) {
     ${link && html`<${JoinDialog} model=${model} nodes=${nodes} link=${link} onClose=${dropLink} />`}`;
 }
 
-if (isPrivate(placeOf(here()).conv)) Encryption.load().catch(() => {}); // its first use asks again
+// These download while the page connects, so that they do not delay the first conversation. After a failure, their first use retries.
+SystemText.load().catch(() => {});
+if (isPrivate(placeOf(here()).conv)) Encryption.load().catch(() => {});
 render(html`<${App} taken=${takeLink()} />`, document.body);

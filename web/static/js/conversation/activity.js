@@ -1,7 +1,7 @@
 // Background work for the open conversation. None of it is visible, so it is not part of the first page load.
 import { html, useEffect, useState } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
-import { count } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { isMessage } from "../messages/entries.js";
 import { inOneLine } from "../messages/markdown.js";
 import { trackReading } from "./read-tracking.js";
@@ -33,7 +33,9 @@ function LiveAnnouncer({ model, room }) {
       timer = 0;
       const [first] = waiting;
       if (!first) return;
-      const text = waiting.length > 1 ? `${count(waiting.length)} new messages` : `${model.people.name(first.sender)}: ${inOneLine(first)}`;
+      const text = waiting.length > 1
+        ? t("conversation.announceCount", { count: waiting.length })
+        : t("list.preview", { name: model.people.name(first.sender), text: inOneLine(first) });
       say(html`<span key=${turn++}>${text}</span>`); // only a new node is read out when the text is the same
       announced = first.seq;
       waiting = [];

@@ -2,8 +2,9 @@ import { html, useEffect, useState } from "../ui/view.js";
 import { restrictionOf } from "../../sdk/moderation.js";
 import { JoinBar } from "../channels/join-bar.js";
 import { UnsentDraft } from "../drafts/unsent.js";
-import { failures } from "../messages/use-messages.js";
-import { deadline } from "../moderation/deadline.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
+import { dateAndTime } from "../lib/date-time.js";
 
 /** @import { Model } from "../state/model.js" */
 /** @import { Room } from "../state/room.js" */
@@ -18,13 +19,15 @@ const recheckMax = 864e5; // ms; browsers fire a timer of more than 24 days imme
 export function ClosedNotice({ model, room, onFailure }) {
   const { info, row, draft } = room;
   const restriction = useRestriction(model, room);
-  const unblock = () => room.set({ blocked: false }).catch((error) => onFailure(error.message));
+  const unblock = () => room.set({ blocked: false }).catch((error) => onFailure(errorText(error)));
   if (row.blocked) {
-    return html`<p class="closed">You have blocked <bdi>${model.title(room)}</bdi>. <button class="btn s" onClick=${unblock}>Unblock</button></p>`;
+    return html`<p class="closed">${t("conversation.blocked", { name: model.title(room) })}${" "}
+      <button class="btn s" onClick=${unblock}>${t("conversation.unblock")}</button></p>`;
   }
   const outside = row.role ? row.role === "none" : info?.non_member;
   const mayJoin = info?.listed && outside && !row.deleted && !restriction?.banned;
-  const notice = html`<p class="closed">${whyClosed(room, restriction)}${restriction?.reason && html`<br />Reason: <bdi>${restriction.reason}</bdi>`}</p>`;
+  const reason = restriction?.reason && html`<br /><span>${t("conversation.restrictionReason", { reason: restriction.reason })}</span>`;
+  const notice = html`<p class="closed"><span>${whyClosed(room, restriction)}</span>${reason}</p>`;
   return html`${mayJoin ? html`<${JoinBar} model=${model} room=${room} />` : notice}<${UnsentDraft} draft=${draft} />`;
 }
 
@@ -56,11 +59,12 @@ function useRestriction(model, room) {
 
 /** @param {Room} room @param {import("../../sdk/moderation.js").Restriction} [restriction] */
 function whyClosed({ history, row, info, ended, writable }, restriction) {
-  if (restriction?.banned) return "You are banned from this conversation.";
-  if (history?.state === "broken") return "Writing is paused here until you have looked at the history.";
-  if (writable) return "Only admins can post here.";
-  if (row.deleted) return "This conversation was deleted.";
-  if (ended === "not_found" && !row.head) return "There is no such conversation, or you are not in it.";
-  if (!ended && info?.restricted_until) return `An admin has restricted you from posting until ${deadline(info.restricted_until)}.`;
-  return failures[ended]?.[0] ?? "You can only read here.";
+  if (restriction?.banned) return t("conversation.banned");
+  if (history?.state === "broken") return t("conversation.pausedByMismatch");
+  if (writable) return t("conversation.adminsOnly");
+  if (row.deleted) return t("conversation.deleted");
+  if (ended === "not_found") return row.head ? t("messages.notMember") : t("conversation.notFound");
+  if (ended === "conflict") return t("conversation.serverRestored");
+  if (!ended && info?.restricted_until) return t("conversation.restricted", { date: dateAndTime(info.restricted_until) });
+  return t("conversation.readOnly");
 }

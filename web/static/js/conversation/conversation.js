@@ -5,13 +5,13 @@ import { loadFiles } from "../attachments/attachment-list.js";
 import { filesOf } from "../attachments/describe.js";
 import { Composer } from "../composer/composer.js";
 import { Encryption } from "../encryption/loader.js";
-import { count } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { Skeleton } from "../list/conversation-list.js";
 import { isErased, isMessage } from "../messages/entries.js";
+import { isSystemMessage, SystemText } from "../messages/system-messages.js";
 import { useMessages } from "../messages/use-messages.js";
 import { addressOf } from "../shell/links.js";
-import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
 import { Header } from "./header.js";
 import { Timeline } from "./timeline.js";
@@ -19,7 +19,9 @@ import { Timeline } from "./timeline.js";
 const Activity = lazy(() => import("./activity.js"), "Activity", "idle");
 const ClosedNotice = lazy(() => import("./closed-notice.js"), "ClosedNotice", "idle");
 const EmptyState = lazy(() => import("./empty-state.js"), "EmptyState", "idle");
+const JumpButton = lazy(() => import("./jump-buttons.js"), null, "idle");
 const StatusLine = lazy(() => import("./status-line.js"), "StatusLine", "idle");
+const UnknownUserNotice = lazy(() => import("./unknown-user-notice.js"), "UnknownUserNotice", "idle");
 
 const noticesMax = 3; // that leave room for the text of an empty conversation
 
@@ -31,9 +33,10 @@ export function Conversation({ model, room, go, tell, place, at }) {
 
   useLayoutEffect(() => {
     const opening = place.seq ? room.open().then(() => room.log.show(place.seq)) : room.open();
-    // Pictures have their boxes from the first frame on, so that nothing jumps.
+    // Pictures and system messages have their size from the first frame on, so that nothing jumps.
     const withFiles = () => !model.files && room.log.entries.flatMap(filesOf).some(({ file }) => file) && loadFiles(model);
-    opening.catch((error) => (room.ended = error.code)).then(withFiles).then(() => setOpened(true));
+    const withSystemText = () => room.log.entries.some(isSystemMessage) && SystemText.load().catch(() => {});
+    opening.catch((error) => (room.ended = error.code)).then(withFiles).then(withSystemText).then(() => setOpened(true));
     return () => room.close();
   }, [room]);
   useEffect(() => {
@@ -56,7 +59,6 @@ export function Conversation({ model, room, go, tell, place, at }) {
   useEffect(() => {
     if (broken && place.panel !== "history") go(`${address}/history`);
   }, [broken]);
-  const stranger = room.direct && !room.private && model.people.unknown(room.other) && !room.log.entries.some((e) => e.sender === room.other);
   // Links, hits and quotes of a thread-only answer open its thread.
   const elsewhere = async (seq) => {
     const [entry] = (await model.client.history(room.id, { after: seq - 1, limit: 1 }).catch(() => {}))?.entries ?? [];
@@ -67,20 +69,19 @@ export function Conversation({ model, room, go, tell, place, at }) {
   };
   const { threads, answer } = room.row;
   const locked = room.private && model.privacy?.locked;
-  const timeline = { ...messages, elsewhere, label: `Messages in ${title}`, start: place.seq ? { seq: place.seq } : room.start };
+  const timeline = { ...messages, elsewhere, label: t("conversation.messagesIn", { title }), start: place.seq ? { seq: place.seq } : room.start };
   return html`<section class="talk" aria-label=${title}>
     <${Header} model=${model} room=${room} title=${title} open=${place.panel} panel=${panel} onBack=${() => go("/")} />
     <div class="stage">
       ${locked ? html`<${Encryption} part="Locked" model=${model} />` : !opened && html`<${Skeleton} />`}
       ${opened && !locked && !room.gone && html`<${Stage} model=${model} room=${room} at=${at} tell=${tell} timeline=${timeline} />`}
-      ${threads > 0 && !locked && place.panel !== "thread" && !room.unreadFrom?.far && html`<div class="jumpup">
-        <button onClick=${() => go(`${address}/thread/${answer}`)}><${Icon} name="thread" s />New answers</button></div>`}
+      ${threads > 0 && !locked && place.panel !== "thread" && !room.unreadFrom?.far &&
+        html`<${JumpButton} part="JumpToReplies" onClick=${() => go(`${address}/thread/${answer}`)} />`}
     </div>
     <${Activity} model=${model} room=${room} at=${at} />
     ${room.private && !locked && html`<${Encryption} part="ConversationBanners" model=${model} room=${room} />`}
     <div class="now" role="status"><${StatusLine} model=${model} room=${room} /></div>
-    ${stranger && html`<p class="closed">Nobody has signed in as ${room.other} yet. Is the name right?
-      ${model.people.invited(room.other) && "Whoever registers it does not see what you write before."}</p>`}
+    ${room.direct && !room.private && model.people.unknown(room.other) && html`<${UnknownUserNotice} model=${model} room=${room} />`}
     ${!locked && !model.privacy?.statusOf(room)?.outside && html`<${Foot} model=${model} room=${room} opened=${opened} at=${at} onFailure=${setFailure} />`}
     ${over}
   </section>`;
@@ -94,21 +95,14 @@ function Stage({ model, room, at, tell, timeline }) {
     log.reading = left;
     setSeen(left && (seen ?? log.newest.entries.at(-1)));
   };
-  const fresh = seen && log.countAfter(seen);
   const empty = log.newest?.first && !room.last && !room.ended && log.entries.length <= noticesMax;
-  const down = html`<button class="jump" onClick=${() => at.current.newest()} aria-label="Go to the newest message" title="Newest (End)">
-    ${fresh > 0 && html`<span class="badge">${count(fresh)}</span>`}<${Icon} name="down" /></button>`;
   return [
     log.shown && html`<${Timeline} log=${log} pending=${pending} ...${timeline} home=${unreadFrom?.seq} at=${at} onMoved=${moved} />`,
     empty && html`<${EmptyState} model=${model} room=${room} tell=${tell} />`,
-    unreadFrom?.far && html`<${JumpUp} room=${room} at=${at} />`,
-    seen && down,
+    unreadFrom?.far && html`<${JumpButton} part="JumpToUnread" room=${room} at=${at} />`,
+    seen && html`<${JumpButton} part="JumpToLatest" newCount=${log.countAfter(seen)} onClick=${() => at.current.newest()} />`,
   ];
 }
-
-const JumpUp = ({ room, at }) => html`<div class="jumpup">
-  <button onClick=${() => at.current.go(room.unreadFrom.seq, true)}><${Icon} name="up" s />${count(room.unreadFrom.count)} new</button>
-  <button aria-label="Mark all as read" title="Mark all as read" onClick=${() => room.readAll()}><${Icon} name="check" s /></button></div>`;
 
 // The box to write in, or why there is none.
 function Foot({ model, room, opened, at, onFailure }) {
@@ -126,5 +120,6 @@ function Foot({ model, room, opened, at, onFailure }) {
     if (room.lively && last && !structureOf(last).forward) draft.change(last);
   };
   return html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} draft=${draft}
-    label="Message to ${title}" placeholder=${room.private ? "Private message" : "Message"} onSend=${send} box=${box} onEditLast=${editLast} />`;
+    label=${t("conversation.messageTo", { title })} placeholder=${room.private ? t("messages.encrypted") : t("conversation.placeholder")}
+    onSend=${send} box=${box} onEditLast=${editLast} />`;
 }

@@ -1,5 +1,6 @@
 import { html } from "../ui/view.js";
 import { mayInvite } from "../details/roles.js";
+import { t } from "../i18n/translate.js";
 import { RoomAvatar } from "../list/conversation-row.js";
 
 /**
@@ -10,9 +11,10 @@ export function EmptyState({ model, room, tell }) {
   const button = (text, onClick) => html`<button class="btn" onClick=${onClick}>${text}</button>`;
   const greets = room.direct && !room.saved && room.writable && !room.row.blocked;
   return html`<div class="void begin"><${RoomAvatar} model=${model} room=${room} size="xl" />
-    <p>${room.row.msg_no > 0 ? "Earlier messages are not shown here." : "Nobody has written here yet."}</p>
+    <p>${room.row.msg_no > 0 ? t("conversation.earlierHidden") : t("conversation.empty")}</p>
     <p>
-      ${greets && button("👋 Say hello", () => room.send({ text: "👋" }))}
-      ${mayInvite(room) && [button("Add people", () => tell("add")), " ", !room.private && button("Invite link", () => tell("invite"))]}
+      ${greets && button(t("conversation.sayHello"), () => room.send({ text: "👋" }))}
+      ${mayInvite(room) && [button(t("conversation.addPeople"), () => tell("add")), " ",
+        !room.private && button(t("conversation.inviteLink"), () => tell("invite"))]}
     </p></div>`;
 }

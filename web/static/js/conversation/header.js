@@ -1,45 +1,47 @@
 // The bar above a conversation.
 import { html } from "../ui/view.js";
-import { count, plural, since } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
+import { clock, day, since } from "../lib/format.js";
 import { RoomAvatar } from "../list/conversation-row.js";
 import { keyName } from "../shell/keyboard.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
+import { lazy } from "../ui/lazy.js";
 
-const seals = { broken: "The history differs", verified: "History checked on this device" };
+const HistoryButton = lazy(() => import("./history-button.js"), "HistoryButton", "idle");
 
 export function Header({ model, room, title, open, panel, onBack }) {
   const tool = (name, icon, label, more) =>
     html`<${IconButton} icon=${icon} label=${label} aria-pressed=${open === name} onClick=${panel(name)} ...${more} />`;
   const { root, state } = room.history ?? {};
-  const broken = state === "broken"; // only then does the seal stand out
   return html`<header class="bar">
-    <${IconButton} class="tool back" icon="back" label="Back to conversations" onClick=${onBack} />
-    <button class="who" title="Details" onClick=${panel("info")}>
+    <${IconButton} class="tool back" icon="back" label=${t("conversation.back")} onClick=${onBack} />
+    <button class="who" title=${t("conversation.details")} onClick=${panel("info")}>
       <${RoomAvatar} model=${model} room=${room} size="s" />
       <span class="grow"><b class="cut" dir="auto" translate="no">${title}</b>
         <small class="soft cut">${room.private && html`<${Icon} name="lock" s />${model.privacy?.headline(room)}`}${about(model, room)}</small></span>
     </button>
-    ${model.has("search") && tool("search", "search", "Search", { hint: `${keyName("Ctrl")} F` })}
-    ${room.info?.pinned?.length > 0 && tool("pins", "pin", "Pinned messages")}
-    ${root && tool("history", broken ? "alert" : "seal", seals[state] ?? "History", { class: broken ? "tool bad" : "tool wide" })}
-    ${tool("info", "panel", "Details", { class: "tool wide" })}
+    ${model.has("search") && tool("search", "search", t("common.search"), { hint: `${keyName("Ctrl")} F` })}
+    ${room.info?.pinned?.length > 0 && tool("pins", "pin", t("conversation.pinnedMessages"))}
+    ${root && html`<${HistoryButton} state=${state} pressed=${open === "history"} onClick=${panel("history")} />`}
+    ${tool("info", "panel", t("conversation.details"), { class: "tool wide" })}
   </header>`;
 }
 
 // The line below the name.
 function about(model, room) {
-  if (room.saved) return "Only you see them";
+  if (room.saved) return t("conversation.savedHint");
   if (room.direct) {
-    if (model.people.disabled(room.other)) return "Account disabled";
+    if (model.people.disabled(room.other)) return t("people.accountDisabled");
     if (model.people.status(room.other)) return html`<bdi>${model.people.status(room.other)}</bdi>`; // the avatar shows the presence
     const state = model.presence(room.other);
-    if (state) return state === "on" ? "Online" : "Away";
+    if (state) return state === "on" ? t("people.online") : t("people.away");
     const { seen } = model.client.presenceOf(room.other);
-    return seen ? `Last seen ${since(seen)}` : model.people.handle(room.other);
+    if (!seen) return model.people.handle(room.other);
+    return day(seen) === day(Date.now()) ? t("people.lastSeenToday", { time: clock(seen) }) : t("people.lastSeenOn", { date: since(seen) });
   }
   const { member_count: members } = { ...room.info, ...room.row };
   if (!members) return "";
   const online = (room.info?.members ?? []).filter(({ user }) => user !== model.me && model.presence(user)).length;
-  return `${plural(members, "member")}${online ? `, ${count(online + 1)} online` : ""}`;
+  return online ? t("conversation.membersOnline", { count: members, online: online + 1 }) : t("common.memberCount", { count: members });
 }

@@ -1,36 +1,35 @@
 import { html } from "../ui/view.js";
-import { plural } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { shortName } from "../people/names.js";
 import { Icon } from "../ui/icons.js";
 
-const nameMax = 2; // people who are named
+// The icon and the text of each connection state. With `queues`, the number of waiting messages follows the text.
+const states = {
+  offline: { icon: "clock", text: t("connection.offlineNotice"), queues: true },
+  reconnecting: { icon: "retry", text: t("connection.reconnecting"), queues: true },
+  slow: { icon: "clock", text: t("connection.slowMode"), queues: true },
+  readonly: { icon: "lock", text: t("connection.readOnlyNotice"), queues: true },
+  back: { icon: "check", text: t("connection.backOnline") },
+  invalid: { icon: "alert", text: t("connection.rejected") },
+  unsupported_version: { icon: "alert", text: t("app.updateAvailable") },
+};
 
 function Typing({ model, users }) {
-  const names = users.map((user) => shortName(model.people.name(user)));
-  const who =
-    names.length > nameMax ? "Several people are" : `${names.join(" and ")} ${names.length > 1 ? "are" : "is"}`;
-  return html`<span class="typing"><i></i><i></i><i></i><span>${who} typing</span></span>`;
+  const [name, other] = users.map((user) => shortName(model.people.name(user)));
+  const text = users.length > 2 ? t("conversation.typingMany") : other ? t("conversation.typingTwo", { name, other }) : t("conversation.typingOne", { name });
+  return html`<span class="typing"><i></i><i></i><i></i><span>${text}</span></span>`;
 }
 
 // The content of the line between the messages and the composer: the connection state, or who is typing.
 export function StatusLine({ model, room }) {
   useChanges(model.status);
   const waiting = room.pending.filter((message) => message.state === "waiting").length;
-  const wait = waiting ? ` ${plural(waiting, "message")} ${waiting === 1 ? "waits" : "wait"} to be sent.` : "";
   const tooSoon = ({ state, error }) => state === "waiting" && error?.code === "rate_limited";
   const now = model.status.now ?? (room.slow > 0 && room.pending.some(tooSoon) ? "slow" : null);
-  const [icon, text] =
-    {
-      offline: ["clock", `Offline.${wait}`],
-      reconnecting: ["retry", `Reconnecting…${wait}`],
-      slow: ["clock", `Slow mode.${wait}`],
-      back: ["check", "Back online. Nothing was missed."],
-      readonly: ["lock", `Read only for now.${wait}`],
-      invalid: ["alert", "The server refuses this page, or takes you for somebody else."],
-      unsupported_version: ["alert", "This page is older than the server."],
-    }[now] ?? [];
-  const reload = now === "unsupported_version" && html` <button class="btn bare s" onClick=${() => location.reload()}>Reload</button>`;
-  return html`${text && html`<span class=${now}><${Icon} name=${icon} s />${text}${reload}</span>`}
-    ${!text && room.typing.length > 0 && html`<${Typing} model=${model} users=${room.typing} />`}`;
+  const { icon, text, queues } = states[now] ?? {};
+  if (!text) return room.typing.length > 0 && html`<${Typing} model=${model} users=${room.typing} />`;
+  return html`<span class=${now}><${Icon} name=${icon} s />
+    <span><span>${text}</span>${queues && waiting > 0 && html` <span>${t("connection.waitingCount", { count: waiting })}</span>`}</span>
+    ${now === "unsupported_version" && html` <button class="btn bare s" onClick=${() => location.reload()}>${t("common.reload")}</button>`}</span>`;
 }

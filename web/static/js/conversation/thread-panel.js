@@ -4,6 +4,8 @@ import { structureOf, threadOf } from "../../sdk/index.js";
 import { followThread, markThread, threadState } from "../../sdk/threads.js";
 import { Composer } from "../composer/composer.js";
 import { UnsentDraft } from "../drafts/unsent.js";
+import { errorText } from "../i18n/error-text.js";
+import { rich, t } from "../i18n/translate.js";
 import { isUserActive } from "../lib/user-activity.js";
 import { Observable, useChanges } from "../lib/observable.js";
 import { isLiving } from "../messages/entries.js";
@@ -119,11 +121,11 @@ export function ThreadPanel({ model, room, place, onClose }) {
   useEffect(() => {
     thread.open().then(
       () => setState("open"),
-      (error) => setState(error.message),
+      (error) => setState(errorText(error)),
     );
     return () => thread.close();
   }, [thread]);
-  return html`<${Panel} title="Thread" sub=${model.title(room)} onClose=${onClose}>${
+  return html`<${Panel} title=${t("thread.title")} sub=${model.title(room)} onClose=${onClose}>${
     state === "open"
       ? html`<${Answers} model=${model} room=${room} thread=${thread} />`
       : state !== "opening" && html`<p class="note bad pad" role="alert">${state}</p>`
@@ -140,7 +142,7 @@ function Answers({ model, room, thread }) {
   useEffect(() => followReading(thread, own), [thread]);
   const jump = (seq) => own.current.go(seq);
   const { over, setFailure, render, ...messages } = useMessages({ model, room, log, draft, jump, thread: thread.root, from: thread.unreadFrom });
-  const title = model.title(room);
+  const title = html`<bdi>${model.title(room)}</bdi>`;
   const threadOnly = room.threaded && !also;
   const send = (message) => {
     if (draft.edit) return room.saveEdit(draft, message);
@@ -151,24 +153,24 @@ function Answers({ model, room, thread }) {
   const withNote = (item, before, after) => [
     ...render(item, before, after),
     room.threaded && item.target > 0 && !item.only && isLiving(item) &&
-      html`<li class="system" key="also ${item.id}">Also sent to <bdi>${title}</bdi></li>`,
+      html`<li class="system" key="also ${item.id}">${rich("thread.alsoSent", { title })}</li>`,
   ];
   const pending = useMemo(
     () => room.pending.filter((message) => thread.has(message) && !log.newest?.entries.some(({ id }) => id === message.id)),
     [room.pending, log.version],
   );
   const writable = room.mayPost && !room.row.blocked && !(room.private && model.privacy?.locked);
-  const follow = () => thread.follow(!thread.following).catch((error) => setFailure(error.message));
+  const follow = () => thread.follow(!thread.following).catch((error) => setFailure(errorText(error)));
   return html`
-    <div class="stage"><${Timeline} log=${log} pending=${pending} ...${messages} render=${withNote} label="Thread" start=${thread.start}
-      at=${own} onMoved=${(spot) => (log.reading = spot)} /></div>
+    <div class="stage"><${Timeline} log=${log} pending=${pending} ...${messages} render=${withNote} label=${t("thread.title")}
+      start=${thread.start} at=${own} onMoved=${(spot) => (log.reading = spot)} /></div>
     ${writable && html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} log=${log} draft=${draft}
-      label="Reply in thread" placeholder="Reply in thread" onSend=${send} box=${box} threadOnly=${threadOnly} />`}
+      label=${t("messages.replyInThread")} placeholder=${t("messages.replyInThread")} onSend=${send} box=${box} threadOnly=${threadOnly} />`}
     ${!writable && html`<${UnsentDraft} draft=${draft} />`}
     ${room.threaded && room.listed && html`<div class="also">
       ${writable && html`<label><input type="checkbox" checked=${also} onChange=${({ target }) => setAlso(target.checked)} />
-        <span class="cut">Also send to <bdi>${title}</bdi></span></label>`}
-      <button class="btn bare s" title=${thread.following ? "You hear of new answers" : "Hear of new answers"} onClick=${follow}>
-        ${thread.following ? "Following" : "Follow"}</button></div>`}
+        <span class="cut">${rich("thread.alsoSend", { title })}</span></label>`}
+      <button class="btn bare s" title=${thread.following ? t("thread.unfollowHint") : t("thread.followHint")} onClick=${follow}>
+        ${thread.following ? t("thread.following") : t("thread.follow")}</button></div>`}
     ${over}`;
 }

@@ -2,6 +2,9 @@
 // the conversation; the place where the reader looks never moves unless the reader moves it.
 import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { indexOf } from "../state/message-log.js";
+import { lazy } from "../ui/lazy.js";
+
+const TimelineKeys = lazy(() => import("./timeline-keys.js"), "TimelineKeys", "idle");
 
 const page = 48; // messages that are added at once: a frame has time for no more
 const above = 40; // messages above the place where it begins
@@ -11,7 +14,6 @@ const near = 1200; // pixels before an edge at which the next page is added
 const bottomSlack = 48; // this near to the newest counts as being there
 const litFor = 1800; // ms
 const retriesMax = 60; // frames in which a scroll position is set again
-const pressable = "a, button";
 
 // Entries from one number to another; `to` is null up to the newest.
 const around = (entries, index) => {
@@ -171,23 +173,11 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
     fill();
   };
 
+  const content = [log.version, span, pending, version];
   useLayoutEffect(() => {
     place();
     fill();
-    // The log is one stop of the Tab key. What can be pressed in a message is reached from there.
-    for (const button of column.current.querySelectorAll(
-      `:scope > :not(:focus-within) :is(${pressable}):not([tabindex])`,
-    ))
-      button.tabIndex = -1;
-  }, [log.version, span, pending, version]);
-  const reach = ({ type, target, relatedTarget }) => {
-    const row = target.closest("[data-key]");
-    if (!row || row.contains(relatedTarget)) return;
-    for (const button of row.querySelectorAll(pressable)) {
-      if (type === "focusin") button.removeAttribute("tabindex");
-      else button.tabIndex = -1;
-    }
-  };
+  }, content);
   const again = useRef();
   again.current = () => (scroller.current && !target.current && slipped() && !pinned.current ? hold() : place());
   useLayoutEffect(() => {
@@ -219,24 +209,6 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
     scroller,
   };
 
-  const onKeyDown = (event) => {
-    if (event.key === "End" || (event.key === "Home" && home)) {
-      event.preventDefault();
-      if (event.key === "End") at.current.newest();
-      else at.current.go(home, true);
-      return;
-    }
-    const row = event.target.closest("[data-key]");
-    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
-    if (!step || event.altKey || (event.target !== scroller.current && event.target !== row)) return;
-    const all = [...rows()].filter((r) => r.tabIndex === -1 && r.hasAttribute("tabindex"));
-    const next = row ? all[all.indexOf(row) + step] : all.at(-1);
-    if (!next) return;
-    event.preventDefault();
-    next.focus({ preventScroll: true });
-    next.scrollIntoView({ block: "nearest" });
-  };
-
   // What did not change is handed back as the same element, and skipped: a page costs its own
   // messages only.
   const made = useRef(new Map());
@@ -251,8 +223,7 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
   });
   made.current = kept;
 
-  return html`<div class="log" ref=${scroller} onScroll=${moved} onKeyDown=${onKeyDown} onFocusIn=${reach} onFocusOut=${reach}
-    role="log" aria-live="off" aria-label=${label} tabindex="0">
-    <ol class="col" ref=${column}>${items}</ol>
+  return html`<div class="log" ref=${scroller} onScroll=${moved} role="log" aria-live="off" aria-label=${label} tabindex="0">
+    <ol class="col" ref=${column}>${items}</ol><${TimelineKeys} scroller=${scroller} at=${at} home=${home} content=${content} />
   </div>`;
 }

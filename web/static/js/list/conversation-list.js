@@ -1,6 +1,7 @@
 // The conversations of the user.
 import { html, useRef, useState } from "../ui/view.js";
 import { Encryption } from "../encryption/loader.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { Install } from "../pwa/installable.js";
 import { keyName } from "../shell/keyboard.js";
@@ -11,6 +12,7 @@ import { lazy } from "../ui/lazy.js";
 import { ConversationRow } from "./conversation-row.js";
 
 export const FirstSteps = lazy(() => import("./first-steps.js"), "FirstSteps", "idle");
+const ListKeys = lazy(() => import("./list-keys.js"), "ListKeys", "idle");
 const MentionList = lazy(() => import("./mention-list.js"), "MentionList", "idle");
 const QuickSwitcher = lazy(() => import("../search/quick-switcher.js"), "QuickSwitcher", "idle");
 
@@ -19,16 +21,19 @@ const rowsMore = 60;
 const holdAfterMove = 2000; // ms
 const holdAfterLeave = 1000; // ms
 const filters = {
-  all: ["All", () => true],
-  unread: ["Unread", (row) => row.unread > 0 || row.threads || row.marked_unread],
-  mentions: ["Mentions", () => false], // messages in place of conversations
-  archived: ["Archived", ({ archived }) => archived],
+  all: [t("list.filterAll"), () => true],
+  unread: [t("list.filterUnread"), (row) => row.unread > 0 || row.threads || row.marked_unread],
+  mentions: [t("list.filterMentions"), () => false], // messages in place of conversations
+  archived: [t("list.filterArchived"), ({ archived }) => archived],
 };
 
-const nothing = { all: "All your conversations are archived.", unread: "You have read everything.", archived: "Nothing is archived." };
-const unstored = html`<p class="note">This browser stores nothing for this site. A reload signs you out and deletes what is not sent.</p>`;
-
-const says = { offline: "Offline", reconnecting: "Reconnecting…", readonly: "Read only for now", invalid: "Not connected" };
+const emptyTexts = { all: t("list.allArchived"), unread: t("list.noUnread"), archived: t("list.noArchived") };
+const statusTexts = {
+  offline: t("connection.offline"),
+  reconnecting: t("connection.reconnecting"),
+  readonly: t("connection.readOnly"),
+  invalid: t("connection.disconnected"),
+};
 
 export function ConversationList({ model, open, go, tell }) {
   useChanges(model, model.people, model.status);
@@ -53,51 +58,41 @@ export function ConversationList({ model, open, go, tell }) {
     setQuery("");
     go(address);
   };
-  const onKeyDown = (event) => {
-    const finding = event.target.matches(".seek input");
-    const all = [...area.current.querySelectorAll(".conv, .finder button")];
-    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (event.key === "Enter" && finding && query.trim()) all[0]?.click();
-    else if (event.key === "Escape" && query) setQuery("");
-    else if (step && !event.altKey) (all[all.indexOf(document.activeElement) + step] ?? event.target).focus();
-    else return;
-    event.preventDefault();
-  };
   const filter = (name) => html`<button aria-pressed=${only === name} onClick=${() => setOnly(name)}>${filters[name][0]}</button>`;
   const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${pick} />`;
   const content = () => {
     if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} open=${open} go=${pick} />`;
     if (only === "mentions") return html`<${MentionList} model=${model} go=${pick} />`;
     if (rooms.length) return html`<ul class="scroll" role="list" onScroll=${more}>${rooms.slice(0, shown).map(row)}</ul>`;
-    if (all.length) return html`<div class="void"><p>${nothing[only]}</p></div>`;
+    if (all.length) return html`<div class="void"><p>${emptyTexts[only]}</p></div>`;
     if (!model.loaded) return html`<${Skeleton} />`;
-    return html`<div class="void"><h2>No conversations yet</h2><div class="slim"><${FirstSteps} model=${model} tell=${tell} /></div></div>`;
+    return html`<div class="void"><h2>${t("list.empty")}</h2><div class="slim"><${FirstSteps} model=${model} tell=${tell} /></div></div>`;
   };
 
-  return html`<nav class="list" aria-label="Conversations" ref=${area} onKeyDown=${onKeyDown}
+  return html`<nav class="list" aria-label=${t("list.label")} ref=${area}
     onPointerMove=${aim} onPointerDown=${aim} onFocusIn=${aim} onPointerLeave=${() => model.hold(holdAfterLeave)}>
-    <${Bar} model=${model} tell=${tell} />
+    <${Bar} model=${model} tell=${tell} /><${ListKeys} list=${area} query=${query} setQuery=${setQuery} />
     <div class="top">
       <label class="seek"><${Icon} name="search" s />
-        <input type="search" placeholder=${model.has("search") ? "Search or go to" : "Go to"} aria-label="Search or go to a conversation"
+        <input type="search" placeholder=${t("common.search")} aria-label=${t("list.searchLabel")}
           value=${query} onInput=${(event) => setQuery(event.target.value)} />
-        <kbd>${keyName("Ctrl")} K</kbd></label>
-      <div class="seg" role="group" aria-label="Show">${offered.map(filter)}</div>
-      ${!model.session.stored && unstored}
+        <kbd dir="ltr">${keyName("Ctrl")} K</kbd></label>
+      <div class="seg" role="group" aria-label=${t("list.filterLabel")}>${offered.map(filter)}</div>
+      ${!model.session.stored && html`<p class="note">${t("list.storageBlocked")}</p>`}
     </div>
     ${content()}${model.privacy?.inUse && html`<${Encryption} part="AccountBanners" model=${model} />`}<${Install} /></nav>`;
 }
 
 function Bar({ model, tell }) {
   const name = model.people.name(model.me);
-  const status = says[model.status.now];
+  const status = statusTexts[model.status.now];
   return html`<header class="bar">
-    <button class="meb" title="You and settings" onClick=${() => tell("settings")}>
-      <${Avatar} id=${model.me} name=${name} size="s" /><span class="sr">You and settings</span></button>
+    <button class="meb" title=${t("common.settings")} onClick=${() => tell("settings")}>
+      <${Avatar} id=${model.me} name=${name} size="s" /><span class="sr">${t("common.settings")}</span></button>
     <div class="grow"><h2 class="cut" dir="auto" translate="no">${name}</h2>${status && html`<p class="soft">${status}</p>`}</div>
-    ${model.has("channels") && html`<${IconButton} icon="hash" label="Browse channels" onClick=${() => tell("browse")} />`}
-    <${IconButton} icon="compose" label="New conversation" onClick=${() => tell("create")} /></header>`;
+    ${model.has("channels") && html`<${IconButton} icon="hash" label=${t("channels.browse")} onClick=${() => tell("browse")} />`}
+    <${IconButton} icon="compose" label=${t("list.newConversation")} onClick=${() => tell("create")} /></header>`;
 }
 
 export const Skeleton = () =>
-  html`<ul class="ghosts" aria-busy="true" aria-label="Loading">${Array(7).fill(html`<li><i></i><span><b></b><b></b></span></li>`)}</ul>`;
+  html`<ul class="ghosts" aria-busy="true" aria-label=${t("common.loading")}>${Array(7).fill(html`<li><i></i><span><b></b><b></b></span></li>`)}</ul>`;

@@ -2,9 +2,10 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { notifyOf } from "../../sdk/index.js";
 import { describeFiles } from "../attachments/describe.js";
-import { shortTime } from "../lib/format.js";
+import { rich, t } from "../i18n/translate.js";
+import { count, shortTime } from "../lib/format.js";
 import { inOneLine } from "../messages/markdown.js";
-import { noticeText } from "../messages/system-messages.js";
+import { isSystemMessage, SystemText } from "../messages/system-messages.js";
 import { shortName } from "../people/names.js";
 import { addressOf } from "../shell/links.js";
 import { Avatar, DeliveryStatus } from "../ui/avatar.js";
@@ -25,25 +26,30 @@ export function RoomAvatar({ model, room, size }) {
 // The line below the name: a draft, else who is typing, else the last message.
 function preview(model, room, open) {
   const { draft, typing, last, log } = room;
-  const name = (user) => (user === model.me ? "You" : model.people.name(user));
-  const short = (user) => html`<bdi translate="no">${shortName(name(user))}</bdi>`;
-  if (draft.begun && !open) return html`<span class="draft">Draft: </span>${draft.text || describeFiles([...draft.uploads, ...draft.files])}`;
-  if (typing.length) return html`<i class="typing">${short(typing[0])} is typing…</i>`;
+  const short = (user) => html`<bdi translate="no">${shortName(model.people.name(user))}</bdi>`;
+  // The text is passed in a list, which is not isolated, so that it determines the direction of the line.
+  if (draft.begun && !open) {
+    const text = [draft.text || describeFiles([...draft.uploads, ...draft.files])];
+    return rich("list.draftPreview", { text, label: (label) => html`<bdi class="draft">${label}</bdi>` });
+  }
+  if (typing.length) return html`<i class="typing">${rich("list.typing", { name: short(typing[0]) })}</i>`;
   if (last) {
-    const named = last.sender === model.me || !room.direct;
-    return [named && html`${short(last.sender)}: `, inOneLine(last)];
+    const text = [inOneLine(last)];
+    if (last.sender === model.me) return rich("list.ownPreview", { text, label: (label) => html`<bdi>${label}</bdi>` });
+    return room.direct ? text : rich("list.preview", { text, name: short(last.sender) });
   }
   if (!log.newest) return "\u00a0"; // it is being read
-  const notice = log.newest.entries.findLast((entry) => noticeText(entry, String));
-  return notice ? noticeText(notice, name) : "No messages yet";
+  const entry = log.newest.entries.findLast(isSystemMessage);
+  return entry ? html`<${SystemText} entry=${entry} model=${model} />` : t("conversation.empty");
 }
 
-const Badge = ({ unread, muted }) => html`<span class=${muted ? "badge quiet" : "badge"}>
-  <span class="sr">, </span>${unread > badgeMax ? `${badgeMax}+` : unread || ""}<span class="sr"> unread</span></span>`;
+const Badge = ({ unread, muted }) => html`<span class=${muted ? "badge quiet" : "badge"} role="img"
+  aria-label=${unread ? t("list.unreadCount", { count: unread }) : t("list.markedUnread")}>
+  ${unread > badgeMax ? `${count(badgeMax)}+` : unread > 0 && count(unread)}</span>`;
 
 export function ConversationRow({ model, room, open, go }) {
   const [menu, setMenu] = useState(null); // "row" or "notify"
-  useEffect(() => model.previews.show(room), [room]);
+  useEffect(() => model.rows.add(room), [room]);
   const address = addressOf(room.id);
   const onClick = (event) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return; // a tab of its own
@@ -63,17 +69,17 @@ export function ConversationRow({ model, room, open, go }) {
     <${RoomAvatar} model=${model} room=${room} />
     <span class="line1">
       <b class="cut" dir="auto" translate="no">${title}</b>
-      ${room.private && html`<${Icon} name="lock" s label="Private" />`}
-      ${notify === "none" && html`<${Icon} name="mute" s label="Muted" />`}
-      ${notify === "mentions" && room.row.notify === notify && html`<${Icon} name="at" s label="Only mentions" />`}
+      ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
+      ${notify === "none" && html`<${Icon} name="mute" s label=${t("list.muted")} />`}
+      ${notify === "mentions" && room.row.notify === notify && html`<${Icon} name="at" s label=${t("list.mentionsOnly")} />`}
       <time class="num">${shortTime(last?.time ?? time)}</time>
     </span>
     <span class="line2">
       ${state && (open || !room.draft.begun) && html`<${DeliveryStatus} state=${state} />`}
       <span class="cut" dir="auto">${preview(model, room, open)}</span>
-      ${mentioned && unread > 0 && html`<span class="badge mention" role="img" aria-label="You were mentioned">@</span>`}
-      ${threads > 0 && html`<span class="badge mention" role="img" aria-label="New answers in a thread"><${Icon} name="thread" s /></span>`}
-      ${pinned && !unread && html`<${Icon} name="pin" s label="Pinned" />`}
+      ${mentioned && unread > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
+      ${threads > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.newThreadReplies")}><${Icon} name="thread" s /></span>`}
+      ${pinned && !unread && html`<${Icon} name="pin" s label=${t("list.pinned")} />`}
       ${(unread > 0 || marked) && html`<${Badge} unread=${unread} muted=${notify !== "all"} />`}
     </span></a>
     ${menu && html`<${RowMenu} model=${model} room=${room} open=${menu} onOpen=${setMenu} />`}</li>`;

@@ -3,15 +3,16 @@ import { html, useState } from "../ui/view.js";
 import { privateID } from "../../sdk/index.js";
 import { rememberReadersOnly } from "../details/roles.js";
 import { explain, unreviewed } from "../encryption/error-messages.js";
+import { t } from "../i18n/translate.js";
 import { UserPicker } from "../people/user-picker.js";
 import { addressOf } from "../shell/links.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
 
-const kinds = { person: "Person", group: "Group", channel: "Channel" };
-const writers = { admins: "Admins only", members: "All members" };
-const policies = { from_join: "Hidden", all: "Visible" };
+const kinds = { person: t("create.directMessage"), group: t("create.group"), channel: t("create.channel") };
+const writers = { admins: t("create.adminsOnly"), members: t("create.allMembers") };
+const policies = { from_join: t("create.historyHidden"), all: t("create.historyVisible") };
 const membersMax = { group: 500, channel: 10_000 };
 const membersPerCommand = 100;
 
@@ -19,11 +20,11 @@ const Choice = ({ legend, name, value, options, onPick }) => html`<fieldset clas
   ${Object.entries(options).map(([key, text]) => html`<label>
     <input type="radio" name=${name} checked=${value === key} onChange=${() => onPick(key)} /><span>${text}</span></label>`)}</fieldset>`;
 
-/** `member` is somebody whom the operator puts into every private conversation. */
-function Privately({ person, member, on, fixed, onChange }) {
-  const sees = person ? "who writes to whom, and when" : "its name, who is in it, and when you write";
-  return html`<label class="privately"><${Icon} name="lock" /><span class="grow"><b>Only members can read it</b>
-      <small>Those who run the server still see ${sees}.${member && ` They add ${member} as a member, who reads everything.`} ${unreviewed}</small></span>
+/** `member` is the user whom the server adds to every encrypted conversation, if any. */
+function EncryptionSwitch({ person, member, on, fixed, onChange }) {
+  return html`<label class="privately"><${Icon} name="lock" /><span class="grow"><b>${t("create.encryption")}</b>
+      <small><span>${person ? t("create.directMetadata") : t("create.groupMetadata")}</span>
+        ${member && html` <span>${t("create.requiredMember", { name: member })}</span>`}${" "}<span>${unreviewed}</span></small></span>
     ${!fixed && html`<input id="private" type="checkbox" role="switch" class="switch" checked=${on} onChange=${({ target }) => onChange(target.checked)} />`}
   </label>`;
 }
@@ -38,8 +39,8 @@ async function createPrivate(model, { users, ...options }) {
   }
 }
 
-const PublicSwitch = ({ on, onChange }) => html`<label class="setting-switch"><span class="grow"><b>Public channel</b>
-  <small>Everyone on this server can find it, read all its messages and join it.</small></span>
+const PublicSwitch = ({ on, onChange }) => html`<label class="setting-switch"><span class="grow"><b>${t("create.publicChannel")}</b>
+  <small>${t("create.publicChannelHint")}</small></span>
   <input id="public" type="checkbox" role="switch" class="switch" checked=${on} onChange=${({ target }) => onChange(target.checked)} /></label>`;
 
 /** With `publicChannel`, the dialog starts with the settings for a public channel. */
@@ -81,20 +82,25 @@ export function CreateDialog({ model, go, onClose, publicChannel = false }) {
     setUsers(next);
     if (person && next.length > Math.max(1, users.length)) setKind("group"); // a second person makes it one
   };
-  const later = privately ? "You can add more later." : "You can add more later, or send an invitation link.";
-  const hint = person ? users.length > 1 && "Keep one person, or make it a group." : later;
+  const later = privately ? t("create.addLater") : t("create.addLaterOrInvite");
+  const hint = person ? users.length > 1 && t("create.tooManyRecipients") : later;
+  const button = {
+    person: privately ? t("create.startEncrypted") : t("people.message"),
+    group: t("create.createGroup"),
+    channel: t("channels.create"),
+  }[kind];
   const tab = ([key, text]) => html`<button type="button" aria-pressed=${kind === key} onClick=${() => setKind(key)}>${text}</button>`;
 
-  return html`<${FormDialog} title="New conversation" button=${person ? (privately ? "Write privately" : "Write") : `Create ${kind}`}
+  return html`<${FormDialog} title=${t("list.newConversation")} button=${button}
     disabled=${person ? users.length !== 1 : !title.trim()} run=${run} onClose=${onClose}>
-    <div class="seg" role="group" aria-label="Kind">${offered.map(tab)}</div>
-    ${!person && html`<${Field} id="title" label="Name" value=${title} onInput=${(event) => setTitle(event.target.value)}
+    <div class="seg" role="group" aria-label=${t("create.type")}>${offered.map(tab)}</div>
+    ${!person && html`<${Field} id="title" label=${t("common.name")} value=${title} onInput=${(event) => setTitle(event.target.value)}
       dir="auto" maxlength="80" autocomplete="off" />`}
-    <${UserPicker} model=${model} direct=${person} privately=${privately} label=${person ? "Who" : "People"} users=${users} onChange=${pick}
-      without=${[model.me]} max=${(membersMax[kind] ?? membersMax.group) - 1} hint=${hint} />
+    <${UserPicker} model=${model} direct=${person} privately=${privately} label=${person ? t("create.to") : t("common.members")}
+      users=${users} onChange=${pick} without=${[model.me]} max=${(membersMax[kind] ?? membersMax.group) - 1} hint=${hint} />
     ${kind === "channel" && model.has("channels") && html`<${PublicSwitch} on=${listed} onChange=${setPublic} />`}
-    ${kind === "channel" && html`<${Choice} legend="Who can post" name="post" value=${post} onPick=${setPost} options=${writers} />`}
-    ${!person && !listed && html`<${Choice} legend="Chat history for new members" name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
-    ${mayBePrivate(kind) && html`<${Privately} person=${person} member=${member} on=${privately} fixed=${only} onChange=${setWanted} />`}
+    ${kind === "channel" && html`<${Choice} legend=${t("create.whoCanPost")} name="post" value=${post} onPick=${setPost} options=${writers} />`}
+    ${!person && !listed && html`<${Choice} legend=${t("create.history")} name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
+    ${mayBePrivate(kind) && html`<${EncryptionSwitch} person=${person} member=${member} on=${privately} fixed=${only} onChange=${setWanted} />`}
   <//>`;
 }

@@ -1,4 +1,5 @@
-const recentMax = 50; // conversations that are kept up to date, and on the device, even while no row shows them
+import { receiptsMax } from "../state/room.js";
+
 const followedMax = 200; // subscriptions for receipts; a connection may have 1,000
 const readsMax = 8; // at once
 const pause = 50; // ms
@@ -6,30 +7,31 @@ const pauseAfterFailure = 5000; // ms
 
 /** @typedef {import("../state/room.js").Room} Room */
 
+/** Returns whether the delivery status in a conversation's row may still change. @param {Room} room */
+function awaitsReceipts(room) {
+  const { sender, seq } = room.last ?? {};
+  const hasReceipts = room.size > 1 && room.size <= receiptsMax && room.row.kind !== "channel";
+  return hasReceipts && sender === room.me && seq > 0 && !room.ended && room.stateOf(seq) !== "read";
+}
+
 /** Keeps the last message and its ticks true in every row of the page. */
 export class LastMessages {
   #model;
-  #rows = new Map(); // what stands for a row → its room
   #reading = new Set();
-  #restored = new Set(); // show what the device had kept, which may have been deleted since
+  #restored;
   #due = false;
 
   /** @param {import("../state/model.js").Model} model */
   constructor(model) {
     this.#model = model;
-    model.listen(() => this.#soon());
+    this.#restored = model.rows.restored;
   }
 
-  /** Says that a row shows the room, until the returned function is called. @param {Room} room */
-  show(room) {
-    const end = () => this.#rows.delete(end);
-    this.#rows.set(end, room);
-    if (!this.#model.loaded && !room.log.newest) {
-      this.#restored.add(room);
-      room.restore(); // there may be no network
-    }
+  /** Returns a function that stops it. */
+  start() {
+    const stops = [this.#model, this.#model.rows].map((source) => source.listen(() => this.#soon()));
     this.#soon();
-    return end;
+    return () => stops.forEach((stop) => stop());
   }
 
   #soon() {
@@ -40,13 +42,10 @@ export class LastMessages {
   #update() {
     this.#due = false;
     if (this.#model.client.state.phase === "closed") return;
-    const recent = this.#model.list().slice(0, recentMax);
-    const wanted = [...new Set([...recent, ...this.#rows.values()])];
-    const followed = new Set(wanted.filter((room) => room.awaitsReceipts).slice(-followedMax));
-    for (const room of this.#model.rooms.values()) {
-      room.setRecent(recent.includes(room));
-      room.followReceipts(followed.has(room));
-    }
+    const { recent, rows, rooms } = this.#model;
+    const wanted = [...new Set([...recent, ...rows.rooms.values()])];
+    const followed = new Set(wanted.filter(awaitsReceipts).slice(-followedMax));
+    for (const room of rooms.values()) room.followReceipts(followed.has(room));
     for (const room of wanted) if ((room.stale || this.#restored.has(room)) && !this.#reading.has(room) && this.#reading.size < readsMax) this.#read(room);
   }
 

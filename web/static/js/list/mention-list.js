@@ -1,5 +1,6 @@
 // What mentions the user, in all conversations, below the unread answers in the threads that they follow.
 import { html, useEffect, useRef, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { withNotes } from "../messages/entries.js";
 import { SearchResults } from "../search/results.js";
 import { says, useFound } from "../search/use-search.js";
@@ -44,7 +45,7 @@ export function MentionList({ model, go }) {
   const list = (entries, onMore) =>
     html`<${SearchResults} model=${model} entries=${entries} where onPick=${({ conv, seq }) => go(addressOf(conv, seq))} onMore=${onMore} />`;
   return html`<div class="scroll finder">
-    ${answers.length > 0 && html`<h3>New answers</h3>${list(answers)}${hits.length > 0 && html`<h3>Mentions</h3>`}`}
+    ${answers.length > 0 && html`<h3>${t("conversation.newReplies")}</h3>${list(answers)}${hits.length > 0 && html`<h3>${t("list.filterMentions")}</h3>`}`}
     ${hits.length > 0 && list(hits, more)}
-    ${!hits.length && !answers.length && html`<div class="void"><p>${says(found, "Nobody has mentioned you yet.")}</p></div>`}</div>`;
+    ${!hits.length && !answers.length && html`<div class="void"><p>${says(found, t("list.noMentions"))}</p></div>`}</div>`;
 }

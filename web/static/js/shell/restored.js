@@ -5,7 +5,9 @@ import { commonSeq, connect, structureOf } from "../../sdk/index.js";
 import { filesOf } from "../attachments/describe.js";
 import { detachDrafts } from "../drafts/detach.js";
 import { Encryption } from "../encryption/loader.js";
-import { plural, since } from "../lib/format.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
+import { since } from "../lib/format.js";
 import { isLiving, textOf, typeOf } from "../messages/entries.js";
 import { Icon } from "../ui/icons.js";
 
@@ -58,10 +60,10 @@ async function forget({ storage }, client, lost) {
 }
 
 function Lost({ model, title, messages }) {
-  const message = (entry) => html`<li key=${entry.seq}><span class="soft"><bdi>${model.people.name(entry.sender)}</bdi>, ${since(entry.time)}</span>
+  const message = (entry) => html`<li key=${entry.seq}><span class="soft"><bdi>${model.people.name(entry.sender)}</bdi> · ${since(entry.time)}</span>
     <p dir="auto">${wordsOf(entry)}</p></li>`;
   return html`<section><h2><bdi>${title}</bdi></h2>
-    ${messages.length ? html`<ol>${messages.slice(-shownMax).map(message)}</ol>` : html`<p class="soft">Only changes are gone here.</p>`}</section>`;
+    ${messages.length ? html`<ol>${messages.slice(-shownMax).map(message)}</ol>` : html`<p class="soft">${t("restored.onlyChanges")}</p>`}</section>`;
 }
 
 /** model is closed; storage is where its client kept things. @param {Record<string, any>} props */
@@ -81,7 +83,7 @@ export function Restored({ model, storage, onClose }) {
   }, []);
   const own = lost?.flatMap((conv) => conv.messages.filter((entry) => canSendAgain(model, entry)).map((entry) => [conv, entry])) ?? [];
   const count = lost?.reduce((sum, { messages }) => sum + messages.length, 0);
-  const goOn = async (again) => {
+  const proceed = async (again) => {
     setBusy(true);
     try {
       await detachDrafts(model, client);
@@ -95,21 +97,20 @@ export function Restored({ model, storage, onClose }) {
     client.close();
     onClose();
   };
-  const summary = count
-    ? `This device still has ${plural(count, "message")} that the server has lost. When you go on, it forgets ${count === 1 ? "it" : "them"}.`
-    : "None of the messages that this device has kept is missing.";
-  return html`<main class="restored"><h1>The server was restored to an earlier state</h1>
-    <p>The newest messages, edits and deletions may be undone. Your drafts and unsent messages are kept. A draft that answers or edits a
-      lost message becomes that of a new one. Answers and forwards that were waiting are marked as not sent.</p>
+  const summary = count ? t("restored.lostCount", { count }) : t("restored.nothingLost");
+  const status = failure
+    ? html`<span>${t("restored.checkFailed")}</span> <span>${errorText(failure)}</span>`
+    : lost ? summary : t("restored.checking");
+  return html`<main class="restored"><h1>${t("restored.title")}</h1><p>${t("restored.explanation")}</p>
     <p class="note ${failure ? "bad" : count ? "warn" : "plain"}" role="status"><${Icon} name=${failure || count ? "alert" : lost ? "check" : "clock"} />
-      <span>${failure ? `The messages could not be compared: ${failure.message}` : lost ? summary : "Comparing…"}</span></p>
-    ${lost?.length > 0 && html`<div class="missing" role="region" aria-label="Lost messages" tabindex="0">
+      <span>${status}</span></p>
+    ${lost?.length > 0 && html`<div class="missing" role="region" aria-label=${t("restored.lostMessages")} tabindex="0">
       ${lost.map((conv) => html`<${Lost} key=${conv.room.id} model=${model} ...${conv} />`)}</div>`}
     <div class="choices">
-      ${failure && html`<button class="btn main" onClick=${() => (failure.retry ? look() : location.reload())}>Try again</button>`}
-      ${own.length > 0 && html`<button class="btn main" disabled=${busy} onClick=${() => goOn(own)}>
-        Send my ${own.length > 1 ? plural(own.length, "message") : "message"} again</button>`}
-      ${lost && html`<button class="btn ${own.length ? "" : "main"}" disabled=${busy} onClick=${() => goOn([])}>
-        ${own.length ? "Go on without sending" : "Go on"}</button>`}
-      ${count > 0 && html`<button class="btn" onClick=${() => save(model, lost)}>Save as a file</button>`}</div></main>`;
+      ${failure && html`<button class="btn main" onClick=${() => (failure.retry ? look() : location.reload())}>${t("common.retry")}</button>`}
+      ${own.length > 0 && html`<button class="btn main" disabled=${busy} onClick=${() => proceed(own)}>
+        ${t("restored.resend", { count: own.length })}</button>`}
+      ${lost && html`<button class="btn ${own.length ? "" : "main"}" disabled=${busy} onClick=${() => proceed([])}>
+        ${own.length ? t("restored.skipResend") : t("common.continue")}</button>`}
+      ${count > 0 && html`<button class="btn" onClick=${() => save(model, lost)}>${t("restored.download")}</button>`}</div></main>`;
 }

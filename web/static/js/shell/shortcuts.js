@@ -1,5 +1,4 @@
 // The keyboard shortcuts that work everywhere in the page.
-import { useLayoutEffect } from "../ui/view.js";
 import { fields, letterOf, usesPointer } from "./keyboard.js";
 import { addressOf } from "./links.js";
 
@@ -7,18 +6,17 @@ import { addressOf } from "./links.js";
  * @typedef {object} Props
  * @property {import("../state/model.js").Model} model
  * @property {import("../state/room.js").Room} room the open conversation, if any
+ * @property {{panel?: string}} place
  * @property {(path: string) => void} go
  * @property {(dialog: string) => void} tell
  */
 
-/** @param {Props} props */
-export function Shortcuts(props) {
-  useLayoutEffect(() => listen(props), [props.room]);
-  return null;
-}
-
 /** Returns a function that removes the listener. @param {Props} props */
-function listen({ model, room, go, tell }) {
+export function listenForShortcuts({ model, room, place, go, tell }) {
+  const backToComposer = () => {
+    if (place.panel) go(addressOf(room.id));
+    document.querySelector(".composer")?.querySelector("textarea")?.focus();
+  };
   const shortcut = ({ key, altKey, shiftKey, target }, command) => {
     const searchable = model.has("search") && room;
     if (command === "k") return () => /** @type {HTMLElement} */ (document.querySelector(".list .seek input"))?.focus();
@@ -35,6 +33,7 @@ function listen({ model, room, go, tell }) {
   const onKeyDown = (event) => {
     const { key, target } = event;
     if (event.defaultPrevented || document.querySelector("dialog[open]")) return;
+    if (key === "Escape" && target.closest?.(".app")) return backToComposer();
     const command = (event.ctrlKey || event.metaKey) && !event.altKey && letterOf(event); // Windows reports AltGr as Ctrl Alt
     let act = shortcut(event, !event.shiftKey && command);
     if (!target.closest?.(`${fields}, .menu`)) {

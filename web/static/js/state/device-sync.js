@@ -1,5 +1,7 @@
 import { startDraftSync } from "../drafts/sync.js";
 import { syncFavorites } from "../emoji/favorites.js";
+import { LastMessages } from "../list/last-messages.js";
+import { startPolling } from "./polling.js";
 
 const againAfter = 2000; // ms; twice as long each time
 const againAfterMax = 600_000; // ms
@@ -34,9 +36,9 @@ function keepPrepared(model) {
   return model.client.on("state", attempt);
 }
 
-/** Follows what the devices of a user share, until the model is closed. @param {import("./model.js").Model} model */
+/** Starts the background work that needs a connection. It runs until the model is closed. @param {import("./model.js").Model} model */
 export function startDeviceSync(model) {
   if (model.client.state.phase === "closed") return;
-  const ends = [startDraftSync(model), syncFavorites(model), keepPrepared(model)];
+  const ends = [startDraftSync(model), syncFavorites(model), keepPrepared(model), startPolling(model), new LastMessages(model).start()];
   model.client.on("state", ({ phase }) => phase === "closed" && ends.forEach((end) => end()));
 }

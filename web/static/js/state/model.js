@@ -1,9 +1,9 @@
 import { directID, isOtherCluster, privateID, wantedOf } from "../../sdk/index.js";
 import { loadFiles } from "../attachments/attachment-list.js";
-import { day } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { Observable, newestOf } from "../lib/observable.js";
 import { onTabMessage } from "../lib/tabs.js";
-import { LastMessages } from "../list/last-messages.js";
+import { RenderedRows } from "../list/rendered-rows.js";
 import { isMessage } from "../messages/entries.js";
 import { printable } from "../people/names.js";
 import { ConnectionStatus } from "./connection-status.js";
@@ -13,9 +13,8 @@ import { Room } from "./room.js";
 const previews = 20; // conversations whose newest messages come with the list
 const previewEntries = 30;
 const watchedMax = 100; // users of direct conversations, and contacts
-const contactsEvery = 300_000; // ms; other programs may add some
+const recentMax = 50; // conversations that are kept up to date, and on the device, even while no row shows them
 const savePause = 1000; // ms
-const tickEvery = 1000; // ms; a timer set for midnight would be late after the device has slept
 
 // What a signed-in user has in this page: conversations, people and the connection.
 export class Model extends Observable {
@@ -24,10 +23,8 @@ export class Model extends Observable {
   #order = [];
   #watched = "";
   #contacts = [];
-  #contactsRead = 0; // when
   /** @type {Room | null} */
   #open = null; // the room that is shown
-  #moment = ""; // all that the page shows and the clock alone changes
   #held = false; // the list keeps its order
   #following = false; // what the user's devices share
   #deaf; // ends what it hears of other tabs
@@ -37,6 +34,8 @@ export class Model extends Observable {
   privacy; // once the code for private conversations is loaded
   restored = false; // another one answers: the model is closed
   rooms = new Map();
+  /** @type {Set<Room>} */
+  recent = new Set(); // the first conversations of the list
   /** @type {import("../../sdk/index.js").Notify | undefined} */
   groups; // the setting that says what notifies in groups without a choice of their own
   loaded = false; // the list has been there once
@@ -55,7 +54,7 @@ export class Model extends Observable {
     this.storage = storage;
     this.people = new People(this);
     this.status = new ConnectionStatus(client);
-    this.previews = new LastMessages(this);
+    this.rows = new RenderedRows(this);
     client.on("state", () => this.keepsFiles && loadFiles(this));
     client.on("outbox", (message) => this.#outgoing(message));
     client.on("presence", () => this.changed());
@@ -92,7 +91,6 @@ export class Model extends Observable {
       entries: previewEntries,
       changed: (rows, pages) => this.#take(rows, pages),
     });
-    this.#timers.tick = setInterval(() => this.#tick(), tickEvery);
     this.client.on("current", (current) => {
       if (current) this.#startDeviceSync().catch(() => {}); // tried again the next time
       if (current && !this.loaded) {
@@ -129,7 +127,6 @@ export class Model extends Observable {
       this.storage.close();
       this.client.setPresence("offline");
     }
-    clearInterval(this.#timers.tick);
     this.#deaf();
     this.files?.close();
     this.client.close();
@@ -152,7 +149,7 @@ export class Model extends Observable {
   }
 
   title(room) {
-    if (room.saved) return "Saved messages";
+    if (room.saved) return t("list.savedMessages");
     return room.direct ? this.people.name(room.other) : printable(this.privacy?.statusOf(room)?.title || room.row.title || room.info?.title || room.id);
   }
 
@@ -207,17 +204,6 @@ export class Model extends Observable {
     return sum;
   }
 
-  // Draws everything again at midnight, in another time zone, and when a mute ends.
-  #tick() {
-    const ended = this.#order.filter((room) => room.row.muted_until && !room.muted).length;
-    const moment = `${day(Date.now())} ${new Date().getTimezoneOffset()} ${ended}`;
-    if (moment !== this.#moment) this.people.redraw();
-    this.#moment = moment;
-    if (document.hidden || !this.client.current) return;
-    this.people.refresh();
-    if (Date.now() - this.#contactsRead > contactsEvery) Promise.allSettled([this.#loadContacts(), this.loadGroups()]);
-  }
-
   // Another device may have changed the setting.
   loadGroups = newestOf(
     () => this.session.http("GET", "/v1/settings"),
@@ -227,11 +213,10 @@ export class Model extends Observable {
     },
   );
 
-  async #loadContacts() {
-    this.#contactsRead = Date.now();
-    const { contacts } = await this.session.http("GET", "/v1/contacts");
-    this.#contacts = contacts.slice(0, watchedMax).map(({ user }) => user);
-    if (contacts.length > 0) this.#watched = ""; // they show only once they have added this user too
+  /** Follows the presence of the user's contacts. @param {string[]} users */
+  watchContacts(users) {
+    this.#contacts = users.slice(0, watchedMax);
+    if (users.length > 0) this.#watched = ""; // they show only once they have added this user too
     for (const user of this.#contacts) this.people.name(user); // so that they can be found by name
     this.#watch();
   }
@@ -250,6 +235,8 @@ export class Model extends Observable {
     }
     // These pages have all entries, and reactions may have pushed the last message out.
     for (const page of pages) if (!page.more || page.entries.some((e) => isMessage(e) && !e.only)) this.room(page.conv).begin(page);
+    this.recent = new Set(this.list().slice(0, recentMax));
+    for (const room of this.rooms.values()) room.setRecent(this.recent.has(room));
     this.#watch();
     this.#timers.save ??= setTimeout(() => this.#save(), savePause);
     this.changed();

@@ -1,5 +1,6 @@
 import { isPrivate } from "../../sdk/index.js";
 import { Draft, trimmed } from "../drafts/draft.js";
+import { errorText } from "../i18n/error-text.js";
 import { Observable, newestOf } from "../lib/observable.js";
 import { changesMessage, isMessage, noted, showsOutside, withNotes } from "../messages/entries.js";
 import { MessageLog } from "./message-log.js";
@@ -12,7 +13,7 @@ const openEntries = 60;
 const listEntries = 20; // that the list reads for the last message
 const unseenEntries = 5; // of the newest, in a private conversation that opens far above them
 const watchedMax = 100; // members whose presence is followed
-const receiptsMax = 100; // members up to which the service tells how far each has read
+export const receiptsMax = 100; // members up to which the service tells how far each has read
 const quotesMax = 300;
 const pagePause = 1000; // ms
 const infoPause = 300; // ms
@@ -271,13 +272,6 @@ export class Room extends Observable {
     this.changed();
   }
 
-  // Whether the ticks in its row may still change.
-  get awaitsReceipts() {
-    const { sender, seq } = this.last ?? {};
-    const told = this.size > 1 && this.size <= receiptsMax && this.row.kind !== "channel";
-    return told && sender === this.me && seq > 0 && !this.ended && this.stateOf(seq) !== "read";
-  }
-
   /** Receipts come only with a subscription, so the list has one while it waits for them. @param {boolean} wanted */
   followReceipts(wanted) {
     if (this.#opened) return;
@@ -455,7 +449,7 @@ export class Room extends Observable {
         await this.#client.editMessage(this.id, edit.message.seq, { text, mentions, preview, ...(mayRetype && { content_type }) });
         return draft.edited(edit);
       } catch (error) {
-        if (error.code !== "timeout") return draft.edited(edit, { error: error.message });
+        if (error.code !== "timeout") return draft.edited(edit, { error: errorText(error) });
       }
     }
   }

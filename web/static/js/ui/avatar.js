@@ -1,17 +1,18 @@
 // Avatars and the state of messages.
 import { html } from "./view.js";
+import { t } from "../i18n/translate.js";
 import { initials } from "../people/names.js";
 import { hash, quarter } from "./identicon.js";
 
 // The state of an own message. Read differs from delivered in weight as well as in colour.
 export function DeliveryStatus({ state }) {
-  const say = {
-    sending: "Sending",
-    waiting: "Waiting for a connection",
-    sent: "Sent",
-    delivered: "Delivered",
-    read: "Read",
-    failed: "Not sent",
+  const label = {
+    sending: t("delivery.sending"),
+    waiting: t("delivery.waiting"),
+    sent: t("delivery.sent"),
+    delivered: t("delivery.delivered"),
+    read: t("delivery.read"),
+    failed: t("delivery.failed"),
   }[state];
   const d =
     {
@@ -20,7 +21,7 @@ export function DeliveryStatus({ state }) {
       read: "M1.5 8.8 4.8 12 11 4.8M8.6 11.7l.3.3 6.2-7.2",
       failed: "M9 4v5M9 12h.01",
     }[state] ?? "M9 13.5a5.5 5.5 0 1 0 0-11 5.5 5.5 0 0 0 0 11zM9 5v3l2 1.5";
-  return html`<svg class="ticks ${state}" viewBox="0 0 17 16" role="img" aria-label=${say}><path d=${d} /></svg>`;
+  return html`<svg class="ticks ${state}" viewBox="0 0 17 16" role="img" aria-label=${label}><path d=${d} /></svg>`;
 }
 
 // Quarter tiles in rows, one for each digit.

@@ -1,4 +1,5 @@
 import { useState } from "./view.js";
+import { t } from "../i18n/translate.js";
 
 /**
  * Keeps what is typed into a form. Returns the values, a function that gives a Field its properties, and a reset.
@@ -13,4 +14,4 @@ export function useForm(initial) {
 }
 
 export const oldPassword = { type: "password", required: true, autocomplete: "current-password" };
-export const newPassword = { ...oldPassword, autocomplete: "new-password", hint: "8 characters or more. A few words are easier than signs." };
+export const newPassword = { ...oldPassword, autocomplete: "new-password", hint: t("ui.passwordHint") };

@@ -11,29 +11,21 @@ export const paths = {
   more: "M4.5 10h.01M10 10h.01M15.5 10h.01",
   send: "M10 16V4M4.5 9.5 10 4l5.5 5.5",
   smile: "M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14zM7 11.5c1.3 2 4.7 2 6 0M7.5 8h.01M12.5 8h.01",
-  reply: "M7.5 5 3.5 9l4 4M4 9h7a5 5 0 0 1 5 5v1",
   bookmark: "M6 3.5h8v13l-4-3-4 3z",
   thread: "M4 4h12v8.5H9.5L6 16v-3.5H4zM7 7h6M7 9.5h3.5",
-  edit: "M4 16l.8-3.6L13 4.2l2.8 2.8-8.2 8.2zM11.5 5.7l2.8 2.8",
   pin: "M7 3.5h6M8 3.5V9l-2.5 2.5h9L12 9V3.5M10 11.5V17",
   mute: "M4.5 13.5h9M6 13.5V9a4 4 0 0 1 5.5-3.7M14 9.5v4h1.5M8.5 16h3M3.5 3.5l13 13",
   check: "M4.5 10.5 8.5 14.5 16 6",
-  clock: "M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14zM10 6v4l2.5 2",
-  alert: "M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14zM10 6.5V11M10 13.5h.01",
-  down: "M10 4v12M4.5 10.5 10 16l5.5-5.5",
-  up: "M10 16V4M4.5 9.5 10 4l5.5 5.5",
   at: "M13 10a3 3 0 1 1-6 0 3 3 0 0 1 6 0zm0 0v1.2a2 2 0 0 0 4 0V10a7 7 0 1 0-2.8 5.6",
-  seal:
-    "M7.47 3.9A2.75 2.75 0 0 1 12.53 3.9A2.75 2.75 0 0 1 16.1 7.47A2.75 2.75 0 0 1 16.1 12.53A2.75 2.75 0 0 1 12.53 16.1" +
-    "A2.75 2.75 0 0 1 7.47 16.1A2.75 2.75 0 0 1 3.9 12.53A2.75 2.75 0 0 1 3.9 7.47A2.75 2.75 0 0 1 7.47 3.9zM7.2 10.2l2 2 3.7-4",
-  close: "M5 5l10 10M15 5 5 15",
   clip: "M16 9.5l-5.8 5.8a3.6 3.6 0 0 1-5.1-5.1l6-6a2.4 2.4 0 0 1 3.4 3.4l-5.9 5.9a1.2 1.2 0 0 1-1.7-1.7l5.3-5.3",
   lock: "M5.5 9h9v7h-9zM7.5 9V6.5a2.5 2.5 0 0 1 5 0V9",
-  retry: "M15.5 8A6 6 0 1 0 16 11M16 4v4h-4",
   file: "M5.5 3h6L15 6.5V17H5.5zM11 3v4h4",
 };
 
-// For an icon that only one part has, name is its path.
-export const Icon = ({ name, s, label }) =>
-  html`<svg class=${s ? "ic s" : "ic"} viewBox="0 0 20 20" role=${label && "img"} aria-label=${label} aria-hidden=${!label}>
+// The icons that point in the reading direction.
+const directional = /^(back|panel|reply|forward|thread|exit|list|sound|channel)$/;
+
+// `name` is a key of `paths`, or the path itself. `flip` mirrors the icon in right-to-left layouts.
+export const Icon = ({ name, s, label, flip = directional.test(name) }) =>
+  html`<svg class="ic${s ? " s" : ""}${flip ? " flip" : ""}" viewBox="0 0 20 20" role=${label && "img"} aria-label=${label} aria-hidden=${!label}>
     <path d=${paths[name] ?? name} /></svg>`;

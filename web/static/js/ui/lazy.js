@@ -1,5 +1,6 @@
 import { html, useEffect, useState } from "./view.js";
-import { FormDialog } from "./dialog.js";
+import { t } from "../i18n/translate.js";
+import { Dialog } from "./modal.js";
 
 /**
  * When a module is downloaded before its first use: soon after the page has loaded, only in a cluster of several nodes, or never.
@@ -43,6 +44,19 @@ export function preloadWhenIdle() {
 }
 
 /**
+ * Explains why a component did not load. A chunk of a newer version fails with a SyntaxError if it imports a name that this page lacks.
+ * @param {{failure: Error, onRetry: () => void, onClose: () => void}} props
+ */
+function LoadFailure({ failure, onRetry, onClose }) {
+  const [title, text, button, onClick] = failure instanceof SyntaxError
+    ? [t("app.updateAvailable"), t("app.reloadToUpdate"), t("common.reload"), () => location.reload()]
+    : [t("app.unreachable"), t("app.checkConnection"), t("common.retry"), onRetry];
+  return html`<${Dialog} label=${title} onClose=${onClose}><div class="dlg"><h2>${title}</h2><p>${text}</p>
+    <div class="row"><button class="btn" onClick=${onClose}>${t("common.cancel")}</button>
+      <button class="btn main" onClick=${onClick}>${button}</button></div></div><//>`;
+}
+
+/**
  * Returns a component that imports its module on first use. web/bundle/chunks.go decides which modules are downloaded together.
  * @template {object} Module
  * @param {() => Promise<Module>} importModule
@@ -52,21 +66,20 @@ export function preloadWhenIdle() {
 export function lazy(importModule, name = null, when = "cluster") {
   /** @type {any} */
   let parts = null;
-  const fetchParts = async () => (parts = (await Promise.all([importModule(), fetchStyles(), import("./extra-icons.js")]))[0]);
+  const fetchParts = async () =>
+    (parts = (await Promise.all([importModule(), fetchStyles(), import("./extra-icons.js"), import("../i18n/error-messages.js")]))[0]);
   loaders[when].push(fetchParts);
   const Part = ({ part = name, ...props }) => {
     const [, draw] = useState(parts);
     const [failure, setFailure] = useState(null);
-    const load = () => fetchParts().then(draw);
-    useEffect(() => void (parts ? draw(parts) : load().catch(setFailure)), []); // they may have come since it was drawn
+    const load = () => {
+      setFailure(null);
+      fetchParts().then(draw, setFailure);
+    };
+    useEffect(() => void (parts ? draw(parts) : load()), []); // they may have come since it was drawn
     if (parts) return html`<${parts[part]} ...${props} />`;
     if (!failure || !props.onClose) return null; // what the user has not opened does not interrupt them
-    if (failure instanceof SyntaxError)
-      return html`<${FormDialog} title="This page is older than the server" button="Reload" run=${() => location.reload()}
-        onClose=${props.onClose}><p>What you wrote is kept.</p><//>`;
-    const again = () => load().catch(() => Promise.reject(new Error("Still no answer.")));
-    return html`<${FormDialog} title="This part is not loaded yet" button="Try again" run=${again}
-      onClose=${props.onClose}><p>It needs a connection to the server.</p><//>`;
+    return html`<${LoadFailure} failure=${failure} onRetry=${load} onClose=${props.onClose} />`;
   };
   return Object.assign(Part, { load: fetchParts, loaded: () => parts });
 }

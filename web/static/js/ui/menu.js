@@ -1,5 +1,6 @@
 import { html, useEffect, useLayoutEffect, useRef, useState } from "./view.js";
 import { EmojiPicker } from "../emoji/picker.js";
+import { catalog, t } from "../i18n/translate.js";
 import { keyName } from "../shell/keyboard.js";
 import { Icon } from "./icons.js";
 
@@ -44,7 +45,7 @@ export function Menu({ label, actions = /** @type {any[]} */ ([]), onEmoji, verb
     const below = bottom + gap;
     const above = Math.min(top - height - gap, innerHeight - height - edge);
     menu.style.top = `${below + height < innerHeight - edge ? below : Math.max(edge, above)}px`;
-    const start = owner.classList.contains("mine") ? right - width : left;
+    const start = owner.classList.contains("mine") === (catalog.dir === "ltr") ? right - width : left;
     menu.style.left = `${Math.max(edge, Math.min(start, innerWidth - width - edge))}px`;
     // A keyboard on the screen would cover the emoji.
     menu.querySelector(matchMedia("(pointer: coarse)").matches ? "button" : "input, button").focus({ preventScroll: true });
@@ -61,9 +62,8 @@ export function Menu({ label, actions = /** @type {any[]} */ ([]), onEmoji, verb
     }
     const all = [...ref.current.querySelectorAll("button")];
     const at = all.indexOf(document.activeElement);
-    const next = { ArrowDown: at + 1, ArrowRight: at + 1, ArrowUp: at - 1, ArrowLeft: at - 1, Home: 0, End: -1 }[
-      event.key
-    ];
+    const rightward = catalog.dir === "rtl" ? -1 : 1;
+    const next = { ArrowDown: at + 1, ArrowUp: at - 1, ArrowRight: at + rightward, ArrowLeft: at - rightward, Home: 0, End: -1 }[event.key];
     if (next === undefined) return;
     event.preventDefault();
     event.stopPropagation();
@@ -80,7 +80,7 @@ export function Menu({ label, actions = /** @type {any[]} */ ([]), onEmoji, verb
     onClose();
     action.run();
   };
-  const selectText = { icon: "list", text: "Select text", run: () => queueMicrotask(() => select(text)) }; // once the focus is back
+  const selectText = { icon: "list", text: t("ui.selectText"), run: () => queueMicrotask(() => select(text)) }; // once the focus is back
   const entries = [...actions.filter((a) => !a.bad), ...(text ? [selectText] : []), ...actions.filter((a) => a.bad)];
   const picking = all && onEmoji;
   return html`<div ref=${ref} popover=${popover} class=${picking ? "menu picking" : "menu"} role=${picking ? "dialog" : "menu"}

@@ -1,0 +1,30 @@
+import { Observable } from "../lib/observable.js";
+
+/** @import { Room } from "../state/room.js" */
+
+/** Tracks the conversations that have a row in the page. last-messages.js keeps their previews up to date. */
+export class RenderedRows extends Observable {
+  #model;
+  /** @type {Map<Function, Room>} by the function that removes the row, because a conversation may have several */
+  rooms = new Map();
+  /** @type {Set<Room>} the conversations whose preview comes from the device's storage, and may have been deleted since */
+  restored = new Set();
+
+  /** @param {import("../state/model.js").Model} model */
+  constructor(model) {
+    super();
+    this.#model = model;
+  }
+
+  /** Registers a row. Returns a function that removes it. @param {Room} room */
+  add(room) {
+    const remove = () => this.rooms.delete(remove);
+    this.rooms.set(remove, room);
+    if (!this.#model.loaded && !room.log.newest) {
+      this.restored.add(room);
+      room.restore(); // there may be no network
+    }
+    this.changed();
+    return remove;
+  }
+}

@@ -1,0 +1,28 @@
+// Behavior of the whole page that renders nothing, and is therefore not part of the first load.
+import { useEffect, useLayoutEffect } from "../ui/view.js";
+import { day } from "../lib/format.js";
+import { listenForShortcuts } from "./shortcuts.js";
+
+const tickEvery = 1000; // ms; a timer set for midnight would be late after the device has slept
+
+/**
+ * Renders the page again at midnight, in another time zone, and when a mute expires. Returns a function that stops it.
+ * @param {import("../state/model.js").Model} model
+ */
+function watchClock(model) {
+  let rendered = "";
+  const timer = setInterval(() => {
+    const expiredMutes = [...model.rooms.values()].filter((room) => room.row.muted_until && !room.muted).length;
+    const current = `${day(Date.now())} ${new Date().getTimezoneOffset()} ${expiredMutes}`;
+    if (current !== rendered) model.people.redraw();
+    rendered = current;
+  }, tickEvery);
+  return () => clearInterval(timer);
+}
+
+/** @param {import("./shortcuts.js").Props} props */
+export function Background(props) {
+  useLayoutEffect(() => listenForShortcuts(props), [props.room, props.place]);
+  useEffect(() => watchClock(props.model), [props.model]);
+  return null;
+}
