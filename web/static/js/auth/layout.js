@@ -1,5 +1,6 @@
 // The frame of the pages for people who are not signed in. The tiles are the mark of this cluster: decoration, and no proof of anything.
 import { html } from "../ui/view.js";
+import { LanguagePicker } from "../i18n/language-picker.js";
 import { quarter } from "../ui/identicon.js";
 
 const across = 8; // tiles of the pattern, which is mirrored twice
@@ -22,7 +23,7 @@ const wall = html`<${Wall} />`; // one object, so that typing does not draw it a
 
 /** @param {{inviting?: boolean, onSubmit?: (event: Event) => void, children: unknown}} props */
 export const AuthLayout = ({ inviting, onSubmit, children }) =>
-  html`<div class=${inviting ? "door inviting" : "door"}>${wall}<main><form onSubmit=${onSubmit}>${children}</form></main></div>`;
+  html`<div class=${inviting ? "door inviting" : "door"}>${wall}<main><form onSubmit=${onSubmit}>${children}<${LanguagePicker} /></form></main></div>`;
 
 /** @param {{title: string}} props */
-export const Heading = ({ title }) => html`<h1>${title}</h1><p class="soft">${location.host}</p>`;
+export const Heading = ({ title }) => html`<h1>${title}</h1><p class="soft"><bdi dir="ltr" translate="no">${location.host}</bdi></p>`;

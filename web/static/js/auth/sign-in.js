@@ -2,6 +2,8 @@
 import { html, useState } from "../ui/view.js";
 import { newID } from "../../sdk/ids.js";
 import { Session } from "../../sdk/index.js";
+import { errorText, UserError } from "../i18n/error-text.js";
+import { rich, t } from "../i18n/translate.js";
 import { Inviter, obstacleOf, InvitationAvatar, termsOf, titleOf, useInvitation } from "../invitations/preview.js";
 import { deviceName } from "../lib/device-name.js";
 import { folded } from "../people/names.js";
@@ -12,17 +14,24 @@ import { Icon } from "../ui/icons.js";
 import { AuthLayout, fact, Heading } from "./layout.js";
 import { Providers, SignInError, signInMethods } from "./sso.js";
 
-
-const texts = {
-  unauthenticated: "User name or password is wrong.",
-  rate_limited: "Too many tries. Wait a minute.",
-  exists: "This name is taken. Choose another one.",
-  unavailable: "The server does not answer. Try again in a moment.",
-  busy: "The server is busy. Try again in a moment.",
+/** The field that each error reason refers to. The messages for other reasons appear below the form. */
+const fieldByReason = {
+  username_invalid: "user",
+  username_taken: "user",
+  name_blank: "name",
+  name_too_long: "name",
+  name_mixed_scripts: "name",
+  password_too_short: "password",
+  password_too_long: "password",
+  wrong_credentials: "password",
 };
 
+/** Nodes of earlier releases send no reason. In this form, these codes imply one. */
+const reasonByCode = { unauthenticated: "wrong_credentials", exists: "username_taken" };
+
+const minPasswordLength = 8;
+
 const isName = (text) => /^[a-z0-9][a-z0-9._-]{1,29}$/i.test(text);
-const sentence = (text) => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.?$/, ".")}`;
 
 /** A user name that is offered for a name: its first word, if that can be one. @param {string} name */
 function userNameFor(name) {
@@ -30,19 +39,19 @@ function userNameFor(name) {
   return isName(first) ? first : "";
 }
 
-/** Checks the user name and password of a new account by the server's rules. Returns the error to show, if any. */
+/** Checks the username and password of a new account by the server's rules. Returns the error that the server would, if any. */
 function checkNew({ user, password }) {
-  if (!isName(user)) return { field: "user", text: "Use 2 to 30 of a-z, 0-9 and . - _ and start with a letter or digit." };
-  if ([...password].length < 8) return { field: "password", text: "The password is too short. Use at least 8 characters." };
-  if (new Blob([password]).size > 1024) return { field: "password", text: "The password is too long." };
+  if (!isName(user)) return { code: "invalid", reason: "username_invalid" };
+  if ([...password].length < minPasswordLength) return { code: "invalid", reason: "password_too_short", args: { limit: minPasswordLength } };
+  if (new Blob([password]).size > 1024) return { code: "invalid", reason: "password_too_long" };
   return undefined;
 }
 
-/** Returns the field that a server error refers to, or undefined for the whole form. */
-function fieldOf({ code }, fresh) {
-  if (!fresh) return code === "unauthenticated" ? "password" : undefined;
-  if (code === "exists") return "user";
-  return code === "invalid" ? "name" : undefined; // checkNew has accepted the other fields
+/** Returns the text for an error, and the field to show it at. @param {any} error @returns {{text: string, field?: string}} */
+function describeFailure(error) {
+  if (error.code === "rate_limited") return { text: t("auth.tooManyAttempts") };
+  const known = error.reason || !reasonByCode[error.code] ? error : { code: error.code, reason: reasonByCode[error.code] };
+  return { text: errorText(known), field: fieldByReason[known.reason] };
 }
 
 /** onSession gets the session, and the link if that still has to be dealt with. */
@@ -50,12 +59,12 @@ export function SignIn({ nodes, storage, onSession, reason, link }) {
   const offer = useInvitation(nodes, link?.kind === "join" ? link.value : undefined);
   const [passed, pass] = useState(false); // the user knows that the link leads nowhere
   if (link?.kind === "reset") return html`<${Reset} nodes=${nodes} storage=${storage} ticket=${link.value} onSession=${onSession} />`;
-  if (offer?.state === "waiting") return html`<${AuthLayout}><p class="soft" role="status">Opening the invitation…</p><//>`;
+  if (offer?.state === "waiting") return html`<${AuthLayout}><p class="soft" role="status">${t("invitations.opening")}</p><//>`;
   const [heading, why] = (offer && !passed && obstacleOf(offer)) || [];
   if (heading)
     return html`<${AuthLayout}><${Heading} title=${heading} /><p>${why}</p>
-      ${offer?.state === "failed" && html`<button type="button" class="btn main wide" onClick=${offer.again}>Try again</button>`}
-      <button type="button" class="btn wide" onClick=${() => pass(true)}>Sign in</button><//>`;
+      ${offer?.state === "failed" && html`<button type="button" class="btn main wide" onClick=${offer.again}>${t("common.retry")}</button>`}
+      <button type="button" class="btn wide" onClick=${() => pass(true)}>${t("common.signIn")}</button><//>`;
   return html`<${Account} nodes=${nodes} storage=${storage} onSession=${onSession} reason=${reason} link=${link} offer=${passed ? null : offer} />`;
 }
 
@@ -71,7 +80,7 @@ async function register(nodes, storage, account, name, offer) {
 async function checkName(session, typed) {
   if (typed.includes("@") || session.user === typed.toLowerCase()) return; // an address stands for an id that only the server knows
   await session.signOut().catch(() => {});
-  throw new Error("The server takes you for somebody else. Tell whoever runs it");
+  throw new UserError(t("auth.wrongAccount"));
 }
 
 /** Resolves to whether the user is a member now. */
@@ -97,7 +106,7 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
     event.preventDefault();
     const account = { user: user.trim(), password, device_name: deviceName(), ...(fresh && invitation && { invitation: invitation.trim() }) };
     const mistake = fresh ? checkNew(account) : null;
-    setError(mistake);
+    setError(mistake && describeFailure(mistake));
     if (mistake) return;
     setBusy(true);
     try {
@@ -108,8 +117,7 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
       onSession(session, joined ? null : link);
     } catch (failure) {
       setBusy(false);
-      const ended = offer && failure.code === "not_found" && obstacleOf({ ...offer, state: "ended" })?.join(". ");
-      setError({ field: fieldOf(failure, fresh), text: ended || texts[failure.code] || sentence(failure.message) });
+      setError(offer && failure.code === "not_found" ? { text: t("invitations.expired") } : describeFailure(failure));
     }
   };
   const swap = (event) => {
@@ -119,25 +127,28 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
   };
   const field = (id) => ({ ...bind(id), error: error?.field === id && error.text });
   const shown = offer?.state === "open";
-  const why = reason ?? (offer && !shown ? `Sign in ${signInMethods.passwords ? "or make an account " : ""}to join the conversation.` : null);
-  const other = (text) => html`<a href="#" onClick=${swap}>${text}</a>`;
-  const newcomers = registration === "closed" ? "New here? Ask an administrator for an account." : html`New here? ${other("Make an account")}`;
-  const top = html`${shown ? html`<${Offer} offer=${offer} />` : html`<${Heading} title=${fresh ? "Make an account" : "Sign in"} />`}
+  const toJoin = signInMethods.passwords ? t("auth.signInOrCreateToJoin") : t("auth.signInToJoin");
+  const why = reason ?? (offer && !shown ? toJoin : null);
+  const swapLink = (text) => html`<a href="#" onClick=${swap}>${text}</a>`;
+  const newcomers = registration === "closed" ? t("auth.askForAccount") : rich("auth.noAccount", { link: swapLink });
+  const action = fresh ? t("auth.createAccount") : t("common.signIn");
+  const actionAndJoin = fresh ? t("auth.createAccountAndJoin") : t("auth.signInAndJoin");
+  const top = html`${shown ? html`<${Offer} offer=${offer} />` : html`<${Heading} title=${action} />`}
     ${why && !fresh && html`<p class="note" role="status">${why}</p>`}
     ${link?.kind === "refused" && html`<${SignInError} value=${link.value} />`}
     <${Providers} link=${link} />`;
-  if (!signInMethods.passwords) return html`<${AuthLayout} inviting=${shown}>${top}<p class="soft">You sign in with the account that you have there.</p><//>`;
+  if (!signInMethods.passwords) return html`<${AuthLayout} inviting=${shown}>${top}<p class="soft">${t("auth.ssoOnly")}</p><//>`;
   return html`<${AuthLayout} inviting=${shown} onSubmit=${submit}>${top}
-    ${fresh && html`<${Field} ...${field("name")} label="Your name" autocomplete="name" dir="auto" maxlength="60" autofocus />`}
-    <${Field} ...${field("user")} value=${user} label="User name" autocomplete="username" autocapitalize="none" spellcheck="false" required
-      autofocus=${!fresh && signInMethods.providers.length === 0} hint=${fresh && "2 to 30 of a-z, 0-9 and . - _ It can’t be changed later."} />
-    <${Field} ...${field("password")} label="Password" ...${fresh ? newPassword : oldPassword} />
-    ${!fresh && html`<p class="soft">Forgot your password? Ask an administrator for a reset link.</p>`}
-    ${fresh && registration === "invite" && !invited && !offer?.registers && html`<${Field} ...${bind("invitation")} label="Invitation"
-      autocomplete="off" spellcheck="false" required hint="Ask an administrator for one." />`}
+    ${fresh && html`<${Field} ...${field("name")} label=${t("auth.yourName")} autocomplete="name" dir="auto" maxlength="60" autofocus />`}
+    <${Field} ...${field("user")} value=${user} label=${t("common.username")} dir="ltr" autocomplete="username" autocapitalize="none"
+      spellcheck="false" required autofocus=${!fresh && signInMethods.providers.length === 0} hint=${fresh && t("auth.usernameHint")} />
+    <${Field} ...${field("password")} label=${t("common.password")} ...${fresh ? newPassword : oldPassword} />
+    ${!fresh && html`<p class="soft">${t("auth.forgotPassword")}</p>`}
+    ${fresh && registration === "invite" && !invited && !offer?.registers && html`<${Field} ...${bind("invitation")} label=${t("auth.inviteCode")}
+      dir="ltr" autocomplete="off" spellcheck="false" required hint=${t("auth.inviteCodeHint")} />`}
     ${error && !error.field && html`<p class="note bad" role="alert"><${Icon} name="alert" />${error.text}</p>`}
-    <button class="btn main wide" disabled=${busy}>${fresh ? "Make account" : "Sign in"}${offer && " and join"}</button>
-    <p class="soft">${fresh ? other("I have an account") : newcomers}</p>
+    <button class="btn main wide" disabled=${busy}>${offer ? actionAndJoin : action}</button>
+    <p class="soft">${fresh ? rich("auth.haveAccount", { link: swapLink }) : newcomers}</p>
   <//>`;
 }
 
@@ -156,11 +167,10 @@ function Reset({ nodes, storage, ticket, onSession }) {
     try {
       onSession(await Session.byTicket(nodes, { ticket, new_password: password, device_name: deviceName() }, storage));
     } catch (failure) {
-      const used = "This link was used already, or has ended. Ask for another one.";
-      setError(failure.code === "unauthenticated" ? used : sentence(failure.message));
+      setError(failure.code === "unauthenticated" ? t("auth.resetLinkExpired") : errorText(failure));
     }
   };
-  return html`<${AuthLayout} onSubmit=${submit}><${Heading} title="Choose a password" />
-    <${Field} ...${bind("password")} label="New password" ...${newPassword} autofocus error=${error} />
-    <button class="btn main wide">Save and sign in</button><//>`;
+  return html`<${AuthLayout} onSubmit=${submit}><${Heading} title=${t("auth.choosePassword")} />
+    <${Field} ...${bind("password")} label=${t("auth.newPassword")} ...${newPassword} autofocus error=${error} />
+    <button class="btn main wide">${t("auth.saveAndSignIn")}</button><//>`;
 }

@@ -1,6 +1,7 @@
 // "Continue with …": signing in by an account at the company's identity provider. The node does the rest, and sends the
 // browser back with a ticket or with the reason why not.
 import { html } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import "../ui/extra-icons.js";
 import { Icon } from "../ui/icons.js";
 
@@ -9,11 +10,11 @@ export const signInMethods = JSON.parse(document.querySelector('meta[name="sign-
 
 /** @type {Record<string, (name: string) => string>} */
 const refusals = {
-  denied: (name) => `${name} did not let you in. Try again, or ask who looks after your account there.`,
-  disabled: () => "Your account here is disabled. Ask an administrator.",
-  expired: () => "This sign-in took too long, or began in another browser. Try again.",
-  unavailable: (name) => `Signing in with ${name} is not possible right now. Try again in a moment.`,
-  failed: (name) => `Signing in with ${name} did not work. An administrator finds the reason in the log.`,
+  denied: (name) => t("auth.ssoDenied", { name }),
+  disabled: () => t("auth.ssoDisabled"),
+  expired: () => t("auth.ssoExpired"),
+  unavailable: (name) => t("auth.ssoUnavailable", { name }),
+  failed: (name) => t("auth.ssoFailed", { name }),
 };
 
 /** Says why a sign-in has failed. Anybody can write such a link, so it only chooses among texts. @param {{value: string}} props */
@@ -39,7 +40,8 @@ export function Providers({ link }) {
   const next = location.pathname === "/" ? "" : `?next=${encodeURIComponent(location.pathname)}`;
   const button = ({ id, name }) =>
     html`<a class="btn wide ${signInMethods.passwords ? "" : "main"}" href="/v1/sign-in/${id}${next}" onClick=${() => keep(link)}><${Icon} name="key" s />
-      <span>Continue with <bdi>${name}</bdi></span></a>`;
+      <span>${t("auth.continueWith", { name })}</span></a>`;
   const { providers, passwords } = signInMethods;
-  return providers.length > 0 ? html`<div class="providers ${passwords ? "or" : ""}">${providers.map(button)}</div>` : null;
+  if (providers.length === 0) return null;
+  return html`<div class="providers">${providers.map(button)}${passwords && html`<p class="or">${t("auth.or")}</p>`}</div>`;
 }

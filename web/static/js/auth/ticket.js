@@ -1,4 +1,6 @@
 import { Session } from "../../sdk/index.js";
+import { UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { deviceName } from "../lib/device-name.js";
 
 /**
@@ -9,6 +11,6 @@ export async function signInWithTicket(nodes, ticket, storage) {
   try {
     return await Session.byTicket(nodes, { ticket, device_name: deviceName() }, storage);
   } catch (error) {
-    throw error.code === "unauthenticated" ? new Error("This link was used already, or has ended. Sign in, or ask for another one.") : error;
+    throw error.code === "unauthenticated" ? new UserError(t("auth.signInLinkExpired")) : error;
   }
 }

@@ -3,13 +3,14 @@ import { html, useEffect, useState } from "../ui/view.js";
 import { PictureEditor } from "../attachments/optional.js";
 import { explain } from "../encryption/error-messages.js";
 import { Encryption } from "../encryption/loader.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { InviteDialog } from "../invitations/invite-dialog.js";
-import { count, every, spanName } from "../lib/format.js";
+import { count, spanName } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { RoomAvatar } from "../list/conversation-row.js";
 import { Moderation } from "../moderation/loader.js";
 import { NotifyRow } from "../notifications/conversation-menu.js";
-import { isolated } from "../people/names.js";
 import { InCommon, Profile } from "../people/profile.js";
 import { UserPicker } from "../people/user-picker.js";
 import { addressOf } from "../shell/links.js";
@@ -40,47 +41,49 @@ export function DetailsPanel({ model, room, go, onClose }) {
   useEffect(() => void (room.direct || room.loadInfo()), [room]);
   const { info, row } = room;
   const title = model.title(room);
-  const about = room.saved ? "Your notes, and messages that you have saved." : info?.topic;
+  const about = room.saved ? t("details.savedAbout") : info?.topic;
   const person = room.direct && !room.saved;
   const role = info?.role ?? row.role;
   const joined = !info?.non_member;
-  const kind = info?.kind ?? row.kind ?? "group";
-  const set = (settings) => room.set(settings).catch((error) => setFailure(error.message));
+  const channel = (info?.kind ?? row.kind) === "channel";
+  const set = (settings) => room.set(settings).catch((error) => setFailure(errorText(error)));
   const hero = html`<div class="hero"><${RoomAvatar} model=${model} room=${room} size="xl" />
     <h3 dir="auto">${title}</h3>
     ${about && html`<p class="soft" dir="auto">${about}</p>`}
-    ${info?.retention_ms > 0 && html`<p class="soft">Messages are kept for ${spanName(info.retention_ms)}.</p>`}
-    ${info?.listed && html`<p class="soft">Public channel</p>`}
-    ${info?.post === "admins" && html`<p class="soft">Only admins can post.</p>`}
-    ${info?.slow_ms > 0 && html`<p class="soft">One message ${every(info.slow_ms)}.</p>`}
+    ${info?.retention_ms > 0 && html`<p class="soft">${t("details.autoDeleteAfter", { duration: spanName(info.retention_ms) })}</p>`}
+    ${info?.listed && html`<p class="soft">${t("details.publicChannel")}</p>`}
+    ${info?.post === "admins" && html`<p class="soft">${t("details.onlyAdminsPost")}</p>`}
+    ${info?.slow_ms > 0 && html`<p class="soft">${t("composer.slowMode", { duration: spanName(info.slow_ms) })}</p>`}
     ${!room.direct && manages(role) && html`<${PictureEditor} model=${model} room=${room} />`}
-    ${!room.direct && manages(role) && html`<button class="btn bare s" onClick=${opens(Rename)}>Settings</button>`}</div>`;
-  return html`<${Panel} title="Details" onClose=${onClose}><div class="scroll">
+    ${!room.direct && manages(role) && html`<button class="btn bare s" onClick=${opens(Rename)}>${t("common.settings")}</button>`}</div>`;
+  return html`<${Panel} title=${t("details.title")} onClose=${onClose}><div class="scroll">
     ${person ? html`<${Profile} model=${model} user=${room.other} />` : hero}
     ${room.private && html`<${Encryption} part="About" model=${model} room=${room} />`}
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
     <ul class="rows">
       ${!room.saved && joined && html`<${NotifyRow} model=${model} room=${room} onFailure=${setFailure} />`}
-      ${joined && html`<${Switch} icon="pin" text="On top of the list" on=${!!row.pinned} onChange=${(on) => set({ pinned: on })} />
-        <${Switch} icon="list" text="Archived" on=${!!row.archived} onChange=${(on) => set({ archived: on })} />`}
-      ${person && html`<${Switch} icon="lock" text="Blocked" more="${isolated(title)} cannot write to you, or add you to groups"
+      ${joined && html`<${Switch} icon="pin" text=${t("notifications.pinChat")} on=${!!row.pinned} onChange=${(on) => set({ pinned: on })} />
+        <${Switch} icon="list" text=${t("details.archived")} on=${!!row.archived} onChange=${(on) => set({ archived: on })} />`}
+      ${person && html`<${Switch} icon="lock" text=${t("details.blocked")} more=${t("details.blockedHint", { name: title })}
         on=${!!row.blocked} onChange=${(on) => set({ blocked: on })} />`}
-      ${model.files && row.head > 0 && html`<${Row} icon="file" text="Photos and files" onClick=${() => go(addressOf(room.id, "files"))} />`}
-      ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text="Pinned messages" n=${info.pinned.length}
+      ${model.files && row.head > 0 && html`<${Row} icon="file" text=${t("attachments.galleryTitle")} onClick=${() => go(addressOf(room.id, "files"))} />`}
+      ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text=${t("conversation.pinnedMessages")} n=${info.pinned.length}
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
-      ${!room.private && mayInvite(room) && html`<${Row} icon="link" text="Invite links" onClick=${opens(InviteDialog)} />`}
+      ${!room.private && mayInvite(room) && html`<${Row} icon="link" text=${t("invitations.title")} onClick=${opens(InviteDialog)} />`}
       ${!room.direct && manages(role) && model.has("moderation") &&
-        html`<${Row} icon="ban" text="Banned and restricted users" onClick=${opens(Restrictions)} />`}
+        html`<${Row} icon="ban" text=${t("moderation.restrictionsTitle")} onClick=${opens(Restrictions)} />`}
       ${!room.direct && !room.private && manages(role) && model.has("incoming_webhooks") &&
-        html`<${Row} icon="send" text="Incoming webhooks" onClick=${opens(WebhooksDialog)} />`}
+        html`<${Row} icon="send" text=${t("webhooks.title")} onClick=${opens(WebhooksDialog)} />`}
     </ul>
     ${person && html`<${InCommon} model=${model} user=${room.other} go=${go} />`}
     ${
       !room.direct &&
       info &&
       html`<${Members} model=${model} room=${room} role=${role} onAdd=${opens(AddMembersDialog)} />
-      <ul class="rows last">${joined && html`<${Row} icon="exit" text="Leave ${kind}" bad onClick=${opens(Leave)} />`}
-        ${role === "owner" && html`<${Row} icon="trash" text="Delete ${kind}" bad onClick=${opens(Remove)} />`}</ul>`
+      <ul class="rows last">
+        ${joined && html`<${Row} icon="exit" text=${channel ? t("details.leaveChannel") : t("details.leaveGroup")} bad onClick=${opens(Leave)} />`}
+        ${role === "owner" &&
+          html`<${Row} icon="trash" text=${channel ? t("details.deleteChannel") : t("details.deleteGroup")} bad onClick=${opens(Remove)} />`}</ul>`
     }
   </div>${Over && html`<${Over} model=${model} room=${room} go=${go} onClose=${() => setOver(null)} />`}<//>`;
 }
@@ -93,8 +96,8 @@ export function AddMembersDialog({ model, room, onClose }) {
     await model.client.members(room.id, changes).catch((error) => Promise.reject(room.private ? explain(error, model) : error));
     await room.loadInfo();
   };
-  return html`<${FormDialog} title="Add people" button="Add" disabled=${!users.length} run=${run} onClose=${onClose}>
-    <${UserPicker} model=${model} privately=${room.private} label="People" users=${users} onChange=${setUsers} max=${100}
+  return html`<${FormDialog} title=${t("conversation.addPeople")} button=${t("common.add")} disabled=${!users.length} run=${run} onClose=${onClose}>
+    <${UserPicker} model=${model} privately=${room.private} label=${t("details.people")} users=${users} onChange=${setUsers} max=${100}
       without=${room.info.members.map(({ user }) => user)} /><//>`;
 }
 
@@ -111,25 +114,25 @@ function Rename({ model, room, onClose }) {
     await model.client.alter(room.id, { ...Object.fromEntries(changes), ...(typed.share_history && { policy: "all" }) });
     await room.loadInfo();
   };
-  return html`<${FormDialog} title="Settings" button="Save" disabled=${!title?.trim()} run=${run} onClose=${onClose}>
-    <${Field} id="title" label="Name" value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
-    <${Field} id="topic" label="Description" value=${topic ?? ""} onInput=${typeText("topic")} dir="auto" maxlength="200"
-      hint=${room.private && "Name and description are not private: the server sees them."} />
+  return html`<${FormDialog} title=${t("common.settings")} button=${t("common.save")} disabled=${!title?.trim()} run=${run} onClose=${onClose}>
+    <${Field} id="title" label=${t("common.name")} value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
+    <${Field} id="topic" label=${t("common.description")} value=${topic ?? ""} onInput=${typeText("topic")} dir="auto" maxlength="200"
+      hint=${room.private && t("details.titleNotEncrypted")} />
     <${AccessFields} model=${model} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
-    <${Span} id="kept" label="Keep messages" none="For good" value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />
-    <${Span} id="slow" label="Slow mode" none="Off" value=${slow_ms ?? 0} options=${slowFor} onPick=${type("slow_ms")} /><//>`;
+    <${Span} id="kept" label=${t("details.autoDelete")} value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />
+    <${Span} id="slow" label=${t("details.slowMode")} value=${slow_ms ?? 0} options=${slowFor} onPick=${type("slow_ms")} /><//>`;
 }
 
-// Picks a span of time; 0 is none.
-const Span = ({ id, label, none, value, options, onPick }) =>
+// Selects a duration. Zero turns the setting off.
+const Span = ({ id, label, value, options, onPick }) =>
   html`<div class="field"><label for=${id}>${label}</label>
     <select class="input" id=${id} value=${value} onChange=${(event) => onPick(Number(event.target.value))}>
-      ${[...new Set([0, ...options, value])].map((ms) => html`<option value=${ms}>${ms ? spanName(ms) : none}</option>`)}</select></div>`;
+      ${[...new Set([0, ...options, value])].map((ms) => html`<option value=${ms}>${ms ? spanName(ms) : t("common.off")}</option>`)}</select></div>`;
 
-const Leave = ({ model, room, go, onClose }) => html`<${FormDialog} title="Leave “${isolated(model.title(room))}”?" button="Leave" danger
-  onClose=${onClose} run=${() => setRole(model, room, model.me, "none").then(() => go("/"))}>
-  <p>${room.info?.listed ? "You can join this channel again at any time." : "You will get no new messages. To return, you must be added again."}</p><//>`;
+const Leave = ({ model, room, go, onClose }) => html`<${FormDialog} title=${t("details.leaveTitle", { title: model.title(room) })}
+  button=${t("details.leave")} danger onClose=${onClose} run=${() => setRole(model, room, model.me, "none").then(() => go("/"))}>
+  <p>${room.info?.listed ? t("details.leavePublicWarning") : t("details.leaveWarning")}</p><//>`;
 
-const Remove = ({ model, room, go, onClose }) => html`<${FormDialog} title="Delete “${isolated(model.title(room))}”?" button="Delete for everyone" danger
-  onClose=${onClose} run=${() => model.client.deleteConversation(room.id).then(() => go("/"))}>
-  <p>It disappears for all its members, with everything that was written. There is no way back.</p><//>`;
+const Remove = ({ model, room, go, onClose }) => html`<${FormDialog} title=${t("details.deleteTitle", { title: model.title(room) })}
+  button=${t("messages.delete")} danger onClose=${onClose} run=${() => model.client.deleteConversation(room.id).then(() => go("/"))}>
+  <p>${t("details.deleteWarning")}</p><//>`;

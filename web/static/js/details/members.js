@@ -1,6 +1,7 @@
 // The members in the details of a conversation, and the search among them.
 import { html, useEffect, useState } from "../ui/view.js";
 import { findMembers } from "../../sdk/people.js";
+import { locale, rich, t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
 import { folded, printable } from "../people/names.js";
 import { Avatar } from "../ui/avatar.js";
@@ -11,14 +12,14 @@ import { manages, mayInvite, ranks } from "./roles.js";
 
 const pageRows = 60;
 const typingPause = 150; // ms
-const roleNames = { owner: "Owner", admin: "Admin", writer: "", reader: "Reads only" };
+const roleNames = { owner: t("common.owner"), admin: t("common.admin"), writer: "", reader: t("common.readOnly") };
 
 /** Searches what the page has: the first 500 members, under the names that it has read. @returns {Found} */
 function findHere({ people }, room, text, limit) {
   const words = folded(text).split(/\s+/).map((word) => word.replace(/^@/, ""));
   const fits = ({ user }) => words.every((word) => folded(`${people.name(user)} ${user}`).includes(word));
   const all = room.info.members.filter(fits);
-  all.sort((a, b) => ranks.indexOf(a.role) - ranks.indexOf(b.role) || people.name(a.user).localeCompare(people.name(b.user)));
+  all.sort((a, b) => ranks.indexOf(a.role) - ranks.indexOf(b.role) || people.name(a.user).localeCompare(people.name(b.user), locale));
   return { members: all.slice(0, limit), matches: all.length };
 }
 
@@ -69,22 +70,25 @@ export function Members({ model, room, role, onAdd }) {
     const label = people.name(user);
     const name = label === user && given ? printable(given) : label;
     const shut = ghosts.includes(user) || anew.some((one) => one.user === user);
-    const state = disabled.has(user) || people.disabled(user) ? "Disabled" : shut ? "Cannot read" : invited.has(user) ? "Invited" : roleNames[has];
+    const access = shut ? t("details.noAccess") : invited.has(user) ? t("details.invited") : roleNames[has];
+    const state = disabled.has(user) || people.disabled(user) ? t("details.disabled") : access;
+    const shown = html`<bdi translate="no">${(room.private && model.privacy?.nameWithID(user)) || name}</bdi>`;
     return html`<li key=${user}><button class="rowb" data-user=${user} aria-haspopup="dialog">
       <${Avatar} id=${user} name=${name} size="s" presence=${user === me ? "on" : model.presence(user)} />
-      <span class="grow cut"><bdi translate="no">${(room.private && model.privacy?.nameWithID(user)) || name}</bdi>${user === me && " (you)"}</span>
+      <span class="grow cut">${user === me ? rich("reactions.ownName", { name: shown }) : shown}</span>
       <span class="soft role">${state}</span></button></li>`;
   };
-  const said = partial ? `Only the first ${count(room.info?.members.length ?? 0)} are known here now.` : query && !waiting && tally(matches, total);
-  return html`<div class="head"><h3>Members <span class="soft num">${count(total)}</span></h3>
-      ${mayInvite(room) && html`<button class="btn bare s" onClick=${onAdd}><${Icon} name="plus" s />Add</button>`}</div>
+  const said = partial ? t("details.partialMembers", { number: room.info?.members.length ?? 0 }) : query && !waiting && tally(matches, total);
+  return html`<div class="head"><h3>${t("common.members")} <span class="soft num">${count(total)}</span></h3>
+      ${mayInvite(room) && html`<button class="btn bare s" onClick=${onAdd}><${Icon} name="plus" s />${t("common.add")}</button>`}</div>
     <div class="among"><label class="seek"><${Icon} name="search" s />
-        <input type="search" placeholder="Name or user name" aria-label="Find a member" maxlength="200" dir="auto" value=${text} onInput=${type} /></label>
+        <input type="search" placeholder=${t("details.nameOrUsername")} aria-label=${t("details.searchMembers")} maxlength="200" dir="auto"
+          value=${text} onInput=${type} /></label>
       <p class="soft num" role="status">${said}</p>
-      ${invited.size > 0 && manages(role) && html`<p class="soft">Who is invited has no account yet, and joins by the invitation link.</p>`}</div>
+      ${invited.size > 0 && manages(role) && html`<p class="soft">${t("details.invitedHint")}</p>`}</div>
     <ul class="rows members">${members.map(row)}
       ${matches > members.length && html`<li key="more"><button class="rowb further" onClick=${() => setLimit(members.length + pageRows)}>
-        Show more of ${count(matches)}</button></li>`}</ul>`;
+        ${t("details.showMoreMembers", { total: matches })}</button></li>`}</ul>`;
 }
 
-const tally = (matches, total) => (matches ? `${count(matches)} of ${count(total)}` : "Nobody here has such a name.");
+const tally = (matches, total) => (matches ? t("details.matchingMembers", { matches, total }) : t("details.noMembersFound"));

@@ -1,5 +1,6 @@
 // The messages that were pinned for all.
 import { html, useEffect, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { withNotes } from "../messages/entries.js";
 import { SearchResults } from "../search/results.js";
@@ -23,9 +24,9 @@ export function PinsPanel({ model, room, at, onClose }) {
     );
     return () => (current = false);
   }, [room, pinned, edits]);
-  return html`<${Panel} title="Pinned messages" sub=${model.title(room)} onClose=${onClose}>
+  return html`<${Panel} title=${t("conversation.pinnedMessages")} sub=${model.title(room)} onClose=${onClose}>
     ${entries?.length > 0 && html`<${SearchResults} entries=${entries} model=${model} onPick=${({ seq }) => visit(at, seq, onClose)} />`}
-    ${entries?.length === 0 && html`<div class="void"><p>Nothing is pinned. The menu of a message has “Pin for all”.</p></div>`}</${Panel}>`;
+    ${entries?.length === 0 && html`<div class="void"><p>${t("details.noPins")}</p></div>`}</${Panel}>`;
 }
 
 // Goes to a message, and leaves the panel where it covers the conversation.

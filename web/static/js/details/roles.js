@@ -15,7 +15,7 @@ export const mayInvite = ({ direct, info }) => !direct && (manages(info?.role) |
  */
 export async function setRole(model, room, user, role) {
   await model.client.members(room.id, [{ user, role }]).catch((error) => {
-    throw error.code === "last_owner" ? new Error("Make someone else owner first.") : room.private ? explain(error, model) : error;
+    throw room.private ? explain(error, model) : error;
   });
   await room.loadInfo();
 }

@@ -1,6 +1,7 @@
 // What details, cards and settings say about private conversations.
 import { html, useEffect, useState } from "../ui/view.js";
-import { isolated, shortName } from "../people/names.js";
+import { t } from "../i18n/translate.js";
+import { shortName } from "../people/names.js";
 import { Icon } from "../ui/icons.js";
 import { Code, useSealed } from "./components.js";
 import { unreviewed } from "./error-messages.js";
@@ -9,24 +10,23 @@ import { unreviewed } from "./error-messages.js";
 
 /** @param {{model: Model, room: import("../state/room.js").Room}} props */
 export function About({ model, room }) {
-  const seen = room.direct ? "who writes to whom, and when" : "its name, description and picture, who is in it, and when you write";
-  return html`<p class="note calm"><${Icon} name="lock" /><span><b>Only members can read this.</b> It stays that way. Those who run the server
-    see ${seen}. ${unreviewed}</span></p>
+  const visible = room.direct ? t("encryption.visibleInDirect") : t("encryption.visibleInGroup");
+  return html`<p class="note calm"><${Icon} name="lock" />
+    <span><b>${t("encryption.aboutTitle")}</b> <span>${visible}</span> <span>${unreviewed}</span></span></p>
     ${room.direct && !room.saved && html`<${PersonCode} model=${model} user=${room.other} />`}`;
 }
 
-/** Folded away: nobody is asked to compare it. @param {{model: Model, user: string}} props */
+/** Shows a user's safety number. It is collapsed, because comparing it is optional. @param {{model: Model, user: string}} props */
 export function PersonCode({ model, user }) {
   const sealed = useSealed(model);
   const [open, setOpen] = useState(false);
   const [code, setCode] = useState(""); // "-" where there is none
   useEffect(() => void (open && sealed?.codeOf(user).then((found) => setCode(found ?? "-"), () => setCode("-"))), [open, sealed, user, sealed?.devices.length]);
   const own = user === model.me;
-  const name = isolated(shortName(model.people.name(user)));
-  const text = own
-    ? "Others see the same on your card. If they see another one, they are not writing to you."
-    : `${name} finds the same under Settings, Devices. If it is the same, you are writing to ${name} and nobody else.`;
-  return html`<details class="personal" onToggle=${({ target }) => setOpen(target.open)}><summary>${own ? "Your code" : `${name}’s code`}</summary>
-    ${code === "-" ? html`<p class="soft small">There is none to show now.</p>` : code && html`<${Code} groups=${code.split(" ")} />
-      <p class="soft small">${text} It changes when a device comes or goes.</p>`}</details>`;
+  const name = shortName(model.people.name(user));
+  const text = own ? t("encryption.ownSafetyNumberHint") : t("encryption.safetyNumberHint", { name });
+  return html`<details class="personal" onToggle=${({ target }) => setOpen(target.open)}>
+    <summary>${own ? t("encryption.safetyNumber") : t("encryption.safetyNumberOf", { name })}</summary>
+    ${code === "-" ? html`<p class="soft small">${t("encryption.noSafetyNumber")}</p>` : code && html`<${Code} groups=${code.split(" ")} />
+      <p class="soft small">${text}</p>`}</details>`;
 }

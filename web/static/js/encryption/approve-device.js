@@ -1,22 +1,23 @@
-// The old device's part of letting in a new one.
+// The dialog in which a linked device approves a new one.
 import { html, useEffect, useState } from "../ui/view.js";
-import { isolated } from "../people/names.js";
+import { UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { codeField, Failure } from "./components.js";
 import { explain } from "./error-messages.js";
 
 const codeLength = 6;
-const broken = "The other device has stopped. Nothing was let in. Begin again on both.";
 const words = {
-  wrong_code: "That is not the code. Nothing was let in. If the new device says otherwise, sign out there.",
-  conflict: broken,
-  canceled: broken,
-  member_limit: "You have too many devices. Remove one first.",
+  wrong_code: t("encryption.approvalWrongCode"),
+  conflict: t("encryption.approvalCanceled"),
+  canceled: t("encryption.approvalCanceled"),
+  expired: t("encryption.linkTimedOut"),
+  member_limit: t("encryption.tooManyDevices"),
 };
 
 /**
- * Each attempt has one guess, so after a wrong code both devices begin anew.
+ * Each attempt has one guess, so after a wrong code both devices start again.
  * @param {{model: import("../state/model.js").Model, sealed: import("../../sdk/sealed/index.js").Sealed,
  *   onIn: (device: {id: string, name: string}) => void, onClose: () => void}} props
  */
@@ -42,13 +43,14 @@ export function ApproveDevice({ model, sealed, onIn, onClose }) {
   const run = async () => {
     if (failure) again();
     else if (await guest.letIn(typed).then((device) => (onIn(device), true), fail)) return;
-    throw new Error("");
+    throw new UserError("");
   };
-  const field = html`<${Field} id="code" label="Code that ${isolated(guest?.name || "the other device")} shows" ...${codeField} value=${typed}
-    onInput=${({ target }) => setTyped(target.value)} hint="Type only what stands on a screen in front of you." />`;
-  const waits = html`<p class="note" role="status">Waiting for it. On the new device, open a private conversation and press “Use another device”.</p>`;
-  return html`<${FormDialog} title="Let in a device" button=${failure ? "Try again" : "Let it in"} run=${run} onClose=${onClose}
+  const label = guest?.name ? t("encryption.codeShownOn", { device: guest.name }) : t("encryption.codeShownOnOther");
+  const field = html`<${Field} id="code" label=${label} ...${codeField} value=${typed}
+    onInput=${({ target }) => setTyped(target.value)} hint=${t("encryption.approvalCodeHint")} />`;
+  const waits = html`<p class="note" role="status">${t("encryption.approvalWaiting")}</p>`;
+  return html`<${FormDialog} title=${t("encryption.linkDevice")} button=${failure ? t("common.retry") : t("encryption.approve")} run=${run} onClose=${onClose}
     disabled=${!failure && (!guest || typed.replace(/[\s-]/g, "").length !== codeLength)}>
-    <p>It will read all your private conversations, old ones too.</p>
+    <p>${t("encryption.approvalWarning")}</p>
     ${failure ? html`<${Failure} text=${failure} />` : guest ? field : waits}<//>`;
 }

@@ -1,9 +1,9 @@
 // What somebody has to know or to decide: below the messages of a private conversation, and below the list.
 import { html, useEffect, useState } from "../ui/view.js";
 import { manages, setRole } from "../details/roles.js";
-import { since } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
+import { dateAndTime } from "../lib/date-time.js";
 import { isMessage } from "../messages/entries.js";
-import { isolated } from "../people/names.js";
 import { AcceptRestore, Confirm, Tip, useSealed } from "./components.js";
 import { cannotJoin } from "./error-messages.js";
 import { useRecoveryCode } from "./recovery.js";
@@ -46,34 +46,37 @@ export function ConversationBanners({ model, room }) {
   const { privacy } = model;
   if (!sealed || !privacy) return null;
   const { ghosts = [], anew = [], split, waiting, unchecked, broken, outside, mayLetIn } = privacy.statusOf(room) ?? {};
-  const name = (user) => isolated(privacy.nameWithID(user));
+  const name = (user) => privacy.nameWithID(user);
   const wrote = room.log.newest?.entries.some((entry) => isMessage(entry) && entry.sender === model.me);
-  const ghost = (user) => html`<${Tip} key=${user} icon="alert" bad title="${name(user)} was added, but by none of you" text="They cannot read this.">
-    ${manages(room.info?.role) && [deed("Remove", () => ask({ user, remove: true })), mayLetIn && deed("Let them in", () => ask({ user }), "bare")]}<//>`;
+  const ghost = (user) => html`<${Tip} key=${user} icon="alert" bad title=${t("encryption.ghostTitle", { name: name(user) })}
+    text
+=${t("encryption.ghost")}>
+    ${manages(room.info?.role) && [
+      deed(t("common.remove"), () => ask({ user, remove: true })),
+      mayLetIn && deed(t("encryption.approve"), () => ask({ user }), "bare"),
+    ]}<//>`;
   const returning = ({ user, denied }) => html`<${Tip} key=${user} icon=${denied ? "alert" : "user"} bad=${denied}
-    title=${denied ? `Somebody has started anew as ${name(user)}` : `${name(user)} has lost their devices and started anew`}
-    text=${denied ? "Another device of theirs says that it was not them." : mayLetIn ? "Call them before you let them in." : "An admin can let them back in."}>
-    ${mayLetIn && deed("Let them back in", () => ask({ user, denied }), denied ? "bare" : "")}<//>`;
+    title=${denied ? t("encryption.disputedResetTitle", { name: name(user) }) : t("encryption.memberResetTitle", { name: name(user) })}
+    text=${denied ? t("encryption.disputedReset") : mayLetIn ? t("encryption.memberResetCall") : t("encryption.memberResetAdmin")}>
+    ${mayLetIn && deed(t("encryption.approve"), () => ask({ user, denied }), denied ? "bare" : "")}<//>`;
   const tips = [
-    outside && html`<${Tip} key="outside" icon="clock" title="You have started anew"
-      text=${outsideText(room.saved, mayLetIn)}>
-      ${room.saved && mayLetIn && deed("Start again", () => ask({ user: model.me }))}<//>`,
+    outside && html`<${Tip} key="outside" icon="clock" title=${t("encryption.ownResetTitle")} text=${outsideText(room.saved, mayLetIn)}>
+      ${room.saved && mayLetIn && deed(t("encryption.restart"), () => ask({ user: model.me }))}<//>`,
     split && html`<${Tip} key="split" icon="alert" bad
-      title="${split.user === model.me ? "Your devices" : `${name(split.user)} and you`} are shown different things"
-      text="Since ${since(split.since)}. Tell each other in another way." />`,
+      title=${split.user === model.me ? t("encryption.ownSplitTitle") : t("encryption.splitTitle", { name: name(split.user) })}
+      text=${t("encryption.split", { date: dateAndTime(split.since) })} />`,
     ...ghosts.filter((user) => user !== model.me).map(ghost),
     ...anew.filter(({ user }) => user !== model.me).map(returning),
-    waiting && html`<${Tip} key="waiting" icon="clock" title="The server holds something back" text="New messages show as soon as it has come." />`,
-    broken && html`<${Tip} key="broken" icon="alert" bad title="The server has left something out here, or changed it"
-      text="This device writes nothing here. Tell the others in another way." />`,
-    unchecked && html`<${Tip} key="unchecked" icon="alert" title="The server does not prove this history" text="It could have left messages out." />`,
+    waiting && html`<${Tip} key="waiting" icon="clock" title=${t("encryption.waitingTitle")} text=${t("encryption.waiting")} />`,
+    broken && html`<${Tip} key="broken" icon="alert" bad title=${t("encryption.tamperedTitle")} text=${t("encryption.tampered")} />`,
+    unchecked && html`<${Tip} key="unchecked" icon="alert" title=${t("encryption.unverifiedTitle")} text=${t("encryption.unverified")} />`,
     room.pending.some(({ error }) => error?.code === "rolled_back") &&
-      html`<${Tip} key="back" icon="alert" bad title="The server shows an earlier state" text="Nothing is sent here until you decide.">
-        ${deed("Decide", () => ask({ restored: true }))}<//>`,
+      html`<${Tip} key="back" icon="alert" bad title=${t("encryption.restoreTitle")} text=${t("encryption.sendingPaused")}>
+        ${deed(t("encryption.review"), () => ask({ restored: true }))}<//>`,
     absent && html`<${Tip} key="absent" icon="clock" title=${cannotJoin(model, [room.other])} />`,
     wrote && !outside && sealed.state === "ready" && !sealed.hasRecoveryCode && !privacy.codeLater &&
-      html`<${Tip} key="code" icon="key" title="Save your recovery code" text="Without it or one of your devices, nobody can bring these messages back.">
-        ${deed("Show the code", makeCode, "main")}${deed("Later", () => privacy.putOffCode(), "bare")}<//>`,
+      html`<${Tip} key="code" icon="key" title=${t("encryption.saveCodeTitle")} text=${t("encryption.saveCode")}>
+        ${deed(t("encryption.showCode"), makeCode, "main")}${deed(t("encryption.later"), () => privacy.putOffCode(), "bare")}<//>`,
   ].filter(Boolean);
   return html`${tips.length > 0 && html`<div class="tips">${tips.slice(0, tipsMax)}</div>`}${codeDialog}
     ${asked && html`<${asked.restored ? AcceptRestore : Decide} model=${model} sealed=${sealed} room=${room} ...${asked} onClose=${() => ask(null)} />`}`;
@@ -81,51 +84,55 @@ export function ConversationBanners({ model, room }) {
 
 /** @param {boolean} saved whether this is the user's conversation with themselves @param {boolean} [mayRestart] */
 function outsideText(saved, mayRestart) {
-  if (saved) return "What you wrote here before is lost.";
-  if (mayRestart) return "Both of you have reset your keys, so the earlier messages are lost. Confirm each other to continue.";
-  return "You can read and write here once another member lets you back in. Give them a call.";
+  if (saved) return t("encryption.ownResetSaved");
+  if (mayRestart) return t("encryption.bothReset");
+  return t("encryption.ownReset");
 }
 
-/** The one question that others are ever asked. */
+/** Asks for confirmation before a member is approved or removed. */
 function Decide({ model, sealed, room, user, remove, denied, onClose }) {
-  const name = isolated(model.privacy.nameWithID(user));
+  const name = model.privacy.nameWithID(user);
   if (remove)
-    return html`<${Confirm} model=${model} title="Remove ${name}?" button="Remove" danger run=${() => setRole(model, room, user, "none")} onClose=${onClose}>
-      <p>They have read nothing here.</p><//>`;
+    return html`<${Confirm} model=${model} title=${t("encryption.removeTitle", { name })} button=${t("common.remove")} danger
+      run=${() => setRole(model, room, user, "none")} onClose=${onClose}><p>${t("encryption.removeGhost")}</p><//>`;
   const readmit = () => sealed.letIn(room.id, user).then(() => room.loadInfo());
   if (room.saved)
-    return html`<${Confirm} model=${model} title="Start again?" button="Start again" run=${readmit} onClose=${onClose}>
-      <p>Devices that you used before the key reset cannot read new messages here.</p><//>`;
-  return html`<${Confirm} model=${model} title="Is it really ${name}?" button="Yes, let them in" danger=${denied} onClose=${onClose}
-    run=${readmit}>
-    <p>Ask in a call or face to face, not in this chat: whoever has their password could answer here.</p>
-    <p>Once they are in, they read this conversation.</p><//>`;
+    return html`<${Confirm} model=${model} title=${t("encryption.restartTitle")} button=${t("encryption.restart")} run=${readmit} onClose=${onClose}>
+      <p>${t("encryption.restartWarning")}</p><//>`;
+  return html`<${Confirm} model=${model} title=${t("encryption.confirmMemberTitle", { name })} button=${t("encryption.confirmMember")} danger=${denied}
+    onClose=${onClose} run=${readmit}>
+    <p>${t("encryption.confirmMemberHow")}</p>
+    <p>${t("encryption.confirmMemberWarning")}</p><//>`;
 }
 
-/** Tells the user's other devices once that a device was let in. @param {{model: Model}} props */
+/** Tells the user's other devices once that a device was linked. @param {{model: Model}} props */
 export function AccountBanners({ model }) {
   const sealed = useSealed(model);
   const [doubted, setDoubted] = useState(null);
   const [news] = sealed?.news ?? [];
-  return html`${news && html`<div class="tips"><${Tip} icon="laptop" ...${told(news)}>
-      ${deed("That was me", () => sealed?.dismiss(news).catch(() => {}))}${deed("That was not me", () => setDoubted(news), "bare bad")}<//></div>`}
+  return html`${news && html`<div class="tips"><${Tip} icon="laptop" ...${describeNews(news)}>
+      ${deed(t("encryption.wasMe"), () => sealed?.dismiss(news).catch(() => {}))}
+      ${deed(t("encryption.wasNotMe"), () => setDoubted(news), "bare bad")}<//></div>`}
     ${doubted && html`<${Disown} model=${model} sealed=${sealed} news=${doubted} onClose=${() => setDoubted(null)} />`}`;
 }
 
-const deviceOf = (device) => (device?.kind === "recovery" ? "Your recovery code" : isolated(device?.name || "A device"));
+/** @param {{name?: string} | undefined} device */
+const deviceOf = (device) => device?.name || t("encryption.unnamedDevice");
 
 /** @param {import("../../sdk/sealed/index.js").News} news */
-function told({ kind, device, by }) {
-  if (kind === "anew") return { title: "Somebody has started anew as you", text: "This device reads nothing new.", bad: true };
-  if (device.kind === "recovery") return { title: `${deviceOf(by)} has made a recovery code`, text: "It opens your private conversations." };
-  return { title: `${deviceOf(by)} has let in ${deviceOf(device)}`, text: "It reads your private conversations." };
+function describeNews({ kind, device, by }) {
+  if (kind === "anew") return { title: t("encryption.keysResetTitle"), text: t("encryption.keysReset"), bad: true };
+  const names = { device: deviceOf(device), by: deviceOf(by) };
+  const byCode = by?.kind === "recovery";
+  if (device.kind === "recovery")
+    return { title: byCode ? t("encryption.codeCreatedByCode") : t("encryption.codeCreatedBy", names), text: t("encryption.codeCreated") };
+  return { title: byCode ? t("encryption.deviceLinkedByCode", names) : t("encryption.deviceLinkedBy", names), text: t("encryption.deviceLinked") };
 }
 
 export function Disown({ model, sealed, news, onClose }) {
-  const anew = news.kind === "anew";
-  const text = anew
-    ? "The others are told that it was not you, so that they do not let that person in."
-    : `${deviceOf(news.by)} is removed, with all that it has let in. They read nothing new.`;
-  return html`<${Confirm} model=${model} title="That was not you?" button=${anew ? "Tell the others" : "Remove them"} danger
-    run=${() => sealed.disown(news)} onClose=${onClose}><p>${text}</p><p>Then change your password: somebody could sign in as you.</p><//>`;
+  const reset = news.kind === "anew";
+  const removal = news.by?.kind === "recovery" ? t("encryption.disownCode") : t("encryption.disownDevice", { device: deviceOf(news.by) });
+  return html`<${Confirm} model=${model} title=${t("encryption.disownTitle")} danger run=${() => sealed.disown(news)} onClose=${onClose}
+    button=${reset ? t("encryption.warnOthers") : t("encryption.removeDevices")}>
+    <p>${reset ? t("encryption.disownReset") : removal}</p><p>${t("encryption.disownPassword")}</p><//>`;
 }

@@ -1,5 +1,6 @@
 // The small parts that the panels of private conversations share.
 import { html, useEffect, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
@@ -21,11 +22,11 @@ export const Tip = ({ icon, title, text, bad, children }) => html`<div class=${b
 export const Failure = ({ text }) => text && html`<p class="note bad" role="alert"><${Icon} name="alert" />${text}</p>`;
 
 /** A code in its groups, which a screen reader spells. @param {{groups: string[], large?: boolean}} props */
-export const Code = ({ groups, large }) => html`<p class=${large ? "spelled large mono" : "spelled mono"} translate="no">
+export const Code = ({ groups, large }) => html`<p class=${large ? "spelled large mono" : "spelled mono"} dir="ltr" translate="no">
   <span class="sr">${[...groups.join("")].join(" ")}</span>${groups.map((group) => html`<span aria-hidden="true">${group}</span>`)}</p>`;
 
 /** What a field for a code needs, so that nothing changes, keeps or sends what is typed. */
-export const codeField = { class: "input mono", autocomplete: "off", autocapitalize: "characters", autocorrect: "off", spellcheck: "false" };
+export const codeField = { class: "input mono", dir: "ltr", autocomplete: "off", autocapitalize: "characters", autocorrect: "off", spellcheck: "false" };
 
 /** @param {string} name @param {string} text */
 export function saveText(name, text) {
@@ -40,9 +41,9 @@ export function AcceptRestore({ model, onClose }) {
     await (await model.client.sealed()).acceptRestore().catch((error) => Promise.reject(explain(error, model)));
     location.reload();
   };
-  return html`<${FormDialog} title="The server has gone back in time" button="Go on with it" danger run=${run} onClose=${onClose}>
-    <p>That happens when it is restored from a backup. Ask whoever runs it before you go on.</p>
-    <p>Devices and members that were removed lately may be back. Look at both afterwards, and remove them again.</p><//>`;
+  return html`<${FormDialog} title=${t("encryption.restoreTitle")} button=${t("common.continue")} danger run=${run} onClose=${onClose}>
+    <p>${t("encryption.restoreCause")}</p>
+    <p>${t("encryption.restoreWarning")}</p><//>`;
 }
 
 /**
@@ -59,6 +60,6 @@ export function Confirm({ model, run, words, children, ...dialog }) {
   const signInAgain = () => model.session.signOut().finally(() => location.reload());
   if (code === "rolled_back") return html`<${AcceptRestore} model=${model} onClose=${dialog.onClose} />`;
   if (code !== "stale_login") return html`<${FormDialog} ...${dialog} run=${attempt}>${children}<//>`;
-  return html`<${FormDialog} key="again" title="Sign in again first" button="Sign in again" run=${signInAgain} onClose=${dialog.onClose}>
-    <p>This needs a sign-in of the last ten minutes. Afterwards, do it once more. Nothing on this device is lost.</p><//>`;
+  return html`<${FormDialog} key="again" title=${t("encryption.signInAgainTitle")} button=${t("encryption.signInAgain")} run=${signInAgain}
+    onClose=${dialog.onClose}><p>${t("encryption.signInAgainHint")}</p><//>`;
 }

@@ -1,11 +1,12 @@
 import { BrowserDeviceStore, downloadSealed, newFileKey, Sealed, uploadSealed } from "../../sdk/sealed/index.js";
 import { EmojiNames } from "../emoji/shortcodes.js";
+import { isolated, t } from "../i18n/translate.js";
 import { deviceName } from "../lib/device-name.js";
 import { failures } from "../messages/use-messages.js";
 import { kept } from "../notifications/shared.js";
-import { isolated } from "../people/names.js";
 import { startWorker } from "../pwa/register-worker.js";
-import { explain, reworded } from "./error-messages.js";
+import { html } from "../ui/view.js";
+import { explain } from "./error-messages.js";
 import { foldUnreadable } from "./fold-unreadable.js";
 
 /** @import { Client } from "../../sdk/index.js" */
@@ -13,9 +14,9 @@ import { foldUnreadable } from "./fold-unreadable.js";
 /** @import { Room } from "../state/room.js" */
 
 Object.assign(failures, {
-  no_keys: ["Not sent. They can join once they have opened a current version.", true],
-  rolled_back: ["Not sent. The server shows an earlier state.", true],
-  locked: ["Not sent. This device could not write here yet.", true],
+  no_keys: [t("encryption.notSentNoKeys"), true],
+  rolled_back: [t("encryption.notSentRolledBack"), true],
+  locked: [t("encryption.notSentUnverified"), true],
 });
 
 async function allEmoji() {
@@ -68,8 +69,6 @@ export class Privacy {
       // A device that ends with the page could be its user's only one.
       if (!session.stored) throw new Error("This browser stores nothing for this site.");
       const sealed = await openSealed(client, session);
-      const answer = sealed.answer.bind(sealed); // to edits, reactions, changes of members
-      sealed.answer = (request) => answer(request).catch((error) => Promise.reject(reworded(error, this.#model)));
       sealed.on("device", () => this.#outdate([...this.#statuses.keys()]));
       sealed.on("conversation", (conv) => this.#outdate([conv]));
       sealed.on("reread", (conv) => this.#reread(this.#model.room(conv)));
@@ -109,12 +108,13 @@ export class Privacy {
     return !id || name === id || name.endsWith(`(${id})`) ? name : `${isolated(name)} (${id})`;
   }
 
-  /** What the header says first. A member whom the operator puts into all conversations is named for good. @param {Room} room */
+  /** The start of the header's subtitle. It always names a member whom the server adds to every encrypted conversation. @param {Room} room */
   headline(room) {
     const member = this.#model.client.welcome?.private_member;
-    if (member && room.info?.members.some(({ user }) => user === member)) return `Members and ${member} can read this · `;
+    if (member && room.info?.members.some(({ user }) => user === member)) return html`<span>${t("encryption.readableBy", { name: member })}</span> · `;
     const id = room.direct && !room.saved && this.nameWithID(room.other) !== this.#model.title(room) && this.#model.people.handle(room.other);
-    return id && (this.#model.presence(room.other) || this.#model.client.presenceOf(room.other).seen) ? `Private · ${id} · ` : "Private · ";
+    const showID = id && (this.#model.presence(room.other) || this.#model.client.presenceOf(room.other).seen);
+    return html`<span>${t("common.encrypted")}</span> · ${showID ? html`<bdi translate="no">${id}</bdi> · ` : null}`;
   }
 
   putOffCode() {

@@ -1,4 +1,5 @@
 import { html, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { InfoDialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
@@ -27,12 +28,12 @@ function RecoveryCode({ user, code, failure, onClose }) {
     copy(code);
     setCopied(true);
   };
-  return html`<${InfoDialog} title="Your recovery code" button=${code ? "I have saved it" : "Close"} firm onClose=${onClose}>
+  return html`<${InfoDialog} title=${t("encryption.codeTitle")} button=${code ? t("encryption.codeSaved") : t("common.close")} firm onClose=${onClose}>
     <${Failure} text=${failure} />
-    ${!failure && html`<p>It lets in a new device when you have no other one. It is shown only now: keep it where you keep passwords.</p>`}
+    ${!failure && html`<p>${t("encryption.codeIntro")}</p>`}
     ${code && html`<${Code} groups=${code.split("-")} />
-      <div class="deeds"><button type="button" class="btn s" onClick=${copyCode}><${Icon} name=${copied ? "check" : "copy"} s />Copy</button>
+      <div class="deeds"><button type="button" class="btn s" onClick=${copyCode}><${Icon} name=${copied ? "check" : "copy"} s />${t("common.copy")}</button>
         <button type="button" class="btn s" onClick=${() => saveText(`recovery code ${user} ${location.hostname}.txt`, `${code}\n`)}>
-          <${Icon} name="file" s />Save as a file</button></div>
-      <p class="soft small">Whoever has it and can sign in as you reads your private conversations.</p>`}<//>`;
+          <${Icon} name="file" s />${t("common.download")}</button></div>
+      <p class="soft small">${t("encryption.codeWarning")}</p>`}<//>`;
 }

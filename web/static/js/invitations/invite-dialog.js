@@ -1,11 +1,11 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { listInviteLinks, revokeInviteLink } from "../../sdk/moderation.js";
 import { roleForNewMembers } from "../details/roles.js";
+import { errorText } from "../i18n/error-text.js";
+import { rich, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
-import { plural, since } from "../lib/format.js";
+import { dateAndTime } from "../lib/date-time.js";
 import { newestOf, useChanges } from "../lib/observable.js";
-import { deadline } from "../moderation/deadline.js";
-import { isolated } from "../people/names.js";
 import { Dialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
 
@@ -24,7 +24,7 @@ export function InviteDialog({ model, room, onClose }) {
   const [failure, setFailure] = useState(null);
   const [busy, setBusy] = useState(false);
   const [copied, setCopied] = useState(false);
-  const failed = (error) => setFailure(error.message);
+  const failed = (error) => setFailure(errorText(error));
   const [load] = useState(() => newestOf(() => listInviteLinks(client, room.id), (all) => setLinks(all.sort((a, b) => b.expires - a.expires))));
   const reload = () => model.has("moderation") && load().catch(failed);
   useEffect(() => void reload(), []);
@@ -46,20 +46,21 @@ export function InviteDialog({ model, room, onClose }) {
   const link = invitation && `${location.origin}/#join=${encodeURIComponent(room.id)}/${encodeURIComponent(invitation.code)}`;
   const take = () => copy(link).then(() => setCopied(true));
   const share = () => navigator.share({ url: link }).catch(() => {}); // the user may close the sheet
-  const title = isolated(model.title(room));
-  const row = (one) => html`<li key=${one.id}><span class="grow">Created by <bdi translate="no">${people.name(one.by)}</bdi>
-      <small>${plural(one.uses, "use")} left. Expires ${deadline(one.expires)}.</small></span>
-    <button type="button" class="btn s" disabled=${busy} onClick=${() => update(() => revoke(one))}>Revoke</button></li>`;
-  return html`<${Dialog} label="Invite links" onClose=${onClose}><form class="dlg" method="dialog"><h2>Invite links</h2>
+  const title = model.title(room);
+  const nameOf = (user) => html`<bdi translate="no">${people.name(user)}</bdi>`;
+  const row = (one) => html`<li key=${one.id}><span class="grow">${rich("invitations.createdBy", { name: nameOf(one.by) })}
+      <small>${t("invitations.usesLeft", { count: one.uses, date: dateAndTime(one.expires) })}</small></span>
+    <button type="button" class="btn s" disabled=${busy} onClick=${() => update(() => revoke(one))}>${t("common.revoke")}</button></li>`;
+  return html`<${Dialog} label=${t("invitations.title")} onClose=${onClose}><form class="dlg" method="dialog"><h2>${t("invitations.title")}</h2>
     ${failure && html`<p class="note bad" role="alert"><${Icon} name="alert" />${failure}</p>`}
-    ${!link && html`<p>Anyone who has an invite link can join “${title}”.</p>`}
-    ${link && html`<div class="field"><label for="link">Whoever opens it joins “${title}”</label>
-        <input class="input" id="link" readonly value=${link} onFocus=${(event) => event.target.select()} /></div>
-      <p class="soft" role="status">For up to ${invitation.uses} people, until ${since(invitation.expires)}. Copy it now: it cannot be shown again.</p>`}
-    ${link && onlyHere && html`<p class="note">This link works on this computer only. For others, open this page at an address that they can reach.</p>`}
-    ${links.length > 0 && html`<ul class="records" aria-label="Active invite links">${links.map(row)}</ul>`}
-    <div class="row"><button class="btn">Done</button>
-      ${link && "share" in navigator && html`<button type="button" class="btn" onClick=${share}>Share</button>`}
+    ${!link && html`<p>${t("invitations.intro", { title })}</p>`}
+    ${link && html`<div class="field"><label for="link">${t("invitations.linkLabel", { title })}</label>
+        <input class="input" id="link" dir="ltr" readonly value=${link} onFocus=${(event) => event.target.select()} /></div>
+      <p class="soft" role="status">${t("invitations.created", { count: invitation.uses, date: dateAndTime(invitation.expires) })}</p>`}
+    ${link && onlyHere && html`<p class="note">${t("invitations.localOnly")}</p>`}
+    ${links.length > 0 && html`<ul class="records" aria-label=${t("invitations.active")}>${links.map(row)}</ul>`}
+    <div class="row"><button class="btn">${t("common.done")}</button>
+      ${link && "share" in navigator && html`<button type="button" class="btn" onClick=${share}>${t("invitations.share")}</button>`}
       <button type="button" class="btn main" aria-disabled=${busy && !link} onClick=${link ? take : () => busy || update(create)}>
-        ${!link ? "Create link" : copied ? "Copied" : "Copy link"}</button></div></form><//>`;
+        ${!link ? t("invitations.create") : copied ? t("common.copied") : t("common.copyLink")}</button></div></form><//>`;
 }

@@ -1,7 +1,8 @@
 // A link to a conversation, opened by somebody who is signed in. Joining is announced to the members, so it takes a press.
 import { html, useEffect } from "../ui/view.js";
+import { UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
-import { isolated } from "../people/names.js";
 import { addressOf } from "../shell/links.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Inviter, obstacleOf, InvitationAvatar, termsOf, titleOf, useInvitation } from "./preview.js";
@@ -21,17 +22,18 @@ export function JoinDialog({ model, nodes, link, onClose }) {
   if (member || offer.state === "waiting" || !model.loaded) return null;
 
   const [heading, why] = obstacleOf(offer) ?? [];
-  if (heading && offer.state !== "failed") return html`<${InfoDialog} title=${heading} button="Close" onClose=${onClose}><p>${why}</p><//>`;
+  if (heading && offer.state !== "failed") return html`<${InfoDialog} title=${heading} button=${t("common.close")} onClose=${onClose}><p>${why}</p><//>`;
   const join = async () => {
     await model.client.accept(offer.conv, offer.code).catch((error) => {
-      if (error.code === "not_found") throw new Error(obstacleOf({ ...offer, state: "ended" })?.join(". "));
+      if (error.code === "not_found") throw new UserError(t("invitations.expired"));
       if (error.code !== "already_member") throw error;
     });
     enter();
   };
   if (offer.state !== "open") // the service has not said what it is for
-    return html`<${FormDialog} title="Join the conversation?" button="Join" run=${join} onClose=${onClose}><p>Its members will see you there.</p><//>`;
-  return html`<${FormDialog} title="Join “${isolated(titleOf(offer))}”?" button="Join" run=${join} onClose=${onClose}>
+    return html`<${FormDialog} title=${t("invitations.joinUnknownTitle")} button=${t("common.join")} run=${join} onClose=${onClose}>
+      <p>${t("invitations.joinUnknown")}</p><//>`;
+  return html`<${FormDialog} title=${t("invitations.joinTitle", { title: titleOf(offer) })} button=${t("common.join")} run=${join} onClose=${onClose}>
     <${Inviter} offer=${offer} />
     <div class="invited"><${InvitationAvatar} picture=${offer.picture} room id=${offer.conv} />
       <div class="grow">${offer.topic && html`<p dir="auto">${offer.topic}</p>`}<p class="soft">${termsOf(offer)}</p></div></div><//>`;

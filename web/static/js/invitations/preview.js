@@ -1,8 +1,8 @@
 // What a link to a conversation offers. The sign-in page and the dialog for those who are signed in both show it.
 import { html, useEffect, useMemo, useState } from "../ui/view.js";
 import { previewInvitation } from "../../sdk/people.js";
-import { plural } from "../lib/format.js";
-import { isolated, printable } from "../people/names.js";
+import { isolated, rich, t } from "../i18n/translate.js";
+import { printable } from "../people/names.js";
 import { Avatar } from "../ui/avatar.js";
 
 /**
@@ -44,13 +44,11 @@ const inviterOf = ({ by }) => (by?.name ? `${isolated(printable(by.name))} (${by
 /** Why a link leads nowhere now, as a heading and a text; undefined if it does. @param {Offered} offer */
 export function obstacleOf(offer) {
   const inviter = inviterOf(offer);
-  const ended = inviter
-    ? `It was used up, taken back, or is too old. Ask ${inviter} for another one.`
-    : "Or a part of the link is missing. Ask whoever sent it to you for another one.";
+  const count = offer.member_count ?? 0;
   return {
-    ended: ["This invitation has ended", ended],
-    full: [`“${isolated(titleOf(offer))}” is full`, `It has ${plural(offer.member_count ?? 0, "member")}. Ask ${inviter} to make room.`],
-    failed: ["The invitation did not open", "The server does not answer, or gets too many requests from here. Your link still holds."],
+    ended: [t("invitations.expiredTitle"), inviter ? t("invitations.expiredAsk", { name: inviter }) : t("invitations.incomplete")],
+    full: [t("invitations.fullTitle", { title: titleOf(offer) }), t("invitations.full", { count, name: inviter })],
+    failed: [t("invitations.failedTitle"), t("invitations.failed")],
   }[offer.state];
 }
 
@@ -62,16 +60,19 @@ export function InvitationAvatar({ picture, ...face }) {
 }
 
 /** @param {{name?: string, user: string}} person */
-const idOf = ({ name, user }) => name && html` <span class="soft" translate="no">(${user})</span>`;
+const idOf = ({ name, user }) => name && html` <bdi class="soft" translate="no">(${user})</bdi>`;
 
 /** @param {{offer: Offered}} props */
-export const Inviter = ({ offer: { by } }) =>
-  by &&
-  html`<p class="by"><${InvitationAvatar} picture=${by.picture} id=${by.user} name=${by.name || by.user} size="s" />
-    <span><b><bdi translate="no">${printable(by.name) || by.user}</bdi></b>${idOf(by)} invites you</span></p>`;
+export function Inviter({ offer: { by } }) {
+  if (!by) return null;
+  const name = html`<b><bdi translate="no">${printable(by.name) || by.user}</bdi></b>${idOf(by)}`;
+  return html`<p class="by"><${InvitationAvatar} picture=${by.picture} id=${by.user} name=${by.name || by.user} size="s" />
+    <span>${rich("invitations.invitedYou", { name })}</span></p>`;
+}
 
-/** What somebody gets who joins. @param {Offered} offer */
-export function termsOf({ kind, member_count: members = 0, policy, role }) {
-  const history = policy === "all" ? "everything from the beginning" : "what is written from now on";
-  return `A ${kind} with ${plural(members, "member")}. You can read ${history}${role === "reader" ? ", and not write" : ""}.`;
+/** Describes the conversation, and what a new member can do in it. @param {Offered} offer */
+export function termsOf({ kind, member_count: count = 0, policy, role }) {
+  const size = kind === "channel" ? t("invitations.channelSize", { count }) : t("invitations.groupSize", { count });
+  const history = policy === "all" ? t("invitations.historyVisible") : t("invitations.historyHidden");
+  return html`<span>${size}</span> <span>${history}</span>${role === "reader" && html` <span>${t("invitations.readOnly")}</span>`}`;
 }

@@ -1,6 +1,10 @@
 // The settings page for the user's custom status and do not disturb.
 import { html, useEffect, useState } from "../ui/view.js";
 import { doNotDisturb, setDoNotDisturb, setStatus } from "../../sdk/availability.js";
+import { errorText, UserError } from "../i18n/error-text.js";
+import { locale, t } from "../i18n/translate.js";
+import { dateAndTime } from "../lib/date-time.js";
+import { clock } from "../lib/format.js";
 import { Field } from "../ui/field.js";
 import { useForm } from "../ui/form.js";
 import { Switch } from "../ui/switch.js";
@@ -9,31 +13,34 @@ import { Form } from "./form.js";
 /** @typedef {{model: import("../state/model.js").Model}} Props */
 
 const hour = 3_600_000; // ms
-const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
-const weekday = new Intl.DateTimeFormat(undefined, { weekday: "short", timeZone: "UTC" });
+const weekday = new Intl.DateTimeFormat(locale, { weekday: "short", timeZone: "UTC" });
 const weekdays = [1, 2, 3, 4, 5, 6, 0];
 const nameOfDay = (/** @type {number} */ day) => weekday.format(Date.UTC(2023, 0, 1 + day)); // that year began on a Sunday
 
 /** Returns the given hour of tomorrow in the local time zone. @param {number} now @param {number} hours */
 const tomorrowAt = (now, hours) => new Date(now).setHours(24 + hours, 0, 0, 0);
 
-/** @type {Record<string, (now: number) => number | undefined>} */
+/** @type {Record<string, [label: string, expiry: (now: number) => number | undefined]>} */
 const expiries = {
-  Never: () => undefined,
-  "In 1 hour": (now) => now + hour,
-  "In 4 hours": (now) => now + 4 * hour,
-  "At midnight": (now) => tomorrowAt(now, 0),
-  "In 1 week": (now) => now + 7 * 24 * hour,
+  never: [t("common.never"), () => undefined],
+  hour: [t("availability.inOneHour"), (now) => now + hour],
+  fourHours: [t("availability.inFourHours"), (now) => now + 4 * hour],
+  midnight: [t("availability.atMidnight"), (now) => tomorrowAt(now, 0)],
+  week: [t("availability.inOneWeek"), (now) => now + 7 * 24 * hour],
 };
 
-/** @type {Record<string, (now: number) => number>} */
-const pauses = { "For 1 hour": (now) => now + hour, "For 4 hours": (now) => now + 4 * hour, "Until tomorrow at 8:00": (now) => tomorrowAt(now, 8) };
+/** @type {[label: string, end: (now: number) => number][]} */
+const pauses = [
+  [t("availability.forOneHour"), (now) => now + hour],
+  [t("availability.forFourHours"), (now) => now + 4 * hour],
+  [t("availability.untilTomorrow", { time: clock(tomorrowAt(Date.now(), 8)) }), (now) => tomorrowAt(now, 8)],
+];
 
 /** @param {Props} props */
 export const Availability = ({ model }) =>
   model.has("availability")
     ? [html`<${StatusForm} model=${model} />`, html`<${DoNotDisturb} model=${model} />`]
-    : html`<p class="soft">This server must be upgraded before you can set a status or pause notifications.</p>`;
+    : html`<p class="soft">${t("availability.unsupported")}</p>`;
 
 /** @param {Props} props */
 function StatusForm({ model }) {
@@ -41,28 +48,29 @@ function StatusForm({ model }) {
   const [form, bind, reset] = useForm({ emoji: "", text: "", ...stored, expiry: "" });
   useEffect(() => void model.session.http("GET", "/v1/profile").then(({ status = {} }) => setStored(status), () => {}), []);
   const save = async () => {
-    const expires = form.expiry ? expiries[form.expiry](model.client.now()) : stored.expires_ms;
+    const expires = form.expiry ? expiries[form.expiry][1](model.client.now()) : stored.expires_ms;
     const saved = await setStatus(model.session, { emoji: form.emoji, text: form.text, expires_ms: expires });
     setStored(saved);
     reset();
     model.people.doubt(model.me);
-    return saved.text || saved.emoji ? "Your status is saved." : "Your status is cleared.";
+    return saved.text || saved.emoji ? t("availability.statusSaved") : t("availability.statusCleared");
   };
-  const option = (/** @type {string} */ value, text = value) => html`<option value=${value} selected=${value === form.expiry}>${text}</option>`;
-  const others = Object.keys(expiries).slice(stored.expires_ms ? 0 : 1);
-  return html`<${Form} button="Save status" run=${save}>
-    <${Field} ...${bind("text")} label="Status" maxlength="100" dir="auto" hint="Others see it in your profile. Leave it empty to clear it." />
-    <${Field} ...${bind("emoji")} label="Emoji" maxlength="32" placeholder="🌴" />
-    <div class="field"><label for="expiry">Clear the status</label>
+  const option = (/** @type {string} */ value, /** @type {string} */ text) => html`<option value=${value} selected=${value === form.expiry}>${text}</option>`;
+  const others = Object.entries(expiries).slice(stored.expires_ms ? 0 : 1);
+  return html`<${Form} button=${t("availability.saveStatus")} run=${save}>
+    <${Field} ...${bind("text")} label=${t("availability.status")} maxlength="100" dir="auto" hint=${t("availability.statusHint")} />
+    <${Field} ...${bind("emoji")} label=${t("availability.emoji")} maxlength="32" placeholder="🌴" />
+    <div class="field"><label for="expiry">${t("availability.clearStatus")}</label>
       <select class="input" ...${bind("expiry")}>
-        ${option("", stored.expires_ms ? dateAndTime.format(stored.expires_ms) : "Never")}${others.map((value) => option(value))}</select></div><//>`;
+        ${option("", stored.expires_ms ? dateAndTime(stored.expires_ms) : t("common.never"))}
+        ${others.map(([value, [text]]) => option(value, text))}</select></div><//>`;
 }
 
 /** @param {Props} props */
 function DoNotDisturb({ model }) {
   const [settings, setSettings] = useState(/** @type {any} */ (null));
   const [failure, setFailure] = useState("");
-  const failed = (/** @type {Error} */ error) => setFailure(error.message);
+  const failed = (/** @type {Error} */ error) => setFailure(errorText(error));
   useEffect(() => void doNotDisturb(model.session).then(setSettings, failed), []);
   // Another device may have changed the other field since this page was opened.
   const save = async (/** @type {object} */ change) => {
@@ -76,11 +84,11 @@ function DoNotDisturb({ model }) {
     html`<button class="btn s" onClick=${() => save({ until_ms: until(model.client.now()) }).catch(failed)}>${text}</button>`;
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const schedule = (/** @type {boolean} */ on) => save({ schedule: on ? { zone, days: weekdays, start: "22:00", end: "08:00" } : undefined }).catch(failed);
-  return html`<div class="cards form do-not-disturb"><b>Do not disturb</b>
-      <p role="status">${paused ? `Notifications are paused until ${dateAndTime.format(settings.until_ms)}.` : "Pause notifications on all your devices."}</p>
-      <div class="choices">${paused ? button("Resume notifications", () => 0) : Object.entries(pauses).map(([text, until]) => button(text, until))}</div></div>
+  return html`<div class="cards form do-not-disturb"><b>${t("availability.doNotDisturb")}</b>
+      <p role="status">${paused ? t("availability.pausedUntil", { date: dateAndTime(settings.until_ms) }) : t("availability.pauseHint")}</p>
+      <div class="choices">${paused ? button(t("availability.resume"), () => 0) : pauses.map(([text, until]) => button(text, until))}</div></div>
     ${problem}
-    <ul class="rows"><${Switch} icon="clock" text="Quiet hours" more="Pause notifications on a weekly schedule" on=${!!settings.schedule}
+    <ul class="rows"><${Switch} icon="clock" text=${t("availability.quietHours")} more=${t("availability.quietHoursHint")} on=${!!settings.schedule}
       onChange=${schedule} /></ul>
     ${settings.schedule && html`<${ScheduleForm} schedule=${settings.schedule} zone=${zone} save=${save} />`}`;
 }
@@ -91,13 +99,13 @@ function ScheduleForm({ schedule, zone, save }) {
   const [days, setDays] = useState(/** @type {number[]} */ (schedule.days));
   const toggle = (/** @type {number} */ day) => setDays(days.includes(day) ? days.filter((other) => other !== day) : [...days, day]);
   const run = async () => {
-    if (!days.length) throw new Error("Select at least one day.");
+    if (!days.length) throw new UserError(t("availability.noDays"));
     await save({ schedule: { zone, days, start: form.start, end: form.end } });
-    return "Your quiet hours are saved.";
+    return t("availability.quietHoursSaved");
   };
-  return html`<${Form} button="Save quiet hours" run=${run}>
-    <div class="seg weekdays" role="group" aria-label="Days on which quiet hours start">
+  return html`<${Form} button=${t("availability.saveQuietHours")} run=${run}>
+    <div class="seg weekdays" role="group" aria-label=${t("availability.days")}>
       ${weekdays.map((day) => html`<button type="button" aria-pressed=${days.includes(day)} onClick=${() => toggle(day)}>${nameOfDay(day)}</button>`)}</div>
-    <${Field} ...${bind("start")} label="From" type="time" required />
-    <${Field} ...${bind("end")} label="To" type="time" required hint=${`The times are in the time zone ${schedule.zone}.`} /><//>`;
+    <${Field} ...${bind("start")} label=${t("availability.from")} type="time" required />
+    <${Field} ...${bind("end")} label=${t("availability.to")} type="time" required hint=${t("availability.timeZone", { zone: schedule.zone })} /><//>`;
 }

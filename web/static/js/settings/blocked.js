@@ -1,5 +1,7 @@
 // The settings page that lists the users whom the user has blocked.
 import { html, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 
 /** @param {{model: import("../state/model.js").Model}} props */
@@ -9,12 +11,12 @@ export function BlockedUsers({ model }) {
   const [failure, setFailure] = useState(null);
   const row = (room) => {
     const name = model.people.name(room.other);
-    const unblock = () => room.set({ blocked: false }).then(() => setFailure(null), (error) => setFailure(error.message));
+    const unblock = () => room.set({ blocked: false }).then(() => setFailure(null), (error) => setFailure(errorText(error)));
     return html`<li key=${room.id}><span class="grow"><bdi translate="no">${name}</bdi><small translate="no">${model.people.handle(room.other)}</small></span>
-      <button class="btn s" aria-label="Unblock ${name}" onClick=${unblock}>Unblock</button></li>`;
+      <button class="btn s" aria-label=${t("people.unblockUser", { name })} onClick=${unblock}>${t("conversation.unblock")}</button></li>`;
   };
   return html`<div class="cards form">
-    <p class="soft">Blocked users cannot message you or add you to groups, and their mentions do not notify you.</p>
+    <p class="soft">${t("settings.blockedHint")}</p>
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
-    ${blocked.length ? html`<ul class="records">${blocked.map(row)}</ul>` : html`<p role="status">You have not blocked anyone.</p>`}</div>`;
+    ${blocked.length ? html`<ul class="records">${blocked.map(row)}</ul>` : html`<p role="status">${t("settings.noBlockedUsers")}</p>`}</div>`;
 }

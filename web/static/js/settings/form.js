@@ -1,4 +1,5 @@
 import { html, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
 
 /**
  * A form on a settings page. It shows the text that `run` returns, or the error that it throws.
@@ -12,7 +13,7 @@ export function Form({ button, run, children }) {
     try {
       setSaid([await run(), "ok"]);
     } catch (error) {
-      setSaid([error.message, "bad"]);
+      setSaid([errorText(error), "bad"]);
     }
   };
   return html`<form class="cards form" onSubmit=${submit}>${children}

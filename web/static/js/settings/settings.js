@@ -4,7 +4,10 @@ import { html, useEffect, useState } from "../ui/view.js";
 import { PictureEditor } from "../attachments/optional.js";
 import { signInMethods } from "../auth/sso.js";
 import { Encryption } from "../encryption/loader.js";
-import { plural, since } from "../lib/format.js";
+import { errorText } from "../i18n/error-text.js";
+import { LanguagePicker } from "../i18n/language-picker.js";
+import { rich, t } from "../i18n/translate.js";
+import { dateAndTime } from "../lib/date-time.js";
 import { useChanges } from "../lib/observable.js";
 import { isOpaque } from "../people/names.js";
 import { Avatar } from "../ui/avatar.js";
@@ -22,20 +25,20 @@ import { NotificationSettings } from "./notifications.js";
 
 /** @type {Record<string, [icon: string, title: string, Page: Function]>} */
 const pages = {
-  profile: ["user", "Profile", Profile],
-  notifications: ["bell", "Notifications", NotificationSettings],
-  blocked: ["ban", "Blocked users", BlockedUsers],
-  devices: ["laptop", "Devices", Devices],
-  password: ["lock", "Password", Password],
-  look: ["theme", "Appearance", Look],
-  status: ["clock", "Status and do not disturb", Availability],
+  profile: ["user", t("settings.profile"), Profile],
+  notifications: ["bell", t("common.notifications"), NotificationSettings],
+  blocked: ["ban", t("settings.blockedUsers"), BlockedUsers],
+  devices: ["laptop", t("settings.devices"), Devices],
+  password: ["lock", t("common.password"), Password],
+  look: ["theme", t("settings.appearance"), Look],
+  status: ["clock", t("settings.availability"), Availability],
 };
 
 export function Settings({ model, at, go, onSignOut }) {
   useChanges(model.people);
   const [out, setOut] = useState(false);
   const wide = matchMedia("(min-width: 760px)").matches;
-  const letIn = at === "letin"; // where the square of a new device leads
+  const letIn = at === "letin"; // the QR code of a new device leads here
   const open = letIn ? "devices" : pages[at] ? at : wide ? "profile" : null;
   const name = model.people.name(model.me);
   const [, title, Page] = pages[open] ?? [];
@@ -47,16 +50,17 @@ export function Settings({ model, at, go, onSignOut }) {
     go(`/${event.currentTarget.hash}`);
   };
   const page = html`<header class="bar">
-    <${IconButton} class="tool back" icon="back" label="Back" onClick=${() => go("/#settings")} /><h2>${title}</h2></header>
+    <${IconButton} class="tool back" icon="back" label=${t("common.back")} onClick=${() => go("/#settings")} /><h2>${title}</h2></header>
     <div class="scroll"><div class="col"><${Page} key=${at} model=${model} letIn=${letIn} /></div></div>`;
-  return html`<main class=${open ? "app inside" : "app"}><h1 class="sr">Settings</h1>
-    <nav class="list" aria-label="Settings">
-      <header class="bar"><${IconButton} icon="back" label="Back to conversations" onClick=${() => go("/")} /><h2 class="grow">Settings</h2></header>
+  return html`<main class=${open ? "app inside" : "app"}><h1 class="sr">${t("common.settings")}</h1>
+    <nav class="list" aria-label=${t("common.settings")}>
+      <header class="bar"><${IconButton} icon="back" label=${t("conversation.back")} onClick=${() => go("/")} />
+        <h2 class="grow">${t("common.settings")}</h2></header>
       <div class="profile"><${Avatar} id=${model.me} name=${name} />
         <span class="grow"><b dir="auto" translate="no">${name}</b><small translate="no">${model.people.handle(model.me)}</small></span></div>
       <ul class="rows">${Object.keys(pages).filter((key) => signInMethods.passwords || key !== "password").map(link)}</ul>
-      <ul class="rows last"><li><button class="rowb" onClick=${() => setOut(true)}><${Icon} name="exit" />Sign out</button></li></ul></nav>
-    <section class="talk page" aria-label=${title ?? "Settings"}>${open && page}</section>
+      <ul class="rows last"><li><button class="rowb" onClick=${() => setOut(true)}><${Icon} name="exit" />${t("common.signOut")}</button></li></ul></nav>
+    <section class="talk page" aria-label=${title ?? t("common.settings")}>${open && page}</section>
     ${out && html`<${SignOut} model=${model} onSignOut=${onSignOut} onClose=${() => setOut(false)} />`}</main>`;
 }
 
@@ -64,7 +68,7 @@ function SignOut({ model, onSignOut, onClose }) {
   const unsent = model.client.outbox().length + (model.files?.unsent ?? 0);
   const isPrepared = async () => !!(model.privacy ?? (await model.storage.get("private/prepared").catch(() => false)));
   const [prepared, setPrepared] = useState(!!model.privacy);
-  const [stay, setStay] = useState(false); // this browser stays let in
+  const [stay, setStay] = useState(false); // whether this device stays linked
   useChanges(model);
   useEffect(() => void isPrepared().then(setPrepared), []);
   const run = async () => {
@@ -72,11 +76,10 @@ function SignOut({ model, onSignOut, onClose }) {
     if (!stay && (await isPrepared())) await model.client.sealed().then((sealed) => sealed.signOut(model.me)).catch(() => {});
     await onSignOut();
   };
-  const text = unsent
-    ? `${plural(unsent, "message is", "messages are")} not sent yet. Signing out deletes ${unsent === 1 ? "it" : "them"}.`
-    : "This browser forgets your conversations. They stay on the server.";
-  return html`<${FormDialog} title="Sign out?" button="Sign out" danger=${unsent > 0} run=${run} onClose=${onClose}><p>${text}</p>
-    ${prepared && !model.privacy?.sealed && !model.privacy?.obstacle && html`<p>Private ones then need another device or your recovery code.</p>`}
+  const text = unsent ? t("settings.signOutUnsent", { count: unsent }) : t("settings.signOutWarning");
+  return html`<${FormDialog} title=${t("settings.signOutTitle")} button=${t("common.signOut")} danger=${unsent > 0} run=${run} onClose=${onClose}>
+    <p>${text}</p>
+    ${prepared && !model.privacy?.sealed && !model.privacy?.obstacle && html`<p>${t("encryption.signOutNeedsDevice")}</p>`}
     ${prepared && html`<${Encryption} part="SignOutAdvice" model=${model} stay=${stay} onStay=${setStay} />`}<//>`;
 }
 
@@ -91,14 +94,14 @@ function Profile({ model }) {
     const saved = await model.session.http("PUT", "/v1/profile", { name: name.trim(), about: about.trim(), avatar: now.avatar });
     model.people.set(model.me, { name: "", about: "", ...saved, address: stored?.address }); // the service may have cleaned the name
     setStored(saved);
-    return "Saved.";
+    return t("settings.saved");
   };
   return html`${model.files && html`<div class="own-picture"><${Avatar} id=${model.me} name=${model.people.name(model.me)} size="xl" />
       <${PictureEditor} model=${model} /></div>`}
-    <${Form} button="Save" run=${save}>
-    <${Field} ...${bind("name")} label="Your name" maxlength="60" autocomplete="name" dir="auto"
-      hint=${isOpaque(model.me) ? "What others see." : `What others see. Your user name stays ${model.me}.`} />
-    <${Field} ...${bind("about")} label="About you" maxlength="200" dir="auto" /></${Form}>
+    <${Form} button=${t("common.save")} run=${save}>
+    <${Field} ...${bind("name")} label=${t("auth.yourName")} maxlength="60" autocomplete="name" dir="auto"
+      hint=${isOpaque(model.me) ? t("settings.nameHint") : t("settings.nameHintWithUsername", { user: model.me })} />
+    <${Field} ...${bind("about")} label=${t("settings.about")} maxlength="200" dir="auto" /></${Form}>
     ${model.has("people") && html`<${Discoverability} model=${model} />`}`;
 }
 
@@ -106,7 +109,7 @@ function Devices({ model, letIn }) {
   useChanges(model);
   const [devices, setDevices] = useState([]);
   const [failure, setFailure] = useState(null);
-  const failed = (error) => void (error.code === "not_found" || setFailure(error.message)); // that one is signed out already
+  const failed = (error) => void (error.code === "not_found" || setFailure(errorText(error))); // that one is signed out already
   const ask = (method, path = "") => model.session.http(method, `/v1/sessions${path}`).catch(failed);
   const load = async () => setDevices((await ask("GET"))?.sessions ?? devices);
   useEffect(() => void load(), []);
@@ -119,12 +122,14 @@ function Devices({ model, letIn }) {
   const sorted = [...devices].sort((a, b) => b.current - a.current || b.renewed_ms - a.renewed_ms);
   const card = ({ device, device_name: name, opened_ms: opened, current }) => html`<li key=${device}>
     <${Icon} name=${/Android|iPhone/.test(name) ? "phone" : "laptop"} />
-    <span class="grow"><b dir="auto">${name || device}</b><small>Signed in ${since(opened)}</small></span>
-    ${current ? html`<span class="tag">Here</span>` : html`<button class="btn s" onClick=${() => end([{ device }])}>Sign out</button>`}</li>`;
-  return html`<p class="soft">Signed in with your account. If you don’t know one, sign it out and change your password.</p>
+    <span class="grow"><b dir="auto" translate="no">${name || device}</b><small>${t("settings.signedInOn", { date: dateAndTime(opened) })}</small></span>
+    ${current
+      ? html`<span class="tag">${t("settings.thisDevice")}</span>`
+      : html`<button class="btn s" onClick=${() => end([{ device }])}>${t("common.signOut")}</button>`}</li>`;
+  return html`<p class="soft">${t("settings.devicesHint")}</p>
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
     <ul class="cards">${sorted.map(card)}</ul>
-    ${others.length > 1 && html`<p><button class="btn bad" onClick=${() => end(others)}>Sign out everywhere else</button></p>`}
+    ${others.length > 1 && html`<p><button class="btn bad" onClick=${() => end(others)}>${t("settings.signOutOthers")}</button></p>`}
     ${(model.has("private") || model.privacy) && html`<${Encryption} part="PrivateDevices" model=${model} letIn=${letIn} />`}`;
 }
 
@@ -138,15 +143,16 @@ function Password({ model }) {
     await model.session.http("POST", "/v1/password", form);
     clear();
     setFirst(false);
-    return `${first ? "Saved" : "Changed"}. Your other devices have to sign in again.`;
+    return first ? t("settings.passwordSaved") : t("settings.passwordChanged");
   };
-  if (elsewhere) return html`<p class="soft">You sign in with your company’s account. Change its password there.</p>`;
+  if (elsewhere) return html`<p class="soft">${t("settings.passwordManaged")}</p>`;
   if (first === null) return null;
-  return html`<${Form} button=${first ? "Set password" : "Change password"} run=${save}><input type="hidden" autocomplete="username" value=${model.me} />
+  return html`<${Form} button=${first ? t("settings.setPassword") : t("settings.changePassword")} run=${save}>
+    <input type="hidden" autocomplete="username" value=${model.me} />
     ${first
-      ? html`<p>You have no password yet. With one you can sign in as <b translate="no">${model.me}</b> on other devices.</p>`
-      : html`<${Field} ...${bind("password")} id="old" label="Present password" ...${oldPassword} />`}
-    <${Field} ...${bind("new_password")} id="new" label="New password" ...${newPassword} /></${Form}>`;
+      ? html`<p>${rich("settings.noPassword", { user: html`<b dir="ltr" translate="no">${model.me}</b>` })}</p>`
+      : html`<${Field} ...${bind("password")} id="old" label=${t("settings.currentPassword")} ...${oldPassword} />`}
+    <${Field} ...${bind("new_password")} id="new" label=${t("auth.newPassword")} ...${newPassword} /></${Form}>`;
 }
 
 function Look() {
@@ -158,6 +164,7 @@ function Look() {
       <div class="seg" role="group" aria-label=${title}>${Object.entries(options).map(choice)}</div></div>`;
   };
   return html`<div class="cards">
-    ${line("Theme", "theme", { system: "System", light: "Light", dark: "Dark" })}
-    ${line("Conversation list", "density", { normal: "With preview", compact: "Compact" })}</div>`;
+    ${line(t("settings.theme"), "theme", { system: t("settings.themeSystem"), light: t("settings.themeLight"), dark: t("settings.themeDark") })}
+    ${line(t("settings.chatList"), "density", { normal: t("settings.densityNormal"), compact: t("settings.densityCompact") })}</div>
+    <div class="cards form"><${LanguagePicker} /></div>`;
 }
