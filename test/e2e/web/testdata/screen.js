@@ -74,7 +74,7 @@
     async "what is marked unread is among the unread"() {
       await person.hold('"type":"mark'); // the read mark is still on its way
       await enter("marked");
-      await person.choose("first of marked", "Mark unread");
+      await person.choose("first of marked", "Mark as unread");
       await api("ann", "GET", "/profile"); // time for a request that does not wait for it
       await person.answer();
       await person.says(".talk.none");
