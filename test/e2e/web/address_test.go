@@ -27,7 +27,7 @@ func TestAttachByAddress(t *testing.T) {
 	accessible(ann)
 	call[bool](ann, "fill", "#address", "plan.pdf")
 	call[bool](ann, "press", "dialog .btn.main", "Attach")
-	call[string](ann, "says", "dialog .note", "It begins with https://")
+	call[string](ann, "says", "dialog .note", "starts with https://")
 	call[bool](ann, "fill", "#address", "https://files.example.org/2026/tea%20plan.pdf")
 	call[bool](ann, "press", "dialog .btn.main", "Attach")
 	call[string](ann, "says", ".attached", "tea plan.pdf")

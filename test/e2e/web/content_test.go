@@ -177,7 +177,7 @@ func unmeasuredMedia(w writer) {
 	call[bool](w.person, "plays", "audio")
 	w.shots("content files")
 	call[bool](w.person, "pressLabel", "Video", ".log")
-	call[string](w.person, "says", ".viewer [role=alert]", "cannot open the video")
+	call[string](w.person, "says", ".viewer [role=alert]", "can't open this file")
 	call[bool](w.person, "pressLabel", "Close", ".viewer")
 
 	w.sendFile("wave.gif", still.Bytes(), 0)

@@ -111,6 +111,7 @@ func TestPhone(t *testing.T) {
 	}
 	ann.visit(n.URL() + "/c/tea")
 	call[string](ann, "says", ".msg", "")
+	call[string](ann, "says", ".talk > p.sr[aria-live]", "") // it is downloaded together with the keyboard shortcuts
 	call[bool](ann, "key", ".who", "?")
 	step("keys", "dialog[open] h2", "", "dialog kbd")
 }

@@ -97,7 +97,7 @@ func firstSteps(v visitor, c *clustertest.Cluster) {
 	link := invitationLink(v.t, c, "ida", "tasting", "Winter tasting", 1)
 	v.visit("about:blank")
 	v.visit(link)
-	v.await(`person.says(".by", "invites you")`)
+	v.await(`person.says(".by", "invited you")`)
 	v.shot("invitation")
 	v.click("#name", "")
 	v.keys("Ann" + tabKey + tabKey + "correct horse" + enter)

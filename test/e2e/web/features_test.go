@@ -127,7 +127,7 @@ func thread(s scene) {
 }
 
 func pin(s scene) {
-	call[bool](s.ann, "choose", "Which tea?", "Pin for all")
+	call[bool](s.ann, "choose", "Which tea?", "Pin")
 	call[bool](s.ann, "press", `[aria-label="Pinned messages"]`, "")
 	call[string](s.ann, "says", ".hits", "Which tea?")
 	accessible(s.ann)
@@ -136,7 +136,7 @@ func pin(s scene) {
 
 func mention(s scene) {
 	call[bool](s.ann, "press", ".list .seg button", "Mentions")
-	call[string](s.ann, "says", ".finder", "Nobody has mentioned you yet")
+	call[string](s.ann, "says", ".finder", "No mentions yet")
 	call[bool](s.bob, "write", "@ann, **who** else comes?")
 	call[string](s.ann, "says", ".finder .hits", "@ann, who else comes?")
 	call[bool](s.bob, "write", "@ann, or only us?")
@@ -187,8 +187,9 @@ func members(s scene) {
 	call[string](s.ann, "says", ".side .members", "bob")
 	accessible(s.ann)
 	call[bool](s.ann, "press", ".side .rowb", "bob")
-	call[bool](s.ann, "press", ".person .rowb", "Role: member")
-	call[string](s.ann, "says", ".menu", "Make an admin")
+	call[string](s.ann, "says", ".person .rowb small", "Member")
+	call[bool](s.ann, "press", ".person .rowb", "Change role")
+	call[string](s.ann, "says", ".menu [aria-pressed=false]", "Admin")
 	accessible(s.ann)
 	s.ann.shot("member")
 	call[bool](s.ann, "key", ".menu button", "Escape")
@@ -208,11 +209,11 @@ func slowMode(s scene) {
 	accessible(s.ann)
 	s.ann.shot("settings of a conversation")
 	call[bool](s.ann, "press", "dialog .btn.main", "Save")
-	call[string](s.ann, "says", ".hero", "One message every 5 s")
-	call[string](s.bob, "says", ".system", "ann started slow mode")
-	call[bool](s.bob, "press", `[placeholder="One message every 5 s"]`, "")
+	call[string](s.ann, "says", ".hero", "Slow mode: 5 seconds")
+	call[string](s.bob, "says", ".system", "ann turned on slow mode")
+	call[bool](s.bob, "press", `[placeholder="Slow mode: 5 seconds"]`, "")
 	call[bool](s.bob, "write", "I bring", "a kettle")
-	call[string](s.bob, "says", ".now", "Slow mode. 1 message waits to be sent.")
+	call[string](s.bob, "says", ".now", "Slow mode. 1 message is waiting to be sent.")
 	s.bob.shot("slow mode waits")
 	call[bool](s.ann, "write", "Good", "See you") // an admin does not wait
 	call[[]string](s.ann, "sees", 1, "a kettle")
@@ -224,7 +225,7 @@ func deleteAll(s scene) {
 	accessible(s.ann)
 	s.ann.shot("delete group")
 	call[bool](s.ann, "press", "dialog .btn.stop", "Delete for everyone")
-	call[string](s.ann, "says", ".talk", "Write your first message")
+	call[string](s.ann, "says", ".talk", "Start a conversation")
 	call[string](s.bob, "says", ".closed", "This conversation was deleted.")
 	call[bool](s.bob, "gone", ".log") // and its texts with it, for who is still there
 }

@@ -183,7 +183,7 @@ func (s exchange) overAReload() {
 	s.ann.visit(s.cluster.Nodes[0].URL() + "/c/tea")
 	equip(s.ann)
 	if size > keptBytes {
-		call[bool](s.ann, "pressLabel", "prices.pdf: Choose the file again")
+		call[bool](s.ann, "pressLabel", "Select prices.pdf again")
 		call[bool](s.ann, "chooseFiles", []string{"prices.pdf"}, size)
 	}
 	for _, p := range []*person{s.bob, s.ann} {
@@ -237,7 +237,7 @@ func (s exchange) voice() {
 
 func (s exchange) viewer() {
 	call[bool](s.ann, "press", ".who", "")
-	call[bool](s.ann, "press", ".rowb", "Photos and files")
+	call[bool](s.ann, "press", ".rowb", "Media and files")
 	call[string](s.ann, "seesImage", ".squares img")
 	accessible(s.ann)
 	s.ann.shot("gallery")
@@ -272,7 +272,7 @@ func (s exchange) thread() {
 
 func (s exchange) pictures() {
 	cut := func() {
-		call[bool](s.ann, "press", ".picture-acts button", "Add a picture")
+		call[bool](s.ann, "press", ".picture-acts button", "Upload photo")
 		call[bool](s.ann, "chooseFiles", []string{"tall.png"})
 		call[string](s.ann, "seesImage", ".crop img")
 		call[bool](s.ann, "fill", ".crop-zoom input", "1.5")
@@ -302,12 +302,12 @@ func (s exchange) pictures() {
 
 func (s exchange) secondThoughts() {
 	call[bool](s.bob, "drop", ".talk", []string{"large.pdf"}, paperBytes()+1)
-	call[string](s.bob, "says", ".piece.wrong", "Too large")
+	call[string](s.bob, "says", ".piece.wrong", "File too large")
 	call[bool](s.bob, "stall")
 	call[bool](s.bob, "paste", []string{"cups.png"})
 	call[bool](s.bob, "sendAtOnce", "not this one")
 	s.bob.shot("too large")
-	call[bool](s.bob, "pressLabel", "cups.png: 0 % sent. Cancel")
+	call[bool](s.bob, "pressLabel", "Cancel upload of cups.png (0%)")
 	call[string](s.bob, "holds", "not this one")
 	call[bool](s.bob, "pressLabel", "Remove large.pdf") // it has stayed behind
 	call[bool](s.bob, "keeps", 0, 0)

@@ -64,7 +64,7 @@ func choosesEarly(t *testing.T, c *clustertest.Cluster, ann *person) {
 
 	call[bool](ann, "holdAnswers", "/v1/settings")
 	call[bool](ann, "press", ".rowb", "Notifications")
-	choose(`[aria-label="In groups"]`, "Mentions")
+	choose(`[aria-label="Group notifications"]`, "Mentions")
 }
 
 // invitesName adds a name that somebody registers afterwards.
@@ -74,7 +74,7 @@ func invitesName(t *testing.T, c *clustertest.Cluster, ann *person) {
 	call[bool](ann, "press", ".side .head .btn", "Add")
 	call[bool](ann, "fill", "#people", "dora")
 	call[bool](ann, "press", "#found button", "dora")
-	call[string](ann, "says", "dialog .field", "only invites")
+	call[string](ann, "says", "dialog .field", "also need the invite link")
 	ann.shot("invite a name")
 	call[bool](ann, "press", "dialog .main", "Add")
 	call[string](ann, "says", ".members .role", "Invited")
@@ -91,7 +91,7 @@ func invitesName(t *testing.T, c *clustertest.Cluster, ann *person) {
 		t.Fatal(err)
 	}
 	_ = answer.Body.Close()
-	call[string](ann, "says", ".system", "Somebody has registered as dora")
+	call[string](ann, "says", ".system", "Someone signed up as dora")
 	dora := program(t, c, "dora")
 	defer func() { _ = dora.Close() }()
 	if _, err := dora.Info(t.Context(), "tea"); err == nil {

@@ -64,7 +64,7 @@ func (p *person) makeAccountAndJoin(name string) {
 	p.t.Helper()
 	call[bool](p, "fill", "#name", name)
 	call[bool](p, "fill", "#password", "correct horse")
-	call[bool](p, "press", ".btn.main", "Make account and join")
+	call[bool](p, "press", ".btn.main", "Create account and join")
 }
 
 func (p *person) signOut() {
@@ -91,25 +91,25 @@ func TestFirstMinutes(t *testing.T) {
 	}
 	step("the link says who invites to what", func(ann, _ *person) {
 		call[string](ann, "says", "h1", "Winter tasting")
-		call[string](ann, "says", ".by", "Ida Lindqvist (ida) invites you")
+		call[string](ann, "says", ".by", "Ida Lindqvist (ida) invited you")
 		ann.reload() // the link is no longer in the address, and still holds
-		call[string](ann, "says", ".by", "invites you")
+		call[string](ann, "says", ".by", "invited you")
 		call[string](ann, "says", ".by img", "")
 		accessible(ann)
 		ann.shot("invitation")
 		ann.makeAccountAndJoin("Ida Other")
-		call[string](ann, "says", ".field.wrong", "This name is taken")
+		call[string](ann, "says", ".field.wrong", "username is taken")
 		ann.makeAccountAndJoin("Änn Berg")
 		call[string](ann, "says", ".who", "2 members")
 		call[string](ann, "says", ".list .bar", "Änn Berg")
 	})
 	step("an ended link says whom to ask", func(_, priya *person) {
 		priya.follow(once)
-		call[string](priya, "says", "form", "Ask Ida Lindqvist (ida) for another one")
+		call[string](priya, "says", "form", "Ask Ida Lindqvist (ida) for a new one")
 		accessible(priya)
 		priya.shot("invitation ended")
 		priya.follow(once[:len(once)-3])
-		call[string](priya, "says", "form", "a part of the link is missing")
+		call[string](priya, "says", "form", "The link may also be incomplete")
 	})
 	step("a newcomer brings in a colleague", func(ann, priya *person) {
 		call[bool](ann, "press", `[aria-label="New conversation"]`, "")
@@ -120,7 +120,7 @@ func TestFirstMinutes(t *testing.T) {
 		call[bool](ann, "press", "dialog button", "Create link")
 		priya.follow(call[string](ann, "filled", "#link"))
 		call[bool](ann, "press", "dialog button", "Done")
-		call[string](priya, "says", ".by", "Änn Berg (ann) invites you")
+		call[string](priya, "says", ".by", "Änn Berg (ann) invited you")
 		priya.shot("invitation on a phone")
 		priya.makeAccountAndJoin("Priya Raman")
 		call[bool](priya, "write", "Hello from the phone")
@@ -130,7 +130,7 @@ func TestFirstMinutes(t *testing.T) {
 	step("who is signed in is asked first", func(ann, _ *person) {
 		link := invitationLink(ann.t, c, "ida", "books", "Book club", 5)
 		ann.visitInPlace(c.Nodes[0].URL()+"/", link)
-		call[string](ann, "says", "dialog", "Ida Lindqvist (ida) invites you")
+		call[string](ann, "says", "dialog", "Ida Lindqvist (ida) invited you")
 		accessible(ann)
 		ann.shot("join")
 		call[bool](ann, "press", "dialog button", "Join")
@@ -144,7 +144,7 @@ func TestFirstMinutes(t *testing.T) {
 	step("I have an account", func(_, priya *person) {
 		priya.signOut()
 		priya.follow(invitationLink(priya.t, c, "ida", "runs", "Running", 5))
-		call[bool](priya, "press", "form a", "I have an account")
+		call[bool](priya, "press", "form a", "Sign in")
 		call[bool](priya, "fill", "#user", "priya")
 		call[bool](priya, "fill", "#password", "correct horse")
 		call[bool](priya, "press", ".btn.main", "Sign in and join")

@@ -16,7 +16,7 @@ func keyboard(s scene) {
 		with    map[string]bool
 		focus   string // after it
 	}{
-		{box, "k", ctrl, "Search or go to a conversation"},
+		{box, "k", ctrl, "Search conversations"},
 		{".list .seek input", "ArrowDown", none, ""},
 		{"", "Escape", none, "Message to Tea at four"},
 		{box, "f", ctrl, "Search messages"},
@@ -42,7 +42,7 @@ func keyboard(s scene) {
 	call[string](ann, "says", ".context", "Edit message")
 	call[bool](ann, "key", box, "Escape", none)
 	call[bool](ann, "key", ".log", "?", none)
-	call[string](ann, "says", "dialog", "Keyboard")
+	call[string](ann, "says", "dialog", "Keyboard shortcuts")
 	accessible(ann)
 	call[bool](ann, "press", "dialog button", "Done")
 	if stops := run[int](ann, `document.querySelectorAll(".log :is(a, button):not([tabindex])").length`); stops > 0 {

@@ -136,7 +136,7 @@ func TestTeamStory(t *testing.T) {
 	call[string](eve, "says", ".closed", "You are banned")
 	eve.review("moderation banned")
 	eve.visitInPlace(n.URL()+"/", n.URL()+tm.link)
-	call[string](eve, "says", "dialog", "has ended")
+	call[string](eve, "says", "dialog", "has expired")
 
 	t.Run("a channel admin moderates", func(t *testing.T) { tm.moderateInChat(within(t, ann), within(t, eve), n) })
 }
@@ -174,7 +174,7 @@ func (tm team) moderateInChat(ann, eve *person, n *clustertest.Node) {
 	call[string](eve, "says", ".who", "Design")
 	call[bool](eve, "write", "Cheap flights")
 
-	call[bool](ann, "choose", "Cheap flights", "About the sender")
+	call[bool](ann, "choose", "Cheap flights", "View profile")
 	call[bool](ann, "press", ".person .rowb", "Restrict from posting")
 	call[bool](ann, "fill", "#reason", "No advertising")
 	ann.review("moderation restrict")

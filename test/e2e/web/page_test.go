@@ -32,10 +32,10 @@ func TestPage(t *testing.T) {
 		ann := within(t, ann)
 		call[string](ann, "says", "h1", "Sign in")
 		accessible(ann)
-		call[bool](ann, "press", "form a", "Make an account")
-		call[string](ann, "says", "h1", "Make an account")
+		call[bool](ann, "press", "form a", "Create account")
+		call[string](ann, "says", "h1", "Create account")
 		accessible(ann)
-		call[bool](ann, "press", "form a", "I have an account")
+		call[bool](ann, "press", "form a", "Sign in")
 	})
 	call[bool](ann, "register", "ann")
 

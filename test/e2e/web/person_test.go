@@ -32,7 +32,8 @@ func gatherPeople(t *testing.T, c *clustertest.Cluster) {
 		}
 	}
 	withIda := []chat.Change{{User: "ida", Role: chat.Writer}}
-	must(ann.Create(t.Context(), client.Conversation{Conv: "tea", Title: "Tea at four", Members: withIda}))
+	must(ann.Create(t.Context(), client.Conversation{Conv: "tea", Title: "Tea at four"}))
+	must(ann.ChangeMembers(t.Context(), "tea", withIda...)) // so that a system message names her
 	must(ann.Create(t.Context(), client.Conversation{Conv: "all", Title: "Everybody", Kind: chat.Channel, Members: withIda}))
 	others := []chat.Change{{User: "zz", Role: chat.Reader}, {User: "zy", Role: chat.Reader}, {User: colleague, Role: chat.Reader}}
 	for i := len(others); i < crowd; i++ {
@@ -52,13 +53,13 @@ func TestPeople(t *testing.T) {
 	t.Run("the card opens from faces and names", func(t *testing.T) {
 		ann := within(t, ann)
 		call[bool](ann, "open", "Tea at four")
-		for selector, says := range map[string]string{".msg .face": "Ida Lindqvist", ".msg .at": "Change your profile", ".system span": "Change your profile"} {
+		for selector, says := range map[string]string{".msg .face": "Ida Lindqvist", ".msg .at": "Edit profile", ".system [data-user]": "Ida Lindqvist"} {
 			call[bool](ann, "press", selector, "")
 			call[string](ann, "says", ".person", says)
 			call[bool](ann, "key", ".person", "Escape")
 			call[bool](ann, "gone", ".person")
 		}
-		call[bool](ann, "choose", "The kettle is on", "About the sender")
+		call[bool](ann, "choose", "The kettle is on", "View profile")
 		call[string](ann, "says", ".person .common", "Everybody")
 		accessible(ann)
 		ann.shot("person")
@@ -69,7 +70,7 @@ func TestPeople(t *testing.T) {
 	t.Run("mute and block before the first message", func(t *testing.T) {
 		ann := within(t, ann)
 		call[bool](ann, "press", ".person .btn", "Mute")
-		call[bool](ann, "press", ".person .rowb", "for an hour")
+		call[bool](ann, "press", ".person .rowb", "for 1 hour")
 		call[string](ann, "says", ".person .btn", "Muted")
 		call[bool](ann, "press", ".person .rowb", "Block Ida")
 		call[bool](ann, "press", "dialog button", "Block")
@@ -87,7 +88,7 @@ func TestPeople(t *testing.T) {
 		call[bool](ann, "press", ".msg .name", "Ida")
 		call[bool](ann, "press", ".person .rowb", "Unblock Ida")
 		call[string](ann, "says", ".person .rowb", "Block Ida")
-		call[bool](ann, "press", ".person .btn", "Write")
+		call[bool](ann, "press", ".person .btn", "Message")
 		call[string](ann, "says", ".who", "Ida Lindqvist")
 		call[bool](ann, "write", "Sorry")
 		call[[]string](ann, "sees", 1, "Sorry")
@@ -99,7 +100,7 @@ func TestPeople(t *testing.T) {
 			t.Fatal(err)
 		}
 		ann.follow(n.URL() + "/c/d~ann~eve")
-		call[string](ann, "says", `[aria-label^="History"]`, "") // the page knows that it exists
+		call[string](ann, "says", `[aria-label*="history" i]`, "") // the page knows that it exists
 		call[string](ann, "says", ".conv", "Everybody")
 		if list := call[string](ann, "says", ".list ul", ""); strings.Contains(list, "eve") {
 			t.Errorf("the list shows it: %s", list)
@@ -111,17 +112,17 @@ func TestPeople(t *testing.T) {
 	t.Run("members are found by parts of names", func(t *testing.T) {
 		ann := within(t, ann)
 		ann.follow(n.URL() + "/c/all/info")
-		call[bool](ann, "press", ".members .rowb", "Show more of 602")
+		call[bool](ann, "press", ".members .rowb", "Show more (602 in total)")
 		call[string](ann, "says", ".members", "u100")
 		call[bool](ann, "fill", ".among input", "mull zoe")
 		call[string](ann, "says", ".among [role=status]", "1 of 602")
 		accessible(ann)
 		call[bool](ann, "press", ".members .rowb", "Zoë Müller")
-		call[string](ann, "says", ".person", "Role: reader")
+		call[string](ann, "says", ".person .rowb small", "Read-only")
 		ann.shot("members")
 		call[bool](ann, "press", ".person .rowb", "Remove from")
 		call[bool](ann, "press", "dialog button", "Remove")
-		call[string](ann, "says", ".among [role=status]", "Nobody here")
+		call[string](ann, "says", ".among [role=status]", "No members found")
 		asked := slices.DeleteFunc(call[[]string](ann, "loaded"), func(address string) bool { return !strings.Contains(address, "/v1/users?ids=") })
 		if len(asked) == 0 {
 			t.Error("the page asked for each of 120 names alone")

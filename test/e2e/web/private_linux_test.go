@@ -87,7 +87,7 @@ func (s shell) letsIn(guest device) {
 	s.t.Helper()
 	guest.do("askToBeLetIn")
 	s.talk(func(_ *bufio.Reader, keyboard io.Writer) { fmt.Fprintln(keyboard, guest.do("codeShown")) }, "device", "approve")
-	guest.do("says", ".readers .set", "Let in a device")
+	guest.do("says", ".readers .set", "Link a device")
 }
 
 // party is all devices that read a private group, and all that they have written.

@@ -50,7 +50,7 @@ func inChromium(p *person, url string) device {
 	}
 	d.shot = func(name string) {
 		p.t.Helper()
-		if words := d.do("jargon"); words != "" {
+		if words := d.do("nonstandardTerms"); words != "" {
 			p.t.Errorf("%s: the page says %q", name, words)
 		}
 		if os.Getenv("CHATNODE_SLOW") != "" {
@@ -89,7 +89,7 @@ func (d device) letsIn(guest device) {
 	d.do("openLetIn")
 	d.do("typeCode", strings.ToLower(guest.do("codeShown")))
 	d.do("says", ".readers .note", "can now read")
-	guest.do("says", ".readers .set", "Let in a device")
+	guest.do("says", ".readers .set", "Link a device")
 }
 
 // keptQuiet checks that the page has told the service none of these texts since it was loaded. None may turn up in random bytes.
@@ -140,7 +140,7 @@ func TestPrivate(t *testing.T) {
 	url := c.Nodes[0].URL()
 	ann, bob := newDevice(t, url).registered("ann"), newDevice(t, url).registered("bob")
 	ann.do("planPrivate", "Tea at four", "bob")
-	ann.do("says", ".privately", "not reviewed by others yet")
+	ann.do("says", ".privately", "not independently audited")
 	ann.shot("new")
 	ann.do("confirm", "Create group")
 	ann.do("write", "Which oolong, @bob? Ask @oolongs or https://oolong.example/list")
@@ -179,9 +179,9 @@ func TestPrivate(t *testing.T) {
 
 	second := newDevice(t, url)
 	second.do("signIn", "ann")
-	second.do("says", ".conv", "Private message")
+	second.do("says", ".conv", "Encrypted message")
 	second.do("showPrivate", "Tea at four")
-	second.do("says", ".locked", "Read private conversations here")
+	second.do("says", ".locked", "Verify this device")
 	second.shot("locked")
 	ann.letsIn(second)
 	ann.shot("devices")

@@ -48,7 +48,7 @@ func TestPagesAfterARestore(t *testing.T) {
 	ann.shot("restored")
 	ann.visit(n.URL() + "/c/tea") // nothing is forgotten before she has chosen
 	call[string](ann, "says", ".restored li", "and I the jam")
-	call[bool](ann, "press", ".restored button", "Send my message again")
+	call[bool](ann, "press", ".restored button", "Resend 1 message")
 	want := []string{"say: kept", "say: new 0", "say: new 1", "say: new 2", "say: I will bring the <b>scones</b>"}
 	if diff := cmp.Diff(want, call[[]string](ann, "sees", len(want), "say")); diff != "" {
 		t.Errorf("the laptop (-want +got):\n%s", diff)
@@ -58,11 +58,11 @@ func TestPagesAfterARestore(t *testing.T) {
 		t.Error("the draft still answers a number that is another message's now")
 	}
 
-	call[string](mobile, "says", ".door", "Your sign-in has ended")
+	call[string](mobile, "says", ".door", "Your session has expired")
 	signIn()
 	call[string](mobile, "says", ".restored li", "and I the jam")
 	mobile.shot("restored phone")
-	call[bool](mobile, "press", ".restored button", "Send my message again") // which is there once all the same
+	call[bool](mobile, "press", ".restored button", "Resend 1 message") // which is there once all the same
 	call[bool](mobile, "write", "say: the last")
 	want = append(want, "say: the last")
 	for _, p := range []*person{ann, mobile} {

@@ -43,7 +43,7 @@ func TestWithoutStorage(t *testing.T) {
 	command(ann, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: blockStorage})
 	ann.visit(c.Nodes[0].URL() + "/c/d~ann~bob")
 	call[bool](ann, "register", "ann")
-	call[string](ann, "says", ".list .note", "stores nothing")
+	call[string](ann, "says", ".list .note", "storage is blocked")
 	call[bool](ann, "press", ".void button", "Say hello")
 	call[string](ann, "says", ".msg[data-seq]", "👋")
 	call[bool](ann, "press", ".meb", "")
@@ -69,5 +69,5 @@ func TestPageFailsOver(t *testing.T) {
 	call[[]string](ann, "sees", 1, "still here")
 	call[bool](ann, "press", ".meb", "")
 	call[bool](ann, "press", ".rowb", "Devices")
-	call[string](ann, "says", ".cards .tag", "Here")
+	call[string](ann, "says", ".cards .tag", "This device")
 }

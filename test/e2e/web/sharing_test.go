@@ -95,7 +95,7 @@ func forward(s teaRoom) {
 	call[bool](s.ann, "fill", "#word", "For you")
 	accessible(s.ann)
 	s.ann.shot("forward dialog")
-	call[bool](s.ann, "press", "dialog .btn.main", "Send to 2")
+	call[bool](s.ann, "press", "dialog .btn.main", "Send to 2 chats")
 	call[string](s.ann, "says", ".conv", "You: News of Orders")
 
 	if from := call[string](s.bob, "says", ".from", "cas"); strings.Contains(from, "Orders") {
@@ -114,10 +114,10 @@ func forward(s teaRoom) {
 }
 
 func save(s teaRoom) {
-	call[bool](s.bob, "choose", "News of Tea", "Save for me")
+	call[bool](s.bob, "choose", "News of Tea", "Save message")
 	call[string](s.bob, "says", ".conv", "Saved messages")
 	call[bool](s.bob, "press", ".conv", "Saved messages")
-	call[string](s.bob, "says", ".who", "Only you")
+	call[string](s.bob, "says", ".who", "Only visible to you")
 	call[string](s.bob, "says", ".from a", "Tea")
 	call[bool](s.bob, "write", "Buy milk")
 	call[[]string](s.bob, "sees", 2, "")

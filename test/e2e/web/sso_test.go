@@ -159,10 +159,10 @@ func TestSSO(t *testing.T) {
 	defaultChannel(t, f.Cluster, "lobby", "Lobby")
 
 	ann := open(browser, t, f.url+"/c/tasting", laptop())
-	call[string](ann, "says", ".door", "You sign in with the account that you have there")
+	call[string](ann, "says", ".door", "Sign in with your organization's account")
 	ann.shot("company only")
 	ann.continueAs("eve", ".note.bad")
-	call[string](ann, "says", ".note.bad", "Kettle & Leaf did not let you in")
+	call[string](ann, "says", ".note.bad", "Kettle & Leaf denied access")
 	ann.shot("company refused")
 	ann.continueAs("ann", ".composer textarea")
 	call[string](ann, "says", ".conv", "Lobby")
@@ -204,7 +204,7 @@ func TestSSO(t *testing.T) {
 	f.idp.Disable("bob")
 	f.idp.Down(false)
 	left := time.Now()
-	call[string](bob, "says", ".door", "Your sign-in has ended")
+	call[string](bob, "says", ".door", "Your session has expired")
 	for via, home := range homes {
 		clustertest.Until(t, "the end of the terminal's session", func() error {
 			if out, err := f.terminal(t, home, nil, "whoami"); err == nil {

@@ -30,7 +30,7 @@ func TestTabs(t *testing.T) {
 	n.Kill(t)
 	call[string](three, "says", ".now", "Reconnecting…")
 	call[bool](three, "write", "my last")
-	call[string](three, "says", ".now", "1 message waits to be sent")
+	call[string](three, "says", ".now", "1 message is waiting to be sent")
 	call[bool](three, "keeps", "my last")
 	three.close()
 	n.Start(t)

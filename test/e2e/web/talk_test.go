@@ -122,7 +122,7 @@ func TestEdit(t *testing.T) {
 	call[string](ann, "says", ".context", "Edit message")
 	n.Kill(t)
 	call[bool](ann, "write", "Sencha, please")
-	call[string](ann, "says", ".context", "as soon as there is a connection")
+	call[string](ann, "says", ".context", "Will be saved when you're back online")
 	if text := run[string](ann, `document.querySelector(".composer textarea").value`); text != "Sencha, please" {
 		t.Errorf("the box has %q, want the text of the edit", text)
 	}
@@ -134,7 +134,7 @@ func TestEdit(t *testing.T) {
 func TestBlocked(t *testing.T) {
 	t.Parallel()
 	c, n, ann := withAnn(t)
-	call[string](ann, "says", ".talk", "Write your first message")
+	call[string](ann, "says", ".talk", "Start a conversation")
 	post(t, c, n, "bob", "/v1/conversations/d~ann~bob/messages", id(1), map[string]any{"to": "ann", "text": "Tea?"})
 	call[bool](ann, "open", "bob")
 	call[bool](ann, "press", ".who", "bob")

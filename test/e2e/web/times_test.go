@@ -70,7 +70,7 @@ func TestTimesOfPrivate(t *testing.T) {
 	p := open(chromium(t), t, "about:blank", laptop())
 	ann, bob := inChromium(p, url).registered("ann"), newDevice(t, url).registered("bob")
 	bob.do("planPrivate", "", "ann")
-	bob.do("confirm", "Write privately")
+	bob.do("confirm", "Start encrypted chat")
 	for _, conv := range []string{"d~~ann~bob", "d~ann~bob"} {
 		bob.do("goTo", "/c/"+conv)
 		for i := range 120 {
@@ -79,7 +79,7 @@ func TestTimesOfPrivate(t *testing.T) {
 		bob.do("sees", 60, "Order")
 	}
 	bob.load("about:blank")
-	ann.do("says", ".conv:has([aria-label=Private])", "Order 119")
+	ann.do("says", ".conv:has([aria-label=Encrypted])", "Order 119")
 	p.resize(phone())
 	command(p, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: 4})
 	command(p, slowNetwork, map[string]any{"offline": false, "latency": 50, "downloadThroughput": 1 << 20, "uploadThroughput": 1 << 19})

@@ -36,7 +36,7 @@ func TestDevWelcome(t *testing.T) {
 	call[string](ann, "says", "form", "You have no password yet")
 	call[bool](ann, "fill", "#new", "correct horse")
 	call[bool](ann, "press", "form .btn", "Set password")
-	call[string](ann, "says", "form", "Present password")
+	call[string](ann, "says", "form", "Current password")
 	ann.follow(n.URL() + "/console")
 	call[string](ann, "says", ".verdict", "")
 }

@@ -98,7 +98,7 @@ func mentionsByIDAndName(w writer) {
 	w.expects(".msg[data-seq] .at", "e.textContent", "@Аня Иванова")
 	w.presses("ArrowUp")
 	call[bool](w.person, "fill", talkBox, text+" @bob.")
-	call[string](w.person, "says", ".composer .left", "An edit notifies nobody")
+	call[string](w.person, "says", ".composer .left", "Mentions added in an edit don't notify anyone")
 	w.presses("Enter")
 	w.sent(text+" @bob.", "staff:7", "bob")
 }
@@ -128,7 +128,7 @@ func enterTakesWhatIsShown(w writer) {
 	w.presses("Enter")
 	w.clicks(".list")
 	w.expects(".pills bdi, dialog [aria-pressed=true]", "e.textContent", "Group|Bob|dan")
-	call[string](w.person, "says", "dialog .error", "Nobody has signed in as dan")
+	call[string](w.person, "says", "dialog .error", "No one has signed in as dan")
 	call[bool](w.person, "fill", "#people", "st")
 	accessible(w.person)
 }
@@ -156,7 +156,8 @@ func shownAsWritten(w writer) {
 
 	w.must(w.bob.ChangeMembers(w.t.Context(), w.conv,
 		chat.Change{User: "ali", Role: chat.Writer}, chat.Change{User: "eve", Role: chat.Writer}, chat.Change{User: "sara", Role: chat.Writer}))
-	w.expects(".system:last-child", "e.textContent", "Bob (bob) added \u2068علي\u2069, B0b (eve) and \u2068שרה\u2069")
+	// Whether a comma precedes "and" depends on the browser's region.
+	w.expects(".system:last-child", `e.textContent.replace(", and", " and")`, "Bob (bob) added \u2068علي\u2069, B0b (eve) and \u2068שרה\u2069")
 }
 
 func draftsAreKept(w writer) {
@@ -200,7 +201,7 @@ func rightsEndWhileTyping(w writer) {
 		role               chat.Role
 		told, erase, stays string
 	}{
-		{chat.Reader, "only read", "first", "second"},
+		{chat.Reader, "read-only access", "first", "second"},
 		{chat.NoRole, "no longer", "second", ""},
 	} {
 		w.becomes(step.role)

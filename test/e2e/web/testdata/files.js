@@ -149,7 +149,7 @@
     },
     // Sends that, and waits until the page has given the microphone back.
     async sendVoice() {
-      await person.pressLabel("Send the voice note");
+      await person.pressLabel("Send voice note");
       await until(() => !microphone.stream.active);
       await microphone.audio.close();
       return true;

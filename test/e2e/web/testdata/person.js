@@ -91,8 +91,8 @@ globalThis.person = (() => {
       return true;
     },
     async register(user) {
-      (await until(() => find("form a", "Make an account"))).click();
-      await until(() => find("h1", "Make an account"));
+      (await until(() => find("form a", "Create account"))).click();
+      await until(() => find("h1", "Create account"));
       type(document.querySelector("#user"), user);
       type(document.querySelector("#password"), "correct horse");
       await drawn();

@@ -57,7 +57,7 @@
     // Fills in the dialog for a private group, or without a title for a private conversation with one person.
     async planPrivate(title, ...users) {
       await press('[aria-label="New conversation"]', "");
-      await press("dialog .seg button", title ? "Group" : "Person");
+      await press("dialog .seg button", title ? "Group" : "Direct message");
       if (title) await fill("#title", title);
       if (title) await press("dialog .choice label", "Visible");
       await person.pickPeople(...users);
@@ -69,8 +69,8 @@
     },
     async showPrivate(title) {
       await goTo("/");
-      await press(".conv:has([aria-label=Private])", title);
-      return says(".who", "Private");
+      await press(".conv:has([aria-label=Encrypted])", title);
+      return says(".who", "Encrypted");
     },
     shownID: () => until(() => location.pathname.split("/")[2]),
     async addMember(user) {
@@ -91,25 +91,25 @@
     },
     async askToBeLetIn() {
       await goTo("/#settings/devices");
-      return press(".locked button", "Use another device");
+      return press(".locked button", "Verify with another device");
     },
     codeShown: async () => (await spelled(".locked")).join(" "),
     openLetIn: () => goTo("/#settings/letin"),
     async typeCode(code) {
       await fill("#code", code);
-      return press("dialog button", "Let it in");
+      return press("dialog button", "Approve");
     },
     recoveryCode: async () => (await spelled("dialog")).join("-"),
     async recover(code) {
       await press(".locked button", "Enter your recovery code");
       await fill("#recovery", code);
-      return press(".locked button", "Open my conversations");
+      return press(".locked form button", "Verify");
     },
     async removeDevice(name) {
       await goTo("/#settings/devices");
       (await until(() => find(".readers li:has(button)", name))).querySelector("button").click();
       await person.confirm("Remove");
-      return says(".readers .note", "It reads nothing new");
+      return says(".readers .note", "It has no access to new messages");
     },
     // Waits until all these messages are shown, and none that cannot be read.
     async reads(...texts) {
@@ -162,10 +162,10 @@
       await person.painted();
       return performance.now() - start;
     },
-    // The words of the page that people are never to read.
-    async jargon() {
+    // Finds wording that other chat apps do not use for encryption. Users take "private" to mean invite-only.
+    async nonstandardTerms() {
       const labels = ["aria-label", "title", "placeholder"].flatMap((name) => [...document.querySelectorAll(`[${name}]`)].map((e) => e.getAttribute(name)));
-      return [document.body.innerText, ...labels].join(" ").match(/\b(keys?|fingerprints?|sessions?|verif\w+|\w+crypt\w*)\b/gi)?.join(" ") ?? "";
+      return [document.body.innerText, ...labels].join(" ").match(/\b(private(ly)?|sealed|anew|lets? (\w+ ){0,2}in)\b/gi)?.join(" ") ?? "";
     },
   });
 }

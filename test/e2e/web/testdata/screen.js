@@ -111,11 +111,11 @@
     },
     async "an empty conversation says so, and comes to life"() {
       go("/c/d~ann~bob");
-      await person.says(".stage .void", "Nobody has written");
+      await person.says(".stage .void", "No messages yet");
       const [stage, text] = all(".stage, .stage .void").map((element) => element.getBoundingClientRect());
       equal(text.top >= stage.top && text.bottom <= stage.bottom, true);
       await say("d~ann~bob", "hello", { to: "ann" });
-      await person.says("[aria-label='History checked on this device']");
+      await person.says("[aria-label='History verified on this device']");
       await person.gone(".stage .void");
     },
     async "who is let in again can write again"() {
