@@ -1,9 +1,9 @@
+import "./english.js";
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { copyTrouble, recommendations, unreachableTitle, verdict } from "../static/js/console/health.js";
 
-globalThis.navigator ??= { languages: ["en-GB"], language: "en-GB" };
-const { copyTrouble, recommendations } = await import("../static/js/console/health.js");
 const cases = JSON.parse(readFileSync(new URL("../../node/admin/testdata/advice.json", import.meta.url), "utf8"));
 
 for (const { nodes, copies, silent, leader, console: want, remove = false } of cases) {
@@ -15,7 +15,7 @@ for (const { nodes, copies, silent, leader, console: want, remove = false } of c
       upgrade: {},
     };
     const [first] = recommendations({ status, series: {}, events: [], since: new Map() }, 0);
-    assert.ok(want ? first.text.includes(want) : !first, first?.text);
+    assert.ok(want ? first.text.join(" ").includes(want) : !first, first?.text.join(" "));
     assert.equal(!!first?.remove, remove);
     assert.equal(copyTrouble(status).includes("missing"), !!silent);
   });
@@ -25,5 +25,25 @@ test("a replica that has waited long for its vote is reported", () => {
   const status = { nodes: [], groups: [], upgrade: {} };
   const titles = (now) => recommendations({ status, series: {}, events: [], since: new Map([["3 n2", 0]]) }, now).map(({ title }) => title);
   assert.deepEqual(titles(0), []);
-  assert.deepEqual(titles(24 * 3600e3), ["The replica of group 3 on n2 does not catch up"]);
+  assert.deepEqual(titles(24 * 3600e3), ["The replica of Raft group 3 on n2 is not catching up"]);
+});
+
+test("the verdict names the Raft groups that have no leader", () => {
+  const groups = [0, 1, 2].map((group) => ({ group, leader: group === 1 ? "a" : "", replicas: [] }));
+  const { title, text } = verdict({ health: "down", groups, nodes: [], reasons: [] });
+  assert.equal(title, "Unavailable Raft groups: 2 and meta");
+  assert.deepEqual(text, ["1 of 3 Raft groups is available."]);
+});
+
+test("the verdict keeps the server's English reason apart from the translated text", () => {
+  const { text, reason } = verdict({ health: "degraded", groups: [], nodes: [], reasons: ["node b is unreachable"] });
+  assert.deepEqual(text, ["Every Raft group has a leader."]);
+  assert.equal(reason, "node b is unreachable");
+});
+
+test("the events tell for how long a node has been unreachable", () => {
+  const events = [{ time: 1000, text: "cannot connect to a peer", facts: [["peer", "b"]] }];
+  assert.equal(unreachableTitle("a", events, 2000), "a is unreachable");
+  assert.equal(unreachableTitle("b", events, 2000), "b has just become unreachable");
+  assert.equal(unreachableTitle("b", events, 200_000), "b has been unreachable for 3 minutes");
 });

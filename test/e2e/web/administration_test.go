@@ -85,9 +85,7 @@ func TestAdministration(t *testing.T) {
 	provision(t, n, "/Groups", fmt.Sprintf(`{"displayName":"Engineering","members":[{"value":%q},{"value":%q}]}`, ann, bob))
 
 	ops := open(chromium(t), t, n.URL()+"/console/people", laptop())
-	call[bool](ops, "press", ".btn", "Use a token")
-	call[bool](ops, "fill", "#token", c.AdminToken(t))
-	call[bool](ops, "press", ".btn.main", "Open the console")
+	signInWithToken(ops, c.AdminToken(t))
 	t.Run("users", func(t *testing.T) { managesUsers(within(t, ops)) })
 	t.Run("bots", func(t *testing.T) { managesBots(c, within(t, ops)) })
 	t.Run("channels and SCIM groups", func(t *testing.T) { managesChannels(within(t, ops)) })

@@ -3,12 +3,14 @@
 package web
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 // run evaluates a script in the page.
@@ -21,14 +23,20 @@ func run[T any](p *person, script string) T {
 	return value
 }
 
+// signInWithToken opens the console from its sign-in page.
+func signInWithToken(p *person, token string) {
+	p.t.Helper()
+	call[bool](p, "press", ".btn", "Use a token")
+	call[bool](p, "fill", "#token", token)
+	call[bool](p, "press", ".btn.main", "Open the console")
+}
+
 // An operator goes through all pages, and ends the session of a device that was lost. Its page says so.
 func TestConsole(t *testing.T) {
 	t.Parallel()
 	c, n, ann := withAnn(t)
 	ops := open(chromium(t), t, n.URL()+"/console", laptop())
-	call[bool](ops, "press", ".btn", "Use a token")
-	call[bool](ops, "fill", "#token", c.AdminToken(t))
-	call[bool](ops, "press", ".btn.main", "Open the console")
+	signInWithToken(ops, c.AdminToken(t))
 	call[string](ops, "says", ".verdict", "Every Raft group has all its replicas.")
 	for _, path := range []string{"", "/nodes/n1", "/groups", "/traffic", "/conversations", "/files", "/events", "/channels", "/scim", "/people"} {
 		call[bool](ops, "press", `a[href="/console`+path+`"]`, "")
@@ -48,7 +56,7 @@ func TestConsole(t *testing.T) {
 	accessible(ops)
 	call[bool](ops, "press", "dialog td button", "Revoke")
 	call[string](ops, "says", "dialog", "This user has no sessions.")
-	call[string](ann, "says", ".note", "Your sign-in has ended")
+	call[string](ann, "says", ".note", "Your session has expired")
 	call[bool](ops, "press", "dialog button", "Done")
 	call[bool](ops, "gone", "dialog")
 	call[bool](ops, "press", ".acts button", "Manage…")
@@ -58,9 +66,7 @@ func TestConsole(t *testing.T) {
 
 	// A reader sees the same, and nothing to press that the node would refuse.
 	call[bool](ops, "press", ".foot button", "Leave the console")
-	call[bool](ops, "press", ".btn", "Use a token")
-	call[bool](ops, "fill", "#token", c.RoleToken(t, auth.RoleRead))
-	call[bool](ops, "press", ".btn.main", "Open the console")
+	signInWithToken(ops, c.RoleToken(t, auth.RoleRead))
 	call[string](ops, "says", ".foot", "Role: read")
 	call[string](ops, "says", "tbody", "Disabled")
 	ops.shot("console of a reader")
@@ -71,4 +77,43 @@ func TestConsole(t *testing.T) {
 	if got := call[string](ops, "says", ".steps", ""); got != "Sessions…" {
 		t.Errorf("a reader has the actions %q", got)
 	}
+}
+
+// The language can be chosen before and after signing in. The console downloads only its own catalog of that language.
+func TestConsoleLanguage(t *testing.T) {
+	t.Parallel()
+	c := clustertest.Start(t, clustertest.Config{Groups: 1})
+	ops := open(chromium(t), t, c.Nodes[0].URL()+"/console", laptop())
+	expect := func(want string) {
+		t.Helper()
+		got := run[string](ops, `[document.documentElement.lang, document.documentElement.dir,
+			...performance.getEntriesByType("resource").flatMap(({ name }) => name.split("/locales/").slice(1))].join(" ")`)
+		if got != want {
+			t.Errorf("language, direction and catalogs = %q, want %q", got, want)
+		}
+	}
+	choose := func(language string) {
+		t.Helper()
+		call[string](ops, "says", "#language", "Deutsch")
+		ops.replaceDocument(fmt.Sprintf("person.pick('#language', %q)", language))
+	}
+	call[string](ops, "says", "h1", "Console")
+	expect("en ltr")
+
+	choose("de")
+	call[bool](ops, "press", ".btn", "Token verwenden")
+	expect("de ltr console/de.json")
+	call[bool](ops, "fill", "#token", "wrong")
+	call[bool](ops, "press", ".btn.main", "Konsole öffnen")
+	call[string](ops, "says", ".error", "Ungültiges Token.")
+	inspect(ops, "console sign-in in German")
+	call[bool](ops, "fill", "#token", c.AdminToken(t))
+	call[bool](ops, "press", ".btn.main", "Konsole öffnen")
+	call[string](ops, "says", ".verdict", "Fehlerfrei")
+	inspect(ops, "console in German")
+
+	choose("ar")
+	call[string](ops, "says", ".verdict", "سليم")
+	expect("ar rtl console/ar.json")
+	inspect(ops, "console in Arabic")
 }

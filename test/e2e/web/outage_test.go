@@ -28,8 +28,8 @@ func TestConsoleInAnOutage(t *testing.T) {
 	call[string](ops, "says", ".figs", "No replica is far behind")
 
 	first.Kill(t)
-	call[string](ops, "says", ".verdict", "Degraded, and serving")
-	if todo := call[string](ops, "says", ".todo", "Start n1. If it is gone for good: add another node"); strings.Contains(todo, "Remove…") {
+	call[string](ops, "says", ".verdict", "Degraded but available")
+	if todo := call[string](ops, "says", ".todo", "Start n1. If it is permanently lost, add another node"); strings.Contains(todo, "Remove…") {
 		t.Errorf("the console offers to remove a node whose replicas have nowhere to go: %s", todo)
 	}
 	call[string](ops, "says", ".figs", "2 replicas missing on n1")
@@ -37,7 +37,7 @@ func TestConsoleInAnOutage(t *testing.T) {
 	call[string](ops, "says", ".todo", "n1 has ") // since when, from the events
 	ops.shot("console one dead")
 	call[bool](ops, "press", ".todo a", "Open n1")
-	call[string](ops, "says", ".card", "It can come back")
+	call[string](ops, "says", ".card", "If the node can be restarted")
 	accessible(ops)
 	ops.shot("console dead node")
 	call[bool](ops, "press", ".card button", "Remove…")
@@ -55,7 +55,7 @@ func TestConsoleInAnOutage(t *testing.T) {
 	signInToConsole(woken, "correct horse")
 	for _, p := range []*person{ops, woken} {
 		call[string](p, "says", ".note", "View only")
-		call[string](p, "says", ".verdict", "Nobody can write")
+		call[string](p, "says", ".verdict", "Writes are unavailable")
 	}
 	woken.shot("console without majority")
 	opened := run[[]string](woken, `Promise.all(["GET admin/series", "GET admin/events", "GET admin/users", "GET admin/backup/1", "POST admin/drain", "GET feed"]
@@ -74,7 +74,7 @@ func TestConsoleInAnOutage(t *testing.T) {
 	clustertest.Until(t, "n1 answers", func() error { _, err := c.Report(t, first); return err })
 	late := woken.tab(first.URL() + "/console")
 	signInToConsole(late, "correct horse")
-	call[string](late, "says", ".error", "no up-to-date replica")
+	call[string](late, "says", ".error", "Use a token.")
 
 	second.Start(t)
 	last.Start(t)

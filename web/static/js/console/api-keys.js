@@ -1,9 +1,10 @@
 import { html, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { Checkbox, Command, Secret, staysOpen } from "./components.js";
 
-const scopeLabels = { read: "Read messages", send: "Send messages", manage: "Create and manage conversations" };
+const scopeLabels = { read: t("consoleKeys.scopeRead"), send: t("consoleKeys.scopeSend"), manage: t("consoleKeys.scopeManage") };
 
 /** Creates an API key for the bot `user`. Without `user`, it creates a new bot with its first key. */
 export function CreateKey({ call, user, onDone, onClose }) {
@@ -20,16 +21,17 @@ export function CreateKey({ call, user, onDone, onClose }) {
     await staysOpen();
   };
   if (key) {
-    return html`<${InfoDialog} title="API key of ${bot}" firm onClose=${onClose}><p>Copy the key now. It cannot be shown again.</p>
-      <${Secret} label="API key" value=${key} /></>`;
+    return html`<${InfoDialog} title=${t("consoleKeys.createdTitle", { bot })} firm onClose=${onClose}><p>${t("consoleKeys.copyNow")}</p>
+      <${Secret} label=${t("consoleKeys.apiKey")} value=${key} /></>`;
   }
   // The server gives a key without scopes all of them, so at least one must be selected.
-  return html`<${FormDialog} title=${user ? `Create an API key for ${user}` : "Create a bot"} button=${user ? "Create key" : "Create bot"}
-    disabled=${!bot || !scopes.length} onClose=${onClose} run=${run}>
-    ${!user && html`<${Field} id="bot" label="Username" hint="2–30 lowercase letters, digits, dots, hyphens or underscores" required autofocus
+  return html`<${FormDialog} title=${user ? t("consoleKeys.createTitle", { bot }) : t("consoleKeys.createBotTitle")}
+    button=${user ? t("consoleKeys.create") : t("consoleKeys.createBot")} disabled=${!bot || !scopes.length} onClose=${onClose} run=${run}>
+    ${!user && html`<${Field} id="bot" label=${t("common.username")} hint=${t("consoleKeys.usernameHint")} dir="ltr" required autofocus
       autocomplete="off" autocapitalize="none" spellcheck="false" value=${typed} onInput=${(event) => setTyped(event.target.value)} />`}
-    <${Field} id="key-name" label="Key name (optional)" autocomplete="off" maxlength="100" value=${name} onInput=${(event) => setName(event.target.value)} />
-    <fieldset class="checks"><legend>Permissions</legend>${Object.entries(scopeLabels).map(([scope, label]) =>
+    <${Field} id="key-name" label=${t("consoleKeys.name")} autocomplete="off" maxlength="100" dir="auto"
+      value=${name} onInput=${(event) => setName(event.target.value)} />
+    <fieldset class="checks"><legend>${t("consoleKeys.permissions")}</legend>${Object.entries(scopeLabels).map(([scope, label]) =>
       html`<${Checkbox} label=${label} checked=${scopes.includes(scope)} onToggle=${toggle(scope)} />`)}</fieldset>
     <${Command}>user add ${bot || "NAME"} --bot --scopes ${scopes.join(",")}</></>`;
 }

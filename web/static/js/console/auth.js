@@ -1,6 +1,8 @@
 // Who may look at the cluster: an administrator who signed in, or a token from a terminal.
 import { serviceTime } from "../../sdk/ids.js";
-import { BrowserStorage, ChatError, Nodes, Session } from "../../sdk/index.js";
+import { BrowserStorage, Nodes, Session } from "../../sdk/index.js";
+import { UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 
 const tokenKey = "chatnode console token";
 const renewSoon = 70_000; // ms before a token ends; the session renews it in the last minute
@@ -60,7 +62,7 @@ class Access {
   /** Calls a route below /v1/admin/. */
   call = async (method, path, body) => {
     const token = await this.#bearer();
-    if (this.viewOnly && !/^(status|series)/.test(path)) throw new ChatError("unavailable", "This needs a full sign-in.");
+    if (this.viewOnly && !/^(status|series)/.test(path)) throw new UserError(t("console.fullSignInRequired"));
     if (!this.viewOnly) this.roles = rolesOf(token);
     const onPass = this.session && token === this.token;
     try {

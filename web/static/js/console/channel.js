@@ -1,13 +1,14 @@
 // The page of one channel or group conversation: its visibility and its members. It shows no messages.
 import { html, useEffect, useState } from "../ui/view.js";
-import { plural } from "../lib/format.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { FormDialog } from "../ui/dialog.js";
 import { callAsApp, conversationPath } from "./application.js";
-import { action, Card, Choice, Command, ErrorNote, facts, named, SearchField, table } from "./components.js";
+import { action, Card, Choice, Command, ErrorNote, facts, ltr, named, SearchField, table } from "./components.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
 import { UserField } from "./pickers.js";
 
-const roles = { reader: "Read-only", writer: "Member", admin: "Admin", owner: "Owner" };
+const roles = { reader: t("common.readOnly"), writer: t("common.member"), admin: t("common.admin"), owner: t("common.owner") };
 
 async function readChannel(call, conv) {
   const [info, defaults] = await Promise.all([callAsApp(call, "GET", conversationPath(conv)), call("GET", "channels?default=true&limit=50")]);
@@ -20,19 +21,20 @@ export function Channel({ cluster: { call }, id: conv, ask }) {
   const [channel, setChannel] = useState(null);
   const [error, setError] = useState(null);
   const read = () => readChannel(call, conv).then(setChannel, (failure) =>
-    setError(failure.code === "not_found" ? "This conversation does not exist." : failure.message));
+    setError(failure.code === "not_found" ? t("consoleChannels.notFound") : errorText(failure)));
   useEffect(() => void read(), []);
-  if (!channel) return html`<h1>${conv}</h1><${ErrorNote} text=${error} />`;
+  if (!channel) return html`<h1>${ltr(conv)}</h1><${ErrorNote} text=${error} />`;
   const step = (text, Dialog) => action(text, () => ask(Dialog, { channel, onDone: read }), "");
-  const about = facts({
-    ID: conv,
-    ...(channel.topic && { Topic: channel.topic }),
-    Visibility: channel.listed ? "Public" : channel.open ? "Public, but not in the directory" : "Private",
-    "Default channel": channel.default ? "Yes" : "No",
-  });
+  const unlisted = channel.open ? t("consoleChannels.unlisted") : t("consoleChannels.private");
+  const about = facts([
+    [t("consoleChannels.id"), ltr(conv)],
+    channel.topic && [t("consoleChannels.topic"), html`<bdi>${channel.topic}</bdi>`],
+    [t("consoleChannels.visibility"), channel.listed ? t("consoleChannels.public") : unlisted],
+    [t("consoleChannels.defaultChannel"), channel.default ? t("console.yes") : t("console.no")],
+  ]);
   return html`<header class="titled"><h1 class="wrap" dir="auto">${channel.title}</h1><span class="grow"></span>
-      ${channel.listed && step(channel.default ? "Remove from defaults…" : "Make default…", SetDefault)}
-      ${channel.kind === "channel" && step(channel.listed ? "Make private…" : "Make public…", SetListed)}</header>
+      ${channel.listed && step(channel.default ? t("consoleChannels.unsetDefaultAction") : t("consoleChannels.setDefaultAction"), SetDefault)}
+      ${channel.kind === "channel" && step(channel.listed ? t("consoleChannels.makePrivateAction") : t("consoleChannels.makePublicAction"), SetListed)}</header>
     <${ErrorNote} text=${error} /><section class="card">${about}</section>
     <${Members} call=${call} channel=${channel} ask=${ask} />`;
 }
@@ -50,17 +52,21 @@ function Members({ call, channel, ask }) {
   // Owners are listed first.
   const ownerless = page && !text.trim() && pages.number === 1 && !page.members.some((m) => m.role === "owner" && !m.disabled);
   const list = table(page?.members ?? [], [
-    ["Member", (m) => named(m.name, m.user), "wrap"],
-    ["Role", (m) => roles[m.role]],
-    ["Status", (m) => (m.disabled ? "Disabled" : m.invited ? "Not registered" : "Active"), "lo"],
-    ["", (m) => [step("Change role…", SetRole, m, `Change role of ${m.user}`), step("Remove…", Remove, m, `Remove ${m.user}`)], "r acts"],
+    [t("common.member"), (m) => named(m.name, m.user), "wrap"],
+    [t("console.role"), (m) => roles[m.role] ?? m.role],
+    [t("console.status"), (m) => (m.disabled ? t("consoleUsers.disabled") : m.invited ? t("consoleChannels.notRegistered") : t("console.active")), "lo"],
+    ["", (m) => [
+      step(t("consoleUsers.changeRoleAction"), SetRole, m, t("consoleChannels.changeRoleOf", { user: m.user })),
+      step(t("console.removeAction"), Remove, m, t("consoleChannels.removeLabel", { user: m.user })),
+    ], "r acts"],
   ], (m) => !!m.disabled);
-  return html`<div class="lookup"><${SearchField} placeholder="Name or username" aria-label="Search members" maxlength="200" value=${text}
-        onInput=${(event) => setText(event.target.value)} />
-      ${page && html`<span class="soft">${plural(page.member_count, "member")}</span>`}<span class="grow"></span>${step("Add member…", SetRole)}</div>
+  return html`<div class="lookup"><${SearchField} placeholder=${t("consoleUsers.searchByName")} aria-label=${t("consoleChannels.searchMembers")}
+        maxlength="200" value=${text} onInput=${(event) => setText(event.target.value)} />
+      ${page && html`<span class="soft">${t("common.memberCount", { count: page.member_count })}</span>`}
+      <span class="grow"></span>${step(t("consoleChannels.addMemberAction"), SetRole)}</div>
     <${ErrorNote} text=${pages.error} />
-    ${ownerless && html`<p class="note warn" role="status">This conversation has no active owner. Make a member an owner.</p>`}
-    ${page && html`<${Card}>${page.members.length ? list : html`<p class="soft" role="status">No results.</p>`}</>`}
+    ${ownerless && html`<p class="note warn" role="status">${t("consoleChannels.ownerless")}</p>`}
+    ${page && html`<${Card}>${page.members.length ? list : html`<p class="soft" role="status">${t("common.noResults")}</p>`}</>`}
     <${Pager} pages=${pages} />`;
 }
 
@@ -69,27 +75,31 @@ function SetRole({ call, channel: { conv }, user, role: had, onDone, onClose }) 
   const [typed, setTyped] = useState("");
   const [role, setRole] = useState(had ?? "writer");
   const who = user ?? typed.trim();
-  return html`<${FormDialog} title=${user ? `Change the role of ${user}` : "Add a member"} button=${user ? "Save" : "Add"} disabled=${role === had}
-    onClose=${onClose} run=${() => changeMember(call, conv, who, role).then(onDone)}>
-    ${!user && html`<${UserField} call=${call} label="User" autofocus value=${typed} onType=${setTyped} />`}
-    <${Choice} id="role" label="Role" options=${roles} value=${role} onChoose=${setRole} />
+  return html`<${FormDialog} title=${user ? t("consoleUsers.changeRoleTitle", { user }) : t("consoleChannels.addMemberTitle")}
+    button=${user ? t("common.save") : t("common.add")} disabled=${role === had} onClose=${onClose}
+    run=${() => changeMember(call, conv, who, role).then(onDone)}>
+    ${!user && html`<${UserField} call=${call} label=${t("consoleUsers.user")} autofocus value=${typed} onType=${setTyped} />`}
+    <${Choice} id="role" label=${t("console.role")} options=${roles} value=${role} onChoose=${setRole} />
     <${Command}>channel set-member ${conv} ${who || "USER"} --role ${role}</></>`;
 }
 
 const Remove = ({ call, channel: { conv, title }, user, role, onDone, onClose }) =>
-  html`<${FormDialog} title="Remove ${user}?" button="Remove" danger onClose=${onClose} run=${() => changeMember(call, conv, user, "none").then(onDone)}>
-    <p>${user} will no longer be a member of ${title}. Their messages remain.</p>
-    ${role === "owner" && html`<p>This member is an owner. Make sure that another owner remains.</p>`}
+  html`<${FormDialog} title=${t("consoleChannels.removeTitle", { user })} button=${t("common.remove")} danger onClose=${onClose}
+    run=${() => changeMember(call, conv, user, "none").then(onDone)}>
+    <p>${t("consoleChannels.removeEffect", { user, title })}</p>
+    ${role === "owner" && html`<p>${t("consoleChannels.removeOwnerWarning")}</p>`}
     <${Command}>channel remove-member ${conv} ${user}</></>`;
 
 const SetDefault = ({ call, channel: { conv, title, default: was }, onDone, onClose }) =>
-  html`<${FormDialog} title=${was ? `Remove ${title} from the default channels?` : `Make ${title} a default channel?`}
-    button=${was ? "Remove" : "Make default"} onClose=${onClose} run=${() => call("POST", "channels/default", { conv, default: !was }).then(onDone)}>
-    <p>${was ? "New users are no longer added to it. Its members stay." : "New users are added to it automatically. Existing users are not added."}</p>
+  html`<${FormDialog} title=${was ? t("consoleChannels.unsetDefaultTitle", { title }) : t("consoleChannels.setDefaultTitle", { title })}
+    button=${was ? t("common.remove") : t("consoleChannels.setDefault")} onClose=${onClose}
+    run=${() => call("POST", "channels/default", { conv, default: !was }).then(onDone)}>
+    <p>${was ? t("consoleChannels.unsetDefaultEffect") : t("consoleChannels.setDefaultEffect")}</p>
     <${Command}>channel default ${conv}${was && " --off"}</></>`;
 
 const SetListed = ({ call, channel: { conv, title, listed: was }, onDone, onClose }) =>
-  html`<${FormDialog} title=${was ? `Make ${title} private?` : `Make ${title} public?`} button=${was ? "Make private" : "Make public"} danger=${!was}
+  html`<${FormDialog} title=${was ? t("consoleChannels.makePrivateTitle", { title }) : t("consoleChannels.makePublicTitle", { title })}
+    button=${was ? t("consoleChannels.makePrivate") : t("consoleChannels.makePublic")} danger=${!was}
     onClose=${onClose} run=${() => call("POST", "channels/listed", { conv, listed: !was }).then(onDone)}>
-    <p>${was ? "Only its members can read it, and it leaves the directory." : "Every user can join it and read all its messages, including earlier ones."}</p>
+    <p>${was ? t("consoleChannels.makePrivateEffect") : t("consoleChannels.makePublicEffect")}</p>
     <${Command}>channel publish ${conv} ${was ? "--off" : "--yes"}</></>`;

@@ -1,4 +1,5 @@
 import { html, useState } from "../ui/view.js";
+import { locale, t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
@@ -23,7 +24,7 @@ async function readAll(call, cursor) {
   const readOne = (conv) => callAsApp(call, "GET", conversationPath(conv)).catch(skipDeleted);
   const found = await Promise.all(ids.slice(0, 1).map(readOne)); // the first request gets the token for the others
   found.push(...(await Promise.all(ids.slice(1).map(readOne))));
-  return { channels: found.flat().sort((a, b) => (a.title ?? a.conv).localeCompare(b.title ?? b.conv)), next };
+  return { channels: found.flat().sort((a, b) => (a.title ?? a.conv).localeCompare(b.title ?? b.conv, locale)), next };
 }
 
 export const Channels = (props) => (props.id ? html`<${Channel} key=${props.id} ...${props} />` : html`<${ChannelList} ...${props} />`);
@@ -32,28 +33,32 @@ function ChannelList({ cluster: { call, access }, ask }) {
   const [text, setText] = useState("");
   const [view, setView] = useState("public");
   const [q, full] = [text.trim(), access.may()];
-  const views = { public: "Public", default: "Default", ...(full && { all: "All" }) };
+  const views = { public: t("consoleChannels.public"), default: t("consoleChannels.default"), ...(full && { all: t("console.all") }) };
   const search = (page) => call("GET", withQuery("channels", { q, page, limit: pageSize, default: view === "default" ? "true" : "" }));
   const pages = usePages((page) => (view === "all" ? readAll(call, page) : search(page)), `${view} ${q}`);
   const { page } = pages;
   const title = (c) => (full ? html`<a href=${channelURL(c.conv)}>${c.title || c.conv}</a>` : c.title || c.conv);
-  const type = (c) => (c.kind === "group" ? "Group" : c.default ? "Default channel" : c.kind && !c.open ? "Private channel" : "Public channel");
+  const type = (c) => {
+    if (c.kind === "group") return t("consoleConversations.group");
+    if (c.default) return t("consoleChannels.defaultChannel");
+    return c.kind && !c.open ? t("consoleChannels.privateChannel") : t("consoleChannels.publicChannel");
+  };
   const list = table(page?.channels ?? [], [
-    ["Channel", (c) => named(title(c), c.conv), "wrap"],
-    ["Topic", (c) => c.topic || "–", "lo wrap"],
-    ["Type", type],
-    ["Members", (c) => count(c.member_count), "r"],
+    [t("consoleChannels.channel"), (c) => named(title(c), c.conv), "wrap"],
+    [t("consoleChannels.topic"), (c) => html`<bdi>${c.topic || "–"}</bdi>`, "lo wrap"],
+    [t("console.type"), type],
+    [t("common.members"), (c) => count(c.member_count), "r"],
   ]);
-  return html`<header class="titled"><h1>Channels</h1><span class="grow"></span>
-      ${full && action("Create channel…", () => ask(CreateChannel, { onDone: pages.reload }), "")}</header>
-    <p class="soft about">Every user can find and join a public channel. New users are added to the default channels.</p>
-    <div class="lookup"><div class="seg" role="group" aria-label="Show">
+  return html`<header class="titled"><h1>${t("consoleChannels.title")}</h1><span class="grow"></span>
+      ${full && action(t("consoleChannels.createAction"), () => ask(CreateChannel, { onDone: pages.reload }), "")}</header>
+    <p class="soft about">${t("consoleChannels.intro")}</p>
+    <div class="lookup"><div class="seg" role="group" aria-label=${t("console.filter")}>
         ${Object.entries(views).map(([name, label]) => html`<button aria-pressed=${name === view} onClick=${() => setView(name)}>${label}</button>`)}</div>
-      ${view !== "all" && html`<${SearchField} placeholder="Name or topic" aria-label="Search channels" maxlength="200" value=${text}
-        onInput=${(event) => setText(event.target.value)} />`}</div>
+      ${view !== "all" && html`<${SearchField} placeholder=${t("consoleChannels.searchPlaceholder")} aria-label=${t("consoleChannels.search")}
+        maxlength="200" value=${text} onInput=${(event) => setText(event.target.value)} />`}</div>
     <${ErrorNote} text=${pages.error} />
-    ${page?.partial && html`<p class="note warn" role="status">Some Raft groups did not respond, so channels may be missing.</p>`}
-    ${page && html`<${Card}>${page.channels.length ? list : html`<p class="soft" role="status">No results.</p>`}</>`}
+    ${page?.partial && html`<p class="note warn" role="status">${t("consoleChannels.partial")}</p>`}
+    ${page && html`<${Card}>${page.channels.length ? list : html`<p class="soft" role="status">${t("common.noResults")}</p>`}</>`}
     <${Pager} pages=${pages} />`;
 }
 
@@ -65,8 +70,10 @@ function CreateChannel({ call, onDone, onClose }) {
   const create = () => callAsApp(call, "POST", "/v1/conversations", {
     conv, kind: "channel", title: title.trim(), policy: "all", ...(listed && { listed }), members: [{ user: owner.trim(), role: "owner" }],
   });
-  return html`<${FormDialog} title="Create a channel" button="Create channel" onClose=${onClose} run=${() => create().then(onDone)}>
-    <${Field} id="title" label="Name" required autofocus autocomplete="off" dir="auto" value=${title} onInput=${(event) => setTitle(event.target.value)} />
-    <${UserField} call=${call} label="Owner" value=${owner} onType=${setOwner} />
-    <${Checkbox} label="Public: every user can find, read and join it" checked=${listed} onToggle=${setListed} /></>`;
+  return html`<${FormDialog} title=${t("consoleChannels.createTitle")} button=${t("consoleChannels.create")} onClose=${onClose}
+    run=${() => create().then(onDone)}>
+    <${Field} id="title" label=${t("common.name")} required autofocus autocomplete="off" dir="auto"
+      value=${title} onInput=${(event) => setTitle(event.target.value)} />
+    <${UserField} call=${call} label=${t("common.owner")} value=${owner} onType=${setOwner} />
+    <${Checkbox} label=${t("consoleChannels.createPublic")} checked=${listed} onToggle=${setListed} /></>`;
 }

@@ -1,25 +1,8 @@
 // What several pages of the console show.
 import { html } from "../ui/view.js";
-import { count } from "../lib/format.js";
+import { rich, t } from "../i18n/translate.js";
 import { Icon } from "../ui/icons.js";
 import { answers } from "./health.js";
-
-// As in logs: all 24 hours.
-export const dateOf = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" }).format;
-export const minuteOf = new Intl.DateTimeFormat("en-GB", { timeStyle: "short" }).format;
-export const secondOf = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" }).format;
-
-const gib = 2 ** 30;
-const tenth = new Intl.NumberFormat("en-GB", { maximumFractionDigits: 1 });
-
-export function size(bytes) {
-  if (bytes >= 10 * gib) return `${count(Math.round(bytes / gib))} GiB`;
-  if (bytes >= gib) return `${tenth.format(bytes / gib)} GiB`;
-  return bytes >= 2 ** 20 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`;
-}
-
-// A number as short as it can be read: 1,842, 6.2, 0.85.
-export const short = (n) => (n == null ? "–" : n >= 10 ? count(Math.round(n)) : tenth.format(n));
 
 // A cluster that has just started has no past: its charts begin where there is something.
 export function begin(lines, least) {
@@ -34,18 +17,31 @@ export const nodeURL = (node) => `/console/nodes/${encodeURIComponent(node)}`;
 
 export const channelURL = (conv) => `/console/channels/${encodeURIComponent(conv)}`;
 
-export const groupName = (g) => g.group || "meta";
+/** Keeps an ID or an address left to right. @param {string | number} text */
+export const ltr = (text) => html`<span dir="ltr">${text}</span>`;
+
+/** Marks free text from the server, which is always English. @param {string} text */
+export const english = (text) => html`<span lang="en" dir="ltr">${text}</span>`;
+
+/** Shows complete sentences side by side. @param {string[]} all */
+export const sentences = (all) => all.map((text, i) => [i > 0 && " ", html`<span>${text}</span>`]);
+
+/** Shows a chatnode command. @param {unknown} args */
+export const commandLine = (args) => html`<code class="mono" lang="en" dir="ltr">chatnode ${args}</code>`;
+
+export const groupName = (g) => ltr(g.group || "meta");
+export const nodeLink = ({ node }) => html`<a href=${nodeURL(node)} dir="ltr">${node}</a>`;
 
 export const Card = ({ title, children }) => html`<section class="card">${title && html`<h2>${title}</h2>`}${children}</section>`;
-export const Command = ({ children }) => html`<p class="cmd soft">Same as <code class="mono">chatnode ${children}</code></p>`;
+export const Command = ({ children }) => html`<p class="cmd soft">${rich("console.command", { command: commandLine(children) })}</p>`;
 export const SearchField = (input) => html`<label class="seek"><${Icon} name="search" s /><input type="search" ...${input} /></label>`;
 /** @param {string} [label] the accessible name, if the text alone does not say which row the button belongs to */
 export const action = (text, run, look = "bare", label) =>
   html`<button type="button" class="btn s ${look}" aria-label=${label} onClick=${run}>${text}</button>`;
-export const named = (name, detail) => (name ? html`<bdi>${name}</bdi><small class="soft detail">${detail}</small>` : detail);
+export const named = (name, detail) => (name ? html`<bdi>${name}</bdi><small class="soft detail"><bdi>${detail}</bdi></small>` : html`<bdi>${detail}</bdi>`);
 export const ErrorNote = ({ text }) => text && html`<p class="note bad" role="alert">${text}</p>`;
 export const Secret = ({ label, value }) =>
-  html`<textarea class="input mono" rows="4" readonly aria-label=${label} value=${value} onFocus=${(event) => event.target.select()} autofocus />`;
+  html`<textarea class="input mono" dir="ltr" rows="4" readonly aria-label=${label} value=${value} onFocus=${(event) => event.target.select()} autofocus />`;
 export const Checkbox = ({ label, checked, onToggle }) =>
   html`<label class="check"><input type="checkbox" checked=${checked} onChange=${(event) => onToggle(event.target.checked)} />${label}</label>`;
 
@@ -61,33 +57,35 @@ export const staysOpen = () => new Promise(() => {});
 
 export const hasLevel4 = (status) => status.level >= 4;
 export const styled = (look, text) => html`<span class=${look}>${text}</span>`;
-export const facts = (all) => html`<dl class="facts">${Object.entries(all).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+
+/** A description list. Each row is a label and a value; falsy rows are skipped. @param {any[]} rows */
+export const facts = (rows) => html`<dl class="facts">${rows.filter(Boolean).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 
 /**
  * A column is its title, what it shows of a row, and its classes (r: right-aligned, lo: hidden on phones). The first one names the row.
  * @param {[string, (row: any) => unknown, string?][]} columns
  */
 export function table(rows, columns, dimmed = (_row) => false) {
-  const head = columns.map(([title, , look]) => html`<th class=${look}>${title || styled("sr", "Actions")}</th>`);
+  const head = columns.map(([title, , look]) => html`<th class=${look}>${title || styled("sr", t("console.actions"))}</th>`);
   const cells = (row) => columns.map(([, show, look], i) => html`<${i ? "td" : "th"} scope=${!i && "row"} class=${look}>${show(row)}</>`);
   return html`<div class="wide" tabindex="0"><table class="data"><thead><tr>${head}</tr></thead>
     <tbody>${rows.map((row) => html`<tr class=${dimmed(row) && "off"}>${cells(row)}</tr>`)}</tbody></table></div>`;
 }
 
 export function stateOf({ reachable = true, state, draining, disk_full: full }) {
-  if (!reachable) return styled("state bad", "Unreachable");
-  const warning = (full && "Disk full") || (state === "leaving" && "Leaving") || (draining && "Draining");
-  return styled(warning ? "state warn" : "state ok", warning || "Up");
+  if (!reachable) return styled("state bad", t("consoleNodes.unreachable"));
+  const warning = (full && t("consoleNodes.diskFull")) || (state === "leaving" && t("consoleNodes.leaving")) || (draining && t("consoleNodes.draining"));
+  return styled(warning ? "state warn" : "state ok", warning || t("consoleNodes.up"));
 }
 
-const kinds = { lead: "leads", copy: "follows", new: "is being filled", lost: "does not answer" };
+const kinds = { lead: t("consoleGroups.leader"), copy: t("consoleGroups.follower"), new: t("consoleGroups.initializing"), lost: t("consoleNodes.unreachable") };
 
 function kindOf(group, replica) {
   if (!answers(replica)) return replica.role === "absent" ? "new" : "lost";
   return group.leader === replica.node ? "lead" : "copy";
 }
 
-// Which copy of which group is where.
+// A grid of the replicas, with a row for each Raft group and a column for each node.
 export function Placement({ status: { nodes, groups } }) {
   const zones = [...new Set(nodes.map((n) => n.zone))].sort().map((zone) => ({ zone, nodes: nodes.filter((n) => n.zone === zone) }));
   const all = zones.flatMap((z) => z.nodes);
@@ -95,13 +93,18 @@ export function Placement({ status: { nodes, groups } }) {
     const replica = group.replicas.find((r) => r.node === node);
     if (!replica) return "";
     const kind = kindOf(group, replica);
-    const text = `${kind === "copy" && !group.leader ? "has no leader" : kinds[kind]}${replica.lag ? `, ${count(replica.lag)} behind` : ""}`;
-    return html`<a class="cell ${kind}" href=${nodeURL(node)} aria-label="Group ${groupName(group)} on ${node}: ${text}" title=${text}></a>`;
+    const role = kind === "copy" && !group.leader ? t("consoleGroups.noLeader") : kinds[kind];
+    const title = replica.lag ? `${role}\n${t("consoleGroups.entriesBehind", { count: replica.lag })}` : role;
+    const label = t("consoleGroups.replicaOn", { group: group.group || "meta", node });
+    return html`<a class="cell ${kind}" href=${nodeURL(node)} aria-label=${label} title=${title}></a>`;
   };
-  return html`<${Card} title="Replica placement"><div class="wide"><table class="map"><caption class="sr">Replicas of each Raft group by node</caption>
-    <thead>${zones.length > 1 && html`<tr><td></td>${zones.map((z) => html`<th scope="colgroup" colspan=${z.nodes.length}>Zone ${z.zone || "–"}</th>`)}</tr>`}
-      <tr><td></td>${all.map((n) => html`<th scope="col"><a class=${n.reachable ? "" : "lost"} href=${nodeURL(n.node)}>${n.node}</a></th>`)}</tr></thead>
+  const nodeHeader = (n) => html`<th scope="col"><a class=${n.reachable ? "" : "lost"} href=${nodeURL(n.node)} dir="ltr">${n.node}</a></th>`;
+  const zoneHeader = (z) => html`<th scope="colgroup" colspan=${z.nodes.length}>${t("consoleNodes.namedZone", { zone: z.zone || "–" })}</th>`;
+  return html`<${Card} title=${t("consoleGroups.placement")}><div class="wide"><table class="map">
+    <caption class="sr">${t("consoleGroups.placementCaption")}</caption>
+    <thead>${zones.length > 1 && html`<tr><td></td>${zones.map(zoneHeader)}</tr>`}
+      <tr><td></td>${all.map(nodeHeader)}</tr></thead>
     <tbody>${groups.map((g) => html`<tr><th scope="row" class=${g.leader ? "" : "badt"}>${groupName(g)}</th>
       ${all.map((n) => html`<td>${cell(g, n.node)}</td>`)}</tr>`)}</tbody></table></div>
-    <p class="key soft"><i class="cell lead"></i>leads<i class="cell copy"></i>follows<i class="cell lost"></i>doesn’t answer</p></>`;
+    <p class="key soft">${["lead", "copy", "lost"].map((kind) => html`<i class="cell ${kind}"></i><span>${kinds[kind]}</span>`)}</p></>`;
 }

@@ -1,8 +1,10 @@
 import { html, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { count, exactTime } from "../lib/format.js";
-import { facts, SearchField, styled } from "./components.js";
+import { facts, ltr, SearchField, styled } from "./components.js";
 
-const kinds = { direct: "Direct message", group: "Group", channel: "Channel" };
+const kinds = { direct: t("consoleConversations.direct"), group: t("consoleConversations.group"), channel: t("consoleChannels.channel") };
 
 export function Conversations({ cluster }) {
   const [id, setId] = useState("");
@@ -15,21 +17,21 @@ export function Conversations({ cluster }) {
       setFound(await cluster.call("GET", `conversations/${encodeURIComponent(id.trim())}`));
     } catch (failure) {
       setFound(null);
-      setError(failure.code === "not_found" ? "No conversation has this ID." : failure.message);
+      setError(failure.code === "not_found" ? t("consoleConversations.notFound") : errorText(failure));
     }
   };
-  const about = found && facts({
-    Kind: kinds[found.kind],
-    Entries: count(found.head),
-    Messages: count(found.msg_no),
-    "Last entry": exactTime(found.time),
-    "Raft group": `${found.group}, slot ${count(found.slot)}`,
-    Leader: found.leader || "none",
-    Root: styled("mono", found.root.match(/.{8}/g).join(" ")),
-  });
-  return html`<h1>Conversations</h1><p class="soft about">Look up the location and size of a conversation. This page shows no messages.</p>
-    <form class="lookup" onSubmit=${submit}><${SearchField} placeholder="Conversation ID" aria-label="Conversation ID"
-      value=${id} onInput=${(event) => setId(event.target.value)} required /><button class="btn">Look up</button></form>
+  const about = found && facts([
+    [t("console.type"), kinds[found.kind] ?? found.kind],
+    [t("consoleConversations.entries"), count(found.head)],
+    [t("consoleConversations.messages"), count(found.msg_no)],
+    [t("consoleConversations.lastEntry"), exactTime(found.time)],
+    [t("consoleGroups.group"), t("consoleConversations.location", { group: found.group, slot: String(found.slot) })],
+    [t("consoleGroups.leader"), found.leader ? ltr(found.leader) : t("consoleGroups.noLeader")],
+    [t("consoleConversations.root"), styled("mono", ltr(found.root.match(/.{8}/g).join(" ")))],
+  ]);
+  return html`<h1>${t("consoleConversations.title")}</h1><p class="soft about">${t("consoleConversations.intro")}</p>
+    <form class="lookup" onSubmit=${submit}><${SearchField} placeholder=${t("consoleConversations.id")} aria-label=${t("consoleConversations.id")}
+      dir="ltr" value=${id} onInput=${(event) => setId(event.target.value)} required /><button class="btn">${t("consoleConversations.lookUp")}</button></form>
     ${error && html`<p role="alert">${error}</p>`}
-    ${found && html`<section class="card one"><h2>${found.conv}</h2>${about}</section>`}`;
+    ${found && html`<section class="card one"><h2>${ltr(found.conv)}</h2>${about}</section>`}`;
 }

@@ -1,15 +1,18 @@
 import { html, useEffect, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
-import { Card, facts, nodeURL, size, styled, table } from "./components.js";
+import { Card, facts, ltr, nodeLink, styled, table } from "./components.js";
+import { size } from "./format.js";
 import { daysLeft, groupsOn } from "./health.js";
 
 const readEvery = 30_000; // ms; each read walks through the rows of all files
 
 const largest = (title, name, rows) =>
   html`<${Card} title=${title}>${table(rows, [
-    [name, (row) => row.user ?? row.conv],
-    ["Files", (row) => count(row.files), "r"],
-    ["Size", (row) => size(row.bytes), "r"],
+    [name, (row) => ltr(row.user ?? row.conv)],
+    [t("consoleFiles.title"), (row) => count(row.files), "r"],
+    [t("console.size"), (row) => size(row.bytes), "r"],
   ])}</>`;
 
 function nodes({ status, series }) {
@@ -19,12 +22,12 @@ function nodes({ status, series }) {
     return Number.isFinite(days) ? styled(days < 14 && "warnt", count(Math.round(days))) : "–";
   };
   return table(status.nodes, [
-    ["Node", (n) => html`<a href=${nodeURL(n.node)}>${n.node}</a>`],
-    ["Files of its Raft groups", (n) => size(groupsOn(n.node, status).reduce((sum, g) => sum + (g.file_bytes ?? 0), 0)), "r"],
-    ["To fetch", ifUp((n) => styled(n.files_missing > 0 && "warnt", count(n.files_missing ?? 0))), "r"],
-    ["Lost", ifUp((n) => styled(n.files_lost > 0 && "badt", count(n.files_lost ?? 0))), "r"],
-    ["Free", ifUp((n) => styled(n.disk_full && "warnt", size(n.free_bytes))), "r lo"],
-    ["Days until full", ifUp(room), "r lo"],
+    [t("consoleNodes.node"), nodeLink],
+    [t("consoleFiles.stored"), (n) => size(groupsOn(n.node, status).reduce((sum, g) => sum + (g.file_bytes ?? 0), 0)), "r"],
+    [t("consoleFiles.pending"), ifUp((n) => styled(n.files_missing > 0 && "warnt", count(n.files_missing ?? 0))), "r"],
+    [t("consoleFiles.lost"), ifUp((n) => styled(n.files_lost > 0 && "badt", count(n.files_lost ?? 0))), "r"],
+    [t("consoleNodes.freeDisk"), ifUp((n) => styled(n.disk_full && "warnt", size(n.free_bytes))), "r lo"],
+    [t("consoleFiles.daysUntilFull"), ifUp(room), "r lo"],
   ], (n) => !n.reachable);
 }
 
@@ -37,11 +40,12 @@ export function Files({ cluster }) {
     read();
     return () => clearInterval(timer);
   }, []);
-  return html`<h1>Files</h1><p class="soft about">What uploaded files take. Operators never see here what a file is called.</p>
-    ${error && html`<p class="note bad" role="alert">${error.message}</p>`}
-    ${usage?.partial && html`<p class="note warn" role="status">Some Raft groups did not respond, so their files are not counted.</p>`}
-    <div class="pair"><${Card} title="Nodes">${nodes(cluster)}</>
-      ${usage && html`<${Card} title="In messages">${facts({ Files: count(usage.files), "Size of one replica": size(usage.bytes) })}</>`}</div>
-    ${usage?.files > 0 && html`<div class="pair">${largest("Top users by storage", "User", usage.users)}
-      ${largest("Top conversations by storage", "Conversation", usage.conversations)}</div>`}`;
+  const totals = usage && facts([[t("consoleFiles.title"), count(usage.files)], [t("consoleFiles.replicaSize"), size(usage.bytes)]]);
+  return html`<h1>${t("consoleFiles.title")}</h1><p class="soft about">${t("consoleFiles.intro")}</p>
+    ${error && html`<p class="note bad" role="alert">${errorText(error)}</p>`}
+    ${usage?.partial && html`<p class="note warn" role="status">${t("consoleFiles.partial")}</p>`}
+    <div class="pair"><${Card} title=${t("consoleNodes.nodes")}>${nodes(cluster)}</>
+      ${usage && html`<${Card} title=${t("consoleFiles.attachments")}>${totals}</>`}</div>
+    ${usage?.files > 0 && html`<div class="pair">${largest(t("consoleFiles.topUsers"), t("consoleUsers.user"), usage.users)}
+      ${largest(t("consoleFiles.topConversations"), t("consoleConversations.conversation"), usage.conversations)}</div>`}`;
 }

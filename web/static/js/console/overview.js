@@ -1,8 +1,9 @@
 import { html } from "../ui/view.js";
-import { count } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { Icon } from "../ui/icons.js";
 import { Remove, Upgrade } from "./action-dialogs.js";
-import { action, begin, Card, minuteOf, newest, nodeURL, Placement, short, size, stateOf, styled, table } from "./components.js";
+import { action, begin, Card, english, ltr, newest, nodeLink, nodeURL, Placement, sentences, stateOf, styled, table } from "./components.js";
+import { minuteOf, percent, short, size } from "./format.js";
 import { copyTrouble, daysLeft, recommendations, verdict } from "./health.js";
 import { progress } from "./moves.js";
 import { Webhooks } from "./webhooks.js";
@@ -23,34 +24,35 @@ function Spark({ line: whole, warn }) {
   return html`<svg class="spark ${warn ? "warn" : ""}" viewBox="0 0 ${width} ${height}" preserveAspectRatio="none" aria-hidden="true"><path d=${d} /></svg>`;
 }
 
-const Figure = ({ label, value, unit, note, line = [], warn, href }) =>
-  html`<a class="fig" href=${href}><span class="soft">${label}</span><b class="num">${value}${unit && value !== "–" && html`<small>${unit}</small>`}</b>
+const Figure = ({ label, value, note, line = [], warn, href }) =>
+  html`<a class="fig" href=${href}><span class="soft">${label}</span><b class="num">${value}</b>
   <${Spark} line=${line} warn=${warn} /><span class=${warn ? "warnt" : "soft"}>${note}</span></a>`;
 
 // The highest value of the last hour, and when.
-function peak(series, name, unit) {
+function peak(series, name) {
   const line = series?.all[name] ?? [];
   const high = Math.max(...line.filter((v) => v !== null));
-  if (!Number.isFinite(high)) return "No values yet";
+  if (!Number.isFinite(high)) return t("consoleMetrics.noData");
   const at = series.end_ms - (line.length - 1 - line.lastIndexOf(high)) * series.step_ms;
-  return `at most ${short(high)}${unit} at ${minuteOf(at)}`;
+  return t("consoleMetrics.peak", { value: short(high), time: minuteOf(at) });
 }
 
 function Figures({ cluster: { status, series } }) {
   const hour = series[1];
-  const traffic = (label, name, unit) => html`<${Figure} label=${label} value=${short(newest(hour?.all[name]))} unit=${unit.trim()}
-    note=${peak(hour, name, unit)} line=${hour?.all[name]} href="/console/traffic" />`;
+  const traffic = (label, name) => html`<${Figure} label=${label} value=${short(newest(hour?.all[name]))}
+    note=${peak(hour, name)} line=${hour?.all[name]} href="/console/traffic" />`;
   const up = status.nodes.filter((n) => n.reachable);
   const fullest = up.reduce((a, b) => (b.free_bytes < a.free_bytes ? b : a), up[0]);
   const days = daysLeft(fullest?.node, series[24]);
   const changes = hour?.all.elections.reduce((sum, n) => (n === null ? sum : sum + n), null);
   const trouble = copyTrouble(status);
-  const [free, unit] = fullest ? size(fullest.free_bytes).split(" ") : ["–"];
-  return html`<section class="figs" aria-label="The last hour">
-    ${traffic("Appends", "appends", "/s")}${traffic("Commit, p99", "commit_ms", " ms")}${traffic("Clients", "clients", "")}
-    <${Figure} label="Leader changes" value=${short(changes)} note=${trouble || "No replica is far behind"} warn=${trouble}
+  const diskNote = fullest && (days < 14 ? t("consoleMetrics.daysLeft", { node: fullest.node, count: Math.round(days) }) : ltr(fullest.node));
+  return html`<section class="figs" aria-label=${t("consoleMetrics.lastHour")}>
+    ${traffic(t("consoleMetrics.appends"), "appends")}${traffic(t("consoleMetrics.commitLatency"), "commit_ms")}
+    ${traffic(t("consoleMetrics.clients"), "clients")}
+    <${Figure} label=${t("consoleMetrics.leaderChanges")} value=${short(changes)} note=${trouble || t("consoleHealth.noLag")} warn=${trouble}
       line=${hour?.all.elections} href="/console/groups" />
-    <${Figure} label="Least free disk" value=${free} unit=${unit} note=${[fullest?.node, days < 14 && `, about ${Math.round(days)} days left`]}
+    <${Figure} label=${t("consoleMetrics.lowestFreeDisk")} value=${fullest ? size(fullest.free_bytes) : "–"} note=${diskNote}
       warn=${fullest?.disk_full || days < 14} line=${hour?.all.free_bytes} href=${fullest && nodeURL(fullest.node)} />
   </section>`;
 }
@@ -59,41 +61,43 @@ function nodes({ status, series }) {
   const ifUp = (show) => (n) => (n.reachable ? show(n) : "–");
   const latest = (name) => ifUp(({ node }) => short(newest(series[1]?.nodes.find((n) => n.node === node)?.[name])));
   return table(status.nodes, [
-    ["Node", (n) => html`<a href=${nodeURL(n.node)}>${n.node}</a>`],
-    ["State", stateOf],
-    ["Leads", ifUp((n) => `${n.leads} of ${n.replicas}`), "r"],
-    ["Appends/s", latest("appends"), "r lo"],
-    ["p99, ms", latest("commit_ms"), "r lo"],
-    ["Clients", latest("clients"), "r lo"],
-    ["Free", ifUp((n) => styled(n.disk_full && "warnt", size(n.free_bytes))), "r"],
+    [t("consoleNodes.node"), nodeLink],
+    [t("console.status"), stateOf],
+    [t("consoleNodes.leaderships"), ifUp((n) => t("console.partOfTotal", { part: n.leads, total: n.replicas })), "r"],
+    [t("consoleMetrics.appends"), latest("appends"), "r lo"],
+    [t("consoleMetrics.p99"), latest("commit_ms"), "r lo"],
+    [t("consoleMetrics.clients"), latest("clients"), "r lo"],
+    [t("consoleNodes.freeDisk"), ifUp((n) => styled(n.disk_full && "warnt", size(n.free_bytes))), "r"],
   ], (n) => !n.reachable);
 }
 
 const frontends = (all) =>
   table(all, [
-    ["Front-end", (f) => f.id],
-    ["State", stateOf],
-    ["Clients", (f) => `${count(f.connections)} of ${count(f.limit)}`, "r"],
-    ["Load", (f) => `${Math.round(f.load * 100)} %`, "r"],
+    [t("consoleNodes.frontend"), (f) => ltr(f.id)],
+    [t("console.status"), stateOf],
+    [t("consoleMetrics.clients"), (f) => t("console.partOfTotal", { part: f.connections, total: f.limit }), "r"],
+    [t("consoleMetrics.load"), (f) => percent(f.load), "r"],
   ]);
 
 export function Overview({ cluster, ask }) {
   const { status } = cluster;
-  const { level, title, text } = verdict(status);
+  const { level, title, text, reason } = verdict(status);
   const things = recommendations(cluster, Date.now());
   const operates = cluster.access.may("operate");
-  const item = (t) => html`<li class=${t.level}><${Icon} name=${t.level === "new" ? "up" : "alert"} />
-    <div class="grow"><b>${t.title}</b><p class="soft">${t.text}</p></div>
-    <span class="doit">${t.open && html`<a class="btn s" href=${nodeURL(t.open)}>Open ${t.open}</a>`}
-      ${t.groups && html`<a class="btn s" href="/console/groups">Open Raft groups</a>`}
-      ${operates && t.remove && action("Remove…", () => ask(Remove, { node: t.remove }))}
-      ${operates && t.upgrade && action("Finish…", () => ask(Upgrade, { level: t.upgrade }), "")}</span></li>`;
+  const item = (advice) => html`<li class=${advice.level}><${Icon} name=${advice.level === "new" ? "up" : "alert"} />
+    <div class="grow"><b>${advice.title}</b><p class="soft">${sentences(advice.text)}</p></div>
+    <span class="doit">${advice.open && html`<a class="btn s" href=${nodeURL(advice.open)}>${t("consoleHealth.openNode", { node: advice.open })}</a>`}
+      ${advice.groups && html`<a class="btn s" href="/console/groups">${t("consoleHealth.openGroups")}</a>`}
+      ${operates && advice.remove && action(t("console.removeAction"), () => ask(Remove, { node: advice.remove }))}
+      ${operates && advice.upgrade && action(t("consoleHealth.finalizeAction"), () => ask(Upgrade, { level: advice.upgrade }), "")}</span></li>`;
   return html`<section class="verdict ${level}"><h1>${title}</h1>
-      <p>${text} ${status.slots?.done === false && html`<a href="/console/groups">${progress(status.slots)}</a>`}</p></section>
-    ${things.length > 0 && html`<section class="todo" aria-label="To do now"><h2>To do now</h2><ul>${things.map(item)}</ul></section>`}
+      <p>${sentences(text)}${reason && html` ${english(reason)}`}
+        ${status.slots?.done === false && html` <a href="/console/groups">${progress(status.slots)}</a>`}</p></section>
+    ${things.length > 0 && html`<section class="todo" aria-label=${t("consoleHealth.recommendations")}>
+      <h2>${t("consoleHealth.recommendations")}</h2><ul>${things.map(item)}</ul></section>`}
     <${Figures} cluster=${cluster} />
-    <div class="pair"><div class="stack"><${Card} title="Nodes">${nodes(cluster)}</>
+    <div class="pair"><div class="stack"><${Card} title=${t("consoleNodes.nodes")}>${nodes(cluster)}</>
       ${status.webhooks && html`<${Webhooks} webhooks=${status.webhooks} />`}
-      ${status.frontends?.length > 0 && html`<${Card} title="Front-ends">${frontends(status.frontends)}</>`}</div>
+      ${status.frontends?.length > 0 && html`<${Card} title=${t("consoleNodes.frontends")}>${frontends(status.frontends)}</>`}</div>
       <${Placement} status=${status} /></div>`;
 }

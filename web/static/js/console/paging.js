@@ -1,5 +1,7 @@
 // Lists that the server searches and returns in pages.
 import { html, useEffect, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 
 const typingPause = 150; // ms
 
@@ -19,7 +21,7 @@ export function usePages(read, search) {
   useEffect(() => {
     let current = true; // a slow response must not replace a later one
     const show = (next) => current && setResult({ ...next, search, cursor });
-    const load = () => read(cursor).then((page) => show({ page }), (failure) => show({ error: failure.message }));
+    const load = () => read(cursor).then((page) => show({ page }), (failure) => show({ error: errorText(failure) }));
     const timer = setTimeout(load, result.search === undefined || result.search === search ? 0 : typingPause);
     if (position.search !== search) setPosition({ search, cursors });
     return () => {
@@ -42,9 +44,10 @@ export function usePages(read, search) {
 
 /** @param {{pages: ReturnType<typeof usePages>}} props */
 export const Pager = ({ pages: { number, previous, next } }) =>
-  (previous || next) && html`<div class="pager"><button type="button" class="btn s" disabled=${!previous} onClick=${previous}>Previous</button>
-    <span class="soft" role="status">Page ${number}</span>
-    <button type="button" class="btn s" disabled=${!next} onClick=${next}>Next</button></div>`;
+  (previous || next) && html`<div class="pager">
+    <button type="button" class="btn s" disabled=${!previous} onClick=${previous}>${t("console.previousPage")}</button>
+    <span class="soft" role="status">${t("console.page", { number })}</span>
+    <button type="button" class="btn s" disabled=${!next} onClick=${next}>${t("console.nextPage")}</button></div>`;
 
 /** Returns a path with the parameters that have a value. @param {string} path @param {Record<string, string | number>} params */
 export const withQuery = (path, params) =>

@@ -1,5 +1,6 @@
 // Text fields for an ID, which suggest matches from the server.
 import { html } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { Field } from "../ui/field.js";
 import { usePages, withQuery } from "./paging.js";
 
@@ -8,7 +9,7 @@ const limit = 8;
 /** `suggest` resolves to pairs of an ID and a name. Suggestions are optional, so its errors are ignored. */
 function SuggestingField({ id, suggest, value, onType, ...field }) {
   const { page } = usePages(async () => ({ found: await suggest(value.trim()) }), value.trim());
-  return html`<${Field} id=${id} list="${id}-list" required autocomplete="off" autocapitalize="none" spellcheck="false" ...${field}
+  return html`<${Field} id=${id} list="${id}-list" dir="auto" required autocomplete="off" autocapitalize="none" spellcheck="false" ...${field}
       value=${value} onInput=${(event) => onType(event.target.value)} />
     <datalist id="${id}-list">${page?.found.map(([key, name]) => html`<option value=${key}>${name}</option>`)}</datalist>`;
 }
@@ -16,11 +17,10 @@ function SuggestingField({ id, suggest, value, onType, ...field }) {
 export function UserField({ call, ...field }) {
   const suggest = async (q) =>
     (await call("GET", withQuery("users", { q, limit, filter: "active" }))).users.map((u) => [u.user, [u.name, u.email].filter(Boolean).join(", ")]);
-  return html`<${SuggestingField} id="member" hint="Enter a username, or type a name and choose a suggestion." suggest=${suggest} ...${field} />`;
+  return html`<${SuggestingField} id="member" hint=${t("consoleUsers.pickerHint")} suggest=${suggest} ...${field} />`;
 }
 
 export function ChannelField({ call, ...field }) {
   const suggest = async (q) => (await call("GET", withQuery("channels", { q, limit }))).channels.map((c) => [c.conv, c.title]);
-  return html`<${SuggestingField} id="channel" hint="Public channels are suggested by name. For a private channel, enter the ID from the Channels page."
-    suggest=${suggest} ...${field} />`;
+  return html`<${SuggestingField} id="channel" hint=${t("consoleChannels.pickerHint")} suggest=${suggest} ...${field} />`;
 }

@@ -1,20 +1,21 @@
 import { html, useEffect, useState } from "../ui/view.js";
-import { count, plural } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
+import { count } from "../lib/format.js";
 import { FormDialog } from "../ui/dialog.js";
-import { action, Card, channelURL, Command, ErrorNote, named, SearchField, styled, table } from "./components.js";
+import { action, Card, channelURL, Command, ErrorNote, ltr, named, SearchField, sentences, styled, table } from "./components.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
 import { ChannelField } from "./pickers.js";
 
 const pendingEvery = 1000; // ms
 
 function syncStatus({ pending, banned, over_limit: overLimit, last_owner: lastOwner }) {
-  if (pending) return styled("soft", "Synchronizing…");
+  if (pending) return styled("soft", t("consoleScim.syncing"));
   const problems = [
-    overLimit && `The channel is full: ${plural(overLimit, "user")} could not be added.`,
-    banned && `Banned and not added: ${plural(banned, "user")}.`,
-    lastOwner && "The only owner has left the group. Choose another owner.",
+    overLimit && t("consoleScim.overLimit", { count: overLimit }),
+    banned && t("consoleScim.banned", { count: banned }),
+    lastOwner && t("consoleScim.lastOwner"),
   ].filter(Boolean);
-  return problems.length ? styled("warnt", problems.join(" ")) : styled("soft", "Up to date");
+  return problems.length ? styled("warnt", sentences(problems)) : styled("soft", t("consoleScim.upToDate"));
 }
 
 export function SCIMGroups({ cluster: { call, access }, ask }) {
@@ -27,18 +28,24 @@ export function SCIMGroups({ cluster: { call, access }, ask }) {
     const timer = setTimeout(reload, pendingEvery);
     return () => clearTimeout(timer);
   }, [page]);
-  const mapping = (group) => (m) => html`<li>${full ? html`<a href=${channelURL(m.conv)}>${m.conv}</a>` : html`<span>${m.conv}</span>`}${syncStatus(m)}
-    ${full && action("Unmap…", () => ask(Unmap, { group, conv: m.conv, onDone: reload }), "bare", `Unmap ${group.name} from ${m.conv}`)}</li>`;
+  const unmap = (group, conv) => {
+    const label = t("consoleScim.unmapLabel", { group: group.name, channel: conv });
+    return action(t("consoleScim.unmapAction"), () => ask(Unmap, { group, conv, onDone: reload }), "bare", label);
+  };
+  const map = (group) =>
+    action(t("consoleScim.mapAction"), () => ask(MapGroup, { group, onDone: reload }), "bare", t("consoleScim.mapTitle", { group: group.name }));
+  const mapping = (group) => (m) =>
+    html`<li>${full ? html`<a href=${channelURL(m.conv)} dir="ltr">${m.conv}</a>` : ltr(m.conv)}${syncStatus(m)}${full && unmap(group, m.conv)}</li>`;
   const list = table(page?.groups ?? [], [
-    ["Group", (g) => named(g.name, g.provider), "wrap"],
-    ["Members", (g) => count(g.members), "lo"],
-    ["Channels", (g) => (g.mappings.length ? html`<ul class="mappings">${g.mappings.map(mapping(g))}</ul>` : "–"), "wrap"],
-    ["", (group) => full && action("Map…", () => ask(MapGroup, { group, onDone: reload }), "bare", `Map ${group.name} to a channel`), "r"],
+    [t("consoleConversations.group"), (g) => named(g.name, g.provider), "wrap"],
+    [t("common.members"), (g) => count(g.members), "lo"],
+    [t("consoleChannels.title"), (g) => (g.mappings.length ? html`<ul class="mappings">${g.mappings.map(mapping(g))}</ul>` : "–"), "wrap"],
+    ["", (group) => full && map(group), "r"],
   ]);
-  const none = q ? "No results." : "No identity provider has provisioned a group yet. Turn on group provisioning at your provider.";
-  return html`<h1>SCIM groups</h1>
-    <p class="soft about">Map a group from your identity provider to a channel, and the members of the group are added and removed automatically.</p>
-    <div class="lookup"><${SearchField} placeholder="Group name" aria-label="Search SCIM groups" maxlength="200" value=${text}
+  const none = q ? t("common.noResults") : t("consoleScim.empty");
+  return html`<h1>${t("consoleScim.title")}</h1>
+    <p class="soft about">${t("consoleScim.intro")}</p>
+    <div class="lookup"><${SearchField} placeholder=${t("consoleScim.searchPlaceholder")} aria-label=${t("consoleScim.search")} maxlength="200" value=${text}
       onInput=${(event) => setText(event.target.value)} /></div>
     <${ErrorNote} text=${pages.error} />
     ${page && html`<${Card}>${page.groups.length ? list : html`<p class="soft" role="status">${none}</p>`}</>`}
@@ -47,15 +54,15 @@ export function SCIMGroups({ cluster: { call, access }, ask }) {
 
 function MapGroup({ call, group, onDone, onClose }) {
   const [conv, setConv] = useState("");
-  return html`<${FormDialog} title="Map ${group.name} to a channel" button="Map" onClose=${onClose}
+  return html`<${FormDialog} title=${t("consoleScim.mapTitle", { group: group.name })} button=${t("consoleScim.map")} onClose=${onClose}
     run=${() => call("POST", "scim/map", { group: group.id, conv: conv.trim() }).then(onDone)}>
-    <${ChannelField} call=${call} label="Channel" autofocus value=${conv} onType=${setConv} />
-    <p>The members of the group are added to the channel, and stay in it for as long as they are in the group.</p>
+    <${ChannelField} call=${call} label=${t("consoleChannels.channel")} autofocus value=${conv} onType=${setConv} />
+    <p>${t("consoleScim.mapEffect")}</p>
     <${Command}>scim map ${group.id} ${conv.trim() || "CHANNEL"}</></>`;
 }
 
 const Unmap = ({ call, group, conv, onDone, onClose }) =>
-  html`<${FormDialog} title="Unmap ${group.name} from ${conv}?" button="Unmap" danger onClose=${onClose}
+  html`<${FormDialog} title=${t("consoleScim.unmapTitle", { group: group.name, channel: conv })} button=${t("consoleScim.unmap")} danger onClose=${onClose}
     run=${() => call("POST", "scim/unmap", { group: group.id, conv }).then(onDone)}>
-    <p>The users whom this mapping added are removed from the channel, unless they are in another mapped group.</p>
+    <p>${t("consoleScim.unmapEffect")}</p>
     <${Command}>scim unmap ${group.id} ${conv}</></>`;

@@ -1,51 +1,56 @@
 // The dialogs that show and change a user's account.
 import { html, useState } from "../ui/view.js";
+import { rich, t } from "../i18n/translate.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { CreateKey } from "./api-keys.js";
 import { nodes } from "./auth.js";
-import { action, channelURL, Checkbox, Choice, Command, dateOf, facts, hasLevel4, Secret, staysOpen } from "./components.js";
+import { action, channelURL, Checkbox, Choice, Command, facts, hasLevel4, ltr, Secret, staysOpen } from "./components.js";
+import { dateOf } from "./format.js";
+import { permissionList } from "./permissions.js";
 import { Sessions } from "./sessions.js";
 
-const signInMethods = { account: "Password", bot: "API key", token: "Token" };
-const operatorRoles = { read: "View the cluster and its users", operate: "Operate the cluster", backup: "Make backups, which contain all messages" };
+const signInMethods = { account: t("common.password"), bot: t("consoleKeys.apiKey"), token: t("consoleSignIn.token") };
+const accountRoles = { user: t("consoleUsers.user"), operator: t("consoleUsers.operator"), admin: t("consoleUsers.administrator") };
+const operatorRoles = { read: t("consoleUsers.roleRead"), operate: t("consoleUsers.roleOperate"), backup: t("consoleUsers.roleBackup") };
 
-export const signInMethodOf = (u) => (u.deleted ? "–" : u.sso ? "SSO" : signInMethods[u.kind]);
+export const signInMethodOf = (u) => (u.deleted ? "–" : u.sso ? t("consoleUsers.sso") : (signInMethods[u.kind] ?? u.kind));
 
 export function roleOf(u) {
   if (u.deleted) return "–";
-  if (u.admin) return "Administrator";
-  return u.roles?.length ? `Operator (${u.roles.join(", ")})` : u.kind === "bot" ? "Bot" : "User";
+  if (u.admin) return t("consoleUsers.administrator");
+  if (u.roles?.length) return rich("consoleUsers.operatorWithRoles", { roles: permissionList(u.roles) });
+  return u.kind === "bot" ? t("consoleUsers.bot") : t("consoleUsers.user");
 }
 
 export function statusOf(u) {
-  if (u.erasure) return u.erasure === "done" ? "Erased" : "Erasing messages";
-  return u.deleted ? "Deleted" : u.disabled ? "Disabled" : "Active";
+  if (u.erasure) return u.erasure === "done" ? t("consoleUsers.erased") : t("consoleUsers.erasing");
+  return u.deleted ? t("consoleUsers.deleted") : u.disabled ? t("consoleUsers.disabled") : t("console.active");
 }
 
-const signOutWarning = html`<p class="note bad">This is your own account. You will be signed out.</p>`;
+const signOutWarning = html`<p class="note bad">${t("consoleUsers.ownAccountWarning")}</p>`;
 
 export function UserDetails({ account: u, own, onDone, may, ask, onClose }) {
   const step = (text, Dialog, look = "") => action(text, () => ask(Dialog, { ...u, own, onDone }), look);
   const [bot, full] = [u.kind === "bot", may()];
   const steps = !u.deleted && [
-    (u.kind !== "token" || u.sso) && step(bot ? "API keys…" : "Sessions…", Sessions),
-    full && bot && !u.disabled && step("Create API key…", CreateKey),
-    full && u.kind === "account" && step("Reset password…", ResetPassword),
-    full && !bot && step("Change role…", ChangeRole),
-    full && step(u.disabled ? "Enable…" : "Disable…", Disable),
-    full && step("Delete…", Delete, "bad"),
+    (u.kind !== "token" || u.sso) && step(bot ? t("consoleKeys.listAction") : t("consoleUsers.sessionsAction"), Sessions),
+    full && bot && !u.disabled && step(t("consoleKeys.createAction"), CreateKey),
+    full && u.kind === "account" && step(t("consoleUsers.resetAction"), ResetPassword),
+    full && !bot && step(t("consoleUsers.changeRoleAction"), ChangeRole),
+    full && step(u.disabled ? t("consoleUsers.enableAction") : t("consoleUsers.disableAction"), Disable),
+    full && step(t("consoleUsers.deleteAction"), Delete, "bad"),
   ];
-  return html`<${InfoDialog} title=${u.name || u.user} button="Close" onClose=${onClose}>
-    ${facts({
-      Username: u.user,
-      ...(u.email && { Email: u.email }),
-      Role: roleOf(u),
-      "Sign-in method": signInMethodOf(u),
-      Created: u.created_ms ? dateOf(u.created_ms) : "–",
-      Status: statusOf(u),
-    })}
-    <div class="steps">${steps}${full && u.deleted && !u.erasure && step("Erase messages…", Delete, "bad")}</div></>`;
+  return html`<${InfoDialog} title=${u.name || u.user} button=${t("common.close")} onClose=${onClose}>
+    ${facts([
+      [t("common.username"), ltr(u.user)],
+      u.email && [t("consoleUsers.email"), ltr(u.email)],
+      [t("console.role"), roleOf(u)],
+      [t("consoleUsers.signInMethod"), signInMethodOf(u)],
+      [t("console.created"), u.created_ms ? dateOf(u.created_ms) : "–"],
+      [t("console.status"), statusOf(u)],
+    ])}
+    <div class="steps">${steps}${full && u.deleted && !u.erasure && step(t("consoleUsers.eraseAction"), Delete, "bad")}</div></>`;
 }
 
 function ChangeRole({ call, user, admin, roles: had = [], sso, own, onDone, onClose }) {
@@ -55,14 +60,14 @@ function ChangeRole({ call, user, admin, roles: had = [], sso, own, onDone, onCl
   const toggle = (name) => (on) => setChosen(on ? [...chosen, name] : chosen.filter((other) => other !== name));
   const loses = role !== "admin" && (admin || had.some((name) => !roles.includes(name)));
   const flags = { admin: "", user: " --off", operator: ` --role ${roles.join(",")}` };
-  return html`<${FormDialog} title="Change the role of ${user}" button="Save" disabled=${role === "operator" && !roles.length} onClose=${onClose}
-    run=${() => call("POST", "users/admin", { user, admin: role === "admin", roles }).then(onDone)}>
-    <${Choice} id="role" label="Role" options=${{ user: "User", operator: "Operator", admin: "Administrator" }} value=${role} onChoose=${setRole} />
+  return html`<${FormDialog} title=${t("consoleUsers.changeRoleTitle", { user })} button=${t("common.save")} disabled=${role === "operator" && !roles.length}
+    onClose=${onClose} run=${() => call("POST", "users/admin", { user, admin: role === "admin", roles }).then(onDone)}>
+    <${Choice} id="role" label=${t("console.role")} options=${accountRoles} value=${role} onChoose=${setRole} />
     ${role === "operator" &&
       Object.entries(operatorRoles).map(([name, text]) => html`<${Checkbox} label=${text} checked=${chosen.includes(name)} onToggle=${toggle(name)} />`)}
-    ${role === "admin" && html`<p>Administrators manage the cluster and all users, and can read every unencrypted conversation.</p>`}
-    ${sso && html`<p class="soft">If your identity provider decides who is an administrator, it overrides this choice.</p>`}
-    ${loses && (own ? signOutWarning : html`<p>${user} will be signed out on all devices.</p>`)}
+    ${role === "admin" && html`<p>${t("consoleUsers.administratorRights")}</p>`}
+    ${sso && html`<p class="soft">${t("consoleUsers.providerOverrides")}</p>`}
+    ${loses && (own ? signOutWarning : html`<p>${t("consoleUsers.signOutEffect", { user })}</p>`)}
     <${Command}>user admin ${user}${flags[role]}</></>`;
 }
 
@@ -76,30 +81,29 @@ function Disable({ call, user, disabled, own, onDone, onClose }) {
     await staysOpen();
   };
   if (ownerless) {
-    return html`<${InfoDialog} title="Choose new owners" onClose=${onClose}>
-      <p>${user} was disabled. These conversations now have no active owner or admin:</p>
-      <ul>${ownerless.map((conv) => html`<li><a href=${channelURL(conv)} onClick=${onClose}>${conv}</a></li>`)}</ul></>`;
+    return html`<${InfoDialog} title=${t("consoleUsers.newOwnersTitle")} onClose=${onClose}>
+      <p>${t("consoleUsers.ownerless", { user })}</p>
+      <ul>${ownerless.map((conv) => html`<li><a href=${channelURL(conv)} dir="ltr" onClick=${onClose}>${conv}</a></li>`)}</ul></>`;
   }
   if (disabled) {
-    return html`<${FormDialog} title="Enable ${user}?" button="Enable" onClose=${onClose} run=${run}>
-      <p>${user} can sign in again.</p><${Command}>user enable ${user}</></>`;
+    return html`<${FormDialog} title=${t("consoleUsers.enableTitle", { user })} button=${t("consoleUsers.enable")} onClose=${onClose} run=${run}>
+      <p>${t("consoleUsers.enableEffect", { user })}</p><${Command}>user enable ${user}</></>`;
   }
-  return html`<${FormDialog} title="Disable ${user}?" button="Disable" danger onClose=${onClose} run=${run}>
-    <p>${user} is signed out on all devices and cannot sign in again. Their messages remain.</p>${own && signOutWarning}
+  return html`<${FormDialog} title=${t("consoleUsers.disableTitle", { user })} button=${t("consoleUsers.disable")} danger onClose=${onClose} run=${run}>
+    <p>${t("consoleUsers.disableEffect", { user })}</p>${own && signOutWarning}
     <${Command}>user disable ${user}</></>`;
 }
 
 function Delete({ status, call, user, deleted, own, onDone, onClose }) {
   const [typed, setTyped] = useState("");
   const [erase, setErase] = useState(!!deleted);
-  return html`<${FormDialog} title=${deleted ? `Erase the messages of ${user}?` : `Delete ${user}?`} button=${deleted ? "Erase messages" : "Delete account"}
+  return html`<${FormDialog} title=${deleted ? t("consoleUsers.eraseTitle", { user }) : t("consoleUsers.deleteTitle", { user })}
+    button=${deleted ? t("consoleUsers.erase") : t("consoleUsers.delete")}
     danger disabled=${typed.trim() !== user} onClose=${onClose} run=${() => call("POST", "users/delete", { user, erase }).then(onDone)}>
-    ${deleted
-      ? html`<p>All messages and reactions of this user are deleted for everyone. This can’t be undone.</p>`
-      : html`<p>The account is deleted and removed from all conversations. No one can use this username again. This can’t be undone.</p>`}
-    ${!deleted && hasLevel4(status) && html`<${Checkbox} label="Also delete all their messages and reactions" checked=${erase} onToggle=${setErase} />`}
+    <p>${deleted ? t("consoleUsers.eraseEffect") : t("consoleUsers.deleteEffect")}</p>
+    ${!deleted && hasLevel4(status) && html`<${Checkbox} label=${t("consoleUsers.alsoErase")} checked=${erase} onToggle=${setErase} />`}
     ${own && signOutWarning}
-    <${Field} id="word" label="Type ${user} to confirm" autocomplete="off" autocapitalize="none" spellcheck="false" autofocus
+    <${Field} id="word" label=${t("console.typeToConfirm", { name: user })} dir="ltr" autocomplete="off" autocapitalize="none" spellcheck="false" autofocus
       value=${typed} onInput=${(event) => setTyped(event.target.value)} />
     <${Command}>user delete ${user}${erase && " --erase"}</></>`;
 }
@@ -111,20 +115,20 @@ function CreateLink({ title, kind, create, children, onClose }) {
     setLink(`${nodes.current}/#${kind}=${encodeURIComponent(await create())}`);
     await staysOpen();
   };
-  if (!link) return html`<${FormDialog} title=${title} button="Create link" onClose=${onClose} run=${run}>${children}</>`;
-  return html`<${InfoDialog} title="Share this link" onClose=${onClose}><p>Single use. Anyone who has the link can use it.</p>
-    <${Secret} label="Link" value=${link} /></>`;
+  if (!link) return html`<${FormDialog} title=${title} button=${t("consoleUsers.createLink")} onClose=${onClose} run=${run}>${children}</>`;
+  return html`<${InfoDialog} title=${t("consoleUsers.shareLink")} onClose=${onClose}><p>${t("consoleUsers.singleUse")}</p>
+    <${Secret} label=${t("consoleUsers.link")} value=${link} /></>`;
 }
 
 const ResetPassword = ({ call, user, onClose }) =>
-  html`<${CreateLink} title="Reset the password of ${user}?" kind="reset" onClose=${onClose}
+  html`<${CreateLink} title=${t("consoleUsers.resetTitle", { user })} kind="reset" onClose=${onClose}
     create=${async () => (await call("POST", "users/reset", { user, ticket: true })).ticket}>
-    <p>You get a link with which ${user} can choose a new password. It is valid for one day, and nothing changes until it is used.</p>
+    <p>${t("consoleUsers.resetEffect", { user })}</p>
     <${Command}>user reset ${user} --link</></>`;
 
 const invitationDays = 3;
 
 export const Invite = ({ call, onClose }) =>
-  html`<${CreateLink} title="Invite a user" kind="invite" onClose=${onClose}
+  html`<${CreateLink} title=${t("consoleUsers.inviteTitle")} kind="invite" onClose=${onClose}
     create=${async () => (await call("POST", "invitations", { ttl_seconds: invitationDays * 86400 })).invitation}>
-    <p>You get a link with which one person can create an account. It is valid for ${invitationDays} days.</p><${Command}>user invite</></>`;
+    <p>${t("consoleUsers.inviteEffect", { count: invitationDays })}</p><${Command}>user invite</></>`;

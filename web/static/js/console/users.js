@@ -1,14 +1,22 @@
 import { html, useState } from "../ui/view.js";
-import { plural } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { CreateKey } from "./api-keys.js";
-import { action, Card, Choice, dateOf, ErrorNote, hasLevel4, named, SearchField, table } from "./components.js";
+import { action, Card, Choice, ErrorNote, hasLevel4, ltr, named, SearchField, table } from "./components.js";
+import { dateOf } from "./format.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
 import { Invite, roleOf, signInMethodOf, statusOf, UserDetails } from "./user-dialogs.js";
 
-const filters = { all: "All users", active: "Active", disabled: "Disabled", deleted: "Deleted", admins: "Administrators and operators", bots: "Bots" };
+const filters = {
+  all: t("consoleUsers.allUsers"),
+  active: t("console.active"),
+  disabled: t("consoleUsers.disabled"),
+  deleted: t("consoleUsers.deleted"),
+  admins: t("consoleUsers.admins"),
+  bots: t("consoleUsers.bots"),
+};
 
 /** @type {[string, (row: any) => unknown, string]} */
-const emailColumn = ["Email", (u) => u.email ?? "–", "lo wrap"];
+const emailColumn = [t("consoleUsers.email"), (u) => ltr(u.email ?? "–"), "lo wrap"];
 
 // Below feature level 4, the server can only return all users.
 async function searchLocally(call, text, cursor) {
@@ -26,22 +34,28 @@ export function Users({ cluster: { call, status, access }, ask }) {
   const pages = usePages(read, `${filter} ${q}`);
   const { page, reload } = pages;
   const open = (account) => ask(UserDetails, { account, own: account.user === access.session?.user, onDone: reload });
+  const openButton = (u) =>
+    full
+      ? action(t("consoleUsers.manageAction"), () => open(u), "bare", t("consoleUsers.manageLabel", { user: u.user }))
+      : action(t("consoleUsers.viewAction"), () => open(u), "bare", t("consoleUsers.viewLabel", { user: u.user }));
   const list = table(page?.users ?? [], [
-    ["User", (u) => named(u.name, u.user), "wrap"],
+    [t("consoleUsers.user"), (u) => named(u.name, u.user), "wrap"],
     ...(full && indexed ? [emailColumn] : []),
-    ["Role", roleOf, "lo"],
-    ["Sign-in method", signInMethodOf, "lo"],
-    ["Created", (u) => (u.created_ms ? dateOf(u.created_ms) : "–"), "lo"],
-    ["Status", statusOf],
-    ["", (u) => action(full ? "Manage…" : "View…", () => open(u), "bare", full ? `Manage ${u.user}` : `View ${u.user}`), "r acts"],
+    [t("console.role"), roleOf, "lo"],
+    [t("consoleUsers.signInMethod"), signInMethodOf, "lo"],
+    [t("console.created"), (u) => (u.created_ms ? dateOf(u.created_ms) : "–"), "lo"],
+    [t("console.status"), statusOf],
+    ["", openButton, "r acts"],
   ], (u) => !!(u.disabled || u.deleted));
-  const none = page?.total ? "No results." : "There are no accounts yet. Users who connect with tokens do not need one.";
-  return html`<header class="titled"><h1>Users</h1><span class="grow"></span>
-      ${full && [action("Create bot…", () => ask(CreateKey, { onDone: reload }), ""), action("Invite…", () => ask(Invite), "")]}</header>
-    <div class="lookup"><${SearchField} placeholder=${indexed ? (full ? "Name, username or email" : "Name or username") : "Username"}
-        aria-label="Search users" maxlength="200" value=${text} onInput=${(event) => setText(event.target.value)} />
-      ${indexed && html`<${Choice} aria-label="Filter users" options=${filters} value=${filter} onChoose=${setFilter} />`}
-      ${page && html`<span class="soft">${plural(page.total, "account")}</span>`}</div>
+  const searchable = full ? t("consoleUsers.searchByEmail") : t("consoleUsers.searchByName");
+  const none = page?.total ? t("common.noResults") : t("consoleUsers.empty");
+  return html`<header class="titled"><h1>${t("consoleUsers.title")}</h1><span class="grow"></span>
+      ${full && [action(t("consoleKeys.createBotAction"), () => ask(CreateKey, { onDone: reload }), ""),
+        action(t("consoleUsers.inviteAction"), () => ask(Invite), "")]}</header>
+    <div class="lookup"><${SearchField} placeholder=${indexed ? searchable : t("common.username")}
+        aria-label=${t("consoleUsers.search")} maxlength="200" value=${text} onInput=${(event) => setText(event.target.value)} />
+      ${indexed && html`<${Choice} aria-label=${t("consoleUsers.filter")} options=${filters} value=${filter} onChoose=${setFilter} />`}
+      ${page && html`<span class="soft">${t("consoleUsers.accountCount", { count: page.total })}</span>`}</div>
     <${ErrorNote} text=${pages.error} />
     ${page && html`<${Card}>${page.users.length ? list : html`<p class="soft" role="status">${none}</p>`}</>`}
     <${Pager} pages=${pages} />`;

@@ -1,7 +1,9 @@
 // The cluster webhooks on the overview page: how far behind each one is, and why its lanes fail.
 import { html } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
-import { Card, Command, short, styled, table } from "./components.js";
+import { Card, Command, ltr, styled, table } from "./components.js";
+import { short } from "./format.js";
 
 const lagWarning = 60_000; // ms
 
@@ -15,20 +17,24 @@ const lagWarning = 60_000; // ms
  * @property {{stopped: boolean, error: string}[]} failures
  */
 
-const states = { active: ["state ok", "Active"], failing: ["state warn", "Failing"], stopped: ["state bad", "Stopped"] };
+const states = {
+  active: styled("state ok", t("console.active")),
+  failing: styled("state warn", t("consoleWebhooks.failing")),
+  stopped: styled("state bad", t("consoleWebhooks.stopped")),
+};
 
 /** @param {{webhooks: Webhook[]}} props */
 export function Webhooks({ webhooks }) {
   const lag = ({ backlog }) => (backlog ? styled(backlog.lag_ms >= lagWarning && "warnt", short(backlog.lag_ms / 1000)) : "–");
   const failure = ({ name, failures }) => {
     const { error } = failures.find((f) => f.stopped) ?? failures[0];
-    return html`<p class="soft"><b>${name}</b>: ${error}</p>`;
+    return html`<p class="soft" lang="en" dir="ltr"><b>${name}</b>: ${error}</p>`;
   };
-  return html`<${Card} title="Cluster webhooks">${table(webhooks, [
-    ["Webhook", (w) => w.name],
-    ["State", (w) => styled(states[w.state][0], states[w.state][1])],
-    ["Lag, s", lag, "r"],
-    ["Backlog", (w) => (w.backlog ? count(w.backlog.entries) : "–"), "r lo"],
-    ["Stopped lanes", (w) => `${w.failures.filter((f) => f.stopped).length} of ${w.lanes}`, "r lo"],
+  return html`<${Card} title=${t("consoleWebhooks.title")}>${table(webhooks, [
+    [t("consoleWebhooks.webhook"), (w) => ltr(w.name)],
+    [t("console.status"), (w) => states[w.state] ?? w.state],
+    [t("consoleWebhooks.lag"), lag, "r"],
+    [t("consoleWebhooks.backlog"), (w) => (w.backlog ? count(w.backlog.entries) : "–"), "r lo"],
+    [t("consoleWebhooks.stoppedLanes"), (w) => t("console.partOfTotal", { part: w.failures.filter((f) => f.stopped).length, total: w.lanes }), "r lo"],
   ])}${webhooks.filter((w) => w.failures.length > 0).map(failure)}<${Command}>cluster-webhook list</></>`;
 }
