@@ -73,6 +73,7 @@ const here = () => location.pathname + location.hash;
 const storageOf = (session) => (session.stored ? storage : memory);
 
 async function begin(session, left) {
+  SystemText.load().catch(() => {}); // downloads while the page connects, so that it normally arrives before the messages
   const kept = storageOf(session);
   const sealed = async () => (await Encryption.load()).startPrivacy(model);
   const client = connect(nodes, { session, storage: kept, sealed });
@@ -207,7 +208,5 @@ function App({ taken }) {
     ${link && html`<${JoinDialog} model=${model} nodes=${nodes} link=${link} onClose=${dropLink} />`}`;
 }
 
-// These download while the page connects, so that they do not delay the first conversation. After a failure, their first use retries.
-SystemText.load().catch(() => {});
-if (isPrivate(placeOf(here()).conv)) Encryption.load().catch(() => {});
+if (isPrivate(placeOf(here()).conv)) Encryption.load().catch(() => {}); // after a failure, its first use retries
 render(html`<${App} taken=${takeLink()} />`, document.body);

@@ -9,7 +9,6 @@ import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { Skeleton } from "../list/conversation-list.js";
 import { isErased, isMessage } from "../messages/entries.js";
-import { isSystemMessage, SystemText } from "../messages/system-messages.js";
 import { useMessages } from "../messages/use-messages.js";
 import { addressOf } from "../shell/links.js";
 import { lazy } from "../ui/lazy.js";
@@ -33,10 +32,9 @@ export function Conversation({ model, room, go, tell, place, at }) {
 
   useLayoutEffect(() => {
     const opening = place.seq ? room.open().then(() => room.log.show(place.seq)) : room.open();
-    // Pictures and system messages have their size from the first frame on, so that nothing jumps.
+    // Pictures have their size from the first frame on, so that nothing jumps.
     const withFiles = () => !model.files && room.log.entries.flatMap(filesOf).some(({ file }) => file) && loadFiles(model);
-    const withSystemText = () => room.log.entries.some(isSystemMessage) && SystemText.load().catch(() => {});
-    opening.catch((error) => (room.ended = error.code)).then(withFiles).then(withSystemText).then(() => setOpened(true));
+    opening.catch((error) => (room.ended = error.code)).then(withFiles).then(() => setOpened(true));
     return () => room.close();
   }, [room]);
   useEffect(() => {

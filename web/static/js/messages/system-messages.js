@@ -1,7 +1,7 @@
 // Decides which entries appear as system messages. Their sentences are in system-text.js, which is not part of the first load.
 import { lazy } from "../ui/lazy.js";
 
-export const SystemText = lazy(() => import("./system-text.js"), "SystemText", "idle");
+export const SystemText = lazy(() => import("./system-text.js"), "SystemText", "idle", true);
 
 // The settings that have a sentence. If an entry changes several, it reports the first one.
 const settings =

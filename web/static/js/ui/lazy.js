@@ -30,6 +30,8 @@ function fetchStyles() {
   return styles;
 }
 
+const loadShared = () => Promise.all([fetchStyles(), import("./extra-icons.js"), import("../i18n/error-messages.js")]);
+
 /** @param {Preload} when */
 const preload = (when) => Promise.allSettled(loaders[when].map((load) => load()));
 
@@ -62,12 +64,12 @@ function LoadFailure({ failure, onRetry, onClose }) {
  * @param {() => Promise<Module>} importModule
  * @param {keyof Module | null} name the export to render; if null, the property `part` names it
  * @param {Preload} when
+ * @param {boolean} standalone whether the module can render without lazy.css, the extra icons and the error messages
  */
-export function lazy(importModule, name = null, when = "cluster") {
+export function lazy(importModule, name = null, when = "cluster", standalone = false) {
   /** @type {any} */
   let parts = null;
-  const fetchParts = async () =>
-    (parts = (await Promise.all([importModule(), fetchStyles(), import("./extra-icons.js"), import("../i18n/error-messages.js")]))[0]);
+  const fetchParts = async () => (parts = (await Promise.all([importModule(), standalone || loadShared()]))[0]);
   loaders[when].push(fetchParts);
   const Part = ({ part = name, ...props }) => {
     const [, draw] = useState(parts);
