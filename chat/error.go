@@ -6,14 +6,17 @@ import (
 	"time"
 )
 
-// Error is an error with a machine-readable [Code]. The code and message can be sent to another process; the
-// cause stays local.
+// Error is an error with a machine-readable [Code]. The code, reason and message can be sent to another process;
+// the cause stays local.
 type Error struct {
 	Op         string        // the operation that failed, such as "append" or "history"
 	Code       Code          // the machine-readable error code
 	Msg        string        // a human-readable explanation that is safe to show to users
 	RetryAfter time.Duration // how long to wait before retrying; 0 if unspecified
 	Err        error         // the underlying cause; logged, but never sent to clients
+
+	Reason Reason // the specific cause; "" if there is none
+	Args   Args   // the values that belong to Reason
 
 	// NoEffect is true if the operation definitely had no effect and never will, even if Code alone does not guarantee
 	// that. See [MayBeDone].

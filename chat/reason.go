@@ -1,0 +1,123 @@
+package chat
+
+import "errors"
+
+// Reason identifies the cause of an error more precisely than its [Code], so that a client can explain the error in the user's language.
+// An error has no reason if its code is explanation enough, or if it comes from an older node. Later releases may add reasons, so fall
+// back to the code for an unknown reason.
+type Reason string
+
+// Args holds the values that the explanation of a [Reason] refers to. Fields that do not apply to the reason are zero.
+type Args struct {
+	Limit   int64  `json:"limit,omitempty"` // the limit that was exceeded
+	UntilMS int64  `json:"until,omitempty"` // when the cause ends, as a Unix time in milliseconds
+	User    UserID `json:"user,omitempty"`  // the user that the error is about
+	Text    string `json:"text,omitempty"`  // text from the request or from the application, which must not be translated
+}
+
+// Reasons that concern sign-in.
+const (
+	ReasonWrongCredentials       Reason = "wrong_credentials"         // the user name or password is wrong
+	ReasonWrongPassword          Reason = "wrong_password"            // the current password of a signed-in user is wrong
+	ReasonPasswordTooShort       Reason = "password_too_short"        // a new password has fewer than Args.Limit characters
+	ReasonPasswordTooLong        Reason = "password_too_long"         // a new password is too long
+	ReasonPasswordSignInDisabled Reason = "password_sign_in_disabled" // the server accepts only single sign-on
+	ReasonAccountDisabled        Reason = "account_disabled"          // the account has been disabled or deleted
+	ReasonLinkExpired            Reason = "link_expired"              // a sign-in link is invalid, has expired or has been used
+	ReasonNotServerAdmin         Reason = "not_server_admin"          // the user is not a server administrator
+)
+
+// Reasons that concern registration and profiles.
+const (
+	ReasonUsernameInvalid            Reason = "username_invalid"              // the user name has the wrong length or invalid characters
+	ReasonUsernameTaken              Reason = "username_taken"                // the user name is not available
+	ReasonNameBlank                  Reason = "name_blank"                    // the name has no visible characters
+	ReasonNameTooLong                Reason = "name_too_long"                 // the name has more than Args.Limit characters
+	ReasonNameMixedScripts           Reason = "name_mixed_scripts"            // the word in Args.Text mixes look-alike letters of two alphabets
+	ReasonEmailInvalid               Reason = "email_invalid"                 // the email address is malformed
+	ReasonEmailTaken                 Reason = "email_taken"                   // the email address belongs to another user
+	ReasonRegistrationClosed         Reason = "registration_closed"           // only administrators can create accounts
+	ReasonInvitationRequired         Reason = "invitation_required"           // registration requires an invitation
+	ReasonInvitationInvalid          Reason = "invitation_invalid"            // the invitation is malformed or no longer valid
+	ReasonInvitationExpired          Reason = "invitation_expired"            // the invitation has expired
+	ReasonInvitationUsed             Reason = "invitation_used"               // the invitation has already been used
+	ReasonInvitationForExistingUsers Reason = "invitation_for_existing_users" // the invitation does not allow registration
+)
+
+// Reasons that concern members and permissions.
+const (
+	ReasonReadOnly             Reason = "read_only"               // the caller has the reader role
+	ReasonOnlyAdminsPost       Reason = "only_admins_post"        // only admins can post in the conversation
+	ReasonOnlyAdminsMentionAll Reason = "only_admins_mention_all" // only admins can use @all and @here in the conversation
+	ReasonAdminRequired        Reason = "admin_required"          // only an admin or owner of the conversation can do this
+	ReasonOwnerRequired        Reason = "owner_required"          // only an owner of the conversation can do this
+	ReasonNotJoined            Reason = "not_joined"              // the caller must join the public channel first
+	ReasonBanned               Reason = "banned"                  // the caller is banned from the conversation
+	ReasonRestricted           Reason = "restricted"              // the caller cannot post before the time Args.UntilMS
+	ReasonRemoved              Reason = "removed"                 // the caller was removed after the invitation was created
+	ReasonBlocked              Reason = "blocked"                 // the recipient does not accept messages from the caller
+	ReasonUserBanned           Reason = "user_banned"             // Args.User is banned from the conversation
+	ReasonUserNotAddable       Reason = "user_not_addable"        // the caller cannot add Args.User
+	ReasonUserDeleted          Reason = "user_deleted"            // the account of Args.User has been deleted
+	ReasonManagedByProvider    Reason = "managed_by_provider"     // an identity provider manages the membership
+	ReasonConversationFull     Reason = "conversation_full"       // the conversation has reached its limit of Args.Limit members
+)
+
+// Reasons that concern messages.
+const (
+	ReasonRejectedByApp      Reason = "rejected_by_app"      // the before-send webhook rejected the message; Args.Text is its explanation, if any
+	ReasonMessageTooLong     Reason = "message_too_long"     // the message is too long
+	ReasonMessageDeleted     Reason = "message_deleted"      // the message that the request refers to has been deleted
+	ReasonForwardSourceGone  Reason = "forward_source_gone"  // the message to forward has been deleted or is not accessible
+	ReasonSlowMode           Reason = "slow_mode"            // slow mode does not allow another message yet
+	ReasonClockAhead         Reason = "clock_ahead"          // the timestamp in the message ID is in the future
+	ReasonTooManyMentions    Reason = "too_many_mentions"    // the message mentions more than Args.Limit users
+	ReasonTooManyAttachments Reason = "too_many_attachments" // the message has more than Args.Limit attachments
+	ReasonTooManyReactions   Reason = "too_many_reactions"   // the message already has Args.Limit different reactions
+	ReasonTooManyPins        Reason = "too_many_pins"        // the conversation already has Args.Limit pinned messages
+)
+
+// Reasons that concern files and search.
+const (
+	ReasonFileTooLarge         Reason = "file_too_large"         // the file is larger than Args.Limit bytes
+	ReasonStorageQuotaExceeded Reason = "storage_quota_exceeded" // the file would exceed the caller's quota of Args.Limit bytes
+	ReasonTooManyUploads       Reason = "too_many_uploads"       // the caller's unsent uploads are too many or too large
+	ReasonSearchEmpty          Reason = "search_empty"           // the query has neither a word nor a sender
+	ReasonSearchTooLong        Reason = "search_too_long"        // the query is too long or has too many terms
+	ReasonSearchInvalidDate    Reason = "search_invalid_date"    // a date in the query is malformed
+)
+
+// Reasons that concern limits and administration.
+const (
+	ReasonLimitReached     Reason = "limit_reached"      // there are already Args.Limit items of this kind, such as invitations or webhooks
+	ReasonFeatureDisabled  Reason = "feature_disabled"   // the operator has disabled the feature
+	ReasonUpgradeRequired  Reason = "upgrade_required"   // the request requires a higher feature level
+	ReasonUpgradeBlocked   Reason = "upgrade_blocked"    // some nodes are not ready for the new feature level
+	ReasonNotEnoughNodes   Reason = "not_enough_nodes"   // a new Raft group needs Args.Limit reachable nodes with free disk space
+	ReasonLastAdmin        Reason = "last_admin"         // Args.User is the last server administrator
+	ReasonReportResolved   Reason = "report_resolved"    // Args.User has already resolved the report
+	ReasonChannelNotPublic Reason = "channel_not_public" // the request requires a public channel, which may also have to be listed
+	ReasonNotMappable      Reason = "not_mappable"       // a SCIM group cannot be mapped to a direct or end-to-end encrypted conversation
+)
+
+// WithReason returns a copy of e that has the given reason.
+func (e *Error) WithReason(reason Reason) *Error {
+	c := *e
+	c.Reason = reason
+	return &c
+}
+
+// WithArgs returns a copy of e whose reason has the given arguments.
+func (e *Error) WithArgs(args Args) *Error {
+	c := *e
+	c.Args = args
+	return &c
+}
+
+// ReasonOf returns the reason of the outermost [Error] in err's chain, and the reason's arguments. Both are zero if there is none.
+func ReasonOf(err error) (Reason, Args) {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Reason, e.Args
+	}
+	return "", Args{}
+}
