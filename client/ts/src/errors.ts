@@ -13,8 +13,20 @@ const stayAway = [
 /** A machine-readable error code; see docs/reference/errors.md. Newer servers may add codes. */
 export type Code = (typeof comeBack)[number] | (typeof stayAway)[number] | (string & {});
 
+/** The values that the explanation of an error's reason refers to. Only those that apply to the reason are set. */
+export interface ErrorArgs {
+  /** The limit that was exceeded. */
+  limit?: number;
+  /** When the cause ends, as a Unix time in milliseconds. */
+  until?: number;
+  /** The user that the error is about. */
+  user?: string;
+  /** Text from the request or from the application. Do not translate it. */
+  text?: string;
+}
+
 /**
- * The error type of this package. Branch on `code`; `message` is for people and may change between releases.
+ * The error type of this package. Branch on `code` and `reason`; `message` is for people and may change between releases.
  *
  * @example
  * ```ts
@@ -28,6 +40,12 @@ export type Code = (typeof comeBack)[number] | (typeof stayAway)[number] | (stri
  */
 export class ChatError extends Error {
   override readonly name = "ChatError";
+
+  /** The specific cause, as listed in docs/reference/errors.md. If it is missing or unknown, rely on `code`. */
+  declare readonly reason?: string;
+
+  /** The values that belong to `reason`. */
+  declare readonly args?: ErrorArgs;
 
   constructor(
     /** The machine-readable error code. */
@@ -62,10 +80,11 @@ export function codeOfClose(n: number): Code {
 }
 
 /** Converts an error frame or the body of an HTTP error response to a ChatError. */
-export function errorOf(frame: { code?: Code; message?: string; detail?: string; retry_after_ms?: number }): ChatError {
+export function errorOf(frame: { code?: Code; reason?: string; args?: ErrorArgs; message?: string; detail?: string; retry_after_ms?: number }): ChatError {
+  const { reason, args } = frame;
   const wait = Number(frame.retry_after_ms);
   const text = frame.message ?? frame.detail ?? "the server rejected the request";
-  return new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0);
+  return Object.assign(new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0), reason && { reason, args });
 }
 
 /** Returns cause if it is a ChatError, and otherwise wraps it in one. */

@@ -149,7 +149,7 @@ export class Outbox {
     item.doubt = true;
     item.until -= Math.max(0, serviceTime() - message.time);
     const { error } = message;
-    if (error) item.message = { ...message, error: new ChatError(error.code, error.message) };
+    if (error) item.message = { ...message, error: errorOf(error) };
     if (message.state === "failed") this.failed.push(item);
     else this.push(item);
     this.store(item);
@@ -380,5 +380,5 @@ export class Outbox {
 /** Converts a message to plain JSON data, which every storage can keep. */
 function plain(message: Outgoing): Outgoing {
   const { error, ...rest } = message;
-  return error ? { ...rest, error: { code: error.code, message: error.message } as ChatError } : rest;
+  return error ? { ...rest, error: { code: error.code, reason: error.reason, args: error.args, message: error.message } as ChatError } : rest;
 }

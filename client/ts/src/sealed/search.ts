@@ -41,6 +41,7 @@ const word = new RegExp(
 );
 const part = /["“”„‟«»「」『』]([^"“”„‟«»「」『』]*)(.?)|\S+/g;
 
+const invalidQuery = (reason: string, message: string): Refusal => Object.assign(new Refusal("invalid", message), { reason });
 const searchable = (message: Entry): string => searchableText(message.text ?? "", structureOf(message));
 const wordsOf = (text: string): Word[] => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one), from: index, to: index + one.length }));
 
@@ -52,13 +53,13 @@ export function matcher({ text: query = "", prefix, mentions }: Query, user: str
     const [, name = "", value = ""] = /^(from|after|before):(.+)$/i.exec(whole) ?? [];
     const moment = Date.parse(value);
     if (name.toLowerCase() === "from") filters.push(({ sender }) => sender === value.replace(/^@/, ""));
-    else if (name && Number.isNaN(moment)) throw new Refusal("invalid", `invalid date in ${whole}: use a date such as 2026-03-01`);
+    else if (name && Number.isNaN(moment)) throw invalidQuery("search_invalid_date", `invalid date in ${whole}: use a date such as 2026-03-01`);
     else if (name) filters.push(({ time }) => time >= moment === (name.toLowerCase() === "after"));
     else phrases.push({ words: wordsOf(quoted ?? whole).map(({ folded }) => folded), begins: !!prefix && !closed });
   }
   const wanted = phrases.filter(({ words }) => words.length);
   if (mentions) filters.push((message) => message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user)));
-  if (!wanted.length && !filters.length) throw new Refusal("invalid", "the search query is empty: enter at least one word");
+  if (!wanted.length && !filters.length) throw invalidQuery("search_empty", "the search query is empty: enter at least one word");
   return (message) => {
     if (!filters.every((holds) => holds(message))) return undefined;
     const words = wordsOf(searchable(message));
