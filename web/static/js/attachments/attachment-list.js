@@ -1,9 +1,9 @@
 // The attachments of a message. Stored files are rendered by index.js, which is loaded on demand.
 import { html } from "../ui/view.js";
+import { formatSize } from "../lib/file-size.js";
 import { printable } from "../people/names.js";
 import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
-import { formatSize } from "./describe.js";
 
 /** @import { Attachment } from "../../sdk/index.js" */
 

@@ -1,18 +1,11 @@
 // What kind of file an attachment is, and how it is put into words.
 import { structureOf } from "../../sdk/index.js";
-import { locale, t } from "../i18n/translate.js";
+import { t } from "../i18n/translate.js";
 
 /** @import { SealedAttachment as Attachment } from "../../sdk/sealed/index.js" */
 
 /** Of a message that is on its way, or in the log. @returns {Attachment[]} */
 export const filesOf = (message) => message.attachments ?? structureOf(message).attachments ?? [];
-
-/** Formats a size, as in "2.4 MB". @param {number} bytes */
-export function formatSize(bytes) {
-  const power = [1, 1e3, 1e6].filter((scale) => bytes >= 999.95 * scale).length; // more would be rounded to 1,000
-  const unit = `${["", "kilo", "mega", "giga"][power]}byte`;
-  return (bytes / 1000 ** power).toLocaleString(locale, { style: "unit", unit, unitDisplay: power ? "short" : "long", maximumFractionDigits: 1 });
-}
 
 /** "0:12" @param {number} ms */
 export function formatDuration(ms = 0) {

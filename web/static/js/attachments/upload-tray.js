@@ -1,13 +1,14 @@
 // The clip of the box, and the tray with the files that go with the next message.
 import { html, useState } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
+import { formatSize } from "../lib/file-size.js";
 import { useChanges } from "../lib/observable.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { IconButton } from "../ui/icon-button.js";
 import { lazy } from "../ui/lazy.js";
 import { Blur, choose, icon, Name, ProgressRing, FileIcon, SafeImage } from "./components.js";
-import { describeFiles, isVisual, kindOf, formatDuration, formatSize } from "./describe.js";
+import { describeFiles, isVisual, kindOf, formatDuration } from "./describe.js";
 import { useDrops } from "./drop.js";
 import { pixelsMax } from "./measure.js";
 import { usePreview } from "./media.js";

@@ -2,7 +2,7 @@ import { newID } from "../../sdk/ids.js";
 import { isPrivate } from "../../sdk/index.js";
 import { errorText, UserError } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
-import { formatSize } from "./describe.js";
+import { formatSize } from "../lib/file-size.js";
 import { measure } from "./measure.js";
 import { previewPath } from "./source.js";
 

@@ -11,6 +11,8 @@ export async function signInWithTicket(nodes, ticket, storage) {
   try {
     return await Session.byTicket(nodes, { ticket, device_name: deviceName() }, storage);
   } catch (error) {
-    throw error.code === "unauthenticated" ? new UserError(t("auth.signInLinkExpired")) : error;
+    if (error.code === "unauthenticated") throw new UserError(t("auth.signInLinkExpired"));
+    await import("../i18n/error-messages.js").catch(() => {}); // no lazy component has loaded the texts yet
+    throw error;
   }
 }
