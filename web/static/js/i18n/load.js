@@ -17,6 +17,7 @@ export function localeFor(language, preferred) {
  */
 export async function loadLanguage(language, download) {
   const english = { language: "en", dir: "ltr", messages: {} };
-  const loaded = language === "en" ? english : await download(`${language}.json`).then((response) => response.json()).catch(() => english);
+  const parse = (/** @type {Response} */ response) => (response.ok ? response.json() : english);
+  const loaded = language === "en" ? english : await download(`${language}.json`).then(parse).catch(() => english);
   setCatalog(loaded, localeFor(loaded.language, navigator.languages));
 }
