@@ -5,8 +5,10 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/web/locales"
 )
 
 // pushTarget returns a device's push subscription or webhook, and the public key that a browser needs to subscribe.
@@ -16,14 +18,20 @@ func (s *Server) pushTarget(c *call) error {
 		return err
 	}
 	answer := struct {
-		Key      string `json:"key,omitempty"`
-		Kind     string `json:"kind,omitempty"`
-		Endpoint string `json:"endpoint,omitempty"`
-		Retract  bool   `json:"retract,omitempty"`
-		Notices  bool   `json:"notices,omitempty"`
+		Key      string   `json:"key,omitempty"`
+		Kind     string   `json:"kind,omitempty"`
+		Endpoint string   `json:"endpoint,omitempty"`
+		Retract  bool     `json:"retract,omitempty"`
+		Notices  bool     `json:"notices,omitempty"`
+		Locale   string   `json:"locale,omitempty"`
+		Locales  []string `json:"locales,omitempty"` // tells clients that every node accepts a locale
 	}{Key: s.deps.PushKey()}
+	if s.deps.Backend.Level() >= fsm.Level4 {
+		answer.Locales = locales.Languages()
+	}
 	if t != nil {
 		answer.Kind, answer.Endpoint, answer.Retract, answer.Notices = t.Kind, t.Endpoint, t.Retract, t.Notices
+		answer.Locale = t.Locale
 	}
 	return c.json(http.StatusOK, answer)
 }
@@ -34,7 +42,8 @@ func (s *Server) setPushTarget(c *call, t push.Target) error {
 	}
 	key := s.deps.PushKey()
 	if key == "" {
-		return chat.E("push", chat.Forbidden, "push notifications and webhooks are disabled on this server; an operator can enable them with push.enabled", nil)
+		return chat.E("push", chat.Forbidden, "push notifications and webhooks are disabled on this server; an operator can enable them with push.enabled", nil).
+			WithReason(chat.ReasonFeatureDisabled)
 	}
 	if t.Notices { // a node of an older release would post every entry to the webhook, instead of only notifications
 		if err := session.NeedLevel3(s.deps.Backend.Level(), "push"); err != nil {
@@ -47,6 +56,9 @@ func (s *Server) setPushTarget(c *call, t push.Target) error {
 	t.Site = "https://" + c.Request().Host // push services require a contact URL
 	if err := t.Check(); err != nil {
 		return err
+	}
+	if s.deps.Backend.Level() < fsm.Level4 { // notifications in English are better than none
+		t.Locale = ""
 	}
 	return c.done(s.deps.Accounts.SetPushTarget(c.ctx(), c.who, chat.DeviceID(c.name), &t))
 }

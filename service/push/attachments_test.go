@@ -4,21 +4,31 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/web/locales"
 )
 
-func TestInWords(t *testing.T) {
+func TestDescribeAttachments(t *testing.T) {
 	photo, paper := chat.Attachment{Name: "a.jpg", File: "1", Width: 4, Height: 3}, chat.Attachment{Name: "plan.pdf", File: "2"}
-	for want, files := range map[string][]chat.Attachment{
-		"":                 nil,
-		"Photo":            {photo},
-		"3 photos":         {photo, photo, photo},
-		"2 files":          {photo, paper},
-		"plan.pdf":         {paper},
-		"Video, 1:05":      {{File: "3", Width: 4, Height: 3, DurationMS: 65_000}},
-		"Voice note, 0:12": {{File: "4", Wave: "A", DurationMS: 11_600}},
+	video, voice := chat.Attachment{File: "3", Width: 4, Height: 3, DurationMS: 65_000}, chat.Attachment{File: "4", Wave: "A", DurationMS: 11_600}
+	for _, tt := range []struct {
+		locale, want string
+		files        []chat.Attachment
+	}{
+		{"", "", nil},
+		{"", "Photo", []chat.Attachment{photo}},
+		{"", "3 photos", []chat.Attachment{photo, photo, photo}},
+		{"", "2 files", []chat.Attachment{photo, paper}},
+		{"", "plan.pdf", []chat.Attachment{paper}},
+		{"", "Video, 1:05", []chat.Attachment{video}},
+		{"", "2 videos", []chat.Attachment{video, video}},
+		{"", "Voice note", []chat.Attachment{{File: "4", Wave: "A"}}},
+		{"", "Voice note, 0:12", []chat.Attachment{voice}},
+		{"", "2 voice notes", []chat.Attachment{voice, voice}},
+		{"de", "Sprachnachricht, 0:12", []chat.Attachment{voice}},
+		{"ar", "صورتان", []chat.Attachment{photo, photo}},
 	} {
-		if got := inWords(files); got != want {
-			t.Errorf("inWords = %q, want %q", got, want)
+		if got := describeAttachments(locales.NewPrinter(tt.locale), tt.files); got != tt.want {
+			t.Errorf("locale %q: got %q, want %q", tt.locale, got, tt.want)
 		}
 	}
 }

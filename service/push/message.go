@@ -1,7 +1,6 @@
 package push
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/web/locales"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -26,7 +26,18 @@ const (
 // message is a message that a user may be notified of.
 type message struct {
 	Notice
-	no chat.MsgNo
+	no          chat.MsgNo
+	attachments []chat.Attachment // set if the notification describes them, because the message has no text
+}
+
+// localized returns the notification for a subscription with the given locale.
+func (m *message) localized(locale string) *Notice {
+	n := m.Notice
+	n.Locale = locale
+	if len(m.attachments) > 0 {
+		n.Text = cut(describeAttachments(locales.NewPrinter(locale), m.attachments))
+	}
+	return &n
 }
 
 // present is a message with its current text, after any edits.
@@ -61,7 +72,7 @@ func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []me
 			continue
 		}
 		if e.TimeMS >= n.MutedUntilMS && time.Since(time.UnixMilli(e.TimeMS)) < MaxAge {
-			all = append(all, message{w.notice(ctx, u, &n.FeedRow, e), e.MsgNo})
+			all = append(all, w.newMessage(ctx, u, &n.FeedRow, e))
 		}
 	}
 	return all, nil
@@ -143,7 +154,7 @@ func (w *Worker) blockedSenders(ctx context.Context, u chat.UserID, n *news, ent
 	return w.blocksOf(u).Blocked(ctx, senders)
 }
 
-func (w *Worker) notice(ctx context.Context, u chat.UserID, r *reads.FeedRow, e *present) Notice {
+func (w *Worker) newMessage(ctx context.Context, u chat.UserID, r *reads.FeedRow, e *present) message {
 	n := Notice{User: u, Conv: r.Conv, Seq: e.Seq, Title: w.senderName(ctx, e.Sender), TimeMS: e.TimeMS, Unread: r.Unread() + uint64(r.Threads)}
 	if e.ThreadOnly {
 		n.Thread = e.Thread()
@@ -151,19 +162,22 @@ func (w *Worker) notice(ctx context.Context, u chat.UserID, r *reads.FeedRow, e 
 	if r.Card != nil && r.Card.Kind != chat.Direct && chat.CleanName(r.Card.Title) != "" {
 		n.Title, n.From = chat.CleanName(r.Card.Title), n.Title
 	}
+	var attachments []chat.Attachment
 	switch {
 	case !w.cfg.Preview:
 	case e.Device == chat.WebhookDevice && e.Body.ContentType == "text/markdown": // the links of an alert would fill the notification
 		n.Text = cut(slackmsg.Summary(e.Body.Text))
+	case !chat.IsPrivate(r.Conv) && e.Body.Text == "":
+		attachments = e.Structure().Attachments
 	case !chat.IsPrivate(r.Conv):
-		n.Text = cut(cmp.Or(e.Body.Text, inWords(e.Structure().Attachments)))
+		n.Text = cut(e.Body.Text)
 	case e.Body.Text == "" || len(e.Body.Text) > sealedBytesMax:
 	case e.edit != 0:
 		n.Sealed = &Sealed{e.Body.Text, e.Sender, chat.Edit.String(), e.Seq, e.edit}
 	default:
 		n.Sealed = &Sealed{e.Body.Text, e.Sender, chat.Message.String(), e.Target, e.Seq}
 	}
-	return n
+	return message{n, e.MsgNo, attachments}
 }
 
 func cut(text string) string {

@@ -2,10 +2,10 @@ package push
 
 import (
 	"context"
-	"strconv"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/web/locales"
 )
 
 // Notice is a push notification for one conversation.
@@ -29,6 +29,9 @@ type Notice struct {
 	// Read tells the device to remove the conversation's notifications up to the sequence number Seq, because the user has read those
 	// messages. Such a notice is sent only to subscriptions that have set Retract.
 	Read bool `json:"read,omitempty"`
+
+	// Locale is the locale of the subscription that receives the notice. It selects the language of [Notice.Line].
+	Locale string `json:"-"`
 }
 
 // Sealed is an encrypted message body, with the metadata that the user's devices need to decrypt it.
@@ -42,16 +45,16 @@ type Sealed struct {
 
 // Line returns the text that a device shows below the title.
 func (n *Notice) Line() string {
-	text := n.Text
+	p, text := locales.NewPrinter(n.Locale), n.Text
 	switch {
 	case text != "":
 	case n.Unread == 1:
-		text = "New message"
+		text = p.Text("push.newMessage", nil)
 	default:
-		text = strconv.FormatUint(n.Unread, 10) + " new messages"
+		text = p.Text("push.newMessages", locales.Values{"count": int(n.Unread)})
 	}
 	if n.From != "" {
-		text = n.From + ": " + text
+		text = p.Text("push.withSender", locales.Values{"name": n.From, "text": text})
 	}
 	return text
 }

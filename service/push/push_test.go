@@ -125,6 +125,8 @@ func TestCheck(t *testing.T) {
 		{"no auth", false, web(func(t *Target) { t.Keys.Auth = "" })},
 		{"a hook", true, Target{Kind: Hook, Endpoint: "https://bot.example.org", Secret: "0123456789abcdef"}},
 		{"a short secret", false, Target{Kind: Hook, Endpoint: "https://bot.example.org", Secret: "short"}},
+		{"a locale", true, web(func(t *Target) { t.Locale = "pt-BR" })},
+		{"a malformed locale", false, Target{Kind: FCM, Token: "abc:def", Locale: "de, en"}},
 		{"an app", true, Target{Kind: FCM, Token: "abc:def"}},
 		{"no token", false, Target{Kind: APNS}},
 		{"a token with a line", false, Target{Kind: APNS, Token: "a\nb"}},

@@ -115,7 +115,7 @@ func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (t
 		}
 		w.replace(t.user, sent{to.device, n.Conv})
 		failed := t.lateOf(to).failures > 0
-		o = w.sendOne(ctx, to, &n.messages[at].Notice, failed)
+		o = w.sendOne(ctx, to, n.messages[at].localized(to.Locale), failed)
 		if o.Result == Later && t.lateOf(to).failures+1 == failuresMax {
 			w.warn(&to.Target, o)
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/web/locales"
 )
 
 // Kinds of push subscriptions.
@@ -41,6 +42,7 @@ type Target struct {
 	Secret   string `json:"secret,omitempty"`   // the key for signing webhook requests
 	Retract  bool   `json:"retract,omitempty"`  // retract notifications whose messages have been read
 	Notices  bool   `json:"notices,omitempty"`  // for a webhook: send notifications instead of all entries
+	Locale   string `json:"locale,omitempty"`   // the language of notifications, as a BCP 47 tag; stored from feature level 4
 }
 
 // Keys are the encryption keys of a browser's push subscription, in the form that the browser provides.
@@ -72,6 +74,9 @@ func encode(t any) ([]byte, error) {
 func (t Target) Check() error {
 	if t.Notices && t.Kind != Hook {
 		return invalid("the notices field applies only to webhooks; other kinds of subscription always receive notifications")
+	}
+	if t.Locale != "" && !locales.WellFormed(t.Locale) {
+		return invalid("the locale field must be a BCP 47 language tag of at most 64 characters, such as de or pt-BR")
 	}
 	switch t.Kind {
 	case Web, Hook:

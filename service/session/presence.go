@@ -47,7 +47,7 @@ func (s *Session) features() []string {
 		if s.deps.Sender.beforeSend != nil {
 			all = append(all, "before_send")
 		}
-		all = append(all, "data", "streaming", "edit_content_type", "availability")
+		all = append(all, "data", "streaming", "edit_content_type", "availability", "push_locale")
 		all = append(all, "permissions", "channels")
 		all = append(all, "admin_user_search", "scim_groups")
 		all = append(all, "moderation")

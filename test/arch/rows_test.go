@@ -27,6 +27,7 @@ var rows = []row{
 	{path: "merkle", rank: 1},
 	{path: "sealed", rank: 2},
 	{path: "internal", rank: 5},
+	{path: "web/locales", rank: 6},
 	{path: "shard", rank: 10},
 	{path: "wire", rank: 10},
 	{path: "fsm", rank: 11},

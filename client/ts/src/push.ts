@@ -6,6 +6,9 @@ interface Target {
   key?: string;
   endpoint?: string;
   retract?: boolean;
+  locale?: string;
+  /** The server's languages. Omitted if the server does not accept a locale. */
+  locales?: string[];
 }
 
 const encode = (key: ArrayBuffer | null | undefined): string =>
@@ -29,13 +32,16 @@ export class Push {
   constructor(
     private readonly session: Session,
     private readonly worker: ServiceWorkerRegistration,
-    /** With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere. */
-    private readonly options: { retract?: boolean } = {},
+    /**
+     * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     */
+    private readonly options: { retract?: boolean; locale?: string } = {},
   ) {}
 
   /**
    * Returns whether push notifications are enabled. If the browser or the server has lost the subscription, it subscribes
-   * again.
+   * again. It also updates a subscription that has other options.
    */
   async isOn(): Promise<boolean> {
     const subscription = await this.worker.pushManager.getSubscription();
@@ -60,17 +66,19 @@ export class Push {
     await subscription?.unsubscribe();
   }
 
-  private async subscribe({ key, endpoint, retract }: Target): Promise<void> {
+  private async subscribe({ key, endpoint, ...stored }: Target): Promise<void> {
     if (!key) throw new ChatError("forbidden", "push notifications are disabled on this server");
+    const { retract } = this.options;
+    const locale = (stored.locales && this.options.locale) || undefined; // older nodes reject unknown fields
     const manager = this.worker.pushManager;
     const old = await manager.getSubscription();
     // The server deletes an endpoint that the push service reports as expired, but the browser may keep
     // returning it.
     if (old && (!endpoint || !fits(old, key))) await old.unsubscribe();
-    else if (old && old.endpoint === endpoint && !retract === !this.options.retract) return;
+    else if (old && old.endpoint === endpoint && !stored.retract === !retract && stored.locale === locale) return;
     const subscription = await manager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
     const keys = { p256dh: encode(subscription.getKey("p256dh")), auth: encode(subscription.getKey("auth")) };
-    await this.session.http("PUT", this.path, { kind: "web", endpoint: subscription.endpoint, keys, key, ...this.options });
+    await this.session.http("PUT", this.path, { kind: "web", endpoint: subscription.endpoint, keys, key, retract, locale });
   }
 
   private target(): Promise<Target> {

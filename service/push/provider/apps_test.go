@@ -118,6 +118,33 @@ func TestApps(t *testing.T) {
 	}
 }
 
+func TestAppNotificationsAreLocalized(t *testing.T) {
+	t.Parallel()
+	s := pushtest.New(t)
+	all := senders(t, s, trusting(t, s.Server))
+	for _, kind := range []string{push.FCM, push.APNS} {
+		for _, tt := range []struct {
+			locale string
+			unread uint64
+			want   string
+		}{
+			{"", 1, "Ann: New message"},
+			{"de-AT", 3, "Ann: 3 neue Nachrichten"},
+			{"zh", 1, "Ann：新消息"},
+			{"ar", 2, "\u2068Ann\u2069: \u2068رسالتان جديدتان\u2069"},
+		} {
+			target := &push.Target{Kind: kind, Token: kind + tt.locale}
+			n := &push.Notice{User: "bob", Conv: "tea", Title: "Tea", From: "Ann", Unread: tt.unread, Locale: tt.locale}
+			if o := all.Send(t.Context(), target, n); o.Result != push.Accepted {
+				t.Fatalf("%s: %+v", target.Token, o)
+			}
+			if d := s.Await(t, target.Token, func(d pushtest.Delivery) bool { return d.Path == target.Token }); d.Notice.Text != tt.want {
+				t.Errorf("%s shows %q, want %q", target.Token, d.Notice.Text, tt.want)
+			}
+		}
+	}
+}
+
 // TestFailedSignIn: while Google refuses the account, others do not wait for one attempt after the other.
 func TestFailedSignIn(t *testing.T) {
 	t.Parallel()
