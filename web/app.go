@@ -27,7 +27,8 @@ var appFiles = map[string]func() *file{
 	"/apple-touch-icon.png": icon{pixels: 180, scale: 1}.once(),
 }
 
-// fillWorkers inserts the version and the list of files to cache into the service workers.
+// fillWorkers inserts the version and the list of files to cache into the service workers. The list includes the catalogs of all
+// languages, of which a worker caches only the one that its device uses.
 func (p *Pages) fillWorkers() {
 	workers := []string{worker, privateWorker}
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(p.files)), func(name string) bool {

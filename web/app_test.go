@@ -75,7 +75,7 @@ func TestWorkerKeepsAllFilesOfThePage(t *testing.T) {
 			t.Errorf("the worker waits for %s, which is %d", name, r.StatusCode)
 		}
 	}
-	for _, want := range []string{"js/app.js", "js/lazy/signin.js", "css/lazy.css", "icon.svg"} {
+	for _, want := range []string{"js/app.js", "js/lazy/signin.js", "css/lazy.css", "icon.svg", "locales/de.json"} {
 		if !slices.Contains(names, want) {
 			t.Errorf("the worker does not keep %s", want)
 		}

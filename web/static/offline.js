@@ -1,7 +1,7 @@
 // Keeps the files of the page, so that it opens without a network. The network is asked first for the page itself, so an
 // upgrade shows at the next load. Nothing that a user wrote is kept here: the page has that in IndexedDB.
 
-import { kept as storage } from "./js/notifications/shared.js";
+import { deviceLanguage, kept as storage } from "./js/notifications/shared.js";
 
 // The node fills these in. So the worker changes with every version of the page, and browsers fetch it anew.
 const version = "{{version}}";
@@ -11,6 +11,7 @@ const prefix = "page ";
 const own = prefix + version;
 const assets = `/assets/${version}/`;
 const patience = 4000; // ms that a load waits for a network that is there but does not answer
+const catalogTimeout = 2000; // ms that a notification waits for a catalog; Firefox expects the notification within 3 s
 
 const isOwnPage = async (response) => response.ok && !response.redirected && (await response.clone().text()).includes(assets);
 
@@ -20,6 +21,26 @@ const isOwnFile = (response) => response.ok && !!response.headers.get("Cache-Con
 
 /** Looks in the files of all versions: the older one serves until the newer one is complete. @param {string} path */
 const kept = (path) => caches.match(path, { ignoreVary: true }).catch(() => undefined);
+
+/** Returns the paths of the files that this device needs: the catalog of its own language, and encryption code only if it is in use. */
+async function neededFiles() {
+  const [language, encryption] = await Promise.all([deviceLanguage(), storage.get("private").catch(() => false)]);
+  const isNeeded = (name) => (name.startsWith("locales/") ? name === `locales/${language}.json` : encryption || !name.includes("/private/"));
+  return files.filter(isNeeded).map((name) => assets + name);
+}
+
+/**
+ * Returns a catalog from the cache, or else from the network. During an upgrade, the previous version's catalog is good enough.
+ * @param {string} name the name of a file in web/dist/locales
+ */
+export async function fetchCatalog(name) {
+  const cachedVersions = (await caches.keys().catch(() => [])).map((key) => key.slice(prefix.length));
+  for (const candidate of [version, ...cachedVersions]) {
+    const response = await kept(`/assets/${candidate}/locales/${name}`);
+    if (response) return response;
+  }
+  return fetch(`${assets}locales/${name}`, { signal: AbortSignal.timeout(catalogTimeout) });
+}
 
 /** Fetches what is missing of this version. The page is stored last, so that a stored page always has its files. */
 export async function keepFiles() {
@@ -33,10 +54,10 @@ export async function keepFiles() {
   const cache = await caches.open(own);
   const keep = async (path) => cache.put(path, await get(path, isOwnFile));
   const there = new Set((await cache.keys()).map(({ url }) => new URL(url).pathname));
-  const used = await storage.get("private").catch(() => false); // only those who have a private conversation need its code
-  const wanted = files.filter((name) => used || !name.includes("/private/"));
-  await Promise.all(wanted.map((name) => there.has(assets + name) || keep(assets + name)));
+  const needed = await neededFiles();
+  await Promise.all(needed.map((path) => there.has(path) || keep(path)));
   await cache.put("/", start);
+  for (const path of there) if (path.includes("/locales/") && !needed.includes(path)) await cache.delete(path); // the previous language
   for (const name of await caches.keys()) if (name.startsWith(prefix) && name !== own) await caches.delete(name);
 }
 

@@ -1,4 +1,4 @@
-// The service worker of those who have a private conversation: it shows the text of a message there, if this device can open it.
+// The service worker for users who have an encrypted conversation. It shows a message's text if this device can decrypt it.
 import { BrowserDeviceStore, openNotice } from "./sdk/sealed/notice.js";
 import { Session } from "./sdk/session.js";
 import { kept } from "./js/notifications/shared.js";

@@ -1,4 +1,4 @@
-// The service worker of those who have no private conversation.
+// The service worker for users who have no encrypted conversation.
 import { work } from "./worker.js";
 
 work();

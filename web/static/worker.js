@@ -3,8 +3,10 @@
 // Chromium shows one of its own.
 import { isPrivate } from "./sdk/message.js";
 import { Session } from "./sdk/session.js";
-import { keepFiles, renewFiles, serve } from "./offline.js";
-import { exclusively, kept, loadChoices, optionsOf, pushOf } from "./js/notifications/shared.js";
+import { fetchCatalog, keepFiles, renewFiles, serve } from "./offline.js";
+import { loadLanguage } from "./js/i18n/load.js";
+import { catalog, t } from "./js/i18n/translate.js";
+import { deviceLanguage, exclusively, kept, loadChoices, optionsOf, pushOf } from "./js/notifications/shared.js";
 
 /** @typedef {import("./js/notifications/shared.js").Notice} Notice */
 /** @typedef {(notice: Notice) => Promise<string | undefined>} PrivateText */
@@ -34,25 +36,33 @@ function noticeOf(event) {
   }
 }
 
+/** Switches to the device's language, or to English if its catalog is unavailable. */
+async function selectLanguage() {
+  const language = await deviceLanguage();
+  if (catalog.language !== language) await loadLanguage(language, fetchCatalog);
+  if (catalog.language !== language) await loadLanguage("en", fetchCatalog); // a proxy may have sent JSON that is not a catalog
+}
+
 /** @param {Notice} notice @param {PrivateText} [privateText] */
 async function show(notice, privateText) {
   const [choices, pages, shown] = await Promise.all([
     loadChoices(notice.user),
     chats().catch(() => []),
     registration.getNotifications().catch(() => []),
+    selectLanguage().catch(() => {}),
   ]);
-  // A clear text for a private conversation could only be the service's own.
+  // Plaintext for an encrypted conversation could only have been written by the server.
   if (isPrivate(notice.conv)) notice.text = notice.sealed && choices.text ? await privateText?.(notice) : undefined;
   const options = optionsOf(notice, choices);
   const old = shown.find(({ tag, data }) => tag === options.tag && !data?.read);
   if (old && old.data?.seq > notice.seq && (notice.read || old.data.time >= notice.time)) {
     // A late push must not displace a newer message.
-    const { title, body, tag, data } = old;
-    return registration.showNotification(title, { body, tag, data, ...quietly });
+    const { title, body, lang, dir, tag, data } = old;
+    return registration.showNotification(title, { body, lang, dir, tag, data, ...quietly });
   }
   const known = old?.data?.seq >= notice.seq || pages.some((page) => page.focused && placeOf(page) === options.data.path);
   if (known) Object.assign(options, quietly);
-  if (notice.read) Object.assign(options, quietly, { body: "Already read", data: { ...options.data, read: true } });
+  if (notice.read) Object.assign(options, quietly, { body: t("notifications.alreadyRead"), data: { ...options.data, read: true } });
   await registration.showNotification(notice.title, options);
 
   if (notice.read) setTimeout(closeRetracted, linger, options.tag); // after the event, at whose end Chromium looks
@@ -82,13 +92,13 @@ async function go(path) {
 async function renew() {
   const session = await Session.saved(location.origin, kept);
   if (!session) return;
-  const push = pushOf(session, registration);
+  const push = await pushOf(session, registration);
   await ((await loadChoices(session.user)).push ? push.turnOn() : push.isOn());
 }
 
 let queue = Promise.resolve(); // one push at a time, since each looks at what the one before has shown
 
-/** @param {PrivateText} [privateText] without it a private message is shown as "New message" */
+/** @param {PrivateText} [privateText] without it an encrypted message is shown as "New message" */
 export function work(privateText) {
   scope.addEventListener("install", (event) => {
     scope.skipWaiting();

@@ -1,7 +1,9 @@
-// What a conversation may interrupt for. The same list opens from its row, its details and a person's card.
+// The notification settings of a conversation. The same menu opens from the chat list, the details panel and a profile card.
 import { html, useState } from "../ui/view.js";
 import { notifyOf } from "../../sdk/index.js";
 import { markThread } from "../../sdk/threads.js";
+import { errorText } from "../i18n/error-text.js";
+import { locale, t } from "../i18n/translate.js";
 import { clock, day } from "../lib/format.js";
 import { Icon } from "../ui/icons.js";
 import { Menu } from "../ui/menu.js";
@@ -13,7 +15,7 @@ const forEver = Date.UTC(9999, 0);
 const hour = 3_600_000; // ms
 const morning = 8; // o'clock, on this device
 
-const names = { all: "All messages", mentions: "Only mentions and answers", none: "Muted" };
+const names = { all: t("notifications.all"), mentions: t("notifications.mentions"), none: t("notifications.muted") };
 
 /** Eight o'clock on the next day of this device. In the small hours that is the coming morning. @param {number} now */
 export function tomorrow(now) {
@@ -22,40 +24,45 @@ export function tomorrow(now) {
   return then.setHours(morning, 0, 0, 0);
 }
 
-/** What holds now, in words. @param {Model} model @param {Room} room */
-export function notifyText(model, room) {
+/** Returns the setting in effect: a notification level, or "timed" during a temporary mute. @param {Model} model @param {Room} room */
+function settingOf(model, room) {
+  if (!room.muted) return notifyOf({ ...room.row, ...(room.direct && { kind: "direct" }) }, model.groups); // it may have no row yet
+  return room.row.muted_until >= forEver ? "none" : "timed";
+}
+
+/** Describes the setting in effect, briefly enough for one line of a menu. @param {Model} model @param {Room} room */
+function notifyText(model, room) {
+  const setting = settingOf(model, room);
+  if (setting !== "timed") return names[setting];
   const until = room.row.muted_until;
-  if (!room.muted) return names[notifyOf({ ...room.row, ...(room.direct && { kind: "direct" }) }, model.groups)]; // it may have no row yet
-  if (until >= forEver) return names.none;
-  // It has to fit into one line of a menu.
-  const date = (options) => new Date(until).toLocaleDateString(undefined, options);
-  if (until - Date.now() > 48 * hour) return `Muted until ${date({ dateStyle: "short" })}`;
-  return `Muted until ${day(until) === day(Date.now()) ? "" : `${date({ weekday: "short" })} `}${clock(until)}`;
+  const date = (options) => new Date(until).toLocaleDateString(locale, options);
+  if (until - Date.now() > 48 * hour) return t("notifications.mutedUntilDate", { date: date({ dateStyle: "short" }) });
+  if (day(until) === day(Date.now())) return t("notifications.mutedUntilTime", { time: clock(until) });
+  return t("notifications.mutedUntilWeekday", { weekday: date({ weekday: "short" }), time: clock(until) });
 }
 
 /**
- * The entries of a `Menu`. The one that holds now is marked.
+ * The entries of a `Menu`. The setting in effect is checked.
  * @param {Model} model @param {Room} room @param {(message: string) => void} [onFailure]
  */
 export function notifyActions(model, room, onFailure = () => {}) {
-  const holds = notifyText(model, room);
-  const choice = (text, settings, on = text === holds) => ({
+  const current = settingOf(model, room);
+  const choice = (text, settings, on = false) => ({
     icon: on ? "check" : "none",
     text,
     on,
-    run: () => room.set(settings()).catch((error) => onFailure(error.message)),
+    run: () => room.set(settings()).catch((error) => onFailure(errorText(error))),
   });
   const level = (notify) => () => ({ muted_until: 0, ...(room.threaded && { notify }) });
-  const timed = room.muted && holds !== names.none;
   const own = !room.direct && (room.row.notify ?? "default") !== "default";
   return [
-    (room.threaded || room.row.kind !== "channel") && choice(names.all, level(room.direct ? "default" : "all")),
-    !room.direct && (room.threaded || room.row.kind === "channel") && choice(names.mentions, level("mentions")),
-    timed && choice(holds, () => ({ muted_until: room.row.muted_until })),
-    choice("Mute for an hour", () => ({ muted_until: Math.round(model.client.now()) + hour })),
-    choice("Mute until tomorrow", () => ({ muted_until: tomorrow(Date.now()) })),
-    choice("Mute", () => ({ muted_until: forEver }), holds === names.none),
-    own && choice("As in the settings", level("default")),
+    (room.threaded || room.row.kind !== "channel") && choice(names.all, level(room.direct ? "default" : "all"), current === "all"),
+    !room.direct && (room.threaded || room.row.kind === "channel") && choice(names.mentions, level("mentions"), current === "mentions"),
+    current === "timed" && choice(notifyText(model, room), () => ({ muted_until: room.row.muted_until }), true),
+    choice(t("notifications.muteForHour"), () => ({ muted_until: Math.round(model.client.now()) + hour })),
+    choice(t("notifications.muteUntilTomorrow"), () => ({ muted_until: tomorrow(Date.now()) })),
+    choice(t("notifications.mute"), () => ({ muted_until: forEver }), current === "none"),
+    own && choice(t("notifications.useDefault"), level("default")),
   ].filter(Boolean);
 }
 
@@ -63,8 +70,8 @@ export function notifyActions(model, room, onFailure = () => {}) {
 export function NotifyRow({ model, room, onFailure }) {
   const [open, setOpen] = useState(false);
   return html`<li><button class="rowb" aria-haspopup="menu" aria-expanded=${open} onClick=${() => setOpen(!open)}>
-      <${Icon} name=${room.muted ? "mute" : "bell"} /><span class="grow">Notifications<small>${notifyText(model, room)}</small></span></button>
-    ${open && html`<${Menu} label="Notifications" actions=${notifyActions(model, room, onFailure)} onClose=${() => setOpen(false)} />`}</li>`;
+      <${Icon} name=${room.muted ? "mute" : "bell"} /><span class="grow">${t("common.notifications")}<small>${notifyText(model, room)}</small></span></button>
+    ${open && html`<${Menu} label=${t("common.notifications")} actions=${notifyActions(model, room, onFailure)} onClose=${() => setOpen(false)} />`}</li>`;
 }
 
 /**
@@ -78,16 +85,16 @@ export function RowMenu({ model, room, open, onOpen }) {
     room.markRead(head);
     if (threads) markThread(model.client, room.id, head).catch(() => {}); // the row goes on showing them
   };
-  const quiet = notifyText(model, room) !== names.all;
+  const quiet = settingOf(model, room) !== "all";
   const reading =
     unread > 0 || threads > 0
-      ? { icon: "check", text: "Mark as read", run: readAll }
-      : set(marked ? "check" : "dot", marked ? "Mark as read" : "Mark unread", { marked_unread: !marked });
+      ? { icon: "check", text: t("notifications.markRead"), run: readAll }
+      : set(marked ? "check" : "dot", marked ? t("notifications.markRead") : t("notifications.markUnread"), { marked_unread: !marked });
   const actions = [
     !room.saved && reading,
-    set("pin", pinned ? "Unpin" : "Keep on top", { pinned: !pinned }),
-    !room.saved && { icon: quiet ? "bell" : "mute", text: quiet ? "Notifications…" : "Mute…", run: () => onOpen("notify") },
-    set("list", archived ? "Take out of the archive" : "Archive", { archived: !archived }),
+    set("pin", pinned ? t("notifications.unpinChat") : t("notifications.pinChat"), { pinned: !pinned }),
+    !room.saved && { icon: quiet ? "bell" : "mute", text: quiet ? t("notifications.openSettings") : t("notifications.openMute"), run: () => onOpen("notify") },
+    set("list", archived ? t("notifications.unarchive") : t("notifications.archive"), { archived: !archived }),
   ].filter(Boolean);
   return html`<${Menu} key=${open} label=${model.title(room)} onClose=${() => onOpen(null)}
     actions=${open === "notify" ? notifyActions(model, room) : actions} />`;

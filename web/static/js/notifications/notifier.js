@@ -97,7 +97,7 @@ export class Notifier extends Observable {
   }
 
   async #subscribe(off) {
-    const push = pushOf(this.#session, await startWorker());
+    const push = await pushOf(this.#session, await startWorker());
     if (!off && !(await this.#load()).push) {
       const on = await push.isOn();
       if (on) await this.#save({ push: true }); // an earlier version has subscribed

@@ -1,4 +1,7 @@
 // The part of notifications that every page needs. The rest is loaded for those who have allowed them.
+import { BrowserStorage } from "../../sdk/index.js";
+import { catalog } from "../i18n/translate.js";
+
 const idleAfter = 20_000; // ms after which a page that nobody sees is as good as closed
 
 let notifier;
@@ -7,7 +10,7 @@ let open;
 /** @param {import("../state/model.js").Model} model @returns {Promise<import("./notifier.js").Notifier>} */
 export async function notifierOf(model) {
   const { Notifier } = await import("./notifier.js");
-  if (!open) throw new Error("Nobody is signed in.");
+  if (!open) throw new Error("signed out");
   return (notifier ??= new Notifier(model, open));
 }
 
@@ -26,6 +29,7 @@ export function followPush(model, go) {
   };
   const clicked = ({ data }) => data?.open && go(data.open);
   open = go;
+  new BrowserStorage().set("language", catalog.language).catch(() => {}); // for deviceLanguage in shared.js
   look();
   document.addEventListener("visibilitychange", look);
   workers()?.addEventListener("message", clicked);

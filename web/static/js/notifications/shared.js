@@ -1,18 +1,19 @@
 // What the page and the service worker share about notifications: how they look, and what the user has chosen.
 import { Push } from "../../sdk/push.js";
 import { BrowserStorage } from "../../sdk/storage.js";
-import { isolated, printable } from "../people/names.js";
+import { catalog, t } from "../i18n/translate.js";
+import { printable } from "../people/names.js";
 
 /**
  * @typedef {object} Notice what the node pushes; docs/guides/push-notifications.md describes it
  * @property {string} user
  * @property {string} conv
  * @property {number} seq
- * @property {number} [thread] of an answer that shows in its thread only
+ * @property {number} [thread] set for a reply that appears only in its thread
  * @property {string} title
  * @property {string} [from]
  * @property {string} [text]
- * @property {{text: string, sender: string, type: string, target?: number}} [sealed] in place of text, in a private conversation
+ * @property {{text: string, sender: string, type: string, target?: number}} [sealed] in place of text, in an encrypted conversation
  * @property {number} time
  * @property {number} unread
  * @property {number} badge
@@ -40,8 +41,15 @@ export async function loadChoices(user, otherwise = usualChoices) {
 /** @param {string} user @param {Choices} choices */
 export const saveChoices = (user, choices) => kept.set(`user/${user}/notifications`, choices).catch(() => {});
 
+/**
+ * Returns the language of the page that was loaded last on this device. The service worker cannot read the user's choice from
+ * localStorage, and a tab that was opened before the choice changed still shows the previous language.
+ * @returns {Promise<string>}
+ */
+export const deviceLanguage = async () => String((await kept.get("language").catch(() => {})) ?? catalog.language);
+
 /** @param {import("../../sdk/session.js").Session} session @param {ServiceWorkerRegistration} worker */
-export const pushOf = (session, worker) => new Push(session, worker, { retract: true });
+export const pushOf = async (session, worker) => new Push(session, worker, { retract: true, locale: await deviceLanguage() });
 
 /**
  * Changes the subscription while no other tab or worker does.
@@ -51,9 +59,11 @@ export const exclusively = (change) => navigator.locks?.request("chatnode push",
 
 /** @param {Omit<Notice, "user" | "title" | "badge">} notice @param {Choices} choices */
 export function optionsOf({ conv, seq, thread, from, text, unread, time }, choices) {
-  const said = (choices.text && text) || (unread > 1 ? `${unread} new messages` : "New message");
+  const preview = (choices.text && text) || (unread > 1 ? t("push.newMessages", { count: unread }) : t("push.newMessage"));
   return {
-    body: from ? `${isolated(printable(from))}: ${said}` : said,
+    body: from ? t("push.withSender", { name: printable(from), text: preview }) : preview,
+    lang: catalog.language,
+    dir: /** @type {NotificationDirection} */ (catalog.dir === "rtl" ? "rtl" : "auto"),
     tag: conv || "/", // a newer one takes its place
     renotify: true,
     timestamp: time,
