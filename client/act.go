@@ -72,7 +72,7 @@ func (c *Client) Erase(ctx context.Context, conv chat.ConvID, message chat.Seq) 
 // reaction.
 func (c *Client) React(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) (chat.Ack, error) {
 	if chat.IsPrivate(conv) && emoji != "" && spelling(emoji) == "" {
-		return chat.Ack{}, fault("react", chat.Invalid, "a reaction in a private conversation must be a single emoji without a skin tone", nil)
+		return chat.Ack{}, fault("react", chat.Invalid, "a reaction in an encrypted conversation must be a single emoji without a skin tone", nil)
 	}
 	return c.actOn(ctx, conv, sealed.Text{Type: chat.React, Target: message, Content: sealed.Content{Text: emoji}}, func(text string) wire.Request {
 		return &wire.ReactRequest{Header: in(conv), Target: message, Text: text}

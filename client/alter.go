@@ -68,7 +68,7 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 	}
 	title := chat.CleanName(*ch.Title)
 	if title == "" {
-		return chat.Ack{}, fault("alter", chat.Invalid, "the title of a private conversation cannot be removed: provide a non-empty title", nil)
+		return chat.Ack{}, fault("alter", chat.Invalid, "the title of an encrypted conversation cannot be removed: provide a non-empty title", nil)
 	}
 	ack, err := c.act(ctx, req)
 	if err == nil {

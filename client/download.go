@@ -169,7 +169,7 @@ func (c *Client) FileLink(ctx context.Context, conv chat.ConvID, a chat.Attachme
 	}
 	if a.Sealed != nil {
 		return "", expires, fault("link", chat.Forbidden,
-			"files in private conversations are encrypted and have no download links: download the file with the client instead", nil)
+			"files in encrypted conversations have no download links: download the file with the client instead", nil)
 	}
 	err = c.transfer(ctx, "link", func(ctx context.Context, t *transfer) error {
 		var link struct {

@@ -34,7 +34,7 @@ func (c *Client) Drafts(ctx context.Context, since uint64) (all []Draft, err err
 // [chat.Conflict].
 func (c *Client) SaveDraft(ctx context.Context, d Draft) (Draft, error) {
 	if chat.IsPrivate(d.Conv) {
-		return Draft{}, fault("draft", chat.Forbidden, "drafts of private conversations cannot be saved on the server: store them on the device", nil)
+		return Draft{}, fault("draft", chat.Forbidden, "drafts of encrypted conversations cannot be saved on the server: store them on the device", nil)
 	}
 	r, err := c.do(ctx, &wire.DraftRequest{Header: in(d.Conv), Thread: d.Thread, Text: d.Text, Reply: d.Reply, Base: d.Version})
 	if err != nil {

@@ -83,11 +83,11 @@ type room struct {
 // longer usable.
 func (c *Client) keyring(op string) (*keyring, error) {
 	if c.cfg.Keys == nil {
-		return nil, fault(op, chat.Forbidden, "private conversations require a key store for this device: set Config.Keys", nil)
+		return nil, fault(op, chat.Forbidden, "encrypted conversations require a key store for this device: set Config.Keys", nil)
 	}
 	hello := c.Welcome()
 	if !slices.Contains(hello.Features, "sealed") {
-		return nil, fault(op, chat.UnsupportedVer, "this server does not support private conversations yet: ask the operator to finalize the cluster upgrade", nil)
+		return nil, fault(op, chat.UnsupportedVer, "this server does not support encrypted conversations yet: ask the operator to finalize the upgrade", nil)
 	}
 	for {
 		k := c.ring.Load()
@@ -204,13 +204,13 @@ func remember[K comparable, V any](cache map[K]V, key K, value V) {
 }
 
 func lockedError(op string) error {
-	return fault(op, chat.Forbidden, "cannot use private conversations", ErrLocked)
+	return fault(op, chat.Forbidden, "cannot use encrypted conversations", ErrLocked)
 }
 
 // refusedBy converts an error from package sealed to an error of this package.
 func refusedBy(op string, err error) error {
 	if missing, ok := errors.AsType[*sealed.MissingError](err); ok {
-		return fault(op, chat.NotFound, string(missing.User)+" cannot join private conversations yet", ErrNoKeys)
+		return fault(op, chat.NotFound, string(missing.User)+" cannot join encrypted conversations yet", ErrNoKeys)
 	}
 	switch reason, _ := errors.AsType[sealed.Reason](err); reason {
 	case "":
@@ -220,7 +220,7 @@ func refusedBy(op string, err error) error {
 	case sealed.ErrDevice:
 		return fault(op, chat.Forbidden, "this device has no access to the conversation", ErrOutside)
 	case sealed.ErrFull:
-		return fault(op, chat.MemberLimit, "limit reached: a private conversation can have at most 500 members, and a user at most 32 devices", nil)
+		return fault(op, chat.MemberLimit, "limit reached: an encrypted conversation can have at most 500 members, and a user at most 32 devices", nil)
 	}
 	return fault(op, chat.Invalid, "the change was not sent because other devices would reject it as invalid", err)
 }

@@ -207,7 +207,7 @@ func (c *Client) createPrivate(ctx context.Context, n Conversation) (Created, er
 	if peer := chat.DirectPeer(n.Conv, r.user); peer != "" {
 		req.Kind, req.To, plan = chat.Direct, peer, sealed.Plan{Changes: []chat.Change{{User: peer, Role: chat.Writer}}}
 	} else if !chat.IsPrivateGroup(n.Conv) || n.Kind != chat.Group {
-		return Created{}, fault(op, chat.Invalid, "a private conversation must be a group conversation, or a direct conversation that includes you", nil)
+		return Created{}, fault(op, chat.Invalid, "an encrypted conversation must be a group conversation, or a direct conversation that includes you", nil)
 	}
 	if len(n.Members) > chat.MembersPerCommand {
 		return Created{}, checkRequest(op, req)

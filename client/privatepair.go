@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	opPair           = "let in"
+	opPair           = "link device"
 	pairPoll         = 500 * time.Millisecond
 	settingsBytesMax = 2 << 20
 )

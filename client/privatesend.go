@@ -26,7 +26,7 @@ func checkContent(op string, typ chat.EntryType, content sealed.Content) error {
 		return fault(op, code, msg, nil)
 	}
 	if content.Bytes() > sealed.TextBytesMax {
-		return fault(op, chat.TooLarge, fmt.Sprintf("the message is too long for a private conversation (limit: %d bytes)", sealed.TextBytesMax), nil)
+		return messageTooLong(op, fmt.Sprintf("the message is too long for an encrypted conversation (limit: %d bytes)", sealed.TextBytesMax))
 	}
 	return nil
 }
@@ -36,9 +36,9 @@ func (c *Client) checkPrivate(m *Message) error {
 	const op = "send"
 	switch private := chat.IsPrivate(m.Conv); {
 	case chat.IsPrivate(m.Forward.Conv), private && m.Forward != (wire.Source{}):
-		return fault(op, chat.Forbidden, "messages cannot be forwarded from or to a private conversation: send the text as a new message", nil)
+		return fault(op, chat.Forbidden, "messages cannot be forwarded from or to an encrypted conversation: send the text as a new message", nil)
 	case !private && slices.ContainsFunc(m.Attachments, func(a chat.Attachment) bool { return a.Sealed != nil }):
-		return fault(op, chat.Forbidden, "this file was encrypted for a private conversation: upload it again to attach it here", nil)
+		return fault(op, chat.Forbidden, "this file belongs to an encrypted conversation: upload it again to attach it here", nil)
 	case !private:
 		return nil
 	case c.cfg.Keys == nil:
