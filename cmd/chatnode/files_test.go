@@ -124,14 +124,14 @@ func TestFileCommands(t *testing.T) {
 		t.Errorf("saved twice: %q", more)
 	}
 
-	said := d.run("/attach '~/a pot.jpg' look\n/save ~/newest\n/open 2\n/save 1\n/attach ~/nothing\n/attach ~\n", "chat", "tea")
+	said := d.run("/attach '~/a pot.jpg' look\n/download ~/newest\n/open 2\n/save 1\n/attach ~/nothing\n/attach ~\n", "chat", "tea")
 	for _, want := range []string{"/v1/files/tea/", "message #1 does not exist or has no uploaded file", "nothing does not exist", "not a regular file"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("no %q in:\n%s", want, said)
 		}
 	}
 	d.wantFile("newest/a pot.jpg", []byte("mine"))
-	if said := d.run("", "tail", "tea"); !strings.Contains(said, "[a pot.jpg] 4 B, /save 4") {
+	if said := d.run("", "tail", "tea"); !strings.Contains(said, "[a pot.jpg] 4 B, /download 4") {
 		t.Errorf("tail does not say how to get the file:\n%s", said)
 	}
 	interruptedTransfers(t, d)

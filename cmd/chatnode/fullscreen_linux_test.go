@@ -101,13 +101,13 @@ func TestScreen(t *testing.T) {
 	d.await(t, "I do")
 	keys("\x1b[Z") // Shift+Tab does nothing
 	keys("\t")
-	d.await(t, "Type to find")
+	d.await(t, "Type to search")
 	keys("cas\r")
 	d.await(t, "Say hello to cas")
 	keys("\x1b[200~hello\tcas\r\nbye\x1b[201~\r") // pasted
 	d.await(t, "hello")
 	keys("\t") // and back to where he was
-	d.await(t, "Type to find")
+	d.await(t, "Type to search")
 	keys("tea\r")
 	d.await(t, "who wants tea?")
 	if _, stderr, code := talk(t, c, "bob", "", "send", "tea-round", "coming"); code != cli.ExitOK {

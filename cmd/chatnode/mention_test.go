@@ -42,7 +42,7 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 	for _, tt := range []struct{ user, stdin, want, not string }{
 		{"ann", "@all tea\n", `\"everyone\":\"all\"`, `"only"`},
 		{"ann", "> @all tea\n", `"text":"> @all tea"`, "everyone"},
-		{"bob", "/answer #3 @here green\n", `"only":"thread"`, "everyone"},
+		{"bob", "/thread-reply #3 @here green\n", `"only":"thread"`, "everyone"},
 	} {
 		if _, stderr, code := talk(t, c, tt.user, tt.stdin, "chat", "room"); code != cli.ExitOK {
 			t.Fatal(stderr)
@@ -51,7 +51,7 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 			t.Errorf("%q wrote %s, want %s and no %s", tt.stdin, got, tt.want, tt.not)
 		}
 	}
-	got, stderr, _ := talk(t, c, "ann", "/answers\n/thread #3\n/answers\n/unfollow #3\n/notify mentions\n", "chat", "room")
+	got, stderr, _ := talk(t, c, "ann", "/replies\n/thread #3\n/replies\n/unfollow #3\n/notify mentions\n", "chat", "room")
 	for _, want := range []string{"bob (in the thread of #3): @here green", "no messages found", "notifications for this conversation: mentions"} {
 		if !strings.Contains(got+stderr, want) {
 			t.Errorf("the commands about threads say %s%s, want %q in it", got, stderr, want)

@@ -70,7 +70,7 @@ func (m *machine) letIn(guest *machine, change func(string) string) (host, joine
 	wg.Go(func() {
 		defer types.Close()
 		for lines := bufio.NewScanner(screen); lines.Scan(); {
-			if code, ok := strings.CutPrefix(lines.Text(), "Enter this code on the approved device: "); ok {
+			if code, ok := strings.CutPrefix(lines.Text(), "Enter this code on your other device: "); ok {
 				fmt.Fprintln(types, change(code))
 			}
 		}
@@ -96,31 +96,32 @@ func TestPrivateConversations(t *testing.T) {
 	c.WaitHealthy(t)
 	on := func(user string) *machine { return &machine{t, c, user, t.TempDir()} }
 	ann, bob, cas := on("ann"), on("bob"), on("cas")
-	ann.run(cli.ExitFailure, "bob cannot join", "", "create", "plans", "--private", "--member", "bob")
-	bob.ok("(this one)", "device")
-	cas.ok("(this one)", "device", "list")
-	ann.ok("has not been independently reviewed", "create", "plans", "--private", "--member", "bob,cas")
-	ann.run(cli.ExitFailure, "add --private", "", "chat", "plans")
-	ann.run(cli.ExitFailure, "add --private", "", "send", "plans", canary)
+	ann.run(cli.ExitFailure, "bob cannot join", "", "create", "plans", "--encrypted", "--member", "bob")
+	bob.ok("(this device)", "device")
+	cas.ok("(this device)", "device", "list")
+	ann.ok("has not been independently audited", "create", "plans", "--encrypted", "--member", "bob,cas")
+	ann.run(cli.ExitFailure, "add --encrypted", "", "chat", "plans")
+	ann.run(cli.ExitFailure, "add --encrypted", "", "send", "plans", canary)
 
 	watchNotices(t, c, notices, "cas")
 	file := filepath.Join(t.TempDir(), canary+".txt")
 	if err := os.WriteFile(file, []byte(canary), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ann.ok("3", "send", "--private", "plans", "one "+canary+" https://example.org/"+canary)
+	ann.ok("3", "send", "--encrypted", "plans", "one "+canary+" https://example.org/"+canary)
 	ann.ok("", "send", "open", control, "--create", "--member", "cas")
 	notices.Await(t, "a sealed notice", func(d pushtest.Delivery) bool { return d.Notice.Sealed != nil && d.Notice.Text == "" })
 	notices.Await(t, "an open notice", func(d pushtest.Delivery) bool { return d.Notice.Text == control })
 	ann.ok("", "send", "d~~plans", "--file", file)
-	ann.ok("", "send", "--private", "--to", "bob", "direct "+canary)
-	bob.run(cli.ExitOK, "#3", "two\n/edit two "+canary+"\n/react #3 👍\n/search "+canary+"\n/quit\n", "chat", "--private", "plans")
+	ann.ok("", "send", "--encrypted", "--to", "bob", "direct "+canary)
+	bob.run(cli.ExitOK, "#3", "two\n/edit two "+canary+"\n/react #3 👍\n/search "+canary+"\n/quit\n", "chat", "--encrypted", "plans")
 	bob.ok("d~~ann~bob", "chat")
-	bob.run(cli.ExitOK, "Members who can read it: ann, bob, cas.", "/private\n/quit\n", "chat", "--private", "plans")
+	bob.run(cli.ExitOK, "Members who can read it: ann, bob, cas.", "/encryption\n/quit\n", "chat", "--encrypted", "plans")
+	bob.run(cli.ExitOK, "Members who can read it: ann, bob, cas.", "/private\n/quit\n", "chat", "--private", "plans") // the names in 0.3.0
 
 	c.Nodes[1].Kill(t)
-	ann.run(cli.ExitOK, "members: ann, bob\n", "/remove cas\nthree "+canary+"\n/who\n/quit\n", "chat", "--private", "plans")
-	if out := cas.ok("one "+canary, "history", "--private", "plans"); strings.Contains(out, "three") {
+	ann.run(cli.ExitOK, "members: ann, bob\n", "/remove cas\nthree "+canary+"\n/who\n/quit\n", "chat", "--encrypted", "plans")
+	if out := cas.ok("one "+canary, "history", "--encrypted", "plans"); strings.Contains(out, "three") {
 		t.Errorf("a former member reads on:\n%s", out)
 	}
 	report(ann, on("judge"), canary)
@@ -139,7 +140,7 @@ func TestPrivateConversations(t *testing.T) {
 // report has ann export the conversation, and show one message to somebody who is no member.
 func report(ann, judge *machine, canary string) {
 	t, file := ann.T, filepath.Join(ann.TempDir(), "report.jsonl")
-	all := ann.ok(`"clear":{"text":"three `+canary, "export", "private", "plans", "-", "--json")
+	all := ann.ok(`"clear":{"text":"three `+canary, "export", "encrypted", "plans", "-", "--json")
 	edited := regexp.MustCompile(`"seq":(\d+),.*"clear":\{"text":"two"`).FindStringSubmatch(all)[1]
 	ann.run(cli.ExitFailure, "#2 is not a message", "", "export", "report", "plans", file, "2")
 	ann.ok("signed by their authors: 2;", "export", "report", "plans", file, edited)
@@ -158,14 +159,14 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 	t, laptop := bob.T, on("bob")
 	readsAll := func(m *machine) {
 		t.Helper()
-		out := m.ok("one "+canary, "tail", "--private", "plans", "--from", "1")
+		out := m.ok("one "+canary, "tail", "--encrypted", "plans", "--from", "1")
 		for _, want := range []string{"two " + canary, "three " + canary, "👍", canary + ".txt"} {
 			if !strings.Contains(out, want) || strings.Contains(out, "cannot be decrypted") {
 				t.Fatalf("%q is missing, or something cannot be read:\n%s", want, out)
 			}
 		}
 	}
-	laptop.run(cli.ExitFailure, "chatnode device join", "", "tail", "--private", "plans")
+	laptop.run(cli.ExitFailure, "chatnode device join", "", "tail", "--encrypted", "plans")
 	if host, joined := bob.letIn(laptop, func(string) string { return "nonsense" }); host != cli.ExitFailure || joined != cli.ExitFailure {
 		t.Fatalf("with a wrong code they end with %d and %d", host, joined)
 	}
@@ -174,7 +175,7 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 	}
 	readsAll(laptop)
 	laptop.ok("direct "+canary, "tail", "d~~ann~bob")
-	saved := strings.TrimSpace(laptop.ok("", "files", "--private", "plans", "--save", t.TempDir()))
+	saved := strings.TrimSpace(laptop.ok("", "files", "--encrypted", "plans", "--save", t.TempDir()))
 	if b, err := os.ReadFile(saved); string(b) != canary {
 		t.Errorf("the file is %q, %v", b, err)
 	}
@@ -182,37 +183,37 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 	code, phone := laptop.ok("shown only once", "device", "recovery"), on("bob")
 	bob.ok("A recovery code can now read", "device")
 	phone.run(cli.ExitFailure, "7 groups", "1234", "device", "recover")
-	phone.run(cli.ExitOK, "is approved", "\ufeff"+strings.TrimSpace(code)+"\r\n", "device", "recover")
-	own := regexp.MustCompile(`(?m)^(\w+) .*this one`).FindStringSubmatch(laptop.ok("", "device"))[1]
+	phone.run(cli.ExitOK, "is linked", "\ufeff"+strings.TrimSpace(code)+"\r\n", "device", "recover")
+	own := regexp.MustCompile(`(?m)^(\w+) .*this device`).FindStringSubmatch(laptop.ok("", "device"))[1]
 	laptop.run(cli.ExitFailure, "not one of your other", "", "device", "remove", own)
 	phone.ok("cannot decrypt new messages", "device", "remove", own)
-	laptop.run(cli.ExitFailure, "chatnode device join", "", "send", "--private", "plans", "still here")
+	laptop.run(cli.ExitFailure, "chatnode device join", "", "send", "--encrypted", "plans", "still here")
 	readsAll(phone)
-	if theirs, his := ann.ok("", "device", "code", "bob"), phone.ok("", "device", "code"); theirs != his {
+	if theirs, his := ann.ok("", "device", "safety-number", "bob"), phone.ok("", "device", "safety-number"); theirs != his {
 		t.Errorf("ann finds %q for bob, and he %q", theirs, his)
 	}
 
 	fresh := on("bob")
 	fresh.run(cli.ExitFailure, "nothing was changed", "no\n", "device", "reset-keys")
 	fresh.run(cli.ExitOK, "only device", "yes\n", "device", "reset-keys")
-	fresh.ok("cannot be decrypted on this device", "tail", "--private", "plans")
-	fresh.ok(`"unreadable":true`, "tail", "--private", "plans", "--json")
+	fresh.ok("cannot be decrypted on this device", "tail", "--encrypted", "plans")
+	fresh.ok(`"unreadable":true`, "tail", "--encrypted", "plans", "--json")
 	phone.ok("Your keys were reset from another device", "device")
-	ann.run(cli.ExitOK, "reset their keys", "/letin bob\n/quit\n", "chat", "--private", "plans")
+	ann.run(cli.ExitOK, "reset their keys", "/approve bob\n/quit\n", "chat", "--encrypted", "plans")
 	readsAll(fresh)
-	fresh.ok("", "send", "--private", "plans", "back "+canary)
-	ann.ok("bob: back "+canary, "tail", "--private", "plans", "-n", "1")
+	fresh.ok("", "send", "--encrypted", "plans", "back "+canary)
+	ann.ok("bob: back "+canary, "tail", "--encrypted", "plans", "-n", "1")
 
 	dirs, _ := filepath.Glob(filepath.Join(fresh.dir, "chatnode", "devices", "*"))
 	if runtime.GOOS != "windows" {
 		if err := os.Chmod(dirs[0], 0o755); err != nil {
 			t.Fatal(err)
 		}
-		fresh.run(cli.ExitFailure, "chmod 700", "", "tail", "--private", "plans")
-		fresh.run(cli.ExitFailure, "add --private", "", "send", "plans", canary, "--create")
+		fresh.run(cli.ExitFailure, "chmod 700", "", "tail", "--encrypted", "plans")
+		fresh.run(cli.ExitFailure, "add --encrypted", "", "send", "plans", canary, "--create")
 	}
 	fresh.run(cli.ExitOK, "The keys were deleted", "yes\n", "device", "forget")
-	fresh.run(cli.ExitFailure, "chatnode device join", "", "tail", "--private", "plans")
+	fresh.run(cli.ExitFailure, "chatnode device join", "", "tail", "--encrypted", "plans")
 }
 
 // watchNotices has a browser of a user told of messages.

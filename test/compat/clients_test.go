@@ -49,6 +49,7 @@ var reworded = []string{
 	`would take other tokens`, `would reject the cluster's tokens`,
 	`"who are you"`, `"no credentials found"`,
 	`"does not hold here"`, `"cannot verify the certificate"`,
+	`you share: tea`, `groups in common: tea`,
 }
 
 // testBinary builds the tests of a package of the release, with the replacements in [reworded].

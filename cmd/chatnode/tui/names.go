@@ -143,7 +143,7 @@ func (m *model) watchNames() {
 }
 
 // titleOf returns the title to display: the other user's name for a direct conversation, with a lock icon if it is
-// private.
+// encrypted.
 func (m *model) titleOf(conv chat.ConvID, title string) string {
 	if peer := chat.DirectPeer(conv, m.me); peer != "" && peer != m.me {
 		title = m.names.Of(peer)

@@ -24,7 +24,7 @@ func (m *model) watchRewinds() {
 // rewound handles a server restore by discarding the cached conversation list or the affected conversation. The user's
 // own lost messages become that conversation's draft.
 func (m *model) rewound(r *client.RewoundError) tea.Cmd {
-	const restored = "the server was restored to an earlier state"
+	const restored = "the server was restored from a backup"
 	if r.Conv == "" {
 		m.list.rows, m.notice = nil, cmp.Or(m.notice, restored)
 		return nil

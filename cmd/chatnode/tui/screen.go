@@ -23,7 +23,7 @@ type Options struct {
 	Mention func(ctx context.Context, m client.Message) client.Message // adds the mentions found in the message's text
 	// Command runs a slash command in a conversation and returns its output.
 	Command func(ctx context.Context, conv chat.ConvID, line string) (string, error)
-	// Notes returns the security notices to show when a private conversation is opened. It may be nil.
+	// Notes returns the security notices to show when an encrypted conversation is opened. It may be nil.
 	Notes func(ctx context.Context, conv chat.ConvID) string
 	// Private makes new direct conversations end-to-end encrypted.
 	Private bool

@@ -242,7 +242,7 @@ func (d *drawing) entry(e *chat.Entry) {
 		d.quote(e.Target)
 	}
 	if e.ThreadOnly {
-		d.body("in the thread only", dim)
+		d.body("replied in thread", dim)
 	}
 	n := cmp.Or(d.talk.made[e.Seq], &chat.Note{})
 	if e.Erased() || n.Erased {
@@ -299,8 +299,11 @@ func (d *drawing) noted(n *chat.Note) {
 	for _, r := range n.Reactions {
 		all = append(all, fmt.Sprintf("%s %d", r.Text, r.Count))
 	}
-	if n.Replies > 0 {
-		all = append(all, fmt.Sprintf("%d in the thread #%d", n.Replies, n.Seq))
+	switch {
+	case n.Replies == 1:
+		all = append(all, fmt.Sprintf("1 reply (/thread #%d)", n.Seq))
+	case n.Replies > 1:
+		all = append(all, fmt.Sprintf("%d replies (/thread #%d)", n.Replies, n.Seq))
 	}
 	if len(all) > 0 {
 		d.body(strings.Join(all, "  "), dim)

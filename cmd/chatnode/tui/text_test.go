@@ -59,9 +59,12 @@ func TestTalkStaysTrue(t *testing.T) {
 	answer.Target = 2
 	k.follow(&root)
 	k.follow(&answer)
+	if got := ansi.Strip(strings.Join(k.draw(40), "\n")); !strings.Contains(got, "1 reply (/thread #2)") {
+		t.Errorf("want the number of replies:\n%s", got)
+	}
 	k.follow(&chat.Entry{Seq: 4, Type: chat.Redact, Target: 3})
 	got := ansi.Strip(strings.Join(k.draw(40), "\n"))
-	if !strings.Contains(got, "  if tea:\n      pour()\n    a  b") || strings.Contains(got, "in the thread") {
-		t.Errorf("want the indentation, and no count of the deleted answer:\n%s", got)
+	if !strings.Contains(got, "  if tea:\n      pour()\n    a  b") || strings.Contains(got, "/thread #2") {
+		t.Errorf("want the indentation, and no count of the deleted reply:\n%s", got)
 	}
 }

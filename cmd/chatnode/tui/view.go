@@ -35,7 +35,7 @@ func (m *model) View() tea.View {
 		v.WindowTitle = fmt.Sprintf("(%d) chatnode", n)
 	}
 	if m.width < 10 || m.height < 5 {
-		v.SetContent("too small")
+		v.SetContent("Window too small")
 		return v
 	}
 	var left, right []string
@@ -73,7 +73,7 @@ func (m *model) View() tea.View {
 func (m *model) drawList(width int) []string {
 	lines := []string{fit(bold.Render(" "+m.names.Of(m.me))+m.connection(), width)}
 	if !m.writing && m.list.filter != "" {
-		lines = append(lines, fit(" find: "+humanize.Printable(m.list.filter)+"▏", width))
+		lines = append(lines, fit(" Search: "+humanize.Printable(m.list.filter)+"▏", width))
 	}
 	rows, at := m.list.window(m.height - 1 - len(lines))
 	for i, r := range rows {
@@ -89,7 +89,7 @@ func (m *model) drawList(width int) []string {
 
 func (m *model) emptyList() []string {
 	if m.list.filter != "" {
-		return []string{"Enter: write to", "  " + humanize.Printable(m.list.filter)}
+		return []string{"Press Enter to message", "  " + humanize.Printable(m.list.filter)}
 	}
 	return []string{"No conversations yet.", "Type a username to", "start one."}
 }
@@ -134,7 +134,7 @@ func (m *model) drawRow(r row, width int, here bool) string {
 func (m *model) drawTalk(width int) []string {
 	height := m.height - 1
 	if m.open == nil {
-		return fill([]string{"", "", fit("  Choose a conversation, or type a name.", width)}, height, width)
+		return fill([]string{"", "", fit("  Select a conversation, or type a name.", width)}, height, width)
 	}
 	m.input.SetWidth(width - 1)
 	there := m.open.people.describe(chat.DirectPeer(m.open.conv, m.me) != "", time.Now())
@@ -157,9 +157,9 @@ func (m *model) drawTalk(width int) []string {
 }
 
 func (m *model) drawFooter() string {
-	help := "Type to find · ↑↓ choose · Enter open · Ctrl+C quit"
+	help := "Type to search · ↑↓ select · Enter open · Ctrl+C quit"
 	if m.writing {
-		help = "Enter send · Alt+Enter new line · PgUp older · Ctrl+F find · Esc list · /help"
+		help = "Enter send · Alt+Enter new line · PgUp older · Ctrl+F search · Esc list · /help"
 	}
 	if m.o.Progress != nil {
 		help = cmp.Or(m.o.Progress(), help)

@@ -84,16 +84,16 @@ func describe(e *chat.Entry) string {
 func ownChange(e *chat.Entry) string {
 	switch added := e.Type == chat.MemberAdded; {
 	case e.Device == "" && added:
-		return "has registered and can read messages from this point on"
+		return "signed up and can read new messages"
 	case e.Device == "":
-		return "has registered, and needs an invitation link to join"
+		return "signed up and needs an invite link to join"
 	case added:
 		return "joined"
 	}
 	return "left"
 }
 
-// Files returns one line per attachment of a message, with its name and its URL or /save command.
+// Files returns one line per attachment of a message, with its name and its URL or /download command.
 func Files(e *chat.Entry) (lines []string) {
 	for _, a := range e.Structure().Attachments {
 		what := Name(a.Name)
@@ -102,7 +102,7 @@ func Files(e *chat.Entry) (lines []string) {
 		}
 		where := a.URL + a.Reference
 		if a.File != "" {
-			where = fmt.Sprintf("%s, /save %d", humanize.Bytes(int64(a.Size)), e.Seq)
+			where = fmt.Sprintf("%s, /download %d", humanize.Bytes(int64(a.Size)), e.Seq)
 		}
 		lines = append(lines, fmt.Sprintf("[%s] %s", what, where))
 	}
@@ -119,7 +119,7 @@ func altered(e *chat.Entry) string {
 		return fmt.Sprintf("changed #%d: %s", e.Target, e.Body.Text)
 	}
 	if user, ok := changes["erase_all"].(string); ok {
-		return "deleted all messages of " + user
+		return "deleted all messages from " + user
 	}
 	var done []string
 	for _, s := range chat.SettingFields {
@@ -140,15 +140,15 @@ func describeSetting(name string, to any) string {
 	case name == "open" && to == true:
 		return "made the channel public"
 	case name == "open":
-		return "restricted the channel to members"
+		return "made the channel invite-only"
 	case name == "retention" && d == 0:
-		return "set messages to be kept forever"
+		return "turned off auto-delete"
 	case name == "retention":
-		return "set messages to be kept for " + d.String()
+		return "set messages to auto-delete after " + d.String()
 	case name == "slow" && d == 0:
 		return "turned off slow mode"
 	case name == "slow":
-		return "turned on slow mode: one message every " + d.String()
+		return "turned on slow mode: " + d.String() + " between messages"
 	}
 	return fmt.Sprintf(`set the %s to "%s"`, name, Name(fmt.Sprint(to)))
 }

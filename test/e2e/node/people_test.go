@@ -40,7 +40,7 @@ func people(t *testing.T, c *clustertest.Cluster, ann terminal) {
 	}
 
 	said := ann.run("/members oberg\n/whois cas\n", "chat", "tea")
-	for _, want := range []string{"1 of 4 members\nCas Öberg (cas), writer", "Cas Öberg (cas)\nyou share: tea"} {
+	for _, want := range []string{"1 of 4 members\nCas Öberg (cas), writer", "Cas Öberg (cas)\ngroups in common: tea"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("the terminal says\n%s\nwant %q", said, want)
 		}

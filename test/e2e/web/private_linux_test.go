@@ -78,7 +78,7 @@ func (s shell) joins(host device) {
 	s.talk(func(screen *bufio.Reader, _ io.Writer) {
 		host.do("openLetIn")
 		line, _ := screen.ReadString('\n')
-		host.do("typeCode", strings.TrimSpace(strings.TrimPrefix(line, "Enter this code on the approved device:")))
+		host.do("typeCode", strings.TrimSpace(strings.TrimPrefix(line, "Enter this code on your other device:")))
 		host.do("says", ".readers .note", "can now read")
 	}, "device", "join")
 }

@@ -263,7 +263,7 @@ func (a *app) userInviteCommand() *cobra.Command {
 	var ttl time.Duration
 	cmd := &cobra.Command{
 		Use:     "invite",
-		Short:   "Create a single-use invitation link to register an account",
+		Short:   "Create a single-use invite link to register an account",
 		Example: "  chatnode user invite --ttl 24h",
 		Args:    cobra.NoArgs,
 	}

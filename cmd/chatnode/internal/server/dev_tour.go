@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	tourHello = "Hello @ann! Write something below: it is **kept**, and everybody sees it in *the same order*.\n" +
-		"To talk as two people, open the other link, too, in a private window."
+	tourHello = "Hello @ann! Send a message below. It is **stored durably**, and everyone sees all messages in *the same order*.\n" +
+		"To chat as two people, open the other sign-in link in a private window."
 	tourTips = "Things to try:\n" +
-		"- press a face or a name for that person's card\n" +
-		"- point at a message, or hold it, to react, reply or forward\n" +
+		"- click an avatar or a name to view that person's profile\n" +
+		"- hover over a message, or long-press it, to react, reply or forward\n" +
 		"- type `:tea` for an emoji, or drop a photo here\n" +
-		"- `Ctrl K` searches as you type: try *kett*\n" +
-		"- the details, at the top, have an **invitation link** for your colleagues"
+		"- press `Ctrl K` to search as you type: try *kett*\n" +
+		"- open **Details** at the top to create an **invite link** for your colleagues"
 )
 
 // greet creates and fills the sample conversation of a dev node if it does not exist yet. The sample user who posts the
@@ -81,7 +81,7 @@ func tour(ctx context.Context, base string, scheme *auth.HS256, guide *client.Cl
 		tiles.Attachments = []chat.Attachment{picture}
 	}
 	question := say(bob, tiles)
-	say(guide, client.Message{Text: "Me, please. Answers like this one stay in their thread.", Target: question, ThreadOnly: true})
+	say(guide, client.Message{Text: "Me, please. Replies like this one stay in their thread.", Target: question, ThreadOnly: true})
 	tips := say(guide, client.Message{Text: tourTips})
 	if err != nil {
 		return err

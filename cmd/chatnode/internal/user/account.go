@@ -37,14 +37,15 @@ two lines.`,
 	})
 }
 
-func (a *app) unregisterCommand() *cobra.Command {
+func (a *app) deleteAccountCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "unregister",
-		Short: "Permanently delete your own account",
+		Use:     "delete-account",
+		Aliases: []string{"unregister"},
+		Short:   "Permanently delete your own account",
 		Long: `Permanently delete your account, after prompting for your password. This revokes
 your sessions and removes you from all conversations. Your messages remain, and
 no one else can register your username.`,
-		Example: "  chatnode unregister",
+		Example: "  chatnode delete-account",
 		Args:    cobra.NoArgs,
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
@@ -93,7 +94,7 @@ func (a *app) sessionsCommand() *cobra.Command {
 		for _, s := range answer.Sessions {
 			here := ""
 			if s.Current {
-				here = "this one"
+				here = "this device"
 			}
 			rows = append(rows, []string{s.Device, cli.OrDash(s.Name), time.UnixMilli(s.Renewed).Format(time.DateTime), here})
 		}

@@ -95,7 +95,7 @@ latest message. To choose another message, put its number first, as in
 	cmd.Flags().StringVar(&to, "to", "", toUsage)
 	cmd.Flags().StringSliceVar(&members, "member", nil, memberUsage)
 	cmd.Flags().IntVarP(&count, "lines", "n", 20, "number of recent entries to show when the conversation opens")
-	privateFlag(cmd)
+	encryptedFlag(cmd)
 	clientFlags(cmd)
 	return cmd
 }
@@ -150,7 +150,7 @@ func (s *lineChat) run(ctx context.Context, from chat.Seq) error {
 			return err
 		case r := <-s.rewinds:
 			for _, m := range r.Lost {
-				s.say("! this message of yours was lost when the server was restored to an earlier state; send it again if needed:\n%s", humanize.Printable(m.Text))
+				s.say("! this message of yours was lost when the server was restored from a backup; send it again if needed:\n%s", humanize.Printable(m.Text))
 			}
 		case l, ok := <-lines:
 			if !ok || l.err != nil {

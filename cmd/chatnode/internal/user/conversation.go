@@ -71,7 +71,7 @@ func flagOf(s chat.Setting) settingFlag {
 		"avatar":    {name, "avatar of the conversation: an image URL or an emoji"},
 		"open":      {name, "make the channel public, so that non-members can read it (undo with --open=false)"},
 		"slow":      {"slow-mode", "minimum time between messages from each non-admin member, such as 30s (0 = off)"},
-		"retention": {name, "how long messages are kept before they are deleted, such as 30d (0 = forever)"},
+		"retention": {name, "auto-delete messages after this time, such as 30d (0 = off)"},
 	}[name], settingFlag{name, s.Doc})
 }
 
@@ -139,7 +139,7 @@ func addLevel4Changes(fs *pflag.FlagSet, ch *client.Changes) (err error) {
 // sharedSettingFlags adds the flags that [permissionsOf] and [conversationData] read.
 func sharedSettingFlags(fs *pflag.FlagSet) {
 	fs.String("post", "", "who can send messages: admins or members")
-	fs.String("invite", "", "who can add members and create invitation links: admins or members")
+	fs.String("invite", "", "who can add members and create invite links: admins or members")
 	fs.String("everyone", "", "who can use @all and @here: admins or members")
 	fs.String("data", "", "custom data for applications, as a JSON object ({} = none)")
 }
@@ -221,18 +221,18 @@ func (a *app) inviteCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "invite CONVERSATION",
-		Short: "Create or revoke an invitation link to a conversation",
-		Long: `Print an invitation link. Anyone who has the link can join the conversation by
+		Short: "Create or revoke an invite link to a conversation",
+		Long: `Print an invite link. Anyone who has the link can join the conversation by
 opening it in a browser or by passing it to "chatnode accept".`,
 		Example: `  chatnode invite tea --uses 10 --expires 48h
   chatnode invite tea --revoke 'https://chat.example.org/#join=tea/CODE'`,
 		Args: cobra.ExactArgs(1),
 	}
-	cli.AliasFlags(cmd.Flags(), map[string]string{"take-back": "revoke"})
-	cmd.Flags().IntVar(&uses, "uses", 1, "maximum number of users who can accept the invitation")
-	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the invitation stays valid")
-	cmd.Flags().BoolVar(&reader, "reader", false, "give invited users read-only access")
-	cmd.Flags().StringVar(&revoke, "revoke", "", "revoke this invitation link instead of creating one")
+	cli.AliasFlags(cmd.Flags(), map[string]string{"take-back": "revoke", "reader": "read-only"})
+	cmd.Flags().IntVar(&uses, "uses", 1, "maximum number of users who can join with the link")
+	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the link stays valid")
+	cmd.Flags().BoolVar(&reader, "read-only", false, "give invited users read-only access")
+	cmd.Flags().StringVar(&revoke, "revoke", "", "revoke this invite link instead of creating one")
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {
 		if revoke != "" {
 			return c.TakeBack(ctx, conv, strings.TrimPrefix(joinCode(revoke), string(conv)+"/"))
@@ -259,15 +259,15 @@ opening it in a browser or by passing it to "chatnode accept".`,
 
 func (a *app) acceptCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "accept INVITATION",
-		Short:   "Join a conversation with an invitation link",
+		Use:     "accept LINK",
+		Short:   "Join a conversation with an invite link",
 		Example: "  chatnode accept 'https://chat.example.org/#join=tea/CODE'",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name, code, ok := strings.Cut(joinCode(args[0]), "/")
 		if !ok {
-			return cli.UsageError("invalid invitation: expected an invitation link or CONVERSATION/CODE")
+			return cli.UsageError("invalid argument: expected an invite link or CONVERSATION/CODE")
 		}
 		// Use the link's server only with a session for that server. A link must not be able to redirect a token or the auth secret.
 		base, _, _ := cli.ParseLink(args[0])
@@ -280,7 +280,7 @@ func (a *app) acceptCommand() *cobra.Command {
 			ctx, cancel := requestContext(cmd)
 			defer cancel()
 			if _, err = c.Accept(ctx, conv, code); chat.CodeOf(err) == chat.NotFound {
-				msg := "the invitation is not valid: it has expired, was used up or revoked, or is mistyped"
+				msg := "the invite link is not valid: it has expired, was used up or revoked, or is mistyped"
 				if used, _ := a.Address(cmd); base != "" && base != used {
 					msg += fmt.Sprintf("; note that the link is for %s, but the command connected to %s", base, used)
 				}
@@ -347,14 +347,14 @@ func (a *app) createCommand() *cobra.Command {
 With --public, the conversation is a channel that every user can find in the
 channel directory, read and join.
 
-With --private, the conversation is end-to-end encrypted, so only its members
-can read the messages. The server's operator can still see its name, its members
+With --encrypted, the conversation is end-to-end encrypted, so only its members
+can read the messages. Server administrators can still see its name, its members
 and when messages are sent. Encryption cannot be turned off later, and has not
-been independently reviewed. In other commands, refer to a private conversation
-as "--private NAME" or by its ID, d~~NAME.`,
+been independently audited. In other commands, refer to an encrypted
+conversation as "--encrypted NAME" or by its ID, d~~NAME.`,
 		Example: `  chatnode create tea --member bob
   chatnode create general --public --title General
-  chatnode create plans --private --member bob --title "Our plans"`,
+  chatnode create plans --encrypted --member bob --title "Our plans"`,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -396,10 +396,10 @@ as "--private NAME" or by its ID, d~~NAME.`,
 	cmd.Flags().BoolVar(&channel, "channel", false, "create a channel, which can have up to 10,000 members")
 	cmd.Flags().BoolVar(&public, "public", false, "create a channel that every user can find, read and join")
 	sharedSettingFlags(cmd.Flags())
-	privateFlag(cmd)
-	cmd.MarkFlagsMutuallyExclusive("public", "private")
+	encryptedFlag(cmd)
+	cmd.MarkFlagsMutuallyExclusive("public", "encrypted")
 	cmd.MarkFlagsMutuallyExclusive("public", "from-join")
-	cmd.MarkFlagsMutuallyExclusive("channel", "private")
+	cmd.MarkFlagsMutuallyExclusive("channel", "encrypted")
 	clientFlags(cmd)
 	return cmd
 }

@@ -35,13 +35,12 @@ type devices struct {
 
 type deviceAction func(d *devices, ctx context.Context, args []string) error
 
-const deviceHelp = `Manage the devices that can decrypt your private (end-to-end encrypted)
+const deviceHelp = `Manage your linked devices, which can decrypt your end-to-end encrypted
 conversations. Without a subcommand, list them.
 
-Your first device is approved automatically. Each additional device must be
-approved by an existing device or with a recovery code, and can then read
-everything that you can read. The encryption has not been independently
-reviewed.
+Your first device is linked automatically. To link another device, approve it on
+a linked device or enter a recovery code. It can then read everything that you
+can read. The encryption has not been independently audited.
 
 This machine stores its keys in ~/.config/chatnode/devices, separately for each
 user and server address. Set CHATNODE_DEVICE_DIR to store them elsewhere and to
@@ -55,27 +54,27 @@ func (a *app) deviceCommand() *cobra.Command {
 		clientFlags(cmd)
 		return cmd
 	}
-	cmd := sub("device", "Manage your devices for end-to-end encryption", cobra.NoArgs, (*devices).list)
+	cmd := sub("device", "Manage your linked devices for end-to-end encryption", cobra.NoArgs, (*devices).list)
 	cmd.Long = deviceHelp
 	cmd.Example = `  chatnode device           # list your devices
   chatnode device join      # on the new device: shows a code
-  chatnode device approve   # on an approved device: prompts for that code`
+  chatnode device approve   # on a linked device: prompts for that code`
 	remove := sub("remove [ID…]", "Remove other devices or recovery codes", cobra.ArbitraryArgs, (*devices).remove)
 	remove.Long = `Remove devices or recovery codes, so that they cannot decrypt new messages.
 "chatnode device list" shows the IDs. Without an ID, finish a removal that was
 interrupted.`
 	remove.Example += " 5d41402a"
-	recoverDevice := sub("recover", "Approve this device with a recovery code", cobra.NoArgs, (*devices).recover)
+	recoverDevice := sub("recover", "Link this device with a recovery code", cobra.NoArgs, (*devices).recover)
 	recoverDevice.Example += "\n  chatnode device recover < recovery-code.txt"
-	fingerprint := sub("fingerprint [USER]", "Print your key fingerprint, or another user's to verify it", cobra.MaximumNArgs(1), (*devices).code, "code")
-	fingerprint.Example += "\n  chatnode device fingerprint bob"
+	safetyNumber := sub("safety-number [USER]", "Print your safety number, or another user's to verify it", cobra.MaximumNArgs(1), (*devices).code, "code")
+	safetyNumber.Example += "\n  chatnode device safety-number bob"
 	cmd.AddCommand(
-		remove, recoverDevice, fingerprint,
+		remove, recoverDevice, safetyNumber,
 		sub("list", "List your devices and recovery codes", cobra.NoArgs, (*devices).list),
-		sub("join", "Request approval for this device from another device", cobra.NoArgs, (*devices).join),
+		sub("join", "Link this device by approving it on another one", cobra.NoArgs, (*devices).join),
 		sub("approve", "Approve a new device by entering the code that it shows", cobra.NoArgs, (*devices).letIn, "let-in", "add"),
 		sub("recovery", "Create a recovery code, which is shown only once", cobra.NoArgs, (*devices).recovery),
-		sub("reset-keys", "Reset your keys after losing all devices and recovery codes", cobra.NoArgs, (*devices).startAnew, "start-anew"),
+		sub("reset-keys", "Reset your encryption keys after losing all devices and recovery codes", cobra.NoArgs, (*devices).startAnew, "start-anew"),
 		sub("dispute-reset", "Warn other users that someone else reset your keys", cobra.NoArgs, (*devices).deny, "deny"),
 		sub("accept-restore", "Confirm that the server was restored from a backup", cobra.NoArgs, (*devices).acceptRestore),
 		sub("forget", "Delete your encryption keys from this machine", cobra.NoArgs, (*devices).forget),
@@ -102,7 +101,7 @@ func deviceTitle(d sealed.Listed) string {
 	if d.Recovery {
 		return "A recovery code"
 	}
-	return tui.Name(cmp.Or(d.Name, "A device"))
+	return tui.Name(cmp.Or(d.Name, "Unnamed device"))
 }
 
 func (d *devices) list(ctx context.Context, _ []string) error {
@@ -114,7 +113,7 @@ func (d *devices) list(ctx context.Context, _ []string) error {
 	for _, l := range st.Devices {
 		name, by := deviceTitle(l), shortID(l.By)
 		if l.ID == st.Own {
-			name += " (this one)"
+			name += " (this device)"
 		}
 		if l.By == l.ID {
 			by = "-"
@@ -131,15 +130,15 @@ func (d *devices) list(ctx context.Context, _ []string) error {
 func (d *devices) join(ctx context.Context, _ []string) error {
 	st, err := d.d.Status(ctx)
 	if err == nil && !st.Ready {
-		fmt.Fprintln(d.Stderr, "On a device that is already approved, run chatnode device approve, or open Settings > Devices > Let in a device in the web client.")
+		fmt.Fprintln(d.Stderr, "On a linked device, run chatnode device approve, or open Settings > Devices > Link a device in the web client.")
 		err = d.d.AskToBeLetIn(ctx, func(code string) {
-			fmt.Fprintf(d.Stdout, "Enter this code on the approved device: %s %s\n", code[:3], code[3:])
+			fmt.Fprintf(d.Stdout, "Enter this code on your other device: %s %s\n", code[:3], code[3:])
 		})
 	}
 	if err != nil {
 		return err
 	}
-	return d.Printf("This device is approved and can read your private conversations.\n")
+	return d.Printf("This device is linked and can read your encrypted conversations.\n")
 }
 
 // ask prints a prompt and reads one line of input. It fails if ctx ends first.
@@ -166,7 +165,7 @@ func (d *devices) confirm(ctx context.Context, warning string) error {
 }
 
 func (d *devices) letIn(ctx context.Context, _ []string) error {
-	fmt.Fprintln(d.Stderr, "Waiting for the new device. On that device, run chatnode device join, or open a private conversation in the web client.")
+	fmt.Fprintln(d.Stderr, "Waiting for the new device. On that device, run chatnode device join, or open an encrypted conversation in the web client.")
 	guest, err := d.d.Await(ctx)
 	if err != nil {
 		return err
@@ -178,13 +177,13 @@ func (d *devices) letIn(ctx context.Context, _ []string) error {
 	}
 	id, err := guest.LetIn(ctx, typed)
 	if errors.Is(err, client.ErrWrongCode) {
-		return errors.New("wrong code: the device was not approved. If the new device claims that it was approved, sign out on it. " +
+		return errors.New("incorrect code: the device was not linked. If the new device says that it was, sign out on it. " +
 			"Otherwise, start again on both devices")
 	}
 	if err != nil {
 		return err
 	}
-	return d.Printf("%s can now read your private conversations. To undo it: chatnode device remove %s\n", name, shortID(id))
+	return d.Printf("%s can now read your encrypted conversations. To undo it: chatnode device remove %s\n", name, shortID(id))
 }
 
 func (d *devices) remove(ctx context.Context, names []string) error {
@@ -229,7 +228,7 @@ func (d *devices) recovery(ctx context.Context, _ []string) error {
 		return err
 	}
 	fmt.Fprintln(d.Stderr, "Store this recovery code somewhere other than this machine. It is shown only once.\n"+
-		"Anyone who has it and can sign in as you can read your private conversations.")
+		"Anyone who has it and can sign in as you can read your encrypted conversations.")
 	return d.Printf("%s\n", code)
 }
 
@@ -248,7 +247,7 @@ func (d *devices) recover(ctx context.Context, _ []string) error {
 	if err != nil {
 		return err
 	}
-	return d.Printf("This device is approved and can read your private conversations.\n")
+	return d.Printf("This device is linked and can read your encrypted conversations.\n")
 }
 
 func (d *devices) startAnew(ctx context.Context, _ []string) error {
@@ -257,10 +256,10 @@ func (d *devices) startAnew(ctx context.Context, _ []string) error {
 		return err
 	}
 	if st.Ready {
-		return errors.New("this device is approved, so a key reset is not needed: remove your lost devices with chatnode device remove")
+		return errors.New("this device is linked, so a key reset is not needed: remove your lost devices with chatnode device remove")
 	}
-	err = d.confirm(ctx, "Reset your keys only if you have lost all your devices and recovery codes. You stay in your private conversations,\n"+
-		"but cannot read them until another member readmits you. Your private notes to yourself will be lost.")
+	err = d.confirm(ctx, "Reset your keys only if you have lost all your devices and recovery codes. You stay in your encrypted conversations,\n"+
+		"but cannot read them until another member approves you. Your encrypted notes to yourself will be lost.")
 	if err == nil {
 		err = d.d.StartAnew(ctx)
 	}
@@ -268,7 +267,7 @@ func (d *devices) startAnew(ctx context.Context, _ []string) error {
 		return err
 	}
 	return d.Printf("Your keys were reset, and this is now your only device.\n"+
-		"Ask a member of each private conversation to readmit you with /letin %s\n", d.c.Welcome().User)
+		"Ask a member of each encrypted conversation to approve you with /approve %s\n", d.c.Welcome().User)
 }
 
 func (d *devices) deny(ctx context.Context, _ []string) error {
@@ -291,7 +290,7 @@ func (d *devices) code(ctx context.Context, args []string) error {
 }
 
 func (d *devices) acceptRestore(ctx context.Context, _ []string) error {
-	err := d.confirm(ctx, "Continue only if the operator has confirmed that the server was restored from a backup.\n"+
+	err := d.confirm(ctx, "Continue only if a server administrator has confirmed that the server was restored from a backup.\n"+
 		"Members and devices that were removed after that backup will regain access.")
 	if err == nil {
 		err = d.d.AcceptRestore()
@@ -307,9 +306,9 @@ func (d *devices) forget(ctx context.Context, _ []string) error {
 	if _, err := os.Stat(dir); err != nil {
 		return errors.New("this machine has no device keys (end-to-end encryption keys) for your account")
 	}
-	warning := "To read private conversations on this machine again, you will need another approved device or a recovery code."
+	warning := "To read encrypted conversations on this machine again, you will need another linked device or a recovery code."
 	if st, err := d.d.Status(ctx); err == nil && st.Ready && !slices.ContainsFunc(st.Devices, func(l sealed.Listed) bool { return l.ID != st.Own }) {
-		warning = "This is your only device, and you have no recovery code. To regain access, you would have to reset your keys and be readmitted by other members."
+		warning = "This is your only device, and you have no recovery code. To regain access, you would have to reset your keys and be approved by other members."
 	}
 	if err := d.confirm(ctx, warning); err != nil {
 		return err

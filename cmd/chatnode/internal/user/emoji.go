@@ -2,7 +2,6 @@ package user
 
 import (
 	"context"
-	"strings"
 
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/emoji"
@@ -19,8 +18,8 @@ func withEmoji(complete func(context.Context, client.Message) client.Message) fu
 
 // commandWithEmoji expands emoji shortcodes in the slash commands that send text.
 func commandWithEmoji(line string) string {
-	switch name, _, _ := strings.Cut(line, " "); name {
-	case "/reply", "/react", "/edit":
+	switch name, _ := cutCommand(line); name {
+	case "/reply", "/thread-reply", "/react", "/edit":
 		return emoji.Expand(line)
 	}
 	return line

@@ -21,43 +21,44 @@ import (
 )
 
 const (
-	notReviewed = "the encryption has not been independently reviewed"
-	saveCode    = "Create a recovery code with chatnode device recovery. Without one, losing all your devices locks you out of these messages."
+	notAudited = "the encryption has not been independently audited"
+	saveCode   = "Create a recovery code with chatnode device recovery. Without one, losing all your devices locks you out of these messages."
 
 	firstDeviceWait = 5 * time.Second
 	toldFile        = "told" // key store file with the time of the latest device reported to the user
 )
 
-func privateFlag(cmd *cobra.Command) {
-	cmd.Flags().Bool("private", false, "use a private (end-to-end encrypted) conversation; "+notReviewed)
+func encryptedFlag(cmd *cobra.Command) {
+	cli.AliasFlags(cmd.Flags(), map[string]string{"private": "encrypted"})
+	cmd.Flags().Bool("encrypted", false, "use an end-to-end encrypted conversation; "+notAudited)
 }
 
-func wantsPrivate(cmd *cobra.Command) bool {
-	on, _ := cmd.Flags().GetBool("private") // false if the command has no such flag
+func wantsEncrypted(cmd *cobra.Command) bool {
+	on, _ := cmd.Flags().GetBool("encrypted") // false if the command has no such flag
 	return on
 }
 
-// namedConv is [convID] for a command that may have --private.
+// namedConv is [convID] for a command that may have --encrypted.
 func namedConv(cmd *cobra.Command, arg string) (chat.ConvID, error) {
-	if !wantsPrivate(cmd) || chat.IsPrivate(arg) {
+	if !wantsEncrypted(cmd) || chat.IsPrivate(arg) {
 		return convID(arg)
 	}
 	if id := chat.PrivateID(arg); chat.IsPrivateGroup(id) {
 		return id, nil
 	}
-	return "", cli.UsageError(fmt.Sprintf("invalid private conversation name %q: use 1 to 61 characters from A-Z a-z 0-9 - _ . : @ +", arg))
+	return "", cli.UsageError(fmt.Sprintf("invalid encrypted conversation name %q: use 1 to 61 characters from A-Z a-z 0-9 - _ . : @ +", arg))
 }
 
-// directWith returns the ID of the direct conversation with a user. The ID refers to the private (end-to-end encrypted)
-// conversation if --private is set or the server allows only private conversations.
+// directWith returns the ID of the direct conversation with a user. The ID refers to the encrypted
+// conversation if --encrypted is set or the server allows only encrypted conversations.
 func directWith(cmd *cobra.Command, c *client.Client, to chat.UserID) chat.ConvID {
-	if me := c.Welcome().User; wantsPrivate(cmd) || hasFeature(c, "private_only") && to != me {
+	if me := c.Welcome().User; wantsEncrypted(cmd) || hasFeature(c, "private_only") && to != me {
 		return chat.PrivateDirectID(me, to)
 	}
 	return chat.DirectID(c.Welcome().User, to)
 }
 
-// createAgreed creates a conversation. If the server requires a particular member in private conversations, it returns
+// createAgreed creates a conversation. If the server requires a particular member in encrypted conversations, it returns
 // an error that asks the user to agree. It never adds that member automatically, because a malicious server could name
 // anyone.
 func createAgreed(ctx context.Context, c *client.Client, n client.Conversation) (client.Created, error) {
@@ -65,16 +66,16 @@ func createAgreed(ctx context.Context, c *client.Client, n client.Conversation) 
 	must := c.Welcome().PrivateMember
 	lacks := must != "" && must != c.Welcome().User && !slices.ContainsFunc(n.Members, func(m chat.Change) bool { return m.User == must })
 	if chat.CodeOf(err) == chat.Forbidden && chat.IsPrivateGroup(n.Conv) && lacks && !errors.Is(err, client.ErrLocked) {
-		return made, fmt.Errorf("this server requires %s to be a member of every private group conversation, which lets that user read it: "+
+		return made, fmt.Errorf("this server requires %s to be a member of every encrypted group conversation, which lets that user read it: "+
 			"to agree, add --member %[1]s", must)
 	}
 	return made, err
 }
 
-// mayCreate reports whether a create-if-missing command should try to create conv. If conv is private, mayCreate first
-// checks whether it exists. An attempt to create an existing, readable private conversation can fail, for example when
-// the server allows no new private conversations. It returns an error if conv is unencrypted and a private conversation
-// has the same name, since the user probably forgot --private.
+// mayCreate reports whether a create-if-missing command should try to create conv. If conv is encrypted, mayCreate first
+// checks whether it exists. An attempt to create an existing, readable encrypted conversation can fail, for example when
+// the server allows no new encrypted conversations. It returns an error if conv is unencrypted and an encrypted conversation
+// has the same name, since the user probably forgot --encrypted.
 func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, error) {
 	twin := chat.PrivateID(string(conv))
 	if !hasFeature(c, "sealed") || !chat.IsPrivate(conv) && !chat.IsPrivateGroup(twin) {
@@ -88,13 +89,13 @@ func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, e
 	}
 	if !chat.IsPrivate(conv) {
 		if info, _ := c.Info(ctx, twin); info.Head > 0 { // Head is set even if this device cannot decrypt the conversation
-			return false, fmt.Errorf("your conversation %s is private: add --private, or create an unencrypted one with the same name with chatnode create %[1]s", conv)
+			return false, fmt.Errorf("your conversation %s is encrypted: add --encrypted, or run chatnode create %[1]s to create an unencrypted one", conv)
 		}
 	}
 	return true, nil
 }
 
-// refuseMistaken prevents sending plaintext when the user probably forgot --private. This check needs a request to the
+// refuseMistaken prevents sending plaintext when the user probably forgot --encrypted. This check needs a request to the
 // server, so it runs only if this machine has end-to-end encryption keys.
 func (a *app) refuseMistaken(cmd *cobra.Command, c *client.Client, conv chat.ConvID) error {
 	if conv == "" || chat.IsPrivate(conv) || !a.ownDir(cmd, c).isDevice() {
@@ -106,7 +107,7 @@ func (a *app) refuseMistaken(cmd *cobra.Command, c *client.Client, conv chat.Con
 	return err
 }
 
-// unlocked returns an error if conv is private and this device is not approved. Otherwise unlocked prints any warnings
+// unlocked returns an error if conv is encrypted and this device is not linked. Otherwise unlocked prints any warnings
 // about the user's devices.
 func (a *app) unlocked(cmd *cobra.Command, c *client.Client, conv chat.ConvID) error {
 	if !chat.IsPrivate(conv) {
@@ -147,7 +148,7 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	for _, d := range st.Devices[own+1:] {
 		if d.TimeMS > toldMS && d.By != st.Own {
 			newestMS = max(newestMS, d.TimeMS)
-			news = append(news, fmt.Sprintf("%s can now read your private conversations. If you did not approve it, run: chatnode device remove %s",
+			news = append(news, fmt.Sprintf("%s can now read your encrypted conversations. If you did not approve it, run: chatnode device remove %s",
 				deviceTitle(d), removalOf(st, d)))
 		}
 	}
@@ -166,7 +167,7 @@ func removalOf(st *client.DeviceStatus, d sealed.Listed) string {
 	return shortID(d.ID)
 }
 
-// privacyNotes returns the security notices to show when a private conversation is opened, or nil for an unencrypted
+// privacyNotes returns the security notices to show when an encrypted conversation is opened, or nil for an unencrypted
 // one.
 func (a *app) privacyNotes(ctx context.Context, cmd *cobra.Command, c *client.Client, conv chat.ConvID) []string {
 	if !chat.IsPrivate(conv) {
@@ -195,19 +196,19 @@ func describePrivacy(p *client.Privacy, archive, me chat.UserID) []string {
 	if slices.ContainsFunc(p.Members, func(m chat.Change) bool { return m.User == archive }) {
 		readers = "Members and " + string(archive)
 	}
-	notes := []string{readers + " can read this conversation. Note that " + notReviewed + "."}
+	notes := []string{"End-to-end encrypted. " + readers + " can read this conversation. Note that " + notAudited + "."}
 	switch {
 	case p.Confirm == me:
-		notes = append(notes, "You have reset your keys, so the earlier messages are lost. Run /letin "+string(me)+" to write here again.")
+		notes = append(notes, "You have reset your keys, so the earlier messages are lost. Run /approve "+string(me)+" to send messages here again.")
 	case p.Confirm != "":
-		notes = append(notes, "Both of you have reset your keys, so the earlier messages are lost. Each of you must run /letin for the other.")
+		notes = append(notes, "Both of you have reset your keys, so the earlier messages are lost. Each of you must run /approve for the other.")
 	case p.Outside:
-		notes = append(notes, "You cannot read new messages here until another member readmits you with /letin "+string(me)+".")
+		notes = append(notes, "You cannot read new messages here until another member approves you with /approve "+string(me)+".")
 	}
 	for _, u := range p.Ghosts {
 		if u != me {
 			notes = append(notes, fmt.Sprintf("The server lists %s as a member, but no member added them, so they cannot read this. "+
-				"Use /remove %[1]s or /letin %[1]s.", u))
+				"Use /remove %[1]s or /approve %[1]s.", u))
 		}
 	}
 	for _, u := range p.Anew {
@@ -217,7 +218,7 @@ func describePrivacy(p *client.Privacy, archive, me chat.UserID) []string {
 			notes = append(notes, fmt.Sprintf("The keys of %s were reset, but one of %[1]s's earlier devices disputes the reset. The account may be compromised.", u))
 		default:
 			notes = append(notes, fmt.Sprintf("%s has reset their keys. Confirm their identity, for example by phone, "+
-				"before you run /letin %[1]s, which lets them read everything here.", u))
+				"before you run /approve %[1]s, which lets them read everything here.", u))
 		}
 	}
 	for _, u := range p.Differs {
@@ -226,7 +227,7 @@ func describePrivacy(p *client.Privacy, archive, me chat.UserID) []string {
 	return notes
 }
 
-// letIn runs the slash command /letin, which readmits a user to a private conversation.
+// letIn runs the slash command /approve, which gives a user access to an encrypted conversation.
 func (c *slashCommands) letIn(ctx context.Context, conv chat.ConvID, users []string) (string, error) {
 	if len(users) != 1 {
 		return "", errMissingUser
@@ -237,7 +238,7 @@ func (c *slashCommands) letIn(ctx context.Context, conv chat.ConvID, users []str
 		return "", err
 	}
 	if !slices.Contains(p.Ghosts, user) && !slices.Contains(p.Anew, user) {
-		return "", fmt.Errorf("%s is not waiting to be readmitted; use /add to add a new member", user)
+		return "", fmt.Errorf("%s is not waiting for approval; use /add to add a new member", user)
 	}
 	_, err = c.c.LetIn(ctx, conv, user)
 	if err != nil {
@@ -246,10 +247,10 @@ func (c *slashCommands) letIn(ctx context.Context, conv chat.ConvID, users []str
 	return string(user) + " can now read this conversation", nil
 }
 
-// privacy runs the slash command /private, which shows who can read a private conversation.
+// privacy runs the slash command /encryption, which shows who can read an encrypted conversation.
 func (c *slashCommands) privacy(ctx context.Context, conv chat.ConvID) (string, error) {
 	if !chat.IsPrivate(conv) {
-		return "This conversation is not end-to-end encrypted, so the server's operator can read it.", nil
+		return "This conversation is not end-to-end encrypted, so server administrators can read it.", nil
 	}
 	p, err := c.c.Privacy(ctx, conv)
 	if err != nil {
@@ -264,7 +265,7 @@ func (c *slashCommands) privacy(ctx context.Context, conv chat.ConvID) (string, 
 }
 
 // becomeFirstDevice registers this machine as the user's first device if the user has no device yet, so that other
-// users can send private messages to this user. Errors are ignored, because the next command that needs keys tries
+// users can send encrypted messages to this user. Errors are ignored, because the next command that needs keys tries
 // again.
 func (a *app) becomeFirstDevice(ctx context.Context, base string, s client.Grant) {
 	ctx, cancel := context.WithTimeout(ctx, firstDeviceWait)

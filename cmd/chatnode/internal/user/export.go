@@ -29,7 +29,7 @@ func (a *app) exportCommand() *cobra.Command {
   chatnode export verify tea.jsonl`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use conversation, user, private, report or verify")
+			return cli.UsageError("missing subcommand: use conversation, user, encrypted, report or verify")
 		},
 	}
 	cmd.AddCommand(
@@ -76,7 +76,7 @@ func (a *app) exportVerifyCommand() *cobra.Command {
 		Short: "Verify an export file offline",
 		Long: `Verify every entry in FILE against the Merkle root of its conversation, and the
 whole file against its checksum. Use - as FILE to read standard input. In an
-export of a private conversation, each message is also checked against its
+export of an encrypted conversation, each message is also checked against its
 author's signature. The command exits with status 1 if the file was modified or
 truncated.
 

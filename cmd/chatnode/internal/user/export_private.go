@@ -26,19 +26,20 @@ type entries = iter.Seq2[chat.Entry, error]
 
 func (a *app) exportPrivateCommand() *cobra.Command {
 	return a.plaintextExport(&cobra.Command{
-		Use:   "private NAME FILE",
-		Short: "Export one of your private conversations in plaintext",
-		Long: `Decrypt all messages that you can read in a private (end-to-end encrypted)
+		Use:     "encrypted NAME FILE",
+		Aliases: []string{"private"},
+		Short:   "Export one of your encrypted conversations in plaintext",
+		Long: `Decrypt all messages that you can read in an end-to-end encrypted
 conversation, and write them to FILE as JSON Lines. Each message includes its
 author's signature. Anyone who obtains the file can read the messages.
 
-NAME is the name of a private group conversation or a conversation ID. Use - as
+NAME is the name of an encrypted group conversation or a conversation ID. Use - as
 FILE to write to standard output.
 
 Attachments are not included. Download them with
-"chatnode files --private NAME --save DIR".`,
-		Example: `  chatnode export private plans plans.jsonl
-  chatnode export private d~~ann~bob bob.jsonl`,
+"chatnode files --encrypted NAME --save DIR".`,
+		Example: `  chatnode export encrypted plans plans.jsonl
+  chatnode export encrypted d~~ann~bob bob.jsonl`,
 		Args: cli.ShowUsage(cobra.ExactArgs(2)),
 	}, func(cmd *cobra.Command, c *client.Client, conv chat.ConvID, _ []string) (entries, error) {
 		return func(yield func(chat.Entry, error) bool) {
@@ -52,7 +53,7 @@ Attachments are not included. Download them with
 func (a *app) exportReportCommand() *cobra.Command {
 	return a.plaintextExport(&cobra.Command{
 		Use:   "report NAME FILE MESSAGE…",
-		Short: "Export selected private messages with proof of authorship",
+		Short: "Export selected encrypted messages with proof of authorship",
 		Long: `Write the messages with the given numbers to FILE in plaintext, each with its
 latest edit, so that you can report them to a moderator. The command does not
 send the file to anyone.
@@ -65,7 +66,7 @@ because a deleted message can no longer be reported.`,
 	}, reported)
 }
 
-// plaintextExport sets up a command that exports entries of a private conversation in plaintext. The function `choose`
+// plaintextExport sets up a command that exports entries of an encrypted conversation in plaintext. The function `choose`
 // selects the entries.
 func (a *app) plaintextExport(cmd *cobra.Command, choose func(*cobra.Command, *client.Client, chat.ConvID, []string) (entries, error)) *cobra.Command {
 	asJSON := cmd.Flags().Bool("json", false, "print the export summary as JSON")

@@ -61,7 +61,7 @@ an interrupted download.`,
 	fs.StringVar(&l.to, "to", "", toUsage)
 	fs.StringVar(&l.dir, "save", "", "download the files into this directory")
 	fs.BoolVar(&l.asJSON, "json", false, "print one JSON object for each file")
-	privateFlag(l.cmd)
+	encryptedFlag(l.cmd)
 	clientFlags(l.cmd)
 	return l.cmd
 }

@@ -32,7 +32,7 @@ func (a *app) runFullScreen(cmd *cobra.Command) error {
 	return tui.Run(cmd.Context(), tui.Options{
 		Client: c, Input: a.Stdin, Output: cli.Raw(a.Stdout), Environ: a.Environ,
 		Opened: does.remember, Mention: withEmoji(does.typed),
-		Progress: does.meter.String, Rewinds: rewinds, Private: wantsPrivate(cmd) || hasFeature(c, "private_only"),
+		Progress: does.meter.String, Rewinds: rewinds, Private: wantsEncrypted(cmd) || hasFeature(c, "private_only"),
 		Notes: func(ctx context.Context, conv chat.ConvID) string {
 			return strings.Join(a.privacyNotes(ctx, cmd, c, conv), "\n")
 		},

@@ -20,7 +20,7 @@ import (
 )
 
 // deviceDir is a [client.KeyStore] that keeps a user's device keys in a local directory. The directory's path is set
-// after the server has identified the user. The directory is not accessed until a private conversation needs it.
+// after the server has identified the user. The directory is not accessed until an encrypted conversation needs it.
 type deviceDir struct {
 	path    string
 	refusal error // if set, every operation fails with this error
@@ -112,7 +112,7 @@ func (a *app) asDevice(cfg *client.Config, base string, signedIn chat.UserID) (w
 	return func(user chat.UserID) {
 		dir.path = a.devicePath(base, user)
 		if signedIn != "" && user != signedIn {
-			dir.refusal = tui.Advice(fmt.Sprintf("you signed in as %s, but the server identifies you as %q: report this to the server's operator", signedIn, user))
+			dir.refusal = tui.Advice(fmt.Sprintf("you signed in as %s, but the server identifies you as %q: report this to a server administrator", signedIn, user))
 		}
 	}
 }

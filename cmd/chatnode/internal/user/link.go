@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 )
 
-// joinCode extracts the CONVERSATION/CODE value from an invitation link. It returns any other input unchanged.
+// joinCode extracts the CONVERSATION/CODE value from an invite link. It returns any other input unchanged.
 func joinCode(given string) string {
 	if _, value, ok := strings.Cut(given, "#"+cli.LinkJoin+"="); ok {
 		if value, err := url.PathUnescape(value); err == nil {
@@ -41,7 +41,7 @@ func (a *app) invitationFields(cmd *cobra.Command, invitation string) (map[strin
 	case joinCode(invitation) != invitation:
 		return map[string]string{"join": joinCode(invitation)}, nil
 	case base != "":
-		return nil, cli.UsageError("--invitation is not an invitation link: copy the whole link, including the part after #, and put it in quotes")
+		return nil, cli.UsageError("--invitation is not an invite link: copy the whole link, including the part after #, and put it in quotes")
 	}
 	return map[string]string{"invitation": invitation}, nil
 }

@@ -162,5 +162,5 @@ func (c *slashCommands) whois(ctx context.Context, users []string) (string, erro
 	for _, one := range shared {
 		titles = append(titles, cmp.Or(tui.Name(one.Title), string(one.Conv)))
 	}
-	return joinLines(append(lines, "you share: "+cmp.Or(strings.Join(titles, ", "), "nothing"))), nil
+	return joinLines(append(lines, "groups in common: "+cmp.Or(strings.Join(titles, ", "), "none"))), nil
 }

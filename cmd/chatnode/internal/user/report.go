@@ -38,7 +38,7 @@ For an end-to-end encrypted conversation, use "chatnode export report" instead.`
 func (a *app) eraseAllCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "erase-all CONVERSATION USER",
-		Short: "Delete all messages of one user in a conversation",
+		Short: "Delete all messages from one user in a conversation",
 		Long: `Permanently delete all messages and reactions that USER has written in a
 conversation so far. The server deletes them in the background. You must be an
 admin of the conversation, or use a token with the application role.`,
@@ -48,7 +48,7 @@ admin of the conversation, or use a token with the application role.`,
 	yes := cmd.Flags().Bool("yes", false, "confirm the deletion")
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		if !*yes {
-			return cli.UsageError(fmt.Sprintf("this would permanently delete all messages of %q in the conversation: add --yes to confirm", args[0]))
+			return cli.UsageError(fmt.Sprintf("this would permanently delete all messages from %q in the conversation: add --yes to confirm", args[0]))
 		}
 		_, err := c.EraseAll(ctx, conv, chat.UserID(args[0]))
 		return err

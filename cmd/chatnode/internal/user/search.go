@@ -131,7 +131,7 @@ func (p *hitPrinter) all(cmd *cobra.Command, c *client.Client, q client.SearchQu
 		}
 	}
 	if found == 0 && !p.json {
-		fmt.Fprintln(cmd.ErrOrStderr(), "chatnode: nothing found")
+		fmt.Fprintln(cmd.ErrOrStderr(), "chatnode: no results")
 	}
 	if partial {
 		fmt.Fprintln(cmd.ErrOrStderr(), "chatnode: part of the cluster is unavailable, so the results may be incomplete; try again")
@@ -181,7 +181,7 @@ func (c *slashCommands) search(ctx context.Context, conv chat.ConvID, text strin
 		return "", err
 	}
 	if len(f.Hits) == 0 {
-		return "nothing found", nil
+		return "no results", nil
 	}
 	lines := make([]string, len(f.Hits))
 	for i := range f.Hits {

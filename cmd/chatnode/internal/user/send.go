@@ -39,7 +39,7 @@ read standard input. Images get a thumbnail, and location metadata is removed
 from JPEG photos. Run the same command again to resume an interrupted upload.`,
 		Example: `  chatnode send tea "Is there tea?" --create --member bob
   chatnode send --to bob "A direct message"
-  chatnode send --private --to bob "An end-to-end encrypted message"
+  chatnode send --encrypted --to bob "An end-to-end encrypted message"
   chatnode send tea "The new pot" --file pot.jpg --file manual.pdf
   make 2>&1 | chatnode send builds
   ./answer.sh | chatnode send help --stream
@@ -93,7 +93,7 @@ from JPEG photos. Run the same command again to resume an interrupted upload.`,
 	fs.StringArrayVar(&files.paths, "file", nil, "file to attach (repeatable, up to 10 files)")
 	fs.BoolVar(&files.shrink, "shrink", false, "scale attached JPEG photos down to 2,048 pixels, but not below 1,080 on the shorter side")
 	fs.BoolVar(&files.keepLocation, "keep-location", false, "keep the GPS location in attached photos and videos (photos scaled by --shrink always lose it)")
-	privateFlag(cmd)
+	encryptedFlag(cmd)
 	clientFlags(cmd)
 	return cmd
 }

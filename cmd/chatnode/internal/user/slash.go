@@ -1,6 +1,7 @@
 package user
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,9 +37,25 @@ func joinLines(lines []string) string {
 	return strings.Join(lines, "\n")
 }
 
+// slashAliases maps the names that earlier releases used for slash commands to the current names.
+var slashAliases = map[string]string{
+	"/answer":  "/thread-reply",
+	"/answers": "/replies",
+	"/keep":    "/save-message",
+	"/letin":   "/approve",
+	"/private": "/encryption",
+	"/save":    "/download",
+}
+
+// cutCommand splits a line into the current name of its slash command and the arguments.
+func cutCommand(line string) (name, rest string) {
+	name, rest, _ = strings.Cut(line, " ")
+	return cmp.Or(slashAliases[name], name), rest
+}
+
 // do runs a slash command and returns its output.
 func (c *slashCommands) do(ctx context.Context, conv chat.ConvID, line string) (string, error) {
-	name, rest, _ := strings.Cut(line, " ")
+	name, rest := cutCommand(line)
 	users := strings.Fields(rest)
 	switch name {
 	case "/help":
@@ -65,7 +82,7 @@ func (c *slashCommands) do(ctx context.Context, conv chat.ConvID, line string) (
 			return "", c.attach(ctx, conv, rest)
 		}
 		return c.attachFile(ctx, conv, rest)
-	case "/save":
+	case "/download":
 		return c.save(ctx, conv, strings.TrimSpace(rest))
 	case "/open":
 		return c.openFiles(ctx, conv, strings.TrimSpace(rest))
@@ -77,19 +94,19 @@ func (c *slashCommands) do(ctx context.Context, conv chat.ConvID, line string) (
 		return c.thread(ctx, conv, rest)
 	case "/follow", "/unfollow":
 		return c.follow(ctx, conv, rest, name == "/follow")
-	case "/answers":
+	case "/replies":
 		return c.list(ctx, client.Query{Conv: conv, Answers: true})
 	case "/notify":
 		return c.notify(ctx, conv, strings.TrimSpace(rest))
-	case "/reply", "/answer", "/react", "/edit", "/delete", "/pin", "/unpin":
+	case "/reply", "/thread-reply", "/react", "/edit", "/delete", "/pin", "/unpin":
 		return "", c.act(ctx, conv, name, rest)
-	case "/forward", "/keep", "/reactions", "/nopreview":
+	case "/forward", "/save-message", "/reactions", "/nopreview":
 		return c.share(ctx, conv, name, rest)
 	case "/search":
 		return c.search(ctx, conv, strings.TrimSpace(rest))
-	case "/private":
+	case "/encryption":
 		return c.privacy(ctx, conv)
-	case "/letin":
+	case "/approve":
 		return c.letIn(ctx, conv, users)
 	case "/verify":
 		return c.verify(ctx, conv)

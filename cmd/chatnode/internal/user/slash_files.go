@@ -17,8 +17,8 @@ import (
 
 // movesFiles reports whether line is a slash command that transfers a file. Such commands run without a timeout.
 func movesFiles(line string) bool {
-	name, _, _ := strings.Cut(line, " ")
-	return name == "/attach" || name == "/save"
+	name, _ := cutCommand(line)
+	return name == "/attach" || name == "/download"
 }
 
 // attachFile runs /attach PATH TEXT.
@@ -82,7 +82,7 @@ func (c *slashCommands) namedFiles(ctx context.Context, conv chat.ConvID, line s
 	return files, strings.TrimSpace(rest), err
 }
 
-// save runs /save [NUMBER] [DIRECTORY].
+// save runs /download [NUMBER] [DIRECTORY].
 func (c *slashCommands) save(ctx context.Context, conv chat.ConvID, line string) (string, error) {
 	files, rest, err := c.namedFiles(ctx, conv, line)
 	if err != nil {
@@ -90,7 +90,7 @@ func (c *slashCommands) save(ctx context.Context, conv chat.ConvID, line string)
 	}
 	dir, more := c.app.cutPath(rest)
 	if more != "" {
-		return "", errors.New(`put a directory name that contains spaces in quotes, as in /save 17 "My files"`)
+		return "", errors.New(`put a directory name that contains spaces in quotes, as in /download 17 "My files"`)
 	}
 	var said []string
 	for i := range files {

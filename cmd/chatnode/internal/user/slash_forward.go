@@ -27,10 +27,10 @@ func (c *slashCommands) typed(ctx context.Context, m client.Message) client.Mess
 	return c.mention.fill(ctx, m)
 }
 
-// share runs the slash command /forward, /keep, /reactions or /nopreview.
+// share runs the slash command /forward, /save-message, /reactions or /nopreview.
 func (c *slashCommands) share(ctx context.Context, conv chat.ConvID, name, rest string) (string, error) {
 	if !slices.Contains(c.c.Welcome().Features, "forward") {
-		return "", errors.New(name + " is not supported by this cluster: the operator must upgrade it and finalize the upgrade")
+		return "", errors.New(name + " is not supported by this cluster: an administrator must upgrade it and finalize the upgrade")
 	}
 	seq, text, err := c.message(ctx, conv, rest, name == "/nopreview")
 	if err != nil {
@@ -42,7 +42,7 @@ func (c *slashCommands) share(ctx context.Context, conv chat.ConvID, name, rest 
 		return c.forward(ctx, from, words)
 	case len(words) > 0:
 		return "", errors.New(name + " accepts only a message number, such as #17; without a number, it uses the latest message")
-	case name == "/keep":
+	case name == "/save-message":
 		return c.forward(ctx, from, []string{"@" + string(c.c.Welcome().User)})
 	case name == "/nopreview":
 		_, err = c.c.DropPreview(ctx, conv, seq)
@@ -68,7 +68,7 @@ func (c *slashCommands) forward(ctx context.Context, from wire.Source, to []stri
 		if _, err := c.c.Send(ctx, m); err != nil {
 			failed = append(failed, fmt.Errorf("%s: %w", name, err))
 		} else if m.To == c.c.Welcome().User {
-			done = append(done, fmt.Sprintf("#%d was copied to your saved messages", from.Seq))
+			done = append(done, fmt.Sprintf("#%d was added to Saved messages", from.Seq))
 		} else {
 			done = append(done, fmt.Sprintf("#%d was forwarded to %s", from.Seq, name))
 		}

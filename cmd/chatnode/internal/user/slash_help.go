@@ -40,23 +40,23 @@ var slashTopics = []struct{ name, text string }{
   /pins           list pinned messages
   /forward TO…    forward a message to up to
                   five conversations or @users
-  /keep           copy to your saved messages
+  /save-message   add to Saved messages
   //TEXT          send text that starts with /`},
 	{"threads", `Threads and notifications:
-  /answer TEXT    reply in the thread only
-  /thread         show a message's thread
-  /follow         get notified of new replies
-  /unfollow       stop following a thread
-  /answers        list unread replies in the
-                  threads that you follow
-  /mentions       list mentions of you in all
-                  conversations
-  /notify LEVEL   set notifications to all,
-                  mentions, none or default
-  /notify 1h      mute for this duration`},
+  /thread-reply TEXT  reply in the thread only
+  /thread             show a message's thread
+  /follow             follow a thread
+  /unfollow           unfollow a thread
+  /replies            list unread replies in
+                      threads that you follow
+  /mentions           list mentions of you in
+                      all conversations
+  /notify LEVEL       set notifications to all,
+                      mentions, none or default
+  /notify 1h          mute for this duration`},
 	{"files", `Files:
   /attach FILE [TEXT]  send a file or a URL
-  /save [DIR]          download the latest file
+  /download [DIR]      download the latest file
   /open                open the latest file in
                        a browser`},
 	{"people", `People:
@@ -66,19 +66,19 @@ var slashTopics = []struct{ name, text string }{
   /people WORDS   search all users by name, ID
                   or email address
   /whois USER     show a user's profile and
-                  your shared conversations
+                  groups in common
   /add USER…      add members
   /remove USER…   remove members`},
 	{"search", `Search:
   /search WORDS   search all conversations; in
-                  a private conversation,
+                  an encrypted conversation,
                   search only that one, locally
   Filters: "a phrase", from:USER, before:DATE,
   after:DATE`},
 	{"encryption", `Encryption and integrity:
-  /private        show who can read this
+  /encryption     show who can read this
                   conversation
-  /letin USER     give access to a user who
+  /approve USER   give access to a user who
                   reset their keys, or whom no
                   member added
   /verify         check that the history has

@@ -30,12 +30,12 @@ func (c *slashCommands) act(ctx context.Context, conv chat.ConvID, name, rest st
 		return err
 	}
 	word := strings.TrimSpace(text) // text itself is not trimmed, to preserve its indentation
-	if word == "" && (name == "/reply" || name == "/answer" || name == "/edit") {
+	if word == "" && (name == "/reply" || name == "/thread-reply" || name == "/edit") {
 		return errors.New("missing text: use " + name + " TEXT")
 	}
 	switch name {
-	case "/reply", "/answer":
-		err = c.send(ctx, client.Message{Conv: conv, Text: text, ThreadOnly: name == "/answer", Target: seq})
+	case "/reply", "/thread-reply":
+		err = c.send(ctx, client.Message{Conv: conv, Text: text, ThreadOnly: name == "/thread-reply", Target: seq})
 	case "/react":
 		_, err = c.c.React(ctx, conv, seq, word)
 	case "/edit":

@@ -57,7 +57,7 @@ func (a *app) tailCommand() *cobra.Command {
 	fs.IntVarP(&count, "lines", "n", 10, "number of recent entries to print")
 	fs.BoolVarP(&follow, "follow", "f", false, "keep running and print new entries as they arrive")
 	fs.BoolVar(&asJSON, "json", false, "print one JSON object per entry")
-	privateFlag(cmd)
+	encryptedFlag(cmd)
 	clientFlags(cmd)
 	return cmd
 }

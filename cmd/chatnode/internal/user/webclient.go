@@ -33,8 +33,8 @@ func (a *app) webClientCommand() *cobra.Command {
 		Short:   "Serve the web client locally for a remote server",
 		Long: `Serve the web client from this binary on 127.0.0.1, and forward only its API
 requests to the server at ADDRESS. Use this command if you do not trust the
-server's operator, who could modify the hosted web client to eavesdrop on your
-private conversations.
+server's administrators, who could modify the hosted web client to eavesdrop on
+your encrypted conversations.
 
 Sign in with your username and password. Press Ctrl-C to stop.
 
