@@ -1,11 +1,10 @@
 // What can be done with a message, in its menu and by single keys.
 import { html } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
-import { t } from "../i18n/translate.js";
+import { isolated, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { exactTime, listOf } from "../lib/format.js";
 import { mayBan } from "../moderation/rules.js";
-import { isolated } from "../people/names.js";
 import { showProfile } from "../people/profile-cards.js";
 import { addressOf } from "../shell/links.js";
 import { IconButton } from "../ui/icon-button.js";

@@ -1,7 +1,6 @@
 // Display names are chosen freely, in any script. These functions keep them from misleading the reader.
 import { isolated, t } from "../i18n/translate.js";
 
-export { isolated };
 export { fold as folded } from "../../sdk/searchtext.js";
 
 /** Removes what could break the line or reorder the text around a name or title: control and bidirectional formatting characters. */
