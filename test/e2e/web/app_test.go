@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -26,6 +27,7 @@ type gateway struct {
 	*httptest.Server
 	version        string // of the node's page
 	down, upgraded atomic.Bool
+	catalogs       sync.Map // the keys are the names of the catalogs that were requested
 }
 
 const nextVersion = "0123456789ab"
@@ -58,6 +60,9 @@ func newGateway(t *testing.T, c *clustertest.Cluster) *gateway {
 	g.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if g.down.Load() {
 			panic(http.ErrAbortHandler)
+		}
+		if _, name, ok := strings.Cut(r.URL.Path, "/locales/"); ok {
+			g.catalogs.Store(name, true)
 		}
 		proxy.ServeHTTP(w, r)
 	}))
@@ -124,7 +129,7 @@ func TestApp(t *testing.T) {
 
 	// A profile for one visit gets no offer from the browser.
 	run[any](ann, `dispatchEvent(Object.assign(new Event("beforeinstallprompt"), { prompt: () => (document.body.dataset.asked = "") }))`)
-	call[string](ann, "says", ".install", "as an app")
+	call[string](ann, "says", ".install", "Install chatnode")
 	accessible(ann)
 	ann.shot("install")
 	call[bool](ann, "press", ".install .btn", "Install")

@@ -62,11 +62,11 @@ func (s *subscriber) rowMenu(conv string, entries ...string) {
 // choices: the rule for groups, a group's own choice and a mute decide what a tab in the background shows, and what its title counts.
 func choices(ann *subscriber, say func(client.Message) chat.Seq) {
 	ann.permit(browser.PermissionSettingGranted)
-	call[bool](ann.person, "press", `[aria-label="In groups"] button`, "Mentions")
-	call[string](ann.person, "says", `[aria-label="In groups"] [aria-pressed=true]`, "Mentions")
+	call[bool](ann.person, "press", `[aria-label="Group notifications"] button`, "Mentions")
+	call[string](ann.person, "says", `[aria-label="Group notifications"] [aria-pressed=true]`, "Mentions")
 	accessible(ann.person)
 	ann.shot("notify-settings")
-	call[string](ann.person, "says", "label.rowb", "While the page is open") // so the code that notifies is running
+	call[string](ann.person, "says", "label.rowb", "Desktop notifications") // so the code that notifies is running
 	ann.holds(`Notification.permission === "granted"`)
 	ann.holds(`navigator.serviceWorker.getRegistration().then((worker) => worker?.active)`)
 	run[any](ann.person, `history.pushState(null, "", "/"), dispatchEvent(new PopStateEvent("popstate")), document.hasFocus = () => false, true`)
@@ -81,7 +81,7 @@ func choices(ann *subscriber, say func(client.Message) chat.Seq) {
 	ann.sees("tea: bob: @here quick")
 
 	ann.rowMenu("tea", "Notifications…")
-	call[string](ann.person, "says", ".menu [aria-checked=true]", "Only mentions and answers")
+	call[string](ann.person, "says", ".menu [aria-checked=true]", "Mentions and replies")
 	accessible(ann.person)
 	ann.shot("notify-row")
 	call[bool](ann.person, "press", ".menu button", "All messages")
@@ -102,8 +102,8 @@ func choices(ann *subscriber, say func(client.Message) chat.Seq) {
 	}
 	call[bool](ann.person, "press", ".side .rowb", "Notifications")
 	ann.shot("notify-details")
-	call[bool](ann.person, "press", ".menu button", "As in the settings")
-	call[string](ann.person, "says", ".side .rowb", "Only mentions and answers")
+	call[bool](ann.person, "press", ".menu button", "Use default")
+	call[string](ann.person, "says", ".side .rowb", "Mentions and replies")
 }
 
 // everyone: the box offers @all where ann may use it, and says what it will do.
@@ -134,14 +134,14 @@ func (s *subscriber) seqOf(text string) chat.Seq {
 	return run[chat.Seq](s.person, fmt.Sprintf(`person.until(() => Number(person.find(".msg[data-seq]", %q)?.dataset.seq))`, text))
 }
 
-const threadBadge = `.conv [aria-label="New answers in a thread"]`
+const threadBadge = `.conv [aria-label="New replies in a thread"]`
 
 func answersStay(ann *subscriber, say func(client.Message) chat.Seq) {
 	root := ann.seqOf("who has a kettle?")
 	first := say(client.Message{Text: "An electric one", Target: root, ThreadOnly: true})
 	call[string](ann.person, "says", ".replies", "1 reply")
 	call[string](ann.person, "says", threadBadge, "")
-	call[string](ann.person, "says", ".jumpup", "New answers")
+	call[string](ann.person, "says", ".jumpup", "New replies")
 	ann.holds(`!person.find(".talk .msg, .conv", "An electric one")`)
 	ann.titled("(1) ")
 
