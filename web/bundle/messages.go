@@ -14,9 +14,9 @@ import (
 	"github.com/chatnode/chatnode/web/locales"
 )
 
-// translateCall matches a call of t or rich from i18n/translate.js, and its first argument if that is a string literal. It also
-// matches line comments, so that examples in them are skipped.
-var translateCall = regexp.MustCompile(`(?m)^\s*//.*|(?:^|[^\w.$]|\.\.\.)(?:t|rich)\(\s*("[^"]*")?`)
+// translateCall matches a call of t or rich from i18n/translate.js. If its first argument is a string literal, it also captures that
+// literal and the delimiter after it. It matches line comments too, so that examples in them are skipped.
+var translateCall = regexp.MustCompile(`(?m)^\s*//.*|(?:^|[^\w.$]|\.\.\.)(?:t|rich)\(\s*(?:("[^"]*")(\s*[,)]))?`)
 
 // serverPrefixes are the prefixes of the messages that Go code uses. Scripts may use them too.
 var serverPrefixes = []string{"language.", "push."}
@@ -51,7 +51,8 @@ func (t *translator) inline(entry, source string) (string, error) {
 		if strings.HasPrefix(strings.TrimSpace(call), "//") {
 			return call
 		}
-		argument := translateCall.FindStringSubmatch(call)[1]
+		match := translateCall.FindStringSubmatch(call)
+		argument, delimiter := match[1], match[2]
 		id := strings.Trim(argument, `"`)
 		english, known := t.inlined[id]
 		switch {
@@ -62,7 +63,7 @@ func (t *translator) inline(entry, source string) (string, error) {
 		}
 		t.used[entry][id] = true
 		literal, _ := json.Marshal(english) // cannot fail for a string
-		return strings.TrimSuffix(call, argument) + string(literal)
+		return strings.TrimSuffix(call, argument+delimiter) + string(literal) + delimiter
 	})
 	tags := slices.Sorted(maps.Keys(t.catalogs))
 	names := make([]string, len(tags))
