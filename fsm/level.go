@@ -77,7 +77,7 @@ const levelRetry = time.Second
 
 func (l Level) tooLow(need Level) error {
 	return &chat.Error{
-		Op: "propose", Code: chat.Busy, RetryAfter: levelRetry,
+		Op: "propose", Code: chat.Busy, Reason: chat.ReasonUpgradeRequired, RetryAfter: levelRetry,
 		Msg: fmt.Sprintf("this operation requires feature level %d, but the cluster is at level %d; run \"chatnode upgrade\" for the next step", need, l),
 	}
 }

@@ -13,7 +13,7 @@ type Result struct {
 	Code chat.Code
 	Msg  string // what to do, for a person; "" when the code says it all
 	Ack  chat.Ack
-	Data []byte // what a meta command answers besides; nil for conversations
+	Data []byte // the command's additional output, or the details of a rejection (see [Result.Reason])
 
 	// Masked marks a refusal that would tell a stranger of something that is there.
 	// [Result.Err] and [Result.Append] tell not_found instead.
@@ -34,7 +34,7 @@ func (r *Result) Refused() bool { return r.Code != chat.OK }
 
 // RefuseFor refuses what comes too soon, and says how long to wait.
 func RefuseFor(waitMS int64, msg string) Result {
-	return Result{Code: chat.RateLimited, Msg: msg, Data: binary.AppendUvarint(nil, uint64(waitMS))}
+	return Refuse(chat.RateLimited, msg).withDetails(rejectionDetails{waitMS: waitMS})
 }
 
 // Err is the result as an error of an operation: nil when it was accepted.
@@ -45,11 +45,8 @@ func (r Result) Err(op string) error {
 	if r.Masked {
 		return chat.E(op, chat.NotFound, "", nil)
 	}
-	e := chat.E(op, r.Code, r.Msg, nil)
-	if ms, n := binary.Uvarint(r.Data); n > 0 && r.Code == chat.RateLimited {
-		e.RetryAfter = time.Duration(ms) * time.Millisecond
-	}
-	return e
+	d := r.details()
+	return &chat.Error{Op: op, Code: r.Code, Msg: r.Msg, RetryAfter: time.Duration(d.waitMS) * time.Millisecond, Reason: d.reason, Args: d.args}
 }
 
 const (

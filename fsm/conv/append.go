@@ -107,13 +107,13 @@ func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result,
 	case role == chat.NoRole:
 		return m.rejectNonMember(h, user)
 	case role < chat.Writer:
-		return fsm.Refuse(chat.Forbidden, "you have read-only access to this conversation"), nil
+		return fsm.Refuse(chat.Forbidden, "you have read-only access to this conversation").WithReason(chat.ReasonReadOnly), nil
 	case h.Moderated: // never true for a direct conversation
 		return m.checkRestriction(h, user, role)
 	}
 	blocked, err := m.blocked(h, user)
 	if blocked {
-		res = fsm.Refuse(chat.Forbidden, "this user does not accept messages from you")
+		res = fsm.Refuse(chat.Forbidden, "this user does not accept messages from you").WithReason(chat.ReasonBlocked)
 	}
 	return res, err
 }
@@ -125,7 +125,7 @@ func (m *Machine) slowed(h *hot, sender []byte) (res fsm.Result, err error) {
 		return res, err
 	}
 	if wait := k.Wrote + h.SlowMode().Milliseconds() - m.now(h); wait > 0 {
-		return fsm.RefuseFor(wait, "slow mode: you can send one message every "+h.SlowMode().String()), nil
+		return fsm.RefuseFor(wait, "slow mode: you can send one message every "+h.SlowMode().String()).WithReason(chat.ReasonSlowMode), nil
 	}
 	return res, nil
 }
@@ -232,13 +232,14 @@ func checkMessage(v *AppendView) fsm.Result {
 	case len(v.Text) == 0 && len(v.Attachments) == 0:
 		return fsm.Refuse(chat.Invalid, "the message is empty")
 	case len(v.Text) > chat.TextBytesMax:
-		return fsm.Refuse(chat.TooLarge, "the message is too long: the limit is 400 KB")
+		return fsm.Refuse(chat.TooLarge, "the message is too long: the limit is 400 KB").WithReason(chat.ReasonMessageTooLong)
 	case !utf8.Valid(v.Text):
 		return fsm.Refuse(chat.InvalidUTF8, "")
 	case len(v.Mentions) > chat.MentionsMax:
-		return fsm.Refuse(chat.TooLarge, "a message can mention at most 50 users")
+		return fsm.Refuse(chat.TooLarge, "a message can mention at most 50 users").
+			WithReason(chat.ReasonTooManyMentions).WithArgs(chat.Args{Limit: chat.MentionsMax})
 	case len(v.Text) > chat.TextRunesMax && !chat.IsPrivate(v.Conv) && utf8.RuneCount(v.Text) > chat.TextRunesMax:
-		return fsm.Refuse(chat.TooLarge, "the message is too long: the limit is 99,999 characters")
+		return fsm.Refuse(chat.TooLarge, "the message is too long: the limit is 99,999 characters").WithReason(chat.ReasonMessageTooLong)
 	}
 	if res := checkCall(v); res.Refused() {
 		return res
@@ -251,7 +252,8 @@ func checkMessage(v *AppendView) fsm.Result {
 
 func checkAttachments(v *AppendView) fsm.Result {
 	if len(v.Attachments) > chat.AttachmentsMax {
-		return fsm.Refuse(chat.TooLarge, "a message can have at most 10 attachments")
+		return fsm.Refuse(chat.TooLarge, "a message can have at most 10 attachments").
+			WithReason(chat.ReasonTooManyAttachments).WithArgs(chat.Args{Limit: chat.AttachmentsMax})
 	}
 	for i := range v.Attachments {
 		if code, msg := v.Attachments[i].Check(); code != chat.OK {

@@ -123,7 +123,8 @@ func (m *Machine) setDefault(c *SetDefault) (fsm.Result, error) {
 		return fsm.Result{}, err
 	}
 	if listing.Conv == "" || listing.Conv != c.Conv {
-		return fsm.Refuse(chat.NotFound, "the channel directory has no channel with this ID: a channel must be public and listed to be a default channel"), nil
+		return fsm.Refuse(chat.NotFound, "the channel directory has no channel with this ID: a channel must be public and listed to be a default channel").
+			WithReason(chat.ReasonChannelNotPublic), nil
 	}
 	listing.Default = c.Default
 	return fsm.Result{}, cmp.Or(m.put(prefix.ListingKey(), &listing), m.directoryChanged())

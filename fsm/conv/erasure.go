@@ -100,14 +100,14 @@ func (m *Machine) eraseAll(c *EraseAll) (fsm.Result, error) {
 	case !chat.ValidUserID(string(c.User)):
 		return fsm.Refuse(chat.Invalid, "the user ID must be "+chat.UserIDRule), nil
 	case a.role < chat.Admin:
-		return a.refuse(chat.Forbidden, "only admins can delete all messages of a user")
+		return a.keep(fsm.Refuse(chat.Forbidden, "only admins can delete all messages of a user").WithReason(chat.ReasonAdminRequired))
 	}
 	author, err := a.h.role(m.tx.W, []byte(c.User))
 	if err != nil {
 		return res, err
 	}
 	if a.role < chat.Owner && author.role >= a.role && c.User != a.user {
-		return a.refuse(chat.Forbidden, "only an owner can delete all messages of an admin or owner")
+		return a.keep(fsm.Refuse(chat.Forbidden, "only an owner can delete all messages of an admin or owner").WithReason(chat.ReasonOwnerRequired))
 	}
 	if err := m.startErasure(a.h, c.User, a.user); err != nil {
 		return res, err

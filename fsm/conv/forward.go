@@ -13,7 +13,8 @@ import (
 // may be in another Raft group, so the state machine cannot verify the copy. The state machine only prevents edits of the copy
 // and recognizes retries.
 
-var noSource = fsm.Refuse(chat.Invalid, "the message to forward has been deleted, or you do not have access to it")
+var noSource = fsm.Refuse(chat.Invalid, "the message to forward has been deleted, or you do not have access to it").
+	WithReason(chat.ReasonForwardSourceGone)
 
 type origin chat.Origin
 

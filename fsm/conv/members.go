@@ -178,7 +178,8 @@ func (a *action) needsOwner() bool {
 }
 
 func tooManyMembers(most uint32) fsm.Result {
-	return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("this conversation is limited to %d members (members_max, set when it was created)", most))
+	return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("this conversation is limited to %d members (members_max, set when it was created)", most)).
+		WithReason(chat.ReasonConversationFull).WithArgs(chat.Args{Limit: int64(most)})
 }
 
 // mayChange reports whether a member with the role `actor` may change another user's role. An owner may make any change, and

@@ -117,9 +117,10 @@ func (h *hot) mayCall(v *AppendView, role chat.Role) fsm.Result {
 		return fsm.Result{}
 	}
 	if h.Permissions.Everyone != "" {
-		return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in this conversation")
+		return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in this conversation").WithReason(chat.ReasonOnlyAdminsMentionAll)
 	}
-	return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in channels and in groups with more than 50 members")
+	return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in channels and in groups with more than 50 members").
+		WithReason(chat.ReasonOnlyAdminsMentionAll)
 }
 
 // checkCall rejects invalid uses of thread-only, @all and @here. The checks do not depend on the conversation's state.

@@ -75,9 +75,11 @@ func (a *action) applyOptions(o *Options, open bool) fsm.Result {
 	h := a.h
 	switch {
 	case o.Listing == Listed && !open:
-		return fsm.Refuse(chat.Invalid, "only a public channel can be listed: also set open, which lets every user read the channel's whole history")
+		return fsm.Refuse(chat.Invalid, "only a public channel can be listed: also set open, which lets every user read the channel's whole history").
+			WithReason(chat.ReasonChannelNotPublic)
 	case o.ShareHistory && a.role < chat.Owner:
-		return fsm.Refuse(chat.Forbidden, "only an owner can share earlier messages, because their authors expected them to stay hidden")
+		return fsm.Refuse(chat.Forbidden, "only an owner can share earlier messages, because their authors expected them to stay hidden").
+			WithReason(chat.ReasonOwnerRequired)
 	}
 	if o.Policy != 0 && !h.ChangePolicy(h.Seq+1, o.Policy, o.ShareHistory) {
 		return fsm.Refuse(chat.Invalid, fmt.Sprintf("the history of this conversation has been made visible %d times, which is the limit", rows.SharingPeriodsMax))

@@ -170,7 +170,7 @@ func (m *Machine) createWithPermissions(c *CreateWithPermissions) (res fsm.Resul
 func (m *Machine) mayPost(h *hot, user []byte, role chat.Role) (fsm.Result, error) {
 	res, err := m.mayWrite(h, user, role)
 	if err == nil && !res.Refused() && !h.Permissions.MayPost(role) {
-		res = fsm.Refuse(chat.Forbidden, "only admins can post in this conversation")
+		res = fsm.Refuse(chat.Forbidden, "only admins can post in this conversation").WithReason(chat.ReasonOnlyAdminsPost)
 	}
 	return res, err
 }

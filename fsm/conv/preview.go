@@ -113,7 +113,7 @@ func (m *Machine) replacePreview(c *ReplacePreview) (fsm.Result, error) {
 	case msg == nil:
 		return a.keep(noMessage)
 	case msg.Erased != 0:
-		return a.refuse(chat.Invalid, "this message has been deleted")
+		return a.keep(fsm.Refuse(chat.Invalid, "this message has been deleted").WithReason(chat.ReasonMessageDeleted))
 	case msg.sender != a.user:
 		return a.refuse(chat.Forbidden, "only the sender of a message can remove its link preview")
 	}

@@ -38,7 +38,8 @@ func (m *Machine) checkNewID(h *hot, user []byte, id *chat.ClientID) (fsm.Result
 	if list[i].Code == chat.NotFound { // in the words of a conversation that does not exist
 		return notFound, nil
 	}
-	return fsm.Refuse(list[i].Code, "an earlier request with this client ID was rejected: send it again with a new client ID"), nil
+	return fsm.Refuse(list[i].Code, "an earlier request with this client ID was rejected: send it again with a new client ID").
+		WithReason(list[i].Reason).WithArgs(list[i].Args), nil
 }
 
 // mask hides a refusal from a user who never was a member, who could tell by it that the conversation exists (V8).
@@ -72,7 +73,11 @@ func (m *Machine) refuse(h *hot, user []byte, id *chat.ClientID, res fsm.Result)
 	if len(list) == rows.RefusalsMax {
 		list = list[1:]
 	}
-	list = append(list, rows.Refusal{ID: *id, Code: res.Code})
+	stored := rows.Refusal{ID: *id, Code: res.Code}
+	if m.tx.Level >= fsm.Level4 {
+		stored.Reason, stored.Args = res.Reason()
+	}
+	list = append(list, stored)
 	if at := h.place(user); at >= 0 {
 		h.roles[at].clean = false
 	}
@@ -83,7 +88,7 @@ func (m *Machine) refuse(h *hot, user []byte, id *chat.ClientID, res fsm.Result)
 // is there, unless it is open and he reads it anyway.
 func (h *hot) membersOnly() fsm.Result {
 	if h.Open {
-		return fsm.Refuse(chat.Forbidden, "only members can do this: join the conversation first")
+		return fsm.Refuse(chat.Forbidden, "only members can do this: join the conversation first").WithReason(chat.ReasonNotJoined)
 	}
 	return notFound
 }

@@ -183,10 +183,10 @@ func TestVerifyFindsARefusedEntry(t *testing.T) {
 }
 
 // refusalsOf is the row of what of a user was refused.
-func refusalsOf(t *testing.T, s *fsmtest.Store, user string) (key, row []byte) {
+func refusalsOf(t *testing.T, s fsm.Reader, user string) (key, row []byte) {
 	t.Helper()
 	if err := s.Scan(nil, []byte{0xff}, false, func(k, v []byte) (bool, error) {
-		if k[21] == 0x06 && string(k[22:]) == user {
+		if len(k) > 21 && k[21] == 0x06 && string(k[22:]) == user {
 			key, row = bytes.Clone(k), bytes.Clone(v)
 		}
 		return key == nil, nil

@@ -31,7 +31,7 @@ func (c *Reject) Walk(f *fsm.Codec) {
 	fsm.Text(f, 5, &c.Direct)
 }
 
-var rejectedBeforeSend = fsm.Refuse(chat.Forbidden, "the before-send webhook rejected this message")
+var rejectedBeforeSend = fsm.Refuse(chat.Forbidden, "the before-send webhook rejected this message").WithReason(chat.ReasonRejectedByApp)
 
 // reject applies [Reject].
 func (m *Machine) reject(c *Reject) (fsm.Result, error) {

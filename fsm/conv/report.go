@@ -36,8 +36,9 @@ const ServerUser chat.UserID = "chatnode"
 const reportDevice = "report"
 
 var (
-	nothingToReport = fsm.Refuse(chat.NotFound, "the message to report has been deleted, or you do not have access to it")
-	unsafeReports   = fsm.Refuse(chat.Forbidden,
+	nothingToReport = fsm.Refuse(chat.NotFound, "the message to report has been deleted, or you do not have access to it").
+			WithReason(chat.ReasonMessageDeleted)
+	unsafeReports = fsm.Refuse(chat.Forbidden,
 		"reports are unavailable, because the reports conversation is deleted, public or was created by a user: an operator must change reports.conv")
 )
 

@@ -73,7 +73,8 @@ func NoSuchCase() fsm.Result {
 
 // AlreadyResolved is the rejection for a case that another request has resolved.
 func AlreadyResolved(by chat.UserID) fsm.Result {
-	return fsm.Refuse(chat.Conflict, "this report has already been resolved by "+string(by))
+	return fsm.Refuse(chat.Conflict, "this report has already been resolved by "+string(by)).
+		WithReason(chat.ReasonReportResolved).WithArgs(chat.Args{User: by})
 }
 
 // resolveCase applies [ResolveCase].

@@ -88,7 +88,7 @@ func (m *Machine) restrict(c *Restrict) (fsm.Result, error) {
 	case h.Kind == chat.Direct:
 		return fsm.Refuse(chat.Invalid, "a direct conversation has no bans or restrictions: block the user instead"), nil
 	case a.role < chat.Admin:
-		return a.refuse(chat.Forbidden, "only admins can ban or restrict users")
+		return a.keep(fsm.Refuse(chat.Forbidden, "only admins can ban or restrict users").WithReason(chat.ReasonAdminRequired))
 	case !chat.ValidID(c.Device):
 		return badDevice, nil
 	case res.Refused():
@@ -126,7 +126,8 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 	case err != nil:
 		return res, err
 	case !a.h.mayChange(a.role, chat.MemberRemoved, member.Role, chat.NoRole):
-		return a.refuse(chat.Forbidden, "only an owner can ban an admin or another owner, and admins cannot be restricted")
+		return a.keep(fsm.Refuse(chat.Forbidden, "only an owner can ban an admin or another owner, and admins cannot be restricted").
+			WithReason(chat.ReasonOwnerRequired))
 	case !c.Ban && member.Role >= chat.Admin:
 		return a.refuse(chat.Forbidden, "an admin or owner cannot be restricted: change the user's role first")
 	case !c.Ban && old.Banned:
@@ -134,7 +135,8 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 	}
 	if old.User == "" {
 		if full, err := m.expireRestrictions(h); err != nil || full {
-			return fsm.Refuse(chat.TooLarge, "this conversation has reached the limit of 10,000 bans and restrictions: lift some of them first"), err
+			return fsm.Refuse(chat.TooLarge, "this conversation has reached the limit of 10,000 bans and restrictions: lift some of them first").
+				WithReason(chat.ReasonLimitReached).WithArgs(chat.Args{Limit: chat.RestrictionsMax}), err
 		}
 	}
 	if c.Ban && member.Role != chat.NoRole {
@@ -205,7 +207,7 @@ func (m *Machine) expireRestrictions(h *hot) (full bool, err error) {
 	return active >= chat.RestrictionsMax, err
 }
 
-var youAreBanned = fsm.Refuse(chat.Forbidden, "you are banned from this conversation")
+var youAreBanned = fsm.Refuse(chat.Forbidden, "you are banned from this conversation").WithReason(chat.ReasonBanned)
 
 // banned reports whether a user is banned from a conversation.
 func (m *Machine) banned(h *hot, user chat.UserID) (bool, error) {
@@ -222,7 +224,8 @@ func (a *action) checkBans(changes []chat.Change) (fsm.Result, error) {
 		case banned && ch.User == a.user:
 			return youAreBanned, nil
 		case banned:
-			return fsm.Refuse(chat.Forbidden, "the user "+string(ch.User)+" is banned from this conversation: an admin must lift the ban first"), nil
+			return fsm.Refuse(chat.Forbidden, "the user "+string(ch.User)+" is banned from this conversation: an admin must lift the ban first").
+				WithReason(chat.ReasonUserBanned).WithArgs(chat.Args{User: ch.User}), nil
 		}
 	}
 	return fsm.Result{}, nil
@@ -257,7 +260,8 @@ func (m *Machine) checkRestriction(h *hot, user []byte, role chat.Role) (fsm.Res
 	}
 	if r.UntilMS > m.now(h) {
 		until := time.UnixMilli(r.UntilMS).UTC().Format(time.RFC3339)
-		return fsm.Refuse(chat.Forbidden, "an admin has restricted you in this conversation until "+until), nil
+		return fsm.Refuse(chat.Forbidden, "an admin has restricted you in this conversation until "+until).
+			WithReason(chat.ReasonRestricted).WithArgs(chat.Args{UntilMS: r.UntilMS}), nil
 	}
 	// A restriction counts as over only by the time of the latest entry, because the time of the Raft log can go backward.
 	if at >= 0 && r.UntilMS <= h.TimeMS {

@@ -84,7 +84,9 @@ func (m *Machine) syncMembers(c *SyncMembers) (res fsm.Result, err error) {
 	if err == nil && len(changes) > 0 {
 		res, err = m.writeSynced(h, c, changes)
 	}
-	res.Data = fsm.Write(nil, skipped)
+	if !res.Refused() {
+		res.Data = fsm.Write(nil, skipped)
+	}
 	return res, err
 }
 
@@ -186,7 +188,7 @@ func (a *action) checkNotSynced(changes []chat.Change) (fsm.Result, error) {
 		}
 		if _, granted, err := a.m.tx.W.Get(rows.Named(&a.h.Prefix, rows.KindGrant, ch.User)); err != nil || granted {
 			return fsm.Refuse(chat.Forbidden, "this membership is managed by your organization's identity provider: "+
-				"ask an administrator to remove the user from the group there"), err
+				"ask an administrator to remove the user from the group there").WithReason(chat.ReasonManagedByProvider), err
 		}
 	}
 	return fsm.Result{}, nil

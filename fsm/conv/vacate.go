@@ -47,7 +47,7 @@ func (m *Machine) vacate(c *Vacate) (res fsm.Result, err error) {
 		return res, err
 	}
 	if member.Role == chat.Owner || mark.Flags&rows.Wrote != 0 {
-		return fsm.Refuse(chat.Exists, "this name is already taken: choose another"), nil
+		return fsm.Refuse(chat.Exists, "this name is already taken: choose another").WithReason(chat.ReasonUsernameTaken), nil
 	}
 	a := action{m: m, h: h, user: c.User}
 	if h.Kind == chat.Direct {

@@ -119,7 +119,7 @@ func (m *Machine) manageWebhooks(conv chat.ConvID, actor chat.UserID) (*hot, fsm
 	case chat.IsPrivate(h.ID):
 		return nil, fsm.Refuse(chat.Forbidden, "an end-to-end encrypted conversation cannot have incoming webhooks, because their messages are not encrypted"), nil
 	case who.role < chat.Admin:
-		return nil, fsm.Refuse(chat.Forbidden, "only admins can manage incoming webhooks"), nil
+		return nil, fsm.Refuse(chat.Forbidden, "only admins can manage incoming webhooks").WithReason(chat.ReasonAdminRequired), nil
 	}
 	return h, fsm.Result{}, nil
 }
@@ -156,7 +156,8 @@ func (m *Machine) createWebhook(c *CreateWebhook) (fsm.Result, error) {
 	}
 	switch {
 	case listed >= chat.WebhooksMax:
-		return fsm.Refuse(chat.TooLarge, "this conversation has reached the limit of 50 incoming webhooks: revoke one first"), nil
+		return fsm.Refuse(chat.TooLarge, "this conversation has reached the limit of 50 incoming webhooks: revoke one first").
+			WithReason(chat.ReasonLimitReached).WithArgs(chat.Args{Limit: chat.WebhooksMax}), nil
 	case listed+kept >= webhookRowsMax:
 		return fsm.Refuse(chat.TooLarge, "this conversation has reached the limit of 1,000 incoming webhooks in 8 days: try again later"), nil
 	}

@@ -22,6 +22,7 @@ type Model struct {
 	acks    []rooted // since the last CheckRoots
 	level   fsm.Level
 	rights  conv.Rights // of the current command
+	got     fsm.Result  // the state machine's result for the command that is being checked
 }
 
 // NewModel makes a model without conversations.
@@ -156,6 +157,7 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	for _, c := range m.Convs {
 		c.level = m.level
 	}
+	m.got = got
 	want := m.apply(ms, salt, cmd, got)
 	if c := m.Convs[origin(cmd).Conv]; c != nil && m.level < fsm.Level3 {
 		c.level2 = chat.Seq(len(c.Entries))
@@ -182,7 +184,7 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	if got.Code != want.Code || got.Ack != want.Ack {
 		return fmt.Errorf("%T %.300v at time %d ms:\ngot  %+v\nwant %+v", cmd, cmd, ms, got, want)
 	}
-	return nil
+	return checkRetryReason(got, want)
 }
 
 func refuse(c chat.Code) fsm.Result { return fsm.Result{Code: c} }

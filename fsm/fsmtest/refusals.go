@@ -1,7 +1,7 @@
 package fsmtest
 
 import (
-	"cmp"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -15,6 +15,22 @@ import (
 type Refusal struct {
 	ID   chat.ClientID
 	Code chat.Code
+
+	// From feature level 4, a retry gets the reason that the state machine gave for the first attempt.
+	Reason chat.Reason
+	Args   chat.Args
+}
+
+// storedRejection is the message with which the model marks the result of a retry whose rejection was stored.
+const storedRejection = "stored rejection"
+
+// checkRetryReason checks that a retry gets the stored reason.
+func checkRetryReason(got, want fsm.Result) error {
+	reason, args := got.Reason()
+	if wantReason, wantArgs := want.Reason(); want.Msg == storedRejection && (reason != wantReason || args != wantArgs) {
+		return fmt.Errorf("the retry got the reason %q %+v, want %q %+v", reason, args, wantReason, wantArgs)
+	}
+	return nil
 }
 
 // refuse refuses a command for what the conversation is now, for good.
@@ -33,7 +49,11 @@ func (m *Model) refuse(cmd fsm.Command, code chat.Code) fsm.Result {
 		at, _ := slices.BinarySearch(names, user)
 		delete(c.Refused, names[at%users])
 	}
-	list := append(c.Refused[user], Refusal{id, code})
+	stored := Refusal{ID: id, Code: code}
+	if m.level >= fsm.Level4 {
+		stored.Reason, stored.Args = m.got.Reason()
+	}
+	list := append(c.Refused[user], stored)
 	c.Refused[user] = list[max(0, len(list)-perUser):]
 	return refuse(code)
 }
@@ -113,8 +133,8 @@ func (c *Conversation) retried(ms int64, user chat.UserID, id chat.ClientID, got
 	}
 	code := badID(id, c.now(ms))
 	for _, r := range c.Refused[user] {
-		if r.ID == id {
-			code = cmp.Or(code, r.Code)
+		if r.ID == id && code == chat.OK {
+			return fsm.Refuse(r.Code, storedRejection).WithReason(r.Reason).WithArgs(r.Args), true
 		}
 	}
 	return refuse(code), code != chat.OK

@@ -134,7 +134,8 @@ func (in *change) saveDraft(c SaveDraft) (fsm.Result, error) {
 	}
 	switch {
 	case !next.cleared() && counts.open == DraftsMax:
-		return overLimit("you have reached the limit of %d drafts: send or discard one first", DraftsMax), nil
+		return overLimit("you have reached the limit of %d drafts: send or discard one first", DraftsMax).
+			WithReason(chat.ReasonLimitReached).WithArgs(chat.Args{Limit: DraftsMax}), nil
 	case next.cleared() && counts.cleared == ClearedDraftsMax:
 		err = in.forgetOldestCleared()
 	default:

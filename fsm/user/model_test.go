@@ -350,7 +350,7 @@ func TestMachineEqualsModel(t *testing.T) {
 				if code == chat.OK {
 					accepted++
 				}
-				if len(res.Data) > 0 {
+				if code == chat.OK && len(res.Data) > 0 {
 					if got, err := user.ReadResult(session.Device, res.Data); err != nil || got != session {
 						t.Fatalf("%T %+v answers %+v, %v, want %+v", c, c, got, err, session)
 					}

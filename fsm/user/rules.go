@@ -104,7 +104,7 @@ func ofAnyUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Resul
 			return fsm.Result{}, err
 		}
 		if account.User != c.user() {
-			return fsm.Refuse(chat.Exists, "this name is not available: choose another"), nil
+			return fsm.Refuse(chat.Exists, "this name is not available: choose another").WithReason(chat.ReasonUsernameTaken), nil
 		}
 		return apply(&change{tx, account, known}, c)
 	})

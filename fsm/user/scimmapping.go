@@ -154,9 +154,11 @@ func mapGroup(tx *fsm.Tx, c MapGroup) (fsm.Result, error) {
 		case mapped:
 			err = e.changeMapping(c.Conv, func(*Mapping) {})
 		case len(g.Convs) == MappingsMax:
-			return overLimit("a SCIM group can be mapped to at most %d conversations", MappingsMax), nil
+			return overLimit("a SCIM group can be mapped to at most %d conversations", MappingsMax).
+				WithReason(chat.ReasonLimitReached).WithArgs(chat.Args{Limit: MappingsMax}), nil
 		case len(m.Groups) == MappingsMax:
-			return overLimit("at most %d SCIM groups can be mapped to one conversation", MappingsMax), nil
+			return overLimit("at most %d SCIM groups can be mapped to one conversation", MappingsMax).
+				WithReason(chat.ReasonLimitReached).WithArgs(chat.Args{Limit: MappingsMax}), nil
 		default:
 			g.Convs = append(g.Convs, c.Conv)
 			err = e.changeMapping(c.Conv, func(m *Mapping) { m.Groups = append(m.Groups, g.ID) })

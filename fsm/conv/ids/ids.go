@@ -131,7 +131,7 @@ func Check(id *chat.ClientID, now int64) fsm.Result {
 		return fsm.Refuse(chat.Expired, "the client ID is more than 7 days old: check whether the message was delivered, and if not, resend it with a new client ID")
 	}
 	if ms > now+idAheadMS {
-		return fsm.Refuse(chat.Invalid, "the timestamp in the client ID is in the future: check this device's clock")
+		return fsm.Refuse(chat.Invalid, "the timestamp in the client ID is in the future: check this device's clock").WithReason(chat.ReasonClockAhead)
 	}
 	return fsm.Result{}
 }

@@ -1,8 +1,6 @@
 package reads
 
 import (
-	"errors"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -46,15 +44,15 @@ func (in *reading) checkBan(op string, user chat.UserID, role chat.Role) error {
 	}
 	banned, err := rows.Banned(in.r, &in.prefix, &in.row, user)
 	if banned {
-		return chat.E(op, chat.NotFound, bannedText, nil)
+		return chat.E(op, chat.NotFound, bannedText, nil).WithReason(chat.ReasonBanned)
 	}
 	return err
 }
 
 // isBan reports whether err is the error that [open] returns for a banned user.
 func isBan(err error) bool {
-	e, ok := errors.AsType[*chat.Error](err)
-	return ok && e.Msg == bannedText
+	reason, _ := chat.ReasonOf(err)
+	return reason == chat.ReasonBanned
 }
 
 // open loads a conversation and determines which entries the user may read. A user who has never been a member gets the

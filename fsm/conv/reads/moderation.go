@@ -109,7 +109,8 @@ func answerRestrictions(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID
 	case err != nil:
 		return dst, err
 	case !own && in.see.Role < chat.Admin:
-		return dst, chat.E(opRestrictions, chat.Forbidden, "only admins can see the bans and restrictions of other users", nil)
+		return dst, chat.E(opRestrictions, chat.Forbidden, "only admins can see the bans and restrictions of other users", nil).
+			WithReason(chat.ReasonAdminRequired)
 	}
 	var page Restrictions
 	if q.Of != "" {
@@ -228,7 +229,7 @@ func answerInviteLinks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID,
 	case in.see.Role == chat.NoRole:
 		return dst, notFound(opInviteLinks)
 	case q.Admitted != "" && in.see.Role < chat.Admin:
-		return dst, chat.E(opInviteLinks, chat.Forbidden, "only admins can see which invitation admitted a user", nil)
+		return dst, chat.E(opInviteLinks, chat.Forbidden, "only admins can see which invitation admitted a user", nil).WithReason(chat.ReasonAdminRequired)
 	}
 	var list []chat.InviteLink
 	add := func(hash []byte, i rows.Invitation) {

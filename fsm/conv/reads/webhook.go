@@ -91,7 +91,7 @@ func listWebhooks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest
 		return dst, err
 	}
 	if in.see.Role < chat.Admin {
-		return dst, chat.E(opWebhook, chat.Forbidden, "only admins can manage incoming webhooks", nil)
+		return dst, chat.E(opWebhook, chat.Forbidden, "only admins can manage incoming webhooks", nil).WithReason(chat.ReasonAdminRequired)
 	}
 	var list []rows.Webhook
 	err = rows.Each(r, &in.prefix, rows.KindWebhook, func(_ []byte, w rows.Webhook) bool {

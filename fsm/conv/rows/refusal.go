@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
@@ -21,6 +22,10 @@ const (
 type Refusal struct {
 	ID   chat.ClientID
 	Code chat.Code
+
+	// Stored from feature level 4.
+	Reason chat.Reason
+	Args   chat.Args
 }
 
 // KeptCodes lists the error codes that a stored rejection can have. A row stores the index into this list.
@@ -40,5 +45,11 @@ func (list *Refusals) walk(c *flat.Codec) {
 		c.Fixed(r.ID[:])
 		flat.Count(c, &code, len(KeptCodes)-1)
 		r.Code = KeptCodes[code]
+	}
+	if c.More(slices.ContainsFunc(*list, func(r Refusal) bool { return r.Reason != "" })) {
+		for i := range *list {
+			r := &(*list)[i]
+			fsm.WalkReason(c, &r.Reason, &r.Args)
+		}
 	}
 }
