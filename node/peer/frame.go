@@ -38,6 +38,8 @@ const (
 	kindPresence byte = 20 // and the 8 after it are what [presence.Kind] says; the id is that of a session or a front
 	kindTyping   byte = 29 // conversation str8 ‖ user who writes there; both ways
 	kindTrace    byte = 30 // traceparent of the call with the same id, which follows
+
+	kindFailReason byte = 31 // fsm.WalkReason as str ‖ the body of kindFail
 )
 
 // Limits of what goes between nodes.

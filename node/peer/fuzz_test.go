@@ -20,6 +20,7 @@ func seeds(f *testing.F) {
 	f.Add(one(kindPing, 0, nil, nil))
 	f.Add(one(kindResult, 0, nil, fsm.Result{Ack: chat.Ack{Seq: 1}}.Append(nil)))
 	f.Add(one(kindFail, 0, nil, appendFail(nil, chat.E("x", chat.Busy, "later", nil))))
+	f.Add(one(kindFailReason, 0, []byte("\x0b\x06banned\x00\x00\x00\x00"), appendFail(nil, chat.E("x", chat.NotFound, "no", nil))))
 	f.Add(one(kindData, 0, nil, []byte("data")))
 	f.Add(one(kindPong, 0, nil, (&pong{epoch: 5, led: []shard.GroupID{1, 2}}).encode()))
 	f.Add(one(kindAttach, 0, nil, []byte("room")))

@@ -213,7 +213,10 @@ func (c *serverStream) receive(b []byte) error {
 }
 
 // fail answers a call that begin has booked with an error.
-func (c *serverStream) fail(id uint64, err error) { c.finish(kindFail, id, appendFail(nil, err)) }
+func (c *serverStream) fail(id uint64, err error) {
+	kind, body := c.failItem(nil, err)
+	c.finish(kind, id, body)
+}
 
 func (c *serverStream) sayPong() {
 	p := pong{epoch: c.s.deps.Identity.Epoch(), led: c.s.deps.Backend.Led(nil)}
@@ -281,8 +284,7 @@ func newServed(pool *sync.Pool) *served {
 		if err == nil {
 			v.buf = res.Append(v.buf[:0])
 		} else {
-			kind = kindFail
-			v.buf = appendFail(v.buf[:0], c.s.deps.Backend.Refused(v.group, err))
+			kind, v.buf = c.failItem(v.buf[:0], c.s.deps.Backend.Refused(v.group, err))
 		}
 		c.finish(kind, v.id, v.buf)
 		v.stream = nil

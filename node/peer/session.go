@@ -175,6 +175,8 @@ func (s *session) decode(b []byte) error {
 			a.res, err = fsm.ReadResult(it.body)
 		case kindFail:
 			a.err, err = readFail(it.body)
+		case kindFailReason:
+			a.err, err = readFailReason(it.body)
 		case kindData:
 			a.body = append([]byte(nil), it.body...)
 		case kindPong:
