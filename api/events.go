@@ -117,7 +117,7 @@ func (t *stream) fill(on *session.Session, begun bool) (ended bool, err error) {
 				return true, chat.E("events", chat.Internal, "", err)
 			}
 			if r.Type == wire.Error && !begun {
-				return true, session.RetryAfter(r.Code, r.Message, time.Duration(r.RetryAfterMS)*time.Millisecond)
+				return true, &chat.Error{Code: r.Code, Reason: r.Reason, Args: r.Args, Msg: r.Message, RetryAfter: time.Duration(r.RetryAfterMS) * time.Millisecond}
 			}
 			begun = true
 			t.add(&r)

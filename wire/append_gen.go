@@ -761,6 +761,14 @@ func appendProblem(dst []byte, v *Problem) []byte {
 	dst = strconv.AppendUint(dst, uint64(v.Status), 10)
 	dst = append(dst, `,"code":`...)
 	dst = AppendString(dst, string(v.Code))
+	if v.Reason != "" {
+		dst = append(dst, `,"reason":`...)
+		dst = AppendString(dst, string(v.Reason))
+	}
+	if v.Args != (chat.Args{}) {
+		dst = append(dst, `,"args":`...)
+		dst = braces(appendArgs(dst, &v.Args), len(dst))
+	}
 	if v.Detail != "" {
 		dst = append(dst, `,"detail":`...)
 		dst = AppendString(dst, string(v.Detail))
@@ -948,6 +956,26 @@ func appendAck(dst []byte, v *chat.Ack) []byte {
 	if v.Dup {
 		dst = append(dst, `,"dup":`...)
 		dst = strconv.AppendBool(dst, v.Dup)
+	}
+	return dst
+}
+
+func appendArgs(dst []byte, v *chat.Args) []byte {
+	if v.Limit != 0 {
+		dst = append(dst, `,"limit":`...)
+		dst = strconv.AppendUint(dst, uint64(v.Limit), 10)
+	}
+	if v.UntilMS != 0 {
+		dst = append(dst, `,"until":`...)
+		dst = strconv.AppendUint(dst, uint64(v.UntilMS), 10)
+	}
+	if v.User != "" {
+		dst = append(dst, `,"user":`...)
+		dst = AppendString(dst, string(v.User))
+	}
+	if v.Text != "" {
+		dst = append(dst, `,"text":`...)
+		dst = AppendString(dst, string(v.Text))
 	}
 	return dst
 }
@@ -1708,6 +1736,14 @@ func (v *Reply) appendFields(dst []byte) []byte {
 	case Error:
 		dst = append(dst, `,"code":`...)
 		dst = AppendString(dst, string(v.Code))
+		if v.Reason != "" {
+			dst = append(dst, `,"reason":`...)
+			dst = AppendString(dst, string(v.Reason))
+		}
+		if v.Args != (chat.Args{}) {
+			dst = append(dst, `,"args":`...)
+			dst = braces(appendArgs(dst, &v.Args), len(dst))
+		}
 		dst = append(dst, `,"message":`...)
 		dst = AppendString(dst, string(v.Message))
 		if v.RetryAfterMS != 0 {

@@ -25,7 +25,7 @@ func atMost(name string, n, limit uint64) error {
 	return invalid(fmt.Sprintf("%s must be at most %d", name, limit))
 }
 
-func tooLarge(format string, limits ...any) error {
+func tooLarge(format string, limits ...any) *chat.Error {
 	return chat.E("decode", chat.TooLarge, fmt.Sprintf(format, limits...), nil)
 }
 
@@ -61,7 +61,7 @@ func (h *Header) checkPlace(place string) error {
 // characters.
 func (h *Header) checkText(text string) error {
 	if len(text) > chat.TextBytesMax || len(text) > chat.TextRunesMax && !chat.IsPrivate(h.Conv) && utf8.RuneCountInString(text) > chat.TextRunesMax {
-		return tooLarge("a message must be at most %d characters and %d bytes long", chat.TextRunesMax, chat.TextBytesMax)
+		return tooLarge("a message must be at most %d characters and %d bytes long", chat.TextRunesMax, chat.TextBytesMax).WithReason(chat.ReasonMessageTooLong)
 	}
 	return nil
 }

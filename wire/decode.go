@@ -221,11 +221,24 @@ func (d *Decoder) item(l *items, limit int) bool {
 			return true
 		}
 		if d.wrong == nil {
-			d.wrong = tooLarge("%s must contain at most %d items", l.name, limit)
+			d.wrong = tooManyItems(l.name, limit)
 		}
 		d.p.skip()
 	}
 	return false
+}
+
+// tooManyItems returns the error for a list that exceeds its limit. Only the lists that a user fills have a reason.
+func tooManyItems(name string, limit int) error {
+	err := tooLarge("%s must contain at most %d items", name, limit)
+	switch args := (chat.Args{Limit: int64(limit)}); name {
+	case "mentions":
+		return err.WithReason(chat.ReasonTooManyMentions).WithArgs(args)
+	case "attachments":
+		return err.WithReason(chat.ReasonTooManyAttachments).WithArgs(args)
+	default:
+		return err
+	}
 }
 
 // grow appends a zero item and returns its index.

@@ -21,13 +21,16 @@ type Problem struct {
 	RequestID    string
 	RetryAfterMS uint64
 	NoToken      bool // whether the request had no token; affects only the WWW-Authenticate header
+	Reason       chat.Reason
+	Args         chat.Args
 }
 
 // ProblemOf converts err to a Problem that is safe to send to a client; see [Explain].
 func ProblemOf(err error) Problem {
 	code, msg, retry := Explain(err)
+	reason, args := chat.ReasonOf(err)
 	return Problem{
-		Status: FaultOf(code).HTTP, Code: code, Detail: msg,
+		Status: FaultOf(code).HTTP, Code: code, Reason: reason, Args: args, Detail: msg,
 		RetryAfterMS: uint64((max(retry, 0) + time.Millisecond - 1) / time.Millisecond),
 	}
 }

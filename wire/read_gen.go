@@ -189,6 +189,32 @@ func (d *Decoder) readLimits(name string, v *Limits) {
 	}
 }
 
+func (d *Decoder) readArgs(name string, v *chat.Args) {
+	o := d.object(name)
+	for o.next(d) {
+		switch key := o.key; key {
+		case "limit":
+			if o.once(d, fLimit) {
+				v.Limit = int64(d.uint(key))
+			}
+		case "until":
+			if o.once(d, fUntil) {
+				v.UntilMS = int64(d.uint(key))
+			}
+		case "user":
+			if o.once(d, fUser) {
+				v.User = chat.UserID(d.string(key))
+			}
+		case "text":
+			if o.once(d, fText) {
+				v.Text = string(d.string(key))
+			}
+		default:
+			d.p.skip()
+		}
+	}
+}
+
 func (d *Decoder) readEntry(name string, v *chat.Entry) {
 	o := d.object(name)
 	for o.next(d) {
@@ -902,6 +928,14 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 			case "code":
 				if o.once(d, fCode) {
 					v.Code = chat.Code(d.string(key))
+				}
+			case "reason":
+				if o.once(d, fReason) {
+					v.Reason = chat.Reason(d.string(key))
+				}
+			case "args":
+				if o.once(d, fArgs) {
+					d.readArgs(key, &v.Args)
 				}
 			case "message":
 				if o.once(d, fMessage) {

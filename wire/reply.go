@@ -19,7 +19,9 @@ type Reply struct {
 	Code         chat.Code // error, unsubscribed, bye
 	Message      string
 	RetryAfterMS uint64
-	Resume       []Cursor // bye
+	Reason       chat.Reason // error
+	Args         chat.Args   // error
+	Resume       []Cursor    // bye
 
 	Entries []chat.Entry // entries, page: the decoder sets Conv in each entry
 	Thread  ThreadState

@@ -980,6 +980,7 @@ const (
 	fAlt
 	fAnswer
 	fArchived
+	fArgs
 	fAround
 	fAttachments
 	fAvatar
@@ -1078,6 +1079,7 @@ const (
 	fReactions
 	fRead
 	fReadNo
+	fReason
 	fRef
 	fReference
 	fReplied
@@ -1129,6 +1131,7 @@ const (
 	fUnacked
 	fUnread
 	fUnreadFrom
+	fUntil
 	fUser
 	fUsers
 	fUses

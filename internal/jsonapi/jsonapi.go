@@ -40,14 +40,17 @@ func NewRequest(ctx context.Context, method, url, token string, body any) (*http
 // from a chatnode node, for example because a proxy wrote it.
 func Problem(body []byte) (*chat.Error, bool) {
 	var p struct {
-		Code         chat.Code `json:"code"`
-		Detail       string    `json:"detail"`
-		RetryAfterMS int64     `json:"retry_after_ms"`
+		Code         chat.Code   `json:"code"`
+		Detail       string      `json:"detail"`
+		RetryAfterMS int64       `json:"retry_after_ms"`
+		Reason       chat.Reason `json:"reason"`
+		Args         chat.Args   `json:"args"`
 	}
 	if json.Unmarshal(body, &p) != nil || p.Code == "" {
 		return nil, false //nolint:nilerr // the first result is the decoded problem, not a failure of this function
 	}
 	err := humanize.New("request", p.Code, p.Detail, nil)
 	err.RetryAfter = time.Duration(p.RetryAfterMS) * time.Millisecond
+	err.Reason, err.Args = p.Reason, p.Args
 	return err, true
 }

@@ -247,11 +247,24 @@ var clientLimits = declared("Limits", "are the protocol limits that the server a
 	optional("file_bytes", number, "The maximum size of an uploaded file. Omitted if the files feature is unavailable."),
 )
 
+// The rows that explain an error.
+var (
+	errorReason = optional("reason", str("chat.Reason"), "The specific cause of the error. If it is missing or unknown, rely on code.")
+	errorArgs   = always("args", nested(existing("chat.Args", "holds the values that the explanation of an error's reason refers to.",
+		optional("limit", integer("int64"), "The limit that was exceeded."),
+		optional("until", unixMS, "When the cause ends, as a Unix time in milliseconds."),
+		optional("user", userID, "The user that the error is about."),
+		optional("text", text, "Text from the request or from the application. Do not translate it."),
+	))).when("v.Args != (chat.Args{})")
+)
+
 var problem = existing("Problem", "is an error response in RFC 9457 format. Base error handling on code.",
 	always("type", text).from("ProblemType + v.Code"),
 	always("title", text).from("FaultOf(v.Code).Title"),
 	always("status", integer("int")),
 	always("code", code),
+	errorReason,
+	errorArgs,
 	optional("detail", text, "A human-readable explanation of this error. The wording can change between releases."),
 	optional("request_id", text),
 	retryAfter,

@@ -39,7 +39,7 @@ var replies = []*object{
 		optional("peer", userState, "In a direct conversation: the online status of the other user."),
 	),
 	reply("error", "reports that a request failed. Base error handling on code, because message can change.",
-		always("code", code), always("message", text), retryAfter),
+		always("code", code), errorReason, errorArgs, always("message", text), retryAfter),
 	reply("entries", "delivers the entries of a subscription.", conv, head, always("entries", entries)),
 	reply("page", "contains a page of entries. It is the response to history.",
 		conv, head, more, pageEntries,
