@@ -68,9 +68,10 @@ func (p *Passwords) Hash(ctx context.Context, password string) (string, error) {
 	case !utf8.ValidString(password) || strings.ContainsRune(password, 0):
 		return "", chat.E("password", chat.Invalid, "the password contains invalid characters", nil)
 	case utf8.RuneCountInString(password) < PasswordCharsMin:
-		return "", chat.E("password", chat.Invalid, "the password is too short; use at least 8 characters", nil)
+		return "", chat.E("password", chat.Invalid, "the password is too short; use at least 8 characters", nil).
+			WithReason(chat.ReasonPasswordTooShort).WithArgs(chat.Args{Limit: PasswordCharsMin})
 	case len(password) > PasswordBytesMax:
-		return "", chat.E("password", chat.TooLarge, "the password is too long; use at most 1024 bytes", nil)
+		return "", chat.E("password", chat.TooLarge, "the password is too long; use at most 1024 bytes", nil).WithReason(chat.ReasonPasswordTooLong)
 	}
 	done, err := p.turn(ctx)
 	if err != nil {

@@ -215,7 +215,8 @@ func (a *admin) audit(r *http.Request) (any, error) {
 // feature.
 func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T]) (answer T, err error) {
 	if !a.audits() {
-		return answer, chat.E("control", chat.Busy, what+" requires feature level 3: run chatnode upgrade to see how to enable it", nil)
+		return answer, chat.E("control", chat.Busy, what+" requires feature level 3: run chatnode upgrade to see how to enable it", nil).
+			WithReason(chat.ReasonUpgradeRequired)
 	}
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()

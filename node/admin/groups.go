@@ -89,7 +89,8 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 			return nil, err
 		}
 		if fsm.Level(c.m.Level) < fsm.LevelOf(fsm.TagAddGroups) {
-			return nil, chat.E("groups", chat.Busy, "adding Raft groups and moving slots require feature level 3: run chatnode upgrade to see how to enable it", nil)
+			return nil, chat.E("groups", chat.Busy, "adding Raft groups and moving slots require feature level 3: run chatnode upgrade to see how to enable it", nil).
+				WithReason(chat.ReasonUpgradeRequired)
 		}
 		cmds, err := verb(ctx, &c)
 		if err == nil {

@@ -56,9 +56,11 @@ func (a *admin) reports(r *http.Request) (any, error) {
 func (a *admin) cases(ctx context.Context, q reads.CasesQuery) (reads.Cases, error) {
 	switch {
 	case a.Router.Level() < fsm.LevelOf(fsm.TagResolveCase):
-		return reads.Cases{}, chat.E(opReports, chat.Invalid, "reports require feature level 4: run chatnode upgrade to see how to enable it", nil)
+		return reads.Cases{}, chat.E(opReports, chat.Invalid, "reports require feature level 4: run chatnode upgrade to see how to enable it", nil).
+			WithReason(chat.ReasonUpgradeRequired)
 	case a.ReportsConv == "":
-		return reads.Cases{}, chat.E(opReports, chat.Invalid, "reports are disabled: set reports.conv to enable them", nil)
+		return reads.Cases{}, chat.E(opReports, chat.Invalid, "reports are disabled: set reports.conv to enable them", nil).
+			WithReason(chat.ReasonFeatureDisabled)
 	}
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()

@@ -119,7 +119,7 @@ func (a *admin) upgrade(r *http.Request) (any, error) {
 	defer cancel()
 	if m.Level < req.Level {
 		if todo := missing(m, a.ask(ctx, m), a.Frontends(ctx), req.Level); len(todo) > 0 {
-			return nil, chat.E("upgrade", chat.Conflict, strings.Join(todo, "; "), nil)
+			return nil, chat.E("upgrade", chat.Conflict, strings.Join(todo, "; "), nil).WithReason(chat.ReasonUpgradeBlocked)
 		}
 		if err := a.raise(ctx, req.Level); err != nil {
 			return nil, err

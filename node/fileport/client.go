@@ -165,7 +165,11 @@ func exchange(ctx context.Context, c net.Conn, kind byte, request []byte, wait t
 	case err != nil || h.kind == kindOK:
 		return body, nil, err
 	case h.kind == kindFail && flat.Decode(body, f.walk):
-		return nil, chat.E("files", f.Code, f.Msg, nil), nil
+		e := chat.E("files", f.Code, f.Msg, nil)
+		if kind == kindBegin && f.Code == chat.TooLarge { // the frame has no field for a reason, but this error has only one
+			e.Reason = chat.ReasonTooManyUploads
+		}
+		return nil, e, nil
 	}
 	return nil, nil, errMalformed
 }

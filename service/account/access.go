@@ -111,7 +111,7 @@ func (s *Access) Live(p auth.Principal) error {
 	switch {
 	case v.live:
 	case id.Epoch == 0:
-		return chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil)
+		return chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil).WithReason(chat.ReasonAccountDisabled)
 	case !sabotage.DeafSession():
 		return chat.E("authenticate", chat.Unauthenticated, "this session is no longer valid; sign in again", nil)
 	}

@@ -58,7 +58,8 @@ func (s backend) needLevel3(op string) error {
 	if s.deps.Store.Level() >= fsm.Level3 {
 		return nil
 	}
-	return chat.E(op, chat.Invalid, "this request requires feature level 3; an operator can enable it with chatnode upgrade --finalize", nil)
+	return chat.E(op, chat.Invalid, "this request requires feature level 3; an operator can enable it with chatnode upgrade --finalize", nil).
+		WithReason(chat.ReasonUpgradeRequired)
 }
 
 // needLevel4 returns an error that names a feature if the cluster is below feature level 4.
@@ -66,5 +67,6 @@ func (s backend) needLevel4(feature string) error {
 	if s.deps.Store.Level() >= fsm.Level4 {
 		return nil
 	}
-	return chat.E(feature, chat.Invalid, feature+" requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+	return chat.E(feature, chat.Invalid, feature+" requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
+		WithReason(chat.ReasonUpgradeRequired)
 }

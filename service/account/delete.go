@@ -50,7 +50,8 @@ func (s *Provisioning) CheckErasure() error {
 	if s.deps.Store.Level() >= fsm.LevelOf(fsm.TagEraseAccount) {
 		return nil
 	}
-	return chat.E(opDelete, chat.Invalid, "erasing a user requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+	return chat.E(opDelete, chat.Invalid, "erasing a user requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
+		WithReason(chat.ReasonUpgradeRequired)
 }
 
 // Reserve creates the account of a user who has none, so that the user can be deleted. A user who only connects with externally issued

@@ -19,7 +19,8 @@ func (s *Directory) Handles(ctx context.Context, u chat.UserID) ([]string, error
 func (s *Directory) AddHandle(ctx context.Context, u chat.UserID, address string) error {
 	handle := strings.ToLower(address)
 	if a, err := mail.ParseAddress(handle); err != nil || a.Address != handle || len(handle) > user.HandleBytesMax {
-		return chat.E("address", chat.Invalid, "enter a valid email address of at most 100 characters, such as ann@example.org", err)
+		return chat.E("address", chat.Invalid, "enter a valid email address of at most 100 characters, such as ann@example.org", err).
+			WithReason(chat.ReasonEmailInvalid)
 	}
 	if _, err := s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle}); err != nil {
 		return err
@@ -27,7 +28,7 @@ func (s *Directory) AddHandle(ctx context.Context, u chat.UserID, address string
 	_, err := s.do(ctx, "address", handle, user.ClaimHandle{Handle: handle, User: u})
 	if chat.CodeOf(err) == chat.Exists {
 		_, _ = s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle, Remove: true}) // a leftover entry is harmless
-		return chat.E("address", chat.Exists, "this email address belongs to another user", nil)
+		return chat.E("address", chat.Exists, "this email address belongs to another user", nil).WithReason(chat.ReasonEmailTaken)
 	}
 	return err
 }

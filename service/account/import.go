@@ -71,5 +71,5 @@ func (s *Provisioning) checkNotImported(ctx context.Context, u chat.UserID) erro
 	}
 	return chat.E("register", chat.Exists,
 		fmt.Sprintf("%s is an imported account with its own history: to give it to its owner, "+
-			"run chatnode user reset %[1]s --link; otherwise choose another name", u), nil)
+			"run chatnode user reset %[1]s --link; otherwise choose another name", u), nil).WithReason(chat.ReasonUsernameTaken)
 }

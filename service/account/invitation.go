@@ -52,7 +52,8 @@ type Link struct {
 func ParseLink(text string) (Link, error) {
 	id, code, _ := strings.Cut(strings.TrimSpace(text), "/")
 	if !chat.ValidConvID(id) || code == "" {
-		return Link{}, chat.E(opInvitation, chat.Invalid, "an invitation must have the form CONVERSATION/CODE, as at the end of the invitation link", nil)
+		return Link{}, chat.E(opInvitation, chat.Invalid, "an invitation must have the form CONVERSATION/CODE, as at the end of the invitation link", nil).
+			WithReason(chat.ReasonInvitationInvalid)
 	}
 	return Link{chat.ConvID(id), code}, nil
 }
@@ -106,16 +107,17 @@ func (s *Provisioning) registers(ctx context.Context, i *reads.Invitation) (bool
 
 // admitByLink checks that an invitation link currently allows a new user to register and join.
 func (s *Provisioning) admitByLink(ctx context.Context, link Link, address string) (admission, error) {
-	refuse := func(code chat.Code, msg string) (admission, error) { return nil, chat.E("register", code, msg, nil) }
 	switch o, err := s.Offer(ctx, link, address); {
 	case err != nil:
 		return nil, err
 	case o.Ended:
-		return refuse(chat.NotFound, "the invitation is no longer valid; ask for a new one")
+		return nil, chat.E("register", chat.NotFound, "the invitation is no longer valid; ask for a new one", nil).WithReason(chat.ReasonInvitationInvalid)
 	case !o.Registers:
-		return refuse(chat.Forbidden, "this invitation is only for existing users; ask an administrator for an account")
+		return nil, chat.E("register", chat.Forbidden, "this invitation is only for existing users; ask an administrator for an account", nil).
+			WithReason(chat.ReasonInvitationForExistingUsers)
 	case o.Full:
-		return refuse(chat.MemberLimit, fmt.Sprintf("the %s is full: it has %d members", o.Kind, o.Members))
+		return nil, chat.E("register", chat.MemberLimit, fmt.Sprintf("the %s is full: it has %d members", o.Kind, o.Members), nil).
+			WithReason(chat.ReasonConversationFull).WithArgs(chat.Args{Limit: int64(o.Members)})
 	default:
 		return func(ctx context.Context, u chat.UserID) (string, error) { return s.takeSeat(ctx, link, o.Left, u) }, nil
 	}

@@ -111,7 +111,8 @@ func lastAdminError(u chat.UserID, incomplete error) error {
 	if incomplete != nil {
 		return incomplete
 	}
-	return chat.E(opRemoveAdmin, chat.LastOwner, string(u)+" is the last enabled administrator; make another user an administrator first", nil)
+	return chat.E(opRemoveAdmin, chat.LastOwner, string(u)+" is the last enabled administrator; make another user an administrator first", nil).
+		WithReason(chat.ReasonLastAdmin).WithArgs(chat.Args{User: u})
 }
 
 // lockAdmins waits for the lock that serializes removals of administrators, and returns the name under which it is held and the time at

@@ -94,7 +94,8 @@ func (s *SignIn) EndLinked(ctx context.Context, name []byte, issuedS int64) (use
 	return users, err
 }
 
-var errNoPasswords = chat.E("sign in", chat.Forbidden, "password sign-in is disabled; use single sign-on (chatnode login --sso)", nil)
+var errNoPasswords = chat.E("sign in", chat.Forbidden, "password sign-in is disabled; use single sign-on (chatnode login --sso)", nil).
+	WithReason(chat.ReasonPasswordSignInDisabled)
 
 // TakesPasswords reports whether password sign-in is enabled.
 func (s *SignIn) TakesPasswords() bool { return !s.deps.NoPasswords }

@@ -16,7 +16,8 @@ import (
 // cleanName normalizes a name for storage, so that names that differ only in their Unicode encoding become equal.
 func cleanName(name string) string { return norm.NFC.String(chat.CleanName(name)) }
 
-var errBlankName = chat.E("name", chat.Invalid, "the name has no visible characters; enter a name or leave it empty", nil)
+var errBlankName = chat.E("name", chat.Invalid, "the name has no visible characters; enter a name or leave it empty", nil).
+	WithReason(chat.ReasonNameBlank)
 
 // DisplayName normalizes a display name. It rejects a name that is blank, is too long, or mixes look-alike letters from
 // different alphabets.
@@ -26,11 +27,13 @@ func DisplayName(given string) (string, error) {
 	case name == "" && given != "":
 		return "", errBlankName
 	case utf8.RuneCountInString(name) > chat.NameRunesMax:
-		return "", chat.E("name", chat.Invalid, fmt.Sprintf("the name must be at most %d characters long", chat.NameRunesMax), nil)
+		return "", chat.E("name", chat.Invalid, fmt.Sprintf("the name must be at most %d characters long", chat.NameRunesMax), nil).
+			WithReason(chat.ReasonNameTooLong).WithArgs(chat.Args{Limit: chat.NameRunesMax})
 	}
 	for word := range strings.FieldsFuncSeq(name, func(r rune) bool { return !unicode.In(r, unicode.Letter, unicode.Mark) }) {
 		if disguised(word) {
-			return "", chat.E("name", chat.Invalid, fmt.Sprintf("%q mixes look-alike letters from two alphabets; use only one alphabet in each word", word), nil)
+			return "", chat.E("name", chat.Invalid, fmt.Sprintf("%q mixes look-alike letters from two alphabets; use only one alphabet in each word", word), nil).
+				WithReason(chat.ReasonNameMixedScripts).WithArgs(chat.Args{Text: word})
 		}
 	}
 	return name, nil

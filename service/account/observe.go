@@ -94,7 +94,7 @@ func (s *SignIn) CheckPass(ctx context.Context, token string) error {
 		return passEnded()
 	}
 	if k.Flags&(user.Admin|user.Roles) == 0 {
-		return chat.E("observe", chat.Forbidden, "this user is not an administrator", nil)
+		return chat.E("observe", chat.Forbidden, "this user is not an administrator", nil).WithReason(chat.ReasonNotServerAdmin)
 	}
 	return nil
 }

@@ -50,7 +50,8 @@ func readLevel4Rows[T any](
 func (s *Directory) SetProfileData(ctx context.Context, u chat.UserID, data chat.Data) error {
 	const op = "profile"
 	if s.deps.Store.Level() < fsm.Level4 {
-		return chat.E(op, chat.Invalid, "custom data requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+		return chat.E(op, chat.Invalid, "custom data requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
+			WithReason(chat.ReasonUpgradeRequired)
 	}
 	if code, msg := data.Check(); code != chat.OK {
 		return chat.E(op, code, msg, nil)

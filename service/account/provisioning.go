@@ -106,7 +106,8 @@ func (s *Provisioning) set(ctx context.Context, u chat.UserID, password string, 
 // AddKey creates an API key for a bot. It also creates the bot if it does not exist.
 func (s *Provisioning) AddKey(ctx context.Context, u chat.UserID, name string, scopes auth.Scopes) (key string, err error) {
 	if !user.ValidName(u) {
-		return "", chat.E("add a bot", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil)
+		return "", chat.E("add a bot", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil).
+			WithReason(chat.ReasonUsernameInvalid)
 	}
 	if name, err = s.label("key", name, chat.Invalid); err != nil {
 		return "", err

@@ -86,7 +86,8 @@ type admission func(ctx context.Context, u chat.UserID) (handle string, err erro
 func (s *Provisioning) allows(ctx context.Context, r Registration, address string) (admission, error) {
 	switch {
 	case s.deps.Registration == Closed:
-		return nil, chat.E("register", chat.Forbidden, "registration is closed on this server; ask an administrator for an account", nil)
+		return nil, chat.E("register", chat.Forbidden, "registration is closed on this server; ask an administrator for an account", nil).
+			WithReason(chat.ReasonRegistrationClosed)
 	case r.Join != (Link{}):
 		return s.admitByLink(ctx, r.Join, address)
 	case s.deps.Registration == Open:
@@ -95,11 +96,13 @@ func (s *Provisioning) allows(ctx context.Context, r Registration, address strin
 	i, ok := s.deps.Secret().VerifyInvitation(s.deps.Cluster, pasted(r.Invitation))
 	switch {
 	case r.Invitation == "":
-		return nil, chat.E("register", chat.Forbidden, "you need an invitation to register; ask an administrator for one", nil)
+		return nil, chat.E("register", chat.Forbidden, "you need an invitation to register; ask an administrator for one", nil).
+			WithReason(chat.ReasonInvitationRequired)
 	case !ok:
-		return nil, chat.E("register", chat.Forbidden, "the invitation is not valid; check that you copied all of it, or ask for a new one", nil)
+		return nil, chat.E("register", chat.Forbidden, "the invitation is not valid; check that you copied all of it, or ask for a new one", nil).
+			WithReason(chat.ReasonInvitationInvalid)
 	case i.EndsMS < s.deps.Now().UnixMilli():
-		return nil, chat.E("register", chat.Forbidden, "the invitation has expired; ask for a new one", nil)
+		return nil, chat.E("register", chat.Forbidden, "the invitation has expired; ask for a new one", nil).WithReason(chat.ReasonInvitationExpired)
 	}
 	handle := fmt.Sprintf("invite:%016x", i.Number)
 	return func(ctx context.Context, u chat.UserID) (string, error) { return handle, s.claim(ctx, handle, u) }, nil
@@ -109,7 +112,8 @@ func (s *Provisioning) allows(ctx context.Context, r Registration, address strin
 // name that is in use with external tokens, and decides with `admin` whether it is an administrator (see [Provisioning.Add]).
 func (s *Provisioning) add(ctx context.Context, u chat.UserID, r Registration, admin *bool, operator bool, admit admission) (*user.Account, error) {
 	if !user.ValidName(u) {
-		return nil, chat.E("register", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil)
+		return nil, chat.E("register", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil).
+			WithReason(chat.ReasonUsernameInvalid)
 	}
 	known, err := s.account(ctx, u)
 	if err != nil {
@@ -213,7 +217,8 @@ func (s *Provisioning) claim(ctx context.Context, invitation string, u chat.User
 		case err != nil:
 			return err
 		case known.Exists:
-			return chat.E("register", chat.Forbidden, "the invitation has already been used; sign in if you used it, or ask for a new one", nil)
+			return chat.E("register", chat.Forbidden, "the invitation has already been used; sign in if you used it, or ask for a new one", nil).
+				WithReason(chat.ReasonInvitationUsed)
 		case waited == other:
 			_, err = s.do(ctx, "register", invitation, user.FreeHandle{Handle: invitation, User: other})
 		case !mono.Sleep(ctx, proposeWait):
@@ -244,7 +249,7 @@ func (s *Provisioning) used(ctx context.Context, u chat.UserID) (bool, error) {
 }
 
 func taken() error {
-	return chat.E("register", chat.Exists, "this user name is taken; choose another one", nil)
+	return chat.E("register", chat.Exists, "this user name is taken; choose another one", nil).WithReason(chat.ReasonUsernameTaken)
 }
 
 // Invitation returns an invitation with which one user can register within ttl.

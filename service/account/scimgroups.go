@@ -167,7 +167,7 @@ func (r *Roster) DeleteGroup(ctx context.Context, id chat.ClientID) error {
 func (r *Roster) MapGroup(ctx context.Context, group chat.ClientID, conv chat.ConvID) error {
 	if chat.IsPrivate(conv) {
 		return chat.E(opGroup, chat.Invalid, "a SCIM group cannot be mapped to an end-to-end encrypted conversation, "+
-			"because only members can share its keys", nil)
+			"because only members can share its keys", nil).WithReason(chat.ReasonNotMappable)
 	}
 	info, err := router.Ask(ctx, r.s.deps.Store, reads.InfoQuery{Conv: conv, User: reads.App})
 	switch {
@@ -176,7 +176,7 @@ func (r *Roster) MapGroup(ctx context.Context, group chat.ClientID, conv chat.Co
 	case err != nil:
 		return err
 	case info.Kind == chat.Direct || chat.KeyLogUser(conv) != "":
-		return chat.E(opGroup, chat.Invalid, "a SCIM group can be mapped only to a channel or a group conversation", nil)
+		return chat.E(opGroup, chat.Invalid, "a SCIM group can be mapped only to a channel or a group conversation", nil).WithReason(chat.ReasonNotMappable)
 	}
 	_, err = r.s.do(ctx, opGroup, r.name, user.MapGroup{Roster: r.name, Group: group, Conv: conv})
 	return err

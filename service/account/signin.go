@@ -149,7 +149,7 @@ func (s *SignIn) matching(ctx context.Context, u chat.UserID, password string, l
 		return nil, err
 	}
 	if !ok {
-		return nil, chat.E("sign in", chat.Unauthenticated, "the user name or password is wrong", nil)
+		return nil, chat.E("sign in", chat.Unauthenticated, "the user name or password is wrong", nil).WithReason(chat.ReasonWrongCredentials)
 	}
 	return &known.Account, nil
 }
@@ -236,7 +236,7 @@ func (s *SignIn) ChangePassword(ctx context.Context, who auth.Principal, was, pa
 func (s *SignIn) confirm(ctx context.Context, who auth.Principal, password, address string) (*user.Account, error) {
 	a, err := s.attempt(ctx, who.User, password, address, wire.Linearizable)
 	if chat.CodeOf(err) == chat.Unauthenticated {
-		err = chat.E("password", chat.Forbidden, "the current password is wrong", nil)
+		err = chat.E("password", chat.Forbidden, "the current password is wrong", nil).WithReason(chat.ReasonWrongPassword)
 	}
 	return a, err
 }

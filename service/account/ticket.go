@@ -35,7 +35,8 @@ func (s *SignIn) UseTicket(ctx context.Context, use Use, d Device) (Grant, error
 	t, ok := s.deps.Secret().VerifyTicket(s.deps.Cluster, pasted(use.Ticket))
 	if !ok {
 		return Grant{},
-			chat.E("ticket", chat.Unauthenticated, "this sign-in link is not valid on this server; check that you copied all of it, or ask for a new one", nil)
+			chat.E("ticket", chat.Unauthenticated, "this sign-in link is not valid on this server; check that you copied all of it, or ask for a new one", nil).
+				WithReason(chat.ReasonLinkExpired)
 	}
 	c := user.OpenSession{User: t.User, Ticket: t.Number, Request: use.Request}
 	if c.Request.IsZero() {

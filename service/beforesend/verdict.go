@@ -33,7 +33,7 @@ func parseVerdict(body []byte, m *session.Candidate) (v session.Verdict, err err
 	case m.Encrypted:
 		return v, errors.New("the endpoint rewrote an end-to-end encrypted message, which is not possible")
 	case m.Forward != nil: // the text is attributed to its original author
-		return session.Verdict{Rejected: true, Reason: "This message cannot be forwarded."}, nil
+		return session.Verdict{Rejected: true, Reason: "This message cannot be forwarded.", BuiltIn: true}, nil
 	case *text == "" && len(m.Attachments) == 0:
 		return v, errors.New("the endpoint rewrote a message to an empty text; reject the message instead")
 	case utf8.RuneCountInString(*text) > chat.TextRunesMax:

@@ -48,7 +48,7 @@ func TestVerdicts(t *testing.T) {
 		{plain, `{"allow":false,"reason":"No\n\u001bway"}`, session.Verdict{Rejected: true, Reason: "No way"}},
 		{plain, `{"allow":false,"reason":"` + strings.Repeat("é", 300) + `"}`, session.Verdict{Rejected: true, Reason: strings.Repeat("é", 200)}},
 		{forward, `{"allow":true,"text":"hi"}`, session.Verdict{}},
-		{forward, `{"allow":true,"text":"**"}`, session.Verdict{Rejected: true, Reason: "This message cannot be forwarded."}},
+		{forward, `{"allow":true,"text":"**"}`, session.Verdict{Rejected: true, Reason: "This message cannot be forwarded.", BuiltIn: true}},
 	} {
 		if got, err := newWebhook(t, Retry, fsm.Level4, respond(200, c.response)).Check(t.Context(), &c.message); got != c.want || err != nil {
 			t.Errorf("%s: got %+v, %v, want %+v", c.response, got, err, c.want)

@@ -71,7 +71,7 @@ func (s *Stream) CheckLevel() error {
 		return nil
 	}
 	return chat.E(op, chat.Invalid, "the change stream and cluster webhooks require feature level 4; "+
-		"an operator must update all nodes and run chatnode upgrade --finalize", nil)
+		"an operator must update all nodes and run chatnode upgrade --finalize", nil).WithReason(chat.ReasonUpgradeRequired)
 }
 
 // askEach sends a query about the slots of a cursor to each of their Raft groups, and fails unless all of them respond.

@@ -48,7 +48,8 @@ func SetDefault(ctx context.Context, s Store, id chat.ConvID, isDefault bool) er
 			return err
 		}
 		if len(all) >= chat.DefaultChannelsMax && !slices.Contains(all, id) {
-			return chat.E(op, chat.TooLarge, fmt.Sprintf("there are already %d default channels, which is the limit: remove one first", chat.DefaultChannelsMax), nil)
+			return chat.E(op, chat.TooLarge, fmt.Sprintf("there are already %d default channels, which is the limit: remove one first", chat.DefaultChannelsMax), nil).
+				WithReason(chat.ReasonLimitReached).WithArgs(chat.Args{Limit: chat.DefaultChannelsMax})
 		}
 	}
 	return apply(ctx, s, string(id), conv.SetDefault{Conv: id, Default: isDefault})

@@ -60,7 +60,8 @@ func checkLevel(r Reader) error {
 	if r.Level() >= fsm.Level4 {
 		return nil
 	}
-	return chat.E(op, chat.Invalid, "the channel directory requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+	return chat.E(op, chat.Invalid, "the channel directory requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
+		WithReason(chat.ReasonUpgradeRequired)
 }
 
 func (q *Query) check() error {

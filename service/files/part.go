@@ -119,13 +119,16 @@ func (d *Dir) add(u *upload) (bool, error) {
 	case u.By == "" || len(u.By) > chat.UserIDBytesMax:
 		return false, chat.E(opUpload, chat.Invalid, "the upload's user ID is missing or too long", nil)
 	case n.count >= UnsentMax:
-		return false, chat.E(opUpload, chat.TooLarge, fmt.Sprintf("you have reached the limit of %d unsent uploads: send or delete some of them", UnsentMax), nil)
+		return false, chat.E(opUpload, chat.TooLarge, fmt.Sprintf("you have reached the limit of %d unsent uploads: send or delete some of them", UnsentMax), nil).
+			WithReason(chat.ReasonTooManyUploads)
 	case d.opts.UnsentBytes > 0 && n.bytes+u.Length > d.opts.UnsentBytes:
 		return false, chat.E(opUpload, chat.TooLarge, fmt.Sprintf(
-			"your unsent uploads would exceed the limit of %d bytes in total: send or delete some of them", d.opts.UnsentBytes), nil)
+			"your unsent uploads would exceed the limit of %d bytes in total: send or delete some of them", d.opts.UnsentBytes), nil).
+			WithReason(chat.ReasonTooManyUploads)
 	case d.opts.UserBytes > 0 && n.bytes+u.Length > d.opts.UserBytes:
 		return false, chat.E(opUpload, chat.TooLarge, fmt.Sprintf(
-			"your unsent uploads would exceed your storage quota of %d bytes (files.user_bytes): send or delete some of them", d.opts.UserBytes), nil)
+			"your unsent uploads would exceed your storage quota of %d bytes (files.user_bytes): send or delete some of them", d.opts.UserBytes), nil).
+			WithReason(chat.ReasonTooManyUploads)
 	}
 	d.uploads[u.Key] = u
 	d.count(&u.Upload, +1)

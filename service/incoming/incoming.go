@@ -62,7 +62,8 @@ func (s *Service) cluster() (string, error) {
 	case id == "":
 		return "", chat.E(op, chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
 	case s.deps.Backend.Level() < fsm.LevelOf(fsm.TagPostWebhook):
-		return "", chat.E(op, chat.Invalid, "incoming webhooks require feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+		return "", chat.E(op, chat.Invalid, "incoming webhooks require feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
+			WithReason(chat.ReasonUpgradeRequired)
 	}
 	return id, nil
 }

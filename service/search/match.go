@@ -75,11 +75,11 @@ func (t Terms) compile() (*matcher, error) {
 	words := len(slices.Concat(m.phrases...))
 	switch {
 	case words > WordsMax:
-		return nil, refuse("a search can contain at most 40 words")
+		return nil, refuse("a search can contain at most 40 words").WithReason(chat.ReasonSearchTooLong)
 	case len(t.Senders) > SendersMax:
-		return nil, refuse("a search can specify at most 10 senders")
+		return nil, refuse("a search can specify at most 10 senders").WithReason(chat.ReasonSearchTooLong)
 	case words == 0 && len(t.Senders) == 0:
-		return nil, refuse("enter a word to search for, or from:USER")
+		return nil, refuse("enter a word to search for, or from:USER").WithReason(chat.ReasonSearchEmpty)
 	}
 	if len(t.Senders) > 0 {
 		c := &clause{any: true}

@@ -44,7 +44,7 @@ func parse(text string, zone *time.Location, prefixes bool) (t Terms, err error)
 		unfinished = &t.Prefixes
 	}
 	if len(text) > QueryBytesMax {
-		return t, refuse("the search query is too long: the limit is 1000 bytes")
+		return t, refuse("the search query is too long: the limit is 1000 bytes").WithReason(chat.ReasonSearchTooLong)
 	}
 	for rest := text; ; {
 		rest = strings.TrimLeftFunc(rest, unicode.IsSpace)
@@ -126,7 +126,8 @@ func parseDate(name, date string, zone *time.Location) (int64, error) {
 	if at, ok := wire.ParseDate(date, zone); ok && at.UnixMilli() > 0 {
 		return at.UnixMilli(), nil
 	}
-	return 0, refuse(fmt.Sprintf("the search operator %s: must be followed directly by a date, such as 2026-03-01", name))
+	return 0, refuse(fmt.Sprintf("the search operator %s: must be followed directly by a date, such as 2026-03-01", name)).
+		WithReason(chat.ReasonSearchInvalidDate)
 }
 
-func refuse(msg string) error { return chat.E("search", chat.Invalid, msg, nil) }
+func refuse(msg string) *chat.Error { return chat.E("search", chat.Invalid, msg, nil) }

@@ -40,14 +40,18 @@ type Candidate struct {
 type Verdict struct {
 	Rejected  bool
 	Reason    string // why the message was rejected; may be empty
+	BuiltIn   bool   // Reason is the server's English text, not the application's
 	Rewritten bool
 	Text      string // the new text, if Rewritten is set
 }
 
-// Explain adds the reason to the result of proposing the rejection. Clients recognize the rejection by the start of its message.
+// Explain adds the application's explanation to the result of proposing the rejection.
 func (v *Verdict) Explain(r fsm.Result) fsm.Result {
 	if r.Code == chat.Forbidden {
 		r.Msg = "message rejected: " + cmp.Or(v.Reason, "This message is not allowed.")
+	}
+	if reason, _ := r.Reason(); reason == chat.ReasonRejectedByApp && !v.BuiltIn {
+		r = r.WithArgs(chat.Args{Text: v.Reason})
 	}
 	return r
 }

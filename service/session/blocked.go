@@ -81,5 +81,6 @@ func blameBlock(r fsm.Result, blocker chat.UserID) fsm.Result {
 	if blocker == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r
 	}
-	return fsm.Refuse(chat.Forbidden, "you cannot add "+string(blocker)+"; continue without this user, or ask another admin to add them")
+	return fsm.Refuse(chat.Forbidden, "you cannot add "+string(blocker)+"; continue without this user, or ask another admin to add them").
+		WithReason(chat.ReasonUserNotAddable).WithArgs(chat.Args{User: blocker})
 }

@@ -38,7 +38,7 @@ func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
 	if u == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r
 	}
-	return fsm.Refuse(chat.Forbidden, "the user "+string(u)+" has been deleted")
+	return fsm.Refuse(chat.Forbidden, "the user "+string(u)+" has been deleted").WithReason(chat.ReasonUserDeleted).WithArgs(chat.Args{User: u})
 }
 
 // firstDeleted returns the first user in `users` whose account has been deleted, or "" if there is none. An error means that some accounts

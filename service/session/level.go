@@ -26,32 +26,32 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	}
 	op := req.Type().String()
 	if hasLevel4Settings(req) {
-		return chat.E(op, chat.Invalid, "setting post, invite, everyone, listed or data, and changing policy, require "+level4, nil)
+		return errUpgradeRequired(op, "setting post, invite, everyone, listed or data, and changing policy, require "+level4)
 	}
 	if accept, ok := req.(*wire.AcceptRequest); ok && accept.Listed {
-		return chat.E(op, chat.Invalid, "joining a channel without an invitation requires "+level4, nil)
+		return errUpgradeRequired(op, "joining a channel without an invitation requires "+level4)
 	}
 	if field := level4MessageField(req); field != "" {
-		return chat.E(op, chat.Invalid, field+" requires "+level4, nil)
+		return errUpgradeRequired(op, field+" requires "+level4)
 	}
 	if level >= fsm.Level3 {
 		return nil
 	}
 	if isOfLevel3(req) {
-		return chat.E(op, chat.Invalid, "this request requires "+level3, nil)
+		return errUpgradeRequired(op, "this request requires "+level3)
 	}
 	if level >= fsm.Level2 {
 		return nil
 	}
 	if isOfLevel2(req) {
-		return chat.E(op, chat.Invalid, "this request requires "+level2, nil)
+		return errUpgradeRequired(op, "this request requires "+level2)
 	}
 	if conv := string(req.Head().Conv); conv != "" && !level.ValidConvID(conv) {
-		return chat.E(op, chat.Invalid, "conversation "+needsLevel2(conv), nil)
+		return errUpgradeRequired(op, "conversation "+needsLevel2(conv))
 	}
 	for _, c := range rolesGiven(req) {
 		if c.User != "" && !level.ValidUserID(string(c.User)) {
-			return chat.E(op, chat.Invalid, "user "+needsLevel2(string(c.User)), nil)
+			return errUpgradeRequired(op, "user "+needsLevel2(string(c.User)))
 		}
 	}
 	return nil
@@ -62,7 +62,11 @@ func CheckPeer(b Backend, user, to chat.UserID) error {
 	if to != user || b.Level() >= fsm.Level3 {
 		return nil
 	}
-	return chat.E("send", chat.Invalid, "messages to yourself (saved messages) require "+level3, nil)
+	return errUpgradeRequired("send", "messages to yourself (saved messages) require "+level3)
+}
+
+func errUpgradeRequired(op, msg string) error {
+	return chat.E(op, chat.Invalid, msg, nil).WithReason(chat.ReasonUpgradeRequired)
 }
 
 // hasLevel4Settings reports whether a request sets permissions or options.

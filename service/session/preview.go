@@ -25,7 +25,8 @@ const latePreviewWait = 10 * time.Second // the timeout for proposing a preview 
 func (s *Sender) Preview(ctx context.Context, user chat.UserID, link string) (*wire.Reply, error) {
 	const op = "preview"
 	if s.previews == nil {
-		return nil, chat.E(op, chat.Forbidden, "link previews are disabled on this server; an operator can enable them with previews.enabled", nil)
+		return nil, chat.E(op, chat.Forbidden, "link previews are disabled on this server; an operator can enable them with previews.enabled", nil).
+			WithReason(chat.ReasonFeatureDisabled)
 	}
 	got := make(chan chat.LinkPreview, 1)
 	if err := s.previews.Fetch(user, link, func(p chat.LinkPreview) { got <- p }); err != nil {

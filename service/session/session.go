@@ -379,7 +379,9 @@ func (s *Session) refuseLocked(ref uint64, err error) {
 	if wire.FaultOf(code).OfService() {
 		s.deps.Logger.Error("request failed", "err", err, "session", s.id, "user", s.who.User, "ref", ref)
 	}
-	s.out.commit(wire.AppendError(s.out.begin(), ref, code, msg, uint64(wait.Milliseconds())))
+	rep := wire.Reply{Type: wire.Error, Ref: ref, Code: code, Message: msg, RetryAfterMS: uint64(wait.Milliseconds())}
+	rep.Reason, rep.Args = chat.ReasonOf(err)
+	s.out.commit(wire.AppendReply(s.out.begin(), &rep))
 }
 
 func (s *Session) reply(r *wire.Reply) {

@@ -16,7 +16,7 @@ func NeedLevel3(level fsm.Level, op string) error {
 	if level >= fsm.Level3 {
 		return nil
 	}
-	return chat.E(op, chat.Invalid, "this request requires "+level3, nil)
+	return chat.E(op, chat.Invalid, "this request requires "+level3, nil).WithReason(chat.ReasonUpgradeRequired)
 }
 
 func thread(ctx context.Context, b Backend, user chat.UserID, req *wire.ThreadRequest) (*wire.Reply, error) {

@@ -23,7 +23,8 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 			id, ok := p.best(set, g, "")
 			if !ok {
 				return nil, chat.E("add groups", chat.Conflict, fmt.Sprintf(
-					"a new Raft group needs %d reachable nodes with free disk space, but has only %d: start, remove or add nodes first", want, len(set)), nil)
+					"a new Raft group needs %d reachable nodes with free disk space, but has only %d: start, remove or add nodes first", want, len(set)), nil).
+					WithReason(chat.ReasonNotEnoughNodes).WithArgs(chat.Args{Limit: int64(want)})
 			}
 			set = append(set, id)
 			p.load[id]++

@@ -113,7 +113,8 @@ func CheckLevel(level fsm.Level) error {
 	if level >= fsm.Level3 {
 		return nil
 	}
-	return chat.E(op, chat.Invalid, "attachments require feature level 3; an operator can enable it with chatnode upgrade --finalize", nil)
+	return chat.E(op, chat.Invalid, "attachments require feature level 3; an operator can enable it with chatnode upgrade --finalize", nil).
+		WithReason(chat.ReasonUpgradeRequired)
 }
 
 func (s *Service) access(ctx context.Context, ref Ref, level wire.Level) (a reads.FileAccess, err error) {
@@ -131,7 +132,8 @@ func (s *Service) writer(ctx context.Context, ref Ref) (reads.FileAccess, error)
 	case !a.Member:
 		err = errNotFound()
 	case !a.Writes:
-		err = chat.E(op, chat.Forbidden, "you cannot upload files, because you have read-only access to this conversation", nil)
+		err = chat.E(op, chat.Forbidden, "you cannot upload files, because you have read-only access to this conversation", nil).
+			WithReason(chat.ReasonReadOnly)
 	}
 	return a, err
 }

@@ -123,7 +123,7 @@ func (s *Service) checkQuota(ctx context.Context, user chat.UserID, more int64) 
 	if err == nil && u.Bytes+more > s.cfg.UserBytes {
 		msg := fmt.Sprintf("storage quota exceeded: you use %d of %d bytes (files.user_bytes) and this file needs %d bytes; delete messages with attachments",
 			u.Bytes, s.cfg.UserBytes, more)
-		return chat.E(op, chat.TooLarge, msg, nil)
+		return chat.E(op, chat.TooLarge, msg, nil).WithReason(chat.ReasonStorageQuotaExceeded).WithArgs(chat.Args{Limit: s.cfg.UserBytes})
 	}
 	return err
 }

@@ -136,7 +136,8 @@ func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) 
 }
 
 func (s *Service) errTooLarge() error {
-	return chat.E(op, chat.TooLarge, fmt.Sprintf("the file is too large: the limit is %d bytes (files.max_bytes)", s.cfg.MaxBytes), nil)
+	return chat.E(op, chat.TooLarge, fmt.Sprintf("the file is too large: the limit is %d bytes (files.max_bytes)", s.cfg.MaxBytes), nil).
+		WithReason(chat.ReasonFileTooLarge).WithArgs(chat.Args{Limit: s.cfg.MaxBytes})
 }
 
 func checkSameContent(body io.Reader, p Progress) error {
