@@ -132,7 +132,8 @@ func checkRequest(op string, req wire.Request) error {
 	}
 	if err := req.Check(); err != nil {
 		code, msg, _ := wire.Explain(err)
-		return fault(op, code, msg, nil)
+		reason, args := chat.ReasonOf(err)
+		return fault(op, code, msg, nil).WithReason(reason).WithArgs(args)
 	}
 	if size := len(wire.AppendRequest(make([]byte, 0, 256), req)); size+frameSlack > wire.FrameBytesMax {
 		return fault(op, chat.TooLarge,

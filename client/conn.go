@@ -208,6 +208,8 @@ const retryAfterMaxMS = 30_000
 func replyError(op string, r *wire.Reply) *chat.Error {
 	e := fault(op, chat.Code(clone(string(r.Code))), clone(r.Message), nil)
 	e.RetryAfter = time.Duration(min(r.RetryAfterMS, retryAfterMaxMS)) * time.Millisecond
+	e.Reason, e.Args = chat.Reason(clone(string(r.Reason))), r.Args
+	e.Args.User, e.Args.Text = chat.UserID(clone(string(r.Args.User))), clone(r.Args.Text)
 	return e
 }
 

@@ -41,7 +41,7 @@ func (c *Client) checkMetadata(op string, conv chat.ConvID, data chat.Data, more
 			return fault(op, code, msg, nil)
 		}
 		if chat.IsPrivate(conv) {
-			return fault(op, chat.Forbidden, "messages in a private conversation cannot have custom data, because it would not be encrypted", nil)
+			return fault(op, chat.Forbidden, "messages in an encrypted conversation cannot have custom data, because the data would not be encrypted", nil)
 		}
 		if err := c.requireLevel4(op, "data", "custom data"); err != nil {
 			return err
@@ -59,5 +59,6 @@ func (c *Client) requireLevel4(op, feature, description string) error {
 	if slices.Contains(c.Welcome().Features, feature) {
 		return nil
 	}
-	return fault(op, chat.Invalid, "this server does not support "+description+": it requires feature level 4 (see chatnode upgrade)", nil)
+	return fault(op, chat.Invalid, "this server does not support "+description+": it requires feature level 4 (see chatnode upgrade)", nil).
+		WithReason(chat.ReasonUpgradeRequired)
 }

@@ -14,3 +14,7 @@ func fault(op string, code chat.Code, msg string, cause error) *chat.Error {
 	}
 	return humanize.New(op, code, msg, cause)
 }
+
+func messageTooLong(op, msg string) *chat.Error {
+	return fault(op, chat.TooLarge, msg, nil).WithReason(chat.ReasonMessageTooLong)
+}

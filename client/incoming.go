@@ -47,7 +47,8 @@ func (c *Client) RevokeIncomingWebhook(ctx context.Context, conv chat.ConvID, id
 // callIncoming calls a route below the conversation's incoming webhooks, on any available node.
 func (c *Client) callIncoming(ctx context.Context, op string, conv chat.ConvID, r request, into any) error {
 	if !slices.Contains(c.Welcome().Features, "incoming_webhooks") {
-		return fault(op, chat.Invalid, "this server does not support incoming webhooks: they require feature level 4 (see chatnode upgrade)", nil)
+		return fault(op, chat.Invalid, "this server does not support incoming webhooks: they require feature level 4 (see chatnode upgrade)", nil).
+			WithReason(chat.ReasonUpgradeRequired)
 	}
 	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + "/incoming" + r.path
 	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {

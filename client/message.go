@@ -80,20 +80,22 @@ func (m *Message) check() error {
 	case len(m.ContentType) > chat.ContentTypeMax:
 		return fault(op, chat.TooLarge, fmt.Sprintf("the content type is too long (limit: %d bytes)", chat.ContentTypeMax), nil)
 	case len(m.Mentions) > chat.MentionsMax:
-		return fault(op, chat.TooLarge, "the message mentions too many users (limit: 50)", nil)
+		return fault(op, chat.TooLarge, "the message mentions too many users (limit: 50)", nil).
+			WithReason(chat.ReasonTooManyMentions).WithArgs(chat.Args{Limit: chat.MentionsMax})
 	case m.Text == "" && len(m.Attachments) == 0 && m.Forward == (wire.Source{}):
 		return fault(op, chat.Invalid, "the message text is empty", nil)
 	case len(m.Text) > chat.TextBytesMax:
-		return fault(op, chat.TooLarge, fmt.Sprintf("the message is too long (limit: %d bytes)", chat.TextBytesMax), nil)
+		return messageTooLong(op, fmt.Sprintf("the message is too long (limit: %d bytes)", chat.TextBytesMax))
 	case !utf8.ValidString(m.Text):
 		return fault(op, chat.InvalidUTF8, "the message text is not valid UTF-8", nil)
 	case len(m.Text) > chat.TextRunesMax && utf8.RuneCountInString(m.Text) > chat.TextRunesMax:
-		return fault(op, chat.TooLarge, fmt.Sprintf("the message is too long (limit: %d characters)", chat.TextRunesMax), nil)
+		return messageTooLong(op, fmt.Sprintf("the message is too long (limit: %d characters)", chat.TextRunesMax))
 	case 6*m.bytes()+frameSlack > wire.FrameBytesMax && escapedBytes(m.Text)+m.bytes()-len(m.Text)+frameSlack > wire.FrameBytesMax:
-		return fault(op, chat.TooLarge, "the message is too long: with quotes and control characters escaped, it exceeds the frame size limit of 512 KiB", nil)
+		return messageTooLong(op, "the message is too long: with quotes and control characters escaped, it exceeds the frame size limit of 512 KiB")
 	}
 	if len(m.Attachments) > chat.AttachmentsMax {
-		return fault(op, chat.TooLarge, "the message has too many attachments (limit: 10)", nil)
+		return fault(op, chat.TooLarge, "the message has too many attachments (limit: 10)", nil).
+			WithReason(chat.ReasonTooManyAttachments).WithArgs(chat.Args{Limit: chat.AttachmentsMax})
 	}
 	for i := range m.Attachments {
 		if code, msg := m.Attachments[i].Check(); code != chat.OK {

@@ -116,7 +116,8 @@ func (c *Client) changeRestriction(ctx context.Context, op, method string, conv 
 // the argument `into`, unless that is nil.
 func (c *Client) moderate(ctx context.Context, op string, conv chat.ConvID, r request, into any) error {
 	if !slices.Contains(c.Welcome().Features, "moderation") {
-		return fault(op, chat.Invalid, "this request requires feature level 4: ask the operator to upgrade the cluster and finalize the upgrade", nil)
+		return fault(op, chat.Invalid, "this request requires feature level 4: ask the operator to upgrade the cluster and finalize the upgrade", nil).
+			WithReason(chat.ReasonUpgradeRequired)
 	}
 	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + r.path
 	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {

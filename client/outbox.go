@@ -86,7 +86,7 @@ func (o *pending) refusal(err *chat.Error, never bool) error {
 	if never || !o.inDoubt {
 		return err
 	}
-	return fault("send", err.Code, maybeAppended, err)
+	return fault("send", err.Code, maybeAppended, err).WithReason(err.Reason).WithArgs(err.Args)
 }
 
 // timeoutError returns the error to report when the deadline of o expires.

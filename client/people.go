@@ -136,7 +136,8 @@ func (c *Client) InCommon(ctx context.Context, user chat.UserID) ([]Common, erro
 // getPeople calls an HTTP route that has no WebSocket equivalent, on any available node.
 func (c *Client) getPeople(ctx context.Context, op, path string, into any) error {
 	if !slices.Contains(c.Welcome().Features, "people") {
-		return fault(op, chat.Invalid, "this request requires feature level 3: ask the operator to finalize the cluster upgrade", nil)
+		return fault(op, chat.Invalid, "this request requires feature level 3: ask the operator to finalize the cluster upgrade", nil).
+			WithReason(chat.ReasonUpgradeRequired)
 	}
 	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
 		return t.persist(ctx, func() error {

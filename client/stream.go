@@ -104,8 +104,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 	text := strings.ToValidUTF8(string(whole), "\uFFFD")
 	runes := s.runes + utf8.RuneCountInString(text)
 	if runes > chat.TextRunesMax {
-		return 0, fault(opStream, chat.TooLarge,
-			fmt.Sprintf("the message is too long (limit: %d characters); finish it and continue in a new message", chat.TextRunesMax), nil)
+		return 0, messageTooLong(opStream, fmt.Sprintf("the message is too long (limit: %d characters); finish it and continue in a new message", chat.TextRunesMax))
 	}
 	s.text.WriteString(text)
 	s.runes, s.partial = runes, partial

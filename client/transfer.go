@@ -244,12 +244,14 @@ func (t *transfer) bearer(ctx context.Context) (string, error) {
 // refusal converts an HTTP error response from a node or proxy to an error.
 func (t *transfer) refusal(base string, resp *http.Response, body io.Reader) error {
 	var p struct {
-		Code         chat.Code `json:"code"`
-		Detail       string    `json:"detail"`
-		RetryAfterMS uint64    `json:"retry_after_ms"`
+		Code         chat.Code   `json:"code"`
+		Detail       string      `json:"detail"`
+		RetryAfterMS uint64      `json:"retry_after_ms"`
+		Reason       chat.Reason `json:"reason"`
+		Args         chat.Args   `json:"args"`
 	}
 	if json.NewDecoder(io.LimitReader(body, answerBytesMax)).Decode(&p) == nil && p.Code != "" {
-		e := fault(t.op, p.Code, p.Detail, nil)
+		e := fault(t.op, p.Code, p.Detail, nil).WithReason(p.Reason).WithArgs(p.Args)
 		e.RetryAfter = time.Duration(min(p.RetryAfterMS, retryAfterMaxMS)) * time.Millisecond
 		return e
 	}
