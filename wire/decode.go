@@ -231,7 +231,8 @@ func (d *Decoder) item(l *items, limit int) bool {
 // tooManyItems returns the error for a list that exceeds its limit. Only the lists that a user fills have a reason.
 func tooManyItems(name string, limit int) error {
 	err := tooLarge("%s must contain at most %d items", name, limit)
-	switch args := (chat.Args{Limit: int64(limit)}); name {
+	args := chat.Args{Limit: int64(limit)}
+	switch name {
 	case "mentions":
 		return err.WithReason(chat.ReasonTooManyMentions).WithArgs(args)
 	case "attachments":

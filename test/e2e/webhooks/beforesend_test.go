@@ -109,8 +109,9 @@ func TestBeforeSend(t *testing.T) {
 		if r := post(t, front.URL()+webhook.Path, nil, `{"text":"call 555"}`); r.body != "action_prohibited" || !strings.Contains(r.detail, reason) {
 			t.Errorf("an incoming webhook got %+v", r)
 		}
-		if _, err := ann.Send(t.Context(), client.Message{To: "dee", Text: "call 555"}); chat.CodeOf(err) != chat.Forbidden {
-			t.Errorf("a first direct message: %v", err)
+		_, err = ann.Send(t.Context(), client.Message{To: "dee", Text: "call 555"})
+		if why, args := chat.ReasonOf(err); chat.CodeOf(err) != chat.Forbidden || why != chat.ReasonRejectedByApp || args.Text != reason {
+			t.Errorf("a first direct message: %v, with the reason %q %+v", err, why, args)
 		}
 		feed, err := c.Get(front.URL()+"/v1/feed", c.Token(t, "dee"))
 		if err != nil || !strings.Contains(string(feed), `"rows":[]`) {
