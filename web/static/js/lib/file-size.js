@@ -1,4 +1,4 @@
-// This is separate from format.js because the first page load does not need it.
+// Formats file sizes, for attachments and for errors about their limits.
 import { locale } from "../i18n/translate.js";
 
 /** Formats a size, as in "2.4 MB". @param {number} bytes */
