@@ -69,7 +69,7 @@ function memberOffers({ me, people }, room, query, remote, calls) {
   users.splice(words.includes(query) ? 0 : users.length, 0, ...words);
   const view = (user) =>
     words.includes(user)
-      ? html`<${Icon} name="users" /><b class="word" dir="ltr" translate="no">@${user}</b><span class="soft cut">${everyone[user]}</span>`
+      ? html`<${Icon} name="users" /><b class="word" dir="ltr" translate="no">@${user}</b><span class="soft">${everyone[user]}</span>`
       : html`<${Person} people=${people} user=${user} />`;
   // A name stands for an id that tells nothing, where it can mean no other member.
   const written = (user) => {

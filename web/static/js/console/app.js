@@ -98,7 +98,8 @@ function Console({ cluster, onLeave }) {
   const [, , page = "", id = ""] = address.split("/");
   const things = status ? recommendations(cluster, Date.now()).length : 0;
   const [, title, Page] = page === "nodes" ? ["", decodeURIComponent(id), Node] : (pages[page] ?? pages[""]);
-  const state = silent ? t("console.noResponse") : status && `${verdict(status).short}${things ? ` (${count(things)})` : ""}`;
+  const health = status && verdict(status).short;
+  const state = silent ? t("console.noResponse") : things ? t("console.stateWithCount", { state: health, number: things }) : health;
   useEffect(() => {
     document.title = state ? `${state} · ${title}` : t("console.title");
   });
@@ -146,4 +147,5 @@ function App() {
   return html`<${SignIn} icon=${icon} link=${arrived} onOpen=${open} reason=${reason} />`;
 }
 
+document.title = t("console.title");
 render(html`<${App} />`, document.body);

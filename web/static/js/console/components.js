@@ -18,7 +18,7 @@ export const nodeURL = (node) => `/console/nodes/${encodeURIComponent(node)}`;
 export const channelURL = (conv) => `/console/channels/${encodeURIComponent(conv)}`;
 
 /** Keeps an ID or an address left to right. @param {string | number} text */
-export const ltr = (text) => html`<span dir="ltr">${text}</span>`;
+export const ltr = (text) => html`<span dir="ltr" translate="no">${text}</span>`;
 
 /** Marks free text from the server, which is always English. @param {string} text */
 export const english = (text) => html`<span lang="en" dir="ltr">${text}</span>`;

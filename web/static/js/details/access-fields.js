@@ -30,7 +30,8 @@ export function AccessFields({ model, room, changes, onChange }) {
     ${!room.private && html`<${Select} id="invite" label=${t("details.whoCanInvite")} value=${invite} options=${permissions} onPick=${pick("invite")}
       hint=${info.invite === "members" && invite === "admins" && t("details.memberLinksRevoked")} />`}
     <${Select} id="everyone" label=${t("details.whoCanMentionAll")} value=${everyone || (bySize ? "" : "admins")} onPick=${pick("everyone")}
-      options=${{ ...(bySize && { "": t("details.allMembersIfSmall") }), ...permissions }} />`;
+      options=${{ ...(bySize && { "": t("details.allMembersIfSmall") }), ...permissions }}
+      hint=${bySize && !everyone && t("details.allMembersIfSmallHint")} />`;
 }
 
 function Visibility({ info, changes, onChange }) {

@@ -48,7 +48,7 @@ function Told({ text, to, onClose }) {
     const timer = setTimeout(onClose, toldFor);
     return () => clearTimeout(timer);
   }, [text]);
-  return html`<p class="told" role="status"><span class="cut">${shown && text}</span>
+  return html`<p class="told" role="status"><span>${shown && text}</span>
     ${to && html`<a href=${addressOf(to.id)} onClick=${openHere}>${t("forward.openChat")}</a>`}</p>`;
 }
 

@@ -122,7 +122,7 @@ export function Message({ item, first, last, again, state, room }) {
         ${preview?.url && html`<${LinkCard} item=${item} preview=${preview} room=${room} />`}
         <span class="meta">${classes.pinned && html`<${Icon} name="pin" label=${t("messages.pinned")} />`}${edited && [t("messages.edited"), " "]}
           ${unfinished && html`<${StreamStatus} updated=${updated || item.time} client=${room.model.client} />`}
-          <time dir="ltr" datetime=${new Date(item.time).toISOString()} title=${active && exactTime(item.time)}>${clock(item.time)}</time>
+          <time dir="auto" datetime=${new Date(item.time).toISOString()} title=${active && exactTime(item.time)}>${clock(item.time)}</time>
           ${mine && html`<${DeliveryStatus} state=${state} />`}</span>
         ${active && item.seq &&
           html`<${MessageToolbar} item=${item} menu=${menu} setMenu=${setMenu}

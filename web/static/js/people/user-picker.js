@@ -85,7 +85,7 @@ export function UserPicker({ model, label, users, onChange, max = Infinity, with
     <div class="input pills">${users.map(pill)}
       <input id="people" ref=${input} dir="auto" value=${text} onInput=${(event) => type(event.target.value)} onKeyDown=${onKeyDown}
         aria-controls=${found[0] && "found"} aria-activedescendant=${found[at] && `found-${at}`}
-        placeholder=${t("people.searchPlaceholder")} autocomplete="off" autocapitalize="none" spellcheck="false" autofocus /></div>
+        placeholder=${users.length ? null : t("people.searchPlaceholder")} autocomplete="off" autocapitalize="none" spellcheck="false" autofocus /></div>
     ${strangers.length > 0 && html`<p class="error" role="alert"><${Icon} name="alert" s />
       <span><span>${t("people.notRegistered", { names: listOf(strangers) })}</span> <span>${consequence}</span></span></p>`}
     ${disabled.length > 0 && html`<p class="error" role="alert"><${Icon} name="alert" s />${t("people.disabledUsers", { names: listOf(disabled) })}</p>`}
