@@ -87,7 +87,7 @@ type Auth struct {
 	AcceptSecretFiles []string `json:"accept_secret_files" help:"files that contain additional auth secrets, which are accepted during a secret rotation"`
 	Issuers           []Issuer `json:"issuers"` // whose tokens hold besides those of the secrets
 	Registration      string   `json:"registration" help:"who can register an account: open (anyone), invite or closed"`
-	Inviters          string   `json:"inviters" help:"who can create invitation links that let new users register: members or admins"`
+	Inviters          string   `json:"inviters" help:"who can create invite links that let new users register: members or admins"`
 	Passwords         bool     `json:"passwords" help:"allow password sign-in and registration; set to false to require SSO"`
 	Findable          string   `json:"findable" help:"who can find a user by name: everyone, shared (users in a common conversation) or nobody"`
 }

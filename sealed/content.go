@@ -41,7 +41,7 @@ func (c *Content) Check(typ chat.EntryType) (chat.Code, string) {
 	for i := range c.Files {
 		a := &c.Files[i]
 		if a.Sealed == nil || a.DurationMS > math.MaxUint32 {
-			return chat.Invalid, "an attachment in a private conversation must be an encrypted file that was uploaded to that conversation"
+			return chat.Invalid, "an attachment in an encrypted conversation must be an encrypted file that was uploaded to that conversation"
 		}
 		if code, msg := a.Check(); code != chat.OK {
 			return code, msg

@@ -12,7 +12,7 @@ func (v *KeyRequest) Check() error {
 	badUser := slices.ContainsFunc(v.Changes, func(c chat.Change) bool { return !chat.ValidUserID(string(c.User)) })
 	return cmp.Or(
 		v.checkChange(),
-		require(chat.HasKeys(v.Conv), "conv must be a private conversation or a user's key log"),
+		require(chat.HasKeys(v.Conv), "conv must be an encrypted conversation or a user's key log"),
 		require(!badUser, "each item of changes requires a user ID of "+chat.UserIDRule),
 		checkStatement(v.Text, v.Boxes),
 	)
@@ -36,7 +36,7 @@ func (v *CreateRequest) checkPrivate() error {
 	}
 	return cmp.Or(
 		require(v.Kind == chat.Direct || v.Kind == chat.Group && chat.IsPrivateGroup(v.Conv),
-			"a private conversation must be a direct conversation, or a group whose ID is d~~ followed by a name without ~"),
+			"an encrypted conversation must be a direct conversation, or a group whose ID is d~~ followed by a name without ~"),
 		checkStatement(v.Text, v.Boxes),
 	)
 }
@@ -44,5 +44,5 @@ func (v *CreateRequest) checkPrivate() error {
 // Check implements [Request].
 func (v *KeysRequest) Check() error {
 	badConv := slices.ContainsFunc(v.Of, func(o KeysOf) bool { return !chat.ValidConvID(o.Conv) || !chat.HasKeys(o.Conv) })
-	return require(len(v.Of) > 0 && !badConv, "the field named of must list 1 to 200 private conversations or user key logs")
+	return require(len(v.Of) > 0 && !badConv, "the field named of must list 1 to 200 encrypted conversations or user key logs")
 }

@@ -93,7 +93,7 @@ func (m *Machine) normalize(c *Create, private bool) fsm.Result {
 		return fsm.Refuse(chat.Invalid, "unknown conversation kind: use direct, group or channel")
 	}
 	if private && (c.Kind != chat.Group || !chat.IsPrivateGroup(c.Conv)) {
-		return fsm.Refuse(chat.Invalid, "a private conversation must be a direct conversation, or a group whose ID is d~~ followed by a name that contains no ~")
+		return fsm.Refuse(chat.Invalid, "an encrypted conversation must be a direct conversation, or a group whose ID is d~~ followed by a name that contains no ~")
 	}
 	if !private && rows.IsReserved(c.Conv) {
 		return fsm.Refuse(chat.Invalid, "this ID is reserved for a direct conversation: choose another")

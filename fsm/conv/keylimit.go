@@ -43,11 +43,11 @@ func (a *action) limitKeys(c *Key) (fsm.Result, error) {
 		allowed = adminKeyDebtMS
 	}
 	if wait := debt.UntilMS - a.m.now(a.h) - allowed; wait > 0 {
-		return fsm.RefuseFor(wait, "you have changed this private conversation too often: wait, or let another member send a message first"), nil
+		return fsm.RefuseFor(wait, "you have changed this encrypted conversation too often: wait, or let another member send a message first"), nil
 	}
 	wait, err := a.m.waitForKey(a.h, minuteMS, keysPerMinute, func(e *rows.KeyEvent) bool { return e.Purpose != 0 && e.Sender == a.user })
 	if err != nil || wait > 0 {
-		return fsm.RefuseFor(wait, "you can change a private conversation at most 10 times per minute"), err
+		return fsm.RefuseFor(wait, "you can change an encrypted conversation at most 10 times per minute"), err
 	}
 	return fsm.Result{}, nil
 }

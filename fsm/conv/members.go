@@ -28,7 +28,7 @@ func (m *Machine) changeMembers(c *ChangeMembers) (fsm.Result, error) {
 		return appInPrivate, nil
 	}
 	if c.needsKey() {
-		return fsm.Refuse(chat.Forbidden, "adding members or changing roles in a private conversation requires a new key: send a `key` request instead"), nil
+		return fsm.Refuse(chat.Forbidden, "adding members or changing roles in an encrypted conversation requires a new key: send a `key` request instead"), nil
 	}
 	if res, err = a.checkNotSynced(c.Changes); err != nil {
 		return res, err

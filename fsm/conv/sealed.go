@@ -13,7 +13,7 @@ import (
 // the message with the current key.
 
 var (
-	notSealed = fsm.Refuse(chat.Forbidden, "a private conversation accepts only end-to-end encrypted content: send it with an SDK")
+	notSealed = fsm.Refuse(chat.Forbidden, "an encrypted conversation accepts only end-to-end encrypted content: send it with an SDK")
 	staleKey  = fsm.Refuse(chat.StaleKey, "")
 )
 

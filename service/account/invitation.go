@@ -52,7 +52,7 @@ type Link struct {
 func ParseLink(text string) (Link, error) {
 	id, code, _ := strings.Cut(strings.TrimSpace(text), "/")
 	if !chat.ValidConvID(id) || code == "" {
-		return Link{}, chat.E(opInvitation, chat.Invalid, "an invitation must have the form CONVERSATION/CODE, as at the end of the invitation link", nil).
+		return Link{}, chat.E(opInvitation, chat.Invalid, "an invitation must have the form CONVERSATION/CODE, as at the end of the invite link", nil).
 			WithReason(chat.ReasonInvitationInvalid)
 	}
 	return Link{chat.ConvID(id), code}, nil

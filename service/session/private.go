@@ -22,9 +22,9 @@ import (
 // Privacy holds the operator's settings for private (end-to-end encrypted) conversations. Existing private conversations keep
 // working regardless of these settings, because they cannot be converted to plaintext.
 type Privacy struct {
-	Allowed bool        // allows new private conversations and new key logs
+	Allowed bool        // allows new encrypted conversations and new key logs
 	Only    bool        // forbids new unencrypted groups, and unencrypted direct messages
-	Member  chat.UserID // a user who must be in every new private conversation, or ""
+	Member  chat.UserID // a user who must be in every new encrypted conversation, or ""
 
 	once   sync.Once
 	states *lru.Cache[chat.UserID, logStates]
@@ -107,7 +107,7 @@ func (p *Privacy) checkPrivate(req wire.Request, caller chat.UserID) error {
 		return forbidden(req, notAllowed)
 	case p.Member == "" || p.Member == caller:
 	case creates && at < 0, at >= 0 && given[at].Role == chat.NoRole:
-		return forbidden(req, "on this server, every private conversation must be a group that includes the user "+string(p.Member))
+		return forbidden(req, "on this server, every encrypted conversation must be a group that includes the user "+string(p.Member))
 	}
 	return nil
 }

@@ -68,7 +68,7 @@ export class Client<S extends Sealer = Sealer> {
     if (!WebSocket) throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
     let sealer: Promise<S> | undefined;
     this.sealed = async () => {
-      if (!sealed) throw new ChatError("invalid", "private conversations require the sealed option");
+      if (!sealed) throw new ChatError("invalid", "encrypted conversations require the sealed option");
       return (sealer ??= sealed(this)).catch((error) => {
         sealer = undefined;
         throw error;

@@ -35,7 +35,7 @@ export interface SubscribeOptions {
 }
 
 const queueMax = 256; // entries buffered for the iterator
-const unopenedMax = 100; // frames of a private conversation that may wait for decryption
+const unopenedMax = 100; // frames of an encrypted conversation that may wait for decryption
 const behindMax = 20; // retries after `behind`; the entries may be lost permanently
 
 /**

@@ -165,7 +165,7 @@ export class Maker {
     const text = await signStatement(at, signer, convBodyBytes(body));
     const judged = await log.judge(user, text);
     if (log.seen !== seen) throw new ChatError("stale_key", "other members kept changing the conversation's key during the request: try again");
-    if (judged === "full") throw new Refusal("member_limit", "a private conversation can have at most 500 members");
+    if (judged === "full") throw new Refusal("member_limit", "an encrypted conversation can have at most 500 members");
     if (typeof judged === "string" || "missing" in judged) throw new Refusal("forbidden", "your role in this conversation does not allow this action");
     const box = boxer(at, secret);
     const boxes = await Promise.all(readers.map(async ([reader, key]) => ({ for: reader, box: key && (await box(key)) })));
@@ -214,7 +214,7 @@ export class Maker {
     }
     const keyless = [...items.values()].filter(({ role, number }) => role && !number).map(({ user }) => user);
     if (keyless.length) {
-      throw new Refusal("no_keys", `${keyless.slice(0, 5).join(", ")} must sign in with an up-to-date client before joining private conversations`, keyless);
+      throw new Refusal("no_keys", `${keyless.slice(0, 5).join(", ")} must sign in with an up-to-date client before joining encrypted conversations`, keyless);
     }
     return items;
   }

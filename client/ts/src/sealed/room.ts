@@ -92,7 +92,7 @@ export class Room {
     const { type, id = "", target = 0, text = "", mentions } = request;
     if (harmless.includes(type)) return this.client.ask(request);
     if (type === "react" && !(await this.reactions.isKnown(text))) {
-      throw new Refusal("invalid", "this emoji cannot be used as a reaction in a private conversation: choose another one");
+      throw new Refusal("invalid", "this emoji cannot be used as a reaction in an encrypted conversation: choose another one");
     }
     switch (type) {
       case "history":
@@ -114,7 +114,7 @@ export class Room {
         if (request["title"] && request["title"] !== this.of.log.title) await this.writer.key({ title: String(request["title"]) });
         return this.client.ask(request);
       default:
-        throw new Refusal("forbidden", `the ${type} request is not supported in private conversations`);
+        throw new Refusal("forbidden", `the ${type} request is not supported in encrypted conversations`);
     }
   }
 

@@ -113,7 +113,7 @@ export class Sealed implements Sealer {
    */
   static async open(client: Client, options: SealedOptions): Promise<Sealed> {
     if (await isSupported()) return new Sealed(client, options);
-    const why = globalThis.isSecureContext === false ? "private conversations require HTTPS" : "this browser is too old for private conversations: update it";
+    const why = globalThis.isSecureContext === false ? "end-to-end encryption requires HTTPS" : "this browser is too old for end-to-end encryption: update it";
     throw new Refusal("unsupported_version", why);
   }
 
@@ -246,7 +246,7 @@ export class Sealed implements Sealer {
   /** Creates a private group conversation. It generates an ID unless `options.conv` is set. */
   async create(options: Partial<CreateOptions> = {}): Promise<Ack & { conv: string }> {
     const { conv = `d~~g-${randomHex(10)}` } = options;
-    if (!isPrivate(conv)) throw new Refusal("invalid", "the ID of a private conversation must start with d~~");
+    if (!isPrivate(conv)) throw new Refusal("invalid", "the ID of an encrypted conversation must start with d~~");
     return { ...(await this.client.create({ ...options, kind: "group", conv })), conv };
   }
 
@@ -329,7 +329,7 @@ export class Sealed implements Sealer {
       const early = expected ? read(expected) : undefined;
       early?.catch(() => {}); // avoid an unhandled rejection; it is awaited below
       const { user, features } = this.client.welcome ?? (await this.client.ready());
-      if (!features?.includes("sealed")) throw new Refusal("unsupported_version", "this server does not support private conversations");
+      if (!features?.includes("sealed")) throw new Refusal("unsupported_version", "this server does not support encrypted conversations");
       if (expected && user !== expected) throw new Refusal("invalid", `the token belongs to ${user}, not to ${expected}`);
       const [memory, devices] = await (early ?? read(user));
       const account = new Account(this.client, user, store, memory, name, (log) => this.grown(world, log));

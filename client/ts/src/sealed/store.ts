@@ -67,7 +67,7 @@ export async function newDevice(store: Storage, user: string, made: number, need
     for (const { id } of old) await store.delete(rowOf("device", user, id));
     return device;
   } catch (cause) {
-    throw Object.assign(new Refusal("no_storage", "private conversations need storage on this device: allow this app to store data"), { cause });
+    throw Object.assign(new Refusal("no_storage", "encrypted conversations need storage on this device: allow this app to store data"), { cause });
   }
 }
 
