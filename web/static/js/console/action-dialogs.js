@@ -3,7 +3,7 @@ import { html, useState } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
-import { Command } from "./components.js";
+import { Command, confirms } from "./components.js";
 import { size } from "./format.js";
 import { answers, groupsOn, replaceable } from "./health.js";
 
@@ -15,7 +15,7 @@ export function Remove({ status, call, node, onClose }) {
     ? t("consoleNodes.removeRebuilds", { count: here.length, size: size(bytes) })
     : t("consoleNodes.removeReduces");
   return html`<${FormDialog} title=${t("consoleNodes.removeTitle", { node })} button=${t("consoleNodes.remove", { node })} danger
-    disabled=${typed !== node} onClose=${onClose} run=${() => call("POST", "remove", { node })}>
+    disabled=${!confirms(typed, node)} onClose=${onClose} run=${() => call("POST", "remove", { node })}>
     <p>${here.length ? effect : t("consoleNodes.noReplicas")}</p>
     <p>${t("consoleNodes.removeWarning", { node })}</p>
     <${Field} id="word" label=${t("console.typeToConfirm", { name: node })} dir="ltr" autocomplete="off" spellcheck="false" autofocus

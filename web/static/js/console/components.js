@@ -108,3 +108,11 @@ export function Placement({ status: { nodes, groups } }) {
       ${all.map((n) => html`<td>${cell(g, n.node)}</td>`)}</tr>`)}</tbody></table></div>
     <p class="key soft">${["lead", "copy", "lost"].map((kind) => html`<i class="cell ${kind}"></i><span>${kinds[kind]}</span>`)}</p></>`;
 }
+
+/**
+ * Reports whether the user has typed a name to confirm an action. A name that was copied from the prompt can include invisible
+ * directional marks.
+ * @param {string} typed
+ * @param {string} name
+ */
+export const confirms = (typed, name) => typed.replace(/\p{Bidi_C}/gu, "").trim() === name;

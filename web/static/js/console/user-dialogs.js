@@ -5,7 +5,7 @@ import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { CreateKey } from "./api-keys.js";
 import { nodes } from "./auth.js";
-import { action, channelURL, Checkbox, Choice, Command, facts, hasLevel4, ltr, Secret, staysOpen } from "./components.js";
+import { action, channelURL, Checkbox, Choice, Command, confirms, facts, hasLevel4, ltr, Secret, staysOpen } from "./components.js";
 import { dateOf } from "./format.js";
 import { permissionList } from "./permissions.js";
 import { Sessions } from "./sessions.js";
@@ -99,7 +99,7 @@ function Delete({ status, call, user, deleted, own, onDone, onClose }) {
   const [erase, setErase] = useState(!!deleted);
   return html`<${FormDialog} title=${deleted ? t("consoleUsers.eraseTitle", { user }) : t("consoleUsers.deleteTitle", { user })}
     button=${deleted ? t("consoleUsers.erase") : t("consoleUsers.delete")}
-    danger disabled=${typed.trim() !== user} onClose=${onClose} run=${() => call("POST", "users/delete", { user, erase }).then(onDone)}>
+    danger disabled=${!confirms(typed, user)} onClose=${onClose} run=${() => call("POST", "users/delete", { user, erase }).then(onDone)}>
     <p>${deleted ? t("consoleUsers.eraseEffect") : t("consoleUsers.deleteEffect")}</p>
     ${!deleted && hasLevel4(status) && html`<${Checkbox} label=${t("consoleUsers.alsoErase")} checked=${erase} onToggle=${setErase} />`}
     ${own && signOutWarning}
