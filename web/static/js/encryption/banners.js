@@ -49,8 +49,7 @@ export function ConversationBanners({ model, room }) {
   const name = (user) => privacy.nameWithID(user);
   const wrote = room.log.newest?.entries.some((entry) => isMessage(entry) && entry.sender === model.me);
   const ghost = (user) => html`<${Tip} key=${user} icon="alert" bad title=${t("encryption.ghostTitle", { name: name(user) })}
-    text
-=${t("encryption.ghost")}>
+    text=${t("encryption.ghost")}>
     ${manages(room.info?.role) && [
       deed(t("common.remove"), () => ask({ user, remove: true })),
       mayLetIn && deed(t("encryption.approve"), () => ask({ user }), "bare"),

@@ -8,8 +8,7 @@ import { saveText } from "./components.js";
 export function TimelineNotice({ model, room, item }) {
   if (!item.run) return html`<li class="system">${t("encryption.lateMessage", { count: item.late })}</li>`;
   const count = item.run.length;
-  const coming =
- item.run.every(({ unreadable }) => unreadable !== "invalid");
+  const coming = item.run.every(({ unreadable }) => unreadable !== "invalid");
   const report = () => {
     const messages = item.run.map(({ seq, time, sender, unreadable }) => ({ seq, time, sender, unreadable }));
     const facts = { conversation: room.id, reader: model.me, browser: navigator.userAgent, at: new Date(), messages };
