@@ -22,7 +22,8 @@ const namesMax = 3; // further users are only counted
  *   `entry` satisfies isSystemMessage. With `linked`, a click on a name opens the user's profile.
  */
 export function SystemText({ entry, model: { me, people }, linked }) {
-  const person = (/** @type {string} */ user) => html`<span translate="no" data-user=${linked ? user : null}>${isolated(people.name(user))}</span>`;
+  // The dir attribute keeps a name from determining the direction of the sentence in a row of the chat list.
+  const person = (/** @type {string} */ user) => html`<span dir="auto" translate="no" data-user=${linked ? user : null}>${isolated(people.name(user))}</span>`;
   const context = { me, people, person, mine: entry.sender === me, name: entry.device === "!scim" ? null : person(entry.sender) };
   if (entry.type === "created") return created(entry, context);
   if (entry.type === "edit") return settingChanged(settingsChangeOf(entry), context);
