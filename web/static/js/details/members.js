@@ -82,8 +82,8 @@ export function Members({ model, room, role, onAdd }) {
   return html`<div class="head"><h3>${t("common.members")} <span class="soft num">${count(total)}</span></h3>
       ${mayInvite(room) && html`<button class="btn bare s" onClick=${onAdd}><${Icon} name="plus" s />${t("common.add")}</button>`}</div>
     <div class="among"><label class="seek"><${Icon} name="search" s />
-        <input type="search" placeholder=${t("details.nameOrUsername")} aria-label=${t("details.searchMembers")} maxlength="200" dir="auto"
-          value=${text} onInput=${type} /></label>
+        <input type="search" placeholder=${t("details.nameOrUsername")} aria-label=${t("details.searchMembers")} maxlength="200"
+          dir=${text ? "auto" : null} value=${text} onInput=${type} /></label>
       <p class="soft num" role="status">${said}</p>
       ${invited.size > 0 && manages(role) && html`<p class="soft">${t("details.invitedHint")}</p>`}</div>
     <ul class="rows members">${members.map(row)}
