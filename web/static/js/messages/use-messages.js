@@ -22,7 +22,6 @@ const dialogs = {
 
 export const failures = {
   timeout: [t("messages.sendTimedOut"), true],
-  forbidden: [t("messages.cannotPost"), false],
   not_found: [t("messages.notMember"), false],
   conflict: [t("messages.serverRestored"), false],
   too_large: [t("messages.tooLong"), false],
