@@ -56,18 +56,18 @@ func (p *pace) pause(ctx context.Context, worked time.Duration, lag func() time.
 		if lag() > lateAfter {
 			parts = min(parts, p.lateParts)
 		}
-		factor := time.Duration(parts - 1)
-		if factor == 0 {
+		if parts == 1 {
 			p.worked = 0
 		}
-		if factor*p.worked < pauseAtLeast {
+		remaining := time.Duration(parts-1) * p.worked
+		if remaining < pauseAtLeast {
 			return nil
 		}
-		step := min(factor*p.worked, lookAtNode)
+		step := min(remaining, lookAtNode)
 		if !mono.Sleep(ctx, step) {
 			return context.Cause(ctx)
 		}
-		p.worked -= step / factor
+		p.worked -= step / time.Duration(parts-1)
 	}
 }
 

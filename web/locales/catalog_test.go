@@ -25,11 +25,11 @@ const englishCatalog = `{
 }
 `
 
-func mustParse(t testing.TB, tag, data string) *locales.Catalog {
-	t.Helper()
+func mustParse(tb testing.TB, tag, data string) *locales.Catalog {
+	tb.Helper()
 	c, err := locales.Parse(tag, []byte(data))
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	return c
 }

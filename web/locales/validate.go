@@ -93,7 +93,7 @@ func (c *Catalog) validateSyntax(text string) error {
 		return errors.New("braces may only enclose a placeholder, such as {{name}}")
 	}
 	if c.Tag.String() == Source && strings.Contains(text, "|") {
-		return errors.New("English messages cannot contain |, which separates their plural forms in the bundle")
+		return errors.New("an English message cannot contain |, which separates its plural forms in the bundle")
 	}
 	rest := element.ReplaceAllStringFunc(text, func(whole string) string {
 		if m := element.FindStringSubmatch(whole); m[1] != m[2] {
