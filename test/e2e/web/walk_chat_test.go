@@ -205,7 +205,7 @@ func tourMembers(s screen) {
 		{"people.removeFrom", "people.removeExplanation"},
 		{"people.blockUser", "people.blockExplanation"},
 	} {
-		s.tap(`.members [data-user="bob"]`)
+		s.show(`.members [data-user="bob"]`, "people.removeFrom")
 		s.dialog(item[0], item[1])
 	}
 	s.show(`.members [data-user="bob"]`, "people.groupsInCommon")
