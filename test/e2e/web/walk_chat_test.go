@@ -144,6 +144,8 @@ func tourMessageMenu(s screen) {
 }
 
 func tourComposer(s screen) {
+	s.see(".composer textarea")
+	run[any](s.person, `document.querySelector(".composer textarea").focus()`) // suggestions need the focus
 	s.fill(".composer textarea", "@")
 	s.see(".complete")
 	s.fill(".composer textarea", "```\nτσάι")
