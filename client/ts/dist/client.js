@@ -60,7 +60,7 @@ export class Client {
         let sealer;
         this.sealed = async () => {
             if (!sealed)
-                throw new ChatError("invalid", "private conversations require the sealed option");
+                throw new ChatError("invalid", "encrypted conversations require the sealed option");
             return (sealer ??= sealed(this)).catch((error) => {
                 sealer = undefined;
                 throw error;

@@ -2,8 +2,19 @@ declare const comeBack: readonly ["internal", "shutting_down", "slow_reader", "b
 declare const stayAway: readonly ["invalid", "unauthenticated", "too_large", "invalid_utf8", "unknown_type", "unsupported_version", "forbidden", "not_found", "exists", "conflict", "expired", "member_limit", "last_owner", "already_member", "not_member", "fixed_members", "replaced", "wrong_cluster", "bad_join_token", "corrupt", "stale_login"];
 /** A machine-readable error code; see docs/reference/errors.md. Newer servers may add codes. */
 export type Code = (typeof comeBack)[number] | (typeof stayAway)[number] | (string & {});
+/** The values that the explanation of an error's reason refers to. Only those that apply to the reason are set. */
+export interface ErrorArgs {
+    /** The limit that was exceeded. */
+    limit?: number;
+    /** When the cause ends, as a Unix time in milliseconds. */
+    until?: number;
+    /** The user that the error is about. */
+    user?: string;
+    /** Text from the request or from the application. Do not translate it. */
+    text?: string;
+}
 /**
- * The error type of this package. Branch on `code`; `message` is for people and may change between releases.
+ * The error type of this package. Branch on `code` and `reason`; `message` is for people and may change between releases.
  *
  * @example
  * ```ts
@@ -21,6 +32,10 @@ export declare class ChatError extends Error {
     /** The minimum delay before a retry that the server requested, in milliseconds; 0 if unspecified. */
     readonly retryAfter: number;
     readonly name = "ChatError";
+    /** The specific cause, as listed in docs/reference/errors.md. If it is missing or unknown, rely on `code`. */
+    readonly reason?: string;
+    /** The values that belong to `reason`. */
+    readonly args?: ErrorArgs;
     constructor(
     /** The machine-readable error code. */
     code: Code, message: string, 
@@ -42,6 +57,8 @@ export declare function codeOfClose(n: number): Code;
 /** Converts an error frame or the body of an HTTP error response to a ChatError. */
 export declare function errorOf(frame: {
     code?: Code;
+    reason?: string;
+    args?: ErrorArgs;
     message?: string;
     detail?: string;
     retry_after_ms?: number;

@@ -10,7 +10,7 @@ const stayAway = [
     "fixed_members", "replaced", "wrong_cluster", "bad_join_token", "corrupt", "stale_login",
 ];
 /**
- * The error type of this package. Branch on `code`; `message` is for people and may change between releases.
+ * The error type of this package. Branch on `code` and `reason`; `message` is for people and may change between releases.
  *
  * @example
  * ```ts
@@ -57,9 +57,10 @@ export function codeOfClose(n) {
 }
 /** Converts an error frame or the body of an HTTP error response to a ChatError. */
 export function errorOf(frame) {
+    const { reason, args } = frame;
     const wait = Number(frame.retry_after_ms);
     const text = frame.message ?? frame.detail ?? "the server rejected the request";
-    return new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0);
+    return Object.assign(new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0), reason && { reason, args });
 }
 /** Returns cause if it is a ChatError, and otherwise wraps it in one. */
 export function asChatError(cause, code, message) {

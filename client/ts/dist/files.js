@@ -43,7 +43,7 @@ export class Files {
      */
     upload(conv, blob, options = {}) {
         if (isPrivate(conv) && !options.sealed) {
-            return Promise.reject(new ChatError("invalid", "files in private conversations must be encrypted: use uploadSealed"));
+            return Promise.reject(new ChatError("invalid", "files in encrypted conversations must be encrypted: use uploadSealed"));
         }
         return new Upload((path, request) => this.send(path, request), this.bodySize, uploadPath(conv), blob, options).run();
     }

@@ -10,7 +10,7 @@ import type { Sealer } from "./sealer.js";
 export { findChannels, joinChannel, type ChannelPage, type ListedChannel } from "./channels.js";
 export { Client } from "./client.js";
 export { contentOf, type Content } from "./content.js";
-export { ChatError, Rewound, type Code } from "./errors.js";
+export { ChatError, Rewound, type Code, type ErrorArgs } from "./errors.js";
 export { readDrafts, saveDraft, type DraftChange } from "./drafts.js";
 export { Feed, type FeedOptions } from "./feed.js";
 export { filePath, Files } from "./files.js";

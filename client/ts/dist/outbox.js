@@ -118,7 +118,7 @@ export class Outbox {
         item.until -= Math.max(0, serviceTime() - message.time);
         const { error } = message;
         if (error)
-            item.message = { ...message, error: new ChatError(error.code, error.message) };
+            item.message = { ...message, error: errorOf(error) };
         if (message.state === "failed")
             this.failed.push(item);
         else
@@ -348,5 +348,5 @@ export class Outbox {
 /** Converts a message to plain JSON data, which every storage can keep. */
 function plain(message) {
     const { error, ...rest } = message;
-    return error ? { ...rest, error: { code: error.code, message: error.message } } : rest;
+    return error ? { ...rest, error: { code: error.code, reason: error.reason, args: error.args, message: error.message } } : rest;
 }

@@ -13,16 +13,23 @@ import type { Session } from "./session.js";
 export declare class Push {
     private readonly session;
     private readonly worker;
-    /** With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere. */
+    /**
+     * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     */
     private readonly options;
     constructor(session: Session, worker: ServiceWorkerRegistration, 
-    /** With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere. */
+    /**
+     * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     */
     options?: {
         retract?: boolean;
+        locale?: string;
     });
     /**
      * Returns whether push notifications are enabled. If the browser or the server has lost the subscription, it subscribes
-     * again.
+     * again. It also updates a subscription that has other options.
      */
     isOn(): Promise<boolean>;
     /** Enables push notifications. Call it from a click handler, because the browser may ask the user for permission. */

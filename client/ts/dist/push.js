@@ -19,7 +19,10 @@ export class Push {
     worker;
     options;
     constructor(session, worker, 
-    /** With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere. */
+    /**
+     * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     */
     options = {}) {
         this.session = session;
         this.worker = worker;
@@ -27,7 +30,7 @@ export class Push {
     }
     /**
      * Returns whether push notifications are enabled. If the browser or the server has lost the subscription, it subscribes
-     * again.
+     * again. It also updates a subscription that has other options.
      */
     async isOn() {
         const subscription = await this.worker.pushManager.getSubscription();
@@ -52,20 +55,22 @@ export class Push {
         const subscription = await this.worker.pushManager.getSubscription();
         await subscription?.unsubscribe();
     }
-    async subscribe({ key, endpoint, retract }) {
+    async subscribe({ key, endpoint, ...stored }) {
         if (!key)
             throw new ChatError("forbidden", "push notifications are disabled on this server");
+        const { retract } = this.options;
+        const locale = (stored.locales && this.options.locale) || undefined; // older nodes reject unknown fields
         const manager = this.worker.pushManager;
         const old = await manager.getSubscription();
         // The server deletes an endpoint that the push service reports as expired, but the browser may keep
         // returning it.
         if (old && (!endpoint || !fits(old, key)))
             await old.unsubscribe();
-        else if (old && old.endpoint === endpoint && !retract === !this.options.retract)
+        else if (old && old.endpoint === endpoint && !stored.retract === !retract && stored.locale === locale)
             return;
         const subscription = await manager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
         const keys = { p256dh: encode(subscription.getKey("p256dh")), auth: encode(subscription.getKey("auth")) };
-        await this.session.http("PUT", this.path, { kind: "web", endpoint: subscription.endpoint, keys, key, ...this.options });
+        await this.session.http("PUT", this.path, { kind: "web", endpoint: subscription.endpoint, keys, key, retract, locale });
     }
     target() {
         return this.session.http("GET", this.path);

@@ -1,4 +1,4 @@
-import { ChatError } from "./errors.js";
+import { errorOf } from "./errors.js";
 import { Nodes } from "./nodes.js";
 const nodesOfClients = new WeakMap();
 function nodesOf(client) {
@@ -14,7 +14,8 @@ export async function callRoute(client, feature, method, path, request = {}) {
     if (!client.welcome)
         await client.ready();
     if (!client.welcome?.features?.includes(feature)) {
-        throw new ChatError("invalid", `the server lacks the feature "${feature}": ask the operator to upgrade the cluster and finalize the upgrade`);
+        const message = `the server lacks the feature "${feature}": ask the operator to upgrade the cluster and finalize the upgrade`;
+        throw errorOf({ code: "invalid", reason: "upgrade_required", message });
     }
     const call = async (refused) => nodesOf(client).http(method, path, { ...request, token: await client.link.options.token(refused) });
     return call(false).catch((error) => (error.code === "unauthenticated" ? call(true) : Promise.reject(error)));

@@ -3,7 +3,7 @@ import { serviceTime } from "./ids.js";
 import { isPrivate } from "./message.js";
 import { jitter, tell } from "./retry.js";
 const queueMax = 256; // entries buffered for the iterator
-const unopenedMax = 100; // frames of a private conversation that may wait for decryption
+const unopenedMax = 100; // frames of an encrypted conversation that may wait for decryption
 const behindMax = 20; // retries after `behind`; the entries may be lost permanently
 /**
  * Delivers a conversation's entries without gaps, duplicates or reordering, and resumes automatically after a reconnect.

@@ -1,6 +1,6 @@
 import { ChatError } from "../errors.js";
 import type { Entry } from "../protocol.js";
-import type { Requester } from "./request.js";
+import { type Requester } from "./request.js";
 /** The types of entries by which the change stream can be filtered. A deleted message counts as "message". */
 export type ChangeType = "created" | "message" | "member_added" | "member_removed" | "role_changed" | "edit" | "redact" | "react" | "key";
 /** Selects a part of the change stream. */

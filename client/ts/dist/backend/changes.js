@@ -1,5 +1,6 @@
 import { ChatError } from "../errors.js";
 import { pauseAfter } from "../retry.js";
+import { sleep } from "./request.js";
 const defaultWait = 30_000;
 const responseTime = 20_000; // in addition to the wait
 const pollPause = 10; // least time between two polls that drain the stream, so that a busy stream arrives in batches
@@ -72,18 +73,4 @@ export function explainOldServer(cause) {
     if (!(cause instanceof ChatError) || cause.code !== "not_found")
         throw cause;
     throw new ChatError("not_found", "the server has no change stream; update it, and run chatnode upgrade --finalize", 0, { cause });
-}
-/** Resolves after `ms`, or when the signal aborts. */
-function sleep(ms, signal) {
-    if (ms <= 0 || signal?.aborted)
-        return Promise.resolve();
-    return new Promise((resolve) => {
-        const done = () => {
-            clearTimeout(timer);
-            signal?.removeEventListener("abort", done);
-            resolve();
-        };
-        const timer = setTimeout(done, ms);
-        signal?.addEventListener("abort", done);
-    });
 }

@@ -1,6 +1,8 @@
 import { Changes } from "./changes.js";
 import { Channels } from "./channels.js";
-import type { Requester, RequestOptions } from "./request.js";
+import { Conversations } from "./conversations.js";
+import { Messages } from "./messages.js";
+import { type Requester, type RequestOptions } from "./request.js";
 import { SCIM } from "./scim.js";
 import { type TokenOptions } from "./token.js";
 import { Moderation } from "./moderation.js";
@@ -32,6 +34,10 @@ export interface BackendOptions {
  */
 export declare class Backend implements Requester {
     #private;
+    /** Conversations and their members. */
+    readonly conversations: Conversations;
+    /** The messages of any conversation. */
+    readonly messages: Messages;
     /** History imports from other chat systems. */
     readonly imports: Imports;
     /** Public channels and default channels. */

@@ -4,6 +4,9 @@ import { http } from "../http.js";
 import { pauseAfter } from "../retry.js";
 import { Changes } from "./changes.js";
 import { Channels } from "./channels.js";
+import { Conversations } from "./conversations.js";
+import { Messages } from "./messages.js";
+import { sleep } from "./request.js";
 import { SCIM } from "./scim.js";
 import { Signer } from "./token.js";
 import { Moderation } from "./moderation.js";
@@ -26,6 +29,10 @@ const ownTokenLife = 300; // seconds
  * ```
  */
 export class Backend {
+    /** Conversations and their members. */
+    conversations = new Conversations(this);
+    /** The messages of any conversation. */
+    messages = new Messages(this, () => this.user);
     /** History imports from other chat systems. */
     imports = new Imports(this);
     /** Public channels and default channels. */
@@ -86,17 +93,18 @@ export class Backend {
                 const pause = untried ? error.retryAfter : pauseAfter(error, Math.min(attempt, 3));
                 if (!repeatable || (!untried && performance.now() + pause > until))
                     throw error;
-                await new Promise((resolve) => setTimeout(resolve, pause));
+                await sleep(pause, signal);
             }
         }
     }
     /** Returns the token for a request. A token has either the scope for the admin API or the application role, so the route decides. */
-    async credentials(path, { user, asApp }) {
-        if (user !== undefined)
-            return this.token(user, { ttl: ownTokenLife });
+    async credentials(path, options) {
+        // An undefined user is an error. The request must not get the application's rights instead.
+        if ("user" in options)
+            return this.token(options.user, { ttl: ownTokenLife });
         if (!this.signer)
             return typeof this.#token === "function" ? this.#token() : this.#token;
-        return this.signer.sign(this.user, { ttl: ownTokenLife }, path.startsWith("/v1/admin/") && !asApp ? "admin" : "admin:app");
+        return this.signer.sign(this.user, { ttl: ownTokenLife }, path.startsWith("/v1/admin/") && !options.asApp ? "admin" : "admin:app");
     }
 }
 /** Runs `work` with a signal that aborts after `ms`, or when the caller's signal does. */

@@ -12,7 +12,7 @@ export interface RequestOptions {
     timeout?: number;
     /** Cancels the request. */
     signal?: AbortSignal;
-    /** Sends the request with a token for this user instead of the application's. It requires the `secret` option. */
+    /** Sends the request with a token for this user instead of the application's. It requires the `secret` option. An explicit undefined is an error. */
     user?: string;
     /** Uses the application role even for an admin route, so that the request cannot affect an administrator. */
     asApp?: boolean;
@@ -24,3 +24,5 @@ export interface Requester {
 }
 /** A template tag that escapes each value as one segment of a URL path, as in path`/v1/conversations/${conv}`. */
 export declare function path(parts: TemplateStringsArray, ...values: (string | number)[]): string;
+/** Resolves after `ms`, or when the signal aborts. */
+export declare function sleep(ms: number, signal: AbortSignal | undefined): Promise<void>;

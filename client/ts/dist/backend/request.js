@@ -9,3 +9,17 @@ export function path(parts, ...values) {
     });
     return String.raw({ raw: parts }, ...segments);
 }
+/** Resolves after `ms`, or when the signal aborts. */
+export function sleep(ms, signal) {
+    if (ms <= 0 || signal?.aborted)
+        return Promise.resolve();
+    return new Promise((resolve) => {
+        const done = () => {
+            clearTimeout(timer);
+            signal?.removeEventListener("abort", done);
+            resolve();
+        };
+        const timer = setTimeout(done, ms);
+        signal?.addEventListener("abort", done);
+    });
+}

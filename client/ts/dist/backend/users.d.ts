@@ -1,5 +1,5 @@
 import type { Profile } from "../people.js";
-import type { Data } from "../protocol.js";
+import type { Data, FeedPage } from "../protocol.js";
 import { type Requester } from "./request.js";
 /** A user as administrators see them. */
 export interface User {
@@ -76,6 +76,14 @@ export declare class Users {
     sessions(user: string): Promise<UserSession[]>;
     /** Revokes one session or API key. */
     revokeSession(user: string, device: string): Promise<void>;
+    /**
+     * Returns a page of a user's conversation list, with the unread counts, most recently active first. For the next page, pass `before` from the result.
+     * Requires the `secret` option.
+     */
+    conversations(user: string, { before, limit }?: {
+        before?: string;
+        limit?: number;
+    }): Promise<FeedPage>;
     /** Returns a user's public profile. */
     profile(user: string): Promise<Profile>;
     /** Replaces a user's display name, description and avatar URL. The custom data changes only if `data` is given. Requires the `secret` option. */

@@ -69,6 +69,13 @@ export class Users {
     async revokeSession(user, device) {
         await this.api.request("POST", `${users}/sessions/end`, { body: { user, device }, idempotent: true });
     }
+    /**
+     * Returns a page of a user's conversation list, with the unread counts, most recently active first. For the next page, pass `before` from the result.
+     * Requires the `secret` option.
+     */
+    conversations(user, { before, limit } = {}) {
+        return this.api.request("GET", "/v1/feed", { query: { before, limit }, user });
+    }
     /** Returns a user's public profile. */
     async profile(user) {
         return this.api.request("GET", path `/v1/users/${user}`);

@@ -12,7 +12,7 @@ export async function verifyWebhook(body, headers, secrets) {
         throw new ChatError("invalid", "pass the raw request body as a string or bytes, not the parsed JSON");
     }
     const keys = await Promise.all([secrets].flat().map(importSecret));
-    const header = (name) => String((typeof headers.get === "function" ? headers.get(name) : headers[name]) ?? "");
+    const header = (name) => headerOf(headers, name);
     const encoder = new TextEncoder();
     const timestamp = header("webhook-timestamp");
     const prefix = encoder.encode(`${header("webhook-id")}.${timestamp}.`);
@@ -29,6 +29,11 @@ export async function verifyWebhook(body, headers, secrets) {
         throw new ChatError("unauthenticated", "the webhook's timestamp is more than 5 minutes off: the request is a replay, or this machine's clock is wrong");
     }
     return JSON.parse(new TextDecoder().decode(content));
+}
+/** Returns a header, or "". Some platforms, such as AWS API Gateway, pass the names in their original case. */
+function headerOf(headers, name) {
+    const value = typeof headers.get === "function" ? headers.get(name) : Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
+    return String(value ?? "");
 }
 async function importSecret(secret) {
     const key = fromBase64(/^whsec_(.+)$/.exec(String(secret).trim())?.[1] ?? "");

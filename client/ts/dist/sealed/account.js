@@ -14,7 +14,7 @@ const renewAfter = 30 * 86_400_000;
 const renewPause = 3_600_000;
 const formerPairsMax = 12;
 export function notLetIn() {
-    return new Refusal("locked", "this device is not approved for private conversations: approve it from another device, or enter the recovery code");
+    return new Refusal("locked", "this device is not approved for encrypted conversations: approve it from another device, or enter the recovery code");
 }
 export class Account {
     client;

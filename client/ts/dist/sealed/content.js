@@ -32,7 +32,7 @@ export function faultOf(type, content) {
         return ["invalid", "invalid mention: use a valid user ID, or all or here to mention everyone"];
     }
     if (!attachments.every(isAttachment)) {
-        return ["invalid", "an attachment in a private conversation must be the result of uploadSealed, with a valid file name added"];
+        return ["invalid", "an attachment in an encrypted conversation must be the result of uploadSealed, with a valid file name added"];
     }
     return undefined;
 }

@@ -160,7 +160,7 @@ export class Maker {
         if (log.seen !== seen)
             throw new ChatError("stale_key", "other members kept changing the conversation's key during the request: try again");
         if (judged === "full")
-            throw new Refusal("member_limit", "a private conversation can have at most 500 members");
+            throw new Refusal("member_limit", "an encrypted conversation can have at most 500 members");
         if (typeof judged === "string" || "missing" in judged)
             throw new Refusal("forbidden", "your role in this conversation does not allow this action");
         const box = boxer(at, secret);
@@ -219,7 +219,7 @@ export class Maker {
         }
         const keyless = [...items.values()].filter(({ role, number }) => role && !number).map(({ user }) => user);
         if (keyless.length) {
-            throw new Refusal("no_keys", `${keyless.slice(0, 5).join(", ")} must sign in with an up-to-date client before joining private conversations`, keyless);
+            throw new Refusal("no_keys", `${keyless.slice(0, 5).join(", ")} must sign in with an up-to-date client before joining encrypted conversations`, keyless);
         }
         return items;
     }

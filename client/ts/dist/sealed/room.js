@@ -53,7 +53,7 @@ export class Room {
         if (harmless.includes(type))
             return this.client.ask(request);
         if (type === "react" && !(await this.reactions.isKnown(text))) {
-            throw new Refusal("invalid", "this emoji cannot be used as a reaction in a private conversation: choose another one");
+            throw new Refusal("invalid", "this emoji cannot be used as a reaction in an encrypted conversation: choose another one");
         }
         switch (type) {
             case "history":
@@ -76,7 +76,7 @@ export class Room {
                     await this.writer.key({ title: String(request["title"]) });
                 return this.client.ask(request);
             default:
-                throw new Refusal("forbidden", `the ${type} request is not supported in private conversations`);
+                throw new Refusal("forbidden", `the ${type} request is not supported in encrypted conversations`);
         }
     }
     async history(request, checked = true) {

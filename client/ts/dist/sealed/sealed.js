@@ -49,7 +49,7 @@ export class Sealed {
     static async open(client, options) {
         if (await isSupported())
             return new Sealed(client, options);
-        const why = globalThis.isSecureContext === false ? "private conversations require HTTPS" : "this browser is too old for private conversations: update it";
+        const why = globalThis.isSecureContext === false ? "end-to-end encryption requires HTTPS" : "this browser is too old for end-to-end encryption: update it";
         throw new Refusal("unsupported_version", why);
     }
     /** The encryption state of this device. */
@@ -166,7 +166,7 @@ export class Sealed {
     async create(options = {}) {
         const { conv = `d~~g-${randomHex(10)}` } = options;
         if (!isPrivate(conv))
-            throw new Refusal("invalid", "the ID of a private conversation must start with d~~");
+            throw new Refusal("invalid", "the ID of an encrypted conversation must start with d~~");
         return { ...(await this.client.create({ ...options, kind: "group", conv })), conv };
     }
     /** Returns the security status of a private conversation, or undefined if the conversation has not been read yet. */
@@ -247,7 +247,7 @@ export class Sealed {
             early?.catch(() => { }); // avoid an unhandled rejection; it is awaited below
             const { user, features } = this.client.welcome ?? (await this.client.ready());
             if (!features?.includes("sealed"))
-                throw new Refusal("unsupported_version", "this server does not support private conversations");
+                throw new Refusal("unsupported_version", "this server does not support encrypted conversations");
             if (expected && user !== expected)
                 throw new Refusal("invalid", `the token belongs to ${user}, not to ${expected}`);
             const [memory, devices] = await (early ?? read(user));

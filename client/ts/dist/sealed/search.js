@@ -10,6 +10,7 @@ const excerptBefore = 60;
 const unspaced = String.raw `\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}\p{So}`;
 const word = new RegExp(String.raw `[${unspaced}]\p{M}*|(?:(?![${unspaced}])[\p{L}\p{N}](?:\p{M}|${ignored.source})*)+(?:[+#]+(?![\p{L}\p{N}]))?`, "gu");
 const part = /["“”„‟«»「」『』]([^"“”„‟«»「」『』]*)(.?)|\S+/g;
+const invalidQuery = (reason, message) => Object.assign(new Refusal("invalid", message), { reason });
 const searchable = (message) => searchableText(message.text ?? "", structureOf(message));
 const wordsOf = (text) => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one), from: index, to: index + one.length }));
 /** Returns a function that gives the match positions in a message's searchable text, or undefined if the message does not match. */
@@ -22,7 +23,7 @@ export function matcher({ text: query = "", prefix, mentions }, user) {
         if (name.toLowerCase() === "from")
             filters.push(({ sender }) => sender === value.replace(/^@/, ""));
         else if (name && Number.isNaN(moment))
-            throw new Refusal("invalid", `invalid date in ${whole}: use a date such as 2026-03-01`);
+            throw invalidQuery("search_invalid_date", `invalid date in ${whole}: use a date such as 2026-03-01`);
         else if (name)
             filters.push(({ time }) => time >= moment === (name.toLowerCase() === "after"));
         else
@@ -32,7 +33,7 @@ export function matcher({ text: query = "", prefix, mentions }, user) {
     if (mentions)
         filters.push((message) => message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user)));
     if (!wanted.length && !filters.length)
-        throw new Refusal("invalid", "the search query is empty: enter at least one word");
+        throw invalidQuery("search_empty", "the search query is empty: enter at least one word");
     return (message) => {
         if (!filters.every((holds) => holds(message)))
             return undefined;

@@ -57,7 +57,7 @@ export async function newDevice(store, user, made, needed) {
         return device;
     }
     catch (cause) {
-        throw Object.assign(new Refusal("no_storage", "private conversations need storage on this device: allow this app to store data"), { cause });
+        throw Object.assign(new Refusal("no_storage", "encrypted conversations need storage on this device: allow this app to store data"), { cause });
     }
 }
 /** Remembers the latest state that this device has seen of each log. */

@@ -36,7 +36,7 @@ export class Writer {
         if (data)
             throw dataRefusal();
         if (forward)
-            throw new Refusal("invalid", "messages cannot be forwarded to a private conversation: send the text as a new message");
+            throw new Refusal("invalid", "messages cannot be forwarded to an encrypted conversation: send the text as a new message");
         let attachments = message.attachments ?? [];
         const uploadsOf = () => attachments.flatMap(({ file, sealed_preview }) => (sealed_preview ? [file, sealed_preview.file] : [file]));
         // The server keeps only the uploads that a message references, and limits their number. Drop previews from
@@ -123,13 +123,13 @@ export class Writer {
         const { log, user, directory } = this.of;
         if (log.direct) {
             if (!log.direct.includes(user))
-                throw new Refusal("forbidden", "this private conversation belongs to two other users");
+                throw new Refusal("forbidden", "this encrypted conversation belongs to two other users");
             const changes = log.direct.map((one) => ({ user: one, role: "writer" }));
             return (await this.maker.make({ changes, create: { kind: "direct", to: log.direct.find((one) => one !== user) ?? user } }));
         }
         const others = members.filter((member) => member.user !== user);
         if (others.length >= membersMax)
-            throw new Refusal("member_limit", "a private conversation can have at most 500 members");
+            throw new Refusal("member_limit", "an encrypted conversation can have at most 500 members");
         const [first, later] = [others.slice(0, changesMax), others.slice(changesMax)];
         await directory.readUsers(later.map((member) => member.user));
         const keyless = later.map((member) => member.user).filter((one) => !directory.log(one).number);
@@ -153,7 +153,7 @@ export class Writer {
         if (/\p{Surrogate}/u.test(content.text))
             throw new Refusal("invalid_utf8", "the message text is not valid Unicode: it contains an unpaired surrogate");
         if (contentBytes(content).length > contentMax)
-            throw new Refusal("too_large", "the message is too long for a private conversation (limit: 290 KiB)");
+            throw new Refusal("too_large", "the message is too long for an encrypted conversation (limit: 290 KiB)");
         const digits = id.replaceAll("-", "").toLowerCase();
         if (!/^[\da-f]{32}$/.test(digits))
             throw new Refusal("invalid", "the message ID must be a UUID");
@@ -185,5 +185,5 @@ export class Writer {
     }
 }
 function dataRefusal() {
-    return new Refusal("forbidden", "messages in a private conversation cannot have custom data, because it would not be encrypted");
+    return new Refusal("forbidden", "messages in an encrypted conversation cannot have custom data, because it would not be encrypted");
 }
