@@ -149,7 +149,8 @@ func TestRegroupRefuses(t *testing.T) {
 func TestEveryRowHasASlot(t *testing.T) {
 	t.Parallel()
 	hasRule := func(begin ...byte) bool {
-		_, _, err := fsm.SlotOfRow(append(begin, bytes.Repeat([]byte{1}, 64)...))
+		id := bytes.Repeat([]byte{1}, 32)
+		_, _, err := fsm.SlotOfRow(slices.Concat(begin, id, []byte{0}, id)) // some keys consist of two IDs
 		return err == nil
 	}
 	known := func(area uint64, where string) {
