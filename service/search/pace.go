@@ -20,12 +20,12 @@ const (
 
 // Under steady load, that share is too small and the index would never catch up. A late index therefore takes more, as long as the node has
 // capacity to spare. Idle CPU time is one sign of that. Small Raft log entries are another: Raft combines more commands in each entry as they
-// queue up, so a node uses all the CPU time that it can get at almost any load, and keeps its throughput when it gets less. Once the entries
-// are large, batching saves little more. Writes then have priority, because searches return the same results with a late index.
+// queue up, so a node uses all the CPU time that it can get at almost any load, and keeps its throughput when it gets less. Larger entries
+// mean that requests are already waiting. Writes then have priority, because searches return the same results with a late index.
 const (
 	lateAfter  = 3 * time.Second
 	spareCores = 0.2 // idle CPU capacity that the indexer leaves for bursts of requests
-	largeEntry = 40  // commands per log entry at which an entry's fixed costs are about a fifth of its total
+	largeEntry = 8   // commands per log entry; a limit of 40 doubles the latency of requests at half of peak load
 )
 
 // pace limits the indexer's CPU use by pausing it.
