@@ -19,7 +19,7 @@ func firstGroups(pattern, text string) (found []string) {
 }
 
 // TestEveryReasonIsDocumentedAndTranslated checks that the reference and the web client list exactly the reasons that package chat
-// declares. web/test/error-text.test.js checks the texts themselves.
+// declares. web/test/error-text.test.js checks the error messages of the web client.
 func TestEveryReasonIsDocumentedAndTranslated(t *testing.T) {
 	declared := firstGroups(`Reason = "(\w+)"`, read(t, "chat/reason.go"))
 	if len(declared) == 0 {

@@ -63,7 +63,7 @@ type page struct {
 	messages    *translator
 }
 
-// build compiles the page, and adds the results to the map `files`.
+// build compiles the entry point and its chunks, and adds the results to the map `files`.
 func (p page) build(files map[string]string) error {
 	entry := p.entry
 	alone, err := p.compile(entry, "", output{})

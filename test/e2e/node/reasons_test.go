@@ -85,7 +85,7 @@ func TestErrorReasons(t *testing.T) {
 			wantError(t, "a message on "+n.ID, err, want)
 			rejected = append(rejected, m)
 		}
-		changeRole(t, "bob", chat.Writer) // from now on, only the stored rejections can explain the errors
+		changeRole(t, "bob", chat.Writer) // bob may write again, so any further error must come from a stored rejection
 		for i, n := range everywhere {
 			m := rejected[(i+1)%len(rejected)]
 			_, err := r.dial(n, "bob").Send(t.Context(), m)

@@ -73,7 +73,7 @@ const here = () => location.pathname + location.hash;
 const storageOf = (session) => (session.stored ? storage : memory);
 
 async function begin(session, left) {
-  SystemText.load().catch(() => {}); // downloads while the page connects, so that it normally arrives before the messages
+  SystemText.load().catch(() => {}); // downloads while the client connects, so that it normally arrives before the messages
   const kept = storageOf(session);
   const sealed = async () => (await Encryption.load()).startPrivacy(model);
   const client = connect(nodes, { session, storage: kept, sealed });

@@ -22,13 +22,13 @@
     return [...element.childNodes].map((node) => (node instanceof Text || flows(node) ? node.textContent : "\n")).join("");
   }
 
-  /** Returns the texts that an element contributes apart from its children, each with its source. */
+  /** Returns an element's own visible strings and accessible names, each with its source. */
   function labelsOf(element) {
     const generated = ["::before", "::after"].map((pseudo) => [pseudo, getComputedStyle(element, pseudo).content.match(/^"(.*)"$/)?.[1]]);
     return [...attributes.map((name) => [name, element.getAttribute(name)]), ...generated].filter(([, text]) => text);
   }
 
-  /** Parses a text. `top` is the text with each outermost message replaced by §, and `nesting` lists the messages that contain others. */
+  /** Parses a displayed string. `top` is the string with each outermost message replaced by §, and `nesting` lists the messages that contain others. */
   function parse(text) {
     const [codes, nesting] = [[], []];
     const innermost = /\[([^[\]]*)([А-я]{2})\]/;

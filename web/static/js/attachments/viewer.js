@@ -23,7 +23,7 @@ const zoomStep = 1.5;
 const swipe = 80; // pixels that a finger has to go
 const stripReach = 8; // small pictures on each side of the one that is shown
 
-// In a right-to-left layout, the next picture is on the left.
+// In a right-to-left layout, the next image is on the left.
 const rtl = catalog.dir === "rtl";
 const stepRight = rtl ? -1 : 1;
 

@@ -12,7 +12,7 @@ export async function signInWithTicket(nodes, ticket, storage) {
     return await Session.byTicket(nodes, { ticket, device_name: deviceName() }, storage);
   } catch (error) {
     if (error.code === "unauthenticated") throw new UserError(t("auth.signInLinkExpired"));
-    await import("../i18n/error-messages.js").catch(() => {}); // no lazy component has loaded the texts yet
+    await import("../i18n/error-messages.js").catch(() => {}); // no lazy component has loaded the error messages yet
     throw error;
   }
 }

@@ -32,7 +32,7 @@ export function Conversation({ model, room, go, tell, place, at }) {
 
   useLayoutEffect(() => {
     const opening = place.seq ? room.open().then(() => room.log.show(place.seq)) : room.open();
-    // Pictures have their size from the first frame on, so that nothing jumps.
+    // Images must have their final size when they are first rendered, or the timeline would jump.
     const withFiles = () => !model.files && room.log.entries.flatMap(filesOf).some(({ file }) => file) && loadFiles(model);
     opening.catch((error) => (room.ended = error.code)).then(withFiles).then(() => setOpened(true));
     return () => room.close();

@@ -1,4 +1,4 @@
-// Adds to `errorText` what only the page knows about encrypted conversations: the browser's limitations and the names of users.
+// Adds to `errorText` the details of encryption errors that only the web client has: the browser's limitations and the names of users.
 import { errorText, UserError } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 
@@ -15,7 +15,7 @@ export const cannotJoin = (model, users) => errorText({ code: "no_keys", users }
  * Wraps an error of the SDK in one whose message can be shown to the user.
  * @param {any} error
  * @param {Model} model
- * @param {Record<string, string>} own the texts that are specific to one action, by error code
+ * @param {Record<string, string>} own the error messages that are specific to one action, by error code
  * @returns {UserError & {code?: string}}
  */
 export function explain(error, model, own = {}) {

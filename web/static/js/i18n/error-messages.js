@@ -1,4 +1,4 @@
-// The texts for the error codes and reasons in docs/reference/errors.md. Importing this module makes `errorText` use them.
+// The messages for the error codes and reasons in docs/reference/errors.md. Importing this module makes `errorText` use them.
 import { dateAndTime } from "../lib/date-time.js";
 import { formatSize } from "../lib/file-size.js";
 import { listOf } from "../lib/format.js";
@@ -6,7 +6,7 @@ import { setExplainer } from "./error-text.js";
 import { isolated, t } from "./translate.js";
 
 /**
- * Returns a text, given the error's `args`, its `retryAfter`, and the `names` of the users that it refers to.
+ * Returns an error message, given the error's `args`, its `retryAfter`, and the `names` of the users that it refers to.
  * @typedef {(details: {limit: number, until: number, text?: string, retryAfter?: number, names: string[]}) => string} Message
  */
 

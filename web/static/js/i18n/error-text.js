@@ -1,4 +1,4 @@
-// Turns errors into text for the user. The texts are in error-messages.js, which is not part of the first page load.
+// Converts errors to messages for the user. The messages are in error-messages.js, which is not part of the first page load.
 import { t } from "./translate.js";
 
 /** @typedef {(error: any, nameOf?: (user: string) => string) => string | undefined} Explainer */

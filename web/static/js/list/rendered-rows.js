@@ -2,7 +2,7 @@ import { Observable } from "../lib/observable.js";
 
 /** @import { Room } from "../state/room.js" */
 
-/** Tracks the conversations that have a row in the page. last-messages.js keeps their previews up to date. */
+/** Tracks the conversations whose rows are rendered. last-messages.js keeps their previews up to date. */
 export class RenderedRows extends Observable {
   #model;
   /** @type {Map<Function, Room>} by the function that removes the row, because a conversation may have several */

@@ -6,7 +6,7 @@ import { listenForShortcuts } from "./shortcuts.js";
 const tickEvery = 1000; // ms; a timer set for midnight would be late after the device has slept
 
 /**
- * Renders the page again at midnight, in another time zone, and when a mute expires. Returns a function that stops it.
+ * Rerenders the web client at midnight, when the time zone changes, and when a mute expires. Returns a function that stops it.
  * @param {import("../state/model.js").Model} model
  */
 function watchClock(model) {

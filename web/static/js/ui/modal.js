@@ -1,6 +1,6 @@
 import { html, useEffect, useRef } from "./view.js";
 
-// A modal dialog. Esc closes it, and so does a press beside it until something was typed, unless it is `firm`.
+// A modal dialog. Esc closes it. A click on the backdrop also closes it, unless the user has typed into it or `firm` is set.
 // The focus returns to where it was.
 export function Dialog({ label, firm, onClose, children }) {
   const ref = useRef();

@@ -33,7 +33,7 @@ type User struct {
 	Account chat.UserID // set by the importer before it reads any messages
 }
 
-// ProfilePicture is the reason for which both readers omit a user's picture.
+// ProfilePicture is the summary entry for avatars, which neither the Slack nor the Mattermost reader imports.
 var ProfilePicture = Omitted("profile pictures", "not imported; users can upload them again")
 
 // Disabled reports whether a new account for the user starts out disabled. That includes guests, because every chatnode user can
