@@ -69,7 +69,7 @@ func OpenDamagedDir(path string) (*Dir, error) {
 	atomicfile.RemoveTemporary(path)
 	d := &Dir{path: path, lock: lock}
 	if err := d.loadIdentity(); err != nil {
-		return nil, errors.Join(err, lock.Close())
+		return nil, errors.Join(err, d.Close())
 	}
 	return d, nil
 }
@@ -110,8 +110,8 @@ func (d *Dir) Path() string { return d.path }
 // Join gives the path of a name within the directory.
 func (d *Dir) Join(name string) string { return filepath.Join(d.path, name) }
 
-// Close gives the lock back.
-func (d *Dir) Close() error { return d.lock.Close() }
+// Close releases the lock.
+func (d *Dir) Close() error { return errors.Join(unlock(d.lock), d.lock.Close()) }
 
 // ReplaceFile atomically replaces a file in a data directory. Only the owner can read the new file.
 func ReplaceFile(dir, name string, content []byte) error {

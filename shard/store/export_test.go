@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"os"
 	"runtime"
 	"time"
 )
@@ -102,3 +103,6 @@ func ReadErasedRow(b []byte) error {
 	}
 	return err
 }
+
+// LockFile returns the open file that holds the lock of a data directory.
+func LockFile(d *Dir) *os.File { return d.lock }

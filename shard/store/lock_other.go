@@ -14,3 +14,5 @@ func lockExclusive(*os.File) error {
 	return chat.E("open data directory", chat.Invalid,
 		"a node cannot run on this operating system: run it on Linux (on Windows, use WSL); client commands do work here", nil)
 }
+
+func unlock(*os.File) error { return nil }

@@ -22,3 +22,7 @@ func lockExclusive(f *os.File) error {
 	}
 	return chat.E("open data directory", chat.Internal, "cannot lock the data directory", err)
 }
+
+// unlock releases the lock immediately. Closing the file is not enough: a child process holds a copy of each file descriptor between fork
+// and exec, and the lock lasts until all copies are closed.
+func unlock(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_UN) }
