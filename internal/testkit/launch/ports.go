@@ -44,12 +44,10 @@ func FreeAddress(host string) (string, error) {
 			continue
 		}
 		addr := net.JoinHostPort(host, strconv.Itoa(port))
-		l, err := net.Listen("tcp", addr)
-		if err != nil {
+		if err := probe(addr); err != nil {
 			last = err
 			continue
 		}
-		_ = l.Close()
 		lock, err := os.OpenFile(filepath.Join(dir, strconv.Itoa(port)), os.O_CREATE|os.O_RDWR, 0o600)
 		if err != nil {
 			last = err
@@ -64,4 +62,19 @@ func FreeAddress(host string) (string, error) {
 		return addr, nil
 	}
 	return "", fmt.Errorf("found no free port of %s between %d and %d: %w", host, portMin, portMax, last)
+}
+
+// probe checks that a server could listen on the address, and leaves the address free.
+func probe(addr string) error {
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		return err
+	}
+	defer l.Close()
+	socket, err := l.(*net.TCPListener).SyscallConn()
+	if err != nil {
+		return err
+	}
+	// Closing is not enough: a child process that another goroutine starts now keeps the socket listening until it calls exec.
+	return socket.Control(func(fd uintptr) { _ = syscall.Shutdown(int(fd), syscall.SHUT_RD) })
 }
