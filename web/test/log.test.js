@@ -54,7 +54,9 @@ test("thread-only answers are counted and not kept, also when they come erased",
 
 test("a page that was asked for early is shown only if it has the entry and is not outdated", async () => {
   const page = (text, from, head) => ({ entries: [message(from, { text })], from, to: from, head });
-  for (const [early, want] of [[page("early", 3, 90), "early"], [page("early", 3, 89), "anew"], [page("early", 4, 90), "anew"], [undefined, "anew"]]) {
+  const locked = { ...page("", 3, 90), entries: [message(3, { text: "", unreadable: "locked" })] };
+  const unusable = [page("early", 3, 89), page("early", 4, 90), locked, undefined];
+  for (const [early, want] of [[page("early", 3, 90), "early"], ...unusable.map((one) => [one, "anew"])]) {
     const log = new MessageLog(async () => page("anew", 3, 90), "ann");
     log.begin({ entries: [message(90)], head: 90, more: true });
     await log.show(3, Promise.resolve(early));

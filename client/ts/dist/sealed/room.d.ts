@@ -57,7 +57,8 @@ export declare class Room {
     constructor(client: Client, account: Account, conv: string, options: RoomOptions);
     get status(): Status;
     answer(request: Request): Promise<unknown>;
-    history(request: HistoryOptions, checked?: boolean): Promise<Page>;
+    /** Fetches an encrypted history page, together with the conversation's keys. */
+    fetchPage(request: HistoryOptions): Promise<Page>;
     /** Retries decryption after the device or the conversation got new keys. */
     tryAgain(): Promise<void>;
     changed(): void;

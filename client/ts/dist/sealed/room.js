@@ -56,8 +56,6 @@ export class Room {
             throw new Refusal("invalid", "this emoji cannot be used as a reaction in an encrypted conversation: choose another one");
         }
         switch (type) {
-            case "history":
-                return this.history(request);
             case "info":
                 return this.info(request);
             case "reactions":
@@ -79,12 +77,13 @@ export class Room {
                 throw new Refusal("forbidden", `the ${type} request is not supported in encrypted conversations`);
         }
     }
-    async history(request, checked = true) {
+    /** Fetches an encrypted history page, together with the conversation's keys. */
+    async fetchPage(request) {
         const { of } = this;
         const members = async () => of.log.direct ?? lastWriters(this.options.store, of);
         const fetchKeys = async () => (of.source.readAt < 0 ? of.fetch(await members()) : request.before || of.fetch());
         const [page] = await Promise.all([this.client.ask({ ...request, type: "history", conv: this.conv }), fetchKeys()]);
-        return this.reader.page(page, checked ? request : undefined);
+        return page;
     }
     /** Retries decryption after the device or the conversation got new keys. */
     async tryAgain() {

@@ -200,9 +200,11 @@ export class Sealed {
             return this.find([conv], request);
         if (request.type !== "history")
             return (await this.room(conv)).answer(request);
-        // Fetch the page and the user's key log concurrently, to save a round trip.
+        // Fetch the page and the user's key log concurrently, to save a round trip. Decryption waits for both, because the key log can
+        // unlock the page.
         const room = this.roomOf(await this.load(), conv);
-        return (await Promise.all([room.answer(request), this.account()]))[0];
+        const [page] = await Promise.all([room.fetchPage(request), this.account()]);
+        return room.reader.page(page, request);
     }
     /** Used by the client to encrypt a message. */
     async seal(message, stale) {
@@ -335,7 +337,7 @@ export class Sealed {
     async find(convs, query) {
         const read = async (conv, before, limit) => {
             const room = await this.room(conv);
-            const page = await room.history({ before, limit, view: "messages" }, false);
+            const page = await room.reader.page(await room.fetchPage({ before, limit, view: "messages" }));
             return { ...page, kind: room.of.log.direct ? "direct" : "group", title: room.of.log.title };
         };
         return search(read, convs, query, (await this.account()).user);

@@ -95,8 +95,6 @@ export class Room {
       throw new Refusal("invalid", "this emoji cannot be used as a reaction in an encrypted conversation: choose another one");
     }
     switch (type) {
-      case "history":
-        return this.history(request as HistoryOptions);
       case "info":
         return this.info(request);
       case "reactions":
@@ -118,12 +116,13 @@ export class Room {
     }
   }
 
-  async history(request: HistoryOptions, checked = true): Promise<Page> {
+  /** Fetches an encrypted history page, together with the conversation's keys. */
+  async fetchPage(request: HistoryOptions): Promise<Page> {
     const { of } = this;
     const members = async () => of.log.direct ?? lastWriters(this.options.store, of);
     const fetchKeys = async () => (of.source.readAt < 0 ? of.fetch(await members()) : request.before || of.fetch());
     const [page] = await Promise.all([this.client.ask<Page>({ ...request, type: "history", conv: this.conv }), fetchKeys()]);
-    return this.reader.page(page, checked ? request : undefined);
+    return page;
   }
 
   /** Retries decryption after the device or the conversation got new keys. */

@@ -1,4 +1,4 @@
-import type { Client, CreateOptions } from "../client.js";
+import type { Client, CreateOptions, HistoryOptions } from "../client.js";
 import { resolveDates } from "../dates.js";
 import { ChatError } from "../errors.js";
 import { randomHex } from "../ids.js";
@@ -283,9 +283,11 @@ export class Sealed implements Sealer {
     const conv = String(request["conv"]);
     if (request.type === "search") return this.find([conv], request as Query);
     if (request.type !== "history") return (await this.room(conv)).answer(request);
-    // Fetch the page and the user's key log concurrently, to save a round trip.
+    // Fetch the page and the user's key log concurrently, to save a round trip. Decryption waits for both, because the key log can
+    // unlock the page.
     const room = this.roomOf(await this.load(), conv);
-    return (await Promise.all([room.answer(request), this.account()]))[0];
+    const [page] = await Promise.all([room.fetchPage(request as HistoryOptions), this.account()]);
+    return room.reader.page(page, request as HistoryOptions);
   }
 
   /** Used by the client to encrypt a message. */
@@ -413,7 +415,7 @@ export class Sealed implements Sealer {
   private async find(convs: string[], query: Query): Promise<Found> {
     const read = async (conv: string, before: number | undefined, limit: number) => {
       const room = await this.room(conv);
-      const page = await room.history({ before, limit, view: "messages" }, false);
+      const page = await room.reader.page(await room.fetchPage({ before, limit, view: "messages" }));
       return { ...page, kind: room.of.log.direct ? ("direct" as const) : ("group" as const), title: room.of.log.title };
     };
     return search(read, convs, query, (await this.account()).user);

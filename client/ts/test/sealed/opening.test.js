@@ -32,6 +32,30 @@ test("a device that reads its store early finds the pair that another tab has ma
   assert.equal(tab.sealed.state, "ready");
 });
 
+test("a page that is requested while the device starts is decrypted with the keys that the start loads", async (t) => {
+  const [ann] = await people(t, "ann");
+  const conv = await group(ann, []);
+  await ann.chat.send({ conv, text: "before" });
+  // The first read of the key pairs finds none, and the second read waits until the test releases it.
+  let [reads, release, reached] = [0];
+  const [released, waiting] = [new Promise((resolve) => (release = resolve)), new Promise((resolve) => (reached = resolve))];
+  const list = async (prefix) => {
+    if (!prefix.startsWith("device/")) return ann.store.list(prefix);
+    if (!reads++) return [];
+    reached();
+    await released;
+    return ann.store.list(prefix);
+  };
+  const tab = await device(t, ann.user, { store: Object.assign(Object.create(ann.store), { list }), start: false, eager: true });
+  const started = tab.sealed.start();
+  await waiting;
+  const page = texts(tab, conv);
+  for (let i = 0; i < 20; i++) await tab.chat.feed(); // these round trips give the page time to arrive
+  release();
+  await started;
+  assert.deepEqual(await page, ["before"]);
+});
+
 test("a device of one user does not start as another", async (t) => {
   const [ann, bob] = await people(t, "ann", "bob");
   await assert.rejects(device(t, bob.user, { user: ann.user, store: ann.store }), { code: "invalid" });

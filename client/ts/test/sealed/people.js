@@ -38,14 +38,14 @@ function through(liar) {
   };
 }
 
-/** A device of a user that has started. The first one makes the user's keys. */
-export async function device(t, user, { store = new MemoryStorage(), storage, liar = {}, ...options } = {}) {
+/** Returns a device of a user, which has started unless `start` is false. The user's first device creates the user's keys. */
+export async function device(t, user, { store = new MemoryStorage(), storage, liar = {}, start = true, ...options } = {}) {
   const [nodes, token] = [new Nodes(urls), await tokenOf(user)];
   const session = { http: (method, path, body) => nodes.http(method, path, { token, body }) };
   liar.sent = [];
   const chat = client(t, user, { token, storage, WebSocket: through(liar), sealed: (own) => Sealed.open(own, { store, session, ...options }) });
   const sealed = await chat.sealed();
-  await sealed.start();
+  if (start) await sealed.start();
   return { user, chat, sealed, store, liar, session, token };
 }
 

@@ -171,8 +171,9 @@ export class MessageLog extends Observable {
     if (seq >= this.newest.low) this.shown = this.newest;
     else if (!(this.shown.low <= seq && seq <= this.shown.high)) {
       let page = early && (await early);
-      // One that is older than the newest entries could lack a change.
-      if (!(page?.head >= this.high && page.from <= seq && seq <= page.to)) page = await this.read({ around: seq, limit: 2 * pageEntries });
+      // The early page is outdated if it is older than the newest entries, or if keys for its unreadable entries may have arrived.
+      const current = page?.head >= this.high && !page.entries.some((entry) => entry.unreadable);
+      if (!(current && page.from <= seq && seq <= page.to)) page = await this.read({ around: seq, limit: 2 * pageEntries });
       const entries = withNotes(page);
       if (!entries.length) return;
       const run = new Run(entries, page.from ?? entries[0].seq, page.to ?? entries.at(-1).seq, false);
