@@ -54,7 +54,9 @@ func searchGroups(ctx context.Context, b Backend, q search.Query, groups []shard
 		if reads, err = s.nextReads(); err != nil {
 			return wire.Found{}, err
 		}
-		if len(reads) == 0 || round == searchRounds || round > 1 && mono.Since(begun) > searchLong || !s.tryRead(ctx, reads) {
+		// The second round always runs, because it normally completes the page.
+		overLimit := round == searchRounds || round > 1 && mono.Since(begun) > searchLong
+		if len(reads) == 0 || overLimit || !s.tryRead(ctx, reads) {
 			return s.page(partial), ctx.Err()
 		}
 	}

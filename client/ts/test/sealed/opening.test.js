@@ -37,8 +37,11 @@ test("a page that is requested while the device starts is decrypted with the key
   const conv = await group(ann, []);
   await ann.chat.send({ conv, text: "before" });
   // The first read of the key pairs finds none, and the second read waits until the test releases it.
-  let [reads, release, reached] = [0];
-  const [released, waiting] = [new Promise((resolve) => (release = resolve)), new Promise((resolve) => (reached = resolve))];
+  let reads = 0;
+  let release;
+  let reached;
+  const released = new Promise((resolve) => (release = resolve));
+  const waiting = new Promise((resolve) => (reached = resolve));
   const list = async (prefix) => {
     if (!prefix.startsWith("device/")) return ann.store.list(prefix);
     if (!reads++) return [];
