@@ -21,8 +21,9 @@ const (
 	Level1      Level = 1 // released in 0.1.0
 	Level2      Level = 2 // released in 0.2.0
 	Level3      Level = 3 // released in 0.3.0
-	Level4      Level = 4 // not released yet
-	levelNewest       = Level4
+	Level4      Level = 4 // released in 0.4.0
+	Level5      Level = 5 // not released yet
+	levelNewest       = Level5
 
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead
@@ -36,6 +37,8 @@ func (l Level) Brings() string {
 		return ""
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
+	case l == Level5:
+		return "protection against cloned nodes and late requests"
 	case l == Level4:
 		return "image dimensions from the server; tus upload metadata; " +
 			"the application role and restricted tokens; message reports; erasing a user's messages; " +

@@ -28,7 +28,7 @@ func TestGoldenLog(t *testing.T) {
 
 func testGoldenLog(t *testing.T, level fsm.Level) {
 	t.Helper()
-	if *update && level > fsm.Level3 { // released logs are never written again
+	if *update && level > fsm.Level4 { // released logs are never written again
 		writeGoldenLog(t, level)
 	}
 	batches, results, want := readGoldenLog(t, level)
