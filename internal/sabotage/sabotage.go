@@ -63,6 +63,9 @@ func KeepBody() bool { return chosen == "keepbody" }
 // to them.
 func EarlyActivate() bool { return chosen == "earlyactivate" }
 
+// ZoneBlind makes replica placement notice only whether a zone is used twice, and not how many voters it holds.
+func ZoneBlind() bool { return chosen == "zoneblind" }
+
 // FileLost injects a bug that stores an upload on only one replica, and prevents the others from fetching it.
 func FileLost() bool { return chosen == "filelost" }
 

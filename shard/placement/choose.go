@@ -24,13 +24,14 @@ func (p *planner) choose(g *shard.Group) []shard.NodeID {
 			keep = append(keep, id)
 		}
 	}
-	for len(keep) > copies {
+	// The nodes that stay must not become the whole group if another node offers the zone of one that leaves.
+	for len(keep) > copies || len(leaving) > 0 && p.allUp(keep) && p.spreader(keep, g) != "" {
 		keep = p.without(keep, g)
 	}
 	room := shard.ReplicasMax - len(g.Replicas)
 	for len(keep) < copies {
 		id, ok := p.best(keep, g, "")
-		if !ok {
+		if !ok || p.awaits(keep, id, g) {
 			break
 		}
 		if !g.Has(id) {
@@ -52,7 +53,7 @@ func (p *planner) choose(g *shard.Group) []shard.NodeID {
 			keep = append(keep, id)
 		}
 	}
-	return keep
+	return p.withoutStandby(keep, g)
 }
 
 // fill keeps nodes that leave for the moment: the map has no room to replace all
@@ -68,8 +69,8 @@ func (p *planner) fill(keep, leaving []shard.NodeID, copies int) []shard.NodeID 
 	return keep
 }
 
-// without leaves out the node that is missed least: of a zone that is there
-// twice, then the one with most replicas; but a node that is down rather than
+// without leaves out the node that is missed least: of the zone that has the
+// most, then the one with most replicas; but a node that is down rather than
 // one that is up. The earliest goes first, so that a move ends.
 func (p *planner) without(keep []shard.NodeID, g *shard.Group) []shard.NodeID {
 	worst := 0
@@ -89,8 +90,8 @@ func (p *planner) worse(keep []shard.NodeID, i, than int, g *shard.Group) bool {
 	if da, db := p.dropped(a, g), p.dropped(b, g); da != db {
 		return da
 	}
-	if za, zb := p.shared(keep, a), p.shared(keep, b); za != zb {
-		return za
+	if za, zb := p.zones.neighbors(keep, a), p.zones.neighbors(keep, b); za != zb {
+		return za > zb
 	}
 	if fa, fb := p.v.Nodes[a].Full, p.v.Nodes[b].Full; fa != fb && g.ID != shard.Meta {
 		return fa
@@ -127,13 +128,8 @@ func (p *planner) expect(g *shard.Group, keep []shard.NodeID) {
 	}
 }
 
-// shared reports whether another node of the set is in id's zone.
-func (p *planner) shared(set []shard.NodeID, id shard.NodeID) bool {
-	return slices.ContainsFunc(set, func(o shard.NodeID) bool { return o != id && p.zone(o) == p.zone(id) })
-}
-
-// best is the live node with the fewest replicas that is not in the set, of a
-// zone that is not in it when there is one. It has room for the group, and is not the node but.
+// best returns the running node to add to the set: one in the zone that the set uses least, and among those the one with
+// the fewest replicas. It has room for the group, and is not the node but.
 func (p *planner) best(set []shard.NodeID, g *shard.Group, but shard.NodeID) (best shard.NodeID, ok bool) {
 	for _, id := range p.active {
 		if !p.up(id) || slices.Contains(set, id) || !p.fits(id, g) || id == but {
@@ -147,44 +143,42 @@ func (p *planner) best(set []shard.NodeID, g *shard.Group, but shard.NodeID) (be
 }
 
 func (p *planner) preferred(set []shard.NodeID, a, b shard.NodeID) bool {
-	if za, zb := p.shared(set, a), p.shared(set, b); za != zb {
-		return !za
+	if za, zb := p.zones.neighbors(set, a), p.zones.neighbors(set, b); za != zb {
+		return za < zb
 	}
 	return p.load[a] < p.load[b]
 }
 
-// better is a node that would serve the group's zones or the balance of nodes
-// better than one that it has.
+// better returns a node that should replace one of keep. The exchange either spreads the group more evenly over the
+// zones, or leaves that spread as it is and evens out the load. Neither kind can undo the other, so the moves end.
 func (p *planner) better(keep []shard.NodeID, g *shard.Group) (shard.NodeID, bool) {
-	doubled := slices.ContainsFunc(keep, func(id shard.NodeID) bool { return p.shared(keep, id) })
 	if !p.steady(g) {
 		return "", false
 	}
 	if id, ok := p.relief(keep, g); ok {
 		return id, true
 	}
-	id, ok := p.best(keep, g, "")
-	if !ok {
-		return "", false
+	if id := p.spreader(keep, g); id != "" || g.ID == shard.Meta {
+		return id, id != ""
 	}
-	if p.shared(keep, id) {
-		// It brings no zone. It may still take the place of its own zone's node.
-		if !doubled && g.ID != shard.Meta {
-			for _, old := range keep {
-				if p.zone(old) == p.zone(id) && p.load[old]-p.load[id] >= 2 {
-					return id, true
-				}
-			}
+	var lighter shard.NodeID
+	for _, old := range keep {
+		rest := except(keep, old)
+		id, ok := p.best(rest, g, old)
+		if ok && p.zones.neighbors(rest, id) == p.zones.neighbors(rest, old) && p.load[old]-p.load[id] >= 2 && (lighter == "" || p.load[id] < p.load[lighter]) {
+			lighter = id
 		}
-		return "", false
 	}
-	if doubled {
-		return id, true
+	return lighter, lighter != ""
+}
+
+// spreader returns a node that would spread the group more evenly over the zones by replacing one of keep, or "".
+func (p *planner) spreader(keep []shard.NodeID, g *shard.Group) shard.NodeID {
+	id, ok := p.best(keep, g, "")
+	if ok && slices.ContainsFunc(keep, func(old shard.NodeID) bool { return p.zones.neighbors(keep, old) > p.zones.neighbors(keep, id) }) {
+		return id
 	}
-	if g.ID == shard.Meta {
-		return "", false
-	}
-	return id, slices.ContainsFunc(keep, func(old shard.NodeID) bool { return p.load[old]-p.load[id] >= 2 })
+	return ""
 }
 
 // steady reports whether the group is as the map says: every replica votes and

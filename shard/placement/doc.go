@@ -19,8 +19,10 @@
 //	    nothing changes while no leader reports.
 //	L2  No step leaves a group with fewer running voters than the quorum of its new configuration. No
 //	    step removes a running voter while its replacement is temporarily down.
-//	L3  A node holds at most one replica of a group, which the map enforces. If there are enough zones,
-//	    a zone also holds at most one.
+//	L3  A node holds at most one replica of a group, which the map enforces. The replicas are spread as
+//	    evenly over the zones as the nodes allow, and load is balanced only among equally even placements.
+//	    The meta group has fewer voters if only that keeps every zone below half of them. During a
+//	    change, a zone can hold exactly half between two steps, because Raft changes one voter at a time.
 //	L4  A replica is added to the map before the Raft configuration, and removed from the Raft
 //	    configuration before the map.
 //	L5  A growing group goes from one odd number of voters to the next as soon as the new replicas have

@@ -1,6 +1,7 @@
 package placement
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -79,6 +80,9 @@ type planner struct {
 
 	coming   map[shard.NodeID]int64 // bytes that these moves have yet to bring
 	relieved map[shard.NodeID]bool  // one of them takes a replica away
+
+	zones      zones
+	metaCopies int
 }
 
 func (p *planner) measure() {
@@ -104,6 +108,8 @@ func (p *planner) measure() {
 			}
 		}
 	}
+	p.zones = zonesOf(p.v.Map)
+	p.metaCopies = p.metaCopiesNow()
 }
 
 // inTurn gives the groups as they are planned: the meta group, and then those whose
@@ -131,29 +137,21 @@ func (p *planner) inTurn() []*shard.Group {
 
 func (p *planner) up(id shard.NodeID) bool { return p.v.Nodes[id].Up }
 
+func (p *planner) allUp(nodes []shard.NodeID) bool {
+	return !slices.ContainsFunc(nodes, func(id shard.NodeID) bool { return !p.up(id) })
+}
+
 func (p *planner) dead(id shard.NodeID) bool {
 	n := p.v.Nodes[id]
 	return !n.Up && n.DownFor >= p.r.DeadAfter
 }
 
-func (p *planner) zone(id shard.NodeID) string {
-	n, ok := p.v.Map.Node(id)
-	if !ok || n.Zone == "" {
-		return "\x00" + string(id) // alone in its own
-	}
-	return n.Zone
-}
-
 // copies is how many replicas a group shall have.
 func (p *planner) copies(g shard.GroupID) int {
-	most := p.r.Replicas
 	if g == shard.Meta {
-		most = p.r.MetaVoters
-		if n := min(most, len(p.active)); n > 2 && n%2 == 0 {
-			most = n - 1 // an even voter more tolerates nothing more
-		}
+		return p.metaCopies
 	}
-	return max(min(most, len(p.active)), 1)
+	return max(min(p.r.Replicas, len(p.active)), 1)
 }
 
 // voters is how many of a group's copies shall vote, given how many do.
@@ -214,7 +212,7 @@ func (p *planner) group(g *shard.Group) (Step, bool) {
 // beginFill reports whether a node may begin to catch up with a group now, and counts on it. It takes one at a time, unless they
 // lack a voter: more would take its processors and its disk from the groups that it serves already.
 func (p *planner) beginFill(id shard.NodeID, g shard.GroupID, c *GroupView) bool {
-	whole := len(c.Voters) >= p.copies(g) && !slices.ContainsFunc(c.Voters, func(v shard.NodeID) bool { return !p.up(v) })
+	whole := len(c.Voters) >= p.copies(g) && p.allUp(c.Voters)
 	if g != shard.Meta && whole && p.fills[id] > 0 {
 		return false
 	}
@@ -246,10 +244,22 @@ func (p *planner) promote(g *shard.Group, c *GroupView, keep []shard.NodeID) (St
 	if have >= want || len(ready) == 0 || have+len(ready) < want {
 		return Step{}, false
 	}
-	if !p.quorate(append(slices.Clone(c.Voters), ready[0])) {
+	next := slices.MinFunc(ready, func(a, b shard.NodeID) int { return p.zones.neighbors(c.Voters, a) - p.zones.neighbors(c.Voters, b) })
+	after := append(slices.Clone(c.Voters), next)
+	if !p.quorate(after) || p.detour(c.Voters, after, keep) {
 		return Step{}, false
 	}
-	return Step{Kind: Promote, Group: g.ID, Node: ready[0]}, true
+	// A replacement within a zone can give that zone half of the votes until the old voter is dropped, which waits for
+	// the attachments to be copied. Wait before the promotion instead.
+	if len(c.Voters) >= want && p.secure(c.Voters) && !p.secure(after) && p.fetching(g, keep) {
+		return Step{}, false
+	}
+	return Step{Kind: Promote, Group: g.ID, Node: next}, true
+}
+
+// fetching reports whether one of the nodes may be missing attachments of the group.
+func (p *planner) fetching(g *shard.Group, nodes []shard.NodeID) bool {
+	return slices.ContainsFunc(nodes, func(id shard.NodeID) bool { return slices.Contains(p.v.Nodes[id].Fetches, g.ID) })
 }
 
 func (p *planner) caughtUp(id shard.NodeID, g shard.GroupID, c *GroupView) bool {
@@ -278,7 +288,7 @@ func (p *planner) quorate(voters []shard.NodeID) bool {
 // does without it.
 func (p *planner) drop(g *shard.Group, c *GroupView, keep []shard.NodeID) (Step, bool) {
 	// Who leaves may have one of the few copies of a file, and stays until all others have theirs.
-	fetching := slices.ContainsFunc(keep, func(id shard.NodeID) bool { return slices.Contains(p.v.Nodes[id].Fetches, g.ID) })
+	fetching := p.fetching(g, keep)
 	for _, id := range c.Nonvoters {
 		if !slices.Contains(keep, id) && (!fetching || !p.up(id)) {
 			return Step{Kind: Drop, Group: g.ID, Node: id}, true
@@ -290,16 +300,20 @@ func (p *planner) drop(g *shard.Group, c *GroupView, keep []shard.NodeID) (Step,
 			have++
 		}
 	}
-	if have == 0 || have < voters(len(keep), have) {
+	// When several voters are replaced, a zone that has gained half of the votes loses one before the next promotion.
+	surplus := len(c.Voters) > p.copies(g.ID) && p.allUp(c.Voters) && p.zones.dominant(c.Voters) != "" && p.zones.dominant(keep) == ""
+	if have == 0 || have < voters(len(keep), have) && !surplus {
 		return Step{}, false
 	}
-	early := have < voters(p.expected(g, keep), have)
+	early := have < voters(p.expected(g, keep), have) && !surplus
 	victims := slices.DeleteFunc(slices.Clone(c.Voters), func(id shard.NodeID) bool { return slices.Contains(keep, id) })
-	// Those that are down go first: they help nobody.
-	slices.SortStableFunc(victims, func(a, b shard.NodeID) int { return btoi(p.up(a)) - btoi(p.up(b)) })
+	// Those that are down go first: they help nobody. Then those of the zone with the most votes.
+	slices.SortStableFunc(victims, func(a, b shard.NodeID) int {
+		return cmp.Or(btoi(p.up(a))-btoi(p.up(b)), p.zones.neighbors(c.Voters, b)-p.zones.neighbors(c.Voters, a))
+	})
 	for _, id := range victims {
-		rest := slices.DeleteFunc(slices.Clone(c.Voters), func(v shard.NodeID) bool { return v == id })
-		if !p.quorate(rest) || (early || fetching) && p.up(id) {
+		rest := except(c.Voters, id)
+		if !p.quorate(rest) || (early || fetching || p.detour(c.Voters, rest, keep)) && p.up(id) {
 			continue
 		}
 		if id != c.Leader {

@@ -31,16 +31,16 @@ func (p *planner) expectBytes(g *shard.Group, keep []shard.NodeID) {
 	}
 }
 
-// relief returns a node that can take over the replica of g from a node with a full disk, without reducing the number
-// of zones that the group spans. A full node gives up one replica at a time, because removing a single replica may
+// relief returns a node that can take over the replica of g from a node with a full disk, without spreading the group
+// less evenly over the zones. A full node gives up one replica at a time, because removing a single replica may
 // already free enough space.
 func (p *planner) relief(keep []shard.NodeID, g *shard.Group) (shard.NodeID, bool) {
-	for i, full := range keep {
+	for _, full := range keep {
 		if g.ID == shard.Meta || !p.v.Nodes[full].Full || p.relieved[full] {
 			continue
 		}
-		rest := slices.Delete(slices.Clone(keep), i, i+1)
-		if id, ok := p.best(rest, g, full); ok && (!p.shared(rest, id) || p.shared(rest, full)) {
+		rest := except(keep, full)
+		if id, ok := p.best(rest, g, full); ok && p.zones.neighbors(rest, id) <= p.zones.neighbors(rest, full) {
 			return id, true
 		}
 	}

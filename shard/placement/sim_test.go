@@ -194,30 +194,35 @@ func (s *sim) run() (rounds int) {
 		if rounds++; rounds > 4000 {
 			s.t.Fatalf("does not converge: next %+v", Plan(s.view(), s.rules))
 		}
-		s.settle()
-		v := s.view()
-		steps := Plan(v, s.rules)
-		if len(steps) == 0 {
-			if st, ok := Spread(v, s.rules); ok {
-				steps = []Step{st}
-			}
-		}
-		groups := map[shard.GroupID]bool{}
-		for _, st := range steps {
-			if st.Kind != Forget && groups[st.Group] {
-				s.t.Fatalf("two steps for group %d in one round: %+v", st.Group, steps)
-			}
-			groups[st.Group] = true
-			if s.rng.IntN(10) > 0 { // a step may fail
-				s.do(st)
-			}
-		}
 		calm++
-		if len(steps) > 0 {
+		if s.round() {
 			calm = 0
 		}
 	}
 	return rounds
+}
+
+// round plans and acts once, and reports whether there was anything to do.
+func (s *sim) round() bool {
+	s.settle()
+	v := s.view()
+	steps := Plan(v, s.rules)
+	if len(steps) == 0 {
+		if st, ok := Spread(v, s.rules); ok {
+			steps = []Step{st}
+		}
+	}
+	groups := map[shard.GroupID]bool{}
+	for _, st := range steps {
+		if st.Kind != Forget && groups[st.Group] {
+			s.t.Fatalf("two steps for group %d in one round: %+v", st.Group, steps)
+		}
+		groups[st.Group] = true
+		if s.rng.IntN(10) > 0 { // a step may fail
+			s.do(st)
+		}
+	}
+	return len(steps) > 0
 }
 
 // check asserts the end state.
