@@ -219,13 +219,7 @@ func (c *cluster) awaitReplicas(ctx context.Context, voters int) error {
 			return err
 		}
 		for _, g := range s.Groups {
-			n := 0
-			for _, r := range g.Replicas {
-				if r.Voter && r.Role != "unreachable" {
-					n++
-				}
-			}
-			if g.Leader == "" || n < voters {
+			if n := runningVoters(g); g.Leader == "" || n < voters {
 				return fmt.Errorf("group %d has leader %q and %d voters", g.Group, g.Leader, n)
 			}
 		}

@@ -75,6 +75,8 @@ func (c Config) Validate() error {
 		switch {
 		case !ok:
 			errs.Addf("faults: %q is not one of %v", name, Names())
+		case f.needs.zones && c.Nodes < 3:
+			errs.Addf("faults: %s needs three zones; use at least 3 nodes", name)
 		case f.needs.whole && c.Nodes < wholeNodes:
 			errs.Addf("faults: %s destroys a node's data, which a cluster of %d nodes cannot tolerate; use at least %d nodes", name, c.Nodes, wholeNodes)
 		}
@@ -93,6 +95,7 @@ func (c Config) needs() needs {
 		n.files = n.files || f.needs.files
 		n.clock = n.clock || f.needs.clock
 		n.frontends = n.frontends || f.needs.frontends
+		n.zones = n.zones || f.needs.zones
 		n.moves = n.moves || f.needs.moves
 	}
 	return n

@@ -9,6 +9,7 @@ type needs struct {
 	clock     bool
 	frontends bool // that clients connect to
 	moves     bool // of slots, which have to end after the heal
+	zones     bool // the nodes are in three zones, and no other fault is active
 	whole     bool // all other nodes keep their data: two that lose theirs are a lost majority
 }
 
@@ -48,6 +49,7 @@ func Faults() []Fault {
 		{"kill-leader", "kill the leader of a Raft group", needs{}, onLeader(kill)},
 		{"kill-two", "kill two nodes at the same time, so that quorum is lost", needs{}, killTwo},
 		{"kill-all", "kill all nodes at the same time", needs{}, killAll},
+		{"kill-zone", "kill all nodes of one of three zones, while the others must keep serving", needs{zones: true}, killZone},
 		{"restart", "restart one node gracefully", needs{}, onNode(restart)},
 		{"restart-all", "stop all nodes (SIGTERM) and restart them within 2 s", needs{}, stopAll},
 		{"pause", "suspend one node (SIGSTOP) for 1 to 6 s", needs{}, onNode(pause)},

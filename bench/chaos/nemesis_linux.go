@@ -51,7 +51,7 @@ func (s *schedule) draw(others []string) (name string, ok bool) {
 func clash(a, b string) bool {
 	one, _ := find(a)
 	other, _ := find(b)
-	return one.needs.whole && other.needs.whole
+	return one.needs.whole && other.needs.whole || one.needs.zones || other.needs.zones
 }
 
 func (s *schedule) next() step {

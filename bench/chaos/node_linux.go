@@ -83,6 +83,9 @@ func (n *node) args(bootstrap bool, join string) []string {
 		a = n.frontendArgs()
 	} else {
 		a = append(a, n.c.keys.Flags(n.ID(), n.data(), n.client, n.peer)...)
+		if n.c.cfg.needs().zones {
+			a = append(a, "--zone", n.zone())
+		}
 	}
 	if n.host != nil {
 		a = append(a, "--insecure")

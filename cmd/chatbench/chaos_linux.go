@@ -44,7 +44,7 @@ interrupted or could not start. For a failed or inconclusive run, chaos keeps th
 data, and prints the command that replays the run.
 
 --faults accepts a comma-separated list of fault names (see --list) and fault groups. The groups are
-process, network, delay, front, disk, file, data, slots, clock and all. Network and disk faults
+process, network, delay, front, disk, file, data, zone, slots, clock and all. Network and disk faults
 require root.`,
 		Example: "  chatbench chaos --faults kill-leader,pause --runs 3",
 		Args:    cobra.NoArgs,
@@ -116,6 +116,7 @@ var faultGroups = map[string][]string{
 	"disk":    {"power", "power-all", "full"},
 	"file":    {"fsync", "torn", "enospc", "slow-disk", "stall-disk"},
 	"data":    {"membership", "wipe", "corrupt", "rollback"},
+	"zone":    {"kill-zone"},
 	"slots":   {"move", "move-kill", "move-cancel", "hot-slot", "add-groups"},
 	"clock":   {"clock"},
 }

@@ -24,6 +24,7 @@ chaos: build ## inject every fault, alone and in pairs, with CHAOS_RUNS seeds ea
 	for f in process network,delay front disk file data slots process,clock; do \
 	  bin/chatbench chaos --seed $(CHAOS_SEED) --runs $(CHAOS_RUNS) --load $(CHAOS_LOAD) --faults $$f --results $(CHAOS_RESULTS) || exit 1; \
 	done
+	bin/chatbench chaos --seed $(CHAOS_SEED) --runs $(CHAOS_RUNS) --load $(CHAOS_LOAD) --faults zone,membership --nodes 5 --results $(CHAOS_RESULTS)
 	for f in process,network,delay,clock front,process,network process,disk process,file slots,process slots,network; do \
 	  bin/chatbench chaos --seed $(CHAOS_SEED) --runs $(CHAOS_RUNS) --load $(CHAOS_LOAD) --faults $$f --pairs --results $(CHAOS_RESULTS) || exit 1; \
 	done
