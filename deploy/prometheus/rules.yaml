@@ -63,6 +63,13 @@ groups:
         annotations:
           summary: "The cluster has fewer nodes than the replication factor (cluster.replicas)."
 
+      - alert: ChatnodeGroupMisplaced
+        expr: max by (job, group) (chatnode_group_misplaced) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Raft group {{ $labels.group }} would stop if one zone failed. Check that the nodes of the other zones have free disk space."
+
       - alert: ChatnodeReplicaBehind
         expr: |-
           chatnode_group_applied_index

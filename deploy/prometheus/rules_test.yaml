@@ -112,6 +112,20 @@ tests:
           - exp_labels: {job: chat, severity: warning}
             exp_annotations: {summary: "The cluster has fewer nodes than the replication factor (cluster.replicas)."}
 
+  - name: GroupMisplaced
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_group_misplaced{job="chat",instance="n1",group="0"}', values: 1x14 stale}
+      - {series: 'chatnode_group_misplaced{job="chat",instance="n2",group="0"}', values: _x15 1x30}
+      - {series: 'chatnode_group_misplaced{job="chat",instance="n1",group="1"}', values: 1x10 0x35}
+    alert_rule_test:
+      - {alertname: ChatnodeGroupMisplaced, eval_time: 29m}
+      - alertname: ChatnodeGroupMisplaced
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: chat, group: "0", severity: warning}
+            exp_annotations: {summary: "Raft group 0 would stop if one zone failed. Check that the nodes of the other zones have free disk space."}
+
   - name: ReplicaBehind
     interval: 1m
     input_series:

@@ -66,7 +66,7 @@ func TestOpenAPISchemasMatchTheTypes(t *testing.T) {
 		"AdminReplica": ReplicaReport{}, "AdminSlots": SlotsReport{}, "AdminMove": MoveReport{}, "AdminHotSlot": HotSlot{},
 		"AdminFrontend": frontends.Frontend{}, "AdminSeries": Series{}, "AdminEvent": Event{}, "AdminAuditRecord": meta.Record{},
 		"AdminConversation": ConversationReport{}, "AdminGroupsChange": GroupsAnswer{}, "AdminJoinToken": meta.Token{},
-		"AdminSCIMGroup": SCIMGroup{}, "AdminSCIMMapping": SCIMMapping{},
+		"AdminSCIMGroup": SCIMGroup{}, "AdminSCIMMapping": SCIMMapping{}, "AdminSurvives": Survives{},
 		"AdminCertificates": Certificates{}, "AdminUser": UserAnswer{}, "AdminSession": SessionAnswer{},
 		"AdminChangeStream": ChangeStreamState{}, "AdminWebhook": webhooks.Status{}, "AdminWebhookChange": WebhookResponse{},
 	} {

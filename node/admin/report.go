@@ -101,6 +101,8 @@ type ClusterReport struct {
 	Groups  []GroupReport `json:"groups"`
 	Slots   SlotsReport   `json:"slots"`
 
+	Survives *Survives `json:"survives,omitempty"` // nil while the cluster is down
+
 	Frontends []frontends.Frontend `json:"frontends"`
 	Webhooks  []webhooks.Status    `json:"webhooks,omitempty"`
 }
@@ -149,7 +151,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.Nodes = append(out.Nodes, n)
 	}
 	for i := range out.Groups {
-		out.judge(&out.Groups[i], wanted)
+		out.judge(m, &out.Groups[i], wanted)
 	}
 	out.Hints = append(append(out.advice(), out.copiesHint(wanted)...), out.hints()...)
 	for _, n := range out.Nodes {
@@ -175,29 +177,22 @@ func (r *ClusterReport) addBucketStatus(node shard.NodeID, b shard.BucketStatus)
 // aim is how many copies the placement gives a group, and how many of them vote.
 // Two voters are worse than one, so that it goes from odd to odd; the copy that
 // does not vote for that reason is no fault.
-func aim(g shard.GroupID, wanted, nodes int) (copies, voters int) {
+func aim(m *shard.Map, g shard.GroupID, wanted int) (copies, voters int) {
+	copies = min(wanted, len(m.Nodes))
 	if g == shard.Meta {
-		wanted = placement.DefaultRules().MetaVoters
+		copies = placement.MetaCopies(m)
 	}
-	copies = min(wanted, nodes)
-	voters = copies
-	if voters%2 == 0 {
-		voters--
-	}
-	if g == shard.Meta && copies > 2 {
-		copies = voters
-	}
-	return copies, voters
+	return copies, (copies - 1) | 1
 }
 
 // VotersWanted is how many voters a group of a healthy cluster has.
-func VotersWanted(g shard.GroupID, replicas, nodes int) int {
-	_, voters := aim(g, replicas, nodes)
+func VotersWanted(m *shard.Map, g shard.GroupID, replicas int) int {
+	_, voters := aim(m, g, replicas)
 	return voters
 }
 
-func (r *ClusterReport) judge(g *GroupReport, wanted int) {
-	copies, voters := aim(g.Group, wanted, len(r.Nodes))
+func (r *ClusterReport) judge(m *shard.Map, g *GroupReport, wanted int) {
+	copies, voters := aim(m, g.Group, wanted)
 	reached := 0
 	var waiting []ReplicaReport
 	for _, p := range g.Replicas {

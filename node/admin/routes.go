@@ -225,6 +225,7 @@ func (a *admin) status(r *http.Request) (any, error) {
 	go func() { hooks <- a.webhookStatus(r.Context()) }()
 	answers := a.ask(r.Context(), m)
 	report := merge(m, a.Self, a.Replicas, answers, a.Frontends(r.Context()))
+	report.addZones(viewOf(m, answers), a.rules())
 	report.addSlots(m, a.rules(), answers)
 	report.addWebhooks(<-hooks)
 	return report, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/placement"
 	"github.com/chatnode/chatnode/shard/raftgroup"
 )
 
@@ -56,7 +57,7 @@ func (m Registry) registerMap(n Cluster) {
 type clusterCollector struct {
 	n                                       Store
 	up, hasLeader, applied, voters, desired *prometheus.Desc
-	slots                                   *prometheus.Desc
+	slots, zoneCritical, misplaced          *prometheus.Desc
 }
 
 // registerCluster registers the [clusterCollector], and metrics for the settings that alert rules use as thresholds.
@@ -75,6 +76,10 @@ func (m Registry) registerCluster(n Store) {
 		slots: ofGroup("chatnode_group_slots", "Number of hash slots, out of 4,096, that the Raft group owns."),
 		desired: ofGroup("chatnode_group_voters_wanted",
 			"Number of voting replicas that the Raft group should have at the current cluster size. Only the leader reports this metric."),
+		zoneCritical: ofGroup("chatnode_group_depends_on_zone",
+			"1 if one zone holds at least half of the Raft group's voters, so that its loss stops the group, otherwise 0. Only the leader reports this metric."),
+		misplaced: ofGroup("chatnode_group_misplaced",
+			"1 if the Raft group depends on one zone although the reachable nodes allow a safe placement, otherwise 0. Only the leader reports this metric."),
 	})
 	m.Gauge("chatnode_replicas_wanted",
 		"Configured number of replicas per Raft group (cluster.replicas).", func() float64 { return float64(n.Replicas) })
@@ -88,7 +93,7 @@ func (m Registry) registerCluster(n Store) {
 
 // Describe implements [prometheus.Collector].
 func (w *clusterCollector) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{w.up, w.hasLeader, w.applied, w.voters, w.desired, w.slots} {
+	for _, d := range []*prometheus.Desc{w.up, w.hasLeader, w.applied, w.voters, w.desired, w.slots, w.zoneCritical, w.misplaced} {
 		to <- d
 	}
 }
@@ -103,9 +108,13 @@ func (w *clusterCollector) Collect(to chan<- prometheus.Metric) {
 	put := func(d *prometheus.Desc, label string, v float64) {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, label)
 	}
+	view := &placement.View{Map: m, Nodes: map[shard.NodeID]placement.NodeView{}}
 	for i := range m.Nodes {
-		put(w.up, string(m.Nodes[i].ID), oneIf(n.reaches(m.Nodes[i].ID)))
+		id := m.Nodes[i].ID
+		view.Nodes[id] = placement.NodeView{Up: n.reaches(id)}
+		put(w.up, string(id), oneIf(view.Nodes[id].Up))
 	}
+	led := map[shard.GroupID][]shard.NodeID{} // the voters of the groups that this node leads
 	slots := m.SlotCounts()
 	for _, g := range m.Groups {
 		group := strconv.Itoa(int(g.ID))
@@ -120,10 +129,22 @@ func (w *clusterCollector) Collect(to chan<- prometheus.Metric) {
 		put(w.hasLeader, group, oneIf(s.Leader != ""))
 		put(w.applied, group, float64(s.Applied))
 		if s.Ready {
+			for _, p := range s.Peers {
+				if p.Voter {
+					led[g.ID] = append(led[g.ID], p.ID)
+				}
+			}
 			answering := slices.DeleteFunc(s.Peers, func(p raftgroup.Server) bool { return !p.Voter || !n.reaches(p.ID) })
 			put(w.voters, group, float64(len(answering)))
-			put(w.desired, group, float64(admin.VotersWanted(g.ID, n.Replicas, len(m.Nodes))))
+			put(w.desired, group, float64(admin.VotersWanted(m, g.ID, n.Replicas)))
 		}
+	}
+	rules := placement.DefaultRules()
+	rules.Replicas = n.Replicas
+	exposures := placement.Exposures(view, rules, led)
+	for g := range led {
+		put(w.zoneCritical, strconv.Itoa(int(g)), oneIf(exposures[g].Zone != ""))
+		put(w.misplaced, strconv.Itoa(int(g)), oneIf(exposures[g].Avoidable))
 	}
 }
 

@@ -2,7 +2,7 @@ import "./english.js";
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { copyTrouble, recommendations, unreachableTitle, verdict } from "../static/js/console/health.js";
+import { copyTrouble, recommendations, tolerance, unreachableTitle, verdict } from "../static/js/console/health.js";
 
 const cases = JSON.parse(readFileSync(new URL("../../node/admin/testdata/advice.json", import.meta.url), "utf8"));
 
@@ -46,4 +46,25 @@ test("the events tell for how long a node has been unreachable", () => {
   assert.equal(unreachableTitle("a", events, 2000), "a is unreachable");
   assert.equal(unreachableTitle("b", events, 2000), "b has just become unreachable");
   assert.equal(unreachableTitle("b", events, 200_000), "b has been unreachable for 3 minutes");
+});
+
+test("the console says which failures the cluster survives, and what to do about zones", () => {
+  const status = (zones, survives) => ({
+    nodes: zones.map((zone, i) => ({ node: `n${i}`, zone, reachable: true })),
+    groups: [{ group: 0, leader: "n0", replicas: [] }],
+    upgrade: {},
+    survives: { nodes: 1, zones: [], critical_zones: [], misplaced_groups: [], ...survives },
+  });
+  const advice = (of) => recommendations({ status: of, series: {}, events: [], since: new Map() }, 0).map(({ text }) => text.join(" "));
+  const misplaced = status(["a", "a", "b", "c"], { zones: ["b", "c"], critical_zones: ["a"], misplaced_groups: [0] });
+  assert.deepEqual(tolerance(misplaced), [
+    "The cluster survives the failure of any 1 node.",
+    "It survives the loss of zone b or c.",
+    "It would not survive the loss of zone a.",
+  ]);
+  assert.match(advice(misplaced).join(), /^Affected Raft groups: meta/);
+  assert.match(advice(status(["a", "a", "b"], { zones: ["b"], critical_zones: ["a"] })).join(), /three zones/);
+  assert.match(advice(status(["", "", ""], {})).join(), /--zone/);
+  assert.deepEqual(advice(status(["a", "b", "c"], { zones: ["a", "b", "c"] })), []);
+  assert.deepEqual(tolerance({}), []);
 });

@@ -21,7 +21,8 @@ of all other nodes. The exit status reports the result:
 
   0  Healthy. Every Raft group has a leader and all its replicas.
   1  Degraded. Replicas are missing, a disk is full, the nodes have
-     different auth secrets, or only some nodes have a before-send webhook.
+     different auth secrets, only some nodes have a before-send webhook, or
+     a Raft group depends on one zone although the nodes allow better.
   2  Down. A Raft group has no leader, or the status could not be read, for
      example because the address, secret or token is wrong.`
 
@@ -110,6 +111,9 @@ func writeStatus(w io.Writer, r admin.ClusterReport) error {
 		cli.OneLine(r.Cluster), r.Health, reached, len(r.Nodes), leaders, len(r.Groups), r.Epoch, cli.OneLine(string(r.From)))
 	for _, reason := range r.Reasons {
 		fmt.Fprintln(w, "  "+cli.OneLine(reason))
+	}
+	if r.Survives != nil {
+		fmt.Fprintln(w, "  "+cli.OneLine(r.Survives.String()))
 	}
 	for _, hint := range r.Hints {
 		fmt.Fprintln(w, "  hint: "+cli.OneLine(hint))

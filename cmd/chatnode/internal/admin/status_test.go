@@ -43,6 +43,7 @@ func TestGroupsWithoutLeader(t *testing.T) {
 func TestTables(t *testing.T) {
 	r := admin.ClusterReport{
 		Cluster: "c", Epoch: 3, From: "a", Health: admin.Degraded, Reasons: []string{"node b does not answer"}, Hints: []string{"drink tea"},
+		Survives: &admin.Survives{},
 		Nodes: []admin.NodeReport{
 			{Node: "a", Client: "h:1", Peer: "h:2", State: "active", Reachable: true, UptimeMS: 61_000,
 				FreeBytes: 3 << 30, Version: "v1", Level: 2, Replicas: 1, Leads: 1},
@@ -58,6 +59,7 @@ func TestTables(t *testing.T) {
 	}
 	want := `cluster c is degraded: 1 of 2 nodes answer, 1 of 1 groups have a leader (placement map epoch 3, reported by a)
   node b does not answer
+  survives the loss of: no node
   hint: drink tea
 
 NODE  STATE        CLIENT  PEER  ZONE  REPLICAS  LEADS  UP    FREE     VERSION  LEVEL

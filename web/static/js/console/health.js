@@ -41,7 +41,7 @@ function stopped(lost, all) {
  * Summarizes the cluster's health. `reason` is the server's English explanation, for a cause that the console does not recognize.
  * @returns {{level: string, short: string, title: string, text: string[], reason?: string}}
  */
-export function verdict({ health, groups, nodes, reasons }) {
+export function verdict({ health, groups, nodes, reasons, survives }) {
   const lost = groups.filter(isLost);
   if (lost.length) {
     const available = groups.length - lost.length;
@@ -55,7 +55,30 @@ export function verdict({ health, groups, nodes, reasons }) {
   const thin = groups.filter((g) => !g.replicas.every(answers)).length;
   if (thin) return { ...degraded, text: [leaders, t("consoleHealth.underReplicated", { count: thin, total: groups.length })] };
   if (nodes.some((n) => n.disk_full)) return { ...degraded, text: [leaders, t("consoleHealth.someDiskFull")] };
+  if (survives?.misplaced_groups.length) return { ...degraded, text: [leaders] }; // a recommendation explains it
   return { ...degraded, text: [leaders], reason: reasons[0] };
+}
+
+/** Says which further failures the cluster would survive. Old nodes and clusters that are down do not report that. */
+export function tolerance({ survives }) {
+  if (!survives) return [];
+  const { nodes, zones, critical_zones: critical } = survives;
+  const text = [nodes ? t("consoleHealth.survivesNodes", { count: nodes }) : t("consoleHealth.survivesNoNode")];
+  if (zones.length) text.push(t("consoleHealth.survivesZones", { zones: anyOf(zones) }));
+  if (critical.length) text.push(t("consoleHealth.zonesCritical", { zones: anyOf(critical) }));
+  return text;
+}
+
+// Follows addZones in node/admin/zones.go.
+function zoneAdvice({ survives, nodes, groups }) {
+  if (!survives) return [];
+  const misplaced = groups.filter((g) => survives.misplaced_groups.includes(g.group));
+  const title = t("consoleHealth.zoneRisk");
+  if (misplaced.length) return [{ title, text: [t("consoleHealth.zoneRiskMoving", { groups: groupList(misplaced) })], groups: true }];
+  if (nodes.length < 3 || nodes.some((n) => !n.reachable)) return [];
+  const out = survives.critical_zones.length ? [{ title, text: [t("consoleHealth.zoneRiskAdvice")] }] : [];
+  if (nodes.some((n) => !n.zone)) out.push({ title: t("consoleHealth.zoneMissing"), text: [t("consoleHealth.zoneMissingAdvice", { flag: "--zone" })] });
+  return out;
 }
 
 // What is wrong with the copies, if anything. One that does not answer reports no lag.
@@ -169,7 +192,7 @@ export function recommendations({ status, series, events, since }, now) {
       text: [t("consoleHealth.mixedVersionsAdvice", { versions: listOf(versions.sort()) })],
     });
   }
-  out.push(...slotAdvice(status.slots));
+  out.push(...zoneAdvice(status), ...slotAdvice(status.slots));
   if (upgrade.to && !upgrade.missing.length) {
     out.push({
       level: "new",

@@ -4,7 +4,7 @@ import { Icon } from "../ui/icons.js";
 import { Remove, Upgrade } from "./action-dialogs.js";
 import { action, begin, Card, english, ltr, newest, nodeLink, nodeURL, Placement, sentences, stateOf, styled, table } from "./components.js";
 import { minuteOf, percent, short, size } from "./format.js";
-import { copyTrouble, daysLeft, recommendations, verdict } from "./health.js";
+import { copyTrouble, daysLeft, recommendations, tolerance, verdict } from "./health.js";
 import { progress } from "./moves.js";
 import { Webhooks } from "./webhooks.js";
 
@@ -92,7 +92,8 @@ export function Overview({ cluster, ask }) {
       ${operates && advice.upgrade && action(t("consoleHealth.finalizeAction"), () => ask(Upgrade, { level: advice.upgrade }), "")}</span></li>`;
   return html`<section class="verdict ${level}"><h1>${title}</h1>
       <p>${sentences(text)}${reason && html` ${english(reason)}`}
-        ${status.slots?.done === false && html` <a href="/console/groups">${progress(status.slots)}</a>`}</p></section>
+        ${status.slots?.done === false && html` <a href="/console/groups">${progress(status.slots)}</a>`}</p>
+      ${status.survives && html`<p>${sentences(tolerance(status))}</p>`}</section>
     ${things.length > 0 && html`<section class="todo" aria-label=${t("consoleHealth.recommendations")}>
       <h2>${t("consoleHealth.recommendations")}</h2><ul>${things.map(item)}</ul></section>`}
     <${Figures} cluster=${cluster} />
