@@ -36,6 +36,7 @@ type Options struct {
 	Dev       bool     // make a secret where there is none
 	AnyID     bool     // nobody has chosen the node id: that of the directory goes before it
 	Version   string
+	MovedFrom string // a previous peer address at which, as the operator confirms, this node no longer runs
 
 	patience time.Duration // in tests: the waits of cutoff.go
 
@@ -61,6 +62,7 @@ type Node struct {
 	presenceOwners *presence.Owners
 	push           *push.Service
 	agent          *membership.Agent
+	admission      *membership.Admission
 	mover          *mover.Mover
 	meter          placement.Meter
 	search         *search.Index // nil when the operator wants none
@@ -88,7 +90,11 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 	if !errors.Is(failed, store.ErrCorrupt) {
 		return nil, errors.Join(failed, unclosed)
 	}
-	if err := membership.DiscardStores(ctx, cfg.DataDir, n.certs.Guard(), cfg.Cluster.JoinTimeout, n.log.With("damage", failed)); err != nil {
+	deps := n.memberDeps()
+	deps.Logger = n.log.With("damage", failed)
+	if err := membership.DiscardStores(ctx, cfg.DataDir, deps, n.certs.Guard(), cfg.Cluster.JoinTimeout); permanent.Marked(err) {
+		return nil, err // the directory is a copy
+	} else if err != nil {
 		log.Error("cannot repair corrupt data automatically", "damage", failed, "err", err)
 		return nil, damageError(failed, datadir.DamageAdvice)
 	}
@@ -156,7 +162,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.openStores(); err != nil {
 		return err
 	}
-	if err := n.startReplication(bound.peer, cluster.Map); err != nil {
+	if err := n.startReplication(ctx, bound.peer, cluster.Map); err != nil {
 		return err
 	}
 	if cluster.Plan != nil {

@@ -30,18 +30,21 @@ import (
 // startReplication starts what brings commands to logs and reads to replicas:
 // the Raft host, the connections to other nodes, the router between them, and
 // the agent that runs the groups of the map.
-func (n *Node) startReplication(listener net.Listener, m *shard.Map) error {
+func (n *Node) startReplication(ctx context.Context, listener net.Listener, m *shard.Map) error {
 	rpc, enrolments, err := n.openReplication(listener)
 	if err != nil {
 		return err
 	}
-	return n.serveAndFollow(rpc, enrolments, m)
+	return n.serveAndFollow(ctx, rpc, enrolments, m)
 }
 
 // openReplication creates the components before any Raft group runs. It returns the peer port's listeners for RPC and for enrolments,
 // which are not served yet.
 func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err error) {
 	if n.agent, err = membership.NewAgent(n.memberDeps(), n.reserve, n.fatal); err != nil {
+		return nil, nil, err
+	}
+	if n.admission, err = membership.NewAdmission(n.memberDeps(), n.certs.Guard(), n.agent.Map, n.fatal); err != nil {
 		return nil, nil, err
 	}
 	n.view = n.agent
@@ -67,6 +70,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	n.metrics.RegisterBackups(n.archives)
 	n.agent.Connect(membership.Parts{
 		Host: n.host, Router: n.router, Pool: n.pool, State: n.stores.State, Status: n.status, Files: n.fileStatus, FrontendsFollowed: n.frontends.Followed,
+		Admission: n.admission,
 	})
 
 	n.openMover()
@@ -149,7 +153,7 @@ func (n *Node) openHost(listener net.Listener) error {
 	n.host, err = raftgroup.Open(cfg, raftgroup.Deps{
 		Cluster: n.cluster, NodeID: n.self, Logs: n.stores.Logs, State: n.stores.State, Machine: n.machine,
 		Listener: listener, Dial: n.certs.Dialer(peer.ALPNRaft), Addresses: n.agent.Address, Placed: n.agent.Placed, VerifyPeer: n.certs.Guard().Verify,
-		Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.Raft(), Tracer: n.tracer,
+		Gate: n.admission.Gate, Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.Raft(), Tracer: n.tracer,
 	})
 	if err != nil {
 		return err
@@ -169,7 +173,7 @@ func (n *Node) machine(g shard.GroupID) fsm.Machine {
 }
 
 // serveAndFollow lets other nodes in and begins to follow the map.
-func (n *Node) serveAndFollow(rpc, enrolments net.Listener, m *shard.Map) error {
+func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener, m *shard.Map) error {
 	server := peer.NewServer(peer.DefaultConfig(), peer.ServerDeps{
 		Identity: n.identity(), Guard: n.certs.Guard(), Backend: n.router, Feed: n.bus, Moves: n.moves, Presence: n.presenceOwners, Typing: n.tellTyping,
 		Control: n.agent.Control(), Copies: n.copies, Archives: n.archives, Frontends: n.frontends, Meet: n.agent.Meet, Recall: n.past.Recall,
@@ -183,12 +187,15 @@ func (n *Node) serveAndFollow(rpc, enrolments net.Listener, m *shard.Map) error 
 		}
 	}()
 	n.onStop("peer server", func() { server.Close(); <-served })
+	n.background("finder", n.agent.Find)
+	if err := n.agent.Admit(ctx, m); err != nil {
+		return err
+	}
 	if err := n.agent.Resume(m); err != nil {
 		return err
 	}
 	n.serveFiles(server)
 	n.background("enrolments", func(ctx context.Context) { peer.ServeEnrolments(ctx, enrolments, n.agent.Enrol) })
-	n.background("finder", n.agent.Find)
 	n.background("agent", n.agent.Run)
 	n.agent.Wake()
 	return nil

@@ -53,6 +53,16 @@ type NodeStatus struct {
 	ErasureMS int64  `json:"erasure_ms,omitempty"` // how long ago the first of them was deleted
 
 	Bucket BucketStatus `json:"bucket,omitzero"`
+
+	Rejections []Rejection `json:"rejections,omitempty"` // of the last minutes
+}
+
+// Rejection is a process that a node did not admit, because it ran on a copy of a data directory.
+type Rejection struct {
+	Node     NodeID `json:"node"`               // whose directory was copied
+	Peer     string `json:"peer,omitempty"`     // the process's peer address; "" for release 0.4.0 and earlier
+	Outdated bool   `json:"outdated,omitempty"` // the copy lacks what the node has written since
+	Running  bool   `json:"running,omitempty"`  // its release does not stop when it is rejected, and it keeps connecting
 }
 
 // BucketStatus describes the failures of a node's requests to the S3 bucket for attachments. It is zero if the bucket works.

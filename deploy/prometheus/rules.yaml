@@ -86,6 +86,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has replicas with corrupt data files."
 
+      - alert: ChatnodeCopyRejected
+        expr: max by (job) (chatnode_copies_rejected) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A copy of a node's data directory was started and rejected. Run chatnode status to find it, and do not start it again."
+
       - alert: ChatnodeLeadersChange
         expr: sum by (job) (increase(chatnode_leaderships_won_total[15m])) > 4 * max by (job) (chatnode_groups)
         for: 15m

@@ -152,6 +152,20 @@ tests:
           - exp_labels: {job: chat, instance: n1, severity: warning}
             exp_annotations: {summary: "n1 has replicas with corrupt data files."}
 
+  - name: CopyRejected
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_copies_rejected{job="chat",instance="n1"}', values: 0x4 1x14 0x10}
+      - {series: 'chatnode_copies_rejected{job="chat",instance="n2"}', values: 0x30}
+    alert_rule_test:
+      - {alertname: ChatnodeCopyRejected, eval_time: 4m}
+      - alertname: ChatnodeCopyRejected
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: warning}
+            exp_annotations: {summary: "A copy of a node's data directory was started and rejected. Run chatnode status to find it, and do not start it again."}
+      - {alertname: ChatnodeCopyRejected, eval_time: 22m}
+
   - name: LeadersChange
     interval: 1m
     input_series:

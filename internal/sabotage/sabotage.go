@@ -14,6 +14,9 @@ func NoDedup() bool { return chosen == "nodedup" }
 // StaleRead makes linearizable reads skip the quorum check.
 func StaleRead() bool { return chosen == "staleread" }
 
+// NoGate admits every process that claims a node's ID, even one that runs on a copy of the node's data directory.
+func NoGate() bool { return chosen == "nogate" }
+
 // NoAccess injects a bug that lets former members read the whole conversation.
 func NoAccess() bool { return chosen == "noaccess" }
 

@@ -157,6 +157,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 	for _, n := range out.Nodes {
 		out.addBucketStatus(n.Node, answers[n.Node].status.Bucket)
 	}
+	out.addRejections(answers)
 	out.compareSecrets()
 	out.compareBeforeSend()
 	return out

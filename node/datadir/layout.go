@@ -23,6 +23,7 @@ const (
 	incarnationFile  = "incarnation"
 	identityFile     = "identity" // written by package store
 	identityCopyFile = "identity.copy"
+	lineageFile      = "lineage"
 	damageFile       = "damaged"
 )
 

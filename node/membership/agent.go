@@ -22,12 +22,13 @@ import (
 // Parts are the components that the [Agent] controls. They are created after the agent, because they use the agent to
 // look up addresses and to report events.
 type Parts struct {
-	Host   *raftgroup.Host
-	Router *router.Router
-	Pool   *peer.Pool
-	State  *store.State
-	Status func() shard.NodeStatus  // returns the node's status, without its Raft groups
-	Files  func(*shard.GroupStatus) // optional; adds attachment statistics to a group's status
+	Host      *raftgroup.Host
+	Router    *router.Router
+	Pool      *peer.Pool
+	State     *store.State
+	Admission *Admission
+	Status    func() shard.NodeStatus  // returns the node's status, without its Raft groups
+	Files     func(*shard.GroupStatus) // optional; adds attachment statistics to a group's status
 
 	FrontendsFollowed func(trust uint64) bool // optional; reports whether all front-ends applied a trust version
 }
@@ -146,6 +147,9 @@ func (a *Agent) look(ctx context.Context) bool {
 	if _, member := m.Node(a.own.ID); !member {
 		a.fatal(errRemoved)
 		return true
+	}
+	if !a.Admission.holdsIdentity(ctx, m) {
+		return false
 	}
 	sound := a.repair(ctx, m)
 	done := a.follow(m)

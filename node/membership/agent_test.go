@@ -78,7 +78,11 @@ func run(t *testing.T, path string) *running {
 	})
 	route, err := router.New(router.DefaultConfig(), router.Deps{Self: "n1", Local: router.LocalOf(host), Remote: pool})
 	must(err)
-	a.Connect(Parts{Host: host, Router: route, Pool: pool, State: stores.State, Status: func() shard.NodeStatus { return shard.NodeStatus{} }})
+	admission, err := NewAdmission(a.Deps, peer.Guard{}, a.Map, a.fatal)
+	must(err)
+	a.Connect(Parts{
+		Host: host, Router: route, Pool: pool, State: stores.State, Admission: admission, Status: func() shard.NodeStatus { return shard.NodeStatus{} },
+	})
 	r := &running{Agent: a, logs: stores.Logs}
 	r.stop = func() error {
 		r.stop = func() error { return nil }

@@ -32,6 +32,8 @@ type Deps struct {
 	Logger *slog.Logger
 	Wakeup wake.Signal // makes the [Agent] reconcile, as [Agent.Wake] does; may be nil
 
+	MovedFrom string // a previous peer address at which, as the operator confirms, this node no longer runs
+
 	Keys            *certs.Keyring           // cluster-issued certificates; nil with operator-supplied ones
 	CertificateLife time.Duration            // validity of the certificates that this node signs
 	Prover          func() peer.Prover       // proves knowledge of the auth secret

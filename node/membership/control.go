@@ -93,7 +93,7 @@ var errNoMap = chat.E("map", chat.Unavailable, "this node has not loaded the clu
 func (c Control) Status(context.Context) (shard.NodeStatus, error) {
 	s := c.a.Status()
 	s.Node, s.Epoch, s.Groups = c.a.own.ID, c.a.Epoch(), []shard.GroupStatus{}
-	s.Trust = c.a.holder.Followed()
+	s.Trust, s.Rejections = c.a.holder.Followed(), c.a.Admission.Gate.Rejections()
 	damaged := c.a.State.Damaged()
 	for _, g := range c.a.Host.Groups() {
 		if st, ok := c.a.Host.Status(g); ok {

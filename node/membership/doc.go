@@ -12,4 +12,5 @@
 //	    after it has left its Raft group.
 //	M4  A node's address is accepted only after that node has responded at the address.
 //	M5  A change of the trust settings advances only after every process has applied the previous step.
+//	M6  A process starts no replica, wipes none and announces no address before it has passed [Admission].
 package membership

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -115,8 +114,10 @@ func LeaveAll(ctx context.Context, pool *peer.Pool, m *shard.Map, self shard.Nod
 }
 
 // DiscardStores deletes all replicas of a stopped node, after every Raft group has removed the node. If a Raft group
-// cannot remove the node, the data directory is left unchanged.
-func DiscardStores(ctx context.Context, dataDir string, guard peer.Guard, timeout time.Duration, log *slog.Logger) error {
+// cannot remove the node, the data directory is left unchanged. The same holds if the directory is a copy, which would
+// otherwise remove the original from its groups. d provides the process's address and the logger.
+func DiscardStores(ctx context.Context, dataDir string, d Deps, guard peer.Guard, timeout time.Duration) error {
+	log := d.Logger
 	dir, err := store.OpenDamagedDir(dataDir)
 	if err != nil {
 		return err
@@ -134,6 +135,14 @@ func DiscardStores(ctx context.Context, dataDir string, guard peer.Guard, timeou
 		return errors.New("the data directory does not belong to a current cluster node")
 	}
 	if err := LoadCertificate(dir, guard.Keys, m, log); err != nil {
+		return err
+	}
+	d.Dir, d.Node.ID = dir, id.Node
+	admission, err := NewAdmission(d, guard, func() *shard.Map { return m }, func(error) {}) // check returns a rejection
+	if err != nil {
+		return err
+	}
+	if _, err := admission.check(ctx); err != nil {
 		return err
 	}
 	pool := peer.NewPool(peer.DefaultConfig(), peer.PoolDeps{

@@ -98,6 +98,17 @@ func (a *Agent) clear(m *shard.Map) error {
 	return nil
 }
 
+// Admit adopts the saved placement map m, which may be nil, and waits until this process may act as its node. [Agent.Find] must be
+// running, because the other nodes may have moved too.
+func (a *Agent) Admit(ctx context.Context, m *shard.Map) error {
+	if m != nil {
+		if err := a.adopt(m); err != nil {
+			return err
+		}
+	}
+	return a.Admission.Await(ctx)
+}
+
 // Resume starts the replicas of a restarting node, before anything depends on them. The placement map m is nil if the
 // first start was interrupted or the map file was lost. In that case Resume starts only the local meta group replica,
 // which contains the map. The store's watermark (the saved term and index that a replica has acknowledged) for the meta

@@ -22,6 +22,8 @@ type Store struct {
 	Search  *search.Index // nil if the search index is disabled
 	Bus     *fanout.Bus
 
+	Rejections func() []shard.Rejection
+
 	Replicas     int
 	ReserveBytes int64
 	EraseWithin  time.Duration
@@ -30,6 +32,9 @@ type Store struct {
 // RegisterStore registers the metrics of a store node.
 func (m Registry) RegisterStore(n Store) {
 	m.registerCluster(n)
+	m.Gauge("chatnode_copies_rejected",
+		"Number of processes that this node has rejected in the last 15 minutes because they ran on a copy or an older image of a node's data directory.",
+		func() float64 { return float64(len(n.Rejections())) })
 	m.Gauge("chatnode_groups_led",
 		"Number of Raft groups that this node leads. The sum over all nodes should equal the number of Raft groups.",
 		func() float64 { return float64(len(n.Host.Led())) })

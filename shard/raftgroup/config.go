@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -97,6 +98,7 @@ type Deps struct {
 	Addresses  func(shard.NodeID) string                  // where a node's peer port is now
 	Placed     func(shard.GroupID, shard.NodeID) bool     // whether the map gives a node a replica; nil: not known
 	VerifyPeer func(id shard.NodeID, conn net.Conn) error // nil: names are taken as given
+	Gate       *transport.Gate                            // nil: every process of a peer is accepted
 	Watermarks Watermarks                                 // nil: none are kept
 	Reserve    *store.Reserve                             // where writes wait for space; may be nil
 	Fatal      func(error)                                // the node has to end; called at most once

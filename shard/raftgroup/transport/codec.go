@@ -44,6 +44,7 @@ const (
 	kindVerify
 	kindBeats // heartbeats of several groups
 	kindIdle  // an AppendEntries that brings nothing new
+	kindSteps // the sender's [Start.Steps] in place of a request number; not answered, and sent only to a process with a [Gate]
 )
 const (
 	kindAppendResp kind = 16 + iota

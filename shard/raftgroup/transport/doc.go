@@ -17,6 +17,8 @@
 //	T4  One read loop serves all groups, so nothing that it calls may block on a disk or on a group.
 //	T5  The handshake of a connection identifies the cluster and both nodes. A connection that does not
 //	    match is rejected with an error code.
+//	T6  With a [Gate], Raft messages are exchanged with one process per node ID at a time, and only if its
+//	    data directory continues that of the process that was admitted before it (ADR 0111).
 //
 // Lock order: Group.mu, pipeline.mu, peer.mu, then link.mu or Hub.mu.
 package transport

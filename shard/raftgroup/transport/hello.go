@@ -28,16 +28,30 @@ const (
 const (
 	purposeMessages = 'm'
 	purposeSnapshot = 's'
+
+	// Only a process with a [Gate] knows these.
+	purposeProbe     = 'p' // is an admitted process running here?
+	purposeCheck     = 'c' // see [Gate.Check]
+	purposeIntroduce = 'i' // see [Gate.Introduce]
 )
+
+// sameNodeID must not be reworded: it is how a process recognizes that release 0.4.0 or earlier runs under its own node ID.
+const sameNodeID = "the connecting node has the same node ID as this node"
 
 // hello opens a connection: magic ‖ purpose u8 ‖ boot u64 ‖ cluster ‖ from ‖ to,
 // the last three each with a length u8.
 type hello struct {
 	purpose byte
-	boot    uint64 // differs each time a process starts
+	boot    uint64 // differs each time a process starts; see [gated]
 	cluster string
 	from    shard.NodeID
 	to      shard.NodeID
+}
+
+func (h hello) forRaft() bool { return h.purpose == purposeMessages || h.purpose == purposeSnapshot }
+
+func (h hello) forGate() bool {
+	return h.purpose == purposeProbe || h.purpose == purposeCheck || h.purpose == purposeIntroduce
 }
 
 func (h hello) encode() []byte {
@@ -111,20 +125,28 @@ func readWelcome(r io.Reader) (boot uint64, err error) {
 	return binary.BigEndian.Uint64(b[:]), nil
 }
 
+// dialer is this process as it appears in a hello.
+type dialer struct {
+	cluster string
+	self    shard.NodeID
+	boot    uint64
+	verify  func(id shard.NodeID, conn net.Conn) error
+}
+
 // greet is the dialing side of the handshake. The end of ctx ends the connection:
 // the other side may be paused, and who stops does not wait for it.
-func (h *Hub) greet(ctx context.Context, conn net.Conn, to shard.NodeID, purpose byte) (boot uint64, err error) {
+func (d dialer) greet(ctx context.Context, conn net.Conn, to shard.NodeID, purpose byte) (boot uint64, err error) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	if err := conn.SetDeadline(time.Now().Add(helloTimeout)); err != nil {
 		return 0, err
 	}
-	if h.cfg.VerifyPeer != nil {
-		if err := h.cfg.VerifyPeer(to, conn); err != nil {
+	if d.verify != nil {
+		if err := d.verify(to, conn); err != nil {
 			return 0, chat.E("connect to peer", chat.Unauthenticated, "the peer's certificate was not issued to node "+string(to), err)
 		}
 	}
-	m := hello{purpose: purpose, boot: h.boot, cluster: h.cfg.Cluster, from: h.cfg.NodeID, to: to}
+	m := hello{purpose: purpose, boot: d.boot, cluster: d.cluster, from: d.self, to: to}
 	if _, err := conn.Write(m.encode()); err != nil {
 		return 0, err
 	}
@@ -132,6 +154,14 @@ func (h *Hub) greet(ctx context.Context, conn net.Conn, to shard.NodeID, purpose
 		return 0, err
 	}
 	return boot, conn.SetDeadline(time.Time{})
+}
+
+// handshake is the whole dialing side of a connection for Raft. Call release when the connection has ended.
+func (h *Hub) handshake(ctx context.Context, conn net.Conn, to shard.NodeID, purpose byte) (boot uint64, release func() bool, err error) {
+	if boot, err = h.greet(ctx, conn, to, purpose); err == nil {
+		release, err = h.cfg.Gate.vet(ctx, conn, conn, to, boot, true)
+	}
+	return boot, release, err
 }
 
 // welcome is the accepting side. On a refusal the reason was sent.
@@ -161,14 +191,15 @@ func (h *Hub) welcome(conn net.Conn, r *bufio.Reader) (hello, error) {
 
 func (h *Hub) refusal(m hello, conn net.Conn) *chat.Error {
 	const op = "accept peer"
+	forGate := m.forGate() && h.cfg.Gate != nil
 	switch {
 	case m.cluster != h.cfg.Cluster:
 		return chat.E(op, chat.WrongClust, fmt.Sprintf("this node belongs to cluster %s, not to cluster %s", h.cfg.Cluster, m.cluster), nil)
 	case m.to != h.cfg.NodeID:
 		return chat.E(op, chat.Invalid, fmt.Sprintf("this is node %s, not node %s: check the peer address", h.cfg.NodeID, m.to), nil)
-	case m.from == h.cfg.NodeID:
-		return chat.E(op, chat.Invalid, "the connecting node has the same node ID as this node", nil)
-	case m.purpose != purposeMessages && m.purpose != purposeSnapshot:
+	case m.from == h.cfg.NodeID && !forGate:
+		return chat.E(op, chat.Invalid, sameNodeID, nil)
+	case !m.forRaft() && !forGate:
 		return chat.E(op, chat.UnsupportedVer, "unknown connection type in handshake", nil)
 	}
 	if h.cfg.VerifyPeer != nil {

@@ -29,6 +29,10 @@ type Config struct {
 	// VerifyPeer checks that a connection is that of the node it names, on
 	// either side; nil takes the name as given.
 	VerifyPeer func(id shard.NodeID, conn net.Conn) error
+	// Gate decides which process of a node takes part in Raft; nil accepts every process.
+	Gate *Gate
+	// Written returns a number that changes whenever a Raft log or term does. It is required with a Gate.
+	Written func() uint64
 	// OnDead is told, at most once a second for each peer, that a peer's process
 	// has ended: its connection broke and a new dial was refused, or it greeted
 	// as another process. It must not block.
@@ -54,9 +58,9 @@ const (
 
 // Hub is the node's end of all connections to other nodes.
 type Hub struct {
+	dialer
 	cfg    Config
 	log    *slog.Logger
-	boot   uint64
 	ctx    context.Context //nolint:containedctx // the life of the hub: dials end with it
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
@@ -87,7 +91,7 @@ func NewHub(cfg Config) (*Hub, error) {
 	h := &Hub{
 		cfg:     cfg,
 		log:     cfg.Logger,
-		boot:    rand.Uint64() | 1,
+		dialer:  dialer{cluster: cfg.Cluster, self: cfg.NodeID, boot: rand.Uint64() | 1, verify: cfg.VerifyPeer},
 		places:  make(chan struct{}, 1),
 		tick:    newTicker(cfg.BeatEvery),
 		groups:  make(map[shard.GroupID]*Group),
@@ -95,6 +99,10 @@ func NewHub(cfg Config) (*Hub, error) {
 		inbound: make(map[net.Conn]struct{}),
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
+	if cfg.Gate != nil {
+		h.boot = cfg.Gate.boot
+		h.wg.Go(h.keepStepping)
+	}
 	h.wg.Go(h.accept)
 	h.wg.Go(h.watchStalls)
 	return h, nil
@@ -222,13 +230,17 @@ func (h *Hub) admit(conn net.Conn) bool {
 	return true
 }
 
+// allPeers returns a copy, because a peer's lock comes before the hub's.
+func (h *Hub) allPeers() []*peer {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return slices.Collect(maps.Values(h.peers))
+}
+
 // watchStalls ends connections that owe answers and have been silent.
 func (h *Hub) watchStalls() {
 	for mono.Sleep(h.ctx, stallCheckEvery) {
-		h.mu.RLock()
-		peers := slices.Collect(maps.Values(h.peers))
-		h.mu.RUnlock()
-		for _, p := range peers { // unlocked: a peer's lock comes before the hub's
+		for _, p := range h.allPeers() {
 			p.checkStall(h.cfg.StallTimeout)
 		}
 	}

@@ -38,6 +38,7 @@ type peer struct {
 
 	mu        sync.Mutex // guards what follows
 	link      *link
+	linked    uint64 // boot ID of the process at the other end of link
 	calls     map[uint64]call
 	nextReq   uint64
 	beats     []beat        // heartbeats that wait for the tick
@@ -127,10 +128,11 @@ func (p *peer) run() {
 	failures := 1
 	for p.hub.ctx.Err() == nil {
 		first := p.unprobed.Swap(false)
-		r, err := p.connect()
+		r, release, err := p.connect()
 		if err == nil {
 			failures = 1
 			p.drop(p.read(r))
+			release()
 			p.suspect()
 			continue
 		}
@@ -161,33 +163,33 @@ func (p *peer) stillWanted() bool {
 }
 
 // connect dials and greets, and makes the connection the peer's.
-func (p *peer) connect() (io.Reader, error) {
+func (p *peer) connect() (_ io.Reader, release func() bool, _ error) {
 	addr := p.hub.cfg.Address(p.id)
 	if addr == "" {
-		return nil, errors.New("the peer's address is unknown")
+		return nil, nil, errors.New("the peer's address is unknown")
 	}
 	ctx, cancel := context.WithTimeout(p.hub.ctx, dialTimeout)
 	defer cancel()
 	conn, err := p.hub.cfg.Dial(ctx, addr)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	boot, err := p.hub.greet(p.hub.ctx, conn, p.id, purposeMessages)
+	boot, release, err := p.hub.handshake(p.hub.ctx, conn, p.id, purposeMessages)
 	if err != nil {
 		_ = conn.Close() // the handshake's error counts
-		return nil, err
+		return nil, nil, err
 	}
 	p.greeted(boot)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.link = newLink(conn, p.hub.tick)
+	p.link, p.linked = newLink(conn, p.hub.tick), boot
 	p.refusal = ""
 	close(p.up)
 	p.up = make(chan struct{})
 	if p.hub.ctx.Err() != nil {
 		p.link.fail(errLinkClosed)
 	}
-	return bufio.NewReaderSize(conn, readBufferBytes), nil
+	return bufio.NewReaderSize(conn, readBufferBytes), release, nil
 }
 
 // read hands answers to their calls until the connection ends.

@@ -24,6 +24,15 @@ func (h *Hub) serve(conn net.Conn) {
 		}
 		return
 	}
+	if m.forGate() {
+		h.cfg.Gate.answer(h.ctx, conn, r, m)
+		return
+	}
+	release, err := h.cfg.Gate.vet(h.ctx, conn, r, m.from, m.boot, false)
+	if err != nil {
+		return // the gate logs a rejection, and the dialing side everything else
+	}
+	defer release()
 	if m.purpose == purposeSnapshot {
 		h.serveSnapshot(conn, r, m.from)
 		return
@@ -32,7 +41,7 @@ func (h *Hub) serve(conn net.Conn) {
 		p.greeted(m.boot)
 	}
 	l := newLink(conn, h.tick)
-	in := inbound{hub: h, link: l, from: m.from, head: header(m.from), beat: make(chan raft.RPCResponse, 1)}
+	in := inbound{hub: h, link: l, from: m.from, boot: m.boot, head: header(m.from), beat: make(chan raft.RPCResponse, 1)}
 	err = in.run(r)
 	l.fail(err)
 	<-l.done
@@ -48,6 +57,7 @@ type inbound struct {
 	hub  *Hub
 	link *link
 	from shard.NodeID
+	boot uint64
 	head raft.RPCHeader
 	beat chan raft.RPCResponse
 	out  []byte // the answer to a frame of heartbeats
@@ -72,6 +82,10 @@ func (in *inbound) run(r io.Reader) error {
 func (in *inbound) handle(f frame) error {
 	if f.kind == kindBeats {
 		return in.heartbeats(f)
+	}
+	if gate := in.hub.cfg.Gate; f.kind == kindSteps && gate != nil {
+		gate.stepped(in.from, in.boot, f.req)
+		return nil
 	}
 	g := in.hub.group(f.group)
 	if g == nil {

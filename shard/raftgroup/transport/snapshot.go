@@ -104,9 +104,11 @@ func (g *Group) InstallSnapshot(
 	defer conn.Close() // the stream is over either way
 	stop := context.AfterFunc(g.ctx, func() { _ = conn.Close() })
 	defer stop()
-	if _, err := g.hub.greet(g.ctx, conn, to, purposeSnapshot); err != nil {
+	_, release, err := g.hub.handshake(g.ctx, conn, to, purposeSnapshot)
+	if err != nil {
 		return err
 	}
+	defer release()
 	if _, err := conn.Write(encodeSnapshotHead(g.id, m)); err != nil {
 		return err
 	}

@@ -62,6 +62,24 @@ func (n *Node) Move(tb testing.TB, client, peer string) {
 	n.args = append(n.args, "--listen-client", client, "--listen-peer", peer) // the last one counts
 }
 
+// Clone copies the data directory, as a disk snapshot would. The returned node runs on the copy at new addresses, and is not started yet.
+func (n *Node) Clone(tb testing.TB) *Node {
+	tb.Helper()
+	c := &Node{ID: n.ID, Dir: tb.TempDir(), Debug: Addr(tb), Binary: n.Binary, under: n.under}
+	c.process.Name, c.process.Log, c.process.Env = "copy of "+n.ID, c.Dir+".log", n.process.Env
+	c.args = slices.Concat(n.args, []string{"--data-dir", c.Dir, "--listen-debug", c.Debug})
+	c.Move(tb, Addr(tb), Addr(tb))
+	tb.Cleanup(c.process.Kill)
+	if n.PID() != 0 {
+		n.Signal(tb, syscall.SIGSTOP)
+		defer n.Signal(tb, syscall.SIGCONT)
+	}
+	Until(tb, "a copy of "+n.ID, func() error { // the process may still rename a file before the signal takes effect
+		return errors.Join(os.RemoveAll(c.Dir), os.CopyFS(c.Dir, os.DirFS(n.Dir)))
+	})
+	return c
+}
+
 // Start launches the node and waits until it is ready.
 func (n *Node) Start(tb testing.TB, extra ...string) {
 	tb.Helper()

@@ -51,6 +51,7 @@ If the addresses of all nodes have changed, use --peer to give the new ones.`,
 		},
 	}
 	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "create a new cluster if the data directory is empty")
+	movedFromFlag(cmd)
 	nodeFlags(cmd.Flags(), node.Default())
 	return cmd
 }
@@ -75,8 +76,14 @@ created. Pass it with --join-token-file or in CHATNODE_CLUSTER_JOIN_TOKEN.`,
 			})
 		},
 	}
+	movedFromFlag(cmd)
 	nodeFlags(cmd.Flags(), node.Default())
 	return cmd
+}
+
+// movedFromFlag adds a flag that is deliberately not a setting: it is a statement about one move.
+func movedFromFlag(cmd *cobra.Command) {
+	cmd.Flags().String("moved-from", "", "confirm that this node no longer runs at its previous peer address `HOST:PORT`, if the cluster cannot verify that")
 }
 
 // serveNode runs a node until the context is canceled or the node fails. begin returns the command's startup options
@@ -100,6 +107,7 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Opt
 		return err
 	}
 	how.AnyID = loaded.From("node_id") == "default"
+	how.MovedFrom, _ = cmd.Flags().GetString("moved-from") // dev has no such flag
 	how.Version = cli.CurrentBuild().Version
 	var waits sync.Once
 	how.Waiting = func(at node.Addresses, why string) {

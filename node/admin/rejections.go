@@ -1,0 +1,34 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/chatnode/chatnode/shard"
+)
+
+// addRejections reports the copies of data directories that nodes have rejected. A copy that has stopped while its node runs endangers
+// nothing, so it is only a hint.
+func (r *ClusterReport) addRejections(answers map[shard.NodeID]answer) {
+	var told []shard.Rejection
+	for _, by := range r.Nodes {
+		for _, c := range answers[by.Node].status.Rejections {
+			i := slices.IndexFunc(r.Nodes, func(n NodeReport) bool { return n.Node == c.Node })
+			if i < 0 || slices.Contains(told, c) {
+				continue
+			}
+			told = append(told, c)
+			switch {
+			case c.Running:
+				r.worsen(Degraded, "a second process, of release 0.4.0 or earlier, runs on a copy of the data directory of node %s: stop it", c.Node)
+			case c.Peer == "": // that process has been stopped
+			case c.Outdated && !r.Nodes[i].Reachable:
+				r.worsen(Degraded, "node %s was started at %s from an outdated copy of its data directory, and was rejected: start it from its latest "+
+					"data directory; if that is lost, add a node with an empty data directory and run chatnode remove %[1]s", c.Node, c.Peer)
+			default:
+				r.Hints = append(r.Hints, fmt.Sprintf("a copy of the data directory of node %s was started at %s, and was rejected: "+
+					"do not start it again; a new node needs an empty data directory", c.Node, c.Peer))
+			}
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package datadir
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"time"
+
+	"github.com/chatnode/chatnode/shard/raftgroup/transport"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// storedLedger is the content of lineageFile. In the file, a checksum precedes this content.
+type storedLedger struct {
+	transport.Ledger
+	Cluster string `json:"cluster"`
+}
+
+// ReadLedger returns the record of this directory's starts and of the processes that were admitted as its peers. A directory that only
+// release 0.4.0 or earlier has used has an empty ledger.
+func ReadLedger(dir *store.Dir, log *slog.Logger) (transport.Ledger, error) {
+	var l storedLedger
+	b, err := os.ReadFile(dir.Join(lineageFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return transport.Ledger{}, nil
+	}
+	if err != nil {
+		return transport.Ledger{}, err
+	}
+	if b, ok := cutSum(b); ok && json.Unmarshal(b, &l) == nil {
+		if id, _ := dir.Identity(); id.Cluster != l.Cluster {
+			return transport.Ledger{}, nil // from before the directory was emptied
+		}
+		return l.Ledger, nil
+	}
+	log.Warn("a corrupt file is being replaced; other nodes cannot check at this start whether the data directory is an outdated copy",
+		"file", dir.Join(lineageFile))
+	// The time exceeds every earlier start's number, so peers conclude that they have missed too many starts to compare.
+	return transport.Ledger{Own: transport.Lineage{{Number: uint64(time.Now().UnixMilli())}}}, nil
+}
+
+// WriteLedger durably replaces the ledger.
+func WriteLedger(dir *store.Dir, l transport.Ledger) error {
+	id, _ := dir.Identity()
+	b, err := json.Marshal(storedLedger{l, id.Cluster})
+	if err != nil {
+		return err
+	}
+	return store.ReplaceFile(dir.Path(), lineageFile, appendSummed(nil, b))
+}

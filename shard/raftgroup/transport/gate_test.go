@@ -1,0 +1,206 @@
+package transport
+
+import (
+	"context"
+	"errors"
+	"net"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/chatnode/chatnode/internal/testkit/wait"
+	"github.com/chatnode/chatnode/shard"
+)
+
+func TestLineage(t *testing.T) {
+	t.Parallel()
+	l := Lineage{{Number: 4, Boot: 40, Steps: 7}, {Number: 5, Boot: 50, Steps: 2}}.with(60)
+	for _, tt := range []struct {
+		name string
+		seen Start
+		want bool
+	}{
+		{"never seen", Start{}, true},
+		{"the previous start", Start{5, 50, 2}, true},
+		{"an earlier step of an earlier start", Start{4, 40, 3}, true},
+		{"a later step of this process", Start{6, 60, 9}, true},
+		{"a start that is no longer listed", Start{3, 30, 1}, true},
+		{"a later step of the previous start", Start{5, 50, 3}, false},
+		{"a sibling's start", Start{6, 62, 1}, false},
+		{"a sibling's earlier start", Start{5, 52, 1}, false},
+		{"a later start", Start{7, 70, 1}, false},
+	} {
+		if got := l.continues(tt.seen); got != tt.want {
+			t.Errorf("%s: continues = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+	for i := range uint64(2 * lineageMax) {
+		l = l.with(100 + 2*i)
+	}
+	if len(l) != lineageMax || l.last().Number != 6+2*lineageMax {
+		t.Errorf("%d starts are listed, and the last has the number %d", len(l), l.last().Number)
+	}
+}
+
+// gatedNode is a hub with an open gate, or without one as in release 0.4.0.
+type gatedNode struct {
+	*Hub
+	addr    string
+	written atomic.Uint64
+	ledger  atomic.Pointer[Ledger] // as saved
+	fatal   atomic.Pointer[Rejected]
+	paused  atomic.Bool // accepts connections and ignores them
+	book    sync.Map    // peer addresses by node ID
+}
+
+type pausable struct {
+	net.Listener
+	paused *atomic.Bool
+}
+
+// Accept implements [net.Listener].
+func (l pausable) Accept() (net.Conn, error) {
+	for {
+		c, err := l.Listener.Accept()
+		if err != nil || !l.paused.Load() {
+			return c, err
+		}
+		defer c.Close()
+	}
+}
+
+// startGated starts a node on the ledger, or without a gate if that is nil.
+func startGated(t *testing.T, id shard.NodeID, ledger *Ledger) *gatedNode {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := &gatedNode{addr: l.Addr().String()}
+	cfg := Config{
+		Cluster: "c", NodeID: id, Listener: pausable{l, &n.paused}, Written: n.written.Load,
+		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "tcp", addr)
+		},
+		Address: func(id shard.NodeID) string {
+			v, _ := n.book.Load(id)
+			addr, _ := v.(string)
+			return addr
+		},
+	}
+	if ledger != nil {
+		cfg.Gate = NewGate(GateConfig{
+			Cluster: "c", NodeID: id, Peer: n.addr, Dial: cfg.Dial, Address: cfg.Address, Ledger: *ledger,
+			Save: func(l Ledger) error { n.ledger.Store(&l); return nil }, Fatal: n.fatal.Store,
+		})
+		if err := cfg.Gate.Begin(); err != nil {
+			t.Fatal(err)
+		}
+		cfg.Gate.Open()
+	}
+	if n.Hub, err = NewHub(cfg); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Close() })
+	return n
+}
+
+func (n *gatedNode) dial(to *gatedNode) {
+	n.book.Store(to.self, to.addr)
+	n.Want(to.self)
+}
+
+func (n *gatedNode) connect(t *testing.T, to *gatedNode) {
+	t.Helper()
+	n.dial(to)
+	wait.True(t, "a connection to "+string(to.self), func() bool { return n.Connected(to.self) })
+}
+
+func (n *gatedNode) wantRejected(t *testing.T, outdated bool, rival *gatedNode) {
+	t.Helper()
+	wait.True(t, "the rejection", func() bool { return n.fatal.Load() != nil })
+	if got, want := *n.fatal.Load(), (Rejected{Node: n.self, By: "a", Rival: rival.addr, Outdated: outdated}); got != want || n.Connected("a") {
+		t.Errorf("rejection = %+v, want %+v; connected = %v", got, want, n.Connected("a"))
+	}
+}
+
+func TestCopyGetsNoConnection(t *testing.T) {
+	t.Parallel()
+	for _, dialed := range []bool{false, true} {
+		a, b := startGated(t, "a", &Ledger{}), startGated(t, "b", &Ledger{})
+		b.connect(t, a)
+		copied := startGated(t, "b", b.ledger.Load())
+		if dialed {
+			a.dial(copied)
+		} else {
+			copied.dial(a)
+		}
+		copied.wantRejected(t, false, b)
+		if !b.Connected("a") || a.Connected("b") || a.ledger.Load().Peers["b"].Boot != b.boot {
+			t.Errorf("dialed=%v: the copy has displaced the original", dialed)
+		}
+		if got := a.cfg.Gate.Rejections(); len(got) != 1 || got[0] != (shard.Rejection{Node: "b", Peer: copied.addr}) {
+			t.Errorf("dialed=%v: rejections = %+v", dialed, got)
+		}
+	}
+}
+
+func TestReplacedProcessIsCutOff(t *testing.T) {
+	t.Parallel()
+	a, b := startGated(t, "a", &Ledger{}), startGated(t, "b", &Ledger{})
+	b.connect(t, a)
+	b.paused.Store(true)
+	moved := startGated(t, "b", b.ledger.Load())
+	moved.connect(t, a)
+	b.wantRejected(t, true, moved)
+}
+
+func TestImageOfARunningNodeIsOutdated(t *testing.T) {
+	t.Parallel()
+	a, b := startGated(t, "a", &Ledger{}), startGated(t, "b", &Ledger{})
+	b.connect(t, a)
+	image := b.ledger.Load()
+	b.written.Add(1)
+	wait.True(t, "the peer saves the step", func() bool { return a.ledger.Load().Peers["b"].Steps > image.Own.last().Steps })
+	_, _ = a.Close(), b.Close()
+
+	a = startGated(t, "a", a.ledger.Load())
+	old := startGated(t, "b", image)
+	old.dial(a)
+	old.wantRejected(t, true, b)
+	startGated(t, "b", b.ledger.Load()).connect(t, a)
+}
+
+func TestReleasesWithoutAGate(t *testing.T) {
+	t.Parallel()
+	a, b := startGated(t, "a", &Ledger{}), startGated(t, "b", &Ledger{})
+	b.connect(t, a)
+	copied := startGated(t, "b", nil)
+	copied.dial(a)
+	wait.True(t, "the rejection", func() bool { return len(a.cfg.Gate.Rejections()) == 1 && a.cfg.Gate.Rejections()[0].Running })
+	_, _ = copied.Close(), b.Close()
+
+	downgraded := startGated(t, "b", nil)
+	a.connect(t, downgraded)
+	if err := a.cfg.Gate.Check(t.Context(), "b", downgraded.addr); err != nil {
+		t.Errorf("a node without a gate objects: %v", err)
+	}
+	twin := NewGate(GateConfig{Cluster: "c", NodeID: "b", Dial: a.cfg.Dial, Fatal: func(*Rejected) {}})
+	if _, ok := errors.AsType[*Rejected](twin.Check(t.Context(), "b", downgraded.addr)); !ok {
+		t.Error("a copy does not notice that the original runs without a gate")
+	}
+	_ = downgraded.Close()
+	startGated(t, "b", b.ledger.Load()).connect(t, a)
+}
+
+func TestMalformedClaims(t *testing.T) {
+	t.Parallel()
+	a := startGated(t, "a", &Ledger{})
+	for _, note := range []string{"\xff\xff", "\x00\x01{", "\x00\x02{}", "\x00\x18" + `{"lineage":[{"boot":4}]}`} {
+		var verdict strings.Builder
+		if _, err := a.cfg.Gate.hear(t.Context(), &verdict, strings.NewReader(note), "b", 2, true); !errors.Is(err, errFrame) || verdict.Len() > 0 {
+			t.Errorf("%q: error %v and verdict %q", note, err, verdict.String())
+		}
+	}
+}

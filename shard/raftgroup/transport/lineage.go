@@ -1,0 +1,77 @@
+package transport
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/chatnode/chatnode/shard"
+)
+
+// Start is one process that ran on a data directory. The directory stores a value before any peer learns it, so a directory that lacks
+// what a peer remembers is an older copy, or a copy that has diverged.
+type Start struct {
+	Number uint64 `json:"number"`         // one more than the previous start's
+	Boot   uint64 `json:"boot"`           // the process's random ID
+	Steps  uint64 `json:"steps,omitzero"` // advances while the process writes to its Raft logs
+}
+
+// Lineage is the latest starts of a data directory, oldest first.
+type Lineage []Start
+
+const lineageMax = 32 // starts
+
+// with returns the lineage after the process boot has started.
+func (l Lineage) with(boot uint64) Lineage {
+	next := Start{Number: 1, Boot: boot}
+	if len(l) > 0 {
+		next.Number = l.last().Number + 1
+	}
+	return append(slices.Clone(l[max(0, len(l)+1-lineageMax):]), next)
+}
+
+func (l Lineage) last() Start { return l[len(l)-1] }
+
+// continues reports whether the directory has everything that it had when a peer saw it at s. A peer that has missed more than
+// lineageMax starts cannot tell.
+func (l Lineage) continues(s Start) bool {
+	// The steps of the running process are not compared, because a later step can overtake a handshake.
+	return s.Boot == l.last().Boot || s.Number < l[0].Number ||
+		slices.ContainsFunc(l, func(own Start) bool { return own.Boot == s.Boot && own.Steps >= s.Steps })
+}
+
+// Sighting is the process that was last admitted as a peer.
+type Sighting struct {
+	Start
+	Peer string `json:"peer"` // its peer address
+}
+
+// Ledger is what a [Gate] keeps in the data directory.
+type Ledger struct {
+	Own   Lineage                   `json:"own"`
+	Peers map[shard.NodeID]Sighting `json:"peers"`
+}
+
+// claim is how a process presents itself. It is zero for release 0.4.0 and earlier.
+type claim struct {
+	Peer    string  `json:"peer"`
+	Lineage Lineage `json:"lineage"`
+}
+
+// Rejected is the error of a process that a node does not accept under the process's node ID. The process must stop.
+type Rejected struct {
+	Node     shard.NodeID `json:"node"`
+	By       shard.NodeID `json:"by"`
+	Rival    string       `json:"rival"`    // peer address of the accepted process
+	Outdated bool         `json:"outdated"` // the directory lacks what the accepted process wrote; otherwise that process is running
+}
+
+func (r *Rejected) Error() string {
+	if r.Outdated {
+		return fmt.Sprintf("this data directory is an outdated copy of node %s: node %s has seen a later state of %[1]s, at %[3]s, so this copy could lose "+
+			"acknowledged messages. Nothing was deleted. Run %[1]s only from its latest data directory. If that is lost, join a new node with an empty "+
+			"data directory and a new node ID, and run chatnode remove %[1]s. If several nodes were rolled back, see chatnode recover --help",
+			r.Node, r.By, r.Rival)
+	}
+	return fmt.Sprintf("node %s is already running at %s, and this data directory is a copy of that node's. Nothing was deleted. To add a node, "+
+		"join with an empty data directory and a new node ID. To move %[1]s, stop it and then copy its data directory again", r.Node, r.Rival)
+}
