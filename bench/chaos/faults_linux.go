@@ -11,6 +11,7 @@ type needs struct {
 	moves     bool // of slots, which have to end after the heal
 	zones     bool // the nodes are in three zones, and no other fault is active
 	whole     bool // all other nodes keep their data: two that lose theirs are a lost majority
+	alone     bool // no other fault at the same time, which could hide the original of a copy from its peers
 }
 
 // Fault is one kind of trouble.
@@ -42,7 +43,7 @@ func find(name string) (Fault, bool) {
 // Faults is the table of all kinds of trouble.
 func Faults() []Fault {
 	network, delays, disks, files := needs{network: true}, needs{network: true, delays: true}, needs{disks: true}, needs{files: true}
-	whole, frontends, moves := needs{whole: true}, needs{frontends: true}, needs{moves: true}
+	whole, frontends, moves, alone := needs{whole: true}, needs{frontends: true}, needs{moves: true}, needs{whole: true, alone: true}
 	onNode, onLeader, onFront := on((*env).any), on((*env).leader), on((*env).front)
 	return []Fault{
 		{"kill", "kill one node (SIGKILL) and restart it within 3 s", needs{}, onNode(kill)},
@@ -65,6 +66,8 @@ func Faults() []Fault {
 		{"corrupt", "flip bits in the files of a stopped node", whole, onNode(corrupt)},
 		{"rot", "flip a bit in a file of a running node, which must repair itself", whole, onNode(rot)},
 		{"rollback", "replace a node's log with an older copy", whole, onNode(rollback)},
+		{"clone", "start a copy of a running node at another address, which must stop", alone, onNode(clone)},
+		{"old-image", "start a node from an earlier image of its disk, which must stop", alone, onNode(oldImage)},
 		{"clock", "one node's wall clock jumps by an hour", needs{clock: true}, onNode(jump)},
 		{"isolate", "partition one node from all other nodes and clients", network, onNode(isolate)},
 		{"isolate-leader", "partition the leader of a Raft group from all other nodes and clients", network, onLeader(isolate)},

@@ -115,8 +115,8 @@ var faultGroups = map[string][]string{
 	"front":   {"kill-front", "restart-front", "pause-front", "cut-front"},
 	"disk":    {"power", "power-all", "full"},
 	"file":    {"fsync", "torn", "enospc", "slow-disk", "stall-disk"},
-	"data":    {"membership", "wipe", "corrupt", "rollback"},
 	"zone":    {"kill-zone"},
+	"data":    {"membership", "wipe", "corrupt", "rollback", "clone", "old-image"},
 	"slots":   {"move", "move-kill", "move-cancel", "hot-slot", "add-groups"},
 	"clock":   {"clock"},
 }
