@@ -16,8 +16,10 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/httpgzip"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -139,6 +141,7 @@ func (c *call) authenticateBy(scopeFor func(*auth.Principal) auth.Scopes) (err e
 		return err
 	}
 	c.verified = deps.Now()
+	c.SetRequest(WithIdempotencyKey(c.Request(), c.who.User))
 	c.device, err = deviceOf(c.who, c.Request().Header.Get(headerDevice))
 	return cmp.Or(session.CheckCaller(deps.Backend.Level(), &c.who), session.Authorize(&c.who, scopeFor(&c.who), deps.Writes), err)
 }
@@ -231,6 +234,20 @@ func keyOf(header string) (chat.ClientID, error) {
 		header = header[1 : len(header)-1]
 	}
 	return chat.ParseClientID(header)
+}
+
+// WithIdempotencyKey returns r with its Idempotency-Key in the context, so that the changes that r makes are applied only once. A header
+// that is not a UUID is ignored here, because only some routes require one.
+func WithIdempotencyKey(r *http.Request, caller chat.UserID) *http.Request {
+	header := r.Header.Get(headerIdempotency)
+	if header == "" {
+		return r
+	}
+	id, err := keyOf(header)
+	if err != nil {
+		return r
+	}
+	return r.WithContext(router.WithKey(r.Context(), late.Key{Caller: caller, ID: id}))
 }
 
 // reply answers with the fields of a frame, unless there is an error.

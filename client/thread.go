@@ -13,14 +13,14 @@ import (
 // Follow subscribes the user to notifications for new replies in the thread that contains the given message. A user
 // who replies or is mentioned in a thread follows it automatically. Follow requires the server feature "notify".
 func (c *Client) Follow(ctx context.Context, conv chat.ConvID, message chat.Seq) error {
-	_, err := c.do(ctx, &wire.FollowRequest{Header: in(conv), Target: message})
+	_, err := c.submit(ctx, &wire.FollowRequest{Header: in(conv), Target: message})
 	return err
 }
 
 // Unfollow stops the notifications for the thread that contains the given message, until the user replies or is
 // mentioned there again. It requires the server feature "notify".
 func (c *Client) Unfollow(ctx context.Context, conv chat.ConvID, message chat.Seq) error {
-	_, err := c.do(ctx, &wire.UnfollowRequest{Header: in(conv), Target: message})
+	_, err := c.submit(ctx, &wire.UnfollowRequest{Header: in(conv), Target: message})
 	return err
 }
 
@@ -41,13 +41,13 @@ func (c *Client) MarkThread(ctx context.Context, conv chat.ConvID, message, read
 // SetNotify sets the user's notification preference for a conversation, and unmutes the conversation. It requires the
 // server feature "notify".
 func (c *Client) SetNotify(ctx context.Context, conv chat.ConvID, notify chat.Notify) error {
-	_, err := c.do(ctx, &wire.SetRequest{Header: in(conv), Notify: &notify, MutedUntilMS: new(int64)})
+	_, err := c.submit(ctx, &wire.SetRequest{Header: in(conv), Notify: &notify, MutedUntilMS: new(int64)})
 	return err
 }
 
 // Mute suppresses all notifications from a conversation, including mentions, until the given time. The zero time
 // unmutes the conversation. Mute requires the server feature "feed".
 func (c *Client) Mute(ctx context.Context, conv chat.ConvID, until time.Time) error {
-	_, err := c.do(ctx, &wire.SetRequest{Header: in(conv), MutedUntilMS: new(max(until.UnixMilli(), 0))})
+	_, err := c.submit(ctx, &wire.SetRequest{Header: in(conv), MutedUntilMS: new(max(until.UnixMilli(), 0))})
 	return err
 }

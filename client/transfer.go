@@ -93,10 +93,11 @@ type transfer struct {
 	*fileRoutes
 	c        *Client
 	op       string
-	at       int64 // index of the current node in the list of base URLs
-	moved    int64 // time of the last progress, from mono.Now
-	failures int   // failures since the last progress
-	renewed  bool  // the token was renewed since the last progress
+	key      chat.ClientID // the idempotency key of every PUT and DELETE request that has none of its own
+	at       int64         // index of the current node in the list of base URLs
+	moved    int64         // time of the last progress, from mono.Now
+	failures int           // failures since the last progress
+	renewed  bool          // the token was renewed since the last progress
 }
 
 // transfer calls the function `do` with a context that is also canceled when the client is closed.
@@ -113,7 +114,7 @@ func (c *Client) transfer(ctx context.Context, op string, do func(context.Contex
 		}
 	})
 	routes := c.routes()
-	return do(ctx, &transfer{fileRoutes: routes, c: c, op: op, at: routes.node.Load(), moved: mono.Now()})
+	return do(ctx, &transfer{fileRoutes: routes, c: c, op: op, key: NewID(), at: routes.node.Load(), moved: mono.Now()})
 }
 
 func (t *transfer) progressed() { t.moved, t.failures, t.renewed = mono.Now(), 0, false }
@@ -191,6 +192,9 @@ func (t *transfer) exchange(ctx context.Context, r request, read func(*http.Resp
 	}
 	if r.header != nil {
 		req.Header = r.header.Clone()
+	}
+	if (r.method == http.MethodPut || r.method == http.MethodDelete) && req.Header.Get("Idempotency-Key") == "" {
+		req.Header.Set("Idempotency-Key", t.key.String())
 	}
 	req.Header.Set("Authorization", "Bearer "+token)
 	req.Header.Set("User-Agent", t.c.cfg.Agent)

@@ -65,8 +65,14 @@ func CheckCommand(holds Level, b []byte, body ...func(Tag, []byte) error) error 
 	if need := LevelOf(tag); need > holds {
 		return holds.tooLow(need)
 	}
-	if tag == TagRaiseLevel {
+	switch tag {
+	case TagRaiseLevel:
 		return checkRaise(holds, msg)
+	case TagAttempt:
+		return checkAttempt(holds, msg, body)
+	case TagForgetRequests:
+		_, err := Read[ForgetRequests](msg)
+		return err
 	}
 	for _, check := range body {
 		if err = check(tag, msg); chat.CodeOf(err) != chat.UnknownType {

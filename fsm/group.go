@@ -152,8 +152,13 @@ func (g *group) apply(cmd []byte) (Result, error) {
 	if LevelOf(tag) > g.tx.Level {
 		return Refuse(chat.UnsupportedVer, "this operation requires a higher feature level than the Raft group has: see `chatnode upgrade`"), nil
 	}
-	if tag == TagRaiseLevel {
+	switch tag {
+	case TagRaiseLevel:
 		return g.raise(body)
+	case TagAttempt:
+		return g.attempt(body)
+	case TagForgetRequests:
+		return Result{}, g.tx.forgetRequests(body)
 	}
 	if g.tx.holding != nil && !g.tx.servesCommand(tag, body) {
 		return g.tx.Moved(), nil

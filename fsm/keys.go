@@ -27,6 +27,7 @@ const (
 	AreaListing byte = 0x15 // the channels in the channel directory: hash64 (slot first) ‖ idhash
 	AreaChange  byte = 0x12 // the change index: slot ‖ padding ‖ offset
 	AreaWebhook byte = 0x13 // cluster webhooks: hash64 (slot first) ‖ idhash
+	AreaRequest byte = 0x17 // remembered requests: slot ‖ bucket
 	AreaEnd     byte = 0xff // behind all areas
 )
 

@@ -27,6 +27,7 @@ var areas = [256]slotRule{
 	AreaRoster:  {slot: byPlace, placed: true},
 	AreaHandle:  {slot: byPlace, placed: true},
 	AreaChange:  {slot: bySlot, placed: true},
+	AreaRequest: {slot: bySlot, placed: true},
 	AreaWebhook: {slot: byPlace, placed: true},
 	AreaDue:     {slot: byPlace, placed: true},
 	AreaListing: {slot: byPlace, placed: true},
@@ -49,6 +50,7 @@ var letters = [256]slotRule{
 	'C': {stays: true},    // the version of the channel directory
 	'K': {slot: bySlot},   // the state of a slot's change index
 	'U': {stays: true},    // the storage usage of a user in this group
+	'Q': {stays: true},    // the remembered requests that have no routing key
 	'L': {stays: true},    // the feature level
 	'M': {stays: true},    // the slot ownership
 	'B': {stays: true},    // the progress of the backfill job

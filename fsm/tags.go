@@ -101,6 +101,9 @@ const (
 	TagBackfill   Tag = 201
 	TagPushCursor Tag = 202
 
+	TagAttempt        Tag = 230
+	TagForgetRequests Tag = 231
+
 	TagBeginSlots    Tag = 210
 	TagAdvanceSlots  Tag = 211
 	TagImportRows    Tag = 212
@@ -154,7 +157,8 @@ const (
 )
 
 // commands lists every command with its feature level and its scope, which determines how the command is routed. If a tag is
-// missing here, or has no level or no scope, [Split] rejects the tag as unknown, and so no other code accepts it.
+// missing here, or has no level or no scope, [Split] rejects the tag as unknown, and so no other code accepts it. Every command must
+// also be classified in package fsm/late.
 var commands = [...]struct {
 	since Level // the feature level that introduced the command
 	about scope // how the command is routed to a Raft group
@@ -248,6 +252,9 @@ var commands = [...]struct {
 	TagBackfill:   {Level2, wholeGroup},
 	TagPushCursor: {Level2, wholeGroup},
 
+	TagAttempt:        {Level5, wholeGroup}, // [KeyOf] returns the routing key of the command inside it
+	TagForgetRequests: {Level5, wholeGroup},
+
 	TagBeginSlots:    {Level3, wholeGroup},
 	TagAdvanceSlots:  {Level3, wholeGroup},
 	TagImportRows:    {Level3, wholeGroup},
@@ -322,6 +329,13 @@ func (t Tag) Keyed() bool { return LevelOf(t) != 0 && commands[t].about == keyed
 // command that applies to a whole Raft group has no routing key, and isKeyed is then false.
 func KeyOf(cmd []byte) (key string, isKeyed bool, err error) {
 	tag, body, err := Split(cmd)
+	if tag == TagAttempt {
+		c, err := readAttempt(body)
+		if err != nil {
+			return "", false, err
+		}
+		return KeyOf(c.Command)
+	}
 	if err != nil || commands[tag].about == wholeGroup {
 		return "", false, err
 	}

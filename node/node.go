@@ -65,6 +65,7 @@ type Node struct {
 	admission      *membership.Admission
 	mover          *mover.Mover
 	meter          placement.Meter
+	late           lateRequests
 	search         *search.Index // nil when the operator wants none
 	lists          *feedcache.Cache
 	people         usersearch.Directory
@@ -249,6 +250,7 @@ type guarded struct {
 	*raftgroup.Host
 	full  func() bool
 	meter *placement.Meter
+	late  *lateRequests
 }
 
 // Propose refuses with disk_full while the disk is below its reserve. The meta
@@ -259,5 +261,5 @@ func (h guarded) Propose(g shard.GroupID, cmd []byte, done func(fsm.Result, erro
 		return
 	}
 	h.meter.Count(cmd)
-	h.Host.Propose(g, cmd, done)
+	h.Host.Propose(g, cmd, h.late.watch(cmd, done))
 }

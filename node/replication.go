@@ -60,7 +60,8 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	if err := n.openHost(raft); err != nil {
 		return nil, nil, err
 	}
-	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter}))
+	n.late.metric = n.metrics.LateRequests()
+	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late}))
 	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer); err != nil {
 		return nil, nil, err
 	}
@@ -102,6 +103,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	n.background("purge", purge.Run)
 	n.background("search indexer", n.search.Run)
 	n.background("retention", jobs.Retention{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
+	n.background("forget requests", jobs.ForgetRequests{Host: n.leaderJobs()}.Run)
 	n.followSlots("moved slots", n.slotsMoved)
 	n.onStop("leader watch", n.host.Watch(n.leaderChanged))
 	return split, enrolments, nil
@@ -122,7 +124,7 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 	n.onStop("peer connections", n.pool.Close)
 	n.router, err = router.New(router.DefaultConfig(), router.Deps{
 		Self: n.self, Local: local, Remote: n.pool, Answer: answer, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
-		Equivalent: session.NewEquivalents().Of,
+		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer,
 	})
 	if err == nil {
 		n.onStop("router", n.router.Close)
@@ -281,8 +283,8 @@ func (n *Node) status() shard.NodeStatus {
 		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(),
 		Ready: n.Ready(), Stopping: n.stopping.Load() || n.draining.Load(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
-		BeforeSend: n.beforeSend.Fingerprint(),
-		FreeBytes:  int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
+		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(),
+		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 	}
 }
 

@@ -53,6 +53,7 @@ type NodeStatus struct {
 	ErasureMS int64  `json:"erasure_ms,omitempty"` // how long ago the first of them was deleted
 
 	Bucket BucketStatus `json:"bucket,omitzero"`
+	Late   LateRequests `json:"late,omitzero"`
 
 	Rejections []Rejection `json:"rejections,omitempty"` // of the last minutes
 }
@@ -63,6 +64,12 @@ type Rejection struct {
 	Peer     string `json:"peer,omitempty"`     // the process's peer address; "" for release 0.4.0 and earlier
 	Outdated bool   `json:"outdated,omitempty"` // the copy lacks what the node has written since
 	Running  bool   `json:"running,omitempty"`  // its release does not stop when it is rejected, and it keeps connecting
+}
+
+// LateRequests counts the late requests that a node has recently stopped as a leader.
+type LateRequests struct {
+	Rejected   uint64 `json:"rejected,omitempty"`   // they could have undone a later change
+	Duplicates uint64 `json:"duplicates,omitempty"` // another attempt had been applied
 }
 
 // BucketStatus describes the failures of a node's requests to the S3 bucket for attachments. It is zero if the bucket works.

@@ -455,6 +455,10 @@ func (v *SetRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"notify":`...)
 		dst = AppendString(dst, nameOf(notifyNames, *v.Notify))
 	}
+	if !v.ID.IsZero() {
+		dst = append(dst, `,"id":`...)
+		dst = appendID(dst, v.ID, 0)
+	}
 	return dst
 }
 
@@ -471,6 +475,10 @@ func (v *FollowRequest) appendFields(dst []byte) []byte {
 	dst = AppendString(dst, string(v.Conv))
 	dst = append(dst, `,"target":`...)
 	dst = strconv.AppendUint(dst, uint64(v.Target), 10)
+	if !v.ID.IsZero() {
+		dst = append(dst, `,"id":`...)
+		dst = appendID(dst, v.ID, 0)
+	}
 	return dst
 }
 
@@ -479,6 +487,10 @@ func (v *UnfollowRequest) appendFields(dst []byte) []byte {
 	dst = AppendString(dst, string(v.Conv))
 	dst = append(dst, `,"target":`...)
 	dst = strconv.AppendUint(dst, uint64(v.Target), 10)
+	if !v.ID.IsZero() {
+		dst = append(dst, `,"id":`...)
+		dst = appendID(dst, v.ID, 0)
+	}
 	return dst
 }
 

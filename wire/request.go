@@ -19,7 +19,7 @@ type Request interface {
 type Header struct {
 	Ref      uint64        // a number that the server copies into the response, or 0 for none
 	Conv     chat.ConvID   // the conversation, if the request is about one
-	ID       chat.ClientID // the idempotency key of a request that appends an entry
+	ID       chat.ClientID // the idempotency key of a request that appends an entry or changes a setting
 	Capitals chat.Capitals // records which digits of ID the client wrote in uppercase
 
 	given fieldSet // the fields that were present in the decoded frame, even with a zero value

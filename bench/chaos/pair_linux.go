@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync"
 	"time"
 
@@ -24,17 +25,18 @@ const pairs = 2
 type pair struct {
 	guest   // who writes
 	blocker string
-	as      launch.Operator  // the blocker, by plain HTTP
+	token   string           // the blocker's, for plain HTTP
+	keyless bool             // the blocker sends no idempotency keys
 	byNode  []*client.Client // the blocker, one bound to each node, for the last reads
 }
 
 func (l *load) newPair(ctx context.Context, i int) error {
 	p := &pair{
 		guest:   guest{l: l, user: fmt.Sprintf("w%d", i), rnd: rand.New(rand.NewPCG(l.cfg.Seed, uint64(3000+i)))},
-		blocker: fmt.Sprintf("b%d", i), as: l.c.Operator,
+		blocker: fmt.Sprintf("b%d", i), keyless: i == 0 && onlyBetweenNodes(l.cfg.Faults),
 	}
 	p.conv = string(chat.DirectID(chat.UserID(p.user), chat.UserID(p.blocker)))
-	p.as.Token = launch.Token(l.c.keys.Secret, p.blocker, "")
+	p.token = launch.Token(l.c.keys.Secret, p.blocker, "")
 	l.pairs = append(l.pairs, p)
 	var err error
 	if p.cl, err = l.connect(ctx, p.user, device, from(i, l.c.addresses()), patient); err != nil {
@@ -57,26 +59,41 @@ func (p *pair) run(ctx context.Context) {
 		}
 	})
 	rnd := rand.New(rand.NewPCG(p.l.cfg.Seed, 4000))
+	previous := ""
 	for block := true; ctx.Err() == nil; block = !block {
 		mono.Sleep(ctx, time.Duration(rnd.IntN(1500))*time.Millisecond)
-		p.set(ctx, block)
+		key := p.set(ctx, block)
+		if previous != "" && rnd.IntN(2) == 0 { // a proxy delivers an attempt of the previous request only now
+			p.attempt(ctx, rnd.IntN(100), !block, previous)
+		}
+		previous = key
 	}
 }
 
-// set retries a block or unblock request until it gets a response.
-func (p *pair) set(ctx context.Context, block bool) {
+// onlyBetweenNodes reports whether the faults can delay a request only after a node has received it. Only then does a client need no
+// idempotency keys.
+func onlyBetweenNodes(faults []string) bool {
+	return !slices.ContainsFunc(faults, func(f string) bool { return f != "one-way" && f != "bridge" && f != "split" })
+}
+
+// attempt sends a block or unblock request to one node or front-end, and reports whether it was acknowledged.
+func (p *pair) attempt(ctx context.Context, at int, block bool, key string) bool {
+	status, err := p.l.ask(ctx, at, http.MethodPatch, "/v1/feed/"+url.PathEscape(p.conv), p.token, key, map[string]any{"blocked": block}, nil)
+	return err == nil && status/100 == 2
+}
+
+// set retries a block or unblock request until it gets a response, and returns its idempotency key.
+func (p *pair) set(ctx context.Context, block bool) (key string) {
+	if !p.keyless {
+		key = client.NewID().String()
+	}
 	op := p.l.invoke(&check.Op{Kind: check.Set, Conv: p.conv, User: p.blocker, Device: device, Block: block, Outcome: check.Unknown})
-	for op.Outcome == check.Unknown && ctx.Err() == nil {
-		for _, n := range p.l.c.running() {
-			call, cancel := context.WithTimeout(ctx, readTimeout)
-			err := p.as.Call(call, http.MethodPatch, n.URL+"/v1/feed/"+url.PathEscape(p.conv), map[string]any{"blocked": block}, nil)
-			cancel()
-			if err == nil {
-				op.Outcome = check.OK
-				break
-			}
+	for at := 0; op.Outcome == check.Unknown && ctx.Err() == nil; at++ {
+		if p.attempt(ctx, at, block, key) {
+			op.Outcome = check.OK
 		}
 		mono.Sleep(ctx, 50*time.Millisecond)
 	}
 	p.l.returned(op)
+	return key
 }

@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -75,7 +76,19 @@ func Run(ctx context.Context, cfg Config) (res Result, err error) {
 		return res, errors.Join(err, os.RemoveAll(cfg.Dir))
 	}
 	res.Kept = cfg.Dir
-	return res, err
+	return res, errors.Join(err, saveVerdict(res, err))
+}
+
+// saveVerdict writes the result of a run that is kept next to its history.
+func saveVerdict(res Result, unfinished error) error {
+	if unfinished != nil {
+		res.Unfinished = unfinished.Error()
+	}
+	b, err := json.MarshalIndent(res, "", "  ")
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(res.Kept, "verdict.json"), append(b, '\n'), 0o644)
 }
 
 // judged runs the cluster under load and faults, takes everything down, and checks

@@ -93,7 +93,7 @@ type Request struct {
 	Body   any        // sent as JSON unless it is nil
 
 	Key        string        // the Idempotency-Key header, which makes it safe to retry a request that changes state
-	Idempotent bool          // allows retries without a Key, because repeating the request has no further effect
+	Idempotent bool          // allows retries without a Key, because repeating the request has no further effect; Do generates a Key
 	Timeout    time.Duration // the time limit for one attempt; the default is 20 seconds
 
 	User  chat.UserID // sends the request with a token for this user instead of the application's; requires [Config.Secret]
@@ -115,7 +115,10 @@ func Path(prefix string, segments ...any) string {
 // If the request is a GET, has a Key or is Idempotent, Do retries it on the other nodes for up to 30 seconds after a temporary error.
 func (c *Client) Do(ctx context.Context, r Request, result any) error {
 	r.Method = cmp.Or(r.Method, http.MethodGet)
-	repeatable := r.Method == http.MethodGet || r.Key != "" || r.Idempotent
+	if r.Idempotent && r.Key == "" {
+		r.Key = client.NewID().String() // so that an attempt that is still on its way cannot undo a later change
+	}
+	repeatable := r.Method == http.MethodGet || r.Key != ""
 	until := time.Now().Add(retryFor)
 	for failures := 1; ; failures++ {
 		token, err := c.credentials(ctx, &r)

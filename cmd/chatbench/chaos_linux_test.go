@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
@@ -101,6 +102,17 @@ func TestRunsDoNotShare(t *testing.T) {
 	}
 	if b, err := os.ReadFile(history); string(b) != "of another run" {
 		t.Errorf("the other run's history is %q, %v", b, err)
+	}
+}
+
+func TestFailedRunSavesItsVerdict(t *testing.T) {
+	cfg := chaos.DefaultConfig()
+	cfg.Binary, cfg.Dir = "no/such/binary", t.TempDir()+"/run"
+	res, failed := chaos.Run(t.Context(), cfg)
+	b, err := os.ReadFile(filepath.Join(cfg.Dir, "verdict.json"))
+	var saved chaos.Result
+	if err := errors.Join(err, json.Unmarshal(b, &saved)); err != nil || failed == nil || saved.OK || saved.Unfinished != res.Unfinished || saved.Replay == "" {
+		t.Errorf("the saved verdict is %s, %v; want that of %+v", b, err, res)
 	}
 }
 

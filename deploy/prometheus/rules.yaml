@@ -186,6 +186,16 @@ groups:
         annotations:
           summary: "Requests from {{ $labels.instance }} to the S3 bucket for attachments are failing."
 
+      # A few duplicates are normal after a failover.
+      - alert: ChatnodeLateRequests
+        expr: >-
+          sum by (job) (increase(chatnode_late_requests_total{outcome="rejected"}[15m])) > 0
+          or sum by (job) (increase(chatnode_late_requests_total{outcome="duplicate"}[15m])) > 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests arrive late and are ignored. Check the network between the nodes, their disks and the timeouts of proxies."
+
       - alert: ChatnodePushWaits
         expr: chatnode_push_oldest_seconds{kind!="hook"} > 600
         for: 5m

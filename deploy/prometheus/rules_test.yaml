@@ -340,6 +340,24 @@ tests:
           - exp_labels: {job: chat, instance: n1, severity: warning}
             exp_annotations: {summary: "Requests from n1 to the S3 bucket for attachments are failing."}
 
+  - name: LateRequests
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_late_requests_total{job="chat",instance="n1",outcome="rejected"}', values: 0x5 1x30}
+      - {series: 'chatnode_late_requests_total{job="proxied",instance="n1",outcome="duplicate"}', values: 0x5 20x30}
+      - {series: 'chatnode_late_requests_total{job="failover",instance="n1",outcome="duplicate"}', values: 0x5 3x30}
+    alert_rule_test:
+      - {alertname: ChatnodeLateRequests, eval_time: 5m}
+      - alertname: ChatnodeLateRequests
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: warning}
+            exp_annotations: &late
+              summary: "Requests arrive late and are ignored. Check the network between the nodes, their disks and the timeouts of proxies."
+          - exp_labels: {job: proxied, severity: warning}
+            exp_annotations: *late
+      - {alertname: ChatnodeLateRequests, eval_time: 25m}
+
   - name: PushWaits
     interval: 1m
     input_series:

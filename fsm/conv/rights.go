@@ -12,7 +12,7 @@ type Rights struct {
 	NoDirect bool // the caller may not send the first message of a direct conversation
 }
 
-// WithRights wraps a command and carries the caller's rights into the state machine. It must be the outermost command.
+// WithRights wraps a command and carries the caller's rights into the state machine. Only an [fsm.Attempt] can wrap it.
 type WithRights struct {
 	Conv    chat.ConvID
 	Rights  Rights

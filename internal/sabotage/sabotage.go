@@ -80,3 +80,6 @@ func FileStays() bool { return chosen == "filestays" }
 
 // ChangeSkip injects a bug that omits entries from the change index.
 func ChangeSkip() bool { return chosen == "changeskip" }
+
+// LateRequest injects a bug that applies every attempt of a request, however late it arrives.
+func LateRequest() bool { return chosen == "laterequest" }

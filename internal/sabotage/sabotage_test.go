@@ -8,10 +8,10 @@ func TestProductIsWhole(t *testing.T) {
 	if Built {
 		t.Skip("built to be sabotaged")
 	}
-	for _, what := range []string{"nofsync", "nodedup", "staleread", "noaccess", "noorder", "noban", "newfield", "feedskip", "nogate",
+	for _, what := range []string{"nofsync", "nodedup", "staleread", "noaccess", "noorder", "noban", "newfield", "feedskip", "nogate", "laterequest",
 		"feedtoken", "markback", "miscount", "noblock", "twoaccounts", "deafsession", "byversion", "feedearly", "keepbody", "silentskip", "earlyactivate"} {
 		t.Setenv("CHATNODE_SABOTAGE", what)
-		if NoFsync() || NoDedup() || StaleRead() || NoAccess() || NoOrder() || NoBan() || NoGate() || NewField() || FeedSkip() || FeedToken() ||
+		if NoFsync() || NoDedup() || StaleRead() || NoAccess() || NoOrder() || NoBan() || NoGate() || LateRequest() || NewField() || FeedSkip() || FeedToken() ||
 			MarkBack() || NoBlock() || TwoAccounts() || DeafSession() || ByVersion() || FeedEarly() || KeepBody() || Miscount() || SilentSkip() || EarlyActivate() {
 			t.Errorf("%s is in force in a product build", what)
 		}

@@ -68,7 +68,8 @@ func goTypes() ([]byte, error) {
 	}
 	f.line("}\nreturn nil\n}")
 	f.line("\n// IsOwnSetting reports whether name is a personal conversation setting that a [SetRequest] can change.\nfunc IsOwnSetting(name string) bool {")
-	for _, r := range find(requests, "set").rows[1:] {
+	settings := find(requests, "set").rows
+	for _, r := range settings[1 : len(settings)-1] { // without conv and id
 		f.line("if name == %q {\nreturn true\n}", r.name)
 	}
 	f.line("return false\n}")

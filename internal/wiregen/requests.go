@@ -14,6 +14,7 @@ func request(name, doc string, rows ...row) *object {
 }
 
 var (
+	changeID  = optional("id", uuid, "A UUID that identifies the request. Reuse it when you retry, so that a delayed attempt cannot undo a later change.")
 	id        = always("id", ownID(), "A UUID (preferably version 7) that identifies the request. Reuse it when you retry.")
 	anyConv   = optional("conv", convID, "The conversation ID.")
 	target    = always("target", seqOf, "The sequence number of the message.")
@@ -132,10 +133,11 @@ var requests = []*object{
 		optional("blocked", toggle),
 		optional("muted_until", pointer(unixMS).refuseNull(), "Mutes notifications until this time, in Unix milliseconds. 0 unmutes."),
 		optional("notify", pointer(notify).refuseNull(), "Selects the messages that trigger a notification."),
+		changeID,
 	),
 	request("thread", "reads whether the user follows the thread of a message. The server responds with thread.", conv, target),
-	request("follow", "follows the thread that contains a message. The server responds with marked.", conv, target),
-	request("unfollow", "stops following the thread that contains a message. The server responds with marked.", conv, target),
+	request("follow", "follows the thread that contains a message. The server responds with marked.", conv, target, changeID),
+	request("unfollow", "stops following the thread that contains a message. The server responds with marked.", conv, target, changeID),
 	request("mark_thread", "updates the user's read position in a thread. The server responds with marked.",
 		conv,
 		optional("target", seqOf, "Any message in the thread. Omit it to mark all threads of the conversation."),

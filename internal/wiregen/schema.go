@@ -146,7 +146,7 @@ var bodies = views{
 	"Invite":       {of: find(requests, "invite"), without: "conv"},
 	"Accept":       {of: find(requests, "accept"), without: "conv id"},
 	"Marks":        {of: find(requests, "mark")},
-	"FeedSettings": {of: find(requests, "set"), without: "conv", extra: schema{"minProperties": 1, "additionalProperties": false}},
+	"FeedSettings": {of: find(requests, "set"), without: "conv id", extra: schema{"minProperties": 1, "additionalProperties": false}},
 	"Text":         {of: &object{rows: []row{always("text", message)}}}, // of react
 	"ThreadMark":   {of: find(requests, "mark_thread"), without: "conv"},
 	"Edit":         {of: find(requests, "edit"), without: "conv id target"},

@@ -156,6 +156,7 @@ func (a *admin) guard(next endpoint) endpoint {
 				return err
 			}
 		}
+		r = api.WithIdempotencyKey(r, p.User)
 		return a.audited(w, r.WithContext(context.WithValue(r.Context(), operatorKey{}, p)), p.User, next)
 	}
 }
@@ -228,6 +229,7 @@ func (a *admin) status(r *http.Request) (any, error) {
 	report.addZones(viewOf(m, answers), a.rules())
 	report.addSlots(m, a.rules(), answers)
 	report.addWebhooks(<-hooks)
+	report.addLateRequests(answers)
 	return report, nil
 }
 

@@ -174,6 +174,9 @@ func (c *checker) look(g *GroupReport) error {
 		return err
 	}
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
+	if err := fsm.VerifyRequests(v, uint32(g.Group)); err != nil {
+		return err
+	}
 	var hash chat.Hash
 	if g.Group == shard.Meta {
 		hash, err = meta.Fingerprint(v)

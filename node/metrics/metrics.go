@@ -104,6 +104,19 @@ func (m Registry) JobFailures() func(job string) {
 	return func(job string) { failures.WithLabelValues(job).Inc() }
 }
 
+// LateRequests registers the counter of late requests, and returns a function that increments it.
+func (m Registry) LateRequests() func(outcome string) {
+	late := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "chatnode_late_requests_total",
+		Help: "Number of delayed or repeated requests that this node did not apply as a leader. The outcome is duplicate if another attempt " +
+			"had been applied, and rejected if the request could have undone a later change.",
+	}, []string{"outcome"})
+	m.MustRegister(late)
+	late.WithLabelValues("duplicate") // so that the first late request is an increase
+	late.WithLabelValues("rejected")
+	return func(outcome string) { late.WithLabelValues(outcome).Inc() }
+}
+
 // SSOEvents registers the counter of single sign-on events, and returns a function that increments it.
 func (m Registry) SSOEvents() func(provider, event string) {
 	all := prometheus.NewCounterVec(prometheus.CounterOpts{

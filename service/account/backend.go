@@ -30,7 +30,7 @@ type backend struct{ deps *Deps }
 // do proposes a command to the Raft group that owns `key`, and waits for the result. A rejection is returned as an error.
 func (s backend) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.Result, error) {
 	r, err := router.Await(ctx, func(done func(fsm.Result, error)) {
-		s.deps.Store.Propose(key, fsm.Encode(nil, cmd), s.deps.Now().Add(proposeWait), done)
+		router.ProposeWithKey(s.deps.Store, router.KeyOf(ctx), key, fsm.Encode(nil, cmd), s.deps.Now().Add(proposeWait), done)
 	})
 	switch {
 	case err == nil:

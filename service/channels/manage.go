@@ -28,7 +28,7 @@ func SetListed(ctx context.Context, s Store, by chat.UserID, id chat.ConvID, lis
 		return err
 	}
 	change := conv.AlterWithPermissions{
-		Alter:   conv.Alter{Conv: id, Actor: by, Device: "admin", ClientID: randomID(), Fields: chat.AlterOpen, Settings: chat.Settings{Open: listed}},
+		Alter:   conv.Alter{Conv: id, Actor: by, Device: "admin", ClientID: requestID(ctx), Fields: chat.AlterOpen, Settings: chat.Settings{Open: listed}},
 		Options: conv.Options{Listing: conv.Unlisted},
 	}
 	if listed {
@@ -67,12 +67,22 @@ func defaultChannels(ctx context.Context, r Reader) (all []chat.ConvID, err erro
 // apply proposes a command to the Raft group that owns key, and waits for it. A rejection is returned as an error.
 func apply(ctx context.Context, s Store, key string, cmd fsm.Command) error {
 	res, err := router.Await(ctx, func(done func(fsm.Result, error)) {
-		s.Propose(key, fsm.Encode(nil, cmd), time.Now().Add(proposeWait), done)
+		router.ProposeWithKey(s, router.KeyOf(ctx), key, fsm.Encode(nil, cmd), time.Now().Add(proposeWait), done)
 	})
 	if err != nil {
 		return err
 	}
 	return res.Err(op)
+}
+
+// requestID returns a client ID that is the same for all retries of a request with an idempotency key.
+func requestID(ctx context.Context) chat.ClientID {
+	id := router.KeyOf(ctx).ID
+	if id.IsZero() {
+		return randomID()
+	}
+	id[6] = id[6]&0x0f | 0x40 // version 4, like a random ID
+	return id
 }
 
 // randomID returns a version 4 UUID, which has no timestamp that could disagree with the clock of another node.

@@ -10,7 +10,9 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/service/presence"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -21,7 +23,8 @@ func (s *Session) change(req wire.Request, now time.Time) {
 		return
 	}
 	span := s.beginSpan(req.Type())
-	changes := Changes{Backend: BackendFor(Traced(s.deps.Backend, span), &s.who), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait}
+	keyed := WithKey(s.deps.Backend, late.Key{Caller: s.who.User, ID: req.Head().ID})
+	changes := Changes{Backend: BackendFor(Traced(keyed, span), &s.who), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait}
 	done := func(rep *wire.Reply, err error) {
 		s.meter().Wrote(time.Since(now))
 		span.End(err)
@@ -35,6 +38,19 @@ func (s *Session) change(req wire.Request, now time.Time) {
 		return
 	}
 	changes.Propose(req, s.who.User, s.device, now, done)
+}
+
+// WithKey returns a backend whose proposals belong to the request with the given idempotency key. It must wrap the node's backend directly.
+func WithKey(b Backend, key late.Key) Backend { return backendWithKey{b, key} }
+
+type backendWithKey struct {
+	Backend
+	key late.Key
+}
+
+// Propose implements [Backend].
+func (b backendWithKey) Propose(id chat.ConvID, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
+	router.ProposeWithKey(b.Backend, b.key, id, cmd, deadline, done)
 }
 
 // Changes executes all write requests except sends, edits and read position updates. The WebSocket and HTTP APIs both use it.

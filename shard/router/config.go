@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -118,6 +119,7 @@ type Deps struct {
 	// FetchMap has the map of a node fetched, in case it is newer. It does not block, and may be nil.
 	FetchMap func(node shard.NodeID)
 	Metrics  Metrics
+	Tracer   *trace.Tracer // nil if tracing is disabled
 }
 
 // Metrics are called on the paths of requests and must be cheap. Each may be

@@ -8,12 +8,13 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/late"
 )
 
 // proposeDots proposes a command for the conversation "." or "..", but rejects a command that would create it.
 // Browsers, clients and proxies remove these segments from URL paths, even if they are percent-encoded, so the
 // conversation would be unreachable over HTTP. A conversation that already exists with such an ID keeps working.
-func (r *Router) proposeDots(to target, key string, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
+func (r *Router) proposeDots(request late.Key, to target, key string, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
 	if tag, _, err := fsm.Split(conv.Unwrap(cmd)); err == nil && (tag == fsm.TagCreate || tag == fsm.TagCreateWithPermissions) {
 		ctx, cancel := context.WithDeadline(r.life, deadline)
 		defer cancel()
@@ -27,5 +28,5 @@ func (r *Router) proposeDots(to target, key string, cmd []byte, deadline time.Ti
 			return
 		}
 	}
-	r.enqueue(to, cmd, deadline, done, false)
+	r.submit(r.newOrder(to, cmd, deadline, done), request)
 }

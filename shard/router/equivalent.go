@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/late"
 )
 
 // Rewrite returns another encoding of a command with the same meaning, or nil if it finds none. It may read from r.
@@ -21,7 +22,8 @@ func (r *Router) retryEquivalent(o order, deadline time.Time, rejection fsm.Resu
 		ctx, cancel := context.WithDeadline(r.life, deadline)
 		defer cancel()
 		if cmd := rewrite(ctx, r); cmd != nil {
-			r.enqueue(o.to, cmd, deadline, o.done, true)
+			o.cmd, o.rewritten = cmd, true
+			r.submit(o, late.Key{})
 			return
 		}
 		o.done(rejection, nil)

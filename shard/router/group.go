@@ -18,6 +18,8 @@ type group struct {
 	r  *Router
 	id shard.GroupID
 
+	clock logClock
+
 	mu          sync.Mutex // guards all below, and the proposals of the group
 	leader      shard.NodeID
 	hint        shard.NodeID // whom another node named last

@@ -38,6 +38,7 @@ type order struct {
 	deadline  int64 // as mono.Now
 	done      func(fsm.Result, error)
 	rewritten bool // cmd is an equivalent of the caller's command
+	wrapped   bool // cmd is an [fsm.Attempt], whose result belongs to a [protected]
 }
 
 func newProposal() *proposal {
@@ -54,7 +55,17 @@ func (p *proposal) Answered(token uint64, res fsm.Result, err error) {
 	p.answered(token, false, res, err)
 }
 
-func (r *Router) enqueue(to target, cmd []byte, deadline time.Time, done func(fsm.Result, error), rewritten bool) {
+// newOrder limits the caller's deadline, which may be zero, to the configured one.
+func (r *Router) newOrder(to target, cmd []byte, deadline time.Time, done func(fsm.Result, error)) order {
+	latest := time.Now().Add(r.cfg.Deadline)
+	if deadline.IsZero() || deadline.After(latest) {
+		deadline = latest
+	}
+	return order{to: to, cmd: cmd, deadline: mono.Of(deadline), done: done}
+}
+
+func (r *Router) enqueue(o order) {
+	to, cmd, done := o.to, o.cmd, o.done
 	if len(cmd) > fsm.CommandBytesMax {
 		done(fsm.Result{}, chat.E("propose", chat.TooLarge, "the command is too large: the limit is 1 MiB", nil))
 		return
@@ -75,12 +86,8 @@ func (r *Router) enqueue(to target, cmd []byte, deadline time.Time, done func(fs
 		done(fsm.Result{}, r.errBusy("propose"))
 		return
 	}
-	latest := time.Now().Add(r.cfg.Deadline)
-	if deadline.IsZero() || deadline.After(latest) {
-		deadline = latest
-	}
 	p := r.pool.Get().(*proposal)
-	p.order = order{to, cmd, mono.Of(deadline), done, rewritten}
+	p.order = o
 	for !r.groups[to.group].admit(p) {
 		to = r.toSlot(to.slot)
 	}
@@ -159,16 +166,23 @@ func (g *group) finish(p *proposal, res fsm.Result, err error) {
 	drained := g.held && !g.rest() && g.flying.head == nil
 	g.unlockAndRecycle(p)
 	g.r.unbook(o.to.group, len(o.cmd))
-	switch {
-	case err == nil && !o.rewritten && (res.Code == chat.Conflict || res.Code == chat.Exists):
-		g.r.retryEquivalent(o, time.Now().Add(-mono.Since(o.deadline)), res)
-	case err == nil && res.Code == chat.Moved && gathers(o.cmd):
-		g.r.proposeApart(o.cmd, time.Now().Add(-mono.Since(o.deadline)), o.done)
-	default:
-		o.done(res, err)
-	}
+	g.r.complete(o, res, err)
 	if drained {
 		g.r.nudge()
+	}
+}
+
+// complete answers the caller, unless the result calls for another command.
+func (r *Router) complete(o order, res fsm.Result, err error) {
+	switch {
+	case o.wrapped:
+		o.done(res, err)
+	case err == nil && !o.rewritten && (res.Code == chat.Conflict || res.Code == chat.Exists):
+		r.retryEquivalent(o, time.Now().Add(-mono.Since(o.deadline)), res)
+	case err == nil && res.Code == chat.Moved && gathers(o.cmd):
+		r.proposeApart(o.cmd, time.Now().Add(-mono.Since(o.deadline)), o.done)
+	default:
+		o.done(res, err)
 	}
 }
 

@@ -3,12 +3,14 @@ package router
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -29,6 +31,9 @@ type Router struct {
 	bytes  *Room // for their commands
 	reads  *Room
 	pool   sync.Pool // of *proposal
+
+	origin   uint64        // identifies this router in an [fsm.Attempt]
+	requests atomic.Uint64 // numbers the requests that it wraps in one
 
 	wake    wake.Signal // signals that the scheduler has work
 	stop    chan struct{}
@@ -55,7 +60,7 @@ func New(cfg Config, deps Deps) (*Router, error) {
 		return nil, err
 	}
 	r := &Router{
-		cfg: cfg, deps: deps,
+		cfg: cfg, deps: deps, origin: rand.Uint64(),
 		flying: NewRoom(int64(cfg.ProposalsMax)), bytes: NewRoom(cfg.BytesMax), reads: NewRoom(int64(cfg.ReadsMax)),
 		wake: wake.New(), stop: make(chan struct{}), stopped: make(chan struct{}),
 		watchers: make(map[*watcher]struct{}),
@@ -161,15 +166,19 @@ func (r *Router) targetOf(key string, cmd []byte) (target, error) {
 // does not block. done is called exactly once, maybe before Propose returns,
 // and must not be held up. cmd belongs to the router from then on.
 func (r *Router) Propose(key string, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
+	r.propose(late.Key{}, key, cmd, deadline, done)
+}
+
+func (r *Router) propose(request late.Key, key string, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
 	to, err := r.targetOf(key, cmd)
 	if err != nil {
 		done(fsm.Result{}, err)
 		return
 	}
-	if (key == "." || key == "..") && r.background(func() { r.proposeDots(to, key, cmd, deadline, done) }) {
+	if (key == "." || key == "..") && r.background(func() { r.proposeDots(request, to, key, cmd, deadline, done) }) {
 		return
 	}
-	r.enqueue(to, cmd, deadline, done, false)
+	r.submit(r.newOrder(to, cmd, deadline, done), request)
 }
 
 // ProposeWait is Propose for a caller that can wait. The deadline is the
@@ -209,7 +218,7 @@ func (r *Router) await(ctx context.Context, to target, cmd []byte) (fsm.Result, 
 	}
 	ch := make(chan answer, 1)
 	deadline, _ := ctx.Deadline()
-	r.enqueue(to, cmd, deadline, func(res fsm.Result, err error) { ch <- answer{res, err} }, false)
+	r.submit(r.newOrder(to, cmd, deadline, func(res fsm.Result, err error) { ch <- answer{res, err} }), KeyOf(ctx))
 	select {
 	case a := <-ch:
 		return a.res, a.err

@@ -66,7 +66,7 @@ func (r *Router) proposeApart(cmd []byte, deadline time.Time, done func(fsm.Resu
 	var failed error
 	open := len(parts)
 	for slot, part := range parts {
-		r.enqueue(r.toSlot(slot), part, deadline, func(res fsm.Result, err error) {
+		r.enqueue(r.newOrder(r.toSlot(slot), part, deadline, func(res fsm.Result, err error) {
 			mu.Lock()
 			if first.Code == chat.OK {
 				first = res
@@ -77,6 +77,6 @@ func (r *Router) proposeApart(cmd []byte, deadline time.Time, done func(fsm.Resu
 			if last {
 				done(first, failed)
 			}
-		}, false)
+		}))
 	}
 }

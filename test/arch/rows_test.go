@@ -41,6 +41,7 @@ var rows = []row{
 	{path: "fsm/meta", rank: 12},
 	{path: "fsm/user", rank: 12},
 	{path: "fsm/move", rank: 13},
+	{path: "fsm/late", rank: 16},
 	{path: "fsm/fsmtest", rank: 19},
 	{path: "shard/store", rank: 20},
 	{path: "auth", rank: 20},

@@ -345,6 +345,8 @@ export class Client {
         const { phase, error } = this.state;
         if (phase === "closed" || phase === "stopped")
             throw error;
+        if (/^(set|follow|unfollow)$/.test(request.type))
+            request = { id: newID(), ...request }; // the same for every retry
         return (await this.calls.ask(request));
     }
     /** Returns the current time according to the server's clock, in Unix milliseconds. */

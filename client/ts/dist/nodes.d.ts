@@ -28,7 +28,8 @@ export declare class Nodes {
     failed(node: string): void;
     /**
      * Calls an HTTP route on the first available node. A POST without an idempotency key is not retried, because it may have
-     * taken effect. The exceptions are the sign-in, refresh, sign-out and invitation preview routes.
+     * taken effect. The exceptions are the sign-in, refresh, sign-out and invitation preview routes. PUT, PATCH and DELETE requests
+     * get a key if they have none, so that an attempt that is still on its way cannot undo a later change.
      */
     http<T>(method: string, path: string, request?: HttpRequest): Promise<T>;
     private ask;

@@ -1,6 +1,7 @@
 import { baseURL } from "./address.js";
 import { ChatError } from "./errors.js";
 import { http } from "./http.js";
+import { newID } from "./ids.js";
 const learnedMax = 10;
 const discoverEvery = 60_000;
 const readWithin = 10_000; // shorter timeout for reads when another node could be tried
@@ -50,9 +51,12 @@ export class Nodes {
     }
     /**
      * Calls an HTTP route on the first available node. A POST without an idempotency key is not retried, because it may have
-     * taken effect. The exceptions are the sign-in, refresh, sign-out and invitation preview routes.
+     * taken effect. The exceptions are the sign-in, refresh, sign-out and invitation preview routes. PUT, PATCH and DELETE requests
+     * get a key if they have none, so that an attempt that is still on its way cannot undo a later change.
      */
     async http(method, path, request = {}) {
+        if (method !== "GET" && method !== "POST")
+            request = { ...request, key: request.key || newID() };
         const repeatable = method !== "POST" || request.key || ["/v1/login", "/v1/refresh", "/v1/logout", "/v1/invitation"].includes(path);
         for (let left = this.all.length - 1;; left--) {
             const node = this.current;

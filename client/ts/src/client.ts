@@ -379,6 +379,7 @@ export class Client<S extends Sealer = Sealer> {
   async ask<T>(request: { type: string } & Record<string, unknown>): Promise<T> {
     const { phase, error } = this.state;
     if (phase === "closed" || phase === "stopped") throw error;
+    if (/^(set|follow|unfollow)$/.test(request.type)) request = { id: newID(), ...request }; // the same for every retry
     return (await this.calls.ask(request)) as T;
   }
 

@@ -1,6 +1,7 @@
 import { baseURL } from "../address.js";
 import { ChatError } from "../errors.js";
 import { http } from "../http.js";
+import { newID } from "../ids.js";
 import { pauseAfter } from "../retry.js";
 import { Changes } from "./changes.js";
 import { Channels } from "./channels.js";
@@ -74,10 +75,11 @@ export class Backend {
      * after a temporary error.
      */
     async request(method, path, options = {}) {
-        const { query = {}, body, key, timeout = attemptTimeout, signal } = options;
+        const { query = {}, body, timeout = attemptTimeout, signal } = options;
+        const key = options.key || (options.idempotent ? newID() : undefined); // so that an attempt that is still on its way cannot undo a later change
         const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
         const target = given.length ? `${path}?${new URLSearchParams(given)}` : path;
-        const repeatable = method === "GET" || !!key || !!options.idempotent;
+        const repeatable = method === "GET" || !!key;
         const until = performance.now() + retryFor;
         for (let attempt = 0;; attempt++) {
             const token = await this.credentials(path, options);

@@ -1,0 +1,69 @@
+package node
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/chatnode/chatnode/internal/testkit/wait"
+	"github.com/chatnode/chatnode/node/datadir"
+)
+
+// TestRepeatedRequestUndoesNothing repeats requests with their idempotency keys after a later change, as a proxy that held them would.
+// In between, the data moves to another Raft group.
+func TestRepeatedRequestUndoesNothing(t *testing.T) {
+	t.Parallel()
+	c := valid(t)
+	c.Cluster.Groups, c.Cluster.Replicas = 2, 1
+	n := startsReady(t, c, Options{Bootstrap: true})
+	ann := newUser(t, n, c)
+	call := func(method, path, body, key string) string {
+		t.Helper()
+		resp, answer := ann.do(method, "/v1/"+path, body, "Idempotency-Key", key)
+		if resp.StatusCode/100 != 2 {
+			t.Fatalf("%s %s: %d %s", method, path, resp.StatusCode, answer)
+		}
+		return answer
+	}
+	call("POST", "admin/users", `{"user":"bob","password":"correct horse battery"}`, "")
+	call("POST", "conversations", `{"kind":"direct","to":"bob"}`, uuid.NewString())
+	tests := []struct{ slotOf, method, path, first, later, read, want string }{
+		{"d~ann~bob", "PATCH", "feed/d~ann~bob", `{"blocked":false}`, `{"blocked":true}`, "feed", `"blocked":true`},
+		{"ann", "PUT", "settings/theme", `"light"`, `"dark"`, "settings", `"dark"`},
+		{"", "PUT", "profile", `{"name":"Old"}`, `{"name":"New"}`, "users/ann", `"New"`},
+		{"bob", "POST", "admin/users/disable", `{"user":"bob","disabled":false}`, `{"user":"bob","disabled":true}`, "admin/users", `"disabled":true`},
+	}
+	for _, tt := range tests {
+		key := uuid.NewString()
+		call(tt.method, tt.path, tt.first, key)
+		call(tt.method, tt.path, tt.later, uuid.NewString())
+		if tt.slotOf != "" {
+			to := beginMoveOf(t, n, tt.slotOf)
+			wait.True(t, "the slot has moved", func() bool { return hasMoved(n, tt.slotOf, to) })
+		}
+		call(tt.method, tt.path, tt.first, key)
+		if got := call("GET", tt.read, "", ""); !strings.Contains(got, tt.want) {
+			t.Errorf("after the repeated %s %s, the state is %s, want %s", tt.method, tt.path, got, tt.want)
+		}
+	}
+	pause := uuid.NewString()
+	call("POST", "admin/groups/pause", "{}", pause)
+	call("POST", "admin/groups/resume", "{}", uuid.NewString())
+	call("POST", "admin/groups/pause", "{}", pause)
+	status := call("GET", "admin/status", "", "")
+	if strings.Contains(status, "moves are paused") || !strings.Contains(status, "(0 rejected, 5 already applied)") {
+		t.Errorf("the status is %s, want running slot moves and a note about five late requests", status)
+	}
+	if resp, metrics := ann.do("GET", "/metrics", ""); resp.StatusCode != http.StatusOK ||
+		!strings.Contains(metrics, `chatnode_late_requests_total{outcome="duplicate"} 5`) {
+		t.Errorf("the metrics (status %d) do not count five duplicates", resp.StatusCode)
+	}
+	if err := n.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if report, err := datadir.Check(t.Context(), c.DataDir, "", ""); err != nil || !report.Sound {
+		t.Errorf("check: %+v, %v", report, err)
+	}
+}
