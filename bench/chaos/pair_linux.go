@@ -63,7 +63,7 @@ func (p *pair) run(ctx context.Context) {
 	for block := true; ctx.Err() == nil; block = !block {
 		mono.Sleep(ctx, time.Duration(rnd.IntN(1500))*time.Millisecond)
 		key := p.set(ctx, block)
-		if previous != "" && rnd.IntN(2) == 0 { // a proxy delivers an attempt of the previous request only now
+		if previous != "" { // a proxy delivers an attempt of the previous request only now
 			p.attempt(ctx, rnd.IntN(100), !block, previous)
 		}
 		previous = key
