@@ -101,7 +101,6 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	n.background("backfill", (&jobs.Backfill{Host: n.leaderJobs(), ReserveName: n.keepName}).Run)
 	purge := jobs.Purge{Within: n.cfg.Storage.EraseWithin, Level: n.agent.Level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
 	n.background("purge", purge.Run)
-	n.background("search indexer", n.search.Run)
 	n.background("retention", jobs.Retention{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
 	n.background("forget requests", jobs.ForgetRequests{Host: n.leaderJobs()}.Run)
 	n.followSlots("moved slots", n.slotsMoved)
@@ -196,6 +195,7 @@ func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener,
 	if err := n.agent.Resume(m); err != nil {
 		return err
 	}
+	n.background("search indexer", n.search.Run)
 	n.serveFiles(server)
 	n.background("enrolments", func(ctx context.Context) { peer.ServeEnrolments(ctx, enrolments, n.agent.Enrol) })
 	n.background("agent", n.agent.Run)

@@ -70,7 +70,7 @@ func (c *trio) launch(id shard.NodeID, path string) *applicant {
 	a, err := NewAdmission(d, peer.Guard{}, func() *shard.Map { return c.m }, func(error) {})
 	c.must(err)
 	hub, err := transport.NewHub(transport.Config{
-		Cluster: "c", NodeID: id, Listener: port, Dial: peer.Guard{}.Dialer(""), Address: a.address, Gate: a.Gate, Written: func() uint64 { return 0 },
+		Cluster: "c", NodeID: id, Listener: port, Dial: peer.Guard{}.Dialer(""), Address: a.address, Gate: a.Gate,
 	})
 	c.must(err)
 	stop := sync.OnceFunc(func() { c.must(errors.Join(hub.Close(), dir.Close())) })

@@ -99,7 +99,7 @@ func Open(cfg Config, deps Deps) (*Host, error) {
 	var err error
 	h.hub, err = transport.NewHub(transport.Config{
 		Cluster: deps.Cluster, NodeID: deps.NodeID, Listener: deps.Listener, Dial: deps.Dial,
-		Address: deps.Addresses, VerifyPeer: deps.VerifyPeer, Gate: deps.Gate, Written: h.written, OnDead: h.peerDead,
+		Address: deps.Addresses, VerifyPeer: deps.VerifyPeer, Gate: deps.Gate, OnDead: h.peerDead,
 		BeatEvery: cfg.Heartbeat * 2 / 5, StallTimeout: max(2*time.Second, 4*cfg.Heartbeat),
 		InstallBytesPerSec: cfg.InstallBytesPerSec, Logger: deps.Logger,
 	})

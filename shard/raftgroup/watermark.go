@@ -127,11 +127,3 @@ func (g *group) promiseAlive() bool {
 	}
 	return !g.stopped
 }
-
-// written returns a number that changes whenever a replica's log or term does.
-func (h *Host) written() (sum uint64) {
-	for g := range h.running {
-		sum += g.logs.log.DurableIndex() + g.logs.term.Load()
-	}
-	return sum
-}

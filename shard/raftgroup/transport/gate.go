@@ -10,10 +10,12 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -47,6 +49,9 @@ type Gate struct {
 	ctx  context.Context //nolint:containedctx // ends when this process is rejected
 	shut context.CancelFunc
 
+	written atomic.Bool // a Raft log has grown since the last step
+	changed wake.Signal // there is something to save
+
 	saving sync.Mutex // one save at a time; taken before mu
 	stored Lineage    // as it is on disk; guarded by saving
 
@@ -78,7 +83,7 @@ func NewGate(cfg GateConfig) *Gate {
 	}
 	g := &Gate{
 		dialer: dialer{cluster: cfg.Cluster, self: cfg.NodeID, boot: rand.Uint64()&^1 | 2, verify: cfg.VerifyPeer},
-		cfg:    cfg, open: make(chan struct{}), stored: cfg.Ledger.Own,
+		cfg:    cfg, open: make(chan struct{}), changed: wake.New(), stored: cfg.Ledger.Own,
 		peers: make(map[shard.NodeID]Sighting), admitted: make(map[shard.NodeID]*process),
 	}
 	g.own = cfg.Ledger.Own.with(g.boot)
@@ -93,7 +98,7 @@ func gated(boot uint64) bool { return boot&1 == 0 }
 // Begin stores this start. Call it before [Gate.Introduce] and [Gate.Open].
 func (g *Gate) Begin() error { return g.save(true) }
 
-// Open lets Raft traffic through. Call it once.
+// Open lets Raft traffic through. Call it once, before any replica starts.
 func (g *Gate) Open() { close(g.open) }
 
 func (g *Gate) isOpen() bool {
@@ -165,7 +170,7 @@ func (g *Gate) rejected(r *Rejected) {
 func (g *Gate) judge(ctx context.Context, id shard.NodeID, boot uint64, c claim, commit bool) (*process, error) {
 	p, err := g.decide(id, boot, c, g.rival(ctx, id, boot, c), commit)
 	if p != nil {
-		// A node that cannot save keeps serving, and the hub saves again at its next step.
+		// A node that cannot save keeps serving, and the hub saves again later.
 		p.saved.Do(func() { _ = g.save(false) })
 	}
 	return p, err
@@ -220,6 +225,7 @@ func (g *Gate) decide(id shard.NodeID, boot uint64, c claim, rival string, commi
 	}
 	if gated(boot) && (seen.Boot != boot || seen.Steps < c.Lineage.last().Steps) {
 		g.peers[id], g.unsaved = Sighting{c.Lineage.last(), c.Peer}, true
+		g.changed.Notify()
 	}
 	return p, nil
 }
@@ -231,6 +237,7 @@ func (g *Gate) stepped(id shard.NodeID, boot, steps uint64) {
 	if seen := g.peers[id]; seen.Boot == boot && seen.Steps < steps {
 		seen.Steps = steps
 		g.peers[id], g.unsaved = seen, true
+		g.changed.Notify()
 	}
 }
 

@@ -46,12 +46,11 @@ func TestLineage(t *testing.T) {
 // gatedNode is a hub with an open gate, or without one as in release 0.4.0.
 type gatedNode struct {
 	*Hub
-	addr    string
-	written atomic.Uint64
-	ledger  atomic.Pointer[Ledger] // as saved
-	fatal   atomic.Pointer[Rejected]
-	paused  atomic.Bool // accepts connections and ignores them
-	book    sync.Map    // peer addresses by node ID
+	addr   string
+	ledger atomic.Pointer[Ledger] // as saved
+	fatal  atomic.Pointer[Rejected]
+	paused atomic.Bool // accepts connections and ignores them
+	book   sync.Map    // peer addresses by node ID
 }
 
 type pausable struct {
@@ -79,7 +78,7 @@ func startGated(t *testing.T, id shard.NodeID, ledger *Ledger) *gatedNode {
 	}
 	n := &gatedNode{addr: l.Addr().String()}
 	cfg := Config{
-		Cluster: "c", NodeID: id, Listener: pausable{l, &n.paused}, Written: n.written.Load,
+		Cluster: "c", NodeID: id, Listener: pausable{l, &n.paused},
 		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, "tcp", addr)
 		},
@@ -161,7 +160,11 @@ func TestImageOfARunningNodeIsOutdated(t *testing.T) {
 	a, b := startGated(t, "a", &Ledger{}), startGated(t, "b", &Ledger{})
 	b.connect(t, a)
 	image := b.ledger.Load()
-	b.written.Add(1)
+	g, err := b.Group(1, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	g.Durable()
 	wait.True(t, "the peer saves the step", func() bool { return a.ledger.Load().Peers["b"].Steps > image.Own.last().Steps })
 	_, _ = a.Close(), b.Close()
 

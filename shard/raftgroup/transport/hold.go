@@ -61,6 +61,7 @@ func (g *Group) hold(h hold) {
 // writer calls it after each fsync. How far is asked anew: the entries that were
 // synced may have been replaced by others since.
 func (g *Group) Durable() {
+	g.hub.cfg.Gate.logWritten()
 	var few [8]hold
 	ready := few[:0]
 	g.mu.Lock()

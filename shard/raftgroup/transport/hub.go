@@ -31,8 +31,6 @@ type Config struct {
 	VerifyPeer func(id shard.NodeID, conn net.Conn) error
 	// Gate decides which process of a node takes part in Raft; nil accepts every process.
 	Gate *Gate
-	// Written returns a number that changes whenever a Raft log or term does. It is required with a Gate.
-	Written func() uint64
 	// OnDead is told, at most once a second for each peer, that a peer's process
 	// has ended: its connection broke and a new dial was refused, or it greeted
 	// as another process. It must not block.

@@ -20,8 +20,8 @@ import (
 
 const (
 	noteBytesMax = 8 << 10
-	probeTimeout = time.Second // for the previous process of a peer to show that it still runs
-	stepEvery    = time.Second
+	probeTimeout = time.Second            // for the previous process of a peer to show that it still runs
+	stepPause    = 500 * time.Millisecond // between two saves, each of which syncs the disk
 )
 
 // verdict answers a claim. It is zero if the claim is accepted.
@@ -215,22 +215,35 @@ func (g *Gate) answer(ctx context.Context, conn net.Conn, r io.Reader, m hello) 
 	}
 }
 
-// keepStepping advances this process's steps while its Raft logs change, and tells its peers. They can then recognize an image of the
-// disk that was taken while the process ran. It also saves the steps of peers.
+// logWritten notes that a Raft log has more on disk than before. It does not block.
+func (g *Gate) logWritten() {
+	if g != nil && !g.written.Swap(true) {
+		g.changed.Notify()
+	}
+}
+
+// keepStepping advances this process's steps after it has written to a Raft log, and tells its peers. They can then recognize an image
+// of the disk that was taken before that write. It also saves the steps of peers.
 func (h *Hub) keepStepping() {
 	g := h.cfg.Gate
-	var stepped uint64
-	for mono.Sleep(h.ctx, stepEvery) {
-		written := h.cfg.Written()
-		step := written != stepped && g.isOpen()
-		if g.save(step) != nil || !step { // Save reports what must stop the node
-			continue
+	for {
+		select {
+		case <-h.ctx.Done():
+			return
+		case <-g.changed:
 		}
-		stepped = written
-		steps := g.claim().Lineage.last().Steps
-		for _, p := range h.allPeers() {
-			p.tellSteps(steps)
+		step := g.isOpen() && g.written.Swap(false)
+		switch err := g.save(step); {
+		case err != nil: // Save reports what must stop the node
+			g.written.Store(true)
+			g.changed.Notify()
+		case step:
+			steps := g.claim().Lineage.last().Steps
+			for _, p := range h.allPeers() {
+				p.tellSteps(steps)
+			}
 		}
+		mono.Sleep(h.ctx, stepPause)
 	}
 }
 
