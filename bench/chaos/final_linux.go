@@ -187,7 +187,7 @@ func (c *cluster) stopAndCheck(ctx context.Context) (map[string]checked, error) 
 		if err := json.Unmarshal(out, &report); err != nil {
 			return nil, fmt.Errorf("check of %s: %w", n.ID(), err)
 		}
-		if len(report.Groups) == 0 {
+		if len(report.Groups) == 0 && len(c.nodes) == c.replicas() { // in a larger cluster, a node may have no replica
 			return nil, fmt.Errorf("check of %s names no groups", n.ID())
 		}
 		reports[n.ID()] = report
