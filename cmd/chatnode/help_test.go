@@ -82,9 +82,13 @@ func TestExamplesParse(t *testing.T) {
 
 // TestReleasedNamesResolve protects scripts that were written for an earlier release.
 func TestReleasedNamesResolve(t *testing.T) {
-	list, err := os.ReadFile("testdata/commands-0.3.0.txt")
-	if err != nil {
-		t.Fatal(err)
+	var list []byte
+	for _, version := range []string{"0.3.0", "0.4.0"} {
+		commands, err := os.ReadFile("testdata/commands-" + version + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		list = append(list, commands...)
 	}
 	for line := range strings.Lines(string(list)) {
 		if strings.HasPrefix(line, "#") {

@@ -23,7 +23,7 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// recorder uses the features of level 3 with the node and the commands of a release.
+// recorder uses the features of a release with its node and its commands.
 type recorder struct {
 	t   *testing.T
 	c   *clustertest.Cluster
@@ -43,7 +43,7 @@ func writeFeatures(t *testing.T, old release) {
 	provider := ssotest.Start(t)
 	r := recorder{t: t, dir: t.TempDir()}
 	r.c, r.n = featureProcess(t, old.binary, provider)
-	r.n.Start(t)
+	r.n.Start(t, "--push-allow", "127.0.0.1")
 	r.c.WaitHealthy(t)
 
 	var recorded features
@@ -59,9 +59,12 @@ func writeFeatures(t *testing.T, old release) {
 	r.run("ann", "send", string(movedConv), "after the move")
 	r.writeThreadAndDrafts()
 	recorded.Recovery = r.writeEncrypted()
+	if old.level >= fsm.Level4 {
+		recorded.IncomingWebhook = r.writeLevel4()
+	}
 	r.run(operator, "backup", filepath.Join(r.dir, "backup"), "--incremental")
-	recorded.Exports = r.writeExports()
-	recorded.Responses = readFeatures(t, r.c, r.n)
+	recorded.Exports = r.writeExports(old.level)
+	recorded.Responses = readFeatures(t, r.c, r.n, old.level)
 	r.n.Stop(t)
 
 	recorded.Directory = contentOf(check(t, r.n))
@@ -183,23 +186,31 @@ func (r recorder) writeEncrypted() string {
 }
 
 // writeExports writes one export of each kind and returns the summaries that the release prints for them.
-func (r recorder) writeExports() map[string]any {
+func (r recorder) writeExports(level fsm.Level) map[string]any {
 	noError(r.t, os.Mkdir(filepath.Join(r.dir, "exports"), 0o700))
-	summaries := map[string]any{}
-	for _, e := range []struct {
+	type source struct {
 		user       chat.UserID
 		kind, what string
-	}{{operator, "conversation", conversation}, {operator, "user", "ann"}, {"ann", "private", "plans"}} {
-		file := filepath.Join(r.dir, "exports", e.kind+".jsonl")
+	}
+	sources := map[string]source{
+		"conversation": {operator, "conversation", conversation}, "user": {operator, "user", "ann"}, "private": {"ann", "private", "plans"},
+	}
+	if level >= fsm.Level4 {
+		sources["channel"], sources["imported"] = source{operator, "conversation", "news"}, source{operator, "conversation", "lobby"}
+		sources["moderator"] = source{operator, "user", "ida"}
+	}
+	summaries := map[string]any{}
+	for name, e := range sources {
+		file := filepath.Join(r.dir, "exports", name+".jsonl")
 		r.run(e.user, "export", e.kind, e.what, file)
 		var summary any
 		noError(r.t, json.Unmarshal([]byte(command(r.t, r.n, "export", "verify", file, "--json")), &summary))
-		summaries[e.kind] = summary
+		summaries[name] = summary
 	}
 	return summaries
 }
 
-// TestReleasedFeatures checks that a node which uses the features of level 3 can be upgraded and
+// TestReleasedFeatures checks that a node which uses the features of its release can be upgraded and
 // downgraded, and keeps its data when the upgrade is finalized.
 func TestReleasedFeatures(t *testing.T) {
 	t.Parallel()

@@ -32,7 +32,7 @@ import (
 )
 
 // The archive features.tgz of a release holds what its binary wrote while using the features of
-// level 3 (see features_record_test.go):
+// levels 3 and 4, as far as it has them (see features_record_test.go):
 //
 //	data/          the data directory of a single node
 //	backup/        a full backup and an increment
@@ -58,6 +58,10 @@ type features struct {
 	Exports   map[string]any // the output of "chatnode export verify --json" for each file
 	Recovery  string         // a recovery code of ann
 	Session   ssoSession
+
+	IncomingWebhook string `json:",omitempty"` // its path, from level 4 on
+
+	level fsm.Level
 }
 
 // ssoSession describes the stored single sign-on session of ssoUser.
@@ -67,11 +71,13 @@ type ssoSession struct {
 	ProviderToken string // the provider's refresh token, which the node stores encrypted
 }
 
-// featureReads are requests whose responses must not change, each with a text that the response must contain.
-var featureReads = []struct {
+// featureRead is a request whose response must not change, with a text that the response must contain.
+type featureRead struct {
 	user        chat.UserID
 	path, shows string
-}{
+}
+
+var featureReads = []featureRead{
 	{"bob", convPath + "/tea/entries?after=0", `"only":"thread"`},
 	{"bob", convPath + "/tea/messages?view=files", "menu.txt"},
 	{"bob", convPath + "/tea/timeline", "Which tea?"},
@@ -92,12 +98,16 @@ var featureReads = []struct {
 	{scimClient, "/scim/v2/Users?filter=externalId+eq+%221002%22", `"active":false`},
 }
 
-// readFeatures returns the responses to featureReads.
-func readFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) map[string]any {
+// readFeatures returns the responses to featureReads, and from level 4 on to level4Reads.
+func readFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) map[string]any {
 	t.Helper()
-	all := map[string]any{}
-	for _, r := range featureReads {
+	all, reads := map[string]any{}, featureReads
+	if level >= fsm.Level4 {
+		reads = slices.Concat(reads, level4Reads)
+	}
+	for _, r := range reads {
 		text := strings.ReplaceAll(request{r.user, "GET", r.path, ""}.must(t, c, n), n.Client, "chat.example.org")
+		text = strings.ReplaceAll(text, `,"sso":true`, "") // follows from the settings, and only the recording node has the provider
 		var response any
 		if err := json.Unmarshal([]byte(text), &response); err != nil || !strings.Contains(text, r.shows) {
 			t.Errorf("%s for %s returned %s, want it to contain %s", r.path, r.user, text, r.shows)
@@ -144,6 +154,7 @@ func unpackFeatures(t *testing.T, old release) (dir string, want features) {
 	dir = t.TempDir()
 	unpack(t, stored(old, "features.tgz"), dir)
 	readJSON(t, stored(old, "features.json"), &want)
+	want.level = old.level
 	return dir, want
 }
 
@@ -154,7 +165,7 @@ func newFeatureNode(t *testing.T) *localNode {
 	return n
 }
 
-// TestStoredFeatures opens a data directory that uses the features of level 3, reads all of it, and continues to write.
+// TestStoredFeatures opens a data directory that uses the features of its release, reads all of it, and continues to write.
 func TestStoredFeatures(t *testing.T) {
 	t.Parallel()
 	eachFeatureArchive(t, func(t *testing.T, dir string, want features) {
@@ -210,7 +221,7 @@ func TestStoredExports(t *testing.T) {
 	eachFeatureArchive(t, func(t *testing.T, dir string, want features) {
 		t.Helper()
 		got := map[string]any{}
-		for _, name := range []string{"conversation", "user", "private"} {
+		for name := range want.Exports {
 			text, err := os.ReadFile(filepath.Join(dir, "exports", name+".jsonl"))
 			noError(t, err)
 			summary, err := export.Verify(bytes.NewReader(text))
@@ -276,7 +287,7 @@ var secretTranscript = []string{"ann: Meet at noon", "bob: Where is the money?",
 // checkFeatures checks that a running node serves the recorded data, and that the stored device keys decrypt it.
 func checkFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, dir string, want features) {
 	t.Helper()
-	got := readFeatures(t, c, n)
+	got := readFeatures(t, c, n, want.level)
 	dropNewFields(got, want.Responses)
 	if d := cmp.Diff(want.Responses, got); d != "" {
 		t.Errorf("the responses differ (-released +current):\n%s", d)
@@ -310,4 +321,7 @@ func continueFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node,
 		t.Errorf("sending to the moved conversation returned sequence number %d, %v; want 4", ack.Seq, err)
 	}
 	noError(t, errors.Join(ann.Close(), bob.Close()))
+	if want.level >= fsm.Level4 {
+		continueLevel4(t, c, n, want)
+	}
 }

@@ -65,6 +65,9 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 // enable the feature, and the older nodes must keep running.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
+	if level >= fsm.Level4 {
+		return // level 5 adds nothing that a client can ask for
+	}
 	status, answer, err := ask(t, c, n, today, "PATCH", "/v1/conversations/tea", `{"post":"admins"}`)
 	if status != http.StatusBadRequest || !strings.Contains(answer, "level 4") {
 		t.Errorf("setting post on %s at level %d returned %d %s %v, want 400 and the required level", n.ID, level, status, answer, err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -17,6 +18,9 @@ func TestRejectionsDuringUpgrade(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
+		if old.level >= fsm.Level4 {
+			return // it stores the reasons itself
+		}
 		c := clustertest.New(t, clustertest.Config{Groups: 1})
 		for range 3 {
 			n := c.Add(t)

@@ -28,8 +28,11 @@ func TestRecord(t *testing.T) {
 	}
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if _, err := os.Stat(stored(old, "group-1.snapshot")); err != nil {
+		if _, err := os.Stat(stored(old, "bolt-killed.json")); err != nil { // the last that it writes
 			writeDirectories(t, old)
+		}
+		if _, err := os.Stat(stored(old, "group-1.snapshot")); err != nil {
+			writeSnapshot(t, old)
 		}
 		if _, err := os.Stat(stored(old, "features.json")); err != nil && old.level >= fsm.Level3 {
 			writeFeatures(t, old)
@@ -57,6 +60,9 @@ func writeDirectories(t *testing.T, old release) {
 			n.Start(t, "--push-enabled", "--push-allow", "127.0.0.1", "--storage-erase-within", "1m")
 			writeLevel1(t, c, n)
 			writeLevel2(t, c, n, service)
+			if old.level >= fsm.Level4 {
+				writeLevel4(t, c, n)
+			}
 			if end == "killed" {
 				n.Kill(t)
 			} else {
@@ -76,7 +82,6 @@ func writeDirectories(t *testing.T, old release) {
 			}
 		}
 	}
-	writeSnapshot(t, old)
 }
 
 // writeSnapshot has code of the released version write a snapshot stream.
@@ -90,7 +95,7 @@ func writeSnapshot(t *testing.T, old release) {
 	}
 	dump := "dump"
 	if old.level >= fsm.Level3 {
-		dump = "dump3" // EntryNumber is in another package from 0.3.0 on
+		dump = fmt.Sprint("dump", old.level) // packages moved in 0.3.0 and in 0.4.0
 	}
 	if err := run("", "sh", "-c", `"$0" "$1" > "$2"`, program(t, old, dump), filepath.Join(dir, "state"), to); err != nil {
 		t.Fatal(err)

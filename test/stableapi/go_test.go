@@ -9,7 +9,10 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-var stablePackages = []string{"./auth", "./chat", "./client", "./client/preview", "./export", "./merkle", "./sealed", "./wire"}
+// wire/imports has the parameter and result types of client/backend's import methods.
+var stablePackages = []string{
+	"./auth", "./chat", "./client", "./client/backend", "./client/preview", "./export", "./merkle", "./sealed", "./wire", "./wire/imports",
+}
 
 // TestReleasedSDK checks that every released name of the stable Go packages still exists with the
 // same type and, for a constant, the same value.
