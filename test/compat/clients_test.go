@@ -83,7 +83,7 @@ func TestOldClients(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if old.level <= fsm.Level2 && os.Getenv("CHATNODE_SLOW") == "" {
+		if old.level == fsm.Level1 && os.Getenv("CHATNODE_SLOW") == "" {
 			t.Skip("SKIPPED: later releases have most of these tests too; set CHATNODE_SLOW=1")
 		}
 		for _, pkg := range []string{"./test/e2e/clients", "./test/e2e/node"} {
