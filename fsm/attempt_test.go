@@ -17,6 +17,7 @@ import (
 const startMS = 1_800_000_000_000
 
 func newAttemptLog(t *testing.T) *fsmtest.Log {
+	t.Helper()
 	l := &fsmtest.Log{Machine: fsm.New(1, user.New()), Store: fsmtest.NewStore()}
 	l.Must(t, startMS, fsm.RaiseLevel{To: fsm.Level5})
 	return l

@@ -46,6 +46,7 @@ type linkRemote struct {
 }
 
 func newDelaying(t *testing.T, cluster, group fsm.Level) *delaying {
+	t.Helper()
 	d := &delaying{t: t, leader: "a", level: group, log: fsmtest.Log{Machine: fsm.New(1, conv.New(), user.New()), Store: fsmtest.NewStore()}}
 	d.log.Must(t, 1, fsm.RaiseLevel{To: group})
 	m := *newCluster(t, DefaultConfig(), Metrics{}).m
@@ -170,6 +171,7 @@ func (d *delaying) blocked() bool {
 }
 
 func keyed(t *testing.T, n uint64) context.Context {
+	t.Helper()
 	return WithKey(t.Context(), late.Key{Caller: "ann", ID: fsmtest.IDv4(n)})
 }
 
