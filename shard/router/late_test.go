@@ -181,6 +181,7 @@ func TestLateRequestUndoesNothing(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	abandon := func(after time.Duration) func(*testing.T, *delaying) {
 		return func(t *testing.T, d *delaying) {
+			t.Helper()
 			answer := d.hold(t.Context(), block(false))
 			time.Sleep(time.Second)
 			d.must(t.Context(), d.y, block(true))
@@ -193,6 +194,7 @@ func TestLateRequestUndoesNothing(t *testing.T) {
 	}
 	cases := map[string]func(*testing.T, *delaying){
 		"the client retries on another node without a key": func(t *testing.T, d *delaying) {
+			t.Helper()
 			d.hold(t.Context(), block(false))
 			time.Sleep(3 * time.Second)
 			d.must(t.Context(), d.y, block(false))
@@ -201,6 +203,7 @@ func TestLateRequestUndoesNothing(t *testing.T) {
 			d.release()
 		},
 		"the router retries with a new leader": func(t *testing.T, d *delaying) {
+			t.Helper()
 			answer := d.hold(t.Context(), block(false))
 			d.with(func() { d.leader = "b" })
 			if o := await(t, answer); o.err != nil || o.res.Refused() {
@@ -210,6 +213,7 @@ func TestLateRequestUndoesNothing(t *testing.T) {
 			d.release()
 		},
 		"a proxy delivers the request after its retry": func(t *testing.T, d *delaying) {
+			t.Helper()
 			d.must(keyed(t, 1), d.y, block(false))
 			d.must(keyed(t, 2), d.y, block(true))
 			time.Sleep(30 * time.Minute)
