@@ -74,7 +74,7 @@ func testBinary(t *testing.T, old release, pkg string) string {
 	noError(t, err)
 	overlay := filepath.Join(dir, "overlay.json")
 	noError(t, os.WriteFile(overlay, text, 0o600))
-	return old.build(t, fmt.Sprintf("%s-%08x.test", filepath.Base(pkg), sum.Sum32()), "test", "-c", "-vet=off", "-overlay", overlay, pkg)
+	return old.build(t, fmt.Sprintf("%s-%08x.test", filepath.Base(pkg), sum.Sum32()), "test", "-c", "-tags=e2e", "-vet=off", "-overlay", overlay, pkg)
 }
 
 // TestOldClients runs the released version's own tests of real processes against today's
