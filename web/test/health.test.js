@@ -64,7 +64,7 @@ test("the console says which failures the cluster survives, and what to do about
   ]);
   assert.match(advice(misplaced).join(), /^Affected Raft groups: meta/);
   assert.match(advice(status(["a", "a", "b"], { zones: ["b"], critical_zones: ["a"] })).join(), /three zones/);
-  assert.match(advice(status(["", "", ""], {})).join(), /--zone/);
+  assert.match(advice(status(["", "", ""], {})).join(), /every node a zone/);
   assert.deepEqual(advice(status(["a", "b", "c"], { zones: ["a", "b", "c"] })), []);
   assert.deepEqual(tolerance({}), []);
 });

@@ -77,7 +77,7 @@ function zoneAdvice({ survives, nodes, groups }) {
   if (misplaced.length) return [{ title, text: [t("consoleHealth.zoneRiskMoving", { groups: groupList(misplaced) })], groups: true }];
   if (nodes.length < 3 || nodes.some((n) => !n.reachable)) return [];
   const out = survives.critical_zones.length ? [{ title, text: [t("consoleHealth.zoneRiskAdvice")] }] : [];
-  if (nodes.some((n) => !n.zone)) out.push({ title: t("consoleHealth.zoneMissing"), text: [t("consoleHealth.zoneMissingAdvice", { flag: "--zone" })] });
+  if (nodes.some((n) => !n.zone)) out.push({ title: t("consoleHealth.zoneMissing"), text: [t("consoleHealth.zoneMissingAdvice")] });
   return out;
 }
 
