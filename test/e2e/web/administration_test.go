@@ -118,10 +118,12 @@ func managesUsers(ops *person) {
 	call[bool](ops, "fill", ".seek input", "")
 	pick(ops, ".lookup select", "deleted")
 	call[string](ops, "says", "tbody", "Erasing messages")
+	inspect(ops, "erasing")
 }
 
 func managesBots(c *clustertest.Cluster, ops *person) {
 	pick(ops, ".lookup select", "bots")
+	call[bool](ops, "gone", "tbody") // the previous filter's rows
 	call[bool](ops, "press", "header button", "Create bot…")
 	call[bool](ops, "fill", "#bot", "deploy-bot")
 	call[bool](ops, "fill", "#key-name", "CI")

@@ -31,6 +31,23 @@ func signInWithToken(p *person, token string) {
 	call[bool](p, "press", ".btn.main", "Open the console")
 }
 
+// fitsLongValues checks that a table that is too wide for a phone scrolls by itself, and does not widen the page.
+func fitsLongValues(p *person, name string) {
+	p.t.Helper()
+	call[string](p, "says", "main .data tbody tr", "")
+	p.resize(phone())
+	excess := run[int](p, `(() => {
+		const added = [...document.querySelectorAll("tbody tr:first-child > *")].map((cell) => cell.appendChild(new Text("w".repeat(64))));
+		const { scrollWidth, clientWidth } = document.documentElement;
+		for (const text of added) text.remove();
+		return scrollWidth - clientWidth;
+	})()`)
+	if excess > 0 {
+		p.t.Errorf("with long values in its tables, %s is %d px too wide for a phone", name, excess)
+	}
+	p.resize(p.window)
+}
+
 // An operator goes through all pages, and ends the session of a device that was lost. Its page says so.
 func TestConsole(t *testing.T) {
 	t.Parallel()
@@ -41,6 +58,10 @@ func TestConsole(t *testing.T) {
 	for _, path := range []string{"", "/nodes/n1", "/groups", "/traffic", "/conversations", "/files", "/events", "/channels", "/scim", "/people"} {
 		call[bool](ops, "press", `a[href="/console`+path+`"]`, "")
 		accessible(ops)
+	}
+	for _, path := range []string{"", "/nodes/n1", "/groups", "/events", "/people"} {
+		call[bool](ops, "press", `a[href="/console`+path+`"]`, "")
+		fitsLongValues(ops, "/console"+path)
 	}
 	call[bool](ops, "press", ".acts button", "Manage…")
 	call[bool](ops, "press", ".steps button", "Reset password…")
