@@ -54,7 +54,7 @@ func (k Keys) FrontendFlags(id, client string, peers ...string) []string {
 	}
 }
 
-// tokenLife is how long a token stays valid. It is long enough for any test run, including those that shift clocks.
+// tokenLife is how long a token stays valid. It is long enough for any test run.
 const tokenLife = 72 * time.Hour
 
 // Token signs an HS256 token for a user; scope is "" or "admin".

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
 )
 
 // Process is a program that can be restarted, with at most one instance running. Its fields may be changed while it is not
@@ -26,6 +28,8 @@ type Process struct {
 	// In, if set, calls the function `start` in the environment that the process needs, such as a network namespace. It
 	// must make that call on the thread that it prepared.
 	In func(start func() error) error
+	// ClockOffset is how wrong the wall clock of the process is when it starts. [clock.Jump] changes it afterwards.
+	ClockOffset time.Duration
 
 	mu  sync.Mutex
 	run *run // the latest execution; nil before the first start
@@ -79,7 +83,11 @@ func (p *Process) Start() error {
 	if in == nil {
 		in = func(start func() error) error { return start() }
 	}
-	if err := in(cmd.Start); err != nil {
+	start := cmd.Start
+	if p.ClockOffset != 0 {
+		start = func() error { return clock.Start(cmd, p.ClockOffset) }
+	}
+	if err := in(start); err != nil {
 		return fmt.Errorf("start %s: %w", p.Name, err)
 	}
 	r := &run{cmd: cmd, from: info.Size(), done: make(chan struct{})}

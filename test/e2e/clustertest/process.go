@@ -10,7 +10,9 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
+	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 )
@@ -51,6 +53,17 @@ func (n *Node) Launch(tb testing.TB, extra ...string) {
 
 // Setenv sets a variable for the next starts. Unlike [testing.T.Setenv], it works in parallel tests.
 func (n *Node) Setenv(name, value string) { n.process.Env = append(n.process.Env, name+"="+value) }
+
+// SetClock makes the node's wall clock wrong by offset, now and at its next starts. The offset 0 corrects it.
+func (n *Node) SetClock(tb testing.TB, offset time.Duration) {
+	tb.Helper()
+	n.process.ClockOffset = offset
+	if pid := n.PID(); pid != 0 {
+		if err := clock.Jump(pid, offset); err != nil {
+			tb.Fatal(err)
+		}
+	}
+}
 
 // Move gives the stopped node other addresses for its next start.
 func (n *Node) Move(tb testing.TB, client, peer string) {

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
+	"runtime"
 	"strings"
 	"syscall"
 	"time"
@@ -21,6 +23,40 @@ const vdsoBytesMax = 1 << 20
 // Jump sets the wall clock of the process to the true time plus offset, in whole seconds. It suspends the process for a few
 // milliseconds, so the caller must not depend on that process during the call.
 func Jump(pid int, offset time.Duration) error {
+	if pid <= 0 { // the signals would go to a whole process group
+		return os.ErrProcessDone
+	}
+	err := stop(pid)
+	if err == nil {
+		err = patch(pid, offset)
+	}
+	return errors.Join(err, syscall.Kill(pid, syscall.SIGCONT))
+}
+
+// Start starts cmd with a wall clock that is wrong by offset from its first instruction. Programs that cmd executes have the true time.
+func Start(cmd *exec.Cmd, offset time.Duration) error {
+	runtime.LockOSThread() // only the thread that started a traced process can detach from it
+	defer runtime.UnlockOSThread()
+	if cmd.SysProcAttr == nil {
+		cmd.SysProcAttr = &syscall.SysProcAttr{}
+	}
+	cmd.SysProcAttr.Ptrace = true // stops the process as soon as the program is loaded
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	pid := cmd.Process.Pid
+	_, err := syscall.Wait4(pid, nil, 0, nil)
+	if err == nil {
+		err = errors.Join(patch(pid, offset), syscall.PtraceDetach(pid))
+	}
+	if err != nil {
+		return errors.Join(err, cmd.Process.Kill(), cmd.Wait())
+	}
+	return nil
+}
+
+// patch replaces the clock function of a stopped process.
+func patch(pid int, offset time.Duration) error {
 	mem, err := os.OpenFile(fmt.Sprintf("/proc/%d/mem", pid), os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -30,11 +66,8 @@ func Jump(pid int, offset time.Duration) error {
 	if err != nil {
 		return fmt.Errorf("vdso of process %d: %w", pid, err)
 	}
-	err = stop(pid)
-	if err == nil {
-		_, err = mem.WriteAt(code(int64(offset/time.Second)), at)
-	}
-	return errors.Join(err, syscall.Kill(pid, syscall.SIGCONT))
+	_, err = mem.WriteAt(code(int64(offset/time.Second)), at)
+	return err
 }
 
 // code is machine code that makes the system call and, for clock 0 (the wall clock), adds the offset.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,6 +23,27 @@ func TestMain(m *testing.M) {
 	start := time.Now()
 	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 		fmt.Println(time.Now().Unix(), time.Since(start).Milliseconds())
+	}
+}
+
+const twentyYears = 20 * 365 * 24 * time.Hour
+
+func TestStart(t *testing.T) {
+	if missing := fault.Need(fault.Clocks); missing != "" || !Supported {
+		t.Skip("SKIPPED: needs linux on amd64 and ", missing)
+	}
+	var out strings.Builder
+	cmd := exec.Command(os.Args[0])
+	cmd.Env, cmd.Stdin, cmd.Stdout = append(os.Environ(), "CLOCK_TELLER=1"), strings.NewReader("?\n"), &out
+	if err := Start(cmd, twentyYears); err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	var sec int64
+	if _, err := fmt.Sscan(out.String(), &sec); err != nil || (time.Until(time.Unix(sec, 0))-twentyYears).Abs() > 2*time.Minute {
+		t.Errorf("the process started at %v (%v), want twenty years from now", time.Unix(sec, 0), err)
 	}
 }
 
@@ -59,7 +81,7 @@ func TestJump(t *testing.T) {
 		}
 		return time.Unix(sec, 0), mono
 	}
-	for _, offset := range []time.Duration{0, time.Hour, -time.Hour, 24 * time.Hour, 0} {
+	for _, offset := range []time.Duration{0, time.Hour, -time.Hour, twentyYears, -twentyYears, 0} {
 		_, before := ask()
 		if err := Jump(cmd.Process.Pid, offset); err != nil {
 			t.Fatal(err)

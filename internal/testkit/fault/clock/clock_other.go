@@ -4,6 +4,7 @@ package clock
 
 import (
 	"errors"
+	"os/exec"
 	"time"
 )
 
@@ -14,3 +15,6 @@ const Supported = false
 func Jump(int, time.Duration) error {
 	return errors.New("moving a process's clock needs linux on amd64")
 }
+
+// Start is not possible here.
+func Start(_ *exec.Cmd, offset time.Duration) error { return Jump(0, offset) }
