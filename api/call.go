@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/late"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/httpgzip"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
@@ -64,6 +65,8 @@ func addRequestID(next echo.HandlerFunc) echo.HandlerFunc {
 		h := c.Response().Header()
 		h.Set(echo.HeaderXRequestID, hex.EncodeToString(b[:]))
 		h.Set("X-Content-Type-Options", "nosniff")
+		// Clients derive message IDs and tokens from this header, and net/http would take it from the system clock.
+		c.Response().Before(func() { h.Set("Date", clustertime.Now().UTC().Format(http.TimeFormat)) })
 		return next(c)
 	}
 }

@@ -27,6 +27,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/golang-jwt/jwt/v5"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/internal/obs"
@@ -75,6 +77,9 @@ type Verifier struct {
 	// Kept, if set, is called for an API key whose signature matches no current secret. It reports whether the cluster has a record
 	// of that key. Set it before the first call to Verify.
 	Kept func(key string) (bool, error)
+	// Untimely, if set, is called for a correctly signed token that has expired or, if early is true, is not valid yet. If the local clock
+	// may be at fault, it returns the error to report instead. Set it before the first call to Verify.
+	Untimely func(early bool) error
 
 	refused, stray obs.Rarely
 }
@@ -187,6 +192,12 @@ var (
 
 // refuse logs why a token was rejected, and returns the error for the caller.
 func (v *Verifier) refuse(now time.Time, cause error) error {
+	early := errors.Is(cause, jwt.ErrTokenUsedBeforeIssued) || errors.Is(cause, jwt.ErrTokenNotValidYet)
+	if v.Untimely != nil && (early || errors.Is(cause, jwt.ErrTokenExpired) || errors.Is(cause, errEnded)) {
+		if err := v.Untimely(early); err != nil {
+			return err
+		}
+	}
 	if held, ok := v.refused.Now(now); ok {
 		v.log.Warn("token rejected", "reason", cause.Error(), "not_logged", held)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/node/admin"
@@ -49,6 +50,7 @@ type base struct {
 
 	dir      *store.Dir // nil for a front-end without a data directory
 	addrs    Addresses
+	clock    *clustertime.Clock
 	verifier *auth.Verifier
 	accounts *account.Service
 	sso      *sso.Service
@@ -98,12 +100,12 @@ type view interface {
 func newBase(cfg Config, how Options, log *slog.Logger) base {
 	events, registry := admin.RememberEvents(log.Handler()), obs.NewRegistry(how.Version)
 	log = slog.New(events)
-	verifier := auth.NewVerifier(&auth.Schemes{}, time.Now, log)
+	verifier := auth.NewVerifier(&auth.Schemes{}, clustertime.Now, log)
 	return base{
 		cfg: cfg, how: how, log: log, self: shard.NodeID(cfg.NodeID), started: time.Now(), failed: make(chan error, 1), serving: make(chan struct{}),
 		verifier: verifier, secrets: credentials.NewSecrets(cfg.Auth.Audience, verifier), certs: credentials.NewCertificates(cfg.TLS),
 		reloader: reload.NewWatcher(log), metrics: metrics.Registry{Registry: registry}, files: fdbudget.Share(fdbudget.Limit()),
-		past: admin.History{Events: events, Samples: admin.NewSamples(registry, log), Settings: cfg.shareable},
+		past: admin.History{Events: events, Samples: admin.NewSamples(registry, log), Settings: cfg.shareable}, clock: clustertime.New(),
 	}
 }
 

@@ -82,6 +82,7 @@ func (f *Frontend) start(ctx context.Context) error {
 	if err := f.startTraces(ctx); err != nil {
 		return err
 	}
+	f.openClock()
 	if err := f.attach(ctx); err != nil {
 		return err
 	}
@@ -146,6 +147,7 @@ func (f *Frontend) attach(ctx context.Context) (err error) {
 	f.startFollows(fanout.NewMoves(nil)) // a front-end has no local replicas to report changes
 	f.startPresence()
 	f.attached.Connect(f.router, f.pool)
+	f.startClock(nil, f.report)
 	f.background("map", f.attached.Run)
 	f.background("certificate", func(ctx context.Context) { f.attached.KeepCertificate(ctx, f.report) })
 	return nil

@@ -38,6 +38,9 @@ type Options struct {
 	Version   string
 	MovedFrom string // a previous peer address at which, as the operator confirms, this node no longer runs
 
+	// OwnsProcess makes this node's cluster time that of the whole process. Tests that run several nodes in one process leave it unset.
+	OwnsProcess bool
+
 	patience time.Duration // in tests: the waits of cutoff.go
 
 	Waiting func(at Addresses, why string) // told while the node waits for a cluster; may be nil
@@ -72,7 +75,7 @@ type Node struct {
 	channels       channels.Index
 	revocations    account.Revocations
 	frontends      *frontends.Directory
-	drains         wake.Signal // it has begun to drain
+	drains         wake.Signal // it may have a reason to give its leaderships away
 	agentWake      wake.Signal // exists before the agent, because the stores may find corruption while they are opened
 }
 
@@ -147,6 +150,8 @@ func (n *Node) start(ctx context.Context) error {
 	if err := errors.Join(datadir.CheckRoom(n.dir, n.free), datadir.CheckLogKind(n.dir, n.cfg.Storage.Log)); err != nil {
 		return err
 	}
+	n.restoreClock()
+	n.openClock()
 	cluster, err := n.awaitCluster(ctx, bound, secret)
 	if err != nil {
 		return err

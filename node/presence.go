@@ -2,10 +2,10 @@ package node
 
 import (
 	"context"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -61,7 +61,7 @@ func (n *Node) tellTyping(c chat.ConvID, u chat.UserID) {
 		return
 	}
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
-	if may, err := reads.MayType(v, uint32(g), c, u, time.Now().UnixMilli()); err == nil && may {
+	if may, err := reads.MayType(v, uint32(g), c, u, clustertime.Now().UnixMilli()); err == nil && may {
 		n.bus.Typing(c, u)
 	}
 }

@@ -22,6 +22,7 @@ func (n *base) Ready() bool {
 func (n *base) Serving() <-chan struct{} { return n.serving }
 
 func (n *base) becomeReady() {
+	n.clock.Await()
 	n.ready.Store(true)
 	close(n.serving)
 }

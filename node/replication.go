@@ -178,7 +178,7 @@ func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener,
 	server := peer.NewServer(peer.DefaultConfig(), peer.ServerDeps{
 		Identity: n.identity(), Guard: n.certs.Guard(), Backend: n.router, Feed: n.bus, Moves: n.moves, Presence: n.presenceOwners, Typing: n.tellTyping,
 		Control: n.agent.Control(), Copies: n.copies, Archives: n.archives, Frontends: n.frontends, Meet: n.agent.Meet, Recall: n.past.Recall,
-		Logger: n.log, Tracer: n.tracer,
+		Clock: n.clock.Reading, Logger: n.log, Tracer: n.tracer,
 	})
 	served := make(chan struct{})
 	go func() {
@@ -195,6 +195,7 @@ func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener,
 	if err := n.agent.Resume(m); err != nil {
 		return err
 	}
+	n.startClock(n.saveClock, n.drains.Notify)
 	n.background("search indexer", n.search.Run)
 	n.serveFiles(server)
 	n.background("enrolments", func(ctx context.Context) { peer.ServeEnrolments(ctx, enrolments, n.agent.Enrol) })
@@ -283,7 +284,7 @@ func (n *Node) status() shard.NodeStatus {
 		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(),
 		Ready: n.Ready(), Stopping: n.stopping.Load() || n.draining.Load(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
-		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(),
+		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 	}
 }
@@ -299,6 +300,7 @@ func (n *Node) startPlacement() error {
 	}
 	n.agent.OnMap(func() {
 		loop.Kick()
+		n.clock.Wake()
 		n.mover.Wake()
 		n.uploads.reconciler.Wake()
 	})

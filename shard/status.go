@@ -54,6 +54,7 @@ type NodeStatus struct {
 
 	Bucket BucketStatus `json:"bucket,omitzero"`
 	Late   LateRequests `json:"late,omitzero"`
+	Clock  ClockStatus  `json:"clock,omitzero"`
 
 	Rejections []Rejection `json:"rejections,omitempty"` // of the last minutes
 }
@@ -70,6 +71,15 @@ type Rejection struct {
 type LateRequests struct {
 	Rejected   uint64 `json:"rejected,omitempty"`   // they could have undone a later change
 	Duplicates uint64 `json:"duplicates,omitempty"` // another attempt had been applied
+}
+
+// ClockStatus says what is wrong with a node's time. The type Status in internal/clustertime describes its fields.
+type ClockStatus struct {
+	OffsetMS int64 `json:"offset_ms,omitempty"`
+	Disputed bool  `json:"disputed,omitempty"`
+	Outvoted bool  `json:"outvoted,omitempty"`
+	StepMS   int64 `json:"step_ms,omitempty"`
+	WaitMS   int64 `json:"wait_ms,omitempty"`
 }
 
 // BucketStatus describes the failures of a node's requests to the S3 bucket for attachments. It is zero if the bucket works.

@@ -186,6 +186,21 @@ groups:
         annotations:
           summary: "Requests from {{ $labels.instance }} to the S3 bucket for attachments are failing."
 
+      - alert: ChatnodeClockWrong
+        expr: chatnode_clock_offset_seconds != 0 or chatnode_clock_disputed == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} disagrees with other nodes. Synchronize the clocks with NTP."
+
+      # An outage of the whole cluster looks like a step, so short ones are ignored.
+      - alert: ChatnodeClockJumped
+        expr: max by (job) (abs(chatnode_clock_step_seconds)) > 1800
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster's time jumped. Unless the nodes were off for that long, correct their clocks before expired data is deleted."
+
       # A few duplicates are normal after a failover.
       - alert: ChatnodeLateRequests
         expr: >-

@@ -340,6 +340,35 @@ tests:
           - exp_labels: {job: chat, instance: n1, severity: warning}
             exp_annotations: {summary: "Requests from n1 to the S3 bucket for attachments are failing."}
 
+  - name: ClockWrong
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_clock_offset_seconds{job="chat",instance="n1"}', values: 0x5 -60x5 0x10}
+      - {series: 'chatnode_clock_disputed{job="chat",instance="n2"}', values: 0x5 1x5 0x10}
+    alert_rule_test:
+      - {alertname: ChatnodeClockWrong, eval_time: 5m}
+      - alertname: ChatnodeClockWrong
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {job: chat, instance: n1, severity: warning}
+            exp_annotations: {summary: "The clock of n1 disagrees with other nodes. Synchronize the clocks with NTP."}
+          - exp_labels: {job: chat, instance: n2, severity: warning}
+            exp_annotations: {summary: "The clock of n2 disagrees with other nodes. Synchronize the clocks with NTP."}
+      - {alertname: ChatnodeClockWrong, eval_time: 15m}
+
+  - name: ClockJumped
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_clock_step_seconds{job="chat",instance="n1"}', values: 600x5 86400x5}
+    alert_rule_test:
+      - {alertname: ChatnodeClockJumped, eval_time: 5m}
+      - alertname: ChatnodeClockJumped
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: critical}
+            exp_annotations:
+              summary: "The cluster's time jumped. Unless the nodes were off for that long, correct their clocks before expired data is deleted."
+
   - name: LateRequests
     interval: 1m
     input_series:

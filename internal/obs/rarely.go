@@ -27,7 +27,7 @@ func (r *Rarely) Now(now time.Time) (held int, ok bool) {
 	if r.at.IsZero() {
 		r.left = rarelyAtOnce
 	} else {
-		r.left = min(r.left+int(min(max(now.Sub(r.at), 0)/rarelyEvery, rarelyAtOnce)), rarelyAtOnce)
+		r.left = min(r.left+int(min(now.Sub(r.at).Abs()/rarelyEvery, rarelyAtOnce)), rarelyAtOnce)
 	}
 	if r.left <= 0 {
 		r.held++

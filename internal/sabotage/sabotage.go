@@ -17,6 +17,9 @@ func StaleRead() bool { return chosen == "staleread" }
 // NoGate admits every process that claims a node's ID, even one that runs on a copy of the node's data directory.
 func NoGate() bool { return chosen == "nogate" }
 
+// OwnClock makes every process trust its system clock instead of cluster time.
+func OwnClock() bool { return chosen == "ownclock" }
+
 // NoAccess injects a bug that lets former members read the whole conversation.
 func NoAccess() bool { return chosen == "noaccess" }
 

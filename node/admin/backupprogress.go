@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
@@ -93,7 +94,7 @@ func (a *Archives) Progressed(text []byte) error {
 	}
 	a.writing.Lock()
 	defer a.writing.Unlock()
-	known := a.Backups().with(p, time.Now())
+	known := a.Backups().with(p, clustertime.Now())
 	a.mu.Lock()
 	a.known = known
 	a.mu.Unlock()

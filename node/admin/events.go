@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 // EventsMax is the number of recent log records that a node keeps in memory for the admin console.
@@ -74,7 +76,7 @@ const (
 )
 
 func (e *Events) event(r slog.Record) Event {
-	out := Event{Time: r.Time.UnixMilli(), Level: r.Level.String(), Text: r.Message, Facts: [][]string{}}
+	out := Event{Time: clustertime.At(r.Time).UnixMilli(), Level: r.Level.String(), Text: r.Message, Facts: [][]string{}}
 	add := func(a slog.Attr) bool {
 		switch a.Key {
 		case byKey:

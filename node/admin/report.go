@@ -41,28 +41,29 @@ type ReplicaReport struct {
 
 // NodeReport is one member of the cluster.
 type NodeReport struct {
-	Node         shard.NodeID `json:"node"`
-	Client       string       `json:"client"`
-	Peer         string       `json:"peer"`
-	Zone         string       `json:"zone"`
-	State        string       `json:"state"`              // active or leaving
-	Draining     bool         `json:"draining,omitempty"` // it sends its clients and leaderships to others
-	Reachable    bool         `json:"reachable"`
-	Version      string       `json:"version"`
-	Level        uint32       `json:"level"` // the newest that its version reads
-	UptimeMS     int64        `json:"uptime_ms"`
-	Replicas     int          `json:"replicas"`
-	Leads        int          `json:"leads"`
-	FreeBytes    int64        `json:"free_bytes"`
-	DiskFull     bool         `json:"disk_full"` // free space is below the reserve: appends are refused
-	LogBytes     int64        `json:"log_bytes"`
-	Erasures     uint64       `json:"erasures"`                // deleted messages whose texts may still be in files
-	ErasureMS    int64        `json:"erasure_ms"`              // how long ago the first of them was deleted
-	FilesMissing int          `json:"files_missing,omitempty"` // files and previews that it has yet to fetch
-	FilesLost    int          `json:"files_lost,omitempty"`    // others that it lacks, and that no replica has
-	KeyIDs       []string     `json:"key_ids,omitempty"`       // of the auth secret that signs, then of the accepted ones
-	BeforeSend   string       `json:"before_send,omitempty"`   // fingerprint of the before-send webhook's settings; "" if there is none
-	Error        string       `json:"error,omitempty"`
+	Node          shard.NodeID `json:"node"`
+	Client        string       `json:"client"`
+	Peer          string       `json:"peer"`
+	Zone          string       `json:"zone"`
+	State         string       `json:"state"`              // active or leaving
+	Draining      bool         `json:"draining,omitempty"` // it sends its clients and leaderships to others
+	Reachable     bool         `json:"reachable"`
+	Version       string       `json:"version"`
+	Level         uint32       `json:"level"` // the newest that its version reads
+	UptimeMS      int64        `json:"uptime_ms"`
+	Replicas      int          `json:"replicas"`
+	Leads         int          `json:"leads"`
+	FreeBytes     int64        `json:"free_bytes"`
+	DiskFull      bool         `json:"disk_full"` // free space is below the reserve: appends are refused
+	LogBytes      int64        `json:"log_bytes"`
+	Erasures      uint64       `json:"erasures"`                  // deleted messages whose texts may still be in files
+	ErasureMS     int64        `json:"erasure_ms"`                // how long ago the first of them was deleted
+	FilesMissing  int          `json:"files_missing,omitempty"`   // files and previews that it has yet to fetch
+	FilesLost     int          `json:"files_lost,omitempty"`      // others that it lacks, and that no replica has
+	KeyIDs        []string     `json:"key_ids,omitempty"`         // of the auth secret that signs, then of the accepted ones
+	BeforeSend    string       `json:"before_send,omitempty"`     // fingerprint of the before-send webhook's settings; "" if there is none
+	ClockOffsetMS int64        `json:"clock_offset_ms,omitempty"` // as in [shard.ClockStatus]
+	Error         string       `json:"error,omitempty"`
 }
 
 // GroupReport is one group over all its replicas.
@@ -158,6 +159,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.addBucketStatus(n.Node, answers[n.Node].status.Bucket)
 	}
 	out.addRejections(answers)
+	out.addClocks(answers)
 	out.compareSecrets()
 	out.compareBeforeSend()
 	return out
@@ -240,7 +242,7 @@ func nodeReport(n *shard.Node, a answer) NodeReport {
 	}
 	s := a.status
 	out.Reachable = s.Node == n.ID
-	out.Level, out.KeyIDs, out.BeforeSend = s.Level, s.KeyIDs, s.BeforeSend
+	out.Level, out.KeyIDs, out.BeforeSend, out.ClockOffsetMS = s.Level, s.KeyIDs, s.BeforeSend, s.Clock.OffsetMS
 	out.Version, out.UptimeMS, out.FreeBytes, out.DiskFull, out.LogBytes = s.Version, s.UptimeMS, s.FreeBytes, s.DiskFull, s.LogBytes
 	out.Replicas, out.Draining, out.Erasures, out.ErasureMS = len(s.Groups), s.Stopping, s.Erasures, s.ErasureMS
 	for _, g := range s.Groups {

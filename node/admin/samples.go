@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
@@ -51,8 +52,8 @@ func NewSamples(metrics prometheus.Gatherer, log *slog.Logger) *Samples {
 // Run takes samples until ctx is canceled.
 func (s *Samples) Run(ctx context.Context) {
 	for {
-		s.take(time.Now())
-		next := time.Until(time.Now().Truncate(SampleEvery).Add(SampleEvery))
+		s.take(clustertime.Now())
+		next := SampleEvery - clustertime.Since(clustertime.Now().Truncate(SampleEvery))
 		if !mono.Sleep(ctx, next) {
 			return
 		}
@@ -70,7 +71,8 @@ func (s *Samples) take(now time.Time) {
 	one := s.read(families)
 	one.Tick = tick
 	for i, every := range spans {
-		kept := s.kept[i]
+		kept := slices.DeleteFunc(s.kept[i], func(old Sample) bool { return old.Tick > tick+1 }) // taken before the clock was set back
+		s.kept[i] = kept
 		if tick%every != 0 || len(kept) > 0 && kept[len(kept)-1].Tick >= tick {
 			continue
 		}

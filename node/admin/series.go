@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -162,7 +163,7 @@ func (a *admin) series(r *http.Request) (any, error) {
 		return nil, err
 	}
 	answers := recall[Recent](r.Context(), a, m, recallSeries, hours)
-	return seriesOf(answers, hours, time.Now()), nil
+	return seriesOf(answers, hours, clustertime.Now()), nil
 }
 
 func seriesOf(answers []recalled[Recent], every int64, now time.Time) SeriesReport {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/peer/certs"
@@ -112,7 +113,7 @@ func (c *Certificates) useClient(files [][]byte) error {
 		return err
 	}
 	valid := func(cert *tls.Certificate) bool {
-		now := time.Now()
+		now := clustertime.Now()
 		return !now.Before(cert.Leaf.NotBefore) && !now.After(cert.Leaf.NotAfter)
 	}
 	if old := c.client.Load(); old != nil && valid(old) && !valid(cert) {
@@ -183,6 +184,7 @@ func parsePeerTrust(cert, key, ca []byte) (*peerTrust, error) {
 	}
 	trust.conf = &tls.Config{
 		Certificates:           []tls.Certificate{*own},
+		Time:                   clustertime.Now,
 		RootCAs:                pool,
 		ClientCAs:              pool,
 		ClientAuth:             tls.RequireAndVerifyClientCert,

@@ -24,6 +24,7 @@ const (
 	identityFile     = "identity" // written by package store
 	identityCopyFile = "identity.copy"
 	lineageFile      = "lineage"
+	clockFile        = "clock"
 	damageFile       = "damaged"
 )
 

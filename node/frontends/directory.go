@@ -43,6 +43,8 @@ type Frontend struct {
 	Trust       uint64       `json:"trust,omitempty"`       // latest version of the trust settings that it has applied
 	KeyIDs      []string     `json:"key_ids,omitempty"`     // as in [shard.NodeStatus]; not shown to clients
 	BeforeSend  string       `json:"before_send,omitempty"` // fingerprint of the before-send webhook's settings; "" if there is none
+
+	ClockOffsetMS int64 `json:"clock_offset_ms,omitempty"` // as in [shard.ClockStatus]
 }
 
 // Encode returns the report as JSON.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -111,7 +112,7 @@ func Waiting(r Replicas) (n uint64, oldest time.Duration) {
 		e := r.Erasures(g)
 		n += e.Waiting
 		if e.Waiting > 0 && !e.Oldest.IsZero() {
-			oldest = max(oldest, time.Since(e.Oldest))
+			oldest = max(oldest, clustertime.Since(e.Oldest).Abs()) // a future time must not delay the purge
 		}
 	}
 	return n, oldest

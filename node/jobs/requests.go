@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -23,7 +24,7 @@ func (j ForgetRequests) Run(ctx context.Context) {
 	step := func(ctx context.Context, g shard.GroupID) (more bool, err error) {
 		var due fsm.ForgetRequests
 		err = j.Host.Read(g, func(r fsm.Reader) (err error) {
-			due, next[g], err = fsm.ExpiredRequests(r, uint32(g), next[g], time.Now().UnixMilli())
+			due, next[g], err = fsm.ExpiredRequests(r, uint32(g), next[g], clustertime.Now().UnixMilli())
 			return err
 		})
 		if err == nil && len(due.Buckets) > 0 {

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -45,7 +46,7 @@ func (t Retention) step(ctx context.Context, g shard.GroupID) (more bool, failed
 		err := t.Host.Read(g, func(r fsm.Reader) (err error) {
 			ids, err = list(r)
 			for _, id := range ids {
-				c, ok, err := conv.Due(r, uint32(g), id, time.Now().UnixMilli())
+				c, ok, err := conv.Due(r, uint32(g), id, clustertime.Expiry().UnixMilli())
 				record(id, err)
 				if ok && err == nil {
 					due = append(due, c)

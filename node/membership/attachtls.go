@@ -3,9 +3,9 @@ package membership
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -36,7 +36,7 @@ func (a *Attached) followTrust() error {
 	if err := a.holder.follow(a.Map()); err != nil {
 		return err
 	}
-	if c := a.offered.Swap(nil); c != nil && !time.Now().Before(a.Keys.RenewAt()) {
+	if c := a.offered.Swap(nil); c != nil && !clustertime.Now().Before(a.Keys.RenewAt()) {
 		_ = a.Keys.Use(*c) // an invalid certificate is requested again later
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -63,7 +64,7 @@ func (h *holder) keep(ctx context.Context, look func(context.Context) (done bool
 		} else {
 			failures = 0
 			if h.keys.Own() != nil {
-				wait = min(wait, max(time.Until(h.keys.RenewAt()), agentBackoff.Min))
+				wait = min(wait, max(h.keys.RenewAt().Sub(clustertime.Now()), agentBackoff.Min))
 			}
 		}
 		select {
@@ -85,8 +86,8 @@ func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.C
 	}
 	h.keys.Sweep(ctx)
 	var err error
-	if !time.Now().Before(h.keys.RenewAt()) {
-		if err = renew(ctx); err == nil && !time.Now().Before(h.keys.RenewAt()) {
+	if !clustertime.Now().Before(h.keys.RenewAt()) {
+		if err = renew(ctx); err == nil && !clustertime.Now().Before(h.keys.RenewAt()) {
 			err = errors.New("the new certificate is already due for renewal: check that the clocks of the nodes are synchronized")
 		} else if err == nil {
 			h.log.Info("certificate renewed", "ends", h.keys.Own().Leaf.NotAfter.UTC().Format(time.RFC3339))

@@ -3,11 +3,11 @@ package membership
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
@@ -80,7 +80,7 @@ func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 	if who.Shown != nil {
 		name, err := a.Keys.Signed(who.Shown)
 		signed = err == nil && !name.Frontend && name.ID == who.Node.ID
-		valid = signed && !time.Now().After(who.Shown.NotAfter)
+		valid = signed && !clustertime.Now().After(who.Shown.NotAfter)
 	}
 	if who.Knows(a.Prover()) {
 		g.Prover = a.Prover()
@@ -119,7 +119,7 @@ func (a *Agent) sign(m *shard.Map, name certs.Name, public []byte) ([]byte, erro
 		return nil, errNoAuthority
 	}
 	name.Cluster, name.Epoch = m.Cluster, m.Epoch
-	return certs.Issue(authority, name, public, time.Now(), a.CertificateLife)
+	return certs.Issue(authority, name, public, clustertime.Now(), a.CertificateLife)
 }
 
 // viewMeta calls the function `read` with a view of the local meta group replica.

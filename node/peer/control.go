@@ -11,12 +11,13 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
 // A unary call is rare: it and its answer are JSON.
 type controlCall struct {
-	Op      string        `json:"op"` // join, attach, frontends, map, status, change, position, recall, progress
+	Op      string        `json:"op"` // join, attach, frontends, map, status, change, position, recall, progress, clock
 	Cluster string        `json:"cluster,omitempty"`
 	To      shard.NodeID  `json:"to,omitempty"`
 	Token   string        `json:"token,omitempty"`
@@ -39,6 +40,8 @@ type controlAnswer struct {
 	Position  uint64            `json:"position,omitempty"`
 	Frontends []byte            `json:"frontends,omitempty"` // see [Directory]
 	Recalled  json.RawMessage   `json:"recalled,omitempty"`
+
+	Clock clustertime.Reading `json:"clock,omitzero"`
 }
 
 const (
@@ -48,6 +51,7 @@ const (
 	opPosition  = "position"
 	opRecall    = "recall"
 	opProgress  = "progress"
+	opClock     = "clock"
 	opMap       = "map"
 	opStatus    = "status"
 	opChange    = "change"
@@ -85,7 +89,7 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 	switch {
 	case own == "":
 		return chat.E("control", chat.Unavailable, "this node is not part of a cluster yet", nil)
-	case err != nil:
+	case err != nil && call.Op != opClock: // the time is public, and a front-end needs it to authenticate
 		return err
 	case call.Op != opJoin && call.Op != opAttach && call.Cluster != own, call.Cluster != "" && call.Cluster != own:
 		return chat.E("control", chat.WrongClust, "this node belongs to another cluster", nil)
@@ -110,6 +114,8 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 		if s.deps.Frontends != nil {
 			out.Frontends = s.deps.Frontends.Listing()
 		}
+	case opClock:
+		out.Clock = s.deps.Clock()
 	case opMap:
 		m, err = s.deps.Control.Map(ctx)
 	case opStatus:

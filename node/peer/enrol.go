@@ -17,6 +17,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -280,7 +281,7 @@ func enrolOnce(ctx context.Context, keys *certs.Keyring, addr string, e Enrolmen
 		return got, nil, silent(err)
 	}
 	context.AfterFunc(ctx, func() { _ = c.Close() })
-	q := question{Purpose: e.Purpose, Node: e.Node.Append(nil), Token: e.Token, Secret: e.Secret, Minute: time.Now().Unix() / 60}
+	q := question{Purpose: e.Purpose, Node: e.Node.Append(nil), Token: e.Token, Secret: e.Secret, Minute: clustertime.Now().Unix() / 60}
 	if got.Key, q.Key, err = certs.NewKey(); err != nil {
 		return got, nil, err
 	}

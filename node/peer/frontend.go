@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -59,7 +60,7 @@ func (id *Identity) outgoing(ctx context.Context, cluster string, to shard.NodeI
 	if !id.Frontend {
 		return ctx
 	}
-	return metadata.AppendToOutgoingContext(ctx, headerRole, roleFrontend, headerProof, id.proofAt(cluster, to, time.Now()))
+	return metadata.AppendToOutgoingContext(ctx, headerRole, roleFrontend, headerProof, id.proofAt(cluster, to, clustertime.Now()))
 }
 
 func (id *Identity) proofAt(cluster string, to shard.NodeID, now time.Time) string {
@@ -110,7 +111,7 @@ func CheckFrontend(proven bool, minute int64) error {
 		return refuse("the front-end has a different auth.secret or auth.audience than the cluster: " +
 			"use the same values as the store nodes (--auth-secret-file, --auth-audience)")
 	}
-	if apart := minute - time.Now().Unix()/60; apart < -proofMinutes || apart > proofMinutes {
+	if apart := minute - clustertime.Now().Unix()/60; apart < -proofMinutes || apart > proofMinutes {
 		return refuse("the clocks of the front-end and this node differ by %d minutes: synchronize them with NTP", max(apart, -apart))
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -79,8 +80,9 @@ func (g Guard) Dialer(protocol string) Dialer {
 // connectTime bounds a connection attempt to another node.
 const connectTime = 3 * time.Second
 
+// verifyServer uses the time that has certainly been reached, so that a node whose clock is far ahead can connect and find that out.
 func (g Guard) verifyServer(s tls.ConnectionState) error {
-	name, err := g.Keys.Valid(s.PeerCertificates[0], time.Now())
+	name, err := g.Keys.Valid(s.PeerCertificates[0], clustertime.Expiry())
 	if err == nil {
 		err = g.Keys.Member(name)
 	}
@@ -90,7 +92,7 @@ func (g Guard) verifyServer(s tls.ConnectionState) error {
 // verifyClient verifies the certificate of a connecting process. It accepts a removed node, so that the node can fetch
 // the placement map and learn that it was removed.
 func (g Guard) verifyClient(s tls.ConnectionState) error {
-	_, err := g.Keys.Valid(s.PeerCertificates[0], time.Now())
+	_, err := g.Keys.Valid(s.PeerCertificates[0], clustertime.Expiry())
 	return err
 }
 

@@ -3,6 +3,7 @@ package peer
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/fanout"
@@ -229,6 +231,15 @@ func (p *Pool) Status(ctx context.Context, node shard.NodeID) (shard.NodeStatus,
 func (p *Pool) Recall(ctx context.Context, node shard.NodeID, kind string, arg int64) ([]byte, error) {
 	out, err := p.control(ctx, node, &controlCall{Op: opRecall, Kind: kind, Arg: arg})
 	return out.Recalled, err
+}
+
+// Clock asks a node for its time. It returns [errors.ErrUnsupported] if the node runs release 0.4.0 or earlier.
+func (p *Pool) Clock(ctx context.Context, node shard.NodeID) (clustertime.Reading, error) {
+	out, err := p.control(ctx, node, &controlCall{Op: opClock})
+	if code := chat.CodeOf(err); code == chat.UnknownType || code == chat.Forbidden { // front-ends get the second code
+		err = errors.ErrUnsupported
+	}
+	return out.Clock, err
 }
 
 // Map asks a node for its map.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
@@ -57,6 +58,8 @@ type ServerDeps struct {
 	Meet func(from shard.Node) []shard.Node
 	// Recall gives what this node remembers of its recent past, as JSON.
 	Recall func(kind string, arg int64) ([]byte, error)
+	// Clock returns this node's time.
+	Clock  func() clustertime.Reading
 	Logger *slog.Logger
 	Tracer *trace.Tracer // nil for none
 }

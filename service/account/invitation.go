@@ -83,7 +83,7 @@ func (s *Provisioning) Offer(ctx context.Context, link Link, address string) (Of
 	if err != nil {
 		return Offer{}, err
 	}
-	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.deps.Now().UnixMilli() || !i.ByManages}
+	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.clusterNow().UnixMilli() || !i.ByManages}
 	if !o.Ended {
 		o.Registers, err = s.registers(ctx, &i)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -122,7 +123,7 @@ func (s *Provisioning) lockAdmins(ctx context.Context) (owner chat.UserID, claim
 	defer cancel()
 	for failures := 1; ; failures++ {
 		claimed = s.deps.Now()
-		owner = chat.UserID(fmt.Sprintf("%d.%s", claimed.Add(adminLockLease).UnixMilli(), randomHex(8)))
+		owner = chat.UserID(fmt.Sprintf("%d.%s", clustertime.At(claimed).Add(adminLockLease).UnixMilli(), randomHex(8)))
 		if err := s.noteHandle(ctx, opRemoveAdmin, adminLock, owner); chat.CodeOf(err) != chat.Exists {
 			return owner, claimed, err
 		}
@@ -130,7 +131,7 @@ func (s *Provisioning) lockAdmins(ctx context.Context) (owner chat.UserID, claim
 		if err != nil {
 			return "", claimed, err
 		}
-		if other != "" && leaseEnded(other, s.deps.Now()) {
+		if other != "" && leaseEnded(other, s.clusterNow()) {
 			s.unlockAdmins(ctx, other)
 		}
 		if !mono.Sleep(waiting, adminLockRetry.Delay(failures)) {

@@ -21,7 +21,7 @@ const opCheck = "check a session"
 // the interval checkEvery.
 func (s *SignIn) LinkedTicket(ctx context.Context, u chat.UserID, link user.Link, ttl, checkEvery time.Duration) (string, error) {
 	t := auth.Ticket{User: u, Number: randomNumber()}
-	made := user.MakeTicket{User: u, Number: t.Number, EndsMS: s.deps.Now().Add(ttl).UnixMilli()}
+	made := user.MakeTicket{User: u, Number: t.Number, EndsMS: s.clusterNow().Add(ttl).UnixMilli()}
 	if _, err := s.do(ctx, "ticket", string(u), user.MakeLinkedTicket{MakeTicket: made, EveryMS: checkEvery.Milliseconds(), Link: link}); err != nil {
 		return "", err
 	}
@@ -32,7 +32,7 @@ func (s *SignIn) LinkedTicket(ctx context.Context, u chat.UserID, link user.Link
 // respond.
 func (s *SignIn) DueChecks(ctx context.Context, g shard.GroupID) iter.Seq[user.DueCheck] {
 	return func(yield func(user.DueCheck) bool) {
-		q := user.ChecksQuery{UntilMS: s.deps.Now().UnixMilli()}
+		q := user.ChecksQuery{UntilMS: s.clusterNow().UnixMilli()}
 		for more := g != shard.Meta && s.directory.AllowsProviders() == nil; more; {
 			page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
 			if err != nil {

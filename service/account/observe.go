@@ -76,7 +76,7 @@ func (s *SignIn) PassBySession(ctx context.Context, refresh string, trust Trust)
 func (s *SignIn) CheckPass(ctx context.Context, token string) error {
 	var p pass
 	body, ok := s.deps.Secret().VerifyValue(passPrefix, s.deps.Cluster, token)
-	if !ok || json.Unmarshal(body, &p) != nil || s.deps.Now().After(p.Ends) {
+	if !ok || json.Unmarshal(body, &p) != nil || s.clusterNow().After(p.Ends) {
 		return passEnded()
 	}
 	k, err := ask(ctx, s.backend, user.AccountQuery{User: p.User, Level: wire.Stale})
@@ -86,7 +86,7 @@ func (s *SignIn) CheckPass(ctx context.Context, token string) error {
 	current := p.Hash == s.hashMAC(&k.Account)
 	if t := p.Session; t != nil {
 		current = slices.ContainsFunc(k.Sessions, func(open user.Session) bool {
-			idle := s.deps.Now().UnixMilli()-open.RenewedMS > user.IdleMS
+			idle := s.clusterNow().UnixMilli()-open.RenewedMS > user.IdleMS
 			return open.Device == t.Device && open.Epoch == t.Epoch && open.Generation <= t.Generation && !idle
 		})
 	}
@@ -100,7 +100,7 @@ func (s *SignIn) CheckPass(ctx context.Context, token string) error {
 }
 
 func (s *SignIn) issue(ctx context.Context, p pass) (string, error) {
-	p.Ends = s.deps.Now().Add(passTTL)
+	p.Ends = s.clusterNow().Add(passTTL)
 	body, err := json.Marshal(p)
 	if err != nil {
 		return "", err

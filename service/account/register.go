@@ -101,7 +101,7 @@ func (s *Provisioning) allows(ctx context.Context, r Registration, address strin
 	case !ok:
 		return nil, chat.E("register", chat.Forbidden, "the invitation is not valid; check that you copied all of it, or ask for a new one", nil).
 			WithReason(chat.ReasonInvitationInvalid)
-	case i.EndsMS < s.deps.Now().UnixMilli():
+	case i.EndsMS < s.clusterNow().UnixMilli():
 		return nil, chat.E("register", chat.Forbidden, "the invitation has expired; ask for a new one", nil).WithReason(chat.ReasonInvitationExpired)
 	}
 	handle := fmt.Sprintf("invite:%016x", i.Number)
@@ -255,7 +255,7 @@ func taken() error {
 // Invitation returns an invitation with which one user can register within ttl.
 func (s *Provisioning) Invitation(ttl time.Duration) string {
 	return s.deps.Secret().SignInvitation(s.deps.Cluster, auth.Invitation{
-		Number: randomNumber(), EndsMS: s.deps.Now().Add(ttl).UnixMilli(),
+		Number: randomNumber(), EndsMS: s.clusterNow().Add(ttl).UnixMilli(),
 	})
 }
 

@@ -76,7 +76,7 @@ func (s *SignIn) begin(ctx context.Context, d Device, c user.OpenSession) (user.
 
 // grant issues the access token and refresh token of a session.
 func (s *SignIn) grant(a *user.Account, opened user.Session) (Grant, error) {
-	own, now := s.deps.Secret(), s.deps.Now()
+	own, now := s.deps.Secret(), s.clusterNow()
 	who := auth.Principal{User: a.User, Device: opened.Device, Admin: a.Flags&user.Admin != 0, Roles: RolesOf(a), Epoch: opened.Epoch}
 	token, err := own.Mint(who, now, accessTTL)
 	return Grant{

@@ -26,7 +26,7 @@ func (s *SignIn) Ticket(ctx context.Context, u chat.UserID, ttl time.Duration) (
 		return "", err
 	}
 	t := auth.Ticket{User: u, Number: randomNumber()}
-	_, err := s.do(ctx, "ticket", string(u), user.MakeTicket{User: u, Number: t.Number, EndsMS: s.deps.Now().Add(ttl).UnixMilli()})
+	_, err := s.do(ctx, "ticket", string(u), user.MakeTicket{User: u, Number: t.Number, EndsMS: s.clusterNow().Add(ttl).UnixMilli()})
 	return s.deps.Secret().SignTicket(s.deps.Cluster, t), err
 }
 

@@ -177,9 +177,14 @@ func (p *Repository) firstIncrementAfter(ctx context.Context, c *Catalog, f *Ful
 		if err != nil {
 			return 0, err
 		}
-		if !slices.ContainsFunc(h.Groups, func(s section) bool { return int(s.Group) > len(f.Groups) || s.Last > f.Groups[s.Group-1].Index }) {
+		if !h.extends(f) {
 			break
 		}
 	}
 	return i, nil
+}
+
+// extends reports whether an incremental backup reaches beyond the full backup f.
+func (h *header) extends(f *Full) bool {
+	return slices.ContainsFunc(h.Groups, func(s section) bool { return int(s.Group) > len(f.Groups) || s.Last > f.Groups[s.Group-1].Index })
 }

@@ -62,7 +62,7 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 		return err
 	}
 	if keep > 0 {
-		if err := r.removeBackups(ctx, r.now().Add(-keep)); err != nil {
+		if err := r.removeBackups(ctx, r.windowStart(r.now(), keep)); err != nil {
 			return err
 		}
 	}
@@ -109,9 +109,17 @@ func (r *pruner) removeBackups(ctx context.Context, from time.Time) error {
 	if err != nil {
 		return err
 	}
+	// Backups with future times were taken during or after a clock jump, and would otherwise be kept until those times.
+	future := func(t time.Time) bool { return !oldest.Ended.After(from) && t.After(r.now().Add(abandoned)) }
+	for ; first < len(r.Increments) && future(r.Increments[first].Time); first++ {
+		if h, err := r.readHeader(ctx, r.config, r.Increments[first]); err != nil || h.extends(oldest) { // findReferenced reports the error
+			break
+		}
+	}
 	var kept []*Full
 	for _, f := range r.Fulls {
-		if old := f.Name < oldest.Name && f.Time().Before(from); f.Interrupted && !r.isAbandoned(f.objects) || !f.Interrupted && !old {
+		old := f.Name < oldest.Name && (f.Time().Before(from) || future(f.Time()))
+		if f.Interrupted && !r.isAbandoned(f.objects) || !f.Interrupted && !old {
 			kept = append(kept, f)
 			continue
 		}

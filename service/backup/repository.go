@@ -101,6 +101,10 @@ func (p *Repository) Close() {
 // String returns the human-readable location of the repository.
 func (p *Repository) String() string { return p.objects.locate("") }
 
+// UseClock replaces the local clock with the cluster's, so that backups have the right times even if this machine does not.
+// Call it before taking a backup.
+func (p *Repository) UseClock(now func() time.Time) { p.o.now = now }
+
 func (p *Repository) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
 
 // repoConfig is the content of the repository's configuration file (configFile). It records the repository's format and the cluster that it

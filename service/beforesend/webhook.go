@@ -22,6 +22,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/webhooksig"
@@ -191,7 +192,7 @@ func (w *Webhook) post(ctx context.Context, m *session.Candidate) ([]byte, error
 	req.Header["Idempotency-Key"] = nil // not sent, but lets net/http retry if the endpoint has just closed an idle connection
 	// Receivers may cache their decision by this ID. It covers the content, because a sender can reuse a message ID for another text.
 	sum := sha256.Sum256(body)
-	w.keys.Load().signer.Sign(req.Header, "msg_"+hex.EncodeToString(sum[:16]), time.Now(), body)
+	w.keys.Load().signer.Sign(req.Header, "msg_"+hex.EncodeToString(sum[:16]), clustertime.Now(), body)
 	resp, err := w.client.Do(req)
 	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		err = withURL.Err // the URL may contain a secret

@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/changes"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -47,7 +48,7 @@ func (t Trimmer) Run(ctx context.Context) {
 func (t Trimmer) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	var due changes.Trim
 	err = t.Host.Read(g, func(r fsm.Reader) (err error) {
-		due, more, err = changes.Due(r, uint32(g), time.Now().Add(-t.Keep).UnixMilli())
+		due, more, err = changes.Due(r, uint32(g), clustertime.Expiry().Add(-t.Keep).UnixMilli())
 		return err
 	})
 	if err == nil && len(due.UpTo) > 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 	"github.com/chatnode/chatnode/shard/router"
@@ -86,7 +87,7 @@ func (j Users) step(ctx context.Context, g shard.GroupID, before map[user.Pendin
 // finish makes the final pass once the grace period has ended, and records the erasure as complete if that pass finds nothing to do.
 func (j Users) finish(ctx context.Context, e user.PendingErasure) error {
 	graceEndMS := e.RequestedMS + j.Grace.Milliseconds()
-	if e.Leaving || time.Now().UnixMilli() < graceEndMS {
+	if e.Leaving || clustertime.Now().UnixMilli() < graceEndMS {
 		return nil
 	}
 	if complete, err := j.pass(ctx, reads.ErasureQuery{User: e.User, SinceMS: graceEndMS}); err != nil || !complete {

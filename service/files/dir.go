@@ -17,6 +17,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 // Options configures a [Dir]. The zero value sets no limits.
@@ -200,7 +201,7 @@ func (d *Dir) Stat(_ context.Context, key Key, by chat.UserID, claim bool) (Stat
 	}
 	defer u.mu.Unlock()
 	if claim && u.Done && u.By == by {
-		u.claimed, u.touched = true, time.Now()
+		u.claimed, u.touched = true, clustertime.Now()
 		_ = os.Chtimes(d.uploadPath(key, partSuffix), u.touched, u.touched) // the file's timestamp is only read after a restart
 	}
 	return u.State, nil
@@ -250,7 +251,12 @@ func (d *Dir) Finished(since time.Time) map[Key]State {
 
 // DropIdle removes an upload if it has been neither written nor reserved for a message since the given time.
 func (d *Dir) DropIdle(key Key, since time.Time) error {
-	return d.dropIf(key, func(u *upload) bool { return u.touched.Before(since) })
+	return d.dropIf(key, func(u *upload) bool {
+		if now := clustertime.Now(); u.touched.After(now) { // written under a wrong clock
+			u.touched = now
+		}
+		return u.touched.Before(since)
+	})
 }
 
 // Drop removes an upload. It succeeds if there is no such upload.

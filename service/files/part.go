@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 	"sync"
 	"syscall"
-	"time"
 	"unsafe"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/sniff"
 )
 
@@ -78,7 +78,7 @@ func (d *Dir) Begin(_ context.Context, want Upload, from Checkpoint) (Writer, er
 		}
 		return nil, diskError(err)
 	}
-	u.writer, u.touched = p, time.Now()
+	u.writer, u.touched = p, clustertime.Now()
 	return p, nil
 }
 
@@ -204,7 +204,7 @@ func (p *part) step(fn func() error) error {
 	if p.u.writer != p {
 		return errSuperseded()
 	}
-	p.u.touched = time.Now()
+	p.u.touched = clustertime.Now()
 	err := fn()
 	if err != nil || p.u.Done {
 		p.u.writer = nil
@@ -281,6 +281,9 @@ func (p *part) Close() {
 	}
 	if p.u.writer == nil && !p.u.gone && p.allocated > p.u.Checkpoint.Offset {
 		_ = p.file.Truncate(p.u.Checkpoint.Offset) // releases preallocated space; on failure, it is released when the upload is removed
+	}
+	if !p.u.gone { // the kernel has stamped the file with the system clock
+		_ = os.Chtimes(p.file.Name(), p.u.touched, p.u.touched)
 	}
 	p.closeFiles()
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -181,7 +182,7 @@ func (h *table) end(r *reporter, session uint64, rec *record, until int64, minut
 
 // minute returns the current time minus the duration `ago`, in minutes since the Unix epoch.
 func (h *table) minute(ago time.Duration) uint64 {
-	return uint64(max(time.Now().Add(-ago).Unix()/60, 0))
+	return uint64(max(clustertime.Now().Add(-ago).Unix()/60, 0))
 }
 
 // watch records that a tracker watches a user. The tracker also sends the state that it currently shows for the user. A new Raft leader

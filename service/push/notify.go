@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -156,7 +157,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			if i.Pushed+1 == i.No { // this pending record only marks that the user has a webhook; see the method choose
 				continue
 			}
-			if s.later = time.Until(time.UnixMilli(i.TimeMS).Add(2 * subscribedTTL)); s.later > 0 {
+			if s.later = 2*subscribedTTL - clustertime.Since(time.UnixMilli(i.TimeMS)).Abs(); s.later > 0 {
 				continue
 			}
 			s.later = 0

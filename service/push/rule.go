@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -34,7 +35,7 @@ func (s *state) choice(r *reads.FeedRow) chat.Notify {
 // wanted returns how many of a conversation's unread messages may trigger a notification for the user. A thread counts once. The web client
 // counts in the same way.
 func (s *state) wanted(r *reads.FeedRow) uint64 {
-	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > time.Now().UnixMilli() {
+	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > clustertime.Now().UnixMilli() {
 		return 0
 	}
 	switch s.choice(r) {
@@ -54,13 +55,13 @@ func isPaused(r fsm.Reader, g shard.GroupID, u chat.UserID) (bool, error) {
 	}
 	var pause chat.DoNotDisturb
 	err = json.Unmarshal(stored, &pause)
-	return pause.Active(time.Now()), err
+	return pause.Active(clustertime.Now()), err
 }
 
 // isNews reports whether the user should be notified about a conversation. If not, the pending notification is marked as handled, so the
 // end of a pause causes no burst of notifications.
 func (s *state) isNews(r *reads.FeedRow) bool {
-	return !s.paused && s.wanted(r) > 0 && time.Since(time.UnixMilli(r.TimeMS)) < MaxAge
+	return !s.paused && s.wanted(r) > 0 && clustertime.Since(time.UnixMilli(r.TimeMS)) < MaxAge
 }
 
 // badge returns the number to show on the app's icon.

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
@@ -236,7 +237,7 @@ func (s *Scanner) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs ma
 		return err
 	}
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
-	nowMS := time.Now().UnixMilli()
+	nowMS := clustertime.Now().UnixMilli()
 	for _, id := range ids {
 		if convs[id] > v.Index() {
 			s.markChanged(g, convs[id], id)
@@ -291,7 +292,7 @@ func (s *Scanner) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint
 	cursor, err := user.ReadPushCursor(v, uint32(g))
 	if err == nil {
 		var before []chat.ConvID
-		before, p.place, err = reads.ReadMoved(v, uint32(g), p.place, cursor, time.Now().Add(-MaxAge).UnixMilli(), headsMax)
+		before, p.place, err = reads.ReadMoved(v, uint32(g), p.place, cursor, clustertime.Now().Add(-MaxAge).UnixMilli(), headsMax)
 		for _, id := range before {
 			convs[id] = max(convs[id], 1)
 		}

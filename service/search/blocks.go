@@ -3,12 +3,12 @@ package search
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -149,7 +149,7 @@ func (u *update) writeOlder() error {
 // rewriteBlock replaces the index rows for a block of entries whose messages have changed. The old rows may contain words from deleted
 // text, so they are purged from disk. So are the temporary (tail) rows that indexed the same entries before the block was full.
 func (u *update) rewriteBlock(block uint64) error {
-	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), time.Now().UnixMilli())
+	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), clustertime.Now().UnixMilli())
 	for part := range byte(partCount) {
 		if err := u.batch.Delete(partKey(u.group, u.place, part, block)); err != nil {
 			return err
@@ -197,7 +197,7 @@ func (u *update) collect(in rows.Interval) error {
 func (u *update) dropTail(high chat.Seq, erased bool) error {
 	key := tailKey(u.group, u.place, high)
 	if erased {
-		u.batch.Erase(key, key, time.Now().UnixMilli())
+		u.batch.Erase(key, key, clustertime.Now().UnixMilli())
 	}
 	return u.batch.Delete(key)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
@@ -197,7 +198,7 @@ func (x *Index) purge(ctx context.Context, g shard.GroupID) error {
 		return err
 	}
 	e := s.Erasures()
-	if e.Waiting == 0 || time.Since(e.Oldest) < x.Within/2 {
+	if e.Waiting == 0 || clustertime.Since(e.Oldest).Abs() < x.Within/2 {
 		return nil
 	}
 	return s.Purge(ctx, e.Index)

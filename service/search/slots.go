@@ -4,10 +4,10 @@ import (
 	"encoding/binary"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -104,7 +104,7 @@ func erase(s *store.GroupState, lower, upper []byte) error {
 			return err
 		}
 		lower = keys[len(keys)-1]
-		b.Erase(keys[0], lower, time.Now().UnixMilli())
+		b.Erase(keys[0], lower, clustertime.Now().UnixMilli())
 		index, _ := s.Applied() // keep the stored log index unchanged
 		if err := b.Commit(index, format); err != nil {
 			return err

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/late"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -226,7 +227,7 @@ const invitationLife = 7 * 24 * time.Hour
 // inviteCommand builds the command for an invite request, and the invitation to return to the caller. It generates a random
 // code if the request has none.
 func inviteCommand(req *wire.InviteRequest, user chat.UserID, now time.Time) (conv.Invite, wire.Invitation) {
-	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, now.Add(invitationLife).UnixMilli())
+	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, clustertime.At(now).Add(invitationLife).UnixMilli())
 	c := conv.Invite{Conv: req.Conv, Actor: user, Hash: sha256.Sum256([]byte(code)), Role: req.Role, ExpiresMS: ends, Uses: uint32(*req.Uses)}
 	return c, wire.Invitation{Code: code, Role: req.Role, Uses: *req.Uses, ExpiresMS: ends}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -80,7 +81,7 @@ func feedRow(r *reads.FeedRow) wire.FeedRow {
 		Mentioned: r.Mentions > 0, Mentions: uint64(r.Mentions), Deleted: r.Deleted,
 		Notify: r.Notify, Threads: uint64(r.Threads), Answer: r.Answer, Here: r.Here,
 	}
-	if row.MutedUntilMS != 0 && row.MutedUntilMS <= time.Now().UnixMilli() {
+	if row.MutedUntilMS != 0 && row.MutedUntilMS <= clustertime.Now().UnixMilli() {
 		row.MutedUntilMS = 0
 	}
 	if r.Card != nil {

@@ -2,12 +2,12 @@ package session
 
 import (
 	"context"
-	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -115,7 +115,7 @@ func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (
 	case *wire.InfoRequest:
 		fresh := reads.Freshness{Level: req.Level, MinSeq: req.MinSeq}
 		rep.Info, err = router.Ask(ctx, b, reads.InfoQuery{Conv: req.Conv, User: user, Freshness: fresh})
-		if rep.Info.RestrictedUntilMS <= time.Now().UnixMilli() {
+		if rep.Info.RestrictedUntilMS <= clustertime.Now().UnixMilli() {
 			rep.Info.RestrictedUntilMS = 0
 		}
 	case *wire.ProofRequest:

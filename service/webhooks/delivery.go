@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/changestream"
@@ -94,7 +95,7 @@ func (d *delivery) failed(lane int, err error, stopped bool) {
 	defer d.mu.Unlock()
 	before, failing := d.failures[lane]
 	text := strings.ToValidUTF8(err.Error()[:min(len(err.Error()), webhook.ErrorBytesMax)], "")
-	now := webhook.Failure{Lane: lane, Stopped: stopped, SinceMS: cmp.Or(before.SinceMS, time.Now().UnixMilli()), Error: text}
+	now := webhook.Failure{Lane: lane, Stopped: stopped, SinceMS: cmp.Or(before.SinceMS, clustertime.Now().UnixMilli()), Error: text}
 	if now == before {
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/webhooksig"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/shard/router"
@@ -228,7 +229,7 @@ func statusOf(w *webhook.Webhook) Status {
 	if w.Settings.Types != 0 {
 		s.Types = changestream.TypeNames(w.Settings.Types)
 	}
-	if w.OldSecretEndMS > time.Now().UnixMilli() {
+	if w.OldSecretEndMS > clustertime.Now().UnixMilli() {
 		s.OldSecretEndMS = w.OldSecretEndMS
 	}
 	for _, f := range w.Failures {
@@ -251,5 +252,5 @@ func backlogOf(ctx context.Context, stream *changestream.Stream, c changestream.
 	case b.Entries == 0:
 		return &Backlog{}
 	}
-	return &Backlog{Entries: b.Entries, LagMS: max(time.Now().UnixMilli()-b.OldestMS, 0)}
+	return &Backlog{Entries: b.Entries, LagMS: max(clustertime.Now().UnixMilli()-b.OldestMS, 0)}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/safedial"
 	"github.com/chatnode/chatnode/internal/webhooksig"
 	"github.com/chatnode/chatnode/service/changestream"
@@ -123,7 +124,7 @@ func (e *statusError) Error() string {
 
 // post sends one request. Its errors do not contain the URL, which may have a secret.
 func post(ctx context.Context, client *http.Client, cluster string, w *webhook.Webhook, entries []chat.Entry) error {
-	now, secrets := time.Now(), []string{w.Secret}
+	now, secrets := clustertime.Now(), []string{w.Secret}
 	if now.UnixMilli() < w.OldSecretEndMS {
 		secrets = append(secrets, w.OldSecret)
 	}

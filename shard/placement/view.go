@@ -17,7 +17,7 @@ type View struct {
 // NodeView is the last known status of a node.
 type NodeView struct {
 	Up      bool
-	Ending  bool                     // the node is running but shutting down
+	Ending  bool                     // the node is running, but gives its leaderships away
 	DownFor time.Duration            // time since the node last responded
 	Runs    map[shard.GroupID]uint64 // the applied index of each replica on the node
 	Fetches []shard.GroupID          // groups whose replica on this node is, or may be, missing attachments
@@ -46,7 +46,7 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 	for i := range m.Nodes {
 		id := m.Nodes[i].ID
 		s, up := answers[id]
-		n := NodeView{Up: up, Ending: s.Stopping, Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load}
+		n := NodeView{Up: up, Ending: s.Stopping || s.Clock.Outvoted, Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load}
 		for j := range s.Groups {
 			g := &s.Groups[j]
 			if g.Damaged == "" { // a corrupt replica must not become a voter or the leader

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
@@ -22,7 +23,7 @@ func (c *logClock) at(t int64) int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.known {
-		c.known, c.offsetMS = true, time.Now().UnixMilli()-monoMS(mono.Now())
+		c.known, c.offsetMS = true, clustertime.Now().UnixMilli()-monoMS(mono.Now())
 	}
 	return max(monoMS(t)+c.offsetMS, 0)
 }

@@ -3,6 +3,8 @@ package arch
 import (
 	"go/ast"
 	"go/types"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -104,6 +106,27 @@ func TestNobodyWaitsByTheWallClock(t *testing.T) {
 			t.Errorf("%s:%d takes a number from the wall clock: use internal/mono", s.path, s.line(n.Pos()))
 			return true
 		})
+	}
+}
+
+var systemTimestamp = regexp.MustCompile(`(\btime|deps)\.Now\(\)(\.Add\([^()]*\))?\.Unix|\btime\.(Since|Until)\(time\.Unix`)
+
+// TestServersUseClusterTime finds the usual ways to take a timestamp from the system clock, or to compare one with it.
+func TestServersUseClusterTime(t *testing.T) {
+	for _, s := range sources(t) {
+		in := func(parent string) bool { return within(s.path, parent) }
+		server := slices.ContainsFunc([]string{"api", "node", "service", "shard", "ws"}, in)
+		offline := in("node/rebuild") || in("node/datadir") // no other node can be asked yet
+		if s.test || !server || offline || strings.Contains(s.path, "test/") {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(root(), s.path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, use := range systemTimestamp.FindAll(text, -1) {
+			t.Errorf("%s trusts the system clock in %s: use internal/clustertime", s.path, use)
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -121,6 +122,9 @@ func (k *Keyring) RenewAt() time.Time {
 	}
 	leaf := r.own.Leaf
 	if r.m != nil && r.m.Trust.Mode != shard.TLSOff && !issuedBy(leaf, r.authorities[r.m.Trust.Signer]) {
+		return time.Time{}
+	}
+	if clustertime.Since(leaf.NotBefore) < -2*clustertime.LargeStep { // issued under a wrong clock, and therefore valid for too long
 		return time.Time{}
 	}
 	return leaf.NotAfter.Add(-leaf.NotAfter.Sub(leaf.NotBefore) / 3)

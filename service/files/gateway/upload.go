@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -190,7 +191,7 @@ func (s *Service) append(ctx context.Context, u *quorum.Upload, body Body) (Prog
 		return Progress{}, err
 	}
 	p := progressOf(&u.State)
-	p.Expires = time.Now().Add(files.UnsentTTL)
+	p.Expires = clustertime.Now().Add(files.UnsentTTL)
 	return p, nil
 }
 

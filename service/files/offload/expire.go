@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -34,7 +35,7 @@ type expiry struct {
 func (e expiry) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	var due []conv.MoveFile
 	var last rows.FileKey
-	left, cutoff := expireBatchRows, time.Now().Add(-e.keep).UnixMilli()
+	left, cutoff := expireBatchRows, clustertime.Expiry().Add(-e.keep).UnixMilli()
 	err = e.host.Read(g, func(r fsm.Reader) error {
 		return rows.ScanFiles(r, uint32(g), e.cursors[g], func(f rows.File) bool {
 			if f.Where != rows.Expired && f.TimeMS < cutoff {

@@ -1,8 +1,7 @@
 package reconcile
 
 import (
-	"time"
-
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -14,7 +13,7 @@ func (rc *Reconciler) sweep(m *shard.Map) {
 		if g := m.GroupOf(shard.Slot(key.Slot())); rc.deps.Holds(g) {
 			rc.schedule(g, key.FileKey)
 		} else {
-			rc.report(rc.dir.DropIdle(key, time.Now().Add(-files.UnsentTTL)))
+			rc.report(rc.dir.DropIdle(key, clustertime.Expiry().Add(-files.UnsentTTL)))
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/push"
 )
 
@@ -77,7 +78,7 @@ func (a *APNS) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Ou
 	}
 	o := post(ctx, a.client, a.Service+"/3/device/"+url.PathEscape(t.Token), http.Header{
 		"Authorization": {"bearer " + token}, "Apns-Topic": {a.key.Topic}, "Apns-Push-Type": {kind}, "Apns-Priority": {priority},
-		"Apns-Collapse-Id": {collapseID(n)}, "Apns-Expiration": {fmt.Sprint(time.Now().Add(apnsLife).Unix())},
+		"Apns-Collapse-Id": {collapseID(n)}, "Apns-Expiration": {fmt.Sprint(clustertime.Now().Add(apnsLife).Unix())},
 	}, body)
 	if o.Result == push.Accepted {
 		a.works.Store(true)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/push"
 )
 
@@ -31,7 +32,7 @@ func Sign(secret string, at time.Time, body []byte) string {
 
 // Post sends a signed webhook request. Status 410 removes the webhook. After any other status except 2xx, the delivery is retried.
 func (h *Hook) Post(ctx context.Context, t *push.Target, body []byte) push.Outcome {
-	header := http.Header{"Content-Type": {"application/json"}, SignatureHeader: {Sign(t.Secret, time.Now(), body)}}
+	header := http.Header{"Content-Type": {"application/json"}, SignatureHeader: {Sign(t.Secret, clustertime.Now(), body)}}
 	o := post(ctx, h.Client, t.Endpoint, header, body)
 	if o.Result != push.Accepted && o.status != 0 && o.status != http.StatusGone {
 		o.Result = push.Rejected

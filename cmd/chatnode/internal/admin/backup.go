@@ -148,6 +148,7 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 	if err != nil {
 		return err
 	}
+	repo.UseClock(c.Now)
 	return a.takeBackup(ctx, repo, newBackupSource(c), f)
 }
 

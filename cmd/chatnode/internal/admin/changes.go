@@ -113,7 +113,7 @@ func exchangeSession(c *adminclient.Client) client.TokenSource {
 	var current struct{ Token string }
 	var issued time.Time
 	return func(ctx context.Context) (string, error) {
-		if time.Since(issued) > appTokenLife {
+		if time.Since(issued).Abs() > appTokenLife {
 			if err := c.Post(ctx, "/v1/admin/app-token", nil, &current); err != nil {
 				return "", err
 			}

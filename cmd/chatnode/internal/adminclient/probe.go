@@ -26,12 +26,9 @@ var (
 
 // Endpoint is the result of probing an address. It is usable even if the probe failed.
 type Endpoint struct {
-	Base string        // the probed URL, or its HTTPS equivalent on the same host
-	skew time.Duration // how far the server's clock is ahead of the local clock; 0 if unknown
+	Base  string       // the probed URL, or its HTTPS equivalent on the same host
+	clock *serverClock // nil if the server's time is unknown
 }
-
-// Now returns the server's time if it is known, or else the local time. The server would reject a token signed with a skewed clock.
-func (e Endpoint) Now() time.Time { return time.Now().Add(e.skew) }
 
 // Probe sends one unauthenticated request to /healthz.
 func Probe(ctx context.Context, base string) (Endpoint, error) {
@@ -49,7 +46,7 @@ func Probe(ctx context.Context, base string) (Endpoint, error) {
 		return e, unreachable(base, errors.New(resp.Status))
 	}
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-		e.skew = time.Until(date)
+		e.clock = newServerClock(date)
 	}
 	if to, err := resp.Location(); err == nil && to.Scheme == "https" && to.Hostname() == req.URL.Hostname() {
 		e.Base = strings.TrimSuffix((&url.URL{Scheme: to.Scheme, Host: to.Host, Path: to.Path}).String(), "/healthz")

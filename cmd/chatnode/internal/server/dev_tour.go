@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 const (
@@ -52,7 +53,7 @@ func greet(ctx context.Context, base string, scheme *auth.HS256, sampleMessages 
 }
 
 func dialAs(ctx context.Context, base string, scheme *auth.HS256, user chat.UserID) (*client.Client, error) {
-	token, err := scheme.Mint(auth.Principal{User: user}, time.Now(), time.Hour)
+	token, err := scheme.Mint(auth.Principal{User: user}, clustertime.Now(), time.Hour)
 	if err != nil {
 		return nil, err
 	}

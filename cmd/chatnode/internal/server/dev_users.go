@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 )
@@ -29,7 +30,7 @@ func welcome(ctx context.Context, n *node.Node, sampleMessages bool) (lines stri
 	ctx, cancel := context.WithTimeout(ctx, devWait)
 	defer cancel()
 	base, scheme := n.Addresses().ClientURL(), n.Secret()
-	c := &adminclient.Client{Base: base, Token: cli.OperatorTokens(scheme, time.Now)}
+	c := &adminclient.Client{Base: base, Token: cli.OperatorTokens(scheme, clustertime.Now)}
 	for _, who := range []struct {
 		user chat.UserID
 		word string

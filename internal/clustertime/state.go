@@ -1,0 +1,168 @@
+package clustertime
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+)
+
+const (
+	// Tolerance is the largest difference between two clocks that agree.
+	Tolerance = 5 * time.Second
+	// LargeStep is the largest change of the agreed time that is trusted immediately.
+	LargeStep = 5 * time.Minute
+
+	// A large step is trusted after a time that equals its size, up to these limits. Waiting after a step forward only postpones deletions.
+	// Waiting after a step back keeps the later time in use, which does harm if the step was a correction.
+	forwardWaitMax  = 24 * time.Hour
+	backwardWaitMax = 15 * time.Minute
+)
+
+// offset describes a clock by its Unix time minus this process's monotonic time, in milliseconds. It is constant until that clock steps.
+type offset int64
+
+// never is earlier than every real clock.
+const never offset = math.MinInt64 / 2
+
+func (o offset) distance(p offset) int64 { return int64(max(o-p, p-o)) }
+
+func (o offset) within(d time.Duration, p offset) bool { return o.distance(p) <= d.Milliseconds() }
+
+// nearest returns the clock that differs least from o.
+func (o offset) nearest(clocks []offset) offset {
+	return slices.MinFunc(clocks, func(a, b offset) int { return cmp.Compare(o.distance(a), o.distance(b)) })
+}
+
+// vote is the outcome of the latest comparison of clocks.
+type vote uint8
+
+const (
+	noMajority vote = iota // too few nodes answered
+	disputed               // a majority answered, but the missing answers could change the result
+	confirmed              // the result does not depend on missing answers
+	alone                  // there is no other clock to ask
+)
+
+// state is what a process knows about the time. A published state is never modified.
+type state struct {
+	known  bool // agreed rests on more than the system clock at startup, or nothing more is available
+	vote   vote
+	system offset // the system clock at the latest comparison
+	agreed offset // the time of the majority
+
+	// trusted equals agreed, except that it follows a large step only after a wait. It is never while an unknown time has no saved predecessor.
+	trusted offset
+	step    step // zero unless trusted is waiting
+}
+
+// step is a large change of the agreed time that is not trusted yet.
+type step struct {
+	to     offset
+	endsMS int64 // monotonic
+}
+
+// current returns the agreed time. The system clock is more precise than a comparison over the network, so it is used while it agrees.
+func (s *state) current(system offset) offset {
+	if !s.known || s.vote == alone || system.within(Tolerance, s.agreed) {
+		return system
+	}
+	return s.agreed
+}
+
+// bounds returns the two times that may be right after a large step. Without such a step, they are equal.
+func (s *state) bounds(system offset) (earlier, later offset) {
+	current := s.current(system)
+	if s.trusted == never || current.within(LargeStep, s.trusted) {
+		return current, current
+	}
+	return min(current, s.trusted), max(current, s.trusted)
+}
+
+// now is the later bound, because data with a timestamp that is too early would expire too early.
+func (s *state) now(system offset) offset {
+	_, later := s.bounds(system)
+	return later
+}
+
+func (s *state) expiry(system offset) offset {
+	earlier, _ := s.bounds(system)
+	return earlier
+}
+
+// inDoubt reports whether now may be wrong.
+func (s *state) inDoubt(system offset) bool {
+	switch now := s.now(system); {
+	case !s.known, now != s.current(system):
+		return true
+	default:
+		return now != system && (s.vote != confirmed || !system.within(Tolerance, s.system))
+	}
+}
+
+// comparison holds the answers of the nodes whose clocks decide the time.
+type comparison struct {
+	clocks  []offset // their system clocks
+	trusted []offset // the trusted times of those that know the time
+	silent  int      // nodes that did not answer
+	alone   bool     // this process has the only clock
+}
+
+// next returns the state after a comparison that ended at the monotonic time nowMS.
+func (s *state) next(c comparison, system offset, nowMS int64) *state {
+	n := *s
+	n.system, n.vote = system, noMajority
+	if !s.known && len(c.trusted) > 0 { // running peers know better than a file that is as old as the outage
+		n.trusted, n.step = slices.Min(c.trusted), step{}
+	}
+	majority := (len(c.clocks)+c.silent)/2 + 1
+	switch {
+	case c.alone:
+		n.vote, n.agreed = alone, system
+	case len(c.clocks) >= majority:
+		// A majority of the clocks has reached the first candidate, and a majority has not passed the last. If all answer, that is the median.
+		sorted := slices.Sorted(slices.Values(c.clocks))
+		candidates := sorted[len(sorted)-majority : majority]
+		n.vote, n.agreed = disputed, n.trusted.nearest(candidates)
+		if candidates[0].within(Tolerance, candidates[len(candidates)-1]) {
+			n.vote = confirmed
+		}
+	case s.known:
+	case len(c.trusted) > 0:
+		n.agreed = n.trusted
+	default:
+		return &n
+	}
+	// A peer that trusts the majority's time saw no step, so it was this process that was wrong. An operator who deletes the saved time of
+	// one node therefore ends the wait of all.
+	vouches := func(peer offset) bool { return peer.within(Tolerance, n.agreed) }
+	if s.trusted == never || n.vote == confirmed && slices.ContainsFunc(c.trusted, vouches) {
+		n.trusted = n.agreed
+	}
+	n.known = true
+	n.trust(nowMS)
+	return &n
+}
+
+// trust lets the trusted time follow the agreed time. Further steps do not prolong a wait, so a laptop that sleeps every night still deletes.
+// They are not trusted at the end of that wait either, but get their own.
+func (s *state) trust(nowMS int64) {
+	if s.step != (step{}) {
+		lasted := min(max(s.step.to, min(s.trusted, s.agreed)), max(s.trusted, s.agreed)) // the part of the step that has not been undone
+		if nowMS >= s.step.endsMS || lasted == s.trusted {
+			s.trusted, s.step = lasted, step{}
+		}
+	}
+	if s.agreed.within(LargeStep, s.trusted) {
+		s.trusted, s.step = s.agreed, step{}
+		return
+	}
+	limit := forwardWaitMax
+	if s.agreed < s.trusted {
+		limit = backwardWaitMax
+	}
+	fresh := step{to: s.agreed, endsMS: nowMS + min(s.agreed.distance(s.trusted), limit.Milliseconds())}
+	if s.step == (step{}) || fresh.endsMS < s.step.endsMS {
+		s.step = fresh
+	}
+}

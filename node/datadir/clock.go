@@ -1,0 +1,36 @@
+package datadir
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// ReadClock returns the time that the node trusted when it last ran.
+func ReadClock(dir *store.Dir) (saved clustertime.Saved, found bool, err error) {
+	b, err := os.ReadFile(dir.Join(clockFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return saved, false, nil
+	}
+	if err != nil {
+		return saved, false, err
+	}
+	if b, ok := cutSum(b); !ok || json.Unmarshal(b, &saved) != nil {
+		return saved, false, fmt.Errorf("%s is corrupt", dir.Join(clockFile))
+	}
+	return saved, true, nil
+}
+
+// WriteClock durably replaces the saved time.
+func WriteClock(dir *store.Dir, saved clustertime.Saved) error {
+	b, err := json.Marshal(saved)
+	if err != nil {
+		return err
+	}
+	return store.ReplaceFile(dir.Path(), clockFile, appendSummed(nil, b))
+}

@@ -1,0 +1,155 @@
+//go:build e2e
+
+package nodetest
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/internal/testkit/fault"
+	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
+	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
+)
+
+const twoYears = 730 * 24 * time.Hour
+
+// withRetention starts a cluster whose retention job runs every second. The conversation "tea" keeps its message for 90 days.
+func withRetention(t *testing.T, nodes int) (*clustertest.Cluster, *room) {
+	t.Helper()
+	if fault.Need(fault.Clocks) != "" || !clock.Supported {
+		require.Missing(t, "root on Linux amd64, to shift the clock of a process")
+	}
+	c := clustertest.Start(t, clustertest.Config{Nodes: nodes, Groups: 1, Args: []string{"--storage-erase-within", "4s"}})
+	r := newRoom(t, c)
+	r.create("tea", "ann")
+	r.must(http.MethodPatch, r.running, "/v1/conversations/tea", "ann", map[string]any{"retention_ms": 90 * 24 * time.Hour.Milliseconds()}, nil)
+	r.send(r.running, "tea", "ann", "keep me")
+	return c, r
+}
+
+// commandAt runs the CLI, which takes the time for its tokens from the node.
+func commandAt(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, args ...string) func() (string, int) {
+	t.Helper()
+	return func() (string, int) {
+		out, errs, code := clustertest.Run(t, append(args, "--addr", n.Client, "--auth-secret-file", c.SecretFile())...)
+		return out + errs, code
+	}
+}
+
+func awaitOutput(t *testing.T, command func() (string, int), want ...string) {
+	t.Helper()
+	clustertest.Until(t, fmt.Sprintf("the output has %q", want), func() error {
+		if out, _ := command(); slices.ContainsFunc(want, func(s string) bool { return !strings.Contains(out, s) }) {
+			return fmt.Errorf("it is:\n%s", out)
+		}
+		return nil
+	})
+}
+
+// wantRightTime sends a message through n with a token and an ID that carry the true time.
+func (r *room) wantRightTime(n *clustertest.Node) {
+	r.t.Helper()
+	sent := r.send(on(n), "tea", "ann", "now")
+	resp, err := r.http.Get(n.URL() + "/healthz")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	date, _ := http.ParseTime(resp.Header.Get("Date"))
+	if stamp := time.UnixMilli(sent.Time); time.Since(stamp).Abs() > time.Minute || time.Since(date).Abs() > time.Minute {
+		r.t.Errorf("through %s, a message got the time %v, and the Date header is %v", n.ID, stamp, date)
+	}
+	if texts := r.texts(n, "tea", "ann"); texts[0] != "keep me" {
+		r.t.Errorf("the messages are %q", texts)
+	}
+}
+
+func TestWrongClockIsIgnored(t *testing.T) {
+	t.Parallel()
+	c, r := withRetention(t, 3)
+	frontend := c.AddFrontend(t)
+	frontend.Start(t)
+	for wrong, text := range map[time.Duration]string{twoYears: " is 730 days ahead of", -twoYears: " is 730 days behind"} {
+		leader := c.Leader(t, 1)
+		leader.SetClock(t, wrong)
+		frontend.SetClock(t, wrong)
+		r.wantRightTime(leader)
+		r.wantRightTime(frontend)
+		awaitOutput(t, commandAt(t, c, leader, "status"), "degraded", "node "+leader.ID+text, "front-end "+frontend.ID+text)
+		clustertest.Until(t, "another node leads", func() error {
+			if c.Leader(t, 1) == leader {
+				return fmt.Errorf("%s still does", leader.ID)
+			}
+			return nil
+		})
+		metrics, err := c.Get("http://"+leader.Debug+"/metrics", "")
+		if !strings.Contains(string(metrics), "\nchatnode_clock_offset_seconds "+fmt.Sprint(wrong.Seconds())[:4]) {
+			t.Errorf("the metrics do not show the offset: %v", err)
+		}
+
+		leader.Kill(t) // by its own clock, all certificates have expired or lie in the future
+		leader.Start(t)
+		r.wantRightTime(leader)
+		leader.SetClock(t, 0)
+		frontend.SetClock(t, 0)
+		c.WaitHealthy(t)
+	}
+}
+
+func TestTokensWhileTheTimeIsInDoubt(t *testing.T) {
+	t.Parallel()
+	c, r := withRetention(t, 2)
+	signer, err := auth.NewHS256([]byte(clustertest.Secret), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.token["expired"], err = signer.Mint(auth.Principal{User: "ann"}, time.Now().Add(-time.Hour), time.Minute); err != nil {
+		t.Fatal(err)
+	}
+	r.token["forged"] = r.token["expired"] + "AAAA"
+	c.Nodes[0].SetClock(t, twoYears)
+	r.wantRightTime(c.Nodes[0])
+	awaitOutput(t, commandAt(t, c, c.Nodes[1], "status"), "degraded", "no majority decides")
+	for _, tt := range []struct {
+		node  int
+		token string
+		want  int
+	}{{0, "expired", http.StatusServiceUnavailable}, {1, "expired", http.StatusUnauthorized}, {0, "forged", http.StatusUnauthorized}} {
+		if status, body, err := r.try(http.MethodGet, c.Nodes[tt.node], "/v1/conversations/tea", tt.token, "", nil); status != tt.want {
+			t.Errorf("%+v: got %d %s, %v", tt, status, body, err)
+		}
+	}
+}
+
+func TestSingleNodePostponesDeletions(t *testing.T) {
+	t.Parallel()
+	c, r := withRetention(t, 1)
+	n := c.Nodes[0]
+	r.create("brief", "ann")
+	r.send(on(n), "brief", "ann", "due by either time")
+	n.SetClock(t, twoYears)
+	awaitOutput(t, commandAt(t, c, n, "status"), "degraded", "the time jumped 730 days ahead", "postponed for 24 hours")
+	awaitSaid(t, commandAt(t, c, n, "update", "brief", "--retention", "1s", "--user", "ann"), 0, "")
+	clustertest.Until(t, "the retention job has run", func() error {
+		if out, code := commandAt(t, c, n, "history", "brief", "--user", "ann")(); code != 0 || strings.Contains(out, "due by either time") {
+			return fmt.Errorf("the history is:\n%s", out)
+		}
+		return nil
+	})
+	n.Kill(t)
+	n.Start(t)
+	awaitOutput(t, commandAt(t, c, n, "status"), "degraded", "the time jumped 730 days ahead")
+	awaitSaid(t, commandAt(t, c, n, "send", "tea", "from the future", "--user", "ann"), 0, "")
+	n.SetClock(t, 0)
+	c.WaitHealthy(t)
+	r.send(on(n), "tea", "ann", "usable again")
+	if texts := r.texts(n, "tea", "ann"); !slices.Equal(texts, []string{"keep me", "from the future", "usable again"}) {
+		t.Errorf("the messages are %q", texts)
+	}
+}
