@@ -253,6 +253,13 @@ func WithIdempotencyKey(r *http.Request, caller chat.UserID) *http.Request {
 	return r.WithContext(router.WithKey(r.Context(), late.Key{Caller: caller, ID: id}))
 }
 
+// ctxFor returns the context for a change whose command is derived from the current state. See [late.Key.Content].
+func (c *call) ctxFor(content string) context.Context {
+	key := router.KeyOf(c.ctx())
+	key.Content = content
+	return router.WithKey(c.ctx(), key)
+}
+
 // reply answers with the fields of a frame, unless there is an error.
 func (c *call) reply(r *wire.Reply, err error) error {
 	switch {

@@ -76,7 +76,7 @@ func (s *Server) setProfile(c *call, body profileRequest) error {
 			return err
 		}
 	}
-	if err := s.deps.Accounts.SetProfile(c.ctx(), c.who.User, b); err != nil {
+	if err := s.deps.Accounts.SetProfile(c.ctxFor(fmt.Sprintf("%q", body.profile)), c.who.User, b); err != nil {
 		return err
 	}
 	answer := person{User: c.who.User, profile: p}

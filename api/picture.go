@@ -162,7 +162,7 @@ func (s *Server) setOwnPicture(c *call) error {
 	switch {
 	case err != nil:
 	case picture == nil:
-		err = s.deps.Accounts.SetProfile(c.ctx(), c.who.User, b)
+		err = s.deps.Accounts.SetProfile(c.ctxFor("no picture"), c.who.User, b)
 	default:
 		err = s.deps.Accounts.SetPicture(c.ctx(), c.who.User, picture, b)
 	}

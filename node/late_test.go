@@ -1,6 +1,8 @@
 package node
 
 import (
+	"image"
+	"image/png"
 	"net/http"
 	"strings"
 	"testing"
@@ -65,5 +67,37 @@ func TestRepeatedRequestUndoesNothing(t *testing.T) {
 	}
 	if report, err := datadir.Check(t.Context(), c.DataDir, "", ""); err != nil || !report.Sound {
 		t.Errorf("check: %+v, %v", report, err)
+	}
+}
+
+// TestRepeatedProfileRequest covers the requests whose commands are derived from the current profile, and so differ between attempts.
+func TestRepeatedProfileRequest(t *testing.T) {
+	t.Parallel()
+	c := valid(t)
+	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
+	n := startsReady(t, c, Options{Bootstrap: true})
+	ann := newUser(t, n, c)
+	call := func(method, path, body, key string) {
+		t.Helper()
+		if resp, answer := ann.do(method, path, body, "Idempotency-Key", key); resp.StatusCode != http.StatusOK {
+			t.Fatalf("%s %s: %d %s", method, path, resp.StatusCode, answer)
+		}
+	}
+	for i, tt := range []struct{ method, path, body string }{
+		{"DELETE", "/v1/profile/picture", ""},
+		{"PUT", "/v1/profile", `{"name":"Old","avatar":"/v1/users/ann/picture?v=1"}`},
+	} {
+		var picture strings.Builder
+		if err := png.Encode(&picture, image.NewGray(image.Rect(0, 0, 1, i+1))); err != nil {
+			t.Fatal(err)
+		}
+		key := uuid.NewString()
+		call(tt.method, tt.path, tt.body, key)
+		call("PUT", "/v1/profile", `{"name":"New"}`, uuid.NewString())
+		call("PUT", "/v1/profile/picture", picture.String(), uuid.NewString())
+		call(tt.method, tt.path, tt.body, key)
+		if _, got := ann.do("GET", "/v1/users/ann", ""); !strings.Contains(got, `"New"`) || !strings.Contains(got, "picture?v=") {
+			t.Errorf("after the repeated %s %s, the profile is %s, want the new name and picture", tt.method, tt.path, got)
+		}
 	}
 }

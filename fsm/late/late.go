@@ -17,6 +17,9 @@ import (
 type Key struct {
 	Caller chat.UserID
 	ID     chat.ClientID
+	// Content describes a request whose command is derived from the current state, and so differs between attempts. If it is set, it
+	// identifies the request in place of the command's fields.
+	Content string
 }
 
 // Protection describes how a command is protected.
@@ -36,6 +39,9 @@ func Protect(cmd []byte, key Key) (Protection, bool) {
 		return Protection{}, false
 	}
 	routingKey, _, _ := fsm.KeyOf(cmd)
+	if tag, _, _ := fsm.Split(cmd); tag == fsm.TagClaimHandle || tag == fsm.TagFreeHandle {
+		routingKey = "" // an email address, which no subject may name
+	}
 	return p.protection(routingKey, key), true
 }
 
@@ -60,7 +66,11 @@ func (p plan) protection(routingKey string, key Key) Protection {
 	for _, subject := range p.subjects {
 		out.Subjects = append(out.Subjects, digest(fmt.Appendf(nil, "subject %q %s", routingKey, subject)))
 	}
-	if p.retries == byKey && !key.ID.IsZero() {
+	switch {
+	case p.retries != byKey || key.ID.IsZero():
+	case key.Content != "":
+		out.ID = digest(fmt.Appendf(nil, "content %q %s %d %s", key.Caller, key.ID, p.command.Tag(), key.Content))
+	default:
 		out.ID = digest(fsm.Encode(fmt.Appendf(nil, "request %q %s", key.Caller, key.ID), p.command))
 	}
 	return out

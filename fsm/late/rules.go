@@ -22,7 +22,8 @@ var (
 )
 
 // rules classifies every command. When you add one, ask what happens if a copy is applied a minute late, after every other command that
-// writes the same rows. Commands that write the same state must name the same subject.
+// writes the same rows. Commands that write the same state must name the same subject. A subject names no personal data other
+// than the user whom it is about, because its hash outlives the deletion of that user and would confirm a guess.
 var rules = map[fsm.Tag]rule{
 	fsm.TagWithRights:     wraps(func(c conv.WithRights) []byte { return c.Command }),
 	fsm.TagCapitals:       wraps(func(c conv.Capitalized) []byte { return c.Command }),
@@ -43,6 +44,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagAct:                  decided(act),
 	fsm.TagRevise:               decided(func(c conv.Revise) (plan, bool) { return act(c.Act) }),
 	fsm.TagEditLevel4:           overwrites(byCommand, func(c conv.Edit) []string { return subject("text", c.Target) }),
+	fsm.TagSetPreview:           decided(setPreview),
+	fsm.TagKey:                  decided(newKey),
 	fsm.TagSetMark:              overwrites(byKey, func(c conv.SetMark) []string { return subject("mark", c.User) }),
 	fsm.TagSetNotify:            overwrites(byKey, func(c conv.SetNotify) []string { return subject("mark", c.User) }),
 	fsm.TagFollow:               overwrites(byKey, func(c conv.Follow) []string { return subject("threads", c.User) }),
@@ -52,9 +55,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagAppend: adds, fsm.TagPost: adds, fsm.TagCompose: adds, fsm.TagAppendLevel4: adds, fsm.TagPostWebhook: adds, fsm.TagReject: adds,
 	fsm.TagCreate: adds, fsm.TagCreatePrivate: adds, fsm.TagCreateWithPermissions: adds, fsm.TagReport: adds, fsm.TagEraseAll: adds,
 	fsm.TagInvite: adds, fsm.TagCreateWebhook: adds, // a revoked invitation or webhook keeps its row
-	fsm.TagKey: versioned, fsm.TagVacate: versioned, fsm.TagImport: versioned, fsm.TagEraseBatch: versioned, fsm.TagReplacePreview: versioned,
+	fsm.TagVacate: versioned, fsm.TagImport: versioned, fsm.TagEraseBatch: versioned, fsm.TagReplacePreview: versioned,
 	fsm.TagMarks: advances, fsm.TagMarkThread: advances, fsm.TagProbe: advances,
-	fsm.TagDelete: final, fsm.TagEraseUser: final, fsm.TagDropRestriction: final, fsm.TagRevokeWebhook: final, fsm.TagSetPreview: final,
+	fsm.TagDelete: final, fsm.TagEraseUser: final, fsm.TagDropRestriction: final, fsm.TagRevokeWebhook: final,
 	fsm.TagTrim: local, fsm.TagMoveFile: local, fsm.TagForgetObject: local, fsm.TagBackfill: local,
 
 	// Accounts.
@@ -66,14 +69,14 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagSetIdentity:      overwritesAll[user.SetIdentity](byRouter, "identity"),
 	fsm.TagSetAvailability:  overwrites(byKey, func(c user.SetAvailability) []string { return subject("availability", c.Name) }),
 	fsm.TagSetSetting:       overwrites(byKey, func(c user.SetSetting) []string { return subject("setting", c.Name) }),
-	fsm.TagSetContact:       overwrites(byKey, func(c user.SetContact) []string { return subject("contact", c.Contact) }),
+	fsm.TagSetContact:       overwritesAll[user.SetContact](byKey, "contacts"),
 	fsm.TagSetTarget:        decided(setTarget),
 	fsm.TagOpenSession:      overwrites(byRouter, func(c user.OpenSession) []string { return subject("session", c.Device) }),
 	fsm.TagEndSession:       overwrites(byKey, func(c user.EndSession) []string { return subject("session", c.Device) }),
 	fsm.TagRenewSession:     overwritesAll[user.RenewSession](byRouter), // a late copy would look like a stolen refresh token
 	fsm.TagMakeTicket:       overwritesAll[user.MakeTicket](byRouter),   // a late copy would restore a used ticket
 	fsm.TagMakeLinkedTicket: overwritesAll[user.MakeLinkedTicket](byRouter),
-	fsm.TagSetHandle:        overwrites(byRouter, func(c user.SetHandle) []string { return subject("handle", c.Handle) }),
+	fsm.TagSetHandle:        overwritesAll[user.SetHandle](byRouter, "handles"),
 	fsm.TagClaimHandle:      overwrites(byRouter, func(c user.ClaimHandle) []string { return subject("claim", c.User) }),
 	fsm.TagFreeHandle:       overwrites(byRouter, func(c user.FreeHandle) []string { return subject("claim", c.User) }),
 	fsm.TagSetRecord:        overwrites(byRouter, func(c user.SetRecord) []string { return subject("record", c.Record.ID) }),
@@ -92,25 +95,27 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagPutWebhook:    overwritesAll[webhook.Put](byRouter, "webhook"), // each attempt has a new secret
 	fsm.TagDeleteWebhook: overwritesAll[webhook.Delete](byKey, "webhook"),
 	fsm.TagRotateWebhook: overwritesAll[webhook.Rotate](byKey, "webhook"),
-	fsm.TagResumeWebhook: overwritesAll[webhook.Resume](byKey, "webhook"),
+	fsm.TagResumeWebhook: decided(resumeWebhook),
 	fsm.TagSaveWebhook:   versioned,
 	fsm.TagTrimChanges:   local,
 
 	// The cluster.
+	fsm.TagJoinNode:     overwrites(byCommand, func(c meta.JoinNode) []string { return subject("node", c.Node.ID) }),
 	fsm.TagUpdateNode:   overwrites(byRouter, func(c meta.UpdateNode) []string { return subject("node", c.Node.ID) }),
 	fsm.TagSetNodeState: overwrites(byKey, func(c meta.SetNodeState) []string { return subject("node state", c.ID) }),
 	fsm.TagSetToken:     overwritesAll[meta.SetToken](byKey, "shared token"),
 	fsm.TagCreateToken:  overwrites(byRouter, func(c meta.CreateToken) []string { return subject("token", c.Token.ID()) }),
 	fsm.TagRevokeToken:  overwrites(byKey, func(c meta.RevokeToken) []string { return subject("token", c.ID) }),
-	fsm.TagBeginMove:    overwritesAll[meta.BeginMove](byRouter),
+	fsm.TagBeginMove:    overwritesAll[meta.BeginMove](byRouter, "moves"),
+	fsm.TagAbortMove:    decided(abortMove),
 	fsm.TagPauseMoves:   overwritesAll[meta.PauseMoves](byKey, "pause"),
 	fsm.TagSteerBalance: overwritesAll[meta.SteerBalance](byKey, "balance"),
 	fsm.TagReserveGroup: overwrites(byKey, func(c meta.Reserve) []string { return subject("reservation", c.Slot) }),
 	fsm.TagReleaseGroup: overwrites(byKey, func(c meta.Release) []string { return subject("reservation", c.Slot) }),
 
-	fsm.TagBootstrap: adds, fsm.TagJoinNode: adds, fsm.TagAddGroups: adds,
+	fsm.TagBootstrap: adds, fsm.TagAddGroups: adds,
 	fsm.TagSetReplicas: versioned, fsm.TagAddAuthority: versioned, fsm.TagAdvanceTrust: versioned,
-	fsm.TagAbortMove: versioned, fsm.TagSwitchMove: versioned, fsm.TagEndMove: versioned,
+	fsm.TagSwitchMove: versioned, fsm.TagEndMove: versioned,
 	fsm.TagBeginSlots: versioned, fsm.TagAdvanceSlots: versioned, fsm.TagImportRows: versioned, fsm.TagActivateSlots: versioned,
 	fsm.TagDropRows:   versioned,
 	fsm.TagRaiseLevel: advances,
@@ -142,6 +147,16 @@ func act(c conv.Act) (plan, bool) {
 	return plan{subjects: subject("text", c.Target)}, c.Type == chat.Edit
 }
 
+// setPreview protects the removal of a preview, because a later edit can request a new one.
+func setPreview(c conv.SetPreview) (plan, bool) {
+	return plan{subjects: subject("text", c.Target)}, c.Preview == chat.LinkPreview{}
+}
+
+// newKey records the members that a key changes. The command itself is versioned, but a late change of their roles is not.
+func newKey(c conv.Key) (plan, bool) {
+	return plan{subjects: changedMembers(conv.ChangeMembers{Changes: c.Changes})}, len(c.Changes) > 0
+}
+
 // changeAccount leaves the password hashes out of the request's ID, because each attempt hashes the password with a new salt.
 func changeAccount(c user.ChangeAccount) (plan, bool) {
 	c.Was, c.Password = "", c.Password[:min(len(c.Password), 1)]
@@ -158,3 +173,12 @@ func setPicture(c user.SetPicture) (plan, bool) {
 func setTarget(c user.SetTarget) (plan, bool) {
 	return plan{byKey, subject("push", c.Device), c}, len(c.Was) == 0
 }
+
+// resumeWebhook leaves the offsets out of the request's ID, because each attempt skips to the current end of the change stream.
+func resumeWebhook(c webhook.Resume) (plan, bool) {
+	clear(c.SkipTo)
+	return plan{byKey, []string{"webhook"}, c}, true
+}
+
+// abortMove protects the form of the command that aborts all slot moves, whenever they began.
+func abortMove(c meta.AbortMove) (plan, bool) { return plan{byKey, []string{"moves"}, c}, c.ID == 0 }
