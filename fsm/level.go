@@ -38,7 +38,7 @@ func (l Level) Brings() string {
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
 	case l == Level5:
-		return "protection against cloned nodes and late requests"
+		return "protection against late requests; recovery from timestamps in the future"
 	case l == Level4:
 		return "image dimensions from the server; tus upload metadata; " +
 			"the application role and restricted tokens; message reports; erasing a user's messages; " +
