@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
-	"time"
 
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
@@ -37,8 +36,7 @@ func ReadLedger(dir *store.Dir, log *slog.Logger) (transport.Ledger, error) {
 	}
 	log.Warn("a corrupt file is being replaced; other nodes cannot check at this start whether the data directory is an outdated copy",
 		"file", dir.Join(lineageFile))
-	// The time exceeds every earlier start's number, so peers conclude that they have missed too many starts to compare.
-	return transport.Ledger{Own: transport.Lineage{{Number: uint64(time.Now().UnixMilli())}}}, nil
+	return transport.Ledger{Own: transport.NewSeries()}, nil
 }
 
 // WriteLedger durably replaces the ledger.

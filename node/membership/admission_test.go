@@ -10,8 +10,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
@@ -191,4 +194,27 @@ func TestCorruptLedgerDoesNotLockANodeOut(t *testing.T) {
 	c.nodes[2].stop()
 	c.must(os.WriteFile(filepath.Join(c.nodes[2].dir, "lineage"), []byte("garbage"), 0o600))
 	c.must(c.launch("n3", c.nodes[2].dir).Await(t.Context()))
+}
+
+// TestCorruptLedgerWithAWrongClock replaces the file while the clock is decades ahead, and again while it is decades behind.
+func TestCorruptLedgerWithAWrongClock(t *testing.T) {
+	t.Parallel()
+	c := newTrio(t)
+	n, image := c.nodes[2], c.copyOf(c.nodes[2])
+	for _, years := range []time.Duration{100, 0} { // after 2000
+		n.stop()
+		c.must(os.WriteFile(filepath.Join(n.dir, "lineage"), []byte("garbage"), 0o600))
+		dir, err := store.OpenDir(n.dir)
+		c.must(err)
+		var ledger transport.Ledger
+		synctest.Test(t, func(*testing.T) {
+			time.Sleep(years * 365 * 24 * time.Hour)
+			ledger, err = datadir.ReadLedger(dir, n.log)
+		})
+		c.must(errors.Join(err, datadir.WriteLedger(dir, ledger), dir.Close()))
+		n = c.launch("n3", n.dir)
+		c.must(n.Await(t.Context()))
+	}
+	n.stop()
+	wantError(t, image.Await(t.Context()), true, "outdated copy")
 }

@@ -49,8 +49,9 @@ type Gate struct {
 	ctx  context.Context //nolint:containedctx // ends when this process is rejected
 	shut context.CancelFunc
 
-	written atomic.Bool // a Raft log has grown since the last step
-	changed wake.Signal // there is something to save
+	written  atomic.Bool // a Raft log has grown since the last step
+	outdated atomic.Bool // a peer has rejected this process as an outdated copy
+	changed  wake.Signal // there is something to save
 
 	saving sync.Mutex // one save at a time; taken before mu
 	stored Lineage    // as it is on disk; guarded by saving
@@ -133,6 +134,7 @@ func (g *Gate) save(step bool) error {
 	if step {
 		l.Own = slices.Clone(g.own)
 		l.Own[len(l.Own)-1].Steps++
+		l.Own[len(l.Own)-1].Outdated = g.outdated.Load()
 	}
 	due := step || g.unsaved
 	g.unsaved = false
@@ -163,6 +165,9 @@ func (g *Gate) claim() claim {
 // rejected stops this process's Raft traffic for good.
 func (g *Gate) rejected(r *Rejected) {
 	g.shut()
+	if begun := g.claim().Lineage.last().Steps > 0; begun && r.Outdated && !g.outdated.Swap(true) {
+		_ = g.save(true) // the process stops either way
+	}
 	g.cfg.Fatal(r)
 }
 

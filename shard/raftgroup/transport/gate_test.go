@@ -22,14 +22,14 @@ func TestLineage(t *testing.T) {
 		want bool
 	}{
 		{"never seen", Start{}, true},
-		{"the previous start", Start{5, 50, 2}, true},
-		{"an earlier step of an earlier start", Start{4, 40, 3}, true},
-		{"a later step of this process", Start{6, 60, 9}, true},
-		{"a start that is no longer listed", Start{3, 30, 1}, true},
-		{"a later step of the previous start", Start{5, 50, 3}, false},
-		{"a sibling's start", Start{6, 62, 1}, false},
-		{"a sibling's earlier start", Start{5, 52, 1}, false},
-		{"a later start", Start{7, 70, 1}, false},
+		{"the previous start", Start{Number: 5, Boot: 50, Steps: 2}, true},
+		{"an earlier step of an earlier start", Start{Number: 4, Boot: 40, Steps: 3}, true},
+		{"a later step of this process", Start{Number: 6, Boot: 60, Steps: 9}, true},
+		{"a start that is no longer listed", Start{Number: 3, Boot: 30, Steps: 1}, true},
+		{"a later step of the previous start", Start{Number: 5, Boot: 50, Steps: 3}, false},
+		{"a sibling's start", Start{Number: 6, Boot: 62, Steps: 1}, false},
+		{"a sibling's earlier start", Start{Number: 5, Boot: 52, Steps: 1}, false},
+		{"a later start", Start{Number: 7, Boot: 70, Steps: 1}, false},
 	} {
 		if got := l.continues(tt.seen); got != tt.want {
 			t.Errorf("%s: continues = %v, want %v", tt.name, got, tt.want)
@@ -205,5 +205,25 @@ func TestMalformedClaims(t *testing.T) {
 		if _, err := a.cfg.Gate.hear(t.Context(), &verdict, strings.NewReader(note), "b", 2, true); !errors.Is(err, errFrame) || verdict.Len() > 0 {
 			t.Errorf("%q: error %v and verdict %q", note, err, verdict.String())
 		}
+	}
+}
+
+// TestRestartsDoNotAdmitAnOutdatedImage restarts an image that learns of its rejection only after it has stored its start, as it does
+// with distant peers.
+func TestRestartsDoNotAdmitAnOutdatedImage(t *testing.T) {
+	t.Parallel()
+	a, b := startGated(t, "a", &Ledger{}), startGated(t, "b", &Ledger{})
+	image := b.ledger.Load()
+	_ = b.Close()
+	b = startGated(t, "b", image)
+	b.connect(t, a)
+	_ = b.Close()
+	for i := range 2 * lineageMax {
+		old := startGated(t, "b", image)
+		if _, rejected := errors.AsType[*Rejected](old.cfg.Gate.Introduce(t.Context(), "a", a.addr)); !rejected {
+			t.Fatalf("the image was not rejected at its start number %d", i+1)
+		}
+		_ = old.Close()
+		image = old.ledger.Load()
 	}
 }

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/chatnode/chatnode/shard"
@@ -13,6 +14,9 @@ type Start struct {
 	Number uint64 `json:"number"`         // one more than the previous start's
 	Boot   uint64 `json:"boot"`           // the process's random ID
 	Steps  uint64 `json:"steps,omitzero"` // advances while the process writes to its Raft logs
+
+	Series   uint64 `json:"series,omitzero"`   // 0 until a corrupt lineage is replaced; only the numbers of one series are comparable
+	Outdated bool   `json:"outdated,omitzero"` // a peer rejected this start as an outdated copy
 }
 
 // Lineage is the latest starts of a data directory, oldest first.
@@ -20,11 +24,14 @@ type Lineage []Start
 
 const lineageMax = 32 // starts
 
+// NewSeries returns the replacement of a corrupt lineage.
+func NewSeries() Lineage { return Lineage{{Series: rand.Uint64() | 1}} }
+
 // with returns the lineage after the process boot has started.
 func (l Lineage) with(boot uint64) Lineage {
 	next := Start{Number: 1, Boot: boot}
 	if len(l) > 0 {
-		next.Number = l.last().Number + 1
+		next.Number, next.Series = l.last().Number+1, l.last().Series
 	}
 	return append(slices.Clone(l[max(0, len(l)+1-lineageMax):]), next)
 }
@@ -32,11 +39,16 @@ func (l Lineage) with(boot uint64) Lineage {
 func (l Lineage) last() Start { return l[len(l)-1] }
 
 // continues reports whether the directory has everything that it had when a peer saw it at s. A peer that has missed more than
-// lineageMax starts cannot tell.
+// lineageMax starts, or the beginning of a series, cannot tell.
 func (l Lineage) continues(s Start) bool {
+	switch {
+	case s.Series != l.last().Series:
+		return l.last().Series != 0
+	case s.Number < l[0].Number: // an outdated copy must not get here by being restarted often enough
+		return s.Number == 0 || !slices.ContainsFunc(l, func(own Start) bool { return own.Outdated })
+	}
 	// The steps of the running process are not compared, because a later step can overtake a handshake.
-	return s.Boot == l.last().Boot || s.Number < l[0].Number ||
-		slices.ContainsFunc(l, func(own Start) bool { return own.Boot == s.Boot && own.Steps >= s.Steps })
+	return s.Boot == l.last().Boot || slices.ContainsFunc(l, func(own Start) bool { return own.Boot == s.Boot && own.Steps >= s.Steps })
 }
 
 // Sighting is the process that was last admitted as a peer.
