@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/wake"
@@ -256,6 +257,7 @@ type guarded struct {
 	full  func() bool
 	meter *placement.Meter
 	late  *lateRequests
+	agent *membership.Agent
 }
 
 // Propose refuses with disk_full while the disk is below its reserve. The meta
@@ -263,6 +265,10 @@ type guarded struct {
 func (h guarded) Propose(g shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
 	if h.full() && g != shard.Meta && !decidesMove(cmd) {
 		done(fsm.Result{}, errDiskFull)
+		return
+	}
+	if g == shard.Meta && h.agent.FromOlderCopy(cmd) {
+		done(fsm.Refuse(chat.Forbidden, "this node is already running at another address, and this data directory is a copy: stop this process"), nil)
 		return
 	}
 	h.meter.Count(cmd)

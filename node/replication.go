@@ -61,7 +61,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 		return nil, nil, err
 	}
 	n.late.metric = n.metrics.LateRequests()
-	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late}))
+	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late, n.agent}))
 	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer); err != nil {
 		return nil, nil, err
 	}

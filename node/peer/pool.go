@@ -120,6 +120,16 @@ func (p *Pool) Up(node shard.NodeID) bool {
 	return l != nil && l.calls.up()
 }
 
+// Speaks reports whether a process that supports the wire version answers as the node.
+func (p *Pool) Speaks(node shard.NodeID, wire uint32) bool {
+	l := p.link(node)
+	if l == nil {
+		return false
+	}
+	s := l.calls.cur.Load()
+	return s != nil && s.up() && s.wire.Load() >= wire
+}
+
 // Propose implements router.Remote.
 func (p *Pool) Propose(node shard.NodeID, g shard.GroupID, cmd []byte, c router.Caller, token uint64) error {
 	l := p.link(node)
