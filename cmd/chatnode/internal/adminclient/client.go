@@ -165,7 +165,13 @@ func (c *Client) newRequest(ctx context.Context, method, path string, body any) 
 			return nil, err
 		}
 	}
-	return jsonapi.NewRequest(ctx, method, c.Base+path, token, body)
+	req, err := jsonapi.NewRequest(ctx, method, c.Base+path, token, body)
+	if err == nil && method != http.MethodGet {
+		// A proxy may retry the request on another node. The name is in lower case so that net/http does not retry it too, because some
+		// routes ignore keys.
+		req.Header["idempotency-key"] = []string{client.NewID().String()}
+	}
+	return req, err
 }
 
 func (c *Client) exchange(req *http.Request) (io.ReadCloser, error) {
