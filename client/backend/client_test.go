@@ -25,3 +25,26 @@ func TestRedirectedWriteIsNotASuccess(t *testing.T) {
 		t.Errorf("DeleteConversation = %v, want an error about the redirect", err)
 	}
 }
+
+func TestRetriesReuseTheirKey(t *testing.T) {
+	keys := make(chan string, 3)
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		keys <- r.Header.Get("Idempotency-Key")
+		if len(keys) == 1 {
+			http.Error(w, `{"code":"unavailable"}`, http.StatusServiceUnavailable)
+		}
+	}))
+	defer node.Close()
+	app, err := backend.New(backend.Config{Addresses: []string{node.URL}, Token: client.StaticToken("token"), HTTP: node.Client()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if err := app.EnableChanges(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if first, retry, next := <-keys, <-keys, <-keys; retry != first || next == first {
+		t.Errorf("a request, its retry and the next request have the keys %q, %q and %q", first, retry, next)
+	}
+}

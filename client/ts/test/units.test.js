@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { ChatError } from "../dist/index.js";
+import { Backend } from "../dist/backend/client.js";
+import { ChatError, Nodes } from "../dist/index.js";
 import { newID, timelessID } from "../dist/ids.js";
 import { isPrefix, rootOfRun, Tree, treeOfLast } from "../dist/merkle.js";
 import { pauseAfter, reconnectPause } from "../dist/retry.js";
@@ -30,6 +31,23 @@ test("what came too soon is tried again when its time has come, however often it
     assert.equal(pauseAfter(new ChatError("rate_limited", "", 900), refusals), 900);
     const pause = pauseAfter(new ChatError("busy", "", 900), refusals);
     assert.ok(pause >= 900 && pause <= 20_000, `${pause}`);
+  }
+});
+
+test("the retries of a change reuse its idempotency key", async (t) => {
+  const keys = [];
+  t.mock.method(globalThis, "fetch", async (_, { method, headers }) => {
+    if (method === "PUT" && keys.push(headers["Idempotency-Key"]) === 1) throw new Error("no response");
+    return new Response("{}");
+  });
+  const addresses = ["127.0.0.1:1", "127.0.0.1:2"];
+  const [nodes, app] = [new Nodes(addresses), new Backend(addresses, { token: "token" })];
+  for (const change of [() => nodes.http("PUT", "/v1/profile"), () => app.request("PUT", "/v1/profile", { idempotent: true })]) {
+    await change();
+    await change();
+    const [first, retry, next] = keys.splice(0);
+    assert.equal(retry, first);
+    assert.notEqual(next, first);
   }
 });
 
