@@ -70,6 +70,13 @@ groups:
         annotations:
           summary: "Raft group {{ $labels.group }} would stop if one zone failed. Check that the nodes of the other zones have free disk space."
 
+      - alert: ChatnodeTooFewZones
+        expr: max by (job) (chatnode_group_depends_on_zone - chatnode_group_misplaced) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one zone would stop Raft groups, and the reachable nodes allow no safer placement. Start or add nodes in other zones."
+
       - alert: ChatnodeReplicaBehind
         expr: |-
           chatnode_group_applied_index

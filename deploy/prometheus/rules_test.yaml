@@ -126,6 +126,19 @@ tests:
           - exp_labels: {job: chat, group: "0", severity: warning}
             exp_annotations: {summary: "Raft group 0 would stop if one zone failed. Check that the nodes of the other zones have free disk space."}
 
+  - name: TooFewZones
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_group_depends_on_zone{job="chat",instance="n1",group="0"}', values: 1x80}
+      - {series: 'chatnode_group_misplaced{job="chat",instance="n1",group="0"}', values: 1x9 0x70}
+    alert_rule_test:
+      - {alertname: ChatnodeTooFewZones, eval_time: 69m}
+      - alertname: ChatnodeTooFewZones
+        eval_time: 71m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: warning}
+            exp_annotations: {summary: "The loss of one zone would stop Raft groups, and the reachable nodes allow no safer placement. Start or add nodes in other zones."}
+
   - name: ReplicaBehind
     interval: 1m
     input_series:
