@@ -177,6 +177,7 @@ func (s *Server) get(path string, h echo.HandlerFunc) { s.echo.Match(ReadMethods
 // let a WebSocket take the connection over.
 func direct(h http.Handler) echo.HandlerFunc {
 	return func(c echo.Context) error {
+		setDate(c.Response().Header())
 		h.ServeHTTP(c.Response().Writer, c.Request())
 		return nil
 	}

@@ -65,11 +65,13 @@ func addRequestID(next echo.HandlerFunc) echo.HandlerFunc {
 		h := c.Response().Header()
 		h.Set(echo.HeaderXRequestID, hex.EncodeToString(b[:]))
 		h.Set("X-Content-Type-Options", "nosniff")
-		// Clients derive message IDs and tokens from this header, and net/http would take it from the system clock.
-		c.Response().Before(func() { h.Set("Date", clustertime.Now().UTC().Format(http.TimeFormat)) })
+		c.Response().Before(func() { setDate(h) })
 		return next(c)
 	}
 }
+
+// setDate keeps net/http from using the system clock, because clients derive the times in message IDs and tokens from this header.
+func setDate(h http.Header) { h.Set("Date", clustertime.Now().UTC().Format(http.TimeFormat)) }
 
 // headerCluster tells clients that keep seqs when the history may have gone back.
 const headerCluster = "Chatnode-Cluster"

@@ -116,6 +116,7 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 		}
 	case opClock:
 		out.Clock = s.deps.Clock()
+		return nil
 	case opMap:
 		m, err = s.deps.Control.Map(ctx)
 	case opStatus:

@@ -116,8 +116,7 @@ func TestServersUseClusterTime(t *testing.T) {
 	for _, s := range sources(t) {
 		in := func(parent string) bool { return within(s.path, parent) }
 		server := slices.ContainsFunc([]string{"api", "node", "service", "shard", "ws"}, in)
-		offline := in("node/rebuild") || in("node/datadir") // no other node can be asked yet
-		if s.test || !server || offline || strings.Contains(s.path, "test/") {
+		if s.test || !server || in("node/rebuild") || strings.Contains(s.path, "test/") { // a restore has no cluster to ask
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(root(), s.path))
