@@ -61,6 +61,7 @@ control earlyactivate move 'VIOLATED:.*(lost|ack|phantom|doubled)|is not among t
 control zoneblind kill-zone 'the loss of zone . stopped the cluster' --nodes 5 --groups 2 --load 20s --calm 300ms
 control nogate clone 'a copy of n[0-9]+ was admitted'
 control nogate old-image 'a copy of n[0-9]+ was admitted'
+control ownclock clock 'VIOLATED:.*expired.*timestamp.*token' --load 20s --calm 300ms
 control silentskip kill 'VIOLATED:.*gap'
 control staleread pause-leader 'VIOLATED:.*stale' --load 20s --calm 300ms
 # A node with a corrupt log waits for the other nodes to remove it, which cannot happen if every log is corrupt.

@@ -8,7 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 
+	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/fault"
 	"github.com/chatnode/chatnode/internal/testkit/fault/disk"
 	"github.com/chatnode/chatnode/internal/testkit/fault/faultfs"
@@ -32,6 +34,9 @@ type cluster struct {
 	keys    launch.Keys
 	nextID  int
 	groups  int // of conversations, as of the heal
+
+	mu         sync.Mutex // guards rejections
+	rejections []check.Rejection
 }
 
 // newCluster prepares the places. Close takes them back, also after an error.

@@ -77,6 +77,8 @@ func (c Config) Validate() error {
 			errs.Addf("faults: %q is not one of %v", name, Names())
 		case f.needs.zones && c.Nodes < 3:
 			errs.Addf("faults: %s needs three zones; use at least 3 nodes", name)
+		case f.needs.clock && c.Nodes < 3:
+			errs.Addf("faults: %s needs a majority of correct clocks; use at least 3 nodes", name)
 		case f.needs.whole && c.Nodes < wholeNodes:
 			errs.Addf("faults: %s destroys a node's data, which a cluster of %d nodes cannot tolerate; use at least %d nodes", name, c.Nodes, wholeNodes)
 		}

@@ -6,7 +6,7 @@ type needs struct {
 	delays    bool // and a packet queue
 	disks     bool // an ext4 disk for each node
 	files     bool // a failing file system for each node
-	clock     bool
+	clock     bool // all other clocks are right: two wrong ones could be a majority
 	frontends bool // that clients connect to
 	moves     bool // of slots, which have to end after the heal
 	zones     bool // the nodes are in three zones, and no other fault is active
@@ -44,7 +44,7 @@ func find(name string) (Fault, bool) {
 func Faults() []Fault {
 	network, delays, disks, files := needs{network: true}, needs{network: true, delays: true}, needs{disks: true}, needs{files: true}
 	whole, frontends, moves, alone := needs{whole: true}, needs{frontends: true}, needs{moves: true}, needs{whole: true, alone: true}
-	onNode, onLeader, onFront := on((*env).any), on((*env).leader), on((*env).front)
+	onNode, onLeader, onFront, onClock := on((*env).any), on((*env).leader), on((*env).front), on((*env).timekeeper)
 	return []Fault{
 		{"kill", "kill one node (SIGKILL) and restart it within 3 s", needs{}, onNode(kill)},
 		{"kill-leader", "kill the leader of a Raft group", needs{}, onLeader(kill)},
@@ -68,7 +68,8 @@ func Faults() []Fault {
 		{"rollback", "replace a node's log with an older copy", whole, onNode(rollback)},
 		{"clone", "start a copy of a running node at another address, which must stop", alone, onNode(clone)},
 		{"old-image", "start a node from an earlier image of its disk, which must stop", alone, onNode(oldImage)},
-		{"clock", "one node's wall clock jumps by an hour", needs{clock: true}, onNode(jump)},
+		{"clock", "shift the wall clock of a leader or a front-end by an hour or by years, in either direction", needs{clock: true}, onClock(jump)},
+		{"clock-restart", "kill a leader or a front-end, and restart it with a wrong wall clock", needs{clock: true}, onClock(restartWithWrongClock)},
 		{"isolate", "partition one node from all other nodes and clients", network, onNode(isolate)},
 		{"isolate-leader", "partition the leader of a Raft group from all other nodes and clients", network, onLeader(isolate)},
 		{"split", "partition all nodes from each other, but not from clients", network, split},

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
 )
 
 const stopGrace = 60 * time.Second
@@ -95,24 +93,6 @@ func pause(x *env, n *node) error {
 	x.hold(time.Second, 6*time.Second)
 	x.note("resume %s", n.ID())
 	return p.Resume()
-}
-
-func jump(x *env, n *node) error {
-	p := n.process()
-	if p == nil {
-		return errIdle
-	}
-	offset := time.Hour
-	if x.rnd.IntN(2) == 0 {
-		offset = -offset
-	}
-	x.note("clock of %s jumps by %v", n.ID(), offset)
-	if err := clock.Jump(p.PID(), offset); err != nil {
-		return err
-	}
-	x.hold(2*time.Second, 8*time.Second)
-	x.note("clock of %s is right again", n.ID())
-	return clock.Jump(p.PID(), 0)
 }
 
 func transfer(x *env) error {

@@ -34,6 +34,8 @@ type load struct {
 	start time.Time
 	convs []string
 
+	retained []string // the conversations that have a retention period
+
 	clients []*client.Client // all of them
 	workers []*worker
 	owner   *client.Client
@@ -123,6 +125,11 @@ func newLoad(ctx context.Context, cfg Config, c *cluster, rec *check.Recorder) (
 	for i := range cfg.Conversations {
 		if err := l.createRoom(ctx, fmt.Sprintf("room-%d", i), i%2 == 0); err != nil {
 			return l, err
+		}
+		if i%3 != 1 {
+			if err := l.retain(ctx, l.convs[i]); err != nil {
+				return l, err
+			}
 		}
 	}
 	for i := range cfg.Guests {

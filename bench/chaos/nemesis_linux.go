@@ -51,7 +51,8 @@ func (s *schedule) draw(others []string) (name string, ok bool) {
 func clash(a, b string) bool {
 	one, _ := find(a)
 	other, _ := find(b)
-	return one.needs.whole && other.needs.whole || one.needs.zones || other.needs.zones || one.needs.alone || other.needs.alone
+	return one.needs.whole && other.needs.whole || one.needs.clock && other.needs.clock ||
+		one.needs.zones || other.needs.zones || one.needs.alone || other.needs.alone
 }
 
 func (s *schedule) next() step {

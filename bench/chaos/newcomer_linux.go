@@ -80,6 +80,7 @@ func (n *newcomers) register(ctx context.Context, name string, at int) (g client
 }
 
 func (n *newcomers) signOut(ctx context.Context, g client.Grant) {
+	ctx = context.WithValue(ctx, revokedKey{}, true) // an earlier attempt may have succeeded
 	one := signedOut{user: string(g.User), session: fmt.Sprintf("%s/%s", g.User, g.Device), token: g.Token}
 	op := n.l.invoke(&check.Op{Kind: check.SignOut, User: one.user, Device: one.session, Outcome: check.Unknown})
 	for at := n.rnd.IntN(1 << 20); op.Outcome == check.Unknown && ctx.Err() == nil; at++ {
@@ -97,6 +98,7 @@ func (n *newcomers) signOut(ctx context.Context, g client.Grant) {
 // final tries every revoked session on every node. It runs after the faults are removed, because a revocation cannot be
 // detected while a Raft group has no leader.
 func (n *newcomers) final(ctx context.Context) error {
+	ctx = context.WithValue(ctx, revokedKey{}, true)
 	mono.Sleep(ctx, time.Until(n.last.Add(sessionHeard+time.Second)))
 	for _, one := range n.gone {
 		for at, node := range n.l.c.running() {

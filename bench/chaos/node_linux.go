@@ -36,7 +36,8 @@ type node struct {
 	client string
 	peer   string
 
-	frontend bool
+	frontend    bool
+	clockOffset time.Duration // of the next start; belongs to the fault that has reserved the node
 
 	mu     sync.Mutex
 	id     string
@@ -99,7 +100,7 @@ func (n *node) args(bootstrap bool, join string) []string {
 // start runs the process and waits until it serves.
 func (n *node) start(ctx context.Context, bootstrap bool, join string) error {
 	p := &launch.Process{
-		Name: n.ID(), Path: n.c.cfg.Binary, Args: n.args(bootstrap, join), Log: n.log, In: n.in,
+		Name: n.ID(), Path: n.c.cfg.Binary, Args: n.args(bootstrap, join), Log: n.log, In: n.in, ClockOffset: n.clockOffset,
 		Env: slices.Concat(os.Environ(), []string{
 			"CHATNODE_STORAGE_RESERVE_BYTES=8388608", "CHATNODE_AUTH_REGISTRATION=open", "CHATNODE_STORAGE_ERASE_WITHIN=" + eraseWithin.String(),
 		}, n.c.cfg.NodeEnv),
@@ -205,6 +206,9 @@ func (c *cluster) dial(ctx context.Context, network, addr string) (net.Conn, err
 	conn, err := dial(ctx, network, addr)
 	if err != nil {
 		return nil, err
+	}
+	if ctx.Value(revokedKey{}) == nil {
+		conn = tokenWatch{conn, c}
 	}
 	return c.lines.add(conn, addr)
 }

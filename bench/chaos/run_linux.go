@@ -108,10 +108,10 @@ func judged(ctx context.Context, cfg Config, res *Result) error {
 		r.l.close() // again, after an error; a client takes that
 	}
 	err = errors.Join(err, r.c.close(), r.rec.Flush())
-	if err != nil {
+	if err != nil && len(res.Failures) == 0 {
 		return err
 	}
-	return r.judge()
+	return errors.Join(err, r.judge(err == nil))
 }
 
 // running is the state of one run.
@@ -274,8 +274,8 @@ func (r *running) heal(ctx context.Context) error {
 	return errors.Join(append(errs, healed)...)
 }
 
-// judge reads the history back from its file and checks it.
-func (r *running) judge() error {
+// judge reads the history back from its file and checks it. For an unfinished run, it checks only the rules that need no final logs.
+func (r *running) judge(finished bool) error {
 	f, err := os.Open(filepath.Join(r.cfg.Dir, "history.jsonl"))
 	if err != nil {
 		return err
@@ -290,7 +290,16 @@ func (r *running) judge() error {
 			r.res.ReadMaxS = max(r.res.ReadMaxS, time.Duration(op.Return-op.Call).Seconds())
 		}
 	}
+	if !finished {
+		rep := new(check.Report)
+		check.Clocks(rep, h, r.l.clockRun())
+		if !rep.OK() {
+			r.res.Check = rep
+		}
+		return nil
+	}
 	rep := check.Sweep(h, r.finals, r.hashes)
+	check.Clocks(rep, h, r.l.clockRun())
 	check.Files(rep, r.files, r.c.replicas())
 	check.Bans(rep, r.bans)
 	pages := 0
