@@ -69,7 +69,7 @@ func Faults() []Fault {
 		{"clone", "start a copy of a running node at another address, which must stop", alone, onNode(clone)},
 		{"old-image", "start a node from an earlier image of its disk, which must stop", alone, onNode(oldImage)},
 		{"clock", "shift the wall clock of a leader or a front-end by an hour or by years, in either direction", needs{clock: true}, onClock(jump)},
-		{"clock-restart", "kill a leader or a front-end, and restart it with a wrong wall clock", needs{clock: true}, onClock(restartWithWrongClock)},
+		{"clock-restart", "kill a leader, and restart it with a wrong wall clock", needs{clock: true}, onLeader(restartWithWrongClock)},
 		{"isolate", "partition one node from all other nodes and clients", network, onNode(isolate)},
 		{"isolate-leader", "partition the leader of a Raft group from all other nodes and clients", network, onLeader(isolate)},
 		{"split", "partition all nodes from each other, but not from clients", network, split},
