@@ -121,7 +121,7 @@ func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result,
 // slowed refuses a message that comes too soon after the one before. The same one is taken later.
 func (m *Machine) slowed(h *hot, sender []byte) (res fsm.Result, err error) {
 	k, _, err := m.mark(h, sender)
-	if err != nil || k.Wrote == 0 {
+	if err != nil || k.Wrote == 0 || m.tx.Future(k.Wrote) {
 		return res, err
 	}
 	if wait := k.Wrote + h.SlowMode().Milliseconds() - m.now(h); wait > 0 {

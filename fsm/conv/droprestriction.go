@@ -41,7 +41,7 @@ func (m *Machine) dropRestriction(c *DropRestriction) (res fsm.Result, err error
 	if err := m.removeRestriction(h, c.User); err != nil {
 		return res, err
 	}
-	if !old.ActiveAt(h.TimeMS) {
+	if !old.ActiveAt(m.reached(h)) {
 		return res, m.setConv(h)
 	}
 	defer m.assume(Rights{App: true})()

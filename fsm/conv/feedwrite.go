@@ -56,7 +56,7 @@ func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
 	k.Flags |= rows.Wrote
 	k.Wrote = 0
 	if h.SlowMode() > 0 {
-		k.Wrote = h.TimeMS
+		k.Wrote = m.reached(h)
 	}
 	m.markChanged(h, user, k)
 	if threadOnly {

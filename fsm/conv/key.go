@@ -309,16 +309,21 @@ func (m *Machine) limitStatements(h *hot, p chat.Purpose) (fsm.Result, error) {
 // Only the events for which the function `counts` returns true are counted. It returns how long the user must wait until the
 // last spanMS milliseconds contain fewer such events than the limit `most`, or 0 if no wait is needed.
 func (m *Machine) waitForKey(h *hot, spanMS int64, most int, counts func(*rows.KeyEvent) bool) (waitMS int64, err error) {
-	err = m.descendKeyEvents(h, h.Seq, func(_ chat.Seq, e *rows.KeyEvent) bool {
+	var oldest rows.HeadInfo // of the events that count
+	err = m.descendKeyEvents(h, h.Seq, func(seq chat.Seq, e *rows.KeyEvent) bool {
 		left := e.TimeMS + spanMS - m.now(h)
 		if left > 0 && counts(e) {
 			if most--; most == 0 {
-				waitMS = left
+				oldest = rows.HeadInfo{Seq: seq, TimeMS: e.TimeMS}
 			}
 		}
 		return left > 0 && most > 0
 	})
-	return waitMS, err
+	if err != nil || oldest.Seq == 0 {
+		return 0, err
+	}
+	writtenMS, err := m.writtenBy(h, oldest.Seq, oldest.TimeMS)
+	return max(writtenMS+spanMS-m.now(h), 0), err
 }
 
 // descendKeyEvents calls fn for each key event (a key statement or a member change) in descending order. It starts at the

@@ -42,7 +42,7 @@ func (a *action) limitKeys(c *Key) (fsm.Result, error) {
 	if a.role >= chat.Admin {
 		allowed = adminKeyDebtMS
 	}
-	if wait := debt.UntilMS - a.m.now(a.h) - allowed; wait > 0 {
+	if wait := debt.UntilMS - a.m.stamp(a.h) - allowed; wait > 0 { // the debt is derived from entry timestamps
 		return fsm.RefuseFor(wait, "you have changed this encrypted conversation too often: wait, or let another member send a message first"), nil
 	}
 	wait, err := a.m.waitForKey(a.h, minuteMS, keysPerMinute, func(e *rows.KeyEvent) bool { return e.Purpose != 0 && e.Sender == a.user })

@@ -177,9 +177,6 @@ func (m *Machine) put(key []byte, row rows.Row) error {
 	return m.tx.W.Set(key, m.row)
 }
 
-// now is the time of a conversation's next entry, which never goes back.
-func (m *Machine) now(h *hot) int64 { return max(m.tx.TimeMS, h.TimeMS) }
-
 // find returns a conversation, from memory or from its rows; nil when there is
 // none. taken tells that its place is taken by another one, or by one that was deleted.
 func (m *Machine) find(conv []byte) (h *hot, taken bool, err error) {

@@ -50,8 +50,9 @@ func (r *replica) print(t *testing.T) chat.Hash {
 // one restarts before each batch. The first one's answers and pages are the
 // model's, and all four hold the same state at the end. The last runs have users
 // of identity providers, who come in with level 2, and some of them go on to level 3 or 4.
+// In the runs that reach level 5, the clock jumps by years.
 func TestMachineEqualsModel(t *testing.T) {
-	for seed := uint64(1); seed <= 11; seed++ {
+	for seed := uint64(1); seed <= 17; seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			t.Parallel()
 			g := fsmtest.NewGenerator(seed)
@@ -62,6 +63,7 @@ func TestMachineEqualsModel(t *testing.T) {
 			// The batches that raise the level: never, at the beginning or later, in one step or two.
 			levels := map[uint64]map[int]fsm.Level{
 				4: {0: 2}, 5: {150: 2}, 6: {0: 3}, 7: {150: 3}, 8: {0: 2, 300: 3}, 9: {100: 2, 400: 3}, 10: {0: 4}, 11: {0: 3, 200: 4},
+				12: {0: 5}, 13: {0: 5}, 14: {0: 5}, 15: {0: 4, 200: 5}, 16: {0: 4, 300: 5}, 17: {0: 3, 200: 5},
 			}[seed]
 			raise := -1
 			if levels != nil {
@@ -69,6 +71,9 @@ func TestMachineEqualsModel(t *testing.T) {
 				g.Users = fsmtest.ProviderUsers
 			}
 			for n := range 700 {
+				if seed >= 12 {
+					g.Jump()
+				}
 				at := g.Tick()
 				var w fsm.BatchWriter
 				var cmds []fsm.Command

@@ -5,14 +5,19 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/conv/ids"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
 // checkNewID refuses a client id that is in no entry if it is too old or too far ahead, or was refused before.
 func (m *Machine) checkNewID(h *hot, user []byte, id *chat.ClientID) (fsm.Result, error) {
-	res := ids.Check(id, m.now(h))
+	res := m.checkID(h, id)
+	if m.ahead(h) && !res.Refused() {
+		var err error
+		if res, err = m.checkForgotten(h, id, user); err != nil {
+			return res, err
+		}
+	}
 	if res.Refused() {
 		return m.mask(h, user, res)
 	}

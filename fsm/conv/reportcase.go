@@ -97,7 +97,7 @@ func (m *Machine) resolveCase(c *ResolveCase) (fsm.Result, error) {
 	if ok, err := rows.Get(m.tx.W, open, &row); !ok {
 		return NoSuchCase(), err
 	}
-	if row.Request != c.Request && row.ClaimEndMS > m.now(h) {
+	if row.Request != c.Request && row.ClaimEndMS > m.now(h) && !m.tx.Future(row.ClaimEndMS-CaseClaimTime.Milliseconds()) {
 		return fsm.Refuse(chat.Conflict, string(row.ClaimedBy)+" is resolving this report: if it is still open in two minutes, try again"), nil
 	}
 	row.Request, row.ClaimedBy, row.ClaimEndMS = c.Request, "", 0

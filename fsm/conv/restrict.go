@@ -192,7 +192,7 @@ func (m *Machine) expireRestrictions(h *hot) (full bool, err error) {
 	var expired []chat.Restriction
 	active := 0
 	err = rows.Each(m.tx.W, &h.Prefix, rows.KindRestriction, func(user []byte, r rows.Restriction) bool {
-		if r.ActiveAt(h.TimeMS) {
+		if r.ActiveAt(m.reached(h)) {
 			active++
 		} else {
 			r.User = chat.UserID(user)
@@ -251,17 +251,22 @@ func (m *Machine) checkRestriction(h *hot, user []byte, role chat.Role) (fsm.Res
 		return fsm.Result{}, nil
 	}
 	at := h.place(user)
-	if at >= 0 && h.roles[at].unrestricted {
+	if at >= 0 && h.roles[at].unrestricted && !m.ahead(h) {
 		return fsm.Result{}, nil
 	}
 	r, err := rows.ReadRestriction(m.tx.W, &h.Prefix, &h.Conv, user)
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	if r.UntilMS > m.now(h) {
-		until := time.UnixMilli(r.UntilMS).UTC().Format(time.RFC3339)
+	// If its start is in the future, a restriction runs from the time at which the conversation was first found to be ahead.
+	startMS, err := m.writtenBy(h, 0, r.TimeMS)
+	if err != nil {
+		return fsm.Result{}, err
+	}
+	if untilMS := startMS + r.UntilMS - r.TimeMS; untilMS > m.now(h) {
+		until := time.UnixMilli(untilMS).UTC().Format(time.RFC3339)
 		return fsm.Refuse(chat.Forbidden, "an admin has restricted you in this conversation until "+until).
-			WithReason(chat.ReasonRestricted).WithArgs(chat.Args{UntilMS: r.UntilMS}), nil
+			WithReason(chat.ReasonRestricted).WithArgs(chat.Args{UntilMS: untilMS}), nil
 	}
 	// A restriction counts as over only by the time of the latest entry, because the time of the Raft log can go backward.
 	if at >= 0 && r.UntilMS <= h.TimeMS {

@@ -224,7 +224,7 @@ func (m *Machine) postWebhook(c *PostWebhook) (fsm.Result, error) {
 	if found, err := rows.Get(m.tx.W, webhookKey(h, rows.WebhookID(c.Hash)), &w); !found || w.Hash != c.Hash || w.Revoked() {
 		return notFound, err
 	}
-	if res := ids.Check(&c.ClientID, m.now(h)); res.Refused() { // before m.start, which would hide the reason from a non-member
+	if res := m.checkID(h, &c.ClientID); res.Refused() { // before m.start, which would hide the reason from a non-member
 		return res, nil
 	}
 	a, res, err := m.start(c.Conv, w.Sender(), chat.WebhookDevice, c.ClientID, func(e *rows.View) bool {

@@ -19,7 +19,7 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 		m.fillRoots() // who is removed by it gets no root that reaches further
 	}
 	seq := h.Seq + 1
-	v.TimeMS, v.MsgNo, v.Salt = m.now(h), h.MsgNo, m.salt(h, seq, v.Type)
+	v.TimeMS, v.MsgNo, v.Salt = m.stamp(h), h.MsgNo, m.salt(h, seq, v.Type)
 	if v.Type == chat.Message {
 		v.MsgNo++
 	}
@@ -100,6 +100,11 @@ func (m *Machine) advance(h *hot, v *rows.View) error {
 	if h.Seq == 1 {
 		h.KeptSeq, h.KeptTime = 1, v.TimeMS
 	}
+	if m.ahead(h) {
+		if err := m.noteWritten(h); err != nil {
+			return err
+		}
+	}
 	m.headChanged(h)
 	if err := m.changeIndex.Add(m.tx, h.Prefix.Slot(), h.ID, h.Seq); err != nil {
 		return err
@@ -119,7 +124,7 @@ const valRoomMax = 64 << 10
 // appendCheckpoint forgets old ids, writes the rows of new ones, and appends the
 // checkpoint to the entry's row.
 func (m *Machine) appendCheckpoint(val []byte, h *hot, seq chat.Seq, timeMS int64) ([]byte, error) {
-	if err := m.hot.ids.Checkpoint(m.tx.W, &h.ids, seq, timeMS); err != nil {
+	if err := m.hot.ids.Checkpoint(m.tx, &h.ids, seq, timeMS); err != nil {
 		return nil, err
 	}
 	peaks := h.Tree.Peaks()
@@ -207,5 +212,9 @@ func (m *Machine) ackAgain(h *hot, seq, size chat.Seq, same sameEntry) (fsm.Resu
 
 // seen finds the entry of an earlier command with this client id, 0 if there is none.
 func (m *Machine) seen(h *hot, id *chat.ClientID, sender []byte) (chat.Seq, error) {
-	return m.hot.ids.Find(m.tx.W, &h.ids, id, sender)
+	seq, err := m.hot.ids.Find(m.tx.W, &h.ids, id, sender)
+	if m.ahead(h) && seq == 0 && err == nil {
+		seq, _, err = h.ids.FindForgotten(m.tx.W, id, sender, m.tx.TimeMS)
+	}
+	return seq, err
 }

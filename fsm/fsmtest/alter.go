@@ -152,7 +152,7 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 		return m.refuse(c, chat.AlreadyMember)
 	}
 	i := in.Invitations[c.Hash]
-	if i == nil || i.Left == 0 || i.ExpiresMS <= in.now(ms) {
+	if i == nil || i.Left == 0 || i.ExpiresMS <= in.now(ms) || in.future(i.ExpiresMS-90*day, ms) {
 		return m.refuse(c, chat.NotFound)
 	}
 	switch s := in.Standings()[c.User]; {
@@ -215,7 +215,8 @@ func (c *Conversation) slowed(ms int64, sender chat.UserID, role chat.Role) bool
 	wait := c.Shown().SlowMode().Milliseconds()
 	for i := len(c.Entries) - 1; i >= 0 && wait > 0 && role < chat.Admin; i-- {
 		if e := c.Entries[i]; e.Type == chat.Message && e.Sender == sender {
-			return (&Conversation{Entries: c.Entries[:i]}).Shown().SlowMode() > 0 && e.TimeMS+wait > c.now(ms)
+			at := c.decided[e.Seq]
+			return (&Conversation{Entries: c.Entries[:i]}).Shown().SlowMode() > 0 && at+wait > c.now(ms) && !c.future(at, ms)
 		}
 	}
 	return false

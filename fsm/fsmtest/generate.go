@@ -19,6 +19,7 @@ type Generator struct {
 
 	r    *rand.Rand
 	next uint64
+	off  int64         // the error of the clock; see [Generator.Jump]
 	sent []fsm.Command // to repeat
 	last map[chat.UserID]chat.ClientID
 }

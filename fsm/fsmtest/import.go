@@ -25,7 +25,7 @@ func (m *Model) importBatch(ms int64, salt chat.Salt, c conv.Import) fsm.Result 
 		defer in.readAll()
 	}
 	for i, e := range c.Entries {
-		if e.TimeMS > ms || len(in.Entries) > 0 && in.now(e.TimeMS) != e.TimeMS {
+		if e.TimeMS > ms || len(in.Entries) > 0 && in.stamp(e.TimeMS) != e.TimeMS {
 			return refuse(chat.Invalid)
 		}
 		if res := m.importEntry(ownSalt(salt, i), c.Conv, e); res.Refused() {

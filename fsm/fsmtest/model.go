@@ -41,6 +41,8 @@ type Conversation struct {
 	level3  chat.Seq // entries up to here are from below level 4
 	Default bool     // new accounts are added to the channel
 
+	clock
+
 	source    string // of the import that created the conversation
 	importing bool
 
@@ -267,9 +269,6 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	return fsm.Result{}
 }
 
-// now is the time of an entry that would come next.
-func (c *Conversation) now(ms int64) int64 { return max(ms, c.Entries[len(c.Entries)-1].TimeMS) }
-
 // find is the entry of an earlier command, or nil.
 func (c *Conversation) find(ms int64, sender chat.UserID, id chat.ClientID, got fsm.Result) *chat.Entry {
 	for i := len(c.Entries) - 1; i >= 0; i-- {
@@ -293,7 +292,7 @@ func (c *Conversation) ack(seq chat.Seq, dup bool) fsm.Result {
 func (c *Conversation) add(ms int64, salt chat.Salt, e chat.Entry) fsm.Result {
 	e.Seq, e.TimeMS, e.Salt = chat.Seq(len(c.Entries)+1), ms, c.salt(e.Type, salt)
 	if n := len(c.Entries); n > 0 {
-		e.TimeMS, e.MsgNo = c.now(ms), c.Entries[n-1].MsgNo
+		e.TimeMS, e.MsgNo = c.stamp(ms), c.Entries[n-1].MsgNo
 	}
 	if e.Type == chat.Message {
 		e.MsgNo++
@@ -302,6 +301,7 @@ func (c *Conversation) add(ms int64, salt chat.Salt, e chat.Entry) fsm.Result {
 	if e.Type == chat.Message {
 		c.attached = append(c.attached, e.Structure().Attachments...)
 	}
+	c.dateLatest(ms)
 	c.entryAdded(e)
 	return c.ack(e.Seq, false)
 }

@@ -131,7 +131,7 @@ func (c *Conversation) retried(ms int64, user chat.UserID, id chat.ClientID, got
 		}
 		return c.ack(e.Seq, true), true
 	}
-	code := badID(id, c.now(ms))
+	code := c.badID(id, ms)
 	for _, r := range c.Refused[user] {
 		if r.ID == id && code == chat.OK {
 			return fsm.Refuse(r.Code, storedRejection).WithReason(r.Reason).WithArgs(r.Args), true

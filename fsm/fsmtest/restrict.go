@@ -16,22 +16,27 @@ func (c *Conversation) Restriction(u chat.UserID) (r chat.Restriction) {
 		if e.Type != chat.Edit || e.Target != 1 {
 			continue
 		}
+		at := c.decided[e.Seq]
 		switch change := chat.ParseRestrictionChange(e.Body.Text); u {
 		case "":
 		case change.Ban:
-			r = chat.Restriction{User: u, Banned: true, By: e.Sender, TimeMS: e.TimeMS}
+			r = chat.Restriction{User: u, Banned: true, By: e.Sender, TimeMS: at}
 		case change.Restrict:
-			r = chat.Restriction{User: u, UntilMS: e.TimeMS + change.DurationMS, By: e.Sender, TimeMS: e.TimeMS}
+			r = chat.Restriction{User: u, UntilMS: at + change.DurationMS, By: e.Sender, TimeMS: at}
 		case change.Unban, change.Unrestrict, change.Deleted:
 			r = chat.Restriction{}
 		}
+	}
+	if c.over[u] {
+		r.TimeMS, r.UntilMS = 0, 0
 	}
 	return r
 }
 
 // restricted reports whether a restriction prevents a member from writing.
 func (c *Conversation) restricted(ms int64, u chat.UserID) bool {
-	return c.Restriction(u).UntilMS > c.now(ms) && c.acting(u).Role < chat.Admin
+	r := c.Restriction(u)
+	return c.acting(u).Role < chat.Admin && c.writtenBy(0, r.TimeMS, ms)+r.UntilMS-r.TimeMS > c.now(ms)
 }
 
 // outsider returns the error code for a write by a non-member.
@@ -80,6 +85,12 @@ func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Resu
 	case !c.Lift && role >= chat.Admin && (timed || actor.Role < chat.Owner):
 		return m.refuse(c, chat.Forbidden)
 	}
+	if !c.Lift && old.TimeMS == 0 {
+		for u := range in.over {
+			in.discardExpired(ms, u)
+		}
+	}
+	in.over[c.User] = false
 	if c.Ban && !c.Lift && role != chat.NoRole {
 		removal := entry(c, chat.MemberRemoved, 0, chat.Body{Changes: []chat.Change{{User: c.User}}})
 		removal.ClientID = chat.ClientID{}
@@ -89,8 +100,14 @@ func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Resu
 	return in.add(ms, salt, altered(c, text))
 }
 
+// discardExpired discards a user's restriction if it had expired by the latest entry, and reports whether the user is left without one.
+func (c *Conversation) discardExpired(ms int64, u chat.UserID) bool {
+	c.over[u] = !c.Restriction(u).ActiveAt(min(c.stamp(0), c.now(ms)))
+	return c.over[u]
+}
+
 func (m *Model) dropRestriction(ms int64, salt chat.Salt, c conv.DropRestriction) fsm.Result {
-	if in := m.Convs[c.Conv]; in != nil && in.Restriction(c.User).ActiveAt(in.now(0)) {
+	if in := m.Convs[c.Conv]; in != nil && !in.discardExpired(ms, c.User) {
 		body := chat.Body{ContentType: "application/json", Text: fmt.Sprintf(`{"user_deleted":%q}`, c.User)}
 		in.add(ms, salt, chat.Entry{Conv: c.Conv, Sender: "chatnode", Device: chat.AppDevice, Type: chat.Edit, Target: 1, Body: body})
 	}

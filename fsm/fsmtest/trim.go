@@ -14,12 +14,13 @@ func (m *Model) trim(ms int64, c conv.Trim) fsm.Result {
 	case in == nil:
 		return refuse(chat.NotFound)
 	case c.UpTo <= in.Trimmed:
+		in.writtenBy(chat.Seq(len(in.Entries)), in.stamp(0), ms)
 		return fsm.Result{}
 	case int(c.UpTo) > len(in.Entries), c.UpTo > in.Trimmed+256:
 		return refuse(chat.Invalid)
 	}
-	keep := in.Shown().RetentionMS
-	if m.Deleted[c.Conv] == nil && (keep == 0 || in.Entries[c.UpTo-1].TimeMS > ms-keep) {
+	keep, written := in.Shown().RetentionMS, in.writtenBy(c.UpTo, in.Entries[c.UpTo-1].TimeMS, ms)
+	if m.Deleted[c.Conv] == nil && (keep == 0 || written > ms-keep) {
 		return refuse(chat.Invalid)
 	}
 	for ; in.Trimmed < c.UpTo; in.Trimmed++ {

@@ -118,7 +118,7 @@ func (m *Model) postWebhook(ms int64, salt chat.Salt, c conv.PostWebhook, got fs
 	if in == nil || in.webhooks[id] == nil || in.revoked(in.webhooks[id]) {
 		return refuse(chat.NotFound)
 	}
-	if code := badID(c.ClientID, in.now(ms)); code != chat.OK {
+	if code := in.badID(c.ClientID, ms); code != chat.OK {
 		return refuse(code)
 	}
 	name := in.webhooks[id].Name

@@ -73,11 +73,11 @@ func (m *Memory) Add(r rows.RecentID) {
 
 // Checkpoint deletes expired client IDs and writes the client IDs of the entries up to seq from memory to the store, where they
 // are used to detect retries.
-func (g *Group) Checkpoint(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) error {
-	if err := m.forgetIDs(w, timeMS); err != nil {
+func (g *Group) Checkpoint(tx *fsm.Tx, m *Memory, seq chat.Seq, timeMS int64) error {
+	if err := m.forgetIDs(tx, timeMS); err != nil {
 		return err
 	}
-	err := g.saveIDs(w, m, seq, timeMS)
+	err := g.saveIDs(tx.W, m, seq, timeMS)
 	m.Spans.End(seq, timeMS)
 	return err
 }

@@ -97,16 +97,16 @@ type oldBlock struct {
 
 // forgetIDs deletes the blocks of client IDs ([rows.IDBlock]) whose entries are all older than the deduplication window at the
 // time `now`. It reads entries only if a block may have expired.
-func (m *Memory) forgetIDs(w fsm.Writer, now int64) error {
-	if m.KeptTime >= now-KeepMS {
+func (m *Memory) forgetIDs(tx *fsm.Tx, now int64) error {
+	if m.KeptTime >= now-KeepMS || tx.Future(now) {
 		return nil
 	}
-	blocks, keptTime, err := m.oldBlocks(w, now)
+	blocks, keptTime, err := m.oldBlocks(tx, now)
 	if err != nil {
 		return err
 	}
 	for i := range blocks {
-		if err := m.forget(w, &blocks[i]); err != nil {
+		if err := m.forget(tx.W, &blocks[i]); err != nil {
 			return err
 		}
 		m.KeptSeq = blocks[i].end + 1
@@ -117,16 +117,16 @@ func (m *Memory) forgetIDs(w fsm.Writer, now int64) error {
 
 // oldBlocks returns the next blocks of client IDs ([rows.IDBlock]) that are too old to be needed for deduplication. It also
 // returns a lower bound for the time of the last entry in the first block that is kept.
-func (m *Memory) oldBlocks(w fsm.Writer, now int64) (blocks []oldBlock, keptTime int64, err error) {
+func (m *Memory) oldBlocks(tx *fsm.Tx, now int64) (blocks []oldBlock, keptTime int64, err error) {
 	saved := m.Seq - m.Seq%rows.CheckpointEvery // later IDs have not been saved yet
 	seq, keptTime := m.KeptSeq, m.KeptTime
 	var ids []rows.RecentID
-	err = rows.ScanEntries(w, &m.Prefix, seq, saved, false, func(v *rows.Stored) (bool, error) {
+	err = rows.ScanEntries(tx.W, &m.Prefix, seq, saved, false, func(v *rows.Stored) (bool, error) {
 		if v.Seq != seq {
 			return false, invariant.Broken("an entry is missing from the conversation's sequence", "conv", m.ConvID, "seq", seq)
 		}
 		keptTime = v.TimeMS
-		if len(blocks) == forgetBlocksMax || v.TimeMS >= now-KeepMS {
+		if len(blocks) == forgetBlocksMax || v.TimeMS >= now-KeepMS || tx.Level >= fsm.Level5 && predates(v) {
 			return false, nil
 		}
 		if !v.ClientID.IsZero() {

@@ -36,8 +36,12 @@ func (v *verifier) checkRestrictions() error {
 	err := rows.Each(v.r, &v.prefix, rows.KindRestriction, func(name []byte, row rows.Restriction) bool {
 		user := chat.UserID(name)
 		stored, row.Reason = append(stored, user), ""
+		want := v.restrictions[user]
+		if want.TimeMS <= v.datedMS && fsm.Future(want.TimeMS, row.TimeMS) { // imposed by an entry with a future timestamp
+			want.UntilMS, want.TimeMS = max(want.UntilMS-want.TimeMS+row.TimeMS, 0), row.TimeMS
+		}
 		switch {
-		case !v.row.Moderated || row.Restriction != v.restrictions[user]:
+		case !v.row.Moderated || row.Restriction != want:
 			broken = v.broken("a stored ban or restriction does not match the conversation's entries", "user", user)
 		case row.Banned && v.users[user] != nil && v.users[user].Role != chat.NoRole:
 			broken = v.broken("a banned user is a member", "user", user)
@@ -54,7 +58,7 @@ func (v *verifier) checkRestrictions() error {
 		}
 	}
 	for user, r := range v.restrictions {
-		if r.ActiveAt(v.at.TimeMS) {
+		if r.Banned || r.ActiveAt(v.at.TimeMS) && r.TimeMS > v.datedMS {
 			return v.broken("the row of a ban or restriction is missing", "user", user)
 		}
 	}

@@ -128,6 +128,9 @@ type verifier struct {
 	keys        rows.Keyring
 
 	restrictions map[chat.UserID]chat.Restriction
+
+	dated   chat.Seq // the latest entry that has a [rows.KindWritten] row
+	datedMS int64    // its timestamp
 }
 
 func (v *verifier) conversation() error {
@@ -148,7 +151,7 @@ func (v *verifier) conversation() error {
 	if v.summary, err = rows.ReadSummary(v.r, &v.prefix); err != nil {
 		return err
 	}
-	if err := v.refusals(); err != nil {
+	if err := cmp.Or(v.refusals(), v.written()); err != nil {
 		return err
 	}
 	for more := true; more; {
@@ -255,6 +258,9 @@ func (v *verifier) entry(e *rows.Stored) error {
 		return err
 	}
 	v.at = e.Head()
+	if seq == v.dated {
+		v.datedMS = e.TimeMS
+	}
 	if ms, ok := e.ClientID.TimeMS(); ok {
 		v.idTime = max(v.idTime, ms)
 	}

@@ -1,0 +1,11 @@
+package fsm
+
+// FutureMS is how far a stored time may be ahead of the present before it counts as the work of a wrong clock. Smaller differences are
+// normal after a leader change. Replicated state depends on this value.
+const FutureMS = 60_000
+
+// Future reports whether a stored time lies so far ahead of nowMS that one of the two came from a wrong clock.
+func Future(storedMS, nowMS int64) bool { return storedMS > nowMS+FutureMS }
+
+// Future is like the function [Future] at the time of the batch. It is always false below feature level 5.
+func (tx *Tx) Future(storedMS int64) bool { return Future(storedMS, tx.TimeMS) && tx.Level >= Level5 }
