@@ -9,3 +9,11 @@ func Future(storedMS, nowMS int64) bool { return storedMS > nowMS+FutureMS }
 
 // Future is like the function [Future] at the time of the batch. It is always false below feature level 5.
 func (tx *Tx) Future(storedMS int64) bool { return Future(storedMS, tx.TimeMS) && tx.Level >= Level5 }
+
+// Past returns the stored time of a past event, or the time of the batch if the stored time is in the [Tx.Future].
+func (tx *Tx) Past(storedMS int64) int64 {
+	if tx.Future(storedMS) {
+		return tx.TimeMS
+	}
+	return storedMS
+}

@@ -123,7 +123,7 @@ func (g *group) read(q changes.PageQuery) (changes.Page, error) {
 var whole = changes.PageQuery{Limit: changes.EntriesMax, Bytes: changes.BytesMax}
 
 func (g *group) trim(beforeMS int64) {
-	c, _, err := changes.Due(g.Store, groupID, beforeMS)
+	c, _, err := changes.Due(g.Store, groupID, beforeMS, beforeMS)
 	g.must(must(c, err))
 }
 
@@ -266,11 +266,23 @@ func TestExpiry(t *testing.T) {
 	}
 }
 
+func TestFutureRunIsTrimmedWithTheNext(t *testing.T) {
+	g := newGroup(t, slotOf("tea"))
+	g.Must(t, 2*fsmtest.Epoch, fsmtest.Group("tea", "ann", g.id()))
+	g.trim(fsmtest.Epoch + 1)
+	must(g.read(whole))
+	g.must(g.send("tea", "hello"))
+	g.trim(fsmtest.Epoch + 1)
+	if _, err := g.read(whole); chat.CodeOf(err) != chat.CodeOf(changes.ErrExpired()) {
+		t.Errorf("read: %v, want the runs to be trimmed", err)
+	}
+}
+
 func TestFrozenSlotsDoNotChange(t *testing.T) {
 	tea := slotOf("tea")
 	g := newGroup(t, tea)
 	g.must(fsmtest.Group("tea", "ann", g.id()))
-	due, _, err := changes.Due(g.Store, groupID, fsmtest.Epoch+1)
+	due, _, err := changes.Due(g.Store, groupID, fsmtest.Epoch+1, fsmtest.Epoch+1)
 	g.must(move.Begin{Move: 7, Step: fsm.Sending, Slots: tea, Held: tea}, move.Advance{Move: 7, From: fsm.Sending, To: fsm.Frozen})
 	before := must(fsm.Fingerprint(g.Store, groupID))
 	results := must(g.Apply(fsmtest.Epoch, must(due, err), changes.SetEnabled{Slots: tea}))

@@ -122,8 +122,9 @@ func (x *Index) Trim(tx *fsm.Tx, c *Trim) (fsm.Result, error) {
 }
 
 // Due returns the command that deletes the next runs that were committed before a time, or that no reader can reach because their slot was
-// disabled. The command is empty if there are none. more reports whether further runs may be due.
-func Due(r fsm.Reader, group uint32, beforeMS int64) (c Trim, more bool, err error) {
+// disabled. The command is empty if there are none. more reports whether further runs may be due. A run whose time is in the future is
+// due together with the next run whose time is not.
+func Due(r fsm.Reader, group uint32, beforeMS, nowMS int64) (c Trim, more bool, err error) {
 	holding, err := fsm.ReadHolding(r, group)
 	if err != nil {
 		return c, false, err
@@ -131,24 +132,24 @@ func Due(r fsm.Reader, group uint32, beforeMS int64) (c Trim, more bool, err err
 	states, err := readStates(r, group)
 	count := 0
 	for _, s := range slices.Sorted(maps.Keys(states)) {
-		if err != nil || count == trimRunsMax {
+		if err != nil || count >= trimRunsMax {
 			break
 		}
 		if !holding.Serves(s) {
 			continue
 		}
-		state, upTo := states[s], Offset(0)
+		state, upTo, passed := states[s], Offset(0), count
 		err = scanRuns(r, group, s, state.Trimmed, false, func(r run) bool {
+			passed++
 			if state.Enabled && r.End > state.Floor && r.TimeMS >= beforeMS {
-				return false
+				return fsm.Future(r.TimeMS, nowMS)
 			}
-			upTo = r.End
-			count++
+			upTo, count = r.End, passed
 			return count < trimRunsMax
 		})
 		if upTo > 0 {
 			c.UpTo = append(c.UpTo, Position{s, upTo})
 		}
 	}
-	return c, count == trimRunsMax, err
+	return c, count >= trimRunsMax, err
 }

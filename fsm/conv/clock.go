@@ -17,15 +17,10 @@ func (m *Machine) ahead(h *hot) bool { return m.tx.Future(h.TimeMS) }
 func (m *Machine) stamp(h *hot) int64 { return max(m.tx.TimeMS, h.TimeMS) }
 
 // now returns the time by which the conversation's rules are decided.
-func (m *Machine) now(h *hot) int64 {
-	if m.ahead(h) {
-		return m.tx.TimeMS
-	}
-	return m.stamp(h)
-}
+func (m *Machine) now(h *hot) int64 { return max(m.tx.TimeMS, m.reached(h)) }
 
 // reached returns the time of the latest entry, or the present if that entry is in the future.
-func (m *Machine) reached(h *hot) int64 { return min(h.TimeMS, m.now(h)) }
+func (m *Machine) reached(h *hot) int64 { return m.tx.Past(h.TimeMS) }
 
 // noteWritten records that all of the conversation's entries exist by now.
 func (m *Machine) noteWritten(h *hot) error {

@@ -154,7 +154,7 @@ func applyAudit(tx *fsm.Tx, d Audit, c cluster) (res fsm.Result, err error) {
 	}
 	rec.N, rec.TimeMS = 1, tx.TimeMS
 	if len(recent) > 0 {
-		rec.N, rec.TimeMS = recent[0].N+1, max(tx.TimeMS, recent[0].TimeMS)
+		rec.N, rec.TimeMS = recent[0].N+1, max(tx.TimeMS, tx.Past(recent[0].TimeMS))
 	}
 	if rec.N > RecordsMax {
 		if err := tx.W.Delete(recordKey(rec.N - RecordsMax)); err != nil {

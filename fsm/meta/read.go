@@ -121,7 +121,7 @@ func answerAudit(dst []byte, r fsm.Reader, req []byte) ([]byte, error) {
 	var page recordList
 	err = eachRecord(r, q.After, q.NewestFirst, func(rec *Record) bool {
 		if rec.TimeMS <= q.SinceMS {
-			return !q.NewestFirst // record times never decrease
+			return !q.NewestFirst // record times decrease only where the clock was set back
 		}
 		page.all = append(page.all, *rec)
 		return len(page.all) < RecordsPageMax

@@ -238,3 +238,20 @@ func TestGoldenRowsOfLevel3(t *testing.T) {
 		t.Errorf("rows (-want +got):\n%s", diff)
 	}
 }
+
+func TestFutureTimesAfterAWrongClock(t *testing.T) {
+	const wrongMS = 100 * TokenLifeMaxMS
+	l := level3(t)
+	if err := fsm.WriteLevel(l.s, 0, fsm.Level5); err != nil {
+		t.Fatal(err)
+	}
+	l.m.Reset()
+	l.at(wrongMS, Audited(Record{ID: "a", Actor: "ann", Action: "do"}, CreateToken{Token: HashToken("once"), LifeMS: TokenLifeMinMS}))
+	l.at(10, Audit{Record: Record{ID: "b", Actor: "ann", Action: "do"}})
+	if got, _ := ask(l, AuditQuery{}); len(got) != 2 || got[1].TimeMS != 10 {
+		t.Errorf("the audit log is %+v, want the second record at the time 10", got)
+	}
+	if res := l.at(11, JoinNode{HashToken("once"), node3("n2")}); res.Code != chat.Forbidden {
+		t.Errorf("joining with a token from the future: %+v, want it expired", res)
+	}
+}

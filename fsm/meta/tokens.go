@@ -170,7 +170,7 @@ func applyJoin(tx *fsm.Tx, d JoinNode, c cluster) (fsm.Result, bool, error) {
 	case t.UsedBy != "" && t.UsedBy != d.Node.ID:
 		return fsm.Refuse(chat.Forbidden,
 			fmt.Sprintf("the join token was used by node %s and cannot be reused: create a new one with `chatnode join-token create`", t.UsedBy)), false, nil
-	case t.ExpiresMS <= tx.TimeMS:
+	case t.ExpiresMS <= tx.TimeMS, tx.Future(t.ExpiresMS - TokenLifeMaxMS):
 		return fsm.Refuse(chat.Forbidden, "the join token has expired: create a new one with `chatnode join-token create`"), false, nil
 	case t.For != "" && t.For != d.Node.ID:
 		return fsm.Refuse(chat.Forbidden, fmt.Sprintf("the join token is valid only for node %s: use that --node-id, or create a new token", t.For)), false, nil

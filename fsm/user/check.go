@@ -47,7 +47,7 @@ func (c BeginCheck) user() chat.UserID { return c.User }
 
 func (in *change) beginCheck(c BeginCheck) (fsm.Result, error) {
 	dueMS, err := findCount(in.W, in.key(kindLink, ""))
-	if err != nil || dueMS == 0 || int64(dueMS) > in.TimeMS {
+	if err != nil || dueMS == 0 || int64(dueMS) > in.TimeMS && !in.Future(int64(dueMS)-c.EveryMS) {
 		return fsm.Result{}, err
 	}
 	all, err := in.links()
@@ -58,6 +58,12 @@ func (in *change) beginCheck(c BeginCheck) (fsm.Result, error) {
 	var nextMS int64 // stays 0 if no link is left
 	for i := range all {
 		l := &all[i]
+		if in.Future(max(l.ConfirmedMS, l.AskedMS)) {
+			l.ConfirmedMS, l.AskedMS = in.Past(l.ConfirmedMS), in.Past(l.AskedMS)
+			if err := in.writeLink(l); err != nil {
+				return fsm.Result{}, err
+			}
+		}
 		s, _, err := in.session(l.Device)
 		switch {
 		case err != nil:

@@ -45,6 +45,12 @@ func (in *change) erase(c EraseAccount) (res fsm.Result, err error) {
 	switch {
 	case c.Done && in.Erasure == Erasing:
 		in.Erasure, err = Erased, in.W.Delete(key)
+	case in.Erasure == Erasing: // restart a grace period that begins in the future
+		requestedMS, err := findCount(in.W, key)
+		if err != nil || !in.Future(int64(requestedMS)) {
+			return res, err
+		}
+		return res, set(in.W, key, fsm.Write(nil, count{uint64(in.TimeMS)}))
 	case c.Done || in.Erasure != 0:
 		return res, nil
 	default:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"math"
 	"slices"
 	"time"
 
@@ -29,8 +30,9 @@ func (s *SignIn) LinkedTicket(ctx context.Context, u chat.UserID, link user.Link
 }
 
 // DueChecks yields the users in a Raft group whose SSO sessions are due for revalidation. It stops early if the group does not
-// respond.
-func (s *SignIn) DueChecks(ctx context.Context, g shard.GroupID) iter.Seq[user.DueCheck] {
+// respond. A check that is further away than the longest interval, everyMax, was scheduled by a wrong clock and is due as well.
+func (s *SignIn) DueChecks(ctx context.Context, g shard.GroupID, everyMax time.Duration) iter.Seq[user.DueCheck] {
+	const endMS = math.MaxInt64 - 1
 	return func(yield func(user.DueCheck) bool) {
 		q := user.ChecksQuery{UntilMS: s.clusterNow().UnixMilli()}
 		for more := g != shard.Meta && s.directory.AllowsProviders() == nil; more; {
@@ -44,6 +46,9 @@ func (s *SignIn) DueChecks(ctx context.Context, g shard.GroupID) iter.Seq[user.D
 				}
 			}
 			more = len(page) == user.ListMax
+			if !more && err == nil && q.UntilMS < endMS && s.deps.Store.Level() >= fsm.Level5 {
+				q, more = user.ChecksQuery{After: user.DueCheck{DueMS: q.UntilMS + everyMax.Milliseconds() + fsm.FutureMS}, UntilMS: endMS}, true
+			}
 		}
 	}
 }

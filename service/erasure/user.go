@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -86,6 +87,13 @@ func (j Users) step(ctx context.Context, g shard.GroupID, before map[user.Pendin
 
 // finish makes the final pass once the grace period has ended, and records the erasure as complete if that pass finds nothing to do.
 func (j Users) finish(ctx context.Context, e user.PendingErasure) error {
+	if fsm.Future(e.RequestedMS, time.Now().UnixMilli()) && j.Host.Level() >= fsm.Level5 {
+		// The clock was wrong. Restart the jobs, which would seem to have begun after the grace period, and then the period itself.
+		if _, err := j.pass(ctx, reads.ErasureQuery{User: e.User, SinceMS: math.MaxInt64}); err != nil {
+			return err
+		}
+		return j.propose(ctx, string(e.User), user.EraseAccount{User: e.User})
+	}
 	graceEndMS := e.RequestedMS + j.Grace.Milliseconds()
 	if e.Leaving || clustertime.Now().UnixMilli() < graceEndMS {
 		return nil

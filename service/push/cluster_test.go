@@ -42,6 +42,8 @@ type testCluster struct {
 	stop    func()
 	views   atomic.Int64 // the views that the scanner has open
 
+	clockOff atomic.Int64 // milliseconds that are added to the time of commands
+
 	down, gone bool                                    // what the service answers
 	answers    func(t *Target, id chat.ConvID) Outcome // where it depends
 	closed     chat.ConvID                             // nobody can read it
@@ -198,7 +200,7 @@ func (w *testCluster) do(g shard.GroupID, c fsm.Command) error {
 	if w.failing[g] {
 		return chat.E("propose", chat.Unavailable, "the group has no leader", nil)
 	}
-	res, err := w.logs[g].Apply(time.Now().UnixMilli(), c)
+	res, err := w.logs[g].Apply(time.Now().UnixMilli()+w.clockOff.Load(), c)
 	if err == nil {
 		err = res[0].Err("do")
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/backoff"
@@ -20,6 +21,14 @@ type target struct {
 	device chat.DeviceID
 	json   []byte
 	setMS  int64
+}
+
+// sinceMS returns the time of the earliest messages that the subscription receives.
+func (t *target) sinceMS() int64 {
+	if nowMS := time.Now().UnixMilli(); fsm.Future(t.setMS, nowMS) { // registered while the clock was wrong
+		return nowMS - MaxAge.Milliseconds()
+	}
+	return t.setMS
 }
 
 // state is a user's push state, as stored in the user's Raft group.
@@ -157,7 +166,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			if i.Pushed+1 == i.No { // this pending record only marks that the user has a webhook; see the method choose
 				continue
 			}
-			if s.later = 2*subscribedTTL - clustertime.Since(time.UnixMilli(i.TimeMS)).Abs(); s.later > 0 {
+			if s.later = time.Until(time.UnixMilli(i.TimeMS).Add(2 * subscribedTTL)); s.later > 0 && s.later <= 2*subscribedTTL+fsm.FutureMS*time.Millisecond {
 				continue
 			}
 			s.later = 0

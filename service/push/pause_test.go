@@ -29,3 +29,17 @@ func TestDoNotDisturb(t *testing.T) {
 		w.heard(map[string][]chat.Seq{"bob tea": {3}, "cy tea": {3}})
 	})
 }
+
+func TestSubscriptionFromTheFutureIsNotified(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.create("tea", "ann", "bob")
+		w.clockOff.Store(730 * 24 * time.Hour.Milliseconds())
+		w.subscribe("bob", "phone")
+		w.clockOff.Store(0)
+		w.wait(time.Minute)
+		w.write("tea", "ann", conv.Append{})
+		w.heard(map[string][]chat.Seq{"bob tea": {2}})
+	})
+}

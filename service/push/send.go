@@ -41,7 +41,7 @@ func (t *task) lateOf(to *target) late {
 
 // wants reports whether a subscription still has to be notified about a conversation.
 func (t *task) wants(to *target, n *news) bool {
-	return !n.over && n.TimeMS >= to.setMS && t.sent[sent{to.device, n.Conv}] < n.MsgNo
+	return !n.over && n.TimeMS >= to.sinceMS() && t.sent[sent{to.device, n.Conv}] < n.MsgNo
 }
 
 // send notifies all of a user's subscriptions concurrently, so that none waits for another. Each subscription gets its notifications in
@@ -109,7 +109,7 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (taken []*news, o Outcome) {
 	for i := range all {
 		n := &all[i]
-		at := slices.IndexFunc(n.messages, func(m message) bool { return m.TimeMS >= to.setMS && m.no > t.sent[sent{to.device, n.Conv}] })
+		at := slices.IndexFunc(n.messages, func(m message) bool { return m.TimeMS >= to.sinceMS() && m.no > t.sent[sent{to.device, n.Conv}] })
 		if at < 0 {
 			continue
 		}

@@ -72,7 +72,7 @@ func (s *Service) Check(ctx context.Context, led []shard.GroupID) {
 // startDue starts the checks that are due in a Raft group, and stops starting them when ctx is canceled. The checks themselves use the separate
 // context `work`.
 func (c *checker) startDue(ctx, work context.Context, g shard.GroupID) {
-	for due := range c.deps.Accounts.DueChecks(ctx, g) {
+	for due := range c.deps.Accounts.DueChecks(ctx, g, checkEveryMax) {
 		select {
 		case c.slots <- struct{}{}:
 		case <-ctx.Done():
