@@ -57,7 +57,7 @@ func (m *Machine) checkForgotten(h *hot, id *chat.ClientID, sender []byte) (res 
 	if !timed {
 		return res, nil
 	}
-	if _, certain, err := h.ids.FindForgotten(m.tx.W, id, sender, m.tx.TimeMS); err != nil || certain {
+	if _, certain, err := h.ids.FindForgotten(m.tx.W, *id, string(sender), m.tx.TimeMS); err != nil || certain {
 		return res, err
 	}
 	writtenMS, err := m.writtenBy(h, h.KeptSeq, h.TimeMS)

@@ -214,7 +214,7 @@ func (m *Machine) ackAgain(h *hot, seq, size chat.Seq, same sameEntry) (fsm.Resu
 func (m *Machine) seen(h *hot, id *chat.ClientID, sender []byte) (chat.Seq, error) {
 	seq, err := m.hot.ids.Find(m.tx.W, &h.ids, id, sender)
 	if m.ahead(h) && seq == 0 && err == nil {
-		seq, _, err = h.ids.FindForgotten(m.tx.W, id, sender, m.tx.TimeMS)
+		seq, _, err = h.ids.FindForgotten(m.tx.W, *id, string(sender), m.tx.TimeMS)
 	}
 	return seq, err
 }

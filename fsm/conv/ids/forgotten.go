@@ -13,7 +13,8 @@ const forgottenEntriesMax = 1024
 
 // FindForgotten looks for a client ID in the entries whose IDs are no longer indexed. A clock that is ahead removes IDs from the index too
 // early, and once it is corrected, they are no longer rejected as too old. The result `certain` is false if the search reached its limit.
-func (m *Memory) FindForgotten(r fsm.Reader, id *chat.ClientID, sender []byte, now int64) (seq chat.Seq, certain bool, err error) {
+// The ID and the sender are copies, so that the command of every append does not escape to the heap.
+func (m *Memory) FindForgotten(r fsm.Reader, id chat.ClientID, sender string, now int64) (seq chat.Seq, certain bool, err error) {
 	if m.KeptSeq <= 1 || id.IsZero() {
 		return 0, true, nil
 	}
@@ -27,7 +28,7 @@ func (m *Memory) FindForgotten(r fsm.Reader, id *chat.ClientID, sender []byte, n
 	}
 	certain = true
 	err = rows.ScanEntries(r, &m.Prefix, 1, last, true, func(e *rows.Stored) (bool, error) {
-		if e.ClientID == *id && string(e.Sender) == string(sender) {
+		if e.ClientID == id && string(e.Sender) == sender {
 			seq = e.Seq
 		}
 		if seq != 0 || e.TimeMS < sinceMS {
