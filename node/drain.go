@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
 // Timing of a drain.
@@ -49,7 +50,7 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 			return
 		case <-n.drains:
 		}
-		for n.draining.Load() || n.clock.Status().Outvoted {
+		for n.draining.Load() || n.clock.Status().Outvoted && !sabotage.OwnClock() {
 			n.host.HandOver(ctx)
 			if !mono.Sleep(ctx, time.Second) {
 				return

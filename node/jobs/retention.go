@@ -46,7 +46,7 @@ func (t Retention) step(ctx context.Context, g shard.GroupID) (more bool, failed
 		err := t.Host.Read(g, func(r fsm.Reader) (err error) {
 			ids, err = list(r)
 			for _, id := range ids {
-				c, ok, err := conv.Due(r, uint32(g), id, clustertime.Expiry().UnixMilli())
+				c, ok, err := conv.DueBy(r, uint32(g), id, clustertime.Expiry().UnixMilli(), clustertime.Now().UnixMilli())
 				record(id, err)
 				if ok && err == nil {
 					due = append(due, c)

@@ -48,8 +48,7 @@ func (t Trimmer) Run(ctx context.Context) {
 func (t Trimmer) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	var due changes.Trim
 	err = t.Host.Read(g, func(r fsm.Reader) (err error) {
-		now := time.Now()
-		due, more, err = changes.Due(r, uint32(g), now.Add(-t.Keep).UnixMilli(), now.UnixMilli())
+		due, more, err = changes.Due(r, uint32(g), clustertime.Expiry().Add(-t.Keep).UnixMilli(), clustertime.Now().UnixMilli())
 		return err
 	})
 	if err == nil && len(due.UpTo) > 0 {

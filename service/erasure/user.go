@@ -87,7 +87,7 @@ func (j Users) step(ctx context.Context, g shard.GroupID, before map[user.Pendin
 
 // finish makes the final pass once the grace period has ended, and records the erasure as complete if that pass finds nothing to do.
 func (j Users) finish(ctx context.Context, e user.PendingErasure) error {
-	if fsm.Future(e.RequestedMS, time.Now().UnixMilli()) && j.Host.Level() >= fsm.Level5 {
+	if fsm.Future(e.RequestedMS, clustertime.Now().UnixMilli()) && j.Host.Level() >= fsm.Level5 {
 		// The clock was wrong. Restart the jobs, which would seem to have begun after the grace period, and then the period itself.
 		if _, err := j.pass(ctx, reads.ErasureQuery{User: e.User, SinceMS: math.MaxInt64}); err != nil {
 			return err

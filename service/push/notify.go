@@ -25,7 +25,7 @@ type target struct {
 
 // sinceMS returns the time of the earliest messages that the subscription receives.
 func (t *target) sinceMS() int64 {
-	if nowMS := time.Now().UnixMilli(); fsm.Future(t.setMS, nowMS) { // registered while the clock was wrong
+	if nowMS := clustertime.Now().UnixMilli(); fsm.Future(t.setMS, nowMS) { // registered while the clock was wrong
 		return nowMS - MaxAge.Milliseconds()
 	}
 	return t.setMS
@@ -166,7 +166,8 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			if i.Pushed+1 == i.No { // this pending record only marks that the user has a webhook; see the method choose
 				continue
 			}
-			if s.later = time.Until(time.UnixMilli(i.TimeMS).Add(2 * subscribedTTL)); s.later > 0 && s.later <= 2*subscribedTTL+fsm.FutureMS*time.Millisecond {
+			s.later = 2*subscribedTTL - clustertime.Since(time.UnixMilli(i.TimeMS))
+			if s.later > 0 && s.later <= 2*subscribedTTL+fsm.FutureMS*time.Millisecond {
 				continue
 			}
 			s.later = 0

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
-const reprobePause = 10 * time.Second
+const reprobeInterval = time.Minute
 
 // serverClock follows a server's time in a command that may run for months, such as a continuous backup.
 type serverClock struct {
@@ -28,7 +28,7 @@ func newServerClock(date time.Time) *serverClock {
 }
 
 // Now returns the server's time if it is known, or else the local time. The server would reject a token signed with a skewed clock.
-// If the local clock has stepped, Now asks the server again, because only the server can tell a wrong clock from a machine that slept.
+// Now asks the server again every minute, and when the local clock has stepped: only the server can tell that from a machine that slept.
 func (e Endpoint) Now() time.Time {
 	c := e.clock
 	if c == nil {
@@ -37,7 +37,8 @@ func (e Endpoint) Now() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	step := time.Since(c.probed.Round(0)) - time.Since(c.probed)
-	if step.Abs() > clustertime.Tolerance && time.Since(c.failed) > reprobePause {
+	due := step.Abs() > clustertime.Tolerance || time.Since(c.probed) > reprobeInterval
+	if due && time.Since(c.failed) > reprobeInterval {
 		if fresh, err := Probe(context.Background(), e.Base); err == nil && fresh.clock != nil { // a probe has its own timeout
 			c.probed, c.skew = fresh.clock.probed, fresh.clock.skew
 		} else {
