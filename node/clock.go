@@ -15,7 +15,7 @@ var errTimeInDoubt = &chat.Error{
 	Msg: "this node cannot check the token's times, because its own clock may be wrong: try another address or retry later",
 }
 
-// openClock must precede the first connection to another node, because certificates are checked against cluster time.
+// openClock must precede the connections to other nodes, because certificates are checked against cluster time.
 func (n *base) openClock() {
 	n.verifier.Untimely = func(early bool) error {
 		if n.clock.InDoubt() || early && n.clock.WasBehind() {

@@ -151,8 +151,6 @@ func (n *Node) start(ctx context.Context) error {
 	if err := errors.Join(datadir.CheckRoom(n.dir, n.free), datadir.CheckLogKind(n.dir, n.cfg.Storage.Log)); err != nil {
 		return err
 	}
-	n.restoreClock()
-	n.openClock()
 	cluster, err := n.awaitCluster(ctx, bound, secret)
 	if err != nil {
 		return err

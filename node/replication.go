@@ -31,6 +31,8 @@ import (
 // the Raft host, the connections to other nodes, the router between them, and
 // the agent that runs the groups of the map.
 func (n *Node) startReplication(ctx context.Context, listener net.Listener, m *shard.Map) error {
+	n.restoreClock()
+	n.openClock()
 	rpc, enrolments, err := n.openReplication(listener)
 	if err != nil {
 		return err

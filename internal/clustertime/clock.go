@@ -78,8 +78,9 @@ func (c *Clock) read(t time.Time, choose func(s *state, system offset) offset) t
 func (c *Clock) Wake() { c.wake.Notify() }
 
 // Await waits until the time is known. If no majority answers within a few seconds, the clocks that do answer decide.
+// A nil Clock does not wait.
 func (c *Clock) Await() {
-	for !c.state.Load().known {
+	for c != nil && !c.state.Load().known {
 		c.neededAt.CompareAndSwap(0, mono.Now())
 		if !c.awaitComparison() {
 			return

@@ -39,9 +39,7 @@ func Since(t time.Time) time.Duration { return Now().Sub(t) }
 
 // Stamp is like [Now], but a process that has just started first waits for [Clock.Await].
 func Stamp() time.Time {
-	if c := process.Load(); c != nil {
-		c.Await()
-	}
+	process.Load().Await()
 	return Now()
 }
 

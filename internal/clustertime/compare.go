@@ -54,7 +54,8 @@ func (c *Clock) Run(ctx context.Context, d Deps) {
 			logChange(d.Logger, reported, status)
 			d.Changed()
 		}
-		if reported = status; !s.known || status.OffsetMS != 0 || status.Disputed {
+		reported = status
+		if !s.known || status.OffsetMS != 0 || status.Disputed {
 			interval = retryInterval
 		}
 		if !mono.Sleep(ctx, comparePause) {
