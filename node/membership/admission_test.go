@@ -201,14 +201,14 @@ func TestCorruptLedgerWithAWrongClock(t *testing.T) {
 	t.Parallel()
 	c := newTrio(t)
 	n, image := c.nodes[2], c.copyOf(c.nodes[2])
-	for _, years := range []time.Duration{100, 0} { // after 2000
+	for _, years := range []int{100, 0} { // after 2000
 		n.stop()
 		c.must(os.WriteFile(filepath.Join(n.dir, "lineage"), []byte("garbage"), 0o600))
 		dir, err := store.OpenDir(n.dir)
 		c.must(err)
 		var ledger transport.Ledger
 		synctest.Test(t, func(*testing.T) {
-			time.Sleep(years * 365 * 24 * time.Hour)
+			time.Sleep(time.Duration(years) * 365 * 24 * time.Hour)
 			ledger, err = datadir.ReadLedger(dir, n.log)
 		})
 		c.must(errors.Join(err, datadir.WriteLedger(dir, ledger), dir.Close()))

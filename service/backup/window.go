@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// pauseCountedMin is the least that a long pause between full backups counts toward the retention period.
-const pauseCountedMin = 24 * time.Hour
+// pauseLimitFloor is the least that a long pause between full backups counts toward the retention period.
+const pauseLimitFloor = 24 * time.Hour
 
 // windowStart returns the beginning of the retention period `keep` that ends now.
 //
@@ -24,7 +24,7 @@ func (c *Catalog) windowStart(now time.Time, keep time.Duration) time.Time {
 	for i, t := range times[1:] {
 		pauses = append(pauses, times[i].Sub(t))
 	}
-	limit := pauseCountedMin
+	limit := pauseLimitFloor
 	if len(pauses) > 1 {
 		intervals := slices.Sorted(slices.Values(pauses[1:]))
 		limit = max(limit, 2*intervals[(len(intervals)-1)/2])
