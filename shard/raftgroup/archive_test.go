@@ -27,7 +27,7 @@ func TestLogIsKeptForABackup(t *testing.T) {
 		_, _, err = m.host.ReadLog(1, after, func(Mark, []byte) bool { batches++; return true })
 		return batches, err
 	}
-	heard(-time.Hour) // however long the test takes
+	heard(0)
 	c.put(1, "not saved")
 	c.same(1, 2)
 	for _, m := range c.nodes {
@@ -51,12 +51,15 @@ func TestLogIsKeptForABackup(t *testing.T) {
 		size.grown(has.Index+i, cfg.LogBytesMax)
 	}
 	sized := &group{host: g.host, id: 1, logs: &logStore{size: logSize{marks: size.marks, total: size.total}}}
+	heard(0) // again, however long the test has taken
 	if leader, follower := sized.archiveFloor(true), sized.archiveFloor(false); leader != has.Index || follower != has.Index+4 {
 		t.Errorf("behind %d the leader keeps its log from %d, and a follower from %d", has.Index, leader, follower)
 	}
-	heard(2 * archiveAway)
-	if leader := sized.archiveFloor(true); leader != has.Index+4 {
-		t.Errorf("for a backup that is away the leader keeps its log from %d", leader)
+	for _, ago := range []time.Duration{2 * archiveAway, -time.Hour} { // a wrong clock leaves a report that is dated in the future
+		heard(ago)
+		if leader := sized.archiveFloor(true); leader != has.Index+4 {
+			t.Errorf("for a backup that reported %v ago, the leader keeps its log from %d", ago, leader)
+		}
 	}
 
 	heard(2 * archiveGone)
