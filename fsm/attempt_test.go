@@ -60,7 +60,7 @@ func requestRows(t *testing.T, r fsm.Reader) (keys, vals [][]byte) {
 func forget(t *testing.T, l *fsmtest.Log, proposerMS, entryMS int64) {
 	t.Helper()
 	for from := fsm.Bucket(0); ; {
-		c, next, err := fsm.ExpiredRequests(l.Store, 1, from, proposerMS)
+		c, next, err := fsm.ExpiredRequests(l.Store, 1, from, proposerMS, proposerMS)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,3 +17,12 @@ func (tx *Tx) Past(storedMS int64) int64 {
 	}
 	return storedMS
 }
+
+// Expiry returns the time by which a command deletes. From feature level 5, its proposer can name an earlier time than that of the batch,
+// because it does not trust a step of the clock yet. Zero names none.
+func (tx *Tx) Expiry(proposedMS int64) int64 {
+	if proposedMS == 0 || tx.Level < Level5 {
+		return tx.TimeMS
+	}
+	return min(proposedMS, tx.TimeMS)
+}

@@ -39,7 +39,9 @@ type record struct {
 }
 
 // expired also covers the distant future, so that records do not stay for years after a wrong clock has been corrected.
-func expired(timeMS, nowMS int64) bool { return max(nowMS-timeMS, timeMS-nowMS) > RememberMS }
+func expired(timeMS, expiryMS, nowMS int64) bool {
+	return max(expiryMS-timeMS, timeMS-nowMS) > RememberMS
+}
 
 type bucket struct {
 	records   []record // oldest first
@@ -68,9 +70,9 @@ func (b *bucket) find(d Digest) record {
 }
 
 // prune removes the expired records, and reports whether there were any.
-func (b *bucket) prune(nowMS int64) bool {
+func (b *bucket) prune(expiryMS, nowMS int64) bool {
 	before := len(b.records)
-	b.records = slices.DeleteFunc(b.records, func(r record) bool { return expired(r.timeMS, nowMS) })
+	b.records = slices.DeleteFunc(b.records, func(r record) bool { return expired(r.timeMS, expiryMS, nowMS) })
 	return len(b.records) < before
 }
 
@@ -150,9 +152,10 @@ func (b Bucket) key(group uint32) []byte {
 // forgetBucketsMax limits the rows that one [ForgetRequests] covers.
 const forgetBucketsMax = 1024
 
-// ForgetRequests removes the records that have expired by the time of its Raft log entry. It skips the slots that the group does not serve.
+// ForgetRequests removes the records that have expired. It skips the slots that the group does not serve.
 type ForgetRequests struct {
-	Buckets []Bucket
+	Buckets  []Bucket
+	ExpiryMS int64 // see [Tx.Expiry]
 }
 
 // Tag implements [Command].
@@ -164,6 +167,7 @@ func (c ForgetRequests) AppendBody(b []byte) []byte { return Write(b, c) }
 // Walk implements [Walker].
 func (c *ForgetRequests) Walk(f *Codec) {
 	List(f, 1, &c.Buckets, forgetBucketsMax, func(b *Bucket, f *Codec) { Uint(f, 1, b, math.MaxUint32) })
+	Uint(f, 2, &c.ExpiryMS, timeMaxMS)
 }
 
 func (b *Tx) forgetRequests(body []byte) error {
@@ -177,7 +181,7 @@ func (b *Tx) forgetRequests(body []byte) error {
 			continue
 		}
 		row, err := readBucket(b.W, key)
-		if err == nil && row.prune(b.TimeMS) {
+		if err == nil && row.prune(b.Expiry(c.ExpiryMS), b.TimeMS) {
 			err = writeBucket(b.W, key, row)
 		}
 		if err != nil {
@@ -189,7 +193,8 @@ func (b *Tx) forgetRequests(body []byte) error {
 
 // ExpiredRequests examines a limited number of rows, beginning with the bucket `from`, and returns the command that removes their expired
 // records. The result `next` is where to continue, or 0 after the last row.
-func ExpiredRequests(r Reader, group uint32, from Bucket, nowMS int64) (c ForgetRequests, next Bucket, err error) {
+func ExpiredRequests(r Reader, group uint32, from Bucket, expiryMS, nowMS int64) (c ForgetRequests, next Bucket, err error) {
+	c.ExpiryMS = expiryMS
 	examined := 0
 	err = r.Scan(from.key(group), AppendPrefix(nil, group, AreaRequest+1), false, func(key, val []byte) (bool, error) {
 		row, err := decodeBucket(key, val)
@@ -201,7 +206,7 @@ func ExpiredRequests(r Reader, group uint32, from Bucket, nowMS int64) (c Forget
 			next = id
 			return false, nil
 		}
-		if row.prune(nowMS) {
+		if row.prune(expiryMS, nowMS) {
 			c.Buckets = append(c.Buckets, id)
 		}
 		return true, nil

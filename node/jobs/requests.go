@@ -11,7 +11,7 @@ import (
 )
 
 // ForgetRequests deletes the expired records of requests (see [fsm.Attempt]) in the Raft groups that this node leads. The node's clock
-// only selects the rows to look at: the state machine decides what has expired.
+// can only postpone a deletion: the state machine decides what has expired.
 type ForgetRequests struct {
 	Host leaderjob.Host
 }
@@ -24,7 +24,7 @@ func (j ForgetRequests) Run(ctx context.Context) {
 	step := func(ctx context.Context, g shard.GroupID) (more bool, err error) {
 		var due fsm.ForgetRequests
 		err = j.Host.Read(g, func(r fsm.Reader) (err error) {
-			due, next[g], err = fsm.ExpiredRequests(r, uint32(g), next[g], clustertime.Now().UnixMilli())
+			due, next[g], err = fsm.ExpiredRequests(r, uint32(g), next[g], clustertime.Expiry().UnixMilli(), clustertime.Now().UnixMilli())
 			return err
 		})
 		if err == nil && len(due.Buckets) > 0 {

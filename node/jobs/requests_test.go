@@ -12,6 +12,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/testkit/clockstep"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -36,13 +38,14 @@ func TestForgetRequests(t *testing.T) {
 			}
 			_, body, _ := fsm.Split(cmd)
 			c, _ := fsm.Read[fsm.ForgetRequests](body)
-			res, err := l.Apply(time.Now().UnixMilli(), c)
+			res, err := l.Apply(clustertime.Now().UnixMilli(), c)
 			done(res[0], err)
 		}
 		for _, step := range []struct {
-			runFor time.Duration
-			want   int
-		}{{59 * time.Minute, remembered}, {25 * time.Minute, before}} {
+			runFor, ahead time.Duration
+			want          int
+		}{{30 * time.Minute, 48 * time.Hour, remembered}, {29 * time.Minute, 0, remembered}, {25 * time.Minute, 0, before}} {
+			clockstep.Ahead(t, step.ahead)
 			ctx, cancel := context.WithTimeout(t.Context(), step.runFor)
 			ForgetRequests{Host: host}.Run(ctx)
 			cancel()
