@@ -27,14 +27,16 @@ type DueCheck struct {
 // least recently. An identity provider may accept each refresh token only once, so this command goes through the Raft log to
 // ensure that only one node uses the token. The result is empty if there is nothing to check.
 type BeginCheck struct {
-	User    chat.UserID
-	EveryMS int64 // interval until the next check
+	User     chat.UserID
+	EveryMS  int64 // interval until the next check
+	ExpiryMS int64 // see [fsm.Tx.Expiry]; must be 0 below feature level 5
 }
 
 // Walk implements [fsm.Walker].
 func (c *BeginCheck) Walk(f *fsm.Codec) {
 	fsm.Text(f, 1, &c.User)
 	fsm.Uint(f, 2, &c.EveryMS, IdleMS)
+	fsm.Uint(f, 3, &c.ExpiryMS, math.MaxInt64)
 }
 
 // Tag implements [fsm.Command].
@@ -56,6 +58,8 @@ func (in *change) beginCheck(c BeginCheck) (fsm.Result, error) {
 	}
 	var next *Link
 	var nextMS int64 // stays 0 if no link is left
+	var stepMS int64 // the part of the age of next that may be due to a wrong clock
+	expiryMS := in.Expiry(c.ExpiryMS)
 	for i := range all {
 		l := &all[i]
 		if in.Future(max(l.ConfirmedMS, l.AskedMS)) {
@@ -65,14 +69,18 @@ func (in *change) beginCheck(c BeginCheck) (fsm.Result, error) {
 			}
 		}
 		s, _, err := in.session(l.Device)
+		agedMS := in.TimeMS // a session that can still be renewed must not outlive its confirmation by either time
+		if s.Suspended(expiryMS, in.TimeMS) {
+			agedMS = expiryMS
+		}
 		switch {
 		case err != nil:
-		case in.TimeMS-s.RenewedMS > IdleMS, len(l.Token) == 0 && !l.Superseded && in.TimeMS-l.ConfirmedMS > UncheckedMS:
+		case agedMS-s.RenewedMS > IdleMS, len(l.Token) == 0 && !l.Superseded && agedMS-l.ConfirmedMS > UncheckedMS:
 			err = in.endSession(l.Device)
 		default:
 			nextMS = in.TimeMS + max(c.EveryMS, 1)
 			if taken := l.Asking && in.TimeMS-l.AskedMS < CheckLeaseMS; !taken && len(l.Token) > 0 && (next == nil || l.AskedMS < next.AskedMS) {
-				next = l
+				next, stepMS = l, in.TimeMS-agedMS
 			}
 		}
 		if err != nil {
@@ -83,7 +91,11 @@ func (in *change) beginCheck(c BeginCheck) (fsm.Result, error) {
 		return fsm.Result{}, err
 	}
 	next.AskedMS, next.Asking = max(in.TimeMS, next.AskedMS+1), true
-	return fsm.Result{Data: appendRow(nil, string(next.Device), fsm.Write(nil, *next))}, in.writeLink(next)
+	begun := *next
+	if !in.Future(begun.ConfirmedMS + stepMS) { // the caller applies the provider's own timeout to this time
+		begun.ConfirmedMS += stepMS
+	}
+	return fsm.Result{Data: appendRow(nil, string(next.Device), fsm.Write(nil, begun))}, in.writeLink(next)
 }
 
 // ReadBegun decodes the result of a successful [BeginCheck], which is the SSO [Link] to revalidate. ok is false if no SSO
@@ -104,6 +116,8 @@ type EndCheck struct {
 	AskedMS int64  // copied from the link that BeginCheck returned
 	Token   []byte // the refresh token for the next check, if the provider confirmed the user
 	Refused bool   // the provider rejected the token: end the session and check the user's next session immediately
+
+	ExpiryMS int64 // as in BeginCheck
 }
 
 // Walk implements [fsm.Walker].
@@ -113,6 +127,7 @@ func (c *EndCheck) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &c.AskedMS, math.MaxInt64)
 	fsm.Bytes(f, 4, &c.Token)
 	fsm.Bool(f, 5, &c.Refused)
+	fsm.Uint(f, 6, &c.ExpiryMS, math.MaxInt64)
 }
 
 // Tag implements [fsm.Command].
@@ -127,11 +142,15 @@ func (in *change) endCheck(c EndCheck) (fsm.Result, error) {
 	if len(c.Token) > LinkTokenBytesMax {
 		return overLimit("the identity provider's refresh token is too large: the limit is %d bytes", LinkTokenBytesMax), nil
 	}
+	s, _, err := in.session(c.Device)
+	if err != nil {
+		return fsm.Result{}, err
+	}
 	l, ok, err := in.findLink(c.Device)
 	switch {
 	case err != nil || !ok || !l.Asking || l.AskedMS != c.AskedMS: // a retry, or the device has signed in again
 		return fsm.Result{}, err
-	case c.Refused, len(c.Token) == 0 && in.TimeMS-l.ConfirmedMS > UnconfirmedMS:
+	case c.Refused, len(c.Token) == 0 && in.TimeMS-l.ConfirmedMS > UnconfirmedMS && !s.Suspended(in.Expiry(c.ExpiryMS), in.TimeMS):
 		if err := in.endSession(c.Device); err != nil {
 			return fsm.Result{}, err
 		}

@@ -17,6 +17,9 @@ func TestFutureTimesAreRepairedAtLevel5(t *testing.T) {
 	l.signIn("ann", "tablet", "")
 	l.do(user.SetTarget{User: "ann", Device: "phone", Target: []byte("{}")}, chat.OK)
 	l.do(user.EraseAccount{User: "bob"}, chat.OK)
+	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
+		l.do(user.MakeTicket{User: "cy", Number: uint64(level), EndsMS: l.nowMS + user.TicketLifeMaxMS}, chat.OK)
+	}
 	l.nowMS -= twoYearsMS
 
 	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
@@ -27,6 +30,8 @@ func TestFutureTimesAreRepairedAtLevel5(t *testing.T) {
 			}
 		}
 		l.do(fsm.RaiseLevel{To: level}, chat.OK)
+		used := l.next(user.OpenSession{User: "cy", Device: "phone", Ticket: uint64(level)})
+		check("the ticket", used.Refused(), nil)
 		check("the SSO check", l.beginCheck("ann").Device == "phone", nil)
 		renewed := l.renew("ann", l.account("ann").Sessions[0], chat.OK)
 		check("the session", renewed.RenewedMS == l.nowMS, nil)
@@ -42,4 +47,26 @@ func TestFutureTimesAreRepairedAtLevel5(t *testing.T) {
 	l.nowMS += user.UncheckedMS
 	l.beginCheck("ann")
 	l.wantDevices("ann", "phone")
+}
+
+func TestCheckKeepsOnlySuspendedSessions(t *testing.T) {
+	for name, tt := range map[string]struct {
+		level            fsm.Level
+		passedMS, stepMS int64
+		kept             int
+	}{
+		"suspended":                  {fsm.Level5, 0, user.IdleMS, 1},
+		"at level 4":                 {fsm.Level4, 0, user.IdleMS, 0},
+		"unconfirmed by both times":  {fsm.Level5, 2 * user.UncheckedMS, user.IdleMS, 0},
+		"unconfirmed, but renewable": {fsm.Level5, 0, user.UncheckedMS, 0},
+	} {
+		l := newLinkLog(t)
+		l.do(fsm.RaiseLevel{To: tt.level}, chat.OK)
+		l.signIn("ann", "phone", "")
+		l.nowMS += tt.passedMS + tt.stepMS
+		l.do(user.BeginCheck{User: "ann", EveryMS: checkEveryMS, ExpiryMS: l.nowMS - tt.stepMS}, chat.OK)
+		if got := len(l.account("ann").Sessions); got != tt.kept {
+			t.Errorf("%s: %d sessions remain, want %d", name, got, tt.kept)
+		}
+	}
 }

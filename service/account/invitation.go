@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
@@ -83,11 +84,16 @@ func (s *Provisioning) Offer(ctx context.Context, link Link, address string) (Of
 	if err != nil {
 		return Offer{}, err
 	}
-	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.clusterNow().UnixMilli() || !i.ByManages}
+	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.clusterNow().UnixMilli() || s.postdated(i.ExpiresMS, conv.InvitationLifeMax) || !i.ByManages}
 	if !o.Ended {
 		o.Registers, err = s.registers(ctx, &i)
 	}
 	return o, err
+}
+
+// postdated reports whether an invitation ends later than its longest lifetime allows, which means that a wrong clock dated it.
+func (s *Provisioning) postdated(endsMS int64, lifeMax time.Duration) bool {
+	return fsm.Future(endsMS-lifeMax.Milliseconds(), s.clusterNow().UnixMilli())
 }
 
 // registers reports whether a valid invitation can also create accounts.

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -200,4 +201,17 @@ func TestFirstPassword(t *testing.T) {
 			t.Errorf("a new password without the present one: %v, want %q", err, want)
 		}
 	}
+}
+
+func TestInvitationsOfAWrongClockRegisterNobody(t *testing.T) {
+	h := open(t, account.Invite)
+	link, postdated := h.invite("tea", "ann", 1, 0), h.Invitation(time.Hour)
+	h.wait(-730 * 24 * time.Hour)
+	for invitation, want := range map[string]chat.Code{postdated: chat.Forbidden, h.Invitation(account.InvitationLifeMax): chat.OK} {
+		r := account.Registration{Name: strings.ToLower(rand.Text()), Password: password, Invitation: invitation}
+		if _, err := h.Register(t.Context(), r, account.Device{Address: "a"}); chat.CodeOf(err) != want {
+			t.Errorf("Register: %v, want %q", err, want)
+		}
+	}
+	h.joinBy(link, "bob", newID(), chat.NotFound)
 }

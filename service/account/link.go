@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -53,10 +54,18 @@ func (s *SignIn) DueChecks(ctx context.Context, g shard.GroupID, everyMax time.D
 	}
 }
 
+// checkExpiryMS returns the ExpiryMS of a check's commands. Older releases cannot decode that field.
+func (s *SignIn) checkExpiryMS() int64 {
+	if s.deps.Store.Level() < fsm.Level5 {
+		return 0
+	}
+	return clustertime.Expiry().UnixMilli()
+}
+
 // BeginCheck claims a user's SSO session that is due for revalidation. ok is false if none is due, or if another node has
 // claimed it.
 func (s *SignIn) BeginCheck(ctx context.Context, u chat.UserID, every time.Duration) (l user.Link, ok bool, err error) {
-	r, err := s.do(ctx, opCheck, string(u), user.BeginCheck{User: u, EveryMS: every.Milliseconds()})
+	r, err := s.do(ctx, opCheck, string(u), user.BeginCheck{User: u, EveryMS: every.Milliseconds(), ExpiryMS: s.checkExpiryMS()})
 	if err != nil {
 		return l, false, err
 	}
@@ -65,6 +74,7 @@ func (s *SignIn) BeginCheck(ctx context.Context, u chat.UserID, every time.Durat
 
 // EndCheck records the result of checking with the identity provider that an SSO session is still valid.
 func (s *SignIn) EndCheck(ctx context.Context, c user.EndCheck) error {
+	c.ExpiryMS = s.checkExpiryMS()
 	_, err := s.do(ctx, opCheck, string(c.User), c)
 	if c.Refused {
 		s.access.ended(c.User, err)

@@ -4,7 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/testkit/clockstep"
 	"github.com/chatnode/chatnode/service/account"
 )
 
@@ -30,4 +33,48 @@ func TestCheckScheduledByAWrongClockIsDue(t *testing.T) {
 			t.Errorf("after a step of %v, %d checks are due, want %d", step, got, want)
 		}
 	}
+}
+
+func TestUntrustedStepSuspendsIdleSessions(t *testing.T) {
+	h := open(t, account.Open)
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	grants := map[chat.UserID]account.Grant{"local": h.register("local")}
+	for u, token := range map[chat.UserID]string{"unanswered": "token", "removed": "token", "tokenless": ""} {
+		ticket, err := h.LinkedTicket(t.Context(), u, user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte(token)}, time.Hour, time.Hour)
+		must(err)
+		grants[u], err = h.UseTicket(t.Context(), account.Use{Ticket: ticket}, account.Device{ID: "phone", Address: "a"})
+		must(err)
+	}
+	refreshAll := func(want chat.Code) {
+		t.Helper()
+		for u, g := range grants {
+			next, err := h.Refresh(t.Context(), g.Refresh)
+			if err == nil {
+				grants[u] = next
+			}
+			if code := chat.CodeOf(err); u == "removed" && code != chat.Unauthenticated || u != "removed" && code != want {
+				t.Errorf("%s renews the session: %v", u, err)
+			}
+		}
+	}
+
+	correct := clockstep.Ahead(t, 730*24*time.Hour)
+	for u := range grants {
+		l, due, err := h.BeginCheck(t.Context(), u, time.Hour)
+		must(err)
+		if age := clustertime.Since(time.UnixMilli(l.ConfirmedMS)); due && age > time.Hour {
+			t.Errorf("%s counts as unconfirmed for %v", u, age)
+		}
+		must(h.EndCheck(t.Context(), user.EndCheck{User: u, Device: l.Device, AskedMS: l.AskedMS, Refused: u == "removed"}))
+	}
+	refreshAll(chat.Unavailable)
+	correct()
+	refreshAll(chat.OK)
+	clockstep.Ahead(t, 12*time.Hour) // a laptop has slept
+	refreshAll(chat.OK)
 }

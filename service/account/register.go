@@ -101,7 +101,7 @@ func (s *Provisioning) allows(ctx context.Context, r Registration, address strin
 	case !ok:
 		return nil, chat.E("register", chat.Forbidden, "the invitation is not valid; check that you copied all of it, or ask for a new one", nil).
 			WithReason(chat.ReasonInvitationInvalid)
-	case i.EndsMS < s.clusterNow().UnixMilli():
+	case i.EndsMS < s.clusterNow().UnixMilli(), s.postdated(i.EndsMS, InvitationLifeMax):
 		return nil, chat.E("register", chat.Forbidden, "the invitation has expired; ask for a new one", nil).WithReason(chat.ReasonInvitationExpired)
 	}
 	handle := fmt.Sprintf("invite:%016x", i.Number)
@@ -251,6 +251,9 @@ func (s *Provisioning) used(ctx context.Context, u chat.UserID) (bool, error) {
 func taken() error {
 	return chat.E("register", chat.Exists, "this user name is taken; choose another one", nil).WithReason(chat.ReasonUsernameTaken)
 }
+
+// InvitationLifeMax is the longest lifetime of a [Provisioning.Invitation].
+const InvitationLifeMax = 30 * 24 * time.Hour
 
 // Invitation returns an invitation with which one user can register within ttl.
 func (s *Provisioning) Invitation(ttl time.Duration) string {

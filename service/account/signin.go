@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -160,6 +161,9 @@ func (s *SignIn) Refresh(ctx context.Context, token string) (Grant, error) {
 	if !ok || t.Generation == 0 {
 		return Grant{}, chat.E("refresh", chat.Unauthenticated, "the refresh token is invalid; sign in again", nil)
 	}
+	if err := s.checkSuspended(ctx, t); err != nil {
+		return Grant{}, err
+	}
 	r, err := s.do(ctx, "refresh", string(t.User), user.RenewSession{User: t.User, Device: t.Device, Epoch: t.Epoch, Generation: t.Generation})
 	if err != nil {
 		return Grant{}, err
@@ -173,6 +177,22 @@ func (s *SignIn) Refresh(ctx context.Context, token string) (Grant, error) {
 		return Grant{}, err
 	}
 	return s.grant(&a.Account, renewed)
+}
+
+// checkSuspended rejects the token of a session that is [user.Session.Suspended], because renewing would delete that session. The error is
+// retryable, so that the client keeps its token.
+func (s *SignIn) checkSuspended(ctx context.Context, t auth.SessionToken) error {
+	nowMS, expiryMS := clustertime.Now().UnixMilli(), clustertime.Expiry().UnixMilli()
+	if expiryMS >= nowMS {
+		return nil
+	}
+	sessions, err := s.Sessions(ctx, t.User)
+	if slices.ContainsFunc(sessions, func(one user.Session) bool {
+		return one.Device == t.Device && one.Epoch == t.Epoch && one.Generation == t.Generation && one.Suspended(expiryMS, nowMS)
+	}) {
+		return chat.E("refresh", chat.Unavailable, "this session may have expired, but the server's clock has jumped; try again later, or sign in again", nil)
+	}
+	return err
 }
 
 // End revokes the session of a device, or all of the user's sessions if device is "".

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
@@ -110,7 +111,7 @@ func (s *Store) Propose(_ string, cmd []byte, _ time.Time, done func(fsm.Result,
 		done(fsm.Result{}, errDown())
 		return
 	}
-	res, err := s.log.Apply(time.Now().UnixMilli(), c)
+	res, err := s.log.Apply(clustertime.Now().UnixMilli(), c)
 	if err != nil {
 		done(fsm.Result{}, err)
 		return
