@@ -1,9 +1,11 @@
 package offload
 
 import (
+	"cmp"
 	"context"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -33,21 +35,25 @@ type expiry struct {
 // step expires one batch of a Raft group's attachments. After a failure, the scan resumes behind the attachment that failed, so that one
 // attachment cannot block the others.
 func (e expiry) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
-	var due []conv.MoveFile
+	var due []expiryTask
 	var last rows.FileKey
-	left, cutoff := expireBatchRows, clustertime.Expiry().Add(-e.keep).UnixMilli()
-	err = e.host.Read(g, func(r fsm.Reader) error {
-		return rows.ScanFiles(r, uint32(g), e.cursors[g], func(f rows.File) bool {
-			if f.Where != rows.Expired && f.TimeMS < cutoff {
-				due = append(due, conv.MoveFile{Key: f.Key, Sum: f.Sum, To: rows.Expired})
+	left, cutoffMS, nowMS := expireBatchRows, clustertime.Expiry().Add(-e.keep).UnixMilli(), clustertime.Now().UnixMilli()
+	dates := e.host.Level() >= fsm.Level5
+	err = e.host.Read(g, func(r fsm.Reader) (err error) {
+		var candidates []rows.File
+		errScan := rows.ScanFiles(r, uint32(g), e.cursors[g], func(f rows.File) bool {
+			if f.Where != rows.Expired && (f.TimeMS < cutoffMS || dates && fsm.Future(f.TimeMS, nowMS)) {
+				candidates = append(candidates, f)
 			}
 			last, left = f.Key, left-1
 			return left > 0
 		})
+		due, err = expiryTasks(r, g, candidates, cutoffMS, nowMS)
+		return cmp.Or(errScan, err)
 	})
-	for _, c := range due {
-		if err := e.host.ApplyUnlessMoved(ctx, g, c); err != nil {
-			e.cursors[g] = c.Key
+	for _, t := range due {
+		if err := e.host.ApplyUnlessMoved(ctx, g, t.command); err != nil {
+			e.cursors[g] = t.file
 			return true, err
 		}
 	}
@@ -56,4 +62,27 @@ func (e expiry) step(ctx context.Context, g shard.GroupID) (more bool, err error
 		delete(e.cursors, g)
 	}
 	return left == 0, err
+}
+
+type expiryTask struct {
+	file    rows.FileKey
+	command fsm.Command
+}
+
+// expiryTasks returns the commands that the files need. A file with a future timestamp is as old as its message (ADR 0114). If that age is
+// unknown, an empty [conv.Trim] starts it for the whole conversation.
+func expiryTasks(r fsm.Reader, g shard.GroupID, list []rows.File, cutoffMS, nowMS int64) (due []expiryTask, failed error) {
+	var dated chat.ConvID // the files of a conversation are adjacent
+	for _, f := range list {
+		p := rows.PrefixOf(uint32(g), f.Conv)
+		switch writtenMS, err := rows.WrittenBy(r, &p, f.Seq, f.TimeMS, nowMS); {
+		case err != nil:
+			failed = err
+		case writtenMS < cutoffMS:
+			due = append(due, expiryTask{f.Key, conv.MoveFile{Key: f.Key, Sum: f.Sum, To: rows.Expired}})
+		case fsm.Future(writtenMS, nowMS) && f.Conv != dated:
+			due, dated = append(due, expiryTask{f.Key, conv.Trim{Conv: f.Conv}}), f.Conv
+		}
+	}
+	return due, failed
 }

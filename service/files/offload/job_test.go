@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/clockstep"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -88,6 +90,26 @@ func TestFailingFileDoesNotBlockExpiry(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		if got := fx.filesIn(rows.Expired); len(got) != 2 {
 			t.Errorf("%d files have expired, want 2", len(got))
+		}
+	})
+}
+
+func TestFilesWithFutureTimestampsExpire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // virtual time begins decades before the timestamps
+		fx, _ := withFiles(t, 3)
+		fx.must(1, fsm.RaiseLevel{To: fsm.Level5})
+		host := fx.host(1)
+		host.Level = func() fsm.Level { return fsm.Level5 }
+		fx.background(func(ctx context.Context) { Expire(ctx, host, 3*time.Hour) })
+		for _, step := range []struct {
+			ahead time.Duration
+			want  int
+		}{{0, 0}, {48 * time.Hour, 0}, {0, 3}} {
+			clockstep.Ahead(t, step.ahead)
+			time.Sleep(85 * time.Minute)
+			if got := fx.filesIn(rows.Expired); len(got) != step.want {
+				t.Errorf("%+v: %d files have expired", step, len(got))
+			}
 		}
 	})
 }

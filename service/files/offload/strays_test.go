@@ -105,7 +105,7 @@ func (fx *fixture) host(g shard.GroupID) leaderjob.Host {
 					done(fsm.Result{}, errors.New("rejected"))
 					return
 				}
-				res, err := fx.logs[g].Apply(fsmtest.Epoch, c)
+				res, err := fx.logs[g].Apply(time.Now().UnixMilli(), c)
 				done(res[0], err)
 			})
 		},

@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/clockstep"
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -61,6 +62,11 @@ func must[T any](v T, err error) T {
 func withRig(t *testing.T, test func(*rig)) {
 	t.Helper()
 	t.Parallel()
+	withSerialRig(t, test)
+}
+
+func withSerialRig(t *testing.T, test func(*rig)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := &rig{T: t, root: t.TempDir(), rows: fsmtest.NewStore()}
 		for i := range r.others {
@@ -271,6 +277,25 @@ func TestUnsentUploadsEnd(t *testing.T) {
 		r.pass(2 * time.Hour)
 		r.want("after a day", "a canary", "")
 	})
+}
+
+func TestUnsentUploadsUnderAWrongClock(t *testing.T) {
+	for _, gone := range []bool{false, true} {
+		withSerialRig(t, func(r *rig) {
+			r.set(&r.gone, gone)
+			r.upload("before", r.dir)
+			correct := clockstep.Ahead(r, 730*24*time.Hour)
+			r.upload("during", r.dir)
+			r.pass(2 * time.Hour)
+			correct()
+			r.pass(time.Hour)
+			r.want("after the correction", "before", "unsent")
+			r.want("after the correction", "during", "unsent")
+			r.pass(files.UnsentTTL + time.Hour)
+			r.want("a day later", "before", "")
+			r.want("a day later", "during", "")
+		})
+	}
 }
 
 func TestScrubReplacesDamagedCopies(t *testing.T) {
