@@ -40,7 +40,7 @@ func New() *Clock {
 func (c *Clock) Restore(saved Saved) {
 	t := time.Now()
 	system, nowMS := c.system(t), monoMS(t)
-	s := &state{system: system, agreed: system, trusted: offset(saved.TrustedMS - nowMS)}
+	s := &state{atMS: nowMS, system: system, agreed: system, trusted: offset(saved.TrustedMS - nowMS)}
 	if system.within(LargeStep, s.trusted) { // an ordinary restart waits for no other node
 		s.known, s.trusted = true, system
 	} else if saved.WaitMS > 0 {
@@ -77,7 +77,7 @@ func (c *Clock) read(t time.Time, choose func(s *state, system offset) offset) t
 // Wake starts a comparison, because the voters may have changed.
 func (c *Clock) Wake() { c.wake.Notify() }
 
-// Await waits until the time is known. If no majority answers within a few seconds, the clocks that do answer decide.
+// Await waits until the time is known. If no majority responds within a few seconds, the clocks that do respond decide.
 // A nil Clock does not wait.
 func (c *Clock) Await() {
 	for c != nil && !c.state.Load().known {
@@ -116,13 +116,13 @@ func (c *Clock) WasBehind() bool {
 	return int64(c.state.Load().agreed-before.agreed) > Tolerance.Milliseconds()
 }
 
-// Reading is a node's answer to the question of what time it is. Its fields are Unix times.
+// Reading is the time that a node reports to its peers. Its fields are Unix times.
 type Reading struct {
 	SystemMS  int64 `json:"system_ms"`
 	TrustedMS int64 `json:"trusted_ms,omitempty"` // 0 while the node does not know the time
 }
 
-// Reading returns this node's answer.
+// Reading returns the time to report to a peer.
 func (c *Clock) Reading() Reading {
 	t := time.Now()
 	s, system := c.look(t)

@@ -51,7 +51,7 @@ func settle() { synctest.Wait(); time.Sleep(2 * compareInterval) }
 
 func (m *machine) set(wrong time.Duration) { m.wrong.Store(wrong.Milliseconds()) }
 
-func (m *machine) answer(context.Context) (Reading, error) {
+func (m *machine) respond(context.Context) (Reading, error) {
 	if m.old {
 		return Reading{}, errors.ErrUnsupported
 	}
@@ -73,7 +73,7 @@ func (m *machine) start() {
 		Voters: func() (others []Peer, self bool) {
 			for _, v := range m.voters {
 				if v != m {
-					others = append(others, v.answer)
+					others = append(others, v.respond)
 				}
 			}
 			return others, len(others) < len(m.voters)
@@ -255,7 +255,7 @@ func TestReturnAfterALongOutage(t *testing.T) {
 		all[0].start()
 		settle()
 		all[0].wantStatus(Status{}, true)
-		all[0].want(years, -day) // nobody else answers
+		all[0].want(years, -day) // no other node responds
 		all[1].start()
 		settle()
 		all[0].want(0, -day)
@@ -285,7 +285,7 @@ func TestOldReleasesDoNotVote(t *testing.T) {
 	})
 }
 
-// TestPausedMachineCatchesUp: to a machine whose clocks all stood still, the other clocks seem to have stepped.
+// TestPausedMachineCatchesUp: to a machine whose clocks were all paused, the other clocks seem to have stepped.
 func TestPausedMachineCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		all := startCluster(t, 3)
@@ -300,4 +300,36 @@ func TestPausedMachineCatchesUp(t *testing.T) {
 		}
 		all[0].want(time.Minute, time.Minute)
 	})
+}
+
+func TestSmallStepsAddUp(t *testing.T) {
+	for _, size := range []int{1, 3} {
+		for _, step := range []time.Duration{4 * time.Second, 4 * time.Minute, -4 * time.Minute} {
+			synctest.Test(t, func(t *testing.T) {
+				all := startCluster(t, size)
+				var wrong time.Duration
+				advance := func() {
+					wrong += step
+					for _, m := range all {
+						m.set(wrong)
+					}
+					time.Sleep(compareInterval + time.Second)
+				}
+				for range 3 { // occasional corrections
+					advance()
+					all[0].want(wrong, wrong)
+					all[0].wantStatus(Status{}, false)
+					time.Sleep(slewRatio * step.Abs())
+				}
+				for before := wrong; (wrong - before).Abs() < LargeStep*3/2; {
+					advance()
+				}
+				c := all[0].clock.Load()
+				gap := c.read(time.Now(), (*state).now).Sub(c.read(time.Now(), (*state).expiry))
+				if c.Status().StepMS == 0 || gap < LargeStep {
+					t.Errorf("%d nodes, steps of %v: the status is %+v, and deletions are postponed by %v", size, step, c.Status(), gap)
+				}
+			})
+		}
+	}
 }

@@ -39,9 +39,9 @@ func (c *Clock) Run(ctx context.Context, d Deps) {
 	var reported Status
 	for {
 		compared := c.compared.Swap(new(make(chan struct{})))
-		answers := c.compare(ctx, d)
+		responses := c.compare(ctx, d)
 		t := time.Now()
-		s := c.state.Load().next(answers, c.system(t), monoMS(t))
+		s := c.state.Load().next(responses, c.system(t), monoMS(t))
 		c.state.Store(s)
 		close(*compared)
 

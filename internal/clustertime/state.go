@@ -17,6 +17,9 @@ const (
 	// Waiting after a step back keeps the later time in use, which does harm if the step was a correction.
 	forwardWaitMax  = 24 * time.Hour
 	backwardWaitMax = 15 * time.Minute
+
+	// The trusted time needs this many seconds to follow a small step of one second. Steps that come faster add up to a large step.
+	slewRatio = 10
 )
 
 // offset describes a clock by its Unix time minus this process's monotonic time, in milliseconds. It is constant until that clock steps.
@@ -38,9 +41,9 @@ func (o offset) nearest(clocks []offset) offset {
 type vote uint8
 
 const (
-	noMajority vote = iota // too few nodes answered
-	disputed               // a majority answered, but the missing answers could change the result
-	confirmed              // the result does not depend on missing answers
+	noMajority vote = iota // too few nodes responded
+	disputed               // a majority responded, but the missing responses could change the result
+	confirmed              // the result does not depend on missing responses
 	alone                  // there is no other clock to ask
 )
 
@@ -48,10 +51,11 @@ const (
 type state struct {
 	known  bool // agreed rests on more than the system clock at startup, or nothing more is available
 	vote   vote
-	system offset // the system clock at the latest comparison
+	atMS   int64  // the monotonic time of the latest comparison
+	system offset // the system clock at that time
 	agreed offset // the time of the majority
 
-	// trusted equals agreed, except that it follows a large step only after a wait. It is never while an unknown time has no saved predecessor.
+	// trusted follows agreed: gradually after a small step, and after a wait otherwise. It is never while an unknown time has no saved predecessor.
 	trusted offset
 	step    step // zero unless trusted is waiting
 }
@@ -100,18 +104,18 @@ func (s *state) inDoubt(system offset) bool {
 	}
 }
 
-// comparison holds the answers of the nodes whose clocks decide the time.
+// comparison holds the responses of the nodes whose clocks decide the time.
 type comparison struct {
 	clocks  []offset // their system clocks
 	trusted []offset // the trusted times of those that know the time
-	silent  int      // nodes that did not answer
+	silent  int      // nodes that did not respond
 	alone   bool     // this process has the only clock
 }
 
 // next returns the state after a comparison that ended at the monotonic time nowMS.
 func (s *state) next(c comparison, system offset, nowMS int64) *state {
 	n := *s
-	n.system, n.vote = system, noMajority
+	n.atMS, n.system, n.vote = nowMS, system, noMajority
 	if !s.known && len(c.trusted) > 0 { // running peers know better than a file that is as old as the outage
 		n.trusted, n.step = slices.Min(c.trusted), step{}
 	}
@@ -120,7 +124,7 @@ func (s *state) next(c comparison, system offset, nowMS int64) *state {
 	case c.alone:
 		n.vote, n.agreed = alone, system
 	case len(c.clocks) >= majority:
-		// A majority of the clocks has reached the first candidate, and a majority has not passed the last. If all answer, that is the median.
+		// A majority of the clocks has reached the first candidate, and a majority has not passed the last. If all respond, that is the median.
 		sorted := slices.Sorted(slices.Values(c.clocks))
 		candidates := sorted[len(sorted)-majority : majority]
 		n.vote, n.agreed = disputed, n.trusted.nearest(candidates)
@@ -136,17 +140,18 @@ func (s *state) next(c comparison, system offset, nowMS int64) *state {
 	// A peer that trusts the majority's time saw no step, so it was this process that was wrong. An operator who deletes the saved time of
 	// one node therefore ends the wait of all.
 	vouches := func(peer offset) bool { return peer.within(Tolerance, n.agreed) }
-	if s.trusted == never || n.vote == confirmed && slices.ContainsFunc(c.trusted, vouches) {
+	stepped := !n.agreed.within(LargeStep, n.trusted)
+	if s.trusted == never || stepped && n.vote == confirmed && slices.ContainsFunc(c.trusted, vouches) {
 		n.trusted = n.agreed
 	}
 	n.known = true
-	n.trust(nowMS)
+	n.trust(nowMS, offset(max(nowMS-s.atMS, 0)/slewRatio))
 	return &n
 }
 
 // trust lets the trusted time follow the agreed time. Further steps do not prolong a wait, so a laptop that sleeps every night still deletes.
 // They are not trusted at the end of that wait either, but get their own.
-func (s *state) trust(nowMS int64) {
+func (s *state) trust(nowMS int64, slew offset) {
 	if s.step != (step{}) {
 		lasted := min(max(s.step.to, min(s.trusted, s.agreed)), max(s.trusted, s.agreed)) // the part of the step that has not been undone
 		if nowMS >= s.step.endsMS || lasted == s.trusted {
@@ -154,7 +159,7 @@ func (s *state) trust(nowMS int64) {
 		}
 	}
 	if s.agreed.within(LargeStep, s.trusted) {
-		s.trusted, s.step = s.agreed, step{}
+		s.trusted, s.step = min(max(s.agreed, s.trusted-slew), s.trusted+slew), step{}
 		return
 	}
 	limit := forwardWaitMax
