@@ -52,7 +52,8 @@ func (n *base) startClock(save func(clustertime.Saved) error, changed func()) {
 func (n *Node) restoreClock() {
 	switch saved, found, err := datadir.ReadClock(n.dir); {
 	case err != nil:
-		n.log.Warn("cannot read the time at which this node last ran, so a clock jump since then goes unnoticed; the file is being replaced", "err", err)
+		n.log.Warn("cannot read the time at which this node last ran, so deletions may be postponed; the file is being replaced", "err", err)
+		n.clock.Restore(datadir.EarliestClock(n.dir)) // without a saved time, this node would confirm a wrong clock to its peers
 	case found:
 		n.clock.Restore(saved)
 	}

@@ -26,6 +26,18 @@ func ReadClock(dir *store.Dir) (saved clustertime.Saved, found bool, err error) 
 	return saved, true, nil
 }
 
+// EarliestClock is a cautious substitute for an unreadable saved time. It returns the oldest modification time in the directory, which is
+// the least likely to come from a clock that has jumped ahead.
+func EarliestClock(dir *store.Dir) (saved clustertime.Saved) {
+	entries, _ := os.ReadDir(dir.Path()) // without entries the result is 1970, which is safe too
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil && (saved.TrustedMS == 0 || info.ModTime().UnixMilli() < saved.TrustedMS) {
+			saved.TrustedMS = info.ModTime().UnixMilli()
+		}
+	}
+	return saved
+}
+
 // WriteClock durably replaces the saved time.
 func WriteClock(dir *store.Dir, saved clustertime.Saved) error {
 	b, err := json.Marshal(saved)
