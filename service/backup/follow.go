@@ -251,7 +251,8 @@ func (f *follower) runRounds(ctx context.Context, every time.Duration) error {
 // takeFulls takes a full backup whenever the latest full backup is too old, regardless of which process took that backup. It then prunes
 // old backups.
 func (f *follower) takeFulls(ctx context.Context, s Schedule) {
-	for due := f.full.Add(s.FullEvery); mono.Sleep(ctx, min(due.Sub(f.now()), s.FullEvery)); {
+	age := f.now().Sub(f.full).Abs() // after a clock correction, point-in-time recovery needs a new full backup
+	for due := f.now().Add(s.FullEvery - age); mono.Sleep(ctx, min(due.Sub(f.now()), s.FullEvery)); {
 		newest, err := f.takeFull(ctx, s)
 		due = newest.Add(s.FullEvery)
 		if err != nil && ctx.Err() == nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
@@ -205,7 +206,8 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 	for len(pt.groups) < len(h.Groups) { // a new group owned no slots at the time of the previous incremental backup
 		pt.groups = append(pt.groups, groupPoint{until: pt.reached()})
 	}
-	for i := len(h.Groups); i < len(pt.groups); i++ { // a group that this increment does not list owned no slots yet
+	misdated := pt.misdated(h)
+	for i := len(h.Groups); i < len(pt.groups) && !misdated; i++ { // a group that this increment does not list owned no slots yet
 		pt.groups[i].reach(h, pt.at)
 	}
 	used := len(h.Names) > 0 || h.Files.Missing > 0
@@ -227,9 +229,10 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 			g.index, used = s.Last, true
 			if s.Bytes > 0 {
 				g.sections = append(g.sections, s)
+				g.done = misdated && late // [Point.Tail] stops at these entries
 			}
 		}
-		if s.Current {
+		if s.Current && !misdated {
 			g.reach(h, pt.at)
 		}
 	}
@@ -239,6 +242,12 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 		pt.use(h.Key)
 	}
 	return nil
+}
+
+// misdated reports whether an incremental backup was taken while the clock was ahead. Its time does not show which writes it includes.
+func (pt *Point) misdated(h *header) bool {
+	now, started := pt.repo.now(), h.Started.Add(-clustertime.LargeStep)
+	return started.After(now) && started.After(pt.at) && !now.Before(pt.Base.Started) // otherwise this machine's clock may be behind
 }
 
 // reach records that the restored state of this Raft group includes every write acknowledged before the incremental backup with the header

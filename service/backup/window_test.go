@@ -47,3 +47,34 @@ func TestRareBackupsExpireOnTime(t *testing.T) {
 		t.Errorf("%d backups were removed, want 3", got.Backups)
 	}
 }
+
+func TestRestoreAfterAClockCorrection(t *testing.T) {
+	const jump = 730 * 24 * time.Hour
+	s := newScene(t, 1, t.TempDir(), Options{})
+	write := func(text string) (at time.Time, content string) {
+		s.talk(text)
+		at, content = s.Now(), s.content(s.State)
+		s.pass(time.Minute)
+		s.increment()
+		s.pass(time.Minute)
+		return at, content
+	}
+	s.full()
+	_, before := write("before the jump")
+	s.pass(jump)
+	write("with the wrong time")
+	s.pass(-jump)
+	at, _ := write("after the correction")
+	s.wantRestored(at, before)
+	if pt := must(s.Point(t.Context(), at)); !pt.Until.Before(at) {
+		t.Errorf("a restore that stops at the jump claims all writes before %v", pt.Until)
+	}
+	s.full()
+	at, content := write("after the next full backup")
+	_, latest := write("too late")
+	s.wantRestored(at, content)
+	s.wantRestored(newest, latest)
+	if pt := must(s.Point(t.Context(), newest)); pt.Until.After(s.Now()) { // recover would prefer the backup to a newer replica
+		t.Errorf("the latest backup claims all writes before %v", pt.Until)
+	}
+}
