@@ -148,8 +148,9 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 	if err != nil {
 		return err
 	}
-	repo.UseClock(c.Now)
-	return a.takeBackup(ctx, repo, newBackupSource(c), f)
+	repo.UseClock(c.Node.Now)
+	src := newBackupSource(c)
+	return c.Node.RetryAfterClockJump(ctx, func() error { return a.takeBackup(ctx, repo, src, f) })
 }
 
 func (a *app) takeBackup(ctx context.Context, repo *backup.Repository, src backup.Source, f *backupFlags) error {

@@ -84,7 +84,7 @@ consumers and stops all cluster webhooks, even if you enable the stream again.`)
 			return err
 		}
 		if *follow {
-			return p.follow(ctx, stream)
+			return c.Node.RetryAfterClockJump(ctx, func() error { return p.follow(ctx, stream) })
 		}
 		return p.catchUp(ctx, stream)
 	})
@@ -102,10 +102,9 @@ func (a *app) appTokens(cmd *cobra.Command, c *adminclient.Client) (client.Token
 	if err != nil {
 		return nil, err
 	}
-	node, err := adminclient.Find(cmd.Context(), c.Base)
 	return func(context.Context) (string, error) {
-		return signer.Mint(auth.Principal{User: "operator", Roles: auth.RoleApp}, node.Now(), appTokenLife)
-	}, err
+		return signer.Mint(auth.Principal{User: "operator", Roles: auth.RoleApp}, c.Node.Now(), appTokenLife)
+	}, nil
 }
 
 // exchangeSession returns a source of tokens with the application role, which it obtains with an administrator's session.
@@ -113,11 +112,11 @@ func exchangeSession(c *adminclient.Client) client.TokenSource {
 	var current struct{ Token string }
 	var issued time.Time
 	return func(ctx context.Context) (string, error) {
-		if time.Since(issued).Abs() > appTokenLife {
+		if c.Node.Now().Sub(issued).Abs() > appTokenLife {
 			if err := c.Post(ctx, "/v1/admin/app-token", nil, &current); err != nil {
 				return "", err
 			}
-			issued = time.Now().Round(0) // the wall clock also runs while the machine is suspended
+			issued = c.Node.Now().Round(0) // the wall clock also runs while the machine is suspended
 		}
 		return current.Token, nil
 	}

@@ -28,7 +28,7 @@ const UsersPath = "/v1/admin/users"
 type Client struct {
 	Base  string             // such as "http://127.0.0.1:7400"
 	Token client.TokenSource // called for every request, so that a command can outlive its first token; nil sends no credentials
-	Now   func() time.Time   // the server's time; nil unless the server was probed
+	Node  Endpoint           // provides the server's time; zero unless the server was probed
 }
 
 // Get sends a GET request and decodes the JSON response into result.

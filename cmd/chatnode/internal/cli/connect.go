@@ -57,7 +57,7 @@ func (a *App) Connect(cmd *cobra.Command) (*adminclient.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Base, c.Now = at.Base, at.Now
+	c.Base, c.Node = at.Base, at
 	if signer != nil {
 		c.Token = OperatorTokens(signer, at.Now)
 	}
