@@ -17,11 +17,11 @@ const (
 )
 
 // addClocks reports wrong clocks, and steps of the cluster's time that are not trusted yet.
-func (r *ClusterReport) addClocks(answers map[shard.NodeID]answer) {
+func (r *ClusterReport) addClocks(responses map[shard.NodeID]answer) {
 	var disputed []string
 	var longest shard.ClockStatus
 	for _, n := range r.Nodes {
-		c := answers[n.Node].status.Clock
+		c := responses[n.Node].status.Clock
 		r.addClockOffset("node", n.Node, c.OffsetMS)
 		if c.Disputed {
 			disputed = append(disputed, string(n.Node))

@@ -180,3 +180,11 @@ func FuzzEnrolmentMessage(f *testing.F) {
 		}
 	})
 }
+
+func TestFutureCertificateIsDueForRenewal(t *testing.T) {
+	for issuedIn, want := range map[time.Duration]bool{-17 * time.Hour: true, 0: false, 5 * time.Minute: false, time.Hour: true, 730 * 24 * time.Hour: true} {
+		if at := newIssuer(t).guard(certs.Name{ID: "c"}, issuedIn).Keys.RenewAt(); at.Before(time.Now()) != want {
+			t.Errorf("a certificate dated %v from now is renewed at %v, want due: %v", issuedIn, at, want)
+		}
+	}
+}

@@ -5,6 +5,9 @@ package nodetest
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -151,5 +154,75 @@ func TestSingleNodePostponesDeletions(t *testing.T) {
 	r.send(on(n), "tea", "ann", "usable again")
 	if texts := r.texts(n, "tea", "ann"); !slices.Equal(texts, []string{"keep me", "from the future", "usable again"}) {
 		t.Errorf("the messages are %q", texts)
+	}
+}
+
+func TestOnlyADeletedClockFileEndsTheWait(t *testing.T) {
+	t.Parallel()
+	c, _ := withRetention(t, 3)
+	for _, n := range c.Nodes {
+		n.SetClock(t, twoYears)
+	}
+	n := c.Nodes[0]
+	status, file := commandAt(t, c, n, "status"), filepath.Join(n.Dir, "clock")
+	awaitOutput(t, status, "the time jumped 730 days ahead")
+	n.Kill(t)
+	if err := os.WriteFile(file, []byte("damaged"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	before := len(n.Log())
+	n.Start(t)
+	awaitOutput(t, func() (string, int) { return n.Log()[before:], 0 }, "cannot read the time", "the clock jumped")
+	awaitOutput(t, commandAt(t, c, n, "history", "tea", "--user", "ann"), "keep me")
+	n.Kill(t)
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	n.Start(t)
+	awaitSaid(t, status, 0, "healthy")
+}
+
+// startCommand runs the CLI until the test ends. The returned function reads its output.
+func startCommand(t *testing.T, c *clustertest.Cluster, args ...string) func() (string, int) {
+	t.Helper()
+	home := t.TempDir()
+	out, err := os.Create(filepath.Join(home, "output"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	cmd := exec.CommandContext(t.Context(), clustertest.Binary(t), append(args, "--addr", c.Nodes[0].Client, "--auth-secret-file", c.SecretFile())...)
+	cmd.Env, cmd.Stdout, cmd.Stderr = []string{"HOME=" + home}, out, out
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() })
+	return func() (string, int) {
+		text, _ := os.ReadFile(out.Name())
+		return string(text), 0
+	}
+}
+
+func TestFollowingCommandsSurviveAClockJump(t *testing.T) {
+	t.Parallel()
+	c, _ := withRetention(t, 1)
+	n, cursor := c.Nodes[0], filepath.Join(t.TempDir(), "cursor")
+	awaitSaid(t, commandAt(t, c, n, "changes", "enable"), 0, "")
+	awaitSaid(t, commandAt(t, c, n, "changes", "--cursor-file", cursor), 0, "")
+	changes := startCommand(t, c, "changes", "--follow", "--cursor-file", cursor)
+	backup := startCommand(t, c, "backup", t.TempDir(), "--follow", "--json", "--every", "1s")
+	for i, wrong := range []time.Duration{0, twoYears, 0} {
+		n.SetClock(t, wrong)
+		for j := range 2 { // the first message may complete a request that began before the jump
+			text := fmt.Sprint("message ", i, j)
+			awaitSaid(t, commandAt(t, c, n, "send", "tea", text, "--user", "ann"), 0, "")
+			awaitOutput(t, changes, text)
+		}
+		clustertest.Until(t, "the backup has resumed with a full backup", func() error {
+			if out, _ := backup(); strings.Count(out, "writing incremental backups") <= i || strings.Count(out, `"stored_bytes"`) <= i {
+				return fmt.Errorf("its output is:\n%s", out)
+			}
+			return nil
+		})
 	}
 }
