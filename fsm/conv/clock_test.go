@@ -175,3 +175,25 @@ func TestClockThatWasBehindExpiresNothing(t *testing.T) {
 	s.equal("trimmed", s.retain(), 0)
 	s.want(chat.Forbidden, s.fresh("cy"))
 }
+
+func TestDueByDeletesByTheEarlierTime(t *testing.T) {
+	s := newScene(t, fsm.Level5)
+	check := func(what string, expiryMS, nowMS int64, upTo chat.Seq, due bool) {
+		t.Helper()
+		c, ok, err := conv.DueBy(s.log.Store, group, s.in, s.timeMS()+expiryMS, s.timeMS()+nowMS)
+		if err != nil || ok != due || c.UpTo != upTo {
+			t.Errorf("%s: DueBy = %+v, %t, %v, want up to %d, %t", what, c, ok, err, upTo, due)
+		}
+	}
+	before := s.ok(s.alter(chat.AlterRetention, chat.Settings{RetentionMS: oneDayMS}))
+	s.shifted(twoYearsMS, func() { s.ok(s.fresh("bob")) })
+	check("expired only by the later time", 0, twoYearsMS, 0, false)
+	s.n += oneDayMS
+	check("expired by both times", 0, 2*twoYearsMS, before, true)
+	s.ok(conv.Trim{Conv: s.in, UpTo: before})
+	check("in the future only by the earlier time", 0, twoYearsMS, before, false)
+	check("in the future by both times", 0, oneDayMS, before, true)
+	s.retain()
+	check("dated, and expired only by the later time", 0, 2*oneDayMS, before, false)
+	check("dated, and expired by both times", oneDayMS+1, 2*oneDayMS, before+1, true)
+}

@@ -417,3 +417,19 @@ func checkProof(t *testing.T, g *fsmtest.Generator, c *fsmtest.Conversation, nam
 		t.Fatalf("proof over the wire (-want +got):\n%s", diff)
 	}
 }
+
+// The generator rarely draws this case.
+func TestModelOfRetryWithInvalidData(t *testing.T) {
+	model, r := fsmtest.NewModel(), newReplica(group, 0, false)
+	send := fsmtest.Send("g", "ann", fsmtest.IDv4(2), "hello")
+	retry := send
+	retry.Data = "[1]"
+	for _, c := range []fsm.Command{fsm.RaiseLevel{To: fsm.Level4}, fsmtest.Group("g", "ann", fsmtest.IDv4(1)), send, retry} {
+		var w fsm.BatchWriter
+		w.Add(fsmtest.Salt(1), fsm.Encode(nil, c))
+		got := apply(t, nil, r, w.Finish(fsm.Stamp{TimeMS: now}))
+		if err := model.Check(now, fsmtest.Salt(1), c, got[0]); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -31,7 +31,7 @@ func (c *Conversation) repeats(e *chat.Entry, cmd conv.Append) bool {
 		cmd.Text = e.Body.Text
 	}
 	cmd.Preview, cmd.Rewritten = was.Preview, was.Rewritten
-	return sameBody(e.Body, chat.Body{ContentType: cmd.ContentType, Text: cmd.Text, Title: c.structure(cmd)})
+	return badData(cmd.Data) == chat.OK && sameBody(e.Body, chat.Body{ContentType: cmd.ContentType, Text: cmd.Text, Title: c.structure(cmd)})
 }
 
 // lastPreview returns the link preview from the last of the entries that has one.
