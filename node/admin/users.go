@@ -67,8 +67,8 @@ type InvitationAnswer struct {
 
 // Lifetimes of invitations and sign-in tickets.
 const (
-	invitationMax = 30 * 24 * time.Hour
-	ticketTTL     = 24 * time.Hour
+	invitationMax = account.InvitationLifeMax
+	ticketTTL     = user.TicketLifeMaxMS * time.Millisecond
 )
 
 func answerOf(u *user.Account) UserAnswer { return describeUser(u.User, usersearch.StateOf(u)) }
