@@ -12,14 +12,9 @@ import (
 // the request is defined by the state machine that serves it. The encoding is:
 //
 //	wire u8 ‖ kind u8 ‖ level u8 ‖ options 2 ‖ key str8
-//
-// The Kind field identifies the type of a read. Its values are unique across all state machines and are never reused. For
-// example, 0 reads from several Raft groups, 7 reads the placement map, 12 reads users, 13 is a search, and 23 reads failed
-// sign-ins. Package fsm/conv/reads lists the kinds for conversations. The values 2, 5 and 6 are retired, but nodes of release
-// 0.1.0 still interpret them.
 type ReadHeader struct {
-	Wire    uint8 // the peer protocol version that the request requires; the request is not sent to older nodes
-	Kind    uint8
+	Wire    uint8      // the peer protocol version that the request requires; the request is not sent to older nodes
+	Kind    uint8      // see readkinds.go
 	Level   wire.Level // the read consistency
 	Options [2]byte    // the meaning of the options depends on Kind
 	Key     string     // selects the Raft group that serves the read; "" for the meta group

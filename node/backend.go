@@ -39,13 +39,13 @@ func answerRead(index *search.Index, guesses *account.LoginThrottle) answerFunc 
 		switch {
 		case g == shard.Meta:
 			return meta.Answer(dst, r, req)
-		case err == nil && h.Kind == user.ReadKind:
+		case err == nil && h.Kind == fsm.QueryUser:
 			return user.Answer(dst, r, uint32(g), req)
-		case err == nil && h.Kind == webhook.ReadKind:
+		case err == nil && h.Kind == fsm.QueryClusterWebhooks:
 			return webhook.Answer(dst, r, uint32(g))
-		case err == nil && h.Kind == account.GuessKind:
+		case err == nil && h.Kind == fsm.QueryFailedSignIns:
 			return guesses.Answer(dst, req, time.Now())
-		case err == nil && h.Kind == search.ReadKind:
+		case err == nil && h.Kind == fsm.QuerySearch:
 			return index.Answer(dst, r, g, req)
 		}
 		return reads.Answer(dst, r, uint32(g), req)

@@ -10,13 +10,6 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// The values of the Kind field of [fsm.ReadHeader].
-const (
-	readPage    = 220
-	readEnds    = 221
-	readBacklog = 222
-)
-
 // Limits of one read from one Raft group.
 const (
 	EntriesMax = 1000
@@ -26,7 +19,7 @@ const (
 // IsRead reports whether [Answer] serves an encoded read request.
 func IsRead(req []byte) bool {
 	h, _, err := fsm.CutReadHeader(req)
-	return err == nil && readPage <= h.Kind && h.Kind <= readBacklog
+	return err == nil && fsm.QueryChanges <= h.Kind && h.Kind <= fsm.QueryChangeBacklog
 }
 
 func request(kind uint8, walk func(*flat.Codec)) ([]byte, error) {
@@ -89,7 +82,7 @@ func (q *PageQuery) walk(c *flat.Codec) {
 }
 
 // Request encodes the query.
-func (q PageQuery) Request() ([]byte, error) { return request(readPage, q.walk) }
+func (q PageQuery) Request() ([]byte, error) { return request(fsm.QueryChanges, q.walk) }
 
 // Page is the response to a [PageQuery].
 type Page struct {
@@ -141,7 +134,7 @@ type EndsQuery struct{ Ranges []Range }
 func (q *EndsQuery) walk(c *flat.Codec) { walkRanges(c, &q.Ranges) }
 
 // Request encodes the query.
-func (q EndsQuery) Request() ([]byte, error) { return request(readEnds, q.walk) }
+func (q EndsQuery) Request() ([]byte, error) { return request(fsm.QueryChangeEnds, q.walk) }
 
 // Decode decodes the response. It has one range for each enabled slot, whose To is the end of the slot.
 func (EndsQuery) Decode(b []byte) (enabled []Range, err error) {
@@ -155,7 +148,7 @@ type BacklogQuery struct{ Ranges []Range }
 func (q *BacklogQuery) walk(c *flat.Codec) { walkRanges(c, &q.Ranges) }
 
 // Request encodes the query.
-func (q BacklogQuery) Request() ([]byte, error) { return request(readBacklog, q.walk) }
+func (q BacklogQuery) Request() ([]byte, error) { return request(fsm.QueryChangeBacklog, q.walk) }
 
 // Backlog describes the entries that a reader has not read yet.
 type Backlog struct {

@@ -43,13 +43,13 @@ func Answer(dst []byte, r fsm.Reader, group uint32, cache EndCache, req []byte) 
 	var page PageQuery
 	var slots EndsQuery // a BacklogQuery has the same encoding
 	switch {
-	case h.Kind == readPage && flat.Decode(rest, page.walk):
+	case h.Kind == fsm.QueryChanges && flat.Decode(rest, page.walk):
 		p, err := in.page(&page)
 		return flat.Encode(dst, p.walk), err
-	case h.Kind == readEnds && flat.Decode(rest, slots.walk):
+	case h.Kind == fsm.QueryChangeEnds && flat.Decode(rest, slots.walk):
 		enabled, err := in.ends(slots.Ranges)
 		return flat.Encode(dst, func(c *flat.Codec) { walkRanges(c, &enabled) }), err
-	case h.Kind == readBacklog && flat.Decode(rest, slots.walk):
+	case h.Kind == fsm.QueryChangeBacklog && flat.Decode(rest, slots.walk):
 		b, err := in.backlog(slots.Ranges)
 		return flat.Encode(dst, b.walk), err
 	}

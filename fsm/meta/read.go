@@ -8,8 +8,6 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-const readMeta = 7 // the value of the Kind field of [fsm.ReadHeader]
-
 // The subjects that a read of cluster metadata can ask for. The subject is sent as the first option in the read's header.
 // Front-ends may request every subject, because no subject reveals a secret.
 const (
@@ -23,7 +21,7 @@ type MapQuery struct{}
 
 // Request encodes the query.
 func (MapQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: 1, Kind: readMeta}
+	h := fsm.ReadHeader{Wire: 1, Kind: fsm.QueryMeta}
 	b, err := h.Append(nil)
 	return append(b, make([]byte, 8)...), err // zeros for the fields that other kinds of reads use
 }
@@ -41,7 +39,7 @@ func (l *tokenList) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, tokensMax, (*Tok
 
 // Request encodes the query.
 func (TokensQuery) Request() ([]byte, error) {
-	return (&fsm.ReadHeader{Wire: 3, Kind: readMeta, Options: [2]byte{aboutTokens}}).Append(nil)
+	return (&fsm.ReadHeader{Wire: 3, Kind: fsm.QueryMeta, Options: [2]byte{aboutTokens}}).Append(nil)
 }
 
 // Decode decodes the response.
@@ -74,7 +72,7 @@ func (l *recordList) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, RecordsPageMax,
 
 // Request encodes the query.
 func (q AuditQuery) Request() ([]byte, error) {
-	b, err := (&fsm.ReadHeader{Wire: 3, Kind: readMeta, Options: [2]byte{aboutAudit}}).Append(nil)
+	b, err := (&fsm.ReadHeader{Wire: 3, Kind: fsm.QueryMeta, Options: [2]byte{aboutAudit}}).Append(nil)
 	return fsm.Write(b, q), err
 }
 
@@ -87,7 +85,7 @@ func (AuditQuery) Decode(b []byte) ([]Record, error) {
 // Answer executes an encoded read request and appends the encoded response to dst.
 func Answer(dst []byte, r fsm.Reader, req []byte) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
-	if err != nil || h.Kind != readMeta {
+	if err != nil || h.Kind != fsm.QueryMeta {
 		return dst, fsm.ErrRead()
 	}
 	switch h.Options[0] {

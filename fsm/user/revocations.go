@@ -22,7 +22,7 @@ func (RevocationsQuery) Decode(b []byte) (uint64, error) { return readCount(b) }
 // [Answer] does not serve it, because the response is not stored.
 func IsRevocationsRead(req []byte) bool {
 	h, _, err := fsm.CutReadHeader(req)
-	return err == nil && h.Kind == ReadKind && h.Options[0] == aboutRevocations
+	return err == nil && h.Kind == fsm.QueryUser && h.Options[0] == aboutRevocations
 }
 
 // RevocationIndex holds the last Raft log index at which an account may have been disabled or deleted, or 0 while that index is unknown.

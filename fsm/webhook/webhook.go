@@ -170,9 +170,6 @@ func Rewind(state fsm.Writer, group uint32, end func(shard.Slot) (changes.Offset
 	return nil
 }
 
-// ReadKind is the value of the Kind field of [fsm.ReadHeader] for a [ListQuery].
-const ReadKind = 223
-
 // ListQuery asks a Raft group for its webhooks, without their secrets.
 type ListQuery struct{}
 
@@ -183,7 +180,7 @@ func (l *list) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, 0, (*Webhook).Walk) }
 
 // Request encodes the query.
 func (ListQuery) Request() ([]byte, error) {
-	return (&fsm.ReadHeader{Wire: uint8(fsm.Level4), Kind: ReadKind}).Append(nil)
+	return (&fsm.ReadHeader{Wire: uint8(fsm.Level4), Kind: fsm.QueryClusterWebhooks}).Append(nil)
 }
 
 // Decode decodes the response.

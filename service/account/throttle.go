@@ -20,9 +20,6 @@ import (
 // that name or address, and all processes query that node. The updates are sent as read requests, so that unauthenticated callers cannot
 // write to a Raft log (ADR 0060).
 
-// GuessKind is the [fsm.ReadHeader] kind of the reads that count failed sign-ins.
-const GuessKind = 23
-
 const (
 	guessWire = 3
 	guessWait = time.Second // the timeout after which this process falls back to its local counts
@@ -52,7 +49,7 @@ func (g guess) Request() ([]byte, error) {
 	if g.step == stepAddressWait || g.step == stepEndAddress {
 		key = digest(g.address)
 	}
-	h := fsm.ReadHeader{Wire: guessWire, Kind: GuessKind, Level: wire.Leader, Options: [2]byte{byte(g.step), byte(g.outcome)}, Key: key}
+	h := fsm.ReadHeader{Wire: guessWire, Kind: fsm.QueryFailedSignIns, Level: wire.Leader, Options: [2]byte{byte(g.step), byte(g.outcome)}, Key: key}
 	b, err := h.Append(nil)
 	return append(b, g.address...), err
 }
@@ -77,7 +74,7 @@ func digest(text string) string {
 // LoginThrottle counts failed sign-ins for the Raft groups that a node leads. The zero value is ready to use.
 type LoginThrottle struct{ failures auth.Failures }
 
-// Answer handles a request of the kind [GuessKind], and appends the response to dst.
+// Answer handles a request of the kind [fsm.QueryFailedSignIns], and appends the response to dst.
 func (g *LoginThrottle) Answer(dst, req []byte, now time.Time) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
 	address, outcome := string(rest), auth.Outcome(h.Options[1])

@@ -12,7 +12,6 @@ import (
 )
 
 const (
-	readKind = 58
 	readWire = 4
 
 	matchesMax    = chat.ChannelsPageMax + 1 // one more than a page, to tell whether another page follows
@@ -92,7 +91,7 @@ func (q *indexQuery) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q indexQuery) Request() ([]byte, error) {
-	b, err := (&fsm.ReadHeader{Wire: readWire, Kind: readKind, Level: wire.Leader}).Append(nil)
+	b, err := (&fsm.ReadHeader{Wire: readWire, Kind: fsm.QueryDirectory, Level: wire.Leader}).Append(nil)
 	return flat.Encode(b, q.walk), err
 }
 
@@ -105,4 +104,4 @@ func (indexQuery) Decode(b []byte) (found []match, err error) {
 }
 
 // IsRead reports whether an encoded request should be passed to [Index.Answer].
-func IsRead(req []byte) bool { return len(req) > 1 && req[1] == readKind }
+func IsRead(req []byte) bool { return len(req) > 1 && req[1] == fsm.QueryDirectory }

@@ -283,13 +283,13 @@ func (w *testCluster) Read(_ context.Context, req []byte) ([]byte, error) {
 }
 
 func (w *testCluster) answer(g shard.GroupID, kind uint8, req []byte) ([]byte, error) {
-	if kind == search.ReadKind {
+	if kind == fsm.QuerySearch {
 		return (*search.Index)(nil).Answer(nil, w.view(g), g, req)
 	}
 	if usersearch.IsRead(req) {
 		return w.users.Answer(nil, w.view(g), g, req)
 	}
-	if kind == user.ReadKind {
+	if kind == fsm.QueryUser {
 		return user.Answer(nil, w.view(g), uint32(g), req)
 	}
 	return reads.Answer(nil, w.view(g), uint32(g), req)

@@ -13,9 +13,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// ReadKind is the request type number that identifies a search among the read requests to a Raft group. See [fsm.ReadHeader].
-const ReadKind = 13
-
 // The wire format version that each kind of read requires. A new field raises the version only for the requests that use that field.
 const (
 	queryWire  = 2
@@ -85,7 +82,7 @@ func (p *Place) Walk(f *fsm.Codec) {
 
 // Request encodes the query as a read request.
 func (q Query) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: queryWire, Kind: ReadKind, Level: wire.Leader}
+	h := fsm.ReadHeader{Wire: queryWire, Kind: fsm.QuerySearch, Level: wire.Leader}
 	if len(q.Prefixes) > 0 {
 		h.Wire = prefixWire
 	}
@@ -121,7 +118,7 @@ const timeOption = 1
 
 // Request encodes the query as a read request.
 func (q TimeQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: timeWire, Kind: ReadKind, Level: q.Level, Options: [2]byte{timeOption}, Key: string(q.Conv)}
+	h := fsm.ReadHeader{Wire: timeWire, Kind: fsm.QuerySearch, Level: q.Level, Options: [2]byte{timeOption}, Key: string(q.Conv)}
 	b, err := h.Append(make([]byte, 0, 64))
 	return fsm.Write(b, q), err
 }

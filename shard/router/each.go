@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A multi-group read request is an [fsm.ReadHeader] of kind readEach without a key, followed by n × { number uvarint ‖
+// A multi-group read request is an [fsm.ReadHeader] of kind fsm.QueryEach without a key, followed by n × { number uvarint ‖
 // length uvarint ‖ 2 × group + optional uvarint ‖ request }. The response is n × { number uvarint ‖ length uvarint ‖
 // response }. It omits the groups that the node does not lead and the responses that exceed the size limit. The caller
 // requests those again.
@@ -25,7 +25,6 @@ import (
 // different checksum, because the two nodes then disagree on the group's slots (invariant R8).
 const (
 	partsMax      = 2 * shard.GroupsMax
-	readEach      = 0
 	wireReadEach  = 2
 	wireWithSums  = 3
 	withSums      = 1
@@ -156,7 +155,7 @@ func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, e
 
 // readNodeOf sends a single request to a node, with the reads for all groups that the node leads.
 func (r *Router) readNodeOf(ctx context.Context, node shard.NodeID, version uint8, reads []*GroupRead) error {
-	h := fsm.ReadHeader{Wire: version, Kind: readEach, Level: wire.Leader}
+	h := fsm.ReadHeader{Wire: version, Kind: fsm.QueryEach, Level: wire.Leader}
 	m := r.m.Load()
 	if r.Level() >= fsm.Level3 {
 		h.Wire, h.Options[0] = max(version, wireWithSums), withSums

@@ -97,7 +97,7 @@ func TestNothingIsReadForACallerWhoIsGone(t *testing.T) {
 		leave()
 		return dst, nil
 	}
-	each, _ := (&fsm.ReadHeader{Wire: wireReadEach, Kind: readEach}).Append(nil)
+	each, _ := (&fsm.ReadHeader{Wire: wireReadEach, Kind: fsm.QueryEach}).Append(nil)
 	for i := range 3 {
 		each = appendPart(each, i, []byte{1 << 1}, nil)
 	}

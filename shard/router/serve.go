@@ -41,7 +41,7 @@ func (r *Router) ServeRead(ctx context.Context, g shard.GroupID, req, dst []byte
 	switch {
 	case chat.CodeOf(err) == chat.Invalid:
 		return dst, err
-	case err == nil && q.Kind == readEach:
+	case err == nil && q.Kind == fsm.QueryEach:
 		return r.answerEach(ctx, dst, req)
 	case err != nil || q.group != g:
 		r.DoubtMap()

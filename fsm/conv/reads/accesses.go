@@ -34,7 +34,7 @@ func (a *Accesses) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q AccessesQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readAccesses, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryAccesses, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

@@ -29,7 +29,7 @@ func walkChannel(ch *chat.ListedChannel, c *flat.Codec) {
 
 // Request encodes the query.
 func (q ChannelQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readChannel, Level: wire.Leader, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryChannel, Level: wire.Leader, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response. The result is the zero value if the channel is not in the directory, or if the user may not read

@@ -36,7 +36,7 @@ func (l *Circle) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q CircleQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readCircle, Level: wire.Leader, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryCircle, Level: wire.Leader, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

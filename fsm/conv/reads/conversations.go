@@ -56,7 +56,7 @@ func (p *Conversations) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q ConversationsQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readConversations, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryConversations, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

@@ -42,7 +42,7 @@ func (e *Erasure) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q ErasureQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readErasure, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryErasure, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

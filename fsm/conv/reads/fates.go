@@ -32,7 +32,7 @@ func (f *Fate) walk(c *flat.Codec) { c.Flags(&f.Gone, &f.InBucket) }
 
 // Request encodes the query.
 func (q FateQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readFates, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryFates, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

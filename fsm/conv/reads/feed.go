@@ -47,7 +47,7 @@ func (q *FeedQuery) walk(c *flat.Codec) {
 // Request encodes the query.
 func (q FeedQuery) Request() ([]byte, error) {
 	q.Limit = min(max(q.Limit, 0), FeedRowsMax)
-	return request(fsm.ReadHeader{Kind: readFeed, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryFeed, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

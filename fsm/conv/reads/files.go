@@ -54,7 +54,7 @@ func (a *FileAccess) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q FileQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readFile, Level: q.Level, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryFile, Level: q.Level, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.
@@ -154,7 +154,7 @@ func (u *FileUsage) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q UsageQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readFileUsage, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryFileUsage, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

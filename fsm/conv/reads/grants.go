@@ -36,7 +36,7 @@ func (g *Grants) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q GrantsQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readGrants, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryGrants, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

@@ -31,7 +31,7 @@ func walkHeld(list *[]Held, c *flat.Codec) {
 
 // Request encodes the query.
 func (q HeldQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readHeld, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryHeld, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

@@ -50,7 +50,7 @@ func (i *Invitation) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q InvitationQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Kind: readInvitation, Level: wire.Linearizable, Key: string(q.Conv)}
+	h := fsm.ReadHeader{Kind: fsm.QueryInvitation, Level: wire.Linearizable, Key: string(q.Conv)}
 	return request(h, func(c *flat.Codec) { c.Fixed(q.Hash[:]) })
 }
 

@@ -54,7 +54,7 @@ func (k *Keys) walk(c *flat.Codec, entries *string) {
 // Request encodes the query.
 func (q KeysQuery) Request() ([]byte, error) {
 	q.Bytes = bounded(q.Bytes, keysBytesMax)
-	return request(fsm.ReadHeader{Kind: readKeys, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryKeys, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

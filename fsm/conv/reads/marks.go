@@ -59,7 +59,7 @@ func ReadMarks(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (
 type MarksQuery Query
 
 // Request encodes the query.
-func (q MarksQuery) Request() ([]byte, error) { return Query(q).request(readMarks) }
+func (q MarksQuery) Request() ([]byte, error) { return Query(q).request(fsm.QueryMarks) }
 
 // Decode decodes the response.
 func (MarksQuery) Decode(b []byte) ([]Mark, error) { return DecodeMarks(b) }

@@ -45,7 +45,7 @@ func walkMentioners(list *[]Mentioner, c *flat.Codec) {
 
 // Request encodes the query.
 func (q MentionersQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readMentioners, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryMentioners, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

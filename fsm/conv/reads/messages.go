@@ -43,17 +43,17 @@ func (q MessagesQuery) Request() ([]byte, error) {
 	switch {
 	case q.Thread != 0:
 		q.Size = q.Thread
-		return q.request(readThread)
+		return q.request(fsm.QueryThread)
 	case q.Timeline:
-		return q.request(readTimeline)
+		return q.request(fsm.QueryTimeline)
 	case q.Answers:
-		return q.request(readUnread)
+		return q.request(fsm.QueryUnread)
 	case q.Files:
-		return q.request(readGallery)
+		return q.request(fsm.QueryGallery)
 	case q.Pinned:
-		return q.request(readPins)
+		return q.request(fsm.QueryPins)
 	}
-	return q.request(readMessages)
+	return q.request(fsm.QueryMessages)
 }
 
 // Decode decodes the response.

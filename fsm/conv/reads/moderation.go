@@ -11,34 +11,23 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// The kinds of reads for moderation.
-const (
-	readRestrictions = 65
-	readInviteLinks  = 66
-	readDuties       = 67
-	readRanking      = 68
-	readMentioners   = 69
-	readCases        = 70
-	readRestrictedIn = 71
-)
-
-// answerModeration executes a read of one of the kinds above.
+// answerModeration executes one of the reads for moderation.
 func answerModeration(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, req []byte) ([]byte, error) {
 	conv := chat.ConvID(h.Key)
 	switch h.Kind {
-	case readRestrictions:
+	case fsm.QueryRestrictions:
 		return answerRestrictions(dst, r, group, conv, req)
-	case readRestrictedIn:
+	case fsm.QueryRestrictedIn:
 		return answerRestrictedIn(dst, r, group, req)
-	case readInviteLinks:
+	case fsm.QueryInviteLinks:
 		return answerInviteLinks(dst, r, group, conv, req)
-	case readDuties:
+	case fsm.QueryDuties:
 		return answerDuties(dst, r, group, req)
-	case readRanking:
+	case fsm.QueryRanking:
 		return answerRanking(dst, r, group, conv, req)
-	case readCases:
+	case fsm.QueryCases:
 		return answerCases(dst, r, group, conv, req)
-	case readMentioners:
+	case fsm.QueryMentioners:
 		return answerMentioners(dst, r, group, req)
 	}
 	return dst, fsm.ErrRead()
@@ -89,7 +78,7 @@ func (p *Restrictions) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q RestrictionsQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readRestrictions, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryRestrictions, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.
@@ -151,7 +140,7 @@ func walkRestrictedIn(list *[]chat.ConvID, c *flat.Codec) { flat.Str8s(c, list, 
 
 // Request encodes the query.
 func (q RestrictedInQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readRestrictedIn, Level: wire.Linearizable}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryRestrictedIn, Level: wire.Linearizable}, q.walk)
 }
 
 // Decode decodes the response, which is sorted. It is empty after the last page.
@@ -209,7 +198,7 @@ func walkInviteLinks(list *[]chat.InviteLink, c *flat.Codec) {
 
 // Request encodes the query.
 func (q InviteLinksQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readInviteLinks, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryInviteLinks, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

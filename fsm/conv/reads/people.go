@@ -52,7 +52,7 @@ func (m *Members) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q MembersQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readMembers, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryMembers, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.
@@ -119,7 +119,7 @@ func walkCommon(list *[]Common, c *flat.Codec) {
 
 // Request encodes the query.
 func (q CommonQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readCommon, Level: wire.Leader}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryCommon, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

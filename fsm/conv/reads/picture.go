@@ -12,7 +12,7 @@ import (
 type PictureQuery Query
 
 // Request encodes the query.
-func (q PictureQuery) Request() ([]byte, error) { return Query(q).request(readPicture) }
+func (q PictureQuery) Request() ([]byte, error) { return Query(q).request(fsm.QueryPicture) }
 
 // Decode decodes the response, which is empty if the conversation has no avatar image.
 func (PictureQuery) Decode(b []byte) ([]byte, error) { return bytes.Clone(b), nil }

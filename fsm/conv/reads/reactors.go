@@ -46,7 +46,7 @@ func (p *Reactors) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q ReactorsQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readReactors, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryReactors, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

@@ -9,60 +9,24 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// The kinds of conversation reads, as values for the Kind field of [fsm.ReadHeader].
-const (
-	readPage     = 1
-	readInfo     = 3
-	readProof    = 4
-	readFeed     = 8
-	readMarks    = 9
-	readMessages = 10
-	readTimeline = 11
-
-	readSource     = 14
-	readInvitation = 15
-	readAccesses   = 16
-	readSharing    = 17
-	readThread     = 18
-	readPins       = 19
-	readUnread     = 20
-	readFollowing  = 21
-	readReactors   = 22
-	readMembers    = 24
-	readCommon     = 25
-	readCircle     = 26
-	readHeld       = 27
-	readFile       = 30
-	readGallery    = 31
-	readFileUsage  = 32
-	readPicture    = 33
-	readFates      = 34
-	readKeys       = 35
-
-	readConversations = 47
-	readErasure       = 48
-
-	readChannel = 59
-	readGrants  = 83
-)
-
 // since maps each kind of read to the minimum peer protocol version that the read requires, so that the read is not sent to
 // older nodes. A kind that is missing here is rejected. A new option for an existing kind raises the required version only for
 // the requests that use the option.
 var since = [...]uint8{
-	readPage: 1, readInfo: 1, readProof: 1,
-	readFeed: 2, readMarks: 2, readMessages: 2, readAccesses: 2, readSharing: 2, readThread: 2, readPins: 2,
-	readWebhook: 4, readWebhooks: 4,
-	readInvitation: 3, readMembers: 3, readCommon: 3, readCircle: 3, readHeld: 3,
-	readGrants:   4,
-	readTimeline: 3, readUnread: 3, readFollowing: 3,
-	readFile: 3, readGallery: 3, readFileUsage: 3, readFates: 3,
-	readPicture: 3, readSource: 3, readReactors: 3, readKeys: 3,
+	fsm.QueryPage: 1, fsm.QueryInfo: 1, fsm.QueryProof: 1,
+	fsm.QueryFeed: 2, fsm.QueryMarks: 2, fsm.QueryMessages: 2, fsm.QueryAccesses: 2,
+	fsm.QuerySharing: 2, fsm.QueryThread: 2, fsm.QueryPins: 2,
+	fsm.QueryWebhook: 4, fsm.QueryWebhooks: 4,
+	fsm.QueryInvitation: 3, fsm.QueryMembers: 3, fsm.QueryCommon: 3, fsm.QueryCircle: 3, fsm.QueryHeld: 3,
+	fsm.QueryGrants:   4,
+	fsm.QueryTimeline: 3, fsm.QueryUnread: 3, fsm.QueryFollowing: 3,
+	fsm.QueryFile: 3, fsm.QueryGallery: 3, fsm.QueryFileUsage: 3, fsm.QueryFates: 3,
+	fsm.QueryPicture: 3, fsm.QuerySource: 3, fsm.QueryReactors: 3, fsm.QueryKeys: 3,
 
-	readConversations: 4, readErasure: 4,
+	fsm.QueryConversations: 4, fsm.QueryErasure: 4,
 
-	readRestrictions: 4, readInviteLinks: 4, readDuties: 4, readRanking: 4, readMentioners: 4, readCases: 4,
-	readChannel: 4, readRestrictedIn: 4,
+	fsm.QueryRestrictions: 4, fsm.QueryInviteLinks: 4, fsm.QueryDuties: 4, fsm.QueryRanking: 4, fsm.QueryMentioners: 4, fsm.QueryCases: 4,
+	fsm.QueryChannel: 4, fsm.QueryRestrictedIn: 4,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -85,13 +49,13 @@ func decode[T any](op string, b []byte, walk func(*T, *flat.Codec)) (none T, err
 }
 
 // Request encodes the query.
-func (q Query) Request() ([]byte, error) { return q.request(readPage) }
+func (q Query) Request() ([]byte, error) { return q.request(fsm.QueryPage) }
 
 // Request encodes the query.
-func (q InfoQuery) Request() ([]byte, error) { return Query(q).request(readInfo) }
+func (q InfoQuery) Request() ([]byte, error) { return Query(q).request(fsm.QueryInfo) }
 
 // Request encodes the query.
-func (q ProofQuery) Request() ([]byte, error) { return Query(q).request(readProof) }
+func (q ProofQuery) Request() ([]byte, error) { return Query(q).request(fsm.QueryProof) }
 
 // Decode decodes the response.
 func (Query) Decode(b []byte) (Page, error) { return DecodePage(b) }
@@ -121,45 +85,45 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 	switch {
 	case err != nil:
 		return dst, err
-	case h.Kind == readConversations:
+	case h.Kind == fsm.QueryConversations:
 		return answerConversations(dst, r, group, rest)
-	case h.Kind == readErasure:
+	case h.Kind == fsm.QueryErasure:
 		return answerErasure(dst, r, group, rest)
-	case h.Kind == readFeed:
+	case h.Kind == fsm.QueryFeed:
 		return answerFeed(dst, r, group, rest)
-	case h.Kind >= readRestrictions && h.Kind <= readRestrictedIn:
+	case h.Kind >= fsm.QueryRestrictions && h.Kind <= fsm.QueryRestrictedIn:
 		return answerModeration(dst, r, group, h, rest)
-	case h.Kind == readAccesses:
+	case h.Kind == fsm.QueryAccesses:
 		return answerAccesses(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readFile:
+	case h.Kind == fsm.QueryFile:
 		return answerFile(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readFileUsage:
+	case h.Kind == fsm.QueryFileUsage:
 		return answerFileUsage(dst, r, group, rest)
-	case h.Kind == readFates:
+	case h.Kind == fsm.QueryFates:
 		return answerFates(dst, r, group, rest)
-	case h.Kind == readSharing:
+	case h.Kind == fsm.QuerySharing:
 		return answerSharing(dst, r, group, rest)
-	case h.Kind == readInvitation:
+	case h.Kind == fsm.QueryInvitation:
 		return answerInvitation(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readWebhook || h.Kind == readWebhooks:
+	case h.Kind == fsm.QueryWebhook || h.Kind == fsm.QueryWebhooks:
 		return answerWebhooks(dst, r, group, h, rest)
-	case h.Kind == readMembers:
+	case h.Kind == fsm.QueryMembers:
 		return answerMembers(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readChannel:
+	case h.Kind == fsm.QueryChannel:
 		return answerChannel(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readGrants:
+	case h.Kind == fsm.QueryGrants:
 		return answerGrants(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readCommon:
+	case h.Kind == fsm.QueryCommon:
 		return answerCommon(dst, r, group, rest)
-	case h.Kind == readCircle:
+	case h.Kind == fsm.QueryCircle:
 		return answerCircle(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readHeld:
+	case h.Kind == fsm.QueryHeld:
 		return answerHeld(dst, r, group, rest)
-	case h.Kind == readSource:
+	case h.Kind == fsm.QuerySource:
 		return answerSource(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readKeys:
+	case h.Kind == fsm.QueryKeys:
 		return answerKeys(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readReactors:
+	case h.Kind == fsm.QueryReactors:
 		return answerReactors(dst, r, group, chat.ConvID(h.Key), rest)
 	}
 	return answerQuery(dst, r, group, h, rest)
@@ -172,41 +136,41 @@ func answerQuery(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest 
 		return dst, fsm.ErrRead()
 	}
 	switch h.Kind {
-	case readPage:
+	case fsm.QueryPage:
 		return AppendPage(dst, r, group, q)
-	case readInfo:
+	case fsm.QueryInfo:
 		info, err := ReadInfo(r, group, InfoQuery(q))
 		if err != nil {
 			return dst, err
 		}
 		return AppendInfo(dst, &info), nil
-	case readProof:
+	case fsm.QueryProof:
 		p, err := ReadProof(r, group, ProofQuery(q))
 		if err != nil {
 			return dst, err
 		}
 		return flat.Encode(dst, p.Walk), nil
-	case readMessages:
+	case fsm.QueryMessages:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q})
-	case readThread:
+	case fsm.QueryThread:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Thread: q.Size})
-	case readGallery:
+	case fsm.QueryGallery:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Files: true})
-	case readPins:
+	case fsm.QueryPins:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Pinned: true})
-	case readPicture:
+	case fsm.QueryPicture:
 		return appendPicture(dst, r, group, q)
-	case readTimeline:
+	case fsm.QueryTimeline:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Timeline: true})
-	case readUnread:
+	case fsm.QueryUnread:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Answers: true})
-	case readFollowing:
+	case fsm.QueryFollowing:
 		t, err := ReadThread(r, group, ThreadQuery(q))
 		if err != nil {
 			return dst, err
 		}
 		return flat.Encode(dst, t.walk), nil
-	case readMarks:
+	case fsm.QueryMarks:
 		marks, err := ReadMarks(r, group, q.Conv, q.User)
 		if err != nil {
 			return dst, err

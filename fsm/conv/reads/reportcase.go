@@ -47,7 +47,7 @@ type Cases struct {
 
 // Request encodes the query.
 func (q CasesQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readCases, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryCases, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

@@ -44,7 +44,7 @@ func (s *Sharing) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q SharingQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readSharing, Level: wire.Leader}, func(c *flat.Codec) {
+	return request(fsm.ReadHeader{Kind: fsm.QuerySharing, Level: wire.Leader}, func(c *flat.Codec) {
 		for i := range q.In {
 			q.In[i].walk(c)
 		}

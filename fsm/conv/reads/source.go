@@ -52,7 +52,7 @@ func (s *Source) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q SourceQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readSource, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QuerySource, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

@@ -55,7 +55,7 @@ func (p *Duties) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q DutiesQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readDuties, Level: wire.Linearizable}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryDuties, Level: wire.Linearizable}, q.walk)
 }
 
 // Decode decodes the response.
@@ -118,7 +118,7 @@ func walkRanking(list *[]chat.Member, c *flat.Codec) {
 
 // Request encodes the query.
 func (q RankingQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readRanking, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryRanking, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
 // Decode decodes the response.

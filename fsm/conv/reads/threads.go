@@ -26,7 +26,7 @@ func (t *Thread) walk(c *flat.Codec) {
 }
 
 // Request encodes the query.
-func (q ThreadQuery) Request() ([]byte, error) { return Query(q).request(readFollowing) }
+func (q ThreadQuery) Request() ([]byte, error) { return Query(q).request(fsm.QueryFollowing) }
 
 // Decode decodes the response.
 func (ThreadQuery) Decode(b []byte) (Thread, error) { return decode(opPage, b, (*Thread).walk) }

@@ -8,12 +8,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-const (
-	readWebhook  = 72
-	readWebhooks = 73
-
-	opWebhook = "incoming webhook"
-)
+const opWebhook = "incoming webhook"
 
 // WebhookQuery asks for an incoming webhook, even if it has been revoked. Knowing the hash of its secret is sufficient authorization. An
 // unknown hash and an unknown conversation both result in not_found.
@@ -30,7 +25,7 @@ type WebhooksQuery struct {
 
 // Request encodes the query.
 func (q WebhookQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readWebhook, Level: wire.Linearizable, Key: string(q.Conv)}, func(c *flat.Codec) { c.Fixed(q.Hash[:]) })
+	return request(fsm.ReadHeader{Kind: fsm.QueryWebhook, Level: wire.Linearizable, Key: string(q.Conv)}, func(c *flat.Codec) { c.Fixed(q.Hash[:]) })
 }
 
 // Decode decodes the response.
@@ -40,7 +35,7 @@ func (WebhookQuery) Decode(b []byte) (rows.Webhook, error) {
 
 // Request encodes the query.
 func (q WebhooksQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: readWebhooks, Level: wire.Linearizable, Key: string(q.Conv)}, func(c *flat.Codec) { flat.Str8(c, &q.User) })
+	return request(fsm.ReadHeader{Kind: fsm.QueryWebhooks, Level: wire.Linearizable, Key: string(q.Conv)}, func(c *flat.Codec) { flat.Str8(c, &q.User) })
 }
 
 // Decode decodes the response.
@@ -55,7 +50,7 @@ func walkWebhooks(list *[]rows.Webhook, c *flat.Codec) {
 }
 
 func answerWebhooks(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest []byte) ([]byte, error) {
-	if h.Kind == readWebhook {
+	if h.Kind == fsm.QueryWebhook {
 		return findWebhook(dst, r, group, chat.ConvID(h.Key), rest)
 	}
 	return listWebhooks(dst, r, group, chat.ConvID(h.Key), rest)

@@ -149,13 +149,13 @@ func (s *Store) Index() uint64 {
 func (s *Store) SetClock(now func() time.Time) { s.now = now }
 
 func (s *Store) answer(req []byte) ([]byte, error) {
-	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == account.GuessKind {
+	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == fsm.QueryFailedSignIns {
 		return s.guesses.Answer(nil, req, s.now())
 	}
 	if user.IsRevocationsRead(req) {
 		return s.revoked.Answer(nil, view{s.rows, s.log.Index}, group)
 	}
-	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == user.ReadKind {
+	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == fsm.QueryUser {
 		return user.Answer(nil, s.rows, group, req)
 	}
 	if usersearch.IsRead(req) {

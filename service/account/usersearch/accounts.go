@@ -19,7 +19,6 @@ import (
 const AccountsMax = 200
 
 const (
-	accountsKind = 84
 	accountsWire = 4
 
 	accountTextBytesMax = 1024 // a longer display name or email address is truncated in the results
@@ -121,7 +120,7 @@ func (p *AccountsPage) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q AccountsQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: accountsWire, Kind: accountsKind, Level: wire.Linearizable}
+	h := fsm.ReadHeader{Wire: accountsWire, Kind: fsm.QueryAccounts, Level: wire.Linearizable}
 	b, err := h.Append(nil)
 	return flat.Encode(b, q.walk), err
 }

@@ -63,11 +63,11 @@ func (d *Directory) Answer(dst []byte, r fsm.Reader, id shard.GroupID, req []byt
 	var accounts AccountsQuery
 	switch {
 	case err != nil || !ok || !known:
-	case h.Kind == readKind && flat.Decode(rest, people.walk):
+	case h.Kind == fsm.QueryUserSearch && flat.Decode(rest, people.walk):
 		var found []Person
 		err := x.people.search(view, func(x *index) { found = x.find(&people) })
 		return flat.Encode(dst, func(c *flat.Codec) { walkFound(&found, c) }), err
-	case h.Kind == accountsKind && flat.Decode(rest, accounts.walk):
+	case h.Kind == fsm.QueryAccounts && flat.Decode(rest, accounts.walk):
 		var page AccountsPage
 		err := x.accounts.search(view, func(x *index) { page = x.listAccounts(&accounts) })
 		return flat.Encode(dst, page.walk), err

@@ -21,7 +21,6 @@ const (
 )
 
 const (
-	readKind = 28
 	readWire = 3
 
 	wordsBytesMax = 256 // the length of the name prefix that determines the sort order
@@ -123,7 +122,7 @@ func walkFound(list *[]Person, c *flat.Codec) {
 
 // Request encodes the query.
 func (q Query) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: readWire, Kind: readKind, Level: wire.Leader}
+	h := fsm.ReadHeader{Wire: readWire, Kind: fsm.QueryUserSearch, Level: wire.Leader}
 	b, err := h.Append(nil)
 	return flat.Encode(b, q.walk), err
 }
@@ -137,4 +136,6 @@ func (Query) Decode(b []byte) (found []Person, err error) {
 }
 
 // IsRead reports whether an encoded request should be passed to [Directory.Answer].
-func IsRead(req []byte) bool { return len(req) > 1 && (req[1] == readKind || req[1] == accountsKind) }
+func IsRead(req []byte) bool {
+	return len(req) > 1 && (req[1] == fsm.QueryUserSearch || req[1] == fsm.QueryAccounts)
+}

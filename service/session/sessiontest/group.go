@@ -46,7 +46,7 @@ func AnswerEach(rows fsm.Reader, index uint64, parts []router.GroupRead) (err er
 }
 
 func answer(r fsm.Reader, req []byte) ([]byte, error) {
-	if h, _, _ := fsm.CutReadHeader(req); h.Kind == user.ReadKind {
+	if h, _, _ := fsm.CutReadHeader(req); h.Kind == fsm.QueryUser {
 		return user.Answer(nil, r, group, req)
 	}
 	return reads.Answer(nil, r, group, req)
