@@ -22,8 +22,8 @@ import (
 func (s *Server) moderationRoutes(path string) {
 	guard := func(scope auth.Scopes, serve handler, params ...string) echo.HandlerFunc {
 		return s.authenticated(scope, func(c *call) error {
-			if s.deps.Backend.Level() < fsm.Level4 {
-				return invalid("this request requires feature level 4; an operator can enable it with chatnode upgrade --finalize")
+			if err := s.deps.Backend.Level().Require(fsm.Level4, "http", "this request"); err != nil {
+				return err
 			}
 			return serve(c)
 		}, params...)

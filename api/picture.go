@@ -44,8 +44,8 @@ func (s *Server) pictureRoutes() {
 
 func (s *Server) withPictures(serve handler) handler {
 	return func(c *call) error {
-		if s.deps.Backend.Level() < fsm.LevelOf(fsm.TagSetPicture) {
-			return invalid("avatars require feature level 3; an operator can enable it with chatnode upgrade --finalize")
+		if err := s.deps.Backend.Level().Require(fsm.LevelOf(fsm.TagSetPicture), "http", "using avatars"); err != nil {
+			return err
 		}
 		return serve(c)
 	}

@@ -46,8 +46,7 @@ type eraseAllRequest struct {
 func (s *Server) eraseAll(c *call, req eraseAllRequest) error {
 	id, err := c.requiredKey()
 	if err := cmp.Or(err,
-		require(s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagEraseAll),
-			"deleting all messages of a user requires feature level 4; an operator can enable it with chatnode upgrade --finalize"),
+		s.deps.Backend.Level().Require(fsm.LevelOf(fsm.TagEraseAll), "http", "deleting all messages of a user"),
 		require(chat.ValidUserID(string(req.User)), "the user field must be a user ID of "+chat.UserIDRule),
 	); err != nil {
 		return err

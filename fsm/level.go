@@ -63,6 +63,25 @@ func (l Level) Brings() string {
 	return ""
 }
 
+// Require returns an error with the code [chat.Invalid] if l is below the level that a feature needs. The feature is a singular noun
+// phrase, such as "erasing a user".
+func (l Level) Require(need Level, op, feature string) error {
+	return l.RequireAs(chat.Invalid, need, op, feature)
+}
+
+// RequireAs is like [Level.Require], for requests that were released with another error code.
+func (l Level) RequireAs(code chat.Code, need Level, op, feature string) error {
+	if l >= need {
+		return nil
+	}
+	return chat.E(op, code, need.RequiredBy(feature), nil).WithReason(chat.ReasonUpgradeRequired)
+}
+
+// RequiredBy returns the message of [Level.Require], for protocols that have their own error format.
+func (l Level) RequiredBy(feature string) string {
+	return fmt.Sprintf("%s requires feature level %d; an operator can enable it with chatnode upgrade --finalize", feature, l)
+}
+
 // Allow returns an error if the encoded command requires a higher feature level than l. The error
 // has the retryable code [chat.Busy], because the level may already have been raised on other nodes.
 func (l Level) Allow(cmd []byte) error {

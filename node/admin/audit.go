@@ -214,9 +214,8 @@ func (a *admin) audit(r *http.Request) (any, error) {
 // level 3. If the cluster's level is lower, the error message uses the argument `what` as the name of the unavailable
 // feature.
 func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T]) (answer T, err error) {
-	if !a.audits() {
-		return answer, chat.E("control", chat.Busy, what+" requires feature level 3: run chatnode upgrade to see how to enable it", nil).
-			WithReason(chat.ReasonUpgradeRequired)
+	if err := a.Router.Level().RequireAs(chat.Busy, fsm.LevelOf(fsm.TagAudit), "control", what); err != nil {
+		return answer, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()

@@ -88,9 +88,8 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 		if c.m, err = router.Ask(ctx, a.Router, meta.MapQuery{}); err != nil {
 			return nil, err
 		}
-		if fsm.Level(c.m.Level) < fsm.LevelOf(fsm.TagAddGroups) {
-			return nil, chat.E("groups", chat.Busy, "adding Raft groups and moving slots require feature level 3: run chatnode upgrade to see how to enable it", nil).
-				WithReason(chat.ReasonUpgradeRequired)
+		if err := fsm.Level(c.m.Level).RequireAs(chat.Busy, fsm.LevelOf(fsm.TagAddGroups), "groups", "adding Raft groups or moving slots"); err != nil {
+			return nil, err
 		}
 		cmds, err := verb(ctx, &c)
 		if err == nil {

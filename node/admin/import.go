@@ -36,9 +36,8 @@ const (
 func (a *admin) importRoutes() []api.Route {
 	route := func(method, path string, h func(http.ResponseWriter, *http.Request) (any, error)) api.Route {
 		serve := a.guard(func(w http.ResponseWriter, r *http.Request) error {
-			if a.Router.Level() < fsm.LevelOf(fsm.TagImport) {
-				return chat.E(opImport, chat.Invalid, "importing history requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
-					WithReason(chat.ReasonUpgradeRequired)
+			if err := a.Router.Level().Require(fsm.LevelOf(fsm.TagImport), opImport, "importing history"); err != nil {
+				return err
 			}
 			return asJSON(http.StatusOK, func(r *http.Request) (any, error) { return h(w, r) })(w, r)
 		})

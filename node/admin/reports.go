@@ -54,10 +54,9 @@ func (a *admin) reports(r *http.Request) (any, error) {
 }
 
 func (a *admin) cases(ctx context.Context, q reads.CasesQuery) (reads.Cases, error) {
-	switch {
-	case a.Router.Level() < fsm.LevelOf(fsm.TagResolveCase):
-		return reads.Cases{}, chat.E(opReports, chat.Invalid, "reports require feature level 4: run chatnode upgrade to see how to enable it", nil).
-			WithReason(chat.ReasonUpgradeRequired)
+	switch err := a.Router.Level().Require(fsm.LevelOf(fsm.TagResolveCase), opReports, "the report queue"); {
+	case err != nil:
+		return reads.Cases{}, err
 	case a.ReportsConv == "":
 		return reads.Cases{}, chat.E(opReports, chat.Invalid, "reports are disabled: set reports.conv to enable them", nil).
 			WithReason(chat.ReasonFeatureDisabled)

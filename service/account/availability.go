@@ -38,9 +38,8 @@ func (s *Directory) SetDoNotDisturb(ctx context.Context, u chat.UserID, pause ch
 }
 
 func (s *Directory) setAvailability(ctx context.Context, u chat.UserID, name string, value interface{ Validate() error }) error {
-	if s.deps.Store.Level() < fsm.Level4 {
-		return chat.E(opAvailability, chat.Invalid,
-			"custom statuses and do not disturb require feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+	if err := s.deps.Store.Level().Require(fsm.Level4, opAvailability, "setting a custom status or do not disturb"); err != nil {
+		return err
 	}
 	if err := value.Validate(); err != nil {
 		return err

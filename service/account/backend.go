@@ -59,18 +59,10 @@ func ask[T any](ctx context.Context, s backend, q router.Query[T]) (answer T, er
 
 // needLevel3 returns an error below feature level 3, where nodes of older releases could not serve the query.
 func (s backend) needLevel3(op string) error {
-	if s.deps.Store.Level() >= fsm.Level3 {
-		return nil
-	}
-	return chat.E(op, chat.Invalid, "this request requires feature level 3; an operator can enable it with chatnode upgrade --finalize", nil).
-		WithReason(chat.ReasonUpgradeRequired)
+	return s.deps.Store.Level().Require(fsm.Level3, op, "this request")
 }
 
 // needLevel4 returns an error that names a feature if the cluster is below feature level 4.
 func (s backend) needLevel4(feature string) error {
-	if s.deps.Store.Level() >= fsm.Level4 {
-		return nil
-	}
-	return chat.E(feature, chat.Invalid, feature+" requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
-		WithReason(chat.ReasonUpgradeRequired)
+	return s.deps.Store.Level().Require(fsm.Level4, feature, feature)
 }

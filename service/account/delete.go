@@ -47,11 +47,7 @@ func (s *Provisioning) Erase(ctx context.Context, u chat.UserID) error {
 
 // CheckErasure returns an error if the cluster's feature level does not support [Provisioning.Erase].
 func (s *Provisioning) CheckErasure() error {
-	if s.deps.Store.Level() >= fsm.LevelOf(fsm.TagEraseAccount) {
-		return nil
-	}
-	return chat.E(opDelete, chat.Invalid, "erasing a user requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
-		WithReason(chat.ReasonUpgradeRequired)
+	return s.deps.Store.Level().Require(fsm.LevelOf(fsm.TagEraseAccount), opDelete, "erasing a user")
 }
 
 // Reserve creates the account of a user who has none, so that the user can be deleted. A user who only connects with externally issued

@@ -49,9 +49,8 @@ func readLevel4Rows[T any](
 // SetProfileData replaces the custom data of a user's profile. [chat.EmptyData] removes it.
 func (s *Directory) SetProfileData(ctx context.Context, u chat.UserID, data chat.Data) error {
 	const op = "profile"
-	if s.deps.Store.Level() < fsm.Level4 {
-		return chat.E(op, chat.Invalid, "custom data requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
-			WithReason(chat.ReasonUpgradeRequired)
+	if err := s.deps.Store.Level().Require(fsm.Level4, op, "custom data"); err != nil {
+		return err
 	}
 	if code, msg := data.Check(); code != chat.OK {
 		return chat.E(op, code, msg, nil)

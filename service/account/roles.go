@@ -44,9 +44,8 @@ func (s *Provisioning) setAdmin(ctx context.Context, u chat.UserID, admin bool) 
 // SetRoles replaces all administrative rights of an account with the given roles. If the account loses any rights, its sessions
 // are revoked. The last enabled administrator cannot be demoted.
 func (s *Provisioning) SetRoles(ctx context.Context, u chat.UserID, roles auth.Roles) error {
-	if s.deps.Store.Level() < fsm.Level3 {
-		return chat.E("assign a role", chat.Conflict, "operator roles for accounts require feature level 3; run chatnode upgrade to see how to enable it", nil).
-			WithReason(chat.ReasonUpgradeRequired)
+	if err := s.deps.Store.Level().RequireAs(chat.Conflict, fsm.Level3, "assign a role", "giving an account an operator role"); err != nil {
+		return err
 	}
 	if roles&auth.RoleApp != 0 {
 		return chat.E("assign a role", chat.Invalid, "the application role cannot be assigned to an account; create a token with chatnode token USER --role app", nil)

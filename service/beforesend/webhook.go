@@ -110,7 +110,7 @@ func (w *Webhook) Close() { w.client.CloseIdleConnections() }
 // Check implements [session.BeforeSend].
 func (w *Webhook) Check(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
 	if w.level() < fsm.LevelOf(fsm.TagReject) {
-		const needsUpgrade = "the before-send webhook requires feature level 4; an operator can enable it with chatnode upgrade --finalize"
+		needsUpgrade := fsm.LevelOf(fsm.TagReject).RequiredBy("the before-send webhook")
 		return w.fail(errors.New(needsUpgrade), needsUpgrade)
 	}
 	if err := w.acquire(ctx); err != nil {

@@ -67,11 +67,7 @@ func (s *Stream) Close() {
 
 // CheckLevel returns an error if the cluster's feature level has no change stream.
 func (s *Stream) CheckLevel() error {
-	if s.router.Level() >= fsm.Level4 {
-		return nil
-	}
-	return chat.E(op, chat.Invalid, "the change stream and cluster webhooks require feature level 4; "+
-		"an operator must update all nodes and run chatnode upgrade --finalize", nil).WithReason(chat.ReasonUpgradeRequired)
+	return s.router.Level().Require(fsm.Level4, op, "using the change stream or cluster webhooks")
 }
 
 // askEach sends a query about the slots of a cursor to each of their Raft groups, and fails unless all of them respond.

@@ -57,11 +57,7 @@ func Search(ctx context.Context, r Reader, q Query) (chat.ChannelPage, error) {
 }
 
 func checkLevel(r Reader) error {
-	if r.Level() >= fsm.Level4 {
-		return nil
-	}
-	return chat.E(op, chat.Invalid, "the channel directory requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
-		WithReason(chat.ReasonUpgradeRequired)
+	return r.Level().Require(fsm.Level4, op, "the channel directory")
 }
 
 func (q *Query) check() error {

@@ -58,12 +58,11 @@ func New(deps Deps) *Service {
 // cluster returns the cluster ID, or an error if the cluster does not support incoming webhooks.
 func (s *Service) cluster() (string, error) {
 	id := session.ClusterOf(s.deps.Backend)
-	switch {
+	switch err := s.deps.Backend.Level().Require(fsm.LevelOf(fsm.TagPostWebhook), op, "using incoming webhooks"); {
 	case id == "":
 		return "", chat.E(op, chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
-	case s.deps.Backend.Level() < fsm.LevelOf(fsm.TagPostWebhook):
-		return "", chat.E(op, chat.Invalid, "incoming webhooks require feature level 4; an operator can enable it with chatnode upgrade --finalize", nil).
-			WithReason(chat.ReasonUpgradeRequired)
+	case err != nil:
+		return "", err
 	}
 	return id, nil
 }

@@ -17,11 +17,7 @@ import (
 const draftsPause = 100 * time.Millisecond
 
 func checkDraftsLevel(b Backend) error {
-	if b.Level() >= fsm.LevelOf(fsm.TagSaveDraft) {
-		return nil
-	}
-	return chat.E("draft", chat.Invalid, "drafts require feature level 3; an operator can enable it with chatnode upgrade --finalize", nil).
-		WithReason(chat.ReasonUpgradeRequired)
+	return b.Level().Require(fsm.LevelOf(fsm.TagSaveDraft), "draft", "using drafts")
 }
 
 // saveDraft proposes a draft to the user's Raft group, and notifies the user's other devices.

@@ -15,7 +15,7 @@ func CheckUser(level fsm.Level, user chat.UserID) error {
 	if level.ValidUserID(string(user)) {
 		return nil
 	}
-	return chat.E("authenticate", chat.Forbidden, "user "+needsLevel2(string(user)), nil)
+	return chat.E("authenticate", chat.Forbidden, fsm.Level2.RequiredBy(fmt.Sprintf("user ID %.160q", user)), nil)
 }
 
 // CheckLevel returns an error if a request, or an ID in it, needs a higher feature level than the cluster has. The cluster may
@@ -26,32 +26,32 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	}
 	op := req.Type().String()
 	if hasLevel4Settings(req) {
-		return errUpgradeRequired(op, "setting post, invite, everyone, listed or data, and changing policy, require "+level4)
+		return level.Require(fsm.Level4, op, "setting post, invite, everyone, listed or data, or changing policy,")
 	}
 	if accept, ok := req.(*wire.AcceptRequest); ok && accept.Listed {
-		return errUpgradeRequired(op, "joining a channel without an invitation requires "+level4)
+		return level.Require(fsm.Level4, op, "joining a channel without an invitation")
 	}
 	if field := level4MessageField(req); field != "" {
-		return errUpgradeRequired(op, field+" requires "+level4)
+		return level.Require(fsm.Level4, op, field)
 	}
 	if level >= fsm.Level3 {
 		return nil
 	}
 	if isOfLevel3(req) {
-		return errUpgradeRequired(op, "this request requires "+level3)
+		return level.Require(fsm.Level3, op, "this request")
 	}
 	if level >= fsm.Level2 {
 		return nil
 	}
 	if isOfLevel2(req) {
-		return errUpgradeRequired(op, "this request requires "+level2)
+		return level.Require(fsm.Level2, op, "this request")
 	}
 	if conv := string(req.Head().Conv); conv != "" && !level.ValidConvID(conv) {
-		return errUpgradeRequired(op, "conversation "+needsLevel2(conv))
+		return level.Require(fsm.Level2, op, fmt.Sprintf("conversation ID %.160q", conv))
 	}
 	for _, c := range rolesGiven(req) {
 		if c.User != "" && !level.ValidUserID(string(c.User)) {
-			return errUpgradeRequired(op, "user "+needsLevel2(string(c.User)))
+			return level.Require(fsm.Level2, op, fmt.Sprintf("user ID %.160q", c.User))
 		}
 	}
 	return nil
@@ -59,14 +59,10 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 
 // CheckPeer rejects a direct conversation of a user with themselves (saved messages) below feature level 3.
 func CheckPeer(b Backend, user, to chat.UserID) error {
-	if to != user || b.Level() >= fsm.Level3 {
+	if to != user {
 		return nil
 	}
-	return errUpgradeRequired("send", "messages to yourself (saved messages) require "+level3)
-}
-
-func errUpgradeRequired(op, msg string) error {
-	return chat.E(op, chat.Invalid, msg, nil).WithReason(chat.ReasonUpgradeRequired)
+	return b.Level().Require(fsm.Level3, "send", "sending a message to yourself (saved messages)")
 }
 
 // hasLevel4Settings reports whether a request sets permissions or options.
@@ -143,15 +139,6 @@ func rolesGiven(req wire.Request) []chat.Change {
 	}
 	return nil
 }
-
-const (
-	notYet = "; an operator can enable it with chatnode upgrade --finalize"
-	level2 = "feature level 2" + notYet
-	level3 = "feature level 3" + notYet
-	level4 = "feature level 4" + notYet
-)
-
-func needsLevel2(id string) string { return fmt.Sprintf("ID %.160q requires %s", id, level2) }
 
 // withCapitals wraps an encoded command so that the uppercase letters of its client ID are preserved. It returns cmd unchanged
 // if there are none, or if the feature level cannot store them.

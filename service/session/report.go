@@ -74,12 +74,13 @@ func (r *Reports) Submit(ctx context.Context, who *auth.Principal, id chat.Clien
 }
 
 func (r *Reports) admit(who *auth.Principal, source chat.ConvID, reason string) error {
-	switch {
-	case r == nil:
+	if r == nil {
 		return chat.E(opReport, chat.Forbidden, "reports are disabled on this server; an operator can enable them with reports.conv", nil).
 			WithReason(chat.ReasonFeatureDisabled)
-	case r.backend.Level() < fsm.LevelOf(fsm.TagReport):
-		return chat.E(opReport, chat.Invalid, "reports require "+level4, nil).WithReason(chat.ReasonUpgradeRequired)
+	}
+	switch err := r.backend.Level().Require(fsm.LevelOf(fsm.TagReport), opReport, "reporting a message"); {
+	case err != nil:
+		return err
 	case chat.IsPrivate(source):
 		return chat.E(opReport, chat.Forbidden, "the server cannot read an end-to-end encrypted message; send a moderator a signed export instead", nil)
 	case utf8.RuneCountInString(reason) > chat.ReportReasonRunesMax:

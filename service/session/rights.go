@@ -19,9 +19,9 @@ func CheckCaller(level fsm.Level, who *auth.Principal) error {
 	switch {
 	case level >= fsm.Level4:
 	case who.IsApp():
-		return chat.E("authenticate", chat.Forbidden, "the application role (admin:app) requires "+level4, nil)
+		return level.RequireAs(chat.Forbidden, fsm.Level4, "authenticate", "the application role (admin:app)")
 	case who.Restricted:
-		return chat.E("authenticate", chat.Forbidden, "restricted tokens (chatnode_can) require "+level4, nil)
+		return level.RequireAs(chat.Forbidden, fsm.Level4, "authenticate", "a restricted token (chatnode_can)")
 	}
 	return CheckUser(level, who.User)
 }

@@ -13,10 +13,7 @@ import (
 // NeedLevel3 returns an error below feature level 3. It is the equivalent of [CheckLevel] for operations that have no WebSocket request
 // type.
 func NeedLevel3(level fsm.Level, op string) error {
-	if level >= fsm.Level3 {
-		return nil
-	}
-	return chat.E(op, chat.Invalid, "this request requires "+level3, nil).WithReason(chat.ReasonUpgradeRequired)
+	return level.Require(fsm.Level3, op, "this request")
 }
 
 func thread(ctx context.Context, b Backend, user chat.UserID, req *wire.ThreadRequest) (*wire.Reply, error) {

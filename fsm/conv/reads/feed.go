@@ -237,7 +237,7 @@ func errNoFeeds(r fsm.Reader, group uint32) error {
 	if err != nil {
 		return err
 	}
-	msg := "this request requires feature level 2: run `chatnode upgrade` to see how to raise the cluster's level"
+	msg := fsm.Level2.RequiredBy("this request")
 	if level >= fsm.Level2 {
 		msg = "the cluster is still indexing existing conversations after an upgrade: try again in a moment"
 	}

@@ -110,11 +110,7 @@ func errNotFound() error {
 
 // CheckLevel returns an error if the cluster's feature level is too low for attachments.
 func CheckLevel(level fsm.Level) error {
-	if level >= fsm.Level3 {
-		return nil
-	}
-	return chat.E(op, chat.Invalid, "attachments require feature level 3; an operator can enable it with chatnode upgrade --finalize", nil).
-		WithReason(chat.ReasonUpgradeRequired)
+	return level.Require(fsm.Level3, op, "using attachments")
 }
 
 func (s *Service) access(ctx context.Context, ref Ref, level wire.Level) (a reads.FileAccess, err error) {
