@@ -1,17 +1,14 @@
 package api
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
-	"reflect"
-	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/jsonbody"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -62,27 +59,5 @@ func (s *Server) fields(c *call, into any) error {
 	if err != nil {
 		return err
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
-		return chat.E("http", chat.Invalid, faultOf(err), err)
-	}
-	if d.More() {
-		return invalid("the request body must contain only one JSON object")
-	}
-	return nil
-}
-
-// faultOf converts a JSON decoding error to a message for the client.
-func faultOf(err error) string {
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
-		if wrong.Type.Kind() == reflect.Slice && wrong.Type.Elem().Kind() != reflect.Uint8 {
-			return fmt.Sprintf("the field %.64s must be an array", wrong.Field)
-		}
-		return fmt.Sprintf("the field %.64s must have the type %s", wrong.Field, wrong.Type)
-	}
-	if _, field, ok := strings.Cut(err.Error(), "unknown field "); ok {
-		return fmt.Sprintf("the request body has the unknown field %.64s", field)
-	}
-	return `the request body must be a JSON object, such as {"user":"ann"}`
+	return jsonbody.Strict(b, into, `{"user":"ann"}`)
 }

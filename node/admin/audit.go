@@ -125,7 +125,8 @@ type target struct {
 func targetOf(r *http.Request) string {
 	var seen bytes.Buffer
 	var t target
-	_ = json.NewDecoder(io.TeeReader(r.Body, &seen)).Decode(&t) // the handler rejects a malformed body
+	_, _ = seen.ReadFrom(r.Body)                                          // the handler gets the same error
+	_ = json.NewDecoder(bytes.NewReader(asUTF8(seen.Bytes()))).Decode(&t) // the handler rejects a malformed body
 	r.Body = struct {
 		io.Reader
 		io.Closer

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"io"
 	"io/fs"
 	"maps"
 	"net/http"
@@ -138,10 +137,11 @@ func (b Backups) with(p tail.Progress, now time.Time) Backups {
 // backupProgress forwards a backup's progress report to all reachable nodes. An unreachable node catches up with the
 // next report.
 func (a *admin) backupProgress(r *http.Request) (any, error) {
-	text, err := io.ReadAll(r.Body)
-	if err != nil {
-		return nil, chat.E("backup", chat.Invalid, "cannot read the backup progress report from the request body", err)
+	var req tail.Progress
+	if err := a.decode(r, &req, bodyShape{example: `the report that chatnode backup sends`}); err != nil {
+		return nil, err
 	}
+	text, _ := json.Marshal(req) // cannot fail: req was decoded from JSON
 	p, err := decodeProgress(text)
 	if err != nil {
 		return nil, err

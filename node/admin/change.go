@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 
 	"github.com/chatnode/chatnode/chat"
@@ -18,8 +17,8 @@ type TransferRequest struct {
 
 func (a *admin) transfer(r *http.Request) (any, error) {
 	var req TransferRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil {
-		return nil, chat.E("transfer", chat.Invalid, `the body must be {"group": NUMBER, "to": "NODE"}`, err)
+	if err := a.decode(r, &req, bodyShape{example: `{"group": NUMBER, "to": "NODE"}`}); err != nil {
+		return nil, err
 	}
 	m, err := a.known("transfer")
 	if err != nil {
@@ -77,8 +76,9 @@ type RemoveRequest struct {
 // the node's replicas elsewhere and removes the node from the cluster.
 func (a *admin) remove(r *http.Request) (any, error) {
 	var req RemoveRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Node == "" {
-		return nil, chat.E("remove", chat.Invalid, `the body must be {"node": "NODE"}`, err)
+	valid := func() bool { return req.Node != "" }
+	if err := a.decode(r, &req, bodyShape{example: `{"node": "NODE"}`, valid: valid}); err != nil {
+		return nil, err
 	}
 	if err := a.propose(r.Context(), recordOf(r), meta.SetNodeState{ID: req.Node, State: shard.Leaving}); err != nil {
 		return nil, err

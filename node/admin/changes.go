@@ -3,10 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -87,16 +84,6 @@ func webhookName(r *http.Request) string {
 	return name
 }
 
-// decodeWebhookBody decodes an optional JSON object, and rejects unknown fields.
-func decodeWebhookBody(r *http.Request, into any, example string) error {
-	d := json.NewDecoder(r.Body)
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil && !errors.Is(err, io.EOF) {
-		return chat.E("webhook", chat.Invalid, fmt.Sprintf("the body must be a JSON object such as %s (%.100v)", example, err), err)
-	}
-	return nil
-}
-
 // WebhookList is the response of GET /v1/admin/webhooks.
 type WebhookList struct {
 	Webhooks []webhooks.Status `json:"webhooks"`
@@ -126,7 +113,7 @@ type WebhookResponse struct {
 
 func (a *admin) putWebhook(r *http.Request) (any, error) {
 	var s webhooks.Settings
-	if err := decodeWebhookBody(r, &s, `{"url":"https://example.org/chat-events","max_batch":100}`); err != nil {
+	if err := decodeStrict(r, &s, `{"url":"https://example.org/chat-events","max_batch":100}`); err != nil {
 		return nil, err
 	}
 	secret, err := a.webhooks().Put(r.Context(), webhookName(r), s)
@@ -146,7 +133,7 @@ type RotateSecretRequest struct {
 
 func (a *admin) rotateWebhookSecret(r *http.Request) (any, error) {
 	var req RotateSecretRequest
-	if err := decodeWebhookBody(r, &req, `{"overlap":"24h"}`); err != nil {
+	if err := decodeStrict(r, &req, `{"overlap":"24h"}`); err != nil {
 		return nil, err
 	}
 	overlap, err := time.ParseDuration(cmp.Or(req.Overlap, "24h"))
@@ -164,7 +151,7 @@ type ResumeWebhookRequest struct {
 
 func (a *admin) resumeWebhook(r *http.Request) (any, error) {
 	var req ResumeWebhookRequest
-	if err := decodeWebhookBody(r, &req, `{"skip_backlog":true}`); err != nil {
+	if err := decodeStrict(r, &req, `{"skip_backlog":true}`); err != nil {
 		return nil, err
 	}
 	return WebhookResponse{Name: webhookName(r)}, a.webhooks().Resume(r.Context(), webhookName(r), req.SkipBacklog)

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 
 	"github.com/chatnode/chatnode/api"
@@ -48,16 +47,18 @@ func (a *admin) findChannels(r *http.Request) (any, error) {
 
 func (a *admin) setDefaultChannel(r *http.Request) (any, error) {
 	var req ChannelRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || !chat.ValidConvID(req.Conv) || req.Default == nil || req.Listed != nil {
-		return nil, chat.E("channels", chat.Invalid, `the body must be {"conv": "ID", "default": true or false}`, err)
+	valid := func() bool { return chat.ValidConvID(req.Conv) && req.Default != nil && req.Listed == nil }
+	if err := a.decode(r, &req, bodyShape{example: `{"conv": "ID", "default": true or false}`, valid: valid}); err != nil {
+		return nil, err
 	}
 	return req, channels.SetDefault(r.Context(), a.Router, req.Conv, *req.Default)
 }
 
 func (a *admin) setListedChannel(r *http.Request) (any, error) {
 	var req ChannelRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || !chat.ValidConvID(req.Conv) || req.Listed == nil || req.Default != nil {
-		return nil, chat.E("channels", chat.Invalid, `the body must be {"conv": "ID", "listed": true or false}`, err)
+	valid := func() bool { return chat.ValidConvID(req.Conv) && req.Listed != nil && req.Default == nil }
+	if err := a.decode(r, &req, bodyShape{example: `{"conv": "ID", "listed": true or false}`, valid: valid}); err != nil {
+		return nil, err
 	}
 	return req, channels.SetListed(r.Context(), a.Router, callerOf(r).User, req.Conv, *req.Listed)
 }

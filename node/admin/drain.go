@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"time"
@@ -22,10 +21,10 @@ const drainMax = 24 * time.Hour
 
 func (a *admin) drain(r *http.Request) (any, error) {
 	var req DrainRequest
-	err := json.NewDecoder(r.Body).Decode(&req)
+	if err := a.decode(r, &req, bodyShape{example: `{"node": "NODE", "over_ms": NUMBER, "off": false}`}); err != nil {
+		return nil, err
+	}
 	switch {
-	case err != nil:
-		return nil, chat.E("drain", chat.Invalid, `the body must be {"node": "NODE", "over_ms": NUMBER, "off": false}`, err)
 	case req.OverMS < 0 || req.OverMS > drainMax.Milliseconds():
 		return nil, chat.E("drain", chat.Invalid, fmt.Sprintf("over_ms must be between 0 and %d (one day)", drainMax.Milliseconds()), nil)
 	case req.Node != "" && req.Node != a.Self:

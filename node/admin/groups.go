@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -78,9 +77,9 @@ func (a *admin) groupRoutes(post func(path string, status int, h handler) api.Ro
 func (a *admin) changeGroups(verb groupsVerb) handler {
 	return func(r *http.Request) (any, error) {
 		var c groupsChange
-		if err := json.NewDecoder(r.Body).Decode(&c.GroupsRequest); err != nil && r.ContentLength != 0 {
-			return nil, chat.E("groups", chat.Invalid,
-				`the body must be a JSON object with any of "count": NUMBER, "conv": "ID", "slot": NUMBER, "to": NUMBER`, err)
+		shape := bodyShape{example: `{"count": NUMBER, "conv": "ID", "slot": NUMBER, "to": NUMBER}`, optional: true}
+		if err := a.decode(r, &c.GroupsRequest, shape); err != nil {
+			return nil, err
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 		defer cancel()

@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/internal/jsonbody"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire/imports"
@@ -57,22 +57,20 @@ func (a *admin) importRoutes() []api.Route {
 	}
 }
 
-func decodeImport(r *http.Request, into any) error {
-	d := json.NewDecoder(r.Body)
-	d.DisallowUnknownFields()
-	err := d.Decode(into)
+func decodeImport(r *http.Request, into any, example string) error {
+	body, err := readBody(r)
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
 		return chat.E(opImport, chat.TooLarge, "the request body exceeds 8 MiB: send smaller batches", nil)
 	}
 	if err != nil {
-		return chat.E(opImport, chat.Invalid, fmt.Sprintf("the request body is malformed: %.200s", err.Error()), nil)
+		return err
 	}
-	return nil
+	return jsonbody.Strict(body, into, example)
 }
 
 func (a *admin) importAccounts(_ http.ResponseWriter, r *http.Request) (any, error) {
 	var req imports.AccountsRequest
-	if err := decodeImport(r, &req); err != nil {
+	if err := decodeImport(r, &req, `{"users": […]}`); err != nil {
 		return nil, err
 	}
 	if len(req.Users) > imports.AccountsMax {
@@ -111,7 +109,7 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	var batch imports.Batch
-	if err := decodeImport(r, &batch); err != nil {
+	if err := decodeImport(r, &batch, `{"source": "NAME", "entries": […]}`); err != nil {
 		return nil, err
 	}
 	c, err := ImportCommand(id, &batch)

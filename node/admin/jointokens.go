@@ -2,7 +2,6 @@ package admin
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strings"
@@ -45,10 +44,13 @@ func tokenHash(text string) (h meta.TokenHash, err error) {
 // joinToken replaces the shared join token. Nodes that have already joined are not affected.
 func (a *admin) joinToken(r *http.Request) (any, error) {
 	var req JoinTokenRequest
-	err := json.NewDecoder(r.Body).Decode(&req)
-	hash, malformed := tokenHash(req.Hash)
-	if err != nil || malformed != nil {
-		return nil, chat.E("join-token", chat.Invalid, `the body must be {"hash": "64 HEXADECIMAL DIGITS"}`, errors.Join(err, malformed))
+	const example = `{"hash": "64 HEXADECIMAL DIGITS"}`
+	if err := a.decode(r, &req, bodyShape{example: example}); err != nil {
+		return nil, err
+	}
+	hash, err := tokenHash(req.Hash)
+	if err != nil {
+		return nil, chat.E("join-token", chat.Invalid, "the body must be "+example, err)
 	}
 	if err := a.propose(r.Context(), about(r, hash), meta.SetToken{Token: hash}); err != nil {
 		return nil, err
@@ -67,10 +69,13 @@ func about(r *http.Request, token meta.TokenHash) meta.Record {
 
 func (a *admin) createToken(r *http.Request) (any, error) {
 	var req CreateTokenRequest
-	err := json.NewDecoder(r.Body).Decode(&req)
-	hash, malformed := tokenHash(req.Hash)
-	if err != nil || malformed != nil || req.TTLSeconds <= 0 {
-		return nil, chat.E("join-token", chat.Invalid, `the body must be {"hash": "64 HEXADECIMAL DIGITS", "ttl_seconds": NUMBER}`, errors.Join(err, malformed))
+	const example = `{"hash": "64 HEXADECIMAL DIGITS", "ttl_seconds": NUMBER}`
+	if err := a.decode(r, &req, bodyShape{example: example}); err != nil {
+		return nil, err
+	}
+	hash, err := tokenHash(req.Hash)
+	if err != nil || req.TTLSeconds <= 0 {
+		return nil, chat.E("join-token", chat.Invalid, "the body must be "+example, err)
 	}
 	if err := a.propose(r.Context(), about(r, hash), meta.CreateToken{Token: hash, LifeMS: int64(req.TTLSeconds) * 1000, For: req.Node}); err != nil {
 		return nil, err
@@ -81,8 +86,9 @@ func (a *admin) createToken(r *http.Request) (any, error) {
 
 func (a *admin) revokeToken(r *http.Request) (any, error) {
 	var req RevokeTokenRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.ID == "" {
-		return nil, chat.E("join-token", chat.Invalid, `the body must be {"id": "ID"}`, err)
+	valid := func() bool { return req.ID != "" }
+	if err := a.decode(r, &req, bodyShape{example: `{"id": "ID"}`, valid: valid}); err != nil {
+		return nil, err
 	}
 	if len(req.ID) != len(meta.TokenHash{}.ID()) { // this may be the token itself, which must not reach the audit log
 		return nil, chat.E("join-token", chat.Invalid, "invalid join token ID: chatnode join-token list shows the IDs", nil)

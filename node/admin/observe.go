@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 
 	"github.com/chatnode/chatnode/auth"
@@ -27,10 +26,10 @@ type ObserveAnswer struct {
 func (a *admin) observe(r *http.Request) (any, error) {
 	var req ObserveRequest
 	var out ObserveAnswer
-	err := json.NewDecoder(r.Body).Decode(&req)
+	valid := func() bool { return (req.User == "") != (req.Refresh == "") }
+	err := a.decode(r, &req, bodyShape{example: `{"user": "NAME", "password": "…"} or {"refresh_token": "…"}`, valid: valid})
 	switch {
-	case err != nil || (req.User == "") == (req.Refresh == ""):
-		err = chat.E("observe", chat.Invalid, `the body must be {"user": "NAME", "password": "…"} or {"refresh_token": "…"}`, err)
+	case err != nil:
 	case req.Refresh != "":
 		out.Pass, err = a.Accounts.PassBySession(r.Context(), req.Refresh, a.trust)
 	default:

@@ -19,8 +19,9 @@ type ProbeRequest struct {
 // next feature level.
 func (a *admin) probe(r *http.Request) (any, error) {
 	var req ProbeRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || !chat.ValidConvID(req.Conv) {
-		return nil, chat.E("probe", chat.Invalid, `the body must be {"conv": "ID"}`, err)
+	valid := func() bool { return chat.ValidConvID(req.Conv) }
+	if err := a.decode(r, &req, bodyShape{example: `{"conv": "ID"}`, valid: valid}); err != nil {
+		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 	defer cancel()

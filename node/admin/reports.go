@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -80,8 +79,9 @@ func (a *admin) findCase(ctx context.Context, id chat.Seq) (chat.ReportCase, err
 // a failure or a crash leaves the case open instead of resolved without effect. Every action is safe to repeat.
 func (a *admin) resolveReport(r *http.Request) (any, error) {
 	var req ResolveRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.ID == 0 {
-		return nil, chat.E(opReports, chat.Invalid, `the body must be {"id": ID, "actions": ["dismiss"]}, with an ID from the list of reports`, err)
+	valid := func() bool { return req.ID != 0 }
+	if err := a.decode(r, &req, bodyShape{example: `{"id": ID, "actions": ["dismiss"]}, with an ID from the list of reports`, valid: valid}); err != nil {
+		return nil, err
 	}
 	resolve := conv.ResolveCase{Conv: a.ReportsConv, By: callerOf(r).User, Request: randomID(), ID: req.ID, Actions: req.Actions}
 	if err := cmp.Or(resolve.Check().Err(opReports), fsm.Refuse(chat.CheckRestrictionReason(req.Reason)).Err(opReports)); err != nil {

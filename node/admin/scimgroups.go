@@ -3,7 +3,6 @@ package admin
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 
@@ -140,8 +139,9 @@ func describeGroup(g *providedGroup, mappings map[chat.ConvID]user.Mapping) SCIM
 func (a *admin) onMapping(change func(*account.Roster, context.Context, chat.ClientID, chat.ConvID) error) handler {
 	return func(r *http.Request) (any, error) {
 		var req SCIMMappingRequest
-		if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Group == "" || !chat.ValidConvID(req.Conv) {
-			return nil, chat.E(opSCIM, chat.Invalid, `the body must be {"group": "ID or name of a SCIM group", "conv": "ID"}`, err)
+		valid := func() bool { return req.Group != "" && chat.ValidConvID(req.Conv) }
+		if err := a.decode(r, &req, bodyShape{example: `{"group": "ID or name of a SCIM group", "conv": "ID"}`, valid: valid}); err != nil {
+			return nil, err
 		}
 		g, err := a.namedGroup(r.Context(), req.Group)
 		if err != nil {

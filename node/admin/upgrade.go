@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -108,8 +107,9 @@ type UpgradeRequest struct {
 // upgrade permanently raises the cluster's feature level. It is idempotent.
 func (a *admin) upgrade(r *http.Request) (any, error) {
 	var req UpgradeRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Level == 0 {
-		return nil, chat.E("upgrade", chat.Invalid, `the body must be {"level": NUMBER}`, err)
+	valid := func() bool { return req.Level != 0 }
+	if err := a.decode(r, &req, bodyShape{example: `{"level": NUMBER}`, valid: valid}); err != nil {
+		return nil, err
 	}
 	m, err := a.known("upgrade")
 	if err != nil {

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"encoding/json"
 	"net/http"
 	"time"
 
@@ -108,12 +107,13 @@ func (a *admin) users(r *http.Request) (any, error) {
 }
 
 // onUser converts a function that changes an account into a handler. The handler decodes the [UserRequest] and passes
-// it to the function.
-func onUser(change func(*http.Request, UserRequest) (any, error)) handler {
+// it to the function, which uses the field "user" and the listed ones.
+func (a *admin) onUser(change func(*http.Request, UserRequest) (any, error), used ...string) handler {
 	return func(r *http.Request) (any, error) {
 		var req UserRequest
-		if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.User == "" {
-			return nil, chat.E("user", chat.Invalid, `the body must be {"user": "NAME", …}`, err)
+		valid := func() bool { return req.User != "" }
+		if err := a.decode(r, &req, bodyShape{example: `{"user": "NAME", …}`, valid: valid, used: append([]string{"user"}, used...)}); err != nil {
+			return nil, err
 		}
 		return change(r, req)
 	}
@@ -186,10 +186,12 @@ func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
 
 func (a *admin) invite(r *http.Request) (any, error) {
 	var req InvitationRequest
-	err := json.NewDecoder(r.Body).Decode(&req)
+	if err := a.decode(r, &req, bodyShape{example: `{"ttl_seconds": NUMBER}`}); err != nil {
+		return nil, err
+	}
 	ttl := time.Duration(req.TTLSeconds) * time.Second
-	if err != nil || req.TTLSeconds < 1 || req.TTLSeconds > int64(invitationMax/time.Second) {
-		return nil, chat.E("invite", chat.Invalid, "the lifetime of an invitation must be between 1 second and 30 days", err)
+	if req.TTLSeconds < 1 || req.TTLSeconds > int64(invitationMax/time.Second) {
+		return nil, chat.E("invite", chat.Invalid, "the lifetime of an invitation must be between 1 second and 30 days", nil)
 	}
 	return InvitationAnswer{Invitation: a.Accounts.Invitation(ttl)}, nil
 }
