@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"reflect"
 	"slices"
 	"strings"
@@ -61,7 +62,7 @@ func Lenient(body []byte, into any, example string, used ...string) (unknown []s
 func decode(d *json.Decoder, into any, example string) error {
 	err := d.Decode(into)
 	if err == nil {
-		if d.More() {
+		if _, err := d.Token(); !errors.Is(err, io.EOF) {
 			return invalid(nil, "the request body must contain only one JSON object")
 		}
 		return nil
