@@ -26,7 +26,7 @@ const (
 	verdictsMax = 64 << 10
 
 	liveWait    = 2 * time.Second        // the timeout for reading whether a credential is valid
-	leaderWait  = 300 * time.Millisecond // the time after which another replica is read instead of the leader
+	leaderWait  = 300 * time.Millisecond // the time after which the other replicas are read instead of the leader
 	replicaWait = time.Second
 
 	unseenMax      = 16 << 10
@@ -126,14 +126,16 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 		wait = liveWait
 	}
 	v := verdict{at: s.deps.Now()}
-	known, err := s.accountWithin(wait, id.User, wire.Leader)
+	ctx, cancel := context.WithTimeout(context.Background(), wait)
+	defer cancel()
+	known, err := ask(ctx, s.backend, user.AccountQuery{User: id.User, Level: wire.Leader})
 	switch {
 	case err == nil:
 		v.live, v.confirmed = isLive(&known, id), true
 	case isKey:
 		return v, errKeyUnverified(err)
 	default:
-		v.live = s.liveWithoutLeader(id)
+		v.live = s.liveWithoutLeader(context.Background(), id)
 	}
 	s.remember(id, v)
 	if id.Epoch == 0 && !known.Exists && user.ValidName(id.User) {
@@ -142,21 +144,18 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 	return v, nil
 }
 
-// liveWithoutLeader reports whether a credential is valid according to any replica. If no replica responds, the last verdict stands, and a
-// credential that this process has never seen is accepted.
-func (s *Access) liveWithoutLeader(id user.SessionID) bool {
+// liveWithoutLeader reports whether a credential is valid according to every replica that responds. If none does, the last verdict
+// stands, and a credential that this process has never seen is accepted.
+func (s *Access) liveWithoutLeader(ctx context.Context, id user.SessionID) bool {
 	last, seen := s.cached(id)
 	if seen && !last.live { // the replica may not have applied the revocation yet
 		return false
 	}
-	known, err := s.accountWithin(replicaWait, id.User, wire.Stale)
-	return err != nil || known.Epoch < id.Epoch || isLive(&known, id) // the replica may not have applied the sign-in yet
-}
-
-func (s *Access) accountWithin(wait time.Duration, u chat.UserID, level wire.Level) (user.Known, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), wait)
+	ctx, cancel := context.WithTimeout(ctx, replicaWait)
 	defer cancel()
-	return ask(ctx, s.backend, user.AccountQuery{User: u, Level: level})
+	return !slices.ContainsFunc(askReplicas(ctx, s.backend, user.AccountQuery{User: id.User}), func(known user.Known) bool {
+		return known.Epoch >= id.Epoch && !isLive(&known, id) // a replica may not have applied the sign-in yet
+	})
 }
 
 func isLive(known *user.Known, id user.SessionID) bool {

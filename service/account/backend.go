@@ -21,6 +21,7 @@ type Store interface {
 	router.Reader
 	router.GroupReader
 	Propose(key string, cmd []byte, deadline time.Time, done func(fsm.Result, error))
+	ReadReplicas(ctx context.Context, req []byte) [][]byte
 	GroupOf(key string) (shard.GroupID, error)
 	Level() fsm.Level
 }
@@ -47,6 +48,20 @@ func (s backend) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.R
 
 func (s backend) account(ctx context.Context, u chat.UserID) (user.Known, error) {
 	return ask(ctx, s, user.AccountQuery{User: u, Level: wire.Linearizable})
+}
+
+// askReplicas runs a query with [router.Router.ReadReplicas].
+func askReplicas[T any](ctx context.Context, s backend, q router.Query[T]) (results []T) {
+	req, err := q.Request()
+	if err != nil || s.deps.Store.Level() < fsm.Level2 {
+		return nil
+	}
+	for _, response := range s.deps.Store.ReadReplicas(ctx, req) {
+		if result, err := q.Decode(response); err == nil {
+			results = append(results, result)
+		}
+	}
+	return results
 }
 
 // ask runs a query. It fails if the cluster's feature level does not support accounts yet.

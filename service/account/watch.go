@@ -76,7 +76,7 @@ func (s *Access) Watch(ctx context.Context, sockets Sockets) {
 	}
 }
 
-// readRevocations updates `latest` with one request per node. It skips the Raft groups that do not respond in time.
+// readRevocations updates `latest` with one request per node. A leader that does not respond in time may have revoked something.
 func (s *Access) readRevocations(ctx context.Context, latest map[shard.GroupID]revocation) {
 	ctx, cancel := context.WithTimeout(ctx, liveWait/2)
 	defer cancel()
@@ -86,10 +86,13 @@ func (s *Access) readRevocations(ctx context.Context, latest map[shard.GroupID]r
 		return
 	}
 	reads := router.ToEach(m.Holders(), req)
-	_ = s.deps.Store.ReadEach(ctx, reads, liveWait/2) // the next round tries again, and externalEvery applies meanwhile
+	_ = s.deps.Store.ReadEach(ctx, reads, liveWait/2) // each read has its own outcome
 	for _, r := range reads {
 		index, err := user.RevocationsQuery{}.Decode(r.Answer)
-		if r.Answered && err == nil && index != latest[r.Group].index {
+		switch {
+		case !r.Answered && s.deps.Store.Level() >= fsm.Level4: // older releases never respond
+			latest[r.Group] = revocation{latest[r.Group].index, s.deps.Now()}
+		case r.Answered && err == nil && index != latest[r.Group].index:
 			latest[r.Group] = revocation{index, s.deps.Now()}
 		}
 	}
@@ -115,6 +118,13 @@ func (s *Access) externalDue(sockets Sockets, id user.SessionID, revoked time.Ti
 func (s *Access) closeRevoked(ctx context.Context, sockets Sockets, ids []user.SessionID) {
 	ctx, cancel := context.WithTimeout(ctx, liveWait)
 	defer cancel()
+	var replicas sync.WaitGroup
+	defer replicas.Wait()
+	replicas.Go(func() {
+		if mono.Sleep(ctx, liveWait-replicaWait) {
+			s.closeRevokedWithoutLeader(ctx, sockets, ids)
+		}
+	})
 	for some := range slices.Chunk(ids, user.ListMax) {
 		at := s.deps.Now()
 		live, err := ask(ctx, s.backend, user.LiveQuery{Sessions: some})
@@ -124,6 +134,22 @@ func (s *Access) closeRevoked(ctx context.Context, sockets Sockets, ids []user.S
 		for i, id := range some {
 			s.remember(id, verdict{at: at, live: live[i], confirmed: true})
 			if !live[i] {
+				sockets.SignOut(id, s.deps.Now())
+			}
+		}
+	}
+	cancel() // the leader has decided
+}
+
+// closeRevokedWithoutLeader is like closeRevoked, but relies on the other replicas.
+func (s *Access) closeRevokedWithoutLeader(ctx context.Context, sockets Sockets, ids []user.SessionID) {
+	for some := range slices.Chunk(ids, user.ListMax) {
+		at := s.deps.Now()
+		replicas := askReplicas(ctx, s.backend, user.LiveQuery{Sessions: some})
+		for i, id := range some {
+			missing := slices.ContainsFunc(replicas, func(live []bool) bool { return !live[i] })
+			if missing && ctx.Err() == nil && !s.liveWithoutLeader(ctx, id) { // which tells a revoked session from a new one
+				s.remember(id, verdict{at: at})
 				sockets.SignOut(id, s.deps.Now())
 			}
 		}

@@ -13,10 +13,6 @@ const (
 	FileStays Rule = "file_stays" // a deleted file is still on a disk
 )
 
-// replicaAnswersAfter is how long a node waits for a leader before it serves a file based on its local replica, which may not
-// reflect a recent removal or deletion.
-const replicaAnswersAfter = 2 * time.Second
-
 // Right says whether a user may read a file.
 type Right string
 
@@ -72,7 +68,7 @@ func Files(r *Report, files []*File, replicas int) {
 			switch {
 			case d.Right == MayRead && (d.Code == chat.NotFound || d.Code == chat.Expired || d.Code == chat.Corrupt):
 				r.add(FileLost, f.Conv, "%s got %s for file %s of seq %d", d.User, d.Code, f.ID, f.Seq)
-			case d.Bytes > 0 && (d.Right == NeverRead || d.Right == NoLonger && d.Took < replicaAnswersAfter):
+			case d.Bytes > 0 && (d.Right == NeverRead || d.Right == NoLonger):
 				r.add(FileLeak, f.Conv, "%s, who %s it, got %d bytes of file %s of seq %d", d.User, d.Right, d.Bytes, f.ID, f.Seq)
 			}
 		}

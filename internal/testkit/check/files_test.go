@@ -27,7 +27,7 @@ func TestFiles(t *testing.T) {
 		"a stranger is refused":  {read(check.Download{Right: check.NeverRead, Code: chat.NotFound}), ""},
 		"a stranger, after long": {read(check.Download{Right: check.NeverRead, Bytes: 1, Took: time.Minute}), check.FileLeak},
 		"removed":                {read(check.Download{Right: check.NoLonger, Bytes: 1}), check.FileLeak},
-		"removed, and no leader": {read(check.Download{Right: check.NoLonger, Bytes: 1, Took: time.Minute}), ""},
+		"removed, and no leader": {read(check.Download{Right: check.NoLonger, Bytes: 1, Took: time.Minute}), check.FileLeak},
 	} {
 		var r check.Report
 		check.Files(&r, []*check.File{&tt.file}, 3)

@@ -129,6 +129,17 @@ func (s *Store) Read(_ context.Context, req []byte) ([]byte, error) {
 	return s.answer(req)
 }
 
+// ReadReplicas implements [account.Store]. There is one replica, which also responds without a quorum.
+func (s *Store) ReadReplicas(_ context.Context, req []byte) [][]byte {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	response, err := s.answer(req)
+	if err != nil {
+		return nil
+	}
+	return [][]byte{response}
+}
+
 // view combines the stored rows with their log index, as conversation list queries require.
 type view struct {
 	fsm.Reader

@@ -15,12 +15,14 @@ import (
 // accesses batches the permission checks for attachments. In a large channel, all viewers request an image at the same time, and browsers
 // do not retry after a busy error. Each conversation therefore has one read in flight, and all requests that arrive meanwhile share the
 // next read. The shared read starts after all of its requests arrived, so its result is as fresh as the result of a separate read.
+//
+// No check falls back to a replica, because a leader that this node cannot reach may have removed the member.
 type accesses struct {
 	ask     func(context.Context, reads.FileQuery) ([]reads.FileAccess, error)
 	running sync.WaitGroup
 
 	mu     sync.Mutex // guards queues, and each batch until it is sent
-	queues map[queueKey][]*batch
+	queues map[chat.ConvID][]*batch
 }
 
 // A waiting request counts against the node's request limit. These limits on waiting permission checks keep a conversation without a Raft
@@ -29,11 +31,6 @@ const (
 	accessTimeout = 10 * time.Second
 	batchesMax    = 4 // waiting batches per conversation
 )
-
-type queueKey struct {
-	conv  chat.ConvID
-	level wire.Level
-}
 
 // batch holds the permission checks that share one read.
 type batch struct {
@@ -48,13 +45,13 @@ type batch struct {
 }
 
 func newAccesses(backend router.Reader) *accesses {
-	return &accesses{queues: map[queueKey][]*batch{}, ask: func(ctx context.Context, q reads.FileQuery) ([]reads.FileAccess, error) {
+	return &accesses{queues: map[chat.ConvID][]*batch{}, ask: func(ctx context.Context, q reads.FileQuery) ([]reads.FileAccess, error) {
 		return router.Ask(ctx, backend, q)
 	}}
 }
 
-func (a *accesses) read(ctx context.Context, ref Ref, level wire.Level) (reads.FileAccess, error) {
-	b, i := a.join(ctx, queueKey{ref.Conv, level}, reads.FileAsk{User: ref.reader(), File: ref.ID})
+func (a *accesses) read(ctx context.Context, ref Ref) (reads.FileAccess, error) {
+	b, i := a.join(ctx, ref.Conv, reads.FileAsk{User: ref.reader(), File: ref.ID})
 	if b == nil {
 		return reads.FileAccess{}, busy("too many requests for this conversation's files are waiting on this node; try again later")
 	}
@@ -74,10 +71,10 @@ func (a *accesses) read(ctx context.Context, ref Ref, level wire.Level) (reads.F
 
 // join adds a permission check to an unsent batch, and returns the batch and the check's index in it. It returns a nil batch if
 // the queue is full.
-func (a *accesses) join(ctx context.Context, key queueKey, ask reads.FileAsk) (*batch, int) {
+func (a *accesses) join(ctx context.Context, conv chat.ConvID, ask reads.FileAsk) (*batch, int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	queue, served := a.queues[key]
+	queue, served := a.queues[conv]
 	queue = slices.DeleteFunc(queue, func(b *batch) bool { return b.waiting == 0 })
 	if n := len(queue); n == 0 || len(queue[n-1].asks) == reads.FileAsksMax {
 		if n == batchesMax {
@@ -87,9 +84,9 @@ func (a *accesses) join(ctx context.Context, key queueKey, ask reads.FileAsk) (*
 		b.ctx, b.cancel = context.WithCancel(context.WithoutCancel(ctx))
 		queue = append(queue, b)
 	}
-	a.queues[key] = queue
+	a.queues[conv] = queue
 	if !served {
-		a.running.Go(func() { a.serve(key) })
+		a.running.Go(func() { a.serve(conv) })
 	}
 	b := queue[len(queue)-1]
 	b.waiting++
@@ -106,23 +103,23 @@ func (a *accesses) leave(b *batch) {
 }
 
 // serve sends the queued batches of permission checks until the queue is empty.
-func (a *accesses) serve(key queueKey) {
-	for b := a.next(key); b != nil; b = a.next(key) {
+func (a *accesses) serve(conv chat.ConvID) {
+	for b := a.next(conv); b != nil; b = a.next(conv) {
 		if b.err = b.ctx.Err(); b.err == nil {
-			b.answers, b.err = a.ask(b.ctx, reads.FileQuery{Conv: key.conv, Level: key.level, Asks: b.asks})
+			b.answers, b.err = a.ask(b.ctx, reads.FileQuery{Conv: conv, Level: wire.Linearizable, Asks: b.asks})
 		}
 		close(b.done)
 	}
 }
 
-func (a *accesses) next(key queueKey) *batch {
+func (a *accesses) next(conv chat.ConvID) *batch {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	queue := a.queues[key]
+	queue := a.queues[conv]
 	if len(queue) == 0 {
-		delete(a.queues, key)
+		delete(a.queues, conv)
 		return nil
 	}
-	a.queues[key] = queue[1:]
+	a.queues[conv] = queue[1:]
 	return queue[0]
 }

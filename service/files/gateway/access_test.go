@@ -8,7 +8,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // gate stands for a leader whose answers take time.
@@ -40,7 +39,7 @@ func (g *gate) admit(member func(chat.UserID) bool) {
 
 func newGate() (*gate, *accesses) {
 	g := &gate{answers: make(chan func(reads.FileQuery) []reads.FileAccess)}
-	return g, &accesses{ask: g.ask, queues: map[queueKey][]*batch{}}
+	return g, &accesses{ask: g.ask, queues: map[chat.ConvID][]*batch{}}
 }
 
 // TestCrowdSharesReads: a thousand viewers cost five reads, and none is answered by a read that began before it asked.
@@ -50,7 +49,7 @@ func TestCrowdSharesReads(t *testing.T) {
 		var viewers sync.WaitGroup
 		view := func(user chat.UserID, want bool) {
 			viewers.Go(func() {
-				if got, err := a.read(t.Context(), Ref{User: user, Conv: "tea"}, wire.Linearizable); err != nil || got.Member != want {
+				if got, err := a.read(t.Context(), Ref{User: user, Conv: "tea"}); err != nil || got.Member != want {
 					t.Errorf("%s is a member: %v, %v", user, got.Member, err)
 				}
 			})
@@ -80,7 +79,7 @@ func TestWaitingIsBounded(t *testing.T) {
 		codes := make(chan chat.Code, room+1)
 		for range cap(codes) {
 			go func() {
-				_, err := a.read(t.Context(), Ref{User: "ann", Conv: "tea"}, wire.Linearizable)
+				_, err := a.read(t.Context(), Ref{User: "ann", Conv: "tea"})
 				codes <- chat.CodeOf(err)
 			}()
 			synctest.Wait()
@@ -104,7 +103,7 @@ func TestReadEndsWithItsLastCaller(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			result = make(chan error, 1)
 			go func() {
-				_, err := a.read(ctx, Ref{User: "ann", Conv: "tea"}, wire.Linearizable)
+				_, err := a.read(ctx, Ref{User: "ann", Conv: "tea"})
 				result <- err
 			}()
 			synctest.Wait()

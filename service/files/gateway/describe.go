@@ -15,7 +15,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/shard/router"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // Describe fills in the size, hash and type of validated attachments from their uploads, and the dimensions of images that have none. It
@@ -37,13 +36,13 @@ func (s *Service) Describe(ctx context.Context, who *auth.Principal, conv chat.C
 }
 
 func (s *Service) describe(ctx context.Context, ref Ref, into *chat.Attachment) (refusal, err error) {
-	a, err := s.access(ctx, ref, wire.Linearizable)
+	a, err := s.access(ctx, ref)
 	var info sniff.Info
 	if err == nil && a.Member && !a.Sent {
 		var claimed bool
 		if a.File, info, claimed, err = s.unsent(ctx, ref, s.replicator.Claim); claimed {
 			a.Reads, a.File.Type = true, sniff.ResolveType(a.File.Type, into.Type)
-		} else if again, failed := s.access(ctx, ref, wire.Linearizable); failed == nil && again.Sent {
+		} else if again, failed := s.access(ctx, ref); failed == nil && again.Sent {
 			a, err = again, nil // an earlier attempt has just committed, and the replicas have finalized the upload
 		}
 	}

@@ -3,15 +3,12 @@ package gateway
 import (
 	"context"
 	"io"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // Found is a file or preview that a user is allowed to read.
@@ -25,30 +22,12 @@ type Found struct {
 	preview bool
 }
 
-// leaderTimeout is how long a download waits for the Raft leader before it accepts a stale read from any replica.
-const leaderTimeout = 2 * time.Second
-
-// reader looks up a user's permission to download. If the leader does not respond, it falls back to a stale read. That is acceptable
-// because no member can be removed while the Raft group has no leader.
-func (s *Service) reader(ctx context.Context, ref Ref) (reads.FileAccess, error) {
-	short, cancel := context.WithTimeout(ctx, leaderTimeout)
-	defer cancel()
-	a, err := s.access(short, ref, wire.Linearizable)
-	if err == nil || short.Err() == nil {
-		return a, err
-	}
-	if a, err := s.access(ctx, ref, wire.Stale); err == nil && a.Reads {
-		return a, nil
-	}
-	return s.access(ctx, ref, wire.Linearizable) // a lagging replica must not cause a not_found error
-}
-
 // Find looks up a file or its preview, and checks that the user may read it.
 func (s *Service) Find(ctx context.Context, ref Ref, preview bool) (*Found, error) {
-	a, err := s.reader(ctx, ref)
+	a, err := s.access(ctx, ref)
 	if err == nil && a.Writes && !a.Sent {
 		if a.File, _, a.Reads, err = s.unsent(ctx, ref, s.state); err == nil && !a.Reads {
-			a, err = s.reader(ctx, ref) // the file's message may have just been committed
+			a, err = s.access(ctx, ref) // the file's message may have just been committed
 		}
 	}
 	f := &Found{Size: a.File.Size, Sum: a.File.Sum, Type: a.File.Type, s: s, row: a.File, preview: preview}

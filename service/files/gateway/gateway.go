@@ -24,7 +24,6 @@ import (
 	"github.com/chatnode/chatnode/service/files/quorum"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // Config holds the attachment limits that an operator sets.
@@ -113,16 +112,16 @@ func CheckLevel(level fsm.Level) error {
 	return level.Require(fsm.Level3, op, "using attachments")
 }
 
-func (s *Service) access(ctx context.Context, ref Ref, level wire.Level) (a reads.FileAccess, err error) {
+func (s *Service) access(ctx context.Context, ref Ref) (a reads.FileAccess, err error) {
 	if err := CheckLevel(s.deps.Backend.Level()); err != nil {
 		return a, err
 	}
-	return s.accesses.read(ctx, ref, level)
+	return s.accesses.read(ctx, ref)
 }
 
 // writer looks up a user's permissions and fails unless the user may upload.
 func (s *Service) writer(ctx context.Context, ref Ref) (reads.FileAccess, error) {
-	a, err := s.access(ctx, ref, wire.Linearizable)
+	a, err := s.access(ctx, ref)
 	switch {
 	case err != nil:
 	case !a.Member:

@@ -74,6 +74,25 @@ func killsAtEveryStep(c caller) {
 	}
 }
 
+// cutOffFromTheLeader checks that a node does not authorize a download alone. It cannot tell stopped peers from peers that it cannot reach,
+// which may have removed the member.
+func cutOffFromTheLeader(c caller) {
+	f, nodes := newFile("", 1000), c.c.Nodes
+	c = c.on(nodes[0])
+	c.post(201, f)
+	c.send(200, f)
+	c.awaitCopies(f, 1, nodes...)
+	nodes[1].Kill(c)
+	nodes[2].Kill(c)
+	if _, err := try(c.request("GET", c.path(f), nil)); err == nil || !strings.Contains(err.Error(), "status 50") {
+		c.Errorf("a download without the leader returned %v, want a retryable error", err)
+	}
+	nodes[1].Launch(c)
+	nodes[2].Launch(c)
+	c.c.WaitHealthy(c)
+	c.reads(f)
+}
+
 // replacement takes a node out, and the one that takes its place gets the files.
 func replacement(c caller) {
 	f, leaving := newFile("", 100_000), c.c.Nodes[2]
