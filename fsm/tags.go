@@ -44,6 +44,8 @@ const (
 	TagCapitalsLevel4        Tag = 45
 	TagReplacePreview        Tag = 46
 
+	TagWithRightsLevel5 Tag = 84
+
 	TagWithRights Tag = 47
 	TagEraseAll   Tag = 48
 	TagEraseBatch Tag = 49
@@ -195,6 +197,8 @@ var commands = [...]struct {
 	TagCreateWithPermissions: {Level4, keyed},
 	TagCapitalsLevel4:        {Level4, keyed},
 	TagReplacePreview:        {Level4, keyed},
+
+	TagWithRightsLevel5: {Level5, keyed},
 
 	TagWithRights:   {Level4, keyed},
 	TagEraseAll:     {Level4, keyed},

@@ -83,10 +83,10 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 	if res, err := m.checkNewMessage(v); err != nil || res.Refused() {
 		return res, err
 	}
-	if res := h.mayCall(v, who.role); res.Refused() {
+	if res := m.mayCall(h, v, who.role); res.Refused() {
 		return m.refuse(h, v.Sender, &v.ClientID, res)
 	}
-	if h.SlowMode() > 0 && who.role < chat.Admin {
+	if h.SlowMode() > 0 && !m.may(h, who.role, rows.ExceedLimits) {
 		if res, err := m.slowed(h, v.Sender); err != nil || res.Refused() {
 			return res, err
 		}
@@ -99,14 +99,14 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 
 // mayWrite refuses a user who may not write.
 func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result, err error) {
-	switch {
-	case m.rights.App && chat.IsPrivate(h.ID):
-		return appInPrivate, nil
-	case m.rights.App:
+	switch allowed := m.may(h, role, rows.Write); {
+	case allowed && !m.actor(role).Restrictable(m.tx.Level):
 		return res, nil
+	case !allowed && m.kind != rows.ByUser:
+		return appInPrivate, nil
 	case role == chat.NoRole:
 		return m.rejectNonMember(h, user)
-	case role < chat.Writer:
+	case !allowed:
 		return fsm.Refuse(chat.Forbidden, "you have read-only access to this conversation").WithReason(chat.ReasonReadOnly), nil
 	case h.Moderated: // never true for a direct conversation
 		return m.checkRestriction(h, user, role)

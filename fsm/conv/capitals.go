@@ -38,8 +38,8 @@ func (c *Capitalized) Walk(f *fsm.Codec) {
 
 // Unwrap returns the command inside the wrappers [WithRights] and [Capitalized]. It returns any other command unchanged.
 func Unwrap(cmd []byte) []byte {
-	if tag, body, _ := fsm.Split(cmd); tag == fsm.TagWithRights {
-		if c, err := readWithRights(body); err == nil {
+	if tag, body, _ := fsm.Split(cmd); isWithRights(tag) {
+		if c, err := readWithRights(tag, body); err == nil {
 			cmd = c.Command
 		}
 	}
@@ -63,7 +63,7 @@ func readCapitalized(outer fsm.Tag, body []byte) (Capitalized, error) {
 	}
 	tag, inner, _ := fsm.Split(c.Command)
 	key, keyed, _ := fsm.KeyOf(c.Command)
-	if !keyed || key != string(c.Conv) || isCapitalized(tag) || tag == fsm.TagWithRights || c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level4 {
+	if !keyed || key != string(c.Conv) || isCapitalized(tag) || isWithRights(tag) || c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level4 {
 		return c, chat.E("decode", chat.Invalid, "the command inside a Capitalized command is malformed, unsupported, or for another conversation", nil)
 	}
 	return c, Check(tag, inner)

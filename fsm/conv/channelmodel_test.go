@@ -16,10 +16,10 @@ import (
 func TestChannelEqualsModel(t *testing.T) {
 	t.Parallel()
 	succeeded := map[string]int{}
-	for seed := uint64(1); seed <= 6; seed++ {
+	for seed := uint64(1); seed <= 10; seed++ {
 		g, model, r := fsmtest.NewGenerator(seed), fsmtest.NewModel(), newReplica(group, 3, false)
 		for n := range uint64(500) {
-			var cmd fsm.Command = fsm.RaiseLevel{To: fsm.Level4}
+			var cmd fsm.Command = fsm.RaiseLevel{To: fsm.Level4 + fsm.Level(seed/7)}
 			at := g.Tick()
 			if n > 0 {
 				cmd = g.NextInChannel(model)

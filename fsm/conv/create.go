@@ -102,22 +102,22 @@ func (m *Machine) normalize(c *Create, private bool) fsm.Result {
 		return fsm.Refuse(chat.TooLarge, fmt.Sprintf("members_max of a %s must be at most %d", c.Kind, most))
 	}
 	all := make([]chat.Change, 0, 1+len(c.Members))
-	if !m.rights.App {
+	if m.kind == rows.ByUser {
 		all = append(all, chat.Change{User: c.Creator, Role: chat.Owner})
 	}
 	for _, ch := range c.Members {
-		if !level.ValidUserID(string(ch.User)) || ch.Role < chat.Reader || ch.Role > chat.Owner {
-			return fsm.Refuse(chat.Invalid, "a member has a malformed user ID or an invalid role")
+		if !validMember(level, ch, chat.Reader) {
+			return badMember
 		}
-		if ch.User != c.Creator || m.rights.App {
+		if ch.User != c.Creator || m.kind != rows.ByUser {
 			all = append(all, ch)
 		}
 	}
-	if m.rights.App { // a retry is then recognized whatever the order of its members
+	if m.kind != rows.ByUser { // a retry is then recognized whatever the order of its members
 		slices.SortFunc(all, func(a, b chat.Change) int { return cmp.Compare(a.User, b.User) })
 	}
-	if hasDouble(all) {
-		return fsm.Refuse(chat.Invalid, "the same user is listed more than once")
+	if res := checkMemberList(level, all, chat.Reader); res.Refused() {
+		return res
 	}
 	if len(all) > int(c.MembersMax) {
 		return tooManyMembers(c.MembersMax)

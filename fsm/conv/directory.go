@@ -78,15 +78,7 @@ func (m *Machine) joinChannel(c *Join) (fsm.Result, error) {
 	case !a.h.Listed:
 		return a.refuse(chat.Forbidden, "this channel is not in the channel directory: ask one of its admins to add or invite you")
 	}
-	wasReader, err := rows.Get(m.tx.W, rows.Named(&a.h.Prefix, rows.KindFormerReader, c.User), nil)
-	if err != nil {
-		return res, err
-	}
-	role := chat.Writer
-	if wasReader {
-		role = chat.Reader
-	}
-	return a.changeMembers([]chat.Change{{User: c.User, Role: role}}, chat.Admin)
+	return a.changeMembers([]chat.Change{{User: c.User, Role: chat.Writer}}, entrance{directory: true})
 }
 
 // joinsByDefault reports whether the conversation is a default channel of which the user has never been a member.
@@ -97,22 +89,6 @@ func (a *action) joinsByDefault() (bool, error) {
 	}
 	_, known, err := rows.ReadMember(a.m.tx.W, &a.h.Prefix, a.user)
 	return !known, err
-}
-
-// trackReader records whether a user who leaves a channel was a reader, given the role before the change. Without the record,
-// a reader could gain write access by leaving and joining again.
-func (m *Machine) trackReader(h *hot, was chat.Role, ch chat.Change) error {
-	if m.tx.Level < fsm.Level4 || h.Kind != chat.Channel {
-		return nil
-	}
-	key := rows.Named(&h.Prefix, rows.KindFormerReader, ch.User)
-	if was == chat.Reader && ch.Role == chat.NoRole {
-		return m.put(key, nil)
-	}
-	if recorded, err := rows.Get(m.tx.W, key, nil); err != nil || !recorded {
-		return err
-	}
-	return m.tx.W.Delete(key)
 }
 
 // setDefault applies [SetDefault].

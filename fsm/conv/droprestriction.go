@@ -44,7 +44,7 @@ func (m *Machine) dropRestriction(c *DropRestriction) (res fsm.Result, err error
 	if !old.ActiveAt(m.reached(h)) {
 		return res, m.setConv(h)
 	}
-	defer m.assume(Rights{App: true})()
+	defer m.actAs(rows.ByJob, chat.AppDevice)()
 	a := action{m: m, h: h, user: ServerUser, role: chat.Owner}
 	res, err = a.alter(`{"user_deleted":` + string(wire.AppendString(nil, string(c.User))) + "}") // stored and hashed, so it must never change
 	res.Ack = chat.Ack{}                                                                          // no client waits for the entry

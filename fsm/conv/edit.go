@@ -101,7 +101,7 @@ func (a *action) edit(msg *target, text string, r revision) (fsm.Result, error) 
 	switch {
 	case err != nil:
 		return fsm.Result{}, err
-	case msg.sender != a.user:
+	case !a.mayOn(msg.sender, rows.ChangeContent):
 		return a.refuse(chat.Forbidden, "only the author of a message can edit it")
 	case now.forwarded:
 		return a.refuse(chat.Forbidden, "a forwarded message cannot be edited")

@@ -99,14 +99,14 @@ func (m *Machine) eraseAll(c *EraseAll) (fsm.Result, error) {
 		return badDevice, nil
 	case !chat.ValidUserID(string(c.User)):
 		return fsm.Refuse(chat.Invalid, "the user ID must be "+chat.UserIDRule), nil
-	case a.role < chat.Admin:
+	case !a.may(rows.Moderate):
 		return a.keep(fsm.Refuse(chat.Forbidden, "only admins can delete all messages of a user").WithReason(chat.ReasonAdminRequired))
 	}
 	author, err := a.h.role(m.tx.W, []byte(c.User))
 	if err != nil {
 		return res, err
 	}
-	if a.role < chat.Owner && author.role >= a.role && c.User != a.user {
+	if !a.may(rows.RoleChange(author.role, chat.NoRole)) && c.User != a.user {
 		return a.keep(fsm.Refuse(chat.Forbidden, "only an owner can delete all messages of an admin or owner").WithReason(chat.ReasonOwnerRequired))
 	}
 	if err := m.startErasure(a.h, c.User, a.user); err != nil {
@@ -172,8 +172,7 @@ func (m *Machine) eraseBatch(c *EraseBatch) (res fsm.Result, err error) {
 	if err != nil || job.Scanned != c.After || c.Through <= c.After || c.Through > job.UpTo {
 		return res, err
 	}
-	defer m.assume(Rights{App: true})()
-	m.device = chat.EraseDevice
+	defer m.actAs(rows.ByJob, chat.EraseDevice)()
 	for i, seq := range c.Seqs {
 		if seq <= c.After || seq > c.Through {
 			continue

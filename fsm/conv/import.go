@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
-// An import applies each of its entries as an ordinary command of the application role, so imported history obeys the same rules and
+// An import applies each of its entries as an ordinary command of the importer, so imported history obeys the same rules and
 // has the same rows as live history. While Machine.importedMS is set, there are these differences:
 //
 //   - The entry has its original time, the device [chat.ImportDevice] and no client ID.
@@ -80,9 +80,8 @@ func (c *Import) check() fsm.Result {
 
 // importEntries appends the entries of a batch, up to the first one that is rejected.
 func (m *Machine) importEntries(c *Import) (fsm.Result, error) {
-	defer m.assume(Rights{App: true})()
+	defer m.actAs(rows.ByImporter, chat.ImportDevice)()
 	defer func() { m.importedMS = 0 }()
-	m.device = chat.ImportDevice
 	random := sha256.Sum256(m.tx.Salt[:])
 	id := importID(m.tx.TimeMS, random[:])
 	h := m.hot.get([]byte(c.Conv))
@@ -227,7 +226,7 @@ func (m *Machine) rejectDuringImport(tag fsm.Tag, body []byte) (fsm.Result, erro
 
 // importInProgress is the rejection of a write during an import. A third user must not learn that a direct conversation exists.
 func (m *Machine) importInProgress(h *hot, user []byte) fsm.Result {
-	if h.Kind == chat.Direct && !m.rights.App && chat.DirectPeer(h.ID, chat.UserID(user)) == "" {
+	if h.Kind == chat.Direct && m.kind == rows.ByUser && chat.DirectPeer(h.ID, chat.UserID(user)) == "" {
 		return notFound
 	}
 	return fsm.Refuse(chat.Busy, "this conversation's history is still being imported: try again when the import has finished")

@@ -114,7 +114,7 @@ func (s *Statement) hasBox(user chat.UserID) bool {
 
 // createPrivate applies [CreatePrivate].
 func (m *Machine) createPrivate(c *CreatePrivate) (fsm.Result, error) {
-	if m.rights.App {
+	if m.kind != rows.ByUser {
 		return appInPrivate, nil
 	}
 	if c.Kind == chat.Group && c.MembersMax == 0 {
@@ -170,7 +170,7 @@ func (m *Machine) makeKey(c *Key) (fsm.Result, error) {
 	}
 	if len(c.Changes) > 0 {
 		a.unnamed = true // only the key entry carries the client ID, so that a retry finds that entry
-		if res, err := a.changeMembers(c.Changes, a.role); err != nil || res.Refused() {
+		if res, err := a.changeMembers(c.Changes, entrance{}); err != nil || res.Refused() {
 			return res, err
 		}
 		a.unnamed = false

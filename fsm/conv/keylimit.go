@@ -39,7 +39,7 @@ func (a *action) limitKeys(c *Key) (fsm.Result, error) {
 		return fsm.Result{}, err
 	}
 	allowed := writerKeyDebtMS
-	if a.role >= chat.Admin {
+	if a.may(rows.ExceedLimits) {
 		allowed = adminKeyDebtMS
 	}
 	if wait := debt.UntilMS - a.m.stamp(a.h) - allowed; wait > 0 { // the debt is derived from entry timestamps

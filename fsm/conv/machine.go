@@ -23,8 +23,9 @@ type Machine struct {
 
 	capitals chat.Capitals // of the client id of the present command
 
-	rights Rights        // the caller's rights in the current command; see [WithRights]
-	device chat.DeviceID // if set, replaces the device ID in the entries of the current command, whose sender need not be a member
+	kind   rows.ActorKind // the caller of the current command; see [Machine.actAs]
+	token  Rights         // the rights of the caller's token; see [WithRights]
+	device chat.DeviceID  // if set, replaces the device ID in the entries of the current command, whose sender need not be a member
 
 	// Room that every command reuses.
 	entryKey, val []byte // of the entry being written
@@ -152,8 +153,8 @@ func ruleOf[T fsm.Command, P fsm.Walker[T]](apply func(*Machine, *T) (fsm.Result
 // Apply implements [fsm.Part].
 func (m *Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
 	m.tx = tx
-	if tag == fsm.TagWithRights {
-		return m.applyWithRights(body)
+	if isWithRights(tag) {
+		return m.applyWithRights(tag, body)
 	}
 	if isCapitalized(tag) {
 		return m.applyCapitalized(tag, body)

@@ -112,8 +112,8 @@ func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte
 }
 
 // mayCall rejects a message with @all or @here if the sender is not allowed to use them.
-func (h *hot) mayCall(v *AppendView, role chat.Role) fsm.Result {
-	if v.Everyone == "" || h.Permissions.MayAddressEveryone(h.Kind, role, h.Members) {
+func (m *Machine) mayCall(h *hot, v *AppendView, role chat.Role) fsm.Result {
+	if v.Everyone == "" || m.may(h, role, rows.MentionAll) {
 		return fsm.Result{}
 	}
 	if h.Permissions.Everyone != "" {

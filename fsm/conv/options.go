@@ -77,7 +77,9 @@ func (a *action) applyOptions(o *Options, open bool) fsm.Result {
 	case o.Listing == Listed && !open:
 		return fsm.Refuse(chat.Invalid, "only a public channel can be listed: also set open, which lets every user read the channel's whole history").
 			WithReason(chat.ReasonChannelNotPublic)
-	case o.ShareHistory && a.role < chat.Owner:
+	case open && !a.may(rows.Publishing(h.Open, h.SharedFrom(), h.MsgNo)):
+		return HistoryIsHidden()
+	case o.ShareHistory && !a.may(rows.ShareHistory):
 		return fsm.Refuse(chat.Forbidden, "only an owner can share earlier messages, because their authors expected them to stay hidden").
 			WithReason(chat.ReasonOwnerRequired)
 	}
@@ -87,4 +89,10 @@ func (a *action) applyOptions(o *Options, open bool) fsm.Result {
 	h.Listed = open && (o.Listing == Listed || h.Listed && o.Listing != Unlisted)
 	h.SetData(o.Data)
 	return fsm.Result{}
+}
+
+// HistoryIsHidden is the rejection of a caller who lacks the right [rows.PublishHistory].
+func HistoryIsHidden() fsm.Result {
+	return fsm.Refuse(chat.Forbidden, "only an owner can make this channel public, because that reveals messages that are hidden from new members").
+		WithReason(chat.ReasonOwnerRequired)
 }

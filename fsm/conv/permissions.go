@@ -115,7 +115,7 @@ func (m *Machine) changePermissions(h *hot, changes chat.Permissions) error {
 		if err != nil {
 			return err
 		}
-		if member.Role < chat.Admin {
+		if !h.RoleMay(member.Role, rows.Invite) {
 			members = append(members, user)
 		}
 	}
@@ -151,7 +151,7 @@ func (m *Machine) createWithPermissions(c *CreateWithPermissions) (res fsm.Resul
 		change.Fields, change.Open = chat.AlterOpen, true
 	}
 	if !res.Ack.Dup {
-		_, err = (&action{m: m, h: h, user: c.Creator, device: c.Device}).changeSettings(&change, nil)
+		_, err = (&action{m: m, h: h, user: c.Creator, role: chat.Owner, device: c.Device}).changeSettings(&change, nil)
 		return res, err
 	}
 	// Acknowledging a conversation that was created with other permissions would make the caller rely on a restriction that
@@ -169,7 +169,7 @@ func (m *Machine) createWithPermissions(c *CreateWithPermissions) (res fsm.Resul
 // not reactions, deletions or key changes.
 func (m *Machine) mayPost(h *hot, user []byte, role chat.Role) (fsm.Result, error) {
 	res, err := m.mayWrite(h, user, role)
-	if err == nil && !res.Refused() && !h.Permissions.MayPost(role) {
+	if err == nil && !res.Refused() && !m.may(h, role, rows.Post) {
 		res = fsm.Refuse(chat.Forbidden, "only admins can post in this conversation").WithReason(chat.ReasonOnlyAdminsPost)
 	}
 	return res, err

@@ -114,7 +114,7 @@ func (m *Machine) replacePreview(c *ReplacePreview) (fsm.Result, error) {
 		return a.keep(noMessage)
 	case msg.Erased != 0:
 		return a.keep(fsm.Refuse(chat.Invalid, "this message has been deleted").WithReason(chat.ReasonMessageDeleted))
-	case msg.sender != a.user:
+	case !a.mayOn(msg.sender, rows.ChangeContent):
 		return a.refuse(chat.Forbidden, "only the sender of a message can remove its link preview")
 	}
 	return a.writePreview(msg, &c.Preview, c.Edit)

@@ -49,7 +49,7 @@ func (m *Machine) checkNewID(h *hot, user []byte, id *chat.ClientID) (fsm.Result
 
 // mask hides a refusal from a user who never was a member, who could tell by it that the conversation exists (V8).
 func (m *Machine) mask(h *hot, user []byte, res fsm.Result) (fsm.Result, error) {
-	if !m.tx.Want || h.Open || m.rights.App || h.place(user) >= 0 {
+	if !m.tx.Want || h.Open || m.kind != rows.ByUser || h.place(user) >= 0 {
 		return res, nil
 	}
 	_, known, err := rows.ReadMember(m.tx.W, &h.Prefix, user)

@@ -44,7 +44,7 @@ var (
 
 // report applies [Report].
 func (m *Machine) report(c *Report) (fsm.Result, error) {
-	defer m.assume(Rights{App: true})()
+	defer m.actAs(rows.ByJob, chat.AppDevice)()
 	report, valid := chat.ParseReport(c.Text)
 	if c.Text != "" && !valid || !chat.ValidUserID(string(c.Reporter)) {
 		return fsm.Refuse(chat.Invalid, "the report is malformed"), nil

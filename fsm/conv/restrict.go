@@ -87,7 +87,7 @@ func (m *Machine) restrict(c *Restrict) (fsm.Result, error) {
 		return a.keep(h.membersOnly())
 	case h.Kind == chat.Direct:
 		return fsm.Refuse(chat.Invalid, "a direct conversation has no bans or restrictions: block the user instead"), nil
-	case a.role < chat.Admin:
+	case !a.may(rows.Moderate):
 		return a.keep(fsm.Refuse(chat.Forbidden, "only admins can ban or restrict users").WithReason(chat.ReasonAdminRequired))
 	case !chat.ValidID(c.Device):
 		return badDevice, nil
@@ -125,10 +125,10 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 	switch {
 	case err != nil:
 		return res, err
-	case !a.h.mayChange(a.role, chat.MemberRemoved, member.Role, chat.NoRole):
+	case !a.may(rows.RoleChange(member.Role, chat.NoRole)):
 		return a.keep(fsm.Refuse(chat.Forbidden, "only an owner can ban an admin or another owner, and admins cannot be restricted").
 			WithReason(chat.ReasonOwnerRequired))
-	case !c.Ban && member.Role >= chat.Admin:
+	case !c.Ban && !(rows.Actor{Role: member.Role}).Restrictable(m.tx.Level):
 		return a.refuse(chat.Forbidden, "an admin or owner cannot be restricted: change the user's role first")
 	case !c.Ban && old.Banned:
 		return a.refuse(chat.Invalid, "this user is banned: lift the ban first")
@@ -141,11 +141,16 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 	}
 	if c.Ban && member.Role != chat.NoRole {
 		a.unnamed = true // only the last entry carries the client ID, so that a retry finds that entry
-		remove := func() (fsm.Result, error) { return a.changeMembers([]chat.Change{{User: c.User}}, a.role) }
+		remove := func() (fsm.Result, error) { return a.changeMembers([]chat.Change{{User: c.User}}, entrance{}) }
 		if res, err := m.withOwnSalt(0, remove); err != nil || res.Refused() { // the next entry may use the command's salt as a secret seed
 			return res, err
 		}
 		a.unnamed = false
+	}
+	if !c.Ban && m.tx.Level >= fsm.Level5 { // otherwise the member's links would keep bringing in others
+		if err := m.endInvitations(h, []chat.UserID{c.User}); err != nil {
+			return res, err
+		}
 	}
 	row := rows.Restriction{Restriction: chat.Restriction{Banned: c.Ban, Reason: c.Reason, By: a.user, TimeMS: m.now(h)}}
 	if !c.Ban {
@@ -247,7 +252,7 @@ func (m *Machine) rejectNonMember(h *hot, user []byte) (fsm.Result, error) {
 // checkRestriction rejects a write by a restricted member. The error code is not `rate_limited`, because SDKs retry that code and
 // would post the message when the restriction expires.
 func (m *Machine) checkRestriction(h *hot, user []byte, role chat.Role) (fsm.Result, error) {
-	if role >= chat.Admin {
+	if !m.actor(role).Restrictable(m.tx.Level) {
 		return fsm.Result{}, nil
 	}
 	at := h.place(user)

@@ -58,7 +58,7 @@ func (m *Machine) retire(c *Retire) (res fsm.Result, err error) {
 		return res, err
 	}
 	a := action{m: m, h: h, user: owner.user, role: chat.Owner, device: SuccessionDevice}
-	res, err = a.changeMembers([]chat.Change{{User: c.Successor, Role: chat.Owner}}, chat.Owner)
+	res, err = a.changeMembers([]chat.Change{{User: c.Successor, Role: chat.Owner}}, entrance{})
 	res.Ack = chat.Ack{} // no client waits for the entry
 	return res, err
 }

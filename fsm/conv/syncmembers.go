@@ -153,10 +153,9 @@ func (m *Machine) removable(h *hot, c *SyncMembers, skipped *Skipped) (changes [
 
 // writeSynced appends the entry for the changes, and records which members the source has added.
 func (m *Machine) writeSynced(h *hot, c *SyncMembers, changes []chat.Change) (fsm.Result, error) {
-	m.device = SCIMDevice
-	defer func() { m.device = "" }()
+	defer m.actAs(rows.ByProvisioner, SCIMDevice)()
 	a := action{m: m, h: h, user: SCIMSender, role: chat.Owner, device: "scim"}
-	res, err := a.changeMembers(changes, chat.Owner)
+	res, err := a.changeMembers(changes, entrance{})
 	if err != nil || res.Refused() || c.Remove {
 		return res, err
 	}
@@ -183,7 +182,7 @@ func (a *action) checkNotSynced(changes []chat.Change) (fsm.Result, error) {
 		return fsm.Result{}, nil
 	}
 	for _, ch := range changes {
-		if ch.Role != chat.NoRole || ch.User != a.user && a.role < chat.Admin {
+		if ch.Role != chat.NoRole || ch.User != a.user && !a.may(rows.Moderate) {
 			continue
 		}
 		if _, granted, err := a.m.tx.W.Get(rows.Named(&a.h.Prefix, rows.KindGrant, ch.User)); err != nil || granted {

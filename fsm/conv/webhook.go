@@ -118,7 +118,7 @@ func (m *Machine) manageWebhooks(conv chat.ConvID, actor chat.UserID) (*hot, fsm
 		return nil, fsm.Refuse(chat.Invalid, "only group conversations and channels can have incoming webhooks"), nil
 	case chat.IsPrivate(h.ID):
 		return nil, fsm.Refuse(chat.Forbidden, "an end-to-end encrypted conversation cannot have incoming webhooks, because their messages are not encrypted"), nil
-	case who.role < chat.Admin:
+	case !m.may(h, who.role, rows.ManageWebhooks):
 		return nil, fsm.Refuse(chat.Forbidden, "only admins can manage incoming webhooks").WithReason(chat.ReasonAdminRequired), nil
 	}
 	return h, fsm.Result{}, nil
@@ -137,7 +137,7 @@ func (m *Machine) createWebhook(c *CreateWebhook) (fsm.Result, error) {
 	if err != nil {
 		return res, err
 	}
-	created := rows.Webhook{Hash: c.Hash, Cluster: c.Cluster, Name: c.Name, By: c.Actor, CreatedMS: m.now(h), ByApp: m.rights.App}
+	created := rows.Webhook{Hash: c.Hash, Cluster: c.Cluster, Name: c.Name, By: c.Actor, CreatedMS: m.now(h), ByApp: m.kind == rows.ByApplication}
 	listed, kept := 0, 0
 	var expired [][]byte
 	for _, w := range all {
@@ -233,6 +233,13 @@ func (m *Machine) postWebhook(c *PostWebhook) (fsm.Result, error) {
 	if a == nil {
 		return res, err
 	}
+	restriction, err := rows.ReadRestriction(m.tx.W, &h.Prefix, &h.Conv, a.user)
+	if err != nil {
+		return res, err
+	}
+	if !rows.Allowed(m.tx.Level, rows.Actor{Kind: rows.ByWebhook, Restricted: restriction.ActiveAt(m.now(h))}, rows.Post, &h.Conv) {
+		return a.keep(WebhookRestricted())
+	}
 	if c.Rejected {
 		return a.keep(rejectedBeforeSend)
 	}
@@ -251,6 +258,11 @@ func (m *Machine) postWebhook(c *PostWebhook) (fsm.Result, error) {
 		return res, err
 	}
 	return res, m.mention(h, rows.Mention{TimeMS: h.TimeMS, Conv: h.ID, Seq: h.Seq}, []byte(a.user), v.Mentions, false)
+}
+
+// WebhookRestricted is the rejection of a message from a webhook whose sender is banned or restricted.
+func WebhookRestricted() fsm.Result {
+	return fsm.Refuse(chat.Forbidden, "an admin has banned or restricted this webhook: ask them to lift the ban or restriction")
 }
 
 // authorField returns a comma and the "webhook" field of a message's JSON metadata. The output must never change, because it is stored

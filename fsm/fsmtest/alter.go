@@ -75,7 +75,7 @@ func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, g
 		return m.refuse(c, chat.Forbidden)
 	case o.Listing == conv.Listed && (c.Fields&chat.AlterOpen != 0 && !c.Open || c.Fields&chat.AlterOpen == 0 && !in.Shown().Open):
 		return m.refuse(c, chat.Invalid)
-	case o.ShareHistory && s.Role != chat.Owner:
+	case (o.ShareHistory || c.Fields&chat.AlterOpen != 0 && c.Open && in.hidesMessages()) && s.Role != chat.Owner:
 		return m.refuse(c, chat.Forbidden)
 	}
 	membersInvited := in.mayInvite(chat.Writer)
@@ -177,7 +177,11 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 		return m.refuse(c, chat.MemberLimit)
 	}
 	i.Left--
-	return in.add(ms, salt, entry(c, chat.MemberAdded, 0, chat.Body{Changes: []chat.Change{{User: c.User, Role: i.Role}}}))
+	joined := chat.Change{User: c.User, Role: i.Role}
+	if all := in.Standings(); all[c.User] != nil && (all[c.User].Seq > i.After || all[i.Actor].Role < chat.Admin) {
+		joined = in.returning(joined)
+	}
+	return in.add(ms, salt, entry(c, chat.MemberAdded, 0, chat.Body{Changes: []chat.Change{joined}}))
 }
 
 // change generates a random command that changes a conversation or handles an invitation.

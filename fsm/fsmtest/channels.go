@@ -128,7 +128,7 @@ func (m *Model) join(ms int64, salt chat.Salt, c conv.Join, got fsm.Result) fsm.
 		return m.refuse(c, in.membersOnly())
 	case !m.user(c.User) || !chat.ValidID(c.Device):
 		return refuse(chat.Invalid)
-	case in.Restriction(c.User).Banned:
+	case in.Restriction(c.User).Banned, in.abandoned():
 		return m.refuse(c, chat.Forbidden)
 	case members >= int(in.Entries[0].Body.MembersMax):
 		return m.refuse(c, chat.MemberLimit)

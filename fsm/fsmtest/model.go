@@ -39,9 +39,11 @@ type Conversation struct {
 	leaves  []chat.Hash
 	level2  chat.Seq // entries up to here are from below level 3
 	level3  chat.Seq // entries up to here are from below level 4
+	level4  chat.Seq // entries up to here are from below level 5
 	Default bool     // new accounts are added to the channel
 
 	clock
+	checked
 
 	source    string // of the import that created the conversation
 	importing bool
@@ -164,8 +166,8 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	if c := m.Convs[origin(cmd).Conv]; c != nil && m.level < fsm.Level3 {
 		c.level2 = chat.Seq(len(c.Entries))
 	}
-	if c := m.Convs[origin(cmd).Conv]; c != nil && m.level < fsm.Level4 {
-		c.level3 = chat.Seq(len(c.Entries))
+	if err := m.checkMembership(); err != nil {
+		return fmt.Errorf("after %T %.300v: %w", cmd, cmd, err)
 	}
 	if told := chat.CodeOf(got.Err("apply")); told != m.told(cmd, want.Code) && (told != want.Code || !m.knowsAsApp(cmd)) {
 		return fmt.Errorf("%T %.300v at time %d ms: the client gets the code %q, want %q for the result %q", cmd, cmd, ms, told, m.told(cmd, want.Code), want.Code)
@@ -437,12 +439,14 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 	switch {
 	case members > int(conv.Entries[0].Body.MembersMax):
 		return m.refuse(c, chat.MemberLimit)
-	case members > 0 && owners == 0 && !m.rights.App && conv.hasOwner():
+	case members > 0 && owners == 0 && conv.hasOwner() && (!m.rights.App || typ == chat.RoleChanged && conv.needsOwner()):
 		return m.refuse(c, chat.LastOwner)
-	case typ == chat.MemberAdded && conv.restricted(ms, c.Actor),
+	case owners == 0 && conv.abandoned(), typ == chat.MemberAdded && conv.restricted(ms, c.Actor),
+		actor.Role < chat.Admin && slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.returning(ch) != ch }),
 		slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
 		return m.refuse(c, chat.Forbidden)
 	}
+	m.succeed(ms, salt, conv, entry(c, typ, 0, chat.Body{Changes: c.Changes}))
 	m.endInvitations(conv, all, c.Changes)
 	return conv.add(ms, salt, entry(c, typ, 0, chat.Body{Changes: c.Changes}))
 }

@@ -91,9 +91,13 @@ func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Resu
 		}
 	}
 	in.over[c.User] = false
+	if timed && m.level >= fsm.Level5 {
+		in.revokeInvitations(c.User)
+	}
 	if c.Ban && !c.Lift && role != chat.NoRole {
 		removal := entry(c, chat.MemberRemoved, 0, chat.Body{Changes: []chat.Change{{User: c.User}}})
 		removal.ClientID = chat.ClientID{}
+		m.succeed(ms, ownSalt(salt, 0), in, removal)
 		in.add(ms, ownSalt(salt, 0), removal)
 		in.revokeInvitations(c.User)
 	}

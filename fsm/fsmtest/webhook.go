@@ -131,7 +131,7 @@ func (m *Model) postWebhook(ms int64, salt chat.Salt, c conv.PostWebhook, got fs
 	}); done {
 		return res
 	}
-	if c.Rejected {
+	if c.Rejected || m.level >= fsm.Level5 && in.Restriction(message.Sender).ActiveAt(in.now(ms)) {
 		return m.refuse(message, chat.Forbidden)
 	}
 	if code := badMessage(message); code != chat.OK {

@@ -25,10 +25,11 @@ var (
 // writes the same rows. Commands that write the same state must name the same subject. A subject names no personal data other
 // than the user whom it is about, because its hash outlives the deletion of that user and would confirm a guess.
 var rules = map[fsm.Tag]rule{
-	fsm.TagWithRights:     wraps(func(c conv.WithRights) []byte { return c.Command }),
-	fsm.TagCapitals:       wraps(func(c conv.Capitalized) []byte { return c.Command }),
-	fsm.TagCapitalsLevel4: wraps(func(c conv.Capitalized) []byte { return c.Command }),
-	fsm.TagAudit:          wraps(func(c meta.Audit) []byte { return c.Command }),
+	fsm.TagWithRights:       wraps(func(c conv.WithRights) []byte { return c.Command }),
+	fsm.TagWithRightsLevel5: wraps(func(c conv.WithRights) []byte { return c.Command }),
+	fsm.TagCapitals:         wraps(func(c conv.Capitalized) []byte { return c.Command }),
+	fsm.TagCapitalsLevel4:   wraps(func(c conv.Capitalized) []byte { return c.Command }),
+	fsm.TagAudit:            wraps(func(c meta.Audit) []byte { return c.Command }),
 
 	// Conversations.
 	fsm.TagAlter:                overwritesAll[conv.Alter](byCommand, "settings"),

@@ -77,7 +77,7 @@ func readFileAccess(r fsm.Reader, group uint32, conv chat.ConvID, q FileAsk) (a 
 		return a, err
 	}
 	f, sent, err := rows.ReadFile(r, group, rows.FileKeyOf(conv, q.File))
-	a = FileAccess{Member: true, Writes: in.row.Permissions.MayPost(in.see.Role), Sent: sent, Reads: sent && in.see.Sees(f.Seq)}
+	a = FileAccess{Member: true, Writes: in.row.RoleMay(in.see.Role, rows.Post), Sent: sent, Reads: sent && in.see.Sees(f.Seq)}
 	if a.Reads {
 		a.File = f
 	}

@@ -40,7 +40,7 @@ func (i *Invitation) walk(c *flat.Codec) {
 	flat.Uint(c, &i.ExpiresMS)
 	flat.Count(c, &i.Left, math.MaxUint32)
 	flat.Uint(c, &i.After)
-	c.Flags(&i.ByManages, &i.Full)
+	c.Flags(&i.ByManages, &i.Full, &i.Limited)
 	flat.Byte(c, &i.Kind)
 	flat.Byte(c, &i.Policy)
 	flat.Str(c, &i.Title, utf8.UTFMax*chat.TitleRunesMax)
@@ -79,6 +79,6 @@ func answerInvitation(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, 
 		return dst, chat.E(opInvitation, chat.NotFound, "the invitation does not exist: check that you copied the whole link, or ask for a new one", nil)
 	}
 	maker, _, err := rows.ReadMember(r, &p, i.By)
-	i.ByManages = row.Permissions.MayInvite(maker.Role)
+	i.ByManages = row.RoleMay(maker.Role, rows.Invite)
 	return flat.Encode(dst, i.walk), err
 }

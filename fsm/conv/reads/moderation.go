@@ -97,7 +97,7 @@ func answerRestrictions(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID
 	case own && isBan(err): // the only thing that a banned user can read is the ban
 	case err != nil:
 		return dst, err
-	case !own && in.see.Role < chat.Admin:
+	case !own && !in.row.RoleMay(in.see.Role, rows.Moderate):
 		return dst, chat.E(opRestrictions, chat.Forbidden, "only admins can see the bans and restrictions of other users", nil).
 			WithReason(chat.ReasonAdminRequired)
 	}
@@ -163,7 +163,7 @@ func answerRestrictedIn(dst []byte, r fsm.Reader, group uint32, req []byte) ([]b
 
 // restrictedUntil returns the time at which a member's restriction expires or has expired, or 0 if no restriction applies to the member.
 func restrictedUntil(r fsm.Reader, p *rows.Prefix, conv *rows.Conv, user chat.UserID, role chat.Role) (int64, error) {
-	if role >= chat.Admin {
+	if !(rows.Actor{Role: role}).Restrictable(fsm.LevelMax) {
 		return 0, nil
 	}
 	restriction, err := rows.ReadRestriction(r, p, conv, user)
@@ -217,7 +217,7 @@ func answerInviteLinks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID,
 		return dst, err
 	case in.see.Role == chat.NoRole:
 		return dst, notFound(opInviteLinks)
-	case q.Admitted != "" && in.see.Role < chat.Admin:
+	case q.Admitted != "" && !in.row.RoleMay(in.see.Role, rows.Moderate):
 		return dst, chat.E(opInviteLinks, chat.Forbidden, "only admins can see which invitation admitted a user", nil).WithReason(chat.ReasonAdminRequired)
 	}
 	var list []chat.InviteLink
@@ -225,7 +225,7 @@ func answerInviteLinks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID,
 		if i.ExpiresMS <= q.NowMS {
 			i.Left = 0
 		}
-		if q.Admitted != "" || i.Left > 0 && (in.see.Role >= chat.Admin || i.By == q.User) {
+		if q.Admitted != "" || i.Left > 0 && rows.Allowed(fsm.LevelMax, rows.Actor{Role: in.see.Role, Creator: i.By == q.User}, rows.ManageLink, &in.row) {
 			list = append(list, chat.InviteLink{ID: hex.EncodeToString(hash), By: i.By, Role: i.Role.String(), ExpiresMS: i.ExpiresMS, Uses: i.Left})
 		}
 	}

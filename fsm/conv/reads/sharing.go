@@ -139,7 +139,7 @@ func MayType(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, now
 		return false, err
 	}
 	member, ok, err := rows.ReadMember(r, &p, user)
-	if err != nil || !ok || !row.Permissions.MayPost(member.Role) {
+	if err != nil || !ok || !row.RoleMay(member.Role, rows.Post) {
 		return false, err
 	}
 	if row.Kind != chat.Direct {

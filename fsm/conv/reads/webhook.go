@@ -85,7 +85,7 @@ func listWebhooks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest
 	if err != nil {
 		return dst, err
 	}
-	if in.see.Role < chat.Admin {
+	if !in.row.RoleMay(in.see.Role, rows.ManageWebhooks) {
 		return dst, chat.E(opWebhook, chat.Forbidden, "only admins can manage incoming webhooks", nil).WithReason(chat.ReasonAdminRequired)
 	}
 	var list []rows.Webhook

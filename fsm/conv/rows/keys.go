@@ -31,7 +31,7 @@ const (
 	KindCall       byte = 0x13 // ‖ seq u64 of a message with @all; feature level 3
 	KindPicture    byte = 0x1a // one row; feature level 3
 
-	KindFormerReader byte = 0x24 // ‖ user id of a former member of a channel whose last role was reader; feature level 4
+	KindFormerReader byte = 0x24 // ‖ user id of a former member whose last role was reader; feature level 4 in channels, 5 in groups
 )
 
 // PrefixBytes is the length of a [Prefix], whose layout is group u32 ‖ area u8 ‖ hash64 ‖ idhash 8. The area selects a key

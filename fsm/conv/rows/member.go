@@ -88,6 +88,7 @@ type Invitation struct {
 	ExpiresMS int64
 	Left      uint32   // remaining uses
 	After     chat.Seq // the latest entry when the invitation was created; 0 below feature level 3
+	Limited   bool     // created with a restricted token or a scoped API key, so it cannot create accounts; feature level 5
 }
 
 func (i *Invitation) walk(c *flat.Codec) {
@@ -97,5 +98,8 @@ func (i *Invitation) walk(c *flat.Codec) {
 	flat.Count(c, &i.Left, math.MaxUint32)
 	if c.More(i.After != 0) {
 		flat.Uint(c, &i.After)
+	}
+	if c.More(i.Limited) {
+		c.Flags(&i.Limited)
 	}
 }

@@ -1,7 +1,6 @@
 package verify
 
 import (
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
@@ -12,7 +11,7 @@ func (v *verifier) checkWebhooks() error {
 		switch creator := v.users[w.By]; {
 		case string(id) != w.ID():
 			broken = v.broken("an incoming webhook is stored under the wrong ID", "webhook", w.ID())
-		case !w.Revoked() && !w.ByApp && (creator == nil || creator.Role < chat.Admin):
+		case !w.Revoked() && !w.ByApp && (creator == nil || !v.row.RoleMay(creator.Role, rows.ManageWebhooks)):
 			broken = v.broken("an incoming webhook is active although its creator is not an admin", "webhook", w.ID())
 		}
 		return broken == nil
