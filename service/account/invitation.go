@@ -101,6 +101,9 @@ func (s *Provisioning) registers(ctx context.Context, i *reads.Invitation) (bool
 	if s.deps.Registration == Open || s.deps.Registration == Closed {
 		return s.deps.Registration == Open, nil
 	}
+	if i.Limited { // an account could do more than the credential that created the link
+		return false, nil
+	}
 	if i.After == 0 { // created below feature level 3, when invitations admitted only existing users
 		return false, nil
 	}
