@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/node/metrics"
+	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
@@ -69,7 +70,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		return err
 	}
 	sender := session.NewSender(session.SenderDeps{
-		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
+		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(), LinksRegister: n.cfg.Auth.registration() == account.Invite,
 		Reports:    session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
 		BeforeSend: n.startBeforeSend(),
 	})

@@ -25,7 +25,7 @@ func (s *Session) change(req wire.Request, now time.Time) {
 	}
 	span := s.beginSpan(req.Type())
 	keyed := WithKey(s.deps.Backend, late.Key{Caller: s.who.User, ID: req.Head().ID})
-	changes := Changes{Backend: BackendFor(Traced(keyed, span), &s.who), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait}
+	changes := Changes{Backend: BackendForChange(Traced(keyed, span), &s.who, req), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait}
 	done := func(rep *wire.Reply, err error) {
 		s.meter().Wrote(time.Since(now))
 		span.End(err)
@@ -56,13 +56,13 @@ func (b backendWithKey) Propose(id chat.ConvID, cmd []byte, deadline time.Time, 
 
 // Changes executes all write requests except sends, edits and read position updates. The WebSocket and HTTP APIs both use it.
 type Changes struct {
-	Backend  Backend // see [BackendFor]
+	Backend  Backend // see [BackendForChange]
 	Presence *presence.Tracker
 	Wait     time.Duration // how long to wait for a quorum
 }
 
 // Propose proposes the command for a validated request, and calls the callback `done` with the response. If the request adds members,
-// Propose may block for up to one second to check their accounts, and for another second to check their blocks.
+// Propose may block for up to one second for each of the checks in [checkMembers].
 func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
 	c.propose(req, checkMembers(c.Backend, req, user), user, device, now, done)
 }
@@ -71,6 +71,7 @@ func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceI
 type memberCheck struct {
 	deleted chat.UserID // a user whose account has been deleted
 	blocker chat.UserID // a user who has blocked the caller
+	refusal fsm.Result  // see [checkUnfinalized]
 	err     error
 }
 
@@ -78,6 +79,7 @@ func checkMembers(b Backend, req wire.Request, caller chat.UserID) (check member
 	if check.deleted, check.err = deletedMember(b, req, caller); check.err == nil && !actsAsApp(b) {
 		check.blocker = blockingNewcomer(b, req, caller)
 	}
+	check.refusal = checkUnfinalized(b, req, caller)
 	return check
 }
 
@@ -117,7 +119,7 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 		done(nil, chat.E(req.Type().String(), chat.UnknownType, "", nil))
 		return
 	}
-	if check.deleted != "" || check.blocker != "" {
+	if check.deleted != "" || check.blocker != "" || check.refusal.Refused() {
 		cmd = retryOnly(cmd)
 	}
 	id := cmp.Or(rep.Conv, req.Head().Conv)
@@ -125,6 +127,9 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 	encoded := withCapitals(c.Backend, id, req.Head().Capitals, fsm.Encode(nil, cmd))
 	c.Backend.Propose(id, encoded, now.Add(c.Wait), func(r fsm.Result, err error) {
 		if err == nil {
+			if r.Code == chat.Invalid && check.refusal.Refused() { // [retryOnly] made the command invalid
+				r = check.refusal
+			}
 			r = blameDeleted(blameBlock(r, check.blocker), check.deleted)
 			err = r.Err(req.Type().String())
 		}

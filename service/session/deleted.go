@@ -114,6 +114,12 @@ func retryOnly(cmd fsm.Command) fsm.Command {
 	case conv.Key:
 		c.Device = ""
 		return c
+	case conv.Alter:
+		c.Device = ""
+		return c
+	case conv.AlterWithPermissions:
+		c.Device = ""
+		return c
 	case conv.Join:
 		c.Device = ""
 		return c

@@ -44,6 +44,29 @@ func BackendFor(b Backend, who *auth.Principal) Backend {
 	return backendWithRights{b, rights}
 }
 
+// BackendForChange is like [BackendFor], for a request that [Changes] executes.
+func BackendForChange(b Backend, who *auth.Principal, req wire.Request) Backend {
+	if createsLimitedLink(who, req) && b.Level() >= fsm.Level5 {
+		return backendWithRights{b, conv.Rights{App: who.IsApp(), Limited: true}}
+	}
+	return BackendFor(b, who)
+}
+
+// createsLimitedLink reports whether a request creates an invite link with a credential that can do less than an account. Such a link must
+// not create accounts, or the holder of the credential could register one.
+func createsLimitedLink(who *auth.Principal, req wire.Request) bool {
+	invite, ok := req.(*wire.InviteRequest)
+	return ok && *invite.Uses > 0 && (who.Restricted || !who.Allows(auth.Read|auth.Send|auth.Manage))
+}
+
+// checkLink rejects an invite link that the cluster cannot limit yet. Links from below feature level 3 never create accounts.
+func (s *Sender) checkLink(who *auth.Principal, req wire.Request) error {
+	if !s.linksRegister || !createsLimitedLink(who, req) || s.backend.Level() < fsm.Level3 {
+		return nil
+	}
+	return s.backend.Level().Require(fsm.Level5, "invite", "creating an invite link with a restricted token or a scoped API key")
+}
+
 type backendWithRights struct {
 	Backend
 	rights conv.Rights

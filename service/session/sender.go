@@ -17,6 +17,8 @@ import (
 // Sender takes messages and edits from a validated request to the Raft log. The WebSocket and HTTP APIs of a node share one Sender. They
 // call [Sender.Prepare] and then [Sender.Submit] for each [Outgoing]. All methods are safe for concurrent use.
 type Sender struct {
+	linksRegister bool
+
 	backend  Backend
 	files    Files
 	previews Previews
@@ -31,6 +33,8 @@ type Sender struct {
 
 // SenderDeps contains the dependencies of a [Sender].
 type SenderDeps struct {
+	LinksRegister bool // registration requires an invitation, which an invite link can be
+
 	Backend  Backend
 	Files    Files    // nil if file uploads are disabled
 	Previews Previews // nil if link previews are disabled
@@ -44,13 +48,13 @@ type SenderDeps struct {
 func NewSender(deps SenderDeps) *Sender {
 	return &Sender{
 		backend: deps.Backend, files: deps.Files, previews: deps.Previews, privacy: cmp.Or(deps.Privacy, new(Privacy)),
-		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports, beforeSend: deps.BeforeSend,
+		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports, beforeSend: deps.BeforeSend, linksRegister: deps.LinksRegister,
 	}
 }
 
 // Check rejects a request of any type that the caller's token or the operator's settings forbid. Call it before the request is executed.
 func (s *Sender) Check(who *auth.Principal, req wire.Request, now time.Time) error {
-	if err := cmp.Or(checkCreation(who, req), s.reports.protect(who, req)); err != nil {
+	if err := cmp.Or(checkCreation(who, req), s.checkLink(who, req), s.reports.protect(who, req)); err != nil {
 		return err
 	}
 	return s.privacy.Check(s.backend, who, req, now)
