@@ -154,20 +154,34 @@ func (m moderation) perform(action chat.ReportAction) error {
 	switch action {
 	case chat.ActionRevokeLink:
 		err = m.revokeLink()
-	case chat.ActionBan:
-		err = m.asApp(conv.Restrict{Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender, Ban: true, Reason: m.reason})
+	case chat.ActionBan, chat.ActionDisableAccount:
+		err = m.stopSender(action)
 	case chat.ActionDeleteMessage:
 		err = m.deleteMessage()
 	case chat.ActionDeleteAll:
 		err = m.asApp(conv.EraseAll{Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender})
-	case chat.ActionDisableAccount:
-		_, err = m.exceptAdmins(m.disableUser)(m.r, UserRequest{User: c.Sender, Disabled: true})
 	case chat.ActionDismiss:
 	}
 	if err != nil {
 		rec.Result = chat.CodeOf(err)
 		m.record(ctx, rec)
 	}
+	return err
+}
+
+// stopSender bans the sender or disables their account. An incoming webhook has neither a membership nor an account, so it is revoked.
+func (m moderation) stopSender(action chat.ReportAction) error {
+	c, by := m.about, callerOf(m.r).User
+	if chat.WebhookDisplayName(c.Sender) != "" && !rows.IsReserved(c.Conv) {
+		revoke := conv.RevokeWebhook{Conv: c.Conv, Actor: by, ID: string(c.Sender[len(c.Sender)-chat.WebhookIDBytes:])}
+		if err := m.apply(m.r.Context(), c.Conv, conv.AsApp(c.Conv, revoke)); chat.CodeOf(err) != chat.NotFound { // a user can have such an ID too
+			return err
+		}
+	}
+	if action == chat.ActionBan {
+		return m.asApp(conv.Restrict{Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender, Ban: true, Reason: m.reason})
+	}
+	_, err := m.exceptAdmins(m.disableUser)(m.r, UserRequest{User: c.Sender, Disabled: true})
 	return err
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/slackmsg"
 	"github.com/chatnode/chatnode/service/session"
@@ -158,6 +159,13 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 		Conv: r.Conv, Hash: webhook.Hash, ClientID: clientID(r.IdempotencyKey), ContentType: message.ContentType, Text: message.Text,
 		Username: p.username(), Mentions: message.Mentions, Everyone: message.Everyone,
 	}
+	if s.restrictedAtEdge(ctx, r.Conv, &webhook) { // only the retry of a committed message succeeds
+		res, err := propose(ctx, s.deps.Backend, r.Conv, conv.PostWebhook{Conv: cmd.Conv, Hash: cmd.Hash, ClientID: cmd.ClientID, Rejected: true})
+		if res.Code == chat.Forbidden {
+			res = conv.WebhookRestricted()
+		}
+		return errorOf(res, err)
+	}
 	var verdict session.Verdict
 	if s.deps.BeforeSend != nil { // otherwise any user could bypass it by creating a webhook
 		verdict, err = s.deps.BeforeSend.Check(ctx, &session.Candidate{
@@ -177,6 +185,15 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 	return errorOf(verdict.Explain(res), err)
 }
 
+// restrictedAtEdge reports whether the webhook is banned or restricted, while the state machine does not check that yet.
+func (s *Service) restrictedAtEdge(ctx context.Context, id chat.ConvID, w *rows.Webhook) bool {
+	if s.deps.Backend.Level() >= fsm.Level5 {
+		return false
+	}
+	active, err := read(ctx, s.deps.Backend, reads.RestrictionsQuery{Conv: id, User: reads.App, Of: w.Sender(), NowMS: clustertime.Now().UnixMilli()})
+	return err == nil && !rows.Allowed(fsm.Level5, rows.Actor{Kind: rows.ByWebhook, Restricted: len(active.List) > 0}, rows.Post, &rows.Conv{ID: id})
+}
+
 // authenticate returns the webhook that has the given secret, if it may post now.
 func (s *Service) authenticate(ctx context.Context, id chat.ConvID, secret string) (w rows.Webhook, err error) {
 	cluster, err := s.cluster()
@@ -186,7 +203,7 @@ func (s *Service) authenticate(ctx context.Context, id chat.ConvID, secret strin
 	if w, err = read(ctx, s.deps.Backend, reads.WebhookQuery{Conv: id, Hash: hashOf(cluster, secret)}); err != nil {
 		return w, err
 	}
-	if w.Revoked() || s.creatorDisabled(&w) {
+	if w.Revoked() || s.creatorDisabled(&w) || chat.CodeOf(s.deps.Live(auth.Principal{User: w.Sender()})) == chat.Unauthenticated {
 		return w, ErrRevoked
 	}
 	if delay := s.rate.Take(string(w.Hash[:])); delay > 0 {
