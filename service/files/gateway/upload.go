@@ -12,10 +12,12 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // Progress is the status of an upload.
@@ -121,6 +123,9 @@ func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) 
 	case p.SHA256 != "" && whole:
 		return p, checkSameContent(body, p)
 	case p.File == "":
+		if err := s.checkRestriction(ctx, ref); err != nil {
+			return p, err
+		}
 		if err := s.checkQuota(ctx, ref.User, length); err != nil {
 			return p, err
 		}
@@ -134,6 +139,25 @@ func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) 
 		return p, nil
 	}
 	return s.append(ctx, u, body)
+}
+
+// checkRestriction rejects a new upload of a restricted member. [reads.FileAccess] cannot tell, because its query has no time.
+func (s *Service) checkRestriction(ctx context.Context, ref Ref) error {
+	if ref.App || rows.IsDirect(ref.Conv) || s.deps.Backend.Level() < fsm.Level4 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, accessTimeout)
+	defer cancel()
+	own, err := router.Ask(ctx, s.deps.Backend, reads.RestrictionsQuery{Conv: ref.Conv, User: ref.User, Of: ref.User, NowMS: clustertime.Now().UnixMilli()})
+	if err != nil || len(own.List) == 0 {
+		return err
+	}
+	in, err := router.Ask(ctx, s.deps.Backend, reads.InfoQuery{Conv: ref.Conv, User: ref.User})
+	if err != nil || rows.Allowed(fsm.LevelMax, rows.Actor{Role: in.Role, Restricted: true}, rows.Post, &rows.Conv{ID: ref.Conv}) {
+		return err
+	}
+	return chat.E(op, chat.Forbidden, "you cannot upload files while an admin has restricted you in this conversation", nil).
+		WithReason(chat.ReasonRestricted).WithArgs(chat.Args{UntilMS: own.List[0].UntilMS})
 }
 
 func (s *Service) errTooLarge() error {
@@ -233,6 +257,13 @@ func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error
 		return chat.E(op, chat.Conflict, "this file is already attached to a message: upload the preview before you send the message", nil)
 	}
 	key, set := files.Key{FileKey: ref.key(), Preview: true}, s.replicas(ref.Conv)
+	file, err := s.replicator.Find(ctx, set, files.Key{FileKey: ref.key()}, ref.User)
+	if err != nil {
+		return err
+	}
+	if !rows.Allowed(fsm.LevelMax, rows.Actor{Creator: !file.Foreign(ref.User)}, rows.ChangeContent, &rows.Conv{ID: ref.Conv}) {
+		return files.ErrIDInUse()
+	}
 	u, err := s.replicator.Find(ctx, set, key, ref.User)
 	if err != nil || u.Done {
 		return err

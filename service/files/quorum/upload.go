@@ -45,6 +45,11 @@ func (s *Replicator) Claim(ctx context.Context, set []Replica, key files.Key, by
 	return files.State{}, errNoQuorum(nil)
 }
 
+// Foreign reports whether the upload's ID belongs to a user other than the one whom it was looked up for.
+func (u *Upload) Foreign(by chat.UserID) bool {
+	return !u.Exists() && slices.ContainsFunc(u.have, func(h replicaState) bool { return h.value.Exists() && h.value.By != by })
+}
+
 func (u *Upload) need() int { return u.s.quorum(len(u.set)) }
 
 // peers returns the replicas that have exactly the given state of the upload.
