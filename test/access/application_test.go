@@ -183,7 +183,7 @@ func permissionsFor(name string, v *verb) auth.Scopes {
 		return auth.Manage
 	case v.method == "GET", v.frame == "subscribe", personal.MatchString(v.path):
 		return auth.Read
-	case strings.Contains(v.path, "/messages") && !strings.HasSuffix(v.path, "/pin"):
+	case name == "upload", strings.Contains(v.path, "/messages") && !strings.HasSuffix(v.path, "/pin"):
 		return auth.Send
 	}
 	return auth.Manage

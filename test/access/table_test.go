@@ -35,6 +35,7 @@ thread of 6      6-6            6-6            6-6            6-6            6-6
 pins             nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
 pin for all      ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 unpin            invalid        invalid        forbidden      forbidden      forbidden      not_found not_found forbidden
+upload           ok             ok             ok             forbidden      ok             not_found not_found forbidden
 report           ok             ok             ok             ok             ok             not_found not_found ok
 erase all        ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 
@@ -100,9 +101,31 @@ open             invalid        invalid        forbidden      forbidden      for
 
 const channels = everywhere + `
 call everyone    ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
-open             ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
-list             ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+open             ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
+list             ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
 close            ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+`
+
+// The history of a public channel is not hidden, so its admins reveal nothing.
+var openChannels = strings.NewReplacer(
+	"open             ok             forbidden", "open ok ok", "list             ok             forbidden", "list ok ok",
+).Replace(channels)
+
+// A group in which members may invite, and in which the writer wes is restricted.
+const restrictedGroups = `
+                 writer
+
+info             ok
+send             forbidden
+forward 6        forbidden
+answer 6         forbidden
+call everyone    forbidden
+react            forbidden
+upload           forbidden
+invite           forbidden
+add a reader     forbidden
+report           ok
+leave            ok
 `
 
 // A channel in the directory in which members may invite and use @all.

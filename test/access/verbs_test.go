@@ -40,6 +40,7 @@ var verbs = map[string]verb{
 	"react":    {"PUT", "/v1/conversations/{conv}/messages/{seq}/reaction", "react", `{"target":6,"text":"👍"}`, `"head":7`},
 	"erase":    {"DELETE", "/v1/conversations/{conv}/messages/{seq}", "erase", `{"target":6}`, `"head":7`},
 
+	"upload":    {"POST", "/v1/files/{conv}", "", "bytes", ""},
 	"report":    {"POST", "/v1/conversations/{conv}/messages/{seq}/report", "", `{"reason":"spam"}`, ""},
 	"erase all": {"POST", "/v1/conversations/{conv}/erase", "", `{"user":"tom"}`, `"head":7`},
 

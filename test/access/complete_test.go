@@ -1,0 +1,108 @@
+package access
+
+import (
+	"encoding/json"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/api"
+)
+
+// otherRoutes lists, by what guards them, the routes that have no row in the access tables. TestRolesOfRoutes covers every admin route.
+var otherRoutes = map[string]string{
+	"nothing, or a secret in the request": `
+		POST register, POST login, POST ticket, POST refresh, POST invitation, GET frontends, GET openapi.json, GET sign-in, GET sign-in/{provider},
+		GET sign-in/{provider}/callback, POST sign-in/{provider}/callback, POST sign-in/{provider}/device, POST sign-in/{provider}/ticket,
+		POST sign-in/{provider}/logout, OPTIONS files/{conv}, OPTIONS files/{conv}/{file}, DELETE files/cookie, POST /hooks/{conv}/{secret}`,
+	"it concerns only the caller's own data": `
+		POST logout, GET me, GET password, POST password, POST unregister, GET sessions, DELETE sessions/{device}, GET devices/{device}/push,
+		PUT devices/{device}/push, DELETE devices/{device}/push, GET profile, PUT profile, PUT profile/data, PUT profile/picture, PUT profile/status,
+		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},
+		GET drafts, PUT drafts/{conv}, PUT files/cookie, GET account/files, GET addresses, PUT addresses/{address}, DELETE addresses/{address},
+		GET do-not-disturb, PUT do-not-disturb`,
+	"the scope of the token": `
+		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes`,
+	"what the caller can read of each conversation": `
+		GET feed, GET search, GET mentions, GET users/{user}/conversations, POST keys, GET conversations/{conv}/events, GET conversations/{conv}/picture,
+		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link`,
+	"rows.ChangeContent":  `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview`,
+	"rows.Write":          `POST conversations/{conv}/keys`,
+	"rows.ManageWebhooks": `DELETE conversations/{conv}/incoming/{webhook}`,
+}
+
+// commandGuards lists every Raft log command by what decides who may cause it.
+var commandGuards = map[string]string{
+	"the permission table": `
+		Append, Post, Compose, AppendLevel4, Act, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
+		Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook`,
+	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, Retire`,
+	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions`,
+	"the wrapped command":                             `Capitals, CapitalsLevel4, WithRights, WithRightsLevel5, Attempt, Audit`,
+	"it changes only the caller's own state": `
+		Marks, SetMark, SetNotify, Follow, MarkThread, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability, SetSetting, SetContact,
+		SetTarget, SaveDraft`,
+	"the account service, for a user, an operator or an identity provider": `
+		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
+		FreeHandle, SetRecord, SetActive, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink`,
+	"the role that an admin route requires": `
+		SetDefault, ResolveCase, ImportAccount, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
+		Bootstrap, SetNodeState, RemoveNode, SetToken, CreateToken, RevokeToken, AddAuthority, BeginMove, AbortMove, PauseMoves, AddGroups,
+		ReserveGroup, ReleaseGroup, SteerBalance`,
+	"only nodes propose it": `
+		Trim, MoveFile, ForgetObject, EraseUser, DropRestriction, Onboarded, Probe, JoinNode, UpdateNode, SetReplicas, AdvanceTrust, SwitchMove, EndMove,
+		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,
+		HookCursor, EndOrder, EndSync, BeginCheck, EndCheck`,
+}
+
+// checkClassified fails unless the classes list each name exactly once, and nothing else.
+func checkClassified(t *testing.T, names []string, classes map[string]string) {
+	t.Helper()
+	for _, list := range classes {
+		for name := range strings.SplitSeq(list, ",") {
+			if i := slices.Index(names, strings.TrimSpace(name)); i >= 0 {
+				names = slices.Delete(names, i, i+1)
+			} else {
+				t.Errorf("%s does not exist, or is classified twice", strings.TrimSpace(name))
+			}
+		}
+	}
+	for _, name := range names {
+		t.Errorf("%s is not classified: decide who may use it, and list it in this file", name)
+	}
+}
+
+func TestNoRouteIsForgotten(t *testing.T) {
+	var doc struct {
+		Paths map[string]map[string]json.RawMessage
+	}
+	if err := json.Unmarshal(api.OpenAPI(), &doc); err != nil {
+		t.Fatal(err)
+	}
+	_, rows := parse(t, groups)
+	var routes []string
+	for path, operations := range doc.Paths {
+		for method := range operations {
+			method = strings.ToUpper(method)
+			tried := slices.ContainsFunc(rows, func(r row) bool { return verbs[r.verb].method == method && verbs[r.verb].path == path })
+			if !tried && !strings.HasPrefix(path, "/v1/admin/") {
+				routes = append(routes, method+" "+strings.TrimPrefix(path, "/v1/"))
+			}
+		}
+	}
+	checkClassified(t, routes, otherRoutes)
+}
+
+func TestNoCommandIsForgotten(t *testing.T) {
+	source, err := os.ReadFile("../../fsm/tags.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var tags []string
+	for _, match := range regexp.MustCompile(`(?m)^\tTag(\w+): +\{`).FindAllStringSubmatch(string(source), -1) {
+		tags = append(tags, match[1])
+	}
+	checkClassified(t, tags, commandGuards)
+}
