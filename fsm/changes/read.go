@@ -235,19 +235,26 @@ func (p *pager) addRun(s shard.Slot, r *run, from, to Offset) (next Offset, err 
 	if err != nil || len(p.Items) == added {
 		return next, err
 	}
-	return next, p.eraseIfDeleted(&prefix, p.Items[added:])
+	return next, p.conceal(&prefix, p.Items[added:])
 }
 
-// eraseIfDeleted removes the bodies of a deleted conversation's entries, which stay in their rows until a background job gets to them. Only
-// the last entry, which records the deletion, keeps its body.
-func (in *reader) eraseIfDeleted(prefix *rows.Prefix, items []Item) error {
+// conceal removes the bodies that the application may not see. The entries themselves remain, so that the stream has no gaps.
+//
+// Changes of members, settings and keys stay in effect after they have expired from the history. They keep their bodies until the
+// conversation is deleted, because a consumer that lags behind a short retention period would otherwise miss the removal of a member.
+func (in *reader) conceal(prefix *rows.Prefix, items []Item) error {
 	head, ok, err := rows.ReadHead(in.r, prefix)
-	if err != nil || !ok || head.Card.Kind != 0 {
+	if err != nil || !ok || head.Card.Kind != 0 && head.Trimmed == 0 { // usually nothing is deleted or expired, which saves a read
 		return err
 	}
+	row, err := rows.ConvAt(in.r, prefix)
+	if err != nil {
+		return err
+	}
+	app := row.Remaining(rows.FullAccess(), head.Newest.Seq)
 	for i := range items {
-		if e := &items[i].Entry; e.Seq < head.Newest.Seq {
-			*e = e.WithoutBody()
+		if e := &items[i].Entry; row.Deleted || e.Type == chat.Message || e.Type == chat.React || e.EditedMessage() != 0 {
+			app.Conceal(e)
 		}
 	}
 	return nil

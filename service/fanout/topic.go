@@ -57,6 +57,7 @@ func newTopic(h *Hub, conv chat.ConvID) *topic {
 }
 
 type tailEntry struct {
+	seq     chat.Seq
 	json    []byte
 	removed []chat.Change // set if the entry removes members or bans a user
 	closes  bool          // the entry may change what users can read (see changesAccess), so sessions must read from storage
@@ -118,7 +119,7 @@ func (t *topic) push(e *chat.Entry) {
 		t.forget(e.Target)
 	}
 	json := wire.AppendEntry(make([]byte, 0, 320+len(e.Body.Text)+len(e.Body.Text)/8), e)
-	entry := tailEntry{json: json}
+	entry := tailEntry{seq: e.Seq, json: json}
 	if e.Type == chat.MemberRemoved {
 		entry.removed, t.removal = e.Body.Changes, e.Seq
 	}

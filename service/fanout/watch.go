@@ -24,9 +24,9 @@ type visibility struct {
 	currentOnly bool // the user may also see entries before the intervals
 }
 
-// lacksTarget reports whether e edits a message outside the intervals. Such an edit would reveal the message's text.
+// lacksTarget reports whether e is an edit whose body the user may not see. The session itself stops at the end of the user's membership.
 func (v visibility) lacksTarget(e *tailEntry) bool {
-	return e.edits != 0 && v.intervals != nil && !(rows.Access{Intervals: v.intervals}).Sees(e.edits)
+	return e.edits != 0 && v.intervals != nil && rows.Access{Intervals: v.intervals}.Show(e.seq, e.edits) != rows.ShowWhole
 }
 
 // SetVisible records the entries that the user may see. Edits of other messages are then delivered without their bodies. If currentOnly is

@@ -71,7 +71,7 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 	}
 	in.row = row
 	if all || user == App {
-		in.see = rows.Access{Role: chat.Owner, Intervals: []rows.Interval{{From: 1}}}
+		in.see = rows.FullAccess()
 	} else {
 		member, ok, err := rows.ReadMember(r, &in.prefix, string(user))
 		if err != nil {
@@ -94,7 +94,7 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 	}
 	in.head, err = readHead(r, &in.prefix)
 	if !all {
-		in.see.Intervals = row.Trimmed.After(in.see.Intervals, in.head.Seq)
+		in.see = row.Remaining(in.see, in.head.Seq)
 	}
 	return in, err
 }

@@ -305,8 +305,7 @@ func appendItem(dst []byte, n *run, it *item) []byte {
 
 // DecodePage decodes what AppendPage appended. The entries share one copy of b.
 //
-// An edit repeats the text of its message, so an edit of a message that the reader may not see is returned without its body.
-// Doing this while decoding also covers pages from nodes of earlier releases.
+// It removes the bodies that the reader may not see. Doing this while decoding also covers pages from nodes of earlier releases.
 func DecodePage(b []byte) (Page, error) {
 	c := flat.Cursor[string]{Rest: string(b)}
 	p := Page{Conv: chat.ConvID(c.Str8()), Head: chat.Seq(c.Uvarint()), MsgNo: chat.MsgNo(c.Uvarint())}
@@ -330,9 +329,7 @@ func DecodePage(b []byte) (Page, error) {
 			break
 		}
 		rows.Fill(e, &v)
-		if message := e.EditedMessage(); message != 0 && !(rows.Access{Intervals: p.Visible}).Sees(message) {
-			*e = e.WithoutBody()
-		}
+		rows.Access{Intervals: p.Visible}.Conceal(e)
 	}
 	if c.Bad || len(c.Rest) != 0 || flags&^(pageBefore|pageAfter) != 0 {
 		return Page{}, rows.Corrupt(opPage, "the encoded history page is malformed")
