@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/spelling"
 )
 
 // Strict decodes one JSON object into a struct, and rejects unknown fields. The example appears in the error for any other kind of body.
@@ -33,7 +34,7 @@ func Lenient(body []byte, into any, example string, used ...string) (unknown []s
 	given := make([]json.RawMessage, len(used))
 	for _, m := range membersOf(body) {
 		switch i := slices.IndexFunc(used, func(field string) bool { return strings.EqualFold(field, m.name) }); {
-		case i < 0 && resembles(m.name, "dry_run") && string(m.value) != "false" && string(m.value) != "null":
+		case i < 0 && spelling.Resembles(m.name, "dry_run") && string(m.value) != "false" && string(m.value) != "null":
 			return nil, invalid(nil, "this route has no dry run; omit the field %.64q to make the change", m.name)
 		case i < 0:
 			unknown = append(unknown, m.name)
@@ -48,7 +49,7 @@ func Lenient(body []byte, into any, example string, used ...string) (unknown []s
 			continue
 		}
 		for _, name := range unknown {
-			if resembles(name, field) {
+			if spelling.Resembles(name, field) {
 				return nil, invalid(nil, "the request body has the unknown field %.64q; did you mean %q?", name, field)
 			}
 			if opposes(name, field) {
