@@ -95,6 +95,9 @@ func compileComparison(of *attribute, e *filter.AttributeExpression) (c conditio
 	if way == nil {
 		return c, invalid(invalidFilter, "unknown attribute %.100s", e.AttributePath)
 	}
+	if e.CompareValue == nil && e.Operator != filter.PR && e.Operator != filter.EQ && e.Operator != filter.NE {
+		return c, invalid(invalidFilter, "null can be compared only with eq and ne")
+	}
 	if e.Operator == filter.PR || e.CompareValue == nil {
 		present := e.Operator != filter.EQ // "eq null" tests for absence
 		return condition{holds: func(o object) bool { return len(valuesAt(o, way)) > 0 == present }}, nil

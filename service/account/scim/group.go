@@ -153,6 +153,9 @@ func (g *group) patch() (object, error) {
 // store applies an edit. A member that cannot be added does not prevent the other changes, because one stale ID would otherwise block
 // every later change to the group. The request still fails, so that the provider reports the problem (invariant S5).
 func (g *group) store(edit *groupEdit) error {
+	if edit.Replace && len(edit.malformed) > 0 { // unlike a stale ID, it may stand for a current member, who would be removed
+		return invalid(invalidValue, "nothing was changed, because the member %.100q is not the SCIM ID of a user", edit.malformed[0])
+	}
 	done, err := g.roster.EditGroup(g.r.Context(), g.id, edit.GroupEdit)
 	if err != nil {
 		return groupError(err)
@@ -185,7 +188,7 @@ func (e *groupEdit) notAdded(done user.GroupChange) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	return invalid(invalidValue, "all other changes were applied, but %d of the members were not added, including %.300s, because they %s",
+	return invalid(invalidValue, "all other changes were applied, but %d of the members were skipped, including %.300s, because they %s",
 		len(ids), strings.Join(ids[:min(len(ids), named)], ", "), reason)
 }
 
@@ -225,7 +228,7 @@ func (c *call) shownGroup(g *user.Group, wanted selection) (object, error) {
 type groupEdit struct {
 	account.GroupEdit
 	schema    *attribute
-	malformed []string // values that the request adds as members, but that cannot be SCIM IDs
+	malformed []string // values that the request adds or removes as members, but that cannot be SCIM IDs
 }
 
 func newGroupEdit(schema *attribute) *groupEdit {

@@ -12,7 +12,7 @@ import (
 
 // apply adds one PATCH operation to the edit.
 func (e *groupEdit) apply(op, path string, value any) error {
-	if path == "" {
+	if path == "" || strings.EqualFold(path, urnGroup) {
 		return e.applyEach(op, value)
 	}
 	way, selected, err := e.resolve(path)
@@ -20,14 +20,18 @@ func (e *groupEdit) apply(op, path string, value any) error {
 	case err != nil:
 		return err
 	case way == nil:
+		return checkUnknown(path, "members")
+	case op == opAdd && value == nil && !way[0].multi:
 		return nil
+	case selected != nil && !way[0].multi:
+		return invalid(invalidPath, "%s is not a multi-valued attribute, so it cannot be filtered", way[0].name)
 	case way[0].name == "displayName" || way[0].name == "externalId":
 		return e.setText(way[0], op, value)
 	case way[0].name != "members": // id, meta or schemas
 		return nil
 	case selected == nil && len(way) == 1:
 		return e.changeMembers(op, value)
-	case selected == nil || op != opRemove:
+	case selected == nil || op != opRemove || len(way) > 1:
 		return invalid(invalidPath, `the path %.200q cannot be used with %s; use the path members, or remove members[value eq "ID"]`, path, op)
 	}
 	values, ok := equalValues(selected)
@@ -49,6 +53,9 @@ func (e *groupEdit) resolve(text string) (way []*attribute, selected filter.Expr
 	if err != nil || !known {
 		return nil, nil, err
 	}
+	if sub := path.SubAttribute; sub != nil && !strings.EqualFold(*sub, "value") { // a member has no other stored attribute
+		return nil, nil, nil
+	}
 	return e.schema.resolve(path.AttributePath), path.ValueExpression, nil
 }
 
@@ -59,7 +66,7 @@ func (e *groupEdit) applyEach(op string, value any) error {
 		return invalid(invalidValue, "expected an object with at most %d attributes, such as displayName and members", operationsMax)
 	}
 	for _, path := range slices.Sorted(maps.Keys(values)) {
-		if path == "" {
+		if path == "" || values[path] == nil && attributeName(path) == "members" { // serializers write null for a list that was not set
 			continue
 		}
 		if err := e.apply(op, path, values[path]); err != nil {
@@ -91,6 +98,9 @@ func (e *groupEdit) setText(a *attribute, op string, value any) error {
 // changeMembers adds an operation on the attribute `members`. A removal affects all members only if it has no value: Microsoft Entra,
 // JumpCloud and authentik list the members to remove in the value, which RFC 7644 does not provide for.
 func (e *groupEdit) changeMembers(op string, value any) error {
+	if op != opRemove && value == nil {
+		return invalid(invalidValue, "the value must list the members; to remove all of them, replace them with an empty list")
+	}
 	if op == opReplace || op == opRemove && value == nil {
 		e.Replace, e.malformed = true, nil
 		clear(e.Members)
@@ -106,7 +116,14 @@ func (e *groupEdit) changeMembers(op string, value any) error {
 			return invalid(invalidValue, `each member must be an object such as {"value":"ID"}`)
 		}
 		// SCIM 1.1 marks a removal within the list. It must not be mistaken for an addition.
-		e.setMember(id, op != opRemove && !strings.EqualFold(textOf(field(m, "operation")), "delete"))
+		switch marked := field(m, "operation"); {
+		case marked == nil, marked == "", strings.EqualFold(textOf(marked), opAdd):
+			e.setMember(id, op != opRemove)
+		case op != opReplace && strings.EqualFold(textOf(marked), "delete"):
+			e.setMember(id, false)
+		default:
+			return invalid(invalidValue, "a member has the field operation; to remove a member, use the PATCH operation remove")
+		}
 	}
 	return nil
 }
@@ -114,7 +131,7 @@ func (e *groupEdit) changeMembers(op string, value any) error {
 func (e *groupEdit) setMember(value string, isMember bool) {
 	if id, err := chat.ParseClientID(value); err == nil && !id.IsZero() {
 		e.Members[id] = isMember
-	} else if isMember {
+	} else {
 		e.malformed = append(e.malformed, value)
 	}
 }

@@ -20,6 +20,9 @@ func (c *call) list() (object, error) {
 	if err != nil {
 		return nil, invalid(invalidFilter, "the query string has invalid percent-encoding")
 	}
+	if len(query["filter"]) > 1 {
+		return nil, invalid(invalidFilter, "the query has several filters; combine them with and")
+	}
 	asked := object{}
 	for name := range query {
 		asked[name] = query.Get(name)
@@ -39,7 +42,7 @@ func (c *call) search() (object, error) {
 func (c *call) query(asked object) (object, error) {
 	start, err := number(asked, "startIndex", 1)
 	count, errCount := number(asked, "count", pageUsual)
-	if err := cmp.Or(err, errCount); err != nil {
+	if err := cmp.Or(err, errCount, checkSpelling(asked, "filter")); err != nil {
 		return nil, err
 	}
 	start, count = max(start, 1), min(max(count, 0), pageMax)

@@ -17,17 +17,24 @@ const (
 )
 
 // patch applies the operations of a request to a normalized resource. The caller must normalize the result again.
+// If the request disables the user, its ambiguous operations are skipped instead of rejected (invariant S3).
 func patch(root *attribute, resource, request object) error {
-	return eachOperation(request, operationsMax, func(op, path string, value any) error {
+	delete(resource, "active") // the record has the current state, so the attribute now shows what the request has set
+	err := eachOperation(request, operationsMax, func(op, path string, value any) error {
 		if path == "" {
 			return patchEach(root, resource, op, value)
 		}
 		return patchPath(root, resource, op, path, value)
 	})
+	if isAmbiguous(err) && resource["active"] == false {
+		return nil
+	}
+	return err
 }
 
-// eachOperation validates the operations of a PATCH request, and calls apply for each of them in order.
-func eachOperation(request object, most int, apply func(op, path string, value any) error) error {
+// eachOperation validates the operations of a PATCH request, and calls apply for each of them in order. It continues after an
+// [ambiguity], and returns it at the end.
+func eachOperation(request object, most int, apply func(op, path string, value any) error) (skipped error) {
 	operations, _ := field(request, "Operations").([]any)
 	if len(operations) == 0 || len(operations) > most {
 		return invalid(invalidSyntax, "the Operations field must be a list of 1 to %d operations", most)
@@ -44,25 +51,36 @@ func eachOperation(request object, most int, apply func(op, path string, value a
 		case path == "" && op == opRemove:
 			return invalid(noTarget, "a remove operation requires a path")
 		}
-		if err := apply(op, path, field(o, "value")); err != nil {
+		err := checkOperation(o, op, path)
+		if err == nil {
+			err = apply(op, path, field(o, "value"))
+		}
+		if isAmbiguous(err) {
+			skipped = err
+		} else if err != nil {
 			return err
 		}
 	}
-	return nil
+	return skipped
 }
 
 // patchEach applies an operation that has no path. Microsoft Entra uses full paths as the keys of the operation's value.
-func patchEach(root *attribute, resource object, op string, value any) error {
+func patchEach(root *attribute, resource object, op string, value any) (skipped error) {
 	values, ok := value.(object)
 	if !ok || len(values) > operationsMax {
 		return invalid(invalidValue, "an operation without a path requires a value that is an object with at most %d attributes", operationsMax)
 	}
 	for _, path := range slices.Sorted(maps.Keys(values)) {
-		if err := patchPath(root, resource, op, path, values[path]); err != nil {
+		if a := root.child(path); a != nil && a.multi && values[path] == nil { // serializers write null for a list that was not set
+			continue
+		}
+		if err := patchPath(root, resource, op, path, values[path]); isAmbiguous(err) {
+			skipped = err
+		} else if err != nil {
 			return err
 		}
 	}
-	return nil
+	return skipped
 }
 
 // parsePath parses the path of a PATCH operation on a resource with the schema `urn`. known is false if the path should be ignored.
@@ -82,15 +100,23 @@ func parsePath(text, urn string) (path filter.Path, known bool, err error) {
 }
 
 func patchPath(root *attribute, resource object, op, text string, value any) error {
+	if strings.EqualFold(text, urnUser) {
+		return patchEach(root, resource, op, value)
+	}
 	path, known, err := parsePath(text, urnUser)
 	if err != nil || !known {
 		return err
 	}
 	way := root.resolve(path.AttributePath)
-	if way == nil || way[0].readOnly {
+	switch {
+	case way == nil && resource["active"] == nil:
+		return checkUnknown(text, "active")
+	case way == nil, way[0].readOnly, op == opAdd && value == nil && way[0].name != "active":
 		return nil
-	}
-	if path.ValueExpression == nil {
+	case path.ValueExpression == nil:
+		if err := checkChange(way, op, value); err != nil {
+			return err
+		}
 		return change(resource, way, op, value)
 	}
 	if len(way) > 1 || !way[0].multi {

@@ -18,6 +18,9 @@ const changeTries = 8
 
 func (c *call) create() (object, error) {
 	given, err := c.body()
+	if err == nil {
+		err = checkUser(c.root, nil, given)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +93,7 @@ func (p *person) get() (object, error) {
 }
 
 func (p *person) replace() (object, error) {
-	return p.change(func(_, request object) (object, error) { return request, nil })
+	return p.change(func(stored, request object) (object, error) { return request, checkUser(p.root, stored, request) })
 }
 
 func (p *person) patch() (object, error) {
