@@ -27,6 +27,14 @@ type Report struct {
 	Truncated   bool         `json:"truncated,omitempty"`    // Text has only the first [ReportTextRunesMax] characters
 	Attachments []Attachment `json:"attachments,omitempty"`  // the files themselves are not copied, and are deleted with the reported message
 
+	// These fields of the message's [Structure] are copied from feature level 5.
+	Data     Data           `json:"data,omitempty"`     // the custom data
+	Preview  *LinkPreview   `json:"preview,omitempty"`  // the link preview
+	Mentions []UserID       `json:"mentions,omitempty"` // the mentioned users
+	Everyone Everyone       `json:"everyone,omitempty"` // set if the message mentions @all or @here
+	Forward  *Origin        `json:"forward,omitempty"`  // set if Sender forwarded the message instead of writing it
+	Webhook  *WebhookAuthor `json:"webhook,omitempty"`  // the names under which an incoming webhook posted the message
+
 	Reason string `json:"reason,omitempty"` // the reporter's explanation
 }
 
@@ -35,7 +43,7 @@ func (r *Report) Encode() string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
-	_ = e.Encode(r) // cannot fail: a report has only strings and numbers
+	_ = e.Encode(r) // cannot fail: a report has only strings, numbers and validated data
 	return strings.TrimSuffix(b.String(), "\n")
 }
 

@@ -34,6 +34,8 @@ type ReportCase struct {
 	Message *Report `json:"message,omitempty"`
 	// EditedText is the text of the message in the latest report, if it differs from the text in Message.
 	EditedText string `json:"edited_text,omitempty"`
+	// EditedData is the custom data of the message in the latest report, if it differs from the data in Message.
+	EditedData Data `json:"edited_data,omitempty"`
 
 	Reports    []CaseReport `json:"reports"`              // the latest report of each of the first [ReportersMax] reporters
 	Resolution *Resolution  `json:"resolution,omitempty"` // nil while the case is open

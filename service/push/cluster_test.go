@@ -52,6 +52,7 @@ type testCluster struct {
 	badges     map[chat.UserID]uint64
 	followers  map[*func()]struct{}
 	posted     map[chat.ConvID][]chat.Seq // to hooks
+	payloads   []string                   // the texts of notices and the bodies of webhook requests
 }
 
 func newTestCluster(t *testing.T) *testCluster {
@@ -162,6 +163,7 @@ func (w *testCluster) post(_ context.Context, t *Target, body []byte) Outcome {
 	if w.down {
 		return Outcome{Result: Later, Err: errors.New("the hook is down")}
 	}
+	w.payloads = append(w.payloads, string(body))
 	for _, e := range page.Entries {
 		w.posted[page.Conv] = append(w.posted[page.Conv], e.Seq)
 	}
@@ -326,6 +328,7 @@ func (w *testCluster) Send(_ context.Context, t *Target, n *Notice) Outcome {
 		key += " retracted"
 	}
 	w.told[key] = append(w.told[key], n.Seq)
+	w.payloads = append(w.payloads, n.Text)
 	w.badges[n.User] = n.Badge
 	if strings.Contains(n.Title+n.From, "\u202e") {
 		w.Errorf("%q of %q turns the line of the notice around", n.From, n.Title)

@@ -129,7 +129,8 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 			if at < 0 || p.Notes[at].Edit == 0 {
 				return &present{Entry: e}, nil
 			}
-			e.Body.Text = p.Notes[at].Text
+			content := e.Content(&p.Notes[at])
+			e.Body.Text, e.Body.ContentType = content.Text, content.ContentType
 			return &present{e, p.Notes[at].Edit}, nil
 		}
 		if !p.Before || len(p.Entries) == 0 {

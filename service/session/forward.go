@@ -48,6 +48,12 @@ func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.S
 	if err != nil {
 		return err
 	}
+	copyMessage(a, from, &src)
+	return nil
+}
+
+// copyMessage makes the command `a` a forward of the message src.
+func copyMessage(a *conv.Append, from wire.Source, src *reads.Source) {
 	content := src.Content()
 	a.Text, a.ContentType, a.Attachments, a.Preview = src.Text, src.ContentType, content.Attachments, content.Preview
 	a.Data = content.Data
@@ -58,7 +64,6 @@ func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.S
 	if src.Shared || from.Conv == a.Conv {
 		a.Forward.Conv, a.Forward.Seq, a.Forward.Title = from.Conv, from.Seq, src.Title
 	}
-	return nil
 }
 
 // derivedID returns a deterministic ID for an action that the node performs on behalf of a message, so that every retry uses

@@ -51,14 +51,7 @@ func (r *Reports) Submit(ctx context.Context, who *auth.Principal, id chat.Clien
 	cmd := conv.Report{Conv: r.conv, Reporter: who.User, ClientID: id}
 	switch src, err := router.Ask(ctx, r.backend, reads.SourceQuery{Conv: source.Conv, Seq: source.Seq, User: ReaderOf(who)}); {
 	case err == nil:
-		report := chat.Report{
-			Conv: source.Conv, Seq: source.Seq, Sender: src.Sender, TimeMS: src.TimeMS, Text: src.Text, ContentType: src.ContentType,
-			Attachments: src.Content().Attachments, Reason: reason,
-		}
-		if utf8.RuneCountInString(src.Text) > chat.ReportTextRunesMax {
-			report.Text, report.Truncated = string([]rune(src.Text)[:chat.ReportTextRunesMax]), true
-		}
-		cmd.Text = report.Encode()
+		cmd.Text = reportOf(r.backend.Level(), source, &src, reason).Encode()
 	case chat.CodeOf(err) != chat.NotFound: // otherwise an earlier attempt may have succeeded, which only the state machine knows
 		return err
 	}
@@ -71,6 +64,23 @@ func (r *Reports) Submit(ctx context.Context, who *auth.Principal, id chat.Clien
 		return router.ContextError(ctx, opReport)
 	}
 	return err
+}
+
+// reportOf copies a message into a report.
+func reportOf(level fsm.Level, source wire.Source, src *reads.Source, reason string) *chat.Report {
+	content := src.Content()
+	report := &chat.Report{
+		Conv: source.Conv, Seq: source.Seq, Sender: src.Sender, TimeMS: src.TimeMS, Text: src.Text, ContentType: src.ContentType,
+		Attachments: content.Attachments, Reason: reason,
+	}
+	if level >= fsm.Level5 {
+		report.Data, report.Preview, report.Forward, report.Webhook = content.Data, content.Preview, content.Forward, content.Webhook
+		report.Mentions, report.Everyone = content.Mentions, content.Everyone
+	}
+	if utf8.RuneCountInString(src.Text) > chat.ReportTextRunesMax {
+		report.Text, report.Truncated = string([]rune(src.Text)[:chat.ReportTextRunesMax]), true
+	}
+	return report
 }
 
 func (r *Reports) admit(who *auth.Principal, source chat.ConvID, reason string) error {

@@ -22,6 +22,18 @@ export interface Report {
   truncated?: boolean;
   /** The message's attachments. The files themselves are not copied. */
   attachments?: Attachment[];
+  /** The message's custom data. */
+  data?: Record<string, unknown>;
+  /** The message's link preview. */
+  preview?: { url: string; title: string; text?: string; site?: string };
+  /** The users whom the message mentions. */
+  mentions?: string[];
+  /** Set if the message mentions all members, or those who are connected. */
+  everyone?: "all" | "here";
+  /** Set if `sender` forwarded the message instead of writing it. */
+  forward?: { sender: string; time: number; conv?: string; seq?: number; title?: string };
+  /** The names under which an incoming webhook posted the message. */
+  webhook?: { name: string; username?: string };
   /** The reporter's explanation. */
   reason?: string;
 }

@@ -142,12 +142,15 @@ func (in *reading) reportCase(s *storedCase) (c chat.ReportCase, bytes int, err 
 			c.Reports = append(c.Reports, chat.CaseReport{User: chat.UserID(e.Sender), TimeMS: e.TimeMS, Reason: report.Reason})
 			bytes += len(report.Reason)
 		}
-		report.Reason, c.EditedText = "", ""
+		report.Reason, c.EditedText, c.EditedData = "", "", ""
 		if c.Message == nil {
 			c.Message, bytes = &report, bytes+len(e.Text)
 		} else if report.Text != c.Message.Text {
 			c.EditedText = report.Text
 		}
+		if report.Data != c.Message.Data {
+			c.EditedData = report.Data
+		}
 	}
-	return c, bytes + len(c.EditedText), nil
+	return c, bytes + len(c.EditedText) + len(c.EditedData), nil
 }

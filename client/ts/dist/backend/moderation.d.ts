@@ -1,3 +1,4 @@
+import type { Report } from "../moderate.js";
 import type { InviteLink, Restriction } from "../moderation.js";
 import type { Attachment } from "../protocol.js";
 import { type Requester } from "./request.js";
@@ -22,9 +23,11 @@ export interface ReportCase {
         content_type?: string;
         truncated?: boolean;
         attachments?: Attachment[];
-    };
+    } & Pick<Report, "data" | "preview" | "mentions" | "everyone" | "forward" | "webhook">;
     /** The text of the message in the latest report, if it differs. */
     edited_text?: string;
+    /** The custom data of the message in the latest report, if it differs. */
+    edited_data?: Record<string, unknown>;
     /** The latest report of each of the first 20 reporters. */
     reports: {
         user: string;

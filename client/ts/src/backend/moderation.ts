@@ -1,4 +1,5 @@
 import { newID } from "../ids.js";
+import type { Report } from "../moderate.js";
 import type { InviteLink, Restriction } from "../moderation.js";
 import type { Attachment } from "../protocol.js";
 import { path, type Requester } from "./request.js";
@@ -19,9 +20,12 @@ export interface ReportCase {
   /** The number of users who reported the message. */
   count: number;
   /** The copy of the message in the earliest report. It is absent if all reports have been deleted. */
-  message?: { time: number; text: string; content_type?: string; truncated?: boolean; attachments?: Attachment[] };
+  message?: { time: number; text: string; content_type?: string; truncated?: boolean; attachments?: Attachment[] }
+    & Pick<Report, "data" | "preview" | "mentions" | "everyone" | "forward" | "webhook">;
   /** The text of the message in the latest report, if it differs. */
   edited_text?: string;
+  /** The custom data of the message in the latest report, if it differs. */
+  edited_data?: Record<string, unknown>;
   /** The latest report of each of the first 20 reporters. */
   reports: { user: string; time: number; reason?: string }[];
   /** How the case was resolved. It is absent while the case is open. */

@@ -63,15 +63,29 @@ func (a *app) printCase(c *chat.ReportCase, asJSON bool) error {
 	}
 	at := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
 	lines := []string{fmt.Sprintf("case %d: message %d by %s in %s (reporters: %d)", c.ID, c.Seq, c.Sender, c.Conv, c.Count)}
-	if c.Message != nil {
-		lines = append(lines, "text: "+cli.OneLine(c.Message.Text))
-		for _, file := range c.Message.Attachments {
-			lines = append(lines, "attachment: "+cli.OneLine(file.Name))
+	add := func(label, text string) {
+		if text != "" {
+			lines = append(lines, label+": "+cli.OneLine(text))
 		}
 	}
-	if c.EditedText != "" {
-		lines = append(lines, "edited to: "+cli.OneLine(c.EditedText))
+	if m := c.Message; m != nil {
+		lines = append(lines, "text: "+cli.OneLine(m.Text))
+		for _, file := range m.Attachments {
+			add("attachment", file.Name)
+		}
+		add("data", string(m.Data))
+		if m.Preview != nil {
+			add("link preview", m.Preview.Title+" "+m.Preview.Text)
+		}
+		if m.Forward != nil {
+			add("forwarded from", string(m.Forward.Sender))
+		}
+		if m.Webhook != nil {
+			add("posted as", m.Webhook.Username)
+		}
 	}
+	add("edited to", c.EditedText)
+	add("data edited to", string(c.EditedData))
 	for _, r := range c.Reports {
 		lines = append(lines, fmt.Sprintf("reported by %s at %s: %s", r.User, at(r.TimeMS), cli.OneLine(cli.OrDash(r.Reason))))
 	}

@@ -1,0 +1,19 @@
+package reads
+
+import (
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/copytest"
+)
+
+func TestSearchCoversEveryField(t *testing.T) {
+	copytest.Message(t, copytest.Omitted{
+		copytest.Bookkeeping + " ContentType Target Thread ThreadOnly More": "not words",
+		"Conv Seq TimeMS Sender Mentions Everyone":                          "found with filters",
+		"Forward Webhook": "they name an author",
+		"Data":            "the server does not interpret it",
+	}, func(e *chat.Entry) any {
+		return (&Text{Text: []byte(e.Body.Text), structure: []byte(e.Body.Title)}).Searchable()
+	})
+}
