@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -58,6 +59,9 @@ func (s *Server) fields(c *call, into any) error {
 	b, err := s.read(c)
 	if err != nil {
 		return err
+	}
+	if c.Request().Method == http.MethodPut && string(bytes.TrimSpace(b)) == "null" { // it would clear every field
+		return invalid("the request body must be a JSON object, not null")
 	}
 	return jsonbody.Strict(b, into, `{"user":"ann"}`)
 }

@@ -242,7 +242,10 @@ const defaultUses uint64 = 100
 
 // Check implements [Request].
 func (v *InviteRequest) Check() error {
-	v.Role, v.Uses = cmp.Or(v.Role, chat.Writer), cmp.Or(v.Uses, new(defaultUses))
+	if !v.given.has(fRole) { // the role "none" is also zero
+		v.Role = cmp.Or(v.Role, chat.Writer)
+	}
+	v.Uses = cmp.Or(v.Uses, new(defaultUses))
 	return cmp.Or(
 		v.Header.Check(),
 		require(v.Code != "" || *v.Uses != 0, "to revoke an invitation, specify its code"),
@@ -312,11 +315,19 @@ func (h *Header) checkThread(target chat.Seq) error {
 
 // Check implements [Request].
 func (v *MarkThreadRequest) Check() error {
-	return cmp.Or(v.Header.Check(), require(v.Read != 0, "the read field must be the sequence number of the last reply that was read"))
+	return cmp.Or(
+		v.Header.Check(),
+		require(v.Read != 0, "the read field must be the sequence number of the last reply that was read"),
+		require(v.Target != 0 || !v.given.has(fTarget), "target must be the sequence number of a message in the thread; omit it to mark all threads"),
+	)
 }
 
 // Check implements [Request].
-func (v *DeleteRequest) Check() error { return v.checkChange() }
+func (v *DeleteRequest) Check() error {
+	part := slices.ContainsFunc([]field{fTarget, fSeq, fBefore, fMembers, fChanges, fUsers}, v.stray.has)
+	return cmp.Or(v.checkChange(),
+		require(!part, "this request deletes the whole conversation, so it cannot name a message or a member; use erase or members instead"))
+}
 
 // Check implements [Request].
 func (v *WatchRequest) Check() error {

@@ -26,6 +26,9 @@ type Decoder struct {
 	typ    Type  // the value of its "type" field
 	wrong  error // the first invalid value
 	copies bool  // whether strings must be copied out of the frame
+
+	reading   Type     // the type of request as which the object is decoded
+	resembled fieldSet // see [Decoder.noteUnknown]
 }
 
 type place uint8

@@ -18,7 +18,8 @@
 //	    encoding/json. Fuzz tests check this.
 //	W3  Every chat.Code has exactly one Fault, and no two faults share a close code.
 //	W4  Unknown fields are skipped, an unknown type is distinguished from a malformed frame, and a duplicate of a known
-//	    field is an error. In a request, null is the same as an omitted field.
+//	    field is an error. In a request, null is the same as an omitted field, and a misspelling of a field with a
+//	    permissive or destructive default is an error.
 //	W5  An object that is valid JSON is read to its end even if it is rejected. Its ref is therefore known, and the
 //	    following objects in the frame are still decoded.
 //

@@ -83,13 +83,16 @@ func (d *Decoder) request(t Type, send *SendRequest) (req Request, err error) {
 	if t = cmp.Or(t, d.typ); t == Unknown || t >= Welcome {
 		t = Send
 	}
-	d.copies = t != Send
+	d.copies, d.reading, d.resembled = t != Send, t, fieldSet{}
 	if t == Send {
 		*send, req = SendRequest{}, send
 	} else {
 		req = newRequest(t)
 	}
 	d.readRequest(&o, req)
+	if d.resembled != (fieldSet{}) {
+		d.refuseMisspelled(&o.seen)
+	}
 	req.Head().given = o.seen
 	return req, d.result()
 }
@@ -114,6 +117,7 @@ func (d *Decoder) requestHeader(o *members, h *Header) {
 			h.ID, h.Capitals = d.clientID(o.key)
 		}
 	default:
+		d.noteUnknown(o.key)
 		d.readStray(o, h)
 	}
 }

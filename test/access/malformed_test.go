@@ -1,0 +1,52 @@
+package access
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestMalformedRequestsDoNotMeanAll(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	c.editedMessage(t, "edited")
+	c.must(t, "ann", "tea", &verb{method: "PUT", path: teaPath + "/messages/3/reaction", fields: `{"text":"👍"}`})
+	before := c.plainRequest(t, "ann", "GET", teaPath+"/entries", "")
+	inviting := func(fields string) *verb {
+		return &verb{"POST", teaPath + "/invitations", "invite", "{" + fields + "}", ""}
+	}
+	for v, words := range map[*verb]string{
+		inviting(`"use":0,"code":"0123456789abcdef"`):                                   "did you mean",
+		inviting(`"maxUses":1`):                                                         "did you mean",
+		inviting(`"Role":"reader"`):                                                     "did you mean",
+		inviting(`"expires_ms":1`):                                                      "did you mean",
+		inviting(`"role":""`):                                                           "role",
+		inviting(`"role":"none"`):                                                       "role",
+		creating(`"kind":"channel","posts":"admins"`):                                   "did you mean",
+		changing(`{"user":"bob","rol":"admin"}`):                                        "role",
+		changing(`{"user":"bob","role":""}`):                                            "role",
+		changing(`{"user":"bob","role":null}`):                                          "role",
+		{"DELETE", teaPath, "delete", `{"target":3}`, ""}:                               "whole conversation",
+		{"DELETE", teaPath, "delete", `{"seq":3}`, ""}:                                  "whole conversation",
+		{"POST", teaPath + "/answers/read", "mark_thread", `{"read":5,"thread":3}`, ""}: "did you mean",
+		{"POST", teaPath + "/answers/read", "mark_thread", `{"read":5,"target":0}`, ""}: "all threads",
+		{"PUT", teaPath + "/messages/3/reaction", "react", `{"emoji":"🎉"}`, ""}:         "did you mean",
+		{"PUT", "/v1/drafts/tea", "draft", `{"txet":"hello"}`, ""}:                      "did you mean",
+	} {
+		c.refused(t, "ann", "tea", v, words)
+	}
+	for _, r := range [][3]string{
+		{"DELETE", teaPath + "/messages/"}, {"DELETE", teaPath + "/messages/0"}, {"DELETE", teaPath + "/messages//pin"}, {"DELETE", teaPath + "?seq=3"},
+		{"DELETE", teaPath + "/bans/"}, {"DELETE", teaPath + "/invitations/"}, {"DELETE", teaPath + "/incoming/"},
+		{"DELETE", "/v1/sessions/"}, {"DELETE", "/v1/devices//push"}, {"DELETE", "/v1/settings/"}, {"DELETE", "/v1/addresses/"},
+		{"POST", teaPath + "/erase", `{}`}, {"PUT", "/v1/profile", "null"}, {"PUT", teaPath + "/bans/bob", `{"duration":1000}`},
+		{"GET", "/v1/search?q=zebra&conv="}, {"GET", "/v1/search?q=zebra&from="},
+	} {
+		if got := c.plainRequest(t, "ann", r[0], r[1], r[2]); !strings.HasPrefix(got, "4") {
+			t.Errorf("%v: got %s, want a rejection", r, got)
+		}
+	}
+	if after := c.plainRequest(t, "ann", "GET", teaPath+"/entries", ""); after != before {
+		t.Errorf("the conversation has changed: %s", after)
+	}
+	c.must(t, "ann", "tea", inviting(`"uses":1,"user":"bob","comment":"other unknown fields are ignored"`))
+}

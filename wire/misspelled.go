@@ -1,0 +1,50 @@
+package wire
+
+import (
+	"slices"
+
+	"github.com/chatnode/chatnode/internal/spelling"
+)
+
+// riskyFields are the optional fields whose absence grants more access, removes something or selects everything. Unknown fields are
+// normally ignored, but not if they seem to stand for one of these.
+var riskyFields = [...]struct {
+	of    Type
+	field field
+	names []string // the field's name, followed by names that are mistaken for it
+}{
+	{Create, fPost, []string{"post"}},
+	{Create, fInvite, []string{"invite"}},
+	{Create, fEveryone, []string{"everyone"}},
+	{Invite, fRole, []string{"role"}},
+	{Invite, fUses, []string{"uses", "max_uses"}},
+	{Invite, fExpires, []string{"expires", "expires_ms", "expires_at", "expires_in"}},
+	{MarkThread, fTarget, []string{"target", "thread", "seq"}},
+	{React, fText, []string{"text", "emoji", "reaction"}},
+	{Draft, fText, []string{"text"}},
+	{Draft, fThread, []string{"thread"}},
+}
+
+// misspellingBytesMax is longer than every misspelling of a risky field.
+const misspellingBytesMax = 16
+
+// noteUnknown records the risky fields that an unknown field of the current request resembles.
+func (d *Decoder) noteUnknown(key string) {
+	if d.reading == Send || len(key) > misspellingBytesMax || d.p.peek() == 'n' {
+		return
+	}
+	for _, r := range riskyFields {
+		if r.of == d.reading && slices.ContainsFunc(r.names, func(name string) bool { return spelling.Resembles(key, name) }) {
+			d.resembled.add(r.field)
+		}
+	}
+}
+
+// refuseMisspelled rejects the current request if it lacks a field that one of its unknown fields resembles.
+func (d *Decoder) refuseMisspelled(given *fieldSet) {
+	for _, r := range riskyFields {
+		if d.resembled.has(r.field) && !given.has(r.field) {
+			d.refuse("the request", `has an unknown field; did you mean "`+r.names[0]+`"?`)
+		}
+	}
+}
