@@ -1,4 +1,3 @@
-import type { Report } from "../moderate.js";
 import type { InviteLink, Restriction } from "../moderation.js";
 import type { Attachment } from "../protocol.js";
 import { type Requester } from "./request.js";
@@ -16,14 +15,14 @@ export interface ReportCase {
     sender: string;
     /** The number of users who reported the message. */
     count: number;
-    /** The copy of the message in the earliest report. It is absent if all reports have been deleted. */
+    /** The copy of the message in the earliest report, with all fields of a `Report` but the reason. It is absent if all reports have been deleted. */
     message?: {
         time: number;
         text: string;
         content_type?: string;
         truncated?: boolean;
         attachments?: Attachment[];
-    } & Pick<Report, "data" | "preview" | "mentions" | "everyone" | "forward" | "webhook">;
+    };
     /** The text of the message in the latest report, if it differs. */
     edited_text?: string;
     /** The custom data of the message in the latest report, if it differs. */

@@ -62,6 +62,7 @@ function Queue({ cluster, ask, state }) {
 /** @param {{report: ReportCase, onDismiss: () => void, onAct: () => void}} props */
 function Case({ report: { conv, seq, sender, count: total, message, edited_text: edited, edited_data: editedData, reports, resolution }, onDismiss, onAct }) {
   const files = message?.attachments?.map(({ name }) => name) ?? [];
+  const { webhook, preview, data } = /** @type {Partial<import("../../sdk/moderate.js").Report>} */ (message ?? {});
   const quote = (text) => text && html`<blockquote dir="auto">${text}</blockquote>`;
   const reporter = ({ user, time, reason = "" }) => html`<li key=${user}><bdi>${user}</bdi> <span class="soft">${dateAndMinuteOf(time)}</span>
     ${reason && html`<p dir="auto">${reason}</p>`}</li>`;
@@ -72,7 +73,7 @@ function Case({ report: { conv, seq, sender, count: total, message, edited_text:
     ${message
       ? html`<blockquote dir="auto">${message.text}${message.truncated && "…"}</blockquote>`
       : html`<p class="soft">${t("consoleReports.copyDeleted")}</p>`}
-    ${quote(message?.webhook?.username)}${quote(message?.preview?.title)}${quote(message?.preview?.text)}${quote(JSON.stringify(message?.data))}
+    ${quote(webhook?.username)}${quote(preview?.title)}${quote(preview?.text)}${quote(JSON.stringify(data))}
     ${files.length > 0 && html`<p class="soft">${t("consoleReports.attachments", { names: shortList(files) })}</p>`}
     ${(edited || editedData) && html`<p class="soft">${t("consoleReports.edited")}</p>${quote(edited)}${quote(JSON.stringify(editedData))}`}
     <h3>${t("consoleReports.reportedBy", { count: total })}</h3><ul>${reports.map(reporter)}</ul>
