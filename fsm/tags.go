@@ -156,6 +156,7 @@ const (
 	TagEndCheck         Tag = 353
 	TagEndLinked        Tag = 354
 	TagSupersedeLink    Tag = 355
+	TagSetDisabled      Tag = 391
 )
 
 // commands lists every command with its feature level and its scope, which determines how the command is routed. If a tag is
@@ -296,6 +297,7 @@ var commands = [...]struct {
 	TagSetRecord:      {Level3, keyed},
 	TagEndOrder:       {Level3, keyed},
 	TagSetActive:      {Level3, keyed},
+	TagSetDisabled:    {Level5, keyed},
 
 	TagSyncMembers: {Level4, keyed},
 	TagChangeGroup: {Level4, keyed},

@@ -64,6 +64,7 @@ var rules = map[fsm.Tag]rule{
 	// Accounts.
 	fsm.TagChangeAccount:    decided(changeAccount),
 	fsm.TagSetActive:        overwritesAll[user.SetActive](byCommand, "account"),
+	fsm.TagSetDisabled:      overwritesAll[user.SetDisabled](byKey, "account"),
 	fsm.TagSetProfile:       overwritesAll[user.SetProfile](byKey, "profile"),
 	fsm.TagSetUserPicture:   decided(setPicture),
 	fsm.TagSetProfileData:   overwritesAll[user.SetProfileData](byKey, "profile data"),
@@ -74,8 +75,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagSetTarget:        decided(setTarget),
 	fsm.TagOpenSession:      overwrites(byRouter, func(c user.OpenSession) []string { return subject("session", c.Device) }),
 	fsm.TagEndSession:       overwrites(byKey, func(c user.EndSession) []string { return subject("session", c.Device) }),
-	fsm.TagRenewSession:     overwritesAll[user.RenewSession](byRouter), // a late copy would look like a stolen refresh token
-	fsm.TagMakeTicket:       overwritesAll[user.MakeTicket](byRouter),   // a late copy would restore a used ticket
+	fsm.TagRenewSession:     overwritesAll[user.RenewSession](byRouter),         // a late copy would look like a stolen refresh token
+	fsm.TagMakeTicket:       overwritesAll[user.MakeTicket](byRouter, "ticket"), // a late copy would restore a used or replaced ticket
 	fsm.TagMakeLinkedTicket: overwritesAll[user.MakeLinkedTicket](byRouter),
 	fsm.TagSetHandle:        overwritesAll[user.SetHandle](byRouter, "handles"),
 	fsm.TagClaimHandle:      overwrites(byRouter, func(c user.ClaimHandle) []string { return subject("claim", c.User) }),

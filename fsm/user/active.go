@@ -38,24 +38,13 @@ const kindLastOrder byte = 0x16
 // lastOrder records the last SCIM update ([Order]) that was applied to an account.
 type lastOrder struct {
 	stamp    uint64
-	disabled bool // a SCIM update disabled the account, and no administrator has also disabled it
+	disabled bool // a SCIM update disabled the account, and no other origin has also disabled it
 }
 
 // Walk implements [fsm.Walker].
 func (o *lastOrder) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 1, &o.stamp, math.MaxInt64)
 	fsm.Bool(f, 2, &o.disabled)
-}
-
-// overruleOrder prevents later SCIM updates ([Order]) from re-enabling an account that an administrator has disabled.
-func (in *change) overruleOrder() error {
-	key := in.key(kindLastOrder, "")
-	last, _, err := find[lastOrder](in.W, key)
-	if err != nil || !last.disabled {
-		return err
-	}
-	last.disabled = false
-	return set(in.W, key, fsm.Write(nil, last))
 }
 
 func (in *change) setActive(c SetActive) (fsm.Result, error) {
@@ -68,19 +57,16 @@ func (in *change) setActive(c SetActive) (fsm.Result, error) {
 		return fsm.Refuse(chat.Forbidden, "this name belongs to a bot"), nil
 	case c.Stamp < last.stamp:
 		return fsm.Refuse(chat.Conflict, "a more recent provisioning update has already been applied to this account"), nil
-	case c.Active && last.disabled:
-		in.Flags, last.disabled = in.Flags&^Disabled, false
 	case !c.Active && in.Flags&Disabled == 0:
-		in.Flags, last.disabled = in.Flags|Disabled, true
 		if err := in.endSessions(""); err != nil {
 			return fsm.Result{}, err
 		}
 	}
-	if err := in.indexDisabled(); err != nil {
-		return fsm.Result{}, err
-	}
 	last.stamp = c.Stamp
 	if err := set(in.W, key, fsm.Write(nil, last)); err != nil {
+		return fsm.Result{}, err
+	}
+	if err := in.disable(ByProvider, !c.Active); err != nil {
 		return fsm.Result{}, err
 	}
 	return in.keep()

@@ -10,7 +10,10 @@ import (
 // kindOrigin is the row that holds [ImportAccount.Origin]. It requires feature level 4.
 const kindOrigin byte = 0x24
 
-const aboutOrigin byte = 78
+// kindOriginHash is the row that holds the [OriginHash] of a deleted account. It requires feature level 5.
+const kindOriginHash byte = 0x30
+
+const aboutOrigin, aboutOriginHash byte = 78, 95
 
 // ImportAccount creates a placeholder account for a person whose history is imported from another chat system. It never changes an
 // existing account, and succeeds for one only if that account has the same origin.
@@ -50,8 +53,7 @@ func (in *change) importAccount(c ImportAccount) (fsm.Result, error) {
 		return fsm.Refuse(chat.Exists, "this name is already taken: choose another"), nil
 	}
 	if c.Disabled {
-		in.Flags = Disabled
-		if err := in.indexDisabled(); err != nil {
+		if err := in.disable(ByImport, true); err != nil {
 			return fsm.Result{}, err
 		}
 	}
@@ -74,3 +76,27 @@ func (q OriginQuery) Request() ([]byte, error) {
 
 // Decode decodes the response, which is "" if the account was not imported.
 func (OriginQuery) Decode(b []byte) (string, error) { return string(b), nil }
+
+// OriginHash returns what remains of [ImportAccount.Origin] when the account is deleted. It is also the name of a handle, which lets an
+// import recognize the person under another user ID.
+func OriginHash(origin string) string { return hashedHandle("import", origin) }
+
+// keepOriginHash lets later imports recognize a user who is being deleted. Call it before the origin is deleted.
+func (in *change) keepOriginHash() error {
+	origin, imported, err := get(in.W, in.key(kindOrigin, ""))
+	if !imported || in.Level < fsm.Level5 {
+		return err
+	}
+	return set(in.W, in.key(kindOriginHash, ""), []byte(OriginHash(string(origin))))
+}
+
+// OriginHashQuery asks for the [OriginHash] of a deleted account.
+type OriginHashQuery struct{ User chat.UserID }
+
+// Request encodes the query.
+func (q OriginHashQuery) Request() ([]byte, error) {
+	return request(aboutOriginHash, string(q.User), wire.Linearizable, "")
+}
+
+// Decode decodes the response, which is "" if the account was not imported, or was deleted below feature level 5.
+func (OriginHashQuery) Decode(b []byte) (string, error) { return string(b), nil }

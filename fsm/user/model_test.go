@@ -45,6 +45,7 @@ func (p *person) note(n user.News, ms int64) {
 
 // model says with maps what the machine does with rows. Every command in it is well-formed.
 type model struct {
+	level5  bool
 	people  map[chat.UserID]*person
 	handles map[string]chat.UserID
 }
@@ -163,6 +164,12 @@ func (m *model) apply(ms int64, cmd fsm.Command) (code chat.Code, session user.S
 		}
 		was := p.account.Flags
 		p.account.Flags = p.account.Flags&^c.Mask | c.Flags&c.Mask
+		if m.level5 && c.Mask&user.Disabled != 0 {
+			p.account.DisabledBy |= user.ByOperator
+			if c.Flags&user.Disabled == 0 {
+				p.account.DisabledBy = 0
+			}
+		}
 		if c.Password != "" {
 			p.account.Password = c.Password
 		}
@@ -177,6 +184,8 @@ func (m *model) apply(ms int64, cmd fsm.Command) (code chat.Code, session user.S
 			was, has = p.targets[c.Device]
 		}
 		switch target := string(c.Target); {
+		case m.level5 && known && target != "" && p.account.Flags&user.Disabled != 0:
+			return chat.Forbidden, session
 		case target == was, target == "" && (!has || len(c.Was) > 0 && string(c.Was) != was):
 		case target == "":
 			p.end(c.Device)
@@ -193,13 +202,42 @@ func (m *model) apply(ms int64, cmd fsm.Command) (code chat.Code, session user.S
 		case known && p.account.Flags&user.Disabled != 0:
 			return chat.Forbidden, session
 		}
+		if known && m.level5 {
+			clear(p.tickets)
+		}
 		made().tickets[c.Number] = c.EndsMS
+	case user.SetDisabled:
+		return p.setDisabled(c), session
 	case user.OpenSession:
 		return p.open(ms, c)
 	case user.RenewSession:
 		return p.renew(ms, c)
 	}
 	return chat.OK, session
+}
+
+func (p *person) setDisabled(c user.SetDisabled) chat.Code {
+	if p == nil {
+		return chat.NotFound
+	}
+	a := &p.account
+	switch {
+	case a.Flags&user.Admin != 0:
+		return chat.Forbidden
+	case !c.Disabled:
+		if a.DisabledBy &^= c.By | user.ByImport; a.DisabledBy == 0 {
+			a.Flags &^= user.Disabled
+		}
+	case c.By != user.ByImport || !a.DisabledInExport:
+		a.Flags, a.DisabledBy = a.Flags|user.Disabled, a.DisabledBy|c.By
+		p.untarget("")
+		clear(p.tickets)
+		clear(p.sessions)
+	}
+	if c.By == user.ByImport {
+		a.DisabledInExport = c.Disabled
+	}
+	return chat.OK
 }
 
 func (p *person) open(ms int64, c user.OpenSession) (chat.Code, user.Session) {
@@ -332,16 +370,23 @@ func draw(r *rand.Rand) fsm.Command {
 // TestMachineEqualsModel gives drawn commands to the machine, to a follower that applies them
 // in other batches, and to the model.
 func TestMachineEqualsModel(t *testing.T) {
-	for seed := range uint64(8) {
+	for seed := range uint64(12) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 0))
 			leader, follower := newLog(t), newLog(t)
 			m := &model{people: map[chat.UserID]*person{}, handles: map[string]chat.UserID{}}
+			if m.level5 = seed >= 8; m.level5 {
+				leader.do(fsm.RaiseLevel{To: fsm.Level5}, chat.OK)
+				follower.do(fsm.RaiseLevel{To: fsm.Level5}, chat.OK)
+			}
 			var accepted int
 			for range 4000 {
 				at := leader.nowMS + second
 				c := draw(r)
+				if m.level5 && r.IntN(20) == 0 {
+					c = user.SetDisabled{User: chat.UserID(fmt.Sprint("user", r.IntN(6))), By: user.ByApplication << r.IntN(2), Disabled: r.IntN(3) == 0}
+				}
 				res := leader.next(c)
 				code, session := m.apply(at, c)
 				if res.Code != code {

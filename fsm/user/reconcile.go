@@ -109,14 +109,14 @@ func (r *reconciler) checkAccount() error {
 	return set(r, leavingKey(r.GroupOf(string(a.User)), a.User), nil)
 }
 
-// isAddress reports whether a handle is an email address. Unlike other handles, email addresses are also listed in
+// IsAddress reports whether a handle is an email address. Unlike other handles, email addresses are also listed in
 // their user's account.
-func isAddress(handle string) bool { return strings.Contains(handle, "@") }
+func IsAddress(handle string) bool { return strings.Contains(handle, "@") }
 
 // checkNote removes an email address from a user's account if the address is not claimed for that user.
 func (r *reconciler) checkNote(key []byte, handle string) error {
 	row, _, err := find[ClaimHandle](r, placeKey(r.GroupOf(handle), fsm.AreaHandle, handle))
-	if err != nil || !isAddress(handle) || row.User == r.account.User {
+	if err != nil || !IsAddress(handle) || row.User == r.account.User {
 		return err
 	}
 	return r.Delete(key)
@@ -126,7 +126,7 @@ func (r *reconciler) checkNote(key []byte, handle string) error {
 // would stay claimed even after the account is deleted.
 func (r *reconciler) handleRow(key, val []byte) error {
 	row, err := readRow[ClaimHandle](val)
-	if err != nil || !isAddress(row.Handle) {
+	if err != nil || !IsAddress(row.Handle) {
 		return err
 	}
 	if _, noted, err := r.Get(userKey(r.GroupOf(string(row.User)), row.User, kindHandle, row.Handle)); err != nil || noted {

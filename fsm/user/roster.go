@@ -87,6 +87,9 @@ func EmailTerm(address string) string { return "e" + strings.ToLower(address) }
 
 func userTerm(u chat.UserID) string { return "\x00u" + string(u) }
 
+// RecordOf returns the query for the [Record] of a user.
+func RecordOf(u chat.UserID) RosterQuery { return RosterQuery{Term: userTerm(u), Limit: 1} }
+
 // isUnique reports whether a search term identifies a single SCIM record by its ID, key or user. The index rows of these terms
 // are read by exact key, so commands never need a scan. A scan would traverse all of the identity provider's rows in the
 // store's write buffer.

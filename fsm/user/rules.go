@@ -30,6 +30,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagHookCursor:      ofUser((*change).hookCursor),
 	fsm.TagSaveDraft:       ofUser((*change).saveDraft),
 	fsm.TagSetActive:       ofUser((*change).setActive),
+	fsm.TagSetDisabled:     ofUser((*change).setDisabled),
 	fsm.TagSetRecord:       ofGroup(setRecord),
 	fsm.TagEndOrder:        ofGroup(endOrder),
 	fsm.TagClaimHandle:     ofGroup(claim),
