@@ -229,5 +229,5 @@ func (s *Server) sessions(c *call) error {
 }
 
 func (s *Server) endSession(c *call) error {
-	return c.done(s.deps.Accounts.End(c.ctx(), c.who.User, chat.DeviceID(c.name), 0))
+	return c.done(s.deps.Accounts.EndOwn(c.ctx(), c.who, chat.DeviceID(c.name)))
 }

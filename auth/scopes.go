@@ -39,6 +39,9 @@ func (p Principal) Allows(s Scopes) bool {
 	return granted&s == s
 }
 
+// Limited reports whether the credential allows less than a session of its user: it is a restricted token, or an API key that lacks a scope.
+func (p Principal) Limited() bool { return p.Restricted || !p.Allows(Read|Send|Manage) }
+
 // ScopeNames returns the names of the principal's permissions. The result is empty for a restricted token that allows nothing.
 func (p Principal) ScopeNames() []string {
 	if p.Restricted && p.Scopes == 0 {

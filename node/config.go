@@ -87,7 +87,7 @@ type Auth struct {
 	AcceptSecretFiles []string `json:"accept_secret_files" help:"files that contain additional auth secrets, which are accepted during a secret rotation"`
 	Issuers           []Issuer `json:"issuers"` // whose tokens hold besides those of the secrets
 	Registration      string   `json:"registration" help:"who can register an account: open (anyone), invite or closed"`
-	Inviters          string   `json:"inviters" help:"who can create invite links that let new users register: members or admins"`
+	Inviters          string   `json:"inviters" help:"who can create invite links that let new users register: everyone, members or admins"`
 	Passwords         bool     `json:"passwords" help:"allow password sign-in and registration; set to false to require SSO"`
 	Findable          string   `json:"findable" help:"who can find a user by name: everyone, shared (users in a common conversation) or nobody"`
 }
@@ -274,8 +274,8 @@ func (c Config) ValidateFrontend() error {
 	if _, ok := usersearch.ParseReach(c.Auth.Findable); !ok && c.Auth.Findable != "" {
 		errs.add("auth.findable: %q is invalid: must be one of %s", c.Auth.Findable, strings.Join(usersearch.Reaches(), ", "))
 	}
-	if i := c.Auth.Inviters; i != "" && i != account.Members && i != account.Admins {
-		errs.add("auth.inviters: %q is invalid: must be %s or %s", i, account.Members, account.Admins)
+	if i := c.Auth.Inviters; i != "" && i != account.Everyone && i != account.Members && i != account.Admins {
+		errs.add("auth.inviters: %q is invalid: must be %s, %s or %s", i, account.Everyone, account.Members, account.Admins)
 	}
 	if c.Cluster.JoinTimeout <= 0 {
 		errs.add("cluster.join_timeout: must be positive, got %v", c.Cluster.JoinTimeout)

@@ -90,15 +90,25 @@ func (a *admin) conversations(r *http.Request) (any, error) {
 	return answer, nil
 }
 
-// exceptAdmins restricts a change of an account, when the application requests it, to users who have no administrative role.
+// originOf returns the authority with which a caller changes accounts. A restricted administrator can call only the routes of roles, and
+// so counts as the application. Only an administrator's session can have the application role, through [admin.appToken].
+func originOf(p auth.Principal) user.Origin {
+	if !p.Restricted && (p.Admin || p.Epoch != 0) {
+		return user.ByOperator
+	}
+	return user.ByApplication
+}
+
+// exceptAdmins restricts a change of an account, when the application or a restricted token requests it,
+// to users who have no administrative role.
 func (a *admin) exceptAdmins(change func(*http.Request, UserRequest) (any, error)) func(*http.Request, UserRequest) (any, error) {
 	return func(r *http.Request, req UserRequest) (any, error) {
-		if p := callerOf(r); !p.Admin {
+		if p := callerOf(r); !p.Admin || p.Restricted {
 			switch known, err := a.Accounts.Known(r.Context(), req.User); {
 			case err != nil && chat.CodeOf(err) != chat.NotFound:
 				return nil, err
 			case known.Flags&(user.Admin|user.Roles) != 0:
-				return nil, chat.E("user", chat.Forbidden, "the application role cannot change a user who has an administrative role: use an admin token", nil)
+				return nil, chat.E("user", chat.Forbidden, "this token cannot change a user who has an administrative role: use an unrestricted admin token", nil)
 			case req.User == p.User:
 				return nil, chat.E("user", chat.Forbidden, "the application cannot disable or delete its own user: use an admin token", nil)
 			}

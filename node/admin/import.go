@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -119,15 +120,29 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 	if c.After == 0 && len(c.Entries) > 0 { // one record per conversation, because a large import has thousands of batches
 		a.record(r.Context(), recordOf(r))
 	}
-	if missing := a.describeFiles(r.Context(), &c); missing != nil {
-		// If the request is a retry, its files are already attached. An empty batch finds that out.
+	rejection := a.Accounts.CheckAuthors(r.Context(), authorsOf(&batch))
+	if rejection == nil {
+		rejection = a.describeFiles(r.Context(), &c)
+	}
+	if rejection != nil {
+		// If the request is a retry, it has passed these checks before. An empty batch finds that out.
 		state, err := a.proposeImport(r.Context(), conv.Import{Conv: c.Conv, Source: c.Source, After: c.After})
 		if err == nil && state.Source == c.Source && state.Head == c.After && !state.Done {
-			return nil, missing
+			return nil, rejection
 		}
 		return state, err
 	}
 	return a.proposeImport(r.Context(), c)
+}
+
+func authorsOf(b *imports.Batch) (all []chat.UserID) {
+	for i := range b.Entries {
+		if e := &b.Entries[i]; (e.Type == imports.Message || e.Type == imports.React) && chat.ValidUserID(string(e.Sender)) {
+			all = append(all, e.Sender)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // describeFiles completes the attachments of a batch from their uploads.

@@ -43,6 +43,9 @@ type UserAnswer struct {
 	Key       string      `json:"key,omitempty"`    // a bot's API key, returned only once
 	Ticket    string      `json:"ticket,omitempty"` // a single-use sign-in token
 
+	// TicketsKept means that the ticket did not replace earlier ones, which can happen below feature level 5.
+	TicketsKept bool `json:"tickets_kept,omitempty"`
+
 	// Ownerless lists, in the response to a disable request, the user's conversations that have no enabled owner and no admin to promote.
 	Ownerless []chat.ConvID `json:"ownerless,omitempty"`
 }
@@ -134,7 +137,7 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 		answer := answerOf(added)
 		a.by(r).Info("created a user account", "user", string(added.User), "admin", answer.Admin)
 		if req.Ticket {
-			answer.Ticket, err = a.Accounts.Ticket(r.Context(), added.User, ticketTTL)
+			err = a.issueTicket(r, &answer)
 		}
 		return answer, err
 	}
@@ -144,6 +147,13 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 	}
 	key, err := a.Accounts.AddKey(r.Context(), req.User, req.Key, scopes)
 	return UserAnswer{User: req.User, Kind: "bot", Key: key}, err
+}
+
+func (a *admin) issueTicket(r *http.Request, to *UserAnswer) (err error) {
+	if to.TicketsKept, err = a.Accounts.RevokeTickets(r.Context(), to.User); err == nil {
+		to.Ticket, err = a.Accounts.Ticket(r.Context(), to.User, ticketTTL)
+	}
+	return err
 }
 
 // signsIn checks that the request either sets a password or asks for a sign-in ticket, but not both.
@@ -156,7 +166,7 @@ func (r *UserRequest) signsIn() error {
 
 func (a *admin) disableUser(r *http.Request, req UserRequest) (any, error) {
 	_, unknown := a.Accounts.Known(r.Context(), req.User)
-	if err := a.provisioning(r, req.User).Disable(r.Context(), req.User, req.Disabled); err != nil {
+	if err := a.provisioning(r, req.User).DisableAs(r.Context(), originOf(callerOf(r)), req.User, req.Disabled); err != nil {
 		return nil, err
 	}
 	a.by(r).Info("changed whether a user account is disabled", "user", string(req.User), "disabled", req.Disabled)
@@ -173,7 +183,7 @@ func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
 	switch {
 	case err != nil:
 	case req.Ticket:
-		answer.Ticket, err = a.Accounts.Ticket(r.Context(), req.User, ticketTTL)
+		err = a.issueTicket(r, &answer)
 	default:
 		err = a.Accounts.Reset(r.Context(), req.User, req.Password)
 	}
@@ -193,5 +203,6 @@ func (a *admin) invite(r *http.Request) (any, error) {
 	if req.TTLSeconds < 1 || req.TTLSeconds > int64(invitationMax/time.Second) {
 		return nil, chat.E("invite", chat.Invalid, "the lifetime of an invitation must be between 1 second and 30 days", nil)
 	}
-	return InvitationAnswer{Invitation: a.Accounts.Invitation(ttl)}, nil
+	invitation, err := a.Accounts.Invitation(r.Context(), callerOf(r), ttl)
+	return InvitationAnswer{Invitation: invitation}, err
 }

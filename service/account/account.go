@@ -31,7 +31,8 @@ type Deps struct {
 	Secret       func() *auth.HS256 // returns the current auth secret, which can be rotated
 	Cluster      string
 	Registration string
-	Inviters     string           // [Members] or [Admins]; the default is Members
+	Inviters     string           // [Everyone], [Members] or [Admins]; the default is Members
+	Issuers      []string         // the prefixes of the user IDs of identity providers
 	Findable     usersearch.Reach // the widest visibility that users can have in user search
 	NoPasswords  bool             // users can sign in only with SSO or with a link from an operator
 	// First makes a user the first administrator of the cluster, and reports false if there already is one.

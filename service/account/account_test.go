@@ -183,7 +183,7 @@ func TestWhoMayRegister(t *testing.T) {
 		_, err := h.Register(t.Context(), account.Registration{Name: name, Password: password, Invitation: invitation}, account.Device{Address: "a"})
 		return err
 	}
-	good := h.Invitation(time.Hour)
+	good := h.invitation(time.Hour)
 	for _, invitation := range []string{"", "cni_", good[:len(good)-1], "x" + good} {
 		if err := try("ann", invitation); chat.CodeOf(err) != chat.Forbidden {
 			t.Errorf("invitation %q: %v, want forbidden", invitation, err)
@@ -195,7 +195,7 @@ func TestWhoMayRegister(t *testing.T) {
 	if err := try("bob", good); chat.CodeOf(err) != chat.Forbidden {
 		t.Errorf("with the same again: %v, want forbidden", err)
 	}
-	late := h.Invitation(time.Hour)
+	late := h.invitation(time.Hour)
 	h.wait(2 * time.Hour)
 	if err := try("bob", late); chat.CodeOf(err) != chat.Forbidden {
 		t.Errorf("too late: %v, want forbidden", err)
@@ -218,7 +218,7 @@ func TestWhoMayRegister(t *testing.T) {
 func TestInterruptedRegistration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := open(t, account.Invite)
-		invitation := h.Invitation(time.Hour)
+		invitation := h.invitation(time.Hour)
 		try := func(name string) chat.Code {
 			_, err := h.Register(t.Context(), account.Registration{Name: name, Password: password, Invitation: invitation}, account.Device{Address: "a"})
 			return chat.CodeOf(err)

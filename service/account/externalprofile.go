@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/url"
@@ -45,7 +46,11 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 		return err
 	}
 	if c.Admin != nil && id.Admin {
-		if err := s.setAdmin(ctx, u, *c.Admin); err != nil {
+		var flags user.Flags
+		if *c.Admin {
+			flags = user.Admin
+		}
+		if err := s.setFlags(ctx, u, user.Admin, flags); err != nil { // only operators give and take operator roles
 			return err
 		}
 		id.Admin = *c.Admin
@@ -105,11 +110,16 @@ func (s *Provisioning) followProfile(ctx context.Context, u chat.UserID, c Exter
 
 // followAddress replaces the email address that the provider supplied earlier.
 func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, address string, id *user.Identity) error {
-	if address == "" || address == id.Address {
+	if address == "" {
 		return nil
 	}
+	if address == id.Address { // earlier releases let the user remove it
+		if owner, err := s.named(ctx, address, wire.Linearizable); err != nil || owner == u {
+			return err
+		}
+	}
 	if id.Address != "" {
-		if err := s.directory.RemoveHandle(ctx, u, id.Address); err != nil {
+		if err := s.directory.removeHandle(ctx, u, id.Address); err != nil {
 			return err
 		}
 		id.Address = ""
@@ -129,8 +139,8 @@ func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, address
 	return nil
 }
 
-// takeOverAddress moves an email address from a disabled account of the same identity provider to the user u. A provider reuses an address
-// when it re-creates a user, or when it gives the address of a user who has left to a new one.
+// takeOverAddress moves an email address to the user u, from a user who merely typed it in or from a disabled account of the same identity
+// provider. A provider reuses an address when it re-creates a user, or when it gives the address of a user who has left to a new one.
 func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, address string) error {
 	owner, err := s.named(ctx, address, wire.Linearizable)
 	if err != nil {
@@ -140,15 +150,19 @@ func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, addre
 	if err != nil {
 		return err
 	}
-	id, err := s.directory.Identity(ctx, owner)
-	if err != nil {
-		return err
+	origin, err := s.directory.addressOrigin(ctx, owner, address)
+	switch {
+	case err != nil:
+	case origin == user.BySelf:
+		s.deps.Log.Info("moving an unverified email address to the user whom an identity provider gave it to", "from", owner, "user", u)
+		err = s.directory.removeHandle(ctx, owner, address)
+	case known.Flags&user.Disabled != 0 && issuerPrefix(owner) == issuerPrefix(u):
+		err = s.releaseAddress(ctx, owner)
+	default:
+		err = chat.E("provision", chat.Exists, "the email address belongs to the user "+string(owner)+
+			"; disable that user if the identity provider has replaced them, or change their address at the provider", nil)
 	}
-	if known.Flags&user.Disabled == 0 || id.Address != address || issuerPrefix(owner) != issuerPrefix(u) {
-		return chat.E("provision", chat.Exists, "the email address belongs to the user "+string(owner)+
-			"; disable that user if the identity provider has replaced them, or remove the address from their account", nil)
-	}
-	if err := s.releaseAddress(ctx, owner); err != nil {
+	if err != nil && chat.CodeOf(err) != chat.NotFound { // the owner may have been deleted
 		return err
 	}
 	return s.directory.AddHandle(ctx, u, address)
@@ -159,6 +173,21 @@ func issuerPrefix(u chat.UserID) chat.UserID { return u[:strings.IndexByte(strin
 
 // reserve creates an account for a user who is being disabled before their first sign-in.
 func (s *Provisioning) reserve(ctx context.Context, u chat.UserID) error {
+	if mistake := s.checkMistakenID(ctx, u); mistake != nil {
+		// Anyone can claim an email address or a similar name, which must not protect an active user from being disabled.
+		if used, err := s.used(ctx, u); err != nil || !used {
+			return cmp.Or(err, mistake)
+		}
+	}
+	_, err := s.do(ctx, "disable", string(u), user.Register{User: u})
+	if chat.CodeOf(err) == chat.Exists {
+		return nil
+	}
+	return err
+}
+
+// checkMistakenID returns an error if an ID without an account probably refers to another user.
+func (s *Provisioning) checkMistakenID(ctx context.Context, u chat.UserID) error {
 	// An operator who enters an email address wants to disable the user who owns that address. Disabling a new account with the address as
 	// its ID would make the operator believe that this user is locked out.
 	if owner, err := s.named(ctx, string(u), wire.Linearizable); err != nil {
@@ -175,9 +204,5 @@ func (s *Provisioning) reserve(ctx context.Context, u chat.UserID) error {
 			return chat.E("disable", chat.NotFound, "no account has this ID, but the account "+string(lower)+" exists; use the lowercase ID", nil)
 		}
 	}
-	_, err := s.do(ctx, "disable", string(u), user.Register{User: u})
-	if chat.CodeOf(err) == chat.Exists {
-		return nil
-	}
-	return err
+	return nil
 }

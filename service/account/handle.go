@@ -33,9 +33,31 @@ func (s *Directory) AddHandle(ctx context.Context, u chat.UserID, address string
 	return err
 }
 
-// RemoveHandle removes one of a user's email addresses, so that another user can claim it.
+// addressOrigin returns who gave one of a user's email addresses to that user.
+func (s *Directory) addressOrigin(ctx context.Context, u chat.UserID, handle string) (user.Origin, error) {
+	id, err := s.Identity(ctx, u)
+	if id.Address == handle {
+		return user.ByProvider, err
+	}
+	return user.BySelf, err
+}
+
+// RemoveHandle removes an email address that a user has added, so that another user can claim it.
 func (s *Directory) RemoveHandle(ctx context.Context, u chat.UserID, address string) error {
 	handle := strings.ToLower(address)
+	if !user.IsAddress(handle) { // users own other handles too, such as the record that they have used an invitation
+		return nil
+	}
+	switch origin, err := s.addressOrigin(ctx, u, handle); {
+	case err != nil:
+		return err
+	case user.BySelf.Undoes()&origin == 0:
+		return chat.E("address", chat.Forbidden, "this email address comes from your identity provider; change it there", nil)
+	}
+	return s.removeHandle(ctx, u, handle)
+}
+
+func (s *Directory) removeHandle(ctx context.Context, u chat.UserID, handle string) error {
 	if _, err := s.do(ctx, "address", handle, user.FreeHandle{Handle: handle, User: u}); err != nil {
 		return err
 	}

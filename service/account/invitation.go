@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,8 +20,9 @@ import (
 // The values of the auth.inviters setting. If registration requires an invitation, this setting determines which users can invite a person
 // who has no account yet. An invitation to a conversation from such a user can also create an account.
 const (
-	Members = "members" // any user who may invite others to a conversation
-	Admins  = "admins"  // only the administrators of the cluster
+	Everyone = "everyone" // any user who may invite others to a conversation
+	Members  = "members"  // except users who only have tokens from an application, and limited credentials
+	Admins   = "admins"   // only the administrators of the cluster
 )
 
 const (
@@ -86,7 +88,7 @@ func (s *Provisioning) Offer(ctx context.Context, link Link, address string) (Of
 	}
 	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.clusterNow().UnixMilli() || s.postdated(i.ExpiresMS, conv.InvitationLifeMax) || !i.ByManages}
 	if !o.Ended {
-		o.Registers, err = s.registers(ctx, &i)
+		o.Registers, err = s.registers(ctx, link, &i)
 	}
 	return o, err
 }
@@ -97,7 +99,7 @@ func (s *Provisioning) postdated(endsMS int64, lifeMax time.Duration) bool {
 }
 
 // registers reports whether a valid invitation can also create accounts.
-func (s *Provisioning) registers(ctx context.Context, i *reads.Invitation) (bool, error) {
+func (s *Provisioning) registers(ctx context.Context, link Link, i *reads.Invitation) (bool, error) {
 	if s.deps.Registration == Open || s.deps.Registration == Closed {
 		return s.deps.Registration == Open, nil
 	}
@@ -111,7 +113,20 @@ func (s *Provisioning) registers(ctx context.Context, i *reads.Invitation) (bool
 	if err != nil || maker.Flags&(user.Disabled|user.Deleted) != 0 {
 		return false, err
 	}
-	return s.deps.Inviters != Admins || maker.Flags&user.Admin != 0, nil
+	switch {
+	case s.deps.Inviters == Everyone:
+		return true, nil
+	case maker.Flags&user.Admin == 0 && (s.deps.Inviters == Admins || s.onlyHasTokens(&maker.Account)):
+		return false, nil
+	}
+	limited, err := ask(ctx, s.backend, user.HandleQuery{Handle: user.LimitedLink(link.Conv, i.By, link.hash())})
+	return limited == "", err
+}
+
+// onlyHasTokens reports whether nothing but an application vouches for a user. Such a user must not create accounts, because they could
+// register the ID of another user of the application who has not connected yet.
+func (s *Provisioning) onlyHasTokens(a *user.Account) bool {
+	return a.Password == "" && a.Epoch == 0 && a.Flags&user.Bot == 0 && !slices.Contains(s.deps.Issuers, string(issuerPrefix(a.User)))
 }
 
 // admitByLink checks that an invitation link currently allows a new user to register and join.
@@ -122,7 +137,8 @@ func (s *Provisioning) admitByLink(ctx context.Context, link Link, address strin
 	case o.Ended:
 		return nil, chat.E("register", chat.NotFound, "the invitation is no longer valid; ask for a new one", nil).WithReason(chat.ReasonInvitationInvalid)
 	case !o.Registers:
-		return nil, chat.E("register", chat.Forbidden, "this invitation is only for existing users; ask an administrator for an account", nil).
+		return nil, chat.E("register", chat.Forbidden,
+			"this invitation is only for existing users; ask an administrator for an account (auth.inviters=everyone lets anyone's links create accounts)", nil).
 			WithReason(chat.ReasonInvitationForExistingUsers)
 	case o.Full:
 		return nil, chat.E("register", chat.MemberLimit, fmt.Sprintf("the %s is full: it has %d members", o.Kind, o.Members), nil).

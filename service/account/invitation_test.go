@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 )
 
@@ -43,6 +44,14 @@ func (h *house) invite(id chat.ConvID, by chat.UserID, uses, membersMax uint32) 
 	return link
 }
 
+// invitation returns an invitation from an operator who has the auth secret.
+func (h *house) invitation(ttl time.Duration) string {
+	h.t.Helper()
+	text, err := h.Invitation(h.t.Context(), auth.Principal{}, ttl)
+	h.expect(chat.OK, err)
+	return text
+}
+
 func (h *house) joinBy(link account.Link, name string, request chat.ClientID, want chat.Code) account.Grant {
 	h.t.Helper()
 	r := account.Registration{Name: name, Password: password, Join: link, Request: request}
@@ -55,6 +64,7 @@ func (h *house) joinBy(link account.Link, name string, request chat.ClientID, wa
 
 func TestLinkMakesAccountAndJoins(t *testing.T) {
 	h := open(t, account.Invite)
+	h.apply(user.Register{User: "ann", Password: "phc"})
 	link, request := h.invite("tea", "ann", 1, 0), newID()
 	h.joinBy(account.Link{Conv: "tea", Code: "a guess"}, "bob", newID(), chat.NotFound)
 	h.joinBy(link, "ann", newID(), chat.Exists) // which does not use the link up
@@ -77,6 +87,7 @@ func TestLinkMakesAccountAndJoins(t *testing.T) {
 // Accounts whose joining is still on its way count, as those of people who register at the same moment do.
 func TestLinkMakesNoMoreAccountsThanItHasUses(t *testing.T) {
 	h := open(t, account.Invite)
+	h.apply(user.Register{User: "ann", Password: "phc"})
 	link := h.invite("tea", "ann", 2, 0)
 	h.store.Lose(fsm.TagAccept)
 	for _, name := range []string{"bob", "cas"} {
@@ -114,7 +125,7 @@ func TestTwoRegistrationsOfOneName(t *testing.T) {
 				t.Errorf("with the same invitation: %v; %s gets %v, want %q", same, name, err, want)
 			}
 		}
-		losers, winners := h.Invitation(time.Hour), h.Invitation(time.Hour)
+		losers, winners := h.invitation(time.Hour), h.invitation(time.Hour)
 		if same {
 			winners = losers
 		}
@@ -132,17 +143,23 @@ func TestWhoseLinksMakeAccounts(t *testing.T) {
 	}{
 		{account.Invite, account.Members, "member", true},
 		{account.Invite, account.Members, "disabled", false},
+		{account.Invite, account.Members, "1017", false},
+		{account.Invite, account.Members, "shop:1017", false},
+		{account.Invite, account.Members, "corp:1017", true},
+		{account.Invite, account.Everyone, "1017", true},
+		{account.Invite, account.Everyone, "disabled", false},
 		{account.Invite, account.Admins, "member", false},
 		{account.Invite, account.Admins, "root", true},
 		{account.Open, account.Admins, "member", true},
 		{account.Closed, account.Members, "root", false},
 	} {
 		t.Run(fmt.Sprint(tt), func(t *testing.T) {
-			h := open(t, tt.registration, func(d *account.Deps) { d.Inviters = tt.inviters })
+			h := open(t, tt.registration, func(d *account.Deps) { d.Inviters, d.Issuers = tt.inviters, []string{"corp:"} })
 			for _, name := range []string{"root", "member", "disabled"} { // the first is the administrator
 				if _, err := h.Add(t.Context(), name, "", nil); err != nil {
 					t.Fatal(err)
 				}
+				h.apply(user.ChangeAccount{User: chat.UserID(name), Password: "phc"})
 			}
 			link := h.invite("tea", tt.by, 1, 0)
 			if err := h.Disable(t.Context(), "disabled", true); err != nil {
@@ -205,9 +222,9 @@ func TestFirstPassword(t *testing.T) {
 
 func TestInvitationsOfAWrongClockRegisterNobody(t *testing.T) {
 	h := open(t, account.Invite)
-	link, postdated := h.invite("tea", "ann", 1, 0), h.Invitation(time.Hour)
+	link, postdated := h.invite("tea", "ann", 1, 0), h.invitation(time.Hour)
 	h.wait(-730 * 24 * time.Hour)
-	for invitation, want := range map[string]chat.Code{postdated: chat.Forbidden, h.Invitation(account.InvitationLifeMax): chat.OK} {
+	for invitation, want := range map[string]chat.Code{postdated: chat.Forbidden, h.invitation(account.InvitationLifeMax): chat.OK} {
 		r := account.Registration{Name: strings.ToLower(rand.Text()), Password: password, Invitation: invitation}
 		if _, err := h.Register(t.Context(), r, account.Device{Address: "a"}); chat.CodeOf(err) != want {
 			t.Errorf("Register: %v, want %q", err, want)

@@ -67,23 +67,6 @@ func (s *Provisioning) Reset(ctx context.Context, u chat.UserID, password string
 	return err
 }
 
-// Disable revokes all of a user's sessions and prevents new ones, or re-enables the user if disable is false. It also works for
-// a user who has never signed in. The last enabled administrator cannot be disabled.
-func (s *Provisioning) Disable(ctx context.Context, u chat.UserID, disable bool) error {
-	if !disable {
-		return s.setFlags(ctx, u, user.Disabled, 0)
-	}
-	return s.unlessLastAdmin(ctx, u, func(ctx context.Context) error {
-		if err := s.setFlags(ctx, u, user.Disabled, user.Disabled); chat.CodeOf(err) != chat.NotFound {
-			return err
-		}
-		if err := s.reserve(ctx, u); err != nil {
-			return err
-		}
-		return s.setFlags(ctx, u, user.Disabled, user.Disabled)
-	})
-}
-
 func (s *Provisioning) setFlags(ctx context.Context, u chat.UserID, mask, flags user.Flags) error {
 	_, err := s.set(ctx, u, "", mask, flags)
 	s.directory.names.forget(u)

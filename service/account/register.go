@@ -19,6 +19,10 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
+// cliUser is the user in the tokens that the CLI signs with the auth secret. Administrators' tokens do not reserve their names, and whoever
+// registered this one could pose as the operator, or lock the CLI out of the application role by deleting the account.
+const cliUser chat.UserID = "operator"
+
 // Registration is a request to create an account.
 type Registration struct {
 	Name       string
@@ -104,6 +108,9 @@ func (s *Provisioning) allows(ctx context.Context, r Registration, address strin
 	case i.EndsMS < s.clusterNow().UnixMilli(), s.postdated(i.EndsMS, InvitationLifeMax):
 		return nil, chat.E("register", chat.Forbidden, "the invitation has expired; ask for a new one", nil).WithReason(chat.ReasonInvitationExpired)
 	}
+	if err := s.checkInviter(ctx, i); err != nil {
+		return nil, err
+	}
 	handle := fmt.Sprintf("invite:%016x", i.Number)
 	return func(ctx context.Context, u chat.UserID) (string, error) { return handle, s.claim(ctx, handle, u) }, nil
 }
@@ -130,7 +137,7 @@ func (s *Provisioning) add(ctx context.Context, u chat.UserID, r Registration, a
 		return &known.Account, err
 	}
 	if !operator {
-		if used, err := s.used(ctx, u); err != nil || used {
+		if used, err := s.used(ctx, u); err != nil || used || u == cliUser {
 			return nil, cmp.Or(err, taken())
 		}
 	}
@@ -255,11 +262,30 @@ func taken() error {
 // InvitationLifeMax is the longest lifetime of a [Provisioning.Invitation].
 const InvitationLifeMax = 30 * 24 * time.Hour
 
-// Invitation returns an invitation with which one user can register within ttl.
-func (s *Provisioning) Invitation(ttl time.Duration) string {
-	return s.deps.Secret().SignInvitation(s.deps.Cluster, auth.Invitation{
-		Number: randomNumber(), EndsMS: s.clusterNow().Add(ttl).UnixMilli(),
-	})
+// Invitation returns an invitation with which one user can register within ttl. If its creator has signed in to an account, it is valid
+// only while that account is an enabled administrator.
+func (s *Provisioning) Invitation(ctx context.Context, by auth.Principal, ttl time.Duration) (string, error) {
+	i := auth.Invitation{Number: randomNumber(), EndsMS: s.clusterNow().Add(ttl).UnixMilli()}
+	if by.Epoch != 0 {
+		if err := s.noteHandle(ctx, opInvitation, inviterHandle(i), by.User); err != nil {
+			return "", err
+		}
+	}
+	return s.deps.Secret().SignInvitation(s.deps.Cluster, i), nil
+}
+
+func inviterHandle(i auth.Invitation) string { return fmt.Sprintf("inviter:%016x", i.Number) }
+
+func (s *Provisioning) checkInviter(ctx context.Context, i auth.Invitation) error {
+	by, err := ask(ctx, s.backend, user.HandleQuery{Handle: inviterHandle(i)})
+	if err != nil || by == "" {
+		return err
+	}
+	if known, err := s.account(ctx, by); err != nil || isEnabledAdmin(&known.Account) {
+		return err
+	}
+	return chat.E("register", chat.Forbidden, "the creator of this invitation is no longer an administrator; ask for a new one", nil).
+		WithReason(chat.ReasonInvitationInvalid)
 }
 
 // ConversationCode derives the code for an invitation to a conversation. Retries with the same request ID get the same code.

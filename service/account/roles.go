@@ -25,20 +25,13 @@ func RolesOf(a *user.Account) (roles auth.Roles) {
 // sessions. The last enabled administrator cannot be demoted.
 func (s *Provisioning) MakeAdmin(ctx context.Context, u chat.UserID, admin bool) error {
 	if admin {
-		return s.setAdmin(ctx, u, true)
+		return s.setFlags(ctx, u, user.Admin, user.Admin)
 	}
-	return s.unlessLastAdmin(ctx, u, func(ctx context.Context) error { return s.setAdmin(ctx, u, false) })
-}
-
-// setAdmin is like [Provisioning.MakeAdmin], but also demotes the last administrator, as an identity provider must be able to.
-func (s *Provisioning) setAdmin(ctx context.Context, u chat.UserID, admin bool) error {
-	mask, flags := user.Admin, user.Flags(0)
-	if admin {
-		flags = user.Admin
-	} else if s.deps.Store.Level() >= fsm.Level3 {
+	mask := user.Admin
+	if s.deps.Store.Level() >= fsm.Level3 {
 		mask |= user.Roles
 	}
-	return s.setFlags(ctx, u, mask, flags)
+	return s.unlessLastAdmin(ctx, u, func(ctx context.Context) error { return s.setFlags(ctx, u, mask, 0) })
 }
 
 // SetRoles replaces all administrative rights of an account with the given roles. If the account loses any rights, its sessions

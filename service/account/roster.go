@@ -132,7 +132,7 @@ func (s *Provisioning) releaseAddress(ctx context.Context, u chat.UserID) error 
 	if err != nil || id.Address == "" {
 		return err
 	}
-	if err := s.directory.RemoveHandle(ctx, u, id.Address); err != nil {
+	if err := s.directory.removeHandle(ctx, u, id.Address); err != nil {
 		return err
 	}
 	id.Address = ""

@@ -207,6 +207,22 @@ func (s *SignIn) End(ctx context.Context, u chat.UserID, device chat.DeviceID, e
 	return err
 }
 
+// EndOwn revokes one of the caller's sessions or API keys. An API key cannot revoke a key that allows more than itself.
+func (s *SignIn) EndOwn(ctx context.Context, who auth.Principal, device chat.DeviceID) error {
+	if who.Limited() {
+		keys, err := s.Sessions(ctx, who.User)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(keys, func(k user.Session) bool {
+			return k.Device == device && (k.Scopes == 0 || !who.Allows(auth.Scopes(k.Scopes)))
+		}) {
+			return chat.E("sign out", chat.Forbidden, "an API key cannot revoke a key that has other scopes; use a key with all scopes, or ask an administrator", nil)
+		}
+	}
+	return s.End(ctx, who.User, device, 0)
+}
+
 // EndByToken revokes the session of a refresh token.
 func (s *SignIn) EndByToken(ctx context.Context, token string) error {
 	t, ok := s.deps.Secret().VerifySession(s.deps.Cluster, token)

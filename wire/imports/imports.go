@@ -109,7 +109,7 @@ const (
 	Available Status = "available" // in a dry run: the account would be created
 	Imported  Status = "imported"  // this request or an earlier one with the same origin created the account
 	Taken     Status = "taken"     // the name belongs to another account, which is unchanged
-	Deleted   Status = "deleted"   // the name belonged to a deleted account and cannot be used again
+	Deleted   Status = "deleted"   // the name or the origin belonged to a deleted account and cannot be used again
 )
 
 // AccountState is the response to an [Account].
@@ -117,4 +117,9 @@ type AccountState struct {
 	User      chat.UserID `json:"user"`
 	Status    Status      `json:"status"`
 	Claimable bool        `json:"claimable,omitempty"` // the account is imported and enabled, and is waiting for its first password
+
+	// Disabled is the stored state of an account with the status [Imported]. Older servers omit it.
+	Disabled *bool `json:"disabled,omitempty"`
+	// SameOrigin reports, for the status [Deleted], whether the deleted account was imported for this person. It is nil if that is unknown.
+	SameOrigin *bool `json:"same_origin,omitempty"`
 }

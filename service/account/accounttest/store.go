@@ -45,12 +45,18 @@ var _ account.Store = (*Store)(nil)
 // New returns an empty store at the latest feature level.
 func New(tb testing.TB) *Store {
 	tb.Helper()
+	return NewAt(tb, fsm.LevelMax)
+}
+
+// NewAt returns an empty store at the given feature level.
+func NewAt(tb testing.TB, level fsm.Level) *Store {
+	tb.Helper()
 	rows := fsmtest.NewStore()
 	s := &Store{rows: rows}
 	s.log = fsmtest.Log{Machine: fsm.New(group, conv.New(), user.New().Watch(s.people.Watcher(group)).Track(s.revoked.Index(group))), Store: rows}
-	s.log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
+	s.log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: level})
 	m, err := shard.New(shard.Map{
-		Cluster: "c1", Epoch: 1, Level: uint32(fsm.LevelMax), Nodes: []shard.Node{{ID: "n1", Client: "a:1", Peer: "a:2", State: shard.Active, Level: 2}},
+		Cluster: "c1", Epoch: 1, Level: uint32(level), Nodes: []shard.Node{{ID: "n1", Client: "a:1", Peer: "a:2", State: shard.Active, Level: 2}},
 		Groups: []shard.Group{{ID: 0, Epoch: 1, Replicas: []shard.NodeID{"n1"}}, {ID: group, Epoch: 1, Replicas: []shard.NodeID{"n1"}}},
 	}, shard.Spread(1))
 	if err != nil {
@@ -95,7 +101,7 @@ func (s *Store) Propose(_ string, cmd []byte, _ time.Time, done func(fsm.Result,
 		done(fsm.Result{}, errDown())
 		return
 	}
-	if err := fsm.CheckCommand(fsm.LevelMax, cmd, conv.Check, user.Check); err != nil {
+	if err := fsm.CheckCommand(s.Level(), cmd, conv.Check, user.Check); err != nil {
 		done(fsm.Result{}, err)
 		return
 	}

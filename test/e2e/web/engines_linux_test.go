@@ -109,7 +109,7 @@ func firstSteps(v visitor, c *clustertest.Cluster) {
 
 // tour goes through what engines do differently: first steps, menus, dialogs, scrolling, and the console.
 func tour(v visitor) {
-	c := clustertest.Start(v.t, clustertest.Config{Groups: 1})
+	c := clustertest.Start(v.t, clustertest.Config{Groups: 1, Args: []string{"--auth-inviters", "everyone"}})
 	drive[any](v, setWindowRect, object{"width": 1000, "height": 700})
 	v.visit(c.Nodes[0].URL())
 	v.await(`person.says("h1", "Sign in")`)

@@ -78,7 +78,7 @@ func (p *person) signOut() {
 // TestFirstMinutes: on a node with the default settings, links bring people without accounts into groups.
 func TestFirstMinutes(t *testing.T) {
 	t.Parallel()
-	browser, c := chromium(t), clustertest.Start(t, clustertest.Config{Groups: 1})
+	browser, c := chromium(t), clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-inviters", "everyone"}})
 	giveName(t, c, "ida", "Ida Lindqvist")
 	givePicture(t, c, "ida")
 	once := invitationLink(t, c, "ida", "tasting", "Winter tasting", 1)

@@ -19,6 +19,10 @@ export interface ImportAccountState {
     status: "available" | "imported" | "taken" | "deleted";
     /** The account is waiting for its first password. */
     claimable?: boolean;
+    /** With `imported`: whether the account is disabled. */
+    disabled?: boolean;
+    /** With `deleted`: whether the deleted account was imported for this person, if that is known. */
+    same_origin?: boolean;
 }
 /** One event in an imported history. docs/reference/import-api.md lists the fields of each type. */
 export interface ImportEntry {

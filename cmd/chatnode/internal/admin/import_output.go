@@ -102,19 +102,22 @@ func importFailures(r *importer.Report) error {
 // writeLinks writes a password link for each imported account that has no password yet.
 func (a *app) writeLinks(ctx context.Context, c *adminclient.Client, file *os.File, users []importer.UserReport) error {
 	users = slices.DeleteFunc(slices.Clone(users), func(u importer.UserReport) bool { return !u.Claimable })
-	rows := make([][]string, len(users))
+	rows, answers := make([][]string, len(users)), make([]admin.UserAnswer, len(users))
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(8)
 	for i, u := range users {
 		all.Go(func() error {
-			var got admin.UserAnswer
-			err := c.Post(ctx, adminclient.UsersPath+"/reset", admin.UserRequest{User: u.Account, Ticket: true}, &got)
+			got := &answers[i]
+			err := c.Post(ctx, adminclient.UsersPath+"/reset", admin.UserRequest{User: u.Account, Ticket: true}, got)
 			rows[i] = []string{string(u.Account), spreadsheetText(u.Name), spreadsheetText(u.Email), cli.Link(c.Base, cli.LinkReset, got.Ticket)}
 			return err
 		})
 	}
 	if err := all.Wait(); err != nil {
 		return fmt.Errorf("the history was imported, but the password links could not be created: %w", err)
+	}
+	for i := range answers {
+		a.warnTicketsKept(&answers[i])
 	}
 	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
 		if err := errors.Join(file.Chmod(0o600), file.Truncate(0)); err != nil {

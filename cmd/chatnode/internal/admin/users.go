@@ -105,11 +105,19 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 		if got.Admin && path == adminclient.UsersPath {
 			fmt.Fprintf(a.Stderr, "%s is an administrator\n", got.User)
 		}
+		a.warnTicketsKept(&got)
 		if req.Ticket {
 			return a.PrintLink(c.Base, cli.LinkReset, got.Ticket)
 		}
 		return a.PrintSecret(cmp.Or(got.Key, generated))
 	})
+}
+
+func (a *app) warnTicketsKept(got *admin.UserAnswer) {
+	if got.TicketsKept {
+		fmt.Fprintf(a.Stderr, "chatnode: earlier links for %s still work, because the upgrade is not finalized; "+
+			"to revoke all links and sessions, run chatnode user reset %[1]s\n", got.User)
+	}
 }
 
 // newPassword returns the password from --password-file, or generates one. The result `drawn` is set only for a
@@ -252,7 +260,8 @@ func (a *app) userResetCommand() *cobra.Command {
 sessions.
 
 With --link, print a password reset link instead. Anyone who opens the link can
-choose the new password. Nothing changes until the link is used.`,
+choose the new password. The link replaces earlier links. The current password
+and sessions stay valid until it is used.`,
 		Example: "  chatnode user reset bob --link",
 		Args:    cobra.ExactArgs(1),
 	}

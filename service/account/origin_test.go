@@ -1,0 +1,185 @@
+package account_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/accounttest"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+// atBothLevels runs a test before and after the upgrade to feature level 5 is finalized.
+func atBothLevels(t *testing.T, test func(h *house, finalized bool)) {
+	t.Helper()
+	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
+			store := accounttest.NewAt(t, level)
+			h := open(t, account.Invite, func(d *account.Deps) { d.Store = store })
+			h.store = store
+			test(h, level == fsm.Level5)
+		})
+	}
+}
+
+func (h *house) expect(want chat.Code, err error) {
+	h.t.Helper()
+	if chat.CodeOf(err) != want {
+		h.t.Fatalf("got %v, want %q", err, want)
+	}
+}
+
+func (h *house) imports(a imports.Account, want string) {
+	h.t.Helper()
+	s, err := h.Import(h.t.Context(), a, false)
+	got := string(s.Status)
+	switch {
+	case s.Claimable:
+		got += " claimable"
+	case s.Disabled != nil && *s.Disabled:
+		got += " disabled"
+	case s.SameOrigin != nil:
+		got += fmt.Sprint(" same=", *s.SameOrigin)
+	}
+	if err != nil || got != want {
+		h.t.Errorf("importing %+v: %s, %v, want %s", a, got, err, want)
+	}
+}
+
+func TestApplicationEnablesOnlyItsOwnSuspensions(t *testing.T) {
+	atBothLevels(t, func(h *house, finalized bool) {
+		ctx, roster := h.t.Context(), h.Roster("corp:")
+		app := func(disable bool) error { return h.DisableAs(ctx, user.ByApplication, "corp:1", disable) }
+		record := user.Record{ID: newID(), Key: "ann", Standing: user.Standing{User: "corp:1", Active: true, Address: "ann@example.org"}}
+		h.expect(chat.OK, roster.Set(ctx, &record))
+		h.expect(chat.OK, app(true))
+		h.expect(chat.OK, app(false))
+		if finalized {
+			h.expect(chat.OK, h.Disable(ctx, "corp:1", true))
+			h.expect(chat.Forbidden, app(false))
+			h.expect(chat.OK, h.Disable(ctx, "corp:1", false))
+		}
+		record.Active = false
+		h.expect(chat.OK, roster.Set(ctx, &record))
+		h.expect(chat.OK, app(true))
+		h.expect(chat.Forbidden, app(false))
+		h.expect(chat.OK, roster.Remove(ctx, record.ID))
+		h.expect(chat.Forbidden, app(false))
+	})
+}
+
+func TestRepeatedImportOfAnAccount(t *testing.T) {
+	atBothLevels(t, func(h *house, finalized bool) {
+		ann, left := imports.Account{User: "ann", Origin: "U1"}, imports.Account{User: "ann", Origin: "U1", Disabled: true}
+		h.imports(ann, "imported claimable")
+		if !finalized {
+			h.imports(left, "imported")
+			h.expect(chat.OK, h.Delete(h.t.Context(), "ann"))
+			h.imports(ann, "deleted")
+			return
+		}
+		h.imports(left, "imported disabled")
+		h.imports(ann, "imported claimable")
+		h.imports(left, "imported disabled")
+		h.expect(chat.OK, h.Disable(h.t.Context(), "ann", false))
+		h.imports(left, "imported claimable")
+		h.expect(chat.OK, h.Disable(h.t.Context(), "ann", true))
+		h.imports(ann, "imported disabled")
+		h.expect(chat.OK, h.Delete(h.t.Context(), "ann"))
+		h.imports(ann, "deleted same=true")
+		h.imports(imports.Account{User: "renamed", Origin: "U1"}, "deleted same=true")
+		h.imports(imports.Account{User: "ann", Origin: "U2"}, "deleted same=false")
+	})
+}
+
+func TestTicketReplacesEarlierOnes(t *testing.T) {
+	atBothLevels(t, func(h *house, finalized bool) {
+		issue := func(wantKept bool) string {
+			if kept, err := h.RevokeTickets(h.t.Context(), "ann"); err != nil || kept != wantKept {
+				h.t.Errorf("RevokeTickets = %v, %v, want %v", kept, err, wantKept)
+			}
+			ticket, err := h.Ticket(h.t.Context(), "ann", time.Hour)
+			h.expect(chat.OK, err)
+			return ticket
+		}
+		use := func(ticket string, want chat.Code) account.Grant {
+			g, err := h.UseTicket(h.t.Context(), account.Use{Ticket: ticket}, account.Device{})
+			h.expect(want, err)
+			return g
+		}
+		h.apply(user.Register{User: "ann"})
+		replaced, current := issue(false), issue(false)
+		use(replaced, chat.Unauthenticated)
+		g := use(current, chat.OK)
+		issue(!finalized)
+		h.holds("after another ticket", g.Token, chat.OK)
+	})
+}
+
+func TestProvidersAddressOutranksATypedOne(t *testing.T) {
+	atBothLevels(t, func(h *house, _ bool) {
+		const address = "lee@example.org"
+		ctx := h.t.Context()
+		h.apply(user.Register{User: "guest"})
+		for range 2 {
+			h.expect(chat.OK, h.AddHandle(ctx, "guest", address))
+			h.expect(chat.OK, h.Provision(ctx, "corp:1", account.ExternalProfile{Address: address}))
+			for u, want := range map[chat.UserID]string{"guest": "", "corp:1": address} {
+				if got, err := h.Handles(ctx, u); err != nil || strings.Join(got, " ") != want {
+					h.t.Errorf("%s has the addresses %q, %v, want %q", u, got, err, want)
+				}
+			}
+			h.expect(chat.Forbidden, h.RemoveHandle(ctx, "corp:1", address))
+			h.expect(chat.Exists, h.AddHandle(ctx, "guest", address))
+			h.apply(user.FreeHandle{Handle: address, User: "corp:1"}) // as earlier releases allowed
+		}
+	})
+}
+
+func TestTypedAddressProtectsNoOneFromBeingDisabled(t *testing.T) {
+	h := open(t, account.Open)
+	h.apply(user.Register{User: "friend"})
+	h.expect(chat.OK, h.AddHandle(t.Context(), "friend", "eve@example.org"))
+	h.invite("tea", "eve@example.org", 1, 0)
+	h.expect(chat.OK, h.Disable(t.Context(), "eve@example.org", true))
+}
+
+func TestProviderKeepsOperatorRoles(t *testing.T) {
+	h := open(t, account.Open)
+	h.apply(user.Register{User: "corp:1"})
+	h.apply(user.ChangeAccount{User: "corp:1", Mask: user.Roles, Flags: user.MayRead})
+	for _, admin := range []bool{true, false} {
+		h.expect(chat.OK, h.Provision(t.Context(), "corp:1", account.ExternalProfile{Admin: &admin}))
+	}
+	if known, err := h.Known(t.Context(), "corp:1"); err != nil || known.Flags != user.MayRead {
+		t.Errorf("the flags are %v, %v, want only the role", known.Flags, err)
+	}
+}
+
+func TestInvitationKeepsItsLimits(t *testing.T) {
+	atBothLevels(t, func(h *house, _ bool) {
+		ctx := h.t.Context()
+		register := func(name, invitation string, want chat.Code) account.Grant {
+			g, err := h.Register(ctx, account.Registration{Name: name, Password: password, Invitation: invitation}, account.Device{Address: name})
+			h.expect(want, err)
+			return g
+		}
+		once := h.invitation(time.Hour)
+		register("operator", once, chat.Exists)
+		ann := h.holds("ann", register("ann", once, chat.OK).Token, chat.OK)
+		i, _ := h.secret.VerifyInvitation("c1", once)
+		h.expect(chat.OK, h.RemoveHandle(ctx, "ann", fmt.Sprintf("invite:%016x", i.Number)))
+		register("bob", once, chat.Forbidden)
+
+		byAnn, err := h.Invitation(ctx, ann, time.Hour)
+		h.expect(chat.OK, err)
+		register("bob", byAnn, chat.Forbidden)
+		h.expect(chat.OK, h.MakeAdmin(ctx, "ann", true))
+		register("bob", byAnn, chat.OK)
+	})
+}
