@@ -109,6 +109,9 @@ func (s *Provisioning) leave(ctx context.Context, u chat.UserID) error {
 	if err := s.directory.freeHandles(ctx, u); err != nil { // also if a Raft group failed, so that the addresses become available
 		return err
 	}
+	if err := s.blockImports(ctx, u); err != nil {
+		return err
+	}
 	if failed != nil {
 		return failed
 	}
