@@ -1,6 +1,9 @@
 package user
 
 import (
+	"crypto/sha256"
+	"fmt"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/wire"
@@ -79,7 +82,7 @@ func (OriginQuery) Decode(b []byte) (string, error) { return string(b), nil }
 
 // OriginHash returns what remains of [ImportAccount.Origin] when the account is deleted. It is also the name of a handle, which lets an
 // import recognize the person under another user ID.
-func OriginHash(origin string) string { return hashedHandle("import", origin) }
+func OriginHash(origin string) string { return fmt.Sprintf("import:%x", sha256.Sum256([]byte(origin))) }
 
 // keepOriginHash lets later imports recognize a user who is being deleted. Call it before the origin is deleted.
 func (in *change) keepOriginHash() error {

@@ -2,7 +2,6 @@ package user
 
 import (
 	"encoding/binary"
-	"fmt"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -133,13 +132,4 @@ func (in *change) disabledBy(last lastOrder) (Origin, error) {
 		return ByImport, err
 	}
 	return ByApplication, err
-}
-
-// Marker is the owner of handles whose mere existence records a fact. No one can register this ID.
-const Marker chat.UserID = "system:marker"
-
-// LimitedLink returns the handle which records that an invite link was created with a restricted token or a scoped API key. It covers
-// the creator, so that knowing the code of someone else's link is not enough to limit it.
-func LimitedLink(conv chat.ConvID, by chat.UserID, code chat.Hash) string {
-	return hashedHandle("limited", fmt.Sprintf("%s %s %x", conv, by, code[:]))
 }

@@ -21,7 +21,7 @@ import (
 // who has no account yet. An invitation to a conversation from such a user can also create an account.
 const (
 	Everyone = "everyone" // any user who may invite others to a conversation
-	Members  = "members"  // except users who only have tokens from an application, and limited credentials
+	Members  = "members"  // except users who only have tokens from an application
 	Admins   = "admins"   // only the administrators of the cluster
 )
 
@@ -88,7 +88,7 @@ func (s *Provisioning) Offer(ctx context.Context, link Link, address string) (Of
 	}
 	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.clusterNow().UnixMilli() || s.postdated(i.ExpiresMS, conv.InvitationLifeMax) || !i.ByManages}
 	if !o.Ended {
-		o.Registers, err = s.registers(ctx, link, &i)
+		o.Registers, err = s.registers(ctx, &i)
 	}
 	return o, err
 }
@@ -99,7 +99,7 @@ func (s *Provisioning) postdated(endsMS int64, lifeMax time.Duration) bool {
 }
 
 // registers reports whether a valid invitation can also create accounts.
-func (s *Provisioning) registers(ctx context.Context, link Link, i *reads.Invitation) (bool, error) {
+func (s *Provisioning) registers(ctx context.Context, i *reads.Invitation) (bool, error) {
 	if s.deps.Registration == Open || s.deps.Registration == Closed {
 		return s.deps.Registration == Open, nil
 	}
@@ -113,14 +113,10 @@ func (s *Provisioning) registers(ctx context.Context, link Link, i *reads.Invita
 	if err != nil || maker.Flags&(user.Disabled|user.Deleted) != 0 {
 		return false, err
 	}
-	switch {
-	case s.deps.Inviters == Everyone:
+	if s.deps.Inviters == Everyone || maker.Flags&user.Admin != 0 {
 		return true, nil
-	case maker.Flags&user.Admin == 0 && (s.deps.Inviters == Admins || s.onlyHasTokens(&maker.Account)):
-		return false, nil
 	}
-	limited, err := ask(ctx, s.backend, user.HandleQuery{Handle: user.LimitedLink(link.Conv, i.By, link.hash())})
-	return limited == "", err
+	return s.deps.Inviters != Admins && !s.onlyHasTokens(&maker.Account), nil
 }
 
 // onlyHasTokens reports whether nothing but an application vouches for a user. Such a user must not create accounts, because they could
@@ -138,7 +134,7 @@ func (s *Provisioning) admitByLink(ctx context.Context, link Link, address strin
 		return nil, chat.E("register", chat.NotFound, "the invitation is no longer valid; ask for a new one", nil).WithReason(chat.ReasonInvitationInvalid)
 	case !o.Registers:
 		return nil, chat.E("register", chat.Forbidden,
-			"this invitation is only for existing users; ask an administrator for an account (auth.inviters=everyone lets anyone's links create accounts)", nil).
+			"this invitation is only for existing users; ask an administrator for an account (auth.inviters=everyone lets users with only tokens invite)", nil).
 			WithReason(chat.ReasonInvitationForExistingUsers)
 	case o.Full:
 		return nil, chat.E("register", chat.MemberLimit, fmt.Sprintf("the %s is full: it has %d members", o.Kind, o.Members), nil).

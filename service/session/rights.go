@@ -56,7 +56,7 @@ func BackendForChange(b Backend, who *auth.Principal, req wire.Request) Backend 
 // not create accounts, or the holder of the credential could register one.
 func createsLimitedLink(who *auth.Principal, req wire.Request) bool {
 	invite, ok := req.(*wire.InviteRequest)
-	return ok && *invite.Uses > 0 && (who.Restricted || !who.Allows(auth.Read|auth.Send|auth.Manage))
+	return ok && *invite.Uses > 0 && who.Limited()
 }
 
 // checkLink rejects an invite link that the cluster cannot limit yet. Links from below feature level 3 never create accounts.
