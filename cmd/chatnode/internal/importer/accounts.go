@@ -18,6 +18,9 @@ var (
 	guestUser    = source.Changed("users", "guests; their accounts are disabled")
 	tokenOnly    = source.Changed("users", "mapped to new IDs that are not valid usernames; they cannot sign in with a password")
 	inactiveUser = source.Changed("users", "bots, deactivated or unknown users; their accounts are disabled")
+	outsideUser  = source.Changed("users", "not in the invite-only team; their accounts are disabled")
+	stillEnabled = source.Changed("users", "without full access in the export, but their existing accounts stay enabled and can read all public channels")
+	keptDisabled = source.Changed("users", "active in the export, but their existing accounts stay disabled")
 )
 
 // reservedNames have a meaning of their own in mentions and in the CLI's tokens.
@@ -28,6 +31,7 @@ type naming struct {
 	*source.User
 	mapped  bool // the operator chose the account, so it may be an existing one
 	attempt int
+	enabled bool // an earlier import created the account, and it is enabled
 }
 
 // chooseAccounts gives each user an account, without changing anything on the server. A user gets an existing account only if the operator
@@ -57,11 +61,17 @@ func (r *run) chooseAccounts(ctx context.Context) ([]*naming, error) {
 		var again []*naming
 		var ambiguous []string
 		for i, n := range open {
-			status := states[i].Status
+			status, same := states[i].Status, states[i].SameOrigin
+			n.enabled = states[i].Disabled != nil && !*states[i].Disabled
 			switch {
 			case status == imports.Available, status == imports.Imported, status == imports.Taken && n.mapped:
+			case same != nil && *same:
+				r.tally.Add(deletedUser, 1, string(n.Account))
+				n.Deleted, n.Account = true, unknownCreator
 			case n.mapped:
 				return nil, fmt.Errorf("%s is mapped to the account %s, which has been deleted: map the user to another account", label(n.User), n.Account)
+			case status == imports.Deleted && same == nil:
+				return nil, fmt.Errorf(deletedFormat, n.Account, label(n.User))
 			case status == imports.Taken && n.attempt == 0 && !n.Disabled() && !r.RenameTaken:
 				ambiguous = append(ambiguous, label(n.User)+","+string(n.Account))
 			default:
@@ -73,8 +83,11 @@ func (r *run) chooseAccounts(ctx context.Context) ([]*naming, error) {
 		}
 		open = again
 	}
-	return all, nil
+	return slices.DeleteFunc(all, func(n *naming) bool { return n.Deleted }), nil
 }
+
+const deletedFormat = `nothing was imported, because the account %s has been deleted, and the import could bring back its owner's messages.
+If %s is another person, map them to a new name with --users. To only replace a password link, run chatnode user reset NAME --link`
 
 const ambiguousFormat = `nothing was imported, because existing accounts have the same names as %s users and could belong to other people.
 If they are the same people, save these lines in a file and pass it with --users:
@@ -112,7 +125,8 @@ func (r *run) postAccounts(ctx context.Context, list []*naming, onlyCheck bool) 
 		req := imports.AccountsRequest{DryRun: onlyCheck}
 		for _, n := range some {
 			req.Users = append(req.Users, imports.Account{
-				User: n.Account, Origin: hashOf(n.Origin), Name: prefix(n.Name, 2*chat.NameRunesMax), Disabled: n.Disabled(),
+				User: n.Account, Origin: hashOf(n.Origin), Name: prefix(n.Name, 2*chat.NameRunesMax),
+				Disabled: n.Disabled() && (!n.Unlisted || !n.enabled), // an export that only mentions a user does not disable them
 			})
 		}
 		var got imports.AccountsResponse
@@ -149,9 +163,19 @@ func (r *run) createAccounts(ctx context.Context, all []*naming) error {
 	for _, n := range all {
 		state := states[n.Account]
 		existing := state.Status != imports.Available && state.Status != imports.Imported
+		disabled := !existing && n.Disabled()
+		if state.Disabled != nil && !r.DryRun {
+			disabled = *state.Disabled
+		}
 		switch {
 		case existing && !n.mapped:
 			return fmt.Errorf("someone registered the name %s during the import: run the command again", n.Account)
+		case !disabled && n.Disabled() && (!existing || n.Guest || n.Outsider):
+			r.tally.Add(stillEnabled, 1, string(n.Account))
+		case disabled && !n.Disabled():
+			r.tally.Add(keptDisabled, 1, string(n.Account))
+		case n.Outsider:
+			r.tally.Add(outsideUser, 1, string(n.Account))
 		case !existing && n.Guest && !n.Inactive:
 			r.tally.Add(guestUser, 1, string(n.Account))
 		case !existing && n.Disabled():
@@ -164,7 +188,7 @@ func (r *run) createAccounts(ctx context.Context, all []*naming) error {
 		}
 		r.report.Users = append(r.report.Users, UserReport{
 			Account: n.Account, ID: n.ID, Username: n.Username, Email: n.Email, Name: n.Name,
-			Existing: existing, Disabled: !existing && n.Disabled(), Claimable: state.Claimable,
+			Existing: existing, Disabled: disabled, Claimable: state.Claimable,
 		})
 		state.Claimable = false // one link for each account
 		states[n.Account] = state

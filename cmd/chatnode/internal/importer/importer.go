@@ -92,7 +92,8 @@ func Run(ctx context.Context, export *source.Export, tally *source.Tally, o Opti
 // job is a conversation that waits to be imported.
 type job struct {
 	*source.Conversation
-	attempt int // the first attempt for [conversationID]; 1 if an earlier conversation of the export has the same ID
+	attempt int  // the first attempt for [conversationID]; 1 if an earlier conversation of the export has the same ID
+	reduced bool // deleted users were removed from it
 }
 
 func (r *run) importAll(ctx context.Context) error {
@@ -100,8 +101,12 @@ func (r *run) importAll(ctx context.Context) error {
 	var total int64
 	used := map[chat.ConvID]bool{}
 	for _, c := range r.export.Conversations {
+		j := job{Conversation: c, reduced: omitDeletedMembers(c)}
+		if j.reduced && c.Kind == chat.Direct {
+			r.tally.Add(deletedDirect, 1, c.Name)
+			continue
+		}
 		describe(c, r.tally)
-		j := job{Conversation: c}
 		id, _ := conversationID(c, r.Prefix, 0)
 		if used[id] {
 			j.attempt = 1
@@ -134,6 +139,7 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	if err != nil {
 		return err
 	}
+	reduced := omitDeletedContent(messages) || j.reduced
 	h := newHistory(j.Conversation, messages, r.now, r.tally)
 	s := &sender{run: r, history: h}
 	defer func() { r.Progress.skip(work(j.Conversation) - s.progress) }()
@@ -142,6 +148,10 @@ func (r *run) importOne(ctx context.Context, j job) error {
 		return nil
 	}
 	state, err := s.begin(ctx, j.attempt)
+	if reduced && state.Done && errors.Is(err, errDiffers) {
+		h.count(beforeDeletion, 1)
+		return nil
+	}
 	out := ConversationReport{Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Members: len(h.members), Unchanged: state.Done}
 	if err == nil {
 		out.Counts, err = s.send(ctx, state)

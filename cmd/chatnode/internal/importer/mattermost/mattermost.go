@@ -84,6 +84,7 @@ type export struct {
 	users         map[string]*source.User
 	conversations map[string]*conversation
 	memberships   []member
+	inTeam        map[teamMember]bool
 	firstMS       int64 // the time of the earliest post
 	out           source.Export
 }
@@ -91,7 +92,9 @@ type export struct {
 // Open validates an export, and finds its users and conversations. The posts are in no particular order, so Open copies them to a
 // temporary file from which each conversation can be read separately.
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
-	x := &export{archive: a, teams: map[string]team{}, users: map[string]*source.User{}, conversations: map[string]*conversation{}}
+	x := &export{
+		archive: a, teams: map[string]team{}, users: map[string]*source.User{}, conversations: map[string]*conversation{}, inTeam: map[teamMember]bool{},
+	}
 	var err error
 	if x.file, err = findLines(a); err != nil {
 		return nil, err
@@ -104,6 +107,7 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 		return nil, err
 	}
 	x.addMembers()
+	x.markOutsiders()
 	for _, c := range x.out.Conversations {
 		x.describe(x.conversations[c.Origin], t)
 	}

@@ -54,12 +54,31 @@ func (x *export) addUser(in *user, tally *source.Tally) *source.User {
 	}
 	u.Inactive, u.Admin, u.Guest = in.DeleteAt != 0, strings.Contains(in.Roles, "system_admin"), strings.Contains(in.Roles, "system_guest")
 	for _, t := range in.Teams {
+		x.inTeam[teamMember{u, t.Name}] = true
 		u.Admin = u.Admin || strings.Contains(t.Roles, "team_admin")
 		for _, membership := range t.Channels {
 			x.memberships = append(x.memberships, member{u, t.Name, membership.Name, strings.Contains(membership.Roles, "channel_admin")})
 		}
 	}
 	return u
+}
+
+type teamMember struct {
+	user *source.User
+	team string
+}
+
+// markOutsiders finds the users who cannot read the public channels of the only team. If there are several teams, such channels become
+// private instead.
+func (x *export) markOutsiders() {
+	if len(x.teams) != 1 {
+		return
+	}
+	for _, only := range x.teams {
+		for _, u := range x.users {
+			u.Outsider = !only.OpenInvite && !u.Disabled() && !x.inTeam[teamMember{u, only.Name}]
+		}
+	}
 }
 
 // member is a user's membership in a channel, which the export may not contain.

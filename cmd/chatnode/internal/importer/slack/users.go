@@ -44,7 +44,7 @@ func unknownUser(id string) source.User {
 	if id == slackbot {
 		return source.User{Origin: "slack:" + id, ID: id, Username: "slackbot", Name: "Slackbot", Bot: true}
 	}
-	return source.User{Origin: "slack:" + id, ID: id, Inactive: true}
+	return source.User{Origin: "slack:" + id, ID: id, Inactive: true, Unlisted: true}
 }
 
 // directory holds the users in the order in which they were found.

@@ -29,8 +29,11 @@ type User struct {
 	Bot      bool
 	Guest    bool
 	Inactive bool // deactivated, or not in the export's list of users
+	Unlisted bool // the export does not say whether the user is active
+	Outsider bool // active, but not a member of the team whose channels become public
 
 	Account chat.UserID // set by the importer before it reads any messages
+	Deleted bool        // likewise: the account from an earlier import has been deleted
 }
 
 // ProfilePicture is the summary entry for avatars, which neither the Slack nor the Mattermost reader imports.
@@ -38,7 +41,7 @@ var ProfilePicture = Omitted("profile pictures", "not imported; users can upload
 
 // Disabled reports whether a new account for the user starts out disabled. That includes guests, because every chatnode user can
 // read all public channels.
-func (u *User) Disabled() bool { return u.Bot || u.Guest || u.Inactive }
+func (u *User) Disabled() bool { return u.Bot || u.Guest || u.Outsider || u.Inactive }
 
 // Conversation is a channel, a group conversation or a direct conversation.
 type Conversation struct {
