@@ -47,6 +47,7 @@ type Reader struct {
 	cursor Cursor
 	wake   wake.Signal
 	stop   func()
+	paused shard.SlotSet
 
 	mu       sync.Mutex             // guards caughtUp, which notifications change
 	caughtUp map[shard.GroupID]bool // Raft groups that need not be read until they report a change
@@ -82,6 +83,16 @@ func (r *Reader) Changed() <-chan struct{} { return r.wake }
 // Refresh makes the next read ask all Raft groups, even those that have not reported a change.
 func (r *Reader) Refresh() { r.invalidate(shard.Meta) }
 
+// SetPaused makes later reads omit a slot, or include it again. The slot keeps its position.
+func (r *Reader) SetPaused(s shard.Slot, paused bool) {
+	if paused {
+		r.paused.Add(s)
+	} else {
+		r.paused = r.paused.Minus(shard.SlotSetOf(s))
+		r.Refresh()
+	}
+}
+
 func (r *Reader) invalidate(g shard.GroupID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -104,7 +115,7 @@ func (r *Reader) unread() map[shard.GroupID][]changes.Range {
 		if g := m.GroupOf(s); g != group {
 			group, wanted = g, !r.caughtUp[g]
 		}
-		if wanted {
+		if wanted && !r.paused.Has(s) {
 			ranges[group] = append(ranges[group], changes.Range{Slot: s, From: offset})
 		}
 	}
