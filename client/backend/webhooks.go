@@ -48,6 +48,7 @@ type WebhookFailure struct {
 	Stopped bool   `json:"stopped"` // the lane does not retry until [Client.ResumeWebhook] is called
 	SinceMS int64  `json:"since_ms"`
 	Error   string `json:"error"`
+	Event   string `json:"event"` // the lane's oldest failing event, for [Client.SkipWebhookEvent]; may be empty
 }
 
 // PutWebhook creates a cluster webhook that receives the entries committed from now on, and returns its signing secret. If the webhook
@@ -87,10 +88,18 @@ func (c *Client) ResumeWebhook(ctx context.Context, name string, skipBacklog boo
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: Path(webhooksPath, name, "resume"), Body: body, Idempotent: !skipBacklog}, nil)
 }
 
+// SkipWebhookEvent resumes a cluster webhook without ever sending the event that [WebhookFailure.Event] names. It fails with the code
+// `conflict` if the event no longer blocks the webhook.
+func (c *Client) SkipWebhookEvent(ctx context.Context, name, event string) error {
+	return c.Do(ctx, Request{Method: http.MethodPost, Path: Path(webhooksPath, name, "resume"), Body: map[string]string{"skip_event": event}}, nil)
+}
+
 // Event is one CloudEvent of a cluster webhook. An event may be delivered more than once; Source and ID together identify it.
 type Event struct {
 	Source, ID string
 	Entry      chat.Entry
+	// Reference means that the entry was too large for the receiver. Entry then has no type and no body; read it from its conversation.
+	Reference bool
 }
 
 // ReadEvents verifies a request of a cluster webhook like [VerifyWebhook], and returns its events, whether or not they are a batch. Respond
@@ -104,13 +113,13 @@ func ReadEvents(r *http.Request, secrets ...string) ([]Event, error) {
 		body = append(append([]byte("["), body...), ']')
 	}
 	var batch []struct {
-		Source, ID string
-		Data       json.RawMessage
+		Source, ID, Type string
+		Data             json.RawMessage
 	}
 	err = json.Unmarshal(body, &batch)
 	events := make([]Event, len(batch))
 	for i := 0; i < len(batch) && err == nil; i++ {
-		events[i] = Event{Source: batch[i].Source, ID: batch[i].ID}
+		events[i] = Event{Source: batch[i].Source, ID: batch[i].ID, Reference: batch[i].Type == "chatnode.entry.reference"}
 		events[i].Entry, err = parseEventData(batch[i].Data)
 	}
 	if err != nil {

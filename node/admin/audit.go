@@ -118,6 +118,7 @@ type target struct {
 	Scopes   any `json:"scopes,omitempty"`
 
 	SkipBacklog any `json:"skip_backlog,omitempty"`
+	SkipEvent   any `json:"skip_event,omitempty"`
 }
 
 // targetOf extracts the object of an admin action (such as a user or a node) from the request for the audit log, and

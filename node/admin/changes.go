@@ -146,15 +146,23 @@ func (a *admin) rotateWebhookSecret(r *http.Request) (any, error) {
 
 // ResumeWebhookRequest is a request to restart the lanes of a webhook.
 type ResumeWebhookRequest struct {
-	SkipBacklog bool `json:"skip_backlog,omitempty"`
+	SkipBacklog bool    `json:"skip_backlog,omitempty"`
+	SkipEvent   *string `json:"skip_event,omitempty"` // as in [webhooks.Failure]
 }
 
 func (a *admin) resumeWebhook(r *http.Request) (any, error) {
 	var req ResumeWebhookRequest
-	if err := decodeStrict(r, &req, `{"skip_backlog":true}`); err != nil {
+	if err := decodeStrict(r, &req, `{"skip_event":"order-17/42"}`); err != nil {
 		return nil, err
 	}
-	return WebhookResponse{Name: webhookName(r)}, a.webhooks().Resume(r.Context(), webhookName(r), req.SkipBacklog)
+	name := webhookName(r)
+	switch {
+	case req.SkipEvent == nil:
+		return WebhookResponse{Name: name}, a.webhooks().Resume(r.Context(), name, req.SkipBacklog)
+	case req.SkipBacklog:
+		return nil, chat.E("webhook", chat.Invalid, "skip either one event or the whole backlog, not both", nil)
+	}
+	return WebhookResponse{Name: name}, a.webhooks().SkipEvent(r.Context(), name, *req.SkipEvent)
 }
 
 // webhookStatus returns the webhooks for the cluster status. It returns none unless they can be read quickly, because the status matters
@@ -175,7 +183,7 @@ func (r *ClusterReport) addWebhooks(list []webhooks.Status) {
 		case at >= 0:
 			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s has stopped (%s): see chatnode cluster-webhook resume --help", w.Name, w.Failures[at].Error))
 		case len(w.Failures) > 0:
-			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s cannot deliver: %s", w.Name, w.Failures[0].Error))
+			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s cannot deliver: %s; see chatnode cluster-webhook list", w.Name, w.Failures[0].Error))
 		case w.Backlog != nil && w.Backlog.LagMS >= webhookLagHint.Milliseconds():
 			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s is %d seconds behind: if its lag keeps growing, raise its lanes or max_batch",
 				w.Name, w.Backlog.LagMS/1000))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/fsm/changes"
@@ -33,6 +34,8 @@ type delivery struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
+	lastAccepted atomic.Pointer[time.Time] // when the latest accepted request of any lane began
+
 	mu       sync.Mutex // guards the fields below
 	offsets  []changes.Offset
 	unsaved  shard.SlotSet
@@ -53,7 +56,7 @@ func startDelivery(ctx context.Context, deps *Deps, m *metrics, hook webhook.Web
 		case deps.Paused != nil:
 			d.failed(n, deps.Paused, false)
 		default:
-			l := &lane{d, n, changestream.Cursor{Cluster: deps.Cluster, First: first, Offsets: slices.Clone(hook.Offsets[first : last+1])}}
+			l := &lane{delivery: d, number: n, cursor: changestream.Cursor{Cluster: deps.Cluster, First: first, Offsets: slices.Clone(hook.Offsets[first : last+1])}}
 			d.running.Go(func() { l.run(ctx) })
 		}
 	}
@@ -70,20 +73,33 @@ func (d *delivery) stop(ctx context.Context) {
 	d.metrics.forget(d.hook.Name)
 }
 
-// accepted records that a lane has delivered a page, or found nothing to deliver.
-func (d *delivery) accepted(lane int, page changestream.Page) {
+// acceptedSince reports whether the receiver has accepted a request that began after t.
+func (d *delivery) acceptedSince(t time.Time) bool {
+	last := d.lastAccepted.Load()
+	return last != nil && last.After(t)
+}
+
+// advance records that some ranges were delivered, or had nothing to deliver.
+func (d *delivery) advance(ranges ...changes.Range) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, read := range page.Read {
+	for _, read := range ranges {
 		d.offsets[read.Slot] = read.To
 		d.unsaved.Add(read.Slot)
 	}
-	_, failing := d.failures[lane]
-	if failing {
+	if len(ranges) > 0 {
+		d.dirty = true
+		d.changed.Notify()
+	}
+}
+
+// recovered clears the failure of a lane, if it has one.
+func (d *delivery) recovered(lane int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if _, failing := d.failures[lane]; failing {
 		delete(d.failures, lane)
 		d.deps.Logger.Info("a lane of a cluster webhook is delivering again", "webhook", d.hook.Name, "lane", lane)
-	}
-	if failing || len(page.Read) > 0 {
 		d.dirty = true
 		d.changed.Notify()
 	}

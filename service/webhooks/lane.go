@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"os"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/changestream"
@@ -25,9 +26,9 @@ const (
 var retryPolicy = backoff.Policy{Min: 500 * time.Millisecond, Max: time.Minute, Jitter: true}
 
 var (
-	errGone     = errors.New("the endpoint returned 410 Gone")
-	errExpired  = errors.New("undelivered changes are older than changes.keep, or the change stream was disabled; resume the webhook and skip its backlog")
-	errTooLarge = errors.New("the endpoint needs a smaller batch")
+	errGone    = errors.New("the endpoint returned 410 Gone")
+	errExpired = errors.New("undelivered changes are older than changes.keep, or the change stream was disabled; resume the webhook and skip its backlog")
+	errSplit   = errors.New("the batch is sent again in smaller parts")
 )
 
 // lane delivers a range of slots, with one request at a time.
@@ -35,6 +36,12 @@ type lane struct {
 	*delivery
 	number int
 	cursor changestream.Cursor
+
+	reader  *changestream.Reader
+	limit   int             // events in the next request; falls after a failure, and then rises to MaxBatch again
+	blocked []*blockedEvent // oldest first
+	outages int             // new events in a row that failed as if the endpoint were down
+	pause   time.Duration   // the wait before the next request
 }
 
 // run delivers until ctx is canceled or the lane must stop.
@@ -46,77 +53,127 @@ func (l *lane) run(ctx context.Context) {
 		}
 	}
 	defer r.Close()
-	limitMax := max(l.hook.Settings.MaxBatch, 1)
-	for limit := limitMax; ctx.Err() == nil; {
-		began := mono.Now()
-		page, err := r.Read(ctx, changestream.Options{Types: l.hook.Settings.Types, Limit: limit})
-		if err == nil && len(page.Entries) > 0 {
-			err = l.deliver(ctx, page)
+	l.reader, l.limit = r, max(l.hook.Settings.MaxBatch, 1)
+	for retried := false; ctx.Err() == nil; {
+		began, page := mono.Now(), changestream.Page{More: true}
+		b := l.nextBlocked()
+		if retried = !retried && b != nil && time.Until(b.due) <= 0; retried { // retries and new events take turns
+			err = l.retry(ctx, b)
+		} else {
+			page, err = l.deliverNext(ctx)
 		}
 		switch {
-		case errors.Is(err, errTooLarge):
-			r.Unread(page)
-			limit = len(page.Entries) / 2
 		case errors.Is(err, errGone):
 			l.failed(l.number, errGone, true)
 			return
 		case chat.CodeOf(err) == chat.Expired:
 			l.failed(l.number, errExpired, true)
 			return
+		case errors.Is(err, errSplit):
+			mono.Sleep(ctx, l.pause)
 		case err != nil:
 			if ctx.Err() == nil && !wire.FaultOf(chat.CodeOf(err)).Retry { // a failover ends by itself, and shows only as lag
 				l.failed(l.number, fmt.Errorf("cannot read the change stream: %s", humanize.Reason(err)), false)
 			}
 			mono.Sleep(ctx, readRetry)
 		default:
-			l.accepted(l.number, page)
-			limit = min(limit+limit/8+1, limitMax)
-			if !page.More && mono.Sleep(ctx, gatherPause-mono.Since(began)) {
-				awaitChanges(ctx, r, page.Partial)
+			l.report()
+			if mono.Sleep(ctx, l.pause) && !page.More && mono.Sleep(ctx, gatherPause-mono.Since(began)) {
+				l.awaitWork(ctx, page.Partial)
 			}
 		}
+		l.pause = 0
 	}
 }
 
-func awaitChanges(ctx context.Context, r *changestream.Reader, partial bool) {
+// awaitWork waits until there may be new entries, or a blocked event is due.
+func (l *lane) awaitWork(ctx context.Context, partial bool) {
 	if partial {
 		mono.Sleep(ctx, changestream.RetryPause)
 		return
 	}
+	wait := refreshTime
+	if b := l.nextBlocked(); b != nil {
+		wait = min(wait, time.Until(b.due))
+	}
 	select {
 	case <-ctx.Done():
-	case <-r.Changed():
-	case <-time.After(refreshTime):
-		r.Refresh()
+	case <-l.reader.Changed():
+	case <-time.After(wait):
+		l.reader.Refresh()
 	}
 }
 
-// deliver sends a page until the receiver accepts it. Each retry has the same events, but reads their bodies again, so that a message that
-// was deleted in the meantime is not sent.
-func (l *lane) deliver(ctx context.Context, page changestream.Page) error {
+// deliverNext reads the next page and sends it.
+func (l *lane) deliverNext(ctx context.Context) (page changestream.Page, err error) {
+	if len(l.blocked) >= blockedEventsMax {
+		return page, nil
+	}
+	switch page, err = l.reader.Read(ctx, changestream.Options{Types: l.hook.Settings.Types, Limit: l.limit}); {
+	case err != nil:
+	case len(page.Entries) == 0:
+		l.advance(page.Read...)
+	case len(page.Entries) == 1:
+		err = l.deliverOne(ctx, page)
+	default:
+		err = l.deliverBatch(ctx, page)
+	}
+	return page, err
+}
+
+// deliverBatch sends several events until the receiver accepts them, or the batch itself may be the cause of the failure. Each retry has
+// the same events, but reads their bodies again, so that a message that was deleted in the meantime is not sent.
+func (l *lane) deliverBatch(ctx context.Context, page changestream.Page) error {
 	for entries, failures := page.Entries, 1; ; failures++ {
-		err := post(ctx, l.deps.Client, l.deps.Cluster, &l.hook, entries)
-		if ctx.Err() != nil && err != nil {
-			return ctx.Err()
-		}
-		l.metrics.count(l.hook.Name, len(entries), err)
-		delay := retryPolicy.Delay(failures)
-		switch response, responded := errors.AsType[*statusError](err); {
+		err := l.send(ctx, newRequest(l.deps.Cluster, &l.hook, entries, false))
+		status, _ := endpoint.StatusOf(err)
+		switch {
 		case err == nil:
+			l.advance(page.Read...)
 			return nil
-		case !responded:
-		case response.status == http.StatusGone:
-			return errGone
-		case response.status == http.StatusRequestEntityTooLarge && len(entries) > 1:
-			return errTooLarge
-		default:
-			delay = max(delay, response.retryAfter)
+		case mustStop(ctx, err):
+			return err
+		case endpoint.Classify(status) == endpoint.Rejection:
+			return l.split(page, len(entries)/2)
 		}
 		l.failed(l.number, err, false)
-		if entries, err = l.reread(ctx, page, delay); err != nil {
+		if endpoint.ShouldSplit(status, failures) || os.IsTimeout(err) {
+			return l.split(page, 1) // halving would take these retries or a timeout for each step
+		}
+		if entries, err = l.reread(ctx, page, max(l.pause, retryPolicy.Delay(failures))); err != nil {
 			return err
 		}
 	}
+}
+
+// split makes the lane read a page again in smaller parts.
+func (l *lane) split(page changestream.Page, limit int) error {
+	l.reader.Unread(page)
+	l.limit = limit
+	return errSplit
+}
+
+// send posts one request, and adapts the lane's pace to the response.
+func (l *lane) send(ctx context.Context, req request) error {
+	began := time.Now()
+	err := post(ctx, l.deps.Client, &l.hook, req)
+	if err != nil && ctx.Err() != nil {
+		return ctx.Err()
+	}
+	l.metrics.count(l.hook.Name, req.events, err)
+	status, retryAfter := endpoint.StatusOf(err)
+	l.pause = retryAfter
+	if err == nil {
+		l.lastAccepted.Store(&began)
+		l.outages, l.limit = 0, min(l.limit+l.limit/8+1, max(l.hook.Settings.MaxBatch, 1))
+	} else if endpoint.Classify(status) == endpoint.Gone {
+		return errGone
+	}
+	return err
+}
+
+func mustStop(ctx context.Context, err error) bool {
+	return ctx.Err() != nil || errors.Is(err, errGone)
 }
 
 // reread waits for the delay, and then reads a page again. It fails only if the page has expired or ctx is canceled.

@@ -199,6 +199,7 @@ type Failure struct {
 	Stopped bool   `json:"stopped"`
 	SinceMS int64  `json:"since_ms"`
 	Error   string `json:"error"`
+	Event   string `json:"event,omitempty"` // the lane's oldest failing event, as CONV/SEQ
 }
 
 // List returns the status of all webhooks, sorted by name. It is derived from the saved progress, which is up to a second old.
@@ -233,7 +234,7 @@ func statusOf(w *webhook.Webhook) Status {
 		s.OldSecretEndMS = w.OldSecretEndMS
 	}
 	for _, f := range w.Failures {
-		s.Failures = append(s.Failures, Failure(f))
+		s.Failures = append(s.Failures, Failure{Lane: f.Lane, Stopped: f.Stopped, SinceMS: f.SinceMS, Error: f.Error, Event: eventIn(f.Error)})
 		if f.Stopped {
 			s.State = Stopped
 		} else if s.State == Active {

@@ -4,8 +4,8 @@ import "github.com/prometheus/client_golang/prometheus"
 
 // metrics describes the webhooks that this node delivers.
 type metrics struct {
-	lag, backlog, stopped *prometheus.GaugeVec
-	requests, events      *prometheus.CounterVec
+	lag, backlog, stopped        *prometheus.GaugeVec
+	requests, events, references *prometheus.CounterVec
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
@@ -22,8 +22,11 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		events: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "chatnode_webhook_events_total", Help: "Number of events that the receiver of a cluster webhook has accepted.",
 		}, []string{"webhook"}),
+		references: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "chatnode_webhook_references_total", Help: "Number of events that a cluster webhook sent as references because they were too large.",
+		}, []string{"webhook"}),
 	}
-	r.MustRegister(m.lag, m.backlog, m.stopped, m.requests, m.events)
+	r.MustRegister(m.lag, m.backlog, m.stopped, m.requests, m.events, m.references)
 	return m
 }
 
@@ -46,7 +49,9 @@ func (m *metrics) set(name string, b *Backlog, stoppedLanes int) {
 
 // forget removes the series of a webhook that this node no longer delivers, so that no alert keeps firing for it.
 func (m *metrics) forget(name string) {
-	for _, vec := range []*prometheus.MetricVec{m.lag.MetricVec, m.backlog.MetricVec, m.stopped.MetricVec, m.requests.MetricVec, m.events.MetricVec} {
+	for _, vec := range []*prometheus.MetricVec{
+		m.lag.MetricVec, m.backlog.MetricVec, m.stopped.MetricVec, m.requests.MetricVec, m.events.MetricVec, m.references.MetricVec,
+	} {
 		vec.DeletePartialMatch(prometheus.Labels{"webhook": name})
 	}
 }

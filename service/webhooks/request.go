@@ -18,8 +18,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/webhook"
-	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/safedial"
 	"github.com/chatnode/chatnode/internal/webhooksig"
 	"github.com/chatnode/chatnode/service/changestream"
@@ -29,7 +29,6 @@ import (
 const (
 	requestTimeout   = 30 * time.Second
 	responseBytesMax = 64 << 10
-	retryAfterMax    = time.Hour
 )
 
 var errPlainHTTP = errors.New("http URLs are allowed only within the networks of the push.allow setting; use https")
@@ -76,25 +75,45 @@ func (t byScheme) CloseIdleConnections() {
 
 // appendEvent appends an entry as a CloudEvent in JSON format. The source includes the cluster, because a restored cluster reuses
 // sequence numbers.
-func appendEvent(dst []byte, cluster string, e *chat.Entry) []byte {
+func appendEvent(dst []byte, cluster string, e *chat.Entry, reference bool) []byte {
+	typeName := wire.EntryTypeName(e.Type)
+	if reference {
+		typeName = "reference"
+	}
 	dst = strconv.AppendUint(append(dst, `{"specversion":"1.0","id":"`...), uint64(e.Seq), 10)
 	dst = wire.AppendString(append(dst, `","source":`...), "chatnode://"+cluster+"/conversations/"+url.PathEscape(string(e.Conv)))
-	dst = wire.AppendString(append(dst, `,"type":`...), "chatnode.entry."+wire.EntryTypeName(e.Type))
+	dst = wire.AppendString(append(dst, `,"type":`...), "chatnode.entry."+typeName)
 	dst = time.UnixMilli(e.TimeMS).UTC().AppendFormat(append(dst, `,"time":"`...), time.RFC3339Nano)
 	dst = append(dst, `","datacontenttype":"application/json","data":`...)
+	if reference {
+		return append(endpoint.AppendReference(dst, e, wire.EntryTypeName(e.Type)), '}')
+	}
 	return append(changestream.AppendEntry(dst, e), '}')
 }
 
-// encode returns the body of a request and its media type. CloudEvents allows a batch only if the receiver has asked for it.
-func encode(cluster string, w *webhook.Webhook, entries []chat.Entry) (body []byte, contentType string) {
+// request is an encoded request that is not signed yet.
+type request struct {
+	id, contentType string
+	body            []byte
+	events          int
+}
+
+// newRequest encodes entries, or references to them. CloudEvents allows a batch only if the receiver has asked for it.
+func newRequest(cluster string, w *webhook.Webhook, entries []chat.Entry, reference bool) request {
+	r := request{id: requestID(cluster, w, entries), events: len(entries)}
+	if reference {
+		r.id += "_reference"
+	}
 	if w.Settings.MaxBatch == 0 {
-		return appendEvent(nil, cluster, &entries[0]), "application/cloudevents+json; charset=utf-8"
+		r.body, r.contentType = appendEvent(nil, cluster, &entries[0], reference), "application/cloudevents+json; charset=utf-8"
+		return r
 	}
 	for i := range entries {
-		body = appendEvent(append(body, ','), cluster, &entries[i])
+		r.body = appendEvent(append(r.body, ','), cluster, &entries[i], reference)
 	}
-	body[0] = '['
-	return append(body, ']'), "application/cloudevents-batch+json; charset=utf-8"
+	r.body[0] = '['
+	r.body, r.contentType = append(r.body, ']'), "application/cloudevents-batch+json; charset=utf-8"
+	return r
 }
 
 // requestID returns the value of the webhook-id header. Receivers may drop a request whose ID they have seen, so two requests have the same
@@ -108,22 +127,8 @@ func requestID(cluster string, w *webhook.Webhook, entries []chat.Entry) string 
 	return "msg_" + hex.EncodeToString(sum[:16])
 }
 
-// statusError is a response other than 2xx. It omits the response's body, which may echo messages.
-type statusError struct {
-	status     int
-	retryAfter time.Duration
-}
-
-func (e *statusError) Error() string {
-	text := fmt.Sprintf("the endpoint returned %d %s", e.status, http.StatusText(e.status))
-	if e.status/100 == 3 {
-		text += ", but redirects are not followed"
-	}
-	return text
-}
-
 // post sends one request. Its errors do not contain the URL, which may have a secret.
-func post(ctx context.Context, client *http.Client, cluster string, w *webhook.Webhook, entries []chat.Entry) error {
+func post(ctx context.Context, client *http.Client, w *webhook.Webhook, r request) error {
 	now, secrets := clustertime.Now(), []string{w.Secret}
 	if now.UnixMilli() < w.OldSecretEndMS {
 		secrets = append(secrets, w.OldSecret)
@@ -132,30 +137,19 @@ func post(ctx context.Context, client *http.Client, cluster string, w *webhook.W
 	if err != nil {
 		return err
 	}
-	body, contentType := encode(cluster, w, entries)
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, w.Settings.URL, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, w.Settings.URL, bytes.NewReader(r.body))
 	if err != nil {
-		return withoutURL(err)
+		return endpoint.WithoutURL(err)
 	}
-	req.Header.Set("Content-Type", contentType)
+	req.Header.Set("Content-Type", r.contentType)
 	req.Header.Set("User-Agent", "chatnode")
 	req.Header["Idempotency-Key"] = nil // not sent, but lets net/http retry if the endpoint has just closed an idle connection
-	signer.Sign(req.Header, requestID(cluster, w, entries), now, body)
+	signer.Sign(req.Header, r.id, now, r.body)
 	resp, err := client.Do(req)
 	if err != nil {
-		return withoutURL(err)
+		return endpoint.WithoutURL(err)
 	}
 	defer resp.Body.Close()
 	_, _ = io.Copy(io.Discard, io.LimitReader(resp.Body, responseBytesMax)) // only so that the connection can be reused
-	if resp.StatusCode/100 == 2 {
-		return nil
-	}
-	return &statusError{resp.StatusCode, backoff.RetryAfter(resp.Header.Get("Retry-After"), retryAfterMax)}
-}
-
-func withoutURL(err error) error {
-	if request, ok := errors.AsType[*url.Error](err); ok {
-		return request.Err
-	}
-	return err
+	return endpoint.Check(resp)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/safedial"
 	"github.com/chatnode/chatnode/internal/webhooksig"
 )
@@ -23,33 +24,33 @@ func postTo(t *testing.T, dialer *safedial.Dialer, url string) error {
 	client := NewClient(dialer)
 	defer client.CloseIdleConnections()
 	w := &webhook.Webhook{Settings: webhook.Settings{URL: url}, Secret: webhooksig.NewSecret()}
-	return post(t.Context(), client, "c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}})
+	return post(t.Context(), client, w, newRequest("c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}, false))
 }
 
 func TestConnectionThatTheEndpointClosesIsNotAFailure(t *testing.T) {
 	var requests atomic.Int32
-	endpoint := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		if requests.Add(1) == 2 {
 			panic(http.ErrAbortHandler) // like a keep-alive timeout that coincides with the request
 		}
 	}))
-	defer endpoint.Close()
+	defer server.Close()
 	loopback, err := safedial.New("push.allow", []string{"127.0.0.1"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	client := NewClient(loopback)
 	defer client.CloseIdleConnections()
-	w := &webhook.Webhook{Settings: webhook.Settings{URL: endpoint.URL}, Secret: webhooksig.NewSecret()}
+	w := &webhook.Webhook{Settings: webhook.Settings{URL: server.URL}, Secret: webhooksig.NewSecret()}
 	for range 2 {
-		if err := post(t.Context(), client, "c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}); err != nil {
+		if err := post(t.Context(), client, w, newRequest("c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}, false)); err != nil {
 			t.Error(err)
 		}
 	}
 }
 
 func TestResponses(t *testing.T) {
-	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/moved":
 			http.Redirect(w, r, "/", http.StatusTemporaryRedirect)
@@ -58,20 +59,22 @@ func TestResponses(t *testing.T) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
 	}))
-	defer endpoint.Close()
+	defer server.Close()
 	loopback, err := safedial.New("push.allow", []string{"127.0.0.1"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := postTo(t, loopback, endpoint.URL); err != nil {
+	if err := postTo(t, loopback, server.URL); err != nil {
 		t.Error(err)
 	}
-	for path, want := range map[string]statusError{"/moved": {status: http.StatusTemporaryRedirect}, "/busy": {http.StatusTooManyRequests, 7 * time.Second}} {
-		if got, ok := errors.AsType[*statusError](postTo(t, loopback, endpoint.URL+path)); !ok || *got != want {
+	for path, want := range map[string]endpoint.StatusError{
+		"/moved": {Status: http.StatusTemporaryRedirect}, "/busy": {Status: http.StatusTooManyRequests, RetryAfter: 7 * time.Second},
+	} {
+		if got, ok := errors.AsType[*endpoint.StatusError](postTo(t, loopback, server.URL+path)); !ok || *got != want {
 			t.Errorf("%s: got %v, want %v", path, got, want)
 		}
 	}
-	if err := postTo(t, safedial.PublicOnly(), endpoint.URL+"/?key=hidden"); !errors.Is(err, safedial.ErrBlocked) || strings.Contains(err.Error(), "hidden") {
+	if err := postTo(t, safedial.PublicOnly(), server.URL+"/?key=hidden"); !errors.Is(err, safedial.ErrBlocked) || strings.Contains(err.Error(), "hidden") {
 		t.Errorf("without push.allow: %v", err)
 	}
 }

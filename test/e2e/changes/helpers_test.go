@@ -4,6 +4,7 @@ package changes
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -116,6 +117,9 @@ func (r request) verify(secret string) error {
 	return must(standardwebhooks.NewWebhook(secret)).Verify(r.body, r.header)
 }
 
+// Statuses with which a receiver sends no response.
+const closes, hangs = -1, -2
+
 // receiver is a webhook endpoint that records its requests.
 type receiver struct {
 	*httptest.Server
@@ -123,6 +127,7 @@ type receiver struct {
 	status   int
 	batchMax int // larger batches get the status 413
 	requests []request
+	fails    func(request) int // if set, a result other than 0 replaces the status
 }
 
 func newReceiver(t *testing.T) *receiver {
@@ -139,13 +144,23 @@ func newReceiver(t *testing.T) *receiver {
 			t.Errorf("the CloudEvents SDK rejects %s: %v", body, err)
 		}
 		r.mu.Lock()
-		defer r.mu.Unlock()
 		got.status = r.status
+		if r.fails != nil {
+			got.status = cmp.Or(r.fails(got), r.status)
+		}
 		if len(got.events) > r.batchMax {
 			got.status = http.StatusRequestEntityTooLarge
 		}
 		r.requests = append(r.requests, got)
-		w.WriteHeader(got.status)
+		r.mu.Unlock()
+		switch got.status {
+		case closes:
+			panic(http.ErrAbortHandler)
+		case hangs:
+			<-req.Context().Done()
+		default:
+			w.WriteHeader(got.status)
+		}
 	}))
 	t.Cleanup(r.Close)
 	return r

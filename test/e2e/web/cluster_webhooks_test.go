@@ -5,6 +5,7 @@ package web
 import (
 	"net/http"
 	"net/http/httptest"
+	"sync/atomic"
 	"testing"
 
 	"github.com/chatnode/chatnode/client"
@@ -12,10 +13,12 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// The overview page shows a cluster webhook, and then the lane that its receiver has stopped.
+// The overview page shows a cluster webhook, the event that blocks it, and then the lane that its receiver has stopped.
 func TestConsoleShowsStoppedWebhook(t *testing.T) {
 	t.Parallel()
-	gone := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusGone) }))
+	var status atomic.Int32
+	status.Store(http.StatusUnprocessableEntity)
+	gone := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) }))
 	t.Cleanup(gone.Close)
 	c := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--push-allow", "127.0.0.1"}})
 	n := c.Nodes[0]
@@ -43,6 +46,10 @@ func TestConsoleShowsStoppedWebhook(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	call[string](ops, "says", ".card .cmd", "cluster-webhook resume archive --skip-event tea/1")
+	inspect(ops, "console with a failing event")
+
+	status.Store(http.StatusGone)
 	call[string](ops, "says", ".card .state.bad", "Stopped")
 	call[string](ops, "says", ".card td", "1 of 4")
 	call[string](ops, "says", ".card [lang=en]", "archive: the endpoint returned 410 Gone")

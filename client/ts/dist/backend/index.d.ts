@@ -24,4 +24,4 @@ export type { SCIM, SCIMGroup, SCIMMapping } from "./scim.js";
 export type { Permission, TokenOptions } from "./token.js";
 export type { User, Users, UserSearch, UserSession } from "./users.js";
 export { verifyWebhook, type WebhookHeaders } from "./verify.js";
-export type { Webhook, WebhookEvent, Webhooks, WebhookSettings } from "./webhooks.js";
+export type { Webhook, WebhookEvent, WebhookReference, Webhooks, WebhookSettings } from "./webhooks.js";

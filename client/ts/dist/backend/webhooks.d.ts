@@ -22,12 +22,13 @@ export interface Webhook extends Partial<WebhookSettings> {
         entries: number;
         lag_ms: number;
     };
-    /** The lanes that cannot deliver. A stopped lane does not retry until the webhook is resumed. */
+    /** The lanes that cannot deliver. A stopped lane does not retry until the webhook is resumed. `event` is its oldest failing event. */
     failures: {
         lane: number;
         stopped: boolean;
         since_ms: number;
         error: string;
+        event?: string;
     }[];
     /** When the previous secret stops signing requests. */
     old_secret_expires_ms?: number;
@@ -42,6 +43,19 @@ export interface WebhookEvent {
     datacontenttype: "application/json";
     data: Entry & {
         conv: string;
+    };
+}
+/** Replaces a {@link WebhookEvent} that was too large for the receiver. Read the entry from its conversation. */
+export interface WebhookReference extends Omit<WebhookEvent, "type" | "data"> {
+    type: "chatnode.entry.reference";
+    data: {
+        conv: string;
+        seq: number;
+        msg_no: number;
+        time: number;
+        sender: string;
+        type: "reference";
+        entry_type: ChangeType;
     };
 }
 /** Cluster webhooks, which post the change stream to an endpoint. They require an administrator. See docs/guides/change-stream.md. */
@@ -65,4 +79,6 @@ export declare class Webhooks {
     resume(name: string, { skipBacklog }?: {
         skipBacklog?: boolean;
     }): Promise<void>;
+    /** Resumes a webhook without ever sending the `event` of one of its failures. It fails with `conflict` if the event no longer blocks it. */
+    skipEvent(name: string, event: string): Promise<void>;
 }

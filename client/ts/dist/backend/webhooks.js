@@ -30,4 +30,8 @@ export class Webhooks {
     async resume(name, { skipBacklog = false } = {}) {
         await this.api.request("POST", path `/v1/admin/webhooks/${name}/resume`, { body: { skip_backlog: skipBacklog }, idempotent: !skipBacklog });
     }
+    /** Resumes a webhook without ever sending the `event` of one of its failures. It fails with `conflict` if the event no longer blocks it. */
+    async skipEvent(name, event) {
+        await this.api.request("POST", path `/v1/admin/webhooks/${name}/resume`, { body: { skip_event: event } });
+    }
 }

@@ -21,8 +21,8 @@ export interface Webhook extends Partial<WebhookSettings> {
   state: "active" | "failing" | "stopped";
   /** The entries that were not delivered or filtered out yet, and the age of the oldest. Absent if part of the cluster is unavailable. */
   backlog?: { entries: number; lag_ms: number };
-  /** The lanes that cannot deliver. A stopped lane does not retry until the webhook is resumed. */
-  failures: { lane: number; stopped: boolean; since_ms: number; error: string }[];
+  /** The lanes that cannot deliver. A stopped lane does not retry until the webhook is resumed. `event` is its oldest failing event. */
+  failures: { lane: number; stopped: boolean; since_ms: number; error: string; event?: string }[];
   /** When the previous secret stops signing requests. */
   old_secret_expires_ms?: number;
 }
@@ -36,6 +36,12 @@ export interface WebhookEvent {
   time: string;
   datacontenttype: "application/json";
   data: Entry & { conv: string };
+}
+
+/** Replaces a {@link WebhookEvent} that was too large for the receiver. Read the entry from its conversation. */
+export interface WebhookReference extends Omit<WebhookEvent, "type" | "data"> {
+  type: "chatnode.entry.reference";
+  data: { conv: string; seq: number; msg_no: number; time: number; sender: string; type: "reference"; entry_type: ChangeType };
 }
 
 /** Cluster webhooks, which post the change stream to an endpoint. They require an administrator. See docs/guides/change-stream.md. */
@@ -69,5 +75,10 @@ export class Webhooks {
   /** Restarts the lanes of a webhook, including those that have stopped. With `skipBacklog`, the undelivered entries are never sent. */
   async resume(name: string, { skipBacklog = false }: { skipBacklog?: boolean } = {}): Promise<void> {
     await this.api.request("POST", path`/v1/admin/webhooks/${name}/resume`, { body: { skip_backlog: skipBacklog }, idempotent: !skipBacklog });
+  }
+
+  /** Resumes a webhook without ever sending the `event` of one of its failures. It fails with `conflict` if the event no longer blocks it. */
+  async skipEvent(name: string, event: string): Promise<void> {
+    await this.api.request("POST", path`/v1/admin/webhooks/${name}/resume`, { body: { skip_event: event } });
   }
 }

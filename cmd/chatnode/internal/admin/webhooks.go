@@ -87,6 +87,10 @@ func (a *app) webhookListCommand() *cobra.Command {
 			for _, f := range w.Failures {
 				since := time.UnixMilli(f.SinceMS).UTC().Format(time.RFC3339)
 				fmt.Fprintf(a.Stdout, "%s, lane %d, since %s: %s\n", cli.OneLine(w.Name), f.Lane, since, cli.OneLine(f.Error))
+				if f.Event != "" {
+					fmt.Fprintf(a.Stdout, "  if the receiver can never accept it: chatnode cluster-webhook resume %s --skip-event %s\n",
+						cli.OneLine(w.Name), cli.OneLine(f.Event))
+				}
 			}
 		}
 		return nil
@@ -134,25 +138,34 @@ new secret at any time. If the previous secret has leaked, use --overlap 0.`,
 func (a *app) webhookResumeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "resume NAME",
-		Short: "Restart the stopped lanes of a cluster webhook",
+		Short: "Restart the stopped lanes of a cluster webhook, or skip an event",
 		Long: `Restart the lanes of a cluster webhook. Failing lanes retry immediately, and
 stopped lanes continue where they stopped.
 
 A lane stops if the endpoint returns 410 Gone, or if entries that it has not
 delivered are no longer in the change stream. In the second case, the webhook
 can continue only with --skip-backlog. The receiver must then read the missed
-entries from the conversations.`,
-		Example: "  chatnode cluster-webhook resume archive",
+entries from the conversations.
+
+An event that the receiver does not accept is retried, and holds back the later
+events of its conversation. chatnode cluster-webhook list names the event, and
+--skip-event skips only that one. The audit log records every skip.`,
+		Example: "  chatnode cluster-webhook resume archive\n  chatnode cluster-webhook resume archive --skip-event order-17/42",
 		Args:    cobra.ExactArgs(1),
 	}
 	var req admin.ResumeWebhookRequest
 	cmd.Flags().BoolVar(&req.SkipBacklog, "skip-backlog", false, "continue at the current position, and never send the undelivered entries")
+	event := cmd.Flags().String("skip-event", "", "never send the failing event `CONV/SEQ`, and continue after it")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		skipped := ""
+		if cmd.Flags().Changed("skip-event") {
+			req.SkipEvent, skipped = event, " and skipped the event "+cli.OneLine(*event)
+		}
 		var response admin.WebhookResponse
 		if err := c.Post(ctx, backend.Path(admin.WebhooksPath, args[0], "resume"), req, &response); err != nil {
 			return err
 		}
-		return a.Printf("resumed the cluster webhook %s\n", cli.OneLine(response.Name))
+		return a.Printf("resumed the cluster webhook %s%s\n", cli.OneLine(response.Name), skipped)
 	})
 }
 

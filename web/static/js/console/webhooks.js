@@ -1,8 +1,8 @@
 // The cluster webhooks on the overview page: how far behind each one is, and why its lanes fail.
 import { html } from "../ui/view.js";
-import { t } from "../i18n/translate.js";
+import { rich, t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
-import { Card, Command, ltr, styled, table } from "./components.js";
+import { Card, Command, commandLine, ltr, styled, table } from "./components.js";
 import { short } from "./format.js";
 
 const lagWarning = 60_000; // ms
@@ -14,7 +14,7 @@ const lagWarning = 60_000; // ms
  * @property {"active" | "failing" | "stopped"} state
  * @property {number} lanes
  * @property {{entries: number, lag_ms: number}} [backlog]
- * @property {{stopped: boolean, error: string}[]} failures
+ * @property {{stopped: boolean, error: string, event?: string}[]} failures
  */
 
 const states = {
@@ -26,9 +26,11 @@ const states = {
 /** @param {{webhooks: Webhook[]}} props */
 export function Webhooks({ webhooks }) {
   const lag = ({ backlog }) => (backlog ? styled(backlog.lag_ms >= lagWarning && "warnt", short(backlog.lag_ms / 1000)) : "–");
+  const skip = (name, event) =>
+    html`<p class="cmd soft">${rich("consoleWebhooks.skipEvent", { command: commandLine(`cluster-webhook resume ${name} --skip-event ${event}`) })}</p>`;
   const failure = ({ name, failures }) => {
-    const { error } = failures.find((f) => f.stopped) ?? failures[0];
-    return html`<p class="soft" lang="en" dir="ltr"><b>${name}</b>: ${error}</p>`;
+    const distinct = new Map(failures.map((f) => [f.error, f.event]));
+    return [...distinct].map(([error, event]) => html`<p class="soft" lang="en" dir="ltr"><b>${name}</b>: ${error}</p>${event && skip(name, event)}`);
   };
   return html`<${Card} title=${t("consoleWebhooks.title")}>${table(webhooks, [
     [t("consoleWebhooks.webhook"), (w) => ltr(w.name)],
@@ -36,5 +38,5 @@ export function Webhooks({ webhooks }) {
     [t("consoleWebhooks.lag"), lag, "r"],
     [t("consoleWebhooks.backlog"), (w) => (w.backlog ? count(w.backlog.entries) : "–"), "r lo"],
     [t("consoleWebhooks.stoppedLanes"), (w) => t("console.partOfTotal", { part: w.failures.filter((f) => f.stopped).length, total: w.lanes }), "r lo"],
-  ])}${webhooks.filter((w) => w.failures.length > 0).map(failure)}<${Command}>cluster-webhook list</></>`;
+  ])}${webhooks.flatMap(failure)}<${Command}>cluster-webhook list</></>`;
 }
