@@ -46,6 +46,7 @@ type testCluster struct {
 
 	down, gone bool                                    // what the service answers
 	answers    func(t *Target, id chat.ConvID) Outcome // where it depends
+	receiver   func(body []byte) Outcome               // if set, it can fail a webhook request
 	closed     chat.ConvID                             // nobody can read it
 	tries      int
 	told       map[string][]chat.Seq // by user and conversation
@@ -153,6 +154,11 @@ func (w *testCluster) post(_ context.Context, t *Target, body []byte) Outcome {
 	}
 	if err := json.Unmarshal(body, &page); err != nil {
 		return Outcome{Result: Rejected, Err: err}
+	}
+	if w.receiver != nil {
+		if o := w.receiver(body); o.Result != Accepted {
+			return o
+		}
 	}
 	if o := w.answers(t, page.Conv); o.Result != Accepted {
 		return o

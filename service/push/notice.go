@@ -67,6 +67,7 @@ type Sender interface {
 // Outcome is the result of one delivery attempt.
 type Outcome struct {
 	Result Result
+	Status int           // the HTTP status; 0 if there was no response
 	After  time.Duration // for Later: the delay before a retry; 0 if unknown
 	Err    error         // why the delivery was not accepted
 

@@ -124,7 +124,8 @@ func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (t
 			return taken, o
 		case Rejected:
 			if held, ok := w.refused.Now(time.Now()); ok {
-				w.deps.Logger.Warn("a push service rejected a notification", "host", to.Host(), "err", o.Err, "not_logged", held)
+				w.deps.Logger.Warn("a push service rejected a notification",
+					"user", t.user, "conv", n.Conv, "seq", n.messages[at].Seq, "host", to.Host(), "err", o.Err, "not_logged", held)
 			}
 		case Accepted:
 			w.watch(ctx, t, to, &n.messages[at].Notice)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -50,6 +52,16 @@ type hook struct {
 	late    map[chat.ConvID]pause         // backoff of conversations that could not be read or were rejected
 	failing time.Time                     // when the webhook started failing; zero while it works
 	rest    pause                         // backoff of the whole webhook
+
+	narrowed map[chat.ConvID]narrowing // conversations in which a request has failed since they were last up to date
+	accepted time.Time                 // when the endpoint last accepted a request
+}
+
+// narrowing finds the entry or the request size that an endpoint does not accept.
+type narrowing struct {
+	limit    int       // entries in the next request; 1 after a failure, and then rising
+	failures int       // of the next entry, in a request of its own
+	since    time.Time // the first of those failures
 }
 
 // pause is a backoff state: when to retry, and the number of failures so far.
@@ -81,7 +93,10 @@ func (w *Worker) serve(ctx context.Context, id hookID, g shard.GroupID) bool {
 	w.hooks[id], w.homes[id] = time.Time{}, g
 	w.busy.Go(func() {
 		for moved := true; moved; g, moved = w.leave(id, g) {
-			w.follow(ctx, &hook{id: id, group: g, known: make(map[shard.GroupID]uint64), rows: make(map[chat.ConvID]reads.FeedRow), late: make(map[chat.ConvID]pause)})
+			w.follow(ctx, &hook{
+				id: id, group: g, known: make(map[shard.GroupID]uint64), rows: make(map[chat.ConvID]reads.FeedRow), late: make(map[chat.ConvID]pause),
+				narrowed: make(map[chat.ConvID]narrowing),
+			})
 		}
 	})
 	return true
@@ -140,6 +155,7 @@ func (w *Worker) readHook(h *hook) (there bool, err error) {
 	if h.setMS != all[at].SetMS { // failures of the old URL do not apply to a new one
 		h.rest, h.failing = pause{}, time.Time{}
 		clear(h.late)
+		clear(h.narrowed)
 	}
 	h.target = target{t, h.id.device, all[at].JSON, all[at].SetMS}
 	if h.cursors == nil {
@@ -170,8 +186,7 @@ func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
 	})
 	for i := range rows {
 		id := rows[i].Conv
-		p := h.late[id]
-		if rest := time.Until(p.until); rest > 0 {
+		if rest := time.Until(h.late[id].until); rest > 0 {
 			wait = min(wait, rest)
 			continue
 		}
@@ -182,17 +197,18 @@ func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
 		if err == nil && o.Result == Accepted {
 			delete(h.rows, id)
 			delete(h.late, id)
+			delete(h.narrowed, id)
 			continue
 		}
 		w.deps.Logger.Debug("webhook delivery failed for a conversation; will retry", "user", h.id.user, "conv", id, "host", h.Host(), "err", cmp.Or(err, o.Err))
 		if errors.Is(o.Err, errFull) {
 			return min(wait, o.After)
 		}
-		if err == nil && (o.Result != Rejected || o.After > 0) { // the endpoint would fail for other conversations too
+		h.late[id] = h.late[id].extend(0)                        // the others go first next time, in case this conversation caused a timeout
+		if err == nil && (o.Result != Rejected || o.After > 0) { // the endpoint may fail for other conversations too
 			h.rest = h.rest.extend(o.After)
 			return min(wait, time.Until(h.rest.until))
 		}
-		h.late[id] = p.extend(0)
 		wait = min(wait, time.Until(h.late[id].until))
 	}
 	return wait
@@ -227,7 +243,8 @@ func (w *Worker) deliverConv(ctx context.Context, h *hook, r *reads.FeedRow) (o 
 // deliverPage posts the next page of entries and returns the sequence number of the last one delivered.
 func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after chat.Seq) (chat.Seq, Outcome, error) {
 	q := reads.Query{
-		Conv: id, User: h.id.user, Mode: reads.After, Seq: after, Limit: hookEntries, Bytes: hookBytes, Freshness: reads.Freshness{Level: wire.Leader},
+		Conv: id, User: h.id.user, Mode: reads.After, Seq: after, Limit: cmp.Or(h.narrowed[id].limit, hookEntries), Bytes: hookBytes,
+		Freshness: reads.Freshness{Level: wire.Leader},
 	}
 	p, err := router.Ask(ctx, w.deps.Router, q)
 	if err != nil || len(p.Entries) == 0 {
@@ -236,8 +253,8 @@ func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after
 	if there, err := w.readHook(h); err != nil || !there { // delivering a backlog can take much longer than a revocation may
 		return after, Outcome{}, errHookRemoved
 	}
-	body := wire.AppendBody(nil, &wire.Reply{Type: wire.Page, Conv: p.Conv, Head: p.Head, More: p.After, Entries: p.Entries})
-	if o, err := w.post(ctx, h, body); err != nil || o.Result != Accepted {
+	page := &wire.Reply{Type: wire.Page, Conv: p.Conv, Head: p.Head, More: p.After, Entries: p.Entries}
+	if o, err := w.postPage(ctx, h, page); err != nil || o.Result != Accepted {
 		return after, o, err
 	}
 	after = p.Entries[len(p.Entries)-1].Seq
@@ -245,10 +262,47 @@ func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after
 		return after, Outcome{}, err
 	}
 	h.cursors[id] = after
+	delete(h.late, id)
+	if n, ok := h.narrowed[id]; ok {
+		h.narrowed[id] = narrowing{limit: min(n.limit+n.limit/8+1, hookEntries)}
+	}
 	return after, Outcome{}, nil
 }
 
-// post sends one webhook request. It removes the webhook if the endpoint is gone or has been failing for longer than hookPatience.
+// postPage posts a page. It narrows a failure to one entry, and replaces an oversized entry with a reference.
+func (w *Worker) postPage(ctx context.Context, h *hook, page *wire.Reply) (Outcome, error) {
+	body := wire.AppendBody(nil, page)
+	o, err := w.post(ctx, h, body)
+	if err != nil || o.Result == Accepted || o.Result == Gone || errors.Is(o.Err, errFull) || errors.Is(o.Err, errResting) {
+		return o, err
+	}
+	if len(page.Entries) > 1 {
+		if endpoint.ShouldSplit(o.Status, h.late[page.Conv].failures+1) {
+			h.narrowed[page.Conv] = narrowing{limit: 1}
+		}
+		return o, nil
+	}
+	n, e := h.narrowed[page.Conv], &page.Entries[0]
+	n.limit, n.failures = 1, n.failures+1
+	if n.failures == 1 {
+		n.since = time.Now()
+	}
+	h.narrowed[page.Conv] = n
+	log := w.deps.Logger.With("user", h.id.user, "host", h.Host(), "conv", page.Conv, "seq", e.Seq, "bytes", len(body), "status", o.Status)
+	if (endpoint.Attempt{Status: o.Status, Bytes: len(body), Failures: n.failures, OthersAccepted: h.accepted.After(n.since)}).Oversized() {
+		reference := endpoint.AppendReference(nil, e, wire.EntryTypeName(e.Type))
+		o, err = w.post(ctx, h, fmt.Appendf(nil, `{"conv":%q,"head":%d,"more":%t,"entries":[%s]}`, page.Conv, page.Head, page.More, reference))
+	}
+	if o.Result == Accepted {
+		log.Warn("a webhook received a reference instead of a large entry; raise the endpoint's size limit")
+	} else if n.failures == endpoint.PersistentFailures {
+		log.Warn("an entry keeps failing at a webhook; its conversation waits until the endpoint accepts it")
+	}
+	return o, err
+}
+
+// post sends one webhook request. It removes the webhook if the endpoint is gone or has been failing for longer than hookPatience. A
+// rejection never removes it, because any sender could cause one.
 func (w *Worker) post(ctx context.Context, h *hook, body []byte) (Outcome, error) {
 	asked := false
 	o := w.posts.Do(h.Host(), func() Outcome {
@@ -262,7 +316,7 @@ func (w *Worker) post(ctx context.Context, h *hook, body []byte) (Outcome, error
 	case !asked:
 		return o, nil
 	case o.Result == Accepted:
-		h.failing, h.rest = time.Time{}, pause{}
+		h.failing, h.rest, h.accepted = time.Time{}, pause{}, time.Now()
 	case h.failing.IsZero():
 		h.failing = time.Now()
 		w.warn(&h.Target, o)
@@ -270,7 +324,7 @@ func (w *Worker) post(ctx context.Context, h *hook, body []byte) (Outcome, error
 	w.mu.Lock()
 	w.hooks[h.id] = h.failing
 	w.mu.Unlock()
-	if o.Result == Gone || !h.failing.IsZero() && time.Since(h.failing) > hookPatience {
+	if o.Result == Gone || !h.failing.IsZero() && time.Since(h.failing) > hookPatience && endpoint.Classify(o.Status) != endpoint.Rejection {
 		w.deps.Logger.Warn("removing a webhook because its endpoint is gone or has been failing for too long", "user", h.id.user, "host", h.Host(), "err", o.Err)
 		return o, w.deps.Propose(ctx, h.group, user.SetTarget{User: h.id.user, Device: h.device, Was: h.json})
 	}

@@ -106,7 +106,7 @@ func (a *APNS) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Ou
 	case "IdleTimeout":
 		o.Result = push.Later
 	default:
-		if o.status == http.StatusForbidden || o.status == http.StatusNotFound {
+		if o.Status == http.StatusForbidden || o.Status == http.StatusNotFound {
 			return denied(o.Err, "check push.apns.key_file, push.apns.key_id and push.apns.team_id")
 		}
 	}

@@ -89,7 +89,7 @@ func (f *FCM) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	switch {
 	case o.Result == push.Accepted:
 		f.works.Store(true)
-	case o.says("UNREGISTERED"), o.status == http.StatusBadRequest && (o.says("registration token") || o.says("message.token")):
+	case o.says("UNREGISTERED"), o.Status == http.StatusBadRequest && (o.says("registration token") || o.says("message.token")):
 		o.Result = push.Gone
 	case o.says("SENDER_ID_MISMATCH"): // the app and the key file belong to different projects
 		o.Result = push.Gone
@@ -98,12 +98,12 @@ func (f *FCM) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 		}
 	case o.says("THIRD_PARTY_AUTH_ERROR"):
 		return denied(o.Err, "add the APNs and Web Push credentials to the Firebase project")
-	case o.status == http.StatusTooManyRequests:
+	case o.Status == http.StatusTooManyRequests:
 		o.After = cmp.Or(o.After, fcmQuota)
-	case o.status == http.StatusUnauthorized:
+	case o.Status == http.StatusUnauthorized:
 		f.forget(token)
 		o.Result = push.Later
-	case o.status == http.StatusForbidden, o.status == http.StatusNotFound:
+	case o.Status == http.StatusForbidden, o.Status == http.StatusNotFound:
 		return denied(o.Err, fcmHint)
 	}
 	return o.Outcome
@@ -175,9 +175,9 @@ func (f *FCM) signIn(ctx context.Context, now time.Time) (token string, ends tim
 		Token   string `json:"access_token"`
 		Seconds int64  `json:"expires_in"`
 	}
-	switch o.Result {
-	case push.Accepted:
-	case push.Later:
+	switch {
+	case o.Result == push.Accepted:
+	case o.Result == push.Later && o.Status != http.StatusUnauthorized && o.Status != http.StatusForbidden:
 		return "", ends, o.Err
 	default:
 		return "", ends, fmt.Errorf("%w: %w", errAccount, o.Err)

@@ -157,7 +157,7 @@ func FuzzRetryAfter(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, header string) {
 		seconds, err := strconv.Atoi(header)
-		if d := backoff.RetryAfter(header, retryMost); d < 0 || d > retryMost || err == nil && seconds > 0 && d == 0 {
+		if d := backoff.RetryAfter(header, time.Hour); d < 0 || d > time.Hour || err == nil && seconds > 0 && d == 0 {
 			t.Errorf("retryAfter(%q) = %v", header, d)
 		}
 	})

@@ -13,7 +13,7 @@ import (
 
 	webpush "github.com/SherClockHolmes/webpush-go"
 
-	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/service/push"
 )
 
@@ -71,10 +71,10 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	switch {
 	case o.says("VapidPkHashMismatch"), o.says("do not correspond"): // match the error messages that Apple and Google return
 		o.Result = push.Gone // the subscription was created for a different VAPID key
-	case o.status == http.StatusNotAcceptable, resp.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's rate limits
-		after := backoff.RetryAfter(resp.Header.Get("Retry-After"), retryMost)
+	case o.Status == http.StatusNotAcceptable, resp.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's rate limits
+		after := endpoint.RetryAfter(resp)
 		return push.Outcome{Result: push.Later, OfTarget: true, After: after, Err: errors.New("the push service is rate limiting this subscription")}
-	case o.status == http.StatusForbidden, o.status == http.StatusUnauthorized:
+	case o.Status == http.StatusForbidden, o.Status == http.StatusUnauthorized:
 		return denied(o.Err, "check this node's clock, and that users reach the server under a public host name")
 	}
 	return o.Outcome

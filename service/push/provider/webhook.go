@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/service/push"
 )
 
@@ -34,21 +35,21 @@ func Sign(secret string, at time.Time, body []byte) string {
 func (h *Hook) Post(ctx context.Context, t *push.Target, body []byte) push.Outcome {
 	header := http.Header{"Content-Type": {"application/json"}, SignatureHeader: {Sign(t.Secret, clustertime.Now(), body)}}
 	o := post(ctx, h.Client, t.Endpoint, header, body)
-	if o.Result != push.Accepted && o.status != 0 && o.status != http.StatusGone {
+	if o.Result != push.Accepted && o.Status != 0 && endpoint.Classify(o.Status) != endpoint.Gone {
 		o.Result = push.Rejected
 	}
 	return o.Outcome
 }
 
 // Send implements [push.Sender] for a webhook that receives notifications. As with webhooks that receive conversation entries, status 410
-// removes the webhook, and any other status except 2xx causes a retry.
+// removes the webhook, and an outage causes a retry. A rejected notification is not retried, because it would hold back all later ones.
 func (h *Hook) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Outcome {
 	body, err := json.Marshal(n)
 	if err != nil {
 		return push.Outcome{Result: push.Rejected, Err: err}
 	}
 	o := h.Post(ctx, t, body)
-	if o.Result == push.Rejected {
+	if o.Result == push.Rejected && endpoint.Classify(o.Status) == endpoint.Outage {
 		o.Result, o.OfTarget = push.Later, true
 	}
 	return o
