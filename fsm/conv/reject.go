@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Reject records that the before-send webhook rejected a message or an edit. It contains neither the text nor the reason.
+// Reject records that the before-send webhook rejected a message, an edit or a reaction. It contains neither the text nor the reason.
 //
 // The webhook may allow one attempt of a message and reject another, and the attempts may be on different nodes. The first one in the log
 // decides: if the message exists, Reject returns its acknowledgment, and otherwise every later attempt is rejected.
@@ -41,7 +41,7 @@ func (m *Machine) reject(c *Reject) (fsm.Result, error) {
 		}
 	}
 	a, res, err := m.start(c.Conv, c.Sender, c.Device, c.ClientID, func(e *rows.View) bool {
-		return e.Type == chat.Message || e.Type == chat.Edit && !e.Alters()
+		return e.Type == chat.Message || e.Type == chat.Edit && !e.Alters() || e.Type == chat.React && m.tx.Level >= fsm.Level5
 	})
 	if a == nil {
 		return res, err

@@ -65,7 +65,10 @@ func (m *Model) reject(ms int64, salt chat.Salt, c conv.Reject, got fsm.Result) 
 		m.Convs[c.Conv].add(ms, salt, chat.Entry{Conv: c.Conv, Sender: c.Sender, Device: c.Device, Type: chat.Created, Body: directBody(c.Sender, c.Direct)})
 	}
 	in := m.Convs[c.Conv]
-	if res, done := in.retried(ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool { return e.Type != chat.Message && e.EditedMessage() == 0 }); done {
+	differs := func(e *chat.Entry) bool {
+		return e.Type != chat.Message && e.EditedMessage() == 0 && (e.Type != chat.React || m.level < fsm.Level5)
+	}
+	if res, done := in.retried(ms, c.Sender, c.ClientID, got, differs); done {
 		return res
 	}
 	if !in.Standings()[c.Sender].member() {
