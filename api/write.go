@@ -103,8 +103,8 @@ func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
 	}
 	done, span := make(chan outcome, 1), trace.From(c.ctx())
 	var attempt session.Attempt
-	switch req := req.(type) {
-	case *wire.SendRequest, *wire.EditRequest:
+	switch mark, isMark := req.(*wire.MarkRequest); {
+	case s.deps.Sender.Handles(req):
 		m := session.NewOutgoing(req, &c.who, c.device, span, func(r fsm.Result, err error) {
 			done <- outcome{&wire.Reply{Type: wire.Ack, Ack: r.Ack}, cmp.Or(err, r.Err(req.Type().String()))}
 		})
@@ -112,8 +112,8 @@ func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
 			return nil, err
 		}
 		attempt = s.deps.Sender.Submit(m, s.deps.Now().Add(s.cfg.ProposeWait))
-	case *wire.MarkRequest:
-		s.deps.Marks.Write(c.who.User, req.Marks, func(err error) { done <- outcome{&wire.Reply{Type: wire.Marked}, err} })
+	case isMark:
+		s.deps.Marks.Write(c.who.User, mark.Marks, func(err error) { done <- outcome{&wire.Reply{Type: wire.Marked}, err} })
 	default:
 		changes := s.changes
 		changes.Backend = session.BackendForChange(session.Traced(session.WithKey(s.deps.Backend, router.KeyOf(c.ctx())), span), &c.who, req)

@@ -44,6 +44,26 @@ var all = sync.OnceValue(func() (signs []string) {
 	return signs
 })
 
+// Is reports whether text is a single emoji of the table, in any skin tone and with or without variation selectors.
+func Is(text string) bool { return plainSigns()[plain(text)] }
+
+var plainSigns = sync.OnceValue(func() map[string]bool {
+	signs := make(map[string]bool)
+	for _, sign := range all() {
+		signs[plain(sign)] = true
+	}
+	return signs
+})
+
+func plain(sign string) string {
+	return strings.Map(func(r rune) rune {
+		if r == '\ufe0e' || r == '\ufe0f' || '\U0001f3fb' <= r && r <= '\U0001f3ff' {
+			return -1
+		}
+		return r
+	}, sign)
+}
+
 var (
 	// piece matches either Markdown code (even if unterminated) or a sequence of shortcodes at the start of a word.
 	// Times and URLs do not match, because other characters precede their colons.

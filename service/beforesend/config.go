@@ -22,6 +22,8 @@ const (
 	Allow = "allow"
 )
 
+const reject = "reject" // replaces OnFailure if the endpoint rejects the request
+
 const (
 	timeoutMax  = 10 * time.Second // clients assume that a node is unresponsive if it takes much longer
 	maxCallsMax = 10_000

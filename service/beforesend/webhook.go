@@ -5,6 +5,7 @@ package beforesend
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -13,7 +14,6 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/webhooksig"
@@ -32,6 +33,8 @@ import (
 const (
 	responseBytesMax = 2 << 20 // enough for the longest text, even if every character is escaped
 	retryAfter       = 250 * time.Millisecond
+	checkTimeMax     = timeoutMax + 2*time.Second // for a call and its probe together
+	probeName        = "chatnode-probe"
 )
 
 // Webhook calls the configured endpoint. It implements [session.BeforeSend], and is safe for concurrent use.
@@ -111,25 +114,28 @@ func (w *Webhook) Close() { w.client.CloseIdleConnections() }
 func (w *Webhook) Check(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
 	if w.level() < fsm.LevelOf(fsm.TagReject) {
 		needsUpgrade := fsm.LevelOf(fsm.TagReject).RequiredBy("the before-send webhook")
-		return w.fail(errors.New(needsUpgrade), needsUpgrade)
+		return w.fail(m, errors.New(needsUpgrade), w.cfg.OnFailure, needsUpgrade)
 	}
 	if err := w.acquire(ctx); err != nil {
 		return session.Verdict{}, err
 	}
 	began := time.Now()
-	body, err := w.post(ctx, m)
+	v, err := w.ask(ctx, m)
+	took, action := time.Since(began), w.cfg.OnFailure
+	switch status, _ := endpoint.StatusOf(err); {
+	case isRejection(err):
+		action = reject
+	case err != nil && action == Allow && w.respondsToProbe(ctx, m, status, checkTimeMax-took):
+		action, err = Retry, fmt.Errorf("the endpoint works, but not for this message: %w", err)
+	}
 	<-w.slots
 	if ctx.Err() != nil { // not a failure of the endpoint, or a sender could skip the check by disconnecting
 		return session.Verdict{}, canceled(ctx)
 	}
-	w.duration.Observe(time.Since(began).Seconds())
-	var v session.Verdict
-	if err == nil {
-		v, err = parseVerdict(body, m)
-	}
+	w.duration.Observe(took.Seconds())
 	switch {
 	case err != nil:
-		return w.fail(err, "the message cannot be checked right now because the before-send webhook failed; try again")
+		return w.fail(m, err, action, "the message cannot be checked right now because the before-send webhook failed; try again")
 	case v.Rejected:
 		w.results.WithLabelValues("rejected").Inc()
 	case v.Rewritten:
@@ -138,6 +144,39 @@ func (w *Webhook) Check(ctx context.Context, m *session.Candidate) (session.Verd
 		w.results.WithLabelValues("allowed").Inc()
 	}
 	return v, nil
+}
+
+// ask calls the endpoint once.
+func (w *Webhook) ask(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
+	body, err := w.post(ctx, m)
+	if err != nil {
+		return session.Verdict{}, err
+	}
+	return parseVerdict(body, m)
+}
+
+// respondsToProbe reports whether the endpoint decides about a harmless message in the place of m, whose call has failed with the given
+// status. If so, there is no outage, and the sender may have chosen content that crashes the handler, is slow to check or exceeds a limit.
+// The probe keeps the conversation and the user, so that the endpoint needs the same databases for it.
+func (w *Webhook) respondsToProbe(ctx context.Context, m *session.Candidate, status int, timeout time.Duration) bool {
+	var id chat.ClientID    // a new UUID, so that no cached verdict applies to both requests
+	_, _ = rand.Read(id[:]) // never fails
+	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
+	probe := session.Candidate{Type: "send", Conv: m.Conv, User: m.User, Device: probeName, ID: id.String(), Text: "Hello", Probe: true}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	_, err := w.ask(ctx, &probe)
+	if err != nil && !isRejection(err) && status/100 == 4 { // the endpoint may have banned or rate limited only this sender
+		probe.User = probeName
+		_, err = w.ask(ctx, &probe)
+	}
+	return err == nil || isRejection(err)
+}
+
+// isRejection reports whether a call has failed although the endpoint works.
+func isRejection(err error) bool {
+	status, _ := endpoint.StatusOf(err)
+	return errors.Is(err, errUnusable) || endpoint.Classify(status) == endpoint.Rejection
 }
 
 // acquire waits until fewer than MaxCalls calls are in progress. OnFailure does not apply to a timeout here, because senders control
@@ -163,14 +202,17 @@ func canceled(ctx context.Context) error {
 	return err
 }
 
-// fail logs the cause of a failed check, which the sender must not see, and applies OnFailure.
-func (w *Webhook) fail(cause error, message string) (session.Verdict, error) {
+// fail logs the cause of a failed check, which the sender must not see, and takes an action: Retry, Allow or reject.
+func (w *Webhook) fail(m *session.Candidate, cause error, action, message string) (session.Verdict, error) {
 	w.results.WithLabelValues("failed").Inc()
 	if omitted, ok := w.warnings.Now(time.Now()); ok {
-		w.log.Warn("the before-send webhook failed", "err", cause, "on_failure", w.cfg.OnFailure, "omitted", omitted)
+		w.log.Warn("the before-send webhook failed", "err", cause, "conv", m.Conv, "user", m.User, "id", m.ID, "action", action, "omitted", omitted)
 	}
-	if w.cfg.OnFailure == Allow {
+	switch action {
+	case Allow:
 		return session.Verdict{}, nil
+	case reject:
+		return session.Verdict{Rejected: true, BuiltIn: true}, nil
 	}
 	return session.Verdict{}, session.RetryAfter(chat.Busy, message, retryAfter)
 }
@@ -194,19 +236,16 @@ func (w *Webhook) post(ctx context.Context, m *session.Candidate) ([]byte, error
 	sum := sha256.Sum256(body)
 	w.keys.Load().signer.Sign(req.Header, "msg_"+hex.EncodeToString(sum[:16]), clustertime.Now(), body)
 	resp, err := w.client.Do(req)
-	if withURL, ok := errors.AsType[*url.Error](err); ok {
-		err = withURL.Err // the URL may contain a secret
-	}
 	if err != nil {
-		return nil, err
+		return nil, endpoint.WithoutURL(err)
 	}
 	defer resp.Body.Close()
 	response, err := io.ReadAll(io.LimitReader(resp.Body, responseBytesMax+1))
-	switch {
+	switch failure := endpoint.Check(resp); {
+	case failure != nil:
+		return nil, failure
 	case err != nil:
 		return nil, err
-	case resp.StatusCode/100 != 2:
-		return nil, fmt.Errorf("the endpoint returned HTTP status %d", resp.StatusCode)
 	case len(response) > responseBytesMax:
 		return nil, errors.New("the response exceeds the limit of 2 MiB")
 	}

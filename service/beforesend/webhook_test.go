@@ -2,6 +2,8 @@ package beforesend
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -12,13 +14,14 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/webhooksig"
 	"github.com/chatnode/chatnode/service/session"
 )
 
-func newWebhook(t *testing.T, onFailure string, level fsm.Level, endpoint http.HandlerFunc) *Webhook {
+func newWebhook(t *testing.T, onFailure string, level fsm.Level, handler http.HandlerFunc) *Webhook {
 	t.Helper()
-	server := httptest.NewServer(endpoint)
+	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 	w := New(Config{URL: server.URL, Timeout: time.Minute, OnFailure: onFailure, MaxCalls: 1}, func() fsm.Level { return level }, slog.New(slog.DiscardHandler))
 	t.Cleanup(w.Close)
@@ -59,22 +62,18 @@ func TestVerdicts(t *testing.T) {
 func TestFailures(t *testing.T) {
 	const allow = `{"allow":true}`
 	for name, c := range map[string]struct {
-		endpoint  http.HandlerFunc
-		encrypted bool
-		level     fsm.Level
+		endpoint http.HandlerFunc
+		level    fsm.Level
 	}{
-		"server error":      {respond(500, allow), false, fsm.Level4},
-		"redirect":          {respond(307, allow), false, fsm.Level4},
-		"no decision":       {respond(200, `{}`), false, fsm.Level4},
-		"not JSON":          {respond(200, `ok`), false, fsm.Level4},
-		"empty text":        {respond(200, `{"allow":true,"text":""}`), false, fsm.Level4},
-		"long text":         {respond(200, `{"allow":true,"text":"`+strings.Repeat("x", 100_000)+`"}`), false, fsm.Level4},
-		"large response":    {respond(200, allow+strings.Repeat(" ", responseBytesMax)), false, fsm.Level4},
-		"encrypted rewrite": {respond(200, `{"allow":true,"text":"x"}`), true, fsm.Level4},
-		"old cluster":       {respond(200, allow), false, fsm.Level3},
+		"server error":   {respond(500, allow), fsm.Level4},
+		"redirect":       {respond(307, allow), fsm.Level4},
+		"no decision":    {respond(200, `{}`), fsm.Level4},
+		"not JSON":       {respond(200, `ok`), fsm.Level4},
+		"large response": {respond(200, allow+strings.Repeat(" ", responseBytesMax)), fsm.Level4},
+		"old cluster":    {respond(200, allow), fsm.Level3},
 	} {
 		for onFailure, want := range map[string]chat.Code{Retry: chat.Busy, Allow: chat.OK} {
-			got, err := newWebhook(t, onFailure, c.level, c.endpoint).Check(t.Context(), &session.Candidate{Text: "hi", Encrypted: c.encrypted})
+			got, err := newWebhook(t, onFailure, c.level, c.endpoint).Check(t.Context(), &session.Candidate{Text: "hi"})
 			if got != (session.Verdict{}) || chat.CodeOf(err) != want {
 				t.Errorf("%s with on_failure %s: got %+v, %v, want the code %q", name, onFailure, got, err, want)
 			}
@@ -92,5 +91,58 @@ func TestSenderCannotForceAllow(t *testing.T) {
 	w.slots <- struct{}{}
 	if _, err := w.Check(t.Context(), new(session.Candidate)); chat.CodeOf(err) != chat.Busy {
 		t.Errorf("at the limit of calls: %v, want busy", err)
+	}
+}
+
+func TestUnusableVerdictsReject(t *testing.T) {
+	for response, m := range map[string]session.Candidate{
+		`{"allow":true,"text":""}`:          {Text: "hi"},
+		`{"allow":true,"text":["x"]}`:       {Text: "hi"},
+		`{"allow":false,"reason":{"id":1}}`: {Text: "hi"},
+		`{"allow":true,"text":"x"}`:         {Encrypted: true},
+		`{"allow":true,"text":"**"}`:        {Text: "hi", Reaction: true},
+
+		`{"allow":true,"text":"` + strings.Repeat("x", 100_000) + `"}`: {Text: "hi"},
+	} {
+		for _, onFailure := range []string{Retry, Allow} {
+			if got, err := newWebhook(t, onFailure, fsm.Level4, respond(200, response)).Check(t.Context(), &m); !got.Rejected || err != nil {
+				t.Errorf("%.40s with on_failure %s: got %+v, %v", response, onFailure, got, err)
+			}
+		}
+	}
+}
+
+// Only a failure that does not depend on the message lets the message through.
+func TestContentCannotForceAllow(t *testing.T) {
+	const closes, hangs = 0, 1
+	for _, status := range []int{closes, hangs, 200, 302, 400, 401, 403, 404, 405, 408, 410, 413, 422, 429, 500, 502, 503} {
+		for _, always := range []bool{false, true} {
+			t.Run(fmt.Sprint(status, always), func(t *testing.T) {
+				t.Parallel()
+				w := newWebhook(t, Allow, fsm.Level4, func(w http.ResponseWriter, r *http.Request) {
+					var m session.Candidate
+					body, _ := io.ReadAll(r.Body)
+					_ = json.Unmarshal(body, &m)
+					switch fails := always || len(body) > 1000 || (status == 403 || status == 429) && m.User == "eve"; {
+					case !fails:
+						respond(200, `{"allow":true}`)(w, r)
+					case status == closes:
+						panic(http.ErrAbortHandler)
+					case status == hangs:
+						<-r.Context().Done()
+					default:
+						respond(status, "not JSON")(w, r)
+					}
+				})
+				if status == hangs {
+					w.cfg.Timeout = time.Second
+				}
+				got, err := w.Check(t.Context(), &session.Candidate{User: "eve", Text: strings.Repeat("x", 1000)})
+				rejected := endpoint.Classify(status) == endpoint.Rejection
+				if got.Rejected != rejected || (chat.CodeOf(err) == chat.Busy) != (!rejected && !always) {
+					t.Errorf("got %+v, %v", got, err)
+				}
+			})
+		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/internal/emoji"
+	"github.com/chatnode/chatnode/wire"
 )
 
 // BeforeSend lets an application reject or rewrite a message before it is stored. Package service/beforesend implements it.
@@ -34,6 +36,10 @@ type Candidate struct {
 	More        bool              `json:"more,omitempty"`
 	Forward     *chat.Origin      `json:"forward,omitempty"`
 	Username    string            `json:"username,omitempty"` // the username in a request to an incoming webhook
+
+	// These requests have the type "send", because released endpoints may ignore or fail on a type that they do not know.
+	Reaction bool `json:"reaction,omitempty"` // Text is a reaction to the message Target
+	Probe    bool `json:"probe,omitempty"`    // the request only tests whether the endpoint works
 }
 
 // Verdict is the application's decision about a [Candidate]. The zero value allows the message unchanged.
@@ -72,17 +78,30 @@ func (s *Sender) BeforeSend() BeforeSend { return s.beforeSend }
 // checks reports whether the before-send webhook applies to m. The application does not check its own messages.
 func (s *Sender) checks(m *Outgoing) bool { return s.beforeSend != nil && !m.who.IsApp() }
 
-// needsVerdict reports whether the before-send webhook must decide about m. A forward whose source is gone has no content.
-func (m *Outgoing) needsVerdict() bool { return m.checked && !m.cmd.SourceGone }
+// Handles reports whether a request becomes an [Outgoing]. With a before-send webhook, all reactions do, so that one that needs no verdict
+// cannot overtake one that does.
+func (s *Sender) Handles(req wire.Request) bool {
+	t := req.Type()
+	return t == wire.Send || t == wire.Edit || t == wire.React && s.beforeSend != nil
+}
+
+// needsVerdict reports whether the before-send webhook must decide about m. A forward whose source is gone has no content. A reaction is
+// checked only if it has readable text, so that rules for messages, such as a minimum length, do not reject emoji.
+func (m *Outgoing) needsVerdict() bool {
+	if m.reaction && (m.cmd.Text == "" || chat.IsPrivate(m.cmd.Conv) || emoji.Is(m.cmd.Text)) {
+		return false
+	}
+	return m.checked && !m.cmd.SourceGone
+}
 
 // candidate describes m. The result stays valid when m is changed or reused.
 func (m *Outgoing) candidate() *Candidate {
 	a := &m.cmd
 	c := &Candidate{
 		Type: "send", Conv: a.Conv, User: a.Sender, Device: a.Device, ID: a.ClientID.String(), Target: a.Target,
-		Mentions: a.Mentions, Everyone: a.Everyone, More: a.More, Forward: a.Forward, Encrypted: chat.IsPrivate(a.Conv),
+		Mentions: a.Mentions, Everyone: a.Everyone, More: a.More, Forward: a.Forward, Encrypted: chat.IsPrivate(a.Conv), Reaction: m.reaction,
 	}
-	if m.edit {
+	if m.edit && !m.reaction {
 		c.Type = "edit"
 	} else if m.forwards {
 		c.Type = "forward"
@@ -96,7 +115,7 @@ func (m *Outgoing) candidate() *Candidate {
 // startCheck calls the webhook as soon as a message is queued, so that the calls for one sender's messages overlap. The content of a
 // forward and the metadata of uploads are not known yet, so those messages are checked in their turn. The caller holds s.mu.
 func (s *Session) startCheck(m *Outgoing) {
-	if !m.checked || m.isForward() || m.hasUploads() || s.writes.holds.earlyChecks >= earlyChecksMax {
+	if !m.needsVerdict() || m.isForward() || m.hasUploads() || s.writes.holds.earlyChecks >= earlyChecksMax {
 		return
 	}
 	s.writes.holds.earlyChecks++

@@ -3,6 +3,7 @@ package session_test
 import (
 	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -16,9 +17,9 @@ func (f checkFunc) Check(ctx context.Context, m *session.Candidate) (session.Ver
 	return f(ctx, m)
 }
 
-func withCheck(t *testing.T, check checkFunc) *asker {
+func withCheck(t *testing.T, level fsm.Level, check checkFunc) *asker {
 	t.Helper()
-	c := twoRooms(t, fsm.Level4)
+	c := twoRooms(t, level)
 	deps := c.Deps()
 	deps.Sender = session.NewSender(session.SenderDeps{Backend: c, BeforeSend: check})
 	return newAsker(t, deps, "ann")
@@ -27,7 +28,7 @@ func withCheck(t *testing.T, check checkFunc) *asker {
 // The check of the first message finishes only after the checks of the later requests have started.
 func TestChecksOverlapAndKeepOrder(t *testing.T) {
 	editChecked := make(chan struct{})
-	ann := withCheck(t, func(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
+	ann := withCheck(t, fsm.Level4, func(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
 		switch m.Text {
 		case "first":
 			select {
@@ -51,7 +52,7 @@ func TestChecksOverlapAndKeepOrder(t *testing.T) {
 }
 
 func TestVerdictsApplyToSendsEditsAndForwards(t *testing.T) {
-	ann := withCheck(t, func(_ context.Context, m *session.Candidate) (session.Verdict, error) {
+	ann := withCheck(t, fsm.Level4, func(_ context.Context, m *session.Candidate) (session.Verdict, error) {
 		return session.Verdict{Rejected: strings.Contains(m.Text, "tea"), Reason: m.Type, Rewritten: true, Text: "***"}, nil
 	})
 	for i, c := range []struct{ frame, fields, reason string }{
@@ -70,5 +71,31 @@ func TestVerdictsApplyToSendsEditsAndForwards(t *testing.T) {
 		if e := ann.newest("a"); e.Body.Text != "***" || !e.Structure().Rewritten {
 			t.Errorf("the rewritten %s is stored as %+v", frame, e.Body)
 		}
+	}
+}
+
+func TestReactionsAreChecked(t *testing.T) {
+	for level, retry := range map[fsm.Level]chat.Code{fsm.Level4: chat.Conflict, fsm.Level5: chat.OK} {
+		var calls atomic.Int32
+		queued := make(chan struct{})
+		ann := withCheck(t, level, func(_ context.Context, m *session.Candidate) (session.Verdict, error) {
+			if m.Type != "send" || !m.Reaction || m.Target != 2 {
+				t.Errorf("the request is %+v", m)
+			}
+			<-queued
+			return session.Verdict{Rejected: calls.Add(1) > 1}, nil
+		})
+		const react = `"conv":"a","target":2,"text":`
+		refs := []uint64{ann.start(1, "react", react+`"nice"`), ann.start(2, "react", react+`""`), ann.start(3, "react", react+`"👍🏽"`)}
+		close(queued)
+		for i, ref := range refs {
+			if r := ann.Answer(ref); r.Ack.Seq != chat.Seq(3+i) {
+				t.Errorf("reaction %d has the sequence number %d: %s", i, r.Ack.Seq, r.Message)
+			}
+		}
+		for i, text := range []string{`"555-0100"`, `"👍555"`, `"5️⃣5️⃣5️⃣"`} {
+			ann.want(chat.Forbidden, uint64(10+i), "react", react+text)
+		}
+		ann.want(retry, 1, "react", react+`"nice"`) // it is stored, so it must not be reported as rejected
 	}
 }

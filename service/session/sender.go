@@ -86,6 +86,7 @@ var steps = [...]step{
 type Outgoing struct {
 	cmd      conv.Append // for an edit, only the fields that editCommand reads are set; Target is the edited message
 	edit     bool
+	reaction bool // edit is set too, because a reaction is queued like an edit
 	who      auth.Principal
 	capitals chat.Capitals // the uppercase letters of the client ID
 	forwards bool
@@ -102,7 +103,7 @@ type Outgoing struct {
 	resolved func(fsm.Result, error) // the method resolve; kept when the Outgoing is reused, so that it is allocated only once
 }
 
-// NewOutgoing returns the Outgoing for a validated send or edit request. Once it has been submitted, the callback `done` is called exactly
+// NewOutgoing returns the Outgoing for a request that [Sender.Handles]. Once it has been submitted, the callback `done` is called exactly
 // once with the result. The callback must not block.
 func NewOutgoing(req wire.Request, who *auth.Principal, device chat.DeviceID, span *trace.Span, done func(fsm.Result, error)) *Outgoing {
 	m := new(Outgoing)
@@ -123,6 +124,9 @@ func (m *Outgoing) fill(req wire.Request, who *auth.Principal, device chat.Devic
 	case *wire.EditRequest:
 		m.cmd = conv.Append{Conv: req.Conv, Text: req.Text, Target: req.Target, Mentions: req.Mentions, ContentType: req.ContentType, Data: req.Data, More: req.More}
 		m.edit, m.link = true, req.Preview
+	case *wire.ReactRequest:
+		m.cmd = conv.Append{Conv: req.Conv, Text: req.Text, Target: req.Target}
+		m.edit, m.reaction = true, true
 	}
 	head := req.Head()
 	m.cmd.Sender, m.cmd.Device, m.cmd.ClientID = who.User, device, head.ID
@@ -171,7 +175,7 @@ func (s *Sender) Submit(m *Outgoing, deadline time.Time) Attempt {
 		return Attempt{}
 	}
 	if m.edit {
-		b.Propose(id, withCapitals(b, id, m.capitals, fsm.Encode(nil, editCommand(&m.cmd, b.Level()))), deadline, m.done)
+		b.Propose(id, withCapitals(b, id, m.capitals, fsm.Encode(nil, m.editCommand(b.Level()))), deadline, m.done)
 		return Attempt{}
 	}
 	attempt := Attempt{inDoubt: &s.inDoubt, key: orderKey{m.cmd.Sender, m.cmd.Device, id}, id: m.cmd.ClientID}
@@ -192,9 +196,14 @@ func (m *Outgoing) resolve(r fsm.Result, err error) {
 	m.done(r, err)
 }
 
-// editCommand returns the command for the edit that a describes.
-func editCommand(a *conv.Append, level fsm.Level) fsm.Command {
+// editCommand returns the command for an edit or a reaction.
+func (m *Outgoing) editCommand(level fsm.Level) fsm.Command {
+	a := &m.cmd
 	edit := conv.Act{Conv: a.Conv, Sender: a.Sender, Device: a.Device, ClientID: a.ClientID, Type: chat.Edit, Target: a.Target, Text: a.Text}
+	if m.reaction {
+		edit.Type = chat.React
+		return edit
+	}
 	if a.ContentType != "" || a.Data != "" || a.More || a.Rewritten {
 		return conv.Edit{
 			Act: edit, SetsMentions: a.Mentions != nil, Mentions: a.Mentions, ContentType: a.ContentType, Data: a.Data, More: a.More, Rewritten: a.Rewritten,

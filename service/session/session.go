@@ -292,9 +292,11 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 		s.failSend(req, err)
 		return
 	}
-	switch req := req.(type) {
-	case *wire.SendRequest, *wire.EditRequest:
+	if s.deps.Sender.Handles(req) {
 		s.send(req, now)
+		return
+	}
+	switch req := req.(type) {
 	case *wire.HelloRequest:
 		s.hello(req, st, now)
 	case *wire.SubscribeRequest:
