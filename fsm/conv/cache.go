@@ -26,6 +26,8 @@ type hot struct {
 	ids   ids.Memory
 	roles []cachedRole
 
+	author chat.UserID // a sender who is known to have a [rows.KindAuthor] row
+
 	top     merkle.Hash // the root of the first topSize entries
 	topSize chat.Seq
 

@@ -24,7 +24,7 @@ type EraseAll struct {
 }
 
 // EraseUser starts the same job as [EraseAll] for a user who has been deleted. Only the server proposes it. It appends no entry and is safe
-// to repeat.
+// to repeat. Below feature level 5, it has no effect for a user who has never been a member.
 type EraseUser struct {
 	Conv chat.ConvID
 	User chat.UserID
@@ -122,14 +122,14 @@ func (m *Machine) eraseUser(c *EraseUser) (res fsm.Result, err error) {
 		return res, err
 	}
 	member, ok, err := rows.ReadMember(m.tx.W, &h.Prefix, c.User)
-	if err != nil || !ok {
+	if err != nil || !ok && m.tx.Level < fsm.Level5 {
 		return res, err
 	}
 	// A user who left below feature level 2 has no read state row. Writing that row lets the later passes of the erasure find this
 	// conversation without examining all others.
 	if _, listed, err := rows.ReadMark(m.tx.W, m.tx.Group, c.User, h.ID); err != nil {
 		return res, err
-	} else if !listed && member.Role == chat.NoRole {
+	} else if ok && !listed && member.Role == chat.NoRole {
 		removal, err := rows.ReadEntry(m.tx.W, &h.Prefix, member.Seq)
 		if err != nil {
 			return res, err
@@ -139,6 +139,24 @@ func (m *Machine) eraseUser(c *EraseUser) (res fsm.Result, err error) {
 		}
 	}
 	return res, m.startErasure(h, c.User, c.User)
+}
+
+// indexAuthor maintains the [rows.KindAuthor] rows for the entry that is being appended. It never rewrites a row, because the cache differs
+// between replicas, and a slot move records every write.
+func (m *Machine) indexAuthor(h *hot, sender chat.UserID, v *rows.View) error {
+	if h.Seq == 0 {
+		if err := m.put(h.Prefix.Numbered(rows.KindAuthor), nil); err != nil {
+			return err
+		}
+	}
+	if h.author == sender || !rows.NeedsNoMembership(v) {
+		return nil
+	}
+	h.author, m.key = sender, append(h.Prefix.Key(m.key[:0], rows.KindAuthor), sender...)
+	if _, listed, err := m.tx.W.Get(m.key); err != nil || listed {
+		return err
+	}
+	return m.put(m.key, nil)
 }
 
 // startErasure extends a user's job to the conversation's latest entry.

@@ -180,3 +180,29 @@ func TestGoldenErasureRows(t *testing.T) {
 		}
 	}
 }
+
+func TestErasureFindsAuthorsWhoAreNotMembers(t *testing.T) {
+	for level, wantPages := range map[fsm.Level]int{fsm.Level4: 3, fsm.Level5: 1} { // level 5 needs no scan
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
+			s := newScene(t, level)
+			for range 900 {
+				s.ok(fsmtest.Send("g", "bob", s.id(), strings.Repeat("x", 10_000)))
+			}
+			s.ok(conv.AsApp("g", fsmtest.Send("g", "lee", s.id(), "a secret")))
+			s.ok(fsm.RaiseLevel{To: fsm.Level5})
+			for user, want := range map[chat.UserID]string{"lee": "[g]", "nobody": "[]"} {
+				var found []chat.ConvID
+				pages := 0
+				for q := (reads.ErasureQuery{User: user, Authors: true}); pages == 0 || q.After != ""; pages++ {
+					page := askScene(s, q)
+					found, q.After = append(found, page.Outside...), page.Next
+				}
+				s.equal("the conversations", found, want)
+				s.equal("the pages", pages, wantPages)
+			}
+			s.ok(conv.EraseUser{Conv: "g", User: "lee"})
+			s.runErasures()
+			s.equal("the message in the rows", s.stores("a secret"), false)
+		})
+	}
+}

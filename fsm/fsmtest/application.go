@@ -100,7 +100,7 @@ func (m *Model) eraseAll(ms int64, salt chat.Salt, c conv.EraseAll, got fsm.Resu
 }
 
 func (m *Model) eraseUser(c conv.EraseUser) fsm.Result {
-	if in := m.Convs[c.Conv]; in != nil && in.Standings()[c.User] != nil {
+	if in := m.Convs[c.Conv]; in != nil && (in.Standings()[c.User] != nil || m.level >= fsm.Level5) {
 		in.startErasure(c.User, c.User)
 	}
 	return fsm.Result{}

@@ -1,6 +1,8 @@
 package reads
 
 import (
+	"encoding/binary"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -18,6 +20,9 @@ type ErasureQuery struct {
 	// Exhaustive examines every conversation of the Raft group instead of the user's read state rows. That is far slower, but also finds the
 	// conversations that the user left below feature level 2.
 	Exhaustive bool
+	// Authors is like Exhaustive, but also finds the conversations in which the user wrote without being a member, and those that store
+	// reports. It scans the entries of conversations that were created below feature level 5, and requires peer protocol version 5.
+	Authors bool
 }
 
 // Erasure is the response to an [ErasureQuery].
@@ -25,24 +30,36 @@ type Erasure struct {
 	Unstarted []chat.ConvID // the conversations in which a job must be started
 	Running   bool          // the job is incomplete in one of the other conversations
 	Next      string        // the cursor of the next page; "" for the last page
+
+	// These fields are set only for [ErasureQuery.Authors].
+	Outside []chat.ConvID // the conversations of which the user is an author, but has never been a member
+	Reports []chat.ConvID // the conversations that store reports about anyone
 }
 
 func (q *ErasureQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.User)
 	flat.Uint(c, &q.SinceMS)
 	flat.Str8(c, &q.After)
-	c.Flags(&q.Exhaustive)
+	c.Flags(&q.Exhaustive, &q.Authors)
 }
 
 func (e *Erasure) walk(c *flat.Codec) {
 	flat.Str8s(c, &e.Unstarted, ConversationsMax)
 	c.Flags(&e.Running)
 	flat.Str8(c, &e.Next)
+	if c.More(len(e.Outside)+len(e.Reports) > 0) {
+		flat.Str8s(c, &e.Outside, ConversationsMax)
+		flat.Str8s(c, &e.Reports, ConversationsMax)
+	}
 }
 
 // Request encodes the query.
 func (q ErasureQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: fsm.QueryErasure, Level: wire.Leader}, q.walk)
+	h := fsm.ReadHeader{Kind: fsm.QueryErasure, Level: wire.Leader}
+	if q.Authors {
+		h.Wire = uint8(fsm.Level5)
+	}
+	return request(h, q.walk)
 }
 
 // Decode decodes the response.
@@ -53,15 +70,17 @@ func answerErasure(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, 
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	list := q.byReadState
-	if q.Exhaustive {
-		list = q.byMemberRows
+	var page Erasure
+	var convs []chat.ConvID
+	var err error
+	if q.Exhaustive || q.Authors {
+		convs, err = q.inAllConversations(r, group, &page)
+	} else {
+		convs, page.Next, err = q.byReadState(r, group)
 	}
-	convs, next, err := list(r, group)
 	if err != nil {
 		return dst, err
 	}
-	page := Erasure{Next: next}
 	for _, id := range convs {
 		p := rows.PrefixOf(group, id)
 		head, _, err := rows.ReadHead(r, &p)
@@ -97,28 +116,81 @@ func (q *ErasureQuery) byReadState(r fsm.Reader, group uint32) (convs []chat.Con
 	return convs, next, err
 }
 
-// byMemberRows lists the user's conversations in the order of their places.
-func (q *ErasureQuery) byMemberRows(r fsm.Reader, group uint32) (convs []chat.ConvID, next string, err error) {
-	heads, next, err := headsAfter(r, group, q.After, headsScannedMax)
-	if err != nil {
-		return nil, "", err
+// authorScanBytes limits the entries that one response scans.
+const authorScanBytes = 8 << 20
+
+// inAllConversations lists the user's conversations in the order of their places, and fills the other lists and the cursor of the page. The
+// cursor is the place of the last conversation that was examined. If its scan is incomplete, the last scanned sequence number follows.
+func (q *ErasureQuery) inAllConversations(r fsm.Reader, group uint32, page *Erasure) (convs []chat.ConvID, err error) {
+	const placeBytes = rows.PrefixBytes - fsm.GroupBytes - 1
+	var heads []placedHead
+	scan := authorScan{room: authorScanBytes}
+	if len(q.After) == placeBytes+8 {
+		page.Next, scan.after = q.After[:placeBytes], rows.LastSeq([]byte(q.After))
+		heads = []placedHead{{place: page.Next}}
+	} else if heads, page.Next, err = headsAfter(r, group, q.After, headsScannedMax); err != nil {
+		return nil, err
 	}
 	for _, h := range heads {
 		p := rows.PrefixAt(group, []byte(h.place))
-		_, known, err := rows.ReadMember(r, p, q.User)
-		if err != nil {
-			return nil, "", err
+		_, member, err := rows.ReadMember(r, p, q.User)
+		var outside bool
+		var cases [][]byte
+		if err == nil && q.Authors && !member {
+			outside, err = scan.wrote(r, p, q.User)
 		}
-		if !known {
+		if err == nil && q.Authors {
+			cases, err = rows.Keys(r, p.Key(nil, rows.KindCase), p.Key(nil, rows.KindCase+1), 1)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if !member && !outside && scan.room <= 0 {
+			page.Next = string(binary.BigEndian.AppendUint64([]byte(h.place), uint64(scan.after)))
+			return convs, nil
+		}
+		scan.after = 0
+		if !member && !outside && len(cases) == 0 {
 			continue
 		}
 		row, err := rows.ConvAt(r, p)
 		if err != nil {
-			return nil, "", err
+			return nil, err
 		}
-		if convs = append(convs, row.ID); len(convs) == ConversationsMax {
-			return convs, h.place, nil
+		if member || outside {
+			convs = append(convs, row.ID)
+		}
+		if outside {
+			page.Outside = append(page.Outside, row.ID)
+		}
+		if len(cases) > 0 {
+			page.Reports = append(page.Reports, row.ID)
+		}
+		if len(convs)+len(page.Outside)+len(page.Reports) >= ConversationsMax {
+			page.Next = h.place
+			break
 		}
 	}
-	return convs, next, nil
+	return convs, nil
+}
+
+// authorScan is the state of a search for a user's entries.
+type authorScan struct {
+	after chat.Seq // the last scanned entry of the current conversation
+	room  int      // the bytes that may still be scanned
+}
+
+// wrote reports whether a user who has no member row is the sender of an entry. It gives up when no room is left.
+func (s *authorScan) wrote(r fsm.Reader, p *rows.Prefix, user chat.UserID) (found bool, err error) {
+	if found, err = rows.Get(r, rows.Named(p, rows.KindAuthor, user), nil); err != nil || found {
+		return found, err
+	}
+	if complete, err := rows.Get(r, p.Numbered(rows.KindAuthor), nil); err != nil || complete {
+		return false, err
+	}
+	err = rows.ScanEntries(r, p, s.after+1, rows.End, false, func(e *rows.Stored) (bool, error) {
+		found, s.after, s.room = string(e.Sender) == string(user), e.Seq, s.room-e.Size
+		return !found && s.room > 0, nil
+	})
+	return found, err
 }

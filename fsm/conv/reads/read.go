@@ -30,7 +30,7 @@ var since = [...]uint8{
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
-	h.Wire = since[h.Kind]
+	h.Wire = max(h.Wire, since[h.Kind])
 	b, err := h.Append(make([]byte, 0, 64))
 	c := flat.Writer(b)
 	walk(c)

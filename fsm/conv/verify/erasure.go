@@ -48,3 +48,21 @@ func checkRunningErasures(r fsm.Reader, group uint32) error {
 	}
 	return nil
 }
+
+// checkAuthors verifies a list of authors that claims to be complete, because an erasure would miss anyone whom it lacks.
+func (v *verifier) checkAuthors() error {
+	listed := map[string]bool{}
+	err := v.r.Scan(v.prefix.Key(nil, rows.KindAuthor), v.prefix.Key(nil, rows.KindAuthor+1), false, func(key, val []byte) (bool, error) {
+		listed[string(key[rows.PrefixBytes+1:])] = true
+		return true, rows.Decode(key, val, nil)
+	})
+	if err != nil || !listed[""] {
+		return err
+	}
+	return rows.ScanEntries(v.r, &v.prefix, 1, rows.End, false, func(e *rows.Stored) (bool, error) {
+		if rows.NeedsNoMembership(&e.View) && !listed[string(e.Sender)] {
+			return false, v.broken("the sender of an entry is missing from the list of authors", "seq", e.Seq)
+		}
+		return true, nil
+	})
+}
