@@ -26,7 +26,7 @@ type Roster struct {
 }
 
 // Roster returns the set of SCIM-provisioned users of one identity provider. The provider is identified by the prefix of its user IDs.
-func (s *Provisioning) Roster(prefix string) *Roster { return &Roster{s, "roster " + prefix} }
+func (s *Provisioning) Roster(prefix string) *Roster { return &Roster{s, user.RosterName(prefix)} }
 
 // Read returns a page of the users that the identity provider has provisioned through SCIM.
 func (r *Roster) Read(ctx context.Context, q user.RosterQuery) (user.RosterPage, error) {
@@ -75,6 +75,8 @@ func (r *Roster) apply(ctx context.Context, o user.Order) error {
 	}
 	if err == nil {
 		err = r.updateProfile(ctx, o)
+	} else if o.Gone && chat.CodeOf(err) == chat.NotFound { // the account has been deleted
+		err = nil
 	}
 	switch chat.CodeOf(err) {
 	case chat.OK, chat.Conflict: // Conflict means that a later SCIM change was applied first
