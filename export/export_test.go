@@ -55,12 +55,18 @@ func (c *cluster) act(by chat.UserID, what chat.EntryType, target chat.Seq, text
 	return conv.Act{Conv: "tea", Sender: by, Device: "phone", ClientID: c.id(), Type: what, Target: target, Text: text}
 }
 
-// talked has texts that say whether they may be in an export.
-func talked(tb testing.TB) *cluster {
+func newCluster(tb testing.TB) *cluster {
 	tb.Helper()
 	c := &cluster{t: tb, store: accounttest.New(tb)}
 	accounts := account.New(account.Deps{Store: c.store, Now: time.Now, Log: slog.New(slog.DiscardHandler)})
 	c.Cluster = export.Cluster{ID: "c1", Reader: c.store, Accounts: accounts, Now: time.Now}
+	return c
+}
+
+// talked has texts that say whether they may be in an export.
+func talked(tb testing.TB) *cluster {
+	tb.Helper()
+	c := newCluster(tb)
 	bob := chat.Change{User: "bob", Role: chat.Writer}
 	c.do(
 		user.Register{User: "bob", Password: "hidden hash"}, user.SetProfile{User: "bob", Profile: []byte(`{"name":"Bob <b>"}`)},

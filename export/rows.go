@@ -4,11 +4,18 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/portablejson"
+	"github.com/chatnode/chatnode/service/erasure"
+	"github.com/chatnode/chatnode/service/push"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // row is a line of per-user data, such as a profile or a setting. No Merkle tree covers it.
@@ -20,38 +27,41 @@ type row struct {
 
 type object = map[string]any
 
-// rowList collects the records of a user's account data for an export.
-type rowList []row
+// userData collects the records of a user's export, and the conversations to search for the user's entries.
+type userData struct {
+	rows  []row
+	convs []chat.ConvID
+}
 
-func (l *rowList) add(kind string, value any) { *l = append(*l, row{typeRow, kind, value}) }
+func (d *userData) add(kind string, value any) { d.rows = append(d.rows, row{typeRow, kind, value}) }
 
-// rows reads a user's account data. It omits credentials: the password hash and the push subscriptions.
-func (c *Cluster) rows(ctx context.Context, u chat.UserID) (all rowList, err error) {
+var handlers = fsm.MustHandlers(fsm.StageExport, map[string]func(*Cluster, context.Context, chat.UserID, *userData) error{
+	"account": (*Cluster).account, "profile": (*Cluster).profile, "profile data": (*Cluster).profileData, "availability": (*Cluster).availability,
+	"addresses": (*Cluster).addresses, "settings": (*Cluster).settings, "contacts": (*Cluster).contacts, "drafts": (*Cluster).drafts,
+	"last seen": (*Cluster).lastSeen, "push": (*Cluster).push, "identity": (*Cluster).identity, "origin": (*Cluster).origin, "scim": (*Cluster).scim,
+	"entries": (*Cluster).authorship, "memberships": (*Cluster).memberships, "restrictions": (*Cluster).restrictions,
+})
+
+// account omits the password hash, which is a credential.
+func (c *Cluster) account(ctx context.Context, u chat.UserID, to *userData) error {
 	known, err := c.Accounts.Known(ctx, u)
 	if chat.CodeOf(err) == chat.NotFound { // a user who authenticates with external tokens may have no account
-		return nil, nil
+		return nil
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	all.add("account", object{
+	to.add("account", object{
 		"created_ms": known.CreatedMS, "admin": known.Flags&user.Admin != 0, "bot": known.Flags&user.Bot != 0,
 		"disabled": known.Flags&user.Disabled != 0, "deleted": known.Flags&user.Deleted != 0,
 	})
 	for _, s := range known.Sessions {
-		all.add("session", object{"device": s.Device, "name": s.Name, "opened_ms": s.OpenedMS, "renewed_ms": s.RenewedMS})
+		to.add("session", object{"device": s.Device, "name": s.Name, "opened_ms": s.OpenedMS, "renewed_ms": s.RenewedMS})
 	}
-	for _, read := range []func(context.Context, chat.UserID, *rowList) error{
-		c.profile, c.profileData, c.availability, c.addresses, c.settings, c.contacts, c.drafts,
-	} {
-		if err := read(ctx, u, &all); err != nil {
-			return nil, err
-		}
-	}
-	return all, nil
+	return nil
 }
 
-func (c *Cluster) profile(ctx context.Context, u chat.UserID, to *rowList) error {
+func (c *Cluster) profile(ctx context.Context, u chat.UserID, to *userData) error {
 	profile, err := c.Accounts.Profile(ctx, u)
 	if err != nil || len(profile) == 0 {
 		return err
@@ -67,7 +77,7 @@ func (c *Cluster) profile(ctx context.Context, u chat.UserID, to *rowList) error
 	return err
 }
 
-func (c *Cluster) profileData(ctx context.Context, u chat.UserID, to *rowList) error {
+func (c *Cluster) profileData(ctx context.Context, u chat.UserID, to *userData) error {
 	all, err := c.Accounts.ProfileData(ctx, u)
 	if data := all[u]; data != "" {
 		to.add("profile_data", data)
@@ -75,7 +85,7 @@ func (c *Cluster) profileData(ctx context.Context, u chat.UserID, to *rowList) e
 	return err
 }
 
-func (c *Cluster) availability(ctx context.Context, u chat.UserID, to *rowList) error {
+func (c *Cluster) availability(ctx context.Context, u chat.UserID, to *userData) error {
 	statuses, err := c.Accounts.Statuses(ctx, u)
 	if err != nil {
 		return err
@@ -90,7 +100,7 @@ func (c *Cluster) availability(ctx context.Context, u chat.UserID, to *rowList) 
 	return err
 }
 
-func (c *Cluster) addresses(ctx context.Context, u chat.UserID, to *rowList) error {
+func (c *Cluster) addresses(ctx context.Context, u chat.UserID, to *userData) error {
 	all, err := c.Accounts.Handles(ctx, u)
 	for _, address := range all {
 		to.add("address", address)
@@ -98,7 +108,7 @@ func (c *Cluster) addresses(ctx context.Context, u chat.UserID, to *rowList) err
 	return err
 }
 
-func (c *Cluster) settings(ctx context.Context, u chat.UserID, to *rowList) error {
+func (c *Cluster) settings(ctx context.Context, u chat.UserID, to *userData) error {
 	all, err := c.Accounts.Settings(ctx, u)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		setting := object{"name": name, "value": portablejson.Embed(all[name])}
@@ -110,7 +120,7 @@ func (c *Cluster) settings(ctx context.Context, u chat.UserID, to *rowList) erro
 	return err
 }
 
-func (c *Cluster) contacts(ctx context.Context, u chat.UserID, to *rowList) error {
+func (c *Cluster) contacts(ctx context.Context, u chat.UserID, to *userData) error {
 	for after := chat.UserID(""); ; {
 		page, err := c.Accounts.Contacts(ctx, u, after)
 		for _, one := range page {
@@ -123,10 +133,103 @@ func (c *Cluster) contacts(ctx context.Context, u chat.UserID, to *rowList) erro
 	}
 }
 
-func (c *Cluster) drafts(ctx context.Context, u chat.UserID, to *rowList) error {
+func (c *Cluster) drafts(ctx context.Context, u chat.UserID, to *userData) error {
 	all, err := c.Accounts.Drafts(ctx, u)
 	for _, d := range all {
 		to.add("draft", object{"conv": d.Conv, "thread": d.Thread, "text": d.Text, "time_ms": d.TimeMS})
+	}
+	return err
+}
+
+func (c *Cluster) lastSeen(ctx context.Context, u chat.UserID, to *userData) error {
+	minute, err := c.Accounts.LastSeen(ctx, u)
+	if minute != 0 {
+		to.add("last_seen", object{"time_ms": int64(minute) * time.Minute.Milliseconds()})
+	}
+	return err
+}
+
+// push omits the endpoints, tokens and keys, which are credentials.
+func (c *Cluster) push(ctx context.Context, u chat.UserID, to *userData) error {
+	all, err := router.Ask(ctx, c.Reader, user.TargetsQuery{User: u})
+	for _, one := range all {
+		t, err := push.Parse(one.JSON)
+		if err != nil {
+			return err
+		}
+		to.add("push_subscription", object{"device": one.Device, "kind": t.Kind, "locale": t.Locale, "time_ms": one.SetMS})
+	}
+	return err
+}
+
+func (c *Cluster) identity(ctx context.Context, u chat.UserID, to *userData) error {
+	id, err := c.Accounts.Identity(ctx, u)
+	if id.Known {
+		to.add("identity", object{"name": id.Name, "address": id.Address, "avatar": id.Avatar, "admin": id.Admin})
+	}
+	return err
+}
+
+func (c *Cluster) origin(ctx context.Context, u chat.UserID, to *userData) error {
+	origin, err := c.Accounts.ImportOrigin(ctx, u)
+	if origin != "" {
+		to.add("import_origin", origin)
+	}
+	return err
+}
+
+func (c *Cluster) scim(ctx context.Context, u chat.UserID, to *userData) error {
+	return c.Accounts.Provisioned(ctx, u, func(l *user.Record, groups []user.Membership) {
+		to.add("scim_user", object{"id": l.ID.String(), "active": l.Active, "created_ms": l.CreatedMS, "resource": portablejson.Embed(l.Resource)})
+		for _, g := range groups {
+			to.add("scim_group", object{"id": g.Group.String(), "name": g.Name})
+		}
+	})
+}
+
+// authorship finds the user's conversations and reports. A report has two authors, and each gets only their own part.
+func (c *Cluster) authorship(ctx context.Context, u chat.UserID, to *userData) error {
+	convs, reports, err := c.Accounts.Authorship(ctx, u)
+	to.convs = append(to.convs, convs...)
+	for i := 0; i < len(reports) && err == nil; i++ {
+		err = erasure.EachReport(ctx, c.Reader, reports[i], func(e *chat.Entry, r *chat.Report) error {
+			if e.Sender == u {
+				to.add("report", object{"conv": r.Conv, "seq": r.Seq, "reason": r.Reason, "time_ms": e.TimeMS})
+			}
+			if r.Sender == u {
+				r.Reason = ""
+				to.add("reported_message", portablejson.Embed([]byte(r.Encode())))
+			}
+			return nil
+		})
+	}
+	return err
+}
+
+func (c *Cluster) memberships(ctx context.Context, u chat.UserID, to *userData) error {
+	all, err := c.Accounts.ReadStates(ctx, u)
+	for i := range all {
+		if r := &all[i]; !r.Deleted {
+			to.convs = append(to.convs, r.Conv) // a leader older than release 0.4.0 cannot search for them
+			to.add("membership", object{
+				"conv": r.Conv, "role": r.Role.String(), "read": r.Read, "muted_until_ms": r.MutedUntilMS, "notify": r.Notify.String(),
+				"pinned": r.Flags&rows.Pinned != 0, "archived": r.Flags&rows.Archived != 0, "blocks": r.Flags&rows.Blocks != 0,
+			})
+		}
+	}
+	return err
+}
+
+func (c *Cluster) restrictions(ctx context.Context, u chat.UserID, to *userData) error {
+	convs, err := c.Accounts.RestrictedIn(ctx, u)
+	for _, id := range convs {
+		page, err := router.Ask(ctx, c.Reader, reads.RestrictionsQuery{Conv: id, User: reads.App, Of: u})
+		if err != nil && chat.CodeOf(err) != chat.NotFound {
+			return err
+		}
+		for _, r := range page.List {
+			to.add("restriction", object{"conv": id, "banned": r.Banned, "until_ms": r.UntilMS, "reason": r.Reason, "time_ms": r.TimeMS})
+		}
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"hash"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -79,27 +80,26 @@ func (c *Cluster) Conversation(ctx context.Context, to io.Writer, id chat.ConvID
 }
 
 // User exports a user's account data, and the entries that the user sent. It covers every conversation of which the
-// user is or was a member. Each entry comes with a Merkle inclusion proof.
+// user is a member, a former member or an author. Each entry comes with a Merkle inclusion proof.
 func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summary, error) {
 	if !chat.ValidUserID(string(u)) {
 		return Summary{}, chat.E(op, chat.Invalid, "invalid user ID: expected "+chat.UserIDRule, nil)
 	}
-	all, err := c.Accounts.Conversations(ctx, u)
-	if err != nil {
-		return Summary{}, err
+	var data userData
+	for _, collect := range handlers {
+		if err := collect(c, ctx, u, &data); err != nil {
+			return Summary{}, err
+		}
 	}
-	rows, err := c.rows(ctx, u)
-	if err != nil {
-		return Summary{}, err
-	}
-	if len(all)+len(rows) == 0 {
+	if len(data.convs)+len(data.rows) == 0 {
 		return Summary{}, chat.E(op, chat.NotFound, "no data was found for this user: run 'chatnode user list' to see the user IDs", nil)
 	}
 	w := c.begin(to, Header{User: u})
-	for _, r := range rows {
+	for _, r := range data.rows {
 		w.write(line(r))
 	}
-	for _, id := range all {
+	slices.Sort(data.convs)
+	for _, id := range slices.Compact(data.convs) {
 		tree, err := c.tree(ctx, id)
 		if chat.CodeOf(err) == chat.NotFound {
 			continue
@@ -160,6 +160,9 @@ func (w *writer) entry(ctx context.Context, t Tree, e *chat.Entry) (err error) {
 	var p reads.Proof
 	if w.User != "" {
 		if e.Sender != w.User {
+			return nil
+		}
+		if _, isReport := e.Report(); isReport { // it copies another user's message, so the export has a row instead
 			return nil
 		}
 		if p, err = router.Ask(ctx, w.from.Reader, reads.ProofQuery{Conv: t.Conv, All: true, Seq: e.Seq, Size: t.Size}); err != nil {

@@ -33,7 +33,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 func (n *Node) startAccountDuties() {
 	n.background("user deletion", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.DeletionJob()) })
 	n.background("disabled users", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RetirementJob()) })
-	n.background("user erasure", erasure.Users{Host: n.leaderJobs(), Store: n.router, Grace: n.cfg.Storage.ErasureGrace}.Run)
+	n.background("user erasure", erasure.Users{Host: n.leaderJobs(), Store: n.router, Grace: n.cfg.Storage.ErasureGrace, Clean: n.accounts.CleanDeleted}.Run)
 	n.background("message erasure", erasure.Conversations{Host: n.leaderJobs()}.Run)
 	n.background("API key maintenance", n.accounts.KeepKeys)
 	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })

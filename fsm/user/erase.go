@@ -16,6 +16,7 @@ const (
 
 // EraseAccount is like [DeleteUser], but also requests the deletion of the user's messages and reactions. It accepts a user who has already
 // been deleted, and one who has no account. The user stays in the list [PendingErasures] until a second EraseAccount has the field Done set.
+// From feature level 5, a complete erasure can be repeated, because an import may have added messages since.
 type EraseAccount struct {
 	User chat.UserID
 	Done bool
@@ -51,7 +52,7 @@ func (in *change) erase(c EraseAccount) (res fsm.Result, err error) {
 			return res, err
 		}
 		return res, set(in.W, key, fsm.Write(nil, count{uint64(in.TimeMS)}))
-	case c.Done || in.Erasure != 0:
+	case c.Done || in.Erasure != 0 && in.Level < fsm.Level5:
 		return res, nil
 	default:
 		if !in.known {

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 	"github.com/chatnode/chatnode/shard/router"
@@ -69,7 +70,7 @@ func (s *Provisioning) deleteBy(ctx context.Context, u chat.UserID, deletion fsm
 	if err != nil {
 		return err
 	}
-	if err := s.leave(ctx, u); err != nil {
+	if err := s.CleanDeleted(ctx, u); err != nil {
 		s.deps.Log.Info("failed to remove a deleted user from their conversations; will retry", "user", u, "err", err)
 	}
 	return nil // the deletion job retries after a failure
@@ -92,25 +93,49 @@ func (s *Provisioning) finishDeletions(ctx context.Context, g shard.GroupID) (mo
 	leaving, err := router.AskGroup(ctx, s.deps.Store, g, user.LeavingQuery{}, proposeWait)
 	for _, u := range leaving {
 		one, cancel := context.WithTimeout(ctx, leaveAtMost)
-		err = errors.Join(err, s.leave(one, u))
+		err = errors.Join(err, s.CleanDeleted(one, u))
 		cancel()
 	}
 	return false, err
 }
 
-// leave removes a deleted user from all conversations, deletes the user's bans and restrictions, and releases the user's email addresses.
-func (s *Provisioning) leave(ctx context.Context, u chat.UserID) error {
-	_, failed := router.WithStableMap(s.deps.Store, func(m *shard.Map) (_ struct{}, failed error) {
-		for _, g := range m.Holders() {
-			failed = cmp.Or(failed, s.leaveGroup(ctx, u, g), s.dropRestrictions(ctx, u, g))
-		}
-		return struct{}{}, failed
-	})
-	if err := s.directory.freeHandles(ctx, u); err != nil { // also if a Raft group failed, so that the addresses become available
+type cleaner = func(*Provisioning, context.Context, chat.UserID) error
+
+var cleaners = fsm.MustHandlers(fsm.StageDeletionJob, map[string]cleaner{
+	"addresses": func(s *Provisioning, ctx context.Context, u chat.UserID) error {
+		return s.directory.freeHandles(ctx, u)
+	},
+	"imports":      (*Provisioning).blockImports,
+	"scim":         (*Provisioning).dropRecords,
+	"memberships":  inEachGroup((*Provisioning).leaveGroup),
+	"restrictions": inEachGroup((*Provisioning).dropRestrictions),
+})
+
+func inEachGroup(clean func(*Provisioning, context.Context, chat.UserID, shard.GroupID) error) cleaner {
+	return func(s *Provisioning, ctx context.Context, u chat.UserID) error {
+		_, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) (_ struct{}, failed error) {
+			for _, g := range m.Holders() {
+				failed = cmp.Or(failed, clean(s, ctx, u, g))
+			}
+			return struct{}{}, failed
+		})
 		return err
 	}
-	if err := s.blockImports(ctx, u); err != nil {
+}
+
+// dropRecords deletes what SCIM providers have stored about an erased user. After a mere deletion, the provider still manages the record.
+func (s *Provisioning) dropRecords(ctx context.Context, u chat.UserID) error {
+	if known, err := s.account(ctx, u); err != nil || known.Erasure == 0 {
 		return err
+	}
+	return s.eachRecord(ctx, u, func(r *Roster, l *user.Record) error { return r.Remove(ctx, l.ID) })
+}
+
+// CleanDeleted removes the data of a deleted user that is stored outside the account, other than messages. One failure does not stop the
+// rest, and it is safe to repeat.
+func (s *Provisioning) CleanDeleted(ctx context.Context, u chat.UserID) (failed error) {
+	for _, clean := range cleaners {
+		failed = errors.Join(failed, clean(s, ctx, u))
 	}
 	if failed != nil {
 		return failed
@@ -129,7 +154,7 @@ func (s *Provisioning) leaveGroup(ctx context.Context, u chat.UserID, g shard.Gr
 		}
 		var failed error
 		for _, id := range all {
-			failed = cmp.Or(failed, s.leaveOne(ctx, u, id))
+			failed = cmp.Or(failed, erasure.InConversation(id, s.leaveOne(ctx, u, id)))
 		}
 		if failed != nil {
 			return failed
@@ -139,20 +164,10 @@ func (s *Provisioning) leaveGroup(ctx context.Context, u chat.UserID, g shard.Gr
 
 // dropRestrictions deletes a user's bans and restrictions in one Raft group, because their reasons are data about the user.
 func (s *Provisioning) dropRestrictions(ctx context.Context, u chat.UserID, g shard.GroupID) error {
-	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagDropRestriction) {
-		return nil
-	}
-	for q := (reads.RestrictedInQuery{User: u}); ; {
-		page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
-		if err != nil || len(page) == 0 {
-			return err
-		}
-		for _, q.After = range page {
-			if _, err := s.do(ctx, opDelete, string(q.After), conv.DropRestriction{Conv: q.After, User: u}); err != nil {
-				return err
-			}
-		}
-	}
+	return s.directory.eachRestriction(ctx, u, g, func(id chat.ConvID) error {
+		_, err := s.do(ctx, opDelete, string(id), conv.DropRestriction{Conv: id, User: u})
+		return err
+	})
 }
 
 // memberships returns the conversations in a Raft group that a deleted user still has to leave. A direct conversation cannot be left, so it

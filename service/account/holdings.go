@@ -3,12 +3,15 @@ package account
 import (
 	"cmp"
 	"context"
+	"errors"
+	"math"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -17,34 +20,126 @@ import (
 // HasLevel3 reports whether the cluster is at feature level 3 or later, which avatars and drafts require.
 func (s *Directory) HasLevel3() bool { return s.deps.Store.Level() >= fsm.Level3 }
 
-// Conversations returns the sorted IDs of all conversations of which a user is or was a member. It fails unless every Raft
-// group responds.
-func (s *Directory) Conversations(ctx context.Context, u chat.UserID) ([]chat.ConvID, error) {
-	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]chat.ConvID, error) { return s.conversationsIn(ctx, m.Holders(), u) })
+// inAllGroups collects a list from every Raft group. It fails unless all of them respond.
+func inAllGroups[T any](s backend, collect func(g shard.GroupID, to *[]T) error) ([]T, error) {
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (all []T, err error) {
+		for _, g := range m.Holders() {
+			if err := collect(g, &all); err != nil {
+				return nil, err
+			}
+		}
+		return all, nil
+	})
 }
 
-func (s *Directory) conversationsIn(ctx context.Context, groups []shard.GroupID, u chat.UserID) (all []chat.ConvID, err error) {
-	for _, g := range groups {
+// Authorship returns the conversations that an erasure of the user would cover: those of which the user is a member, a former member or an
+// author, and those that store reports. During a rolling upgrade, older leaders contribute only what they can find.
+func (s *Directory) Authorship(ctx context.Context, u chat.UserID) (convs, reports []chat.ConvID, err error) {
+	pages, err := inAllGroups(s.backend, func(g shard.GroupID, to *[]*reads.Erasure) error {
+		q := reads.ErasureQuery{User: u, SinceMS: math.MaxInt64, Authors: true} // no job is that recent, so every conversation is listed
+		return unlessOlder(erasure.EachPage(ctx, s.deps.Store, g, q, func(page *reads.Erasure) error {
+			*to = append(*to, page)
+			return nil
+		}))
+	})
+	for _, page := range pages {
+		convs, reports = append(convs, page.Unstarted...), append(reports, page.Reports...)
+	}
+	return convs, reports, err
+}
+
+func unlessOlder(err error) error {
+	if errors.Is(err, router.ErrOlder) {
+		return nil
+	}
+	return err
+}
+
+// ReadStates returns a user's role, read position and personal settings in each current and former conversation, sorted by its ID.
+func (s *Directory) ReadStates(ctx context.Context, u chat.UserID) ([]reads.FeedRow, error) {
+	all, err := inAllGroups(s.backend, func(g shard.GroupID, to *[]reads.FeedRow) error {
 		var index uint64
-		err := s.eachFeedPage(ctx, g, reads.FeedQuery{User: u}, func(f *reads.Feed) {
-			all, index = appendConvs(all, f), cmp.Or(index, f.Index)
+		add := func(f *reads.Feed) { *to, index = append(*to, f.Rows...), cmp.Or(index, f.Index) }
+		if err := s.eachFeedPage(ctx, g, reads.FeedQuery{User: u}, add); err != nil {
+			return err
+		}
+		// A new message may have moved a conversation to a page that was already read.
+		return s.eachFeedPage(ctx, g, reads.FeedQuery{User: u, After: index}, add)
+	})
+	slices.SortFunc(all, func(a, b reads.FeedRow) int { return cmp.Compare(a.Conv, b.Conv) })
+	return slices.CompactFunc(all, func(a, b reads.FeedRow) bool { return a.Conv == b.Conv }), err
+}
+
+// RestrictedIn returns the conversations that store a ban or restriction of a user, even an expired one.
+func (s *Directory) RestrictedIn(ctx context.Context, u chat.UserID) ([]chat.ConvID, error) {
+	return inAllGroups(s.backend, func(g shard.GroupID, to *[]chat.ConvID) error {
+		return s.eachRestriction(ctx, u, g, func(id chat.ConvID) error {
+			*to = append(*to, id)
+			return nil
 		})
-		if err == nil { // a new message may have moved a conversation to a page that was already read
-			err = s.eachFeedPage(ctx, g, reads.FeedQuery{User: u, After: index}, func(f *reads.Feed) { all = appendConvs(all, f) })
+	})
+}
+
+func (s *Directory) eachRestriction(ctx context.Context, u chat.UserID, g shard.GroupID, fn func(chat.ConvID) error) error {
+	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagRestrict) {
+		return nil
+	}
+	for q := (reads.RestrictedInQuery{User: u}); ; {
+		page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		for _, q.After = range page {
+			if err := fn(q.After); err != nil {
+				return erasure.InConversation(q.After, err)
+			}
+		}
+	}
+}
+
+// Provisioned calls fn for each SCIM record of a user, with the SCIM groups that it is in.
+func (s *Provisioning) Provisioned(ctx context.Context, u chat.UserID, fn func(*user.Record, []user.Membership)) error {
+	return s.eachRecord(ctx, u, func(r *Roster, l *user.Record) (err error) {
+		var groups map[chat.ClientID][]user.Membership
+		if s.AllowsGroups() == nil {
+			groups, err = r.Memberships(ctx, []chat.ClientID{l.ID})
+		}
+		fn(l, groups[l.ID])
+		return err
+	})
+}
+
+func (s *Provisioning) eachRecord(ctx context.Context, u chat.UserID, fn func(*Roster, *user.Record) error) error {
+	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagSetRecord) {
+		return nil
+	}
+	for _, name := range user.RostersOf(u) {
+		r := &Roster{s, name}
+		page, err := r.Read(ctx, user.RosterQuery{Term: user.UserTerm(u), Limit: 1})
+		if err == nil && len(page.Records) > 0 {
+			err = fn(r, &page.Records[0])
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
-	slices.Sort(all)
-	return slices.Compact(all), nil
+	return nil
 }
 
-func appendConvs(all []chat.ConvID, f *reads.Feed) []chat.ConvID {
-	for i := range f.Rows {
-		all = append(all, f.Rows[i].Conv)
+// LastSeen returns the minute in which a user was last online, regardless of their privacy settings, or 0 if it is unknown.
+func (s *Directory) LastSeen(ctx context.Context, u chat.UserID) (uint64, error) {
+	if s.deps.Store.Level() < fsm.Level5 {
+		return 0, nil
 	}
-	return all
+	return ask(ctx, s.backend, user.SeenQuery{User: u})
+}
+
+// ImportOrigin returns the importer's identifier of a user, or "" if the account was not imported.
+func (s *Directory) ImportOrigin(ctx context.Context, u chat.UserID) (string, error) {
+	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagImportAccount) {
+		return "", nil
+	}
+	return ask(ctx, s.backend, user.OriginQuery{User: u})
 }
 
 func (s *Directory) eachFeedPage(ctx context.Context, g shard.GroupID, q reads.FeedQuery, fn func(*reads.Feed)) error {

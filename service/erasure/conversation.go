@@ -10,7 +10,6 @@ package erasure
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
@@ -56,9 +55,7 @@ func (j Conversations) step(ctx context.Context, g shard.GroupID, after rows.Era
 	more = next != rows.ErasureID{}
 	for i := 0; i < len(jobs) && ctx.Err() == nil; i++ {
 		advanced, err := j.advance(ctx, g, jobs[i])
-		if err != nil {
-			failed = cmp.Or(failed, fmt.Errorf("conversation %s: %w", jobs[i].Conv, err))
-		}
+		failed = cmp.Or(failed, InConversation(jobs[i].Conv, err))
 		more = more || advanced
 	}
 	return next, more, failed

@@ -155,6 +155,16 @@ type view struct {
 // Index implements [reads.FeedView].
 func (v view) Index() uint64 { return v.index }
 
+// Close implements [fsm.View].
+func (view) Close() error { return nil }
+
+// View returns a copy of the rows.
+func (s *Store) View(shard.GroupID) (fsm.View, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return view{s.rows.Clone(), s.log.Index}, nil
+}
+
 // Index returns the number of entries in the log.
 func (s *Store) Index() uint64 {
 	s.mu.Lock()
