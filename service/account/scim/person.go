@@ -43,12 +43,12 @@ func (c *call) create() (object, error) {
 func (c *call) store(l *user.Record, was user.Standing) error {
 	ctx := c.r.Context()
 	activates := l.Active && (!was.Active || was.User != l.User)
-	if activates {
+	if activates || was.User != l.User { // even an inactive record would bring back the attributes of an erased user
 		known, err := c.accounts.Known(ctx, l.User)
 		if err != nil && chat.CodeOf(err) != chat.NotFound {
 			return err
 		}
-		if known.Flags&user.Deleted != 0 {
+		if known.Flags&user.Deleted != 0 && (activates || known.Erasure != 0) {
 			return &fault{http.StatusConflict, uniqueness, fmt.Sprintf("the account %s was permanently deleted in chatnode, and a user ID cannot be "+
 				"used again; give the user a different %s at the identity provider", l.User, c.provider.IDFrom)}
 		}

@@ -246,6 +246,11 @@ func TestWhatOthersDecidedStays(t *testing.T) {
 	if known, _ := s.accounts.Known(t.Context(), "corp:1"); known.Flags != user.Deleted {
 		t.Errorf("a deleted user has the flags %v", known.Flags)
 	}
+	if err := s.accounts.Erase(t.Context(), "corp:1"); err != nil {
+		t.Fatal(err)
+	}
+	s.must(404, "GET", ann, "")
+	s.must(409, "POST", "/Users", `{"userName":"ann","externalId":"1","active":false}`)
 }
 
 // TestAccountsFollowAfterAFailure: the provider reads that the person is inactive, and does not ask again.
