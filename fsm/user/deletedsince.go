@@ -3,30 +3,33 @@ package user
 import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
 )
 
-// HasAccount reports whether a user has an account that is not deleted.
-func HasAccount(r fsm.Reader, group uint32, u chat.UserID) (bool, error) {
-	a, known, err := findAccount(r, group, u)
-	return known && a.Flags&Deleted == 0, err
-}
-
-// AllDeleted lists the deleted users of a Raft group.
-func AllDeleted(r fsm.Reader, group uint32) (deleted []chat.UserID, err error) {
-	keyBytes := len(userKey(group, "", kindAccount, ""))
-	err = r.Scan(fsm.AppendPrefix(nil, group, fsm.AreaUser), fsm.AppendPrefix(nil, group, fsm.AreaUser+1), false, func(k, v []byte) (bool, error) {
-		if len(k) != keyBytes || k[keyBytes-1] != kindAccount {
-			return true, nil
+// AllDeleted lists the deleted users in some slots of a Raft group.
+func AllDeleted(r fsm.Reader, group uint32, slots *shard.SlotSet) (deleted []chat.UserID, err error) {
+	err = eachAccountIn(r, group, slots, func(a *Account) error {
+		if a.Flags&Deleted != 0 {
+			deleted = append(deleted, a.User)
 		}
-		val, err := fsm.VerifyChecksum(k, v)
-		if err != nil {
-			return false, err
-		}
-		now, err := readRow[Account](val)
-		if err == nil && now.Flags&Deleted != 0 {
-			deleted = append(deleted, now.User)
-		}
-		return true, err
+		return nil
 	})
 	return deleted, err
+}
+
+func eachAccountIn(r fsm.Reader, group uint32, slots *shard.SlotSet, fn func(*Account) error) error {
+	return fsm.ScanSlots(r, group, fsm.AreaUser, slots, func(key, val []byte) error {
+		if kind, _ := cutKind(key); kind != kindAccount {
+			return nil
+		}
+		val, err := fsm.VerifyChecksum(key, val)
+		if err != nil {
+			return err
+		}
+		a, err := readRow[Account](val)
+		if err != nil {
+			return err
+		}
+		return fn(&a)
+	})
 }

@@ -168,8 +168,11 @@ func (r *building) fill(ctx context.Context, s *datadir.Stores) (admin chat.User
 	if err == nil {
 		err = rewindWebhooks(groups)
 	}
+	var formerAdmin chat.UserID // if amend removed every administrator, the next user to register must not become the first one
 	if err == nil && r.o.amend != nil {
-		err = r.o.amend(ctx, groups, r.dir.Path())
+		if formerAdmin, err = reconcile(groups); err == nil {
+			err = r.o.amend(ctx, groups, r.dir.Path())
+		}
 	}
 	if err == nil {
 		admin, err = reconcile(groups)
@@ -182,7 +185,7 @@ func (r *building) fill(ctx context.Context, s *datadir.Stores) (admin chat.User
 			err = raftgroup.Adopt(s.Logs, g, r.o.Node)
 		}
 	}
-	return admin, err
+	return cmp.Or(admin, formerAdmin), err
 }
 
 // regroups reports whether it is known in advance that rows must move to different Raft groups.

@@ -36,6 +36,7 @@ type Deletions struct {
 	Messages      int `json:"messages"`
 	Conversations int `json:"conversations"`
 	Users         int `json:"users"`
+	Revocations   int `json:"revocations"` // repeated commands that take access away
 
 	newest *Point    // nil if the restore point is the latest one
 	since  time.Time // the restored state includes everything before this time
@@ -81,7 +82,7 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 	if d.newest == nil {
 		return nil
 	}
-	all, spread := make([]*repeating, len(restored)), shard.Spread(len(restored))
+	all := make([]*repeating, len(restored))
 	for i, state := range restored {
 		then, err := state.View()
 		if err != nil {
@@ -94,7 +95,7 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 		if !d.newest.Has(g + 1) {
 			continue
 		}
-		if err := d.repeatFrom(ctx, g+1, scratch, func(s shard.Slot) *repeating { return all[spread[s]-1] }); err != nil {
+		if err := d.repeatFrom(ctx, g+1, scratch, all); err != nil {
 			return err
 		}
 	}
@@ -104,7 +105,7 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 // repeatFrom reapplies the deletions found in the latest backed-up state of Raft group g. In the restored cluster, the slots (hash ranges
 // of IDs) of g may belong to any group. For a slot that moved from g to another group, repeatFrom examines the data that g had when the
 // move began to block writes. The backed-up log of the receiving group may end too early to contain that data.
-func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch string, of func(shard.Slot) *repeating) (err error) {
+func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch string, restored []*repeating) (err error) {
 	dir, err := os.MkdirTemp(scratch, "newest-")
 	if err != nil {
 		return err
@@ -125,48 +126,60 @@ func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch str
 			return nil
 		}
 		seen = h.Move
-		return repeatSlots(ctx, newest, h.Slots, of)
+		return repeatSlots(ctx, newest, h.Slots.Has, h.Slots.Has, restored)
 	})
 	if err != nil {
 		return cannotCompare(err)
 	}
-	var all shard.SlotSet
-	for s := range shard.Slot(shard.Slots) {
-		all.Add(s)
+	owned := newest.Holding().Serves
+	if newest.Holding() == nil { // the group has never moved a slot
+		m, err := shard.Decode(d.newest.Base.Map)
+		if err != nil {
+			return err
+		}
+		table := m.SlotTable()
+		owned = func(s shard.Slot) bool { return table[s] == g }
 	}
-	return repeatSlots(ctx, newest, all, of)
+	return repeatSlots(ctx, newest, func(shard.Slot) bool { return true }, owned, restored)
 }
 
-// repeatSlots finds the deletions in the given slots of `state`, a later backed-up state, and applies them again to the restored Raft
-// groups.
-func repeatSlots(ctx context.Context, state *store.GroupState, slots shard.SlotSet, of func(shard.Slot) *repeating) error {
+// repeatSlots finds the deletions and revocations in `state`, a later backed-up state, and applies them again to the restored Raft groups.
+// See [comparison] for the two sets of slots.
+func repeatSlots(ctx context.Context, state *store.GroupState, slots, owned func(shard.Slot) bool, restored []*repeating) error {
 	later, err := state.View()
 	if err != nil {
 		return err
 	}
 	defer later.Close() //nolint:errcheck // closing a read-only view cannot lose data
-	g := uint32(state.ID())
-	for first, last := range slots.Runs() {
-		for next := binary.BigEndian.AppendUint16(fsm.AppendPrefix(nil, g, fsm.AreaConv), uint16(first)<<4); ; {
-			repo, err := rows.NextConv(later, next)
-			if err = cmp.Or(err, context.Cause(ctx)); err != nil {
+	spread := shard.Spread(len(restored))
+	for _, r := range restored {
+		c := comparison{repeating: r, later: later, laterGroup: uint32(state.ID())}
+		for s := range shard.Slot(shard.Slots) {
+			if uint32(spread[s]) != r.group || !slots(s) {
+				continue
+			}
+			c.slots.Add(s)
+			if owned(s) {
+				c.owned.Add(s)
+			}
+		}
+		for _, handle := range restoreHandlers {
+			if err := handle(&c, ctx); err != nil {
 				return err
 			}
-			if repo == nil || slotAt(repo) > last {
-				break
-			}
-			c, r := laterConv{later, rows.PrefixAt(g, repo)}, of(slotAt(repo))
-			if err := r.conversation(rows.PrefixAt(r.group, repo), c); err != nil {
-				return err
-			}
-			next = c.prefix.Key(nil, 0xff)
 		}
 	}
-	deleted, err := user.AllDeleted(later, g)
+	return nil
+}
+
+func (c *comparison) messages(ctx context.Context) error {
+	return c.eachConv(ctx, &c.slots, func(in *convComparison) error { return c.conversation(in.prefix, in.later, &in.was, &in.is) })
+}
+
+func (c *comparison) deletedUsers(context.Context) error {
+	deleted, err := user.AllDeleted(c.later, c.laterGroup, &c.slots)
 	for i := 0; err == nil && i < len(deleted); i++ {
-		if s := shard.SlotOf(string(deleted[i])); slots.Has(s) {
-			err = of(s).user(deleted[i], later, g)
-		}
+		err = c.user(deleted[i], c.later, c.laterGroup)
 	}
 	return err
 }
@@ -302,23 +315,15 @@ func (r *repeating) applyAs(
 	return ok, err
 }
 
-func (r *repeating) conversation(p *rows.Prefix, c laterConv) error {
-	var then rows.Conv
-	if was, err := rows.Get(r.then, p.Numbered(rows.KindConv), &then); err != nil || !was || then.Deleted {
-		return err
-	}
-	later, err := rows.ConvAt(c.view, c.prefix)
-	if err != nil {
-		return err
-	}
+func (r *repeating) conversation(p *rows.Prefix, c laterConv, then, later *rows.Conv) error {
 	head, _, err := lastEntry(r.then, p)
 	if err != nil {
 		return err
 	}
 	if later.Deleted {
-		return r.deleteConversation(c, &then, head)
+		return r.deleteConversation(c, then, head)
 	}
-	if err := r.eraseMessages(p, c, &then, head); err != nil || later.Trimmed.Seq <= then.Trimmed.Seq {
+	if err := r.eraseMessages(p, c, then, head); err != nil || later.Trimmed.Seq <= then.Trimmed.Seq {
 		return err
 	}
 	if later.RetentionMS > 0 && later.RetentionMS != then.RetentionMS {
@@ -331,7 +336,7 @@ func (r *repeating) conversation(p *rows.Prefix, c laterConv) error {
 			return err
 		}
 	}
-	return r.trim(&then, then.Trimmed.Seq, min(later.Trimmed.Seq, head))
+	return r.trim(then, then.Trimmed.Seq, min(later.Trimmed.Seq, head))
 }
 
 func lastEntry(view fsm.Reader, p *rows.Prefix) (seq chat.Seq, by deleter, err error) {
@@ -392,18 +397,21 @@ func (r *repeating) eraseMessages(p *rows.Prefix, later laterConv, then *rows.Co
 // user deletes an account, which is deleted in the later state of Raft group g. As after any account deletion, the new cluster then removes
 // the user from all conversations. If the user was erased, the new cluster repeats the erasure, which may have been incomplete.
 func (r *repeating) user(u chat.UserID, later fsm.Reader, g uint32) error {
-	has, err := user.HasAccount(r.then, r.group, u)
+	then, err := user.ReadAccount(r.then, r.group, u)
 	if err != nil {
 		return err
 	}
-	if has && r.first("the user "+string(u)) {
+	if then.Flags&user.Deleted == 0 && r.first("the user "+string(u)) {
 		r.Users++
+		if _, err := r.apply(user.Register{User: u}); err != nil { // a user with externally issued tokens may have had no account yet
+			return err
+		}
 		if _, err := r.apply(user.DeleteUser{User: u}); err != nil {
 			return err
 		}
 	}
 	known, err := user.ReadAccount(later, g, u)
-	if err != nil || known.Erasure == 0 || !r.first("the messages of "+string(u)) {
+	if err != nil || known.Erasure == 0 || then.Erasure != 0 || !r.first("the messages of "+string(u)) {
 		return err
 	}
 	ok, err := r.apply(user.EraseAccount{User: u})

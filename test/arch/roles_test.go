@@ -22,6 +22,7 @@ var comparesRoles = map[string]string{
 	"service/account/register.go":    "recognizes a name that is in use",
 	"service/account/succession.go":  "chooses a successor",
 	"service/backup/deletions.go":    "chooses a member in whose name to repeat a deletion",
+	"service/backup/revocations.go":  "finds demotions and the successor of an owner",
 	"service/session/deleted.go":     "recognizes a new owner",
 	"service/session/unfinalized.go": "finds former readers",
 }

@@ -33,9 +33,9 @@ its join token. Add the other nodes with "chatnode join" and empty data
 directories.
 
 Messages, conversations and users that were deleted after the --at time stay
-deleted, unless you use --undo-deletions. If uploaded files are missing or
-corrupt in the backup, the command reports how many, and restores their messages
-without them.
+deleted, and access that was revoked stays revoked, unless you use
+--undo-deletions. If uploaded files are missing or corrupt in the backup, the
+command reports how many, and restores their messages without them.
 
 The settings data_dir, node_id, storage.log and files.dir are read from flags,
 the environment and the configuration file, as for "chatnode start".`,
@@ -47,7 +47,7 @@ the environment and the configuration file, as for "chatnode start".`,
 	fs := cmd.Flags()
 	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
 	fs.StringVar(&f.at, "at", "", "point in time to restore, such as 2026-12-20T08:30:00Z (default: the latest state)")
-	fs.BoolVar(&f.undoDeletions, "undo-deletions", false, "also restore messages, conversations and users that were deleted after the time given in --at")
+	fs.BoolVar(&f.undoDeletions, "undo-deletions", false, "also restore the data that was deleted and the access that was revoked after the time given in --at")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "show what would be restored without writing anything")
 	fs.BoolVar(&f.leaveInBucket, "leave-in-bucket", false, "leave uploaded files in the old cluster's S3 bucket instead of copying them to the new node")
 	identityFlag(fs)
@@ -129,6 +129,9 @@ func (a *app) writeRestored(cmd *cobra.Command, r restored, asJSON bool) error {
 	if d := r.DeletedAgain; d != nil {
 		fmt.Fprintf(a.Stdout, "not restored because they were deleted after that time: %d messages, %d conversations, %d users\n",
 			d.Messages, d.Conversations, d.Users)
+		if d.Revocations > 0 {
+			fmt.Fprintf(a.Stdout, "revocations of access that were repeated: %d\n", d.Revocations)
+		}
 	}
 	return a.writeRebuilt(cmd, &r.Report)
 }

@@ -1,0 +1,148 @@
+package user
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
+)
+
+// Comparison finds the access that was revoked between a restored state and a later one. Both states must have all rows of the slots, and
+// must allow reads during a scan.
+type Comparison struct {
+	Then, Later           fsm.Reader
+	ThenGroup, LaterGroup uint32
+	Slots                 *shard.SlotSet
+	Repeat                func(what string, c fsm.Command) error // applies a command without affecting Then
+}
+
+// Accounts repeats the revocations that concern accounts, other than their deletion.
+func (c Comparison) Accounts() error {
+	return eachAccountIn(c.Later, c.LaterGroup, c.Slots, func(later *Account) error {
+		if later.Flags&Deleted != 0 {
+			return nil
+		}
+		then, err := ReadAccount(c.Then, c.ThenGroup, later.User)
+		if err != nil {
+			return err
+		}
+		return errors.Join(c.devices(&then), c.rights(&then, later), c.disabled(&then, later))
+	})
+}
+
+// devices ends sessions and push subscriptions. The sessions' tokens are invalid in the new cluster anyway, but their rows would keep the
+// webhooks that they registered alive.
+func (c Comparison) devices(then *Known) error {
+	u := then.User
+	for _, s := range then.Sessions {
+		later, _, err := find[Session](c.Later, userKey(c.LaterGroup, u, kindSession, string(s.Device)))
+		if err == nil && later.Epoch != s.Epoch {
+			err = c.Repeat(fmt.Sprintf("the session %s of %s", s.Device, u), EndSession{User: u, Device: s.Device})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	targets, err := ReadTargets(c.Then, c.ThenGroup, u)
+	for _, t := range targets {
+		later, _, err := find[Target](c.Later, userKey(c.LaterGroup, u, kindTarget, string(t.Device)))
+		if err == nil && !bytes.Equal(later.JSON, t.JSON) {
+			err = c.Repeat(fmt.Sprintf("the push subscription or webhook %s of %s", t.Device, u), SetTarget{User: u, Device: t.Device})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// rights removes administrative roles, and replaces a password that may have been changed because it had leaked.
+func (c Comparison) rights(then *Known, later *Account) error {
+	change := ChangeAccount{User: later.User, Mask: then.Flags &^ later.Flags & (Admin | Roles)}
+	if then.Password != "" && then.Password != later.Password {
+		change.Password = later.Password
+	}
+	if change.Mask == 0 && change.Password == "" {
+		return nil
+	}
+	return c.Repeat("the former password or roles of "+string(later.User), change)
+}
+
+func (c Comparison) disabled(then *Known, later *Account) error {
+	if later.Flags&Disabled == 0 {
+		return nil
+	}
+	u := later.User
+	what := "the account of " + string(u)
+	was, _, thenErr := find[lastOrder](c.Then, userKey(c.ThenGroup, u, kindLastOrder, ""))
+	is, _, laterErr := find[lastOrder](c.Later, userKey(c.LaterGroup, u, kindLastOrder, ""))
+	switch err := errors.Join(thenErr, laterErr); {
+	case err != nil, then.Flags&Disabled != 0 && (is.disabled || !was.disabled):
+		return err
+	case is.disabled: // the identity provider must be able to enable the account again
+		return c.Repeat(what, SetActive{User: u, Stamp: is.stamp})
+	case !then.Exists: // a user with externally issued tokens needs no account
+		if err := c.Repeat("the name "+string(u), Register{User: u}); err != nil {
+			return err
+		}
+	}
+	return c.Repeat(what, ChangeAccount{User: u, Mask: Disabled, Flags: Disabled})
+}
+
+// Rosters repeats the removal and deactivation of SCIM users, their removal from SCIM groups, and the removal of mappings. Otherwise the
+// next synchronization would add the users to their conversations again.
+func (c Comparison) Rosters() error {
+	var name string // of the roster that is being scanned; keys have only its hash, but its records come before its other rows
+	return fsm.ScanSlots(c.Then, c.ThenGroup, fsm.AreaRoster, c.Slots, func(key, _ []byte) error {
+		laterKey := append(binary.BigEndian.AppendUint32(nil, c.LaterGroup), key[fsm.GroupBytes:]...)
+		owns := func(name string) bool { return bytes.HasPrefix(key, placeKey(c.ThenGroup, fsm.AreaRoster, name)) }
+		switch kind, rest := cutKind(key); {
+		case kind == rosterRecord:
+			then, _, err := find[Record](c.Then, key)
+			names := RostersOf(then.User)
+			at := slices.IndexFunc(names, owns)
+			if err != nil || at < 0 {
+				return err
+			}
+			name = names[at]
+			return c.record(name, &then, laterKey)
+		case kind == rosterMember && owns(name):
+			if _, still, err := c.Later.Get(laterKey); err != nil || still {
+				return err
+			}
+			group, record := chat.ClientID([]byte(rest)), chat.ClientID([]byte(rest[len(rest)/2:]))
+			return c.Repeat(fmt.Sprintf("the member %s of the SCIM group %s", record, group), ChangeGroup{Roster: name, ID: group, Remove: []chat.ClientID{record}})
+		case kind == rosterMapping && owns(name):
+			return c.mapping(name, key, laterKey)
+		}
+		return nil
+	})
+}
+
+func (c Comparison) record(roster string, then *Record, laterKey []byte) error {
+	later, exists, err := find[Record](c.Later, laterKey)
+	if err != nil || exists && later.User == then.User && (later.Active || !then.Active) {
+		return err
+	}
+	then.Active = false
+	return c.Repeat("the SCIM user "+string(then.User), SetRecord{Roster: roster, Record: *then, Remove: !exists})
+}
+
+func (c Comparison) mapping(roster string, key, laterKey []byte) error {
+	then, _, err := find[Mapping](c.Then, key)
+	if err != nil {
+		return err
+	}
+	later, _, err := find[Mapping](c.Later, laterKey)
+	for _, g := range then.Groups {
+		if err == nil && !slices.Contains(later.Groups, g) {
+			err = c.Repeat(fmt.Sprintf("the mapping of the SCIM group %s to %s", g, then.Conv), MapGroup{Roster: roster, Group: g, Conv: then.Conv, Remove: true})
+		}
+	}
+	return err
+}

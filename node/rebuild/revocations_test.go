@@ -1,0 +1,47 @@
+package rebuild
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"github.com/chatnode/chatnode/fsm/changes"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard"
+)
+
+// TestRevocationsAcrossASlotMove uses a webhook whose name is in the slot that moves. Its row leaves the source without being deleted.
+func TestRevocationsAcrossASlotMove(t *testing.T) {
+	for _, deleted := range []bool{false, true} {
+		t.Run(fmt.Sprint("deleted: ", deleted), func(t *testing.T) {
+			c := newTea(t)
+			settings := webhook.Settings{URL: "http://127.0.0.1", Lanes: 1}
+			c.accept(webhook.Put{Name: "tea", ID: 1, Secret: "s", Settings: settings, Offsets: make([]changes.Offset, shard.Slots)})
+			c.accept(user.Register{User: "root", Password: "hash", Flags: user.Admin})
+			c.increment()
+			moment := c.Now()
+			c.moveTo(c.other)
+			c.accept(user.ChangeAccount{User: "root", Mask: user.Admin})
+			if deleted {
+				c.accept(webhook.Delete{Name: "tea"})
+			}
+			c.increment()
+
+			point, err := c.place.Point(t.Context(), moment)
+			check(t, err)
+			later, err := point.LaterDeletions(t.Context())
+			check(t, err)
+			r, err := Restore(t.Context(), point, later, Options{DataDir: t.TempDir(), Node: "r1", Log: "segment", Groups: 5})
+			check(t, err)
+			g := openGroups(t, filepath.Join(r.DataDir, "state"), r.Groups)[shard.Spread(r.Groups)[shard.SlotOf("tea")]-1]
+			if all, err := webhook.All(view(t, g), uint32(g.ID())); err != nil || (len(all) == 0) != deleted || later.Revocations != 2-len(all) {
+				t.Errorf("deleted: %v, but %d webhooks are restored after %d revocations: %v", deleted, len(all), later.Revocations, err)
+			}
+			if plan, _, err := datadir.ReadPlan(r.DataDir); err != nil || plan.Admin == "" {
+				t.Errorf("the next user to register would become an administrator: %v", err)
+			}
+		})
+	}
+}
