@@ -116,7 +116,7 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 func (a *app) warnTicketsKept(got *admin.UserAnswer) {
 	if got.TicketsKept {
 		fmt.Fprintf(a.Stderr, "chatnode: earlier links for %s still work, because the upgrade is not finalized; "+
-			"to revoke all links and sessions, run chatnode user reset %[1]s\n", got.User)
+			"to revoke all links and sessions, run chatnode user reset %s\n", got.User, cli.ShellQuote(string(got.User)))
 	}
 }
 

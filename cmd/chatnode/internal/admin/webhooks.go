@@ -89,7 +89,7 @@ func (a *app) webhookListCommand() *cobra.Command {
 				fmt.Fprintf(a.Stdout, "%s, lane %d, since %s: %s\n", cli.OneLine(w.Name), f.Lane, since, cli.OneLine(f.Error))
 				if f.Event != "" {
 					fmt.Fprintf(a.Stdout, "  if the receiver can never accept it: chatnode cluster-webhook resume %s --skip-event %s\n",
-						cli.OneLine(w.Name), cli.OneLine(f.Event))
+						cli.OneLine(w.Name), cli.ShellQuote(cli.OneLine(f.Event)))
 				}
 			}
 		}

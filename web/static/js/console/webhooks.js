@@ -27,7 +27,7 @@ const states = {
 export function Webhooks({ webhooks }) {
   const lag = ({ backlog }) => (backlog ? styled(backlog.lag_ms >= lagWarning && "warnt", short(backlog.lag_ms / 1000)) : "–");
   const skip = (name, event) =>
-    html`<p class="cmd soft">${rich("consoleWebhooks.skipEvent", { command: commandLine(`cluster-webhook resume ${name} --skip-event ${event}`) })}</p>`;
+    html`<p class="cmd soft">${rich("consoleWebhooks.skipEvent", { command: commandLine(`cluster-webhook resume ${name} --skip-event ${shellQuote(event)}`) })}</p>`;
   const failure = ({ name, failures }) => {
     const distinct = new Map(failures.map((f) => [f.error, f.event]));
     return [...distinct].map(([error, event]) => html`<p class="soft" lang="en" dir="ltr"><b>${name}</b>: ${error}</p>${event && skip(name, event)}`);
@@ -39,4 +39,12 @@ export function Webhooks({ webhooks }) {
     [t("consoleWebhooks.backlog"), (w) => (w.backlog ? count(w.backlog.entries) : "–"), "r lo"],
     [t("consoleWebhooks.stoppedLanes"), (w) => t("console.partOfTotal", { part: w.failures.filter((f) => f.stopped).length, total: w.lanes }), "r lo"],
   ])}${webhooks.flatMap(failure)}<${Command}>cluster-webhook list</></>`;
+}
+
+/**
+ * Quotes an argument for a POSIX shell. The ID of a direct conversation contains user IDs, which can have characters such as `$` and `|`.
+ * @param {string} text
+ */
+function shellQuote(text) {
+  return /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
