@@ -19,7 +19,6 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/node/metrics"
-	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
@@ -70,7 +69,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		return err
 	}
 	sender := session.NewSender(session.SenderDeps{
-		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(), LinksRegister: n.cfg.Auth.registration() == account.Invite,
+		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(), LinksRegister: n.accounts.InvitesNewUsers,
 		Reports:    session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
 		BeforeSend: n.startBeforeSend(),
 	})

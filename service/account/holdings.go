@@ -115,7 +115,7 @@ func (s *Provisioning) eachRecord(ctx context.Context, u chat.UserID, fn func(*R
 	}
 	for _, name := range user.RostersOf(u) {
 		r := &Roster{s, name}
-		page, err := r.Read(ctx, user.RosterQuery{Term: user.UserTerm(u), Limit: 1})
+		page, err := r.Read(ctx, user.RecordOf(u))
 		if err == nil && len(page.Records) > 0 {
 			err = fn(r, &page.Records[0])
 		}

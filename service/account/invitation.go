@@ -109,7 +109,15 @@ func (s *Provisioning) registers(ctx context.Context, i *reads.Invitation) (bool
 	if i.After == 0 { // created below feature level 3, when invitations admitted only existing users
 		return false, nil
 	}
-	maker, err := s.account(ctx, i.By)
+	return s.InvitesNewUsers(ctx, i.By)
+}
+
+// InvitesNewUsers reports whether registration requires an invitation, and the invite links of a user count as one.
+func (s *Provisioning) InvitesNewUsers(ctx context.Context, u chat.UserID) (bool, error) {
+	if s.deps.Registration == Open || s.deps.Registration == Closed {
+		return false, nil
+	}
+	maker, err := s.account(ctx, u)
 	if err != nil || maker.Flags&(user.Disabled|user.Deleted) != 0 {
 		return false, err
 	}

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"context"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
@@ -61,8 +62,13 @@ func createsLimitedLink(who *auth.Principal, req wire.Request) bool {
 
 // checkLink rejects an invite link that the cluster cannot limit yet. Links from below feature level 3 never create accounts.
 func (s *Sender) checkLink(who *auth.Principal, req wire.Request) error {
-	if !s.linksRegister || !createsLimitedLink(who, req) || s.backend.Level() < fsm.Level3 {
+	if s.linksRegister == nil || !createsLimitedLink(who, req) || s.backend.Level() < fsm.Level3 || s.backend.Level() >= fsm.Level5 {
 		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
+	defer cancel()
+	if registers, err := s.linksRegister(ctx, who.User); err != nil || !registers {
+		return err
 	}
 	return s.backend.Level().Require(fsm.Level5, "invite", "creating an invite link with a restricted token or a scoped API key")
 }

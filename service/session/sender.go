@@ -17,7 +17,7 @@ import (
 // Sender takes messages and edits from a validated request to the Raft log. The WebSocket and HTTP APIs of a node share one Sender. They
 // call [Sender.Prepare] and then [Sender.Submit] for each [Outgoing]. All methods are safe for concurrent use.
 type Sender struct {
-	linksRegister bool
+	linksRegister func(context.Context, chat.UserID) (bool, error)
 
 	backend  Backend
 	files    Files
@@ -33,7 +33,8 @@ type Sender struct {
 
 // SenderDeps contains the dependencies of a [Sender].
 type SenderDeps struct {
-	LinksRegister bool // registration requires an invitation, which an invite link can be
+	// LinksRegister reports whether a user's invite links let people register who otherwise could not. It may be nil.
+	LinksRegister func(context.Context, chat.UserID) (bool, error)
 
 	Backend  Backend
 	Files    Files    // nil if file uploads are disabled

@@ -1,6 +1,7 @@
 package session_test
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"testing"
@@ -68,7 +69,12 @@ func TestEdgeRefusesLinksThatItCannotLimit(t *testing.T) {
 	t.Parallel()
 	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
 		c, _ := annAt(t, level)
-		sender := session.NewSender(session.SenderDeps{Backend: c, LinksRegister: true})
+		onlyBot := func(_ context.Context, u chat.UserID) (bool, error) { return u == "bot", nil }
+		sender := session.NewSender(session.SenderDeps{Backend: c, LinksRegister: onlyBot})
+		customer := auth.Principal{User: "customer", Restricted: true, Scopes: auth.Manage}
+		if err := sender.Check(&customer, &wire.InviteRequest{Uses: new(uint64(1))}, time.Now()); err != nil {
+			t.Errorf("level %d: a link that creates no accounts anyway: %v", level, err)
+		}
 		for scopes, limited := range map[auth.Scopes]bool{0: false, auth.Read | auth.Send | auth.Manage: false, auth.Manage: true} {
 			err := sender.Check(&auth.Principal{User: "bot", Scopes: scopes}, &wire.InviteRequest{Uses: new(uint64(1))}, time.Now())
 			if (err != nil) != (limited && level == fsm.Level4) {
