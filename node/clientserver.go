@@ -69,9 +69,10 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		return err
 	}
 	sender := session.NewSender(session.SenderDeps{
-		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(), LinksRegister: n.accounts.InvitesNewUsers,
-		Reports:    session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
-		BeforeSend: n.startBeforeSend(),
+		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
+		LinksRegister: func(ctx context.Context, u chat.UserID) (bool, error) { return n.accounts.InvitesNewUsers(ctx, u) }, // n.accounts is set later
+		Reports:       session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
+		BeforeSend:    n.startBeforeSend(),
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
