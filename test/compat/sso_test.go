@@ -145,6 +145,9 @@ func (g *memoryGroup) ReadEach(ctx context.Context, parts []router.GroupRead, _ 
 	return nil
 }
 
+// ReadReplicas is never called, because the leader always responds.
+func (*memoryGroup) ReadReplicas(context.Context, []byte) [][]byte { return nil }
+
 func (g *memoryGroup) GroupOf(string) (shard.GroupID, error) { return g.id, nil }
 func (g *memoryGroup) Level() fsm.Level                      { return fsm.Level(g.slots.Level) }
 func (g *memoryGroup) Map() *shard.Map                       { return g.slots }
