@@ -60,6 +60,7 @@ const (
 	ReasonUserNotAddable       Reason = "user_not_addable"        // the caller cannot add Args.User
 	ReasonUserDeleted          Reason = "user_deleted"            // the account of Args.User has been deleted
 	ReasonManagedByProvider    Reason = "managed_by_provider"     // an identity provider manages the membership
+	ReasonAbandoned            Reason = "abandoned"               // all members have left, so the next one must be an owner
 	ReasonConversationFull     Reason = "conversation_full"       // the conversation has reached its limit of Args.Limit members
 )
 

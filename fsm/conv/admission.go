@@ -66,7 +66,7 @@ func (a *action) planValid(p *planned, via entrance) (res fsm.Result, err error)
 		return res, err
 	}
 	for i, ch := range p.changes {
-		if p.changes[i].Role, err = a.grantedRole(ch, &p.stored[i], via); err != nil {
+		if p.changes[i].Role, err = a.grantedRole(ch, &p.stored[i], via, RoleSearchEntriesMax/len(p.changes)); err != nil {
 			return res, err
 		}
 		if p.changes[i] != ch && via == (entrance{}) && a.m.kind == rows.ByUser { // the entry must match the request, or a retry would conflict
@@ -82,8 +82,14 @@ func (a *action) checkInvitation(i *rows.Invitation) (res fsm.Result, err error)
 	if i == nil || a.m.tx.Level < fsm.Level3 {
 		return res, nil
 	}
-	if by, err := a.h.role(a.m.tx.W, []byte(i.By)); err != nil || !a.h.RoleMay(by.role, rows.Invite) {
+	by, err := a.h.role(a.m.tx.W, []byte(i.By))
+	if err != nil || !a.h.RoleMay(by.role, rows.Invite) {
 		return notFound, err
+	}
+	if a.h.Moderated && a.m.tx.Level >= fsm.Level5 { // a restriction from an earlier level has not revoked the link
+		if res, err := a.m.checkRestriction(a.h, []byte(i.By), by.role); err != nil || res.Refused() {
+			return notFound, err
+		}
 	}
 	if banned, err := a.m.banned(a.h, a.user); err != nil || banned {
 		return youAreBanned, err
@@ -172,22 +178,49 @@ func (a *action) planOwner(p *planned) (res fsm.Result, err error) {
 	})
 }
 
-// grantedRole returns the role that a user gets from a change.
-func (a *action) grantedRole(ch chat.Change, former *rows.Member, via entrance) (chat.Role, error) {
+// RoleSearchEntriesMax limits the entries that one command reads to find the roles of returning members, who share it equally.
+const RoleSearchEntriesMax = 2000
+
+// grantedRole returns the role that a user gets from a change. It reads at most `entries` entries.
+func (a *action) grantedRole(ch chat.Change, former *rows.Member, via entrance, entries int) (chat.Role, error) {
 	m, h := a.m, a.h
 	if former.Role != chat.NoRole || former.Seq == 0 {
 		return ch.Role, nil
 	}
-	switch wasReader, err := rows.Get(m.tx.W, rows.Named(&h.Prefix, rows.KindFormerReader, ch.User), nil); {
-	case err != nil || !wasReader:
-		return ch.Role, err
-	case via.directory:
-		return chat.Reader, nil
-	case via.link != nil:
+	sponsor := m.actor(a.role)
+	if via.link != nil {
 		creator, err := h.role(m.tx.W, []byte(via.link.By))
-		return rows.ReturningRole(m.tx.Level, via.link.Sponsor(creator.role, former.Seq), ch.Role, &h.Conv), err
+		if err != nil {
+			return ch.Role, err
+		}
+		sponsor = via.link.Sponsor(creator.role, former.Seq)
 	}
-	return rows.ReturningRole(m.tx.Level, m.actor(a.role), ch.Role, &h.Conv), nil
+	if !via.directory && rows.ReturningRole(m.tx.Level, sponsor, ch.Role, &h.Conv) == ch.Role {
+		return ch.Role, nil
+	}
+	if wasReader, err := m.leftAsReader(h, ch.User, former.Seq, entries); err != nil || !wasReader {
+		return ch.Role, err
+	}
+	return chat.Reader, nil
+}
+
+// leftAsReader reports whether a user was a reader until the entry `left`. Earlier feature levels did not always record that, so it also
+// searches the preceding entries.
+func (m *Machine) leftAsReader(h *hot, user chat.UserID, left chat.Seq, entries int) (bool, error) {
+	wasReader, err := rows.Get(m.tx.W, rows.Named(&h.Prefix, rows.KindFormerReader, user), nil)
+	if err != nil || wasReader || m.tx.Level < fsm.Level5 {
+		return wasReader, err
+	}
+	err = rows.ScanEntries(m.tx.W, &h.Prefix, left-min(left-1, chat.Seq(entries)), left-1, true, func(e *rows.Stored) (bool, error) {
+		for _, ch := range rows.ChangeList(&e.View) {
+			if ch.User == user {
+				wasReader = ch.Role == chat.Reader
+				return false, nil
+			}
+		}
+		return true, nil
+	})
+	return wasReader, err
 }
 
 // trackReader records whether a user who leaves was a reader, given the role before the change. Without the record,
@@ -228,7 +261,8 @@ var (
 
 // Abandoned is the rejection of a new member after all others have left. Making them the owner would give a stranger control of the history.
 func Abandoned() fsm.Result {
-	return fsm.Refuse(chat.Forbidden, "all members have left this conversation: a server administrator must add an owner before others can join")
+	return fsm.Refuse(chat.Forbidden, "all members have left this conversation: a server administrator must add an owner before others can join").
+		WithReason(chat.ReasonAbandoned)
 }
 
 // WasReader is the rejection of a caller who lacks the right [rows.PromoteReader].

@@ -129,3 +129,31 @@ func TestRestrictionRevokesLinks(t *testing.T) {
 	s.ok(conv.Restrict{Conv: s.in, Actor: "ann", Device: "d", ClientID: s.id(), User: "bob", DurationMS: 60_000})
 	s.want(chat.NotFound, accept("eve"))
 }
+
+func TestModerationSurvivesFinalization(t *testing.T) {
+	s := newScene(t, fsm.Level4)
+	s.welcoming(chat.Group, conv.Rights{})
+	old, ofRestricted := s.invite("abe"), s.invite("bob")
+	s.role(chat.Writer, "left", "removed", "banned", "promoted", "cy")
+	s.role(chat.Reader, "left", "removed", "banned", "promoted")
+	s.role(chat.Writer, "promoted")
+	s.say("ann", 0)
+	for _, u := range []chat.UserID{"left", "promoted"} {
+		s.ok(fsmtest.Change(s.in, u, s.id(), chat.NoRole, u))
+	}
+	s.role(chat.NoRole, "removed")
+	for _, lift := range []bool{false, true} {
+		s.ok(conv.Restrict{Conv: s.in, Actor: "ann", Device: "d", ClientID: s.id(), User: "banned", Ban: true, Lift: lift})
+	}
+	s.ok(conv.Restrict{Conv: s.in, Actor: "ann", Device: "d", ClientID: s.id(), User: "bob", DurationMS: 60_000})
+	s.ok(fsm.RaiseLevel{To: fsm.Level5})
+
+	s.want(chat.NotFound, ofRestricted("eve"))
+	s.equal("a reader who left", s.roleAfter(old("left"), "left"), "reader")
+	s.equal("a writer who left", s.roleAfter(old("promoted"), "promoted"), "writer")
+	for _, u := range []chat.UserID{"removed", "banned"} {
+		s.want(chat.Forbidden, old(u))
+		s.want(chat.Forbidden, fsmtest.Change(s.in, "cy", s.id(), chat.Writer, u))
+		s.equal(string(u), s.roleAfter(s.invite("cy")(u), u), "reader")
+	}
+}

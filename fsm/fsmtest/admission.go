@@ -8,15 +8,16 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// returning limits an addition to the role reader, if the user left as a reader and the conversation has recorded that.
-func (c *Conversation) returning(ch chat.Change) chat.Change {
+// returning limits one of n additions to the role reader, if the user left as a reader, and that is recorded or within reach of the search.
+func (c *Conversation) returning(ch chat.Change, n int) chat.Change {
 	s, recordedAfter := c.Standings()[ch.User], c.level4
 	if c.Entries[0].Body.Kind == chat.Channel {
 		recordedAfter = c.level3
 	}
-	if c.level >= fsm.Level5 && s != nil && !s.member() && s.was == chat.Reader && s.Seq > recordedAfter {
+	if c.level >= fsm.Level5 && s != nil && !s.member() && s.was == chat.Reader && (s.Seq > recordedAfter || int(s.Seq-s.wasSince) <= conv.RoleSearchEntriesMax/n) {
 		ch.Role = chat.Reader
 	}
 	return ch

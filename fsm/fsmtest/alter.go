@@ -157,7 +157,7 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 	}
 	switch s := in.Standings()[c.User]; {
 	case m.level < fsm.Level3:
-	case !in.mayInvite(in.Standings()[i.Actor].Role):
+	case !in.mayInvite(in.Standings()[i.Actor].Role), m.level >= fsm.Level5 && in.restricted(ms, i.Actor):
 		return m.refuse(c, chat.NotFound)
 	case in.Restriction(c.User).Banned:
 		return m.refuse(c, chat.Forbidden)
@@ -179,7 +179,7 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 	i.Left--
 	joined := chat.Change{User: c.User, Role: i.Role}
 	if all := in.Standings(); all[c.User] != nil && (all[c.User].Seq > i.After || all[i.Actor].Role < chat.Admin) {
-		joined = in.returning(joined)
+		joined = in.returning(joined, 1)
 	}
 	return in.add(ms, salt, entry(c, chat.MemberAdded, 0, chat.Body{Changes: []chat.Change{joined}}))
 }

@@ -137,7 +137,7 @@ func (m *Model) join(ms int64, salt chat.Salt, c conv.Join, got fsm.Result) fsm.
 	if s != nil && s.was == chat.Reader && s.Seq > in.level3 {
 		role = chat.Reader
 	}
-	return in.add(ms, salt, entry(c, chat.MemberAdded, 0, chat.Body{Changes: []chat.Change{{User: c.User, Role: role}}}))
+	return in.add(ms, salt, entry(c, chat.MemberAdded, 0, chat.Body{Changes: []chat.Change{in.returning(chat.Change{User: c.User, Role: role}, 1)}}))
 }
 
 // options returns a random change of options, which may be empty or invalid.

@@ -73,7 +73,8 @@ type Standing struct {
 	Seq   chat.Seq // of the newest entry about the user
 	Spans []Span
 
-	was chat.Role // the role before the entry Seq
+	was      chat.Role // the role before the entry Seq
+	wasSince chat.Seq
 }
 
 func (s *Standing) member() bool { return s != nil && s.Role != chat.NoRole }
@@ -98,7 +99,7 @@ func (c *Conversation) Standings() map[chat.UserID]*Standing {
 			case chat.MemberRemoved:
 				s.Spans[len(s.Spans)-1].To = e.Seq
 			}
-			s.was, s.Role, s.Seq = s.Role, ch.Role, e.Seq
+			s.was, s.wasSince, s.Role, s.Seq = s.Role, s.Seq, ch.Role, e.Seq
 		}
 		if options.SharedFrom != 0 && (e.Type == chat.MemberAdded || e.Target == 1) {
 			for _, s := range all {
@@ -442,7 +443,7 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 	case members > 0 && owners == 0 && conv.hasOwner() && (!m.rights.App || typ == chat.RoleChanged && conv.needsOwner()):
 		return m.refuse(c, chat.LastOwner)
 	case owners == 0 && conv.abandoned(), typ == chat.MemberAdded && conv.restricted(ms, c.Actor),
-		actor.Role < chat.Admin && slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.returning(ch) != ch }),
+		actor.Role < chat.Admin && slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.returning(ch, len(c.Changes)) != ch }),
 		slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
 		return m.refuse(c, chat.Forbidden)
 	}

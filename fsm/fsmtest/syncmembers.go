@@ -56,7 +56,7 @@ func (m *Model) syncMembers(ms int64, salt chat.Salt, c conv.SyncMembers) fsm.Re
 		switch {
 		case !c.Remove && !all[u].member() && !in.Restriction(u).Banned && members < int(in.Entries[0].Body.MembersMax):
 			members++
-			e.Body.Changes = append(e.Body.Changes, in.returning(chat.Change{User: u, Role: chat.Writer}))
+			e.Body.Changes = append(e.Body.Changes, chat.Change{User: u, Role: chat.Writer})
 		case c.Remove && in.grantedBy(u) == c.Source && (all[u].Role != chat.Owner || owners > 1):
 			if all[u].Role == chat.Owner {
 				owners--
@@ -69,6 +69,9 @@ func (m *Model) syncMembers(ms int64, salt chat.Salt, c conv.SyncMembers) fsm.Re
 	}
 	if in.abandoned() {
 		return refuse(chat.Forbidden)
+	}
+	for i, ch := range e.Body.Changes {
+		e.Body.Changes[i] = in.returning(ch, len(e.Body.Changes))
 	}
 	m.endInvitations(in, all, e.Body.Changes)
 	res := in.add(ms, salt, e)
