@@ -85,7 +85,9 @@ func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.
 	for _, id := range defaults {
 		err := apply(ctx, o.Store, string(id), conv.Join{Conv: id, User: u, Device: joinDevice, ClientID: randomID(), Automatic: true})
 		switch chat.CodeOf(err) {
-		case chat.OK, chat.NotFound, chat.Forbidden: // the channel may have been deleted, or the user banned
+		case chat.OK, chat.NotFound: // the channel may have been deleted
+		case chat.Forbidden: // the user is banned, or all members have left
+			o.Logger.Warn("a new user was not added to a default channel", "user", u, "conv", id, "err", err)
 		case chat.MemberLimit:
 			o.Logger.Warn("a new user was not added to a default channel because the channel is full", "user", u, "conv", id)
 		default:

@@ -49,6 +49,7 @@ const byReason = {
   user_not_addable: ({ names }) => t("error.userNotAddable", { name: names[0] }),
   user_deleted: ({ names }) => t("error.userDeleted", { name: names[0] }),
   managed_by_provider: () => t("error.managedByProvider"),
+  abandoned: () => t("error.abandoned"),
   conversation_full: ({ limit }) => t("error.conversationFull", { count: limit }),
 
   rejected_by_app: ({ text }) => text || t("error.rejectedByApp"),
