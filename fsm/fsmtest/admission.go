@@ -17,7 +17,8 @@ func (c *Conversation) returning(ch chat.Change, n int) chat.Change {
 	if c.Entries[0].Body.Kind == chat.Channel {
 		recordedAfter = c.level3
 	}
-	if c.level >= fsm.Level5 && s != nil && !s.member() && s.was == chat.Reader && (s.Seq > recordedAfter || int(s.Seq-s.wasSince) <= conv.RoleSearchEntriesMax/n) {
+	if c.level >= fsm.Level5 && s != nil && !s.member() && s.was == chat.Reader &&
+		(s.Seq > recordedAfter || int(s.Seq-s.wasSince) <= conv.RoleSearchEntriesMax/n) {
 		ch.Role = chat.Reader
 	}
 	return ch

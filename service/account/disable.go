@@ -36,7 +36,7 @@ var errStaysDisabled = chat.E("enable", chat.Forbidden,
 
 // enable withdraws the decisions that an origin may undo, and fails if the account stays disabled because of others.
 func (s *Provisioning) enable(ctx context.Context, by user.Origin, u chat.UserID) error {
-	if by.Undoes()&user.ByProvider == 0 && s.deps.Store.Level() < fsm.Level5 {
+	if by.Undoes()&user.ByProvider == 0 {
 		if gone, err := s.deprovisioned(ctx, u); err != nil || gone {
 			return cmp.Or[error](err, errStaysDisabled)
 		}
@@ -51,17 +51,22 @@ func (s *Provisioning) enable(ctx context.Context, by user.Origin, u chat.UserID
 	return err
 }
 
-// deprovisioned infers whether SCIM has disabled an account, with the queries that older releases serve.
+// deprovisioned infers whether SCIM has disabled an account below feature level 5, with the queries that older releases serve.
 func (s *Provisioning) deprovisioned(ctx context.Context, u chat.UserID) (bool, error) {
-	if disabled, err := s.directory.IsDisabled(ctx, u); err != nil || !disabled {
+	if known, err := s.account(ctx, u); err != nil || known.Flags&user.Disabled == 0 || known.DisabledBy != 0 {
 		return false, err
 	}
-	page, err := s.Roster(string(issuerPrefix(u))).Read(ctx, user.RecordOf(u))
+	roster := s.Roster(string(issuerPrefix(u)))
+	page, err := roster.Read(ctx, user.RecordOf(u))
 	if err != nil || len(page.Records) > 0 {
 		return err == nil && !page.Records[0].Active, err
 	}
 	id, err := s.directory.Identity(ctx, u)
-	return id.Known && id.Address == "", err // deleting a SCIM record releases the address
+	if err != nil || !id.Known || id.Address != "" { // deleting a SCIM record releases the address
+		return false, err
+	}
+	_, lastChange, err := roster.mappingsSince(ctx, 0)
+	return lastChange != 0, err // otherwise the provider has never used SCIM
 }
 
 func (s *Provisioning) setDisabled(ctx context.Context, by user.Origin, u chat.UserID, disabled bool) error {

@@ -125,6 +125,9 @@ func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, address
 		id.Address = ""
 	}
 	err := s.directory.AddHandle(ctx, u, address)
+	if chat.CodeOf(err) == chat.TooLarge {
+		err = s.replaceTypedAddress(ctx, u, address)
+	}
 	if chat.CodeOf(err) == chat.Exists {
 		err = s.takeOverAddress(ctx, u, address)
 	}
@@ -137,6 +140,19 @@ func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, address
 		return err
 	}
 	return nil
+}
+
+// replaceTypedAddress adds a provider's email address to a user who has typed in as many as an account can have.
+func (s *Provisioning) replaceTypedAddress(ctx context.Context, u chat.UserID, address string) error {
+	typed, err := s.directory.Handles(ctx, u)
+	if err == nil && len(typed) >= user.HandlesMax {
+		s.deps.Log.Info("removing an unverified email address to make room for the one from an identity provider", "user", u)
+		err = s.directory.removeHandle(ctx, u, typed[len(typed)-1])
+	}
+	if err != nil {
+		return err
+	}
+	return s.directory.AddHandle(ctx, u, address)
 }
 
 // takeOverAddress moves an email address to the user u, from a user who merely typed it in or from a disabled account of the same identity

@@ -87,6 +87,13 @@ func (s *Provisioning) Offer(ctx context.Context, link Link, address string) (Of
 		return Offer{}, err
 	}
 	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.clusterNow().UnixMilli() || s.postdated(i.ExpiresMS, conv.InvitationLifeMax) || !i.ByManages}
+	if !o.Ended && s.deps.Store.Level() >= fsm.Level4 { // a restriction that was imposed at level 4 has not revoked the link
+		by, err := router.Ask(ctx, s.deps.Store, reads.InfoQuery{Conv: link.Conv, User: i.By})
+		if err != nil {
+			return Offer{}, err
+		}
+		o.Ended = by.RestrictedUntilMS > s.clusterNow().UnixMilli()
+	}
 	if !o.Ended {
 		o.Registers, err = s.registers(ctx, &i)
 	}

@@ -1,13 +1,17 @@
 package account_test
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
@@ -182,4 +186,57 @@ func TestInvitationKeepsItsLimits(t *testing.T) {
 		h.expect(chat.OK, h.MakeAdmin(ctx, "ann", true))
 		register("bob", byAnn, chat.OK)
 	})
+}
+
+func TestApplicationEnablesSSOUserWithoutAddress(t *testing.T) {
+	atBothLevels(t, func(h *house, _ bool) {
+		h.expect(chat.OK, h.Provision(h.t.Context(), "corp:1", account.ExternalProfile{}))
+		for _, disable := range []bool{true, false} {
+			h.expect(chat.OK, h.DisableAs(h.t.Context(), user.ByApplication, "corp:1", disable))
+		}
+	})
+}
+
+func TestDeprovisioningSurvivesFinalization(t *testing.T) {
+	atBothLevels(t, func(h *house, _ bool) {
+		ctx := h.t.Context()
+		h.expect(chat.OK, h.DisableAs(ctx, user.ByApplication, "corp:1", true))
+		h.expect(chat.OK, h.Roster("corp:").Set(ctx, &user.Record{ID: newID(), Key: "ann", Standing: user.Standing{User: "corp:1"}}))
+		h.store.Finalize(h.t)
+		h.expect(chat.Forbidden, h.DisableAs(ctx, user.ByApplication, "corp:1", false))
+		h.expect(chat.OK, h.Disable(ctx, "corp:1", false))
+	})
+}
+
+func TestProvidersAddressFitsIntoAFullAccount(t *testing.T) {
+	h := open(t, account.Open)
+	h.apply(user.Register{User: "corp:1"})
+	for i := range user.HandlesMax {
+		h.expect(chat.OK, h.AddHandle(t.Context(), "corp:1", fmt.Sprint(i, "@example.org")))
+	}
+	h.expect(chat.OK, h.Provision(t.Context(), "corp:1", account.ExternalProfile{Address: "lee@example.org"}))
+	if got, err := h.Handles(t.Context(), "corp:1"); err != nil || len(got) != user.HandlesMax || !slices.Contains(got, "lee@example.org") {
+		t.Errorf("the addresses are %q, %v", got, err)
+	}
+}
+
+func TestRestrictedMembersLinkCreatesNoAccount(t *testing.T) {
+	atBothLevels(t, func(h *house, _ bool) {
+		h.apply(user.Register{User: "bob", Password: "phc"})
+		link := account.Link{Conv: "tea", Code: "code"}
+		create := conv.Create{Conv: "tea", Kind: chat.Group, Creator: "ann", Device: "d", ClientID: newID(), Members: []chat.Change{{User: "bob", Role: chat.Writer}}}
+		h.apply(conv.CreateWithPermissions{Create: create, Permissions: chat.Permissions{Invite: chat.PermitMembers}})
+		expires := h.now().Add(time.Hour).UnixMilli()
+		h.apply(conv.Invite{Conv: "tea", Actor: "bob", Hash: sha256.Sum256([]byte(link.Code)), Role: chat.Writer, ExpiresMS: expires, Uses: 9})
+		h.joinBy(link, "cy", newID(), chat.OK)
+		h.apply(conv.Restrict{Conv: "tea", Actor: "ann", Device: "d", ClientID: newID(), User: "bob", DurationMS: 600_000})
+		h.joinBy(link, "bob2", newID(), chat.NotFound)
+	})
+}
+
+func TestTokenCannotSetAPassword(t *testing.T) {
+	h := open(t, account.Invite)
+	h.apply(user.Register{User: "1017"})
+	h.expect(chat.Forbidden, h.ChangePassword(t.Context(), auth.Principal{User: "1017"}, "", password, "a"))
+	h.joinBy(h.invite("tea", "1017", 1, 0), "1018", newID(), chat.Forbidden)
 }

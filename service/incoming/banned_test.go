@@ -15,7 +15,8 @@ func TestBannedWebhookCannotPost(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Must(t, fsm.RaiseLevel{To: level})
 		c.Room(t, "r")
-		s := New(Deps{Backend: c, Live: func(auth.Principal) error { return nil }, Derive: func([]byte) string { return "secret" }})
+		disabled := map[chat.UserID]error{}
+		s := New(Deps{Backend: c, Live: func(p auth.Principal) error { return disabled[p.User] }, Derive: func([]byte) string { return "secret" }})
 		hook, err := s.Create(t.Context(), &auth.Principal{User: "ann"}, "r", "Alerts", sessiontest.ID(1))
 		if err != nil {
 			t.Fatal(err)
@@ -32,5 +33,7 @@ func TestBannedWebhookCannotPost(t *testing.T) {
 		post("first", chat.OK) // a retry
 		c.Must(t, conv.Restrict{Conv: "r", Actor: "ann", Device: "d", ClientID: sessiontest.ID(3), User: hook.Sender, Ban: true, Lift: true})
 		post("third", chat.OK)
+		disabled[hook.Sender] = chat.E("test", chat.Unauthenticated, "", nil)
+		post("fourth", chat.CodeOf(ErrRevoked))
 	}
 }

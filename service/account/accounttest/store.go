@@ -211,3 +211,10 @@ func (s *Store) Level() fsm.Level { return fsm.Level(s.m.Level) }
 
 // Map implements [account.Store].
 func (s *Store) Map() *shard.Map { return s.m }
+
+// Finalize raises the feature level to the newest one. The store must be idle.
+func (s *Store) Finalize(tb testing.TB) {
+	tb.Helper()
+	s.log.Must(tb, clustertime.Now().UnixMilli(), fsm.RaiseLevel{To: fsm.LevelMax})
+	s.m.Level = uint32(fsm.LevelMax)
+}
