@@ -60,3 +60,28 @@ func TestRevocationReachesNodeThatIsCutOffFromTheLeader(t *testing.T) {
 		})
 	}
 }
+
+// inMinority is the store of a node that waits in vain for a majority of the replicas.
+type inMinority struct{ account.Store }
+
+func (s inMinority) ReadReplicas(ctx context.Context, req []byte) [][]byte {
+	responses := s.Store.ReadReplicas(ctx, req)
+	<-ctx.Done()
+	return responses
+}
+
+func TestRevocationFromOneReplicaSuffices(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := open(t, account.Open)
+		ann := h.holds("ann", h.register("ann").Token, chat.OK)
+		s := &sockets{live: map[user.SessionID]bool{{User: "ann", Device: ann.Device, Epoch: ann.Epoch}: true}, out: make(chan user.SessionID, 9)}
+		h.propose(user.DeleteUser{User: "ann"})
+		h.store.Fail(true)
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		otherNode(inMinority{h.store}).Watch(ctx, s)
+		if len(s.out) == 0 {
+			t.Error("the connection stays open")
+		}
+	})
+}

@@ -145,7 +145,9 @@ func (s *Access) closeRevoked(ctx context.Context, sockets Sockets, ids []user.S
 func (s *Access) closeRevokedWithoutLeader(ctx context.Context, sockets Sockets, ids []user.SessionID) {
 	for some := range slices.Chunk(ids, user.ListMax) {
 		at := s.deps.Now()
-		replicas := askReplicas(ctx, s.backend, user.LiveQuery{Sessions: some})
+		brief, cancel := context.WithTimeout(ctx, replicaWait/2) // without a majority, this read lasts until its deadline
+		replicas := askReplicas(brief, s.backend, user.LiveQuery{Sessions: some})
+		cancel()
 		for i, id := range some {
 			missing := slices.ContainsFunc(replicas, func(live []bool) bool { return !live[i] })
 			if missing && ctx.Err() == nil && !s.liveWithoutLeader(ctx, id) { // which tells a revoked session from a new one
