@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -64,7 +65,14 @@ func (s *Server) restrict(ban, lift bool) handler {
 		if err := cmd.Check().Err("restrict"); err != nil {
 			return err
 		}
+		var promote fsm.Command
+		if ban && !lift && c.who.IsApp() {
+			promote = session.Succession(c.ctx(), s.deps.Backend, s.deps.Backend.Level(), c.conv, c.who.User, chat.Change{User: cmd.User})
+		}
 		res, err := c.apply("restrict", cmd)
+		if err == nil && !res.Ack.Dup && promote != nil {
+			_, _ = c.apply("restrict", promote) // the ban stands even if this fails
+		}
 		return c.reply(&wire.Reply{Type: wire.Ack, Conv: c.conv, Ack: res.Ack}, err)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
@@ -179,7 +180,12 @@ func (m moderation) stopSender(action chat.ReportAction) error {
 		}
 	}
 	if action == chat.ActionBan {
-		return m.asApp(conv.Restrict{Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender, Ban: true, Reason: m.reason})
+		promote := session.Succession(m.r.Context(), m.Router, m.Router.Level(), c.Conv, by, chat.Change{User: c.Sender})
+		err := m.asApp(conv.Restrict{Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender, Ban: true, Reason: m.reason})
+		if err != nil || promote == nil {
+			return err
+		}
+		return m.asApp(promote)
 	}
 	_, err := m.exceptAdmins(m.disableUser)(m.r, UserRequest{User: c.Sender, Disabled: true})
 	return err

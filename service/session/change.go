@@ -2,6 +2,7 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"time"
@@ -72,6 +73,7 @@ type memberCheck struct {
 	deleted chat.UserID // a user whose account has been deleted
 	blocker chat.UserID // a user who has blocked the caller
 	refusal fsm.Result  // see [checkUnfinalized]
+	promote fsm.Command // see [Succession]
 	err     error
 }
 
@@ -80,6 +82,9 @@ func checkMembers(b Backend, req wire.Request, caller chat.UserID) (check member
 		check.blocker = blockingNewcomer(b, req, caller)
 	}
 	check.refusal = checkUnfinalized(b, req, caller)
+	if req, ok := req.(*wire.MembersRequest); ok && actsAsApp(b) {
+		check.promote = Succession(context.Background(), b, b.Level(), req.Conv, caller, req.Changes...)
+	}
 	return check
 }
 
@@ -137,6 +142,10 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 			c.Presence.Blocked(user)
 		}
 		rep.Ack = r.Ack
+		if err == nil && !r.Ack.Dup && check.promote != nil { // the removal stands even if this fails
+			c.Backend.Propose(id, fsm.Encode(nil, check.promote), now.Add(c.Wait), func(fsm.Result, error) { done(rep, nil) })
+			return
+		}
 		if err != nil || twin == nil {
 			done(rep, err)
 			return

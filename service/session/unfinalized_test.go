@@ -5,15 +5,18 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -80,6 +83,40 @@ func TestEdgeRefusesLinksThatItCannotLimit(t *testing.T) {
 			if (err != nil) != (limited && level == fsm.Level4) {
 				t.Errorf("level %d, scopes %v: got %v", level, scopes.Names(), err)
 			}
+		}
+	}
+}
+
+func TestEdgeRefusesTheLinkOfARestrictedMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // whose clock is behind the cluster's, so the restriction is in force
+		c, ask := annAt(t, fsm.Level4)
+		const code = "a-code-of-16-characters"
+		create := fsmtest.Group("c", "own", sessiontest.ID(100), chat.Change{User: "bob", Role: chat.Writer})
+		c.Must(t, conv.CreateWithPermissions{Create: create, Permissions: chat.Permissions{Invite: chat.PermitMembers}})
+		c.Must(t, conv.Invite{Conv: "c", Actor: "bob", Hash: sha256.Sum256([]byte(code)), Role: chat.Writer, ExpiresMS: 1_760_001_000_000, Uses: 9})
+		c.Must(t, conv.Restrict{Conv: "c", Actor: "own", Device: "d", ClientID: sessiontest.ID(101), User: "bob", DurationMS: 60_000})
+		if r := ask(1, `"conv":"c","type":"accept","code":"`+code+`"`); r.Code != chat.NotFound {
+			t.Errorf("got %q, want not_found", r.Code)
+		}
+	})
+}
+
+func TestEdgeAppointsASuccessor(t *testing.T) {
+	t.Parallel()
+	c, _ := annAt(t, fsm.Level4)
+	members := []chat.Change{{User: "ann", Role: chat.Owner}, {User: "bob", Role: chat.Writer}, {User: "cy", Role: chat.Admin}}
+	c.Must(t, fsmtest.Group("user", "ann", sessiontest.ID(1), members...))
+	c.Must(t, conv.AsApp("app", fsmtest.Group("app", "backend", sessiontest.ID(2), members...)))
+	changes := session.Changes{Backend: session.BackendFor(c, &auth.Principal{User: "backend", Roles: auth.RoleApp}), Wait: time.Minute}
+	for id, want := range map[chat.ConvID]chat.Role{"user": chat.Owner, "app": chat.Admin} {
+		req, done := &wire.MembersRequest{Changes: []chat.Change{{User: "ann"}}}, make(chan error, 1)
+		req.Conv, req.ID = id, sessiontest.ID(3)
+		changes.Propose(req, "backend", "d", time.Now(), func(_ *wire.Reply, err error) { done <- err })
+		if err := <-done; err != nil {
+			t.Fatal(err)
+		}
+		if in, err := router.Ask(t.Context(), c, reads.InfoQuery{Conv: id, User: "cy"}); err != nil || in.Role != want {
+			t.Errorf("%s: the admin has the role %v, %v, want %v", id, in.Role, err, want)
 		}
 	}
 }
