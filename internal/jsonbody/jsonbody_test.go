@@ -26,7 +26,7 @@ var lenientCases = map[string]string{
 	`{"ip":1,"uid":2,"oft":3,"":4}`:      "",
 	`{"dry_run":false}`:                  "",
 	`{"disable":true}`:                   `did you mean "disabled"`,
-	`{"disabeld":true}`:                  `did you mean "disabled"`,
+	`{"dsiabled":true}`:                  `did you mean "disabled"`,
 	`{"dísabled":true}`:                  `did you mean "disabled"`,
 	`{"disabled ":true}`:                 `did you mean "disabled"`,
 	`{"isDisabled":true}`:                `did you mean "disabled"`,

@@ -101,7 +101,7 @@ func TestMalformedFiltersDoNotMatchEveryone(t *testing.T) {
 	named := url.QueryEscape(`displayName eq "x"`)
 	for _, path := range []string{"/Users", "/Groups"} {
 		for _, query := range []string{
-			"filter=", "fitler=" + named, "$filter=" + named, "filter=id+pr&filter=" + named, "filter=id+sw+null", "filter=id+pr+adn+" + named,
+			"filter=", "fitler=" + named, "$filter=" + named, "filter=id+pr&filter=" + named, "filter=id+sw+null", "filter=id+pr+nnd+" + named,
 		} {
 			c.send(400, "GET", path+"?"+query, "")
 		}

@@ -144,7 +144,7 @@ func (c *call) serve() (object, error) {
 		return nil, err
 	}
 	if c.accounts.AllowsProviders() != nil {
-		return nil, refuse(http.StatusServiceUnavailable, fsm.Level3.RequiredBy("SCIM"))
+		return nil, refuse(http.StatusServiceUnavailable, "%s", fsm.Level3.RequiredBy("SCIM"))
 	}
 	select {
 	case c.places <- struct{}{}:
@@ -171,7 +171,7 @@ func (c *call) serve() (object, error) {
 	case kind == "groups" && id == "" && c.r.Method == http.MethodGet: // providers list groups when they test the connection
 		return listOf(nil, 0, 1), nil
 	case kind == "groups":
-		return nil, refuse(http.StatusNotImplemented, fsm.Level4.RequiredBy("using SCIM groups"))
+		return nil, refuse(http.StatusNotImplemented, "%s", fsm.Level4.RequiredBy("using SCIM groups"))
 	case kind == "bulk", kind == "me":
 		return nil, refuse(http.StatusNotImplemented, "the Bulk and Me endpoints are not supported; turn off bulk requests")
 	default:
