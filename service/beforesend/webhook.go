@@ -5,7 +5,6 @@ package beforesend
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -18,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/chatnode/chatnode/chat"
@@ -159,9 +159,7 @@ func (w *Webhook) ask(ctx context.Context, m *session.Candidate) (session.Verdic
 // status. If so, there is no outage, and the sender may have chosen content that crashes the handler, is slow to check or exceeds a limit.
 // The probe keeps the conversation and the user, so that the endpoint needs the same databases for it.
 func (w *Webhook) respondsToProbe(ctx context.Context, m *session.Candidate, status int, timeout time.Duration) bool {
-	var id chat.ClientID    // a new UUID, so that no cached verdict applies to both requests
-	_, _ = rand.Read(id[:]) // never fails
-	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
+	id := uuid.New() // so that no cached verdict applies to both requests
 	probe := session.Candidate{Type: "send", Conv: m.Conv, User: m.User, Device: probeName, ID: id.String(), Text: "Hello", Probe: true}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

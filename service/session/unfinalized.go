@@ -2,9 +2,10 @@ package session
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"slices"
+
+	"github.com/google/uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -71,8 +72,7 @@ func Succession(ctx context.Context, r router.Reader, level fsm.Level, id chat.C
 		return nil
 	}
 	c := conv.ChangeMembers{Conv: id, Actor: by, Device: "succession", Changes: []chat.Change{{User: ranking[i].User, Role: chat.Owner}}}
-	_, _ = rand.Read(c.ClientID[:])                                                 // never fails
-	c.ClientID[6], c.ClientID[8] = c.ClientID[6]&0x0f|0x40, c.ClientID[8]&0x3f|0x80 // a version 4 UUID
+	c.ClientID = chat.ClientID(uuid.New())
 	return c
 }
 
