@@ -86,7 +86,7 @@ func (in *change) disable(by Origin, disabled bool) error {
 	if err != nil {
 		return err
 	}
-	origins, err := in.disabledBy(last)
+	origins, err := in.disabledBy(in.W, in.Group, last)
 	if err != nil {
 		return err
 	}
@@ -117,18 +117,18 @@ func (in *change) disable(by Origin, disabled bool) error {
 
 // disabledBy returns the origins that have disabled the account, and infers them if that happened below feature level 5. Those levels do
 // not distinguish the application from an operator, and the application must remain able to end its own suspensions.
-func (in *change) disabledBy(last lastOrder) (Origin, error) {
+func (a *Account) disabledBy(r fsm.Reader, group uint32, last lastOrder) (Origin, error) {
 	switch {
-	case in.Flags&Disabled == 0 || in.DisabledBy != 0:
-		return in.DisabledBy, nil
+	case a.Flags&Disabled == 0 || a.DisabledBy != 0:
+		return a.DisabledBy, nil
 	case last.disabled:
 		return ByProvider, nil
 	}
-	if _, imported, err := get(in.W, in.key(kindOrigin, "")); err != nil || !imported {
+	if _, imported, err := get(r, userKey(group, a.User, kindOrigin, "")); err != nil || !imported {
 		return ByApplication, err
 	}
-	since, _, err := get(in.W, disabledKey(in.Group, in.User))
-	if ms, _ := binary.Uvarint(since); int64(ms) == in.CreatedMS {
+	since, _, err := get(r, disabledKey(group, a.User))
+	if ms, _ := binary.Uvarint(since); int64(ms) == a.CreatedMS {
 		return ByImport, err
 	}
 	return ByApplication, err

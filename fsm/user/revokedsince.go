@@ -73,25 +73,47 @@ func (c Comparison) rights(then *Known, later *Account) error {
 	return c.Repeat("the former password or roles of "+string(later.User), change)
 }
 
+// disabled repeats each origin's decision to disable an account, so that the same origins can enable it again.
 func (c Comparison) disabled(then *Known, later *Account) error {
 	if later.Flags&Disabled == 0 {
 		return nil
 	}
 	u := later.User
-	what := "the account of " + string(u)
-	was, _, thenErr := find[lastOrder](c.Then, userKey(c.ThenGroup, u, kindLastOrder, ""))
-	is, _, laterErr := find[lastOrder](c.Later, userKey(c.LaterGroup, u, kindLastOrder, ""))
-	switch err := errors.Join(thenErr, laterErr); {
-	case err != nil, then.Flags&Disabled != 0 && (is.disabled || !was.disabled):
+	was, _, thenErr := readDisabledBy(c.Then, c.ThenGroup, &then.Account)
+	is, stamp, laterErr := readDisabledBy(c.Later, c.LaterGroup, later)
+	level, err := fsm.ReadLevel(c.Then, c.ThenGroup)
+	if err = errors.Join(err, thenErr, laterErr); err != nil || !then.Exists && is == ByImport { // repeating the import needs the name
 		return err
-	case is.disabled: // the identity provider must be able to enable the account again
-		return c.Repeat(what, SetActive{User: u, Stamp: is.stamp})
-	case !then.Exists: // a user with externally issued tokens needs no account
-		if err := c.Repeat("the name "+string(u), Register{User: u}); err != nil {
-			return err
+	}
+	repeat := func(cmd fsm.Command) { err = errors.Join(err, c.Repeat("the account of "+string(u), cmd)) }
+	missing := is &^ was
+	if missing&ByProvider != 0 && level >= fsm.LevelOf(fsm.TagSetActive) {
+		repeat(SetActive{User: u, Stamp: stamp})
+		missing &^= ByProvider
+	} else if !then.Exists { // a user with externally issued tokens needs no account
+		repeat(Register{User: u})
+	}
+	settable := level >= fsm.LevelOf(fsm.TagSetDisabled) && then.Flags&later.Flags&(Admin|Roles) == 0
+	for _, by := range []Origin{ByApplication, ByImport} {
+		if missing&by != 0 && settable && (by != ByImport || !then.DisabledInExport) {
+			repeat(SetDisabled{User: u, By: by, Disabled: true})
+			missing &^= by
 		}
 	}
-	return c.Repeat(what, ChangeAccount{User: u, Mask: Disabled, Flags: Disabled})
+	if missing != 0 { // an operator stands in for the origins whose commands would have no effect
+		repeat(ChangeAccount{User: u, Mask: Disabled, Flags: Disabled})
+	}
+	return err
+}
+
+// readDisabledBy returns the origins that have disabled an account, and the stamp of its last SCIM update.
+func readDisabledBy(r fsm.Reader, group uint32, a *Account) (Origin, uint64, error) {
+	last, _, err := find[lastOrder](r, userKey(group, a.User, kindLastOrder, ""))
+	if err != nil {
+		return 0, 0, err
+	}
+	by, err := a.disabledBy(r, group, last)
+	return by, last.stamp, err
 }
 
 // Rosters repeats the removal and deactivation of SCIM users, their removal from SCIM groups, and the removal of mappings. Otherwise the

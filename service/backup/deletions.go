@@ -173,7 +173,7 @@ func repeatSlots(ctx context.Context, state *store.GroupState, slots, owned func
 }
 
 func (c *comparison) messages(ctx context.Context) error {
-	return c.eachConv(ctx, &c.slots, func(in *convComparison) error { return c.conversation(in.prefix, in.later, &in.was, &in.is) })
+	return c.eachConv(ctx, &c.slots, false, func(in *convComparison) error { return c.conversation(in.prefix, in.later, &in.was, &in.is) })
 }
 
 func (c *comparison) deletedUsers(context.Context) error {

@@ -27,7 +27,9 @@ var restoreHandlers = fsm.MustHandlers(fsm.StageRestore, map[string]func(*compar
 	"settings":      inEachConv((*convComparison).settings),
 	"invitations":   inEachConv((*convComparison).invitations),
 	"restrictions":  inEachConv((*convComparison).restrictions),
-	"members":       inEachConv((*convComparison).members),
+	"members": func(c *comparison, ctx context.Context) error {
+		return c.eachConv(ctx, &c.owned, true, (*convComparison).members)
+	},
 })
 
 // comparison compares some slots of a restored Raft group with the later state of a backed-up one.
@@ -92,8 +94,8 @@ type convComparison struct {
 	was, is rows.Conv
 }
 
-// eachConv calls fn for each conversation in the slots that exists at the restore point and has rows in the later state.
-func (c *comparison) eachConv(ctx context.Context, slots *shard.SlotSet, fn func(*convComparison) error) error {
+// eachConv calls fn for each conversation in the slots that has rows in the later state and, unless alsoNew is set, exists at the restore point.
+func (c *comparison) eachConv(ctx context.Context, slots *shard.SlotSet, alsoNew bool, fn func(*convComparison) error) error {
 	for first, last := range slots.Runs() {
 		for next := fsm.AppendSlot(fsm.AppendPrefix(nil, c.laterGroup, fsm.AreaConv), first); ; {
 			place, err := rows.NextConv(c.later, next)
@@ -105,7 +107,7 @@ func (c *comparison) eachConv(ctx context.Context, slots *shard.SlotSet, fn func
 			}
 			in := convComparison{repeating: c.repeating, prefix: rows.PrefixAt(c.group, place), later: laterConv{c.later, rows.PrefixAt(c.laterGroup, place)}}
 			existed, err := rows.Get(c.then, in.prefix.Numbered(rows.KindConv), &in.was)
-			if existed && !in.was.Deleted {
+			if err == nil && !in.was.Deleted && (existed || alsoNew) {
 				if in.is, err = rows.ConvAt(c.later, in.later.prefix); err == nil {
 					err = fn(&in)
 				}
@@ -122,7 +124,7 @@ func (c *comparison) eachConv(ctx context.Context, slots *shard.SlotSet, fn func
 // inEachConv returns a handler that calls fn for each conversation that still exists in the later state.
 func inEachConv(fn func(*convComparison) error) func(*comparison, context.Context) error {
 	return func(c *comparison, ctx context.Context) error {
-		return c.eachConv(ctx, &c.owned, func(in *convComparison) error {
+		return c.eachConv(ctx, &c.owned, false, func(in *convComparison) error {
 			if in.is.Deleted {
 				return nil
 			}
@@ -224,6 +226,9 @@ type roleChange struct {
 
 // members repeats removals, demotions and blocks. If that would leave no owner, it first appoints one of the later owners.
 func (c *convComparison) members() (failed error) {
+	if c.is.Deleted || c.was.ID == "" && c.is.Kind != chat.Direct { // a block concerns the user, even if the conversation is newer
+		return nil
+	}
 	var others, owners, successor []roleChange
 	err := rows.Each(c.later.view, c.later.prefix, rows.KindMember, func(u []byte, is rows.Member) bool {
 		var was rows.Member
@@ -231,7 +236,7 @@ func (c *convComparison) members() (failed error) {
 		change := roleChange{chat.Change{User: chat.UserID(u), Role: is.Role}, is.Seq}
 		switch {
 		case failed != nil:
-		case c.was.Kind == chat.Direct:
+		case c.is.Kind == chat.Direct:
 			failed = c.block(change.User)
 		case is.Role < was.Role && was.Role == chat.Owner:
 			owners = append(owners, change)
@@ -273,14 +278,14 @@ func (c *convComparison) changeRole(change roleChange) error {
 
 // block repeats that u has blocked the other user of a direct conversation.
 func (c *convComparison) block(u chat.UserID) error {
-	was, _, err := rows.ReadMark(c.then, c.group, u, c.was.ID)
+	was, _, err := rows.ReadMark(c.then, c.group, u, c.is.ID)
 	if err != nil {
 		return err
 	}
-	is, _, err := rows.ReadMark(c.later.view, binary.BigEndian.Uint32(c.later.prefix[:]), u, c.was.ID)
+	is, _, err := rows.ReadMark(c.later.view, binary.BigEndian.Uint32(c.later.prefix[:]), u, c.is.ID)
 	if err != nil || is.Flags&^was.Flags&rows.Blocks == 0 {
 		return err
 	}
-	what := fmt.Sprintf("the right to write to %s in %s", u, c.was.ID)
-	return c.revoke(what, conv.SetMark{Conv: c.was.ID, User: u, Device: restoreDevice, Mask: rows.Blocks, Flags: rows.Blocks})
+	what := fmt.Sprintf("the right to write to %s in %s", u, c.is.ID)
+	return c.revoke(what, conv.SetMark{Conv: c.is.ID, User: u, Device: restoreDevice, Mask: rows.Blocks, Flags: rows.Blocks})
 }

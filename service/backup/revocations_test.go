@@ -35,9 +35,9 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		for _, w := range must(webhook.All(v, g)) {
 			add(w.Name, w.Settings, w.Secret)
 		}
-		for _, u := range []chat.UserID{"root", "bot", "token-only", "gone", "corp:off"} {
+		for _, u := range []chat.UserID{"root", "bot", "token-only", "gone", "corp:off", "suspended", "twice", "guest"} {
 			k := must(user.ReadAccount(v, g, u))
-			add(u, k.Flags, k.Password, k.Sessions, must(user.ReadTargets(v, g, u)))
+			add(u, k.Flags, k.DisabledBy, k.Password, k.Sessions, must(user.ReadTargets(v, g, u)))
 		}
 		q := user.RosterQuery{Roster: user.RosterName("corp:"), Limit: 10}
 		for _, l := range must(q.Decode(must(user.Answer(nil, v, g, must(q.Request()))))).Records {
@@ -54,8 +54,10 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		rows.Each(v, &p, rows.KindMember, func(u []byte, m rows.Member) bool { return add(string(u), m.Role) })
 		rows.Each(v, &p, rows.KindInvitation, func(hash []byte, i rows.Invitation) bool { return add(hash[0], i.Left) })
 		rows.Each(v, &p, rows.KindRestriction, func(u []byte, r rows.Restriction) bool { return add(string(u), r.Banned, r.Reason) })
-		mark, _, err := rows.ReadMark(v, g, "ann", "d~ann~bob")
-		add(mark.Flags&rows.Blocks, err)
+		for _, direct := range []chat.ConvID{"d~ann~bob", "d~ann~stranger"} {
+			mark, _, err := rows.ReadMark(v, g, "ann", direct)
+			add(mark.Flags&rows.Blocks, err)
+		}
 	}
 	return all
 }
@@ -98,6 +100,10 @@ func TestLaterRevocations(t *testing.T) {
 		user.Register{User: "bot", Flags: user.Bot}, user.OpenSession{User: "bot", Device: "revoked"}, user.OpenSession{User: "bot", Device: "kept"},
 		user.SetTarget{User: "bot", Device: "hook", Target: []byte("{}")}, user.SetTarget{User: "bot", Device: "kept", Target: []byte("{}")},
 		conv.SetMark{Conv: "d~ann~bob", User: "ann", Device: "phone", Mute: true, MutedUntilMS: 1})
+	suspend := func(u chat.UserID) fsm.Command {
+		return user.SetDisabled{User: u, By: user.ByApplication, Disabled: true}
+	}
+	do(user.Register{User: "twice"}, suspend("twice"), user.ImportAccount{User: "guest", Origin: "U1"})
 	s.full()
 	moment := s.Now()
 
@@ -116,6 +122,10 @@ func TestLaterRevocations(t *testing.T) {
 		conv.Restrict{Conv: "club", Actor: "abe", Device: "phone", ClientID: newID(), User: "banned", Ban: true, Reason: "spam"},
 		conv.Restrict{Conv: "club", Actor: "abe", Device: "phone", ClientID: newID(), User: "muted", DurationMS: time.Hour.Milliseconds()},
 		conv.SetMark{Conv: "d~ann~bob", User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+	do(user.Register{User: "suspended"}, suspend("suspended"), user.SetDisabled{User: "guest", By: user.ByImport, Disabled: true},
+		user.ChangeAccount{User: "twice", Mask: user.Disabled, Flags: user.Disabled}, user.SetActive{User: "twice", Stamp: 1},
+		user.ImportAccount{User: "late-guest", Origin: "U2", Disabled: true},
+		conv.SetMark{Conv: "d~ann~stranger", User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
 	s.increment()
 
 	pt, state := s.restore(moment)
@@ -125,6 +135,12 @@ func TestLaterRevocations(t *testing.T) {
 	_, latest := s.restore(time.Time{})
 	if got, want := accessIn(t, state, groups), accessIn(t, latest, groups); !slices.Equal(got, want) {
 		t.Errorf("the restored access is\n%s\nwant\n%s", got, want)
+	}
+	g := s.GroupOf("late-guest")
+	v := must(must(state.Group(g)).View())
+	defer v.Close()
+	if must(user.ReadAccount(v, uint32(g), "late-guest")).Exists {
+		t.Error("the name of a guest who was imported after the restore point is taken, so the import cannot be repeated")
 	}
 }
 
