@@ -222,6 +222,7 @@ func (c *convComparison) restrictions() (failed error) {
 type roleChange struct {
 	chat.Change
 	seq chat.Seq
+	was chat.Role // at the restore point
 }
 
 // members repeats removals, demotions and blocks. If that would leave no owner, it first appoints one of the later owners.
@@ -233,7 +234,7 @@ func (c *convComparison) members() (failed error) {
 	err := rows.Each(c.later.view, c.later.prefix, rows.KindMember, func(u []byte, is rows.Member) bool {
 		var was rows.Member
 		was, _, failed = rows.ReadMember(c.then, c.prefix, u)
-		change := roleChange{chat.Change{User: chat.UserID(u), Role: is.Role}, is.Seq}
+		change := roleChange{chat.Change{User: chat.UserID(u), Role: is.Role}, is.Seq, was.Role}
 		switch {
 		case failed != nil:
 		case c.is.Kind == chat.Direct:
@@ -269,6 +270,9 @@ func (c *convComparison) changeRole(change roleChange) error {
 	device := restoreDevice
 	if d := chat.DeviceID(e.Device); d == conv.SCIMDevice || d == conv.DeletedDevice {
 		device = conv.DeletedDevice // no other device may end a membership that a SCIM group manages
+	}
+	if chat.IsPrivate(c.was.ID) && change.Role == chat.Owner && change.was != chat.NoRole {
+		device = conv.DeletedDevice // no other device may appoint a successor without a new key
 	}
 	what := fmt.Sprintf("the role that %s had before entry %d", change.User, change.seq)
 	return c.revokeAs(by, what, func(by chat.UserID, id chat.ClientID) fsm.Command {

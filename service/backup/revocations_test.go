@@ -54,6 +54,8 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		rows.Each(v, &p, rows.KindMember, func(u []byte, m rows.Member) bool { return add(string(u), m.Role) })
 		rows.Each(v, &p, rows.KindInvitation, func(hash []byte, i rows.Invitation) bool { return add(hash[0], i.Left) })
 		rows.Each(v, &p, rows.KindRestriction, func(u []byte, r rows.Restriction) bool { return add(string(u), r.Banned, r.Reason) })
+		encrypted := rows.PrefixOf(g, "d~~plans")
+		rows.Each(v, &encrypted, rows.KindMember, func(u []byte, m rows.Member) bool { return add("encrypted", string(u), m.Role) })
 		for _, direct := range []chat.ConvID{"d~ann~bob", "d~ann~stranger"} {
 			mark, _, err := rows.ReadMark(v, g, "ann", direct)
 			add(mark.Flags&rows.Blocks, err)
@@ -104,6 +106,9 @@ func TestLaterRevocations(t *testing.T) {
 		return user.SetDisabled{User: u, By: user.ByApplication, Disabled: true}
 	}
 	do(user.Register{User: "twice"}, suspend("twice"), user.ImportAccount{User: "guest", Origin: "U1"})
+	key := conv.Statement{Text: "key", Boxes: []chat.Box{{For: "ann", Box: "a"}, {For: "bob", Box: "b"}, {For: "heir", Box: "h"}}}
+	plans := fsmtest.Group("d~~plans", "ann", newID(), chat.Change{User: "bob", Role: chat.Writer}, chat.Change{User: "heir", Role: chat.Writer})
+	do(conv.CreatePrivate{Create: plans, Statement: key})
 	s.full()
 	moment := s.Now()
 
@@ -126,6 +131,9 @@ func TestLaterRevocations(t *testing.T) {
 		user.ChangeAccount{User: "twice", Mask: user.Disabled, Flags: user.Disabled}, user.SetActive{User: "twice", Stamp: 1},
 		user.ImportAccount{User: "late-guest", Origin: "U2", Disabled: true},
 		conv.SetMark{Conv: "d~ann~stranger", User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+	heir := []chat.Change{{User: "heir", Role: chat.Owner}}
+	do(conv.Key{Conv: plans.Conv, Sender: "ann", Device: "phone", ClientID: newID(), Seen: 2, Changes: heir, Statement: key},
+		fsmtest.Change(plans.Conv, "ann", newID(), chat.NoRole, "ann"))
 	s.increment()
 
 	pt, state := s.restore(moment)
