@@ -72,6 +72,10 @@ type Summary struct {
 	Erased  uint64 `json:"erased"`        // number of entries whose text was deleted
 	SHA256  string `json:"sha256"`        // checksum of all lines except the last, in hexadecimal
 
+	// Incomplete means that a node of an older release served part of a user's export. Reports may be missing, and so may
+	// messages in conversations that the user was never a member of.
+	Incomplete bool `json:"incomplete,omitempty"`
+
 	// Signed is the number of encrypted entries whose plaintext and signature were verified. It applies only to a
 	// member's export.
 	Signed     uint64 `json:"signed,omitempty"`

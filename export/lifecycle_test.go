@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,15 +16,20 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/accounttest"
 	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 const lee chat.UserID = "corp:lee"
@@ -164,5 +170,31 @@ func TestPersonalDataIsExportedAndErased(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// olderLeader cannot search by authorship.
+type olderLeader struct{ *accounttest.Store }
+
+func (s olderLeader) ReadEach(ctx context.Context, parts []router.GroupRead, limit time.Duration) error {
+	if unknown, _ := (reads.ErasureQuery{User: lee, SinceMS: math.MaxInt64, Authors: true}).Request(); bytes.Equal(parts[0].Request, unknown) {
+		return router.ErrOlder
+	}
+	return s.Store.ReadEach(ctx, parts, limit)
+}
+
+func TestExportSaysThatItIsIncomplete(t *testing.T) {
+	c := newCluster(t)
+	c.plant()
+	for older, store := range map[bool]account.Store{false: c.store, true: olderLeader{c.store}} {
+		c.Accounts = account.New(account.Deps{Store: store, Now: time.Now, Log: slog.New(slog.DiscardHandler)})
+		var file bytes.Buffer
+		written, err := c.User(t.Context(), &file, lee)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if read, err := export.Verify(&file); err != nil || read.Entries == 0 || read.Incomplete != older || written.Incomplete != older {
+			t.Errorf("older leader: %v; wrote %+v and read %+v, %v", older, written, read, err)
+		}
 	}
 }

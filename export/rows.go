@@ -2,6 +2,7 @@ package export
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -25,12 +26,16 @@ type row struct {
 	Value any    `json:"value"`
 }
 
+// incompleteRow is the record of [Summary.Incomplete].
+var incompleteRow = row{typeRow, "incomplete", "upgrade_in_progress"}
+
 type object = map[string]any
 
 // userData collects the records of a user's export, and the conversations to search for the user's entries.
 type userData struct {
-	rows  []row
-	convs []chat.ConvID
+	rows       []row
+	convs      []chat.ConvID
+	incomplete bool
 }
 
 func (d *userData) add(kind string, value any) { d.rows = append(d.rows, row{typeRow, kind, value}) }
@@ -190,6 +195,9 @@ func (c *Cluster) scim(ctx context.Context, u chat.UserID, to *userData) error {
 // authorship finds the user's conversations and reports. A report has two authors, and each gets only their own part.
 func (c *Cluster) authorship(ctx context.Context, u chat.UserID, to *userData) error {
 	convs, reports, err := c.Accounts.Authorship(ctx, u)
+	if errors.Is(err, router.ErrOlder) {
+		to.incomplete, err = true, nil
+	}
 	to.convs = append(to.convs, convs...)
 	for i := 0; i < len(reports) && err == nil; i++ {
 		err = erasure.EachReport(ctx, c.Reader, reports[i], func(e *chat.Entry, r *chat.Report) error {

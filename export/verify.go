@@ -104,6 +104,7 @@ func (v *verifier) line(b []byte) error {
 	case v.clear != nil && l.Type != typeEnd:
 		return v.clear.verify(b, &l)
 	case l.Type == typeRow && v.User != "" && len(v.Trees) == 0:
+		v.Incomplete = v.Incomplete || bytes.Equal(b, line(incompleteRow))
 		return checkRow(b)
 	case l.Type == typeConversation:
 		return v.tree(b, l.Tree)

@@ -26,6 +26,9 @@ type User struct {
 	Deleted   bool     `json:"deleted"`    // only the ID remains reserved
 	Erasure   string   `json:"erasure"`    // "running" or "done" after [Client.EraseUser]; otherwise empty
 	CreatedMS int64    `json:"created_ms"` // when the user was created, in Unix milliseconds
+
+	// ErasurePending lists up to 10 conversations in which the running erasure has not begun. Only [Client.User] sets it.
+	ErasurePending []chat.ConvID `json:"erasure_pending"`
 }
 
 // User returns one user. The error has the code [chat.NotFound] if the user has never connected and has no account.

@@ -141,6 +141,12 @@ func (a *admin) deleteUser(r *http.Request, req UserRequest) (_ any, err error) 
 	return answer, err
 }
 
+// Limits of [UserAnswer.ErasurePending].
+const (
+	erasurePendingMax  = 10
+	erasurePendingWait = 2 * time.Second
+)
+
 var erasureNames = map[user.Erasure]string{user.Erasing: "running", user.Erased: "done"}
 
 // oneUser responds to a request for the list of users that has the parameter `user`.
@@ -155,6 +161,12 @@ func (a *admin) oneUser(r *http.Request) (any, error) {
 	}
 	one := answerOf(&known.Account)
 	one.SSO = one.Kind == "token" && a.UsesSSO(u)
+	if who := callerOf(r); known.Erasure == user.Erasing && (who.Admin || who.IsApp()) { // other roles cannot list conversations
+		ctx, cancel := context.WithTimeout(r.Context(), erasurePendingWait)
+		defer cancel()
+		pending, _ := a.Accounts.AwaitingErasure(ctx, u) // an unavailable Raft group must not hide the account
+		one.ErasurePending = pending[:min(len(pending), erasurePendingMax)]
+	}
 	answer.Users = append(answer.Users, one)
 	return answer, err
 }

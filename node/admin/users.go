@@ -43,6 +43,9 @@ type UserAnswer struct {
 	Key       string      `json:"key,omitempty"`    // a bot's API key, returned only once
 	Ticket    string      `json:"ticket,omitempty"` // a single-use sign-in token
 
+	// ErasurePending lists, in the response about one user, some of their conversations in which the running erasure has not begun.
+	ErasurePending []chat.ConvID `json:"erasure_pending,omitempty"`
+
 	// TicketsKept means that the ticket did not replace earlier ones, which can happen below feature level 5.
 	TicketsKept bool `json:"tickets_kept,omitempty"`
 

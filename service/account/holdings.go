@@ -33,26 +33,33 @@ func inAllGroups[T any](s backend, collect func(g shard.GroupID, to *[]T) error)
 }
 
 // Authorship returns the conversations that an erasure of the user would cover: those of which the user is a member, a former member or an
-// author, and those that store reports. During a rolling upgrade, older leaders contribute only what they can find.
+// author, and those that store reports. If a leader is too old to find them all, it returns the others together with [router.ErrOlder].
 func (s *Directory) Authorship(ctx context.Context, u chat.UserID) (convs, reports []chat.ConvID, err error) {
+	return s.unerased(ctx, reads.ErasureQuery{User: u, SinceMS: math.MaxInt64, Authors: true}) // no job is that recent
+}
+
+// AwaitingErasure returns the current and former conversations of a user in which no erasure has begun. It scans no entries.
+func (s *Directory) AwaitingErasure(ctx context.Context, u chat.UserID) ([]chat.ConvID, error) {
+	convs, _, err := s.unerased(ctx, reads.ErasureQuery{User: u})
+	return convs, err
+}
+
+func (s *Directory) unerased(ctx context.Context, q reads.ErasureQuery) (convs, reports []chat.ConvID, err error) {
+	var older error
 	pages, err := inAllGroups(s.backend, func(g shard.GroupID, to *[]*reads.Erasure) error {
-		q := reads.ErasureQuery{User: u, SinceMS: math.MaxInt64, Authors: true} // no job is that recent, so every conversation is listed
-		return unlessOlder(erasure.EachPage(ctx, s.deps.Store, g, q, func(page *reads.Erasure) error {
+		err := erasure.EachPage(ctx, s.deps.Store, g, q, func(page *reads.Erasure) error {
 			*to = append(*to, page)
 			return nil
-		}))
+		})
+		if errors.Is(err, router.ErrOlder) {
+			older, err = err, nil
+		}
+		return err
 	})
 	for _, page := range pages {
 		convs, reports = append(convs, page.Unstarted...), append(reports, page.Reports...)
 	}
-	return convs, reports, err
-}
-
-func unlessOlder(err error) error {
-	if errors.Is(err, router.ErrOlder) {
-		return nil
-	}
-	return err
+	return convs, reports, cmp.Or(err, older)
 }
 
 // ReadStates returns a user's role, read position and personal settings in each current and former conversation, sorted by its ID.

@@ -21,6 +21,8 @@ export interface User {
     deleted?: boolean;
     /** The progress of deleting the user's messages, after {@link Users.delete} with `erase`. */
     erasure?: "running" | "done";
+    /** Up to 10 conversations in which the running erasure has not begun. Lists of users omit it. */
+    erasure_pending?: string[];
     /** When the user was created, in Unix milliseconds. */
     created_ms?: number;
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,6 +46,21 @@ who was deleted earlier.`,
 		}
 		return nil
 	})
+}
+
+// explainErasures names the conversations that the first few running erasures are waiting for.
+func (a *app) explainErasures(ctx context.Context, c *adminclient.Client, users []admin.UserAnswer) {
+	const usersMax = 20
+	erasing := slices.DeleteFunc(slices.Clone(users), func(u admin.UserAnswer) bool { return u.Erasure != "running" })
+	for _, u := range erasing[:min(len(erasing), usersMax)] {
+		var got admin.UsersAnswer
+		if c.Get(ctx, adminclient.UsersPath+"?user="+url.QueryEscape(string(u.User)), &got) != nil || len(got.Users) != 1 {
+			return
+		}
+		for _, id := range got.Users[0].ErasurePending {
+			fmt.Fprintf(a.Stderr, "chatnode: the erasure of %s has not begun in %s: if its import is unfinished, finish it or delete the conversation\n", u.User, id)
+		}
+	}
 }
 
 func (a *app) conversationsCommand() *cobra.Command {

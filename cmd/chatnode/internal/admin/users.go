@@ -186,6 +186,7 @@ display names and email addresses.`,
 		if asJSON {
 			return cli.WriteJSON(a.Stdout, all)
 		}
+		defer a.explainErasures(ctx, c, all.Users)
 		rows := [][]string{{"USER", "KIND", "STATE", "SINCE", "EMAIL", "NAME"}}
 		for _, u := range all.Users {
 			state := "-"

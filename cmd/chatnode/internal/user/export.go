@@ -58,6 +58,7 @@ included. The command requires full administrator rights.`,
 		var s export.Summary
 		fetch := func(to io.Writer) (err error) {
 			s, err = downloadExport(ctx, c, url.Values{param: {args[0]}}, to)
+			a.warnIfIncomplete(&s)
 			return err
 		}
 		if args[1] == "-" {
@@ -104,6 +105,7 @@ detect that, compare the printed values with ones from a trusted source, or use
 		if err != nil {
 			return err
 		}
+		a.warnIfIncomplete(&s)
 		if *compare {
 			outcome, err := a.compareRoots(cmd, &s)
 			if err != nil {
@@ -116,6 +118,13 @@ detect that, compare the printed values with ones from a trusted source, or use
 		return a.printExport(&s, *asJSON)
 	}
 	return cmd
+}
+
+func (a *app) warnIfIncomplete(s *export.Summary) {
+	if s.Incomplete {
+		fmt.Fprintln(a.Stderr, "chatnode: this export may lack reports, and messages in conversations that the user never joined, "+
+			"because a node ran an older version: export the user again after the upgrade")
+	}
 }
 
 func (a *app) printExport(s *export.Summary, asJSON bool) error {
