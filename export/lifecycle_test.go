@@ -79,6 +79,7 @@ func (c *cluster) plant() {
 // stored returns the markers in all rows, and the kinds of those rows.
 func (c *cluster) stored() (markers []string, kinds map[fsm.RowKind]bool) {
 	marker, kinds := regexp.MustCompile(`(mine|hidden)[A-Z][a-z]{1,2}`), map[fsm.RowKind]bool{}
+	originHash := regexp.MustCompile(`import:[0-9a-f]{64}|system:import`)
 	view, _ := c.store.View(1)
 	_ = view.Scan(nil, []byte{0xff}, false, func(key, val []byte) (bool, error) {
 		markers = append(markers, marker.FindAllString(string(key)+" "+string(val), -1)...)
@@ -90,7 +91,9 @@ func (c *cluster) stored() (markers []string, kinds map[fsm.RowKind]bool) {
 		if i < 0 {
 			c.t.Fatalf("the row %x is not in fsm.RowKinds", key)
 		}
-		kinds[fsm.RowKinds[i]] = true
+		if !originHash.MatchString(string(key) + string(val)) { // kept, so that no import revives the user
+			kinds[fsm.RowKinds[i]] = true
+		}
 		return true, nil
 	})
 	return markers, kinds
