@@ -152,8 +152,9 @@ func repeatSlots(ctx context.Context, state *store.GroupState, slots, owned func
 	}
 	defer later.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	spread := shard.Spread(len(restored))
+	groupOf := func(key string) *repeating { return restored[spread[shard.SlotOf(key)]-1] }
 	for _, r := range restored {
-		c := comparison{repeating: r, later: later, laterGroup: uint32(state.ID())}
+		c := comparison{repeating: r, groupOf: groupOf, later: later, laterGroup: uint32(state.ID())}
 		for s := range shard.Slot(shard.Slots) {
 			if uint32(spread[s]) != r.group || !slots(s) {
 				continue
@@ -179,7 +180,20 @@ func (c *comparison) messages(ctx context.Context) error {
 func (c *comparison) deletedUsers(context.Context) error {
 	deleted, err := user.AllDeleted(c.later, c.laterGroup, &c.slots)
 	for i := 0; err == nil && i < len(deleted); i++ {
-		err = c.user(deleted[i], c.later, c.laterGroup)
+		err = errors.Join(c.user(deleted[i], c.later, c.laterGroup), c.blockImports(deleted[i]))
+	}
+	return err
+}
+
+// blockImports lets imports recognize a deleted user, even if the restore point precedes the user's import or feature level 5.
+func (c *comparison) blockImports(u chat.UserID) error {
+	req, err := user.OriginHashQuery{User: u}.Request()
+	if err != nil {
+		return err
+	}
+	hash, err := user.Answer(nil, c.later, c.laterGroup, req)
+	if err == nil && len(hash) > 0 {
+		_, err = c.groupOf(string(hash)).apply(user.ClaimHandle{Handle: string(hash), User: "system:import"}) // as the deletion job does
 	}
 	return err
 }

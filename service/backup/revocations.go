@@ -35,6 +35,7 @@ var restoreHandlers = fsm.MustHandlers(fsm.StageRestore, map[string]func(*compar
 // comparison compares some slots of a restored Raft group with the later state of a backed-up one.
 type comparison struct {
 	*repeating
+	groupOf    func(key string) *repeating // finds the restored Raft group of any key
 	later      fsm.Reader
 	laterGroup uint32
 	slots      shard.SlotSet // where to look for deletions, which leave a tombstone

@@ -39,6 +39,7 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 			k := must(user.ReadAccount(v, g, u))
 			add(u, k.Flags, k.DisabledBy, k.Password, k.Sessions, must(user.ReadTargets(v, g, u)))
 		}
+		add(string(must(user.Answer(nil, v, g, must(user.HandleQuery{Handle: user.OriginHash("U3")}.Request())))))
 		q := user.RosterQuery{Roster: user.RosterName("corp:"), Limit: 10}
 		for _, l := range must(q.Decode(must(user.Answer(nil, v, g, must(q.Request()))))).Records {
 			add(l.Standing)
@@ -120,7 +121,7 @@ func TestLaterRevocations(t *testing.T) {
 		user.ChangeAccount{User: "root", Password: "new", Mask: user.Admin},
 		user.EndSession{User: "bot", Device: "revoked"}, user.SetTarget{User: "bot", Device: "hook"},
 		user.Register{User: "token-only"}, user.ChangeAccount{User: "token-only", Mask: user.Disabled, Flags: user.Disabled},
-		user.Register{User: "gone"}, user.DeleteUser{User: "gone"},
+		user.ImportAccount{User: "gone", Origin: "U3"}, user.DeleteUser{User: "gone"}, user.ClaimHandle{Handle: user.OriginHash("U3"), User: "system:import"},
 		conv.AlterWithPermissions{Alter: open(false), Permissions: chat.Permissions{Post: chat.PermitAdmins}}, invite(1, 0),
 		fsmtest.Change("club", "ann", newID(), chat.Owner, "heir"), fsmtest.Change("club", "ann", newID(), chat.NoRole, "ann"),
 		fsmtest.Change("club", "heir", newID(), chat.NoRole, "removed"), fsmtest.Change("club", "heir", newID(), chat.Reader, "demoted"),
