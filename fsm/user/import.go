@@ -84,6 +84,9 @@ func (OriginQuery) Decode(b []byte) (string, error) { return string(b), nil }
 // import recognize the person under another user ID.
 func OriginHash(origin string) string { return fmt.Sprintf("import:%x", sha256.Sum256([]byte(origin))) }
 
+// OriginHashOwner owns the handles that [OriginHash] names. No one can register this ID.
+const OriginHashOwner chat.UserID = "system:import"
+
 // keepOriginHash lets later imports recognize a user who is being deleted. Call it before the origin is deleted.
 func (in *change) keepOriginHash() error {
 	origin, imported, err := get(in.W, in.key(kindOrigin, ""))

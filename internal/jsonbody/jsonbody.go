@@ -38,6 +38,8 @@ func Lenient(body []byte, into any, example string, used ...string) (unknown []s
 			return nil, invalid(nil, "this route has no dry run; omit the field %.64q to make the change", m.name)
 		case i < 0:
 			unknown = append(unknown, m.name)
+		case used[i] == "disabled" && string(m.value) == "null": // it would enable the user
+			return nil, invalid(nil, "the field disabled must be true or false")
 		case given[i] != nil && !bytes.Equal(given[i], m.value):
 			return nil, invalid(nil, "the request body has two values for the field %q", used[i])
 		default:

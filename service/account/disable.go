@@ -53,13 +53,17 @@ func (s *Provisioning) enable(ctx context.Context, by user.Origin, u chat.UserID
 
 // deprovisioned infers whether SCIM has disabled an account below feature level 5, with the queries that older releases serve.
 func (s *Provisioning) deprovisioned(ctx context.Context, u chat.UserID) (bool, error) {
-	if known, err := s.account(ctx, u); err != nil || known.Flags&user.Disabled == 0 || known.DisabledBy != 0 {
+	known, err := s.account(ctx, u)
+	if err != nil || known.Flags&user.Disabled == 0 || known.DisabledBy&user.ByProvider != 0 {
 		return false, err
 	}
 	roster := s.Roster(string(issuerPrefix(u)))
 	page, err := roster.Read(ctx, user.RecordOf(u))
 	if err != nil || len(page.Records) > 0 {
 		return err == nil && !page.Records[0].Active, err
+	}
+	if known.DisabledBy != 0 {
+		return false, nil
 	}
 	id, err := s.directory.Identity(ctx, u)
 	if err != nil || !id.Known || id.Address != "" { // deleting a SCIM record releases the address

@@ -104,7 +104,7 @@ func (s *Provisioning) blockImports(ctx context.Context, u chat.UserID) error {
 	if err != nil || hash == "" {
 		return err
 	}
-	return s.noteHandle(ctx, opDelete, hash, "system:import") // the row must not identify the user
+	return s.noteHandle(ctx, opDelete, hash, user.OriginHashOwner) // the row must not identify the user
 }
 
 // CheckAuthors returns an error if one of the given users has been erased, so that no import brings their messages back.

@@ -193,7 +193,7 @@ func (c *comparison) blockImports(u chat.UserID) error {
 	}
 	hash, err := user.Answer(nil, c.later, c.laterGroup, req)
 	if err == nil && len(hash) > 0 {
-		_, err = c.groupOf(string(hash)).apply(user.ClaimHandle{Handle: string(hash), User: "system:import"}) // as the deletion job does
+		_, err = c.groupOf(string(hash)).apply(user.ClaimHandle{Handle: string(hash), User: user.OriginHashOwner}) // as the deletion job does
 	}
 	return err
 }

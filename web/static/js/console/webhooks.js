@@ -26,8 +26,10 @@ const states = {
 /** @param {{webhooks: Webhook[]}} props */
 export function Webhooks({ webhooks }) {
   const lag = ({ backlog }) => (backlog ? styled(backlog.lag_ms >= lagWarning && "warnt", short(backlog.lag_ms / 1000)) : "–");
-  const skip = (name, event) =>
-    html`<p class="cmd soft">${rich("consoleWebhooks.skipEvent", { command: commandLine(`cluster-webhook resume ${name} --skip-event ${shellQuote(event)}`) })}</p>`;
+  const skip = (name, event) => {
+    const command = commandLine(`cluster-webhook resume ${name} --skip-event ${shellQuote(event)}`);
+    return html`<p class="cmd soft">${rich("consoleWebhooks.skipEvent", { command })}</p>`;
+  };
   const failure = ({ name, failures }) => {
     const distinct = new Map(failures.map((f) => [f.error, f.event]));
     return [...distinct].map(([error, event]) => html`<p class="soft" lang="en" dir="ltr"><b>${name}</b>: ${error}</p>${event && skip(name, event)}`);
