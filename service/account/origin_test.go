@@ -204,6 +204,8 @@ func TestDeprovisioningSurvivesFinalization(t *testing.T) {
 		h.expect(chat.OK, h.Roster("corp:").Set(ctx, &user.Record{ID: newID(), Key: "ann", Standing: user.Standing{User: "corp:1"}}))
 		h.store.Finalize(h.t)
 		h.expect(chat.Forbidden, h.DisableAs(ctx, user.ByApplication, "corp:1", false))
+		h.expect(chat.OK, h.DisableAs(ctx, user.ByApplication, "corp:1", true)) // which records an origin
+		h.expect(chat.Forbidden, h.DisableAs(ctx, user.ByApplication, "corp:1", false))
 		h.expect(chat.OK, h.Disable(ctx, "corp:1", false))
 	})
 }
