@@ -149,14 +149,8 @@ func (a *Account) post(ctx context.Context, url, key string, body []byte, into a
 		}
 		return nil
 	}
-	var p struct {
-		Code   chat.Code   `json:"code"`
-		Detail string      `json:"detail"`
-		Reason chat.Reason `json:"reason"`
-		Args   chat.Args   `json:"args"`
+	if err := problem("sign in", b); err != nil {
+		return err
 	}
-	if json.Unmarshal(b, &p) != nil || p.Code == "" {
-		return fault("sign in", chat.Unavailable, fmt.Sprintf("%s returned HTTP status %d", url, resp.StatusCode), nil)
-	}
-	return fault("sign in", p.Code, p.Detail, nil).WithReason(p.Reason).WithArgs(p.Args)
+	return fault("sign in", chat.Unavailable, fmt.Sprintf("%s returned HTTP status %d", url, resp.StatusCode), nil)
 }

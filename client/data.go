@@ -3,10 +3,8 @@ package client
 import (
 	"cmp"
 	"context"
-	"io"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 )
@@ -23,15 +21,8 @@ func (c *Client) SetProfileData(ctx context.Context, data chat.Data) error {
 
 // putJSON sends a PUT request, and retries it after temporary errors.
 func (c *Client) putJSON(ctx context.Context, op, path, body string) error {
-	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error {
-			r := request{
-				method: http.MethodPut, path: path, header: http.Header{"Content-Type": {"application/json"}},
-				body: io.NewSectionReader(strings.NewReader(body), 0, int64(len(body))),
-			}
-			return t.exchange(ctx, r, func(*http.Response, io.Reader) error { return nil })
-		})
-	})
+	r := request{method: http.MethodPut, path: path, header: http.Header{"Content-Type": {"application/json"}}, body: bodyOf([]byte(body))}
+	return c.callHTTP(ctx, op, r, answerBytesMax, nil)
 }
 
 // checkMetadata rejects custom data or streaming if the server or the conversation does not support it.

@@ -177,7 +177,7 @@ func (c *Client) FileLink(ctx context.Context, conv chat.ConvID, a chat.Attachme
 			ExpiresMS int64  `json:"expires"`
 		}
 		r := request{method: http.MethodPost, path: filePath(conv, a.File) + "/link"}
-		if err := t.persist(ctx, func() error { return t.call(ctx, r, &link) }); err != nil {
+		if err := t.persist(ctx, func() error { return t.call(ctx, r, answerBytesMax, &link) }); err != nil {
 			return err
 		}
 		if !strings.HasPrefix(link.URL, "/") {

@@ -1,10 +1,8 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -22,7 +20,7 @@ func (c *Client) CreateIncomingWebhook(ctx context.Context, conv chat.ConvID, na
 		return created, err
 	}
 	r := request{
-		method: http.MethodPost, body: io.NewSectionReader(bytes.NewReader(body), 0, int64(len(body))),
+		method: http.MethodPost, body: bodyOf(body),
 		header: http.Header{"Content-Type": {"application/json"}, "Idempotency-Key": {NewID().String()}},
 	}
 	err = c.callIncoming(ctx, "create webhook", conv, r, &created)
@@ -51,12 +49,5 @@ func (c *Client) callIncoming(ctx context.Context, op string, conv chat.ConvID, 
 			WithReason(chat.ReasonUpgradeRequired)
 	}
 	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + "/incoming" + r.path
-	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error {
-			if r.body != nil {
-				r.body = io.NewSectionReader(r.body.Outer()) // rewind, because an earlier attempt may have read the body
-			}
-			return t.call(ctx, r, into)
-		})
-	})
+	return c.callHTTP(ctx, op, r, answerBytesMax, into)
 }

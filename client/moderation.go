@@ -1,10 +1,8 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -107,7 +105,7 @@ func (c *Client) changeRestriction(ctx context.Context, op, method string, conv 
 		if err != nil {
 			return err
 		}
-		r.body = io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
+		r.body = bodyOf(b)
 	}
 	return c.moderate(ctx, op, conv, r, nil)
 }
@@ -120,18 +118,5 @@ func (c *Client) moderate(ctx context.Context, op string, conv chat.ConvID, r re
 			WithReason(chat.ReasonUpgradeRequired)
 	}
 	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + r.path
-	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error {
-			if r.body != nil {
-				r.body = io.NewSectionReader(r.body.Outer()) // rewind, because an earlier attempt may have read the body
-			}
-			return t.exchange(ctx, r, func(_ *http.Response, body io.Reader) error {
-				b, err := io.ReadAll(io.LimitReader(body, moderationBytesMax))
-				if err == nil && into != nil && json.Unmarshal(b, into) != nil {
-					return fault(op, chat.Invalid, "cannot parse the response; check that the address belongs to a chatnode server", nil)
-				}
-				return err
-			})
-		})
-	})
+	return c.callHTTP(ctx, op, r, moderationBytesMax, into)
 }

@@ -2,8 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -139,15 +137,5 @@ func (c *Client) getPeople(ctx context.Context, op, path string, into any) error
 		return fault(op, chat.Invalid, "this request requires feature level 3: ask the operator to finalize the cluster upgrade", nil).
 			WithReason(chat.ReasonUpgradeRequired)
 	}
-	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error {
-			return t.exchange(ctx, request{method: http.MethodGet, path: path}, func(_ *http.Response, body io.Reader) error {
-				b, err := io.ReadAll(io.LimitReader(body, peopleBytesMax))
-				if err == nil && json.Unmarshal(b, into) != nil {
-					return fault(op, chat.Invalid, "cannot parse the response; check that the address belongs to a chatnode server", nil)
-				}
-				return err
-			})
-		})
-	})
+	return c.callHTTP(ctx, op, request{method: http.MethodGet, path: path}, peopleBytesMax, into)
 }

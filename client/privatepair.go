@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"io"
@@ -152,17 +151,12 @@ func (g *Guest) LetIn(ctx context.Context, typed string) (id sealed.DeviceID, er
 
 // putPairing writes the user setting through which the two devices exchange messages. A nil p deletes it.
 func (c *Client) putPairing(ctx context.Context, p *sealed.Pairing) error {
-	return c.transfer(ctx, opPair, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error {
-			r := request{method: http.MethodDelete, path: "/v1/settings/pair"}
-			if p != nil {
-				b, _ := json.Marshal(p) // cannot fail for strings
-				r.method, r.header = http.MethodPut, http.Header{"Content-Type": {"application/json"}}
-				r.body = io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
-			}
-			return t.call(ctx, r, nil)
-		})
-	})
+	const path = "/v1/settings/pair"
+	if p == nil {
+		return c.callHTTP(ctx, opPair, request{method: http.MethodDelete, path: path}, answerBytesMax, nil)
+	}
+	b, _ := json.Marshal(p) // cannot fail for strings
+	return c.putJSON(ctx, opPair, path, string(b))
 }
 
 // pairing reads the user setting through which two devices exchange messages during device approval. It treats a

@@ -41,9 +41,7 @@ func (c *Client) SetPushSubscription(ctx context.Context, s PushSubscription) er
 
 // DeletePushSubscription deletes the push subscription of the client's device, if it has one.
 func (c *Client) DeletePushSubscription(ctx context.Context) error {
-	return c.transfer(ctx, opPush, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error { return t.call(ctx, request{method: http.MethodDelete, path: c.pushPath()}, nil) })
-	})
+	return c.callHTTP(ctx, opPush, request{method: http.MethodDelete, path: c.pushPath()}, answerBytesMax, nil)
 }
 
 func (c *Client) pushPath() string {

@@ -1,11 +1,9 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -21,8 +19,7 @@ func (c *Client) Report(ctx context.Context, conv chat.ConvID, message chat.Seq,
 	if !slices.Contains(c.Welcome().Features, "reports") {
 		return fault(op, chat.Invalid, "this server does not accept reports: they require feature level 4 (see chatnode upgrade) and the setting reports.conv", nil)
 	}
-	_, err := c.post(ctx, op, conv, fmt.Sprintf("/messages/%d/report", message), map[string]string{"reason": reason})
-	return err
+	return c.post(ctx, op, conv, fmt.Sprintf("/messages/%d/report", message), map[string]string{"reason": reason}, nil)
 }
 
 // EraseAll deletes all messages and reactions that a user has written in a conversation so far. It returns the acknowledgment of the entry
@@ -34,27 +31,20 @@ func (c *Client) EraseAll(ctx context.Context, conv chat.ConvID, user chat.UserI
 		return chat.Ack{}, err
 	}
 	var reply wire.Reply
-	body, err := c.post(ctx, op, conv, "/erase", map[string]string{"user": string(user)})
+	var body json.RawMessage
+	err := c.post(ctx, op, conv, "/erase", map[string]string{"user": string(user)}, &body)
 	if err == nil {
 		err = reply.Body(wire.Ack, string(body))
 	}
 	return reply.Ack, err
 }
 
-// post sends a POST request to a route of a conversation, and returns the response body. All attempts use the same idempotency key.
-func (c *Client) post(ctx context.Context, op string, conv chat.ConvID, route string, fields map[string]string) (response []byte, err error) {
+// post sends a POST request to a route of a conversation, as [Client.callHTTP] does. All attempts use the same idempotency key.
+func (c *Client) post(ctx context.Context, op string, conv chat.ConvID, route string, fields map[string]string, into any) error {
 	body, _ := json.Marshal(fields) // cannot fail for strings
 	r := request{
 		method: http.MethodPost, path: "/v1/conversations/" + url.PathEscape(string(conv)) + route, header: http.Header{"Idempotency-Key": {NewID().String()}},
+		body: bodyOf(body),
 	}
-	err = c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error {
-			r.body = io.NewSectionReader(bytes.NewReader(body), 0, int64(len(body)))
-			return t.exchange(ctx, r, func(_ *http.Response, from io.Reader) (err error) {
-				response, err = io.ReadAll(io.LimitReader(from, answerBytesMax))
-				return err
-			})
-		})
-	})
-	return response, err
+	return c.callHTTP(ctx, op, r, answerBytesMax, into)
 }

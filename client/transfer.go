@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/stall"
 )
@@ -220,15 +222,32 @@ func (t *transfer) exchange(ctx context.Context, r request, read func(*http.Resp
 	return read(resp, answer)
 }
 
-// call sends one request and decodes the JSON response into `out`, which may be nil.
-func (t *transfer) call(ctx context.Context, r request, out any) error {
+// callHTTP sends a request to any available node, and retries it after temporary errors. It decodes a JSON response of up to bytesMax
+// bytes into `out`, unless that is nil.
+func (c *Client) callHTTP(ctx context.Context, op string, r request, bytesMax int64, out any) error {
+	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
+		return t.persist(ctx, func() error {
+			if r.body != nil {
+				r.body = io.NewSectionReader(r.body.Outer()) // rewind, because an earlier attempt may have read the body
+			}
+			return t.call(ctx, r, bytesMax, out)
+		})
+	})
+}
+
+// call is one attempt of [Client.callHTTP].
+func (t *transfer) call(ctx context.Context, r request, bytesMax int64, out any) error {
 	return t.exchange(ctx, r, func(_ *http.Response, body io.Reader) error {
-		b, err := io.ReadAll(io.LimitReader(body, answerBytesMax))
+		b, err := io.ReadAll(io.LimitReader(body, bytesMax))
 		if err == nil && out != nil && json.Unmarshal(b, out) != nil {
 			return fault(t.op, chat.Invalid, "unexpected response from "+t.bases[t.at]+"; check that this is a chatnode server", nil)
 		}
 		return err
 	})
+}
+
+func bodyOf(b []byte) *io.SectionReader {
+	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
 }
 
 func (t *transfer) bearer(ctx context.Context) (string, error) {
@@ -245,19 +264,22 @@ func (t *transfer) bearer(ctx context.Context) (string, error) {
 	return token, nil
 }
 
+// problem returns the error in a node's response body, or nil if the body is not from a node.
+func problem(op string, body []byte) error {
+	p, ok := jsonapi.Problem(body)
+	if !ok {
+		return nil
+	}
+	e := fault(op, p.Code, p.Msg, nil).WithReason(p.Reason).WithArgs(p.Args)
+	e.RetryAfter = min(p.RetryAfter, retryAfterMaxMS*time.Millisecond)
+	return e
+}
+
 // refusal converts an HTTP error response from a node or proxy to an error.
 func (t *transfer) refusal(base string, resp *http.Response, body io.Reader) error {
-	var p struct {
-		Code         chat.Code   `json:"code"`
-		Detail       string      `json:"detail"`
-		RetryAfterMS uint64      `json:"retry_after_ms"`
-		Reason       chat.Reason `json:"reason"`
-		Args         chat.Args   `json:"args"`
-	}
-	if json.NewDecoder(io.LimitReader(body, answerBytesMax)).Decode(&p) == nil && p.Code != "" {
-		e := fault(t.op, p.Code, p.Detail, nil).WithReason(p.Reason).WithArgs(p.Args)
-		e.RetryAfter = time.Duration(min(p.RetryAfterMS, retryAfterMaxMS)) * time.Millisecond
-		return e
+	b, _ := io.ReadAll(io.LimitReader(body, answerBytesMax)) // without a complete body, the status decides
+	if err := problem(t.op, b); err != nil {
+		return err
 	}
 	said := fmt.Sprintf("%s returned HTTP status %d", base, resp.StatusCode)
 	switch status := resp.StatusCode; {

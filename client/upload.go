@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -119,11 +118,7 @@ func (c *Client) checkUpload(u *Upload, a *chat.Attachment) error {
 // CancelUpload deletes an upload that has not been attached to a message. The server otherwise deletes such
 // uploads after a day.
 func (c *Client) CancelUpload(ctx context.Context, conv chat.ConvID, id chat.ClientID) error {
-	return c.transfer(ctx, "upload", func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error {
-			return t.call(ctx, request{method: http.MethodDelete, path: filePath(conv, id.String())}, nil)
-		})
-	})
+	return c.callHTTP(ctx, "upload", request{method: http.MethodDelete, path: filePath(conv, id.String())}, answerBytesMax, nil)
 }
 
 // uploadState is the server's response to an upload request. The fields other than Offset are set once the
@@ -199,7 +194,7 @@ func (u *uploading) step(ctx context.Context) error {
 	}
 	u.fresh, u.known = false, false
 	var next uploadState
-	if err := u.call(ctx, r, &next); err != nil {
+	if err := u.call(ctx, r, answerBytesMax, &next); err != nil {
 		if r.body != nil {
 			return bodyError{err, r.body.Size()}
 		}
@@ -270,8 +265,8 @@ func (u *uploading) putPreview(ctx context.Context) error {
 	return u.persist(ctx, func() error {
 		return u.call(ctx, request{
 			method: http.MethodPut, path: filePath(u.Conv, u.ID.String()) + "/preview",
-			body: io.NewSectionReader(bytes.NewReader(u.Preview), 0, int64(len(u.Preview))),
-		}, nil)
+			body: bodyOf(u.Preview),
+		}, answerBytesMax, nil)
 	})
 }
 

@@ -1,10 +1,11 @@
-// Package jsonapi builds requests for chatnode's HTTP API and interprets its error responses. The CLI and the server-side client share it.
+// Package jsonapi builds requests for chatnode's HTTP API and interprets its error responses. The CLI and the Go SDK share it.
 package jsonapi
 
 import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"math"
 	"net/http"
 	"time"
 
@@ -42,7 +43,7 @@ func Problem(body []byte) (*chat.Error, bool) {
 	var p struct {
 		Code         chat.Code   `json:"code"`
 		Detail       string      `json:"detail"`
-		RetryAfterMS int64       `json:"retry_after_ms"`
+		RetryAfterMS uint64      `json:"retry_after_ms"`
 		Reason       chat.Reason `json:"reason"`
 		Args         chat.Args   `json:"args"`
 	}
@@ -50,7 +51,7 @@ func Problem(body []byte) (*chat.Error, bool) {
 		return nil, false //nolint:nilerr // the first result is the decoded problem, not a failure of this function
 	}
 	err := humanize.New("request", p.Code, p.Detail, nil)
-	err.RetryAfter = time.Duration(p.RetryAfterMS) * time.Millisecond
+	err.RetryAfter = time.Duration(min(p.RetryAfterMS, math.MaxInt32)) * time.Millisecond
 	err.Reason, err.Args = p.Reason, p.Args
 	return err, true
 }

@@ -73,7 +73,7 @@ var rows = []row{
 	{path: "service/push/provider", rank: 40},
 	{path: "client", rank: 40, only: []string{
 		"wire", "chat", "merkle", "sealed", "internal/emoji", "internal/mono", "internal/humanize", "internal/sabotage",
-		"internal/atomicfile", "internal/searchtext", "internal/sniff", "internal/stall", "internal/wake",
+		"internal/atomicfile", "internal/jsonapi", "internal/searchtext", "internal/sniff", "internal/stall", "internal/wake",
 	}},
 	{path: "client/backend", rank: 41, only: []string{"client", "auth", "wire", "chat", "merkle", "internal"}},
 	{path: "api", rank: 40},
