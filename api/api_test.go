@@ -46,6 +46,7 @@ func newCaller(t *testing.T, s *Server, token string) *caller {
 	if err := doc.Validate(t.Context()); err != nil {
 		t.Fatalf("the OpenAPI document: %v", err)
 	}
+	doc.Servers = nil // match any host
 	router, err := gorillamux.NewRouter(doc)
 	if err != nil {
 		t.Fatal(err)

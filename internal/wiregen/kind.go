@@ -48,6 +48,9 @@ var (
 		schema: schema{"type": "string", "pattern": "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$"}, ts: "string",
 	}
 
+	// anyDeviceID also allows the IDs that only the server assigns, such as chat.AppDevice.
+	anyDeviceID = deviceID.with("pattern", "^!?[A-Za-z0-9._:@~+-]{1,64}$")
+
 	role      = enum("chat.Role", "Role", "none reader writer admin owner")
 	convKind  = enum("chat.Kind", "Kind", "direct group channel")
 	policy    = enum("chat.HistoryPolicy", "Policy", "from_join all")
@@ -81,7 +84,7 @@ var (
 func integer(goType string) kind {
 	return kind{
 		goType: goType, read: "$ = " + goType + "(d.uint(key))", write: "strconv.AppendUint(dst, uint64($), 10)", nonZero: "$ != 0",
-		schema: schema{"type": "integer", "minimum": 0, "maximum": int64(1<<53 - 1)}, ts: "number",
+		schema: schema{"type": "integer", "format": "int64", "minimum": 0, "maximum": int64(1<<53 - 1)}, ts: "number",
 	}
 }
 

@@ -13,7 +13,7 @@ var replies = []*object{
 	reply("welcome", "confirms that the connection is authenticated. It is the response to hello.",
 		inline("Hello", declared("WelcomeBody", "contains the fields of a welcome frame.",
 			user,
-			always("device", deviceID),
+			always("device", anyDeviceID),
 			always("session", text),
 			always("node", text),
 			optional("cluster", text, "The cluster ID. If it has changed, the cluster was restored from a backup and recent entries may be lost."),

@@ -173,11 +173,12 @@ var bodies = views{
 
 const openAPIPath = "api/openapi.json"
 
-// openAPI replaces the schemas of bodies in the document. The tags, paths and all other schemas are edited by hand in that file.
+// openAPI replaces the schemas of bodies in the document. Everything else is edited by hand in that file.
 func openAPI() ([]byte, error) {
 	var doc struct {
 		OpenAPI    json.RawMessage   `json:"openapi"`
 		Info       json.RawMessage   `json:"info"`
+		Servers    json.RawMessage   `json:"servers"`
 		Security   json.RawMessage   `json:"security"`
 		Tags       json.RawMessage   `json:"tags"`
 		Paths      json.RawMessage   `json:"paths"`
