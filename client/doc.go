@@ -67,4 +67,16 @@
 //     refer to an entry by sequence number, such as replies, fail with the code [chat.Conflict].
 //   - K8: The client never sends a private conversation's messages, files, drafts or search terms in plaintext,
 //     whatever the server responds.
+//
+// # Mentions
+//
+// Clients find the mentions in a message, and the server never parses message bodies. A parsing rule in the state machine could never be
+// corrected, because old Raft log entries must always produce the same result. The state machine also cannot read display names, which are
+// stored in other Raft groups. The Go and TypeScript SDKs implement the same parsing rule and share the test vectors in
+// client/testdata/mentions.json.
+//
+// A word that looks like a user ID is never matched against display names. This prevents a user from capturing the mentions of @zoe by
+// changing their display name.
+//
+// The SDKs do not add mentions automatically, so a bot that relays text does not notify anyone by accident.
 package client

@@ -10,7 +10,7 @@ import (
 
 // Every device reads all key statements (the entries that publish encryption keys) of a conversation, so their total size must
 // be limited. Each member has a separate limit, because with a shared limit one member could use up the allowance of the
-// others. See ADR 0085.
+// others. See ADR 0079.
 
 // Rate limits for creating encryption keys. Each new key adds to the member's leaky bucket ([rows.KeyDebt]), and each limit is
 // the longest time that the bucket may still need to drain when the member creates another key. Admins have a higher limit than

@@ -1,6 +1,6 @@
 // Package move is the state machine part that moves slots from one Raft group (the source) to another (the target)
 // while both keep serving requests. Package shard/mover proposes its commands, which change the group's
-// [fsm.SlotOwnership]. See ADR 0072 and ADR 0073 for the design.
+// [fsm.SlotOwnership]. See ADR 0072 for the design.
 //
 // The source's rows are copied through the target's Raft log, one page at a time. The target writes them to their final
 // keys, where [fsm.SlotOwnership.Hides] hides them from readers. The source records in a journal which rows change

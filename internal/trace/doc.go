@@ -11,4 +11,7 @@
 //	T3  No span contains a user ID, a conversation ID or message text.
 //	T4  Neither clients nor the collector can slow the process down. The number of traces per second is limited, and
 //	    spans that cannot be exported are dropped.
+//
+// If a stage of the write path copies the command, the address changes and the trace ends there. TestTraces detects a copy that breaks a
+// trace. Traces have no spans for the work of followers or for the delivery to individual subscribers.
 package trace

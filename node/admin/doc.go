@@ -10,4 +10,9 @@
 //	A2  A query of all nodes has a timeout and limited concurrency. An unreachable node is reported as such and
 //	    does not block the response.
 //	A3  A backup stream either contains every write acknowledged before the request, or is aborted.
+//
+// The audit log never blocks an operator. An admin request waits up to 2 seconds for its audit record to be stored in the meta group. If
+// the record is not stored in time, the request proceeds anyway, and the action appears only in the node's log. If admin requests had to
+// wait for the audit log, operators could not repair a cluster in which the Raft group that stores the audit log has no leader. The
+// function that authorizes admin requests writes the record, so a new route is audited automatically.
 package admin

@@ -1,5 +1,9 @@
 // Package metrics defines the Prometheus metrics that describe the shared components of a process: its Raft groups, stores, router and
 // client port.
+//
+// Each node exports metrics about all nodes and Raft groups from its local knowledge. A crashed node exports nothing, and a scrape that
+// queried the cluster would be slowest during an outage. Alerts combine the views of all nodes, so one Prometheus job must cover exactly
+// one cluster. There is no metric for replication lag, because a follower knows only the commits that it has received.
 package metrics
 
 import (

@@ -18,4 +18,21 @@
 //	N5  At feature level 3 or later, a user who registers a name cannot read anything that was shared with that name
 //	    before.
 //	N6  Only an identity provider can disable, demote or delete the last enabled administrator.
+//
+// # Invite links
+//
+// Registering through an invite link takes three steps, because the account and the link are in different Raft groups. The server reserves
+// one use of the link, creates the account, and then accepts the invitation. If the server accepted the invitation before it created the
+// account, another person could register the name in between and receive the membership. If the server did not reserve a use of the link
+// first, many people could register with a single-use link at the same time. The invitation code is sent in the request body, because
+// proxies log URL paths.
+//
+// # Drafts
+//
+// Drafts are stored by compare-and-set, not by last-writer-wins. With last-writer-wins, a device that was offline could bring back a draft
+// that was sent long ago. A cleared draft keeps its row for a while, so that a late retry of an earlier save fails with a conflict. After a
+// conflict, the device merges its local draft with the stored draft. If both the local and the stored draft have changed, the device asks
+// the user what to keep. Each change to a draft purges the older versions of its row from disk, because a draft is usually the text of a
+// message that may be deleted later. The web client uploads a draft 1.5 seconds after the last keystroke, so most short messages are sent
+// before any draft is stored.
 package account

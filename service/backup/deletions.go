@@ -31,7 +31,7 @@ const restoreDevice chat.DeviceID = "restore"
 
 // Deletions reapplies the deletions that users made after the restore point, so that deleted data does not reappear in a restored state. It
 // finds the deletions by comparing the restored state with the latest state in the repository. The log alone is not enough: it does not
-// record which commands were rejected, and it may have gaps (ADR 0065).
+// record which commands were rejected, and it may have gaps (ADR 0064).
 type Deletions struct {
 	Messages      int `json:"messages"`
 	Conversations int `json:"conversations"`

@@ -22,4 +22,35 @@
 //	    has not been notified of the new entries.
 //	F6  A large set of watchers is notified in batches (slices), so that other conversations never wait behind more than a few hundred writes
 //	    per CPU core.
+//
+// # Cost of delivery
+//
+// A delivery costs one write system call. The goroutine that serves a set of connections writes their frames directly, without blocking. If
+// a socket does not accept all the data immediately, a temporary goroutine writes the rest. Temporary goroutines also write all TLS
+// traffic. Connections have no write buffers or writer goroutines of their own.
+//
+// Conversations with 50 or more subscribers are delivered in rounds (round.go). In each round, subscribers at the same position in the
+// conversation share one encoded frame. The first new entry of a conversation that was quiet is delivered without delay.
+//
+// Delivery to a large number of subscribers is spread over time (pace.go), so that other conversations do not wait behind thousands of
+// writes. If a conversation has more than 1,024 subscribed connections per CPU core, the node delivers to them in batches of 16 connections
+// per core. The node pauses between the batches, so that one conversation uses at most an eighth of the time of the goroutines that write
+// to sockets. The pauses add up to at most one second for each round, but delivery takes longer on a node that cannot write that fast. We
+// rejected a low-priority delivery queue for conversations with many subscribers, because the acknowledgments of a subscriber's own
+// messages would have had to overtake that queue.
+//
+// Only a new entry wakes all of a conversation's subscribers at once. A changed read position wakes only the connections that requested
+// read receipts. Typing indicators are not sent on a node where more than 500 connections subscribe to the conversation. After a member is
+// removed, the access of the current subscribers is checked again in batches of 256.
+//
+// # Conversation lists
+//
+// A user's conversation list (feed) is computed when it is read. Appending a message therefore costs the same regardless of the number of
+// members.
+//
+// Live updates of a conversation list use the same query as an explicit request for the list, so their results cannot disagree. The
+// conversation's leader only signals that a user's list has changed. The node that the user is connected to then reads the changes that the
+// client has not received yet, as identified by the client's sync token, at most ten times per second. For a conversation with more than
+// 500 members, the leader signals changes to the members' lists only every five seconds. After a leader change, all subscribed lists are
+// read again, at a rate of 1,000 lists per second.
 package fanout

@@ -9,6 +9,11 @@
 //	L2  All lists together use at most about bytesMax.
 //
 // The cache must never add work to the write path. Readers do all the work.
+//
+// A list is cached if the user has 64 or more conversations in a Raft group. A refresh looks for changes in only three kinds of rows: the
+// conversation's head row, the user's read state and the user's mentions. Any other row that affects the list must therefore change
+// together with one of these three kinds of rows, or the cached list becomes stale. After the write buffer has been flushed to disk, the
+// next read loads the whole list again.
 package feedcache
 
 import (

@@ -25,4 +25,19 @@
 //	    Requests that have taken longer than SlotWait do not count, and are limited by RequestsMax instead.
 //	S7  No command gives a role or a direct message to a user whose account is known to be deleted. Messages to group
 //	    conversations and channels need no account lookup.
+//
+// # Forwarding
+//
+// The server copies a forwarded message, because a client must not be able to choose the text that appears under another user's name. A
+// Raft group cannot read from another Raft group while it applies its log. Therefore the node that receives the send request reads the
+// original message, with the sender's permissions. Later messages from that connection to the same conversation wait until the original
+// message has been read, so that their order is preserved.
+//
+// If the original of a forwarded message no longer exists, the node still proposes a command without a body. If that command is a retry of
+// a forward that already succeeded, the state machine acknowledges it. If the forward has not succeeded before, the state machine rejects
+// the command and records the rejection, so that an earlier attempt that arrives late is rejected too. The rejection cannot be recorded if
+// the message is forwarded to a direct conversation that does not exist yet.
+//
+// A forwarded message references its source conversation only if every possible reader of the forwarded copy can also read the source
+// conversation.
 package session

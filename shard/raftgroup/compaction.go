@@ -13,7 +13,7 @@ import (
 
 // A log is kept for members that lag: the state has all that is applied. So each
 // replica knows how far all members are, the leader by their answers and the others
-// by its heartbeats, and leaves of its log what somebody lacks (ADR 0011).
+// by its heartbeats, and leaves of its log what somebody lacks (docs/internals/storage.md).
 
 // others gives how far the other members are, nil where this replica does not lead.
 func (g *group) others() []transport.Progress {

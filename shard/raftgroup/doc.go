@@ -21,4 +21,13 @@
 //
 // Lock order: Host.mu, then group.life, then at most one of Host.watch, proposer.mu, readers.mu, machine.mu and
 // logSize.mu.
+//
+// # Idle nodes
+//
+// An idle node spends almost all of its CPU time on waking up from sleep, so a node wakes as rarely as possible. A node sends the
+// heartbeats of all its Raft groups together, in one frame for each peer. The interval between heartbeats is 40% of the heartbeat timeout.
+// At that interval a follower can miss one heartbeat and still receive the next in time. A follower of an idle Raft group learns of a
+// commit within 1.4 seconds. The follower's delay affects only reads that ask for stale consistency and require a minimum sequence number
+// (min_seq). A node pings an idle stream to another node every 10 seconds. While a call on a stream is waiting for a response, the node
+// pings that stream four times per second.
 package raftgroup

@@ -30,4 +30,23 @@
 //	S8  The memory for buffered rows is bounded. Batches wait while the limit is exceeded.
 //
 // This package must not import the Raft library or make consensus decisions.
+//
+// # Write buffer
+//
+// Batch.Commit adds rows to the Raft group's in-memory write buffer, which is called a layer (shard/store/rowbuf). This write buffer
+// consists of append-only chunks of memory, a hash index, and a linked list of rows for each conversation. Because rows are only ever
+// appended to the buffer, a reader gets a consistent view by remembering a position in the buffer and ignoring later rows.
+//
+// When the write buffers of all Raft groups together reach three quarters of their 128 MB limit (StateOptions.BufferBytes), the largest
+// buffer is flushed to disk. To flush a buffer, the store freezes it (makes it read-only) and writes its rows to a sorted table file,
+// together with the Raft group's applied index and configuration. Pebble then ingests the table file, which adds the file to the database.
+// When the write buffers reach the full 128 MB, commits wait until a flush frees memory. A call to GroupState.Barrier flushes the write
+// buffer of that one Raft group.
+//
+// A read checks the current write buffer first, then the buffer that is being flushed, and then the table files on disk. Each table file,
+// and each block in it, records the range of conversation sequence numbers that it contains (StateOptions.Number). Reading a page of
+// conversation history therefore touches only one table, even if the key ranges of many tables overlap.
+//
+// The store adds tables with Pebble's ingest operation. The store removes a Raft group's data with Pebble's excise operation, which deletes
+// a whole key range. Ingest and excise operations are both durable when they return.
 package store

@@ -8,7 +8,7 @@ import (
 )
 
 // With one row per client ID, half of all rows would be client IDs. Instead, the IDs of CheckpointEvery consecutive entries
-// share one row, an ID block, whose key is the time of the last of those entries (ADR 0008). This works because nearly every ID
+// share one row, an ID block, whose key is the time of the last of those entries (docs/internals/key-layout.md). This works because nearly every ID
 // is a UUIDv7 whose timestamp is shortly before the time of its entry, so the block can be found by that timestamp. Only IDs
 // that cannot be found this way get a separate row.
 //

@@ -13,4 +13,8 @@
 //	P3  An unverified email address is never returned, and matches only if the query is the whole address.
 //
 // Searching must never delay a Raft command. Applying a command only records which users have changed.
+//
+// The user search index is kept in memory. An index on disk would have to be built for all existing accounts, would need a write for each
+// indexed word, and would tie the storage format to one Unicode version. Requiring the complete email address (P3) prevents anyone from
+// guessing the address letter by letter.
 package usersearch
