@@ -16,6 +16,8 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
+const root = "../../.."
+
 func check(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -23,27 +25,23 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// buildOutside builds the bot in a module of its own that uses this repository through a replace directive, and returns the binary.
+// buildModule makes dir a module of its own that uses this repository through a replace directive, and runs go build there.
+func buildModule(t *testing.T, dir string, args ...string) {
+	t.Helper()
+	clone, err := filepath.Abs(root)
+	check(t, err)
+	write(t, filepath.Join(dir, "go.sum"), read(t, root+"/go.sum")) // spares the build a request to the checksum database
+	run(t, dir, "go", "mod", "init", "example.org/mybot")
+	run(t, dir, "go", "mod", "edit", "-require=github.com/chatnode/chatnode@v0.0.0", "-replace=github.com/chatnode/chatnode="+clone)
+	run(t, dir, "go", append([]string{"build", "-mod=mod"}, args...)...)
+}
+
+// buildOutside builds the bot outside the repository, and returns the binary.
 func buildOutside(t *testing.T) string {
 	t.Helper()
-	root, err := filepath.Abs("../../..")
-	check(t, err)
 	dir := t.TempDir()
-	check(t, os.CopyFS(dir, os.DirFS(filepath.Join(root, "examples", "streambot"))))
-	sums, err := os.ReadFile(filepath.Join(root, "go.sum")) // spares the build a request to the checksum database
-	check(t, err)
-	check(t, os.WriteFile(filepath.Join(dir, "go.sum"), sums, 0o600))
-	for _, args := range [][]string{
-		{"mod", "init", "example.org/mybot"},
-		{"mod", "edit", "-require=github.com/chatnode/chatnode@v0.0.0", "-replace=github.com/chatnode/chatnode=" + root},
-		{"build", "-mod=mod", "-o", "mybot"},
-	} {
-		cmd := exec.CommandContext(t.Context(), "go", args...)
-		cmd.Dir = dir
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("go %v: %v\n%s", args, err, out)
-		}
-	}
+	check(t, os.CopyFS(dir, os.DirFS(root+"/examples/streambot")))
+	buildModule(t, dir, "-o", "mybot")
 	return filepath.Join(dir, "mybot")
 }
 

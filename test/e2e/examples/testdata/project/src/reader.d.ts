@@ -1,0 +1,28 @@
+// What the examples leave to the reader. Do not declare the SDK's exports here: an example must import them.
+import type { IncomingMessage } from "node:http";
+import type { Client, Session } from "@chatnode/client";
+import type { Backend, ChangePage } from "@chatnode/client/backend";
+
+declare global {
+  const backend: Backend, chat: Client, session: Session, request: IncomingMessage, blob: Blob, tokens: AsyncIterable<string>;
+  const node: string, user: string, password: string, token: string, savedCursor: string | undefined;
+  function fetchTokenFromYourServer(): Promise<string>;
+  function render(messages: readonly object[]): void;
+  function respond(body: object): void;
+  function hasPhoneNumber(text: string): boolean;
+  function loadCursor(): Promise<string | undefined>;
+  function processAndSave(changes: ChangePage["changes"], cursor: string): Promise<void>;
+  const saveInOneTransaction: typeof processAndSave;
+
+  namespace NodeJS {
+    interface ProcessEnv {
+      BEFORE_SEND_SECRET: string;
+      WEBHOOK_SECRET: string;
+    }
+  }
+
+  // Stand-ins for the web client's own functions, in the guide to translations.
+  function t(key: string, values: object): string;
+  function rich(key: string, values: object): unknown[];
+  function html(strings: TemplateStringsArray, ...values: unknown[]): unknown;
+}
