@@ -136,7 +136,7 @@ func startDev(t *testing.T, dir, address string, flags ...string) (cli func(args
 	t.Helper()
 	binary, data := clustertest.Binary(t), filepath.Join(dir, "data")
 	dev := []string{"dev", "--data-dir", data, "--listen-client", address, "--listen-peer", clustertest.Addr(t)}
-	expect(t, start(t, binary, append(dev, flags...)...), "bob") // the sign-in links follow the creation of the sample data
+	expect(t, start(t, binary, append(dev, flags...)...), "ready client=")
 	return func(args ...string) string { return run(t, dir, binary, append(args, "--data-dir", data)...) }
 }
 

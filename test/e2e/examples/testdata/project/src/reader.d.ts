@@ -26,3 +26,8 @@ declare global {
   function rich(key: string, values: object): unknown[];
   function html(strings: TemplateStringsArray, ...values: unknown[]): unknown;
 }
+
+// The types of the package standardwebhooks require these headers to be present.
+declare module "node:http" {
+  interface IncomingHttpHeaders extends Record<"webhook-id" | "webhook-timestamp" | "webhook-signature", string> {}
+}
