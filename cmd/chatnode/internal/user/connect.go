@@ -80,6 +80,19 @@ func (a *app) dialWatchingRestores(cmd *cobra.Command, rewound func(*client.Rewo
 	return c, err
 }
 
+// connectAsUser is like [cli.App.Connect], but acts as the user whom --user or CHATNODE_USER names instead of the operator.
+func (a *app) connectAsUser(cmd *cobra.Command) (*adminclient.Client, error) {
+	c, err := a.Connect(cmd)
+	if err != nil || cli.FlagText(cmd, "user") == "" && a.Env("CHATNODE_USER") == "" {
+		return c, err
+	}
+	base, err := a.Address(cmd)
+	if err == nil {
+		c.Token, err = a.tokens(cmd, base, &c.Node)
+	}
+	return c, err
+}
+
 // tokens returns a token source that uses an explicit token, the auth secret or the saved session, in that order.
 func (a *app) tokens(cmd *cobra.Command, base string, at *adminclient.Endpoint) (client.TokenSource, error) {
 	if token := a.ExplicitToken(cli.FlagText(cmd, "token"), cli.FlagText(cmd, "auth-secret-file")); token != "" {

@@ -26,7 +26,7 @@ address instead of your username. Without EMAIL, list your email addresses.`,
 		if remove && len(args) == 0 {
 			return cli.UsageError("--remove requires an email address")
 		}
-		c, err := a.Connect(cmd)
+		c, err := a.connectAsUser(cmd)
 		if err != nil {
 			return err
 		}

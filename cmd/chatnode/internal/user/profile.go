@@ -30,7 +30,7 @@ func (a *app) profileCommand() *cobra.Command {
 		if parsed != "" && len(args) > 0 {
 			return cli.UsageError("--data changes your own profile: omit USER")
 		}
-		c, err := a.Connect(cmd)
+		c, err := a.connectAsUser(cmd)
 		if err != nil {
 			return err
 		}

@@ -31,7 +31,7 @@ Without URL, print the URL of the current webhook.`,
 		if end && len(args) > 0 {
 			return cli.UsageError("specify either a URL or --delete, not both")
 		}
-		c, err := a.Connect(cmd)
+		c, err := a.connectAsUser(cmd)
 		if err != nil {
 			return err
 		}
