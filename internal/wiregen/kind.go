@@ -61,7 +61,7 @@ var (
 
 	// The types of entries are no enum, because clients have to expect new ones.
 	entryType = kind{read: "d.entryType(key, &$)", write: text.write, schema: text.schema, ts: "EntryType"}
-	message   = text.max(chat.TextRunesMax)
+	message   = text.max(chat.TextBytesMax).with("description", fmt.Sprintf("At most %d characters unless it is encrypted.", chat.TextRunesMax))
 
 	contentType = text.max(chat.ContentTypeMax).with("pattern", "^[ -~]*$")
 

@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/chatnode/chatnode/chat"
 )
 
 // view is an object under the name that a document or an SDK has published for it.
@@ -50,7 +52,8 @@ func (all views) objectSchema(v view) schema {
 	for _, r := range v.fields() {
 		p := all.kindSchema(r.kind)
 		if r.doc != "" {
-			p["description"] = r.doc
+			ofKind, _ := p["description"].(string)
+			p["description"] = strings.TrimSpace(r.doc + " " + ofKind)
 		}
 		properties[r.name] = p
 		if r.required() {
@@ -137,7 +140,7 @@ func asyncAPI() ([]byte, error) {
 // bodies are the frames that also travel over HTTP, where the path names the conversation and a header the id.
 var bodies = views{
 	"Attachment": {of: attachment}, "Change": {of: change}, "Entry": {of: entry, require: "device"}, "FeedRow": {of: feedRow},
-	"Hit": {of: hit}, "Mark": {of: mark}, "Note": {of: note}, "Page": {of: feedPage}, "Problem": {of: problem, require: "request_id"},
+	"Hit": {of: hit}, "Mark": {of: mark}, "Note": {of: note}, "Page": {of: feedPage}, "Problem": {of: problem},
 
 	"Create":       {of: find(requests, "create"), without: "id"},
 	"Message":      {of: find(requests, "send"), without: "conv id"},
@@ -147,7 +150,7 @@ var bodies = views{
 	"Accept":       {of: find(requests, "accept"), without: "conv id"},
 	"Marks":        {of: find(requests, "mark")},
 	"FeedSettings": {of: find(requests, "set"), without: "conv id", extra: schema{"minProperties": 1, "additionalProperties": false}},
-	"Text":         {of: &object{rows: []row{always("text", message)}}}, // of react
+	"Text":         {of: &object{rows: []row{always("text", text.max(chat.TextRunesMax))}}}, // of react
 	"ThreadMark":   {of: find(requests, "mark_thread"), without: "conv"},
 	"Edit":         {of: find(requests, "edit"), without: "conv id target"},
 	"Draft":        {of: find(requests, "draft"), without: "conv"},
