@@ -9,20 +9,16 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/getkin/kin-openapi/openapi3"
-	"github.com/getkin/kin-openapi/openapi3filter"
-	"github.com/getkin/kin-openapi/routers"
-	"github.com/getkin/kin-openapi/routers/gorillamux"
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -31,27 +27,14 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // caller sends requests as one user and holds each exchange against the
 // OpenAPI document.
 type caller struct {
-	t      *testing.T
-	s      *Server
-	token  string
-	router routers.Router
+	t     *testing.T
+	s     *Server
+	token string
 }
 
 func newCaller(t *testing.T, s *Server, token string) *caller {
 	t.Helper()
-	doc, err := openapi3.NewLoader().LoadFromData(openAPI)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := doc.Validate(t.Context()); err != nil {
-		t.Fatalf("the OpenAPI document: %v", err)
-	}
-	doc.Servers = nil // match any host
-	router, err := gorillamux.NewRouter(doc)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &caller{t: t, s: s, token: token, router: router}
+	return &caller{t: t, s: s, token: token}
 }
 
 type answer struct {
@@ -119,34 +102,19 @@ func (c *caller) conform(r *http.Request, body string, res *http.Response, got [
 	if res.StatusCode >= 400 && res.Header.Get("Content-Type") != wire.ProblemContentType {
 		c.t.Errorf("%s %s: %d with %s, want a problem", r.Method, r.URL, res.StatusCode, res.Header.Get("Content-Type"))
 	}
-	route, params, err := c.router.FindRoute(r)
-	if err != nil {
+	if conform.Operation(r) == "" {
 		if res.StatusCode != http.StatusNotFound && res.StatusCode != http.StatusMethodNotAllowed {
 			c.t.Errorf("%s %s is not in the OpenAPI document and answers %d", r.Method, r.URL, res.StatusCode)
 		}
 		return
 	}
-	for name, written := range params { // the router leaves them as they were written
-		if params[name], err = url.PathUnescape(written); err != nil {
-			c.t.Errorf("%s %s: %v", r.Method, r.URL, err)
-		}
-	}
-	r.Body = io.NopCloser(strings.NewReader(body))
-	in := &openapi3filter.RequestValidationInput{
-		Request: r, PathParams: params, Route: route,
-		Options: &openapi3filter.Options{AuthenticationFunc: openapi3filter.NoopAuthenticationFunc, IncludeResponseStatus: true, MultiError: true},
-	}
 	if res.StatusCode < 300 {
-		if err := openapi3filter.ValidateRequest(c.t.Context(), in); err != nil {
+		if err := conform.Request(r, body); err != nil {
 			c.t.Errorf("%s %s was served, but the document refuses it: %v", r.Method, r.URL, err)
 		}
 	}
-	out := &openapi3filter.ResponseValidationInput{
-		RequestValidationInput: in, Status: res.StatusCode, Header: res.Header, Options: in.Options,
-		Body: io.NopCloser(bytes.NewReader(got)),
-	}
-	if err := openapi3filter.ValidateResponse(c.t.Context(), out); err != nil {
-		c.t.Errorf("%s %s answers %d with what the document does not describe: %v\n%s", r.Method, r.URL, res.StatusCode, err, got)
+	if err := conform.Response(r, res, got); err != nil {
+		c.t.Error(err)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 )
 
@@ -87,6 +88,9 @@ func listen(t *testing.T, url, user, lastID string) *events {
 	if got := resp.Header.Get("Content-Type"); resp.StatusCode != 200 || got != eventsType {
 		t.Fatalf("GET %s got %s, %s", url, resp.Status, got)
 	}
+	if err := conform.Response(req, resp, nil); err != nil {
+		t.Error(err)
+	}
 	lines := bufio.NewScanner(resp.Body)
 	lines.Buffer(nil, 1<<20)
 	return &events{t: t, lines: lines, id: lastID, stop: cancel}
@@ -109,6 +113,9 @@ func (s *events) next() (e event, ok bool) {
 		case "retry":
 			e.retry = value
 		case "data":
+			if err := conform.Frame("node", []byte(`{"type":"`+e.name+`",`+value[1:])); err != nil {
+				s.t.Error(err)
+			}
 			if err := json.Unmarshal([]byte(value), &e.data); err != nil {
 				s.t.Errorf("data %q: %v", value, err)
 			}

@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/getkin/kin-openapi/openapi3"
-	"github.com/getkin/kin-openapi/openapi3filter"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/conform"
 )
 
 // TestDocumentRefusesWhatIsRefused: a request that the document allows is not refused
@@ -24,15 +24,7 @@ func TestDocumentRefusesWhatIsRefused(t *testing.T) {
 		path := "/v1/conversations/room" + query
 		ann.do("GET", path, "").want(t, 400, chat.Invalid)
 		r := httptest.NewRequestWithContext(t.Context(), "GET", "http://node"+path, nil)
-		route, params, err := ann.router.FindRoute(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		in := &openapi3filter.RequestValidationInput{
-			Request: r, PathParams: params, Route: route,
-			Options: &openapi3filter.Options{AuthenticationFunc: openapi3filter.NoopAuthenticationFunc},
-		}
-		if openapi3filter.ValidateRequest(t.Context(), in) == nil {
+		if conform.Operation(r) == "" || conform.Request(r, "") == nil {
 			t.Errorf("GET %s is refused, and the document allows it", query)
 		}
 	}

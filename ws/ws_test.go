@@ -16,6 +16,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -128,6 +129,9 @@ func (c *client) read() bool {
 	}
 	if kind != websocket.TextMessage {
 		c.t.Errorf("a frame of kind %d", kind)
+	}
+	if err := conform.Frame("node", frame); err != nil {
+		c.t.Error(err)
 	}
 	for d := wire.NewDecoder(string(frame)); d.Next(); {
 		var r wire.Reply

@@ -370,6 +370,7 @@ func subscribeDuringLoad(t *testing.T, seed uint64, conversations, every int) {
 		switch {
 		case i%every == 0:
 			d := sessiontest.Login(t, cfg, deps, "bob", fmt.Sprint("d", i))
+			d.SkipValidation.Store(true)
 			v := view{d: d, conv: conv, from: 1 + chat.Seq(rnd.Uint64N(uint64(heads[conv])+1))}
 			d.Send(fmt.Sprintf(`{"type":"subscribe","ref":1,"conv":%q,"from":%d}`, conv, v.from))
 			views = append(views, v)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/wire"
@@ -62,7 +63,8 @@ func start(t *testing.T, settings ...func(*node.Config)) *cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &cluster{url: n.Addresses().ClientURL(), http: &http.Client{Timeout: patience, Transport: &http.Transport{MaxIdleConnsPerHost: 64}}}
+	transport := &conform.Transport{TB: t, Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
+	c := &cluster{url: n.Addresses().ClientURL(), http: &http.Client{Timeout: patience, Transport: transport}}
 	t.Cleanup(func() {
 		c.http.CloseIdleConnections()
 		if err := n.Stop(context.WithoutCancel(t.Context())); err != nil {
@@ -207,6 +209,9 @@ func (c *cluster) ask(t *testing.T, user, conv, id string, v *verb) answer {
 		_, b, err := ws.ReadMessage()
 		if err != nil {
 			t.Fatalf("%s: %v", object, err)
+		}
+		if err := conform.Frame("node", b); err != nil {
+			t.Error(err)
 		}
 		if b[0] != '[' {
 			b = []byte("[" + string(b) + "]")

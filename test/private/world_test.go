@@ -27,6 +27,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/wire"
@@ -239,6 +240,7 @@ func (d *device) reads(want ...string) {
 
 // proxy stands between one client and the node.
 type proxy struct {
+	t       *testing.T
 	address string
 	said    *tape
 
@@ -261,7 +263,7 @@ func (p *proxy) lie(l lies) {
 }
 
 func newProxy(s *scene) *proxy {
-	p, transport, target := &proxy{said: s.said}, new(http.Transport), s.url
+	p, transport, target := &proxy{t: s.T, said: s.said}, &conform.Transport{TB: s.T, Transport: new(http.Transport)}, s.url
 	routes := &httputil.ReverseProxy{
 		Transport: transport,
 		Rewrite: func(r *httputil.ProxyRequest) {
@@ -320,7 +322,7 @@ func (p *proxy) bridge(w http.ResponseWriter, r *http.Request, target string) {
 	defer both.Wait()
 	both.Go(func() {
 		defer down.Close()
-		p.pump(up, func(d *wire.Decoder) {
+		p.pump("node", up, func(d *wire.Decoder) {
 			var reply wire.Reply
 			if d.Reply(&reply) == nil {
 				if p.lies.reply != nil {
@@ -331,7 +333,7 @@ func (p *proxy) bridge(w http.ResponseWriter, r *http.Request, target string) {
 		})
 	})
 	defer up.Close()
-	p.pump(down, func(d *wire.Decoder) {
+	p.pump("client", down, func(d *wire.Decoder) {
 		req := must(d.Request(new(wire.SendRequest)))
 		if p.lies.request != nil {
 			if answer := p.lies.request(req); answer != nil {
@@ -345,11 +347,14 @@ func (p *proxy) bridge(w http.ResponseWriter, r *http.Request, target string) {
 }
 
 // pump gives each object that comes to pass, under the lock.
-func (p *proxy) pump(from *websocket.Conn, pass func(*wire.Decoder)) {
+func (p *proxy) pump(sender string, from *websocket.Conn, pass func(*wire.Decoder)) {
 	for {
 		_, frame, err := from.ReadMessage()
 		if err != nil {
 			return
+		}
+		if err := conform.Frame(sender, frame); err != nil {
+			p.t.Error(err)
 		}
 		p.said.Write(frame)
 		p.mu.Lock()

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -42,6 +44,8 @@ func UseBackend(deps *session.Deps, b session.Backend) {
 type Device struct {
 	T testing.TB
 	S *session.Session
+
+	SkipValidation atomic.Bool // for load tests: do not validate frames against ws/asyncapi.json
 
 	mu    sync.Mutex // guards the following fields
 	cond  *sync.Cond
@@ -146,6 +150,11 @@ func (d *Device) take() bool {
 		return false
 	}
 	defer d.S.Release(frame)
+	if !d.SkipValidation.Load() {
+		if err := conform.Frame("node", frame.Text); err != nil {
+			d.T.Error(err)
+		}
+	}
 	for dec := wire.NewDecoder(string(frame.Text)); dec.Next(); {
 		var r wire.Reply
 		if err := dec.Reply(&r); err != nil {
