@@ -36,7 +36,7 @@ readers see while it grows. The message is finished at the end of the input.
 
 With --file, the command sends one message with the files attached and does not
 read standard input. Images get a thumbnail, and location metadata is removed
-from JPEG photos. Run the same command again to resume an interrupted upload.`,
+from photos and videos. Repeat the command to resume an interrupted upload.`,
 		Example: `  chatnode send tea "Is there tea?" --create --member bob
   chatnode send --to bob "A direct message"
   chatnode send --encrypted --to bob "An end-to-end encrypted message"
