@@ -3,6 +3,7 @@ package rebuild
 import (
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"testing"
 
 	"github.com/chatnode/chatnode/fsm/changes"
@@ -22,6 +23,9 @@ func TestRevocationsAcrossASlotMove(t *testing.T) {
 			c.accept(user.Register{User: "root", Password: "hash", Flags: user.Admin})
 			c.increment()
 			moment := c.Now()
+			for c.Now().UnixMilli() == moment.UnixMilli() { // a restore includes the writes of that millisecond
+				runtime.Gosched()
+			}
 			c.moveTo(c.other)
 			c.accept(user.ChangeAccount{User: "root", Mask: user.Admin})
 			if deleted {
