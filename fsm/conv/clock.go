@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Entry timestamps never decrease, so after a wrong clock they stand still in the future until the real time catches up. From feature
+// Entry timestamps never decrease, so after a wrong clock they repeat the same future time until the real time catches up. From feature
 // level 5, the rules of such a conversation follow the time of the Raft log instead. See ADR 0114.
 
 // ahead reports whether the conversation's timestamps are in the future.

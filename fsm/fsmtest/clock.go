@@ -12,7 +12,7 @@ type clock struct {
 	over    map[chat.UserID]bool // the user's restriction was discarded, so a clock that goes back does not revive it
 }
 
-// date says that the entries up to seq existed at the time ms.
+// date records that the entries up to seq existed at the time ms.
 type date struct {
 	seq chat.Seq
 	ms  int64

@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Origin says who made a decision about an account. Each origin is one bit, so a value can also be a set of origins.
+// Origin identifies who made a decision about an account. Each origin is one bit, so a value can also be a set of origins.
 type Origin uint8
 
 // The origins. Their values are stored.

@@ -85,8 +85,7 @@ func KeyTerm(key string) string { return "\x00k" + key }
 // EmailTerm returns the search term that finds the records of the SCIM-provisioned users who have an email address.
 func EmailTerm(address string) string { return "e" + strings.ToLower(address) }
 
-// UserTerm returns the search term that finds the [Record] of a SCIM-provisioned user by the user ID.
-func UserTerm(u chat.UserID) string { return "\x00u" + string(u) }
+func userTerm(u chat.UserID) string { return "\x00u" + string(u) }
 
 // RosterName returns the name of the roster of the identity provider whose user IDs have the given prefix.
 func RosterName(prefix string) string { return "roster " + prefix }
@@ -98,7 +97,7 @@ func RostersOf(u chat.UserID) []string {
 }
 
 // RecordOf returns the query for the [Record] of a user.
-func RecordOf(u chat.UserID) RosterQuery { return RosterQuery{Term: UserTerm(u), Limit: 1} }
+func RecordOf(u chat.UserID) RosterQuery { return RosterQuery{Term: userTerm(u), Limit: 1} }
 
 // isUnique reports whether a search term identifies a single SCIM record by its ID, key or user. The index rows of these terms
 // are read by exact key, so commands never need a scan. A scan would traverse all of the identity provider's rows in the
@@ -106,7 +105,7 @@ func RecordOf(u chat.UserID) RosterQuery { return RosterQuery{Term: UserTerm(u),
 func isUnique(term string) bool { return strings.HasPrefix(term, "\x00") }
 
 func (l *Record) allTerms() []string {
-	return append([]string{IDTerm(l.ID), KeyTerm(l.Key), UserTerm(l.User)}, l.Terms...)
+	return append([]string{IDTerm(l.ID), KeyTerm(l.Key), userTerm(l.User)}, l.Terms...)
 }
 
 // Order is a pending update that SCIM provisioning must still apply to an account. The account may be stored in a different
@@ -313,7 +312,7 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 
 // refuseTaken rejects a SCIM user record whose key or user ID already belongs to another record.
 func (ro roster) refuseTaken(l *Record) (fsm.Result, error) {
-	for _, unique := range [][2]string{{KeyTerm(l.Key), "this user name"}, {UserTerm(l.User), "the user ID " + string(l.User)}} {
+	for _, unique := range [][2]string{{KeyTerm(l.Key), "this user name"}, {userTerm(l.User), "the user ID " + string(l.User)}} {
 		other, ok, err := ro.first(unique[0])
 		if err != nil {
 			return fsm.Result{}, err

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/internal/backoff"
 )
 
-// Class says what a response means for the request and for later ones.
+// Class is the category of a response, which determines how the caller handles this request and later ones.
 type Class uint8
 
 // The classes of responses.

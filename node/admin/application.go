@@ -90,7 +90,7 @@ func (a *admin) conversations(r *http.Request) (any, error) {
 	return answer, nil
 }
 
-// originOf returns the authority with which a caller changes accounts. A restricted administrator can call only the routes of roles, and
+// originOf returns the origin of a caller's changes to accounts. A restricted administrator can call only the routes of roles, and
 // so counts as the application. Only an administrator's session can have the application role, through [admin.appToken].
 func originOf(p auth.Principal) user.Origin {
 	if !p.Restricted && (p.Admin || p.Epoch != 0) {

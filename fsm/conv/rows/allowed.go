@@ -157,7 +157,7 @@ func ReturningRole(level fsm.Level, sponsor Actor, offered chat.Role, conv *Conv
 	return min(offered, chat.Reader)
 }
 
-// Sponsor returns the authority with which a link readmits a user who left in the entry `left`, given the role of the link's creator. An
+// Sponsor returns the actor on whose behalf a link readmits a user who left in the entry `left`, given the role of the link's creator. An
 // older link has none, because its creator did not decide about the user's return.
 func (i *Invitation) Sponsor(creator chat.Role, left chat.Seq) Actor {
 	if left > i.After {

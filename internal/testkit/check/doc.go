@@ -30,7 +30,7 @@
 //	K14 erased: a response that reflects the deletion of a message contains neither its text nor the text of its
 //	    edits. No other entry loses its text, except edits older than the last 256.
 //	K15 banned: a banned user is not a member, and cannot join, write or read until the ban is lifted. [Bans] checks it.
-//	K16 timestamp, expired, token: whatever one node's clock says, timestamps are within 5 seconds of the real time, no
+//	K16 timestamp, expired, token: even if one node's clock is wrong, timestamps are within 5 seconds of the real time, no
 //	    entry expires before its retention period ends, and no valid token is rejected. [Clocks] checks it.
 //
 // [Sweep] runs these checks. [Porcupine] cross-checks a bounded sample with a general linearizability checker, using

@@ -29,7 +29,7 @@ type User struct {
 	Bot      bool
 	Guest    bool
 	Inactive bool // deactivated, or not in the export's list of users
-	Unlisted bool // the export does not say whether the user is active
+	Unlisted bool // the export mentions the user, but has no record of their state
 	Outsider bool // active, but not a member of the team whose channels become public
 
 	Account chat.UserID // set by the importer before it reads any messages
