@@ -56,8 +56,8 @@ func (g *group) archived() uint64 {
 	return all
 }
 
-// archiveFloor returns the first log entry that truncation should keep for backups. Only the leader keeps a long
-// backlog, and only while it has free disk space.
+// archiveFloor returns the first log entry that truncation should keep for backups. The minimum is higher on the leader,
+// as long as it has free disk space.
 func (g *group) archiveFloor(leads bool) uint64 {
 	first := uint64(math.MaxUint64)
 	for has, follows := range g.archives {
@@ -65,7 +65,7 @@ func (g *group) archiveFloor(leads bool) uint64 {
 		if reserve := g.host.deps.Reserve; leads && follows && (reserve == nil || !reserve.Full()) {
 			keep = chaseTimes * g.host.cfg.LogBytesMax
 		}
-		first = min(first, max(has, g.logs.size.newest(keep)))
+		first = min(first, g.backlogFloor(has, keep))
 	}
 	return first
 }

@@ -50,7 +50,7 @@ func TestLogIsKeptForABackup(t *testing.T) {
 	for i := range uint64(5) {
 		size.grown(has.Index+i, cfg.LogBytesMax)
 	}
-	sized := &group{host: g.host, id: 1, logs: &logStore{size: logSize{marks: size.marks, total: size.total}}}
+	sized := &group{host: g.host, id: 1, machine: g.machine, logs: &logStore{log: g.logs.log, size: logSize{marks: size.marks, total: size.total}}}
 	heard(0) // again, however long the test has taken
 	if leader, follower := sized.archiveFloor(true), sized.archiveFloor(false); leader != has.Index || follower != has.Index+4 {
 		t.Errorf("behind %d the leader keeps its log from %d, and a follower from %d", has.Index, leader, follower)

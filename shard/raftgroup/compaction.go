@@ -48,20 +48,17 @@ func (g *group) shared() uint64 {
 // floor gives the first entry that a compaction should leave: within bounds, the last one that
 // every member has. A leader needs it to show that what follows fits.
 func (g *group) floor() uint64 {
-	c, size := &g.host.cfg, &g.logs.size
-	first, away := size.newest(c.LogBytesKeep), size.newest(c.LogBytesMax/2)
-	others := g.others()
-	first = min(first, g.archiveFloor(others != nil))
+	c, others := &g.host.cfg, g.others()
+	first := min(g.logs.size.newest(c.LogBytesKeep), g.archiveFloor(others != nil))
 	if others == nil {
-		return min(first, max(g.heard.Load(), away))
+		return min(first, g.backlogFloor(g.heard.Load(), c.LogBytesMax/2))
 	}
-	there := size.newest(chaseTimes * c.LogBytesMax)
 	for _, p := range others {
-		oldest := away
+		keep := c.LogBytesMax / 2
 		if p.Installing != 0 || time.Since(p.Contact) < 10*c.Heartbeat {
-			oldest = there
+			keep = chaseTimes * c.LogBytesMax
 		}
-		first = min(first, max(p.Has(), oldest))
+		first = min(first, g.backlogFloor(p.Has(), keep))
 	}
 	return first
 }

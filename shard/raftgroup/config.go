@@ -25,10 +25,14 @@ type Config struct {
 	QueueWaitMax     time.Duration // after which a queued command is dropped: its caller would be gone before the answer
 	ReadersMax       int           // waiting for a group's quorum round
 
-	LogBytesMax        int64         // of one group, about; half of it is kept for members that lag
+	LogBytesMax        int64         // the usual limit for one group; at least half of it is kept for replicas that lag
 	LogBytesKeep       int64         // what a cut leaves where nobody does
 	LogAgeMax          time.Duration // without a cut, after which there is one to what is kept
 	InstallBytesPerSec int64
+
+	// These limits apply to the sum of all groups' logs. Beyond them, a replica that is far behind gets a snapshot.
+	BacklogBytesMax   int64 // bounds the time to verify the logs at startup
+	BacklogEntriesMax int64 // bounds the memory for their index
 
 	SlowWrite  time.Duration // a log write this slow moves leaderships away
 	StuckWrite time.Duration // and this slow ends the process
@@ -47,6 +51,8 @@ func DefaultConfig() Config {
 		LogBytesKeep:       1 << 20,
 		LogAgeMax:          time.Hour,
 		InstallBytesPerSec: 256 << 20,
+		BacklogBytesMax:    16 << 30,
+		BacklogEntriesMax:  4 << 20,
 		SlowWrite:          2 * time.Second,
 		StuckWrite:         15 * time.Second,
 	}

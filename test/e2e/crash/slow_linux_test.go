@@ -135,7 +135,7 @@ func replica(r admin.ClusterReport, group shard.GroupID, id string) (admin.Repli
 func TestFollowerFarBehind(t *testing.T) {
 	slow(t)
 	const missed = 200_000
-	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 2})
+	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 2, Args: []string{"--storage-erase-within=30s"}})
 	cl := dial(t, c, "ann")
 	convs := rooms(t, cl, 8)
 	away := c.Nodes[2]
@@ -151,7 +151,16 @@ func TestFollowerFarBehind(t *testing.T) {
 		}
 		return nil
 	})
-	// Its log must have been cut behind it, or nothing would be installed.
+	// The others keep their logs for the absent node, until they have to purge a deleted message.
+	for i := range 8 {
+		made, err := cl.Create(t.Context(), client.Conversation{Conv: chat.ConvID(fmt.Sprint("deleted-", i)), Title: "Title"})
+		if err == nil {
+			_, err = cl.Delete(t.Context(), made.Conv)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
 	await(t, 5*time.Minute, "logs cut behind the node that is away", func() error {
 		r, err := c.Report(t, c.Nodes[0])
 		if err != nil {
