@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -12,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/bench/internal/valid"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/mono"
 )
 
 // History measures the disk space that a message uses on a node after compaction and search indexing.
@@ -178,28 +178,29 @@ func (a *archive) rest(ctx context.Context) error {
 		return err
 	}
 	defer owner.Close() //nolint:errcheck // all that it has sent is acknowledged
-	const first = 2     // the seq of the first message
-	if err := each(len(a.convs), atOnce, func(i int) error { _, err := owner.Erase(ctx, a.convs[i], first); return err }); err != nil {
+	if err := each(len(a.convs), atOnce, func(i int) error { _, err := owner.Erase(ctx, a.convs[i], firstMessage); return err }); err != nil {
 		return fmt.Errorf("erase: %w", err)
 	}
-	if err := wait.awaitIndex(ctx, a.Run, time.Now()); err != nil {
-		return err
+	a.size, err = a.awaitStableFiles(ctx)
+	return err
+}
+
+// awaitStableFiles waits until the nodes have finished indexing, purging and compacting, and returns the size of their history.
+func (r *Run) awaitStableFiles(ctx context.Context) (size historySize, _ error) {
+	if err := (Search{IndexWait: math.MaxInt64}).awaitIndex(ctx, r, time.Now()); err != nil {
+		return size, err
 	}
-	for calm := time.Now(); time.Since(calm) < restCalm; {
-		if !mono.Sleep(ctx, restCalm/24) {
-			return ctx.Err()
+	changed := time.Now()
+	err := poll(ctx, func() (bool, error) {
+		purged, err1 := r.purged(ctx)
+		state, err2 := r.Target.FileBytes("state")
+		index, err3 := r.Target.FileBytes("search")
+		if now := (historySize{state, index}); now != size || !purged {
+			size, changed = now, time.Now()
 		}
-		waiting, err1 := a.Target.Metric(ctx, "chatnode_erasures_waiting")
-		state, err2 := a.Target.FileBytes("state")
-		index, err3 := a.Target.FileBytes("search")
-		if err := errors.Join(err1, err2, err3); err != nil {
-			return err
-		}
-		if size := (historySize{state, index}); size != a.size || slices.ContainsFunc(waiting, func(n float64) bool { return n > 0 }) {
-			a.size, calm = size, time.Now()
-		}
-	}
-	return nil
+		return time.Since(changed) >= restCalm, errors.Join(err1, err2, err3)
+	})
+	return size, err
 }
 
 // result returns the bytes used per message and replica.

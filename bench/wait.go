@@ -38,6 +38,16 @@ func settle(ctx context.Context, every time.Duration, done func() bool) {
 	}
 }
 
+// poll checks a condition four times per second until it holds, it fails or ctx ends.
+func poll(ctx context.Context, done func() (bool, error)) error {
+	for range mono.Ticks(ctx, time.Second/4) {
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
 // drained is like answered, for drainMax at most.
 func drained(ctx context.Context, out *sync.WaitGroup) {
 	ctx, cancel := context.WithTimeout(ctx, drainMax)

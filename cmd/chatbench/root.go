@@ -85,7 +85,8 @@ Add --text for readable output, or use chatbench report to plot the results.`,
 	}
 	root.AddCommand(
 		a.throughputCommand(), a.latencyCommand(), a.fanoutCommand(), a.connectionsCommand(), a.failoverCommand(),
-		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
+		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.maintenanceCommand(),
+		a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
 		a.changesCommand(), a.importCommand(),
 		a.filesCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.compareCommand(),
 	)

@@ -161,3 +161,22 @@ func parseDisk(line string, major, minor uint64) (written int64, ok bool) {
 	sectors, err := strconv.ParseInt(f[9], 10, 64)
 	return sectors * sectorBytes, err == nil
 }
+
+// WrittenBytes returns how many bytes the processes have written to files and sockets.
+func WrittenBytes(pids []int) (sum int64) {
+	for _, pid := range pids {
+		sum += counter(fmt.Sprintf("/proc/%d/io", pid), "wchar:")
+	}
+	return sum
+}
+
+// LoopbackBytes returns how many bytes all processes have sent over the loopback interface.
+func LoopbackBytes() int64 { return counter("/proc/self/net/dev", " lo:") }
+
+// counter returns the number after a label in a file of /proc, or 0 if it cannot be read.
+func counter(path, label string) (n int64) {
+	b, _ := os.ReadFile(path)
+	_, after, _ := strings.Cut(string(b), label)
+	_, _ = fmt.Sscan(after, &n)
+	return n
+}
