@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -14,7 +15,7 @@ import (
 
 // Limits on how much the indexer does with one read snapshot of a Raft group's state.
 const (
-	movedMax    = 256              // conversations
+	movedMax    = 256              // conversations that a scan returns
 	partEntries = 4 * blockEntries // entries of one conversation
 )
 
@@ -68,6 +69,10 @@ func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState)
 		err := x.work(ctx, g, func(v View) error {
 			if index == 0 { // later changes are left for the next pass
 				index = v.Index()
+				if places, ok := v.ActiveSince(after); ok {
+					list, failed = headsOf(v, g, places, after)
+					return nil
+				}
 			}
 			if index <= after {
 				return nil
@@ -96,6 +101,18 @@ func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState)
 		return failed
 	}
 	return s.Begin().Commit(index, format)
+}
+
+// headsOf returns those of the given conversations that have changed after a log index. It continues after one that it cannot read.
+func headsOf(v View, g shard.GroupID, places [][16]byte, after uint64) (list []moved, failed error) {
+	for _, p := range places {
+		h, ok, err := rows.ReadHead(v, rows.PrefixAt(uint32(g), p[:]))
+		if ok && err == nil && h.Index > after {
+			list = append(list, moved{p, h.Newest.Seq})
+		}
+		failed = cmp.Or(failed, err)
+	}
+	return list, failed
 }
 
 // work runs fn with a view of a Raft group, and then pauses to limit the indexer's CPU use.

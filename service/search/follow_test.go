@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/storetest"
 )
 
 func retitle(in chat.ConvID, id chat.ClientID, title string) fsm.Command {
@@ -169,6 +171,28 @@ func (v *countedRows) Scan(lower, upper []byte, reverse bool, fn func(k, val []b
 		v.rows++
 		return fn(k, val)
 	})
+}
+
+func TestFollowSkipsInactiveConversations(t *testing.T) {
+	rowsRead := func(conversations int) int64 {
+		r := newReplica(t)
+		r.write(conversations, func(i int) fsm.Command { return fsmtest.Group(chat.ConvID(fmt.Sprint("c", i)), "ann", r.id()) })
+		r.follow()
+		var n atomic.Int64
+		r.index.View = func(shard.GroupID) (search.View, error) {
+			v, err := r.state.View()
+			return storetest.CountedView{View: v, Reads: &n}, err
+		}
+		r.write(270, func(int) fsm.Command { return fsmtest.Send("c0", "ann", r.id(), "kettle") })
+		r.follow()
+		if knows, err := r.index.Knows(group, reads.PlaceOf("c0"), "kettle"); !knows || err != nil {
+			t.Errorf("the new messages are not indexed (error: %v)", err)
+		}
+		return n.Load()
+	}
+	if few, many := rowsRead(10), rowsRead(100); few != many {
+		t.Errorf("%d rows were read with 10 conversations, and %d with 100", few, many)
+	}
 }
 
 // TestBeforeTheIndex: of a conversation that is not indexed yet only the newest messages are read

@@ -43,6 +43,7 @@ type Deps struct {
 // View is a read-only snapshot of a Raft group's state.
 type View interface {
 	reads.FeedView
+	ActiveSince(after uint64) (places [][16]byte, ok bool) // see [store.View.ActiveSince]
 	Close() error
 }
 

@@ -146,6 +146,7 @@ func (b *Batch) Commit(index, term uint64) error {
 	var end rowbuf.Mark
 	if len(b.own.rows) > 0 {
 		end = b.fill(g.active.buf)
+		g.activity.record(b.own, index)
 	}
 	g.committed(index, term, b, end)
 	return nil
@@ -186,7 +187,7 @@ func (g *GroupState) committed(index, term uint64, b *Batch, end rowbuf.Mark) {
 		g.cfg = *b.cfg
 	}
 	if b.held != nil {
-		g.holding = b.held
+		g.holding, g.activity = b.held, newActivity(index)
 	}
 	if end != 0 {
 		g.end = end

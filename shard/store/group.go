@@ -32,6 +32,7 @@ type GroupState struct {
 	pos       position
 	cfg       configuration
 	holding   *fsm.SlotOwnership // as the rows have it
+	activity  *activity          // set with writeMu held as well
 	gen       uint64             // rises when the byte count of pos begins anew
 	doubt     bool               // a snapshot was larger than the byte count of pos
 	erased    []erased
@@ -90,6 +91,7 @@ func (g *GroupState) load() error {
 	g.mu.Lock()
 	g.pos, g.cfg, g.holding, g.erased, g.noted = pos, cfg, holding, all, len(all) > 0
 	g.gen++
+	g.activity = newActivity(pos.index)
 	g.mu.Unlock()
 	return nil
 }

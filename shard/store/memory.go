@@ -30,14 +30,15 @@ type memory struct {
 	seq   uint64 // number of the last layer that was frozen
 	index uint64 // applied
 
-	holding *fsm.SlotOwnership
+	holding  *fsm.SlotOwnership
+	activity *activity
 }
 
 // memory gives the layers as they are now.
 func (g *GroupState) memory() memory {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	m := memory{seq: g.frozenSeq, index: g.pos.index, holding: g.holding}
+	m := memory{seq: g.frozenSeq, index: g.pos.index, holding: g.holding, activity: g.activity}
 	if g.active != nil {
 		m.snaps[0] = g.active.buf.At(g.end)
 	}
