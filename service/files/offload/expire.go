@@ -22,56 +22,51 @@ const (
 // Expire deletes the attachments that are older than keep, in the Raft groups that this node leads. The messages that contain the
 // attachments are kept. Expire runs until ctx is canceled.
 func Expire(ctx context.Context, host leaderjob.Host, keep time.Duration) {
-	e := expiry{host: host, keep: keep, cursors: map[shard.GroupID]rows.FileKey{}}
+	e := expiry{host: host, keep: keep, walks: map[shard.GroupID]*walk{}}
 	host.Run(ctx, leaderjob.Job{Name: "attachment_expiry", Interval: min(keep/4, expireIntervalMax), MinLevel: fsm.Level3, Step: e.step})
 }
 
 type expiry struct {
-	host    leaderjob.Host
-	keep    time.Duration
-	cursors map[shard.GroupID]rows.FileKey // the last attachment that was handled in each Raft group
+	host  leaderjob.Host
+	keep  time.Duration
+	walks map[shard.GroupID]*walk
 }
 
-// step expires one batch of a Raft group's attachments. After a failure, the scan resumes behind the attachment that failed, so that one
-// attachment cannot block the others.
+// step expires one batch of a Raft group's attachments. An attachment that fails does not block the others, and is retried in the next round.
 func (e expiry) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
-	var due []expiryTask
-	var last rows.FileKey
+	if e.walks[g] == nil {
+		e.walks[g] = new(walk)
+	}
+	w := e.walks[g]
+	var due []fsm.Command
 	left, cutoffMS, nowMS := expireBatchRows, clustertime.Expiry().Add(-e.keep).UnixMilli(), clustertime.Now().UnixMilli()
 	dates := e.host.Level() >= fsm.Level5
 	err = e.host.Read(g, func(r fsm.Reader) (err error) {
 		var candidates []rows.File
-		errScan := rows.ScanFiles(r, uint32(g), e.cursors[g], func(f rows.File) bool {
+		errScan := w.resume(r, g, func(f rows.File) bool {
+			if f.Where != rows.Expired {
+				w.Expires(f.Key.Place, f.TimeMS, e.keep.Milliseconds(), nowMS)
+			}
 			if f.Where != rows.Expired && (f.TimeMS < cutoffMS || dates && fsm.Future(f.TimeMS, nowMS)) {
 				candidates = append(candidates, f)
 			}
-			last, left = f.Key, left-1
+			left--
 			return left > 0
 		})
 		due, err = expiryTasks(r, g, candidates, cutoffMS, nowMS)
 		return cmp.Or(errScan, err)
 	})
-	for _, t := range due {
-		if err := e.host.ApplyUnlessMoved(ctx, g, t.command); err != nil {
-			e.cursors[g] = t.file
-			return true, err
+	for i := 0; i < len(due) && ctx.Err() == nil; i++ {
+		if failed := e.host.ApplyUnlessMoved(ctx, g, due[i]); failed != nil {
+			err = failed
 		}
-	}
-	e.cursors[g] = last
-	if left > 0 {
-		delete(e.cursors, g)
 	}
 	return left == 0, err
 }
 
-type expiryTask struct {
-	file    rows.FileKey
-	command fsm.Command
-}
-
 // expiryTasks returns the commands that the files need. A file with a future timestamp is as old as its message (ADR 0114). If that age is
 // unknown, an empty [conv.Trim] starts it for the whole conversation.
-func expiryTasks(r fsm.Reader, g shard.GroupID, list []rows.File, cutoffMS, nowMS int64) (due []expiryTask, failed error) {
+func expiryTasks(r fsm.Reader, g shard.GroupID, list []rows.File, cutoffMS, nowMS int64) (due []fsm.Command, failed error) {
 	var dated chat.ConvID // the files of a conversation are adjacent
 	for _, f := range list {
 		p := rows.PrefixOf(uint32(g), f.Conv)
@@ -79,9 +74,9 @@ func expiryTasks(r fsm.Reader, g shard.GroupID, list []rows.File, cutoffMS, nowM
 		case err != nil:
 			failed = err
 		case writtenMS < cutoffMS:
-			due = append(due, expiryTask{f.Key, conv.MoveFile{Key: f.Key, Sum: f.Sum, To: rows.Expired}})
+			due = append(due, conv.MoveFile{Key: f.Key, Sum: f.Sum, To: rows.Expired})
 		case fsm.Future(writtenMS, nowMS) && f.Conv != dated:
-			due, dated = append(due, expiryTask{f.Key, conv.Trim{Conv: f.Conv}}), f.Conv
+			due, dated = append(due, conv.Trim{Conv: f.Conv}), f.Conv
 		}
 	}
 	return due, failed

@@ -20,13 +20,19 @@ func withFiles(t *testing.T, n int) (*fixture, []rows.FileKey) {
 	t.Helper()
 	fx := newFixture(t)
 	close(fx.firstPut)
-	fx.must(1, fsmtest.Group("g", "ann", fsmtest.IDv4(1)))
+	fx.attach("g", n)
+	return fx, fx.filesIn(rows.OnNodes)
+}
+
+// attach creates a conversation with n attachments.
+func (fx *fixture) attach(id chat.ConvID, n int) {
+	fx.Helper()
+	fx.must(1, fsmtest.Group(id, "ann", fsmtest.IDv4(1)))
 	for i := range n {
-		message := fsmtest.Send("g", "ann", fsmtest.IDv4(uint64(10+i)), "")
+		message := fsmtest.Send(id, "ann", fsmtest.IDv4(uint64(10+i)), "")
 		message.Attachments = []chat.Attachment{{Name: "a", Size: 100, SHA256: strings.Repeat("ab", 32), File: fsmtest.IDv4(uint64(100 + i)).String()}}
 		fx.must(1, message)
 	}
-	return fx, fx.filesIn(rows.OnNodes)
 }
 
 func (fx *fixture) filesIn(where rows.Where) (keys []rows.FileKey) {
@@ -66,6 +72,28 @@ func TestRejectedFilesDoNotBlockOthers(t *testing.T) {
 	})
 }
 
+func TestJobsSkipInactiveConversations(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const old = 300
+		time.Sleep(time.Until(time.UnixMilli(fsmtest.Epoch)))
+		fx, _ := withFiles(t, old)
+		fx.lead(1)
+		fx.background(func(ctx context.Context) { Expire(ctx, fx.host(1), time.Hour) })
+		time.Sleep(2*expireIntervalMax - time.Second)
+		fx.logs[1].Reads.Store(0)
+		fx.attach("a", 2)
+		fx.attach("b", 2)
+		fx.wantInAMinute("after new messages", old+4)
+		if n := fx.logs[1].Reads.Load(); n >= old {
+			t.Errorf("the jobs read %d rows for 4 new files", n)
+		}
+		time.Sleep(time.Hour - expireIntervalMax)
+		if got := fx.filesIn(rows.Expired); len(got) != old+4 {
+			t.Errorf("%d files have expired, want all", len(got))
+		}
+	})
+}
+
 func TestOutageIsReportedUntilItEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx, _ := withFiles(t, 2)
@@ -83,13 +111,18 @@ func TestOutageIsReportedUntilItEnds(t *testing.T) {
 
 func TestFailingFileDoesNotBlockExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(time.UnixMilli(fsmtest.Epoch)))
 		fx, keys := withFiles(t, 3)
 		fx.rejected = map[rows.FileKey]bool{keys[0]: true}
-		time.Sleep(time.Until(time.UnixMilli(fsmtest.Epoch)))
 		fx.background(func(ctx context.Context) { Expire(ctx, fx.host(1), time.Minute) })
 		time.Sleep(2 * time.Minute)
 		if got := fx.filesIn(rows.Expired); len(got) != 2 {
 			t.Errorf("%d files have expired, want 2", len(got))
+		}
+		fx.with(func() { fx.rejected = nil })
+		time.Sleep(time.Minute)
+		if left := fx.filesIn(rows.OnNodes); len(left) > 0 {
+			t.Error("the failed file was not retried")
 		}
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
+	"github.com/chatnode/chatnode/shard/store/storetest"
 )
 
 // fixture is a cluster of two Raft groups and their object store, for tests in virtual time. The first Raft group owns all slots.
@@ -30,7 +31,7 @@ type fixture struct {
 
 	mu       sync.Mutex // guards the fields below
 	m        *shard.Map
-	logs     map[shard.GroupID]*fsmtest.Log
+	logs     map[shard.GroupID]*storetest.Replica
 	objects  map[rows.FileKey]bool
 	puts     int
 	outage   error                 // returned by Claim
@@ -40,13 +41,13 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	fx := &fixture{T: t, firstPut: make(chan struct{}), logs: map[shard.GroupID]*fsmtest.Log{}, objects: map[rows.FileKey]bool{}}
+	fx := &fixture{T: t, firstPut: make(chan struct{}), logs: map[shard.GroupID]*storetest.Replica{}, objects: map[rows.FileKey]bool{}}
 	groups := []shard.Group{{ID: 0, Epoch: 1}, {ID: 1, Epoch: 1}, {ID: 2, Epoch: 1}}
 	var err error
 	fx.m, err = shard.New(shard.Map{Cluster: "c", Epoch: 1, Level: 3, Groups: groups}, shard.Spread(1))
 	fx.check(err)
 	for _, g := range fx.m.ConvGroups() {
-		fx.logs[g] = &fsmtest.Log{Machine: fsm.New(uint32(g), conv.New(), move.New()), Store: fsmtest.NewStore()}
+		fx.logs[g] = storetest.NewReplica(t, g, conv.New(), move.New())
 		fx.must(g, fsm.RaiseLevel{To: fsm.Level3})
 	}
 	return fx
@@ -65,26 +66,15 @@ func (fx *fixture) with(fn func()) {
 	fn()
 }
 
-func (fx *fixture) must(g shard.GroupID, c fsm.Command) (res fsm.Result) {
+func (fx *fixture) must(g shard.GroupID, c fsm.Command) fsm.Result {
 	fx.Helper()
-	fx.with(func() {
-		fx.logs[g].Must(fx, fsmtest.Epoch, c)
-		res = fx.logs[g].Results[0]
-	})
-	return res
+	return fx.logs[g].Must(fsmtest.Epoch, c)
 }
 
-// snapshot is a view of a Raft group.
-type snapshot struct {
-	fsm.Reader
-	index uint64
-}
-
-func (s snapshot) Index() uint64 { return s.index }
-func (snapshot) Close() error    { return nil }
-
-func (fx *fixture) view(g shard.GroupID) (v snapshot) {
-	fx.with(func() { v = snapshot{fx.logs[g].Store.(*fsmtest.Store).Clone(), fx.logs[g].Index} })
+// view returns a view that stays open until the test ends.
+func (fx *fixture) view(g shard.GroupID) storetest.CountedView {
+	v := fx.logs[g].View()
+	fx.Cleanup(func() { v.Close() })
 	return v
 }
 
@@ -93,7 +83,7 @@ func (fx *fixture) host(g shard.GroupID) leaderjob.Host {
 	return leaderjob.Host{
 		Level:  func() fsm.Level { return fsm.Level3 },
 		Led:    func() []shard.GroupID { return []shard.GroupID{g} },
-		View:   func(g shard.GroupID) (fsm.View, error) { return fx.view(g), nil },
+		View:   func(g shard.GroupID) (fsm.View, error) { return fx.logs[g].View(), nil },
 		Logger: slog.New(slog.DiscardHandler),
 		Propose: func(g shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
 			c, err := conv.Decode(cmd)
@@ -105,8 +95,7 @@ func (fx *fixture) host(g shard.GroupID) leaderjob.Host {
 					done(fsm.Result{}, errors.New("rejected"))
 					return
 				}
-				res, err := fx.logs[g].Apply(time.Now().UnixMilli(), c)
-				done(res[0], err)
+				done(fx.logs[g].Apply(time.Now().UnixMilli(), c))
 			})
 		},
 	}
@@ -136,7 +125,9 @@ func (fx *fixture) fates(_ context.Context, g shard.GroupID, keys []rows.FileKey
 	fx.with(func() { fx.queries++ })
 	q := reads.FateQuery{Files: keys}
 	req, errRequest := q.Request()
-	b, err := reads.Answer(nil, fx.view(g), uint32(g), req)
+	v := fx.logs[g].View()
+	defer v.Close()
+	b, err := reads.Answer(nil, v, uint32(g), req)
 	if err = errors.Join(errRequest, err); err != nil {
 		return nil, err
 	}
@@ -150,6 +141,7 @@ func (fx *fixture) move(slot shard.Slot) {
 	slots := shard.SlotSetOf(slot)
 	source := func() move.Source {
 		v := fx.view(1)
+		v.ShowHidden()
 		h, err := fsm.ReadHolding(v, 1)
 		fx.check(err)
 		return move.Source{View: v, Group: 1, Holding: h}

@@ -24,7 +24,7 @@ const (
 
 // scan is the progress of the search for a Raft group's attachments that belong in the object store.
 type scan struct {
-	cursor    rows.FileKey  // the last attachment that was handled; zero at the start of a scan
+	walk      walk
 	reading   time.Duration // time spent reading rows during this scan
 	notBefore time.Time     // when the next scan may start
 
@@ -63,6 +63,7 @@ func (j *Job) uploadStep(ctx context.Context, g shard.GroupID) (more bool, err e
 			continue
 		}
 		if err := j.claim(ctx); err != nil {
+			s.walk = walk{} // this round stays incomplete, so the next must be a full scan
 			maps.Copy(s.failed, s.failedBefore)
 			return false, j.endScan(g, s, err)
 		}
@@ -89,7 +90,7 @@ func (j *Job) endScan(g shard.GroupID, s *scan, err error) error {
 		}
 	}
 	j.Health.record(task{"upload", g}, result)
-	*s = scan{notBefore: time.Now().Add(scanShare * s.reading), failed: map[rows.FileKey]failure{}, failedBefore: s.failed}
+	*s = scan{walk: s.walk, notBefore: time.Now().Add(scanShare * s.reading), failed: map[rows.FileKey]failure{}, failedBefore: s.failed}
 	return err
 }
 
@@ -97,9 +98,12 @@ func (j *Job) endScan(g shard.GroupID, s *scan, err error) error {
 func (j *Job) next(g shard.GroupID, s *scan) (due rows.File, found, more bool, err error) {
 	start, seen := time.Now(), 0
 	err = j.Read(g, func(r fsm.Reader) error {
-		err := rows.ScanFiles(r, uint32(g), s.cursor, func(f rows.File) bool {
+		err := s.walk.resume(r, g, func(f rows.File) bool {
 			seen++
-			due, found, s.cursor = f, f.Where == rows.OnNodes && j.Store.Takes(f.Size), f.Key
+			due, found = f, f.Where == rows.OnNodes && j.Store.Takes(f.Size)
+			if found {
+				s.walk.Again(f.Key.Place) // in case the upload fails or has to wait
+			}
 			more = found || seen == batchRows
 			return !more
 		})
