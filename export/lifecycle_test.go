@@ -117,6 +117,7 @@ func (c *cluster) erase(level fsm.Level, what string, done func(failed bool) boo
 	var jobs sync.WaitGroup
 	jobs.Go(func() { erasure.Users{Host: host, Store: c.store, Clean: c.Accounts.CleanDeleted}.Run(ctx) })
 	jobs.Go(func() { erasure.Conversations{Host: host}.Run(ctx) })
+	jobs.Go(func() { erasure.Index{Host: host}.Run(ctx) })
 	wait.True(c.t, what, func() bool { return done(failed.Load()) })
 	cancel()
 	jobs.Wait()
@@ -174,6 +175,47 @@ func TestPersonalDataIsExportedAndErased(t *testing.T) {
 			}
 		})
 	}
+}
+
+// countingReader counts the bytes of the responses.
+type countingReader struct {
+	router.Reader
+	bytes int
+}
+
+func (r *countingReader) Read(ctx context.Context, req []byte) ([]byte, error) {
+	b, err := r.Reader.Read(ctx, req)
+	r.bytes += len(b)
+	return b, err
+}
+
+func TestExportSkipsTheMessagesOfOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := talked(t)
+		for i := range 2 * rows.SegmentEntries {
+			c.do(fsmtest.Send("tea", "ann", c.id(), "filler"))
+			if i%rows.SegmentEntries == rows.SegmentEntries-1 {
+				c.do(fsmtest.Send("tea", "bob", c.id(), "hello"))
+			}
+		}
+		run := func() (string, int) {
+			var file strings.Builder
+			r := &countingReader{Reader: c.store}
+			c.Reader, c.Now = r, func() time.Time { return time.Time{} }
+			if _, err := c.User(t.Context(), &file, "bob"); err != nil {
+				t.Fatal(err)
+			}
+			return file.String(), r.bytes
+		}
+		want, scanned := run()
+		c.erase(fsm.Level5, "both segments are indexed", func(bool) bool {
+			next, _ := c.Accounts.NextSent(t.Context(), "tea", "nobody", 0)
+			return next.From > 2*rows.SegmentEntries
+		})
+		if got, read := run(); got != want || read > scanned/10 {
+			t.Errorf("with the index, the export read %d instead of %d bytes, and is\n%s\nwant\n%s", read, scanned, got, want)
+		}
+	})
 }
 
 // olderLeader cannot search by authorship.

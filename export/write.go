@@ -141,8 +141,26 @@ func deletes(e *chat.Entry) bool {
 func (w *writer) entries(ctx context.Context, t Tree) error {
 	w.Trees = append(w.Trees, t)
 	w.write(treeLine(t))
-	for after := chat.Seq(0); after < t.Size && w.err == nil; {
-		limit := int(min(t.Size-after, chat.PageEntriesMax))
+	if w.User == "" {
+		return w.between(ctx, t, 0, t.Size)
+	}
+	for after := chat.Seq(0); after < t.Size; {
+		next, err := w.from.Accounts.NextSent(ctx, t.Conv, w.User, after)
+		if err != nil {
+			return err
+		}
+		after = min(next.To, t.Size)
+		if err := w.between(ctx, t, next.From-1, after); err != nil {
+			return err
+		}
+	}
+	return w.err
+}
+
+// between writes the entries that follow the entry `after`, up to the entry `last`.
+func (w *writer) between(ctx context.Context, t Tree, after, last chat.Seq) error {
+	for after < last && w.err == nil {
+		limit := int(min(last-after, chat.PageEntriesMax))
 		page, err := router.Ask(ctx, w.from.Reader, reads.Query{Conv: t.Conv, All: true, Mode: reads.After, Seq: after, Limit: limit})
 		if err != nil {
 			return err

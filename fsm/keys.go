@@ -28,6 +28,7 @@ const (
 	AreaChange  byte = 0x12 // the change index: slot ‖ padding ‖ offset
 	AreaWebhook byte = 0x13 // cluster webhooks: hash64 (slot first) ‖ idhash
 	AreaRequest byte = 0x17 // remembered requests: slot ‖ bucket
+	AreaAuthor  byte = 0x18 // conversations by author: user ‖ 0 ‖ conversation
 	AreaEnd     byte = 0xff // behind all areas
 )
 

@@ -40,6 +40,7 @@ const (
 	QueryKeys            = 35
 	QueryConversations   = 47
 	QueryErasure         = 48
+	QuerySent            = 49
 	QueryDirectory       = 58 // service/channels
 	QueryChannel         = 59
 	QueryRestrictions    = 65

@@ -92,7 +92,9 @@ var RowKinds = []RowKind{
 	{AreaConv, 0x30, Level4, UserInKey, derived, cleaned("memberships"), repeated("scim")},                           // member whom a SCIM group added
 	{AreaConv, 0x31, Level4, Nobody, none, none, reverts},                                                            // version of a SCIM synchronization
 	{AreaConv, 0x32, Level5, Nobody, none, none, derived},                                                            // time of an entry from the future
-	{AreaConv, 0x38, Level5, UserInKey, derived, onlyID, derived},                                                    // author who needs no membership
+	{AreaConv, 0x3c, Level5, UserInKey, derived, onlyID, derived},                                                    // author who needs no membership
+	{AreaConv, 0x3d, Level5, Nobody, none, none, derived},                                                            // sender index
+	{AreaAuthor, 0, Level5, UserInKey, derived, onlyID, derived},                                                     // conversations by author
 	{AreaFeed, 0x01, Level2, Nobody, none, none, derived},                                                            // head row
 	{AreaMark, 0, Level2, UserInPlace, exported("memberships"), onlyID, repeated("members")},                         // read state, with the block of a user
 	{AreaMention, 0, Level2, UserInPlace, othersText, othersText, derived},                                           // mention
@@ -126,6 +128,7 @@ var RowKinds = []RowKind{
 	{AreaGroup, 'T', Level2, Nobody, none, none, derived},                                  // number of push subscriptions
 	{AreaGroup, 'U', Level3, UserInKey, derived, derived, derived},                         // storage usage of a user
 	{AreaGroup, 'V', Level3, Nobody, none, none, derived},                                  // storage usage of a conversation
+	{AreaGroup, 'W', Level5, Nobody, none, none, derived},                                  // progress of the author backfill
 	{AreaGroup, 'X', Level4, UserInKey, bookkeeping, transient, repeated("deleted users")}, // user who is being erased
 
 	// The meta group; see fsm/meta.

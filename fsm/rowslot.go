@@ -33,6 +33,7 @@ var areas = [256]slotRule{
 	AreaListing: {slot: byPlace, placed: true},
 	AreaMove:    {stays: true},
 	AreaMention: {slot: byMention},
+	AreaAuthor:  {slot: bySecondID},
 	AreaFile:    {slot: byPlace, placed: true},
 	AreaSummary: {slot: byPlace, placed: true},
 }
@@ -54,6 +55,7 @@ var letters = [256]slotRule{
 	'L': {stays: true},    // the feature level
 	'M': {stays: true},    // the slot ownership
 	'B': {stays: true},    // the progress of the backfill job
+	'W': {stays: true},    // the progress of the author backfill
 	'T': {stays: true},    // the number of push subscriptions
 	'P': {stays: true},    // the log position of push notifications
 

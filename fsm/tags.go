@@ -112,6 +112,9 @@ const (
 	TagActivateSlots Tag = 213
 	TagDropRows      Tag = 214
 
+	TagIndexSenders    Tag = 247
+	TagBackfillAuthors Tag = 248
+
 	TagEnableChanges Tag = 220
 	TagTrimChanges   Tag = 221
 	TagPutWebhook    Tag = 380
@@ -265,6 +268,9 @@ var commands = [...]struct {
 	TagImportRows:    {Level3, wholeGroup},
 	TagActivateSlots: {Level3, wholeGroup},
 	TagDropRows:      {Level3, wholeGroup},
+
+	TagIndexSenders:    {Level5, keyed},
+	TagBackfillAuthors: {Level5, wholeGroup},
 
 	TagEnableChanges: {Level4, wholeGroup},
 	TagTrimChanges:   {Level4, wholeGroup},

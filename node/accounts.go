@@ -35,6 +35,7 @@ func (n *Node) startAccountDuties() {
 	n.background("disabled users", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RetirementJob()) })
 	n.background("user erasure", erasure.Users{Host: n.leaderJobs(), Store: n.router, Grace: n.cfg.Storage.ErasureGrace, Clean: n.accounts.CleanDeleted}.Run)
 	n.background("message erasure", erasure.Conversations{Host: n.leaderJobs()}.Run)
+	n.background("sender index", erasure.Index{Host: n.leaderJobs()}.Run)
 	n.background("API key maintenance", n.accounts.KeepKeys)
 	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })
 	n.startIssuerJobs()

@@ -141,24 +141,6 @@ func (m *Machine) eraseUser(c *EraseUser) (res fsm.Result, err error) {
 	return res, m.startErasure(h, c.User, c.User)
 }
 
-// indexAuthor maintains the [rows.KindAuthor] rows for the entry that is being appended. It never rewrites a row, because the cache differs
-// between replicas, and a slot move records every write.
-func (m *Machine) indexAuthor(h *hot, sender chat.UserID, v *rows.View) error {
-	if h.Seq == 0 {
-		if err := m.put(h.Prefix.Numbered(rows.KindAuthor), nil); err != nil {
-			return err
-		}
-	}
-	if h.author == sender || !rows.NeedsNoMembership(v) {
-		return nil
-	}
-	h.author, m.key = sender, append(h.Prefix.Key(m.key[:0], rows.KindAuthor), sender...)
-	if _, listed, err := m.tx.W.Get(m.key); err != nil || listed {
-		return err
-	}
-	return m.put(m.key, nil)
-}
-
 // startErasure extends a user's job to the conversation's latest entry.
 func (m *Machine) startErasure(h *hot, user, by chat.UserID) error {
 	job, err := rows.ReadErasure(m.tx.W, &h.Prefix, user)
@@ -249,18 +231,29 @@ func NextEraseBatch(r fsm.Reader, group uint32, id rows.ErasureID) (c EraseBatch
 		return c, false, err
 	}
 	c = EraseBatch{Conv: id.Conv, User: id.User, After: job.Scanned, Through: min(max(job.Scanned, row.Trimmed.Seq), job.UpTo)}
-	if c.Through == job.UpTo {
-		return c, true, nil
-	}
-	scanned, found := 0, 0
-	err = rows.ScanEntries(r, &p, c.Through+1, min(c.Through+eraseScanMax, job.UpTo), false, func(e *rows.Stored) (bool, error) {
+	entries, scanned, found, more := 0, 0, 0, true
+	visit := func(e *rows.Stored) (bool, error) {
 		// An edit is deleted with its message. It is listed only if the message has expired, because the scan skips expired entries.
 		outlives := e.Type == chat.Edit && !e.Alters() && e.Target <= row.Trimmed.Seq
 		if string(e.Sender) == string(id.User) && !e.Erased() && (e.Type == chat.Message || e.Type == chat.React && len(e.Text) > 0 || outlives) {
 			c.Seqs, found = append(c.Seqs, e.Seq), found+e.Size
 		}
-		c.Through, scanned = e.Seq, scanned+e.Size
-		return len(c.Seqs) < EraseBatchMax && found < eraseBytes && scanned < eraseScanBytes, nil
-	})
-	return c, err == nil, err
+		c.Through, entries, scanned = e.Seq, entries+1, scanned+e.Size
+		more = len(c.Seqs) < EraseBatchMax && found < eraseBytes && entries < eraseScanMax && scanned < eraseScanBytes
+		return more, nil
+	}
+	for more && c.Through < job.UpTo {
+		next, err := rows.NextSent(r, &p, id.User, c.Through)
+		last := min(next.To, job.UpTo)
+		if err == nil && next.From <= last {
+			err = rows.ScanEntries(r, &p, next.From, last, false, visit)
+		}
+		if err != nil {
+			return c, false, err
+		}
+		if more {
+			c.Through = last
+		}
+	}
+	return c, true, nil
 }

@@ -59,6 +59,11 @@ func (m *Machine) Raise(tx *fsm.Tx, to fsm.Level) (fsm.Result, error) {
 	}
 	m.fillRoots()
 	m.hot = cache{}
+	if tx.Level < fsm.Level5 && to >= fsm.Level5 {
+		if err := m.skipAuthorBackfill(); err != nil {
+			return fsm.Result{}, err
+		}
+	}
 	if tx.Level >= fsm.Level2 || to < fsm.Level2 {
 		return fsm.Result{}, nil
 	}
@@ -109,6 +114,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagEraseBatch: ruleOf((*Machine).eraseBatch),
 	fsm.TagEraseUser:  ruleOf((*Machine).eraseUser),
 	fsm.TagReport:     ruleOf((*Machine).report),
+
+	fsm.TagIndexSenders:    ruleOf((*Machine).indexSenders),
+	fsm.TagBackfillAuthors: ruleOf((*Machine).backfillAuthors),
 
 	fsm.TagReject:        ruleOf((*Machine).reject),
 	fsm.TagCreateWebhook: ruleOf((*Machine).createWebhook),

@@ -81,6 +81,8 @@ func TestMachineEqualsModel(t *testing.T) {
 					switch {
 					case levels[n] != 0 && len(cmds) == 0:
 						cmds = append(cmds, fsm.RaiseLevel{To: levels[n]})
+					case seed >= 15 && n == 500:
+						cmds = append(cmds, conv.BackfillAuthors{})
 					case raise >= 0 && n > raise+20 && g.Intn(20) == 0:
 						cmds = append(cmds, conv.Backfill{})
 					case raise >= 0 && n > raise && g.Intn(5) == 0:

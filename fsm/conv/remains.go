@@ -20,7 +20,7 @@ func (m *Machine) removeRest(h *hot) error {
 		rows.KindMember, rows.KindFormerReader, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindInvitation, rows.KindDeleted,
 		rows.KindQuiet, rows.KindFollower, rows.KindCall, rows.KindErasedFile, rows.KindBox, rows.KindKeyEvent, rows.KindKeyDebt,
 		rows.KindRestriction, rows.KindAdmission, rows.KindCase, rows.KindOpenCase, rows.KindErasure, rows.KindWebhook, rows.KindImport,
-		rows.KindGrant, rows.KindSyncVersion, rows.KindWritten, rows.KindAuthor,
+		rows.KindGrant, rows.KindSyncVersion, rows.KindWritten, rows.KindAuthor, rows.KindSenders,
 	} {
 		lower := h.Prefix.Key(nil, kind)
 		keys, err := rows.Keys(m.tx.W, lower, h.Prefix.Key(nil, kind+1), room)
@@ -35,6 +35,11 @@ func (m *Machine) removeRest(h *hot) error {
 			}
 			if kind == rows.KindRestriction {
 				if err := m.deleteRestrictionRows(h, chat.UserID(key[len(lower):])); err != nil {
+					return err
+				}
+			}
+			if kind == rows.KindAuthor && len(key) > len(lower) {
+				if err := m.tx.W.Delete(rows.AuthorKey(m.tx.Group, chat.UserID(key[len(lower):]), h.ID)); err != nil {
 					return err
 				}
 			}

@@ -124,6 +124,9 @@ func (m *Machine) fileReport(h *hot, reporter chat.UserID, about *chat.Report) e
 		row = rows.Case{}
 		_, err = rows.Get(m.tx.W, key, &row)
 	}
+	if err == nil && m.tx.Level >= fsm.Level5 {
+		err = m.listAuthor(&h.Prefix, h.ID, rows.HasReports)
+	}
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	m.changeIndex.Invalidate(tx)
 	switch c.Step {
 	case fsm.Activated:
-		return cmp.Or(m.countFilesOf(c.Slots, +1), m.listingsMoved(c.Slots))
+		return cmp.Or(m.countFilesOf(c.Slots, +1), m.listingsMoved(c.Slots), m.restartAuthorBackfill())
 	case fsm.Released:
 		m.hot.forget(c.Slots) // the cached state would be stale if the slots moved back
 		return cmp.Or(m.countFilesOf(c.Slots, -1), m.listingsMoved(c.Slots))

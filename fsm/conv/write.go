@@ -63,7 +63,7 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 	if err := m.tx.W.Set(key, m.val); err != nil {
 		return fsm.Result{}, err
 	}
-	if m.tx.Level >= fsm.Level5 && (seq == 1 || rows.NeedsNoMembership(v)) {
+	if m.tx.Level >= fsm.Level5 {
 		if err := m.indexAuthor(h, sender, v); err != nil {
 			return fsm.Result{}, err
 		}

@@ -57,6 +57,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagCreate: adds, fsm.TagCreatePrivate: adds, fsm.TagCreateWithPermissions: adds, fsm.TagReport: adds, fsm.TagEraseAll: adds,
 	fsm.TagInvite: adds, fsm.TagCreateWebhook: adds, // a revoked invitation or webhook keeps its row
 	fsm.TagVacate: versioned, fsm.TagImport: versioned, fsm.TagEraseBatch: versioned, fsm.TagReplacePreview: versioned,
+	fsm.TagIndexSenders: versioned, fsm.TagBackfillAuthors: local,
 	fsm.TagMarks: advances, fsm.TagMarkThread: advances, fsm.TagProbe: advances,
 	fsm.TagDelete: final, fsm.TagEraseUser: final, fsm.TagDropRestriction: final, fsm.TagRevokeWebhook: final,
 	fsm.TagTrim: local, fsm.TagMoveFile: local, fsm.TagForgetObject: local, fsm.TagBackfill: local,

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/shard"
@@ -36,6 +37,14 @@ func inAllGroups[T any](s backend, collect func(g shard.GroupID, to *[]T) error)
 // author, and those that store reports. If a leader is too old to find them all, it returns the others together with [router.ErrOlder].
 func (s *Directory) Authorship(ctx context.Context, u chat.UserID) (convs, reports []chat.ConvID, err error) {
 	return s.unerased(ctx, reads.ErasureQuery{User: u, SinceMS: math.MaxInt64, Authors: true}) // no job is that recent
+}
+
+// NextSent returns the first range after the entry `after` in which a conversation may have entries of a user.
+func (s *Directory) NextSent(ctx context.Context, id chat.ConvID, u chat.UserID, after chat.Seq) (rows.Interval, error) {
+	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagIndexSenders) {
+		return rows.Interval{From: after + 1, To: rows.End}, nil
+	}
+	return router.Ask(ctx, s.deps.Store, reads.SentQuery{Conv: id, User: u, After: after})
 }
 
 // AwaitingErasure returns the current and former conversations of a user in which no erasure has begun. It scans no entries.

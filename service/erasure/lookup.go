@@ -17,14 +17,15 @@ func EachPage(ctx context.Context, from router.GroupReader, g shard.GroupID, q r
 	for {
 		page, err := router.AskGroup(ctx, from, g, q, requestWait)
 		if q.Authors && errors.Is(err, router.ErrOlder) {
-			q.Authors, q.Exhaustive, q.After, failed = false, true, "", cmp.Or(failed, err)
+			q.Authors, q.Indexed, q.Exhaustive, q.After, failed = false, false, true, "", cmp.Or(failed, err)
 			continue
 		}
 		if err != nil {
 			return err
 		}
 		failed = cmp.Or(failed, fn(&page))
-		if q.After = page.Next; q.After == "" {
+		q.After, q.Indexed = page.Next, page.Indexed
+		if q.After == "" {
 			return failed
 		}
 	}

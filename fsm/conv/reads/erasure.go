@@ -1,7 +1,10 @@
 package reads
 
 import (
+	"cmp"
 	"encoding/binary"
+	"math"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -21,8 +24,10 @@ type ErasureQuery struct {
 	// conversations that the user left below feature level 2.
 	Exhaustive bool
 	// Authors is like Exhaustive, but also finds the conversations in which the user wrote without being a member, and those that store
-	// reports. It scans the entries of conversations that were created below feature level 5, and requires peer protocol version 5.
+	// reports. It is slow only until the Raft group's [rows.AuthorBackfill] is done, and requires peer protocol version 5.
 	Authors bool
+	// Indexed is [Erasure.Indexed] of the previous page.
+	Indexed bool
 }
 
 // Erasure is the response to an [ErasureQuery].
@@ -34,18 +39,19 @@ type Erasure struct {
 	// These fields are set only for [ErasureQuery.Authors].
 	Outside []chat.ConvID // the conversations of which the user is an author, but has never been a member
 	Reports []chat.ConvID // the conversations that store reports about anyone
+	Indexed bool          // Next is a conversation ID instead of a place
 }
 
 func (q *ErasureQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.User)
 	flat.Uint(c, &q.SinceMS)
 	flat.Str8(c, &q.After)
-	c.Flags(&q.Exhaustive, &q.Authors)
+	c.Flags(&q.Exhaustive, &q.Authors, &q.Indexed)
 }
 
 func (e *Erasure) walk(c *flat.Codec) {
 	flat.Str8s(c, &e.Unstarted, ConversationsMax)
-	c.Flags(&e.Running)
+	c.Flags(&e.Running, &e.Indexed)
 	flat.Str8(c, &e.Next)
 	if c.More(len(e.Outside)+len(e.Reports) > 0) {
 		flat.Str8s(c, &e.Outside, ConversationsMax)
@@ -119,28 +125,70 @@ func (q *ErasureQuery) byReadState(r fsm.Reader, group uint32) (convs []chat.Con
 // authorScanBytes limits the entries that one response scans.
 const authorScanBytes = 8 << 20
 
-// inAllConversations lists the user's conversations in the order of their places, and fills the other lists and the cursor of the page. The
-// cursor is the place of the last conversation that was examined. If its scan is incomplete, the last scanned sequence number follows.
-func (q *ErasureQuery) inAllConversations(r fsm.Reader, group uint32, page *Erasure) (convs []chat.ConvID, err error) {
+// candidates returns the next conversations to examine, and sets the cursor of the page. Unless the page is indexed, the cursor is the place
+// of the last conversation that was examined. If its scan is incomplete, the last scanned sequence number follows.
+func (q *ErasureQuery) candidates(r fsm.Reader, group uint32, page *Erasure, scan *authorScan) (heads []placedHead, err error) {
 	const placeBytes = rows.PrefixBytes - fsm.GroupBytes - 1
-	var heads []placedHead
-	scan := authorScan{room: authorScanBytes}
-	if len(q.After) == placeBytes+8 {
-		page.Next, scan.after = q.After[:placeBytes], rows.LastSeq([]byte(q.After))
-		heads = []placedHead{{place: page.Next}}
-	} else if heads, page.Next, err = headsAfter(r, group, q.After, headsScannedMax); err != nil {
+	switch backfill, err := rows.ReadAuthorBackfill(r, group); {
+	case err != nil:
 		return nil, err
+	case q.Authors && (q.Indexed || q.After == "" && backfill.Done):
+		return q.indexed(r, group, page)
+	case len(q.After) == placeBytes+8:
+		page.Next, scan.after = q.After[:placeBytes], rows.LastSeq([]byte(q.After))
+		return []placedHead{{place: page.Next}}, nil
+	}
+	heads, page.Next, err = headsAfter(r, group, q.After, headsScannedMax)
+	return heads, err
+}
+
+// indexed returns the next conversations that store reports, or in which the user has a read state row or an author row.
+func (q *ErasureQuery) indexed(r fsm.Reader, group uint32, page *Erasure) (heads []placedHead, err error) {
+	const most = (ConversationsMax - 1) / 3 // they do not fill the page even if each is in all three of its lists
+	marked, markedErr := rows.MarkedBy(r, group, q.User, chat.ConvID(q.After), most)
+	authored, authoredErr := rows.AuthoredBy(r, group, q.User, chat.ConvID(q.After), most)
+	reports, err := rows.AuthoredBy(r, group, rows.HasReports, chat.ConvID(q.After), most)
+	if err := cmp.Or(err, markedErr, authoredErr); err != nil {
+		return nil, err
+	}
+	ids := slices.Concat(marked, authored, reports)
+	slices.Sort(ids)
+	if ids = slices.Compact(ids); len(ids) >= most {
+		ids, page.Next = ids[:most], string(ids[most-1])
+	}
+	page.Indexed = true
+	for _, id := range ids {
+		p := rows.PrefixOf(group, id)
+		head, _, err := rows.ReadHead(r, &p)
+		if err != nil {
+			return nil, err
+		}
+		if head.Card.Kind != 0 {
+			heads = append(heads, placedHead{place: string(p[fsm.GroupBytes+1:])})
+		}
+	}
+	return heads, nil
+}
+
+// inAllConversations lists the user's conversations, and fills the other lists and the cursor of the page.
+func (q *ErasureQuery) inAllConversations(r fsm.Reader, group uint32, page *Erasure) (convs []chat.ConvID, err error) {
+	scan := authorScan{room: authorScanBytes}
+	heads, err := q.candidates(r, group, page, &scan)
+	if err != nil {
+		return nil, err
+	}
+	if page.Indexed { // its cursor cannot interrupt a scan, which only a slot that arrived after the first page can need
+		scan.room = math.MaxInt
 	}
 	for _, h := range heads {
 		p := rows.PrefixAt(group, []byte(h.place))
 		_, member, err := rows.ReadMember(r, p, q.User)
-		var outside bool
-		var cases [][]byte
+		var outside, reports bool
 		if err == nil && q.Authors && !member {
 			outside, err = scan.wrote(r, p, q.User)
 		}
 		if err == nil && q.Authors {
-			cases, err = rows.Keys(r, p.Key(nil, rows.KindCase), p.Key(nil, rows.KindCase+1), 1)
+			reports, err = rows.StoresReports(r, p)
 		}
 		if err != nil {
 			return nil, err
@@ -150,7 +198,7 @@ func (q *ErasureQuery) inAllConversations(r fsm.Reader, group uint32, page *Eras
 			return convs, nil
 		}
 		scan.after = 0
-		if !member && !outside && len(cases) == 0 {
+		if !member && !outside && !reports {
 			continue
 		}
 		row, err := rows.ConvAt(r, p)
@@ -163,7 +211,7 @@ func (q *ErasureQuery) inAllConversations(r fsm.Reader, group uint32, page *Eras
 		if outside {
 			page.Outside = append(page.Outside, row.ID)
 		}
-		if len(cases) > 0 {
+		if reports {
 			page.Reports = append(page.Reports, row.ID)
 		}
 		if len(convs)+len(page.Outside)+len(page.Reports) >= ConversationsMax {

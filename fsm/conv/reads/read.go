@@ -23,7 +23,7 @@ var since = [...]uint8{
 	fsm.QueryFile: 3, fsm.QueryGallery: 3, fsm.QueryFileUsage: 3, fsm.QueryFates: 3,
 	fsm.QueryPicture: 3, fsm.QuerySource: 3, fsm.QueryReactors: 3, fsm.QueryKeys: 3,
 
-	fsm.QueryConversations: 4, fsm.QueryErasure: 4,
+	fsm.QueryConversations: 4, fsm.QueryErasure: 4, fsm.QuerySent: 5,
 
 	fsm.QueryRestrictions: 4, fsm.QueryInviteLinks: 4, fsm.QueryDuties: 4, fsm.QueryRanking: 4, fsm.QueryMentioners: 4, fsm.QueryCases: 4,
 	fsm.QueryChannel: 4, fsm.QueryRestrictedIn: 4,
@@ -158,6 +158,8 @@ func answerQuery(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest 
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Files: true})
 	case fsm.QueryPins:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Pinned: true})
+	case fsm.QuerySent:
+		return appendSent(dst, r, group, q)
 	case fsm.QueryPicture:
 		return appendPicture(dst, r, group, q)
 	case fsm.QueryTimeline:

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
@@ -71,4 +72,10 @@ func CaseKey(p *Prefix, resolved bool, id chat.Seq) []byte {
 // OpenCaseKey returns the key of the row that holds the ID of the open case about a message.
 func OpenCaseKey(p *Prefix, conv chat.ConvID, seq chat.Seq) []byte {
 	return append(p.Numbered(KindOpenCase, seq), conv...)
+}
+
+// StoresReports reports whether a conversation has a [Case].
+func StoresReports(r fsm.Reader, p *Prefix) (bool, error) {
+	cases, err := Keys(r, p.Key(nil, KindCase), p.Key(nil, KindCase+1), 1)
+	return len(cases) > 0, err
 }

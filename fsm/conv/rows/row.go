@@ -71,6 +71,10 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Listing:
 		row.walk(c)
+	case *Senders:
+		row.walk(c)
+	case *AuthorBackfill:
+		row.walk(c)
 	case *Erasure:
 		row.walk(c)
 	case *Box:

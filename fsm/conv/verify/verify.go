@@ -37,7 +37,7 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 	if err != nil {
 		return out, err
 	}
-	if err := cmp.Or(checkRunningErasures(r, group), checkRestrictionIndex(r, group)); err != nil {
+	if err := cmp.Or(checkRunningErasures(r, group), checkRestrictionIndex(r, group), checkAuthorLists(r, group)); err != nil {
 		return out, err
 	}
 	feeds, summaries := feedRowCount{complete: complete}, 0
@@ -162,7 +162,7 @@ func (v *verifier) conversation() error {
 	if v.at != v.end.HeadInfo || v.tree.Root() != v.end.Tree.Root() {
 		return v.broken("the Merkle tree built from the checkpoints does not match the entries", "seq", v.at.Seq)
 	}
-	if err := cmp.Or(v.checkIDRows(), v.checkFiles(), v.checkErasures(), v.checkAuthors()); err != nil {
+	if err := cmp.Or(v.checkIDRows(), v.checkFiles(), v.checkErasures(), v.checkAuthors(), v.checkSenders()); err != nil {
 		return err
 	}
 	if v.row.Deleted { // its entries are being erased, so take the members from the rows
