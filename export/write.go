@@ -165,7 +165,10 @@ func (w *writer) between(ctx context.Context, t Tree, after, last chat.Seq) erro
 		if err != nil {
 			return err
 		}
-		if len(page.Entries) == 0 {
+		if n := len(page.Entries); n == 0 || page.Entries[n-1].Seq != after+chat.Seq(n) {
+			if _, err := w.from.tree(ctx, t.Conv); err != nil { // the conversation was deleted during the export
+				return err
+			}
 			return chat.E(op, chat.Corrupt, "the stored data is inconsistent: conversation "+string(t.Conv)+" has fewer entries than its Merkle tree", nil)
 		}
 		for i := range page.Entries {

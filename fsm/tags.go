@@ -21,6 +21,7 @@ const (
 	TagAct           Tag = 7
 	TagAlter         Tag = 8
 	TagTrim          Tag = 9
+	TagReclaim       Tag = 240
 	TagInvite        Tag = 10
 	TagAccept        Tag = 11
 	TagPin           Tag = 12
@@ -178,6 +179,7 @@ var commands = [...]struct {
 	TagAct:           {Level2, keyed},
 	TagAlter:         {Level2, keyed},
 	TagTrim:          {Level2, keyed},
+	TagReclaim:       {Level5, keyed},
 	TagInvite:        {Level2, keyed},
 	TagAccept:        {Level2, keyed},
 	TagPin:           {Level2, keyed},

@@ -105,6 +105,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	n.background("purge", purge.Run)
 	n.background("retention", jobs.Retention{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
 	n.background("forget requests", jobs.ForgetRequests{Host: n.leaderJobs()}.Run)
+	n.background("reclaim", jobs.Reclaim{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
 	n.followSlots("moved slots", n.slotsMoved)
 	n.onStop("leader watch", n.host.Watch(n.leaderChanged))
 	return split, enrolments, nil

@@ -142,6 +142,19 @@ func End(r fsm.Reader, group uint32, s shard.Slot) (Offset, error) {
 	return readEnd(r, group, s, state)
 }
 
+// HasBefore reports whether the index of a slot still has an entry before an offset.
+func HasBefore(r fsm.Reader, group uint32, s shard.Slot, offset Offset) (has bool, err error) {
+	state, err := readState(r, group, s)
+	if err != nil {
+		return false, err
+	}
+	err = scanRuns(r, group, s, state.Trimmed, false, func(first run) bool {
+		has = first.start() < offset
+		return false
+	})
+	return has, err
+}
+
 // Position is an offset in one slot.
 type Position struct {
 	Slot   shard.Slot

@@ -105,6 +105,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagVacate:        ruleOf((*Machine).vacate),
 	fsm.TagSyncMembers:   ruleOf((*Machine).syncMembers),
 	fsm.TagTrim:          ruleOf((*Machine).trim),
+	fsm.TagReclaim:       ruleOf((*Machine).reclaim),
 	fsm.TagMoveFile:      ruleOf((*Machine).moveFile),
 	fsm.TagForgetObject:  ruleOf((*Machine).forgetObject),
 	fsm.TagBackfill:      ruleOf((*Machine).backfill),

@@ -10,7 +10,7 @@ const restMax = 256
 
 // removeRest deletes the next batch of a deleted conversation's rows other than entries, such as members, reactions,
 // invitations and per-message summaries ([rows.Note]). When no such rows remain, it removes the conversation from the list of
-// conversations that await cleanup ([rows.Deleted]).
+// conversations that await cleanup ([rows.Deleted]), and queues it for [Reclaim].
 func (m *Machine) removeRest(h *hot) error {
 	if err := m.writeFeeds(); err != nil {
 		return err
@@ -60,7 +60,10 @@ func (m *Machine) removeRest(h *hot) error {
 	m.tx.Erase(h.Prefix.Key(nil, 0), h.Prefix.Key(nil, 0xff))
 	head := h.Prefix.HeadKey(nil) // earlier versions of the head row contain the title
 	m.tx.Erase(head, head)
-	return m.tx.W.Delete(rows.DeletedKey(m.tx.Group, h.ID))
+	if err := m.tx.W.Delete(rows.DeletedKey(m.tx.Group, h.ID)); err != nil {
+		return err
+	}
+	return m.queueReclaim(h)
 }
 
 // endMark replaces a user's read state with a tombstone. The tombstone tells devices that were offline that the conversation

@@ -60,7 +60,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagIndexSenders: versioned, fsm.TagBackfillAuthors: local,
 	fsm.TagMarks: advances, fsm.TagMarkThread: advances, fsm.TagProbe: advances,
 	fsm.TagDelete: final, fsm.TagEraseUser: final, fsm.TagDropRestriction: final, fsm.TagRevokeWebhook: final,
-	fsm.TagTrim: local, fsm.TagMoveFile: local, fsm.TagForgetObject: local, fsm.TagBackfill: local,
+	fsm.TagTrim: local, fsm.TagReclaim: local, fsm.TagMoveFile: local, fsm.TagForgetObject: local, fsm.TagBackfill: local,
 
 	// Accounts.
 	fsm.TagChangeAccount:    decided(changeAccount),

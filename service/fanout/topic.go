@@ -180,8 +180,9 @@ func (t *topic) addRead(entries []chat.Entry, head chat.Seq, known bool) (moved 
 			t.push(&entries[i])
 		}
 	}
-	if t.last < head && (len(entries) == 0 || head-t.last > TailEntriesMax) {
-		// The gap is larger than the buffer of recent entries, so skip the missing entries. Sessions read them from storage.
+	if t.last < head && (len(entries) == 0 || head-t.last > TailEntriesMax || entries[len(entries)-1].Seq > t.last) {
+		// The gap is larger than the buffer of recent entries, or the conversation was deleted and its entries are gone. Skip the missing
+		// entries, so that sessions read from storage.
 		t.jump(head)
 	}
 	if t.last == before {

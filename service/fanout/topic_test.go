@@ -93,3 +93,12 @@ func TestTailIsLongForRoundsOnly(t *testing.T) {
 		t.Errorf("the tail holds %d entries after their round, want at most %d", n, TailEntriesMax)
 	}
 }
+
+// TestReadWithReclaimedEntries checks that a topic that has missed the deletion of its conversation does not wait for entries that are gone.
+func TestReadWithReclaimedEntries(t *testing.T) {
+	top := newTopic(nil, "c")
+	top.jump(5)
+	if _, more := top.addRead([]chat.Entry{{Conv: "c", Seq: 16}, {Conv: "c", Seq: 17}}, 17, true); more || top.last != 17 || top.access != 17 {
+		t.Errorf("more = %v, last = %d, access = %d; want the topic at entry 17", more, top.last, top.access)
+	}
+}

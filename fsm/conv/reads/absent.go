@@ -43,7 +43,7 @@ func ReadAbsent(r fsm.Reader, group uint32, conv chat.ConvID, nowMS int64, wante
 		}
 		return true, err
 	})
-	if err != nil {
+	if err != nil || len(members) == 0 { // a deleted conversation loses its members before the entries that are read below
 		return a, err
 	}
 	head, _, err := rows.ReadHead(r, &in.prefix)

@@ -1,6 +1,8 @@
 package reads
 
 import (
+	"cmp"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -31,6 +33,10 @@ func ReadProof(r fsm.Reader, group uint32, q ProofQuery) (Proof, error) {
 		return Proof{}, chat.E(opProof, chat.Invalid, "cannot prove the entry: seq exceeds the requested Merkle tree size, or you may not read the entry", nil)
 	case q.OldSize > p.Size:
 		return Proof{}, chat.E(opProof, chat.Invalid, "the old Merkle tree size of a consistency proof must not be greater than the new size", nil)
+	case in.row.Deleted && (p.Size < head.Seq || least > 0):
+		if sparse, err := rows.Sparse(r, &in.prefix); err != nil || sparse { // only the latest root remains
+			return Proof{}, cmp.Or(err, notFound(opProof))
+		}
 	}
 	s := rows.Nodes{R: r, Prefix: &in.prefix, Conv: in.row.ID, Size: in.head.Seq}
 	return p, p.make(&s)

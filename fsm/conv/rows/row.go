@@ -61,6 +61,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Usage:
 		row.walk(c)
+	case *Reclaim:
+		row.walk(c)
 	case *Refusals:
 		row.walk(c)
 	case *Picture:

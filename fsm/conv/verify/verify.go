@@ -37,7 +37,7 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 	if err != nil {
 		return out, err
 	}
-	if err := cmp.Or(checkRunningErasures(r, group), checkRestrictionIndex(r, group), checkAuthorLists(r, group)); err != nil {
+	if err := cmp.Or(checkRunningErasures(r, group), checkRestrictionIndex(r, group), checkAuthorLists(r, group), checkReclaimQueue(r, group)); err != nil {
 		return out, err
 	}
 	feeds, summaries := feedRowCount{complete: complete}, 0
@@ -153,6 +153,13 @@ func (v *verifier) conversation() error {
 	}
 	if err := cmp.Or(v.refusals(), v.written()); err != nil {
 		return err
+	}
+	if v.row.Deleted {
+		if sparse, err := rows.Sparse(v.r, &v.prefix); err != nil {
+			return err
+		} else if sparse {
+			return v.checkSparse()
+		}
 	}
 	for more := true; more; {
 		if more, err = v.entries(); err != nil {
