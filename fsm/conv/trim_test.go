@@ -2,13 +2,17 @@ package conv_test
 
 import (
 	"bytes"
+	"encoding/hex"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
@@ -178,4 +182,39 @@ func TestDeletionAfterRetention(t *testing.T) {
 	l.Must(t, later, conv.Delete{Conv: "g", Actor: "ann", Device: "phone", ClientID: id(4)})
 	trimAll(t, l, later)
 	noCanary(t, l)
+}
+
+// TestExpiredRows checks that the smaller rows of feature level 5 yield the same entries and proofs as those of level 4.
+func TestExpiredRows(t *testing.T) {
+	var results []string
+	for level, want := range map[fsm.Level]string{
+		fsm.Level4: "00020491a0f1c2b1340f03616e6e0570686f6e6501a3185c500070008000000000000011",
+		fsm.Level5: "0402040203616e6e0570686f6e650001a3185c50112270008000000000000011",
+	} {
+		l := newFeeds(t)
+		l.Must(t, now, fsm.RaiseLevel{To: level})
+		l.Must(t, now, fsmtest.Group("g", "ann", id(0)))
+		l.Must(t, now, conv.Alter{
+			Conv: "g", Actor: "ann", Device: "phone", ClientID: id(1), Fields: chat.AlterRetention,
+			Settings: chat.Settings{RetentionMS: chat.RetentionMinMS},
+		})
+		for seq := uint64(3); seq <= 40; seq++ {
+			l.Must(t, now+int64(seq), with(fsmtest.Send("g", "ann", id(seq), "hello"), func(a *conv.Append) { a.ContentType = "text/markdown" }))
+		}
+		trimAll(t, l, now+35+chat.RetentionMinMS)
+		p := rows.PrefixOf(group, "g")
+		row, _, rowErr := l.Store.Get(p.EntryKey(nil, 17))
+		if got := hex.EncodeToString(row[:len(row)-len(chat.Hash{})-fsm.SumBytes]); got != want {
+			t.Errorf("level %d: the fields before the hash are %s, want %s", level, got, want)
+		}
+		page, pageErr := reads.ReadPage(l.Store, group, reads.Query{Conv: "g", All: true, Mode: reads.After, Limit: 40})
+		proof, proofErr := reads.ReadProof(l.Store, group, reads.ProofQuery{Conv: "g", User: "ann", Seq: 36, OldSize: 19})
+		if err := errors.Join(rowErr, pageErr, proofErr); err != nil {
+			t.Fatal(err)
+		}
+		results = append(results, fmt.Sprint(page, proof, l.Must(t, now+chat.RetentionMinMS, fsmtest.Send("g", "ann", id(17), "hello"))))
+	}
+	if results[0] != results[1] {
+		t.Errorf("the levels differ:\n%s\n%s", results[0], results[1])
+	}
 }

@@ -19,6 +19,9 @@ import (
 //
 // The fields that are the same in all messages of a sender come first and are adjacent, so that the store compresses
 // them well.
+//
+// From feature level 5, an erased entry may have the same layout, with an empty content type, the hash of its body in place of the text,
+// and no seed. It needs no salt, so it does not count as packed, and its run is not packed.
 
 // formPacked is the bit in a row's form byte that marks an entry as packed, which means stored in compact form without its
 // salt.
@@ -73,6 +76,24 @@ func AppendRow(dst []byte, form byte, seq chat.Seq, v *View, seed *Seed) []byte 
 		return AppendStored(append(dst, form), v)
 	}
 	flags := v.flags()
+	dst = v.appendText(appendPackedHead(dst, form, flags, seq, v), flags)
+	if seq == RunStart(seq) {
+		dst = append(dst, seed[:]...)
+	}
+	return dst
+}
+
+// AppendErased appends the row of an erased entry without its checkpoint and checksum.
+func AppendErased(dst []byte, form byte, seq chat.Seq, v View, level fsm.Level) []byte {
+	if _, timed := v.ClientID.TimeMS(); !timed || level < fsm.Level5 { // the packed layout is smaller only for a UUIDv7
+		return AppendStored(append(dst, form), &v)
+	}
+	v.ContentType = nil
+	return append(appendPackedHead(dst, form, v.flags(), seq, &v), v.BodyHash...)
+}
+
+// appendPackedHead appends the form and the fields before the text.
+func appendPackedHead(dst []byte, form, flags byte, seq chat.Seq, v *View) []byte {
 	dst = binary.AppendUvarint(append(dst, form|formPacked, byte(v.Type), flags), uint64(seq)-uint64(v.MsgNo))
 	dst = flat.AppendStr8(flat.AppendStr8(flat.AppendStr8(dst, v.Sender), v.Device), v.ContentType)
 	dst = binary.AppendVarint(appendTime(dst, v.TimeMS), v.TimeMS-timeOf(v.ClientID[:timeBytes]))
@@ -82,10 +103,6 @@ func AppendRow(dst []byte, form byte, seq chat.Seq, v *View, seed *Seed) []byte 
 	}
 	if v.Capitals != 0 {
 		dst = binary.AppendUvarint(dst, uint64(v.Capitals))
-	}
-	dst = v.appendText(dst, flags)
-	if seq == RunStart(seq) {
-		dst = append(dst, seed[:]...)
 	}
 	return dst
 }
@@ -107,12 +124,18 @@ func (e *Stored) parsePacked(c *flat.Cursor[[]byte]) {
 		v.Target = chat.Seq(c.Uvarint())
 	}
 	v.parseCapitals(c, flags)
+	c.Bad = c.Bad || others > uint64(e.Seq) || idTime>>(8*timeBytes) != 0
+	if flags&flagErased != 0 {
+		v.BodyHash, e.Packed = c.Take(len(chat.Hash{})), false
+		c.Bad = c.Bad || len(v.ContentType) > 0
+		return
+	}
 	v.parseText(c, flags)
 	first := e.Seq == RunStart(e.Seq)
 	if first {
 		copy(e.Seed[:], c.Take(len(e.Seed)))
 	}
-	c.Bad = c.Bad || flags&flagErased != 0 || others > uint64(e.Seq) || idTime>>(8*timeBytes) != 0 || first && e.Seed.IsZero()
+	c.Bad = c.Bad || first && e.Seed.IsZero()
 }
 
 func appendTime(dst []byte, ms int64) []byte {
@@ -141,13 +164,15 @@ func (u *Unpacker) Entry(key, val []byte) (seq chat.Seq, entry []byte, saltAt in
 	if err := e.decode(key, val); err != nil {
 		return 0, nil, 0, err
 	}
-	if !e.Packed {
+	if val[0]&formPacked == 0 {
 		return e.Seq, val[1 : len(val)-fsm.SumBytes-len(e.Rest)], 0, nil
 	}
 	u.keep(&e)
 	flags := e.flags()
 	u.entry = e.appendHead(u.entry[:0], flags)
-	saltAt = len(u.entry)
+	if e.Packed {
+		saltAt = len(u.entry)
+	}
 	u.entry = e.appendBody(u.entry, flags)
 	return e.Seq, u.entry, saltAt, nil
 }
