@@ -116,7 +116,8 @@ func Unqueued(r fsm.Reader, group uint32, from []byte, most int) (found []chat.C
 	for p, head := range deleted {
 		row, rowErr := rows.ConvAt(r, p)
 		needed, queueErr := needsQueuing(r, group, &row, head)
-		if err = cmp.Or(err, rowErr, queueErr); needed {
+		err = cmp.Or(err, rowErr, queueErr)
+		if needed {
 			found = append(found, row.ID)
 		}
 	}
