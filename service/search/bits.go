@@ -81,11 +81,10 @@ func (r *bitReader) unary() (n int) {
 // block.
 const gammaBits = entryBits + placeBits
 
-func (r *bitReader) gamma() int {
-	v := r.peek()
-	n := min(bits.TrailingZeros64(v), gammaBits)
-	r.pos += 2*n + 1
-	return int(1<<n | v>>(n+1)&(1<<n-1))
+// gamma decodes the number in Elias gamma code at the start of v, and returns the number of bits that it occupies.
+func gamma(v uint64) (number, size int) {
+	n := bits.TrailingZeros64(v|1<<gammaBits) & 31
+	return int(1<<n | v>>(n+1)&(1<<n-1)), 2*n + 1
 }
 
 // passOnes advances past the next n bits that are set to 1.

@@ -102,23 +102,34 @@ func unpack(row []byte, in scope) unpacker {
 }
 
 // next advances to the next term, and reports whether there is one.
-func (u *unpacker) next() bool {
-	v := u.terms.peek()
-	shared := bits.TrailingZeros64(v)
-	v >>= (shared + 1) & 63
-	last := shared + bits.TrailingZeros64(v)
-	if last >= len(digitEnds)-1 { // only zero padding remains
-		return false
+func (u *unpacker) next() bool { return u.seek(0) }
+
+// seek advances to the next term that is at least `least`, and reports whether there is one. A search for a rare word spends much of its
+// time in this loop.
+func (u *unpacker) seek(least term) bool {
+	for {
+		v := u.terms.peek()
+		shared, last := bits.TrailingZeros64(v), bits.TrailingZeros64(v&(v-1))-1
+		if last >= len(digitEnds)-1 { // only zero padding remains
+			return false
+		}
+		from, to := max(digitEnds[shared], u.in.bits), digitEnds[last+1]
+		digits := term(v>>((last+2)&63)) & (1<<((to-from)&63) - 1)
+		u.term = u.term&^(1<<((termBits-from)&63)-1) | digits<<((termBits-to)&63)
+		used := last + 2 + to - from
+		u.terms.pos += used
+		count, size := gamma(v >> (used & 63))
+		if used+size > peekBits {
+			count, size = gamma(u.terms.peek())
+		}
+		placeBits, low := u.in.slotBits(u.term, count)
+		u.terms.pos += size + count*low
+		u.passed += count
+		if u.term >= least {
+			u.count, u.placeBits, u.low = count, placeBits, low
+			return true
+		}
 	}
-	from, to := max(digitEnds[shared], u.in.bits), digitEnds[last+1]
-	digits := term(v>>((last-shared+1)&63)) & (1<<((to-from)&63) - 1)
-	u.term = u.term&^(1<<((termBits-from)&63)-1) | digits<<((termBits-to)&63)
-	u.terms.pos += last + 2 + to - from
-	u.count = u.terms.gamma()
-	u.placeBits, u.low = u.in.slotBits(u.term, u.count)
-	u.terms.pos += u.count * u.low
-	u.passed += u.count
-	return true
 }
 
 // postings calls fn for each posting of the current term. Call it at most once per term.

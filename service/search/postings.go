@@ -78,12 +78,11 @@ func (p *places) read(row []byte, in scope, want termRange) (found bool) {
 		}
 		return true
 	}
-	for u := unpack(row, in); u.next() && u.term <= want.last; {
-		if u.term >= want.first {
-			alike := u.likeFirst()
-			u.postings(func(entry, place int) { p[entry] |= alike << place })
-			found = true
-		}
+	u := unpack(row, in) // a loop variable would be copied in every iteration
+	for u.seek(want.first) && u.term <= want.last {
+		alike := u.likeFirst()
+		u.postings(func(entry, place int) { p[entry] |= alike << place })
+		found = true
 	}
 	return found
 }
