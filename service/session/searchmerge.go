@@ -103,6 +103,9 @@ func (s *searchMerge) nextReads() (reads []router.GroupRead, err error) {
 		if q.Limit <= 0 {
 			continue
 		}
+		if len(s.hits) > s.query.Limit { // older messages cannot be on this page, and the surplus hit ensures that the page has a cursor
+			q.AfterMS = s.hits[s.query.Limit].TimeMS
+		}
 		req, err := q.Request()
 		if err != nil {
 			return nil, err
