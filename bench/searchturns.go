@@ -71,6 +71,7 @@ func (w Search) pointInTurns(ctx context.Context, both [2]searched, kind queryKi
 		"messages": w.Messages, "conversations": w.Conversations, "samples": w.Samples, "against": both[1].systemVersion(ctx),
 	})
 	times, hits, begin := [2]*Histogram{NewHistogram(), NewHistogram()}, [2]int{}, time.Now()
+	before := [2]time.Duration{both[0].Target.Usage().CPU, both[1].Target.Usage().CPU}
 	for sample := range w.Samples {
 		words := kind.words()
 		queries := [2]client.SearchQuery{kind.query(words), {Text: words}}
@@ -85,6 +86,14 @@ func (w Search) pointInTurns(ctx context.Context, both [2]searched, kind queryKi
 		}
 	}
 	res.count(int64(2*w.Samples), time.Since(begin))
+	cpuMS := func(i int) float64 {
+		return (both[i].Target.Usage().CPU - before[i]).Seconds() * 1000 / float64(w.Samples)
+	}
+	cpu, cpuAgainst := cpuMS(0), cpuMS(1)
+	res.Values["cpu_ms"], res.Values["cpu_ms_against"] = cpu, cpuAgainst
+	if cpuAgainst > 0 { // a short run may end before the next clock tick
+		res.Values["cpu_ratio"] = cpu / cpuAgainst
+	}
 	ours, theirs := times[0].Latency(), times[1].Latency()
 	res.Latency["search"], res.Latency["against"] = ours, theirs
 	res.Values["hits"], res.Values["hits_against"] = float64(hits[0])/float64(w.Samples), float64(hits[1])/float64(w.Samples)

@@ -257,7 +257,8 @@ prefixes, one search at a time. It measures while the index is still behind, and
 
 With --against, it fills a second cluster that runs another binary, waits for both indexes, and
 queries the two clusters alternately. The other binary is queried with whole words instead of
-prefixes. The result p99_ratio is the latency of --binary divided by the latency of --against.`,
+prefixes. The result p99_ratio is the latency of --binary divided by the latency of --against, and
+cpu_ratio compares the CPU time that their nodes use per search.`,
 		Example: "  chatbench search --spawn 3 --against ./chatnode-0.2.0 --text",
 	}
 	a.workload(cmd, &w)
