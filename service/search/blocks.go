@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -35,7 +36,8 @@ type update struct {
 	group    shard.GroupID
 	place    reads.Place
 	batch    *store.Batch
-	idle     bool // there was nothing to write
+	idle     bool  // there was nothing to write
+	startMS  int64 // the time of the first message that collect found
 }
 
 // change runs fn with a read view and a write batch for the index. It then commits the batch together with the conversation's new indexing
@@ -165,7 +167,8 @@ func (u *update) writeBlock(block uint64) error {
 	}
 	write := func(part byte, postings []posting) error {
 		key := partKey(u.group, u.place, part, block)
-		u.value = fsm.AppendChecksum(key, u.packer.appendRow(u.value[:0], partScope(part), postings))
+		u.value = binary.AppendUvarint(u.value[:0], uint64(u.startMS))
+		u.value = fsm.AppendChecksum(key, u.packer.appendRow(u.value, partScope(part), postings))
 		return u.batch.Set(key, u.value)
 	}
 	if len(u.postings) <= postingsMax {
@@ -183,6 +186,9 @@ func (u *update) writeBlock(block uint64) error {
 func (u *update) collect(in rows.Interval) error {
 	u.postings = u.postings[:0]
 	return reads.ScanWritten(u.view, uint32(u.group), u.place, in, func(m *reads.Text) {
+		if len(u.postings) == 0 {
+			u.startMS = m.TimeMS
+		}
 		if u.first == 0 || m.Seq < u.first {
 			u.first = m.Seq
 		}

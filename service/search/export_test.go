@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/shard"
@@ -56,9 +57,23 @@ func (x *Index) Rows(g shard.GroupID, p reads.Place) (n int, err error) {
 	l, free := x.lookup(g)
 	defer free()
 	err = l.view.Scan(fsm.AppendPrefix(nil, uint32(g), fsm.AreaConv), fsm.AppendPrefix(nil, uint32(g), fsm.AreaEnd), false, func(key, _ []byte) (bool, error) {
-		if reads.Place(key[fsm.GroupBytes+1:]) == p {
+		if [8]byte(key[fsm.GroupBytes+1:]) == [8]byte(p[:]) { // the rest depends on the segment
 			n++
 		}
+		return true, nil
+	})
+	return n, err
+}
+
+// SegmentEntries is the number of entries whose index rows share a key prefix.
+const SegmentEntries = segmentBlocks * blockEntries
+
+// RowsPurgedWith counts the rows in the key range that is purged when a message is deleted or edited.
+func (x *Index) RowsPurgedWith(g shard.GroupID, p reads.Place, seq chat.Seq) (n int, err error) {
+	l, free := x.lookup(g)
+	defer free()
+	err = l.view.Scan(partKey(g, p, 0, blockOf(seq)), partKey(g, p, partCount, blockOf(seq)), false, func(_, _ []byte) (bool, error) {
+		n++
 		return true, nil
 	})
 	return n, err

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/shard"
@@ -30,9 +29,10 @@ type lookup struct {
 
 // blockPlaces is the result of an index lookup for one block.
 type blockPlaces struct {
-	may   [blockEntries / 64]uint64 // bitmap of the candidate messages
-	terms int                       // number of the current clause's terms found so far
-	places
+	may     [blockEntries / 64]uint64 // bitmap of the candidate messages
+	terms   int                       // number of the current clause's terms found so far
+	startMS int64                     // the time of the block's first message; 0 if none of its rows was read
+	*places                           // nil until a term is found, which for a rare word is in few blocks
 }
 
 var everyMessage = [blockEntries / 64]uint64{math.MaxUint64, math.MaxUint64, math.MaxUint64, math.MaxUint64}
@@ -96,7 +96,7 @@ func (l *lookup) look(s *searching, w *walk) error {
 	last := blockOf(w.next)
 	window := min(s.window, max(windowFirst, windowGrowth*(blockOf(w.seen)-last)))
 	first := max(last+1, window) - window
-	first = max(first, uint64(w.low/blockEntries))
+	first = max(first, uint64(w.low/blockEntries), last-last%segmentBlocks)
 	if w.looked < w.seen { // the first window is not charged to the budget, or a search of many conversations could not advance
 		s.blocks -= int(last-first+1) * s.terms
 	}
@@ -149,7 +149,7 @@ func (l *lookup) find(s *searching, p reads.Place, first, last uint64) error {
 	n := int(last - first + 1)
 	l.blocks = slices.Grow(l.blocks[:0], n)[:n]
 	for i := range l.blocks {
-		l.blocks[i].may = everyMessage
+		l.blocks[i].may, l.blocks[i].startMS = everyMessage, 0
 	}
 	slices.SortStableFunc(s.clauses, func(a, b *clause) int { return cmp.Compare(a.found, b.found) })
 	for _, c := range s.clauses {
@@ -169,20 +169,21 @@ func (l *lookup) find(s *searching, p reads.Place, first, last uint64) error {
 	return nil
 }
 
-// findTerm reads the positions of a clause's term i in the blocks from `first` to `last`.
+// findTerm reads the positions of a clause's term i in the blocks from `first` to `last`, which are in one segment.
 func (l *lookup) findTerm(p reads.Place, first, last uint64, c *clause, i int) error {
 	t := c.terms[i].termRange
 	part, tail := t.first.part(), l.hasTail
-	err := l.view.Scan(partKey(l.group, p, part, first), partKey(l.group, p, part, last+1), false, func(k, val []byte) (bool, error) {
+	err := l.view.Scan(partKey(l.group, p, part, first), append(partKey(l.group, p, part, last), 0), false, func(k, val []byte) (bool, error) {
 		block := binary.BigEndian.Uint64(k[len(k)-8:])
 		b := &l.blocks[block-first]
 		if !b.wants(c, i) {
 			return true, nil
 		}
-		row, err := fsm.VerifyChecksum(k, val)
+		startMS, row, err := openPart(k, val)
 		if err != nil {
 			return false, err
 		}
+		b.startMS = startMS
 		has := l.at.read(row, partScope(part), t)
 		if block == last && tail {
 			has = l.at.read(l.tail, tailScope, t) || has
@@ -207,6 +208,9 @@ func (b *blockPlaces) wants(c *clause, i int) bool {
 // join merges the word positions found for term i of the query clause c into this index block's result. It then clears the buffer `at`,
 // which held those positions.
 func (b *blockPlaces) join(at *places, c *clause, i int) {
+	if b.places == nil {
+		b.places = new(places)
+	}
 	if b.terms == 0 {
 		for k := range b.places {
 			b.places[k] = ^uint32(0)
@@ -231,7 +235,7 @@ func (l *lookup) narrow(c *clause) (left bool) {
 		b := &l.blocks[i]
 		var has [len(b.may)]uint64
 		if b.terms == len(c.terms) || c.any && b.terms > 0 {
-			for k, at := range &b.places {
+			for k, at := range b.places {
 				if at != 0 {
 					has[k/64] |= 1 << (k % 64)
 					c.found++

@@ -13,14 +13,18 @@ import (
 
 // The key layout of the index. The rows of one partition are adjacent, so that a search reads few rows.
 //
-//	AreaFeed ‖ conversation key prefix                      indexing progress; see standing
-//	AreaConv ‖ conversation key prefix ‖ part ‖ block u64   postings
-//	AreaConv ‖ conversation key prefix ‖ 32 ‖ block u64     the tail: postings of all partitions
+//	AreaFeed ‖ conversation key prefix                 indexing progress; see standing
+//	AreaConv ‖ segment key prefix ‖ part ‖ block u64   the time of the block's first message, uvarint ‖ postings
+//	AreaConv ‖ segment key prefix ‖ 32 ‖ block u64     the tail: postings of all partitions
+
+// segmentBlocks is the number of consecutive blocks that share a key prefix. The rows of one block are spread over its whole segment, so
+// this bounds the key range that a deletion or an edit has to purge.
+const segmentBlocks = 128
 
 // format is the version of the index's row format. The index is kept in the same kind of store as a Raft group, and saves this version in
 // the store's field for the Raft term. An index with another version is dropped and rebuilt, so also increase the version whenever the
 // tokenization or the searchable text changes.
-const format = 7
+const format = 8
 
 // current reports whether a Raft group's index has the current format.
 func current(s *store.GroupState) bool {
@@ -32,9 +36,25 @@ func standingKey(g shard.GroupID, p reads.Place) []byte {
 	return append(fsm.AppendPrefix(make([]byte, 0, 32), uint32(g), fsm.AreaFeed), p[:]...)
 }
 
+// partKey returns the key of one partition of a block. The segment's number is XORed into the hash that ends the conversation's key prefix.
+// Appending it would move `part` beyond the bytes by which the store's write buffer groups rows, and every scan would have to sort them.
 func partKey(g shard.GroupID, p reads.Place, part byte, block uint64) []byte {
+	binary.BigEndian.PutUint64(p[8:], binary.BigEndian.Uint64(p[8:])^block/segmentBlocks)
 	key := append(fsm.AppendPrefix(make([]byte, 0, 32), uint32(g), fsm.AreaConv), p[:]...)
 	return binary.BigEndian.AppendUint64(append(key, part), block)
+}
+
+// openPart verifies the row of a partition, and returns its fields.
+func openPart(key, val []byte) (startMS int64, postings []byte, err error) {
+	body, err := fsm.VerifyChecksum(key, val)
+	if err != nil {
+		return 0, nil, err
+	}
+	ms, n := binary.Uvarint(body)
+	if n <= 0 {
+		return 0, nil, errRow
+	}
+	return int64(ms), body[n:], nil
 }
 
 // tailKey returns the key of the index row for a conversation's most recent entries (the tail row). That row covers the entries after the

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 )
 
@@ -78,7 +77,8 @@ func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool
 	known = !hasTail || len(tail) > 0
 	l.summarized += len(tail)
 	add := func(row []byte, in scope) {
-		for u := unpack(row, in); u.next(); {
+		u := unpack(row, in)
+		for u.next() {
 			terms = append(terms, u.term.upper())
 		}
 	}
@@ -86,7 +86,7 @@ func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool
 	// Scan one partition at a time, because a scan across partitions makes the store sort all of its in-memory rows.
 	for part := byte(0); st.high > 0 && part < partCount && known && err == nil; part++ {
 		err = l.view.Scan(partKey(l.group, p, part, 0), partKey(l.group, p, part, blockOf(st.high)+1), false, func(k, val []byte) (bool, error) {
-			row, err := fsm.VerifyChecksum(k, val)
+			_, row, err := openPart(k, val)
 			l.summarized += len(k) + len(row)
 			if known = len(row) > 0 && l.summarized < end; known {
 				add(row, partScope(part))
