@@ -103,6 +103,7 @@ type walk struct {
 	at    reads.Place
 	texts *reads.Texts // nil until the first message is read
 	later bool         // the conversation has messages newer than the range to search
+	below bool         // the entry `next` is known not to be one of them
 	part  chat.Seq     // number of entries in the last read
 
 	entered   bool
@@ -111,6 +112,7 @@ type walk struct {
 	changed   map[uint64]struct{} // blocks for which the index is out of date
 	looked    chat.Seq            // the index has been examined down to this entry
 	found     []chat.Seq          // candidates from the examined blocks, most recent first
+	starts    []int64             // the startMS of the blocks that were examined last, oldest first
 
 	head   chat.Seq // the latest entry that the user may see
 	next   chat.Seq // all entries after this one have been searched
@@ -210,7 +212,7 @@ func (s *searching) openTexts(w *walk) error {
 	if p := s.query.Behind; w.conv == p.Conv {
 		w.next = min(w.next, p.Seq-1)
 	}
-	if w.timeMS < head.TimeMS {
+	if w.timeMS < head.TimeMS && !w.below {
 		first, err := texts.FirstFrom(w.timeMS + 1)
 		if err != nil {
 			return err
@@ -235,9 +237,11 @@ func (s *searching) step(w *walk) error {
 	}
 	switch {
 	case indexed && len(w.found) == 0 && w.looked < w.next:
-		return s.pass(w)
+		return s.pass(w, w.looked)
 	case indexed && len(w.found) == 0:
 		return s.index.look(s, w)
+	case indexed && w.found[0] < w.next && w.timeBound(w.found[0]) != 0 && w.timeBound(w.found[0]) < w.timeMS:
+		return s.pass(w, w.found[0]) // other conversations may fill the page before this candidate has to be read
 	case w.texts == nil:
 		return s.begun(w)
 	}
@@ -271,14 +275,17 @@ func (w *walk) run() (from chat.Seq) {
 	return from
 }
 
-// pass advances the search of a conversation past the index blocks that were examined and contain no further possible matches.
-func (s *searching) pass(w *walk) error {
-	if w.next = w.looked; w.next == 0 {
+// pass advances the search of a conversation to the entry `to`, past entries that the index has ruled out.
+func (s *searching) pass(w *walk, to chat.Seq) (err error) {
+	if w.next = to; to == 0 {
 		return nil
 	}
 	s.messages -= openCost
-	timeMS, err := reads.TimeOf(s.view, uint32(s.group), w.at, w.next)
-	w.timeMS = min(w.timeMS, timeMS)
+	timeMS := w.timeBound(to)
+	if timeMS == 0 {
+		timeMS, err = reads.TimeOf(s.view, uint32(s.group), w.at, to)
+	}
+	w.timeMS, w.below = min(w.timeMS, timeMS), timeMS <= w.timeMS
 	return err
 }
 

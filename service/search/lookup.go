@@ -87,7 +87,7 @@ func (l *lookup) enter(s *searching, w *walk) error {
 const (
 	windowFirst  = 2
 	windowMax    = 128
-	windowGrowth = 2
+	windowGrowth = 4
 )
 
 // look uses the index to find the messages that may match the query. It examines the next few index blocks, going back from the sequence
@@ -110,6 +110,10 @@ func (l *lookup) look(s *searching, w *walk) error {
 		w.low, w.seen = 0, 0 // fall back to reading all messages
 		return nil
 	}
+	w.starts = slices.Grow(w.starts[:0], len(l.blocks))
+	for i := range l.blocks {
+		w.starts = append(w.starts, l.blocks[i].startMS)
+	}
 	for block := last + 1; block > first; block-- {
 		b := &l.blocks[block-1-first]
 		if _, again := w.changed[block-1]; again {
@@ -130,6 +134,15 @@ func (l *lookup) look(s *searching, w *walk) error {
 		s.window = max(s.window/2, windowFirst)
 	}
 	return nil
+}
+
+// timeBound returns a time that is not before that of an entry, taken from the next block of the last window. It returns 0 if that block's
+// time is unknown. The entry must not be before w.looked.
+func (w *walk) timeBound(seq chat.Seq) int64 {
+	if i := int((seq - w.looked + blockEntries - 1) / blockEntries); i < len(w.starts) {
+		return w.starts[i]
+	}
+	return 0
 }
 
 // readTail loads the index row for a conversation's most recent entries (the tail row), if that row belongs to block `last`, the newest
