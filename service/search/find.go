@@ -277,7 +277,8 @@ func (w *walk) run() (from chat.Seq) {
 
 // pass advances the search of a conversation to the entry `to`, past entries that the index has ruled out.
 func (s *searching) pass(w *walk, to chat.Seq) (err error) {
-	if w.next = to; to == 0 {
+	w.next = to
+	if to == 0 {
 		return nil
 	}
 	s.messages -= openCost
