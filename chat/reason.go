@@ -86,6 +86,7 @@ const (
 	ReasonSearchEmpty          Reason = "search_empty"           // the query has neither a word nor a sender
 	ReasonSearchTooLong        Reason = "search_too_long"        // the query is too long or has too many terms
 	ReasonSearchInvalidDate    Reason = "search_invalid_date"    // a date in the query is malformed
+	ReasonSearchInvalidFilter  Reason = "search_invalid_filter"  // an operator in the query is malformed; Args.Text shows the right form
 )
 
 // Reasons that concern limits and administration.

@@ -673,6 +673,14 @@ func (v *SearchRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"prefix":`...)
 		dst = strconv.AppendBool(dst, v.Prefix)
 	}
+	if v.Operators {
+		dst = append(dst, `,"operators":`...)
+		dst = strconv.AppendBool(dst, v.Operators)
+	}
+	if v.Languages != "" {
+		dst = append(dst, `,"languages":`...)
+		dst = AppendString(dst, string(v.Languages))
+	}
 	if v.Zone != "" {
 		dst = append(dst, `,"zone":`...)
 		dst = AppendString(dst, string(v.Zone))

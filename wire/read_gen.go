@@ -2360,6 +2360,16 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Prefix = d.bool(key)
 				}
 				continue
+			case "operators":
+				if o.given(d, fOperators) {
+					v.Operators = d.bool(key)
+				}
+				continue
+			case "languages":
+				if o.given(d, fLanguages) {
+					v.Languages = string(d.string(key))
+				}
+				continue
 			case "zone":
 				if o.given(d, fZone) {
 					v.Zone = string(d.string(key))
@@ -2722,6 +2732,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			}
 		}
 		return
+	case "languages":
+		if o.given(d, fLanguages) {
+			var v string
+			v = string(d.string(key))
+			if v != "" {
+				h.stray.add(fLanguages)
+			}
+		}
+		return
 	case "level":
 		if o.given(d, fLevel) {
 			var v Level
@@ -2881,6 +2900,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = d.bool(key)
 			if v {
 				h.stray.add(fOpen)
+			}
+		}
+		return
+	case "operators":
+		if o.given(d, fOperators) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fOperators)
 			}
 		}
 		return

@@ -729,6 +729,8 @@ type SearchRequest struct {
 	Text      string
 	Mentioned bool   // Set to true, instead of text, to list the messages that mention the user.
 	Prefix    bool   // Set to true to match unquoted words as prefixes. Ignored unless the server has the prefix feature.
+	Operators bool   // Set to true to enable in:, from:me, has:link, has:file and -word. Requires the search_operators feature.
+	Languages string // The languages whose word forms match, such as de,en. Ignored unless the server has the search_operators feature.
 	Zone      string // The time zone of the dates in text: a name such as Europe/Berlin, or an offset such as +02:00.
 	Place     string // The pagination cursor from the previous page. Omit it for the first page.
 	Limit     uint64
@@ -1034,6 +1036,7 @@ const (
 	fID
 	fInvite
 	fKind
+	fLanguages
 	fLeaf
 	fLevel
 	fLimit
@@ -1062,6 +1065,7 @@ const (
 	fOf
 	fOnly
 	fOpen
+	fOperators
 	fOwn
 	fPageBytes
 	fPageEntries

@@ -13,6 +13,9 @@ import (
 
 // Fold normalizes text as search does, by removing differences in case, accents and character width.
 func Fold(text string) string {
+	if !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		return strings.ToLower(text)
+	}
 	var out []byte
 	for _, r := range norm.NFC.String(text) {
 		if !Ignored(r) {

@@ -178,6 +178,8 @@ var requests = []*object{
 		optional("text", text.max(1000).with("minLength", 1)),
 		optional("mentions", boolean, "Set to true, instead of text, to list the messages that mention the user.").as("Mentioned"),
 		optional("prefix", boolean, "Set to true to match unquoted words as prefixes. Ignored unless the server has the prefix feature."),
+		optional("operators", boolean, "Set to true to enable in:, from:me, has:link, has:file and -word. Requires the search_operators feature."),
+		optional("languages", text, "The languages whose word forms match, such as de,en. Ignored unless the server has the search_operators feature."),
 		optional("zone", text, "The time zone of the dates in text: a name such as Europe/Berlin, or an offset such as +02:00."),
 		place,
 		optional("limit", number.max(limit("HitsMax"))),

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/searchquery"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -185,13 +186,9 @@ func BenchmarkSearch(b *testing.B) {
 		{"prefix of one letter behind a word", func() string { return word(0, 2000, false) + prefix(0, 2000, 1) }},
 	} {
 		b.Run(strings.ReplaceAll(q.name, " ", "_"), func(b *testing.B) {
-			parse := search.Parse
-			if strings.HasPrefix(q.name, "prefix") {
-				parse = search.ParsePrefixes
-			}
 			hits, pages, begun := 0, 0, processorTime(b)
 			for b.Loop() {
-				terms, err := parse(q.text(), time.UTC)
+				terms, err := searchquery.Parse(q.text(), searchquery.Options{Zone: time.UTC, Prefix: strings.HasPrefix(q.name, "prefix")})
 				if err != nil {
 					b.Fatal(err)
 				}

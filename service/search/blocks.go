@@ -193,7 +193,7 @@ func (u *update) collect(in rows.Interval) error {
 			u.first = m.Seq
 		}
 		if len(u.postings) <= postingsMax {
-			u.postings = appendPostings(u.postings, int((m.Seq-1)%blockEntries), senderOf(m.Sender), u.split.split(m.Searchable()))
+			u.postings = appendPostings(u.postings, int((m.Seq-1)%blockEntries), senderOf(m.Sender), u.split.Split(m.Searchable()))
 		}
 	})
 }

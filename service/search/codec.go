@@ -9,16 +9,23 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/searchquery"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )
 
 // The wire format version that each kind of read requires. A new field raises the version only for the requests that use that field.
 const (
-	queryWire  = 2
-	prefixWire = 3
-	timeWire   = 2
+	queryWire     = 2
+	prefixWire    = 3
+	operatorsWire = 5
+	timeWire      = 2
 )
+
+// HitsMax is the maximum number of hits per page.
+const HitsMax = 100
+
+func refuse(msg string) *chat.Error { return chat.E("search", chat.Invalid, msg, nil) }
 
 // Query asks a Raft group for the most recent messages that match the terms and that the user may read.
 type Query struct {
@@ -86,6 +93,9 @@ func (q Query) Request() ([]byte, error) {
 	if len(q.Prefixes) > 0 {
 		h.Wire = prefixWire
 	}
+	if len(q.Conditions)+len(q.Languages) > 0 || q.Self != "" {
+		h.Wire = operatorsWire
+	}
 	b, err := h.Append(make([]byte, 0, 256))
 	q.Limit = min(max(q.Limit, 1), HitsMax)
 	return fsm.Write(b, q), err
@@ -103,6 +113,15 @@ func (q *Query) Walk(f *fsm.Codec) {
 	fsm.Texts(f, 8, &q.Phrases, 0)
 	fsm.Bool(f, 9, &q.Mentions)
 	fsm.Texts(f, 10, &q.Prefixes, 0)
+	fsm.List(f, 11, &q.Conditions, 0, func(c *searchquery.Condition, f *fsm.Codec) {
+		fsm.Uint(f, 1, &c.Kind, uint64(searchquery.HasFile))
+		fsm.Text(f, 2, &c.Text)
+		fsm.Bool(f, 3, &c.Exclude)
+		fsm.Bool(f, 4, &c.Prefix)
+		fsm.Bool(f, 5, &c.Forms)
+	})
+	fsm.Texts(f, 12, &q.Languages, 0)
+	fsm.Text(f, 13, &q.Self)
 }
 
 // TimeQuery asks for the first entry of a conversation at or after a given time, on behalf of a user.

@@ -21,7 +21,7 @@ func (x *Index) FirstBlock(g shard.GroupID, p reads.Place) (uint64, error) {
 
 // Knows reports whether the index has a word in one of the newest blocks of a conversation.
 func (x *Index) Knows(g shard.GroupID, p reads.Place, word string) (bool, error) {
-	m, err := Terms{Phrases: []string{word}}.compile()
+	m, err := compile(Terms{Phrases: []string{word}})
 	if err != nil {
 		return false, err
 	}

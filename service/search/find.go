@@ -52,9 +52,12 @@ func (x *Index) Find(v reads.FeedView, g shard.GroupID, q Query) (Found, error) 
 	if q.Mentions {
 		return findMentions(v, g, q)
 	}
-	m, err := q.compile()
+	m, err := compile(q.Terms)
 	if err != nil {
 		return Found{}, err
+	}
+	if len(m.clauses) == 0 {
+		x = nil // the index can rule nothing out
 	}
 	index, free := x.lookup(g)
 	defer free()
@@ -143,7 +146,7 @@ func (s *searching) begin() error {
 		if err := s.openTexts(w); err != nil {
 			return err
 		}
-		if w.next > 0 {
+		if w.next > 0 && s.Covers(q.Conv, w.texts.Card().Title) {
 			s.open = append(s.open, w)
 		}
 		return nil
@@ -165,7 +168,7 @@ func (s *searching) admit() {
 		if c.TimeMS < s.query.AfterMS || len(s.open) > 0 && c.TimeMS < s.open[0].timeMS {
 			return
 		}
-		if !c.NewAfter(0) || chat.IsPrivate(c.Conv) || s.long && s.index.rulesOut(s.clauses, c) {
+		if !c.NewAfter(0) || chat.IsPrivate(c.Conv) || !s.Covers(c.Conv, c.Title()) || s.long && s.index.rulesOut(s.clauses, c) {
 			continue
 		}
 		timeMS := s.newest(c.TimeMS, c.Conv)
@@ -298,12 +301,13 @@ func (s *searching) read(w *walk, from chat.Seq) error {
 	w.next = from - 1
 	return w.texts.Descend(rows.Interval{From: from, To: last}, func(m *reads.Text) (bool, error) {
 		w.timeMS = min(w.timeMS, m.TimeMS)
-		searchable := m.Searchable()
+		details := m.Details()
+		searchable := searchtext.Of(m.Text, details.Attachments, details.Preview)
 		s.messages -= len(searchable) / readBytes
 		if m.TimeMS < s.AfterMS {
 			return false, nil
 		}
-		marks, ok := s.match(m.Sender, searchable)
+		marks, ok := s.Match(m.Sender, searchable, len(details.Attachments) > 0)
 		if !ok {
 			return true, nil
 		}

@@ -1,57 +1,34 @@
 package search
 
 import (
-	"bytes"
 	"slices"
-	"strings"
-	"unicode"
 	"unicode/utf8"
 
-	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/searchquery"
+	"github.com/chatnode/chatnode/internal/searchtext"
 )
 
-// matcher matches messages against the terms of a query.
+// Terms are the conditions that a message must satisfy to be a hit.
+type Terms = searchquery.Terms
+
+// The index and the matcher must split texts in the same way.
+type (
+	word     = searchtext.Word
+	splitter = searchtext.Splitter
+)
+
+// matcher is a query with its index lookups. Every hit satisfies all clauses. Negated conditions have none, because the index has false
+// positives.
 type matcher struct {
-	Terms
-	phrases [][]sought
+	*searchquery.Matcher
 	clauses []*clause // the conditions that are looked up in the index
 	terms   int       // total number of terms in all clauses
-	split   splitter
-}
-
-// sought is a word of a search phrase.
-type sought struct {
-	letters []byte
-	signs   string // trailing symbols that are part of the word, as in C++ and C#
-	prefix  bool   // the word may be a prefix
-}
-
-func (s *sought) fits(w *word) bool {
-	if s.prefix {
-		return bytes.HasPrefix(w.letters, s.letters)
-	}
-	return bytes.Equal(w.letters, s.letters)
-}
-
-// initial reports whether s is a single-letter prefix. The index cannot look those up.
-func (s *sought) initial() bool { return s.prefix && utf8.RuneCount(s.letters) == 1 }
-
-// signsBehind returns the + and # symbols that directly follow a word and make it a different word, as in C++ and C#.
-func signsBehind(text []byte, at int) string {
-	end := at
-	for end < len(text) && (text[end] == '+' || text[end] == '#') {
-		end++
-	}
-	if r, _ := utf8.DecodeRune(text[end:]); unicode.IsLetter(r) || unicode.IsNumber(r) { // as in 1+1
-		return ""
-	}
-	return string(text[at:end])
 }
 
 // clause is a part of a query in the form that the index can evaluate.
 type clause struct {
-	terms []placed // the words of a phrase, or a list of senders
-	any   bool     // true for senders, of which any one must match
+	terms []placed // the words of a phrase, or alternatives
+	any   bool     // true for senders and word forms, of which any one must match
 	found int      // number of messages that matched so far
 }
 
@@ -63,118 +40,70 @@ type placed struct {
 }
 
 // compile returns a matcher for the terms. It rejects a query that is empty or too large.
-func (t Terms) compile() (*matcher, error) {
-	m := &matcher{Terms: t}
-	for _, p := range t.Phrases {
-		m.addPhrase([]byte(p), false)
+func compile(t Terms) (*matcher, error) {
+	compiled, err := t.Compile()
+	if err != nil {
+		return nil, err
 	}
-	for _, p := range t.Prefixes {
-		m.addPhrase([]byte(p), true)
+	m := &matcher{Matcher: compiled}
+	for _, phrase := range m.Required {
+		m.addPhrase(phrase)
 	}
-	m.addClauses()
-	words := len(slices.Concat(m.phrases...))
-	switch {
-	case words > WordsMax:
-		return nil, refuse("a search can contain at most 40 words").WithReason(chat.ReasonSearchTooLong)
-	case len(t.Senders) > SendersMax:
-		return nil, refuse("a search can specify at most 10 senders").WithReason(chat.ReasonSearchTooLong)
-	case words == 0 && len(t.Senders) == 0:
-		return nil, refuse("enter a word to search for, or from:USER").WithReason(chat.ReasonSearchEmpty)
+	if slices.Contains(t.Conditions, searchquery.Condition{Kind: searchquery.HasLink}) {
+		m.add(anyForm(searchquery.LinkWord()))
 	}
-	if len(t.Senders) > 0 {
-		c := &clause{any: true}
-		for _, u := range t.Senders {
-			c.terms = append(c.terms, placed{termRange: only(senderOf(u))})
-		}
-		m.clauses = append(m.clauses, c)
+	senders := &clause{any: true}
+	for _, u := range t.Senders {
+		senders.terms = append(senders.terms, placed{termRange: only(senderOf(u))})
 	}
-	for _, c := range m.clauses {
-		m.terms += len(c.terms)
-	}
+	m.add(senders)
 	return m, nil
 }
 
-// addPhrase adds the words of a text as a phrase, unless there are none. If `unfinished` is set, the last word may be a prefix.
-func (m *matcher) addPhrase(text []byte, unfinished bool) {
-	var phrase []sought
-	words := m.split.split(text)
-	for i, w := range words {
-		s := sought{letters: bytes.Clone(w.letters), signs: signsBehind(text, w.end)}
-		first, _ := utf8.DecodeRune(text[w.start:])
-		s.prefix = unfinished && i == len(words)-1 && s.signs == "" && !alone(first)
-		phrase = append(phrase, s)
-	}
-	if len(phrase) > 0 {
-		m.phrases = append(m.phrases, phrase)
+func (m *matcher) add(c *clause) {
+	if len(c.terms) > 0 {
+		m.clauses = append(m.clauses, c)
+		m.terms += len(c.terms)
 	}
 }
 
-// addClauses converts the query's phrases to conditions (clauses) that the index can evaluate. A single letter counts as a prefix only if
-// the query also has a longer word, because the longer word limits the number of messages to read.
-func (m *matcher) addClauses() {
-	longer := slices.ContainsFunc(slices.Concat(m.phrases...), func(s sought) bool { return !s.initial() })
-	for _, phrase := range m.phrases {
-		c := new(clause)
-		for i := range phrase {
-			s := &phrase[i]
-			s.prefix = s.prefix && longer
-			for piece := range pieces(s.letters) {
-				if !s.prefix {
-					c.terms = append(c.terms, placed{termRange: only(termOf(piece)), place: i})
-				} else if utf8.RuneCount(piece) > 1 {
-					c.terms = append(c.terms, placed{termRange: termsBeginning(piece), place: i})
-				}
-			}
-		}
-		if len(c.terms) > 0 {
-			m.clauses = append(m.clauses, c)
-		}
-	}
-}
-
-// match returns the spans of `text` that match the phrases. The result ok is false if the sender or any phrase does not match.
-func (m *matcher) match(sender, text []byte) (marks []chat.Span, ok bool) {
-	if len(m.Senders) > 0 && !slices.ContainsFunc(m.Senders, func(u chat.UserID) bool { return strings.EqualFold(string(u), string(sender)) }) {
-		return nil, false
-	}
-	if len(m.phrases) == 0 {
-		return nil, true
-	}
-	words := m.split.split(text)
-	for _, p := range m.phrases {
-		found := false
-		for i := 0; i+len(p) <= len(words); i++ {
-			if p[0].fits(&words[i]) && hasPhrase(text, words[i:], p) {
-				end := words[i+len(p)-1].end + len(p[len(p)-1].signs)
-				marks, found = append(marks, chat.Span{From: words[i].start, To: end}), true
-			}
-		}
-		if !found {
-			return nil, false
-		}
-	}
-	return mergeMarks(marks), true
-}
-
-func hasPhrase(text []byte, words []word, phrase []sought) bool {
-	for i := range phrase {
-		if !phrase[i].fits(&words[i]) || phrase[i].signs != "" && signsBehind(text, words[i].end) != phrase[i].signs {
-			return false
-		}
-	}
-	return true
-}
-
-// mergeMarks sorts highlights and merges those that overlap.
-func mergeMarks(marks []chat.Span) []chat.Span {
-	slices.SortFunc(marks, func(a, b chat.Span) int { return a.From - b.From })
-	out := marks[:0]
-	for _, m := range marks {
-		if n := len(out); n > 0 && m.From < out[n-1].To {
-			out[n-1].To = max(out[n-1].To, m.To)
+func (m *matcher) addPhrase(phrase []searchquery.Sought) {
+	c := new(clause)
+	for i, s := range phrase {
+		if len(s.Forms) > 0 {
+			m.add(anyForm(s))
 			continue
 		}
-		out = append(out, m)
+		for piece := range pieces(s.Letters) {
+			if !s.Prefix {
+				c.terms = append(c.terms, placed{termRange: only(termOf(piece)), place: i})
+			} else if utf8.RuneCount(piece) > 1 {
+				c.terms = append(c.terms, placed{termRange: termsBeginning(piece), place: i})
+			}
+		}
 	}
-	return out
+	m.add(c)
+}
+
+// anyForm returns the clause for a word that has other forms. Such a word has at least two letters. Forms that share their first four
+// letters are looked up as one range, because each lookup reads the index rows again.
+func anyForm(s searchquery.Sought) *clause {
+	c := &clause{any: true, terms: []placed{{termRange: only(termOf(s.Letters))}}}
+	if s.Prefix {
+		c.terms[0].termRange = termsBeginning(s.Letters)
+	}
+	tailBits := termBits - digitEnds[3]
+	for _, form := range s.Forms {
+		t := termOf([]byte(form))
+		if c.terms[0].first <= t && t <= c.terms[0].last {
+			continue
+		}
+		i := slices.IndexFunc(c.terms, func(p placed) bool { return p.first>>tailBits == t>>tailBits })
+		if i < 0 {
+			c.terms = append(c.terms, placed{termRange: only(t)})
+		} else {
+			c.terms[i].termRange = termRange{min(c.terms[i].first, t), max(c.terms[i].last, t)}
+		}
+	}
+	return c
 }

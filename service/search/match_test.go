@@ -11,20 +11,21 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/searchquery"
 )
 
 // marked gives the parts of a text that a query matches, nil when it does not.
 func marked(t *testing.T, query, text string) (parts []string) {
 	t.Helper()
-	terms, err := Parse(query, time.UTC)
+	terms, err := searchquery.Parse(query, searchquery.Options{Zone: time.UTC})
 	if err != nil {
 		t.Fatalf("%q: %v", query, err)
 	}
-	m, err := terms.compile()
+	m, err := compile(terms)
 	if err != nil {
 		t.Fatalf("%q: %v", query, err)
 	}
-	marks, _ := m.match([]byte("ann"), []byte(text))
+	marks, _ := m.Match([]byte("ann"), []byte(text), false)
 	for _, s := range marks {
 		parts = append(parts, text[s.From:s.To])
 	}
@@ -89,20 +90,20 @@ func TestMatch(t *testing.T) {
 
 func TestParse(t *testing.T) {
 	day := func(y int, m time.Month, d int) int64 { return time.Date(y, m, d, 0, 0, 0, 0, time.UTC).UnixMilli() }
-	got, err := Parse(`From:bob tea "hot  water" after:2026-02 before:2026-03-01 from:cas before:2027`, time.UTC)
+	got, err := searchquery.Parse(`From:bob tea "hot  water" after:2026-02 before:2026-03-01 from:cas before:2027`, searchquery.Options{Zone: time.UTC})
 	want := Terms{Phrases: []string{"tea", "hot  water"}, Senders: []chat.UserID{"bob", "cas"}, AfterMS: day(2026, 2, 1), BeforeMS: day(2026, 3, 1)}
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
 		t.Errorf("%v\n%s", err, diff)
 	}
-	for _, text := range []string{"from:", "from: bob", "after:spring", "before:2026-02-30", "before:1", strings.Repeat("x", QueryBytesMax+1)} {
-		if _, err := Parse(text, time.UTC); chat.CodeOf(err) != chat.Invalid {
+	for _, text := range []string{"from:", "from: bob", "after:spring", "before:2026-02-30", "before:1", strings.Repeat("x", searchquery.QueryBytesMax+1)} {
+		if _, err := searchquery.Parse(text, searchquery.Options{Zone: time.UTC}); chat.CodeOf(err) != chat.Invalid {
 			t.Errorf("%.20q: %v", text, err)
 		}
 	}
-	for _, text := range []string{"", "!?", `""`, "before:2026", strings.Repeat("a ", WordsMax+1)} {
-		terms, err := Parse(text, time.UTC)
+	for _, text := range []string{"", "!?", `""`, "before:2026", strings.Repeat("a ", searchquery.WordsMax+1)} {
+		terms, err := searchquery.Parse(text, searchquery.Options{Zone: time.UTC})
 		if err == nil {
-			_, err = terms.compile()
+			_, err = compile(terms)
 		}
 		if chat.CodeOf(err) != chat.Invalid {
 			t.Errorf("%.20q: %v", text, err)
@@ -114,7 +115,7 @@ func TestParse(t *testing.T) {
 func indexed(t *testing.T, s *splitter, text string, c *clause) bool {
 	t.Helper()
 	rows := make(map[byte][]byte)
-	err := eachPart(appendPostings(nil, 99, 1, s.split([]byte(text))), func(part byte, postings []posting) error {
+	err := eachPart(appendPostings(nil, 99, 1, s.Split([]byte(text))), func(part byte, postings []posting) error {
 		rows[part] = new(packer).appendRow(nil, partScope(part), postings)
 		return nil
 	})
@@ -142,7 +143,7 @@ func FuzzFind(f *testing.F) {
 		f.Add(s, 3)
 	}
 	f.Fuzz(func(t *testing.T, text string, before int) {
-		if terms, err := Parse(text, time.UTC); err == nil {
+		if terms, err := searchquery.Parse(text, searchquery.Options{Zone: time.UTC}); err == nil {
 			q := Query{Terms: terms, User: "ann", Limit: 7, Behind: Place{TimeMS: 3, Conv: "tea", Seq: 9}}
 			q.Phrases = slices.DeleteFunc(q.Phrases, func(p string) bool { return p == "" })
 			req, err := q.Request()
@@ -154,12 +155,12 @@ func FuzzFind(f *testing.F) {
 				t.Fatalf("%+v becomes %+v: %v", q, got, err)
 			}
 		}
-		m, err := Terms{Phrases: []string{text}}.compile()
+		m, err := compile(Terms{Phrases: []string{text}})
 		if err != nil || !utf8.ValidString(text) {
 			return
 		}
 		long := strings.Repeat("- ", min(max(before, 0), 1000)) + text
-		marks, ok := m.match(nil, []byte(long))
+		marks, ok := m.Match(nil, []byte(long), false)
 		if !ok {
 			t.Fatalf("%q is not found in itself", text)
 		}

@@ -38,7 +38,7 @@ func (t term) part() byte { return byte(t >> (termBits - partBits)) }
 func appendPostings(dst []posting, entry int, sender term, words []word) []posting {
 	dst = append(dst, postingOf(sender, entry, 0))
 	for i := range words {
-		for piece := range pieces(words[i].letters) {
+		for piece := range pieces(words[i].Letters) {
 			dst = append(dst, postingOf(termOf(piece), entry, i))
 		}
 	}

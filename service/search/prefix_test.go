@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/searchquery"
 )
 
 func TestMatchPrefixes(t *testing.T) {
@@ -37,16 +38,16 @@ func TestMatchPrefixes(t *testing.T) {
 		{"internationali", "international, internationalize", []string{"internationalize"}},
 		{"4711", "order 47110815", []string{"47110815"}},
 	} {
-		terms, err := ParsePrefixes(c.query, time.UTC)
+		terms, err := searchquery.Parse(c.query, searchquery.Options{Zone: time.UTC, Prefix: true})
 		if err != nil {
 			t.Fatalf("%q: %v", c.query, err)
 		}
-		m, err := terms.compile()
+		m, err := compile(terms)
 		if err != nil || len(m.clauses) == 0 {
 			t.Fatalf("%q asks the index nothing: %v", c.query, err)
 		}
 		var got []string
-		marks, _ := m.match(nil, []byte(c.text))
+		marks, _ := m.Match(nil, []byte(c.text), false)
 		for _, s := range marks {
 			got = append(got, c.text[s.From:s.To])
 		}
@@ -87,11 +88,11 @@ func FuzzPrefixes(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		var s splitter
 		for end := range text + " " {
-			m, err := Terms{Prefixes: []string{text[:end]}}.compile()
+			m, err := compile(Terms{Prefixes: []string{text[:end]}})
 			if err != nil {
 				continue
 			}
-			if _, ok := m.match(nil, []byte(text)); ok && !indexed(t, &s, text, m.clauses[0]) {
+			if _, ok := m.Match(nil, []byte(text), false); ok && !indexed(t, &s, text, m.clauses[0]) {
 				t.Fatalf("the index does not know %q in %q", text[:end], text)
 			}
 		}

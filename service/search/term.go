@@ -8,6 +8,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/searchtext"
 )
 
 // term is the index's representation of a word. It is built from the start of the word, so that all words with the same prefix
@@ -88,7 +89,7 @@ func spell(letters []byte) (t term, free int, rest []byte) {
 	head := (first*golden>>32 ^ take()) * golden
 	free = termBits - headBits
 	t = term(head>>(64-headBits)) << free &^ aloneBit
-	if alone(rune(first)) {
+	if searchtext.Alone(rune(first)) {
 		t |= aloneBit
 	}
 	for digit := 1; digit < spelled-1 && len(letters) > 0; digit++ {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/searchquery"
 )
 
 func TestZones(t *testing.T) {
@@ -14,7 +15,7 @@ func TestZones(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := Parse("after lunch after:2026-03-29 before:2026-03-30", zone)
+		got, err := searchquery.Parse("after lunch after:2026-03-29 before:2026-03-30", searchquery.Options{Zone: zone})
 		if err != nil || got.BeforeMS-got.AfterMS != hours*time.Hour.Milliseconds() || len(got.Phrases) != 2 {
 			t.Errorf("%q: %+v, %v; want two words and a day of %d hours", name, got, err, hours)
 		}

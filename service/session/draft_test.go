@@ -33,3 +33,16 @@ func TestPrefixesAreWholeWordsBelowLevel3(t *testing.T) {
 		}
 	}
 }
+
+func TestSearchOperatorsBelowLevel5(t *testing.T) {
+	for text, works := range map[string]bool{"kettles": true, "from:me": true, "tea in:a": false, "tea -pot": false, "has:file": false} {
+		q, err := session.SearchQuery(&wire.SearchRequest{Text: text, Operators: true, Languages: "en"}, "ann", fsm.Level4)
+		if reason, _ := chat.ReasonOf(err); works && err != nil || !works && reason != chat.ReasonUpgradeRequired {
+			t.Errorf("%s: %v", text, err)
+		}
+		req, _ := q.Request()
+		if h, _, err := fsm.CutReadHeader(req); works && (err != nil || h.Wire > 4) {
+			t.Errorf("%s requires wire version %d: %v", text, h.Wire, err)
+		}
+	}
+}

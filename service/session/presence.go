@@ -53,6 +53,9 @@ func (s *Session) features() []string {
 		all = append(all, "moderation")
 		all = append(all, "changes")
 	}
+	if s.deps.Backend.Level() >= fsm.Level5 {
+		all = append(all, "search_operators")
+	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")
 		if s.deps.Sender.reports != nil {

@@ -80,7 +80,10 @@ func FetchFor(ctx context.Context, b Backend, who *auth.Principal, req wire.Requ
 	case *wire.FeedRequest, *wire.DraftsRequest, *wire.KeysRequest, *wire.ThreadRequest:
 		personal = true
 	case *wire.SearchRequest:
-		personal = personal || req.Mentioned
+		if personal = personal || req.Mentioned; !personal {
+			found, err := searchAs(ctx, b, req, who.User, ReaderOf(who))
+			return &wire.Reply{Type: wire.Search, Found: found}, err
+		}
 	case *wire.HistoryRequest:
 		personal = req.View == wire.ViewAnswers
 	}
@@ -100,10 +103,7 @@ func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (
 	case *wire.FeedRequest:
 		rep.Feed, err = readFeed(ctx, b, user, req, nil, new(unreadSums))
 	case *wire.SearchRequest:
-		var q search.Query
-		if q, err = SearchQuery(req, user, b.Level()); err == nil {
-			rep.Found, err = Search(ctx, b, q, req.Place)
-		}
+		rep.Found, err = searchAs(ctx, b, req, user, user)
 	case *wire.ReactionsRequest:
 		return reactors(ctx, b, user, req)
 	case *wire.KeysRequest:

@@ -3,9 +3,11 @@ package session
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/searchquery"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -15,25 +17,47 @@ import (
 // searchHits is the default number of results per page.
 const searchHits = 20
 
-// SearchQuery converts a search request to a query. Below feature level 3, prefix matching is disabled. Any Raft group may then
-// be led by a node that matches only whole words, and all groups must apply the same rules to one page.
+// SearchQuery converts a search request to a query. Prefixes are ignored below feature level 3, and word forms below level 5. Any Raft
+// group may then be led by a node that lacks them, and all groups must apply the same rules to one page. An operator that such a node lacks
+// is an error, because ignoring it would return wrong results.
 func SearchQuery(req *wire.SearchRequest, user chat.UserID, level fsm.Level) (search.Query, error) {
-	parse := search.Parse
-	if req.Prefix && level >= fsm.Level3 {
-		parse = search.ParsePrefixes
-	}
 	q := search.Query{Mentions: req.Mentioned, User: user, Conv: req.Conv, Limit: int(req.Limit)}
 	zone, err := search.ParseZone(req.Zone)
-	if err == nil && !req.Mentioned {
-		q.Terms, err = parse(req.Text, zone)
+	if err != nil || req.Mentioned {
+		return q, err
 	}
-	return q, err
+	o := searchquery.Options{Zone: zone, Prefix: req.Prefix && level >= fsm.Level3, Operators: req.Operators, Self: user}
+	if level >= fsm.Level5 {
+		o.Languages = req.Languages
+	}
+	if q.Terms, err = searchquery.Parse(req.Text, o); err != nil || level >= fsm.Level5 {
+		return q, err
+	}
+	if len(q.Conditions) > 0 {
+		return q, level.Require(fsm.Level5, "search", "searching with in:, has: or -word")
+	}
+	q.Self = ""
+	return q, nil
+}
+
+// searchAs runs a user's search with the access of `reader`, which differs from the user only for the application.
+func searchAs(ctx context.Context, b Backend, req *wire.SearchRequest, user, reader chat.UserID) (wire.Found, error) {
+	q, err := SearchQuery(req, user, b.Level())
+	if err != nil {
+		return wire.Found{}, err
+	}
+	q.User = reader
+	return Search(ctx, b, q, req.Place)
+}
+
+func inPrivate(c searchquery.Condition) bool {
+	return c.Kind == searchquery.In && !c.Exclude && chat.IsPrivate(chat.ConvID(c.Text))
 }
 
 // Search returns the most recent matching messages that the user may read, in the query's conversation or in all conversations. The
 // argument `place` is the cursor from the previous page, or "" for the first page.
 func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.Found, error) {
-	if chat.IsPrivate(q.Conv) && !q.Mentions {
+	if chat.IsPrivate(q.Conv) && !q.Mentions || slices.ContainsFunc(q.Conditions, inPrivate) {
 		return wire.Found{}, chat.E("search", chat.Forbidden,
 			"the server cannot search an end-to-end encrypted conversation; search it on the device with an SDK", nil)
 	}

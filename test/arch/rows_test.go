@@ -43,6 +43,7 @@ var rows = []row{
 	{path: "fsm/move", rank: 13},
 	{path: "fsm/late", rank: 16},
 	{path: "fsm/fsmtest", rank: 19},
+	{path: "internal/searchquery", rank: 19},
 	{path: "shard/store", rank: 20},
 	{path: "auth", rank: 20},
 	{path: "shard/raftgroup", rank: 21},
@@ -73,7 +74,7 @@ var rows = []row{
 	{path: "service/push/provider", rank: 40},
 	{path: "client", rank: 40, only: []string{
 		"wire", "chat", "merkle", "sealed", "internal/emoji", "internal/mono", "internal/humanize", "internal/sabotage",
-		"internal/atomicfile", "internal/jsonapi", "internal/searchtext", "internal/sniff", "internal/stall", "internal/wake",
+		"internal/atomicfile", "internal/jsonapi", "internal/searchquery", "internal/searchtext", "internal/sniff", "internal/stall", "internal/wake",
 	}},
 	{path: "client/backend", rank: 41, only: []string{"client", "auth", "wire", "chat", "merkle", "internal"}},
 	{path: "api", rank: 40},

@@ -36,6 +36,7 @@ const lists = `
 	ann GET drafts
 	ann GET search?q=tea
 	ann GET search?q=tea&limit=1
+	ann GET search?q=teas+-has:file&operators=true&languages=en
 	ann GET mentions
 	ann GET channels
 	ann GET $room

@@ -41,6 +41,9 @@ type Listed struct {
 	calls     []rows.Mention // the unread messages with @all
 }
 
+// Title returns the conversation's title, as far as the user may know it.
+func (c *Listed) Title() string { return c.card.Title }
+
 // ListCache is a view of the store that can return a user's conversation list from a cache, without reading all its rows.
 type ListCache interface {
 	List(group uint32, user chat.UserID) (*List, error)

@@ -26,6 +26,12 @@ type Text struct {
 
 // Searchable returns the text that full-text search matches: Text, followed by file names and similar details. See [searchtext.Of].
 func (t *Text) Searchable() []byte {
+	content := t.Details()
+	return searchtext.Of(t.Text, content.Attachments, content.Preview)
+}
+
+// Details returns the message's metadata if it has attachments or a link preview.
+func (t *Text) Details() chat.Structure {
 	hasDetails := func(metadata []byte) bool {
 		return bytes.Contains(metadata, []byte(`"attachments"`)) || bytes.Contains(metadata, []byte(`"preview"`))
 	}
@@ -33,7 +39,7 @@ func (t *Text) Searchable() []byte {
 	if hasDetails(t.structure) || hasDetails(t.revision) { // parsing JSON is slow
 		content = (&Source{Structure: string(t.structure), Revision: string(t.revision)}).Content()
 	}
-	return searchtext.Of(t.Text, content.Attachments, content.Preview)
+	return content
 }
 
 // Texts is the view of a conversation that full-text search uses. It contains only the messages that one reader may see.

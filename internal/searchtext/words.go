@@ -1,29 +1,27 @@
-package search
+package searchtext
 
 import (
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/chatnode/chatnode/internal/searchtext"
 )
 
-// word is a token of a text: an unbroken run of letters and digits. In scripts without spaces between words, each character is a
+// Word is a token of a text: an unbroken run of letters and digits. In scripts without spaces between words, each character is a
 // token. So is each emoji.
-type word struct {
-	letters    []byte // normalized for case, accents and width
-	start, end int    // byte offsets in the text
+type Word struct {
+	Letters    []byte // normalized for case, accents and width
+	Start, End int    // byte offsets in the text
 }
 
-// splitter tokenizes texts. It reuses its buffers.
-type splitter struct {
-	words []word
+// Splitter tokenizes texts. It reuses its buffers.
+type Splitter struct {
+	words []Word
 	fold  []byte // the normalized letters of all words
 	from  int    // start of the current word in the `fold` buffer
 	start int    // start of the current word in the text
 }
 
-// split returns the words of a text. The result is valid until the next call.
-func (s *splitter) split(text []byte) []word {
+// Split returns the words of a text. The result is valid until the next call.
+func (s *Splitter) Split(text []byte) []Word {
 	s.words, s.fold, s.from = s.words[:0], s.fold[:0], 0
 	for i := 0; i < len(text); {
 		c := text[i]
@@ -47,15 +45,15 @@ func (s *splitter) split(text []byte) []word {
 		}
 		r, size := utf8.DecodeRune(text[i:])
 		switch {
-		case searchtext.Ignored(r):
-		case alone(r):
+		case Ignored(r):
+		case Alone(r):
 			s.end(i)
 			size = composed(text[i:], size)
-			s.letter(i, searchtext.FoldChar(text[i:i+size])...)
+			s.letter(i, FoldChar(text[i:i+size])...)
 			size = toned(text[i:], size)
 			s.end(i + size)
 		case unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r) && s.inWord():
-			s.letter(i, searchtext.FoldChar(text[i:i+size])...)
+			s.letter(i, FoldChar(text[i:i+size])...)
 		default:
 			s.end(i)
 		}
@@ -65,24 +63,24 @@ func (s *splitter) split(text []byte) []word {
 	return s.words
 }
 
-func (s *splitter) inWord() bool { return len(s.fold) > s.from }
+func (s *Splitter) inWord() bool { return len(s.fold) > s.from }
 
-func (s *splitter) letter(at int, folded ...byte) {
+func (s *Splitter) letter(at int, folded ...byte) {
 	if !s.inWord() {
 		s.start = at
 	}
 	s.fold = append(s.fold, folded...)
 }
 
-func (s *splitter) end(at int) {
+func (s *Splitter) end(at int) {
 	if s.inWord() {
-		s.words = append(s.words, word{s.fold[s.from:], s.start, at})
+		s.words = append(s.words, Word{s.fold[s.from:], s.start, at})
 		s.from = len(s.fold)
 	}
 }
 
-// alone reports whether the character r counts as a whole word by itself, as Chinese characters and emoji do.
-func alone(r rune) bool {
+// Alone reports whether the character r counts as a whole word by itself, as Chinese characters and emoji do.
+func Alone(r rune) bool {
 	switch {
 	case r < 0x0e00:
 		return false
