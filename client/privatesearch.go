@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/searchquery"
 	"github.com/chatnode/chatnode/internal/searchtext"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -26,13 +27,27 @@ type terms struct {
 	words             []searchtext.Folded
 	senders           []chat.UserID
 	afterMS, beforeMS int64
+
+	matcher *searchquery.Matcher // if set, the server's rules replace words and senders
+}
+
+func termsOf(q SearchQuery, zone *time.Location, self chat.UserID) (terms, error) {
+	if !utf8.ValidString(q.Text) {
+		return terms{}, fault("search", chat.InvalidUTF8, "the search query is not valid UTF-8", nil)
+	}
+	if !q.Operators && q.Languages == "" {
+		return parseTerms(q.Text, zone)
+	}
+	t, err := searchquery.Parse(q.Text, searchquery.Options{Zone: zone, Prefix: q.Prefix, Operators: q.Operators, Self: self, Languages: q.Languages})
+	if err != nil {
+		return terms{}, err
+	}
+	m, err := t.Compile()
+	return terms{afterMS: t.AfterMS, beforeMS: t.BeforeMS, matcher: m}, err
 }
 
 func parseTerms(query string, zone *time.Location) (t terms, err error) {
-	if !utf8.ValidString(query) {
-		return t, fault("search", chat.InvalidUTF8, "the search query is not valid UTF-8", nil)
-	}
-	for _, part := range searchPart.FindAllString(query, -1) {
+	for _, part := range searchquery.Parts(false).FindAllString(query, -1) {
 		name, value, _ := strings.Cut(part, ":")
 		at, dated := wire.ParseDate(value, zone)
 		switch name = strings.ToLower(name); {
@@ -61,14 +76,9 @@ func (t *terms) hit(e *chat.Entry, notes []chat.Note) (h chat.Hit, ok bool) {
 	if text == "" || t.senders != nil && !slices.Contains(t.senders, e.Sender) || e.TimeMS < t.afterMS || t.beforeMS != 0 && e.TimeMS >= t.beforeMS {
 		return h, false
 	}
-	var marks []chat.Span
-	folded := searchtext.NewFolded(text)
-	for _, word := range t.words {
-		span, ok := folded.Find(word)
-		if !ok {
-			return h, false
-		}
-		marks = append(marks, span)
+	marks, ok := t.match(e, searchable)
+	if !ok {
+		return h, false
 	}
 	text = string(searchtext.Shown(body, searchable, marks))
 	slices.SortFunc(marks, func(a, b chat.Span) int { return a.From - b.From })
@@ -94,6 +104,21 @@ func (t *terms) hit(e *chat.Entry, notes []chat.Note) (h chat.Hit, ok bool) {
 	return h, true
 }
 
+func (t *terms) match(e *chat.Entry, text []byte) (marks []chat.Span, ok bool) {
+	if t.matcher != nil {
+		return t.matcher.Match([]byte(e.Sender), text, len(e.Structure().Attachments) > 0)
+	}
+	folded := searchtext.NewFolded(string(text))
+	for _, word := range t.words {
+		span, ok := folded.Find(word)
+		if !ok {
+			return nil, false
+		}
+		marks = append(marks, span)
+	}
+	return marks, true
+}
+
 func runeStart(s string, at int) int {
 	for at > 0 && at < len(s) && !utf8.RuneStart(s[at]) {
 		at--
@@ -104,7 +129,7 @@ func runeStart(s string, at int) int {
 // searchPrivate searches a private conversation on the device, by scanning its history backwards. The query is
 // never sent to the server.
 func (c *Client) searchPrivate(ctx context.Context, q SearchQuery, zone *time.Location) (found wire.Found, err error) {
-	t, err := parseTerms(q.Text, zone)
+	t, err := termsOf(q, zone, c.Welcome().User)
 	if err != nil {
 		return found, err
 	}
@@ -112,7 +137,7 @@ func (c *Client) searchPrivate(ctx context.Context, q SearchQuery, zone *time.Lo
 		return found, err
 	}
 	info, err := c.Info(ctx, q.Conv)
-	if err != nil {
+	if err != nil || t.matcher != nil && !t.matcher.Covers(q.Conv, info.Title) {
 		return found, err
 	}
 	before, err := strconv.ParseUint(cmp.Or(q.Before, strconv.FormatUint(uint64(info.Head+1), 10)), 10, 64)

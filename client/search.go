@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"iter"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/searchquery"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -25,19 +25,31 @@ type SearchQuery struct {
 	Limit  int            // maximum hits, up to [wire.HitsMax]; 0 uses the server's default
 	Before string         // pagination cursor from the previous page
 	Zone   *time.Location // time zone of the dates in Text; nil means time.Local
+
+	// Operators enables in:CONVERSATION, from:me, has:link, has:file and -word in Text. It requires the server feature
+	// "search_operators", except in a private conversation.
+	Operators bool
+	// Languages makes unquoted words match in their other forms, such as plurals. It is a list such as "de,en". A server
+	// without the feature "search_operators" ignores it.
+	Languages string
 }
 
 // Search returns one page of matching messages that the user can read, most recent first.
 //
-// A private conversation is searched only if q.Conv specifies it. That search runs on this device, and also
-// matches substrings of words.
+// A private conversation is searched only if q.Conv specifies it. That search runs on this device. Unless
+// q.Operators or q.Languages is set, it also matches substrings of words.
 func (c *Client) Search(ctx context.Context, q SearchQuery) (wire.Found, error) {
 	zone := cmp.Or(q.Zone, time.Local)
 	if chat.IsPrivate(q.Conv) {
 		return c.searchPrivate(ctx, q, zone)
 	}
+	if q.Operators && !slices.Contains(c.Welcome().Features, "search_operators") { // an older server would take them for words
+		return wire.Found{}, fault("search", chat.Invalid, "search operators require feature level 5 (see chatnode upgrade)", nil).
+			WithReason(chat.ReasonUpgradeRequired)
+	}
 	return c.searchService(ctx, &wire.SearchRequest{
-		Header: in(q.Conv), Text: resolveDates(q.Text, zone), Prefix: q.Prefix, Limit: uint64(max(q.Limit, 0)), Place: q.Before,
+		Header: in(q.Conv), Text: resolveDates(q.Text, zone, q.Operators), Prefix: q.Prefix, Limit: uint64(max(q.Limit, 0)), Place: q.Before,
+		Operators: q.Operators, Languages: q.Languages,
 	})
 }
 
@@ -49,13 +61,10 @@ func (c *Client) searchService(ctx context.Context, req *wire.SearchRequest) (wi
 	return r.Found, err
 }
 
-// searchPart splits a query as the server does, into quoted phrases and words.
-var searchPart = regexp.MustCompile(`["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|[^\s\v\x85\pZ]+`)
-
 // resolveDates replaces each date in a query with the timestamp of its start in zone. The client does this because
 // the local time zone has no name that the client could send, and older nodes support only fixed offsets.
-func resolveDates(query string, zone *time.Location) string {
-	return searchPart.ReplaceAllStringFunc(query, func(part string) string {
+func resolveDates(query string, zone *time.Location, operators bool) string {
+	return searchquery.Parts(operators).ReplaceAllStringFunc(query, func(part string) string {
 		name, date, _ := strings.Cut(part, ":")
 		if at, ok := wire.ParseDate(date, zone); ok && (strings.EqualFold(name, "before") || strings.EqualFold(name, "after")) {
 			return name + ":" + at.Format(time.RFC3339Nano)

@@ -111,6 +111,9 @@ func messages(s *scene) {
 		hits = append(hits, fmt.Sprint(h.Title, h.Marks, h.Text))
 	}
 	s.same("hits", hits, []string{"Plans[{1 2}]*hi*", "Plans[{0 1}]Hello wide world"})
+	for text, want := range map[string]int{"worlds in:plans": 1, "world in:other": 0, "world -wide": 0, "world has:link": 0} {
+		s.same(text, len(must(bob.Search(s.ctx, client.SearchQuery{Conv: s.conv, Text: text, Operators: true, Languages: "en"})).Hits), want)
+	}
 	feed := must(bob.Feed(s.ctx, client.FeedQuery{Conversations: 1, Entries: 20}))
 	if !slices.ContainsFunc(feed.Pages[0].Entries, func(e chat.Entry) bool { return e.Body.Text == "*hi*" }) {
 		s.Errorf("the feed has no clear text: %+v", feed.Pages)

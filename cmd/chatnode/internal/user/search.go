@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"regexp"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -26,7 +28,7 @@ func (a *app) searchCommand() *cobra.Command {
 		conv   string
 		count  int
 		asJSON bool
-		prefix bool
+		q      client.SearchQuery
 	)
 	cmd := &cobra.Command{
 		Use:   "search WORDS…",
@@ -36,14 +38,26 @@ contains spaces is matched as a phrase. You can also use these filters:
 
   from:USER          messages sent by USER
   before:2026-03-01  messages sent before that day
-  after:2026-03-01   messages sent on or after that day`,
+  after:2026-03-01   messages sent on or after that day
+
+With --operators, these are available too:
+
+  in:NAME            messages in the conversation with that title or ID
+  in:@USER           your direct messages with USER
+  from:me            messages that you sent
+  has:link           messages with a link
+  has:file           messages with an attachment
+  -WORD              messages without WORD; also -in:, -from: and -has:
+
+Put -- before the query if one of its words begins with a hyphen.`,
 		Example: `  chatnode search kettle from:bob after:2026-03
   chatnode search "hot water" --conv tea
-  chatnode search --prefix wat kett`,
+  chatnode search --prefix wat kett
+  chatnode search --operators -- kettle in:"Tea time" has:link -broken`,
 		Args: cobra.MinimumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		q := client.SearchQuery{Text: searchText(args), Prefix: prefix, Limit: min(max(count, 1), wire.HitsMax), Zone: time.Local}
+		q.Text, q.Limit, q.Zone = searchText(args, q.Operators), min(max(count, 1), wire.HitsMax), time.Local
 		if conv != "" {
 			id, err := convID(conv)
 			if err != nil {
@@ -76,23 +90,41 @@ contains spaces is matched as a phrase. You can also use these filters:
 		}
 		return p.all(cmd, c, q, count)
 	}
+	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
+		if _, ok := errors.AsType[*pflag.NotExistError](err); ok {
+			return fmt.Errorf("%w (to exclude a word, put it after --, as in: chatnode search --operators -- tea -green)", err)
+		}
+		return err
+	})
 	fs := cmd.Flags()
 	fs.StringVar(&conv, "conv", "", "search only this conversation")
 	fs.String("zone", "", "time zone for dates, such as Europe/Berlin (default: the local time zone)")
 	fs.IntVarP(&count, "lines", "n", 20, "maximum number of messages to print")
-	fs.BoolVar(&prefix, "prefix", false, "also match the start of words, so that \"kett\" finds \"kettle\"")
+	fs.BoolVar(&q.Prefix, "prefix", false, "also match the start of words, so that \"kett\" finds \"kettle\"")
+	fs.BoolVar(&q.Operators, "operators", false, "enable in:, from:me, has:link, has:file and -WORD")
+	fs.StringVar(&q.Languages, "languages", "", "also match word forms such as plurals in these comma-separated languages: ar, de, en, es")
 	fs.BoolVar(&asJSON, "json", false, "print one JSON object per line")
 	clientFlags(cmd)
 	return cmd
 }
 
+// spacedOperand matches what a shell makes of in:"Tea time" and -"hot water".
+var spacedOperand = regexp.MustCompile(`^(-?(?i:in):|-)([^":@#]*\s[^":]*)$`)
+
+// laterExclusion matches an argument that is a whole query with an excluded word, as in "kettle -broken".
+var laterExclusion = regexp.MustCompile(`\s-[^\s-]`)
+
 // searchText joins the arguments into one query. It quotes arguments that contain spaces, because the shell has removed
 // the original quotes.
-func searchText(args []string) string {
+func searchText(args []string, operators bool) string {
 	parts := make([]string, len(args))
 	for i, arg := range args {
 		parts[i] = arg
-		if strings.ContainsFunc(strings.TrimSpace(arg), unicode.IsSpace) && !strings.ContainsAny(arg, `":`) {
+		switch {
+		case operators && laterExclusion.MatchString(arg):
+		case operators && spacedOperand.MatchString(arg):
+			parts[i] = spacedOperand.ReplaceAllString(arg, `$1"$2"`)
+		case strings.ContainsFunc(strings.TrimSpace(arg), unicode.IsSpace) && !strings.ContainsAny(arg, `":`):
 			parts[i] = `"` + arg + `"`
 		}
 	}
