@@ -127,6 +127,9 @@ export declare class Client<S extends Sealer = Sealer> {
      *
      * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
      * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
+     *
+     * `operators` enables `in:CONVERSATION`, `from:me`, `has:link`, `has:file` and `-word`, and requires the feature `search_operators`. With that feature,
+     * unquoted words also match their plurals and other forms in `languages`, such as "de,en".
      */
     search(text: string, { zone, ...options }?: {
         conv?: string;
@@ -134,6 +137,8 @@ export declare class Client<S extends Sealer = Sealer> {
         before?: string;
         zone?: string;
         prefix?: boolean;
+        operators?: boolean;
+        languages?: string;
     }): Promise<Found>;
     /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */
     mentions(options?: {

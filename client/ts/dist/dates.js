@@ -1,5 +1,6 @@
-/** Splits a query as the server does, into quoted phrases and words. */
-const searchPart = /["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|\S+/g;
+const phraseOrWord = /["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|\S+/g;
+/** Returns the pattern that splits a query as the server does, into words, quoted phrases and operators. */
+export const searchParts = (operators) => (operators ? new RegExp(`-?(?:(?:in|from):[#~@]?)?${phraseOrWord.source}`, "gi") : phraseOrWord);
 const dated = /^(before|after):(\d{4})(?:-(\d\d)(?:-(\d\d))?)?$/i;
 const day = 86_400_000;
 /**
@@ -7,7 +8,7 @@ const day = 86_400_000;
  * client does this because older nodes support only fixed offsets. A zone that this runtime does not know is passed to the
  * server instead.
  */
-export function resolveDates(text, zone) {
+export function resolveDates(text, zone, operators) {
     let calendar;
     try {
         calendar = new Intl.DateTimeFormat("en-US", zone ? { timeZone: zone } : {});
@@ -22,7 +23,7 @@ export function resolveDates(text, zone) {
             return part;
         return `${name}:${startOfDay(midnight.getTime(), calendar).toISOString().replace(".000", "")}`;
     };
-    return { text: text.replace(searchPart, resolve) };
+    return { text: text.replace(searchParts(operators), resolve) };
 }
 /**
  * Finds the first instant of a day, given as its midnight in UTC. It uses a binary search because some zones skip or

@@ -76,13 +76,15 @@ export class Client<S extends Sealer = Sealer> {
     };
     const write: Write = (object, answer) => {
       // An older server would ignore these fields and report success.
-      const { type, data, more, content_type, post, invite, everyone, listed, policy } = object;
+      const { type, data, more, content_type, post, invite, everyone, listed, policy, operators } = object;
       const settings = type === "alter" || type === "create";
       const feature =
+        (operators ? "search_operators" : "") ||
         (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
         (post ? "permissions" : data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
       if (!feature || this.welcome?.features?.includes(feature)) return this.link.write(object, answer);
-      queueMicrotask(() => answer({ type: "error", code: "invalid", message: `${feature} requires feature level 4: see chatnode upgrade` }));
+      const message = `${feature} requires feature level ${operators ? 5 : 4}: see chatnode upgrade`;
+      queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
     };
     this.calls = new Calls(write, requestWithin);
     this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster);
@@ -264,10 +266,16 @@ export class Client<S extends Sealer = Sealer> {
    *
    * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
    * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
+   *
+   * `operators` enables `in:CONVERSATION`, `from:me`, `has:link`, `has:file` and `-word`, and requires the feature `search_operators`. With that feature,
+   * unquoted words also match their plurals and other forms in `languages`, such as "de,en".
    */
-  async search(text: string, { zone, ...options }: { conv?: string; limit?: number; before?: string; zone?: string; prefix?: boolean } = {}): Promise<Found> {
+  async search(
+    text: string,
+    { zone, ...options }: { conv?: string; limit?: number; before?: string; zone?: string; prefix?: boolean; operators?: boolean; languages?: string } = {},
+  ): Promise<Found> {
     const dated = zone || /(before|after):/i.test(text);
-    return this.find({ text, ...(dated && (await import("./dates.js")).resolveDates(text, zone)), ...options });
+    return this.find({ text, ...(dated && (await import("./dates.js")).resolveDates(text, zone, options.operators)), ...options });
   }
 
   /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */

@@ -2,14 +2,18 @@
 // docs/guides/search-and-drafts.md.
 import { structureOf } from "../message.js";
 import type { Entry, Found, Hit, Page } from "../protocol.js";
-import { fold, ignored, searchableText } from "../searchtext.js";
 import { Refusal } from "./bytes.js";
+import { type Marks, searchable, Terms } from "./query.js";
 
 export interface Query {
   /** The search query, with its dates converted to timestamps by `resolveDates`. */
   text?: string;
   /** Whether words also match as prefixes. */
   prefix?: boolean;
+  /** Enables `in:`, `from:me`, `has:link`, `has:file` and `-word`. */
+  operators?: boolean;
+  /** The languages whose word forms match, such as "de,en". */
+  languages?: string;
   /** Finds the messages that mention the user, instead of searching for `text`. */
   mentions?: boolean;
   /** The maximum number of hits, up to 100. The default is 20. */
@@ -21,62 +25,12 @@ export interface Query {
 /** Returns the decrypted messages before a sequence number, or the latest ones, with the conversation's kind and title. */
 export type ReadMessages = (conv: string, before: number | undefined, limit: number) => Promise<Page & Pick<Hit, "kind" | "title">>;
 
-interface Word {
-  folded: string;
-  from: number;
-  to: number;
-}
-
-type Marks = NonNullable<Hit["marks"]>;
-
 const readMax = 2000; // messages scanned per page of results
 const excerptMax = 200;
 const excerptBefore = 60;
 
-// In scripts without spaces, each character counts as a word, so that any substring can match as a phrase.
-const unspaced = String.raw`\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}\p{So}`;
-const word = new RegExp(
-  String.raw`[${unspaced}]\p{M}*|(?:(?![${unspaced}])[\p{L}\p{N}](?:\p{M}|${ignored.source})*)+(?:[+#]+(?![\p{L}\p{N}]))?`,
-  "gu",
-);
-const part = /["“”„‟«»「」『』]([^"“”„‟«»「」『』]*)(.?)|\S+/g;
-
-const invalidQuery = (reason: string, message: string): Refusal => Object.assign(new Refusal("invalid", message), { reason });
-const searchable = (message: Entry): string => searchableText(message.text ?? "", structureOf(message));
-const wordsOf = (text: string): Word[] => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one), from: index, to: index + one.length }));
-
-/** Returns a function that gives the match positions in a message's searchable text, or undefined if the message does not match. */
-export function matcher({ text: query = "", prefix, mentions }: Query, user: string): (message: Entry) => Marks | undefined {
-  const filters: ((message: Entry) => boolean)[] = [];
-  const phrases: { words: string[]; begins: boolean }[] = [];
-  for (const [whole, quoted, closed] of query.matchAll(part)) {
-    const [, name = "", value = ""] = /^(from|after|before):(.+)$/i.exec(whole) ?? [];
-    const moment = Date.parse(value);
-    if (name.toLowerCase() === "from") filters.push(({ sender }) => sender === value.replace(/^@/, ""));
-    else if (name && Number.isNaN(moment)) throw invalidQuery("search_invalid_date", `invalid date in ${whole}: use a date such as 2026-03-01`);
-    else if (name) filters.push(({ time }) => time >= moment === (name.toLowerCase() === "after"));
-    else phrases.push({ words: wordsOf(quoted ?? whole).map(({ folded }) => folded), begins: !!prefix && !closed });
-  }
-  const wanted = phrases.filter(({ words }) => words.length);
-  if (mentions) filters.push((message) => message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user)));
-  if (!wanted.length && !filters.length) throw invalidQuery("search_empty", "the search query is empty: enter at least one word");
-  return (message) => {
-    if (!filters.every((holds) => holds(message))) return undefined;
-    const words = wordsOf(searchable(message));
-    const marks: Marks = [];
-    for (const { words: phrase, begins } of wanted) {
-      const fits = (one: string, i: number, at: number) => {
-        const folded = words[at + i]?.folded ?? "";
-        return begins && i === phrase.length - 1 ? folded.startsWith(one) : folded === one;
-      };
-      const found = words.flatMap(({ from }, at) => (phrase.every((one, i) => fits(one, i, at)) ? [{ from, to: words[at + phrase.length - 1]!.to }] : []));
-      if (!found.length) return undefined;
-      marks.push(...found);
-    }
-    let end = 0;
-    return marks.sort((a, b) => a.from - b.from || b.to - a.to).filter(({ from, to }) => from >= end && (end = to));
-  };
-}
+const mentions = (message: Entry, user: string): boolean =>
+  message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user));
 
 /** Returns an excerpt of a text around its first match. */
 function excerpt(text: string, marks: Marks): { text: string; marks: Marks } {
@@ -116,7 +70,7 @@ function cursorsOf(convs: string[], before: string | undefined): Cursor[] {
  * has `before`.
  */
 export async function search(read: ReadMessages, convs: string[], query: Query, user: string): Promise<Found> {
-  const match = matcher(query, user);
+  const terms = new Terms(query.text ?? "", query, user);
   const hits: Hit[] = [];
   let cursors = cursorsOf(convs, query.before);
   let [count, partial] = [0, false];
@@ -125,6 +79,7 @@ export async function search(read: ReadMessages, convs: string[], query: Query, 
       if (convs.length === 1) throw error;
       partial = true;
     });
+    if (!terms.covers(cursor.conv, page?.title)) return void (cursor.next = 0);
     const notes = new Map(page?.notes?.map((note) => [note.seq, note]));
     const living = page?.entries.filter(({ type, seq }) => type === "message" && !notes.get(seq)?.erased) ?? [];
     const ahead = living.map((message) => ({ ...message, text: notes.get(message.seq)?.text ?? message.text }));
@@ -145,7 +100,7 @@ export async function search(read: ReadMessages, convs: string[], query: Query, 
     const message = newest.ahead.pop()!;
     const { conv, kind, title } = newest;
     const { seq, time, sender, text = "" } = message;
-    const marks = "unreadable" in message ? undefined : match(message);
+    const marks = "unreadable" in message || (query.mentions && !mentions(message, user)) ? undefined : terms.match(message);
     if (marks) {
       const shown = text && marks.every(({ to }) => to <= text.length) ? text : searchable(message);
       hits.push({ conv, kind, ...(title && { title }), seq, time, sender, ...excerpt(shown, marks) });

@@ -5,7 +5,8 @@ import { MemoryStorage } from "../../dist/index.js";
 import { decode, encode, join, parsed, random, Reader } from "../../dist/sealed/bytes.js";
 import { contentBytes, faultOf, readContent } from "../../dist/sealed/content.js";
 import { newFileKey, openFile, sealFile } from "../../dist/sealed/files.js";
-import { matcher, search } from "../../dist/sealed/search.js";
+import { Terms } from "../../dist/sealed/query.js";
+import { search } from "../../dist/sealed/search.js";
 import { convBodyBytes, readConvBody, readUserBody, userBodyBytes } from "../../dist/sealed/statement.js";
 import { loadDevices, newDevice } from "../../dist/sealed/store.js";
 
@@ -71,7 +72,7 @@ test("a storage that cannot hold a CryptoKey gets seeds", async () => {
 
 test("a query finds what the service would find", () => {
   const text = "The Kettle’s ON at the Café, C++ und Straße: 緑茶です 🫖";
-  const marked = (query, prefix) => matcher({ text: query, prefix }, "ann")({ text, sender: "bob", time: 5 })?.map(({ from, to }) => text.slice(from, to));
+  const marked = (query, prefix) => new Terms(query, { prefix }, "ann").match({ text, sender: "bob", time: 5 })?.map(({ from, to }) => text.slice(from, to));
   for (const [query, want, prefix] of [
     ["cafe KETTLE", ["Kettle", "Café"]], ["kett"], ["kett", ["Kettle"], true], ['"kett"', undefined, true], ['"at th', ["at the"], true],
     ['"the at"'], ["c"], ["c++", ["C++"]], ["STRASSE", ["Straße"]], ["ｏｎ", ["ON"]], ["茶で", ["茶で"]], ["🫖", ["🫖"]], ["on tea"],

@@ -1,0 +1,57 @@
+// Word forms for search. internal/searchquery/forms.go has the same rules, and explains them.
+/** For each language, the stems and the endings that are interchangeable after them. */
+const paradigms = new Map([
+    ["en", [
+            [/^[a-z]+[a-rt-z]$/, ",s"],
+            [/^(?:[a-z]{2,}(?:[sxzo]|ch|sh))$/, ",es"],
+            [/^[a-z]+[^aeiou]$/, "y,ies,ied,ying"],
+            [/^(?:[a-z]{3,}[^aeiou]|fix|add|ask)$/, ",ed,ing"],
+            [/^[a-z]{3,}[^aeio]$/, "e,es,ed,ing"],
+            [/^(?:[a-z]+(?:l|oa|ar|ie)|lea)$/, "f,ves"],
+            [/^(?:kni|wi|li)$/, "fe,ves"],
+            [/^(?:[a-z]*(?:lys|cris|gnos))$/, "is,es"],
+            [/^(?:[a-z]{2,})?m$/, "an,en"],
+            [/^child$/, ",ren"],
+            [/^pe$/, "rson,ople"],
+        ]],
+    ["de", [
+            [/^[a-z]{2,}[^aeio]$/, ",e,em,en,er,ern,es,s"],
+            [/^[a-z]{2,}e[lr]?$/, ",n,s"],
+            [/^[a-z]{2,}[aio]$/, ",s"],
+            [/^[a-z]{2,}ei$/, ",en"],
+            [/^[a-z]{3,}in$/, ",nen"],
+            [/^(?:[a-z]+nis|bus)$/, ",se,sen"],
+            [/^[a-z]{4,}$/, "a,en"],
+            [/^[a-z]{4,}$/, "um,en"],
+        ]],
+    ["es", [
+            [/^[a-z]{2,}[a-rt-z]$/, ",s"],
+            [/^[a-z]{2,}[dijlnrsuy]$/, ",es"],
+            [/^[a-z]{2,}$/, "z,ces"],
+        ]],
+    ["ar", [
+            [/^[ء-ي]{3,}$/, "ه,ات"],
+            [/^[ء-ي]{3,}$/, ",ات,ون,ين"],
+        ]],
+]);
+const uninflected = "new news it its hi his ha has even evening الله الذي التي الان".split(" ");
+const articles = "ال وال بال فال كال لل ولل وبال".split(" ");
+const particles = ["", "و", "ب", "ل"];
+const inflect = (word, language) => (paradigms.get(language) ?? []).flatMap(([pattern, list]) => {
+    const endings = list.split(",");
+    const stems = endings.filter((ending) => word.endsWith(ending)).map((ending) => word.slice(0, word.length - ending.length));
+    return stems.filter((stem) => pattern.test(stem)).flatMap((stem) => endings.map((ending) => stem + ending));
+});
+function arabicForms(word) {
+    const bare = word.slice(articles.find((article) => word.startsWith(article) && word.length - article.length >= 2)?.length);
+    return [articles[0] + word, ...[bare, ...inflect(bare, "ar")].flatMap((form) => [...particles, ...articles].map((start) => start + form))];
+}
+/** Returns the forms of a folded word in a list of languages such as "de-AT,en". */
+export function formsOf(word, languages) {
+    if (uninflected.includes(word))
+        return [];
+    return languages.toLowerCase().split(",").flatMap((tag) => {
+        const language = tag.trim().split("-")[0];
+        return language === "ar" && /^[ء-ي]{2,}$/.test(word) ? arabicForms(word) : inflect(word, language);
+    });
+}
