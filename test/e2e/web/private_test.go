@@ -167,6 +167,10 @@ func TestPrivate(t *testing.T) {
 	bob.do("press", ".chips button", "Tea at four")
 	bob.do("says", ".side .hits", "Tea at four")
 	bob.shot("search")
+	bob.do("fill", ".find input", "has:oolong")
+	bob.do("says", ".find [role=status]", "has:link, has:file")
+	bob.do("fill", ".find input", `milky oolongs in:"Tea at four" -has:link`)
+	bob.do("says", ".find", "1 message")
 
 	// Drafts are uploaded in the order in which they were left, so the open one shows that the private one had its turn.
 	ann.do("type", ".composer textarea", "an oolong draft")

@@ -67,6 +67,7 @@ const byReason = {
   storage_quota_exceeded: ({ limit }) => t("error.storageQuotaExceeded", { size: formatSize(limit) }),
   too_many_uploads: () => t("error.tooManyUploads"),
   search_empty: () => t("error.searchEmpty"),
+  search_invalid_filter: ({ text }) => t("error.searchInvalidFilter", { examples: text }),
   search_too_long: () => t("error.searchTooLong"),
   search_invalid_date: () => t("error.searchInvalidDate", { example: "2026-03-01" }),
 

@@ -61,7 +61,7 @@ export function ConversationList({ model, open, go, tell }) {
   const filter = (name) => html`<button aria-pressed=${only === name} onClick=${() => setOnly(name)}>${filters[name][0]}</button>`;
   const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${pick} />`;
   const content = () => {
-    if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} open=${open} go=${pick} />`;
+    if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} setQuery=${setQuery} open=${open} go=${pick} />`;
     if (only === "mentions") return html`<${MentionList} model=${model} go=${pick} />`;
     if (rooms.length) return html`<ul class="scroll" role="list" onScroll=${more}>${rooms.slice(0, shown).map(row)}</ul>`;
     if (all.length) return html`<div class="void"><p>${emptyTexts[only]}</p></div>`;

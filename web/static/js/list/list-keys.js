@@ -10,7 +10,7 @@ export function ListKeys({ list, query, setQuery }) {
     const onKeyDown = (event) => {
       const items = /** @type {any[]} */ ([...element.querySelectorAll(".conv, .finder button")]);
       const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-      if (event.key === "Enter" && event.target.matches(".seek input") && query.trim()) items[0]?.click();
+      if (event.key === "Enter" && event.target.matches(".seek input") && query.trim()) items.find((item) => !item.closest(".hints"))?.click();
       else if (event.key === "Escape" && query) setQuery("");
       else if (step && !event.altKey) (items[items.indexOf(document.activeElement) + step] ?? event.target).focus();
       else return;

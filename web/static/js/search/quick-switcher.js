@@ -6,12 +6,13 @@ import { folded } from "../people/names.js";
 import { knownAs, merged, Person, usePeople } from "../people/user-search.js";
 import { addressOf } from "../shell/links.js";
 import { SearchResults, EncryptedChatsNote } from "./results.js";
+import { OperatorHints, OperatorValues } from "./suggestions.js";
 import { isQuery, says, useSearch } from "./use-search.js";
 
 const roomsMax = 8;
 
 // go gets the address of what is picked.
-export function QuickSwitcher({ model, query, open, go }) {
+export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const { people, me } = model;
   const words = folded(query).split(/\s+/).filter(Boolean);
   const fits = (room) => {
@@ -33,10 +34,12 @@ export function QuickSwitcher({ model, query, open, go }) {
     <button onClick=${() => go(addressOf(model.directID(user)))}>
       <${Person} people=${people} user=${user} presence=${model.presence(user)} /></button></li>`;
   return html`<div class="scroll finder">
+    <${OperatorValues} model=${model} query=${query} onChange=${setQuery} />
     ${rooms.length > 0 && html`<h3>${t("search.conversations")}</h3><ul role="list">${rooms.map(row)}</ul>`}
     ${others.length > 0 && html`<h3>${t("search.people")}</h3><ul class="found">${others.map(person)}</ul>`}
     ${(found?.hits.length > 0 || more) && html`<h3>${t("search.messages")}</h3>
       <${SearchResults} model=${model} entries=${found.hits} where onPick=${({ conv, seq }) => go(addressOf(conv, seq))} onMore=${more} />`}
     ${nothing && html`<div class="void"><p role="status">${says(found ?? { hits: [] }, none)}</p></div>`}
+    <${OperatorHints} model=${model} query=${query} onChange=${setQuery} />
     <${EncryptedChatsNote} model=${model} /></div>`;
 }

@@ -5,7 +5,9 @@ import { locale, t } from "../i18n/translate.js";
 import { addressOf } from "../shell/links.js";
 import { Icon } from "../ui/icons.js";
 import { Panel } from "../ui/panel.js";
+import { day, finished, fromUser, namesConversation } from "./operators.js";
 import { SearchResults, EncryptedChatsNote } from "./results.js";
+import { OperatorHints, OperatorValues } from "./suggestions.js";
 import { isQuery, says, useSearch } from "./use-search.js";
 
 const spans = [["", t("search.anyTime")], [7, t("search.pastWeek")], [31, t("search.pastMonth")], [366, t("search.pastYear")]];
@@ -14,16 +16,16 @@ const Select = ({ label, value, options, onPick }) =>
   html`<select aria-label=${label} value=${value} onChange=${(event) => onPick(event.target.value)}>
     ${options.map(([key, text]) => html`<option value=${key}>${text}</option>`)}</select>`;
 
-const day = (ago) => new Date(Date.now() - ago * 864e5).toLocaleDateString("sv"); // 2026-12-31
-
 export function SearchPanel({ model, room, at, go, onClose }) {
   const [words, setWords] = useState("");
   const box = useRef();
-  const [here, setHere] = useState(true);
+  const [wantsHere, setHere] = useState(true);
+  const elsewhere = namesConversation(finished(words));
+  const here = wantsHere && !elsewhere;
   const [from, setFrom] = useState("");
   const [days, setDays] = useState("");
   // The words stand last, since an open quote takes all that follows.
-  const text = isQuery(words) ? [from && `from:${from}`, days && `after:${day(days)}`, words].filter(Boolean).join(" ") : "";
+  const text = isQuery(words) ? [from && fromUser(from), days && `after:${day(days)}`, words].filter(Boolean).join(" ") : "";
   // What is typed in a private conversation stays on the device, also when the search is widened.
   const wide = room.private ? t("search.allEncrypted") : t("search.all");
   const [found, more] = useSearch(model, text, here ? room.id : undefined, room.private && !here);
@@ -44,11 +46,13 @@ export function SearchPanel({ model, room, at, go, onClose }) {
   return html`<${Panel} title=${t("common.search")} onClose=${onClose}><div class="pad find">
       <label class="seek"><${Icon} name="search" s />
         <input ref=${box} type="search" aria-label=${t("search.field")} value=${words} onInput=${(event) => setWords(event.target.value)} /></label>
+      <${OperatorValues} model=${model} query=${words} encrypted=${room.private} onChange=${setWords} />
       <div class="chips">
-        <button aria-pressed=${here} onClick=${() => setHere(!here)}><span class="cut">${here ? model.title(room) : wide}</span></button>
+        ${!elsewhere && html`<button aria-pressed=${here} onClick=${() => setHere(!here)}><span class="cut">${here ? model.title(room) : wide}</span></button>`}
         <${Select} label=${t("search.sender")} value=${from} options=${[["", t("search.anyone")], ...members]} onPick=${setFrom} />
         <${Select} label=${t("search.period")} value=${days} options=${spans} onPick=${setDays} /></div>
       <p class="soft" role="status">${found ? says(found) : room.private && idle}</p>
+      ${!found?.hits.length && html`<${OperatorHints} model=${model} query=${words} encrypted=${room.private} onChange=${setWords} />`}
       ${!here && !room.private && html`<${EncryptedChatsNote} model=${model} />`}</div>
     ${(found?.hits.length > 0 || more) && html`<${SearchResults} entries=${found.hits} model=${model} where=${!here} onPick=${pick} onMore=${more} />`}<//>`;
 }

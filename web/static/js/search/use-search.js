@@ -1,7 +1,8 @@
 // Reads what a search finds, while somebody types.
 import { useEffect, useState } from "../ui/view.js";
 import { errorText } from "../i18n/error-text.js";
-import { t } from "../i18n/translate.js";
+import { catalog, t } from "../i18n/translate.js";
+import { finished, usesOperators } from "./operators.js";
 
 const pause = 200; // ms after a key
 const readsMax = 10; // until something is found
@@ -37,20 +38,26 @@ export function useFound(read, asked, wait) {
 }
 
 /** Whether enough is typed to search: two letters, or one character that is a word. @param {string} text */
-export const isQuery = (text) => /[\p{L}\p{N}].*[\p{L}\p{N}\p{M}+#]|[\u0e00-\u0eff\u3040-\ud7a3\p{So}]/u.test(text);
+export const isQuery = (text) => /[\p{L}\p{N}].*[\p{L}\p{N}\p{M}+#]|[\u0e00-\u0eff\u3040-\ud7a3\p{So}]/u.test(finished(text));
 
-async function searchPrivate(model, text, before) {
+// The languages that the user probably writes in. Applying all rules to every word would confuse words: the German ones make "note" find
+// "not". English is common everywhere, and the Arabic rules affect only Arabic script.
+const languagesOf = (text) =>
+  [catalog.language, ...navigator.languages, "en", "ar", /[äöüß]/i.test(text) && "de", /[áéíóúñ]/i.test(text) && "es"].filter(Boolean).join();
+
+async function search(model, text, conv, allPrivate, before) {
+  // A server without operators still runs other queries. The SDK rejects those that it would misread.
+  const options = { before, prefix: true, operators: model.has("search_operators") || usesOperators(text), languages: languagesOf(text) };
+  if (!allPrivate) return model.client.search(text, { conv, ...options });
   const convs = model.list().filter((room) => room.private).map(({ id }) => id);
-  return (await model.client.sealed()).search(text, { convs, before, prefix: true });
+  return (await model.client.sealed()).search(text, { convs, ...options });
 }
 
 // Searches while somebody types, by beginnings of words. With allPrivate the device searches all private conversations.
-export const useSearch = (model, text, conv, allPrivate = false) =>
-  useFound(
-    (before) => (allPrivate ? searchPrivate(model, text, before) : model.client.search(text, { conv, before, prefix: true })),
-    isQuery(text) && model.has("search") && `${conv} ${allPrivate} ${text}`,
-    pause,
-  );
+export function useSearch(model, text, conv, allPrivate = false) {
+  const asked = isQuery(text) && model.has("search") && `${conv} ${allPrivate} ${finished(text)}`;
+  return useFound((before) => search(model, finished(text), conv, allPrivate, before), asked, pause);
+}
 
 export function says({ hits, before, partial, error }, none = t("common.noResults")) {
   if (error) return error;

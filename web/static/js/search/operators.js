@@ -1,0 +1,39 @@
+// Recognizes search operators in what the user is typing. The server and the SDK interpret them.
+import { searchParts } from "../../sdk/dates.js";
+
+/** @param {string} text @returns {string[]} */
+const partsOf = (text) => text.match(searchParts(true)) ?? [];
+
+/** Whether a query means something else to a server without the feature `search_operators`. @param {string} text */
+export const usesOperators = (text) => partsOf(text).some((part) => /^(in:|has:|from:(@?me$|["“„«「])|-[\p{L}\p{N}\p{So}#@"“”„‟«»「」『』])/iu.test(part));
+
+/** Whether a query says where to search. @param {string} text */
+export const namesConversation = (text) => partsOf(text).some((part) => /^in:/i.test(part));
+
+/** Returns the operator at the end of a query, with the text before it. @param {string} text */
+export function lastOperator(text) {
+  const part = partsOf(text).at(-1) ?? "";
+  const [, sign, name, value] = /^(-?)(in|from|has|after|before):[#~@]?["“”„‟«»「」『』]?(.*)$/i.exec(part) ?? [];
+  return name && text.endsWith(part) ? { before: text.slice(0, -part.length), sign, name: name.toLowerCase(), value } : undefined;
+}
+
+const partialDate = /^(\d{1,3}|\d{4}(-\d\d)?-\d?)$/;
+const partialValues = { has: /^(l|li|lin|f|fi|fil)$/i, after: partialDate, before: partialDate };
+
+/** Removes an operator that the user is still typing. It gets suggestions instead of an error. @param {string} text */
+export function finished(text) {
+  const last = lastOperator(text);
+  return last && (!last.value || partialValues[last.name]?.test(last.value)) ? last.before : text;
+}
+
+/** Returns the operator for a sender, whose ID may be "me". @param {string} user */
+export const fromUser = (user) => (/^me$/i.test(user) ? `from:"${user}"` : `from:${user}`);
+
+/** Returns the operator for a group conversation or channel. @param {string} title */
+export function inTitle(title) {
+  const name = title.replace(/["“”„‟«»「」『』]/g, " ").trim();
+  return /^[\p{L}\p{N}]\S*$/u.test(name) ? `in:#${name}` : `in:"${name}"`;
+}
+
+/** Returns the date some days ago, such as 2026-12-31. @param {number} ago */
+export const day = (ago) => new Date(Date.now() - ago * 864e5).toLocaleDateString("sv");
