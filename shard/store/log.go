@@ -89,7 +89,7 @@ type Log interface {
 	// taken before stays usable and is empty.
 	Drop(g shard.GroupID) error
 	// Purge returns when no file has entries any more that were deleted before the call, nor
-	// groups that were dropped. What is left of the files is written anew.
+	// groups that were dropped. The other entries of those files are written anew.
 	Purge() error
 	Stats() LogStats
 	// Close makes everything durable and frees the files.

@@ -68,6 +68,7 @@ func (l *segLog) putIn(seg *segment, kind recordKind, g shard.GroupID, e *store.
 	start := len(c.buf)
 	c.buf = appendRecord(c.buf, seg.seed, kind, g, e)
 	l.block.sums = crc32.Update(l.block.sums, crcTable, c.buf[start:start+recordSumBytes])
+	seg.count(kind, n)
 	l.wakeWriter()
 	return pos{seg: seg, c: c, off: uint32(c.off + int64(start)), n: uint32(n)}
 }

@@ -3,13 +3,14 @@ package seglog
 import (
 	"errors"
 	"path/filepath"
+	"slices"
 
 	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Deleted entries stay in their segment file until it is recycled, and even then only the overwritten part is cleared.
-// A purge therefore continues the log in a new zero-filled file, copies the live entries there, and removes all older
-// files.
+// A purge therefore continues the log in a new zero-filled file, copies the live entries there, and removes the older
+// files. It keeps full segments that contain only live entries, because the log for an absent replica can be very long.
 
 // purge is a request to remove deleted entries from disk. The goroutine that cleans up old segments executes it.
 type purge struct {
@@ -51,7 +52,10 @@ func (l *segLog) renew() error {
 		if err := l.goOnIn(fresh); err != nil {
 			return err
 		}
-		for victim := l.purgeable(); victim != nil; victim = l.purgeable() {
+		for victim := l.purgeable(0); victim != nil; victim = l.purgeable(victim.header.number) {
+			if l.onlyLive(victim) {
+				continue
+			}
 			if err := l.empty(victim); err != nil {
 				return err
 			}
@@ -94,14 +98,34 @@ func (l *segLog) goOnIn(fresh string) error {
 	return nil
 }
 
-// purgeable returns the next segment to remove, or nil if there is none or the log is closing.
-func (l *segLog) purgeable() *segment {
+// purgeable returns the next old segment after the given number, or nil if there is none or the log is closing.
+func (l *segLog) purgeable(after uint64) *segment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if s := l.segs[0]; s.header.number <= l.purged && l.usable() == nil {
-		return s
+	for _, s := range l.segs {
+		if n := s.header.number; n > after && n <= l.purged && l.usable() == nil {
+			return s
+		}
 	}
 	return nil
+}
+
+// onlyLive reports whether a sealed segment is mostly full, and its file contains no deleted entries. Those of an earlier use of the
+// file would follow the last block.
+func (l *segLog) onlyLive(s *segment) bool {
+	l.mu.Lock()
+	ok := s.live == s.stored && 2*s.live > l.opts.SegmentBytes && s.lastBlock <= l.durable
+	l.mu.Unlock()
+	if !ok {
+		return false
+	}
+	size, err := s.file.Size()
+	if err != nil || size <= s.tail {
+		return err == nil
+	}
+	rest := make([]byte, size-s.tail)
+	_, err = s.file.ReadAt(rest, s.tail)
+	return err == nil && slices.Max(rest) == 0
 }
 
 // empty copies a segment's live entries to the end of the log, waits until the segment is no longer needed, and removes

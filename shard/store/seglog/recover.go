@@ -251,6 +251,7 @@ func (r *replay) record(rec *record, at pos) error {
 	bad := func(what string) error {
 		return store.Corrupt(fmt.Sprintf("%s at offset %d: %s", segName(at.seg.header.number), at.off, what), nil)
 	}
+	at.seg.count(rec.kind, int(at.n))
 	switch rec.kind {
 	case kindEntry:
 		if e.Index == 0 || g.last != 0 && e.Index != g.last+1 {

@@ -1,10 +1,13 @@
 package seglog_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"go.uber.org/goleak"
 
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/shard/store/seglog"
 	"github.com/chatnode/chatnode/shard/store/storetest"
@@ -51,5 +54,55 @@ func TestPurge(t *testing.T) {
 			}
 			return l
 		})
+	}
+}
+
+// A purge does not copy a long log that has no deleted entries, even after a restart. It does replace a reused file that ends with some.
+func TestPurgeKeepsLiveSegments(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	with := func(text string) []string {
+		files, err := filescan.FilesWith(dir, []byte(text))
+		check(err)
+		return files
+	}
+	for start := range 3 {
+		l, err := seglog.Open(dir, seglog.Options{SegmentBytes: 256 << 10})
+		check(err)
+		g, err := l.Group(1)
+		check(err)
+		add := func(n int, text string) {
+			for range n {
+				check(g.Append([]store.LogEntry{{Index: g.LastIndex() + 1, Term: 1, Data: []byte(text)}}))
+			}
+			check(g.WaitDurable(g.LastIndex()))
+		}
+		if start == 0 {
+			add(1000, strings.Repeat("deleted ", 100))
+			add(1, "first")
+			check(g.DeleteRange(1, 1000))
+			for range 120 {
+				add(1, strings.Repeat("retained", 7000))
+			}
+		}
+		before := with("retained")
+		check(l.Purge())
+		after := with("retained")
+		if kept := slices.DeleteFunc(after, func(f string) bool { return !slices.Contains(before, f) }); len(kept) < 20 {
+			t.Errorf("start %d: the purge kept %d of %d segments", start, len(kept), len(before))
+		}
+		if files := with("deleted"); len(files) > 0 {
+			t.Errorf("start %d: deleted entries are in %q", start, files)
+		}
+		for index := uint64(1001); index <= 1121; index++ {
+			check(g.Entry(index, new(store.LogEntry)))
+		}
+		check(l.Close())
 	}
 }

@@ -19,12 +19,20 @@ type segment struct {
 	tail   int64 // where the next block goes
 
 	live       int64  // bytes of entries that can be read
+	stored     int64  // bytes of all entries in the file, including deleted ones
 	deadAt     uint64 // block of the last record that made an entry here dead
 	firstBlock uint64
 	lastBlock  uint64
 	readers    int // that use file without the mutex
 	sealed     bool
 	written    bool // the writer's own: it has the file
+}
+
+// count notes a record of n bytes in the file.
+func (s *segment) count(kind recordKind, n int) {
+	if kind == kindEntry || kind == kindCopy {
+		s.stored += int64(n)
+	}
 }
 
 const segSuffix = ".log"
