@@ -18,12 +18,12 @@ type Replicas interface {
 	Groups() []shard.GroupID
 	Erasures(g shard.GroupID) store.Erasures
 	CutBehind(g shard.GroupID, index uint64, patient bool) error
-	Purge(ctx context.Context, g shard.GroupID, index uint64) error
+	Purge(ctx context.Context, g shard.GroupID, index uint64, paced time.Duration) error
 }
 
 // Purge removes the content of deleted messages from this node's files within the time limit in the field Within. Each
 // node purges its own files. Purge processes all pending deletions together, twice within each period of length Within,
-// because purging many messages costs about as much as purging one.
+// because each purge replaces log files, and deletions often share a table.
 type Purge struct {
 	Within   time.Duration
 	Level    func() fsm.Level // the cluster's feature level; purging requires level 2
@@ -42,13 +42,15 @@ const (
 // Run purges deleted messages until ctx is canceled.
 func (p *Purge) Run(ctx context.Context) {
 	var purged time.Time // when the Raft logs were last purged
-	for range mono.Ticks(ctx, min(p.Within/purgeLooks, purgeLookMax)) {
+	interval := min(p.Within/purgeLooks, purgeLookMax)
+	// The first checks follow each other quickly: the deadline may be near, and the replicas are still starting or catching up.
+	for wait := min(time.Second, interval); mono.Sleep(ctx, wait); wait = min(2*wait, interval) {
 		if p.Level() < fsm.Level2 {
 			continue
 		}
 		var done bool
 		var err error
-		if purged.IsZero() { // the time of the last purge is unknown, and the node may restart often
+		if purged.IsZero() && !p.waiting(p.Within/2) { // the time of the last purge is unknown, and the node may restart often
 			err = p.Logs.Purge()
 			done = err == nil
 		} else {
@@ -94,7 +96,10 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 		return false, errors.Join(append(errs, err)...)
 	}
 	for _, c := range cut {
-		errs = append(errs, p.Replicas.Purge(ctx, c.group, c.index))
+		// A purge that is on time may use a sixteenth of the period at the usual rate of compactions.
+		_, oldest := Waiting(p.Replicas)
+		paced := min(p.Within/2+p.Within/16-oldest, p.Within/16)
+		errs = append(errs, p.Replicas.Purge(ctx, c.group, c.index, max(paced, 0)))
 	}
 	return true, errors.Join(errs...)
 }

@@ -23,6 +23,7 @@ type disk struct {
 	lagging  shard.GroupID // a member of it lacks entries
 	full     int           // hours until there is space for a log
 	happened []string
+	paced    []time.Duration
 }
 
 func (d *disk) hours() int { return int(time.Since(d.began).Hours()) }
@@ -52,8 +53,9 @@ func (d *disk) purgeLogs() error {
 	return nil
 }
 
-func (d *disk) Purge(_ context.Context, g shard.GroupID, index uint64) error {
+func (d *disk) Purge(_ context.Context, g shard.GroupID, index uint64, paced time.Duration) error {
 	d.note("tables of %d up to %d", g, index)
+	d.paced = append(d.paced, paced)
 	delete(d.waiting, g)
 	return nil
 }
@@ -76,7 +78,7 @@ func TestPurge(t *testing.T) {
 		{"one that lags", fsm.Level2, disk{erased: true, lagging: 2}, "0h logs, 12h cut 1 behind 7, 12h logs, 12h tables of 1 up to 7, " +
 			"18h cut 2 behind 9, 18h logs, 18h tables of 2 up to 9"},
 		{"no space for logs until the evening", fsm.Level2, disk{erased: true, full: 20},
-			"20h logs, 20h cut 1 behind 7, 20h cut 2 behind 9, 20h logs, 20h tables of 1 up to 7, 20h tables of 2 up to 9"},
+			"20h cut 1 behind 7, 20h cut 2 behind 9, 20h logs, 20h tables of 1 up to 7, 20h tables of 2 up to 9"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -98,6 +100,22 @@ func TestPurge(t *testing.T) {
 					t.Errorf("it did %s\nwant %s", got, tt.want)
 				}
 			})
+		})
+	}
+}
+
+// After a restart, deletions that are due are purged at once, and at full speed unless there is time to spare.
+func TestPurgeAfterRestart(t *testing.T) {
+	for age, want := range map[time.Duration]string{time.Hour: "[]", 12 * time.Hour: "[1h29m59s]", 14 * time.Hour: "[0s]", 30 * time.Hour: "[0s]"} {
+		synctest.Test(t, func(t *testing.T) {
+			d := &disk{began: time.Now(), waiting: map[shard.GroupID]store.Erasures{1: {Waiting: 1, Oldest: time.Now().Add(-age), Index: 7}}}
+			p := Purge{Within: 24 * time.Hour, Level: func() fsm.Level { return fsm.Level2 }, Replicas: d, Logs: logs(d.purgeLogs)}
+			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+			defer cancel()
+			p.Run(ctx)
+			if got := fmt.Sprint(d.paced); got != want {
+				t.Errorf("%v after the deletion, purges were paced for %s, want %s", age, got, want)
+			}
 		})
 	}
 }

@@ -2,6 +2,7 @@ package raftgroup
 
 import (
 	"context"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -19,10 +20,10 @@ func (h *Host) Erasures(g shard.GroupID) store.Erasures {
 }
 
 // Purge removes the data that was erased up to the given log index from the local replica's tables. The caller must
-// first truncate and purge the Raft log.
-func (h *Host) Purge(ctx context.Context, g shard.GroupID, index uint64) error {
+// first truncate and purge the Raft log. After the duration `paced`, compactions run at full speed.
+func (h *Host) Purge(ctx context.Context, g shard.GroupID, index uint64, paced time.Duration) error {
 	if gr := h.group(g); gr != nil {
-		return gr.machine.state.Purge(ctx, index)
+		return gr.machine.state.PurgePaced(ctx, index, paced)
 	}
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"math"
+	"reflect"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -56,6 +58,9 @@ type Engine struct {
 	stuck     chan struct{} // closed when a call of Pebble's will never return
 	open      atomic.Bool   // until then nothing waits: a start that finds no space fails
 	merge     atomic.Int64  // bytes that the merge under way has still to write, at most
+
+	mergeLevel atomic.Int32 // the level that the latest compaction writes to
+	manualOnly atomic.Bool  // only [Engine.Compact] starts compactions; a change takes effect at the next ingestion or compaction
 }
 
 // NewEngine gives one that is not open yet.
@@ -68,11 +73,41 @@ func (e *Engine) Configure(o *pebble.Options) {
 	o.FS = engineFS{e.FS, e}
 	o.Logger = engineLogger{e}
 	o.Experimental.CompactionScheduler = e.merging
+	o.MaxConcurrentDownloads = e.beforePick
+	o.CompactionConcurrencyRange = e.concurrency
 	o.EventListener = &pebble.EventListener{
 		BackgroundError: e.backgroundError,
 		DataCorruption:  func(i pebble.DataCorruptionInfo) { e.found(i.Path, i.Details) },
 		CompactionBegin: e.mergeBegins,
 	}
+}
+
+// beforePick applies manualOnly. Pebble starts a manual compaction only when no automatic one is possible, so a purge would first
+// pay for all the compactions that the scheduler has put off, and under load it would never start.
+//
+// Pebble has no method to change the option, so it is set in Pebble's private copy. The callback MaxConcurrentDownloads is a safe place,
+// because Pebble calls it under its mutex before it picks a compaction. TestPurgeCost fails if a new version of Pebble breaks this.
+func (e *Engine) beforePick() (downloads int) {
+	if e.open.Load() {
+		opts := e.liveOptions()
+		if want := e.manualOnly.Load(); opts.DisableAutomaticCompactions != want {
+			opts.DisableAutomaticCompactions = want
+		}
+	}
+	return 1
+}
+
+// concurrency keeps Pebble from adding neighboring tables to a purge's compactions: it divides the disk space that they may take by the
+// upper value. The scheduler runs one compaction at a time regardless.
+func (e *Engine) concurrency() (lower, upper int) {
+	if e.manualOnly.Load() {
+		return 1, math.MaxInt32
+	}
+	return 1, 1
+}
+
+func (e *Engine) liveOptions() *pebble.Options {
+	return (*pebble.Options)(reflect.ValueOf(e.db).Elem().FieldByName("opts").UnsafePointer())
 }
 
 // Open opens the database in dir. Merging begins with [Engine.Begin].
@@ -147,6 +182,7 @@ func (e *Engine) mergeBegins(i pebble.CompactionInfo) {
 		}
 	}
 	e.merge.Store(bytes)
+	e.mergeLevel.Store(int32(i.Output.Level))
 }
 
 // room refuses a merge that would leave too little, before it writes its first byte, and

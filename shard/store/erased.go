@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"slices"
 	"time"
@@ -86,34 +85,6 @@ func (g *GroupState) Erasures() (e Erasures) {
 		e.Index = max(e.Index, g.erased[i].index)
 	}
 	return e
-}
-
-// Purge compacts the tables that contain data erased up to the given log index, and then removes those ranges from the
-// pending list. The caller must first truncate the Raft log past that index and purge the log. Purge waits until
-// earlier views and snapshots are closed, because they keep the old tables on disk.
-func (g *GroupState) Purge(ctx context.Context, index uint64) error {
-	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
-		return err
-	}
-	g.mu.Lock()
-	all := g.erased
-	g.mu.Unlock()
-	for i := range all {
-		if e := &all[i]; e.index <= index {
-			first, last := append(groupKey(g.id), e.first...), append(groupKey(g.id), e.last...)
-			if err := g.s.engine.Compact(ctx, first, append(last, 0)); err != nil {
-				return readError("purge", err)
-			}
-		}
-	}
-	if err := g.readers.wait(ctx); err != nil {
-		return err
-	}
-	g.mu.Lock()
-	g.erased = slices.DeleteFunc(slices.Clone(g.erased), func(e erased) bool { return e.index <= index })
-	g.dirty = true
-	g.mu.Unlock()
-	return g.Barrier()
 }
 
 // appendErased encodes the row of pending purges, which exists only while there is something to purge. Its layout is

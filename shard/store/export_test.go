@@ -106,3 +106,24 @@ func ReadErasedRow(b []byte) error {
 
 // LockFile returns the open file that holds the lock of a data directory.
 func LockFile(d *Dir) *os.File { return d.lock }
+
+// TableBytes returns how many bytes of tables have been written, and how many are in use.
+func TableBytes(s *State) (written, stored int64) {
+	for _, l := range s.db.Metrics().Levels {
+		written += int64(l.TableBytesIngested + l.TableBytesCompacted)
+		stored += l.TablesSize
+	}
+	return written, stored
+}
+
+// Deepen makes a small store use several levels, as a large one does. The store must be idle.
+func Deepen(s *State) { s.engine.liveOptions().LBaseMaxBytes = 4 << 10 }
+
+// HoldMerges keeps ordinary compactions from starting until the end of the next purge.
+func HoldMerges(s *State) { s.engine.manualOnly.Store(true) }
+
+// StartMerges starts the compactions that have been put off.
+func StartMerges(s *State) {
+	s.engine.manualOnly.Store(false)
+	s.engine.merging.flushing(0)
+}

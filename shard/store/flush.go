@@ -85,9 +85,14 @@ func (g *GroupState) flush() error {
 		return nil
 	}
 	err := g.s.guard("flush state", func() error {
-		t := tables{s: g.s, fs: patientFS{g.s.fs, g.s.engine}, prefix: flushPrefix, group: g.id, level: 0}
-		t.room = func() error {
-			return g.s.engine.await(func() error { return g.s.reserve.Room(l.bytes(), ShareOfFlushes) })
+		all, err := g.s.tablesIn(groupSpan(g.id))
+		if err != nil {
+			return err
+		}
+		t := g.flushTables(l.bytes())
+		t.splits = columnSplits(g.id, all, l.bytes())
+		if len(t.splits) > len(fixedSplits(g.id)) { // there are columns, so split further only where rows are concentrated
+			t.limit *= 3
 		}
 		if err := t.putLayer(l, own); err != nil {
 			return err
@@ -109,6 +114,17 @@ func (g *GroupState) flush() error {
 	g.mu.Unlock()
 	g.s.release(l)
 	return nil
+}
+
+// flushTables returns a writer for rows that take `size` bytes of memory. They take about a third of that on disk.
+func (g *GroupState) flushTables(size uint64) *tables {
+	s := g.s
+	t := &tables{s: s, fs: patientFS{s.fs, s.engine}, prefix: flushPrefix, group: g.id, level: 0, limit: max(columnBytesMin, size/(2*columnsMax))}
+	t.room = func() error {
+		t.room = nil // one check covers all the tables
+		return s.engine.await(func() error { return s.reserve.Room(size, ShareOfFlushes) })
+	}
+	return t
 }
 
 // guard calls fn, which writes to the engine, and makes an error of it the failure.

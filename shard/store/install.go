@@ -27,8 +27,7 @@ func (g *GroupState) NewInstall() (*Install, error) {
 		return nil, err
 	}
 	// Use the table options of Pebble's lowest LSM level, because that is where these tables are ingested.
-	last := len(g.s.opts.Levels) - 1
-	in := &Install{g: g, tables: tables{s: g.s, fs: g.s.fs, prefix: installPrefix, group: g.id, level: last}}
+	in := &Install{g: g, tables: tables{s: g.s, fs: g.s.fs, prefix: installPrefix, group: g.id, level: lastLevel}}
 	in.tables.room = in.room
 	in.stream = reading{begin: in.begin, row: in.put, end: in.tables.close}
 	return in, nil
@@ -55,6 +54,7 @@ func (in *Install) begin(h Header) error {
 	if h.Group != in.g.id {
 		return fmt.Errorf("received a snapshot of group %d, but expected a snapshot of group %d", h.Group, in.g.id)
 	}
+	in.tables.limit = min(max(h.Size/1024, tableBytesMin), tableBytes) // a purge rewrites a whole table for one row
 	return nil
 }
 

@@ -31,6 +31,18 @@ type pacer struct {
 	free   int64      // when the bytes so far have had their time, as mono.Now
 	looked int64      // when layers was asked last, as mono.Now
 	pace   float64    // bytes a second as of then, 0 for no limit
+	lifted int64      // the mono.Now time from which there is no limit, 0 for never
+}
+
+// liftAfter removes the limit after the duration d, until restore is called.
+func (p *pacer) liftAfter(d time.Duration) (restore func()) {
+	set := func(at int64) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.lifted = at
+	}
+	set(mono.Now() + int64(max(d, 1)))
+	return func() { set(0) }
 }
 
 // wait returns when n bytes more may be written.
@@ -53,7 +65,7 @@ func (p *pacer) book(n int, now int64) time.Duration {
 	if time.Duration(now-p.looked) >= paceLook {
 		p.looked, p.pace = now, paceOf(p.layers())
 	}
-	if p.pace == 0 {
+	if p.pace == 0 || p.lifted != 0 && now >= p.lifted {
 		p.free = now
 		return 0
 	}

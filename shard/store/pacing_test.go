@@ -75,3 +75,15 @@ func TestHoldBack(t *testing.T) {
 		}
 	}
 }
+
+func TestPurgeLiftsThePace(t *testing.T) {
+	t.Parallel()
+	p := &pacer{layers: func() int { return 0 }}
+	restore := p.liftAfter(time.Hour)
+	at := p.lifted
+	before, during := p.book(paceLeast, at-1), p.book(paceLeast, at)
+	restore()
+	if after := p.book(paceLeast, at); before <= 0 || during != 0 || after <= 0 {
+		t.Errorf("a compaction waits for %v before, %v while and %v after the limit is lifted", before, during, after)
+	}
+}

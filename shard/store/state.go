@@ -35,6 +35,7 @@ type State struct {
 	numbers  numbers
 	reserve  *Reserve
 	engine   *Engine
+	pacer    *pacer
 	mem      budget
 	merges   sync.Pool     // of *merge
 	overlays sync.Pool     // of *overlay
@@ -50,6 +51,9 @@ type State struct {
 	closed bool
 
 	flushMu sync.Mutex // one layer is written at a time, and none while a range is replaced
+
+	purgeMu     sync.Mutex               // one purge runs at a time; taken before flushMu
+	purgeSplits atomic.Pointer[[][]byte] // the sorted bounds of its spans, nil if there is none
 }
 
 // OpenState opens or makes the state in dir.

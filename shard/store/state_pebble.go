@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/binary"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -9,7 +8,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/shard"
 )
 
 // formatMajor is Pebble's own ratchet. Raising it makes the directory unreadable
@@ -25,6 +23,8 @@ const (
 	l0Compact = 4
 	// lBaseMax is the size of the level that tables over each other are merged with.
 	lBaseMax = 256 << 20
+	// lastLevel is the lowest level of the LSM tree.
+	lastLevel = len(pebble.Options{}.Levels) - 1
 	// blockBytes is how much is packed, and read, at once.
 	blockBytes = 32 << 10
 	savingMin  = 2 // percent
@@ -69,7 +69,8 @@ func (s *State) pebbleOptions() *pebble.Options {
 		BytesPerSync:          bytesPerSync,
 	}
 	s.engine.Configure(opts)
-	opts.FS = pacedFS{opts.FS, &pacer{layers: s.layers, quit: s.stop, fatal: s.fatal}}
+	s.pacer = &pacer{layers: s.layers, quit: s.stop, fatal: s.fatal}
+	opts.FS = pacedFS{opts.FS, s.pacer}
 	opts.EventListener.CompactionEnd = func(pebble.CompactionInfo) {
 		s.compacted.Notify()
 	}
@@ -80,11 +81,7 @@ func (s *State) pebbleOptions() *pebble.Options {
 		l.FilterPolicy = bloom.FilterPolicy(10)
 		l.FilterType = pebble.TableFilter
 	}
-	// Tables end with their group: what an install or a drop replaces is whole tables, and
-	// leaves no part of one that another group keeps on the disk.
-	opts.Experimental.SpanPolicyFunc = func(start []byte) (pebble.SpanPolicy, []byte, error) {
-		return pebble.SpanPolicy{}, groupKey(shard.GroupID(binary.BigEndian.Uint32(start)) + 1), nil
-	}
+	opts.Experimental.SpanPolicyFunc = s.spanPolicy
 	if s.numbers.of != nil {
 		opts.BlockPropertyCollectors = []func() pebble.BlockPropertyCollector{s.numbers.collector}
 	}
@@ -92,7 +89,7 @@ func (s *State) pebbleOptions() *pebble.Options {
 		opts.Levels[i].Compression = s.packing
 	}
 	opts.Levels[0].Compression = func() *sstable.CompressionProfile { return lightly }
-	opts.Levels[len(opts.Levels)-1].Compression = s.lastPacking
+	opts.Levels[lastLevel].Compression = s.lastPacking
 	return opts
 }
 

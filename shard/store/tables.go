@@ -10,9 +10,10 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// tableBytes is where another table begins. How large the current one is, which
+// The tables of a snapshot have between tableBytesMin and tableBytes. How large the current one is, which
 // takes adding up the columns of a block, is asked once in tableAskBytes of rows.
 const (
+	tableBytesMin = 4 << 20
 	tableBytes    = 64 << 20
 	tableAskBytes = 64 << 10
 )
@@ -26,6 +27,8 @@ type tables struct {
 	group  shard.GroupID
 	level  int          // they are written as for this level
 	room   func() error // asked before each table, nil: there always is
+	limit  uint64       // the size at which another table begins
+	splits [][]byte     // sorted keys at which another table begins
 	added  int          // bytes of rows since the size of table was asked
 	table  *sstable.Writer
 	paths  []string
@@ -33,12 +36,15 @@ type tables struct {
 
 // put adds a row, or the deletion of one.
 func (t *tables) put(key, val []byte, deleted bool) error {
-	if t.added >= tableAskBytes && t.table != nil {
-		t.added = 0
-		if t.table.Raw().EstimatedSize() >= tableBytes {
-			if err := t.close(); err != nil {
-				return err
-			}
+	rest := splitsAfter(t.splits, key)
+	ends := len(rest) < len(t.splits)
+	if !ends && t.added >= tableAskBytes && t.table != nil {
+		t.added, ends = 0, t.table.Raw().EstimatedSize() >= t.limit
+	}
+	if ends {
+		t.splits = rest
+		if err := t.close(); err != nil {
+			return err
 		}
 	}
 	t.added += len(key) + len(val)
