@@ -284,7 +284,7 @@ func (n *Node) leaderChanged(c raftgroup.Change) {
 func (n *Node) status() shard.NodeStatus {
 	erasures, oldest := jobs.Waiting(n.host)
 	return shard.NodeStatus{
-		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(),
+		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(), EraseWithinMS: n.cfg.Storage.EraseWithin.Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(),
 		Ready: n.Ready(), Stopping: n.stopping.Load() || n.draining.Load(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
 		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()),

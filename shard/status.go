@@ -52,6 +52,8 @@ type NodeStatus struct {
 	Erasures  uint64 `json:"erasures,omitempty"`   // deleted messages whose texts may still be in files
 	ErasureMS int64  `json:"erasure_ms,omitempty"` // how long ago the first of them was deleted
 
+	EraseWithinMS int64 `json:"erase_within_ms,omitempty"` // storage.erase_within; 0 if the node is too old to report it
+
 	Bucket BucketStatus `json:"bucket,omitzero"`
 	Late   LateRequests `json:"late,omitzero"`
 	Clock  ClockStatus  `json:"clock,omitzero"`

@@ -172,6 +172,13 @@ groups:
         annotations:
           summary: "No backup has succeeded for 26 hours."
 
+      - alert: ChatnodeErasureAtRisk
+        expr: chatnode_erasures_oldest_seconds > 0.875 * chatnode_erase_within_seconds
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of time to purge deleted messages from disk (storage.erase_within)."
+
       - alert: ChatnodeErasureOverdue
         expr: chatnode_erasures_oldest_seconds > chatnode_erase_within_seconds
         for: 10m

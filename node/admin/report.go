@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/frontends"
@@ -157,12 +158,27 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 	out.Hints = append(append(out.advice(), out.copiesHint(wanted)...), out.hints()...)
 	for _, n := range out.Nodes {
 		out.addBucketStatus(n.Node, answers[n.Node].status.Bucket)
+		out.addPurgeDeadline(n.Node, n.ErasureMS, answers[n.Node].status.EraseWithinMS)
 	}
 	out.addRejections(answers)
 	out.addClocks(answers)
 	out.compareSecrets()
 	out.compareBeforeSend()
 	return out
+}
+
+// addPurgeDeadline reports a node whose oldest pending deletion has used seven eighths of storage.erase_within, as the alert
+// ChatnodeErasureAtRisk does. Up to three quarters is normal while a replica or a backup lags.
+func (r *ClusterReport) addPurgeDeadline(node shard.NodeID, oldestMS, withinMS int64) {
+	if withinMS == 0 || oldestMS <= withinMS-withinMS/8 {
+		return
+	}
+	verb := "is about to miss"
+	if oldestMS > withinMS {
+		verb = "has missed"
+	}
+	r.worsen(Degraded, "node %s %s the deadline of %v for purging deleted messages (storage.erase_within): check its log and its free disk space",
+		node, verb, time.Duration(withinMS)*time.Millisecond)
 }
 
 // addBucketStatus reports the failures of a node's requests to the S3 bucket for attachments.

@@ -120,3 +120,21 @@ func TestMergeJudgesHealth(t *testing.T) {
 		})
 	}
 }
+
+func TestPurgeDeadline(t *testing.T) {
+	for _, tt := range []struct {
+		oldestMS, withinMS int64
+		want               string
+	}{
+		{19 * hourMS, dayMS, ""},
+		{22 * hourMS, dayMS, "node n1 is about to miss the deadline of 24h"},
+		{25 * hourMS, dayMS, "node n1 has missed the deadline of 24h"},
+		{25 * hourMS, 0, ""}, // an older release
+	} {
+		status := shard.NodeStatus{Node: "n1", Erasures: 1, ErasureMS: tt.oldestMS, EraseWithinMS: tt.withinMS}
+		r := merge(&shard.Map{Nodes: []shard.Node{{ID: "n1"}}}, "n1", 1, map[shard.NodeID]answer{"n1": {status: status}}, nil)
+		if (r.Health == Healthy) != (tt.want == "") || !strings.Contains(strings.Join(r.Reasons, "\n"), tt.want) {
+			t.Errorf("%+v: got %s, %q", tt, r.Health, r.Reasons)
+		}
+	}
+}
