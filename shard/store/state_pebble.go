@@ -23,6 +23,8 @@ const (
 	l0Compact = 4
 	// lBaseMax is the size of the level that tables over each other are merged with.
 	lBaseMax = 256 << 20
+	// baseTableBytes is the size of tables in that level. It doubles with each lower level, and a purge rewrites one table of each.
+	baseTableBytes = 2 << 20
 	// lastLevel is the lowest level of the LSM tree.
 	lastLevel = len(pebble.Options{}.Levels) - 1
 	// blockBytes is how much is packed, and read, at once.
@@ -68,6 +70,7 @@ func (s *State) pebbleOptions() *pebble.Options {
 		LBaseMaxBytes:         lBaseMax,
 		BytesPerSync:          bytesPerSync,
 	}
+	opts.TargetFileSizes[1] = baseTableBytes
 	s.engine.Configure(opts)
 	s.pacer = &pacer{layers: s.layers, quit: s.stop, fatal: s.fatal}
 	opts.FS = pacedFS{opts.FS, s.pacer}
