@@ -53,6 +53,7 @@ type NodeStatus struct {
 	ErasureMS int64  `json:"erasure_ms,omitempty"` // how long ago the first of them was deleted
 
 	EraseWithinMS int64 `json:"erase_within_ms,omitempty"` // storage.erase_within; 0 if the node is too old to report it
+	IndexAtRisk   bool  `json:"index_at_risk,omitempty"`   // the search index is too far behind to meet that deadline safely
 
 	Bucket BucketStatus `json:"bucket,omitzero"`
 	Late   LateRequests `json:"late,omitzero"`

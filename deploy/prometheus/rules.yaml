@@ -173,7 +173,9 @@ groups:
           summary: "No backup has succeeded for 26 hours."
 
       - alert: ChatnodeErasureAtRisk
-        expr: chatnode_erasures_oldest_seconds > 0.875 * chatnode_erase_within_seconds
+        expr: >-
+          chatnode_erasures_oldest_seconds > 0.875 * chatnode_erase_within_seconds
+          or chatnode_search_index_behind_seconds > clamp_min(0.375 * chatnode_erase_within_seconds, 60)
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -328,6 +328,19 @@ tests:
           - exp_labels: {job: chat, instance: n1, severity: warning}
             exp_annotations: {summary: "n1 is running out of time to purge deleted messages from disk (storage.erase_within)."}
 
+  - name: ErasureAtRiskInTheSearchIndex
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_search_index_behind_seconds{job="chat",instance="n1"}', values: 31800+60x30}
+      - {series: 'chatnode_erase_within_seconds{job="chat",instance="n1"}', values: 86400x30}
+    alert_rule_test:
+      - {alertname: ChatnodeErasureAtRisk, eval_time: 10m}
+      - alertname: ChatnodeErasureAtRisk
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {job: chat, instance: n1, severity: warning}
+            exp_annotations: {summary: "n1 is running out of time to purge deleted messages from disk (storage.erase_within)."}
+
   - name: ErasureOverdue
     interval: 1m
     input_series:

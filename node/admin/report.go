@@ -159,6 +159,9 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 	for _, n := range out.Nodes {
 		out.addBucketStatus(n.Node, answers[n.Node].status.Bucket)
 		out.addPurgeDeadline(n.Node, n.ErasureMS, answers[n.Node].status.EraseWithinMS)
+		if answers[n.Node].status.IndexAtRisk {
+			out.worsen(Degraded, "the search index of node %s is too far behind to purge deleted messages in time: check the node's log and load", n.Node)
+		}
 	}
 	out.addRejections(answers)
 	out.addClocks(answers)

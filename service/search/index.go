@@ -80,7 +80,7 @@ func New(cfg Config, d Deps) *Index {
 func Open(d Deps) *Index {
 	x := &Index{Deps: d, summaries: lru.New[reads.Place, summary](summariesBytesMax)}
 	x.whole, x.kept = make(map[shard.GroupID]bool), make(map[shard.GroupID]holding)
-	x.pace.proposed = d.Proposed
+	x.pace.proposed, x.pace.lagMax = d.Proposed, d.Within/4
 	x.current.Store(mono.Now())
 	x.open()
 	return x
@@ -177,7 +177,7 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 		left, err := x.Follow(ctx, g)
 		all = x.note(g, err) && !left && all
 		more = more || left
-		x.note(g, x.purge(ctx, g))
+		all = x.note(g, x.purge(ctx, g)) && all
 	}
 	if all {
 		x.current.Store(begun)
@@ -188,6 +188,10 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 
 // Behind returns the index's lag: the time since it was last fully up to date with the replicas.
 func (x *Index) Behind() time.Duration { return mono.Since(x.current.Load()) }
+
+// PurgeAtRisk reports whether the index lags so much that deleted text may stay in its files beyond the deadline. A purge follows half a
+// period after the indexer has seen the deletion, so this is the same margin of an eighth that the state store has.
+func (x *Index) PurgeAtRisk() bool { return x != nil && x.Behind() > max(3*x.Within/8, time.Minute) }
 
 // Entries returns the number of entries indexed since startup.
 func (x *Index) Entries() int64 { return x.entries.Load() }

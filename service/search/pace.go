@@ -31,6 +31,7 @@ const (
 // pace limits the indexer's CPU use by pausing it.
 type pace struct {
 	proposed func() (commands, entries uint64) // see Deps.Proposed
+	lagMax   time.Duration                     // beyond this lag the indexer does not pause, because it must remove deleted text in time; 0 for no limit
 
 	parts     int           // the indexer may work for 1/parts of the time
 	lateParts int           // replaces parts while the index is late, if it is smaller
@@ -56,7 +57,7 @@ func (p *pace) pause(ctx context.Context, worked time.Duration, lag func() time.
 		if lag() > lateAfter {
 			parts = min(parts, p.lateParts)
 		}
-		if parts == 1 {
+		if parts == 1 || p.lagMax > 0 && lag() > p.lagMax {
 			p.worked = 0
 		}
 		remaining := time.Duration(parts-1) * p.worked

@@ -1,8 +1,12 @@
 package search
 
 import (
+	"context"
+	"log/slog"
 	"testing"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/mono"
 )
 
 func TestPartsOfTheTime(t *testing.T) {
@@ -42,6 +46,23 @@ func TestLateIndexTakesOnlySpareCapacity(t *testing.T) {
 		}
 		if parts != c.want {
 			t.Errorf("with %s, the indexer works for 1/%d of the time, want 1/%d", c.name, parts, c.want)
+		}
+	}
+}
+
+func TestPurgeDeadlineOverridesThePace(t *testing.T) {
+	x := Open(Deps{Dir: t.TempDir(), Within: 24 * time.Hour, Logger: slog.New(slog.DiscardHandler), Proposed: func() (_, _ uint64) { return 0, 0 }})
+	defer x.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel() // any pause fails
+	for _, c := range []struct {
+		lag            time.Duration
+		pauses, atRisk bool
+	}{{5 * time.Hour, true, false}, {7 * time.Hour, false, false}, {10 * time.Hour, false, true}} {
+		x.current.Store(mono.Now() - int64(c.lag))
+		x.pace.parts, x.pace.lateParts = busyParts, busyParts
+		if pauses := x.pace.pause(ctx, time.Second, x.Behind) != nil; pauses != c.pauses || x.PurgeAtRisk() != c.atRisk {
+			t.Errorf("with a lag of %v: pauses = %v, at risk = %v", c.lag, pauses, x.PurgeAtRisk())
 		}
 	}
 }
