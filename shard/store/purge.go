@@ -55,6 +55,13 @@ func (g *GroupState) compactErased(ctx context.Context, index uint64) error {
 	if err != nil {
 		return err
 	}
+	if overlapsMost(spans, all) { // a mass deletion also leaves deleted rows outside its spans, such as those of indexes
+		for _, t := range all {
+			if bytes.HasPrefix(t.first, groupKey(g.id)) {
+				spans = append(spans, keySpan{t.first, t.first})
+			}
+		}
+	}
 	spans = joinSpans(spans, all)
 	var splits [][]byte
 	for _, span := range spans {
@@ -80,6 +87,20 @@ func (g *GroupState) compactErased(ctx context.Context, index uint64) error {
 		took = mono.Since(began)
 	}
 	return nil
+}
+
+// overlapsMost reports whether the tables that overlap the spans have more than half of all bytes.
+func overlapsMost(spans []keySpan, all []tableSpan) bool {
+	var hit, total uint64
+	for _, t := range all {
+		total += t.bytes
+		if slices.ContainsFunc(spans, func(k keySpan) bool {
+			return bytes.Compare(k.first, t.last) <= 0 && bytes.Compare(t.first, k.last) <= 0
+		}) {
+			hit += t.bytes
+		}
+	}
+	return 2*hit > total
 }
 
 // joinSpans returns sorted, disjoint spans that cover the given ones. It joins neighbors that are cheaper to compact together.

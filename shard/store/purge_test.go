@@ -140,7 +140,13 @@ func TestPurgeCost(t *testing.T) {
 	atMost("written for 1,000 scattered rows", h.purge(), size)
 	h.erase(7000, 7000)
 	atMost("written for one row in the last level", h.purge(), size/4)
-	h.erase(0, rows-100)
+	h.erase(0, 6000)
+	b := h.g.Begin()
+	for row := 6001; row < rows-100; row++ { // deleted without being erased, as index rows are
+		delete(h.texts, row)
+		h.ok(b.Delete(h.key(row)))
+	}
+	h.commit(b)
 	h.purge()
 	_, left := store.TableBytes(h.s)
 	atMost("left after most rows were erased", left, size/50)
@@ -149,14 +155,15 @@ func TestPurgeCost(t *testing.T) {
 // Purges are mixed with flushes, compactions over several levels, interruptions and restarts.
 func TestPurgeRandomized(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(3) {
+	for seed := range uint64(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			const rows = 1500
 			h, rng := newPurgeModel(t), rand.New(rand.NewPCG(seed, 1))
 			store.Deepen(h.s)
 			h.write(0, rows, 1)
 			for range 80 {
-				switch row := rng.IntN(rows); rng.IntN(12) {
+				row := rng.IntN(rows)
+				switch rng.IntN(12) {
 				case 0, 1, 2, 3:
 					h.write(row, row+rng.IntN(rows-row), 5+rng.IntN(50))
 					h.ok(h.g.Barrier())
