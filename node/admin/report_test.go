@@ -131,8 +131,8 @@ func TestPurgeDeadline(t *testing.T) {
 		{25 * hourMS, dayMS, "node n1 has missed the deadline of 24h"},
 		{25 * hourMS, 0, ""}, // an older release
 	} {
-		status := shard.NodeStatus{Node: "n1", Erasures: 1, ErasureMS: tt.oldestMS, EraseWithinMS: tt.withinMS}
-		r := merge(&shard.Map{Nodes: []shard.Node{{ID: "n1"}}}, "n1", 1, map[shard.NodeID]answer{"n1": {status: status}}, nil)
+		r := ClusterReport{Health: Healthy}
+		r.addPurgeDeadline("n1", tt.oldestMS, tt.withinMS)
 		if (r.Health == Healthy) != (tt.want == "") || !strings.Contains(strings.Join(r.Reasons, "\n"), tt.want) {
 			t.Errorf("%+v: got %s, %q", tt, r.Health, r.Reasons)
 		}
