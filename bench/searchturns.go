@@ -56,6 +56,10 @@ func (w Search) inTurns(ctx context.Context, r *Run) (err error) {
 			return err
 		}
 	}
+	// A compaction would count as the CPU time of searches.
+	if err := each(len(both), len(both), func(i int) error { _, err := both[i].awaitStableFiles(ctx); return err }); err != nil {
+		return err
+	}
 	for _, kind := range newLanguage(r.Seed).queries() {
 		if err := w.pointInTurns(ctx, both, kind); err != nil {
 			return err

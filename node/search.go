@@ -15,6 +15,7 @@ type Search = search.Config
 func (n *Node) openSearch() {
 	n.search = search.New(n.cfg.Search, search.Deps{
 		Dir: n.dir.Join(datadir.SearchDir), Groups: n.agent.ConversationGroups, Reserve: n.reserve, Within: n.cfg.Storage.EraseWithin, Logger: n.log,
+		Tables:   n.files.Tables / 2,
 		View:     func(g shard.GroupID) (search.View, error) { return n.host.View(g) },
 		Proposed: func() (commands, entries uint64) { return n.host.Proposed() }, // the host does not exist yet
 	})

@@ -10,7 +10,7 @@ import (
 // Shares divides the open file limit among its uses.
 type Shares struct {
 	Limit    int
-	Tables   int // table files that the state store keeps open
+	Tables   int // table files that the state store keeps open; the search index keeps half as many
 	Segments int // segment files that the Raft log keeps open
 	Unproven int // peer port connections that have not authenticated yet
 

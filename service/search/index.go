@@ -33,6 +33,7 @@ type Deps struct {
 	View    func(g shard.GroupID) (View, error)
 	Reserve *store.Reserve // the disk's free-space reserve
 	Within  time.Duration  // deadline for purging deleted text from the index files
+	Tables  int            // table files to keep open
 	Hurry   bool           // index at full speed, without pauses
 	Logger  *slog.Logger
 
@@ -90,7 +91,7 @@ func Open(d Deps) *Index {
 const (
 	cacheBytes  = 48 << 20
 	bufferBytes = 8 << 20
-	tablesMax   = 64
+	tablesMin   = 64
 )
 
 func (x *Index) open() {
@@ -99,8 +100,9 @@ func (x *Index) open() {
 			return err
 		}
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
-			Logger: x.Logger, OnFatal: x.failed, CacheBytes: cacheBytes, BufferBytes: bufferBytes, TablesMax: tablesMax, Reserve: x.Reserve,
-			OnDamage: func() {}, // keep writing despite a corrupt table; the next pass detects it
+			Logger: x.Logger, OnFatal: x.failed, CacheBytes: cacheBytes, BufferBytes: bufferBytes, Reserve: x.Reserve,
+			TablesMax: max(x.Tables, tablesMin),
+			OnDamage:  func() {}, // keep writing despite a corrupt table; the next pass detects it
 		})
 		return err
 	}
