@@ -56,8 +56,9 @@ type Index struct {
 	anew    bool        // a rebuild is in progress, so a corruption error may come from a message, not from the index
 	stuck   atomic.Bool // a write has failed, so indexing has stopped
 
-	current atomic.Int64 // everything written before this time is indexed; from mono.Now
-	entries atomic.Int64 // entries indexed since startup
+	current  atomic.Int64 // everything written before this time is indexed; from mono.Now
+	followed atomic.Int64 // like current, but older history may still be missing
+	entries  atomic.Int64 // entries indexed since startup
 
 	summaries *lru.Cache[reads.Place, summary]
 
@@ -83,6 +84,7 @@ func Open(d Deps) *Index {
 	x.whole, x.kept = make(map[shard.GroupID]bool), make(map[shard.GroupID]holding)
 	x.pace.proposed, x.pace.lagMax = d.Proposed, d.Within/4
 	x.current.Store(mono.Now())
+	x.followed.Store(mono.Now())
 	x.open()
 	return x
 }
@@ -177,11 +179,14 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	}
 	for _, g := range local {
 		left, err := x.Follow(ctx, g)
-		all = x.note(g, err) && !left && all
+		all = x.note(g, err) && all
 		more = more || left
 		all = x.note(g, x.purge(ctx, g)) && all
 	}
 	if all {
+		x.followed.Store(begun)
+	}
+	if all && !more {
 		x.current.Store(begun)
 		x.anew = false
 	}
@@ -193,7 +198,9 @@ func (x *Index) Behind() time.Duration { return mono.Since(x.current.Load()) }
 
 // PurgeAtRisk reports whether the index lags so much that deleted text may stay in its files beyond the deadline. A purge follows half a
 // period after the indexer has seen the deletion, so this is the same margin of an eighth that the state store has.
-func (x *Index) PurgeAtRisk() bool { return x != nil && x.Behind() > max(3*x.Within/8, time.Minute) }
+func (x *Index) PurgeAtRisk() bool {
+	return x != nil && mono.Since(x.followed.Load()) > max(3*x.Within/8, time.Minute)
+}
 
 // Entries returns the number of entries indexed since startup.
 func (x *Index) Entries() int64 { return x.entries.Load() }
