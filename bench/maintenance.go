@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/internal/valid"
@@ -15,6 +16,7 @@ import (
 // Maintenance measures the work that must not grow with the stored history, on one cluster with a tenth of the messages and on another
 // with all of them.
 type Maintenance struct {
+	Steps       []string      // the measurements to take
 	Messages    int           // in the larger history
 	Length      int           // messages per conversation, except for one long conversation that gets a tenth of all messages
 	Deletions   int           // messages in the scattered purge
@@ -27,6 +29,7 @@ type Maintenance struct {
 // DefaultMaintenance returns the workload used for the published performance figures.
 func DefaultMaintenance() Maintenance {
 	return Maintenance{
+		Steps:    []string{"search", "background", "erasure", "catch-up", "purge", "space"},
 		Messages: 5_000_000, Length: 200, Deletions: 1000, MissedBytes: 64 << 20,
 		Window: 30 * time.Second, EraseWithin: 20 * time.Second, Wait: time.Hour,
 	}
@@ -48,11 +51,16 @@ func (w Maintenance) Validate() error {
 	if min(w.Window, w.EraseWithin, w.Wait) < time.Second {
 		errs.Addf("window, erase-within and wait must each be at least 1s")
 	}
+	for _, step := range w.Steps {
+		if known := DefaultMaintenance().Steps; !slices.Contains(known, step) {
+			errs.Addf("steps: %q is not one of %s", step, strings.Join(known, ", "))
+		}
+	}
 	return errs.Err()
 }
 
 // Run reports one result per size. The second one also has each value relative to the first, with the suffix _ratio.
-func (w Maintenance) Run(ctx context.Context, r *Run) error {
+func (w Maintenance) Run(ctx context.Context, r *Run) (err error) {
 	if !r.Target.Spawned() {
 		return errors.New("maintenance requires --spawn, because it restarts the nodes and reads their data directories")
 	}
@@ -60,23 +68,60 @@ func (w Maintenance) Run(ctx context.Context, r *Run) error {
 	if err != nil {
 		return err
 	}
-	small, err := w.measure(ctx, twin, w.Messages/historyGrowth)
-	if err := errors.Join(err, twin.Target.Close()); err != nil {
-		return err
-	}
-	if err := r.Sink.Add(small); err != nil {
-		return err
-	}
-	large, err := w.measure(ctx, r, w.Messages)
-	if err != nil {
-		return err
-	}
-	for name, value := range small.Values {
-		if value > 0 {
-			large.Values[name+"_ratio"] = large.Values[name] / value
+	defer func() { err = errors.Join(err, twin.Target.Close()) }()
+	small, large := w.history(ctx, twin, w.Messages/historyGrowth), w.history(ctx, r, w.Messages)
+	defer func() { closeAll([]*client.Client{small.owner, large.owner}) }()
+	for _, step := range maintenanceSteps {
+		if step.name != "fill" && !slices.Contains(w.Steps, step.name) {
+			continue
+		}
+		r.say("%s", step.name)
+		if err := w.runStep(ctx, step, small, large); err != nil {
+			return fmt.Errorf("%s: %w", step.name, err)
 		}
 	}
-	return r.Sink.Add(large)
+	for name, value := range small.res.Values {
+		if value > 0 {
+			large.res.Values[name+"_ratio"] = large.res.Values[name] / value
+		}
+	}
+	return errors.Join(r.Sink.Add(small.res), r.Sink.Add(large.res))
+}
+
+// maintenanceStep is a measurement or its preparation. Most run on both clusters at once, so that the machine's state affects them equally.
+type maintenanceStep struct {
+	name     string
+	together int
+	run      func(*longHistory, context.Context) error
+}
+
+var maintenanceSteps = []maintenanceStep{
+	{"fill", 2, (*longHistory).fill},
+	{"search", 1, (*longHistory).search},
+	{"background", 2, withArgument((*longHistory).background, "background_cpu_ms")},
+	{"background", 2, (*longHistory).retainForAYear},
+	{"background", 2, withArgument((*longHistory).background, "background_retention_cpu_ms")},
+	{"erasure", 2, withArgument((*longHistory).restart, "--storage-erasure-grace=1s")},
+	{"erasure", 2, (*longHistory).erasure},
+	{"catch-up", 1, (*longHistory).catchUp},
+	{"purge", 2, (*longHistory).shortenDeadline},
+	{"purge", 2, (*longHistory).purges},
+	{"space", 2, (*longHistory).shortenDeadline},
+	{"space", 2, (*longHistory).removal},
+}
+
+func withArgument(run func(*longHistory, context.Context, string) error, arg string) func(*longHistory, context.Context) error {
+	return func(h *longHistory, ctx context.Context) error { return run(h, ctx, arg) }
+}
+
+func (w Maintenance) runStep(ctx context.Context, step maintenanceStep, all ...*longHistory) error {
+	ctx, cancel := context.WithTimeout(ctx, w.Wait)
+	defer cancel()
+	err := each(len(all), step.together, func(i int) error { return step.run(all[i], ctx) })
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("not finished after %v: increase --wait", w.Wait)
+	}
+	return err
 }
 
 // longHistory is the cluster for one size of [Maintenance].
@@ -89,52 +134,26 @@ type longHistory struct {
 	owner    *client.Client // created all conversations, and is connected to the first node
 	convs    []chat.ConvID
 	long     chat.ConvID
-	full     historySize // after compaction, before the history expires
+	full     historySize // after the latest restart
 	res      Result
 }
 
-func (w Maintenance) measure(ctx context.Context, r *Run, messages int) (Result, error) {
+func (w Maintenance) history(ctx context.Context, r *Run, messages int) *longHistory {
 	h := &longHistory{Run: r, w: w, messages: messages, language: newLanguage(r.Seed)}
 	h.texts = h.language.texts()
 	h.res = r.result(ctx, "maintenance", fmt.Sprintf("%d messages", messages), map[string]any{
 		"messages": messages, "length": w.Length, "deletions": w.Deletions, "missed_bytes": w.MissedBytes,
 	})
-	clients, err := r.dial(ctx, 1, nil)
-	if err != nil {
-		return Result{}, err
-	}
-	defer closeAll(clients)
-	h.owner = clients[0]
-	for _, step := range []struct {
-		name string
-		run  func(context.Context) error
-	}{
-		{"writing the history", h.fill},
-		{"searching", h.search},
-		{"erasing users", h.erasure},
-		{"measuring background work", h.background},
-		{"catching up", h.catchUp},
-		{"purging", h.purges}, // from here on, storage.erase_within is not the default
-		{"removing the history", h.removal},
-	} {
-		r.say("%d messages: %s", messages, step.name)
-		limited, cancel := context.WithTimeout(ctx, w.Wait)
-		err := step.run(limited)
-		cancel()
-		if errors.Is(err, context.DeadlineExceeded) {
-			err = fmt.Errorf("not finished after %v: increase --wait", w.Wait)
-		}
-		if err != nil {
-			return Result{}, fmt.Errorf("%s: %w", step.name, err)
-		}
-	}
-	return h.res, nil
+	return h
 }
 
 func erasedUser(i int) chat.UserID { return chat.UserID(fmt.Sprintf("erased-%d", i)) }
 
 // fill writes the history, and waits until the nodes have indexed and compacted it.
 func (h *longHistory) fill(ctx context.Context) (err error) {
+	if h.owner, err = h.dialOne(ctx, 0, loadUser, nil); err != nil {
+		return err
+	}
 	begin, inLong := time.Now(), h.messages/10
 	if h.convs, err = h.conversationsOf(ctx, h.owner, "short", make([][]chat.Change, (h.messages-inLong)/h.w.Length)); err != nil {
 		return err

@@ -40,26 +40,24 @@ func (h *longHistory) search(ctx context.Context) error {
 	})
 }
 
-// background measures the CPU time per second at a low message rate, before and after all conversations get a retention period.
-func (h *longHistory) background(ctx context.Context) error {
-	measure := func(name string) error {
-		begin := time.Now()
-		return h.cpuTime(name, int(h.w.Window.Seconds()), func(second int) error {
-			return sendAll(ctx, "send", backgroundRate, func(i int) (*client.Client, client.Message) {
-				n := second*backgroundRate + i + 1
-				mono.Sleep(ctx, time.Until(begin.Add(time.Duration(n)*time.Second/backgroundRate)))
-				return h.owner, client.Message{Conv: h.convs[i%len(h.convs)], Text: h.texts[n%len(h.texts)]}
-			})
+// background measures the CPU time per second at a low message rate.
+func (h *longHistory) background(ctx context.Context, name string) error {
+	begin := time.Now()
+	return h.cpuTime(name, int(h.w.Window.Seconds()), func(second int) error {
+		return sendAll(ctx, "send", backgroundRate, func(i int) (*client.Client, client.Message) {
+			n := second*backgroundRate + i + 1
+			mono.Sleep(ctx, time.Until(begin.Add(time.Duration(n)*time.Second/backgroundRate)))
+			return h.owner, client.Message{Conv: h.convs[i%len(h.convs)], Text: h.texts[n%len(h.texts)]}
 		})
-	}
-	if err := measure("background_cpu_ms"); err != nil {
-		return err
-	}
+	})
+}
+
+func (h *longHistory) retainForAYear(ctx context.Context) error {
 	if err := h.setRetention(ctx, (365 * 24 * time.Hour).Milliseconds()); err != nil {
 		return err
 	}
 	mono.Sleep(ctx, h.w.Window) // the jobs examine the changed conversations once
-	return measure("background_retention_cpu_ms")
+	return ctx.Err()
 }
 
 func (h *longHistory) setRetention(ctx context.Context, ms int64) error {
@@ -79,9 +77,6 @@ func (h *longHistory) erasure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := h.restart(ctx, "--storage-erasure-grace=1s"); err != nil {
-		return err
-	}
 	before := h.Target.Usage()
 	err = each(erasedUsers, erasedUsers, func(i int) error { return app.EraseUser(ctx, erasedUser(i)) })
 	for i := 0; i < erasedUsers && err == nil; i++ {
@@ -95,12 +90,16 @@ func (h *longHistory) erasure(ctx context.Context) error {
 }
 
 // restart adds a flag to the nodes, and waits until they have finished the work that follows a start.
-func (h *longHistory) restart(ctx context.Context, flag string) error {
+func (h *longHistory) restart(ctx context.Context, flag string) (err error) {
 	if err := h.Target.Restart(ctx, flag); err != nil {
 		return err
 	}
-	_, err := h.awaitStableFiles(ctx)
+	h.full, err = h.awaitStableFiles(ctx)
 	return err
+}
+
+func (h *longHistory) shortenDeadline(ctx context.Context) error {
+	return h.restart(ctx, "--storage-erase-within="+h.w.EraseWithin.String())
 }
 
 // catchUp stops a node while one Raft group receives long messages, and compares the traffic after its restart with their size.
@@ -147,19 +146,12 @@ func (h *longHistory) replicasCurrent(ctx context.Context) (bool, error) {
 }
 
 // purges measures the removal of one deleted message from disk, and then of many.
-func (h *longHistory) purges(ctx context.Context) (err error) {
-	if err := h.restart(ctx, "--storage-erase-within="+h.w.EraseWithin.String()); err != nil {
-		return err
-	}
+func (h *longHistory) purges(ctx context.Context) error {
 	messages := rand.New(rand.NewPCG(h.Seed, 0)).Perm(len(h.convs) * h.w.Length)
 	if err := h.purge(ctx, "purge_one", messages[:1]); err != nil {
 		return err
 	}
-	if err := h.purge(ctx, "purge_scattered", messages[1:1+h.w.Deletions]); err != nil {
-		return err
-	}
-	h.full, err = h.awaitStableFiles(ctx)
-	return err
+	return h.purge(ctx, "purge_scattered", messages[1:1+h.w.Deletions])
 }
 
 // purge deletes messages of the short conversations, and records the time and the disk writes per node until they are purged.

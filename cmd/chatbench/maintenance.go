@@ -28,6 +28,7 @@ Run it on an otherwise idle Linux machine.`,
 	}
 	a.workload(cmd, &w)
 	fs := cmd.Flags()
+	fs.StringSliceVar(&w.Steps, "steps", w.Steps, "the measurements to take")
 	flag(fs, &w.Messages, "messages", "number of messages in the larger history")
 	flag(fs, &w.Length, "length", "number of messages per conversation")
 	flag(fs, &w.Deletions, "deletions", "number of scattered messages to delete")
