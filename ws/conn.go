@@ -2,6 +2,7 @@ package ws
 
 import (
 	"errors"
+	"io"
 	"net"
 	"os"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/rawio"
 )
 
 // conn is the connection below melody. It reads ahead with shared buffers, so
@@ -17,6 +19,7 @@ import (
 // does (K5), and closes gently. How it writes is in write.go.
 type conn struct {
 	net.Conn
+	in      io.Reader // reads from Conn
 	cfg     *Config
 	local   linkAddr
 	buffers *sync.Pool      // of *[readAhead]byte
@@ -43,7 +46,7 @@ const (
 )
 
 func newConn(raw net.Conn, cfg *Config, buffers *sync.Pool) *conn {
-	c := &conn{Conn: raw, cfg: cfg, buffers: buffers}
+	c := &conn{Conn: raw, in: rawio.Of(raw), cfg: cfg, buffers: buffers}
 	if socket, ok := raw.(syscall.Conn); ok {
 		c.raw, _ = socket.SyscallConn() // without it all writes wait
 	}
@@ -88,7 +91,7 @@ func (c *conn) readRaw(p []byte) (int, error) {
 			}
 		}
 		gone := c.pieces.Load()
-		n, err := c.Conn.Read(p)
+		n, err := c.in.Read(p)
 		if n > 0 {
 			c.heard.Store(mono.Now())
 		}

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
+	"io"
 	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/chatnode/chatnode/internal/rawio"
 )
 
 // Buffer sizes. Package crypto/tls makes one system call for each TLS record, and each call may wake the receiver.
@@ -31,7 +34,7 @@ type secured struct {
 
 // secure wraps a connection in TLS. The argument `side` is [tls.Client] or [tls.Server].
 func secure(side func(net.Conn, *tls.Config) *tls.Conn, raw net.Conn, conf *tls.Config) secured {
-	below := &buffered{Conn: raw}
+	below := &buffered{Conn: raw, socket: rawio.Of(raw)}
 	return secured{side(below, conf), below}
 }
 
@@ -69,6 +72,7 @@ func (s secured) Write(p []byte) (written int, err error) {
 // buffered is the connection underneath TLS. It holds buffers only during large reads and writes.
 type buffered struct {
 	net.Conn
+	socket io.ReadWriter // reads and writes Conn
 
 	readAhead atomic.Bool
 	in        *bulkBuffer // needs no lock, because TLS serializes reads
@@ -87,10 +91,10 @@ func (b *buffered) NetConn() net.Conn { return b.Conn }
 func (b *buffered) Read(p []byte) (n int, err error) {
 	if b.in == nil {
 		if !b.readAhead.Load() {
-			return b.Conn.Read(p)
+			return b.socket.Read(p)
 		}
 		b.in = bulkBuffers.Get().(*bulkBuffer)
-		n, err = b.Conn.Read(b.in[:])
+		n, err = b.socket.Read(b.in[:])
 		b.unread = b.in[:n]
 	}
 	n = copy(p, b.unread)
@@ -110,7 +114,7 @@ func (b *buffered) Write(p []byte) (int, error) {
 	case b.failed != nil:
 		return 0, b.failed
 	case b.gathered == nil:
-		return b.Conn.Write(p)
+		return b.socket.Write(p)
 	}
 	b.gathered = append(b.gathered, p...)
 	return len(p), nil
@@ -126,7 +130,7 @@ func (b *buffered) flush() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.gathered) > 0 {
-		_, b.failed = b.Conn.Write(b.gathered)
+		_, b.failed = b.socket.Write(b.gathered)
 	}
 	b.gathered = nil
 	return b.failed

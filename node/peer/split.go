@@ -4,12 +4,14 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
 	"net"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/rawio"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -142,7 +144,7 @@ func (s *splitter) sort(c net.Conn) (*part, net.Conn, error) {
 		to, err := s.handshake(t)
 		return to, t, err
 	}
-	p := &peeked{Conn: c, held: true}
+	p := &peeked{Conn: c, socket: rawio.Of(c), held: true}
 	if _, err := c.Read(p.first[:]); err != nil {
 		return nil, c, err
 	}
@@ -194,8 +196,9 @@ func (s *splitter) handshake(t secured) (*part, error) {
 // peeked is a connection whose first byte was read.
 type peeked struct {
 	net.Conn
-	first [1]byte
-	held  bool
+	socket io.ReadWriter // reads and writes Conn
+	first  [1]byte
+	held   bool
 }
 
 // NetConn is the connection below.
@@ -208,8 +211,11 @@ func (p *peeked) Read(b []byte) (int, error) {
 		b[0] = p.first[0]
 		return 1, nil
 	}
-	return p.Conn.Read(b)
+	return p.socket.Read(b)
 }
+
+// Write implements [net.Conn].
+func (p *peeked) Write(b []byte) (int, error) { return p.socket.Write(b) }
 
 // part is the listener of one protocol.
 type part struct {
