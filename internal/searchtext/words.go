@@ -27,10 +27,9 @@ func (s *Splitter) Split(text []byte) []Word {
 		c := text[i]
 		if c < utf8.RuneSelf {
 			switch {
-			case 'a' <= c && c <= 'z', '0' <= c && c <= '9':
-				s.letter(i, c)
-			case 'A' <= c && c <= 'Z':
-				s.letter(i, c+'a'-'A')
+			case asciiFold[c] != 0:
+				i = s.asciiLetters(text, i)
+				continue
 			case c == '*' && s.inWord():
 				if n := boldWithin(text, i); n > 0 {
 					i += n
@@ -61,6 +60,27 @@ func (s *Splitter) Split(text []byte) []Word {
 	}
 	s.end(len(text))
 	return s.words
+}
+
+// asciiFold maps ASCII letters and digits to lower case, and every other byte to 0.
+var asciiFold = func() (table [256]byte) {
+	for r := range rune(utf8.RuneSelf) {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			table[r] = byte(unicode.ToLower(r))
+		}
+	}
+	return table
+}()
+
+// asciiLetters adds the run of ASCII letters and digits at an offset to the current word, and returns the offset after it.
+func (s *Splitter) asciiLetters(text []byte, at int) int {
+	s.letter(at)
+	fold := s.fold
+	for ; at < len(text) && asciiFold[text[at]] != 0; at++ {
+		fold = append(fold, asciiFold[text[at]])
+	}
+	s.fold = fold
+	return at
 }
 
 func (s *Splitter) inWord() bool { return len(s.fold) > s.from }

@@ -7,26 +7,35 @@ import (
 
 // bitWriter appends bits to a byte slice, least significant bit first.
 type bitWriter struct {
-	out []byte
-	pos int // in bits
+	out     []byte
+	pending uint64 // the bits that follow out
+	n       int    // their number, below 64
 }
 
-// write appends the n lowest bits of v.
+// write appends the n lowest bits of v, where n is below 64.
 func (w *bitWriter) write(v uint64, n int) {
-	v &= 1<<n - 1
-	if used := w.pos % 8; used > 0 {
-		w.out[len(w.out)-1] |= byte(v << used)
-		v >>= 8 - used
+	v &= 1<<(n&63) - 1
+	w.pending |= v << (w.n & 63)
+	if w.n += n; w.n >= 64 {
+		w.out = binary.LittleEndian.AppendUint64(w.out, w.pending)
+		w.n -= 64
+		w.pending = v >> ((n - w.n) & 63)
 	}
-	for w.pos += n; 8*len(w.out) < w.pos; v >>= 8 {
-		w.out = append(w.out, byte(v))
-	}
+}
+
+// finish pads the bits with zeros to whole bytes and returns them. They are valid until the next write, which starts anew.
+func (w *bitWriter) finish() []byte {
+	out := binary.LittleEndian.AppendUint64(w.out, w.pending)[:len(w.out)+(w.n+7)/8]
+	*w = bitWriter{out: out[:0]}
+	return out
 }
 
 // unary appends n zeros and a one.
 func (w *bitWriter) unary(n int) {
-	w.write(0, n)
-	w.write(1, 1)
+	for ; n >= 32; n -= 32 {
+		w.write(0, 32)
+	}
+	w.write(1<<n, n+1)
 }
 
 // gamma appends a positive number in Elias gamma code.

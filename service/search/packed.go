@@ -28,14 +28,15 @@ var tailScope scope
 
 func partScope(part byte) scope { return scope{term(part) << (termBits - partBits), partBits} }
 
-// digitAt returns the number of the bit field (digit) of an index term that contains the given bit. Bits are counted from the most
-// significant one.
-func digitAt(bit int) (digit int) {
-	for digitEnds[digit+1] <= bit {
-		digit++
+// digitAt has the number of the bit field (digit) of an index term that contains each bit. Bits are counted from the most significant one.
+var digitAt = func() (digits [termBits]int) {
+	for bit := range digits {
+		for digitEnds[digits[bit]+1] <= bit {
+			digits[bit]++
+		}
 	}
-	return digit
-}
+	return digits
+}()
 
 // slotBits returns two bit widths for encoding a term that occurs `count` times in an index row: the width of a word's position in its
 // message, and the number of low bits of the gap between two occurrences. A word that occurs once in a block needs no position, because
@@ -56,14 +57,13 @@ func (p *packer) appendRow(dst []byte, in scope, postings []posting) []byte {
 	if len(postings) == 0 {
 		return dst
 	}
-	p.terms, p.highs = bitWriter{out: p.terms.out[:0]}, bitWriter{out: p.highs.out[:0]}
 	for before := ^postings[0].term() & (1<<termBits - 1); len(postings) > 0; { // the first term shares no digits
 		t, count := postings[0].term(), 1
 		for count < len(postings) && postings[count].term() == t {
 			count++
 		}
-		shared := digitAt(termBits - bits.Len64(uint64(t^before)))
-		last := digitAt(max(termBits-1-bits.TrailingZeros64(uint64(t)), 0))
+		shared := digitAt[termBits-bits.Len64(uint64(t^before))]
+		last := digitAt[max(termBits-1-bits.TrailingZeros64(uint64(t)), 0)]
 		p.terms.unary(shared)
 		p.terms.unary(last - shared)
 		p.terms.write(uint64(t)>>(termBits-digitEnds[last+1]), digitEnds[last+1]-max(digitEnds[shared], in.bits))
@@ -78,8 +78,9 @@ func (p *packer) appendRow(dst []byte, in scope, postings []posting) []byte {
 		}
 		before, postings = t, postings[count:]
 	}
-	dst = binary.AppendUvarint(dst, uint64(len(p.terms.out)))
-	return append(append(dst, p.terms.out...), p.highs.out...)
+	terms := p.terms.finish()
+	dst = binary.AppendUvarint(dst, uint64(len(terms)))
+	return append(append(dst, terms...), p.highs.finish()...)
 }
 
 // unpacker iterates over the terms of a row. Rows are protected by checksums. On invalid input it returns garbage, but always terminates.

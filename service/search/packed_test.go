@@ -82,3 +82,16 @@ func FuzzPackedRow(f *testing.F) {
 		}
 	})
 }
+
+func TestSortedEqualsAPlainSort(t *testing.T) {
+	rng := rand.New(rand.NewPCG(62, 0))
+	for range 50 {
+		want := randomPostings(rng)
+		shuffled := slices.Concat(want, want)
+		rng.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+		slices.Sort(want)
+		if got := sorted(shuffled); !slices.Equal(got, slices.Compact(want)) {
+			t.Fatalf("sorting %d postings gave a different result", len(shuffled))
+		}
+	}
+}

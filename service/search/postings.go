@@ -47,7 +47,32 @@ func appendPostings(dst []posting, entry int, sender term, words []word) []posti
 
 // sorted sorts postings in place and removes duplicates.
 func sorted(postings []posting) []posting {
-	slices.Sort(postings)
+	// A term begins with a hash, so distributing the postings by their first bits leaves only short runs to compare.
+	const bucketBits = 10
+	const shift = termBits + entryBits + placeBits - bucketBits
+	if len(postings) < 1<<bucketBits/8 {
+		slices.Sort(postings)
+		return slices.Compact(postings)
+	}
+	var next [1<<bucketBits + 1]int32
+	for _, p := range postings {
+		next[p>>shift+1]++
+	}
+	for i := range 1 << bucketBits {
+		next[i+1] += next[i]
+	}
+	var few [4096]posting
+	for _, p := range append(few[:0], postings...) {
+		postings[next[p>>shift]] = p
+		next[p>>shift]++
+	}
+	start := int32(0)
+	for _, end := range next {
+		if end-start > 1 {
+			slices.Sort(postings[start:end])
+		}
+		start = end
+	}
 	return slices.Compact(postings)
 }
 
