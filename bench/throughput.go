@@ -176,14 +176,14 @@ type loop struct {
 	done   atomic.Int64 // answers within the window
 	busy   sync.WaitGroup
 	errors tally
+
+	acks, reads *sharedHist // a pair for each connection would take enough memory to slow the load down
 }
 
 // lane is one connection of a loop. Its counts belong to the goroutine that
 // reads the connection, and to nobody until then.
 type lane struct {
 	c        *client.Client
-	acks     *Histogram
-	reads    *Histogram
 	appended int64 // acknowledged, within the window or not
 	slots    []slot
 }
@@ -201,14 +201,14 @@ type slot struct {
 
 func newLoop(ctx context.Context, w Throughput, convs []chat.ConvID, clients []*client.Client, n int, seed uint64) *loop {
 	l := &loop{
-		ctx: ctx, w: w, convs: convs, texts: texts(rand.New(rand.NewPCG(seed, 1)), w.Bytes),
+		ctx: ctx, w: w, convs: convs, texts: texts(rand.New(rand.NewPCG(seed, 1)), w.Bytes), acks: newSharedHist(), reads: newSharedHist(),
 	}
 	for i, c := range clients {
 		count := n / len(clients)
 		if i < n%len(clients) {
 			count++
 		}
-		ln := &lane{c: c, acks: NewHistogram(), reads: NewHistogram(), slots: make([]slot, count)}
+		ln := &lane{c: c, slots: make([]slot, count)}
 		for k := range ln.slots {
 			s := &ln.slots[k]
 			s.l, s.lane = l, ln
@@ -220,13 +220,13 @@ func newLoop(ctx context.Context, w Throughput, convs []chat.ConvID, clients []*
 				if err == nil {
 					s.lane.appended++
 				}
-				s.finish(s.lane.acks, err)
+				s.finish(l.acks, err)
 			}
 			s.onPage = func(p client.Page, err error) {
 				if err == nil && len(p.Entries) < w.PageLimit {
 					err = errShortPage
 				}
-				s.finish(s.lane.reads, err)
+				s.finish(l.reads, err)
 			}
 		}
 		l.conns = append(l.conns, ln)
@@ -271,12 +271,12 @@ func (s *slot) pick() chat.ConvID {
 }
 
 // finish takes an answer and goes on unless the point is over.
-func (s *slot) finish(h *Histogram, err error) {
+func (s *slot) finish(h *sharedHist, err error) {
 	switch phase := s.l.phase.Load(); {
 	case err != nil:
 		s.l.errors.add(err)
 	case phase == measuring:
-		h.Record(time.Since(s.start))
+		h.record(time.Since(s.start))
 		s.l.done.Add(1)
 	}
 	if s.l.phase.Load() == stopping || s.l.ctx.Err() != nil {
@@ -315,11 +315,9 @@ func (l *loop) drain(ctx context.Context) {
 
 // report fills in what the loop saw, and tells how many appends there were in all.
 func (l *loop) report(res *Result, window time.Duration) (appended int64) {
-	acks, reads := NewHistogram(), NewHistogram()
+	acks, reads := l.acks.h, l.reads.h
 	for _, ln := range l.conns {
 		appended += ln.appended
-		acks.Merge(ln.acks)
-		reads.Merge(ln.reads)
 		stats := ln.c.Stats()
 		res.Values["resent"] += float64(stats.Resent)
 		res.Values["refused"] += float64(stats.Refused)
