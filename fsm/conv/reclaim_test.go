@@ -16,8 +16,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// fillTo appends messages up to the entry seq. Every other one has a client ID that needs a row of its own.
-func (s *scene) fillTo(seq chat.Seq) {
+// growTo appends messages up to the entry seq. Every other one has a client ID that needs a row of its own.
+func (s *scene) growTo(seq chat.Seq) {
 	s.Helper()
 	for last := chat.Seq(0); last < seq; {
 		c := fsmtest.Send(s.in, "ann", s.id(), "hello")
@@ -49,7 +49,7 @@ func TestReclaim(t *testing.T) {
 			s := newScene(t, fsm.Level5)
 			first := with(fsmtest.Send("g", "ann", s.id(), "hello"), func(a *conv.Append) { a.Everyone = chat.EveryoneAll })
 			s.say("bob", s.ok(first), "cy")
-			s.fillTo(head - 1)
+			s.growTo(head - 1)
 			s.ok(conv.Reclaim{Conv: "g"})
 			deletion := conv.Delete{Conv: "g", Actor: "ann", Device: "phone", ClientID: s.id()}
 			ack := s.want(chat.OK, deletion).Ack
@@ -88,7 +88,7 @@ func TestReclaimWaitsForTheChangeStream(t *testing.T) {
 	slot, enable := shard.SlotOf("g"), changes.SetEnabled{Enabled: true}
 	enable.Slots.Add(slot)
 	s.ok(enable)
-	s.fillTo(30)
+	s.growTo(30)
 	_, err := s.log.Apply(now, fsmtest.Send("g", "ann", s.id(), "not in the stored index until the batch ends"),
 		conv.Delete{Conv: "g", Actor: "ann", Device: "phone", ClientID: s.id()}, conv.Trim{Conv: "g", UpTo: 32}, conv.Reclaim{Conv: "g"})
 	s.equal("error", err, nil)

@@ -34,10 +34,8 @@ type Sought struct {
 }
 
 func (s *Sought) fits(w *searchtext.Word) bool {
-	for _, form := range s.Forms {
-		if form == string(w.Letters) {
-			return true
-		}
+	if len(s.Forms) > 0 && slices.Contains(s.Forms, string(w.Letters)) {
+		return true
 	}
 	if s.Prefix {
 		return bytes.HasPrefix(w.Letters, s.Letters)
