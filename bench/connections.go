@@ -124,8 +124,7 @@ func (w Connections) point(ctx context.Context, r *Run, n int, base memoryUse, l
 	if err := r.use(&res, active.Sub(before)); err != nil {
 		return err
 	}
-	r.say("%d connections: %.1f KiB each, %.0f connects/s, ack p99 %.2f ms", n,
-		res.Values["idle_kib_per_connection"], res.Values["connects_per_second"], res.Latency["ack"].P99)
+	r.say("%d connections: %.0f connects/s, ack p99 %.2f ms", n, res.Values["connects_per_second"], res.Latency["ack"].P99)
 	if err := r.Sink.Add(res); err != nil || !last || w.Hold == 0 {
 		return err
 	}

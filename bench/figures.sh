@@ -43,9 +43,14 @@ echo '| Measurement | Result | Command (`chatbench … --spawn 3`) |'
 echo '|---|---|---|'
 run throughput --outstanding 1 --duration 5s
 figure 'Append latency, one message at a time' '\(ms("ack"))'
+appends='\(.rate | n) per second, \(.resources.node_cpu_us_per_op | n) µs of CPU time each'
+run throughput --outstanding 64 --connections 64 --duration 8s
+figure 'Appends from 64 connections, one message in flight on each' "$appends"
+run throughput --outstanding 1024 --connections 1024 --duration 8s
+figure 'Appends from 1,024 connections, one message in flight on each' "$appends"
+figure 'Memory per node at that load' '\(.resources.node_rss_bytes / 3 / 1048576 | n) MiB'
 run throughput --outstanding 1024 --duration 8s
-figure 'Append throughput at full load' '\(.rate | n) per second, \(.resources.node_cpu_us_per_op | n) µs of CPU time each'
-figure 'Memory per node at full load' '\(.resources.node_rss_bytes / 3 / 1048576 | n) MiB'
+figure 'Pipelined appends, 1,024 messages in flight on 6 connections' "$appends"
 run latency --rate 10000 --duration 8s
 figure 'Latency from send to delivery on another node' '\(ms("end_to_end"))'
 run throughput --outstanding 16 --reads 0.5 --conversations 200 --duration 5s
@@ -56,7 +61,7 @@ figure 'Failover time after the leader hangs' '\(ms("gap"))' pause
 run fanout --subscribers 1000 --rate 50 --duration 8s
 figure 'Delivery to 1,000 subscribers' '\(ms("delivery")), \(.resources.node_cpu_us_per_op | n) µs of CPU time each'
 run connections --connections 10000 --duration 3s
-figure 'Memory per idle connection' '\(.values.idle_kib_per_connection | n) KiB'
+figure 'Live memory per idle connection' '\(.values.live_kib_per_connection | n) KiB'
 run sync --users 2000
 figure 'First screen of a list of 200 conversations, at half load' '\(ms("first_screen"))'
 figure 'Conversation list sync after 1,000 messages, at half load' '\(ms("sync"))'

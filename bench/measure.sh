@@ -16,6 +16,7 @@ run() { # NAME WORKLOAD FLAGS…
 }
 
 run throughput throughput --outstanding 1,16,64,256,1024,2048 --duration 10s
+run clients throughput --outstanding 1,16,64,256,1024,2048 --connections 2048 --duration 10s
 run conversations throughput --outstanding 256,1024 --conversations 1 --duration 10s
 run conversations throughput --outstanding 256,1024 --zipf 1.2 --duration 10s
 for payload in 100 300 8KB 400KB; do
@@ -43,6 +44,8 @@ run connections connections --connections 1000,10000 --duration 20s
 if [ -n "${JETSTREAM:-}" ] && [ -n "${ETCD:-}" ]; then
 	go build -C bench/peers -o ../../bin/peerbench .
 	peers="--jetstream $JETSTREAM --peerbench bin/peerbench --turns 5 --duration 3s"
+	bin/chatbench compare $peers --work clients:1,clients:64,clients:1024 \
+		--out "$out/compare.jsonl" >"$out/compare-clients.txt"
 	appends=append:1,append:16,append:64,append:256,append:1024
 	bin/chatbench compare $peers --etcd "$ETCD" --conversations 1 --work $appends \
 		--out "$out/compare.jsonl" >"$out/compare-one-log.txt"

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Compares the performance of bin/chatnode with a release, in alternating runs at default settings. Prints the median of each
-# measurement and their ratio, and exits with status 1 if a measurement has become worse by more than the tolerance. Requires jq.
+# measurement and the median of the ratios of the paired runs. Exits with status 1 if that ratio is worse than the tolerance allows.
+# Requires jq.
 #
-#   bench/regressions.sh [BENCHMARK...]    BENCHMARK is one of the functions below (default: all of them)
+#   bench/regressions.sh [BENCHMARK...]    BENCHMARK is one of the functions below (default: all except memory, index and search)
 #
 # Environment:
 #   RELEASE    a version from test/compat/released.txt (default: the latest)
@@ -27,13 +28,25 @@ record() { # NAME BETTER FILTER
 }
 
 appends() {
-	measure throughput --spawn 3 --outstanding 64,1024 --duration 5s >"$run"
-	record 'Appends per second, 64 outstanding' higher '.[0].rate' <"$run"
-	record 'Appends per second, 1,024 outstanding' higher '.[1].rate' <"$run"
+	measure throughput --spawn 3 --outstanding 1,64,1024 --connections 1024 --duration 4s >"$run"
+	record 'Appends per second, 1 connection' higher '.[0].rate' <"$run"
+	record 'Appends per second, 64 connections' higher '.[1].rate' <"$run"
+	record 'Appends per second, 1,024 connections' higher '.[2].rate' <"$run"
+	record 'Memory per node, 1,024 connections (MiB)' lower '.[2].resources.node_rss_bytes / 3 / 1048576' <"$run"
+}
+
+pipelined() {
+	measure throughput --spawn 3 --outstanding 1024 --duration 4s |
+		record 'Pipelined appends per second, 1,024 in flight' higher '.[0].rate'
+}
+
+connections() {
+	measure connections --spawn 1 --connections 5000 --active 0 --idle 1s --duration 1ms |
+		record 'Live memory per idle connection (KiB)' lower '.[0].values.live_kib_per_connection'
 }
 
 memory() {
-	measure throughput --spawn 3 --outstanding 1024 --duration 40s >"$run"
+	measure throughput --spawn 3 --outstanding 1024 --connections 1024 --duration 40s >"$run"
 	record 'Appends per second, sustained' higher '.[0].rate' <"$run"
 	record 'Memory per node, sustained (MiB)' lower '.[0].resources.node_rss_bytes / 3 / 1048576' <"$run"
 }
@@ -80,11 +93,15 @@ build_release() { # VERSION COMMIT
 	echo "$tree/bin/chatnode"
 }
 
-all=(appends memory fanout create failover index search)
-(($#)) || set -- "${all[@]}"
+# The seconds that one run of each benchmark may take on two idle cores. The default benchmarks must not exceed 140 seconds in total,
+# so that three rounds with two binaries finish within 15 minutes.
+declare -A budget=([appends]=28 [pipelined]=14 [connections]=8 [fanout]=12 [create]=12 [failover]=32 [memory]=55 [index]=40 [search]=240)
+(($#)) || set -- appends pipelined connections fanout create failover
 for benchmark; do
-	[[ " ${all[*]} " == *" $benchmark "* ]] || fail "unknown benchmark \"$benchmark\": choose from ${all[*]}"
+	[[ $benchmark && ${budget[$benchmark]:-} ]] || fail "unknown benchmark \"$benchmark\": choose from ${!budget[*]}"
 done
+rounds=${ROUNDS:-3}
+[[ $rounds =~ ^[1-9][0-9]*$ ]] || fail "ROUNDS must be a positive number, not \"$rounds\""
 command -v jq >/dev/null || fail "install jq, which reads the results"
 read -r version commit _ < <(grep "^${RELEASE:-v[^ ]*} " test/compat/released.txt | tail -n 1) ||
 	fail "RELEASE must be a version from test/compat/released.txt, such as v0.3.0"
@@ -95,24 +112,28 @@ trap 'rm -f "$values" "$run"' EXIT
 
 sides=(release tree)
 for benchmark; do
-	for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
-		echo "$benchmark, round $round" >&2
+	began=$SECONDS
+	for ((round = 1; round <= rounds; round++)); do
+		echo "$benchmark, round $round of $rounds" >&2
 		for side in "${sides[@]}"; do
 			binary=${binaries[$side]}
 			"$benchmark"
 		done
 		sides=("${sides[1]}" "${sides[0]}") # each binary runs first in every other round
 	done
+	echo "$benchmark took $((SECONDS - began)) s; its budget is $((2 * rounds * ${budget[$benchmark]})) s" >&2
 done
 
-echo "| Measurement | Working tree | $version | Ratio | |"
+echo "| Measurement | Working tree | $version | Median ratio | |"
 echo '|---|--:|--:|--:|---|'
 jq -rs --argjson tolerance "${TOLERANCE:-0.15}" '
-	def median(side): map(select(.side == side) | .value) | sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
+	def of(side): map(select(.side == side) | .value);
+	def median: sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
 	def shown: if . >= 100 then round else . * 100 | round / 100 end;
 	. as $all | reduce .[].name as $name ([]; if any(.[]; . == $name) then . else . + [$name] end) | .[] as $name
-	| $all | map(select(.name == $name)) | median("tree") as $tree | median("release") as $release
-	| (if .[0].better == "higher" then $release / $tree else $tree / $release end) as $cost
-	| "| \($name) | \($tree | shown) | \($release | shown) | \($tree / $release | shown) | \(if $cost > 1 + $tolerance then "REGRESSION " else "" end)|"
+	| $all | map(select(.name == $name)) | of("tree") as $tree | of("release") as $release
+	| ([$tree, $release] | transpose | map(if .[0] == .[1] then 1 else .[0] / ([.[1], 1e-9] | max) end) | median) as $ratio
+	| (if .[0].better == "higher" then $ratio * (1 + $tolerance) < 1 else $ratio > 1 + $tolerance end) as $worse
+	| "| \($name) | \($tree | median | shown) | \($release | median | shown) | \($ratio | shown) | \(if $worse then "REGRESSION " else "" end)|"
 ' "$values" | tee "$run"
 ! grep -q REGRESSION "$run"

@@ -31,7 +31,7 @@ type Throughput struct {
 	Settle        time.Duration // between the load and the look at what is stored
 }
 
-// DefaultThroughput is the load of the figures that the project states.
+// DefaultThroughput pipelines its operations over a few connections.
 func DefaultThroughput() Throughput {
 	return Throughput{
 		Outstanding: []int{1, 16, 64, 256, 1024}, Conversations: 1000, Bytes: 256, PageLimit: 50, Preload: 100,

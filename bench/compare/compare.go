@@ -23,14 +23,15 @@ type Config struct {
 	Turns         int
 	Bytes         int // of a message
 	Conversations int // that chatnode spreads the messages over
-	Streams       int // that JetStream does; its streams are Raft groups
+	Groups        int // chatnode's Raft groups, and JetStream's streams in the clients workload
+	Streams       int // JetStream's streams in the append workload
 	Duration      time.Duration
 	Settle        time.Duration // between appends and the look at what is stored
 	Rounds        int           // kills of a failover
 	Seed          uint64
 }
 
-// DefaultConfig returns the configuration of the comparison in docs/reference/performance.md.
+// DefaultConfig returns the defaults of chatbench compare.
 func DefaultConfig() Config {
 	var works []Work
 	for _, n := range []int{1, 16, 64, 256, 1024} {
@@ -38,7 +39,7 @@ func DefaultConfig() Config {
 	}
 	return Config{
 		PeerBench: "peerbench", Works: append(works, Work{Kind: "pages", Outstanding: 16}),
-		Turns: 5, Bytes: 256, Conversations: 1000, Streams: 1, Duration: 5 * time.Second, Rounds: 5,
+		Turns: 5, Bytes: 256, Conversations: 1000, Groups: 8, Streams: 1, Duration: 5 * time.Second, Rounds: 5,
 	}
 }
 
@@ -71,6 +72,7 @@ func (c Config) Validate() error {
 	}
 	errs.Within("--turns", c.Turns, 1, 100)
 	errs.Within("--payload", c.Bytes, 8, 64<<10)
+	errs.Within("--groups", c.Groups, 1, 64)
 	errs.Within("--streams", c.Streams, 1, 64)
 	if c.Duration <= 0 || c.Duration > peerDurationMax {
 		errs.Addf("--duration: %v must be positive and at most %v", c.Duration, peerDurationMax)
@@ -104,6 +106,32 @@ func (c Config) validate(w Work) error {
 		return fmt.Errorf("work %s: %w", w.Name(), err)
 	}
 	return nil
+}
+
+// streams returns the number of JetStream streams in a workload. Each stream is a Raft group.
+func (c Config) streams(w Work) int {
+	switch w.Kind {
+	case "clients":
+		return c.Groups
+	case "append":
+		return c.Streams
+	}
+	return 1
+}
+
+// setup describes a workload's connections and shards, on which its ratios depend.
+func (c Config) setup(w Work) string {
+	text := fmt.Sprintf("%s: chatnode has %d Raft groups", w.Kind, c.Groups)
+	if c.JetStream != "" && w.Kind != "fanout" {
+		text += fmt.Sprintf(", JetStream has %d (one per stream)", c.streams(w))
+	}
+	switch w.Kind {
+	case "clients":
+		text += "; one message in flight per connection"
+	case "append":
+		text += "; messages are pipelined over a few connections"
+	}
+	return text
 }
 
 // system is a side of the comparison.
@@ -144,6 +172,9 @@ func (c Config) Run(ctx context.Context, sink bench.Sink, say bench.Progress) (*
 	}
 	t := &Table{works: c.Works}
 	for _, w := range c.Works {
+		if setup := c.setup(w); !slices.Contains(t.setups, setup) {
+			t.setups = append(t.setups, setup)
+		}
 		for _, s := range c.systems(w) {
 			if !slices.Contains(t.systems, s.name) {
 				t.systems = append(t.systems, s.name)
@@ -185,6 +216,6 @@ func (c Config) stamped(res bench.Result, system string, turn int, w Work) bench
 		}
 	}
 	res.Config["turn"], res.Config["settle_seconds"] = turn+1, c.Settle.Seconds()
-	res.Config["compared"] = fmt.Sprintf("%d B, %d conversations beside %d streams", c.Bytes, c.Conversations, c.Streams)
+	res.Config["compared"] = fmt.Sprintf("%d B, %d conversations beside %d streams", c.Bytes, c.Conversations, c.streams(w))
 	return res
 }

@@ -22,6 +22,8 @@ func TestParseWork(t *testing.T) {
 		bad  bool
 	}{
 		{in: "append:64", want: Work{Kind: "append", Outstanding: 64}},
+		{in: "clients:64", want: Work{Kind: "clients", Outstanding: 64}},
+		{in: "clients", bad: true},
 		{in: "latency:2000", want: Work{Kind: "latency", Rate: 2000}},
 		{in: "latency:50%", want: Work{Kind: "latency", Share: 50}},
 		{in: "latency:0%", bad: true},
@@ -61,6 +63,14 @@ func TestOwnLatencyIsOnePoint(t *testing.T) {
 	}
 	if len(load.Rates) != 0 || len(load.Shares) != 1 || load.Shares[0] != 0.8 {
 		t.Errorf("rates %v and shares %v; want a share of 0.8 alone", load.Rates, load.Shares)
+	}
+}
+
+func TestClientsAreComparedOnEqualTerms(t *testing.T) {
+	c, w := DefaultConfig(), Work{Kind: "clients", Outstanding: 64}
+	load, err := c.load(w)
+	if own, _ := load.(bench.Throughput); err != nil || own.Connections != 64 || c.streams(w) != c.Groups {
+		t.Errorf("load = %+v, %v with %d streams; want 64 connections and %d streams", load, err, c.streams(w), c.Groups)
 	}
 }
 

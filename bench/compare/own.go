@@ -25,7 +25,7 @@ func (c Config) own(ctx context.Context, w Work) (m measurement, res bench.Resul
 	if w.Kind == "fanout" {
 		nodes = 1
 	}
-	t, err := target.Spawn(starting, target.Config{Binary: c.Binary, Nodes: nodes})
+	t, err := target.Spawn(starting, target.Config{Binary: c.Binary, Nodes: nodes, Groups: c.Groups})
 	if err != nil {
 		return m, res, err
 	}
@@ -48,11 +48,14 @@ func (c Config) own(ctx context.Context, w Work) (m measurement, res bench.Resul
 // load is the work as chatnode is given it.
 func (c Config) load(w Work) (bench.Workload, error) {
 	switch w.Kind {
-	case "append", "pages":
+	case "clients", "append", "pages":
 		load := bench.DefaultThroughput()
 		load.Outstanding, load.Bytes, load.Conversations, load.Duration = []int{w.Outstanding}, c.Bytes, c.Conversations, c.Duration
 		load.Settle = c.Settle
-		if w.Kind == "pages" {
+		switch w.Kind {
+		case "clients":
+			load.Connections = w.Outstanding
+		case "pages":
 			load = pages(load)
 		}
 		return load, nil

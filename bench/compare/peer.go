@@ -55,13 +55,15 @@ func version(ctx context.Context, binary string) string {
 // peer is a system that peerbench drives.
 func (c Config) peer(name, binary string, args ...string) system {
 	return system{name: name, measure: func(ctx context.Context, w Work) (measurement, bench.Result, error) {
-		args := append(slices.Clone(args), "--binary="+binary, "--work="+w.Kind, "--bytes="+strconv.Itoa(c.Bytes),
-			"--duration="+c.Duration.String(), "--rounds="+strconv.Itoa(c.Rounds))
+		args := append(slices.Clone(args), "--binary="+binary, "--bytes="+strconv.Itoa(c.Bytes), "--duration="+c.Duration.String(),
+			"--rounds="+strconv.Itoa(c.Rounds), "--streams="+strconv.Itoa(c.streams(w)), "--settle="+c.Settle.String())
+		if w.Kind == "clients" {
+			args = append(args, "--work=append", "--connections="+strconv.Itoa(w.Outstanding))
+		} else {
+			args = append(args, "--work="+w.Kind)
+		}
 		if w.Outstanding > 0 {
 			args = append(args, "--outstanding="+strconv.Itoa(w.Outstanding))
-		}
-		if w.Kind == "append" {
-			args = append(args, "--streams="+strconv.Itoa(c.Streams), "--settle="+c.Settle.String()) // etcd has no streams and does not mind
 		}
 		if w.Rate > 0 {
 			args = append(args, "--rate="+strconv.Itoa(w.Rate))

@@ -15,6 +15,7 @@ import (
 type Table struct {
 	works   []Work
 	systems []string // chatnode first
+	setups  []string // printed below the table
 	cells   map[cell]measurement
 	turns   int
 }
@@ -85,6 +86,7 @@ func (t *Table) Print(w io.Writer) error {
 	t.rows(tw, t.systems, func(wk Work, f figure, system string) string {
 		return number(bench.Median(slices.DeleteFunc(t.values(wk, f, system), math.IsNaN)), "")
 	})
+	fmt.Fprintf(tw, "\n%s\n", strings.Join(t.setups, "\n"))
 	return tw.Flush()
 }
 

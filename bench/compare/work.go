@@ -9,8 +9,8 @@ import (
 
 // Work is one piece of work that every system is given.
 type Work struct {
-	Kind        string // append, pages, latency, failover or fanout
-	Outstanding int    // append and pages: closed loop
+	Kind        string // clients, append, pages, latency, failover or fanout
+	Outstanding int    // clients, append and pages: closed loop
 	Subscribers int    // fanout
 	Rate        int    // latency and fanout: operations per second, open loop
 	Share       int    // latency: or percent of the most that the system itself does
@@ -34,9 +34,9 @@ func (w Work) Name() string {
 
 func (w Work) validate() error {
 	switch {
-	case !slices.Contains([]string{"append", "pages", "latency", "failover", "fanout"}, w.Kind):
-		return fmt.Errorf("work %q: want append, pages, latency, failover or fanout", w.Kind)
-	case (w.Kind == "append" || w.Kind == "pages") && (w.Outstanding < 1 || w.Outstanding > 4096):
+	case !slices.Contains([]string{"clients", "append", "pages", "latency", "failover", "fanout"}, w.Kind):
+		return fmt.Errorf("work %q: want clients, append, pages, latency, failover or fanout", w.Kind)
+	case (w.Kind == "clients" || w.Kind == "append" || w.Kind == "pages") && (w.Outstanding < 1 || w.Outstanding > 4096):
 		return fmt.Errorf("work %s: %d outstanding requests is out of range; use 1 to 4096", w.Kind, w.Outstanding)
 	case w.Kind == "latency" && w.Share != 0 && (w.Share < 1 || w.Share > 100):
 		return fmt.Errorf("work latency: the share %d%% must be between 1 and 100", w.Share)
@@ -46,7 +46,7 @@ func (w Work) validate() error {
 	return nil
 }
 
-// ParseWork reads a work as it stands on a command line: append:64, pages:16,
+// ParseWork reads a work as it stands on a command line: clients:64, append:64, pages:16,
 // latency:2000, latency:50%, failover or fanout:1000x50.
 func ParseWork(s string) (Work, error) {
 	kind, amount, ok := strings.Cut(s, ":")

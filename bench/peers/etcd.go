@@ -15,7 +15,8 @@ import (
 
 // etcd is a cluster of three etcd members: a message is a key "c/NUMBER".
 type etcd struct {
-	binary string
+	binary      string
+	connections int
 	servers
 	endpoints []string
 	clients   []*clientv3.Client
@@ -48,7 +49,7 @@ func (e *etcd) start(ctx context.Context, dir string) error {
 			return err
 		}
 	}
-	for i := range etcdClients {
+	for i := range e.connections {
 		// Each client begins at another member, as a fleet of clients would.
 		eps := append(append([]string{}, e.endpoints[i%nodes:]...), e.endpoints[:i%nodes]...)
 		c, err := clientv3.New(clientv3.Config{Endpoints: eps, DialTimeout: 5 * time.Second, Logger: zap.NewNop()})
@@ -77,13 +78,13 @@ func (e *etcd) put(ctx context.Context, c *clientv3.Client, body []byte) error {
 }
 
 func (e *etcd) append(ctx context.Context, body []byte) error {
-	return e.put(ctx, e.clients[e.next.Load()%etcdClients], body)
+	return e.put(ctx, e.clients[e.next.Load()%uint64(e.connections)], body)
 }
 
 func (e *etcd) appendLoop(ctx context.Context, n int, body []byte, done func(time.Duration, error)) {
 	var wg sync.WaitGroup
 	for w := range n {
-		c := e.clients[w%etcdClients]
+		c := e.clients[w%e.connections]
 		wg.Go(func() {
 			for ctx.Err() == nil {
 				at := time.Now()
@@ -100,7 +101,7 @@ func (e *etcd) appendLoop(ctx context.Context, n int, body []byte, done func(tim
 // page names both ends: with an open end and a limit etcd counts all keys up to
 // the end.
 func (e *etcd) page(ctx context.Context, worker int, pos uint64) (int, error) {
-	r, err := e.clients[worker%etcdClients].Get(ctx, fmt.Sprintf("c/%016d", pos), clientv3.WithRange(fmt.Sprintf("c/%016d", pos+pageMessages)))
+	r, err := e.clients[worker%e.connections].Get(ctx, fmt.Sprintf("c/%016d", pos), clientv3.WithRange(fmt.Sprintf("c/%016d", pos+pageMessages)))
 	if err != nil {
 		return 0, err
 	}

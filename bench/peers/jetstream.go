@@ -20,6 +20,7 @@ import (
 type jetstream struct {
 	binary, sync string
 	streams      int // appends take turns; what reads uses the first
+	connections  int
 	servers
 	urls     []string
 	conns    []*nats.Conn
@@ -83,7 +84,7 @@ func (j *jetstream) dial(first int) (*nats.Conn, error) {
 }
 
 func (j *jetstream) create(ctx context.Context) error {
-	for len(j.conns) < natsConns {
+	for len(j.conns) < j.connections {
 		c, err := j.dial(len(j.conns) % nodes)
 		if err != nil {
 			return err
@@ -121,7 +122,7 @@ func (j *jetstream) stop() {
 }
 
 func (j *jetstream) append(ctx context.Context, body []byte) error {
-	_, err := j.contexts[j.next.Load()%natsConns].Publish(ctx, j.nextSubject(), body)
+	_, err := j.contexts[j.next.Load()%uint64(j.connections)].Publish(ctx, j.nextSubject(), body)
 	return err
 }
 
@@ -139,7 +140,7 @@ func (j *jetstream) own(c, conns int) (subjects []string) {
 // streams.
 func (j *jetstream) appendLoop(ctx context.Context, n int, body []byte, done func(time.Duration, error)) {
 	var wg sync.WaitGroup
-	conns := min(n, natsConns)
+	conns := min(n, j.connections)
 	for c := range conns {
 		window := n / conns
 		if c < n%conns {
@@ -181,7 +182,7 @@ func (j *jetstream) pipeline(ctx context.Context, x js.JetStream, subjects []str
 // page reads messages from a sequence number on by a direct get in batch: from
 // any replica and without a consumer, which costs more. It may be stale.
 func (j *jetstream) page(ctx context.Context, worker int, pos uint64) (int, error) {
-	c := j.conns[worker%natsConns]
+	c := j.conns[worker%j.connections]
 	inbox := c.NewInbox()
 	sub, err := c.SubscribeSync(inbox)
 	if err != nil {

@@ -25,6 +25,7 @@ type options struct {
 	Work        string        // append, pages, latency or failover; fanout, which centrifugo alone does
 	Subscribers int           // of fanout
 	Outstanding int           // closed loop: operations in flight
+	Connections int           // closed loop: connections that share them; 0 for the system's default
 	Rate        int           // open loop: operations per second
 	Share       int           // open loop: or percent of the maximum, which is measured first
 	Bytes       int           // of one message
@@ -79,6 +80,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	f.StringVar(&o.Work, "work", "append", "append, pages, latency or failover; fanout with centrifugo")
 	f.IntVar(&o.Subscribers, "subscribers", 1000, "connections that subscribe (work fanout)")
 	f.IntVar(&o.Outstanding, "outstanding", 64, "operations in flight (closed loop)")
+	f.IntVar(&o.Connections, "connections", 0, "connections that share the operations in flight (default: 32 for jetstream, 16 for etcd)")
 	f.IntVar(&o.Rate, "rate", 1000, "operations per second (works latency and fanout)")
 	f.IntVar(&o.Share, "share", 0, "percent of the maximum instead of --rate (work latency)")
 	f.IntVar(&o.Bytes, "bytes", 256, "bytes of one message")
@@ -122,6 +124,9 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		fault("--streams %d: the work %s uses one stream", o.Streams, o.Work)
 	}
 	within("outstanding", o.Outstanding, outstandingMax)
+	if o.Connections != 0 {
+		within("connections", o.Connections, outstandingMax)
+	}
 	within("bytes", o.Bytes, bytesMax)
 	if o.Duration <= 0 || o.Duration > durationMax {
 		fault("--duration %v: want up to %v", o.Duration, durationMax)

@@ -23,6 +23,7 @@ func TestParse(t *testing.T) {
 		{name: "unknown work", args: "--binary x --work dance", want: `--work "dance"`},
 		{name: "unknown sync", args: "--binary x --sync never", want: `--sync "never"`},
 		{name: "too many in flight", args: "--binary x --outstanding 5000", want: "--outstanding 5000"},
+		{name: "too many connections", args: "--binary x --connections 5000", want: "--connections 5000"},
 		{name: "no room for the time", args: "--binary x --work latency --bytes 7", want: "--bytes 7"},
 		{name: "faster than a clock", args: "--binary x --work latency --rate 2000000000", want: "--rate"},
 		{name: "time that runs back", args: "--binary x --settle -1s", want: "--settle -1s"},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -54,9 +55,9 @@ func measure(ctx context.Context, o options) (Result, error) {
 	}
 	var s system
 	if o.System == "etcd" {
-		s = &etcd{binary: o.Binary}
+		s = &etcd{binary: o.Binary, connections: cmp.Or(o.Connections, etcdClients)}
 	} else {
-		s = &jetstream{binary: o.Binary, sync: o.Sync, streams: o.Streams}
+		s = &jetstream{binary: o.Binary, sync: o.Sync, streams: o.Streams, connections: cmp.Or(o.Connections, natsConns)}
 	}
 	defer s.stop()
 	if err := s.start(ctx, dir); err != nil {

@@ -34,7 +34,12 @@ func (t *Target) Live(ctx context.Context) (sum int64, err error) {
 		if n.Debug == "" {
 			return 0, nil
 		}
-		found, err := t.scrape(ctx, "http://"+n.Debug+"/debug/pprof/heap?gc=1&debug=1", liveFields)
+		// Pooled buffers survive one collection, so the first request only forces that one.
+		url := "http://" + n.Debug + "/debug/pprof/heap?gc=1"
+		if _, err := t.scrape(ctx, url, liveFields); err != nil {
+			return 0, fmt.Errorf("memory of %s: %w", n.ID, err)
+		}
+		found, err := t.scrape(ctx, url+"&debug=1", liveFields)
 		if err != nil || len(found) != 2 {
 			return 0, fmt.Errorf("memory of %s: %w", n.ID, cmp.Or(err, errors.New("the value is missing from the profile")))
 		}

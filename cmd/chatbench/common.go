@@ -38,6 +38,7 @@ type common struct {
 	quiet      bool
 	profile    string
 	startup    time.Duration
+	liveMemory bool // the workload reads live memory from the pprof ports
 }
 
 // frontendsFlag is for the workloads that front-ends may serve.
@@ -78,7 +79,9 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 	case c.spawn.Nodes > 0:
 		starting, cancel := context.WithTimeout(ctx, c.startup)
 		defer cancel()
-		return target.Spawn(starting, c.spawn)
+		cfg := c.spawn
+		cfg.Debug = cfg.Debug || c.liveMemory
+		return target.Spawn(starting, cfg)
 	case len(c.addresses) > 0:
 		secret := []byte(a.env("CHATNODE_AUTH_SECRET"))
 		if c.secretFile != "" {

@@ -103,13 +103,14 @@ Specify the server binaries with --jetstream, --etcd and --centrifugo. Build the
 systems with "go build -C bench/peers -o ../../bin/peerbench ." and specify it with --peerbench.
 
 --work accepts these workloads:
-  append:N    append messages, with N requests in flight
+  clients:N   append messages over N connections, with one request in flight on each, as chat clients do
+  append:N    append messages, with N requests in flight that are pipelined over a few connections
   pages:N     read pages of history, with N requests in flight
   latency:R   send R messages per second
   latency:P%  send at P percent of the system's own throughput with 1,024 requests in flight
   failover    kill the leader and measure the time to the next acknowledgement
   fanout:NxR  send R messages per second to N subscribers (chatnode and Centrifugo only)`,
-		Example: "  chatbench compare --peerbench bin/peerbench --etcd /usr/bin/etcd --work append:64",
+		Example: "  chatbench compare --peerbench bin/peerbench --jetstream nats-server --work clients:1,clients:64,clients:1024",
 		Args:    cobra.NoArgs,
 	}
 	f := cmd.Flags()
@@ -122,7 +123,8 @@ systems with "go build -C bench/peers -o ../../bin/peerbench ." and specify it w
 	flag(f, &c.Turns, "turns", "number of paired measurements per workload")
 	f.Var((*size)(&c.Bytes), "payload", "message size, such as 256 or 8KiB")
 	flag(f, &c.Conversations, "conversations", "number of chatnode conversations to write to")
-	flag(f, &c.Streams, "streams", "number of JetStream streams to write to; each stream is a Raft group")
+	flag(f, &c.Groups, "groups", "number of chatnode Raft groups, and of JetStream streams in the clients workload")
+	flag(f, &c.Streams, "streams", "number of JetStream streams in the append workload; each stream is a Raft group")
 	flag(f, &c.Duration, "duration", "duration of each measurement")
 	flag(f, &c.Settle, "settle", "time to wait after the appends before checking disk usage")
 	flag(f, &c.Rounds, "rounds", "number of times to kill the leader in the failover workload")

@@ -32,8 +32,11 @@ func (a *app) throughputCommand() *cobra.Command {
 response starts the next request. For each value of --outstanding, it reports the request rate,
 latency, CPU time of the nodes and of the load generator, and bytes written to disk.
 
+By default, requests are pipelined over a few connections, as a backend would send them. Chat clients
+have one request in flight each: to measure that, set --connections to the largest --outstanding.
+
 With --reads 0.5, half of the requests read the latest page of history instead of appending a message.`,
-		Example: "  chatbench throughput --spawn 3 --outstanding 1,64,1024 --text",
+		Example: "  chatbench throughput --spawn 3 --outstanding 1,64,1024 --connections 1024 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
@@ -123,13 +126,19 @@ With --live, the result also contains these latencies:
 func (a *app) connectionsCommand() *cobra.Command {
 	w := bench.DefaultConnections()
 	cmd := &cobra.Command{
-		Use:     "connections",
-		Short:   "Measure connect time, memory use and latency with many open connections",
+		Use:   "connections",
+		Short: "Measure connect time, memory use and latency with many open connections",
+		Long: `connections opens many connections, leaves them idle, and then lets some of them send messages.
+
+With --spawn, live_kib_per_connection is the heap and stack memory that an idle connection keeps after
+garbage collection. idle_kib_per_connection and active_kib_per_connection are the growth of resident
+memory, which includes garbage and therefore depends on when the nodes last collected it.`,
 		Example: "  chatbench connections --spawn 3 --connections 1000,10000 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
+	c.liveMemory = true
 	fs.IntSliceVar(&w.Connections, "connections", w.Connections, "numbers of connections, in ascending order; each number is a separate measurement")
 	flag(fs, &w.AtOnce, "at-once", "number of concurrent connection attempts")
 	flag(fs, &w.Active, "active", "fraction of connections that send one message per second (0 to 1)")
