@@ -25,6 +25,7 @@ type Config struct {
 	Args     []string // more flags for every node
 	Debug    bool     // open the port for profiles
 	Network  bool     // each node on a host of its own, so that the network can be cut; needs root
+	Push     bool     // let the nodes send push notifications to a receiver on loopback; see [Target.PushTLS]
 
 	Frontends int // all clients connect to these; with 0 to the nodes. Not with Network
 }
@@ -95,6 +96,11 @@ func (t *Target) prepare() (err error) {
 			return err
 		}
 	}
+	if t.spawned.Push {
+		if t.PushTLS, err = newPushCertificate(t.pushCertificateFile()); err != nil {
+			return err
+		}
+	}
 	t.secret = t.keys.Secret
 	t.operate()
 	for place := range t.spawned.Nodes {
@@ -142,6 +148,10 @@ func (t *Target) newNode(place int, verb ...string) (*Node, error) {
 	}
 	if t.spawned.Replicas > 0 {
 		p.Args = append(p.Args, "--replicas", strconv.Itoa(t.spawned.Replicas))
+	}
+	if t.spawned.Push {
+		p.Args = append(p.Args, "--push-allow", "127.0.0.1/32")
+		p.Env = append(os.Environ(), "SSL_CERT_FILE="+t.pushCertificateFile())
 	}
 	p.Args = append(p.Args, t.spawned.Args...)
 	return n, nil

@@ -3,6 +3,7 @@ package target
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -20,8 +21,9 @@ import (
 type Target struct {
 	launch.Operator
 	Nodes     []*Node
-	Frontends []*Node // of a spawned cluster
-	Dir       string  // of a spawned cluster
+	Frontends []*Node     // of a spawned cluster
+	Dir       string      // of a spawned cluster
+	PushTLS   *tls.Config // for a push receiver on loopback that the nodes trust; nil without [Config.Push]
 	secret    []byte
 	token     string // instead of the secret: one user for everything
 

@@ -1,0 +1,210 @@
+package bench
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// These values are those of the web client and the TypeScript SDK.
+const (
+	previewRooms   = 20 // conversations whose latest entries come with the list
+	previewEntries = 30
+	listEntries    = 20 // entries read when the list shows a new message
+	openEntries    = 60 // entries read when a conversation is opened or scrolled
+	markPause      = time.Second
+	pingAfter      = 10 * time.Second
+)
+
+func (u *mixedUser) dial(ctx context.Context) (*client.Client, error) {
+	ctx, cancel := context.WithTimeout(ctx, drainMax)
+	defer cancel()
+	cfg := client.DefaultConfig()
+	lean(&cfg)
+	cfg.Agent, cfg.NetDial, cfg.DeviceFromToken, cfg.PingInterval = "chatbench", u.p.r.Target.NetDial(), true, pingAfter
+	return client.Dial(ctx, []string{u.url}, u.account.Token, cfg)
+}
+
+// connect returns when the client shows the conversation list and the open conversation. The connection lasts until u.disconnect.
+func (u *mixedUser) connect(ctx context.Context, due time.Duration) error {
+	c, err := u.dial(ctx)
+	if err != nil {
+		return err
+	}
+	u.mu.Lock()
+	u.connectedAt, u.openedAt = due, due
+	u.mu.Unlock()
+	var partners []chat.UserID
+	for _, r := range u.rooms {
+		if r.direct {
+			partners = append(partners, r.others(u)...)
+		}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var tasks sync.WaitGroup
+	listed := make(chan struct{})
+	tasks.Go(func() { u.followList(ctx, c, sync.OnceFunc(func() { close(listed) })) })
+	tasks.Go(func() { u.watchPresence(ctx, c, "", partners) })
+	tasks.Go(func() { u.sendMarks(ctx, c) })
+	<-listed
+	u.conn = c
+	u.enter(ctx)
+	u.disconnect = func() {
+		cancel()
+		_ = c.Close() // never fails
+		u.leave()
+		tasks.Wait()
+	}
+	return ctx.Err()
+}
+
+// followList follows the conversation list, and reads the new messages of the conversations that are not open.
+func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed func()) {
+	defer listed()
+	u.mu.Lock()
+	q := client.FeedQuery{Token: u.syncToken, Conversations: previewRooms, Entries: previewEntries}
+	u.mu.Unlock()
+	for feed, err := range c.WatchFeed(ctx, q) {
+		if !u.p.check(ctx, err) {
+			return
+		}
+		u.p.actions[actListUpdate].Add(1)
+		u.mu.Lock()
+		if feed.Token != "" {
+			u.syncToken = feed.Token
+		}
+		for _, row := range feed.Rows {
+			if r := u.room(row.Conv); r != nil {
+				r.head = max(r.head, row.Head)
+			}
+		}
+		u.mu.Unlock()
+		for _, page := range feed.Pages {
+			if r := u.room(page.Conv); r != nil {
+				u.receive(r, page.Entries)
+			}
+		}
+		listed()
+		for _, r := range u.rooms {
+			u.refresh(ctx, c, r)
+		}
+	}
+}
+
+// refresh reads the latest messages of a conversation if the list is ahead of them and no subscription delivers them.
+func (u *mixedUser) refresh(ctx context.Context, c *client.Client, r *room) {
+	u.mu.Lock()
+	behind := int(r.head) - int(r.have)
+	open := r == u.open
+	u.mu.Unlock()
+	if behind > 0 && !open {
+		u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: listEntries + behind - 1}))
+	}
+}
+
+func (u *mixedUser) history(ctx context.Context, c *client.Client, q client.Query) []chat.Entry {
+	u.p.actions[actHistory].Add(1)
+	q.Timeline = true
+	page, err := c.History(ctx, q)
+	u.p.check(ctx, err)
+	return page.Entries
+}
+
+// enter loads the open conversation, subscribes to it, and marks it as read.
+func (u *mixedUser) enter(ctx context.Context) {
+	c, r := u.conn, u.open
+	u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: openEntries}))
+	u.mu.Lock()
+	from := r.have + 1
+	u.mu.Unlock()
+	u.leave = func() {}
+	sub, err := c.SubscribeFunc(r.id, from, func(entries []chat.Entry) { u.receive(r, entries) })
+	if !u.p.check(ctx, err) {
+		return
+	}
+	_, err = c.Info(ctx, r.id)
+	u.p.check(ctx, err)
+	ctx, cancel := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	if !r.direct {
+		watching.Go(func() { u.watchPresence(ctx, c, r.id, r.others(u)) })
+	}
+	u.leave = func() {
+		cancel()
+		sub.Close()
+		watching.Wait()
+	}
+}
+
+func (u *mixedUser) watchPresence(ctx context.Context, c *client.Client, conv chat.ConvID, users []chat.UserID) {
+	for _, err := range c.WatchPresence(ctx, conv, users...) {
+		u.p.check(ctx, err)
+	}
+}
+
+// receive accounts for the entries that are new to the client, whichever way they arrived, and advances the user's positions.
+func (u *mixedUser) receive(r *room, entries []chat.Entry) {
+	p := u.p
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for i := range entries {
+		e := &entries[i]
+		if e.Seq <= r.have {
+			continue
+		}
+		r.have = e.Seq
+		if e.Sender == u.id {
+			continue
+		}
+		r.mark.Delivered, r.unread = e.Seq, true
+		due, ok := stampOf(e)
+		if !ok {
+			continue
+		}
+		p.actions[actReceive].Add(1)
+		if p.measured(due) {
+			p.missing.Add(-1)
+		}
+		if r == u.open && due >= u.openedAt {
+			p.record("delivery", due)
+		} else if due >= u.connectedAt {
+			p.record("list", due)
+		}
+	}
+	if r == u.open && r.unread {
+		r.mark.Read, r.unread = r.have, false
+	}
+	if r.mark != (wire.Mark{}) {
+		u.marksDue.Notify()
+	}
+}
+
+// sendMarks sends the changed positions in batches, with a pause after each batch.
+func (u *mixedUser) sendMarks(ctx context.Context, c *client.Client) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-u.marksDue:
+		}
+		var marks []wire.Mark
+		u.mu.Lock()
+		for _, r := range u.rooms {
+			if r.mark != (wire.Mark{}) {
+				marks = append(marks, wire.Mark{Conv: r.id, Read: r.mark.Read, Delivered: r.mark.Delivered})
+				r.mark = wire.Mark{}
+			}
+		}
+		u.mu.Unlock()
+		if len(marks) > 0 {
+			u.p.actions[actMark].Add(1)
+			u.p.check(ctx, c.Mark(ctx, marks...))
+			mono.Sleep(ctx, markPause)
+		}
+	}
+}

@@ -1,0 +1,165 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// mixedUser is a simulated user. This file has what the person does, and mixedclient.go has what the client does in response.
+type mixedUser struct {
+	p        *mixedPoint
+	index    int
+	id       chat.UserID
+	url      string
+	offline  bool
+	account  *client.Account
+	rooms    []*room
+	latest   atomic.Pointer[mixedConv] // the conversation of the latest incoming message
+	marksDue wake.Signal
+	unacked  sync.WaitGroup // messages that await their acknowledgement
+
+	// Only the setup and then play use these fields.
+	rnd        *rand.Rand
+	conn       *client.Client
+	disconnect func() // closes conn and waits for its goroutines
+	leave      func() // ends the subscription and the presence watch of the open conversation
+
+	mu          sync.Mutex // guards the following fields, and the positions in rooms
+	open        *room      // only play changes it, so play may read it without the lock
+	openedAt    time.Duration
+	connectedAt time.Duration
+	syncToken   string
+}
+
+// room is one user's view of a conversation.
+type room struct {
+	*mixedConv
+	head   chat.Seq  // the latest entry according to the conversation list
+	have   chat.Seq  // the latest entry that the client has received
+	mark   wire.Mark // the positions that have not been sent yet
+	unread bool      // other users have written since the conversation was last open
+}
+
+func (u *mixedUser) room(id chat.ConvID) *room {
+	if i := slices.IndexFunc(u.rooms, func(r *room) bool { return r.id == id }); i >= 0 {
+		return u.rooms[i]
+	}
+	return nil
+}
+
+func (u *mixedUser) text() string { return u.p.texts[u.rnd.IntN(len(u.p.texts))] }
+
+// event is an action and the stamp at which it is due.
+type event struct {
+	action action
+	due    time.Duration
+}
+
+// schedule returns the user's actions during the warm-up and the measurement, in order.
+func (u *mixedUser) schedule() (events []event) {
+	p := u.p
+	start := time.Duration(p.start.Load())
+	plan := func(a action, every time.Duration) {
+		next := func() time.Duration { return time.Duration(u.rnd.ExpFloat64() * float64(every)) }
+		for due := start + next(); due < start+p.Warmup+p.Duration; due += next() {
+			events = append(events, event{a, due})
+		}
+	}
+	plan(actSend, p.SendEvery)
+	for _, send := range events {
+		events = append(events, event{actType, max(start, send.due-client.TypingEvery-time.Second)}, event{actType, max(start, send.due-time.Second/2)})
+	}
+	plan(actOpen, p.OpenEvery)
+	plan(actScroll, p.ScrollEvery)
+	plan(actConnect, p.ReconnectEvery)
+	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.due, b.due) })
+	return events
+}
+
+// play follows the user's schedule. A slow action delays the user's later actions, whose latency still counts from their due time.
+func (u *mixedUser) play(ctx context.Context) {
+	p := u.p
+	for _, e := range u.schedule() {
+		if wait := e.due - p.now(); wait > 0 {
+			if !mono.Sleep(ctx, wait) {
+				return
+			}
+			p.record("lag", e.due) // the user was idle, so only the generator can have caused this delay
+		}
+		p.actions[e.action].Add(1)
+		switch e.action {
+		case actType:
+			u.conn.Typing(u.open.id)
+		case actSend:
+			u.send(ctx, e.due)
+		case actOpen:
+			u.switchRoom(ctx, e.due)
+			p.record("open", e.due)
+		case actScroll:
+			u.mu.Lock()
+			q := client.Query{Conv: u.open.id, Page: wire.Before, At: u.open.have, Limit: openEntries}
+			u.mu.Unlock()
+			u.history(ctx, u.conn, q)
+		case actConnect:
+			u.unacked.Wait() // unlike the web client, the SDK does not keep its outbox when it is closed
+			u.disconnect()
+			if !p.check(ctx, u.connect(ctx, e.due)) {
+				return
+			}
+			p.record("connect", e.due)
+		}
+	}
+	p.playing.Add(-1)
+}
+
+// send sends a message to the open conversation, and notes who must receive it.
+func (u *mixedUser) send(ctx context.Context, due time.Duration) {
+	p, conv := u.p, u.open.mixedConv
+	for _, m := range conv.members {
+		switch {
+		case m == u:
+		case m.offline:
+			p.pushes.expect(m, conv.id, due)
+		default:
+			m.latest.Store(conv)
+			if p.measured(due) {
+				p.missing.Add(1)
+			}
+		}
+	}
+	u.unacked.Add(1)
+	done := func(_ chat.Ack, err error) {
+		defer u.unacked.Done()
+		if p.check(ctx, err) {
+			p.record("ack", due)
+		}
+	}
+	if err := u.conn.SendAsync(ctx, client.Message{Conv: conv.id, Text: stamped(u.text(), due)}, done); err != nil {
+		done(chat.Ack{}, err)
+	}
+}
+
+// switchRoom closes the open conversation and opens the next one.
+func (u *mixedUser) switchRoom(ctx context.Context, due time.Duration) {
+	previous, next := u.open, u.rooms[u.rnd.IntN(len(u.rooms))]
+	if latest := u.latest.Swap(nil); u.rnd.Float64() < u.p.AnswerShare && latest != nil {
+		next = u.room(latest.id)
+	}
+	u.leave()
+	u.mu.Lock()
+	u.open, u.openedAt = next, due
+	u.mu.Unlock()
+	u.enter(ctx)
+	u.refresh(ctx, u.conn, previous) // the subscription may have ended before it delivered the latest entry
+}
