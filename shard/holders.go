@@ -14,6 +14,17 @@ func slotSums(groups int, slots *[Slots]GroupID) []uint64 {
 	return sums
 }
 
+// slotSets returns each group's set of slots, indexed by group ID. It ignores the slots of unknown groups.
+func slotSets(groups int, slots *[Slots]GroupID) []SlotSet {
+	sets := make([]SlotSet, groups)
+	for s, g := range slots {
+		if int64(g) < int64(groups) {
+			sets[g].Add(Slot(s))
+		}
+	}
+	return sets
+}
+
 // SlotSum returns a checksum of the slots that the map assigns to a group, or 0 if the group has none. Nodes compare
 // these checksums to find out whether their placement maps assign the same slots to that group.
 func (m *Map) SlotSum(g GroupID) uint64 {

@@ -49,7 +49,8 @@ type Map struct {
 	Nodes   []Node
 	Trust   Trust
 	slots   [Slots]GroupID
-	sums    []uint64 // by group: see [Map.SlotSum]
+	sums    []uint64  // by group: see [Map.SlotSum]
+	sets    []SlotSet // by group: see [Map.SlotsOf]
 
 	Moves       []Move // of slots between groups, the oldest first
 	MovesPaused bool
@@ -72,6 +73,7 @@ func New(m Map, slots []GroupID) (*Map, error) {
 		return nil, fmt.Errorf("%w: the map has %d slots, but must have %d", errMap, len(slots), Slots)
 	}
 	copy(m.slots[:], slots)
+	m.sets = slotSets(len(m.Groups), &m.slots)
 	if err := m.check(); err != nil {
 		return nil, err
 	}

@@ -54,13 +54,11 @@ func (m *Map) MoveOf(g GroupID) (*Move, bool) {
 }
 
 // SlotsOf returns the slots that the map assigns to a group.
-func (m *Map) SlotsOf(g GroupID) (set SlotSet) {
-	for s, of := range &m.slots {
-		if of == g {
-			set.Add(Slot(s))
-		}
+func (m *Map) SlotsOf(g GroupID) SlotSet {
+	if int64(g) >= int64(len(m.sets)) {
+		return SlotSet{}
 	}
-	return set
+	return m.sets[g]
 }
 
 func (m *Map) checkMoves() error {
