@@ -32,6 +32,9 @@ func (b backend) ReadAfter(ctx context.Context, id chat.ConvID, after chat.Seq, 
 // answerFunc appends the answer to a read of a group.
 type answerFunc = func(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error)
 
+// irrelevantFunc is the type of [router.Deps.Irrelevant].
+type irrelevantFunc = func(g shard.GroupID, about router.Member) bool
+
 // answerRead gives what answers the reads of a group: its machine, for a search the index, or who counts wrong passwords.
 func answerRead(index *search.Index, guesses *account.LoginThrottle) answerFunc {
 	return func(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // followSlots calls the function `changed` with the initial placement map, and again whenever a slot is assigned to
@@ -64,12 +65,26 @@ func serves(r fsm.Reader, m *shard.Map, g shard.GroupID, req []byte) error {
 		return err
 	case holding == nil: // the replica lags behind the map, and would report the moved conversations as missing
 		return fsm.ErrMoved()
-	case h.Key == "" && (m == nil || holding.Shown() != m.SlotsOf(g)), h.Key != "" && !holding.ServesKey(h.Key):
+	case h.Key == "" && !showsAll(holding, m, g), h.Key != "" && !holding.ServesKey(h.Key):
 		return fsm.ErrMoved()
 	case slices.ContainsFunc(user.AskedAbout(req), func(u chat.UserID) bool { return !holding.ServesKey(string(u)) }):
 		return fsm.ErrMoved()
 	}
 	return nil
+}
+
+// showsAll reports whether a replica shows exactly the slots that the placement map m assigns to its Raft group.
+func showsAll(holding *fsm.SlotOwnership, m *shard.Map, g shard.GroupID) bool {
+	if holding == nil {
+		return !receives(m, g)
+	}
+	return m != nil && holding.Shown() == m.SlotsOf(g)
+}
+
+// irrelevant reports whether a read of Raft group g can be skipped, because the group has nothing for the user in any of its slots.
+func (n *Node) irrelevant(g shard.GroupID, about router.Member) bool {
+	holding, lacks := n.host.LacksUser(g, about.User, about.Index)
+	return lacks && showsAll(holding, n.router.Map(), g)
 }
 
 // receives reports whether Raft group g is the target of an unfinished move of slots (hash ranges of IDs). It considers

@@ -141,7 +141,7 @@ func (f *Frontend) attach(ctx context.Context) (err error) {
 	f.view, f.cluster = f.attached, f.attached.Map().Cluster
 	f.secrets.Trust(f.cluster, f.issuers.verifiers) // account tokens contain the cluster ID, which is known only now
 
-	if err := f.connectPeers(peer.FrontendConfig(), id, f.attached, noReplicas{}, answerRead(nil, nil)); err != nil {
+	if err := f.connectPeers(peer.FrontendConfig(), id, f.attached, noReplicas{}, answerRead(nil, nil), nil); err != nil {
 		return err
 	}
 	f.startFollows(fanout.NewMoves(nil)) // a front-end has no local replicas to report changes

@@ -64,7 +64,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	}
 	n.late.metric = n.metrics.LateRequests()
 	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late, n.agent}))
-	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer); err != nil {
+	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer, n.irrelevant); err != nil {
 		return nil, nil, err
 	}
 	n.copies = admin.NewCopies(admin.CopiesDeps{Self: n.self, Host: n.host, Router: n.router, Pool: n.pool, Reserve: n.reserve, Logger: n.log})
@@ -118,14 +118,14 @@ type pingHandler interface {
 }
 
 // connectPeers opens the connections to other nodes, and the router between those and the local replicas.
-func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, local router.Local, answer answerFunc) (err error) {
+func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, local router.Local, answer answerFunc, irrelevant irrelevantFunc) (err error) {
 	n.pool = peer.NewPool(cfg, peer.PoolDeps{
 		Identity: id, Dial: n.certs.Dialer(peer.ALPN), Guard: n.certs.Guard(), Heard: h.Heard, Logger: n.log, Tracer: n.tracer,
 		Follows: func() *fanout.Follows { return n.follows }, Presence: func() *presence.Tracker { return n.present },
 	})
 	n.onStop("peer connections", n.pool.Close)
 	n.router, err = router.New(router.DefaultConfig(), router.Deps{
-		Self: n.self, Local: local, Remote: n.pool, Answer: answer, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
+		Self: n.self, Local: local, Remote: n.pool, Answer: answer, Irrelevant: irrelevant, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
 		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer,
 	})
 	if err == nil {
@@ -138,7 +138,7 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 func (n *base) startFollows(local *fanout.Moves) {
 	n.follows = fanout.NewFollows(local, n.pool.Follow)
 	n.background("follows", n.follows.Run)
-	n.onStop("follows of new leaders", n.router.Watch(n.follows.Renew))
+	n.onStop("follows of new leaders", n.router.WatchGroups(n.follows.LeaderChanged, n.follows.SlotsMoved))
 	n.openChangeStream()
 }
 
@@ -261,6 +261,12 @@ func (h ledGroups) Conversations(g shard.GroupID, users []chat.UserID, fn func(u
 		}
 	}
 	return nil
+}
+
+// Lacks implements [fanout.Source].
+func (h ledGroups) Lacks(g shard.GroupID, u fsm.UserKey, index uint64) bool {
+	_, lacks := h.LacksUser(g, u, index)
+	return lacks
 }
 
 func (n *Node) leaderChanged(c raftgroup.Change) {

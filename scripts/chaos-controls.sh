@@ -39,6 +39,7 @@ control() {
 
 control feedskip kill 'VIOLATED:.*feed_lost'
 control feedtoken kill 'VIOLATED:.*feed_lost'
+control filtermiss pause 'VIOLATED:.*feed_lost'
 control feedearly kill 'VIOLATED:.*feed_ahead'
 control noaccess kill 'VIOLATED:.*feed_leak.* leak'
 control markback kill 'VIOLATED:.*mark_lost'

@@ -200,6 +200,7 @@ func (r *running) phases(ctx context.Context) error {
 		wg.Go(func() { s.run(loading) })
 	}
 	wg.Go(func() { r.l.new.run(loading) })
+	wg.Go(func() { r.l.addJoiners(loading) })
 	r.m.run(loading)
 	wg.Wait()
 	stop()

@@ -35,6 +35,9 @@ func FeedSkip() bool { return chosen == "feedskip" }
 // FeedToken makes the sync token of a conversation list skip one change that the response does not contain.
 func FeedToken() bool { return chosen == "feedtoken" }
 
+// FilterMiss omits new users from the filter with which conversation lists skip Raft groups.
+func FilterMiss() bool { return chosen == "filtermiss" }
+
 // MarkBack injects a bug that lets a read position move backwards.
 func MarkBack() bool { return chosen == "markback" }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"
@@ -19,6 +20,8 @@ func (tea) Conversations(_ shard.GroupID, users []chat.UserID, fn func(user int,
 	}
 	return nil
 }
+
+func (tea) Lacks(shard.GroupID, fsm.UserKey, uint64) bool { return false }
 
 func (tea) WaitApplied(context.Context, shard.GroupID, uint64) error { return nil }
 
@@ -59,7 +62,6 @@ func TestFollowedFeedsAreTold(t *testing.T) {
 		})
 	}
 	stopAnn := follow("ann")
-	expect("ann")
 
 	old, _ := serve(t, &backend{}, newSource(), nil)
 	server := identity("s", "test")
@@ -73,7 +75,6 @@ func TestFollowedFeedsAreTold(t *testing.T) {
 	expect("ann") // looks at once
 	stopBob := follow("bob")
 	defer stopBob()
-	expect("bob")
 	expect("bob") // from the other node
 	stopAnn()
 	sink.Moved(1, "tea", 1)

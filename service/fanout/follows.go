@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// After a leader change, all subscribers refresh their conversation lists, in batches of renewAtOnce users.
+// After a leader change or a slot move, the affected subscribers refresh their conversation lists, in batches of renewAtOnce users.
 const (
 	renewAtOnce = 100
 	renewPause  = 100 * time.Millisecond
@@ -25,33 +25,49 @@ type Follows struct {
 	others func(user chat.UserID, on bool) // updates the subscription on the other nodes; must not block
 	again  chan struct{}
 
-	mu    sync.Mutex // guards users; held while notifying nodes, so that they see changes in order
-	users map[chat.UserID]map[*func(shard.GroupID)]struct{}
+	mu    sync.Mutex // guards the fields below; held while notifying nodes, so that they see changes in order
+	users map[chat.UserID]*subscribers
+	stale groupSet // the groups to refresh; [shard.Meta] stands for all groups of all users
 }
+
+// subscribers are the subscriptions to one user's conversation list.
+type subscribers struct {
+	moved  []*func(shard.GroupID) // replaced when an element is removed, so that it can be read without the lock
+	groups groupSet               // the groups that have sent a notification, which every group with conversations of the user does
+}
+
+type groupSet [shard.GroupsMax/64 + 1]uint64
+
+func (s *groupSet) add(g shard.GroupID)      { s[g/64] |= 1 << (g % 64) }
+func (s *groupSet) has(g shard.GroupID) bool { return s[g/64]&(1<<(g%64)) != 0 }
 
 // NewFollows returns the [Follows] for a node, which tracks the subscriptions to users' conversation lists.
 func NewFollows(local *Moves, others func(user chat.UserID, on bool)) *Follows {
-	return &Follows{local: local, others: others, again: make(chan struct{}, 1), users: make(map[chat.UserID]map[*func(shard.GroupID)]struct{})}
+	return &Follows{local: local, others: others, again: make(chan struct{}, 1), users: make(map[chat.UserID]*subscribers)}
 }
 
 // Open subscribes to a user's conversation list (feed) until the returned function `stop` is called. It calls the callback `moved`
-// immediately, and then whenever the feed may have changed in a Raft group. If the callback receives [shard.Meta], the feed may have
-// changed in any group. The callback must not block.
+// whenever the feed may have changed in a Raft group, and at first for all groups in which it may have changed before the subscription. If
+// the callback receives [shard.Meta], the feed may have changed in any group. The callback must not block.
 func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()) {
 	f.mu.Lock()
-	if f.users[user] == nil {
-		f.users[user] = make(map[*func(shard.GroupID)]struct{})
+	subs, registered := f.users[user]
+	if !registered { // each leader sends the first notifications for its groups
+		subs = new(subscribers)
+		f.users[user] = subs
 		f.local.Follow(user, f)
 		f.others(user, true)
 	}
-	f.users[user][&moved] = struct{}{}
+	subs.moved = append(subs.moved, &moved)
 	f.mu.Unlock()
-	moved(shard.Meta) // changes before the subscription are not reported, so ask for a full refresh
+	if registered {
+		moved(shard.Meta)
+	}
 	return func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		delete(f.users[user], &moved)
-		if all, ok := f.users[user]; ok && len(all) == 0 {
+		subs.moved = slices.DeleteFunc(slices.Clone(subs.moved), func(p *func(shard.GroupID)) bool { return p == &moved })
+		if len(subs.moved) == 0 && f.users[user] == subs {
 			delete(f.users, user)
 			f.local.Unfollow(user, f)
 			f.others(user, false)
@@ -61,10 +77,11 @@ func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()
 
 // FeedMoved implements [Follower].
 func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
+	var all []*func(shard.GroupID)
 	f.mu.Lock()
-	all := make([]*func(shard.GroupID), 0, len(f.users[user]))
-	for moved := range f.users[user] {
-		all = append(all, moved)
+	if subs := f.users[user]; subs != nil && g <= shard.GroupsMax {
+		subs.groups.add(g)
+		all = subs.moved
 	}
 	f.mu.Unlock()
 	for _, moved := range all {
@@ -79,10 +96,51 @@ func (f *Follows) Users() []chat.UserID {
 	return slices.Collect(maps.Keys(f.users))
 }
 
-// Renew makes all subscribers refresh their conversation lists (feeds), because a leader may have failed before it reported a change.
-func (f *Follows) Renew() { signal(f.again) }
+// LeaderChanged makes the users with conversations in a Raft group read that group again. The new leader notifies them too, but the
+// read that followed may have gone to the former leader.
+func (f *Follows) LeaderChanged(g shard.GroupID) {
+	if g != shard.Meta {
+		f.renew(g)
+	}
+}
 
-// Run performs the refreshes that Renew requests, until ctx is canceled.
+// SlotsMoved makes all subscribers refresh their conversation lists.
+func (f *Follows) SlotsMoved() { f.renew(shard.Meta) }
+
+func (f *Follows) renew(g shard.GroupID) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.stale.add(g)
+	signal(f.again)
+}
+
+// takeStale returns the groups that each affected user has to read again.
+func (f *Follows) takeStale() map[chat.UserID][]shard.GroupID {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	var groups []shard.GroupID
+	for g := range shard.GroupID(shard.GroupsMax + 1) {
+		if f.stale.has(g) {
+			groups = append(groups, g)
+		}
+	}
+	due := make(map[chat.UserID][]shard.GroupID)
+	for u, subs := range f.users {
+		if f.stale.has(shard.Meta) {
+			due[u] = groups[:1]
+			continue
+		}
+		for _, g := range groups {
+			if subs.groups.has(g) {
+				due[u] = append(due[u], g)
+			}
+		}
+	}
+	f.stale = groupSet{}
+	return due
+}
+
+// Run performs the refreshes after leader changes and slot moves, until ctx is canceled.
 func (f *Follows) Run(ctx context.Context) {
 	for {
 		select {
@@ -90,11 +148,17 @@ func (f *Follows) Run(ctx context.Context) {
 			return
 		case <-f.again:
 		}
-		for i, u := range f.Users() {
-			if i%renewAtOnce == 0 && !mono.Sleep(ctx, renewPause) {
+		if !mono.Sleep(ctx, renewPause) { // the groups of a failed node change their leaders together
+			return
+		}
+		n := 0
+		for u, groups := range f.takeStale() {
+			for _, g := range groups {
+				f.FeedMoved(u, g)
+			}
+			if n++; n%renewAtOnce == 0 && !mono.Sleep(ctx, renewPause) {
 				return
 			}
-			f.FeedMoved(u, shard.Meta)
 		}
 	}
 }

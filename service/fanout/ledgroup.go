@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -15,8 +14,9 @@ import (
 // core, so that appends take priority.
 const (
 	readAtOnce = 100
-	readShare  = 4   // loading uses at most 1/readShare of a core
-	addAtOnce  = 256 // conversations added per lock acquisition, kept small because applying entries waits for the lock
+	skipAtOnce = 2000 // users examined per batch, including those who have no conversation in the Raft group
+	readShare  = 4    // loading uses at most 1/readShare of a core
+	addAtOnce  = 256  // conversations added per lock acquisition, kept small because applying entries waits for the lock
 )
 
 // ledGroup is the state that [Moves] keeps for a Raft group that this node leads. It is guarded by Moves.mu.
@@ -28,11 +28,12 @@ type ledGroup struct {
 	told    map[uint32]struct{} // numbers of the users to notify, besides the members of the conversations in `moved`
 	resting map[uint32]int64    // for each large conversation, when it may next trigger notifications
 
-	begun  bool
-	gained bool                // the group has received slots since the `unread` queue was filled
-	unread []*followed         // users whose memberships still have to be loaded
-	left   map[uint32]struct{} // users who left a conversation during the current load
-	rested int64               // when loading may continue, from mono.Now
+	pending bool // the group is in Moves.pending
+	begun   bool
+	gained  bool                // the group has received slots since the `unread` queue was filled
+	unread  []*followed         // users whose memberships still have to be loaded
+	left    map[uint32]struct{} // users who left a conversation during the current load
+	rested  int64               // when loading may continue, from mono.Now
 }
 
 // GroupMoves receives the events of one Raft group that change users' conversation lists (feeds).
@@ -47,7 +48,7 @@ func (m *Moves) Group(id shard.GroupID) GroupMoves {
 	defer m.mu.Unlock()
 	g := &ledGroup{
 		id: id, members: newMemberships(), moved: make(map[uint32]struct{}), told: make(map[uint32]struct{}),
-		resting: make(map[uint32]int64), left: make(map[uint32]struct{}),
+		resting: make(map[uint32]int64), left: make(map[uint32]struct{}), rested: mono.Now(),
 	}
 	m.groups[id] = g
 	return GroupMoves{m, g}
@@ -63,7 +64,7 @@ func (m *Moves) Lead(id shard.GroupID) {
 	}
 	g.begun = true
 	m.readAll(g)
-	signal(m.wake)
+	m.schedule(g)
 }
 
 // readAll schedules loading the memberships of all subscribed users. The caller must hold m.mu.
@@ -79,7 +80,7 @@ func (m *Moves) Gained(id shard.GroupID) {
 	defer m.mu.Unlock()
 	if g := m.groups[id]; g != nil {
 		g.gained = true
-		signal(m.wake)
+		m.schedule(g)
 	}
 }
 
@@ -98,11 +99,11 @@ func (s GroupMoves) Moved(index uint64, conv chat.ConvID, _ chat.Seq) {
 	s.g.index = index
 	if place, ok := s.g.members.places[hash]; ok {
 		s.g.moved[place] = struct{}{}
-		signal(s.m.wake)
+		s.m.schedule(s.g)
 	}
 	if len(s.g.members.convs[anyConv].users) > 0 {
 		s.g.moved[anyConv] = struct{}{}
-		signal(s.m.wake)
+		s.m.schedule(s.g)
 	}
 }
 
@@ -123,7 +124,7 @@ func (s GroupMoves) MembersChanged(index uint64, conv chat.ConvID, changes []cha
 			s.g.left[u.number] = struct{}{}
 		}
 		s.g.told[u.number] = struct{}{}
-		signal(s.m.wake)
+		s.m.schedule(s.g)
 	}
 }
 
@@ -134,7 +135,7 @@ func (s GroupMoves) Marked(index uint64, _ chat.ConvID, user chat.UserID, _, _ c
 	s.g.index = index
 	if u := s.m.users[user]; u != nil {
 		s.g.told[u.number] = struct{}{}
-		signal(s.m.wake)
+		s.m.schedule(s.g)
 	}
 }
 
@@ -156,14 +157,16 @@ func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index u
 				continue
 			}
 			g.resting[place] = now + int64(largeRest)
-			time.AfterFunc(largeRest, func() { signal(m.wake) })
+			m.scheduleAfter(largeRest, g)
 		}
 		delete(g.moved, place)
 		for _, n := range list {
 			g.told[n] = struct{}{}
 		}
 	}
-	users, g.told = g.told, make(map[uint32]struct{})
+	if len(g.told) > 0 {
+		users, g.told = g.told, make(map[uint32]struct{})
+	}
 	return users, g.index
 }
 
@@ -195,12 +198,17 @@ func (m *Moves) read(ctx context.Context, g *ledGroup) {
 	if g.gained && len(g.unread) == 0 {
 		m.readAll(g)
 	}
-	n := min(len(g.unread), readAtOnce)
-	if began < g.rested {
-		n = 0
+	var users []*followed
+	for seen := 0; began >= g.rested && len(g.unread) > 0 && len(users) < readAtOnce && seen < skipAtOnce; seen++ {
+		if u := g.unread[0]; !m.lacks(g, u) {
+			users = append(users, u)
+		}
+		g.unread = g.unread[1:]
 	}
-	users, index := g.unread[:n:n], g.index
-	g.unread = g.unread[n:]
+	n, index := len(users), g.index
+	if n == 0 && began >= g.rested && (len(g.unread) > 0 || g.gained) {
+		m.schedule(g)
+	}
 	clear(g.left)
 	m.mu.Unlock()
 	if n == 0 || m.source.WaitApplied(ctx, g.id, index) != nil {
@@ -220,8 +228,8 @@ func (m *Moves) read(ctx context.Context, g *ledGroup) {
 	defer m.mu.Unlock()
 	rest := (readShare - 1) * mono.Since(began)
 	g.rested = mono.Now() + int64(rest)
-	signal(m.wake)
-	time.AfterFunc(rest, func() { signal(m.wake) })
+	m.schedule(g)
+	m.scheduleAfter(rest, g)
 }
 
 // add records a user's memberships in the first addAtOnce conversations of a list of conversation hashes, and returns the rest of the list.

@@ -2,12 +2,12 @@ package fanout
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -30,6 +30,9 @@ type Source interface {
 	// Conversations calls fn for each conversation in the Raft group that has one of the given users as a member. It passes that user's
 	// index in `users`. The callback must not retain conv.
 	Conversations(g shard.GroupID, users []chat.UserID, fn func(user int, conv []byte)) error
+	// Lacks reports whether the group has applied the given log index, and the user has certainly never been a member of any of its
+	// conversations. It must not block.
+	Lacks(g shard.GroupID, user fsm.UserKey, index uint64) bool
 	// WaitApplied blocks until the Raft log entry at index is visible to reads of the group.
 	WaitApplied(ctx context.Context, g shard.GroupID, index uint64) error
 }
@@ -46,11 +49,13 @@ type Moves struct {
 	free     []uint32
 	idle     []idleUser // users without subscribers, longest idle first
 	groups   map[shard.GroupID]*ledGroup
+	pending  []*ledGroup // the groups that may have work
 }
 
 // followed is a user whose conversation list (feed) has subscribers, or had them recently.
 type followed struct {
 	id        chat.UserID
+	key       fsm.UserKey
 	number    uint32
 	followers []Follower
 	idle      int64 // when the last subscriber left, from mono.Now
@@ -66,26 +71,64 @@ func NewMoves(s Source) *Moves {
 	return &Moves{source: s, wake: make(chan struct{}, 1), users: make(map[chat.UserID]*followed), groups: make(map[shard.GroupID]*ledGroup)}
 }
 
-// Follow subscribes f to a user's conversation list (feed). It notifies f once when change tracking has started, and then after each
-// change.
+// Follow subscribes f to a user's conversation list (feed). For each Raft group that may have conversations of the user, it notifies f
+// when change tracking has started. It then notifies f after each change in any group.
 func (m *Moves) Follow(user chat.UserID, f Follower) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	u := m.users[user]
-	if u == nil {
+	u, loaded := m.users[user]
+	if !loaded {
 		u = m.enter(user)
-		for _, g := range m.groups {
+	}
+	for _, g := range m.groups {
+		if m.lacks(g, u) {
+			continue
+		}
+		if loaded {
+			g.told[u.number] = struct{}{}
+		} else {
 			g.unread = append(g.unread, u)
 		}
-	} else {
-		for _, g := range m.groups {
-			g.told[u.number] = struct{}{}
-		}
+		m.schedule(g)
 	}
 	if !slices.Contains(u.followers, f) {
 		u.followers = append(u.followers, f)
 	}
-	signal(m.wake)
+}
+
+// lacks reports whether a Raft group has nothing to load or report for a user. If the user joins a conversation later, an event says so.
+// The caller must hold m.mu.
+func (m *Moves) lacks(g *ledGroup, u *followed) bool {
+	return u.id != ChangeStream && m.source.Lacks(g.id, u.key, g.index)
+}
+
+// schedule makes [Moves.Run] look at a Raft group. The caller must hold m.mu.
+func (m *Moves) schedule(g *ledGroup) {
+	if !g.pending {
+		g.pending, m.pending = true, append(m.pending, g)
+		signal(m.wake)
+	}
+}
+
+// scheduleAfter calls [Moves.schedule] after a delay.
+func (m *Moves) scheduleAfter(delay time.Duration, g *ledGroup) {
+	time.AfterFunc(delay, func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.schedule(g)
+	})
+}
+
+// takePending returns the scheduled groups that this node still leads.
+func (m *Moves) takePending() []*ledGroup {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	due := m.pending
+	m.pending = nil
+	for _, g := range due {
+		g.pending = false
+	}
+	return slices.DeleteFunc(due, func(g *ledGroup) bool { return m.groups[g.id] != g })
 }
 
 // Unfollow cancels the subscription of f to a user's conversation list (feed).
@@ -100,11 +143,12 @@ func (m *Moves) Unfollow(user chat.UserID, f Follower) {
 	if len(u.followers) == 0 {
 		u.idle = mono.Now()
 		m.idle = append(m.idle, idleUser{u, u.idle})
+		signal(m.wake) // lets Run drop the users who have been idle for long enough, even if no group has work
 	}
 }
 
 func (m *Moves) enter(user chat.UserID) *followed {
-	u := &followed{id: user}
+	u := &followed{id: user, key: fsm.KeyOfUser(user)}
 	if n := len(m.free); n > 0 {
 		u.number, m.free = m.free[n-1], m.free[:n-1]
 		m.byNumber[u.number] = u
@@ -144,10 +188,7 @@ func (m *Moves) Run(ctx context.Context) {
 		case <-m.wake:
 		}
 		m.forget(mono.Now())
-		m.mu.Lock()
-		led := maps.Clone(m.groups)
-		m.mu.Unlock()
-		for _, g := range led {
+		for _, g := range m.takePending() {
 			m.tell(ctx, g)
 			m.read(ctx, g)
 		}

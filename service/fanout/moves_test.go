@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -38,6 +39,8 @@ func (s *members) Conversations(_ shard.GroupID, users []chat.UserID, fn func(us
 	}
 	return nil
 }
+
+func (*members) Lacks(shard.GroupID, fsm.UserKey, uint64) bool { return false }
 
 func (*members) WaitApplied(context.Context, shard.GroupID, uint64) error { return nil }
 
@@ -88,7 +91,6 @@ func TestFollowersHearOfTheirConversations(t *testing.T) {
 		}
 	}
 	stop := follows.Open("bob", func(shard.GroupID) { heard <- "bob" })
-	next("bob")
 	next("bob") // nothing is missed from now on
 	sink.Moved(1, "work", 1)
 	sink.Moved(1, "tea", 1)
@@ -96,7 +98,6 @@ func TestFollowersHearOfTheirConversations(t *testing.T) {
 	stop()
 	stop = follows.Open("ann", func(shard.GroupID) { heard <- "ann" })
 	defer stop()
-	next("ann")
 	next("ann")
 	sink.Moved(2, "tea", 2)
 	next("ann")

@@ -70,10 +70,13 @@ func (v view) List(group uint32, user chat.UserID) (*reads.List, error) {
 		return old.List, nil
 	}
 	l, err := v.read(key, old)
-	if err == nil && l.Long() {
+	if err != nil {
+		return nil, err
+	}
+	if l.Long() {
 		v.cache.lists.Put(key, kept{l, v.Revision(), v.Holding()})
 	}
-	return l, err
+	return l, v.BuildUserFilter() // only after a successful read, so that the filter hides no error about an unfinished backfill
 }
 
 func (v view) read(key owner, old kept) (*reads.List, error) {

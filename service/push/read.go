@@ -56,45 +56,41 @@ func readFeed(ctx context.Context, r Reader, u chat.UserID, known map[shard.Grou
 }
 
 func readGroups(ctx context.Context, r Reader, groups []shard.GroupID, u chat.UserID, known map[shard.GroupID]uint64) (f feed, err error) {
-	next := make(map[shard.GroupID]reads.FeedQuery) // the query for each group's next page
-	for _, g := range groups {
-		next[g] = reads.FeedQuery{User: u, After: known[g]}
+	parts, err := router.FeedReads(groups, reads.FeedQuery{User: u}, func(g shard.GroupID) uint64 { return known[g] })
+	if err != nil {
+		return f, err
 	}
 	index := make(map[shard.GroupID]uint64) // log index of the first page; later changes may be missing from all pages
-	for len(next) > 0 {
-		var parts []router.GroupRead
-		for g, q := range next {
-			req, err := q.Request()
-			if err != nil {
-				return f, err
-			}
-			parts = append(parts, router.GroupRead{Group: g, Request: req})
-		}
+	for len(parts) > 0 {
 		if err := r.ReadEach(ctx, parts, feedWait); err != nil {
 			return f, err
 		}
+		var next []router.GroupRead
 		for _, one := range parts {
-			q := next[one.Group]
-			delete(next, one.Group)
-			if !one.Answered {
-				f.partial = true
+			if f.partial = f.partial || !one.Answered; len(one.Answer) == 0 {
 				continue
 			}
+			q := reads.FeedQuery{User: u, After: known[one.Group]}
 			page, err := q.Decode(one.Answer)
 			if err != nil {
 				return f, err
 			}
 			f.rows = append(f.rows, page.Rows...)
-			if q.Before == (reads.FeedPlace{}) {
+			if _, ok := index[one.Group]; !ok {
 				index[one.Group] = page.Index
 			}
 			if page.More {
 				q.Before = page.Rows[len(page.Rows)-1].Place()
-				next[one.Group] = q
+				req, err := q.Request()
+				if err != nil {
+					return f, err
+				}
+				next = append(next, router.GroupRead{Group: one.Group, Request: req})
 			} else if known != nil {
 				known[one.Group] = max(known[one.Group], index[one.Group])
 			}
 		}
+		parts = next
 	}
 	return f, nil
 }
@@ -102,5 +98,6 @@ func readGroups(ctx context.Context, r Reader, groups []shard.GroupID, u chat.Us
 // moves returns a channel that is signaled immediately, and then whenever the user's conversation list may have changed.
 func (w *Worker) moves(u chat.UserID) (signals <-chan struct{}, stop func()) {
 	moved := wake.New()
+	defer moved.Notify()
 	return moved, w.deps.Follow(u, moved.Notify)
 }

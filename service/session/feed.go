@@ -52,14 +52,21 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		if len(groups) > 0 {
 			all = slices.DeleteFunc(all, func(g shard.GroupID) bool { return !slices.Contains(groups, g) })
 		}
-		answers, err := gatherFeed(ctx, b, all, known, q)
+		answers, empty, err := gatherFeed(ctx, b, all, known, q)
 		if err != nil {
 			return wire.Feed{}, err
 		}
+		for _, g := range empty {
+			delete(known, g)
+			delete(left.unread, g)
+		}
 		answers.hideBlockedMentions(ctx, b, user)
 		out := answers.merge(known, q.Limit, left.unread)
-		out.Partial = len(answers) < len(all)
+		out.Partial = len(answers)+len(empty) < len(all)
 		if req.Place == "" {
+			if len(known) == 0 && len(empty) > 0 { // a token without any group would make the next read omit deleted conversations
+				known[shard.Meta] = 1
+			}
 			out.Token = known.token(m.Cluster + scope)
 		}
 		return out, nil

@@ -17,13 +17,13 @@ import (
 type groupFeeds map[shard.GroupID]reads.Feed
 
 // gatherFeed queries each Raft group for its expected share of a page. If that share was too small for a group, it queries that
-// group again for a full page.
-func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) (groupFeeds, error) {
-	answers := make(groupFeeds, len(groups))
-	first := q
+// group again for a full page. The result `empty` lists the groups that responded that they have nothing for the user.
+func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) (_ groupFeeds, empty []shard.GroupID, _ error) {
+	answers, first := make(groupFeeds), q
 	first.Limit = shareOf(q.Limit, len(groups))
-	if err := answers.ask(ctx, b, groups, known, first); err != nil || first.Limit == q.Limit {
-		return answers, err
+	empty, err := answers.ask(ctx, b, groups, known, first)
+	if err != nil || first.Limit == q.Limit {
+		return answers, empty, err
 	}
 	var short []shard.GroupID
 	for g, f := range answers {
@@ -34,9 +34,9 @@ func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known fe
 	if len(short) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, feedWait)
 		defer cancel()
-		_ = answers.ask(ctx, b, short, known, q) // on failure this page is shorter, and the next page has the rest
+		_, _ = answers.ask(ctx, b, short, known, q) // on failure this page is shorter, and the next page has the rest
 	}
-	return answers, nil
+	return answers, empty, nil
 }
 
 // hideBlockedMentions removes the mentions by users whom the given user has blocked from the rows.
@@ -55,33 +55,33 @@ func shareOf(limit, groups int) int {
 	return min(limit, int(mean+4*math.Sqrt(mean))+3)
 }
 
-// ask queries the given Raft groups, and adds or replaces their responses.
-func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) error {
-	parts := make([]router.GroupRead, len(groups))
-	for i, g := range groups {
-		q.After = known.after(g)
-		req, err := q.Request()
-		if err != nil {
-			return err
-		}
-		parts[i] = router.GroupRead{Group: g, Request: req}
+// ask queries the given Raft groups, and adds or replaces their responses. It returns the groups that have nothing for the user.
+func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) (empty []shard.GroupID, _ error) {
+	parts, err := router.FeedReads(groups, q, known.after)
+	if err != nil {
+		return nil, err
 	}
 	if err := b.ReadEach(ctx, parts, feedWait); err != nil {
-		return err
+		return nil, err
 	}
-	for _, p := range parts {
+	for i := range parts {
+		p := &parts[i]
 		if !p.Answered {
+			continue
+		}
+		if len(p.Answer) == 0 {
+			empty = append(empty, p.Group)
 			continue
 		}
 		f, err := q.Decode(p.Answer)
 		if err != nil {
-			return chat.E("feed", chat.Internal, "cannot load the conversation list: cannot decode the response from a Raft group", err)
+			return nil, chat.E("feed", chat.Internal, "cannot load the conversation list: cannot decode the response from a Raft group", err)
 		}
 		if f.Index >= known[p.Group] { // an older log index comes from a former leader
 			a[p.Group] = f
 		}
 	}
-	return nil
+	return empty, nil
 }
 
 func lastPlace(f reads.Feed) reads.FeedPlace { return f.Rows[len(f.Rows)-1].Place() }

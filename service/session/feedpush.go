@@ -25,9 +25,22 @@ type feedPush struct {
 	token     string          // the sync token of the state that the client has
 	reading   bool            // a read, or the pause after it, is in progress
 	moved     []shard.GroupID // the groups that changed since the last read started; [shard.Meta] means all
-	unread    unreadSums      // accessed only by the goroutine that reads
+	unread    unreadSums      // once the session follows the list, accessed only by the goroutine that reads
 	retry     time.Duration
 	timer     *time.Timer // fires the next retry
+}
+
+// fetchFeed reads the conversation list for the client. Until the session follows the list, it keeps the unread counts of a complete
+// response, so that following does not have to read all Raft groups again.
+func (s *Session) fetchFeed(ctx context.Context, req *wire.FeedRequest) (*wire.Reply, error) {
+	var sums unreadSums
+	f, err := readFeed(ctx, s.deps.Backend, s.who.User, req, nil, &sums)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err == nil && !f.Partial && f.Token != "" && !s.feed.following {
+		s.feed.token, s.feed.unread = f.Token, sums
+	}
+	return &wire.Reply{Type: wire.FeedType, Feed: f}, err
 }
 
 // followFeed starts to push the changes to the conversation list that were made after the response with the given sync token. Later
@@ -36,8 +49,9 @@ type feedPush struct {
 func (s *Session) followFeed(token string) {
 	s.mu.Lock()
 	first := !s.feed.following && s.state == live
-	if first {
-		s.feed.token = token
+	complete := s.feed.token == token // the unread counts belong to this response
+	if first && !complete {
+		s.feed.token, s.feed.unread = token, unreadSums{}
 	}
 	s.feed.following = true
 	s.mu.Unlock()
@@ -51,6 +65,8 @@ func (s *Session) followFeed(token string) {
 	s.mu.Unlock()
 	if over {
 		stop()
+	} else if !complete {
+		s.feedMoved(shard.Meta)
 	}
 }
 

@@ -11,8 +11,9 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// feedPosition records how up to date a client's conversation list is, as one Raft log index for each group. Clients store it as a sync
-// token: the base64url of 1 ‖ 4 bytes of the cluster ID's hash ‖ n × { group uvarint ‖ index uvarint }.
+// feedPosition records how up to date a client's conversation list is, as one Raft log index for each group that may have some of
+// its conversations. Clients store it as a sync token:
+// the base64url of 1 ‖ 4 bytes of the cluster ID's hash ‖ n × { group uvarint ‖ index uvarint }.
 type feedPosition map[shard.GroupID]uint64
 
 // after returns the log index after which a Raft group must report changes. The index is at least 1 for a client that has a sync token.

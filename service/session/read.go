@@ -19,6 +19,9 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 		if err := ctx.Err(); err != nil { // the request timed out while it was queued
 			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}
+		if req, ok := req.(*wire.FeedRequest); ok {
+			return s.fetchFeed(ctx, req)
+		}
 		return FetchFor(ctx, s.deps.Backend, &s.who, req)
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/blocking"
 	"github.com/chatnode/chatnode/service/search"
@@ -43,6 +44,15 @@ func searchGroups(ctx context.Context, b Backend, q search.Query, groups []shard
 		return wire.Found{}, err
 	}
 	reads := router.ToEach(groups, req)
+	if q.Conv == "" {
+		if _, err := q.Compile(); err != nil && !q.Mentions { // the groups that skip the search would not reject it
+			return wire.Found{}, err
+		}
+		member := router.MemberOf(fsm.KeyOfUser(q.User), 0)
+		for i := range reads {
+			reads[i].Member = member
+		}
+	}
 	if err := b.ReadEach(ctx, reads, searchWait); err != nil {
 		return wire.Found{}, err
 	}
@@ -75,6 +85,10 @@ func (s *searchMerge) add(ctx context.Context, reads []router.GroupRead) error {
 	var hits []chat.Hit
 	for _, r := range reads {
 		if !r.Answered {
+			continue
+		}
+		if len(r.Answer) == 0 {
+			delete(s.cursors, r.Group)
 			continue
 		}
 		f, err := s.query.Decode(r.Answer)

@@ -279,6 +279,15 @@ func (h *Host) View(g shard.GroupID) (*store.View, error) {
 	return v, err
 }
 
+// LacksUser calls [store.GroupState.LacksUser] on the local replica of g, if there is one.
+func (h *Host) LacksUser(g shard.GroupID, u fsm.UserKey, index uint64) (holding *fsm.SlotOwnership, lacks bool) {
+	gr := h.group(g)
+	if gr == nil {
+		return nil, false
+	}
+	return gr.machine.state.LacksUser(u, index)
+}
+
 // Applied is the last entry that the local state of g contains.
 func (h *Host) Applied(g shard.GroupID) uint64 {
 	gr := h.group(g)

@@ -113,6 +113,9 @@ type Deps struct {
 	// the encoded answer to dst.
 	// Its error has the code moved where the view lacks a slot that the request is about.
 	Answer func(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error)
+	// Irrelevant reports whether the local replica of group g certainly has no conversation and no mention of a user. It must not block,
+	// and may be nil.
+	Irrelevant func(g shard.GroupID, about Member) bool
 	// Equivalent is called with a command that was rejected with the code conflict or exists. If the command may be a retry that
 	// is encoded differently from its first attempt, it returns a Rewrite, and otherwise nil. It must not block, and may be nil.
 	Equivalent func(cmd []byte) Rewrite

@@ -2,7 +2,6 @@ package router
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"slices"
 	"sync"
@@ -12,42 +11,44 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/wire"
 )
 
-// A multi-group read request is an [fsm.ReadHeader] of kind fsm.QueryEach without a key, followed by n × { number uvarint ‖
-// length uvarint ‖ 2 × group + optional uvarint ‖ request }. The response is n × { number uvarint ‖ length uvarint ‖
-// response }. It omits the groups that the node does not lead and the responses that exceed the size limit. The caller
-// requests those again.
-//
-// At feature level 3 or later, the header has the option withSums, and each request is preceded by the
-// [shard.Map.SlotSum] of its group as a u64. A node skips a request without a key if its own placement map gives a
-// different checksum, because the two nodes then disagree on the group's slots (invariant R8).
 const (
-	partsMax      = 2 * shard.GroupsMax
-	wireReadEach  = 2
-	wireWithSums  = 3
-	withSums      = 1
-	sumBytes      = 8
-	eachBytesSoft = 256 << 10
+	partsMax     = 2 * shard.GroupsMax
+	wireReadEach = 2
 )
+
+// Member allows a Raft group to skip a read whose result depends only on one user's conversations and mentions. The zero value does not
+// allow it.
+type Member struct {
+	User  fsm.UserKey
+	Index uint64 // at least 1; a leader that has not applied this log index executes the read
+}
+
+// MemberOf returns the [Member] for a caller that has seen a Raft group up to the given log index, which may be 0.
+func MemberOf(user fsm.UserKey, seen uint64) Member { return Member{user, max(seen, 1)} }
 
 // GroupRead is a read request for one Raft group, together with its response.
 type GroupRead struct {
 	Group    shard.GroupID
 	Request  []byte
-	Optional bool // if the request is rejected, return an empty response instead of an error
+	Optional bool   // if the request is rejected, return an empty response instead of an error
+	Member   Member // if the group has nothing for this user, it may return an empty response without executing the request
 	Answer   []byte
 	Answered bool
 
 	unknown error // set if the group's leader runs a version that does not support the request
 }
 
-func (q GroupRead) open() bool { return !q.Answered && q.unknown == nil }
+func (q *GroupRead) open() bool { return !q.Answered && q.unknown == nil }
+
+func anyOpen(reads []GroupRead) bool {
+	return slices.ContainsFunc(reads, func(q GroupRead) bool { return q.open() })
+}
 
 // wire returns the peer protocol version that the leader must support. This is the version that the request needs, but
 // never lower than the version that introduced [Router.ReadEach].
-func (q GroupRead) wire() uint8 {
+func (q *GroupRead) wire() uint8 {
 	h, _, _ := fsm.CutReadHeader(q.Request) // the leader rejects a malformed header
 	return max(h.Wire, wireReadEach)
 }
@@ -81,7 +82,7 @@ func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Dura
 		if err != nil || slices.ContainsFunc(reads, func(q GroupRead) bool { return q.Answered }) {
 			return err
 		}
-		if !slices.ContainsFunc(reads, GroupRead.open) {
+		if !anyOpen(reads) {
 			return reads[0].unknown
 		}
 	}
@@ -117,178 +118,87 @@ func keyOf(req []byte) string {
 	return h.Key
 }
 
-// readRound concurrently queries the leaders of all groups that have not responded yet, with one request per node and
-// protocol version. The result `open` reports whether any read should be retried.
-func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, err error) {
-	type request struct {
-		node shard.NodeID
-		wire uint8
-	}
-	requests := make(map[request][]*GroupRead)
-	for i, q := range reads {
+// nodeReads are the reads that go into one request.
+type nodeReads struct {
+	node  shard.NodeID
+	wire  uint8
+	reads []*GroupRead
+	err   error
+}
+
+// byNode sorts the open reads by leader and protocol version. It omits the reads of groups without a known leader.
+func (r *Router) byNode(reads []GroupRead) (all []nodeReads) {
+	now := mono.Now()
+	for i := range reads {
+		q := &reads[i]
 		if !q.open() {
 			continue
 		}
-		if to := (request{r.groups[q.Group].resolve(mono.Now()), q.wire()}); to.node != "" {
-			requests[to] = append(requests[to], &reads[i])
+		node, version := r.groups[q.Group].resolve(now), q.wire()
+		if node == "" {
+			continue
 		}
+		at := slices.IndexFunc(all, func(n nodeReads) bool { return n.node == node && n.wire == version })
+		if at < 0 {
+			at, all = len(all), append(all, nodeReads{node: node, wire: version})
+		}
+		all[at].reads = append(all[at].reads, q)
 	}
-	var wg sync.WaitGroup
-	var mu sync.Mutex // guards err
-	for to, parts := range requests {
-		wg.Go(func() {
-			switch e := r.readNodeOf(ctx, to.node, to.wire, parts); {
-			case errors.Is(e, ErrOlder):
-				for _, q := range parts {
-					q.unknown, q.Answered = e, q.Optional
-				}
-			case e != nil && ctx.Err() == nil && !r.readAgain(parts[0].Group, to.node, e):
-				mu.Lock()
-				err = e
-				mu.Unlock()
-			}
-		})
-	}
-	wg.Wait()
-	return slices.ContainsFunc(reads, GroupRead.open), err
+	return all
 }
 
-// readNodeOf sends a single request to a node, with the reads for all groups that the node leads.
-func (r *Router) readNodeOf(ctx context.Context, node shard.NodeID, version uint8, reads []*GroupRead) error {
-	h := fsm.ReadHeader{Wire: version, Kind: fsm.QueryEach, Level: wire.Leader}
-	m := r.m.Load()
-	if r.Level() >= fsm.Level3 {
-		h.Wire, h.Options[0] = max(version, wireWithSums), withSums
-	}
-	req, err := h.Append(nil)
-	for i, q := range reads {
-		to := uint64(q.Group) << 1
-		if q.Optional {
-			to |= 1
+// readRound concurrently queries the leaders of all groups that have not responded yet, with one request per node and
+// protocol version. The result `open` reports whether any read should be retried.
+func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, err error) {
+	all := r.byNode(reads)
+	// A new goroutine would have to grow its stack for a local read, so the caller's goroutine runs that one.
+	own := max(0, slices.IndexFunc(all, func(n nodeReads) bool { return n.node == r.deps.Self }))
+	var wg sync.WaitGroup
+	for i := range all {
+		if n := &all[i]; i != own {
+			wg.Go(func() { n.err = r.readNodeOf(ctx, n) })
 		}
-		head := binary.AppendUvarint(nil, to)
-		if h.Options[0] == withSums {
-			head = binary.LittleEndian.AppendUint64(head, m.SlotSum(q.Group))
-		}
-		req = appendPart(req, i, head, q.Request)
 	}
+	if len(all) > 0 {
+		all[own].err = r.readNodeOf(ctx, &all[own])
+	}
+	wg.Wait()
+	for _, n := range all {
+		switch {
+		case errors.Is(n.err, ErrOlder):
+			for _, q := range n.reads {
+				q.unknown, q.Answered = n.err, q.Optional
+			}
+		case n.err != nil && !r.readAgain(n.reads[0].Group, n.node, n.err):
+			err = n.err
+		}
+	}
+	return anyOpen(reads), err
+}
+
+// readNodeOf sends a single request to a node, with the reads for all groups that the node leads. A request that fails after ctx is done
+// returns no error, because the caller uses the responses that it has.
+func (r *Router) readNodeOf(ctx context.Context, n *nodeReads) error {
+	req, version, err := encodeEach(r.m.Load(), r.Level(), n.wire, n.reads)
 	var b []byte
 	switch {
 	case err != nil:
-	case node == r.deps.Self:
+	case n.node == r.deps.Self:
 		b, err = r.answerEach(context.WithoutCancel(ctx), nil, req) // a local read runs to completion, even past the time limit
 	default:
-		b, err = r.deps.Remote.Read(ctx, node, reads[0].Group, uint32(h.Wire), req)
+		b, err = r.deps.Remote.Read(ctx, n.node, n.reads[0].Group, uint32(version), req)
 	}
-	if err != nil {
-		return err
-	}
-	return eachPart(b, func(i int, answer []byte) error {
-		if i >= len(reads) {
-			return fsm.ErrRead()
-		}
-		reads[i].Answer, reads[i].Answered = answer, true
-		return nil
-	})
-}
-
-// answerEach serves a multi-group read. It appends the responses of the groups that this node leads, and skips the
-// remaining groups once ctx is done.
-func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error) {
-	h, rest, err := fsm.CutReadHeader(req)
-	if err != nil {
-		return dst, err
-	}
-	most := len(dst) + eachBytesSoft
-	// Opening a view costs more than a small read, so reads share views. A read without a key needs a view that was opened after the
-	// placement map was compared, so it shares none with reads that have a key.
-	type viewKey struct {
-		group shard.GroupID
-		keyed bool
-	}
-	views := make(map[viewKey]fsm.View)
-	defer func() {
-		for _, v := range views {
-			v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
-		}
-	}()
-	err = eachPart(rest, func(i int, req []byte) error {
-		to, n := binary.Uvarint(req)
-		if n <= 0 || to>>1 > shard.GroupsMax {
-			return fsm.ErrRead()
-		}
-		g, req := shard.GroupID(to>>1), req[n:]
-		agreed := func() bool { return true }
-		if h.Options[0] == withSums {
-			if len(req) < sumBytes {
+	if err == nil {
+		err = eachPart(b, func(i int, answer []byte) error {
+			if i >= len(n.reads) {
 				return fsm.ErrRead()
 			}
-			sum := binary.LittleEndian.Uint64(req)
-			if req = req[sumBytes:]; keyOf(req) == "" {
-				agreed = func() bool { return r.hasSum(g, sum) }
-			}
-		}
-		if len(dst) >= most || ctx.Err() != nil || !r.deps.Local.IsLeader(g) || !agreed() {
-			return nil //nolint:nilerr // the read stays unanswered, and the caller asks again
-		}
-		shared := viewKey{g, keyOf(req) != ""}
-		if views[shared] == nil {
-			v, err := r.deps.Local.View(g)
-			if err != nil {
-				return nil //nolint:nilerr // the replica is being replaced, so another node will become the leader
-			}
-			views[shared] = v
-		}
-		answer, err := r.deps.Answer(nil, views[shared], g, req)
-		if chat.CodeOf(err) == chat.Unavailable {
-			return nil // the replica is corrupt, so another node will become the leader
-		}
-		if chat.CodeOf(err) == chat.Moved || !agreed() { // check again, because the map may have changed while the response was computed
-			r.DoubtMap()
+			n.reads[i].Answer, n.reads[i].Answered = answer, true
 			return nil
-		}
-		if err != nil && to&1 != 0 {
-			answer, err = nil, nil
-		}
-		dst = appendPart(dst, i, nil, answer)
-		return err
-	})
-	return dst, err
-}
-
-// hasSum reports whether a group's slot checksum in this node's map equals the checksum `sum`, which comes from another
-// node's map.
-func (r *Router) hasSum(g shard.GroupID, sum uint64) bool {
-	m := r.m.Load()
-	if m == nil || m.SlotSum(g) != sum {
-		r.DoubtMap()
-		return false
+		})
 	}
-	return true
-}
-
-func appendPart(dst []byte, number int, head, part []byte) []byte {
-	dst = binary.AppendUvarint(dst, uint64(number))
-	dst = binary.AppendUvarint(dst, uint64(len(head)+len(part)))
-	return append(append(dst, head...), part...)
-}
-
-// eachPart decodes the parts that appendPart has encoded, and calls fn for each.
-func eachPart(b []byte, fn func(number int, part []byte) error) error {
-	for n := 0; len(b) > 0; n++ {
-		i, k := binary.Uvarint(b)
-		if k <= 0 || i >= partsMax || n >= partsMax {
-			return fsm.ErrRead()
-		}
-		size, m := binary.Uvarint(b[k:])
-		if m <= 0 || size > uint64(len(b)-k-m) {
-			return fsm.ErrRead()
-		}
-		b = b[k+m:]
-		if err := fn(int(i), b[:size:size]); err != nil {
-			return err
-		}
-		b = b[size:]
+	if ctx.Err() != nil && !errors.Is(err, ErrOlder) {
+		return nil
 	}
-	return nil
+	return err
 }

@@ -126,3 +126,51 @@ func FuzzEachPart(f *testing.F) {
 		}
 	})
 }
+
+func TestIrrelevantGroupsAreSkipped(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, DefaultConfig(), Metrics{})
+	echoEach(c)
+	ann := fsm.KeyOfUser("ann")
+	for _, n := range c.nodes {
+		n.r.deps.Irrelevant = func(g shard.GroupID, about Member) bool { return g == 1 && about == MemberOf(ann, 7) }
+	}
+	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
+		for _, n := range c.nodes {
+			m := *n.r.Map()
+			m.Epoch, m.Level = m.Epoch+1, uint32(level)
+			n.r.SetMap(&m)
+		}
+		want := []string{"list", "list", "list", "list", "other"}
+		if level == fsm.Level5 {
+			want[0] = ""
+		}
+		for _, from := range []shard.NodeID{"a", "b"} {
+			reads := []GroupRead{
+				{Group: 1, Request: []byte("list"), Member: MemberOf(ann, 7)},
+				{Group: 2, Request: []byte("list"), Member: MemberOf(ann, 7)},
+				{Group: 1, Request: []byte("list"), Member: MemberOf(ann, 8)},
+				{Group: 1, Request: []byte("list")},
+				{Group: 2, Request: []byte("other")},
+			}
+			if err := c.nodes[from].r.ReadEach(t.Context(), reads, time.Minute); err != nil {
+				t.Fatal(err)
+			}
+			for i, q := range reads {
+				if !q.Answered || string(q.Answer) != want[i] {
+					t.Errorf("at level %d from %s, read %d: got %q (answered: %v), want %q", level, from, i, q.Answer, q.Answered, want[i])
+				}
+			}
+		}
+	}
+}
+
+func FuzzGroupRequest(f *testing.F) {
+	f.Add(byte(withMembers), append(make([]byte, 18), "list"...))
+	f.Fuzz(func(t *testing.T, option byte, b []byte) {
+		var q groupRequest
+		if q.decode(option, b) == nil && (q.group > shard.GroupsMax || len(q.request) >= len(b)) {
+			t.Errorf("%x decodes as %+v", b, q)
+		}
+	})
+}

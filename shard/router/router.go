@@ -51,7 +51,10 @@ type Router struct {
 	work   sync.WaitGroup
 }
 
-type watcher struct{ changed func() }
+type watcher struct {
+	leader func(shard.GroupID)
+	slots  func()
+}
 
 // New makes a router and starts its scheduler. Until [Router.SetMap] it knows the
 // meta group only.
@@ -106,7 +109,7 @@ func (r *Router) SetMap(m *shard.Map) {
 	r.m.Store(m)
 	r.nudge()
 	if !m.SameSlots(old) {
-		r.notify()
+		r.notify(func(w *watcher) { w.slots() })
 	}
 }
 
@@ -253,13 +256,18 @@ func (r *Router) GroupLeader(g shard.GroupID) (node shard.NodeID, ok bool) {
 func (r *Router) LeaderChanged(g shard.GroupID, node shard.NodeID) {
 	if int(g) < len(r.groups) && r.groups[g].learn(node) {
 		r.nudge()
-		r.notify()
+		r.notify(func(w *watcher) { w.leader(g) })
 	}
 }
 
 // Watch calls changed, which must not block, after any leader changed, or the group of a slot.
 func (r *Router) Watch(changed func()) (stop func()) {
-	w := &watcher{changed}
+	return r.WatchGroups(func(shard.GroupID) { changed() }, changed)
+}
+
+// WatchGroups is like [Router.Watch], but distinguishes the two kinds of change, and names the Raft group that has a new leader.
+func (r *Router) WatchGroups(leader func(shard.GroupID), slots func()) (stop func()) {
+	w := &watcher{leader, slots}
 	r.watchMu.Lock()
 	r.watchers[w] = struct{}{}
 	r.watchMu.Unlock()
@@ -270,11 +278,11 @@ func (r *Router) Watch(changed func()) (stop func()) {
 	}
 }
 
-func (r *Router) notify() {
+func (r *Router) notify(call func(*watcher)) {
 	r.watchMu.Lock()
 	defer r.watchMu.Unlock()
 	for w := range r.watchers {
-		w.changed()
+		call(w)
 	}
 }
 

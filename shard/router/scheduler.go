@@ -63,18 +63,18 @@ func (r *Router) sweepAll(now int64) time.Duration {
 
 // pollLeaders tells the watchers what no event brought.
 func (r *Router) pollLeaders() {
-	changed := false
 	for i := range r.groupCount() {
 		g := &r.groups[i]
 		node, _ := r.deps.Local.Leader(g.id)
 		g.mu.Lock()
-		if node != "" && g.told != node {
-			g.told, changed = node, true
+		changed := node != "" && g.told != node
+		if changed {
+			g.told = node
 		}
 		g.mu.Unlock()
-	}
-	if changed {
-		r.notify()
+		if changed {
+			r.notify(func(w *watcher) { w.leader(g.id) })
+		}
 	}
 }
 

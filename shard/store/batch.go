@@ -192,6 +192,9 @@ func (g *GroupState) committed(index, term uint64, b *Batch, end rowbuf.Mark) {
 	if end != 0 {
 		g.end = end
 	}
+	if g.users != nil {
+		g.users.record(b.own)
+	}
 	if len(b.erased) > 0 {
 		g.erased = addErased(g.erased, b.erased, index)
 	}

@@ -33,6 +33,7 @@ type GroupState struct {
 	cfg       configuration
 	holding   *fsm.SlotOwnership // as the rows have it
 	activity  *activity          // set with writeMu held as well
+	users     *userFilter        // nil until a reader needs it
 	gen       uint64             // rises when the byte count of pos begins anew
 	doubt     bool               // a snapshot was larger than the byte count of pos
 	erased    []erased
@@ -91,7 +92,7 @@ func (g *GroupState) load() error {
 	g.mu.Lock()
 	g.pos, g.cfg, g.holding, g.erased, g.noted = pos, cfg, holding, all, len(all) > 0
 	g.gen++
-	g.activity = newActivity(pos.index)
+	g.activity, g.users = newActivity(pos.index), nil
 	g.mu.Unlock()
 	return nil
 }

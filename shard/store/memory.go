@@ -32,13 +32,14 @@ type memory struct {
 
 	holding  *fsm.SlotOwnership
 	activity *activity
+	users    *userFilter
 }
 
 // memory gives the layers as they are now.
 func (g *GroupState) memory() memory {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	m := memory{seq: g.frozenSeq, index: g.pos.index, holding: g.holding, activity: g.activity}
+	m := memory{seq: g.frozenSeq, index: g.pos.index, holding: g.holding, activity: g.activity, users: g.users}
 	if g.active != nil {
 		m.snaps[0] = g.active.buf.At(g.end)
 	}

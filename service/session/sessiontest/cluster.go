@@ -323,6 +323,9 @@ func (c *Cluster) Conversations(_ shard.GroupID, users []chat.UserID, fn func(us
 	return nil
 }
 
+// Lacks implements [fanout.Source].
+func (c *Cluster) Lacks(shard.GroupID, fsm.UserKey, uint64) bool { return false }
+
 // WaitApplied implements [fanout.Source]. Taking the lock is enough, because changes are published while it is held.
 func (c *Cluster) WaitApplied(context.Context, shard.GroupID, uint64) error {
 	c.mu.Lock()

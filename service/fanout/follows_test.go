@@ -1,0 +1,98 @@
+package fanout
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
+)
+
+// homes is a [Source] in which each user has one conversation, in the given Raft group.
+type homes map[chat.UserID]shard.GroupID
+
+func (h homes) Conversations(g shard.GroupID, users []chat.UserID, fn func(user int, conv []byte)) error {
+	for i, u := range users {
+		if h[u] == g {
+			fn(i, []byte(u))
+		}
+	}
+	return nil
+}
+
+func (h homes) Lacks(g shard.GroupID, user fsm.UserKey, _ uint64) bool {
+	for u, home := range h {
+		if home == g && fsm.KeyOfUser(u) == user {
+			return false
+		}
+	}
+	return true
+}
+
+func (homes) WaitApplied(context.Context, shard.GroupID, uint64) error { return nil }
+
+func TestOnlyRelevantGroupsNotify(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		moves := NewMoves(homes{"ann": 1, "bob": 2})
+		follows := NewFollows(moves, func(chat.UserID, bool) {})
+		var running sync.WaitGroup
+		defer running.Wait()
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		running.Go(func() { moves.Run(ctx) })
+		running.Go(func() { follows.Run(ctx) })
+		lead := func(g shard.GroupID) GroupMoves {
+			defer moves.Lead(g)
+			return moves.Group(g)
+		}
+		lead(1)
+		lead(2)
+		third := lead(3)
+
+		type groups = map[chat.UserID][]shard.GroupID
+		var mu sync.Mutex
+		heard := groups{}
+		open := func(u chat.UserID) {
+			follows.Open(u, func(g shard.GroupID) {
+				mu.Lock()
+				defer mu.Unlock()
+				heard[u] = append(heard[u], g)
+				slices.Sort(heard[u])
+			})
+		}
+		expect := func(when string, want groups) {
+			t.Helper()
+			time.Sleep(time.Second)
+			mu.Lock()
+			defer mu.Unlock()
+			if !maps.EqualFunc(heard, want, slices.Equal) {
+				t.Errorf("%s: got notifications %v, want %v", when, heard, want)
+			}
+			clear(heard)
+		}
+		for _, u := range []chat.UserID{"ann", "bob", "cy", ChangeStream} {
+			open(u)
+		}
+		expect("at first", groups{"ann": {1}, "bob": {2}, ChangeStream: {1, 2, 3}})
+		third.MembersChanged(1, "tea", []chat.Change{{User: "cy", Role: chat.Writer}})
+		expect("after a first membership", groups{"cy": {3}})
+		third.Moved(2, "tea", 2)
+		expect("after a message", groups{"cy": {3}})
+		moves.Resign(2)
+		lead(2)
+		expect("after an election", groups{"bob": {2}, ChangeStream: {2}})
+		follows.LeaderChanged(2)
+		follows.LeaderChanged(shard.Meta)
+		expect("when the router learns of it", groups{"bob": {2}, ChangeStream: {2}})
+		follows.SlotsMoved()
+		expect("after a slot move", groups{"ann": {shard.Meta}, "bob": {shard.Meta}, "cy": {shard.Meta}, ChangeStream: {shard.Meta}})
+		open("ann")
+		expect("on a second device", groups{"ann": {shard.Meta}})
+	})
+}

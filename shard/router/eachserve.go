@@ -1,0 +1,89 @@
+package router
+
+import (
+	"context"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
+)
+
+const eachBytesSoft = 256 << 10
+
+// sharedViews are the views of one multi-group read. Opening a view costs more than a small read, so reads share them. A read without a
+// key needs a view that was opened after the placement map was compared, so it shares none with reads that have a key.
+type sharedViews map[viewKey]fsm.View
+
+type viewKey struct {
+	group shard.GroupID
+	keyed bool
+}
+
+// answerEach serves a multi-group read. It appends the responses of the groups that this node leads, and skips the
+// remaining groups once ctx is done.
+func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error) {
+	h, rest, err := fsm.CutReadHeader(req)
+	if err != nil {
+		return dst, err
+	}
+	most, views := len(dst)+eachBytesSoft, make(sharedViews)
+	defer func() {
+		for _, v := range views {
+			v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
+		}
+	}()
+	var q groupRequest
+	err = eachPart(rest, func(i int, part []byte) error {
+		if err := q.decode(h.Options[0], part); err != nil || len(dst) >= most || ctx.Err() != nil {
+			return err
+		}
+		answer, answered, err := r.answerGroup(&q, views)
+		if err != nil && q.optional {
+			answer, err = nil, nil
+		}
+		if answered {
+			dst = appendPart(dst, i, nil, answer)
+		}
+		return err
+	})
+	return dst, err
+}
+
+// answerGroup serves one part of a multi-group read. If the part stays unanswered, the caller asks again.
+func (r *Router) answerGroup(q *groupRequest, views sharedViews) (answer []byte, answered bool, err error) {
+	shared := viewKey{q.group, keyOf(q.request) != ""}
+	agreed := func() bool { return !q.hasSum || shared.keyed || r.hasSum(q.group, q.sum) }
+	if !r.deps.Local.IsLeader(q.group) || !agreed() {
+		return nil, false, nil
+	}
+	if q.member.Index > 0 && r.deps.Irrelevant != nil && r.deps.Irrelevant(q.group, q.member) {
+		return nil, agreed(), nil
+	}
+	if views[shared] == nil {
+		v, err := r.deps.Local.View(q.group)
+		if err != nil {
+			return nil, false, nil //nolint:nilerr // the replica is being replaced, so another node will become the leader
+		}
+		views[shared] = v
+	}
+	answer, err = r.deps.Answer(nil, views[shared], q.group, q.request)
+	if chat.CodeOf(err) == chat.Unavailable {
+		return nil, false, nil // the replica is corrupt, so another node will become the leader
+	}
+	if chat.CodeOf(err) == chat.Moved || !agreed() { // check again, because the map may have changed while the response was computed
+		r.DoubtMap()
+		return nil, false, nil
+	}
+	return answer, true, err
+}
+
+// hasSum reports whether a group's slot checksum in this node's map equals the checksum `sum`, which comes from another
+// node's map.
+func (r *Router) hasSum(g shard.GroupID, sum uint64) bool {
+	m := r.m.Load()
+	if m == nil || m.SlotSum(g) != sum {
+		r.DoubtMap()
+		return false
+	}
+	return true
+}
