@@ -50,7 +50,7 @@ type Mixed struct {
 
 // DefaultMixed searches for the number of users that get their messages within 250 ms.
 func DefaultMixed() Mixed {
-	return Mixed{Behavior: DefaultBehavior(), Start: 1000, Steps: 6, Limit: 250 * time.Millisecond, Warmup: 8 * time.Second, Duration: 20 * time.Second}
+	return Mixed{Behavior: DefaultBehavior(), Start: 1000, Steps: 6, Limit: 250 * time.Millisecond, Warmup: 6 * time.Second, Duration: 15 * time.Second}
 }
 
 // mixedUsersMin is the smallest number of users who can exchange messages.

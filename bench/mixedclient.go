@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -75,9 +76,7 @@ func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed fun
 		}
 		u.p.actions[actListUpdate].Add(1)
 		u.mu.Lock()
-		if feed.Token != "" {
-			u.syncToken = feed.Token
-		}
+		u.syncToken = cmp.Or(feed.Token, u.syncToken)
 		for _, row := range feed.Rows {
 			if r := u.room(row.Conv); r != nil {
 				r.head = max(r.head, row.Head)
@@ -99,11 +98,10 @@ func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed fun
 // refresh reads the latest messages of a conversation if the list is ahead of them and no subscription delivers them.
 func (u *mixedUser) refresh(ctx context.Context, c *client.Client, r *room) {
 	u.mu.Lock()
-	behind := int(r.head) - int(r.have)
-	open := r == u.open
+	behind, open := int(r.head)-int(r.have), r == u.open
 	u.mu.Unlock()
 	if behind > 0 && !open {
-		u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: listEntries + behind - 1}))
+		u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: max(listEntries, 2*behind)}))
 	}
 }
 
@@ -158,14 +156,11 @@ func (u *mixedUser) receive(r *room, entries []chat.Entry) {
 			continue
 		}
 		r.have = e.Seq
-		if e.Sender == u.id {
+		due, ok := stampOf(e)
+		if !ok || e.Sender == u.id {
 			continue
 		}
 		r.mark.Delivered, r.unread = e.Seq, true
-		due, ok := stampOf(e)
-		if !ok {
-			continue
-		}
 		p.actions[actReceive].Add(1)
 		if p.measured(due) {
 			p.missing.Add(-1)

@@ -68,7 +68,12 @@ func (w Mixed) point(ctx context.Context, r *Run, pushes *pushReceiver, n int) (
 		_ = each(len(p.active), atOnce, func(i int) error { p.active[i].disconnect(); return nil })
 	}()
 	r.say("preparing %d active users", n)
-	if err := p.prepare(ctx, n); err != nil {
+	timeout := time.AfterFunc(setupMax, cancel) // not a deadline on ctx, because the connections outlive the setup
+	err := p.prepare(ctx, n)
+	if !timeout.Stop() {
+		return Result{}, fmt.Errorf("preparing %d users took more than %v", n, setupMax)
+	}
+	if err != nil {
 		return Result{}, fmt.Errorf("prepare %d users: %w", n, err)
 	}
 	r.say("prepared after %.1f s; warming up for %v, then measuring for %v", p.now().Seconds(), w.Warmup, w.Duration)

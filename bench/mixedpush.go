@@ -65,11 +65,15 @@ func (s *pushReceiver) close() {
 	s.serving.Wait()
 }
 
-// subscribe registers a Web Push subscription for the user's device.
+// subscribe registers a Web Push subscription for an offline user. Such a user never connects, so a token serves as well as a session.
 func (s *pushReceiver) subscribe(ctx context.Context, web *http.Client, u *mixedUser) error {
-	as := launch.Operator{HTTP: web, Token: u.account.Grant.Token}
+	token, err := u.p.r.Target.Tokens(string(u.id))(ctx)
+	if err != nil {
+		return err
+	}
+	as := launch.Operator{HTTP: web, Token: token}
 	subscription := map[string]any{"kind": "web", "endpoint": s.endpoint + "/" + string(u.id), "keys": s.keys}
-	return as.Call(ctx, http.MethodPut, u.url+"/v1/devices/"+string(u.account.Grant.Device)+"/push", subscription, nil)
+	return as.Call(ctx, http.MethodPut, u.url+"/v1/devices/phone/push", subscription, nil)
 }
 
 // expect notes that u must be notified of a message. It derives the topic in the same way as the server.

@@ -15,9 +15,8 @@ import (
 )
 
 const (
-	setupAtOnce     = 256 // users that are prepared concurrently, so that their commands share Raft log entries
-	setupMax        = 10 * time.Minute
-	preloadMessages = 3 // per conversation
+	setupAtOnce = 256 // users that are prepared concurrently, so that their commands share Raft log entries
+	setupMax    = 10 * time.Minute
 )
 
 // mixedConv is a conversation of the mixed workload.
@@ -34,19 +33,16 @@ func (p *mixedPoint) prepare(ctx context.Context, n int) error {
 	offline := users[n:]
 	web := &http.Client{Transport: &http.Transport{DialContext: p.r.Target.NetDial(), MaxIdleConnsPerHost: setupAtOnce}}
 	defer web.CloseIdleConnections()
-	setup, cancel := context.WithTimeout(ctx, setupMax)
-	defer cancel()
-	if err := each(len(users), setupAtOnce, func(i int) error { return users[i].signUp(setup, web) }); err != nil {
+	if err := each(n, setupAtOnce, func(i int) error { return users[i].signUp(ctx, web) }); err != nil {
 		return fmt.Errorf("create an account: %w", err)
 	}
-	if err := each(n, setupAtOnce, func(i int) error { return users[i].createConversations(setup) }); err != nil {
+	if err := each(n, setupAtOnce, func(i int) error { return users[i].createConversations(ctx) }); err != nil {
 		return fmt.Errorf("create a conversation: %w", err)
 	}
-	// Subscribing after the preload keeps the preloaded messages from causing a burst of notifications.
-	if err := each(len(offline), setupAtOnce, func(i int) error { return p.pushes.subscribe(setup, web, offline[i]) }); err != nil {
+	if err := each(len(offline), setupAtOnce, func(i int) error { return p.pushes.subscribe(ctx, web, offline[i]) }); err != nil {
 		return fmt.Errorf("register a push subscription: %w", err)
 	}
-	return each(n, atOnce, func(i int) error { return users[i].connect(ctx, 0) })
+	return each(n, setupAtOnce, func(i int) error { return users[i].connect(ctx, 0) })
 }
 
 // populate returns n active users followed by the offline users, and assigns all of them to conversations at random.
@@ -104,7 +100,7 @@ func (u *mixedUser) signUp(ctx context.Context, web *http.Client) error {
 	return anonymous.Call(ctx, http.MethodPost, u.url+"/v1/ticket", created, &u.account.Grant)
 }
 
-// createConversations creates the conversations in which the user is the first member, and writes their first messages.
+// createConversations creates the conversations in which the user is the first member.
 func (u *mixedUser) createConversations(ctx context.Context) error {
 	own := slices.DeleteFunc(slices.Clone(u.rooms), func(r *room) bool { return r.members[0] != u })
 	if len(own) == 0 {
@@ -118,7 +114,7 @@ func (u *mixedUser) createConversations(ctx context.Context) error {
 	for _, r := range own {
 		made := client.Conversation{Kind: chat.Direct, To: r.members[len(r.members)-1].id}
 		if !r.direct {
-			made = client.Conversation{Conv: r.id, Title: "bench", Policy: chat.AllHistory}
+			made = client.Conversation{Conv: r.id, Title: "bench"}
 			for _, id := range r.others(u) {
 				made.Members = append(made.Members, chat.Change{User: id, Role: chat.Writer})
 			}
@@ -127,9 +123,7 @@ func (u *mixedUser) createConversations(ctx context.Context) error {
 			return err
 		}
 	}
-	return sendAll(ctx, "preload", len(own)*preloadMessages, func(i int) (*client.Client, client.Message) {
-		return c, client.Message{Conv: own[i/preloadMessages].id, Text: u.text()}
-	})
+	return nil
 }
 
 // others returns the IDs of the members other than u.

@@ -23,7 +23,7 @@ type mixedUser struct {
 	id       chat.UserID
 	url      string
 	offline  bool
-	account  *client.Account
+	account  *client.Account // nil for an offline user
 	rooms    []*room
 	latest   atomic.Pointer[mixedConv] // the conversation of the latest incoming message
 	marksDue wake.Signal
@@ -57,8 +57,6 @@ func (u *mixedUser) room(id chat.ConvID) *room {
 	}
 	return nil
 }
-
-func (u *mixedUser) text() string { return u.p.texts[u.rnd.IntN(len(u.p.texts))] }
 
 // event is an action and the stamp at which it is due.
 type event struct {
@@ -112,7 +110,7 @@ func (u *mixedUser) play(ctx context.Context) {
 			u.mu.Unlock()
 			u.history(ctx, u.conn, q)
 		case actConnect:
-			u.unacked.Wait() // unlike the web client, the SDK does not keep its outbox when it is closed
+			drained(ctx, &u.unacked) // unlike the web client, the SDK does not keep its outbox when it is closed
 			u.disconnect()
 			if !p.check(ctx, u.connect(ctx, e.due)) {
 				return
@@ -145,7 +143,8 @@ func (u *mixedUser) send(ctx context.Context, due time.Duration) {
 			p.record("ack", due)
 		}
 	}
-	if err := u.conn.SendAsync(ctx, client.Message{Conv: conv.id, Text: stamped(u.text(), due)}, done); err != nil {
+	text := stamped(p.texts[u.rnd.IntN(len(p.texts))], due)
+	if err := u.conn.SendAsync(ctx, client.Message{Conv: conv.id, Text: text}, done); err != nil {
 		done(chat.Ack{}, err)
 	}
 }
