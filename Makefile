@@ -58,6 +58,7 @@ generate: ## regenerate the frame codecs, API schemas, TypeScript types and refe
 	$(GO) run ./internal/wiregen
 	$(GO) test ./cmd/chatnode -run TestCLIReference -update
 	$(GO) test ./test/docs -run 'TestEvery(Setting|Metric)IsDocumented' -update
+	$(GO) test ./bench/plan -run TestScalingPage -update
 
 sdk: ## compile the TypeScript SDK into client/ts/dist, and bundle the web client with it
 	cd client/ts && npm ci --prefer-offline --no-audit --no-fund && rm -rf dist && npm run build

@@ -40,6 +40,11 @@ pipelined() {
 		record 'Pipelined appends per second, 1,024 in flight' higher '.[0].rate'
 }
 
+mixed() {
+	measure mixed --spawn 3 --users 1000 --duration 12s |
+		record 'Mixed workload, CPU time per user and second (µs)' lower '.[0].values.node_cpu_us_per_user_s'
+}
+
 connections() {
 	measure connections --spawn 1 --connections 5000 --active 0 --idle 1s --duration 1ms |
 		record 'Live memory per idle connection (KiB)' lower '.[0].values.live_kib_per_connection'
@@ -95,8 +100,8 @@ build_release() { # VERSION COMMIT
 
 # The seconds that one run of each benchmark may take on two idle cores. The default benchmarks must not exceed 140 seconds in total,
 # so that three rounds with two binaries finish within 15 minutes.
-declare -A budget=([appends]=28 [pipelined]=14 [connections]=8 [fanout]=12 [create]=12 [failover]=32 [memory]=55 [index]=40 [search]=240)
-(($#)) || set -- appends pipelined connections fanout create failover
+declare -A budget=([appends]=28 [pipelined]=14 [mixed]=34 [connections]=8 [fanout]=12 [create]=12 [failover]=32 [memory]=55 [index]=40 [search]=240)
+(($#)) || set -- appends pipelined mixed connections fanout create failover
 for benchmark; do
 	[[ $benchmark && ${budget[$benchmark]:-} ]] || fail "unknown benchmark \"$benchmark\": choose from ${!budget[*]}"
 done

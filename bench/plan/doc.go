@@ -2,6 +2,6 @@
 // required Raft groups, nodes, disk space, memory and connections.
 //
 // The model uses figures that chatbench measured on one machine (figures.json), and never contacts a cluster.
-// [Formulas] lists its formulas. Every division rounds up, every share is between 0 and 1, and field names include
-// their unit.
+// chatbench calibrate measures the CPU figures and checks the predictions. [Formulas] lists the formulas. Numbers of
+// machines and cores are rounded up, every share is between 0 and 1, and field names include their unit.
 package plan

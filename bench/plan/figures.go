@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
+	"strings"
 )
 
 //go:embed figures.json
@@ -16,7 +18,7 @@ type Figures struct {
 	Machine string `json:"machine"` // what was measured on, for the reader
 	Command string `json:"command"` // that shows the figures
 
-	AppendCPUMicros   float64 `json:"append_cpu_us"`           // one append on all its replicas, its front-end included
+	AppendCPUMicros   float64 `json:"append_cpu_us"`           // one command on three replicas, without its share of the Raft log entry
 	DeliveryCPUMicros float64 `json:"delivery_cpu_us"`         // one entry pushed to one socket
 	HeartbeatMicros   float64 `json:"heartbeat_cpu_us"`        // one ping and its pong
 	GroupAppendsMax   float64 `json:"group_appends_per_s_max"` // of one Raft group whose disks and cores are its own
@@ -28,6 +30,18 @@ type Figures struct {
 	// are connected. Files may lack them.
 	PresenceStoreMicros float64 `json:"presence_store_cpu_us,omitempty"`
 	PresenceFrontMicros float64 `json:"presence_front_cpu_us,omitempty"`
+
+	// Files of release 0.4.0 lack the following figures. The model then assumes full batches, and omits the other costs.
+	EntryMicros       float64 `json:"raft_entry_cpu_us,omitempty"`    // one Raft log entry on three replicas, without its commands
+	CommitMillis      float64 `json:"commit_ms,omitempty"`            // time to commit an entry on idle nodes
+	MarkMicros        float64 `json:"read_position_cpu_us,omitempty"` // one read position update on three replicas
+	PushMicros        float64 `json:"push_cpu_us,omitempty"`          // one notification, without its log entries and per-node and per-group reads
+	ListMicros        float64 `json:"list_cpu_us,omitempty"`          // one conversation list, without the following two costs
+	ListNodeMicros    float64 `json:"list_node_cpu_us,omitempty"`     // for each node that a list queries
+	ListGroupMicros   float64 `json:"list_group_cpu_us,omitempty"`    // for each Raft group that a list queries
+	ListUpdateMicros  float64 `json:"list_update_cpu_us,omitempty"`   // one changed row for a client that watches its list
+	IdleNodeMicros    float64 `json:"idle_node_cpu_us,omitempty"`     // each second
+	IdleReplicaMicros float64 `json:"idle_replica_cpu_us,omitempty"`  // each second, for one replica of a Raft group
 }
 
 // Measured are the figures of the project's own machine.
@@ -45,27 +59,32 @@ func ParseFigures(b []byte) (Figures, error) {
 	return f, f.validate()
 }
 
-func (f Figures) validate() error {
-	var errs []error
-	for _, v := range []struct {
-		key string
-		val float64
-	}{
-		{"append_cpu_us", f.AppendCPUMicros},
-		{"delivery_cpu_us", f.DeliveryCPUMicros},
-		{"heartbeat_cpu_us", f.HeartbeatMicros},
-		{"group_appends_per_s_max", f.GroupAppendsMax},
-		{"entry_disk_bytes", f.EntryDiskBytes},
-		{"connection_bytes", f.ConnectionBytes},
-		{"node_base_bytes", f.NodeBaseBytes},
-	} {
-		if !(v.val > 0) {
-			errs = append(errs, fmt.Errorf("figures: %s: %v must be positive", v.key, v.val))
+// figure is one number of [Figures], with its name in the file.
+type figure struct {
+	name     string
+	value    float64
+	optional bool
+}
+
+func (f Figures) all() (all []figure) {
+	for field, v := range reflect.ValueOf(f).Fields() {
+		if v.CanFloat() {
+			name, _, optional := strings.Cut(field.Tag.Get("json"), ",")
+			all = append(all, figure{name, v.Float(), optional})
 		}
 	}
-	if !(f.PresenceStoreMicros >= 0 && f.PresenceFrontMicros >= 0) {
-		errs = append(errs, fmt.Errorf("figures: presence_store_cpu_us (%v) and presence_front_cpu_us (%v) must not be negative",
-			f.PresenceStoreMicros, f.PresenceFrontMicros))
+	return all
+}
+
+func (f Figures) validate() error {
+	var errs []error
+	for _, v := range f.all() {
+		switch {
+		case !v.optional && !(v.value > 0):
+			errs = append(errs, fmt.Errorf("figures: %s: %v must be positive", v.name, v.value))
+		case !(v.value >= 0):
+			errs = append(errs, fmt.Errorf("figures: %s: %v must not be negative", v.name, v.value))
+		}
 	}
 	return errors.Join(errs...)
 }

@@ -19,6 +19,10 @@ type Load struct {
 	Replicas        float64
 	RetentionDays   float64 // history kept on the nodes
 	HeartbeatSecs   float64 // between two pings of a socket
+	MarksPerSend    float64 // read position updates for each message
+	UpdatesPerSend  float64 // conversation lists that each message updates on connected clients
+	ListsPerUser    float64 // conversation list requests of each user a day
+	PushesPerUser   float64 // push notifications to each user a day
 
 	NodeCores       float64
 	NodeMemoryBytes float64
@@ -31,6 +35,7 @@ func DefaultLoad() Load {
 	return Load{
 		DailyUsers: 50e6, MessagesPerUser: 40, MessageBytes: 256, MembersOnline: 2, OnlineShare: 0.2,
 		DevicesPerUser: 1.2, PeakFactor: 3, CommandsPerSend: 1, Replicas: 3, RetentionDays: 365, HeartbeatSecs: 30,
+		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 10,
 		NodeCores: 32, NodeMemoryBytes: 128 << 30, NodeDiskBytes: 16e12, UtilisationMax: 0.6,
 	}
 }
@@ -54,6 +59,13 @@ func (l Load) Validate() error {
 	positive("node-cores", l.NodeCores)
 	positive("node-memory", l.NodeMemoryBytes)
 	positive("node-disk", l.NodeDiskBytes)
+	for key, v := range map[string]float64{
+		"read-positions": l.MarksPerSend, "list-updates": l.UpdatesPerSend, "lists": l.ListsPerUser, "pushes": l.PushesPerUser,
+	} {
+		if !(v >= 0) || math.IsInf(v, 0) {
+			errs = append(errs, fmt.Errorf("--%s: %v must be 0 or a positive number", key, v))
+		}
+	}
 	if !(l.PeakFactor >= 1) || math.IsInf(l.PeakFactor, 0) {
 		errs = append(errs, fmt.Errorf("--peak: %v must be at least 1", l.PeakFactor))
 	}
@@ -92,6 +104,20 @@ type Row struct {
 
 	ClustersBound   string  `json:"clusters_bound"`             // the limit of a cluster that asks for the most: nodes or groups
 	ClustersOfNodes float64 `json:"clusters_without_frontends"` // where the nodes serve all clients
+
+	MarksPerSec   float64 `json:"read_positions_per_s_peak"`
+	ListsPerSec   float64 `json:"lists_per_s_peak"`
+	PushesPerSec  float64 `json:"pushes_per_s_peak"`
+	EntriesPerSec float64 `json:"raft_entries_per_s_peak"`
+	Batch         float64 `json:"commands_per_raft_entry"`
+	StoreBound    string  `json:"store_bound"`  // what asks for the most store nodes
+	Extrapolated  bool    `json:"extrapolated"` // the load is larger than any that the benchmarks run
+
+	// The limits of a single cluster that serves all these users.
+	RetentionDaysMax float64 `json:"one_cluster_retention_days_max"`       // with the given disks
+	NodeDiskBytesMin float64 `json:"one_cluster_node_disk_bytes_min"`      // with the given retention
+	ListCores        float64 `json:"one_cluster_list_cores_per_node"`      // used on every node, however many nodes there are
+	ListUsersMax     float64 `json:"one_cluster_list_users_max,omitempty"` // daily users at which ListCores are all the usable cores
 }
 
 const (
@@ -108,58 +134,111 @@ const (
 	connectionsPerProcess = 100_000
 )
 
+// The largest cluster that the benchmarks run. Plans beyond it are extrapolated.
+const (
+	measuredNodes       = 6
+	measuredConnections = 10_000
+)
+
 // Compute gives the plan of one load.
 func Compute(l Load, f Figures) (Row, error) {
 	if err := errors.Join(l.Validate(), f.validate()); err != nil {
 		return Row{}, err
 	}
+	cores, disk, memory := l.NodeCores*l.UtilisationMax, l.NodeDiskBytes*l.UtilisationMax, l.NodeMemoryBytes*l.UtilisationMax-f.NodeBaseBytes
+	if memory <= 0 {
+		return Row{}, fmt.Errorf("--node-memory: %v is less than an idle node uses", l.NodeMemoryBytes)
+	}
+	r := l.demand(f)
+	byDisk, byMemory := need{"disk", r.DiskBytes / disk}, need{"memory", r.MemoryBytes / memory}
+	byConnections := need{"connections", r.Connections / (connectionsPerProcess * l.UtilisationMax)}
+	r.FrontCores = math.Ceil(f.Cost(l.traffic(r, 1, 1), 0).Front)
+	r.Frontends = math.Ceil(max(r.FrontCores/cores, byMemory.nodes, byConnections.nodes))
+
+	groups := math.Ceil(max(groupsMin, r.CommandsPerSec/(f.GroupAppendsMax*groupHeadroomShare), byDisk.nodes/l.Replicas/groupDiskShare))
+	r.StoreNodes, r.StoreBound = l.fewestNodes(func(nodes float64) float64 {
+		r.Groups = max(groups, math.Ceil(nodes/l.Replicas)) // so that every node has a replica
+		r.Clusters, r.ClustersBound = math.Ceil(nodes/nodesPerCluster), "nodes"
+		if n := math.Ceil(r.Groups / groupsPerCluster); n > r.Clusters {
+			r.Clusters, r.ClustersBound = n, "groups"
+		}
+		t := l.traffic(r, nodes, r.Clusters)
+		t.Frontends = r.Frontends / r.Clusters
+		c := f.Predict(t)
+		r.StoreCores, r.EntriesPerSec, r.Batch = math.Ceil(c.Store*r.Clusters), c.Entries*r.Clusters, t.proposed()/c.Entries
+		return r.StoreCores
+	}, byDisk)
+	r.Nodes, r.Bound = l.fewestNodes(func(nodes float64) float64 {
+		r.ClustersOfNodes = max(r.Clusters, math.Ceil(nodes/nodesPerCluster))
+		return math.Ceil(f.Predict(l.traffic(r, nodes, r.ClustersOfNodes)).Store*r.ClustersOfNodes) + r.FrontCores
+	}, byDisk, byMemory, byConnections)
+	if !(r.Nodes+r.StoreNodes < nodesMax) {
+		return Row{}, fmt.Errorf("no number of nodes can serve %v users: check --users and --node-cores", l.DailyUsers)
+	}
+	r.Extrapolated = r.Nodes > measuredNodes || r.Connections > measuredConnections || r.CommandsPerSec > f.GroupAppendsMax
+
+	disks := min(nodesPerCluster, groupsPerCluster*groupDiskShare*l.Replicas)
+	r.RetentionDaysMax, r.NodeDiskBytesMin = math.Floor(disks*disk/r.DiskPerDay), r.DiskBytes/disks/l.UtilisationMax
+	if r.ListCores = (r.ListsPerSec + r.PushesPerSec) * f.ListNodeMicros / 1e6; r.ListCores > 0 {
+		r.ListUsersMax = math.Floor(r.DailyUsers * cores / r.ListCores)
+	}
+	return r, nil
+}
+
+// demand returns the part of a plan that does not depend on the nodes.
+func (l Load) demand(f Figures) Row {
 	r := Row{DailyUsers: l.DailyUsers}
+	peak := func(perUser float64) float64 { return l.DailyUsers * perUser / secondsPerDay * l.PeakFactor }
 	r.SendsPerDay = l.DailyUsers * l.MessagesPerUser
-	r.SendsPerSec = r.SendsPerDay / secondsPerDay * l.PeakFactor
+	r.SendsPerSec, r.ListsPerSec, r.PushesPerSec = peak(l.MessagesPerUser), peak(l.ListsPerUser), peak(l.PushesPerUser)
 	r.CommandsPerSec = r.SendsPerSec * l.CommandsPerSend
+	r.MarksPerSec = r.SendsPerSec * l.MarksPerSend
 	r.Deliveries = r.SendsPerSec * l.MembersOnline
 	r.UsersOnline = l.DailyUsers * l.OnlineShare
 	r.Connections = r.UsersOnline * l.DevicesPerUser
 	r.Heartbeats = r.Connections / l.HeartbeatSecs
-	r.Groups = max(groupsMin, math.Ceil(r.CommandsPerSec/(f.GroupAppendsMax*groupHeadroomShare)))
-
-	cpu := f.AppendCPUMicros * l.Replicas / 3 // the figure is of three replicas
-	r.StoreCores = math.Ceil((r.CommandsPerSec*cpu + r.UsersOnline*f.PresenceStoreMicros) / 1e6)
-	r.FrontCores = math.Ceil((r.Deliveries*f.DeliveryCPUMicros + r.Heartbeats*f.HeartbeatMicros + r.UsersOnline*f.PresenceFrontMicros) / 1e6)
 	r.DiskPerDay = r.SendsPerDay * (l.MessageBytes + f.EntryDiskBytes) * l.Replicas
 	r.DiskBytes = r.DiskPerDay * l.RetentionDays
 	r.MemoryBytes = r.Connections * f.ConnectionBytes
+	return r
+}
 
-	usable := func(v float64) float64 { return v * l.UtilisationMax }
-	r.Nodes, r.Bound = l.Replicas, "replicas"
-	for _, by := range []struct {
-		name  string
-		nodes float64
-	}{
-		{"cpu", (r.StoreCores + r.FrontCores) / usable(l.NodeCores)},
-		{"disk", r.DiskBytes / usable(l.NodeDiskBytes)},
-		{"memory", r.MemoryBytes / (usable(l.NodeMemoryBytes) - f.NodeBaseBytes)},
-		{"connections", r.Connections / usable(connectionsPerProcess)},
-	} {
-		if n := math.Ceil(by.nodes); n > r.Nodes || n < 0 {
-			if n < 0 {
-				return Row{}, fmt.Errorf("--node-memory: %v is less than an idle node uses", l.NodeMemoryBytes)
-			}
-			r.Nodes, r.Bound = n, by.name
+// traffic returns one cluster's share of the plan's work and of the given nodes.
+func (l Load) traffic(r Row, nodes, clusters float64) Traffic {
+	return Traffic{
+		Nodes: nodes / clusters, Groups: max(groupsMin, r.Groups/clusters), Replicas: l.Replicas, Cores: nodes / clusters * l.NodeCores,
+		Commands: r.CommandsPerSec / clusters, Marks: r.MarksPerSec / clusters, Pushes: r.PushesPerSec / clusters,
+		Lists: r.ListsPerSec / clusters, ListUpdates: r.SendsPerSec * l.UpdatesPerSend / clusters,
+		Deliveries: r.Deliveries / clusters, Heartbeats: r.Heartbeats / clusters, Online: r.UsersOnline / clusters,
+	}
+}
+
+// need is the number of nodes that one resource requires.
+type need struct {
+	resource string
+	nodes    float64
+}
+
+// nodesMax ends the search for a number of nodes. It is reached if each additional node costs more CPU time than it provides.
+const nodesMax = 1e12
+
+// fewestNodes returns the number of nodes that meets all needs and has enough cores, and the resource that determines it. The required
+// cores depend on the number of nodes, because lists query every node. The last call of cores is with the result.
+func (l Load) fewestNodes(cores func(nodes float64) float64, needs ...need) (nodes float64, bound string) {
+	nodes, bound = l.Replicas, "replicas"
+	for _, by := range needs {
+		if n := math.Ceil(by.nodes); n > nodes {
+			nodes, bound = n, by.resource
 		}
 	}
-	r.StoreNodes = max(l.Replicas, math.Ceil(r.StoreCores/usable(l.NodeCores)), math.Ceil(r.DiskBytes/usable(l.NodeDiskBytes)))
-	r.Frontends = math.Ceil(max(
-		r.FrontCores/usable(l.NodeCores), r.MemoryBytes/(usable(l.NodeMemoryBytes)-f.NodeBaseBytes), r.Connections/usable(connectionsPerProcess)))
-	// A group does not spread over more nodes than it has replicas, so every
-	// node needs its share of groups.
-	r.Groups = max(r.Groups, math.Ceil(r.StoreNodes/l.Replicas), math.Ceil(r.DiskBytes/l.Replicas/(usable(l.NodeDiskBytes)*groupDiskShare)))
-	r.Clusters, r.ClustersBound = math.Ceil(r.StoreNodes/nodesPerCluster), "nodes"
-	if n := math.Ceil(r.Groups / groupsPerCluster); n > r.Clusters {
-		r.Clusters, r.ClustersBound = n, "groups"
+	for nodes < nodesMax {
+		n := math.Ceil(cores(nodes) / (l.NodeCores * l.UtilisationMax))
+		if n <= nodes {
+			break
+		}
+		nodes, bound = min(n, math.Ceil(nodes*1.001)), "cpu" // in small steps, because the cost drops with each additional cluster
 	}
-	r.ClustersOfNodes = max(r.Clusters, math.Ceil(r.Nodes/nodesPerCluster))
-	return r, nil
+	return nodes, bound
 }
 
 // Formulas states the model, a line each.
@@ -172,7 +251,19 @@ func Formulas() []string {
 		"users online  = users × online",
 		"connections   = users online × devices",
 		"heartbeats/s  = connections ÷ heartbeat",
-		"store cores   = (commands/s × append_cpu_us × replicas ÷ 3 + users online × presence_store_cpu_us) ÷ 1e6",
+		"positions/s   = sends/s × read-positions; list updates/s = sends/s × list-updates",
+		"lists/s       = users × lists ÷ 86,400 × peak; pushes/s = users × pushes ÷ 86,400 × peak",
+		"batch(r, t)   = r × t + exp(−r × t): requests per batch at the rate r, if a batch takes the time t",
+		"servers       = processes that serve clients",
+		"proposed/s    = commands/s + 2 × pushes/s + positions/s ÷ batch(positions/s ÷ servers ÷ groups, 1 s)",
+		"entries/s     = proposed/s ÷ min(512, batch(proposed/s ÷ groups, commit_ms ÷ (1 − busy share of the nodes' cores)))",
+		"writes        = (entries/s × raft_entry_cpu_us + commands/s × append_cpu_us + positions/s × read_position_cpu_us) × replicas ÷ 3",
+		"scatter       = store nodes × list_node_cpu_us + groups × list_group_cpu_us, in one cluster",
+		"reads         = lists/s × (list_cpu_us + scatter) + list updates/s × list_update_cpu_us",
+		"push          = pushes/s × (push_cpu_us + scatter)",
+		"sessions      = servers ÷ 2 s × scatter: polls for revoked sessions",
+		"idle          = store nodes × idle_node_cpu_us + groups × replicas × idle_replica_cpu_us",
+		"store cores   = (writes + reads + push + sessions + idle + users online × presence_store_cpu_us) ÷ 1e6",
 		"front cores   = (deliveries/s × delivery_cpu_us + heartbeats/s × heartbeat_cpu_us + users online × presence_front_cpu_us) ÷ 1e6",
 		"disk/day      = sends/day × (bytes + entry_disk_bytes) × replicas",
 		"disk          = disk/day × retention-days",

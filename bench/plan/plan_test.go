@@ -1,7 +1,9 @@
 package plan
 
 import (
+	"flag"
 	"math"
+	"os"
 	"strings"
 	"testing"
 
@@ -37,9 +39,100 @@ func TestComputeByHand(t *testing.T) {
 		UsersOnline: 43.2e6, Connections: 86.4e6, Heartbeats: 8.64e6, Groups: 11, Clusters: 1, StoreCores: 23, FrontCores: 87,
 		DiskPerDay: 864e6 * 900, DiskBytes: 864e6 * 9000, MemoryBytes: 864e9, Nodes: 864, Bound: "connections", StoreNodes: 8, Frontends: 864,
 		ClustersBound: "nodes", ClustersOfNodes: 7,
+		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 164, NodeDiskBytesMin: 864e6 * 9000 / 128,
 	}
 	if got != want {
 		t.Errorf("Compute =\n%+v, want\n%+v", got, want)
+	}
+}
+
+func TestCostByHand(t *testing.T) {
+	f := Figures{
+		EntryMicros: 700, AppendCPUMicros: 100, MarkMicros: 50, PushMicros: 2000, ListMicros: 300, ListNodeMicros: 100, ListGroupMicros: 10,
+		ListUpdateMicros: 200, IdleNodeMicros: 1000, IdleReplicaMicros: 100,
+	}
+	load := Traffic{Nodes: 4, Groups: 10, Replicas: 3, Frontends: 6, Commands: 1000, Marks: 400, Pushes: 50, Lists: 100, ListUpdates: 30}
+	const writes, scatter, idle = 500*700 + 1000*100 + 400*50, 4*100 + 10*10, 4*1000 + 30*100
+	const want = (writes + 100*(300+scatter) + 30*200 + 50*(2000+scatter) + 3*scatter + idle) / 1e6
+	if got := f.Cost(load, 500).Store; math.Abs(got-want) > 1e-9 {
+		t.Errorf("Cost = %v cores, want %v", got, want)
+	}
+}
+
+func TestBatchesFollowTheRateOfEachGroup(t *testing.T) {
+	f := Figures{EntryMicros: 740, AppendCPUMicros: 130, CommitMillis: 1}
+	for _, tt := range []struct{ commands, groups, cores, least, most float64 }{
+		{100, 8, 2, 1, 1.01},
+		{16_000, 8, 1000, 2.1, 2.2},
+		{16_000, 256, 1000, 1, 1.01},
+		{9000, 8, 1.5, 20, 30}, // the nodes keep up only with large batches
+		{1e6, 8, 1.5, batchCommandsMax, batchCommandsMax},
+	} {
+		c := f.Predict(Traffic{Nodes: 3, Replicas: 3, Groups: tt.groups, Cores: tt.cores, Commands: tt.commands})
+		if got := tt.commands / c.Entries; got < tt.least || got > tt.most {
+			t.Errorf("%+v: %v commands per entry", tt, got)
+		}
+	}
+}
+
+// Each limit that the plan reports for one cluster is the point at which a second cluster becomes necessary.
+func TestLimitsOfOneCluster(t *testing.T) {
+	f := Figures{
+		AppendCPUMicros: 1, DeliveryCPUMicros: 1, HeartbeatMicros: 1, GroupAppendsMax: 1e6, EntryDiskBytes: 103, ConnectionBytes: 1, NodeBaseBytes: 1,
+		ListNodeMicros: 10,
+	}
+	compute := func(change func(*Load)) Row {
+		l := DefaultLoad()
+		l.DailyUsers = 500e6
+		change(&l)
+		r, err := Compute(l, f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	r := compute(func(*Load) {})
+	if text := several([]Row{r}); !strings.Contains(text, "larger disks (102 TB per node) or shorter retention (57 days fit)") {
+		t.Errorf("the advice for 500 million users is %q", text)
+	}
+	for name, change := range map[string]func(l *Load, factor float64){
+		"retention": func(l *Load, factor float64) { l.RetentionDays = r.RetentionDaysMax * factor },
+		"disks":     func(l *Load, factor float64) { l.NodeDiskBytes = r.NodeDiskBytesMin / factor },
+		"lists":     func(l *Load, factor float64) { l.DailyUsers, l.RetentionDays = r.ListUsersMax*factor, 1 },
+	} {
+		below, above := compute(func(l *Load) { change(l, 0.9) }), compute(func(l *Load) { change(l, 1.1) })
+		if below.Clusters != 1 || above.Clusters != 2 {
+			t.Errorf("%s: %v clusters below the limit and %v above it, want 1 and 2", name, below.Clusters, above.Clusters)
+		}
+	}
+}
+
+var update = flag.Bool("update", false, "rewrite the plan in docs/operations/scaling.md")
+
+func TestScalingPageQuotesThePlan(t *testing.T) {
+	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 1000,100000,50e6,500e6\n"
+	var rows []Row
+	l := DefaultLoad()
+	for _, l.DailyUsers = range []float64{1000, 100_000, 50e6, 500e6} {
+		r, err := Compute(l, figures(t))
+		if err != nil {
+			t.Fatal(err)
+		}
+		rows = append(rows, r)
+	}
+	page, err := os.ReadFile(path)
+	before, rest, found := strings.Cut(string(page), command)
+	if err != nil || !found {
+		t.Fatalf("%s lacks %q: %v", path, command, err)
+	}
+	quoted, after, _ := strings.Cut(rest, "```")
+	want := summary(rows)
+	if *update {
+		if err := os.WriteFile(path, []byte(before+command+want+"```"+after), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if quoted != want {
+		t.Errorf("%s is out of date; run make generate. The planner prints:\n%s", path, want)
 	}
 }
 
@@ -92,6 +185,8 @@ func TestComputeRefuses(t *testing.T) {
 		{"peak without end", func(l *Load) { l.PeakFactor = math.Inf(1) }, "--peak"},
 		{"half a replica", func(l *Load) { l.Replicas = 2.5 }, "--replicas"},
 		{"peak below the average", func(l *Load) { l.PeakFactor = 0.5 }, "--peak"},
+		{"negative lists", func(l *Load) { l.ListsPerUser = -1 }, "--lists"},
+		{"cores too few for an idle node", func(l *Load) { l.NodeCores = 1e-9 }, "--node-cores"},
 		{"node too small", func(l *Load) { l.NodeMemoryBytes = 1 << 20 }, "--node-memory"},
 	}
 	for _, tt := range tests {

@@ -4,13 +4,33 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 	"text/tabwriter"
 )
 
 // Print writes the rows as a table with the formulas and figures below it.
 func Print(w io.Writer, rows []Row, f Figures) error {
-	tw := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
+	var b strings.Builder
+	b.WriteString(summary(rows))
+	if f.EntryMicros == 0 {
+		b.WriteString("\nThe figures lack raft_entry_cpu_us, so the CPU estimate can be 20 times too low. Measure new ones with chatbench calibrate.\n")
+	}
+	fmt.Fprintf(&b, "\nFormulas\n  %s\n\nFigures (%s; %s)\n", strings.Join(Formulas(), "\n  "), f.Machine, f.Command)
+	for line := range slices.Chunk(f.all(), 4) {
+		for _, v := range line {
+			fmt.Fprintf(&b, "  %s %g", v.name, v.value)
+		}
+		b.WriteString("\n")
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// summary returns the table and the limits that its loads reach.
+func summary(rows []Row) string {
+	var b strings.Builder
+	tw := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	line := func(name string, cell func(Row) string) {
 		cells := []string{name}
 		for _, r := range rows {
@@ -22,11 +42,15 @@ func Print(w io.Writer, rows []Row, f Figures) error {
 	line("sends per day", func(r Row) string { return Count(r.SendsPerDay) })
 	line("sends/s at the peak", func(r Row) string { return Count(r.SendsPerSec) })
 	line("commands/s at the peak", func(r Row) string { return Count(r.CommandsPerSec) })
+	line("read positions/s at the peak", func(r Row) string { return Count(r.MarksPerSec) })
+	line("lists/s at the peak", func(r Row) string { return Count(r.ListsPerSec) })
+	line("pushes/s at the peak", func(r Row) string { return Count(r.PushesPerSec) })
 	line("deliveries/s at the peak", func(r Row) string { return Count(r.Deliveries) })
 	line("users online", func(r Row) string { return Count(r.UsersOnline) })
 	line("connections", func(r Row) string { return Count(r.Connections) })
 	line("heartbeats/s", func(r Row) string { return Count(r.Heartbeats) })
 	line("groups", func(r Row) string { return Count(r.Groups) })
+	line("commands per Raft entry", func(r Row) string { return fmt.Sprintf("%.1f", r.Batch) })
 	line("cores, store", func(r Row) string { return Count(r.StoreCores) })
 	line("cores, front-end", func(r Row) string { return Count(r.FrontCores) })
 	line("disk per day", func(r Row) string { return Bytes(r.DiskPerDay) })
@@ -34,21 +58,16 @@ func Print(w io.Writer, rows []Row, f Figures) error {
 	line("memory of connections", func(r Row) string { return Bytes(r.MemoryBytes) })
 	line("nodes", func(r Row) string { return Count(r.Nodes) + " (" + r.Bound + ")" })
 	line("in clusters", func(r Row) string { return Count(r.ClustersOfNodes) })
-	line("or store nodes", func(r Row) string { return Count(r.StoreNodes) })
+	line("or store nodes", func(r Row) string { return Count(r.StoreNodes) + " (" + r.StoreBound + ")" })
 	line("and front-ends", func(r Row) string { return Count(r.Frontends) })
 	line("in clusters", func(r Row) string { return Count(r.Clusters) })
-	if err := tw.Flush(); err != nil {
-		return err
+	line("extrapolated", func(r Row) string { return map[bool]string{false: "no", true: "yes"}[r.Extrapolated] })
+	_ = tw.Flush()                                 // a strings.Builder cannot fail
+	if len(rows) > 0 && rows[0].ListUsersMax > 0 { // it is the same in every row
+		fmt.Fprintf(&b, "\nEvery node sees every list request and push notification, which limits a cluster of these nodes to fewer than %s users\n"+
+			"(extrapolated). More nodes do not raise that limit, but more cores per node do.\n", Count(rows[0].ListUsersMax))
 	}
-	if _, err := io.WriteString(w, several(rows)); err != nil {
-		return err
-	}
-	_, err := fmt.Fprintf(w, "\nFormulas\n  %s\n\nFigures (%s; %s)\n"+
-		"  append_cpu_us %g  delivery_cpu_us %g  heartbeat_cpu_us %g  group_appends_per_s_max %g\n"+
-		"  entry_disk_bytes %g  connection_bytes %g  node_base_bytes %g\n  presence_store_cpu_us %g  presence_front_cpu_us %g\n",
-		strings.Join(Formulas(), "\n  "), f.Machine, f.Command, f.AppendCPUMicros, f.DeliveryCPUMicros, f.HeartbeatMicros, f.GroupAppendsMax,
-		f.EntryDiskBytes, f.ConnectionBytes, f.NodeBaseBytes, f.PresenceStoreMicros, f.PresenceFrontMicros)
-	return err
+	return b.String() + several(rows)
 }
 
 // several says for which rows one cluster is not enough, and what each of theirs has.
@@ -57,9 +76,17 @@ func several(rows []Row) string {
 	limits := map[string]int{"nodes": nodesPerCluster, "groups": groupsPerCluster}
 	for _, r := range rows {
 		if n := r.Clusters; n > 1 {
-			fmt.Fprintf(&b, "  %s users: %s clusters, because a cluster has at most %d %s. Each has %s users, %s store nodes, %s front-ends and %s groups.\n",
+			fmt.Fprintf(&b, "  %s users: %s clusters, because a cluster has at most %d %s.\n"+
+				"    Each has %s users, %s store nodes, %s front-ends and %s groups.\n",
 				Count(r.DailyUsers), Count(n), limits[r.ClustersBound], r.ClustersBound,
 				Count(r.DailyUsers/n), Count(r.StoreNodes/n), Count(r.Frontends/n), Count(r.Groups/n))
+			if r.RetentionDaysMax < math.Floor(r.DiskBytes/r.DiskPerDay) {
+				fmt.Fprintf(&b, "    One cluster needs larger disks (%s per node) or shorter retention (%.0f days fit).\n",
+					Bytes(r.NodeDiskBytesMin), r.RetentionDaysMax)
+			}
+			if r.ListCores >= 1 {
+				fmt.Fprintf(&b, "    In one cluster, lists and push notifications alone would keep %s cores of every node busy.\n", Count(r.ListCores))
+			}
 		}
 	}
 	if b.Len() == 0 {

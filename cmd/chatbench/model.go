@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,8 +27,9 @@ func (a *app) planCommand() *cobra.Command {
 		Use:   "plan",
 		Short: "Estimate the Raft groups, nodes, disk and memory needed for a number of users",
 		Long: `plan estimates the resources that a number of daily users needs, and prints the formulas that it uses.
-The flags describe how the users behave. The performance figures were measured on one machine; use
---figures to supply your own. The result is only a model, so benchmark your hardware before you buy.`,
+The flags describe how the users behave. The performance figures were measured on one small machine,
+and the table says which sizes are extrapolated. To plan for your own hardware, run chatbench calibrate
+on it and pass the result to --figures.`,
 		Example: "  chatbench plan --users 100000,1000000",
 		Args:    cobra.NoArgs,
 	}
@@ -38,7 +41,11 @@ The flags describe how the users behave. The performance figures were measured o
 	flag(f, &l.OnlineShare, "online", "fraction of daily users who are connected at peak time")
 	flag(f, &l.DevicesPerUser, "devices", "number of connections per connected user")
 	flag(f, &l.PeakFactor, "peak", "ratio of the peak message rate to the average rate")
-	flag(f, &l.CommandsPerSend, "commands-per-send", "number of Raft log commands per message")
+	flag(f, &l.CommandsPerSend, "commands-per-send", "number of Raft log commands per message, without read positions and push notifications")
+	flag(f, &l.MarksPerSend, "read-positions", "number of read position updates per message")
+	flag(f, &l.UpdatesPerSend, "list-updates", "number of connected clients whose conversation list each message updates")
+	flag(f, &l.ListsPerUser, "lists", "conversation list requests per user per day")
+	flag(f, &l.PushesPerUser, "pushes", "push notifications per user per day")
 	flag(f, &l.Replicas, "replicas", "number of replicas per Raft group")
 	flag(f, &l.RetentionDays, "retention-days", "number of days of history stored on the nodes")
 	flag(f, &l.HeartbeatSecs, "heartbeat", "seconds between pings on each connection")
@@ -85,6 +92,45 @@ func (a *app) plan(users []float64, l plan.Load, file string, asJSON bool) error
 		}
 	}
 	return nil
+}
+
+func (a *app) calibrateCommand() *cobra.Command {
+	c := bench.Calibration{Duration: 4 * time.Second}
+	var out string
+	cmd := &cobra.Command{
+		Use:   "calibrate",
+		Short: "Measure the CPU figures of chatbench plan, and check its predictions",
+		Long: `calibrate measures the CPU time of each kind of work on temporary clusters, and writes a file for
+chatbench plan --figures. The figures for disk space, memory and presence keep their built-in values.
+
+It then compares the model with separate runs: light load, full load and conversation lists with 8 and
+64 Raft groups, and the mixed workload. It fails if a prediction is wrong by more than a factor of 2.
+Run it on an idle machine. It takes about four minutes.`,
+		Example: "  chatbench calibrate --out figures.json",
+		Args:    cobra.NoArgs,
+	}
+	f := cmd.Flags()
+	f.StringVar(&c.Binary, "binary", "", "path of the chatnode binary (default: next to chatbench, or in PATH)")
+	flag(f, &c.Duration, "duration", "duration of each measurement")
+	f.StringVar(&out, "out", "", "write the figures to this file, even if the check fails (default: standard output)")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		c.Progress = new(common).progress(a)
+		fig, err := c.Measure(cmd.Context())
+		if err != nil {
+			return err
+		}
+		text, err := json.MarshalIndent(fig, "", "  ")
+		if err != nil {
+			return err
+		}
+		if out == "" {
+			fmt.Fprintf(a.stdout, "%s\n", text)
+		} else if err := os.WriteFile(out, append(text, '\n'), 0o644); err != nil {
+			return fmt.Errorf("--out: %w", err)
+		}
+		return c.Check(cmd.Context(), fig, a.stderr)
+	}
+	return cmd
 }
 
 func (a *app) compareCommand() *cobra.Command {

@@ -88,7 +88,7 @@ Add --text for readable output, or use chatbench report to plot the results.`,
 		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.maintenanceCommand(),
 		a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
 		a.changesCommand(), a.importCommand(), a.mixedCommand(),
-		a.filesCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.compareCommand(),
+		a.filesCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.calibrateCommand(), a.compareCommand(),
 	)
 	for _, cmd := range root.Commands() {
 		units.ExtendFlags(cmd.Flags())

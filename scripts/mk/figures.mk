@@ -1,7 +1,11 @@
-.PHONY: figures regressions
+.PHONY: figures regressions calibrate
 
 figures: build ## measure the first table of docs/reference/performance.md
 	@bench/figures.sh
+
+calibrate: build ## measure the figures of chatbench plan, check its predictions, and update docs/operations/scaling.md
+	bin/chatbench calibrate --out bench/plan/figures.json
+	$(GO) test ./bench/plan -run TestScalingPage -update
 
 regressions: build ## compare the performance of the working tree with the latest release, and flag regressions
 	@bench/regressions.sh

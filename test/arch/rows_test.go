@@ -101,7 +101,7 @@ var rows = []row{
 	{path: "node/metrics", rank: 51},
 	{path: "node", rank: 52},
 	{path: "bench/plan", rank: 50, only: []string{}},
-	{path: "bench", rank: 50, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
+	{path: "bench", rank: 51, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
 	{path: "test", rank: 60},
 	{path: "cmd", rank: 60},
 	{path: "examples", rank: 60, only: []string{"client", "chat", "wire"}}, // they must compile outside this module

@@ -1,0 +1,27 @@
+package bench
+
+import (
+	"testing"
+
+	"github.com/chatnode/chatnode/bench/plan"
+)
+
+func TestFitRecoversTheFigures(t *testing.T) {
+	want := plan.Figures{EntryMicros: 740, AppendCPUMicros: 130, ListMicros: 250, ListNodeMicros: 175, ListGroupMicros: 12.5, IdleNodeMicros: 4000}
+	var got plan.Figures
+	terms := []term{
+		{&got.ListMicros, sample{Traffic: plan.Traffic{Nodes: 3, Groups: 12, Lists: 200}}},
+		{&got.IdleNodeMicros, sample{Traffic: plan.Traffic{Nodes: 3, Groups: 12}}},
+		{&got.EntryMicros, sample{Traffic: plan.Traffic{Nodes: 3, Groups: 12, Replicas: 3, Commands: 300}, entries: 290}},
+		{&got.AppendCPUMicros, sample{Traffic: plan.Traffic{Nodes: 3, Groups: 12, Replicas: 3, Commands: 9000}, entries: 400}},
+		{&got.ListGroupMicros, sample{Traffic: plan.Traffic{Nodes: 3, Groups: 128, Lists: 100}}},
+		{&got.ListNodeMicros, sample{Traffic: plan.Traffic{Nodes: 6, Groups: 12, Lists: 200}}},
+	}
+	for i := range terms {
+		terms[i].sample.cores = terms[i].sample.modeled(want)
+	}
+	fit(&got, terms)
+	if got != want {
+		t.Errorf("fit =\n%+v, want\n%+v", got, want)
+	}
+}

@@ -1,0 +1,90 @@
+package plan
+
+import "math"
+
+// Traffic describes one cluster and the work that it does per second.
+type Traffic struct {
+	Nodes, Groups, Replicas float64
+	Frontends               float64 // 0 if the nodes serve the clients
+	Cores                   float64 // of all nodes together
+
+	Commands    float64 // messages and other commands that clients send
+	Marks       float64 // read position updates
+	Pushes      float64 // push notifications
+	Lists       float64 // conversation list requests
+	ListUpdates float64 // changed rows that are sent to clients that watch their list
+	Deliveries  float64
+	Heartbeats  float64
+	Online      float64 // connected users; not a rate
+}
+
+// Cost is the CPU time that a [Traffic] needs, in cores.
+type Cost struct {
+	Store   float64 // on the nodes
+	Front   float64 // on the processes that serve the clients
+	Entries float64 // Raft log entries per second
+}
+
+// These constants mirror the server.
+const (
+	batchCommandsMax = 512
+	markSeconds      = 1 // a process proposes the read positions of one Raft group at most this often
+	pollSeconds      = 2 // a process asks every node for revoked sessions this often
+	commandsPerPush  = 2 // one records the pending notification, and one clears it
+)
+
+// batch returns the mean number of requests in a batch, if requests arrive at random with the given rate, and those that arrive while
+// one batch is in progress form the next. A batch takes the given time.
+func batch(rate, seconds float64) float64 { return rate*seconds + math.Exp(-rate*seconds) }
+
+// servers returns the number of processes that serve clients.
+func (t Traffic) servers() float64 {
+	if t.Frontends > 0 {
+		return t.Frontends
+	}
+	return t.Nodes
+}
+
+// proposed returns the number of commands per second in all Raft logs.
+func (t Traffic) proposed() float64 {
+	return t.Commands + t.Pushes*commandsPerPush + t.Marks/batch(t.Marks/t.servers()/t.Groups, markSeconds)
+}
+
+// scatterMicros returns the CPU time of one request that queries every Raft group, and therefore every node.
+func (f Figures) scatterMicros(t Traffic) float64 {
+	return t.Nodes*f.ListNodeMicros + t.Groups*f.ListGroupMicros
+}
+
+// Cost returns the CPU time for a known number of Raft log entries per second. It is linear in every figure.
+func (f Figures) Cost(t Traffic, entries float64) Cost {
+	writes := (entries*f.EntryMicros + t.Commands*f.AppendCPUMicros + t.Marks*f.MarkMicros) * t.Replicas / 3 // measured with three replicas
+	reads := (t.Lists+t.Pushes+t.servers()/pollSeconds)*f.scatterMicros(t) + t.Lists*f.ListMicros + t.ListUpdates*f.ListUpdateMicros
+	idle := t.Nodes*f.IdleNodeMicros + t.Groups*t.Replicas*f.IdleReplicaMicros
+	return Cost{
+		Store:   (writes + reads + idle + t.Pushes*f.PushMicros + t.Online*f.PresenceStoreMicros) / 1e6,
+		Front:   (t.Deliveries*f.DeliveryCPUMicros + t.Heartbeats*f.HeartbeatMicros + t.Online*f.PresenceFrontMicros) / 1e6,
+		Entries: entries,
+	}
+}
+
+// Predict derives the batch size from each Raft group's rate, and returns the resulting cost.
+//
+// Commits take longer on busy nodes, which enlarges the batches and in turn lowers the CPU time. Predict bisects for the utilization at
+// which the two effects balance.
+func (f Figures) Predict(t Traffic) (c Cost) {
+	commands := t.proposed()
+	for low, high := 0.0, 1.0; high-low > 1e-6; {
+		busy := (low + high) / 2
+		c = f.Cost(t, commands/min(batchCommandsMax, batch(commands/t.Groups, f.CommitMillis/1000/(1-busy))))
+		used := c.Store
+		if t.Frontends == 0 {
+			used += c.Front
+		}
+		if used > busy*t.Cores {
+			low = busy
+		} else {
+			high = busy
+		}
+	}
+	return c
+}
