@@ -47,7 +47,7 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 	} else if changes.IsRead(req) {
 		answer = n.changes.ends.Answer
 	} else if user.IsRevocationsRead(req) {
-		return n.revocations.Answer(dst, r, g)
+		return n.revocations.Answer(dst, r, g, req)
 	}
 	dst, err := answer(dst, n.lists.Over(r), g, req)
 	if errors.Is(err, store.ErrCorrupt) && membership.Replaceable(n.agent.Map(), n.self) {

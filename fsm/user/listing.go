@@ -1,6 +1,7 @@
 package user
 
 import (
+	"encoding/binary"
 	"math"
 
 	"github.com/chatnode/chatnode/fsm"
@@ -75,15 +76,17 @@ type Watcher interface {
 
 // Watch returns a Machine that notifies w of its changes.
 func (m Machine) Watch(w Watcher) Machine {
-	m.watched = &watched{watcher: w}
+	m.watched.watcher = w
 	return m
 }
 
-// watched wraps the Writer that commands use, so that the watcher is notified of every relevant write.
+// watched wraps the Writer that commands use, so that the watcher and the record of revocations are notified of every relevant write.
 type watched struct {
 	fsm.Writer
-	watcher Watcher
-	index   uint64
+	index     uint64
+	watcher   Watcher          // may be nil
+	record    RevocationRecord // may be nil
+	recording bool             // the record has been told from which index on it is complete
 }
 
 var _ fsm.Eraser = (*watched)(nil)
@@ -96,13 +99,13 @@ func (w *watched) apply(tx *fsm.Tx, r rule, body []byte) (fsm.Result, error) {
 
 // Set implements [fsm.Writer].
 func (w *watched) Set(key, val []byte) error {
-	w.note(key)
+	w.note(key, val)
 	return w.Writer.Set(key, val)
 }
 
 // Delete implements [fsm.Writer].
 func (w *watched) Delete(key []byte) error {
-	w.note(key)
+	w.note(key, nil)
 	return w.Writer.Delete(key)
 }
 
@@ -113,12 +116,20 @@ func (w *watched) Erase(first, last []byte, timeMS int64) {
 	}
 }
 
-func (w *watched) note(key []byte) {
+// note is called before a row is written. The value is nil if the row is being deleted.
+func (w *watched) note(key, val []byte) {
 	const kindAt = placeAt + len(Place{})
 	if len(key) <= kindAt || key[fsm.GroupBytes] != fsm.AreaUser {
 		return
 	}
-	switch key[kindAt] {
+	kind := key[kindAt]
+	if w.record != nil && w.revokes(kind, key, val) {
+		w.record.Add(w.index, binary.BigEndian.Uint64(key[placeAt:]), kind == kindAccount)
+	}
+	if w.watcher == nil {
+		return
+	}
+	switch kind {
 	case kindAccount, kindProfile, kindSetting, kindHandle, kindIdentity:
 		w.watcher.Changed(Place(key[placeAt:]), w.index)
 	}

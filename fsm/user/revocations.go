@@ -1,13 +1,16 @@
 package user
 
 import (
+	"math"
+
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )
 
 // RevocationsQuery asks a Raft group for a Raft log index after which none of its accounts has been disabled or deleted. As long as the
 // response stays the same, the caller does not have to check individual users again. The response can also change without a revocation,
-// for example after a leader change.
+// for example after a leader change. From feature level 5, [RevokedQuery] replaces this query.
 type RevocationsQuery struct{}
 
 // Request encodes the query.
@@ -18,29 +21,131 @@ func (RevocationsQuery) Request() ([]byte, error) {
 // Decode decodes the response.
 func (RevocationsQuery) Decode(b []byte) (uint64, error) { return readCount(b) }
 
-// IsRevocationsRead reports whether an encoded read request is a [RevocationsQuery].
-// [Answer] does not serve it, because the response is not stored.
+// RevokedMax is the number of revocations that a replica remembers, and the maximum number of users in a [Revoked].
+const RevokedMax = 1024
+
+// Position is a point in one replica's [RevocationRecord]. The zero value belongs to no record.
+type Position struct {
+	Record uint64 // a random number that identifies the record
+	Index  uint64 // a Raft log index
+}
+
+// Walk implements [fsm.Walker].
+func (p *Position) Walk(f *fsm.Codec) {
+	fsm.Uint(f, 1, &p.Record, math.MaxUint64)
+	fsm.Uint(f, 2, &p.Index, math.MaxUint64)
+}
+
+// RevokedQuery asks a Raft group which of its users have lost a credential since the position of an earlier response.
+type RevokedQuery struct{ Since Position }
+
+// Revoked is the response to a [RevokedQuery].
+type Revoked struct {
+	Position          // the end of the period that the response covers
+	Complete bool     // if false, any user may have lost a credential
+	Users    []uint64 // the [shard.Hash] of each user's ID
+}
+
+// Walk implements [fsm.Walker].
+func (r *Revoked) Walk(f *fsm.Codec) {
+	r.Position.Walk(f)
+	fsm.Bool(f, 3, &r.Complete)
+	fsm.List(f, 4, &r.Users, RevokedMax, func(hash *uint64, f *fsm.Codec) { fsm.Uint(f, 1, hash, math.MaxUint64) })
+}
+
+// Request encodes the query.
+func (q RevokedQuery) Request() ([]byte, error) {
+	b, err := request(aboutRevoked, "", wire.Leader, "")
+	return fsm.Write(b, q.Since), err
+}
+
+// Decode decodes the response.
+func (RevokedQuery) Decode(b []byte) (Revoked, error) { return fsm.Read[Revoked](b) }
+
+// IsRevocationsRead reports whether an encoded read request is a [RevocationsQuery] or a [RevokedQuery].
+// [Answer] does not serve them, because the responses are not stored.
 func IsRevocationsRead(req []byte) bool {
 	h, _, err := fsm.CutReadHeader(req)
-	return err == nil && h.Kind == fsm.QueryUser && h.Options[0] == aboutRevocations
+	return err == nil && h.Kind == fsm.QueryUser && (h.Options[0] == aboutRevocations || h.Options[0] == aboutRevoked)
 }
 
-// RevocationIndex holds the last Raft log index at which an account may have been disabled or deleted, or 0 while that index is unknown.
-// It never influences a decision of the state machine.
-type RevocationIndex interface {
-	Load() uint64
-	Store(index uint64)
+// AnswerRevocations executes a request for which [IsRevocationsRead] is true, and appends the response to dst. viewIndex is the last Raft
+// log index that reads can see.
+func AnswerRevocations(dst []byte, record RevocationRecord, viewIndex uint64, req []byte) ([]byte, error) {
+	h, rest, err := fsm.CutReadHeader(req)
+	if err != nil {
+		return dst, err
+	}
+	if h.Options[0] == aboutRevocations {
+		// A revocation is recorded before reads can see it. Until they can, report the view's own index, so that the response changes again.
+		return fsm.AppendUint(dst, 1, min(viewIndex, record.LastAccount())), nil
+	}
+	since, err := fsm.Read[Position](rest)
+	if err != nil {
+		return dst, fsm.ErrRead()
+	}
+	return fsm.Write(dst, record.Between(since, viewIndex)), nil
 }
 
-// Track returns a Machine that records its revocations in `latest`.
-func (m Machine) Track(latest RevocationIndex) Machine {
-	m.revoked = latest
+// RevocationRecord holds a replica's recent revocations in memory. It learns of each one before reads can see it, and never influences a
+// decision of the state machine.
+type RevocationRecord interface {
+	// Add records that the user with the given [shard.Hash] loses a session or an API key, or all credentials if `account` is true.
+	Add(index, user uint64, account bool)
+	// Forget starts a new record, because any user may have lost a credential up to the index.
+	Forget(index uint64)
+	// Between returns the revocations after a position, up to and including an index.
+	Between(since Position, index uint64) Revoked
+	// LastAccount returns the last index at which an account may have been disabled or deleted.
+	LastAccount() uint64
+}
+
+// Track returns a Machine that adds its revocations to a record.
+func (m Machine) Track(record RevocationRecord) Machine {
+	m.watched.record = record
+	m.watched.forgetRevocations(math.MaxUint64)
 	return m
 }
 
-// noteRevocation records that the batch that is being applied may disable or delete an account.
-func (m Machine) noteRevocation(tx *fsm.Tx) {
-	if m.revoked != nil {
-		m.revoked.Store(tx.Index)
+// forgetRevocations starts a new record after the given index. While that index is unknown, the caller passes math.MaxUint64.
+func (w *watched) forgetRevocations(index uint64) {
+	w.recording = index != math.MaxUint64
+	if w.record != nil {
+		w.record.Forget(index)
 	}
+}
+
+// revokes reports whether a write may change the result of a [LiveQuery] from true to false. It looks at rows instead of commands, so that
+// it covers every way to revoke a credential. A deleted row has no valid checksum, and counts as a revocation like any unreadable row.
+func (w *watched) revokes(kind byte, key, val []byte) bool {
+	if kind != kindAccount && kind != kindSession {
+		return false
+	}
+	val, err := fsm.VerifyChecksum(key, val)
+	if err != nil {
+		return true
+	}
+	if kind == kindAccount {
+		a, err := readRow[Account](val)
+		return err != nil || a.Flags&(Disabled|Deleted) != 0
+	}
+	old, replaces, oldErr := find[Session](w.Writer, key)
+	s, err := readRow[Session](val)
+	return oldErr != nil || err != nil || replaces && s.Epoch != old.Epoch
+}
+
+// Login is the credential of one open connection.
+type Login struct {
+	SessionID
+	Slot shard.Slot // the slot of the user
+	Hash uint64     // the user as [Revoked] names it
+
+	// Confirmed belongs to the goroutine that checks the process's connections. It is true if the credential was valid at or after the
+	// process's [Position] in the user's Raft group.
+	Confirmed bool
+}
+
+// NewLogin returns the unconfirmed Login of a new connection.
+func NewLogin(id SessionID) Login {
+	return Login{SessionID: id, Slot: shard.SlotOf(string(id.User)), Hash: shard.Hash(string(id.User))}
 }

@@ -1,12 +1,55 @@
 package user_test
 
 import (
+	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
 )
+
+// notedUsers is a [user.RevocationRecord] that holds the revocations of one command.
+type notedUsers struct {
+	user.RevocationRecord
+	sessions, accounts []uint64
+}
+
+func (n *notedUsers) Forget(uint64) {}
+
+func (n *notedUsers) Add(_, hash uint64, account bool) {
+	if account {
+		n.accounts = append(n.accounts, hash)
+	} else {
+		n.sessions = append(n.sessions, hash)
+	}
+}
+
+// expectRevocations returns a function to call after a command, which fails the test if the command revoked a credential without
+// recording it. [log.next] calls it, so all tests of this package check that the record is complete.
+func (l *log) expectRevocations(c fsm.Command) (check func()) {
+	field := reflect.Indirect(reflect.ValueOf(c)).FieldByName("User")
+	if !field.IsValid() {
+		return func() {}
+	}
+	u := chat.UserID(field.String())
+	before, _ := user.ReadAccount(l.rows, group, u)
+	l.noted = notedUsers{}
+	return func() {
+		after, _ := user.ReadAccount(l.rows, group, u)
+		ended := slices.ContainsFunc(before.Sessions, func(old user.Session) bool {
+			return !slices.ContainsFunc(after.Sessions, func(s user.Session) bool { return s.Device == old.Device && s.Epoch == old.Epoch })
+		})
+		if noted := slices.Contains(l.noted.sessions, shard.Hash(string(u))); noted != ended {
+			l.t.Errorf("%T%+v ended a session: %v, but recorded a revocation: %v", c, c, ended, noted)
+		}
+		if after.Flags&^before.Flags&(user.Disabled|user.Deleted) != 0 && !slices.Contains(l.noted.accounts, shard.Hash(string(u))) {
+			l.t.Errorf("%T%+v disabled or deleted the account, but did not record it", c, c)
+		}
+	}
+}
 
 func TestDisabledUserCannotSubscribeAtLevel4(t *testing.T) {
 	l := newLog(t)

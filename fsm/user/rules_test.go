@@ -26,12 +26,14 @@ type log struct {
 	t     testing.TB
 	rows  *fsmtest.Store
 	nowMS int64
+	noted notedUsers
 }
 
 func newLog(tb testing.TB) *log {
 	tb.Helper()
 	rows := fsmtest.NewStore()
-	l := &log{t: tb, rows: rows, nowMS: fsmtest.Epoch, Log: fsmtest.Log{Machine: fsm.New(group, user.New()), Store: rows}}
+	l := &log{t: tb, rows: rows, nowMS: fsmtest.Epoch}
+	l.Log = fsmtest.Log{Machine: fsm.New(group, user.New().Track(&l.noted)), Store: rows}
 	l.do(fsm.RaiseLevel{To: fsm.Level2}, chat.OK)
 	return l
 }
@@ -40,6 +42,7 @@ func newLog(tb testing.TB) *log {
 func (l *log) next(c fsm.Command) fsm.Result {
 	l.t.Helper()
 	l.nowMS += second
+	defer l.expectRevocations(c)()
 	res, err := l.Apply(l.nowMS, c)
 	if err != nil {
 		l.t.Fatalf("%+v: %v", c, err)

@@ -12,13 +12,13 @@ func (m Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	if c.Step != fsm.Activated && c.Step != fsm.Released {
 		return nil
 	}
-	m.noteRevocation(tx) // a user who arrives may have been disabled just before the move
+	m.watched.forgetRevocations(tx.Index) // a user who arrives may have lost a credential just before the move
 	targets := 0
 	err := fsm.ScanSlots(tx.W, tx.Group, fsm.AreaUser, c.Slots, func(key, _ []byte) error {
 		switch kind, _ := cutKind(key); {
 		case kind == kindTarget:
 			targets++
-		case kind == kindAccount && m.watched != nil:
+		case kind == kindAccount && m.watched.watcher != nil:
 			m.watched.watcher.Changed(Place(key[placeAt:]), tx.Index)
 		}
 		return nil

@@ -431,16 +431,23 @@ func TestKeysOfBots(t *testing.T) {
 
 // sockets are connections that only count.
 type sockets struct {
-	mu   sync.Mutex // guards live
-	live map[user.SessionID]bool
-	out  chan user.SessionID
+	mu     sync.Mutex // guards live and logins
+	live   map[user.SessionID]bool
+	logins map[user.SessionID]*user.Login
+	out    chan user.SessionID
 }
 
-func (s *sockets) SignedIn(all []user.SessionID) []user.SessionID {
+func (s *sockets) SignedIn(all []*user.Login) []*user.Login {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.logins == nil {
+		s.logins = make(map[user.SessionID]*user.Login)
+	}
 	for id := range s.live {
-		all = append(all, id)
+		if s.logins[id] == nil {
+			s.logins[id] = new(user.NewLogin(id))
+		}
+		all = append(all, s.logins[id])
 	}
 	return all
 }
@@ -450,6 +457,7 @@ func (s *sockets) SignOut(id user.SessionID, _ time.Time) {
 	defer s.mu.Unlock()
 	if s.live[id] {
 		delete(s.live, id)
+		delete(s.logins, id)
 		s.out <- id
 	}
 }

@@ -16,13 +16,16 @@ import (
 const (
 	watchEvery = 2 * time.Second
 
-	// externalEvery is the interval between two checks of a connection with an external token while its Raft group reports no revocation.
-	// It is the fallback for leaders of release 0.3.0 or earlier, which cannot report revocations.
+	// reportWait is how long a round waits for the Raft groups' reports. It ends when the other replicas are read instead of the leader.
+	reportWait = liveWait - replicaWait
+
+	// externalEvery is the interval between two checks of a connection with an external token below feature level 5, while its Raft group
+	// reports no revocation. It is the fallback for leaders of release 0.3.0 or earlier, which cannot report revocations.
 	externalEvery = 30 * time.Second
 )
 
-// [Access.Watch] pauses between batches of connections. Processing 10,000 connections without a pause would delay messages by several
-// milliseconds.
+// Below feature level 5, [Access.Watch] pauses between batches of connections with external tokens. Looking up the verdicts of 10,000
+// connections without a pause would delay messages by several milliseconds.
 const (
 	watchAtOnce = 256
 	watchPause  = 5 * time.Millisecond
@@ -31,69 +34,169 @@ const (
 
 // Sockets gives access to the open connections of a node.
 type Sockets interface {
-	// SignedIn appends the session of each connection to dst. For a connection with an external token, only the user is set.
-	SignedIn(dst []user.SessionID) []user.SessionID
+	// SignedIn appends the credential of each connection to dst. It returns the same pointer for as long as the connection is open.
+	SignedIn(dst []*user.Login) []*user.Login
 	// SignOut closes the connections of a session.
 	SignOut(id user.SessionID, now time.Time)
 }
 
-// revocation is a Raft group's latest response to [user.RevocationsQuery].
-type revocation struct {
-	index   uint64
-	noticed time.Time // when this process first received that response; earlier verdicts may be outdated
+// watcher is the state of [Access.Watch]. Its slices are reused: on a node with many idle connections, the garbage from each round would
+// trigger collections that delay the active connections.
+type watcher struct {
+	*Access
+	sockets Sockets
+	all     []*user.Login
+	groups  []watchedGroup // indexed by shard.GroupID
 }
 
-// Watch closes the connections of revoked sessions and of disabled or deleted users, until ctx is canceled.
+// watchedGroup holds the connections of one Raft group's users during a round, and what the group has reported.
+type watchedGroup struct {
+	due     []*user.Login // checked whatever the group reports
+	waiting []*user.Login // checked only if the report requires it
+
+	slots  uint64       // the [shard.Map.SlotSum] for which the report holds
+	report user.Revoked // its users are sorted
+
+	// Below feature level 5, a group reports only the index of its last disabled or deleted account.
+	lastAccount uint64
+	noticed     time.Time // when this process first received that index; earlier verdicts may be outdated
+}
+
+// suspects reports whether the group's latest report requires another check of a connection.
+func (g *watchedGroup) suspects(l *user.Login) bool {
+	_, named := slices.BinarySearch(g.report.Users, l.Hash)
+	return named || !g.report.Complete
+}
+
+// Watch closes the connections of revoked sessions and API keys, and of disabled or deleted users, until ctx is canceled.
 //
-// Every round checks all sessions, with one read per Raft group. Connections with external tokens can be far more numerous, so a round
-// first asks each Raft group whether it has revoked anything, and checks those connections only if it has.
+// A connection is checked in the first round after it opens, and then only when its Raft group names its user or cannot give a complete
+// report (ADR 0117). Below feature level 5, every round checks all sessions and API keys, and [Access.externalDue] selects the others.
 func (s *Access) Watch(ctx context.Context, sockets Sockets) {
-	// The slices are reused. On a node with many idle connections, the garbage from each round would trigger collections that delay
-	// the active connections.
-	var all []user.SessionID
-	groups := make(map[shard.GroupID][]user.SessionID)
-	revocations := make(map[shard.GroupID]revocation)
+	w := watcher{Access: s, sockets: sockets}
 	for range mono.Ticks(ctx, watchEvery) {
-		all = sockets.SignedIn(all[:0])
-		if slices.ContainsFunc(all, func(id user.SessionID) bool { return id.Epoch == 0 }) {
-			s.readRevocations(ctx, revocations)
+		if m := s.deps.Store.Map(); m != nil {
+			w.round(ctx, m, s.deps.Store.Level() >= fsm.Level5)
 		}
-		for i, id := range all {
-			if i > 0 && i%watchAtOnce == 0 {
-				mono.Sleep(ctx, min(watchPause, watchSpread*watchAtOnce/time.Duration(len(all))))
-			}
-			g, err := s.deps.Store.GroupOf(string(id.User))
-			if err == nil && (id.Epoch != 0 || s.externalDue(sockets, id, revocations[g].noticed)) {
-				groups[g] = append(groups[g], id)
-			}
-		}
-		var wg sync.WaitGroup
-		for g, ids := range groups {
-			wg.Go(func() { s.closeRevoked(ctx, sockets, ids) })
-			groups[g] = ids[:0]
-		}
-		wg.Wait()
 	}
 }
 
-// readRevocations updates `latest` with one request per node. A leader that does not respond in time may have revoked something.
-func (s *Access) readRevocations(ctx context.Context, latest map[shard.GroupID]revocation) {
-	ctx, cancel := context.WithTimeout(ctx, liveWait/2)
+// round checks the connections that may have been revoked. `byUser` is true if the Raft groups can name the revoked users.
+func (w *watcher) round(ctx context.Context, m *shard.Map, byUser bool) {
+	ctx, cancel := context.WithTimeout(ctx, liveWait)
 	defer cancel()
-	m := s.deps.Store.Map()
+	patience, stop := context.WithTimeout(ctx, reportWait)
+	defer stop()
+	var checks sync.WaitGroup
+	check := func(logins []*user.Login, minIndex uint64) {
+		if len(logins) > 0 {
+			checks.Go(func() { w.closeRevoked(ctx, patience.Done(), logins, minIndex) })
+		}
+	}
+
+	// A new connection may have been admitted on a verdict as old as verdictLife, so its check has no time to wait for the reports.
+	w.sort(m, byUser)
+	for _, g := range w.groups {
+		check(g.due, g.report.Index)
+	}
+	if byUser {
+		w.readRevoked(patience, m)
+	} else {
+		w.readRevocations(patience, m)
+	}
+	lookups := 0
+	for i := range w.groups {
+		g := &w.groups[i]
+		g.waiting = slices.DeleteFunc(g.waiting, func(l *user.Login) bool {
+			if byUser {
+				l.Confirmed = !g.suspects(l)
+				return l.Confirmed
+			}
+			lookups++
+			if lookups%watchAtOnce == 0 {
+				mono.Sleep(ctx, min(watchPause, watchSpread*watchAtOnce/time.Duration(len(w.all))))
+			}
+			return !w.externalDue(w.sockets, l.SessionID, g.noticed)
+		})
+		check(g.waiting, g.report.Index)
+	}
+	checks.Wait()
+
+	for i := range w.groups {
+		g := &w.groups[i]
+		for _, l := range g.due {
+			l.Confirmed = l.Confirmed && !g.suspects(l) // the check may have preceded a revocation in this round's report
+		}
+		g.due, g.waiting = emptied(g.due), emptied(g.waiting)
+	}
+	w.all = emptied(w.all)
+}
+
+// emptied returns a slice for reuse that does not keep closed connections in memory.
+func emptied(logins []*user.Login) []*user.Login {
+	clear(logins)
+	return logins[:0]
+}
+
+// sort distributes the open connections among their Raft groups.
+func (w *watcher) sort(m *shard.Map, byUser bool) {
+	for len(w.groups) < len(m.Groups) {
+		w.groups = append(w.groups, watchedGroup{})
+	}
+	w.all = w.sockets.SignedIn(w.all)
+	for _, l := range w.all {
+		g := &w.groups[m.GroupOf(l.Slot)]
+		if byUser && l.Confirmed || !byUser && l.Epoch == 0 {
+			g.waiting = append(g.waiting, l)
+		} else {
+			g.due = append(g.due, l)
+		}
+	}
+}
+
+// readRevoked updates the reports of the Raft groups that have connections, with one request per node. The report of a group that does
+// not respond in time is incomplete.
+func (w *watcher) readRevoked(ctx context.Context, m *shard.Map) {
+	var reads []router.GroupRead
+	for i := range w.groups {
+		id, g := shard.GroupID(i), &w.groups[i]
+		if g.slots != m.SlotSum(id) { // the position says nothing about the users who have arrived
+			g.slots, g.report.Position = m.SlotSum(id), user.Position{}
+		}
+		g.report.Complete = false
+		if len(g.due)+len(g.waiting) == 0 {
+			continue
+		}
+		if req, err := (user.RevokedQuery{Since: g.report.Position}).Request(); err == nil {
+			reads = append(reads, router.GroupRead{Group: id, Request: req})
+		}
+	}
+	_ = w.deps.Store.ReadEach(ctx, reads, reportWait) // each read has its own outcome
+	latest := w.deps.Store.Map()                      // a report under a newer map omits the users who have left the group
+	for _, r := range reads {
+		g := &w.groups[r.Group]
+		if report, err := (user.RevokedQuery{}).Decode(r.Answer); r.Answered && err == nil && latest.SlotSum(r.Group) == g.slots {
+			slices.Sort(report.Users)
+			g.report = report
+		}
+	}
+}
+
+// readRevocations replaces readRevoked below feature level 5. A leader that does not respond in time may have revoked something.
+func (w *watcher) readRevocations(ctx context.Context, m *shard.Map) {
 	req, err := user.RevocationsQuery{}.Request()
-	if err != nil || m == nil {
+	if err != nil || !slices.ContainsFunc(w.groups, func(g watchedGroup) bool { return len(g.waiting) > 0 }) {
 		return
 	}
 	reads := router.ToEach(m.Holders(), req)
-	_ = s.deps.Store.ReadEach(ctx, reads, liveWait/2) // each read has its own outcome
+	_ = w.deps.Store.ReadEach(ctx, reads, reportWait) // each read has its own outcome
 	for _, r := range reads {
 		index, err := user.RevocationsQuery{}.Decode(r.Answer)
-		switch {
-		case !r.Answered && s.deps.Store.Level() >= fsm.Level4: // older releases never respond
-			latest[r.Group] = revocation{latest[r.Group].index, s.deps.Now()}
-		case r.Answered && err == nil && index != latest[r.Group].index:
-			latest[r.Group] = revocation{index, s.deps.Now()}
+		switch g := &w.groups[r.Group]; {
+		case !r.Answered && w.deps.Store.Level() >= fsm.Level4: // older releases never respond
+			g.noticed = w.deps.Now()
+		case r.Answered && err == nil && index != g.lastAccount:
+			g.lastAccount, g.noticed = index, w.deps.Now()
 		}
 	}
 }
@@ -114,46 +217,61 @@ func (s *Access) externalDue(sockets Sockets, id user.SessionID, revoked time.Ti
 	return false
 }
 
-// closeRevoked closes the connections of those credentials that have been revoked. All of the credentials must belong to one Raft group.
-func (s *Access) closeRevoked(ctx context.Context, sockets Sockets, ids []user.SessionID) {
-	ctx, cancel := context.WithTimeout(ctx, liveWait)
+// closeRevoked closes those connections whose credentials have been revoked, and confirms the others. All of them must belong to one Raft
+// group. If the leader has not responded when `late` is closed, the other replicas are read too.
+//
+// The leader must have applied minIndex. Otherwise a deposed leader could confirm a credential whose revocation has already been reported,
+// and no later report would name it again.
+func (w *watcher) closeRevoked(ctx context.Context, late <-chan struct{}, logins []*user.Login, minIndex uint64) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var replicas sync.WaitGroup
 	defer replicas.Wait()
 	replicas.Go(func() {
-		if mono.Sleep(ctx, liveWait-replicaWait) {
-			s.closeRevokedWithoutLeader(ctx, sockets, ids)
+		select {
+		case <-late:
+			w.closeRevokedWithoutLeader(ctx, logins)
+		case <-ctx.Done():
 		}
 	})
-	for some := range slices.Chunk(ids, user.ListMax) {
-		at := s.deps.Now()
-		live, err := ask(ctx, s.backend, user.LiveQuery{Sessions: some})
+	for some := range slices.Chunk(logins, user.ListMax) {
+		at := w.deps.Now()
+		live, err := ask(ctx, w.backend, user.LiveQuery{Sessions: sessionsOf(some), MinIndex: minIndex})
 		if err != nil {
-			return // the next round tries again
+			return // the connections remain unconfirmed, so the next round tries again
 		}
-		for i, id := range some {
-			s.remember(id, verdict{at: at, live: live[i], confirmed: true})
+		for i, l := range some {
+			w.remember(l.SessionID, verdict{at: at, live: live[i], confirmed: true})
+			l.Confirmed = live[i]
 			if !live[i] {
-				sockets.SignOut(id, s.deps.Now())
+				w.sockets.SignOut(l.SessionID, w.deps.Now())
 			}
 		}
 	}
 	cancel() // the leader has decided
 }
 
-// closeRevokedWithoutLeader is like closeRevoked, but relies on the other replicas.
-func (s *Access) closeRevokedWithoutLeader(ctx context.Context, sockets Sockets, ids []user.SessionID) {
-	for some := range slices.Chunk(ids, user.ListMax) {
-		at := s.deps.Now()
+// closeRevokedWithoutLeader is like closeRevoked, but relies on the other replicas, and confirms nothing.
+func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.Login) {
+	for some := range slices.Chunk(logins, user.ListMax) {
+		at, ids := w.deps.Now(), sessionsOf(some)
 		brief, cancel := context.WithTimeout(ctx, replicaWait/2) // without a majority, this read lasts until its deadline
-		replicas := askReplicas(brief, s.backend, user.LiveQuery{Sessions: some})
+		replicas := askReplicas(brief, w.backend, user.LiveQuery{Sessions: ids})
 		cancel()
-		for i, id := range some {
+		for i, id := range ids {
 			missing := slices.ContainsFunc(replicas, func(live []bool) bool { return !live[i] })
-			if missing && ctx.Err() == nil && !s.liveWithoutLeader(ctx, id) { // which tells a revoked session from a new one
-				s.remember(id, verdict{at: at})
-				sockets.SignOut(id, s.deps.Now())
+			if missing && ctx.Err() == nil && !w.liveWithoutLeader(ctx, id) { // which tells a revoked session from a new one
+				w.remember(id, verdict{at: at})
+				w.sockets.SignOut(id, w.deps.Now())
 			}
 		}
 	}
+}
+
+func sessionsOf(logins []*user.Login) []user.SessionID {
+	ids := make([]user.SessionID, len(logins))
+	for i, l := range logins {
+		ids[i] = l.SessionID
+	}
+	return ids
 }

@@ -50,13 +50,14 @@ func (s *Session) hello(req *wire.HelloRequest, st state, now time.Time) {
 
 // enter binds the session to a user and device, and registers it. It returns false if the session is already closing.
 func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time) bool {
+	id := user.SessionID{User: who.User, Device: who.Device, Epoch: who.Epoch}
 	switch {
 	case who.Epoch != 0 && (who.IsApp() || who.Restricted): // ends with the session or with the token, whichever is first
-		s.login = user.SessionID{User: who.User, Device: who.Device, Epoch: who.Epoch}
+		s.login = user.NewLogin(id)
 	case who.Epoch != 0: // lasts until [Registry.SignOut], regardless of the token's expiry
-		s.login, who.Expires = user.SessionID{User: who.User, Device: who.Device, Epoch: who.Epoch}, clustertime.At(now).Add(sessionMax)
+		s.login, who.Expires = user.NewLogin(id), clustertime.At(now).Add(sessionMax)
 	case !who.Admin || !who.Secret:
-		s.login.User = who.User
+		s.login = user.NewLogin(user.SessionID{User: who.User})
 	}
 	s.mu.Lock()
 	entered := s.state == fresh

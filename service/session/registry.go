@@ -60,14 +60,14 @@ func (r *Registry) unregister(k deviceKey, s *Session) {
 	}
 }
 
-// SignedIn appends the ID of each connection's sign-in session to dst. For a connection with an externally issued token, only the user is
-// set.
-func (r *Registry) SignedIn(dst []user.SessionID) []user.SessionID {
+// SignedIn appends the credential of each connection to dst. For a connection with an externally issued token, the session ID has only
+// the user set.
+func (r *Registry) SignedIn(dst []*user.Login) []*user.Login {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, s := range r.sessions {
 		if s.login.User != "" {
-			dst = append(dst, s.login)
+			dst = append(dst, &s.login)
 		}
 	}
 	return dst
@@ -78,7 +78,7 @@ func (r *Registry) SignOut(id user.SessionID, now time.Time) {
 	r.mu.Lock()
 	var ended []*Session
 	for _, s := range r.sessions {
-		if s.login == id {
+		if s.login.SessionID == id {
 			ended = append(ended, s)
 		}
 	}

@@ -29,10 +29,10 @@ type Session struct {
 	ctx   context.Context // limits the lifetime of the session
 	wg    sync.WaitGroup
 
-	connection uint64         // the ordinal of this connection on the node
-	parent     *trace.Parent  // the trace context from hello; immutable once the session is live
-	sealed     bool           // whether the client supports end-to-end encryption; immutable once the session is live
-	login      user.SessionID // the account session, or only the user if the token has no session; immutable once registered
+	connection uint64        // the ordinal of this connection on the node
+	parent     *trace.Parent // the trace context from hello; immutable once the session is live
+	sealed     bool          // whether the client supports end-to-end encryption; immutable once the session is live
+	login      user.Login    // the account session, or only the user if the token has no session; only Confirmed changes once registered
 
 	mu     sync.Mutex // guards the following fields; a tail's lock may be acquired while it is held
 	state  state

@@ -53,7 +53,7 @@ func NewAt(tb testing.TB, level fsm.Level) *Store {
 	tb.Helper()
 	rows := fsmtest.NewStore()
 	s := &Store{rows: rows}
-	s.log = fsmtest.Log{Machine: fsm.New(group, conv.New(), user.New().Watch(s.people.Watcher(group)).Track(s.revoked.Index(group))), Store: rows}
+	s.log = fsmtest.Log{Machine: fsm.New(group, conv.New(), user.New().Watch(s.people.Watcher(group)).Track(s.revoked.Record(group))), Store: rows}
 	s.log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: level})
 	m, err := shard.New(shard.Map{
 		Cluster: "c1", Epoch: 1, Level: uint32(level), Nodes: []shard.Node{{ID: "n1", Client: "a:1", Peer: "a:2", State: shard.Active, Level: 2}},
@@ -155,6 +155,9 @@ type view struct {
 // Index implements [reads.FeedView].
 func (v view) Index() uint64 { return v.index }
 
+// Covers reports whether the view shows the log entry at an index.
+func (v view) Covers(index uint64) bool { return index <= v.index }
+
 // Close implements [fsm.View].
 func (view) Close() error { return nil }
 
@@ -180,10 +183,10 @@ func (s *Store) answer(req []byte) ([]byte, error) {
 		return s.guesses.Answer(nil, req, s.now())
 	}
 	if user.IsRevocationsRead(req) {
-		return s.revoked.Answer(nil, view{s.rows, s.log.Index}, group)
+		return s.revoked.Answer(nil, view{s.rows, s.log.Index}, group, req)
 	}
 	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == fsm.QueryUser {
-		return user.Answer(nil, s.rows, group, req)
+		return user.Answer(nil, view{s.rows, s.log.Index}, group, req)
 	}
 	if usersearch.IsRead(req) {
 		return s.people.Answer(nil, view{s.rows, s.log.Index}, group, req)
