@@ -115,7 +115,8 @@ func (w Mixed) search(ctx context.Context, r *Run, pushes *pushReceiver) error {
 		} else {
 			fails, generator = n, res.Values["generator_limited"] == 1
 		}
-		if n = min(2*fits, ceiling); fails > 0 {
+		n = min(2*fits, ceiling)
+		if fails > 0 {
 			n = (fits + fails) / 2
 		}
 	}

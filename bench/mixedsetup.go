@@ -110,7 +110,7 @@ func (u *mixedUser) createConversations(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close()
+	defer closeAll([]*client.Client{c})
 	for _, r := range own {
 		made := client.Conversation{Kind: chat.Direct, To: r.members[len(r.members)-1].id}
 		if !r.direct {
