@@ -67,7 +67,8 @@ func readGroups(ctx context.Context, r Reader, groups []shard.GroupID, u chat.Us
 		}
 		var next []router.GroupRead
 		for _, one := range parts {
-			if f.partial = f.partial || !one.Answered; len(one.Answer) == 0 {
+			f.partial = f.partial || !one.Answered
+			if len(one.Answer) == 0 {
 				continue
 			}
 			q := reads.FeedQuery{User: u, After: known[one.Group]}

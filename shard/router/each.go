@@ -155,8 +155,8 @@ func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, e
 	own := max(0, slices.IndexFunc(all, func(n nodeReads) bool { return n.node == r.deps.Self }))
 	var wg sync.WaitGroup
 	for i := range all {
-		if n := &all[i]; i != own {
-			wg.Go(func() { n.err = r.readNodeOf(ctx, n) })
+		if i != own {
+			wg.Go(func() { all[i].err = r.readNodeOf(ctx, &all[i]) })
 		}
 	}
 	if len(all) > 0 {

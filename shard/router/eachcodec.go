@@ -85,7 +85,8 @@ func (q *groupRequest) decode(option byte, b []byte) error {
 		if q.member.Index, n = binary.Uvarint(b); n <= 0 || len(b) < n+u64Bytes {
 			return fsm.ErrRead()
 		}
-		if q.member.User, b = fsm.UserKey(binary.LittleEndian.Uint64(b[n:])), b[n+u64Bytes:]; len(b) == 0 {
+		q.member.User, b = fsm.UserKey(binary.LittleEndian.Uint64(b[n:])), b[n+u64Bytes:]
+		if len(b) == 0 {
 			return nil
 		}
 	}
