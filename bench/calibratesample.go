@@ -228,7 +228,10 @@ func (s *sampler) listUpdates(ctx context.Context, rate float64) sample {
 	var rows atomic.Int64
 	for _, u := range s.users {
 		watchers.Go(func() {
-			for list := range u.WatchFeed(watching, client.FeedQuery{}) {
+			for list, err := range u.WatchFeed(watching, client.FeedQuery{}) {
+				if err != nil {
+					return // the sample counts only the updates that arrived
+				}
 				rows.Add(int64(len(list.Rows)))
 			}
 		})

@@ -100,7 +100,7 @@ build_release() { # VERSION COMMIT
 
 # The seconds that one run of each benchmark may take on two idle cores. The default benchmarks must not exceed 140 seconds in total,
 # so that three rounds with two binaries finish within 15 minutes.
-declare -A budget=([appends]=28 [pipelined]=14 [mixed]=34 [connections]=8 [fanout]=12 [create]=12 [failover]=32 [memory]=55 [index]=40 [search]=240)
+declare -A budget=([appends]=25 [pipelined]=12 [mixed]=45 [connections]=8 [fanout]=10 [create]=10 [failover]=30 [memory]=55 [index]=40 [search]=240)
 (($#)) || set -- appends pipelined mixed connections fanout create failover
 for benchmark; do
 	[[ $benchmark && ${budget[$benchmark]:-} ]] || fail "unknown benchmark \"$benchmark\": choose from ${!budget[*]}"
