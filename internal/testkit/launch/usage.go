@@ -162,7 +162,8 @@ func parseDisk(line string, major, minor uint64) (written int64, ok bool) {
 	return sectors * sectorBytes, err == nil
 }
 
-// WrittenBytes returns how many bytes the processes have written to files and sockets.
+// WrittenBytes returns how many bytes the processes have written to files and sockets. It omits the appends to the Raft log that go
+// through io_uring.
 func WrittenBytes(pids []int) (sum int64) {
 	for _, pid := range pids {
 		sum += counter(fmt.Sprintf("/proc/%d/io", pid), "wchar:")

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/uring"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -48,6 +49,7 @@ type segLog struct {
 	quit  chan struct{} // closed first of all: writes wait for space no longer
 	open  bool          // set before the goroutines run
 
+	ring        *uring.Ring // used only by the writer; nil during recovery, and if io_uring is unavailable
 	writerDone  chan struct{}
 	cleanerDone chan struct{}
 	clean       wake.Signal // wakes the cleaner

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/internal/uring"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -20,6 +21,11 @@ type unit struct {
 // syncs it, tells who waited, and begins again. It ends when the log closes.
 func (l *segLog) write() {
 	defer close(l.writerDone)
+	var err error
+	if l.ring, err = uring.New(); err != nil {
+		l.log.Debug("io_uring is unavailable, so the Raft log uses blocking system calls", "err", err)
+	}
+	defer l.ring.Close() //nolint:errcheck // no request is in flight
 	for {
 		l.await()
 		runtime.Gosched() // groups that are about to append share the sync
@@ -33,7 +39,7 @@ func (l *segLog) write() {
 		l.started = time.Now()
 		l.mu.Unlock()
 
-		err := l.fatal.Err()
+		err = l.fatal.Err()
 		if err == nil {
 			err = l.writeParts(u.parts, true)
 		}
@@ -86,24 +92,31 @@ func (l *segLog) writeParts(parts []part, sync bool) error {
 				return err
 			}
 		}
-		_, err := p.seg.file.WriteAt(p.data, p.off)
-		if store.IsNoSpace(err) { // a record that stretches its segment, or a file system that copies what is overwritten
-			err = l.withRoom(func() error {
-				_, err := p.seg.file.WriteAt(p.data, p.off)
-				return err
-			})
-		}
-		if err != nil {
-			return err
-		}
 		last := i == len(parts)-1 || parts[i+1].seg != p.seg
-		if sync && last && !sabotage.NoFsync() {
-			if err := p.seg.file.Sync(); err != nil {
-				return err
-			}
+		if err := l.writePart(p, sync && last && !sabotage.NoFsync()); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+func (l *segLog) writePart(p *part, sync bool) error {
+	if f, ok := p.seg.file.(osFile); ok {
+		if done, err := l.ring.WriteAt(f.File, p.data, p.off, sync); done || err != nil {
+			return err
+		}
+	}
+	_, err := p.seg.file.WriteAt(p.data, p.off)
+	if store.IsNoSpace(err) { // a record that stretches its segment, or a file system that copies what is overwritten
+		err = l.withRoom(func() error {
+			_, err := p.seg.file.WriteAt(p.data, p.off)
+			return err
+		})
+	}
+	if err != nil || !sync {
+		return err
+	}
+	return p.seg.file.Sync()
 }
 
 // done tells everyone that a unit is durable.
