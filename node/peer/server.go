@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/stack"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
@@ -330,6 +331,7 @@ func (c *serverStream) read(it item) error {
 	}
 	span := c.beginSpan("serve read", it.id)
 	c.wg.Go(func() {
+		stack.Grow()
 		defer c.reads.Give(group, 1)
 		ctx, cancel := context.WithTimeout(c.ctx, time.Duration(ms)*time.Millisecond)
 		defer cancel()

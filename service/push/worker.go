@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/stack"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -171,6 +172,7 @@ func (w *Worker) run(ctx context.Context) {
 		case slots <- struct{}{}:
 		}
 		w.busy.Go(func() {
+			stack.Grow()
 			defer func() { <-slots }()
 			w.done(t, w.notify(ctx, t))
 		})

@@ -3,6 +3,8 @@ package session
 import (
 	"context"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/stack"
 )
 
 // readQueue holds pending reads, of which at most ReadersMax run concurrently. Each kind of read has its own queue, so that one
@@ -71,6 +73,7 @@ func (s *Session) startWorker(q *readQueue) {
 
 // runWorker runs jobs until none is left. Before each job, it waits for space in the output queue.
 func (s *Session) runWorker(q *readQueue) {
+	stack.Grow()
 	for {
 		s.mu.Lock()
 		s.awaitRoom()
