@@ -55,28 +55,43 @@ func newConn(raw net.Conn, cfg *Config, buffers *sync.Pool) *conn {
 
 func newBuffer() any { return new([readAhead]byte) }
 
-// Read reads into p while little comes, and through a shared buffer while much
-// does: gorilla asks for small pieces.
+// Read reads through a shared buffer, because gorilla asks for small pieces. An idle connection must not hold such a buffer, so a TLS
+// connection, which cannot wait without one, reads into p until a read fills it.
 func (c *conn) Read(p []byte) (int, error) {
-	if c.ahead == nil && (!c.full || len(p) >= readAhead) {
+	_, borrows := c.in.(rawio.Borrower)
+	if c.ahead == nil && (!borrows && !c.full || len(p) >= readAhead) {
 		n, err := c.readRaw(p)
 		c.full = n == len(p) && n > 0
 		return n, err
 	}
 	if c.ahead == nil {
-		c.ahead = c.buffers.Get().(*[readAhead]byte)
-		n, err := c.readRaw(c.ahead[:])
-		c.from, c.to, c.full = 0, n, n == readAhead
+		n, err := c.readRaw(nil)
 		if n == 0 {
-			c.release()
+			c.full = false
 			return 0, err
 		}
+		c.to, c.full = n, n == readAhead
 	}
 	n := copy(p, c.ahead[c.from:c.to])
 	if c.from += n; c.from == c.to {
-		c.release()
+		c.Reclaim()
 	}
 	return n, nil
+}
+
+// readOnce reads into p, or into a shared buffer if p is nil.
+func (c *conn) readOnce(p []byte) (int, error) {
+	if p != nil {
+		return c.in.Read(p)
+	}
+	if in, ok := c.in.(rawio.Borrower); ok {
+		return in.ReadBorrowed(c)
+	}
+	n, err := c.in.Read(c.Lend())
+	if n == 0 {
+		c.Reclaim()
+	}
+	return n, err
 }
 
 // readRaw reads what the client sends. Its silence counts from here on, since it
@@ -91,7 +106,7 @@ func (c *conn) readRaw(p []byte) (int, error) {
 			}
 		}
 		gone := c.pieces.Load()
-		n, err := c.in.Read(p)
+		n, err := c.readOnce(p)
 		if n > 0 {
 			c.heard.Store(mono.Now())
 		}
@@ -102,7 +117,16 @@ func (c *conn) readRaw(p []byte) (int, error) {
 	}
 }
 
-func (c *conn) release() {
+// Lend implements [rawio.Lender].
+func (c *conn) Lend() []byte {
+	if c.ahead == nil {
+		c.ahead = c.buffers.Get().(*[readAhead]byte)
+	}
+	return c.ahead[:]
+}
+
+// Reclaim implements [rawio.Lender].
+func (c *conn) Reclaim() {
 	c.buffers.Put(c.ahead)
 	c.ahead, c.from, c.to = nil, 0, 0
 }
@@ -150,15 +174,12 @@ func (c *conn) Close() error {
 // last moment has passed.
 func (c *conn) finish() {
 	_ = c.Close() // it may be closed already
-	if c.ahead == nil {
-		c.ahead = c.buffers.Get().(*[readAhead]byte)
-	}
 	for {
-		if _, err := c.Conn.Read(c.ahead[:]); err != nil {
+		if _, err := c.Conn.Read(c.Lend()); err != nil {
 			break
 		}
 	}
-	c.release()
+	c.Reclaim()
 	_ = c.Conn.Close()
 }
 

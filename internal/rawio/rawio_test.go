@@ -75,3 +75,43 @@ func TestErrorsMatchThoseOfTheConnection(t *testing.T) {
 		}
 	}
 }
+
+// lender reports each time that its buffer is returned.
+type lender struct {
+	buffer    [16]byte
+	lent      bool
+	reclaimed chan struct{}
+}
+
+func (l *lender) Lend() []byte {
+	l.lent = true
+	return l.buffer[:]
+}
+
+func (l *lender) Reclaim() {
+	l.lent = false
+	select {
+	case l.reclaimed <- struct{}{}:
+	default:
+	}
+}
+
+func TestNoBufferIsHeldWhileWaiting(t *testing.T) {
+	a, b := pair(t)
+	in, ok := Of(b).(Borrower)
+	if !ok {
+		t.Skip("this platform reads through the net package")
+	}
+	l := &lender{reclaimed: make(chan struct{}, 1)}
+	go func() {
+		<-l.reclaimed
+		_, _ = a.Write([]byte("hello"))
+		_ = a.Close()
+	}()
+	if n, err := in.ReadBorrowed(l); err != nil || !l.lent || string(l.buffer[:n]) != "hello" {
+		t.Errorf("got %q and the error %v; the buffer is lent: %v", l.buffer[:n], err, l.lent)
+	}
+	if n, err := in.ReadBorrowed(l); n != 0 || !errors.Is(err, io.EOF) || l.lent {
+		t.Errorf("at the end, got %d bytes and the error %v; the buffer is lent: %v", n, err, l.lent)
+	}
+}
