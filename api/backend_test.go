@@ -110,11 +110,8 @@ func (l *log) ReadEach(_ context.Context, parts []router.GroupRead, _ time.Durat
 
 func (l *log) Map() *shard.Map { return l.shards }
 
-// follow looks at once and is told of nothing that comes later.
-func (l *log) follow(_ chat.UserID, moved func(shard.GroupID)) (stop func()) {
-	moved(shard.Meta)
-	return func() {}
-}
+// follow never notifies, as for a user who has no conversations.
+func (l *log) follow(chat.UserID, func(shard.GroupID)) (stop func()) { return func() {} }
 
 // tail tells of new entries; what they are is read.
 type tail struct {

@@ -40,7 +40,10 @@ func (s *Server) pollFeed(c *call, req *wire.FeedRequest, wait time.Duration) er
 	defer end.Stop()
 	moved := wake.New()
 	defer s.deps.Follow(c.who.User, func(shard.GroupID) { moved.Notify() })()
-	<-moved // discard the initial notification
+	select {
+	case <-moved: // the first read covers an immediate notification
+	default:
+	}
 	look := time.NewTicker(feedPause)
 	defer look.Stop()
 	for over := false; ; {

@@ -51,6 +51,6 @@
 // Live updates of a conversation list use the same query as an explicit request for the list, so their results cannot disagree. The
 // conversation's leader only signals that a user's list has changed. The node that the user is connected to then reads the changes that the
 // client has not received yet, as identified by the client's sync token, at most ten times per second. For a conversation with more than
-// 500 members, the leader signals changes to the members' lists only every five seconds. After a leader change, all subscribed lists are
-// read again, at a rate of 1,000 lists per second.
+// 500 members, the leader signals changes to the members' lists only every five seconds. After a leader change, the lists with conversations
+// in that Raft group are read again, at a rate of 1,000 lists per second.
 package fanout

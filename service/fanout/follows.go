@@ -47,8 +47,9 @@ func NewFollows(local *Moves, others func(user chat.UserID, on bool)) *Follows {
 }
 
 // Open subscribes to a user's conversation list (feed) until the returned function `stop` is called. It calls the callback `moved`
-// whenever the feed may have changed in a Raft group, and at first for all groups in which it may have changed before the subscription. If
-// the callback receives [shard.Meta], the feed may have changed in any group. The callback must not block.
+// whenever the feed may have changed in a Raft group, and at first for all groups in which it may have changed before the subscription. A
+// user without conversations may get no first call. If the callback receives [shard.Meta], the feed may have changed in any group.
+// The callback must not block.
 func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()) {
 	f.mu.Lock()
 	subs, registered := f.users[user]
@@ -98,8 +99,8 @@ func (f *Follows) Users() []chat.UserID {
 
 // LeaderChanged makes the users with conversations in a Raft group read that group again. The new leader notifies them too, but the
 // read that followed may have gone to the former leader.
-func (f *Follows) LeaderChanged(g shard.GroupID) {
-	if g != shard.Meta {
+func (f *Follows) LeaderChanged(g shard.GroupID, leader shard.NodeID) {
+	if g != shard.Meta && leader != "" {
 		f.renew(g)
 	}
 }

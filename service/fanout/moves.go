@@ -30,8 +30,8 @@ type Source interface {
 	// Conversations calls fn for each conversation in the Raft group that has one of the given users as a member. It passes that user's
 	// index in `users`. The callback must not retain conv.
 	Conversations(g shard.GroupID, users []chat.UserID, fn func(user int, conv []byte)) error
-	// Lacks reports whether the group has applied the given log index, and the user has certainly never been a member of any of its
-	// conversations. It must not block.
+	// Lacks reports whether the group has applied the given log index, and certainly has no conversation of the user, not even
+	// one that the user has left. It must not block.
 	Lacks(g shard.GroupID, user fsm.UserKey, index uint64) bool
 	// WaitApplied blocks until the Raft log entry at index is visible to reads of the group.
 	WaitApplied(ctx context.Context, g shard.GroupID, index uint64) error

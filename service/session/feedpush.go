@@ -84,16 +84,18 @@ func (s *Session) feedMoved(g shard.GroupID) {
 }
 
 func (s *Session) pushFeed() {
-	ctx, cancel := context.WithTimeout(s.reads.ctx, s.cfg.ReadWait)
-	defer cancel()
 	s.mu.Lock()
 	req := wire.FeedRequest{Token: s.feed.token, Limit: wire.FeedRowsMax, Sealed: s.sealed}
 	groups := s.feed.moved
 	s.feed.moved = nil
 	s.mu.Unlock()
+	// A read waits until some group responds. If the changed groups have lost their leaders, the other groups' changes must not wait long.
+	wait := min(s.cfg.ReadWait, feedRetry)
 	if slices.Contains(groups, shard.Meta) {
-		s.feed.unread = unreadSums{}
+		s.feed.unread, wait = unreadSums{}, s.cfg.ReadWait
 	}
+	ctx, cancel := context.WithTimeout(s.reads.ctx, wait)
+	defer cancel()
 	f, err := readFeed(ctx, s.deps.Backend, s.who.User, &req, groups, &s.feed.unread)
 	s.mu.Lock()
 	if s.feed.timer != nil {

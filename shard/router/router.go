@@ -52,7 +52,7 @@ type Router struct {
 }
 
 type watcher struct {
-	leader func(shard.GroupID)
+	leader func(shard.GroupID, shard.NodeID)
 	slots  func()
 }
 
@@ -256,17 +256,18 @@ func (r *Router) GroupLeader(g shard.GroupID) (node shard.NodeID, ok bool) {
 func (r *Router) LeaderChanged(g shard.GroupID, node shard.NodeID) {
 	if int(g) < len(r.groups) && r.groups[g].learn(node) {
 		r.nudge()
-		r.notify(func(w *watcher) { w.leader(g) })
+		r.notify(func(w *watcher) { w.leader(g, node) })
 	}
 }
 
 // Watch calls changed, which must not block, after any leader changed, or the group of a slot.
 func (r *Router) Watch(changed func()) (stop func()) {
-	return r.WatchGroups(func(shard.GroupID) { changed() }, changed)
+	return r.WatchGroups(func(shard.GroupID, shard.NodeID) { changed() }, changed)
 }
 
-// WatchGroups is like [Router.Watch], but distinguishes the two kinds of change, and names the Raft group that has a new leader.
-func (r *Router) WatchGroups(leader func(shard.GroupID), slots func()) (stop func()) {
+// WatchGroups is like [Router.Watch], but distinguishes the two kinds of change, and names the Raft group and its new leader,
+// which is "" if there is none.
+func (r *Router) WatchGroups(leader func(shard.GroupID, shard.NodeID), slots func()) (stop func()) {
 	w := &watcher{leader, slots}
 	r.watchMu.Lock()
 	r.watchers[w] = struct{}{}

@@ -73,7 +73,7 @@ func (r *Router) pollLeaders() {
 		}
 		g.mu.Unlock()
 		if changed {
-			r.notify(func(w *watcher) { w.leader(g.id) })
+			r.notify(func(w *watcher) { w.leader(g.id, node) })
 		}
 	}
 }
