@@ -76,7 +76,8 @@ func (v view) List(group uint32, user chat.UserID) (*reads.List, error) {
 	if l.Long() {
 		v.cache.lists.Put(key, kept{l, v.Revision(), v.Holding()})
 	}
-	return l, v.BuildUserFilter() // only after a successful read, so that the filter hides no error about an unfinished backfill
+	v.BuildUserFilter() // only after a successful read, so that the filter hides no error about an unfinished backfill
+	return l, nil
 }
 
 func (v view) read(key owner, old kept) (*reads.List, error) {

@@ -77,14 +77,14 @@ func (g *GroupState) LacksUser(u fsm.UserKey, index uint64) (holding *fsm.SlotOw
 
 // BuildUserFilter does one small step of the scan that [GroupState.LacksUser] depends on, unless the scan is complete. The reads that the
 // filter would save call it, so a replica that serves no conversation lists spends no time or memory on a filter.
-func (v *View) BuildUserFilter() error {
+func (v *View) BuildUserFilter() {
 	f, from := v.filterStep()
 	if from == nil {
-		return nil
+		return
 	}
 	users, next, err := v.scanUsers(from)
 	if err != nil {
-		return err
+		return // the store reports corruption itself, and other users' rows must not fail this read; the filter still matches everyone
 	}
 	v.g.mu.Lock()
 	defer v.g.mu.Unlock()
@@ -94,7 +94,6 @@ func (v *View) BuildUserFilter() error {
 	if string(f.next) == string(from) { // otherwise another reader was faster
 		f.next = next
 	}
-	return nil
 }
 
 // filterStep returns the key at which this view can continue the scan, or nil if it cannot. It replaces a missing or full filter.

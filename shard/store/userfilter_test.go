@@ -57,7 +57,7 @@ func (f *filtered) view() *store.View {
 }
 
 func (f *filtered) step(v *store.View) {
-	f.check(v.BuildUserFilter())
+	v.BuildUserFilter()
 	f.check(v.Close())
 	for i, u := range f.users {
 		if _, lacks := f.g.LacksUser(u, 1); lacks {
