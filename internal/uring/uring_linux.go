@@ -60,7 +60,6 @@ type Ring struct {
 	params   params
 	queues   []byte // the submission and completion queues, shared with the kernel
 	requests []byte // the requests that the submission queue refers to, also shared
-	broken   bool   // the kernel did not accept a request, which must never be submitted later
 
 	unsent, open int                // the requests that have not been submitted, and that have not completed
 	results      [requestsMax]int32 // by request ID: a byte count or a negated errno
@@ -114,7 +113,7 @@ func (r *Ring) word(offset uint32) *atomic.Uint32 {
 // If it returns neither `done` nor an error, the caller must write all of p and sync it with ordinary system calls. That happens if the
 // disk is full, a request was interrupted, or r is nil. After an error the caller must not retry, because Linux reports a failed sync once.
 func (r *Ring) WriteAt(f *os.File, p []byte, offset int64, sync bool) (done bool, err error) {
-	if r == nil || r.broken || len(p) == 0 || len(p) > math.MaxInt32 {
+	if r == nil || len(p) == 0 || len(p) > math.MaxInt32 {
 		return false, nil
 	}
 	var pin runtime.Pinner
@@ -123,33 +122,33 @@ func (r *Ring) WriteAt(f *os.File, p []byte, offset int64, sync bool) (done bool
 	defer runtime.KeepAlive(f)
 	write := request{op: opWrite, flags: flagAsync, fd: int32(f.Fd()), offset: uint64(offset), length: uint32(len(p))}
 	write.addr = uint64(uintptr(unsafe.Pointer(&p[0])))
-	r.results = [requestsMax]int32{}
 	if sync {
 		write.flags |= flagLink
 		r.queue(write)
 		r.queue(request{op: opFsync, flags: flagAsync, fd: write.fd, opFlags: fsyncDataOnly, id: 1})
 	} else {
 		r.queue(write)
+		r.results[1] = 0
 	}
 	if err := r.conn.Read(r.step); err != nil {
-		r.broken = true
 		return false, err
 	}
-	return outcome(f.Name(), len(p), r.results[0], r.results[1], r.broken)
+	return outcome(f.Name(), len(p), r.results[0], r.results[1])
 }
 
 // outcome interprets the results of a write of `size` bytes and of the sync that followed it.
-func outcome(path string, size int, written, synced int32, incomplete bool) (done bool, err error) {
-	interrupted := func(result int32) bool {
-		return result == -int32(unix.ECANCELED) || result == -int32(unix.EINTR) || result == -int32(unix.EAGAIN)
+func outcome(path string, size int, written, synced int32) (done bool, err error) {
+	switch errno := syscall.Errno(max(-synced, 0)); errno {
+	case 0, unix.ECANCELED, unix.EINTR:
+	default:
+		return false, &os.PathError{Op: "sync", Path: path, Err: errno}
 	}
-	if synced < 0 && !interrupted(synced) {
-		return false, &os.PathError{Op: "sync", Path: path, Err: syscall.Errno(-synced)}
+	switch errno := syscall.Errno(max(-written, 0)); errno {
+	case 0, unix.ECANCELED, unix.EINTR, unix.EAGAIN, unix.ENOSPC, unix.EDQUOT:
+	default:
+		return false, &os.PathError{Op: "write", Path: path, Err: errno}
 	}
-	if written < 0 && !interrupted(written) && written != -int32(unix.ENOSPC) && written != -int32(unix.EDQUOT) {
-		return false, &os.PathError{Op: "write", Path: path, Err: syscall.Errno(-written)}
-	}
-	return int(written) == size && synced == 0 && !incomplete, nil
+	return int(written) == size && synced == 0, nil
 }
 
 func (r *Ring) queue(q request) {
@@ -158,17 +157,19 @@ func (r *Ring) queue(q request) {
 	*(*request)(unsafe.Pointer(&r.requests[at])) = q
 	tail.Add(1)
 	r.unsent++
+	r.results[q.id] = -int32(unix.ECANCELED) // remains if the kernel does not accept the request
 }
 
 // advance submits the queued requests, collects results, and reports whether all submitted requests have completed.
 func (r *Ring) advance(fd uintptr) (done bool) {
 	if r.unsent > 0 {
-		// A sync that is submitted separately is not linked to its write, so there is only one attempt.
 		n, _, errno := syscall.RawSyscall6(unix.SYS_IO_URING_ENTER, fd, uintptr(r.unsent), 0, 0, 0, 0)
 		if errno != 0 {
 			n = 0
 		}
-		r.open, r.broken, r.unsent = int(n), int(n) != r.unsent, 0
+		// Withdraw the requests that the kernel has not taken. Submitted later, a sync would not be linked to its write.
+		r.word(r.params.sq.tail).Add(uint32(int(n) - r.unsent))
+		r.open, r.unsent = int(n), 0
 	}
 	for head := r.word(r.params.cq.head); head.Load() != r.word(r.params.cq.tail).Load(); head.Add(1) {
 		at := uintptr(r.params.cq.cqes) + uintptr(head.Load()%r.params.cqEntries)*unsafe.Sizeof(completion{})

@@ -80,18 +80,30 @@ func TestNothingIsDoneWithoutASync(t *testing.T) {
 	for _, c := range []struct {
 		name            string
 		written, synced int32
-		incomplete      bool
 		want            error
 	}{
-		{"a short write", 4, result(unix.ECANCELED), false, nil},
-		{"a short write that was synced", 4, 0, false, nil},
-		{"a canceled sync", 5, result(unix.ECANCELED), false, nil},
-		{"a sync that was not submitted", 5, 0, true, nil},
-		{"a full disk during the sync", 5, result(unix.ENOSPC), false, unix.ENOSPC},
-		{"a failed sync after a short write", 4, result(unix.EIO), false, unix.EIO},
+		{"a short write", 4, result(unix.ECANCELED), nil},
+		{"a short write that was synced", 4, 0, nil},
+		{"a canceled sync", 5, result(unix.ECANCELED), nil},
+		{"a sync that asks for a retry", 5, result(unix.EAGAIN), unix.EAGAIN},
+		{"a full disk during the sync", 5, result(unix.ENOSPC), unix.ENOSPC},
+		{"a failed sync after a short write", 4, result(unix.EIO), unix.EIO},
 	} {
-		if done, err := outcome("log", 5, c.written, c.synced, c.incomplete); done || !errors.Is(err, c.want) {
+		if done, err := outcome("log", 5, c.written, c.synced); done || !errors.Is(err, c.want) {
 			t.Errorf("%s: done is %v, with the error %v; want %v", c.name, done, err, c.want)
 		}
+	}
+}
+
+func TestRejectedRequestsAreNeverExecuted(t *testing.T) {
+	r, f := open(t, filepath.Join(t.TempDir(), "log"), os.O_RDWR|os.O_CREATE)
+	r.step = func(uintptr) bool { return r.advance(f.Fd()) } // the kernel rejects a descriptor that is not a ring
+	if done, err := r.WriteAt(f, []byte("rejected"), 0, true); done || err != nil {
+		t.Errorf("a rejected write: done is %v, with the error %v", done, err)
+	}
+	r.step = r.advance
+	done, err := r.WriteAt(f, []byte("next"), 0, true)
+	if got, _ := os.ReadFile(f.Name()); !done || err != nil || string(got) != "next" {
+		t.Errorf("the next write: done is %v, with the error %v, and the file holds %q", done, err, got)
 	}
 }
