@@ -156,7 +156,7 @@ func (h *longHistory) purges(ctx context.Context) error {
 
 // purge deletes messages of the short conversations, and records the time and the disk writes per node until they are purged.
 func (h *longHistory) purge(ctx context.Context, name string, messages []int) error {
-	begin, before := time.Now(), launch.WrittenBytes(h.Target.PIDs())
+	begin, written := time.Now(), launch.CountWrites(h.Target.PIDs())
 	err := each(len(messages), atOnce, func(i int) error {
 		_, err := h.owner.Erase(ctx, h.convs[messages[i]/h.w.Length], chat.Seq(firstMessage+messages[i]%h.w.Length))
 		return err
@@ -169,7 +169,7 @@ func (h *longHistory) purge(ctx context.Context, name string, messages []int) er
 	}
 	h.res.Values[name+"_seconds"] = time.Since(begin).Seconds()
 	mono.Sleep(ctx, time.Until(begin.Add(h.w.EraseWithin))) // the search index is purged separately, by the same deadline
-	h.res.Values[name+"_bytes"] = float64(launch.WrittenBytes(h.Target.PIDs())-before) / float64(len(h.Target.Nodes))
+	h.res.Values[name+"_bytes"] = float64(written()) / float64(len(h.Target.Nodes))
 	return ctx.Err()
 }
 

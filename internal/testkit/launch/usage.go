@@ -162,13 +162,17 @@ func parseDisk(line string, major, minor uint64) (written int64, ok bool) {
 	return sectors * sectorBytes, err == nil
 }
 
-// WrittenBytes returns how many bytes the processes have written to files and sockets. It omits the appends to the Raft log that go
-// through io_uring.
-func WrittenBytes(pids []int) (sum int64) {
-	for _, pid := range pids {
-		sum += counter(fmt.Sprintf("/proc/%d/io", pid), "wchar:")
+// CountWrites returns a function that reports how many bytes the processes have written since the call. It takes the larger of two
+// counters, because one omits writes through io_uring, and the other omits file systems in memory.
+func CountWrites(pids []int) (written func() int64) {
+	total := func(name string) (sum int64) {
+		for _, pid := range pids {
+			sum += counter(fmt.Sprintf("/proc/%d/io", pid), name)
+		}
+		return sum
 	}
-	return sum
+	passed, stored := total("wchar:"), total("write_bytes:")
+	return func() int64 { return max(total("wchar:")-passed, total("write_bytes:")-stored) }
 }
 
 // LoopbackBytes returns how many bytes all processes have sent over the loopback interface.
