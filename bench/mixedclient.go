@@ -57,8 +57,8 @@ func (u *mixedUser) connect(ctx context.Context, due time.Duration) error {
 	u.enter(ctx)
 	u.disconnect = func() {
 		cancel()
+		u.leave()     // first, because its presence watch would report the closed connection as an error
 		_ = c.Close() // never fails
-		u.leave()
 		tasks.Wait()
 	}
 	return ctx.Err()
