@@ -4,6 +4,7 @@ package accounttest
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -27,7 +28,7 @@ const group = 1
 
 // Store is an in-memory cluster with one Raft group.
 type Store struct {
-	m       *shard.Map
+	m       atomic.Pointer[shard.Map]
 	now     func() time.Time
 	guesses account.LoginThrottle
 	people  usersearch.Directory
@@ -63,7 +64,8 @@ func NewAt(tb testing.TB, level fsm.Level) *Store {
 		tb.Fatal(err)
 	}
 	begun := time.Now()
-	s.m, s.now = m, func() time.Time { return begun }
+	s.m.Store(m)
+	s.now = func() time.Time { return begun }
 	return s
 }
 
@@ -210,14 +212,18 @@ func (s *Store) ReadEach(ctx context.Context, parts []router.GroupRead, _ time.D
 func (s *Store) GroupOf(string) (shard.GroupID, error) { return group, nil }
 
 // Level implements [account.Store].
-func (s *Store) Level() fsm.Level { return fsm.Level(s.m.Level) }
+func (s *Store) Level() fsm.Level { return fsm.Level(s.Map().Level) }
 
 // Map implements [account.Store].
-func (s *Store) Map() *shard.Map { return s.m }
+func (s *Store) Map() *shard.Map { return s.m.Load() }
 
-// Finalize raises the feature level to the newest one. The store must be idle.
+// Finalize raises the feature level to the newest one.
 func (s *Store) Finalize(tb testing.TB) {
 	tb.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.log.Must(tb, clustertime.Now().UnixMilli(), fsm.RaiseLevel{To: fsm.LevelMax})
-	s.m.Level = uint32(fsm.LevelMax)
+	m := *s.Map()
+	m.Level = uint32(fsm.LevelMax)
+	s.m.Store(&m)
 }
