@@ -66,4 +66,8 @@ func TestSkippedGroupsChangeNoResult(t *testing.T) {
 			}
 		}
 	}
+	for _, role := range []chat.Role{chat.NoRole, chat.Writer} { // a former member's only conversation leaves the list and returns
+		must(ann.ChangeMembers(c.ctx, "tea", chat.Change{User: "bob", Role: role}))
+		told(func(r wire.FeedRow) bool { return r.Role == role })
+	}
 }
