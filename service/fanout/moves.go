@@ -96,7 +96,7 @@ func (m *Moves) Follow(user chat.UserID, f Follower) {
 	}
 }
 
-// lacks reports whether a Raft group has nothing to load or report for a user. If the user joins a conversation later, an event says so.
+// lacks reports whether a Raft group has nothing to load or report for a user. If the user joins a conversation later, an event reports it.
 // The caller must hold m.mu.
 func (m *Moves) lacks(g *ledGroup, u *followed) bool {
 	return u.id != ChangeStream && m.source.Lacks(g.id, u.key, g.index)

@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// TestSkippedGroupsChangeNoResult follows a user who starts without conversations, so that every Raft group skips his reads.
+// TestSkippedGroupsChangeNoResult follows a user who starts without conversations, so that every Raft group skips the reads.
 func TestSkippedGroupsChangeNoResult(t *testing.T) {
 	c := start(t)
 	ann, bob := c.dial("ann", c.front), c.dial("bob", c.Nodes[0])
