@@ -28,7 +28,7 @@ func (s *Server) peopleRoutes() {
 	s.get("/v1/users", s.authenticated(auth.Read, s.profiles, "ids"))
 	s.get("/v1/people", s.authenticated(auth.Read, s.findPeople, "q", "conv", "limit"))
 	s.get("/v1/users/:user/conversations", s.authenticated(auth.Read, s.inCommon))
-	s.get("/v1/conversations/:conv/members", s.authenticated(auth.Read, s.findMembers, "q", "offset", "limit"))
+	s.get("/v1/conversations/:conv/members", s.authenticated(auth.Read, s.findMembers, "q", "page", "offset", "limit"))
 	s.get("/v1/password", s.unrestricted(s.hasPassword))
 }
 
@@ -152,12 +152,11 @@ func (s *Server) findPeople(c *call) error {
 
 func (s *Server) findMembers(c *call) error {
 	q := &c.query
-	text, offset, limit := q.nameText(), int(q.number("offset", 0, chat.ChannelMembersMax)), int(q.number("limit", 1, membersMax))
-	count := 0
-	found, err := timed(c, func(ctx context.Context) (found []account.Member, err error) {
-		found, count, err = s.deps.Accounts.FindMembers(ctx, c.conv, c.reader(), text)
-		return found, err
-	})
+	search := account.MemberSearch{
+		Conv: c.conv, Asker: c.reader(), Text: q.nameText(), Page: q.Get("page"),
+		Offset: int(q.number("offset", 0, chat.LargeChannelMembersMax)), Limit: cmp.Or(int(q.number("limit", 1, membersMax)), membersDefault),
+	}
+	page, err := timed(c, func(ctx context.Context) (account.MemberPage, error) { return s.deps.Accounts.FindMembers(ctx, search) })
 	type member struct {
 		User     chat.UserID `json:"user"`
 		Role     string      `json:"role"`
@@ -165,12 +164,18 @@ func (s *Server) findMembers(c *call) error {
 		Invited  bool        `json:"invited,omitempty"`
 		Disabled bool        `json:"disabled,omitempty"`
 	}
-	page := found[min(offset, len(found)):min(offset+cmp.Or(limit, membersDefault), len(found))]
-	list := make([]member, 0, len(page))
-	for _, m := range page {
+	list := make([]member, 0, len(page.Members))
+	for _, m := range page.Members {
 		list = append(list, member{m.User, m.Role.String(), m.Name, m.Invited, m.Disabled})
 	}
-	return c.ok(map[string]any{"members": list, "matches": len(found), "member_count": count}, err)
+	body := map[string]any{"members": list, "matches": page.Matches, "member_count": page.Count}
+	if page.Next != "" {
+		body["next"] = page.Next
+	}
+	if page.Partial {
+		body["partial"] = true
+	}
+	return c.ok(body, err)
 }
 
 func (s *Server) hasPassword(c *call) error {

@@ -149,6 +149,13 @@ type Member struct {
 	Seq  Seq    // the entry that added the user or last changed the user's role
 }
 
+// Limits of a large channel, which is a channel whose member limit has been set above [ChannelMembersMax]. Large channels require the server
+// feature "large_channels".
+const (
+	LargeChannelMembersMax = 100_000 // highest member limit
+	ThreadFollowersMax     = 10_000  // followers of one thread
+)
+
 // Limits on messages and conversations. All replicas must enforce the same limits or their states would diverge,
 // so a limit can change only with a new feature level. See docs/reference/limits.md.
 const (
@@ -158,7 +165,7 @@ const (
 	DirectMembers     = 2         // members of a direct conversation
 	GroupMembersMax   = 500       // highest member limit of a group conversation
 	GroupMembersSoft  = 100       // default member limit of a new group conversation
-	ChannelMembersMax = 10_000    // highest member limit of a channel
+	ChannelMembersMax = 10_000    // default member limit of a channel, and the highest one that its first entry records
 	MembersPerCommand = 100       // membership changes per request
 	MentionsMax       = 50        // mentioned users per message
 	InfoMembersMax    = 500       // members listed in [Info]

@@ -28,7 +28,7 @@ type Changes struct {
 	// Post selects who can send and edit messages. It requires the server feature "permissions".
 	Post *chat.Permission `json:"post,omitempty"`
 
-	// The remaining fields require the server feature "channels".
+	// The following fields require the server feature "channels".
 
 	Invite   *chat.Permission `json:"invite,omitempty"`   // who can add members and create invitations
 	Everyone *chat.Permission `json:"everyone,omitempty"` // who can use @all and @here
@@ -46,6 +46,10 @@ type Changes struct {
 	ShareHistory bool `json:"share_history,omitempty"`
 
 	Data chat.Data `json:"data,omitempty"` // replaces the custom data; [chat.EmptyData] removes it
+
+	// MembersMax changes the member limit, up to [chat.GroupMembersMax] or [chat.LargeChannelMembersMax]. It cannot be lower than the number
+	// of members. It requires the server feature "large_channels".
+	MembersMax *int `json:"members_max,omitempty"`
 }
 
 // Alter updates the settings of a conversation. The caller must be an admin of the conversation.
@@ -62,6 +66,15 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 	req.Listed, req.Policy, req.ShareHistory, req.Data = ch.Listed, valueOf(ch.Policy), ch.ShareHistory, ch.Data
 	if err := c.checkSettings("alter", req.Permissions, req.Data, req.Listed != nil || req.Policy != 0 || req.ShareHistory); err != nil {
 		return chat.Ack{}, err
+	}
+	if ch.MembersMax != nil {
+		if *ch.MembersMax < 1 {
+			return chat.Ack{}, fault("alter", chat.Invalid, "MembersMax must be positive", nil)
+		}
+		if err := c.requireFeature(5, "alter", "large_channels", "changing the member limit"); err != nil {
+			return chat.Ack{}, err
+		}
+		req.MembersMax = uint64(*ch.MembersMax)
 	}
 	if ch.Title == nil || !c.opens(conv) {
 		return c.act(ctx, req)

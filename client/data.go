@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 
@@ -47,9 +48,14 @@ func (c *Client) checkMetadata(op string, conv chat.ConvID, data chat.Data, more
 // requireLevel4 returns an error unless the server has announced a feature of level 4. A server of an earlier release would ignore the
 // feature's fields and report success.
 func (c *Client) requireLevel4(op, feature, description string) error {
+	return c.requireFeature(4, op, feature, description)
+}
+
+// requireFeature is like [Client.requireLevel4] for a feature of any level.
+func (c *Client) requireFeature(level int, op, feature, description string) error {
 	if slices.Contains(c.Welcome().Features, feature) {
 		return nil
 	}
-	return fault(op, chat.Invalid, "this server does not support "+description+": it requires feature level 4 (see chatnode upgrade)", nil).
+	return fault(op, chat.Invalid, fmt.Sprintf("this server does not support %s: it requires feature level %d (see chatnode upgrade)", description, level), nil).
 		WithReason(chat.ReasonUpgradeRequired)
 }

@@ -82,16 +82,17 @@ func (c *Client) FindPeople(ctx context.Context, q PeopleQuery) (found FoundPeop
 }
 
 // MemberQuery holds the parameters of [Client.FindMembers]. A member matches if their name or ID contains every
-// word of Text, ignoring case and accents.
+// word of Text, ignoring case and accents. A large channel returns only the best matches.
 type MemberQuery struct {
 	Conv   chat.ConvID // the conversation whose members to list
 	Text   string      // search words; empty matches all members
 	Offset int         // number of matches to skip
 	Limit  int         // maximum results, up to 500; 0 means 60
+	Page   string      // [FoundMembers.Next] from the previous page; unlike Offset, it is not affected by members who join or leave
 }
 
 // FoundMembers is one page of a conversation's members. Owners and admins come first, and the rest are sorted by
-// name.
+// name, or in a large channel by user ID.
 type FoundMembers struct {
 	Members []struct {
 		User chat.UserID `json:"user"` // the member's ID
@@ -103,6 +104,9 @@ type FoundMembers struct {
 	} `json:"members"`
 	Matches     int `json:"matches"`      // total number of matches on all pages
 	MemberCount int `json:"member_count"` // total number of members
+
+	Next    string `json:"next,omitempty"`    // the cursor of the next page; empty on the last page, and from servers up to release 0.4.0
+	Partial bool   `json:"partial,omitempty"` // a search in a large channel may have more matches; a longer text finds them
 }
 
 // FindMembers lists or searches the members of a conversation. Use it for large conversations, because
@@ -111,6 +115,9 @@ func (c *Client) FindMembers(ctx context.Context, q MemberQuery) (found FoundMem
 	query := url.Values{"q": {q.Text}, "offset": {strconv.Itoa(q.Offset)}}
 	if q.Limit != 0 {
 		query.Set("limit", strconv.Itoa(q.Limit))
+	}
+	if q.Page != "" {
+		query.Set("page", q.Page)
 	}
 	err = c.getPeople(ctx, "members", "/v1/conversations/"+url.PathEscape(string(q.Conv))+"/members?"+query.Encode(), &found)
 	return found, err

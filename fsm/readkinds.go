@@ -53,7 +53,10 @@ const (
 	QueryWebhook         = 72
 	QueryWebhooks        = 73
 	QueryGrants          = 83
-	QueryAccounts        = 84  // service/account/usersearch
+	QueryAccounts        = 84 // service/account/usersearch
+	QueryRoster          = 90
+	QueryRoles           = 91
+	QueryMemberKeys      = 92
 	QueryChanges         = 220 // fsm/changes
 	QueryChangeEnds      = 221 // fsm/changes
 	QueryChangeBacklog   = 222 // fsm/changes

@@ -46,6 +46,9 @@ const (
 	TagReplacePreview        Tag = 46
 
 	TagWithRightsLevel5 Tag = 84
+	TagCapitalsLevel5   Tag = 85
+	TagAlterLevel5      Tag = 86
+	TagCreateLevel5     Tag = 87
 
 	TagWithRights Tag = 47
 	TagEraseAll   Tag = 48
@@ -205,6 +208,9 @@ var commands = [...]struct {
 	TagReplacePreview:        {Level4, keyed},
 
 	TagWithRightsLevel5: {Level5, keyed},
+	TagCapitalsLevel5:   {Level5, keyed},
+	TagAlterLevel5:      {Level5, keyed},
+	TagCreateLevel5:     {Level5, keyed},
 
 	TagWithRights:   {Level4, keyed},
 	TagEraseAll:     {Level4, keyed},
@@ -338,6 +344,11 @@ func LevelOf(tag Tag) Level {
 
 // Keyed reports whether field 1 of the command is the conversation or user ID that routes it.
 func (t Tag) Keyed() bool { return LevelOf(t) != 0 && commands[t].about == keyed }
+
+// Creates reports whether the command creates an unencrypted conversation, or one with settings.
+func (t Tag) Creates() bool {
+	return t == TagCreate || t == TagCreateWithPermissions || t == TagCreateLevel5
+}
 
 // KeyOf returns the routing key of an encoded command: the conversation or user ID that determines the command's Raft group. A
 // command that applies to a whole Raft group has no routing key, and isKeyed is then false.

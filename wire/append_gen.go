@@ -383,6 +383,10 @@ func (v *AlterRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"data":`...)
 		dst = append(dst, v.Data...)
 	}
+	if v.MembersMax != 0 {
+		dst = append(dst, `,"members_max":`...)
+		dst = strconv.AppendUint(dst, uint64(v.MembersMax), 10)
+	}
 	return dst
 }
 
@@ -1247,6 +1251,10 @@ func appendInfo(dst []byte, v *chat.Info) []byte {
 	if v.RestrictedUntilMS != 0 {
 		dst = append(dst, `,"restricted_until":`...)
 		dst = strconv.AppendUint(dst, uint64(v.RestrictedUntilMS), 10)
+	}
+	if v.MembersMax != 0 {
+		dst = append(dst, `,"members_max":`...)
+		dst = strconv.AppendUint(dst, uint64(v.MembersMax), 10)
 	}
 	dst = append(dst, `,"member_count":`...)
 	dst = strconv.AppendUint(dst, uint64(v.MemberCount), 10)

@@ -83,6 +83,8 @@ func (v *HelloRequest) Check() error {
 	return nil
 }
 
+var membersMaxRule = fmt.Sprintf("members_max must be at most %d for a group and %d for a channel", chat.GroupMembersMax, chat.LargeChannelMembersMax)
+
 // Check implements [Request].
 func (v *CreateRequest) Check() error {
 	if v.ID.IsZero() {
@@ -97,8 +99,8 @@ func (v *CreateRequest) Check() error {
 	if code, rule := v.Permissions.Check(v.Kind); code != chat.OK {
 		return chat.E("create", code, rule, nil)
 	}
-	if v.MembersMax > chat.ChannelMembersMax {
-		return invalid(fmt.Sprintf("members_max must be at most %d for a group and %d for a channel", chat.GroupMembersMax, chat.ChannelMembersMax))
+	if v.MembersMax > chat.LargeChannelMembersMax || v.MembersMax > chat.ChannelMembersMax && v.Kind != chat.Channel {
+		return invalid(membersMaxRule)
 	}
 	if err := v.checkPrivate(); err != nil {
 		return err
@@ -225,8 +227,9 @@ func (v *AlterRequest) Check() error {
 	code, rule := v.Permissions.Check(0)
 	err := cmp.Or(
 		v.checkChange(),
-		require(v.Fields != 0 || !v.Permissions.IsZero() || v.Listed != nil || v.Policy != 0 || v.ShareHistory || v.Data != "",
-			"specify at least one setting to change: post, invite, everyone, listed, policy, data, "+chat.SettingNames()),
+		require(v.Fields != 0 || !v.Permissions.IsZero() || v.Listed != nil || v.Policy != 0 || v.ShareHistory || v.Data != "" || v.MembersMax != 0,
+			"specify at least one setting to change: post, invite, everyone, listed, policy, data, members_max, "+chat.SettingNames()),
+		require(v.MembersMax <= chat.LargeChannelMembersMax, membersMaxRule),
 		require(code == chat.OK, rule),
 		require(kept == 0 || kept >= chat.RetentionMinMS && kept <= chat.RetentionMaxMS,
 			"retention_ms must be 0 (keep messages forever), or from 1000 (one second) to 3153600000000 (100 years)"),

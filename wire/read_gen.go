@@ -1283,6 +1283,10 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 				if o.once(d, fRestrictedUntil) {
 					v.Info.RestrictedUntilMS = int64(d.uint(key))
 				}
+			case "members_max":
+				if o.once(d, fMembersMax) {
+					v.Info.MembersMax = int(d.uint(key))
+				}
 			case "member_count":
 				if o.once(d, fMemberCount) {
 					v.Info.MemberCount = int(d.uint(key))
@@ -2015,6 +2019,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			case "data":
 				if o.given(d, fData) {
 					v.Data = d.data(key)
+				}
+				continue
+			case "members_max":
+				if o.given(d, fMembersMax) {
+					v.MembersMax = uint64(d.uint(key))
 				}
 				continue
 			}

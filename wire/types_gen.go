@@ -393,7 +393,7 @@ type CreateRequest struct {
 	To          chat.UserID // The other user of a direct conversation. Use it instead of conv and members.
 	Title       string      // The display name, without surrounding whitespace or invisible characters. At most 256 bytes below feature level 3.
 	Policy      chat.HistoryPolicy
-	MembersMax  uint64
+	MembersMax  uint64 // The member limit: at most 500 for a group, and 100,000 for a channel. Above 10,000, it requires the feature large_channels.
 	Members     []chat.Change
 	Text        string           // For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key.
 	Boxes       []chat.Box       // For an end-to-end encrypted conversation: one wrapped key for each member.
@@ -532,6 +532,7 @@ type AlterRequest struct {
 	Policy       chat.HistoryPolicy // Whether new members can read the entries between this change and their joining. Requires the feature channels.
 	ShareHistory bool               // With the policy all: also share the entries before this change. Only owners can set it.
 	Data         chat.Data          // Replaces the application's custom data. An empty object removes it. Requires the feature channels.
+	MembersMax   uint64             // The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels.
 	Fields       chat.AlterFields   // Selects the fields of Settings to change.
 	Settings     chat.Settings
 	Permissions  chat.Permissions // Requires feature level 4.

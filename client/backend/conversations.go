@@ -52,6 +52,7 @@ func (c *Client) UpdateConversation(ctx context.Context, conv chat.ConvID, ch cl
 	setField(body, "invite", ch.Invite)
 	setField(body, "everyone", ch.Everyone)
 	setField(body, "listed", ch.Listed)
+	setField(body, "members_max", ch.MembersMax)
 	if ch.Policy != nil {
 		body["policy"] = ch.Policy.String()
 	}

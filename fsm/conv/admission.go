@@ -1,7 +1,6 @@
 package conv
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -143,7 +142,7 @@ func (a *action) planRoles(p *planned, via entrance) fsm.Result {
 		}
 	}
 	if p.members > int(a.h.MembersMax) {
-		return tooManyMembers(a.h.MembersMax)
+		return a.m.tooManyMembers(a.h.Kind, a.h.MembersMax)
 	}
 	return fsm.Result{}
 }
@@ -169,13 +168,16 @@ func (a *action) planOwner(p *planned) (res fsm.Result, err error) {
 	case p.typ == chat.RoleChanged:
 		return lastOwner, nil
 	}
-	var best rows.Member // the member who has held the highest role for the longest time
-	return res, rows.Each(a.m.tx.W, &h.Prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
-		if (row.Role > best.Role || row.Role == best.Role && row.Seq < best.Seq) && !slices.Contains(p.changes, chat.Change{User: chat.UserID(user)}) {
-			best, p.successor = row, chat.UserID(user)
+	var best chat.Member // the member who has held the highest role for the longest time
+	consider := func(m chat.Member) {
+		if (m.Role > best.Role || m.Role == best.Role && m.Seq < best.Seq) && !slices.Contains(p.changes, chat.Change{User: m.User}) {
+			best, p.successor = m, m.User
 		}
-		return true
-	})
+	}
+	if err := rows.EachMember(a.m.tx.W, &h.Prefix, &h.Conv, chat.Admin, consider); err != nil || p.successor != "" {
+		return res, err
+	}
+	return res, rows.EachMember(a.m.tx.W, &h.Prefix, &h.Conv, chat.Reader, consider)
 }
 
 // RoleSearchEntriesMax limits the entries that one command reads to find the roles of returning members, who share it equally.
@@ -269,9 +271,4 @@ func Abandoned() fsm.Result {
 func WasReader(user chat.UserID) fsm.Result {
 	return fsm.Refuse(chat.Forbidden, string(user)+" had read-only access before leaving, and can return as a writer only if an admin adds or invites them").
 		WithReason(chat.ReasonAdminRequired)
-}
-
-func tooManyMembers(most uint32) fsm.Result {
-	return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("this conversation is limited to %d members (members_max, set when it was created)", most)).
-		WithReason(chat.ReasonConversationFull).WithArgs(chat.Args{Limit: int64(most)})
 }

@@ -18,13 +18,18 @@ type Capitalized struct {
 // Tag implements [fsm.Command]. The tag has the feature level of the wrapped command, because only the outer tag is compared
 // with the level of a Raft group.
 func (c Capitalized) Tag() fsm.Tag {
-	if tag, _, _ := fsm.Split(c.Command); fsm.LevelOf(tag) > fsm.Level3 {
+	switch tag, _, _ := fsm.Split(c.Command); {
+	case fsm.LevelOf(tag) > fsm.Level4:
+		return fsm.TagCapitalsLevel5
+	case fsm.LevelOf(tag) > fsm.Level3:
 		return fsm.TagCapitalsLevel4
 	}
 	return fsm.TagCapitals
 }
 
-func isCapitalized(tag fsm.Tag) bool { return tag == fsm.TagCapitals || tag == fsm.TagCapitalsLevel4 }
+func isCapitalized(tag fsm.Tag) bool {
+	return tag == fsm.TagCapitals || tag == fsm.TagCapitalsLevel4 || tag == fsm.TagCapitalsLevel5
+}
 
 // AppendBody implements [fsm.Command].
 func (c Capitalized) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -63,7 +68,7 @@ func readCapitalized(outer fsm.Tag, body []byte) (Capitalized, error) {
 	}
 	tag, inner, _ := fsm.Split(c.Command)
 	key, keyed, _ := fsm.KeyOf(c.Command)
-	if !keyed || key != string(c.Conv) || isCapitalized(tag) || isWithRights(tag) || c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level4 {
+	if !keyed || key != string(c.Conv) || isCapitalized(tag) || isWithRights(tag) || c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level5 {
 		return c, chat.E("decode", chat.Invalid, "the command inside a Capitalized command is malformed, unsupported, or for another conversation", nil)
 	}
 	return c, Check(tag, inner)

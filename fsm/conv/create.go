@@ -2,7 +2,6 @@ package conv
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -99,7 +98,7 @@ func (m *Machine) normalize(c *Create, private bool) fsm.Result {
 		return fsm.Refuse(chat.Invalid, "this ID is reserved for a direct conversation: choose another")
 	}
 	if c.MembersMax > most {
-		return fsm.Refuse(chat.TooLarge, fmt.Sprintf("members_max of a %s must be at most %d", c.Kind, most))
+		return limitTooHigh(c.Kind, most)
 	}
 	all := make([]chat.Change, 0, 1+len(c.Members))
 	if m.kind == rows.ByUser {
@@ -120,7 +119,7 @@ func (m *Machine) normalize(c *Create, private bool) fsm.Result {
 		return res
 	}
 	if len(all) > int(c.MembersMax) {
-		return tooManyMembers(c.MembersMax)
+		return m.tooManyMembers(c.Kind, c.MembersMax)
 	}
 	c.Members = all
 	return fsm.Result{}

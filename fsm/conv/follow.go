@@ -113,8 +113,11 @@ func (m *Machine) follow(c *Follow) (fsm.Result, error) {
 	if err := m.listFirstFollowers(f.h, thread); err != nil {
 		return res, err
 	}
+	if room, err := m.countFollower(f.h, thread, f.user, !c.Stop); err != nil || !room {
+		return threadFull, err
+	}
 	if !c.Stop {
-		return res, m.addFollower(f.h, thread, f.user)
+		return res, m.putFollower(f.h, thread, f.user)
 	}
 	w, p := m.tx.W, &f.h.Prefix
 	return res, cmp.Or(w.Delete(rows.CaughtUpKey(p, thread, f.user)), w.Delete(rows.BehindKey(p, thread, f.user)), f.changed())
@@ -210,13 +213,20 @@ func (f *follower) changed() error {
 	return err
 }
 
-// addFollower makes a user follow a thread from now on. It does nothing if the user is not a member or already follows
-// the thread.
+// addFollower makes a user follow a thread from now on. It does nothing if the user is not a member, or if the thread is full.
 func (m *Machine) addFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	who, err := h.role(m.tx.W, []byte(user))
 	if err != nil || who.role == chat.NoRole {
 		return err
 	}
+	if room, err := m.countFollower(h, thread, user, true); err != nil || !room {
+		return err
+	}
+	return m.putFollower(h, thread, user)
+}
+
+// putFollower writes the row of a follower, unless they already have unread replies.
+func (m *Machine) putFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	if _, behind, err := m.tx.W.Get(rows.BehindKey(&h.Prefix, thread, user)); err != nil || behind {
 		return err
 	}
@@ -272,7 +282,10 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	if v.ThreadOnly {
 		f.mark.LiftedMS = h.TimeMS
 	}
-	err = cmp.Or(f.readTo(rows.Behind{Thread: thread}, h.Seq), f.updateMark())
+	room, err := m.countFollower(h, thread, sender, true)
+	if err == nil && room {
+		err = cmp.Or(f.readTo(rows.Behind{Thread: thread}, h.Seq), f.updateMark())
+	}
 	m.markChanged(h, f.user, f.mark)
 	return err
 }

@@ -205,7 +205,7 @@ func (m *Machine) readAll(h *hot) error {
 
 // allowedDuringImport lists the commands that append no entry to an existing conversation, and the deletion that abandons an import.
 var allowedDuringImport = []fsm.Tag{
-	fsm.TagImport, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions,
+	fsm.TagImport, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagCreateLevel5,
 	fsm.TagMarks, fsm.TagSetMark, fsm.TagSetNotify, fsm.TagFollow, fsm.TagMarkThread, fsm.TagIndexSenders,
 }
 

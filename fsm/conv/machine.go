@@ -127,8 +127,10 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagEnableChanges: ruleOf((*Machine).enableChanges),
 	fsm.TagTrimChanges:   ruleOf((*Machine).trimChanges),
 
-	fsm.TagAlterWithPermissions:  ruleOf((*Machine).alterWithPermissions),
-	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions),
+	fsm.TagAlterWithPermissions:  ruleOf((*Machine).alterWithPermissions).forTag(fsm.TagAlterWithPermissions),
+	fsm.TagAlterLevel5:           ruleOf((*Machine).alterWithPermissions).forTag(fsm.TagAlterLevel5),
+	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions).forTag(fsm.TagCreateWithPermissions),
+	fsm.TagCreateLevel5:          ruleOf((*Machine).createWithPermissions).forTag(fsm.TagCreateLevel5),
 	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),
 
 	fsm.TagRestrict:   ruleOf((*Machine).restrict),
@@ -157,6 +159,24 @@ func ruleOf[T fsm.Command, P fsm.Walker[T]](apply func(*Machine, *T) (fsm.Result
 			return apply(m, &c)
 		},
 	}
+}
+
+// forTag restricts the rule of a command whose tag depends on its fields, so that the tag of one feature level cannot carry the fields of
+// another.
+func (r rule) forTag(tag fsm.Tag) rule {
+	decode := func(body []byte) (fsm.Command, error) {
+		c, err := r.decode(body)
+		if err == nil && c.Tag() != tag {
+			err = chat.E("decode", chat.Invalid, "the command's fields do not match the feature level of its tag", nil)
+		}
+		return c, err
+	}
+	return rule{decode: decode, apply: func(m *Machine, body []byte) (fsm.Result, error) {
+		if _, err := decode(body); err != nil {
+			return fsm.Result{}, err
+		}
+		return r.apply(m, body)
+	}}
 }
 
 // Apply implements [fsm.Part].

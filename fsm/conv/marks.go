@@ -158,6 +158,9 @@ func (m *Machine) changeMarkWith(c *SetMark, notify *chat.Notify) (fsm.Result, e
 	}
 	if notify != nil {
 		k.Notify = *notify
+		if err := m.indexNotifyAll(h, user, k.Notify == chat.NotifyAll && k.Role != chat.NoRole); err != nil {
+			return fsm.Result{}, err
+		}
 	}
 	m.markChanged(h, user, k)
 	m.tellMark(h, user, k)

@@ -71,6 +71,9 @@ func (a *action) changeMembers(changes []chat.Change, via entrance) (res fsm.Res
 				return res, err
 			}
 		}
+		if err := m.indexRole(h, stored[i].Role, chat.Member{User: ch.User, Role: ch.Role, Seq: h.Seq + 1}); err != nil {
+			return res, err
+		}
 		if !stored[i].Change(h.Seq+1, ch.Role, h.JoinPolicy()) {
 			return res, invariant.Broken("a current member's stored periods of membership have all ended", "conv", h.ID, "seq", h.Seq+1)
 		}
@@ -79,7 +82,7 @@ func (a *action) changeMembers(changes []chat.Change, via entrance) (res fsm.Res
 		}
 	}
 	res, err = a.write(rows.View{Type: p.typ, Changes: len(changes), ChangesRaw: rows.ChangeBytes(changes)})
-	return res, cmp.Or(err, m.setConv(h), m.changeMarks(h, changes, p.typ), m.endInvitations(h, inviters))
+	return res, cmp.Or(err, m.extendIndexes(h), m.setConv(h), m.changeMarks(h, changes, p.typ), m.endInvitations(h, inviters))
 }
 
 // checkChanges holds the list itself to the limits.

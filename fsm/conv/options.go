@@ -2,6 +2,7 @@ package conv
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 
 	"github.com/chatnode/chatnode/chat"
@@ -9,13 +10,17 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Options holds the changes to the settings of feature level 4, other than permissions. A zero field changes nothing.
+// Options holds the changes to the settings of feature levels 4 and 5, other than permissions. A zero field changes nothing.
 type Options struct {
 	Listing      Listing
 	Policy       chat.HistoryPolicy // the history visibility for new members
 	ShareHistory bool               // also share the entries before this change; requires the policy AllHistory
 	Data         chat.Data          // replaces the custom data; [chat.EmptyData] removes it
+	MembersMax   uint32             // the member limit; feature level 5
 }
+
+// NeedsLevel5 reports whether one of the options requires feature level 5.
+func (o *Options) NeedsLevel5() bool { return o.MembersMax != 0 }
 
 // Listing is a change to whether a public channel is in the channel directory.
 type Listing uint8
@@ -32,6 +37,7 @@ func (o *Options) walk(f *fsm.Codec) {
 	fsm.Uint(f, 41, &o.Policy, uint64(chat.AllHistory))
 	fsm.Bool(f, 42, &o.ShareHistory)
 	fsm.Text(f, 43, &o.Data)
+	fsm.Uint(f, 44, &o.MembersMax, math.MaxUint32)
 }
 
 // appendFields appends the JSON fields that record the options in an entry. The output must never change, because it is stored
@@ -49,6 +55,9 @@ func (o *Options) appendFields(fields []string) []string {
 	if o.Data != "" {
 		fields = append(fields, `"data":`+string(o.Data))
 	}
+	if o.MembersMax != 0 {
+		fields = append(fields, fmt.Sprintf(`"members_max":%d`, o.MembersMax))
+	}
 	return fields
 }
 
@@ -63,6 +72,10 @@ func (o *Options) check(id chat.ConvID, kind chat.Kind) fsm.Result {
 		return fsm.Refuse(chat.Invalid, "a direct conversation has no new members, so its history policy cannot be changed")
 	case o.Policy != 0 && chat.IsPrivate(id):
 		return fsm.Refuse(chat.Invalid, "the history policy of an end-to-end encrypted conversation is signed into its keys and cannot be changed")
+	case o.MembersMax != 0 && kind == chat.Direct:
+		return fsm.Refuse(chat.Invalid, "a direct conversation always has two members, so its member limit cannot be changed")
+	case o.MembersMax > highestLimit(kind):
+		return limitTooHigh(kind, highestLimit(kind))
 	case o.Data != "" && chat.IsPrivate(id):
 		return fsm.Refuse(chat.Invalid, "an end-to-end encrypted conversation does not accept data, because the server could read it")
 	}
@@ -82,12 +95,15 @@ func (a *action) applyOptions(o *Options, open bool) fsm.Result {
 	case o.ShareHistory && !a.may(rows.ShareHistory):
 		return fsm.Refuse(chat.Forbidden, "only an owner can share earlier messages, because their authors expected them to stay hidden").
 			WithReason(chat.ReasonOwnerRequired)
+	case o.MembersMax != 0 && int(o.MembersMax) < h.Members:
+		return fsm.Refuse(chat.Invalid, fmt.Sprintf("members_max cannot be lower than the number of members, which is %d: remove members first", h.Members))
 	}
 	if o.Policy != 0 && !h.ChangePolicy(h.Seq+1, o.Policy, o.ShareHistory) {
 		return fsm.Refuse(chat.Invalid, fmt.Sprintf("the history of this conversation has been made visible %d times, which is the limit", rows.SharingPeriodsMax))
 	}
 	h.Listed = open && (o.Listing == Listed || h.Listed && o.Listing != Unlisted)
 	h.SetData(o.Data)
+	h.SetMembersMax(o.MembersMax)
 	return fsm.Result{}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// AlterWithPermissions is an [Alter] that also changes permissions and the other settings of feature level 4.
+// AlterWithPermissions is an [Alter] that also changes permissions and [Options].
 // Alter.Fields may be zero. One entry records all changes.
 type AlterWithPermissions struct {
 	Alter
@@ -24,14 +24,24 @@ type CreateWithPermissions struct {
 	Create
 	Statement   // the first key; set only for an end-to-end encrypted conversation
 	Permissions chat.Permissions
-	Options     Options // a listed channel is also made public; the history policy belongs in Create
+	Options     Options // a listed channel is also made public; the history policy, and a member limit that is not large, belong in Create
 }
 
 // Tag implements [fsm.Command].
-func (AlterWithPermissions) Tag() fsm.Tag { return fsm.TagAlterWithPermissions }
+func (c AlterWithPermissions) Tag() fsm.Tag {
+	if c.Options.NeedsLevel5() {
+		return fsm.TagAlterLevel5
+	}
+	return fsm.TagAlterWithPermissions
+}
 
 // Tag implements [fsm.Command].
-func (CreateWithPermissions) Tag() fsm.Tag { return fsm.TagCreateWithPermissions }
+func (c CreateWithPermissions) Tag() fsm.Tag {
+	if c.Options.NeedsLevel5() {
+		return fsm.TagCreateLevel5
+	}
+	return fsm.TagCreateWithPermissions
+}
 
 // AppendBody implements [fsm.Command].
 func (c AlterWithPermissions) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -50,7 +60,7 @@ func (c *CreateWithPermissions) Walk(f *fsm.Codec) {
 	c.Create.Walk(f)
 	c.walk(f)
 	walkLevel4Settings(f, &c.Permissions, &c.Options)
-	if c.Options.Policy != 0 {
+	if limit := c.Options.MembersMax; c.Options.Policy != 0 || limit != 0 && limit <= chat.ChannelMembersMax {
 		f.Refuse()
 	}
 }

@@ -81,6 +81,9 @@ func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error)
 	if err := cmp.Or(m.tx.W.Delete(rows.Named(&h.Prefix, rows.KindMember, a.user)), m.trackReader(h, chat.NoRole, changes[0])); err != nil {
 		return fsm.Result{}, err
 	}
+	if err := m.indexRole(h, role, chat.Member{User: a.user}); err != nil {
+		return fsm.Result{}, err
+	}
 	if err := m.endGrant(h, a.user); err != nil {
 		return fsm.Result{}, err
 	}

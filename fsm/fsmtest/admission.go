@@ -88,7 +88,7 @@ func (m *Model) checkMembership() error {
 			}
 		}
 		c.ownerless = members > 0 && owners == 0
-		if members > int(c.Entries[0].Body.MembersMax) || c.ownerless && !before.ownerless && before.entries > 0 && c.needsOwner() {
+		if members > c.Options().MembersMax || c.ownerless && !before.ownerless && before.entries > 0 && c.needsOwner() {
 			return fmt.Errorf("%s has %d members and %d owners", id, members, owners)
 		}
 	}

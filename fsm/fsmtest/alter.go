@@ -71,12 +71,16 @@ func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, g
 		return refuse(chat.Invalid)
 	case c.Fields > chat.AlterAll || c.RetentionMS != 0 && c.RetentionMS < 1000 || c.Fields&chat.AlterOpen != 0 && kind != chat.Channel:
 		return refuse(chat.Invalid)
+	case o.MembersMax > 100_000, o.MembersMax > 500 && kind != chat.Channel:
+		return refuse(chat.TooLarge)
 	case in.blocked(c.Actor):
 		return m.refuse(c, chat.Forbidden)
 	case o.Listing == conv.Listed && (c.Fields&chat.AlterOpen != 0 && !c.Open || c.Fields&chat.AlterOpen == 0 && !in.Shown().Open):
 		return m.refuse(c, chat.Invalid)
 	case (o.ShareHistory || c.Fields&chat.AlterOpen != 0 && c.Open && in.hidesMessages()) && s.Role != chat.Owner:
 		return m.refuse(c, chat.Forbidden)
+	case o.MembersMax != 0 && int(o.MembersMax) < in.memberCount():
+		return m.refuse(c, chat.Invalid)
 	}
 	membersInvited := in.mayInvite(chat.Writer)
 	res := in.add(ms, salt, altered(c, text))
@@ -173,7 +177,7 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 			members++
 		}
 	}
-	if members >= int(in.Entries[0].Body.MembersMax) {
+	if members >= in.Options().MembersMax {
 		return m.refuse(c, chat.MemberLimit)
 	}
 	i.Left--

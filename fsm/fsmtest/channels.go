@@ -1,6 +1,7 @@
 package fsmtest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -10,11 +11,12 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// Options is the state of the settings of feature level 4, other than permissions.
+// Options is the state of the settings of feature levels 4 and 5, other than permissions.
 type Options struct {
 	Listed     bool
 	SharedFrom chat.Seq // the first entry that a new member can read; 0 if the history is hidden
 	Data       chat.Data
+	MembersMax int
 }
 
 // Options returns the conversation's current options by replaying its entries.
@@ -27,6 +29,7 @@ func (c *Conversation) Options() (o Options) {
 
 // follow applies the changes that an entry records.
 func (o *Options) follow(e chat.Entry) {
+	o.MembersMax = cmp.Or(int(e.Body.MembersMax), o.MembersMax)
 	if e.Type == chat.Created && e.Body.Policy == chat.AllHistory {
 		o.SharedFrom = 1
 	}
@@ -38,6 +41,7 @@ func (o *Options) follow(e chat.Entry) {
 		Policy       string
 		ShareHistory bool `json:"share_history"`
 		Data         json.RawMessage
+		MembersMax   int `json:"members_max"`
 	}
 	if json.Unmarshal([]byte(e.Body.Text), &change) != nil {
 		panic("the model cannot decode a settings change that it wrote itself")
@@ -56,6 +60,7 @@ func (o *Options) follow(e chat.Entry) {
 	case change.Policy == "all" && o.SharedFrom == 0:
 		o.SharedFrom = e.Seq
 	}
+	o.MembersMax = cmp.Or(change.MembersMax, o.MembersMax)
 	switch data := chat.Data(change.Data); data {
 	case "":
 	case "{}":
@@ -90,6 +95,9 @@ func optionFields(o conv.Options) (fields []string) {
 	if o.Data != "" {
 		fields = append(fields, `"data":`+string(o.Data))
 	}
+	if o.MembersMax != 0 {
+		fields = append(fields, fmt.Sprint(`"members_max":`, o.MembersMax))
+	}
 	return fields
 }
 
@@ -114,11 +122,7 @@ func (m *Model) join(ms int64, salt chat.Salt, c conv.Join, got fsm.Result) fsm.
 	}); done {
 		return res
 	}
-	all := in.Standings()
-	s, members := all[c.User], 0
-	for _, other := range all {
-		members, _ = count(members, 0, other.Role)
-	}
+	s := in.Standings()[c.User]
 	switch {
 	case c.Automatic && (!in.Default || s != nil):
 		return fsm.Result{}
@@ -130,7 +134,7 @@ func (m *Model) join(ms int64, salt chat.Salt, c conv.Join, got fsm.Result) fsm.
 		return refuse(chat.Invalid)
 	case in.Restriction(c.User).Banned, in.abandoned():
 		return m.refuse(c, chat.Forbidden)
-	case members >= int(in.Entries[0].Body.MembersMax):
+	case in.memberCount() >= in.Options().MembersMax:
 		return m.refuse(c, chat.MemberLimit)
 	}
 	role := chat.Writer
@@ -168,6 +172,9 @@ func (g *Generator) NextInChannel(m *Model) fsm.Command {
 	if m.Convs[in] == nil {
 		return conv.Create{Conv: in, Kind: chat.Channel, Policy: oneOf(g, chat.FromJoin, chat.AllHistory), Creator: owner, Device: "phone", ClientID: g.id()}
 	}
+	if m.level >= fsm.Level5 && g.r.IntN(6) == 0 {
+		return g.forLargeChannel(in, actor)
+	}
 	switch g.r.IntN(12) {
 	case 0, 1, 2:
 		return g.withPermissions(conv.Alter{Conv: in, Actor: actor, Device: "phone", ClientID: g.id(), Fields: chat.AlterOpen})
@@ -187,4 +194,23 @@ func (g *Generator) NextInChannel(m *Model) fsm.Command {
 		return conv.Act{Conv: in, Sender: user, Device: "phone", ClientID: g.id(), Type: chat.React, Target: target, Text: "👍"}
 	}
 	return conv.Append{Conv: in, Sender: g.User(), Device: "phone", ClientID: g.id(), Text: "hello", Everyone: oneOf(g, "", chat.EveryoneAll)}
+}
+
+// forLargeChannel generates a command that changes a channel's member limit, or a setting that a large channel indexes.
+func (g *Generator) forLargeChannel(in chat.ConvID, actor chat.UserID) fsm.Command {
+	if g.r.IntN(3) > 0 {
+		return conv.SetNotify{SetMark: conv.SetMark{Conv: in, User: g.User(), Device: "phone"}, Notify: oneOf(g, chat.NotifyAll, chat.NotifyDefault)}
+	}
+	return conv.AlterWithPermissions{
+		Alter:   conv.Alter{Conv: in, Actor: actor, Device: "phone", ClientID: g.id()},
+		Options: conv.Options{MembersMax: oneOf[uint32](g, 1, 4, 10_000, 10_001, 100_000, 100_001)},
+	}
+}
+
+// memberCount returns the number of current members.
+func (c *Conversation) memberCount() (members int) {
+	for _, s := range c.Standings() {
+		members, _ = count(members, 0, s.Role)
+	}
+	return members
 }

@@ -438,7 +438,7 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 		members, owners = count(members, owners, ch.Role)
 	}
 	switch {
-	case members > int(conv.Entries[0].Body.MembersMax):
+	case members > conv.Options().MembersMax:
 		return m.refuse(c, chat.MemberLimit)
 	case members > 0 && owners == 0 && conv.hasOwner() && (!m.rights.App || typ == chat.RoleChanged && conv.needsOwner()):
 		return m.refuse(c, chat.LastOwner)

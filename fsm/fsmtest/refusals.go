@@ -66,7 +66,7 @@ func (m *Model) told(cmd fsm.Command, code chat.Code) chat.Code {
 	switch tag := cmd.Tag(); {
 	case m.rights.App, tag == fsm.TagReport:
 		return code
-	case id == "", tag == fsm.TagCreate, tag == fsm.TagCreateWithPermissions, message.Direct != "", tag == fsm.TagDelete && m.Deleted[id] != nil:
+	case id == "", tag.Creates(), message.Direct != "", tag == fsm.TagDelete && m.Deleted[id] != nil:
 		return code
 	case tag == fsm.TagPostWebhook, tag == fsm.TagReject && cmd.(conv.Reject).Direct != "":
 		return code

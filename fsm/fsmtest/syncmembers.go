@@ -54,7 +54,7 @@ func (m *Model) syncMembers(ms int64, salt chat.Salt, c conv.SyncMembers) fsm.Re
 	e := chat.Entry{Conv: c.Conv, Sender: conv.SCIMSender, Device: conv.SCIMDevice, Type: chat.MemberAdded}
 	for _, u := range c.Users {
 		switch {
-		case !c.Remove && !all[u].member() && !in.Restriction(u).Banned && members < int(in.Entries[0].Body.MembersMax):
+		case !c.Remove && !all[u].member() && !in.Restriction(u).Banned && members < in.Options().MembersMax:
 			members++
 			e.Body.Changes = append(e.Body.Changes, chat.Change{User: u, Role: chat.Writer})
 		case c.Remove && in.grantedBy(u) == c.Source && (all[u].Role != chat.Owner || owners > 1):

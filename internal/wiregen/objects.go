@@ -159,6 +159,7 @@ var info = existing("chat.Info", "", slices.Concat([]row{conv, always("kind", co
 	optional("role", role, "The caller's role. It is reader if the caller reads a public channel without being a member."),
 	optional("non_member", boolean, "True if the caller reads a public channel without being a member. Requires the feature channels."),
 	optional("restricted_until", unixMS, "If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds."),
+	optional("members_max", integer("int"), "The member limit of a group or channel. Requires the feature large_channels."),
 	always("member_count", integer("int")),
 	always("members", list(nested(member), limit("MembersMax")).max(chat.InfoMembersMax)),
 })...)

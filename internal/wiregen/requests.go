@@ -44,7 +44,8 @@ var requests = []*object{
 		optional("title", text.max(chat.TitleRunesMax),
 			"The display name, without surrounding whitespace or invisible characters. At most 256 bytes below feature level 3."),
 		optional("policy", policy),
-		optional("members_max", number.max(chat.ChannelMembersMax)),
+		optional("members_max", number.max(chat.LargeChannelMembersMax),
+			"The member limit: at most 500 for a group, and 100,000 for a channel. Above 10,000, it requires the feature large_channels."),
 		optional("members", changes),
 		alias("changes", optional("members", changes)),
 		optional("text", statement, "For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key."),
@@ -214,12 +215,14 @@ func alterRows() []row {
 	return slices.Concat(rows, permissions(), options())
 }
 
-// options has a row for each setting of feature level 4 that alter accepts, other than permissions.
+// options has a row for each setting of feature levels 4 and 5 that alter accepts, other than permissions.
 func options() []row {
 	return []row{
 		optional("listed", toggle, "Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels."),
 		optional("policy", policy, "Whether new members can read the entries between this change and their joining. Requires the feature channels."),
 		optional("share_history", boolean, "With the policy all: also share the entries before this change. Only owners can set it."),
 		optional("data", customData, "Replaces the application's custom data. An empty object removes it. Requires the feature channels."),
+		optional("members_max", number.max(chat.LargeChannelMembersMax),
+			"The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels."),
 	}
 }

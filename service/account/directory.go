@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/lru"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -21,10 +22,12 @@ type Directory struct {
 	names   nameCache
 	circles *lru.Cache[reads.CircleQuery, circle]
 	lookups auth.Failures // counts the unknown user names that each caller has been told about
+
+	keySearches *ratelimit.Rate // see [Directory.findByKeys]
 }
 
 func newDirectory(b backend) *Directory {
-	return &Directory{backend: b, circles: lru.New[reads.CircleQuery, circle](circlesBytesMax)}
+	return &Directory{backend: b, circles: lru.New[reads.CircleQuery, circle](circlesBytesMax), keySearches: newKeySearchRate()}
 }
 
 // Known returns an account and its sessions, or a [chat.NotFound] error.

@@ -1,9 +1,12 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -32,7 +35,8 @@ type Search struct {
 	Limit int         // at most [usersearch.FoundMax]
 }
 
-// FindPeople returns the best matches. The result `partial` is true if a Raft group did not respond, so that matches may be missing.
+// FindPeople returns the best matches. The result `partial` is true if a Raft group did not respond or a limit was reached, so that
+// matches may be missing.
 func (s *Directory) FindPeople(ctx context.Context, search Search) (found []usersearch.Person, partial bool, err error) {
 	if err := s.needLevel3(opFind); err != nil {
 		return nil, false, err
@@ -46,8 +50,36 @@ func (s *Directory) FindPeople(ctx context.Context, search Search) (found []user
 		return nil, false, err
 	}
 	q.Circle, q.Blockers = c.Members, c.Blockers
-	found, partial, err = s.askDirectories(ctx, q)
-	return found, partial || c.partial, err
+	parts := make([]matches, 1+len(c.Large))
+	var searches errgroup.Group
+	for i, conv := range c.Large {
+		large := largeSearch{Search: search, outside: !q.Within, blockers: c.Blockers}
+		large.Conv = conv
+		searches.Go(func() (err error) {
+			if parts[1+i], err = s.findInLarge(ctx, large); err != nil && large.outside { // the caller may have left this channel
+				parts[1+i], err = matches{partial: chat.CodeOf(err) != chat.NotFound}, nil
+			}
+			return err
+		})
+	}
+	parts[0].people, parts[0].partial, err = s.askDirectories(ctx, q)
+	err = cmp.Or(err, searches.Wait())
+	for _, part := range parts {
+		found, partial = append(found, part.people...), partial || part.partial
+	}
+	return bestOf(found, q.Limit), partial || c.partial || c.Truncated, err
+}
+
+// bestOf sorts matches, and returns the best match of each of the first users.
+func bestOf(found []usersearch.Person, limit int) []usersearch.Person {
+	slices.SortFunc(found, usersearch.Compare)
+	seen := make(map[chat.UserID]bool, len(found))
+	found = slices.DeleteFunc(found, func(p usersearch.Person) bool {
+		repeated := seen[p.User]
+		seen[p.User] = true
+		return repeated
+	})
+	return found[:min(len(found), limit)]
 }
 
 // Addresses returns the email addresses that identity providers supplied for the given users. A user is included only if the user's ID is
@@ -155,6 +187,8 @@ func (s *Directory) circleOf(ctx context.Context, q reads.CircleQuery) (c circle
 		err = s.readCircle(ctx, q, &c)
 	}
 	c.Members, c.Blockers = ascending(c.Members), ascending(c.Blockers)
+	c.Truncated = c.Truncated || len(c.Members) == usersearch.KeysMax || len(c.Large) > reads.CircleLargeMax
+	c.Large = c.Large[:min(len(c.Large), reads.CircleLargeMax)]
 	if err == nil && !c.partial {
 		s.circles.Put(q, c)
 	}
@@ -170,6 +204,7 @@ func (s *Directory) readCircle(ctx context.Context, q reads.CircleQuery, c *circ
 	c.partial, err = s.readSome(ctx, ask, func(answer []byte) error {
 		some, err := q.Decode(answer)
 		c.Members, c.Blockers = append(c.Members, some.Members...), append(c.Blockers, some.Blockers...)
+		c.Large, c.Truncated = append(c.Large, some.Large...), c.Truncated || some.Truncated
 		return err
 	})
 	return err

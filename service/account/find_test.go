@@ -38,7 +38,7 @@ func kims(t *testing.T, reach usersearch.Reach) *house {
 	for _, u := range []chat.UserID{"far", "far-shy", "pen", "muter"} {
 		h.name(u, "Kim")
 	}
-	h.apply(fsmtest.Group("tea", "ann", newID(), members...))
+	h.apply(conv.Create{Conv: "tea", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: newID(), Members: members})
 	h.apply(conv.ChangeMembers{Conv: "tea", Actor: "left", Device: "d", ClientID: newID(), Changes: []chat.Change{{User: "left"}}})
 	h.apply(conv.Append{Conv: "d~ann~pen", Sender: "pen", Device: "d", ClientID: newID(), Direct: "ann", Text: "hello"})
 	h.apply(conv.SetMark{Conv: "d~ann~blocker", User: "blocker", Device: "d", Mask: rows.Blocks, Flags: rows.Blocks})

@@ -152,7 +152,8 @@ func (s *Provisioning) admitByLink(ctx context.Context, link Link, address strin
 			"this invitation is only for existing users; ask an administrator for an account (auth.inviters=everyone lets users with only tokens invite)", nil).
 			WithReason(chat.ReasonInvitationForExistingUsers)
 	case o.Full:
-		return nil, chat.E("register", chat.MemberLimit, fmt.Sprintf("the %s is full: it has %d members", o.Kind, o.Members), nil).
+		return nil, chat.E("register", chat.MemberLimit,
+			fmt.Sprintf("the %s is full: it has %d members; ask an admin to raise members_max or to remove members", o.Kind, o.Members), nil).
 			WithReason(chat.ReasonConversationFull).WithArgs(chat.Args{Limit: int64(o.Members)})
 	default:
 		return func(ctx context.Context, u chat.UserID) (string, error) { return s.takeSeat(ctx, link, o.Left, u) }, nil

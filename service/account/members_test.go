@@ -20,9 +20,9 @@ func (h *house) name(u chat.UserID, name string) {
 
 func (h *house) finds(id chat.ConvID, text, want string) {
 	h.t.Helper()
-	found, _, err := h.FindMembers(h.t.Context(), id, "ann", text)
+	found, err := h.FindMembers(h.t.Context(), account.MemberSearch{Conv: id, Asker: "ann", Text: text, Limit: 60})
 	var got []string
-	for _, m := range found {
+	for _, m := range found.Members {
 		got = append(got, string(m.User))
 	}
 	if err != nil || strings.Join(got, " ") != want {
@@ -46,7 +46,7 @@ func TestFindMembers(t *testing.T) {
 		h.finds("tea", text, want)
 	}
 	for _, stranger := range []chat.UserID{"eve", "gone"} {
-		if _, _, err := h.FindMembers(t.Context(), "tea", stranger, ""); chat.CodeOf(err) != chat.NotFound {
+		if _, err := h.FindMembers(t.Context(), account.MemberSearch{Conv: "tea", Asker: stranger, Limit: 1}); chat.CodeOf(err) != chat.NotFound {
 			t.Errorf("%s lists the members: %v, want not_found", stranger, err)
 		}
 	}
@@ -63,8 +63,8 @@ func TestFindMembersOfAFullChannel(t *testing.T) {
 		h.apply(conv.ChangeMembers{Conv: "all", Actor: "ann", Device: "d", ClientID: newID(), Changes: some})
 	}
 	h.name("u9998", "Last Person")
-	if all, count, err := h.FindMembers(t.Context(), "all", "ann", ""); err != nil || len(all) != chat.ChannelMembersMax || count != len(all) {
-		t.Errorf("FindMembers lists %d of %d, %v", len(all), count, err)
+	if page := h.memberPage(account.MemberSearch{Conv: "all", Limit: 1}); page.Matches != chat.ChannelMembersMax || page.Count != page.Matches {
+		t.Errorf("FindMembers lists %d of %d", page.Matches, page.Count)
 	}
 	h.finds("all", "pers", "u9998")
 	h.name("u5000", "Another Person") // as through another node

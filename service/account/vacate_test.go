@@ -87,9 +87,9 @@ func TestInvitedMembersAreShown(t *testing.T) {
 		h := open(t, registration)
 		h.name("ann", "Ann")
 		h.addsDan()
-		members, _, err := h.FindMembers(t.Context(), "tea", "ann", "")
+		page, err := h.FindMembers(t.Context(), account.MemberSearch{Conv: "tea", Asker: "ann", Limit: 60})
 		var got []chat.UserID
-		for _, m := range members {
+		for _, m := range page.Members {
 			if m.Invited {
 				got = append(got, m.User)
 			}

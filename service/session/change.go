@@ -209,11 +209,14 @@ func optionsOf(req wire.Request) (o conv.Options) {
 	switch req := req.(type) {
 	case *wire.CreateRequest:
 		o.Data = req.Data
+		if req.MembersMax > chat.ChannelMembersMax { // released clients reject such a limit in the first entry
+			o.MembersMax = uint32(req.MembersMax)
+		}
 		if req.Listed {
 			o.Listing = conv.Listed
 		}
 	case *wire.AlterRequest:
-		o = conv.Options{Policy: req.Policy, ShareHistory: req.ShareHistory, Data: req.Data}
+		o = conv.Options{Policy: req.Policy, ShareHistory: req.ShareHistory, Data: req.Data, MembersMax: uint32(req.MembersMax)}
 		if req.Listed != nil {
 			o.Listing = conv.Unlisted
 			if *req.Listed {
@@ -227,7 +230,7 @@ func optionsOf(req wire.Request) (o conv.Options) {
 func createCommand(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) conv.Create {
 	c := conv.Create{
 		Conv: req.Conv, Kind: req.Kind, Title: req.Title, Policy: req.Policy, Creator: user, Device: device,
-		ClientID: req.ID, Members: req.Members, MembersMax: uint32(req.MembersMax),
+		ClientID: req.ID, Members: req.Members, MembersMax: uint32(min(req.MembersMax, chat.ChannelMembersMax)),
 	}
 	if req.Kind == chat.Direct {
 		c.Conv, c.Members = chat.DirectID(user, req.To), []chat.Change{{User: req.To, Role: chat.Writer}}

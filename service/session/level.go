@@ -21,10 +21,16 @@ func CheckUser(level fsm.Level, user chat.UserID) error {
 // CheckLevel returns an error if a request, or an ID in it, needs a higher feature level than the cluster has. The cluster may
 // still contain nodes of an older release, which could not read the resulting command.
 func CheckLevel(level fsm.Level, req wire.Request) error {
-	if level >= fsm.Level4 {
+	if level >= fsm.Level5 {
 		return nil
 	}
 	op := req.Type().String()
+	if options := optionsOf(req); options.NeedsLevel5() {
+		return level.Require(fsm.Level5, op, "changing members_max, or setting it above 10000,")
+	}
+	if level >= fsm.Level4 {
+		return nil
+	}
 	if hasLevel4Settings(req) {
 		return level.Require(fsm.Level4, op, "setting post, invite, everyone, listed or data, or changing policy,")
 	}

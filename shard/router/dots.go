@@ -15,7 +15,7 @@ import (
 // Browsers, clients and proxies remove these segments from URL paths, even if they are percent-encoded, so the
 // conversation would be unreachable over HTTP. A conversation that already exists with such an ID keeps working.
 func (r *Router) proposeDots(request late.Key, to target, key string, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
-	if tag, _, err := fsm.Split(conv.Unwrap(cmd)); err == nil && (tag == fsm.TagCreate || tag == fsm.TagCreateWithPermissions) {
+	if tag, _, err := fsm.Split(conv.Unwrap(cmd)); err == nil && tag.Creates() {
 		ctx, cancel := context.WithDeadline(r.life, deadline)
 		defer cancel()
 		_, err := Ask(ctx, r, reads.Query{Conv: chat.ConvID(key), All: true, Limit: 1})

@@ -23,7 +23,7 @@ func walkChannel(ch *chat.ListedChannel, c *flat.Codec) {
 	flat.Str8(c, &ch.Conv)
 	flat.Str(c, &ch.Title, utf8.UTFMax*chat.TitleRunesMax)
 	flat.Str(c, &ch.Topic, utf8.UTFMax*chat.TopicRunesMax)
-	flat.Count(c, &ch.MemberCount, chat.ChannelMembersMax)
+	flat.Count(c, &ch.MemberCount, chat.LargeChannelMembersMax)
 	c.Flags(&ch.Joined)
 }
 

@@ -26,7 +26,7 @@ func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 	if err != nil {
 		return chat.Info{}, err
 	}
-	nonMember, err := in.nonMember(group, q.All)
+	level, err := fsm.ReadLevel(r, group) // a node of an older release cannot decode the fields of later levels
 	if err != nil {
 		return chat.Info{}, err
 	}
@@ -35,7 +35,10 @@ func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 		Conv: in.row.ID, Kind: in.row.Kind, Pinned: in.row.Pins, Policy: in.row.CurrentPolicy(),
 		Head: t.Seq, MsgNo: t.MsgNo, TimeMS: t.TimeMS, Root: t.Tree.Root(), Role: in.see.Role,
 		MemberCount: in.row.Members, Members: list, Permissions: in.row.Permissions,
-		Listed: in.row.Listed, NonMember: nonMember, Data: in.row.Data,
+		Listed: in.row.Listed, NonMember: level >= fsm.Level4 && in.row.Open && !in.joined && !q.All, Data: in.row.Data,
+	}
+	if level >= fsm.Level5 && in.row.Kind != chat.Direct {
+		info.MembersMax = int(in.row.MembersMax)
 	}
 	if from := in.row.SharedFrom(); from > 1 {
 		info.HistoryFrom = from
@@ -45,16 +48,6 @@ func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 	return info, err
 }
 
-// nonMember reports whether a user reads a public channel without being a member. It returns false below feature level 4,
-// where the response may go to a node that cannot decode the flag.
-func (in *reading) nonMember(group uint32, all bool) (bool, error) {
-	if all || in.joined || !in.row.Open {
-		return false, nil
-	}
-	level, err := fsm.ReadLevel(in.r, group)
-	return level >= fsm.Level4, err
-}
-
 // MemberRowsMax limits the rows scanned for a member list, which keeps the scan to a few tenths of a second. The limit
 // is needed because adding and removing users can create any number of rows for former members.
 const MemberRowsMax = 100_000
@@ -62,6 +55,9 @@ const MemberRowsMax = 100_000
 // members returns the current members, skipping the rows of former members, which may be far more numerous. It stops
 // once it has found all current members or reached the list's limit, and in any case after [MemberRowsMax] rows.
 func (in *reading) members() ([]chat.Member, error) {
+	if in.row.Indexed() {
+		return in.lowestIDs("", chat.InfoMembersMax)
+	}
 	limit := min(chat.InfoMembersMax, in.row.Members)
 	var list []chat.Member
 	count := 0
@@ -89,7 +85,7 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	flat.Uint(c, &in.Head)
 	flat.Uint(c, &in.MsgNo)
 	flat.Uint(c, &in.TimeMS)
-	flat.Count(c, &in.MemberCount, chat.ChannelMembersMax)
+	flat.Count(c, &in.MemberCount, chat.LargeChannelMembersMax)
 	c.Fixed(in.Root[:])
 	for i := range flat.List(c, &in.Members, chat.InfoMembersMax) {
 		m := &in.Members[i]
@@ -100,7 +96,8 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	// In peer protocol version 1, the encoding ends here. In versions 2 and 3, it ends after the settings. The fields of
 	// feature level 4 are sent only if one is set, and at that level the cluster can no longer contain older nodes.
 	s := in.Settings()
-	ofLevel4 := !in.Permissions.IsZero() || in.Listed || in.NonMember || in.HistoryFrom != 0 || in.Data != "" || in.RestrictedUntilMS != 0
+	ofLevel5 := in.MembersMax != 0
+	ofLevel4 := ofLevel5 || !in.Permissions.IsZero() || in.Listed || in.NonMember || in.HistoryFrom != 0 || in.Data != "" || in.RestrictedUntilMS != 0
 	if !c.More(s != chat.Settings{Title: s.Title} || len(in.Pinned) > 0 || ofLevel4) {
 		return
 	}
@@ -127,5 +124,8 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 		flat.Uint(c, &in.HistoryFrom)
 		flat.Str(c, (*string)(&in.Data), chat.DataBytesMax)
 		flat.Uint(c, &in.RestrictedUntilMS)
+	}
+	if c.More(ofLevel5) {
+		flat.Count(c, &in.MembersMax, chat.LargeChannelMembersMax)
 	}
 }

@@ -45,7 +45,7 @@ func (i *Invitation) walk(c *flat.Codec) {
 	flat.Byte(c, &i.Policy)
 	flat.Str(c, &i.Title, utf8.UTFMax*chat.TitleRunesMax)
 	flat.Str(c, &i.Topic, fsm.CommandBytesMax)
-	flat.Count(c, &i.Members, chat.ChannelMembersMax)
+	flat.Count(c, &i.Members, chat.LargeChannelMembersMax)
 }
 
 // Request encodes the query.

@@ -46,7 +46,7 @@ func (m *Members) walk(c *flat.Codec) {
 		flat.Str8(c, &m.List[i].User)
 		flat.Byte(c, &m.List[i].Role)
 	}
-	flat.Count(c, &m.Count, chat.ChannelMembersMax)
+	flat.Count(c, &m.Count, chat.LargeChannelMembersMax)
 	flat.Str8(c, &m.Next)
 }
 
@@ -63,15 +63,21 @@ func answerMembers(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	in, err := open(opMembers, r, group, conv, q.User, false)
+	in, err := openMembers(r, group, conv, q.User)
 	if err != nil {
 		return dst, err
 	}
-	if in.see.Role == chat.NoRole {
-		return dst, notFound(opMembers)
-	}
 	page, err := in.memberPage(q.After)
 	return flat.Encode(dst, page.walk), err
+}
+
+// openMembers opens a conversation for a user who wants to see its members, which a former member may not.
+func openMembers(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (reading, error) {
+	in, err := open(opMembers, r, group, conv, user, false)
+	if err == nil && in.see.Role == chat.NoRole {
+		err = notFound(opMembers)
+	}
+	return in, err
 }
 
 // memberPage returns the page of members that follows the given user.
@@ -113,7 +119,7 @@ func walkCommon(list *[]Common, c *flat.Codec) {
 		flat.Str8(c, &one.Conv)
 		flat.Byte(c, &one.Kind)
 		flat.Str(c, &one.Title, utf8.UTFMax*chat.TitleRunesMax)
-		flat.Count(c, &one.Members, chat.ChannelMembersMax)
+		flat.Count(c, &one.Members, chat.LargeChannelMembersMax)
 	}
 }
 

@@ -27,6 +27,8 @@ var since = [...]uint8{
 
 	fsm.QueryRestrictions: 4, fsm.QueryInviteLinks: 4, fsm.QueryDuties: 4, fsm.QueryRanking: 4, fsm.QueryMentioners: 4, fsm.QueryCases: 4,
 	fsm.QueryChannel: 4, fsm.QueryRestrictedIn: 4,
+
+	fsm.QueryRoster: 5, fsm.QueryRoles: 5, fsm.QueryMemberKeys: 5,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -109,6 +111,12 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerWebhooks(dst, r, group, h, rest)
 	case h.Kind == fsm.QueryMembers:
 		return answerMembers(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == fsm.QueryRoster:
+		return answerRoster(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == fsm.QueryRoles:
+		return answerRoles(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == fsm.QueryMemberKeys:
+		return answerMemberKeys(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == fsm.QueryChannel:
 		return answerChannel(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == fsm.QueryGrants:

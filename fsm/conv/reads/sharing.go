@@ -36,7 +36,7 @@ type Sharing struct {
 }
 
 func (s *Sharing) walk(c *flat.Codec) {
-	flat.Count(c, &s.Members, chat.ChannelMembersMax)
+	flat.Count(c, &s.Members, chat.LargeChannelMembersMax)
 	for i := range s.Is {
 		c.Flags(&s.Is[i])
 	}

@@ -144,16 +144,7 @@ func answerRanking(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 		return dst, notFound(opSuccession)
 	}
 	var list []chat.Member
-	members := 0
-	err = rows.Each(r, &in.prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
-		if row.Role != chat.NoRole {
-			members++
-		}
-		if row.Role >= max(q.MinRole, chat.Reader) {
-			list = append(list, chat.Member{User: chat.UserID(user), Role: row.Role, Seq: row.Seq})
-		}
-		return members < in.row.Members
-	})
+	err = rows.EachMember(r, &in.prefix, &in.row, q.MinRole, func(m chat.Member) { list = append(list, m) })
 	slices.SortFunc(list, BySuccession)
 	list = list[:min(len(list), RankingMax)]
 	return flat.Encode(dst, func(c *flat.Codec) { walkRanking(&list, c) }), err

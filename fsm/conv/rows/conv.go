@@ -1,6 +1,7 @@
 package rows
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -37,6 +38,8 @@ type Conv struct {
 	Listed      bool            // any user may join the channel; implies Open
 	Sharing     []SharingPeriod // empty until the history visibility is changed
 	Data        chat.Data
+
+	Indexing Indexing // feature level 5
 }
 
 func (v *Conv) walk(c *flat.Codec) {
@@ -44,14 +47,14 @@ func (v *Conv) walk(c *flat.Codec) {
 	flat.Byte(c, &v.Kind)
 	flat.Byte(c, &v.Policy)
 	flat.Count(c, &v.MembersMax, math.MaxUint32)
-	flat.Count(c, &v.Members, chat.ChannelMembersMax)
-	flat.Count(c, &v.Owners, chat.ChannelMembersMax)
+	flat.Count(c, &v.Members, chat.LargeChannelMembersMax)
+	flat.Count(c, &v.Owners, chat.LargeChannelMembersMax)
 	flat.Str(c, &v.Title, utf8.UTFMax*chat.TitleRunesMax)
 	if c.More(true) { // rows in the oldest format end here
 		flat.Count(c, &v.Refusers, RefusersMax)
 	}
 	// Each optional section is written if it or any later section has a value.
-	hasOptions := !v.Permissions.IsZero() || v.Listed || len(v.Sharing) > 0 || v.Data != ""
+	hasOptions := v.Large() || !v.Permissions.IsZero() || v.Listed || len(v.Sharing) > 0 || v.Data != ""
 	hasKeys := hasOptions || v.Keys.Seen != 0
 	trims := hasKeys || v.RetentionMS != 0 || v.Trimmed.Seq != 0
 	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || v.Importing || len(v.Pins) > 0 || trims) { // level 2
@@ -80,6 +83,15 @@ func (v *Conv) walk(c *flat.Codec) {
 		walkSharing(c, &v.Sharing)
 		flat.Str(c, (*string)(&v.Data), chat.DataBytesMax)
 	}
+	if c.More(v.Large()) { // level 5
+		v.Indexing.walk(c)
+	}
+}
+
+// SetMembersMax applies a change of the member limit. Zero changes nothing.
+func (v *Conv) SetMembersMax(limit uint32) {
+	v.MembersMax = cmp.Or(limit, v.MembersMax)
+	v.Indexing.Begun = v.Large() || limit > chat.ChannelMembersMax
 }
 
 // WalkPermissions encodes or decodes permissions as part of a row or response.

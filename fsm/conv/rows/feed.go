@@ -87,7 +87,7 @@ type Card struct {
 // end of the structure that contains the Card.
 func (v *Card) Walk(c *flat.Codec) {
 	flat.Byte(c, &v.Kind)
-	flat.Count(c, &v.Members, chat.ChannelMembersMax)
+	flat.Count(c, &v.Members, chat.LargeChannelMembersMax)
 	flat.Str(c, &v.Title, utf8.UTFMax*chat.TitleRunesMax)
 }
 

@@ -80,7 +80,7 @@ func (v *verifier) altered(e *rows.Stored) error {
 	case e.Type == chat.Redact:
 		v.pins.Remove(e.Target)
 	case e.Type == chat.Created:
-		v.settings.Title = string(e.Title)
+		v.settings.Title, v.options.MembersMax = string(e.Title), e.MembersMax
 	case e.Alters():
 		change := struct {
 			*chat.Settings
@@ -100,17 +100,19 @@ func (v *verifier) altered(e *rows.Stored) error {
 	return nil
 }
 
-// optionsChange holds the fields with which an entry records a change of the settings of feature level 4, other than permissions.
+// optionsChange holds the fields with which an entry records a change of the settings of feature levels 4 and 5, other than permissions.
 type optionsChange struct {
 	Listed       *bool
 	Policy       string
 	ShareHistory bool `json:"share_history"`
 	Data         json.RawMessage
+	MembersMax   uint32 `json:"members_max"`
 }
 
 func (v *verifier) changeOptions(seq chat.Seq, change *optionsChange) {
 	v.options.Listed = *cmp.Or(change.Listed, &v.options.Listed) && v.settings.Open
 	v.options.SetData(chat.Data(change.Data))
+	v.options.SetMembersMax(change.MembersMax)
 	for _, policy := range [...]chat.HistoryPolicy{chat.FromJoin, chat.AllHistory} {
 		if change.Policy == policy.String() {
 			v.options.ChangePolicy(seq, policy, change.ShareHistory)
@@ -119,7 +121,8 @@ func (v *verifier) changeOptions(seq chat.Seq, change *optionsChange) {
 }
 
 func (v *verifier) checkAltered() error {
-	sameOptions := v.options.Listed == v.row.Listed && v.options.Data == v.row.Data && slices.Equal(v.options.Sharing, v.row.Sharing)
+	sameOptions := v.options.Listed == v.row.Listed && v.options.Data == v.row.Data && slices.Equal(v.options.Sharing, v.row.Sharing) &&
+		v.options.MembersMax == v.row.MembersMax && v.options.Large() == v.row.Large()
 	if !sameOptions || v.settings != v.row.Settings || v.permissions != v.row.Permissions || !slices.Equal(v.pins, v.row.Pins) {
 		return v.broken("the conversation's main row does not match its entries")
 	}

@@ -40,7 +40,7 @@ func (v *verifier) checkFollowers() error {
 		thread chat.Seq
 		user   chat.UserID
 	}
-	seen, behind := map[follower]bool{}, map[chat.UserID]bool{}
+	seen, behind, counts := map[follower]bool{}, map[chat.UserID]bool{}, map[chat.Seq]rows.Number{}
 	lower, upper := v.prefix.Key(nil, rows.KindFollower), v.prefix.Key(nil, rows.KindFollower+1)
 	err := v.r.Scan(lower, upper, false, func(k, val []byte) (bool, error) {
 		thread, user, isBehind := rows.FollowerOf(k)
@@ -48,6 +48,9 @@ func (v *verifier) checkFollowers() error {
 			return false, v.broken("a thread follower row is duplicated, belongs to a non-member, or is not stored under the thread's first message", "thread", thread)
 		}
 		seen[follower{thread, user}] = true
+		if user != "" {
+			counts[thread]++
+		}
 		if !isBehind {
 			return true, rows.Decode(k, val, nil)
 		}
@@ -66,5 +69,16 @@ func (v *verifier) checkFollowers() error {
 			return cmp.Or(err, v.broken("the unread-threads flag in a read state row does not match the user's thread follower rows", "user", user))
 		}
 	}
-	return nil
+	return v.checkFollowerCounts(counts)
+}
+
+// checkFollowerCounts verifies that a large channel counts no more followers than a thread has.
+func (v *verifier) checkFollowerCounts(actual map[chat.Seq]rows.Number) (failed error) {
+	err := rows.Each(v.r, &v.prefix, rows.KindFollowerCount, func(key []byte, count rows.Number) bool {
+		if thread := rows.LastSeq(key); !v.row.Large() || count > actual[thread] {
+			failed = v.broken("the stored number of a thread's followers does not match its follower rows", "thread", thread)
+		}
+		return failed == nil
+	})
+	return cmp.Or(err, failed)
 }

@@ -123,7 +123,7 @@ type verifier struct {
 	called      rows.Called // considers only messages that are not erased
 	settings    chat.Settings
 	permissions chat.Permissions
-	options     rows.Conv // only the fields Policy, Sharing, Listed and Data
+	options     rows.Conv // only the fields Policy, Sharing, Listed, Data, MembersMax and Indexing.Begun
 	pins        rows.Pins
 	keys        rows.Keyring
 
@@ -184,7 +184,7 @@ func (v *verifier) conversation() error {
 	if err := v.checkImport(); err != nil {
 		return err
 	}
-	return cmp.Or(v.wantDeleted(), v.checkRows(), v.checkMembers(), v.checkGrants(),
+	return cmp.Or(v.wantDeleted(), v.wantMemberIndexes(), v.checkRows(), v.checkMembers(), v.checkGrants(),
 		v.checkAltered(), v.checkErased(), v.checkMentions(), v.checkFollowers(), v.checkKeys())
 }
 
@@ -197,7 +197,7 @@ func (v *verifier) broken(rule string, details ...any) error {
 func (v *verifier) checkRows() error {
 	kinds := [...]byte{
 		rows.KindMember, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindFiles, rows.KindDeleted, rows.KindQuiet, rows.KindCall,
-		rows.KindKeyEvent, rows.KindKeyDebt,
+		rows.KindKeyEvent, rows.KindKeyDebt, rows.KindMemberIndex,
 	}
 	for _, kind := range kinds {
 		err := v.r.Scan(v.prefix.Key(nil, kind), v.prefix.Key(nil, kind+1), false, func(k, val []byte) (bool, error) {
