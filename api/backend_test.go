@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/shard"
@@ -219,3 +220,5 @@ func newServer(t *testing.T, edit func(*Config)) (*Server, *log, func(user strin
 		return token
 	}
 }
+
+func (*log) RoundTrip() *rtt.Estimate { return nil }

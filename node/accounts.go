@@ -22,7 +22,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.accounts = account.New(account.Deps{
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
-		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log,
+		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),
 	})
 	n.verifier.Live, n.verifier.Kept = n.accounts.Live, n.accounts.KeyKept
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
@@ -42,7 +42,7 @@ func (n *Node) startAccountDuties() {
 }
 
 func (n *base) onboarding() channels.Onboarding {
-	return channels.Onboarding{Store: n.router, Logger: n.log}
+	return channels.Onboarding{Store: n.router, RoundTrip: n.router.RoundTrip(), Logger: n.log}
 }
 
 // claimAdmin makes a user the first administrator, unless there is one already.

@@ -53,7 +53,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	b, conf := backend{n.router}, n.certs.ClientTLS()
 	base := context.WithoutCancel(ctx)
 	n.hub = fanout.NewHub(base, fanout.DefaultConfig(), fanout.Deps{
-		Leaders: n.router, Feeds: feeds, Log: b, Removed: n.present.Removed, Lost: n.router.DoubtMap,
+		Leaders: n.router, Feeds: feeds, Log: b, Removed: n.present.Removed, Lost: n.router.DoubtMap, RoundTrip: n.router.RoundTrip(),
 	})
 	n.onStop("fan-out hub", n.hub.Close)
 
@@ -173,7 +173,7 @@ func (n *base) handler(
 	nodes := frontends.StoreNodes{Map: n.view.Map, URL: n.addrs.socketOf, Available: func(s shard.Node) bool {
 		return s.ID == n.self && !n.draining.Load() || s.State == shard.Active && n.pool.Up(s.ID)
 	}}
-	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: nodes.All, Frontends: operators.Frontends}
+	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: nodes.All, Frontends: operators.Frontends, RoundTrip: n.router.RoundTrip()}
 	n.background("cluster origins", failover.Run)
 	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: frontends.Path, Handler: failover.Handler(nodes.AsFallback(failover.Refresh))})
 	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: n.sso.Methods(), Peers: failover.Peers})

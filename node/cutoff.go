@@ -59,7 +59,11 @@ func (n *base) verifySocket(token string) (auth.Principal, error) {
 	if err := n.router.Unreachable(); err != nil {
 		return auth.Principal{}, err
 	}
-	return n.verifier.Verify(token)
+	who, err := n.verifier.Verify(token)
+	if err != nil {
+		return who, err
+	}
+	return who, n.accounts.MayConnect(who)
 }
 
 // startAddressAnnouncer starts the [frontends.AddressAnnouncer], which records the known front-ends and notifies them when this

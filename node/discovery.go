@@ -57,7 +57,7 @@ func (f *Frontend) frontends(ctx context.Context) []frontends.Frontend {
 	if f.others.at != 0 && mono.Since(f.others.at) < frontends.Every {
 		return f.others.list
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	ctx, cancel := context.WithTimeout(ctx, f.router.RoundTrip().Timeout(time.Second))
 	defer cancel()
 	for _, n := range f.view.Map().Nodes {
 		if !f.pool.Up(n.ID) {

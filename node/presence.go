@@ -24,6 +24,8 @@ func (n *base) startPresence() {
 		GroupOf: func(u chat.UserID) (shard.GroupID, error) { return n.router.GroupOf(string(u)) },
 		Leader:  n.router.GroupLeader,
 		Heard:   func(c chat.ConvID) uint64 { return n.hub.Heard(c) }, // the hub is created before any client connects
+
+		RoundTrip: n.router.RoundTrip(),
 	})
 	n.background("presence of clients", n.present.Run)
 	n.onStop("presence of new leaders", n.router.Watch(n.present.LeadersChanged))

@@ -124,9 +124,10 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 		Follows: func() *fanout.Follows { return n.follows }, Presence: func() *presence.Tracker { return n.present },
 	})
 	n.onStop("peer connections", n.pool.Close)
+	n.metrics.RegisterRoundTrip(n.pool.RoundTrip())
 	n.router, err = router.New(router.DefaultConfig(), router.Deps{
 		Self: n.self, Local: local, Remote: n.pool, Answer: answer, Irrelevant: irrelevant, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
-		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer,
+		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer, RoundTrip: n.pool.RoundTrip(),
 	})
 	if err == nil {
 		n.onStop("router", n.router.Close)

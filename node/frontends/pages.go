@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/rtt"
 )
 
 // pageWait is how long a request for the web client waits for an updated list of front-ends.
@@ -19,6 +20,7 @@ type Pages struct {
 	Own       *origin.Cluster
 	Nodes     func() []Frontend                    // returns all store nodes, running or not; does not block
 	Frontends func(ctx context.Context) []Frontend // returns the front-ends; may block on a remote call
+	RoundTrip *rtt.Estimate
 }
 
 // Run records the web origins (scheme, host and port) of the cluster's servers until ctx is canceled. The origins must
@@ -41,7 +43,7 @@ func (p *Pages) Refresh(ctx context.Context) []Frontend {
 // Peers returns the origins to which the web client may connect, where r is the request that loads the web client. As
 // with [Path], store nodes are omitted if there are front-ends. Peers returns nil if the request came through a proxy.
 func (p *Pages) Peers(r *http.Request) (peers []string) {
-	ctx, cancel := context.WithTimeout(r.Context(), pageWait)
+	ctx, cancel := context.WithTimeout(r.Context(), p.RoundTrip.Timeout(pageWait))
 	defer cancel()
 	all := p.Refresh(ctx)
 	if !p.Own.Has("http://"+r.Host) && !p.Own.Has("https://"+r.Host) {

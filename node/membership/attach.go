@@ -25,6 +25,10 @@ import (
 // in order to verify that all peers belong to the same cluster.
 const attachGrace = 200 * time.Millisecond
 
+// attachTimeout bounds the request to one peer, at a time when the distance is still unknown. The request takes three round trips, or six
+// if the peer refers the front-end to a node that issues certificates.
+const attachTimeout = 5 * time.Second
+
 // Attached is a front-end's view of its cluster. A front-end follows the placement map but is not listed in it.
 type Attached struct {
 	Deps
@@ -108,7 +112,7 @@ func (a *Attached) ask(ctx context.Context) (*shard.Map, error) {
 	defer cancel()
 	for _, addr := range peers {
 		go func() {
-			one, cancel := context.WithTimeout(ctx, askTimeout)
+			one, cancel := context.WithTimeout(ctx, attachTimeout)
 			defer cancel()
 			m, err := a.askAt(one, ctx, "attach", addr, a.attachAt)
 			answers <- answer{addr, m, err}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
@@ -49,6 +50,12 @@ func (m Registry) registerMap(n Cluster) {
 	gauge("chatnode_slot_moves", "Number of slot moves in progress.", func(m *shard.Map) int { return len(m.Moves) })
 	gauge("chatnode_slot_moves_paused", "1 while an operator has paused slot moves, otherwise 0.", func(m *shard.Map) int { return int(oneIf(m.MovesPaused)) })
 	gauge("chatnode_level", "Feature level that the cluster has enabled.", func(m *shard.Map) int { return int(m.Level) })
+}
+
+// RegisterRoundTrip registers the metric of the distance to the nodes.
+func (m Registry) RegisterRoundTrip(trip *rtt.Estimate) {
+	m.Gauge("chatnode_peer_round_trip_seconds", "Round-trip time from this process to the farthest store node that responds.",
+		func() float64 { return trip.Get().Seconds() })
 }
 
 // clusterCollector exports this node's view of the other nodes and the Raft groups, because a dead node cannot report

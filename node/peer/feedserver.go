@@ -84,6 +84,7 @@ func (s *Server) receiveFeed(f *feedStream, b []byte) error {
 	return eachItem(b, func(it item) error {
 		switch {
 		case it.kind == kindPing:
+			f.widen(it.id == pingWide)
 			f.put(kindPong, 0, (&pong{epoch: s.deps.Identity.Epoch()}).encode(), nil)
 		case it.kind == kindFollow:
 			s.follow(f, chat.UserID(it.body), it.id != 0)

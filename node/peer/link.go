@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -19,6 +20,7 @@ type link struct {
 	calls  *channel
 	reads  *channel
 	feed   *feedLink
+	trip   rtt.Filter
 	cancel context.CancelFunc
 }
 
@@ -39,8 +41,8 @@ func (p *Pool) open(node shard.NodeID, addr string) (*link, error) {
 		}
 		ccs[i], wires[i] = cc, wire
 	}
-	l.calls = &channel{p: p, node: node, cc: ccs[0], wire: wires[0], hears: true}
-	l.reads = &channel{p: p, node: node, cc: ccs[1], wire: wires[1]}
+	l.calls = &channel{p: p, link: l, cc: ccs[0], wire: wires[0], hears: true}
+	l.reads = &channel{p: p, link: l, cc: ccs[1], wire: wires[1]}
 	l.feed = newFeedLink(p, node, ccs[2], wires[2])
 	p.wg.Go(func() { p.keepOpen(ctx, l.calls.cc, l.calls.stream) })
 	p.wg.Go(func() { p.keepOpen(ctx, l.reads.cc, l.reads.stream) })
@@ -62,7 +64,7 @@ func streamOf() *grpc.StreamDesc { return &grpc.StreamDesc{ServerStreams: true, 
 // channel keeps one stream of calls open.
 type channel struct {
 	p      *Pool
-	node   shard.NodeID
+	link   *link
 	cc     *grpc.ClientConn
 	wire   *wireHolder
 	hears  bool // pongs of this stream are told
@@ -100,15 +102,17 @@ func (p *Pool) keepOpen(ctx context.Context, cc *grpc.ClientConn, stream func(co
 func (c *channel) stream(ctx context.Context) (worked bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	st, err := c.cc.NewStream(c.p.outgoing(ctx, c.node), streamOf(), methodCalls)
+	st, err := c.cc.NewStream(c.p.outgoing(ctx, c.link.node), streamOf(), methodCalls)
 	if err != nil {
 		return false
 	}
 	var pong func(uint64, []shard.GroupID)
 	if heard := c.p.deps.Heard; heard != nil && c.hears {
-		pong = func(epoch uint64, led []shard.GroupID) { heard(c.node, epoch, led) }
+		pong = func(epoch uint64, led []shard.GroupID) { heard(c.link.node, epoch, led) }
 	}
-	s := newSession(&c.p.pool, c.p.cfg, c.node, pong)
+	s := newSession(&c.p.pool, c.p.cfg, c.link.node, pong)
+	s.trip, s.measured = &c.link.trip, func() { c.p.measured(c.link) }
+	s.timed.Store(mono.Now()) // a node answers a new stream with a pong, so the distance is known before the first request
 	c.broken.Store(&cancel)
 	c.cur.Store(s)
 	c.p.exchange(st, &s.outbox, func() {}, s.receive)

@@ -28,6 +28,7 @@ type outbox struct {
 	bytes   int       // waiting in cur and full
 	sent    int       // frames not acknowledged
 	unacked int       // received frames to acknowledge
+	wide    bool      // framesWide applies instead of framesMax
 	closed  bool
 	asleep  bool      // the sender waits for something that may go
 	wake    sync.Cond // of the sender
@@ -97,7 +98,10 @@ func (o *outbox) unlock() {
 	}
 }
 
-func (o *outbox) mayGo() bool   { return o.sent < o.framesMax && (o.cur != nil || len(o.full) > 0) }
+func (o *outbox) mayGo() bool {
+	return (o.sent < o.framesMax || o.wide && o.sent < framesWide) && (o.cur != nil || len(o.full) > 0)
+}
+
 func (o *outbox) mustAck() bool { return o.unacked >= ackEarly }
 
 // close ends run.

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
@@ -52,6 +53,8 @@ type Pool struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup         // of the pinger and all links
 	report atomic.Pointer[[]byte] // see [Pool.Report]
+
+	farthest rtt.Estimate // see [Pool.RoundTrip]
 
 	mu sync.Mutex // one change of links at a time
 }
@@ -181,6 +184,9 @@ func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wir
 		return a.body, a.err
 	case <-ctx.Done():
 		s.abandon(id)
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			s.probe() // the round-trip time may have grown
+		}
 		err := chat.E("read", chat.Timeout, "the read request forwarded to another node timed out", ctx.Err())
 		span.End(err)
 		return nil, err
@@ -281,6 +287,7 @@ func (p *Pool) ping() {
 			l.reads.tick(&p.cfg, now, nth)
 			l.feed.tick(&p.cfg, now, nth)
 		}
+		p.updateRoundTrip()
 		nth++
 	}
 }

@@ -209,6 +209,7 @@ func (c *serverStream) receive(b []byte) error {
 		case kindTrace:
 			return c.keepTrace(it)
 		case kindPing:
+			c.widen(it.id == pingWide)
 			c.sayPong()
 			return nil
 		}
@@ -224,7 +225,7 @@ func (c *serverStream) fail(id uint64, err error) {
 
 func (c *serverStream) sayPong() {
 	p := pong{epoch: c.s.deps.Identity.Epoch(), led: c.s.deps.Backend.Led(nil)}
-	c.put(kindPong, 0, p.encode(), nil)
+	c.insist(kindPong, 0, p.encode(), nil)
 }
 
 // begin books a call, or answers busy.

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -32,6 +33,11 @@ type session struct {
 	pong   func(epoch uint64, led []shard.GroupID)
 	due    []answer // scratch of the receiver, as is:
 	heard  *pong
+
+	trip     *rtt.Filter  // shared by the sessions of a link
+	measured func()       // called after each sample
+	timed    atomic.Int64 // when the ping in flight was sent, as mono.Now; 0 for none
+	toldWide atomic.Bool  // the last ping had the ID pingWide
 }
 
 // slot is an outstanding call: a proposal (caller) or a read (data).
@@ -53,7 +59,7 @@ type answer struct {
 }
 
 func newSession(pool *bytePool, cfg Config, node shard.NodeID, pong func(uint64, []shard.GroupID)) *session {
-	s := &session{node: node, max: cfg.CallsMax, pong: pong}
+	s := &session{node: node, max: cfg.CallsMax, pong: pong, trip: new(rtt.Filter), measured: func() {}}
 	s.init(pool, cfg.FramesMax, cfg.BytesMax)
 	s.filter = s.dropUnwanted
 	return s
@@ -148,6 +154,9 @@ func (s *session) receive(b []byte) error {
 	s.received(b)
 	s.due, s.heard = s.due[:0], nil
 	err := s.decode(b[1:])
+	if s.heard != nil {
+		s.sample()
+	}
 	for i := range s.due {
 		a := &s.due[i]
 		a.answer(a.res, a.err, a.body)
@@ -255,8 +264,10 @@ func (s *session) tick(cfg *Config, now time.Time, nth uint64) (broken bool) {
 	calls := s.busy
 	s.mu.Unlock()
 	if calls > 0 || nth%idlePings(s.pong != nil) == 0 {
-		if s.insist(kindPing, 0, nil, nil) { // most of all when nothing else goes
-			s.pinged.CompareAndSwap(0, mono.Of(now))
+		s.pinged.CompareAndSwap(0, mono.Of(now))
+		s.probe()
+		if sent := s.timed.Load(); sent != 0 && mono.Since(sent) >= cfg.BreakAfter { // a full outbox has dropped the ping or its pong
+			s.sendPing()
 		}
 	}
 	first := s.pinged.Load()
@@ -264,7 +275,8 @@ func (s *session) tick(cfg *Config, now time.Time, nth uint64) (broken bool) {
 		return false
 	}
 	quiet := time.Duration(mono.Of(now) - first)
-	if quiet >= cfg.SilentAfter && !s.silent.Swap(true) {
+	extra := s.trip.Timeout(0).Round(cfg.PingEvery) // otherwise a few milliseconds would cost a whole tick
+	if quiet >= cfg.SilentAfter+extra && !s.silent.Swap(true) {
 		s.failAll(false)
 	}
 	return quiet >= cfg.BreakAfter

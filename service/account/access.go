@@ -92,7 +92,19 @@ func (s *Access) ended(u chat.UserID, err error) {
 // Live returns an error if a token's session was revoked, or its user was disabled or deleted. It is the Live function of
 // [auth.Verifier]. An administrator's token that is signed with the cluster's secret and has no session is always accepted, so that
 // operators can regain access.
-func (s *Access) Live(p auth.Principal) error {
+func (s *Access) Live(p auth.Principal) error { return s.liveWithin(p, verdictLife) }
+
+// MayConnect is an additional check for a token that [Access.Live] has accepted, and that opens a connection. Far from the nodes,
+// [Access.Watch] needs up to two round trips longer to close the connection, so the verdict must be that much younger.
+func (s *Access) MayConnect(p auth.Principal) error {
+	if !s.deps.RoundTrip.Far() {
+		return nil
+	}
+	return s.liveWithin(p, verdictLife-s.deps.RoundTrip.Timeout(0))
+}
+
+// liveWithin checks a token, and relies on a cached verdict only if it is younger than `life`.
+func (s *Access) liveWithin(p auth.Principal, life time.Duration) error {
 	id := user.SessionID{User: p.User}
 	if p.Epoch != 0 {
 		id.Device, id.Epoch = p.Device, p.Epoch
@@ -101,7 +113,7 @@ func (s *Access) Live(p auth.Principal) error {
 	}
 	v, known := s.cached(id)
 	permanent := known && !v.live && id.Epoch != 0 // a user can be enabled again, but a revoked session never becomes valid
-	if !permanent && s.deps.Now().Sub(v.at) >= verdictLife {
+	if !permanent && s.deps.Now().Sub(v.at) >= life {
 		fresh, err, _ := s.reading.Do(fmt.Sprintf("%s %s %d", id.User, id.Device, id.Epoch), func() (any, error) { return s.verify(id, p.Key) })
 		if err != nil {
 			return err
@@ -121,7 +133,7 @@ func (s *Access) Live(p auth.Principal) error {
 // verify reads whether a credential is valid, and caches the result. An API key never expires, so it is accepted only if the leader
 // confirms it. For other tokens, an outage of one Raft group must not lock its users out of the conversations in all other groups.
 func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
-	wait := leaderWait
+	wait := s.deps.RoundTrip.Timeout(leaderWait)
 	if isKey {
 		wait = liveWait
 	}

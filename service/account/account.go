@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 )
 
@@ -41,6 +42,8 @@ type Deps struct {
 	SignedOut func(chat.UserID)
 	Now       func() time.Time
 	Log       *slog.Logger
+
+	RoundTrip *rtt.Estimate // to the nodes
 }
 
 // Service bundles the parts of this package, so that a node can create and pass them together. It has no behavior of its own.

@@ -143,7 +143,7 @@ func (s *SignIn) beginGuess(ctx context.Context, u chat.UserID, address string, 
 
 // count reports one step of a sign-in attempt to the node that counts failed sign-ins for the whole cluster.
 func (s *SignIn) count(ctx context.Context, g guess, step guessStep) (wait time.Duration, answered bool) {
-	ctx, cancel := context.WithTimeout(ctx, guessWait)
+	ctx, cancel := context.WithTimeout(ctx, s.deps.RoundTrip.Timeout(guessWait))
 	defer cancel()
 	g.step = step
 	wait, err := router.Ask(ctx, s.deps.Store, g)

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -17,11 +19,14 @@ const (
 	watchEvery = 2 * time.Second
 
 	// reportWait is how long a round waits for the Raft groups' reports. It ends when the other replicas are read instead of the leader.
+	// The timeouts of a round do not grow with distance, because the bound on revocation does not. They allow round trips of 400 ms.
 	reportWait = liveWait - replicaWait
 
 	// externalEvery is the interval between two checks of a connection with an external token below feature level 5, while its Raft group
 	// reports no revocation. It is the fallback for leaders of release 0.3.0 or earlier, which cannot report revocations.
 	externalEvery = 30 * time.Second
+
+	suspectsInFlight = 16 // concurrent checks, on a LAN, of credentials that a replica does not know
 )
 
 // Below feature level 5, [Access.Watch] pauses between batches of connections with external tokens. Looking up the verdicts of 10,000
@@ -88,16 +93,19 @@ func (w *watcher) round(ctx context.Context, m *shard.Map, byUser bool) {
 	patience, stop := context.WithTimeout(ctx, reportWait)
 	defer stop()
 	var checks sync.WaitGroup
-	check := func(logins []*user.Login, minIndex uint64) {
-		if len(logins) > 0 {
-			checks.Go(func() { w.closeRevoked(ctx, patience.Done(), logins, minIndex) })
+	check := func(logins []*user.Login, late <-chan struct{}, minIndex uint64) {
+		for some := range slices.Chunk(logins, max(user.ListMax, len(logins)/w.deps.RoundTrip.Overlap())) {
+			checks.Go(func() { w.closeRevoked(ctx, late, some, minIndex) })
 		}
 	}
 
-	// A new connection may have been admitted on a verdict as old as verdictLife, so its check has no time to wait for the reports.
+	// A new connection may have been admitted on a verdict as old as verdictLife, so its check has no time to wait for the reports,
+	// and little time to wait for the leader.
+	urgent, stopUrgent := context.WithTimeout(ctx, leaderWait)
+	defer stopUrgent()
 	w.sort(m, byUser)
 	for _, g := range w.groups {
-		check(g.due, g.report.Index)
+		check(g.due, urgent.Done(), g.report.Index)
 	}
 	if byUser {
 		w.readRevoked(patience, m)
@@ -118,7 +126,7 @@ func (w *watcher) round(ctx context.Context, m *shard.Map, byUser bool) {
 			}
 			return !w.externalDue(w.sockets, l.SessionID, g.noticed)
 		})
-		check(g.waiting, g.report.Index)
+		check(g.waiting, patience.Done(), g.report.Index)
 	}
 	checks.Wait()
 
@@ -258,13 +266,21 @@ func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.
 		brief, cancel := context.WithTimeout(ctx, replicaWait/2) // without a majority, this read lasts until its deadline
 		replicas := askReplicas(brief, w.backend, user.LiveQuery{Sessions: ids})
 		cancel()
+		var checks errgroup.Group
+		checks.SetLimit(suspectsInFlight * w.deps.RoundTrip.Overlap())
 		for i, id := range ids {
-			missing := slices.ContainsFunc(replicas, func(live []bool) bool { return !live[i] })
-			if missing && ctx.Err() == nil && !w.liveWithoutLeader(ctx, id) { // which tells a revoked session from a new one
-				w.remember(id, verdict{at: at})
-				w.sockets.SignOut(id, w.deps.Now())
+			if !slices.ContainsFunc(replicas, func(live []bool) bool { return !live[i] }) {
+				continue
 			}
+			checks.Go(func() error {
+				if ctx.Err() == nil && !w.liveWithoutLeader(ctx, id) { // which tells a revoked session from a new one
+					w.remember(id, verdict{at: at})
+					w.sockets.SignOut(id, w.deps.Now())
+				}
+				return nil
+			})
 		}
+		_ = checks.Wait() // no check returns an error
 	}
 }
 

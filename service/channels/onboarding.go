@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -27,6 +28,8 @@ const (
 type Onboarding struct {
 	Store  Store
 	Logger *slog.Logger
+
+	RoundTrip *rtt.Estimate // to the nodes
 }
 
 // SignedIn adds a user who has just signed in for the first time to the default channels, so that the user's first conversation
@@ -35,7 +38,7 @@ func (o Onboarding) SignedIn(ctx context.Context, u chat.UserID) {
 	if o.Store.Level() < fsm.Level4 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, signInWait)
+	ctx, cancel := context.WithTimeout(ctx, o.RoundTrip.Timeout(signInWait))
 	defer cancel()
 	defaults, err := defaultChannels(ctx, o.Store)
 	if err == nil {

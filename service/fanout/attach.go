@@ -5,6 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/rtt"
 )
 
 var _ Receiver = (*Hub)(nil)
@@ -163,12 +164,11 @@ func (h *Hub) runCatchUp(t *topic) {
 
 // readToHead reads entries up to the conversation's latest sequence number. The result timedOut reports whether a read timed out.
 func (h *Hub) readToHead(t *topic, at *readSlots) (timedOut bool, err error) {
-	select {
-	case at.tokens <- struct{}{}:
-	case <-h.ctx.Done():
-		return false, h.ctx.Err()
+	tokens := int64(rtt.OverlapMax / h.deps.RoundTrip.Overlap())
+	if err := at.tokens.Acquire(h.ctx, tokens); err != nil {
+		return false, err
 	}
-	defer func() { <-at.tokens }()
+	defer at.tokens.Release(tokens)
 	for {
 		t.mu.Lock()
 		after, known, closed := t.last, t.known, t.closed
@@ -180,7 +180,7 @@ func (h *Hub) readToHead(t *topic, at *readSlots) (timedOut bool, err error) {
 		if !known {
 			limit = 1
 		}
-		ctx, cancel := context.WithTimeout(h.ctx, at.wait)
+		ctx, cancel := context.WithTimeout(h.ctx, h.deps.RoundTrip.Timeout(at.wait))
 		entries, head, err := h.deps.Log.ReadAfter(ctx, t.conv, after, limit)
 		timedOut := ctx.Err() != nil
 		cancel()

@@ -6,7 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/rtt"
 )
 
 // Config holds the limits of a hub. Start from [DefaultConfig].
@@ -30,6 +33,8 @@ type Deps struct {
 	Log     Log
 	Removed func(conv chat.ConvID, user chat.UserID) // called for each removed member; may be nil
 	Lost    func()                                   // called before reattaching, because the placement map may be stale; may be nil
+
+	RoundTrip *rtt.Estimate // to the leaders
 }
 
 // Hub tracks the conversations that this node's clients have open, and delivers new entries to them.
@@ -58,8 +63,8 @@ type Hub struct {
 // thousands of such reads. After one timeout, a conversation's reads therefore count against a separate limit, so that they delay other
 // conversations only briefly.
 type readSlots struct {
-	tokens chan struct{} // holds one token per running read
-	wait   time.Duration // timeout of one read
+	tokens *semaphore.Weighted // a read holds [rtt.OverlapMax] tokens on a LAN, and fewer with distance
+	wait   time.Duration       // timeout of one read
 }
 
 // NewHub starts a hub, which runs until ctx is canceled or Close is called.
@@ -67,8 +72,8 @@ func NewHub(ctx context.Context, cfg Config, deps Deps) *Hub {
 	ctx, cancel := context.WithCancel(ctx)
 	h := &Hub{
 		cfg: cfg, deps: deps,
-		reads:     readSlots{make(chan struct{}, cfg.ReadsMax), cfg.FirstReadWait},
-		slowReads: readSlots{make(chan struct{}, cfg.ReadsMax), cfg.ReadWait},
+		reads:     readSlots{semaphore.NewWeighted(int64(cfg.ReadsMax) * rtt.OverlapMax), cfg.FirstReadWait},
+		slowReads: readSlots{semaphore.NewWeighted(int64(cfg.ReadsMax) * rtt.OverlapMax), cfg.ReadWait},
 		leaders:   make(chan struct{}, 1), retry: make(chan struct{}, 1),
 		ctx: ctx, cancel: cancel,
 	}

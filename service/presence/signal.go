@@ -23,7 +23,7 @@ func (f *Tracker) Public(user chat.UserID) bool {
 // Shows reports whether a user's visibility setting allows the user `viewer` to see the user's presence. An empty viewer stands for any
 // user. Shows waits briefly for the leader of the user's Raft group (the owner), and returns false if that node does not respond.
 func (f *Tracker) Shows(ctx context.Context, user, viewer chat.UserID, knows Knows) bool {
-	ctx, cancel := context.WithTimeout(ctx, answerWait)
+	ctx, cancel := context.WithTimeout(ctx, f.deps.RoundTrip.Timeout(answerWait))
 	defer cancel()
 	f.mu.Lock()
 	s := f.subjects([]chat.UserID{user})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
@@ -24,6 +25,8 @@ type TrackerDeps struct {
 	// Heard lets the tracker detect missed member removals. It returns a number that stays the same as long as [Tracker.Removed] has been
 	// called for every member removed from the conversation. It returns 0 if removals are not being reported. The function may be nil.
 	Heard func(conv chat.ConvID) uint64
+
+	RoundTrip *rtt.Estimate // to the nodes
 }
 
 // Tracker is the client-facing side of presence. It tracks the devices connected to this process and the users that they watch.

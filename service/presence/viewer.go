@@ -5,7 +5,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/wire"
@@ -14,6 +17,7 @@ import (
 const (
 	pushEvery  = time.Second // minimum interval between presence updates to a client
 	answerWait = time.Second // how long a response waits for states from the owners; later states are pushed as updates
+	lookupsMax = 64          // concurrent contact lookups for one response
 )
 
 // Knows reports whether `user` has `contact` in their contact list.
@@ -86,7 +90,7 @@ func (f *Tracker) subjects(users []chat.UserID) []*subject {
 
 // answer returns the presence states of the watched users. It waits up to answerWait for states that are not known yet.
 func (f *Tracker) answer(ctx context.Context, v *Viewer, subjects []*subject) []wire.Presence {
-	ctx, cancel := context.WithTimeout(ctx, answerWait)
+	ctx, cancel := context.WithTimeout(ctx, f.deps.RoundTrip.Timeout(answerWait))
 	defer cancel()
 	for _, s := range subjects {
 		f.await(ctx, s)
@@ -110,14 +114,15 @@ func (f *Tracker) await(ctx context.Context, s *subject) {
 // see returns the presence states of the watched users as the viewer may see them. In an update, a user who has just become hidden gets an
 // empty state.
 func (v *Viewer) see(ctx context.Context, subjects []*subject, update bool) []wire.Presence {
-	ctx, cancel := context.WithTimeout(ctx, answerWait)
+	ctx, cancel := context.WithTimeout(ctx, v.tracker.deps.RoundTrip.Timeout(answerWait))
 	defer cancel()
+	knows := v.lookUpContacts(ctx, subjects)
 	list := make([]wire.Presence, 0, len(subjects))
 	for _, s := range subjects {
 		v.tracker.mu.Lock()
 		p, reach, told := v.tracker.presence(s), s.reach, s.told == nil
 		v.tracker.mu.Unlock()
-		hidden := told && (reach == Nobody || reach == Contacts && s.user != v.user && !v.knows(ctx, s.user, v.user))
+		hidden := told && (reach == Nobody || reach == Contacts && s.user != v.user && !knows(s.user))
 		wasHidden := v.setHidden(s, hidden)
 		if hidden && (wasHidden || !update) { // even an empty state would reveal that the user is active
 			continue
@@ -128,6 +133,33 @@ func (v *Viewer) see(ctx context.Context, subjects []*subject, update bool) []wi
 		list = append(list, p)
 	}
 	return list
+}
+
+// lookUpContacts returns a function that reports whether a user has the viewer as a contact. Far from the nodes, sequential lookups would
+// time out, so it makes them concurrently in advance.
+func (v *Viewer) lookUpContacts(ctx context.Context, subjects []*subject) func(chat.UserID) bool {
+	trip, lookUp := v.tracker.deps.RoundTrip, func(u chat.UserID) bool { return v.knows(ctx, u, v.user) }
+	if !trip.Far() {
+		return lookUp
+	}
+	var found sync.Map
+	var lookups errgroup.Group
+	lookups.SetLimit(lookupsMax)
+	for _, s := range subjects {
+		v.tracker.mu.Lock()
+		needed := s.reach == Contacts && s.user != v.user
+		v.tracker.mu.Unlock()
+		if needed {
+			lookups.Go(func() error { found.Store(s.user, lookUp(s.user)); return nil })
+		}
+	}
+	_ = lookups.Wait() // no lookup returns an error
+	return func(u chat.UserID) bool {
+		if knows, ok := found.Load(u); ok {
+			return knows.(bool)
+		}
+		return lookUp(u)
+	}
 }
 
 // setHidden records whether a watched user is hidden from the client, and returns the previous value.

@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -27,6 +28,8 @@ type Backend interface {
 	Map() *shard.Map
 	// Level returns the cluster's feature level. Requests that need a higher level are rejected.
 	Level() fsm.Level
+	// RoundTrip returns the round-trip time to the nodes.
+	RoundTrip() *rtt.Estimate
 }
 
 // Tail is an in-memory buffer of a conversation's latest entries, shared by all of its subscribers on a node. Its methods never

@@ -47,7 +47,7 @@ func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 	if len(questions) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
+	ctx, cancel := context.WithTimeout(context.Background(), b.RoundTrip().Timeout(accountWait))
 	defer cancel()
 	batch, err := router.WithStableMap(b, func(m *shard.Map) ([]router.GroupRead, error) {
 		batch := make([]router.GroupRead, len(questions))

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -78,9 +79,16 @@ type memberCheck struct {
 }
 
 func checkMembers(b Backend, req wire.Request, caller chat.UserID) (check memberCheck) {
-	if check.deleted, check.err = deletedMember(b, req, caller); check.err == nil && !actsAsApp(b) {
+	var blocks sync.WaitGroup
+	switch {
+	case actsAsApp(b):
+	case b.RoundTrip().Far():
+		blocks.Go(func() { check.blocker = blockingNewcomer(b, req, caller) })
+	default:
 		check.blocker = blockingNewcomer(b, req, caller)
 	}
+	check.deleted, check.err = deletedMember(b, req, caller)
+	blocks.Wait()
 	check.refusal = checkUnfinalized(b, req, caller)
 	if req, ok := req.(*wire.MembersRequest); ok && actsAsApp(b) {
 		check.promote = Succession(context.Background(), b, b.Level(), req.Conv, caller, req.Changes...)

@@ -27,7 +27,7 @@ type Config struct {
 	SendsMax         int           // the maximum number of unacknowledged writes across all conversations
 	SubscriptionsMax int
 	RequestsMax      int // the maximum number of pending reads
-	ReadersMax       int // maximum concurrent reads per queue, not counting reads that have exceeded SlotWait
+	ReadersMax       int // maximum concurrent reads per queue on a LAN, not counting reads that have exceeded SlotWait
 	CatchUpBytes     int // the size limit of one catch-up read
 	BadFramesMax     int // the number of malformed frames after which the session is closed
 	ObjectsPerSecMax int

@@ -23,7 +23,7 @@ import (
 const (
 	accountWait  = time.Second            // the timeout for reading accounts from any replica
 	accountsWait = 200 * time.Millisecond // the timeout for the batched read from leaders
-	accountsFew  = 4                      // up to this many accounts are read individually instead of in a batch
+	accountsFew  = 4                      // on a LAN, up to this many accounts are read individually instead of in a batch
 
 	directsMax = 1 << 16
 	// At feature level 3 or later, deleting a user blocks their direct conversations, so the result of a check can be cached for a long
@@ -48,15 +48,15 @@ func firstDeleted(b Backend, users ...chat.UserID) (deleted chat.UserID, failed 
 	if len(users) == 0 || m == nil || b.Level() < fsm.LevelOf(fsm.TagDeleteUser) {
 		return "", nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
+	ctx, cancel := context.WithTimeout(context.Background(), b.RoundTrip().Timeout(accountWait))
 	defer cancel()
 	batch := make([]router.GroupRead, len(users))
-	if len(users) > accountsFew {
+	if len(users) > accountsFew || len(users) > 1 && b.RoundTrip().Far() {
 		for i, u := range users {
 			batch[i].Group = m.GroupOfKey(string(u))
 			batch[i].Request, _ = user.AccountQuery{User: u, Level: wire.Leader}.Request() // cannot fail: the ID is valid
 		}
-		brief, cancel := context.WithTimeout(ctx, accountsWait)
+		brief, cancel := context.WithTimeout(ctx, b.RoundTrip().Timeout(accountsWait))
 		_ = b.ReadEach(brief, batch, accountsWait) // missing accounts are read individually below
 		cancel()
 	}
@@ -154,6 +154,30 @@ func (d *peerCache) trust(id chat.ConvID, span time.Duration) {
 }
 
 func (m *Outgoing) isDirectMessage() bool { return !m.edit && rows.IsDirect(m.cmd.Conv) }
+
+// recipientIsFar reports whether a message to a conversation would wait for a distant node in [Sender.checkRecipient].
+func (s *Sender) recipientIsFar(id chat.ConvID) bool {
+	return rows.IsDirect(id) && s.backend.RoundTrip().Far() && !s.directs.trusted(id)
+}
+
+// expectMessage checks the recipient of a direct conversation in advance, which saves the next message a round trip. It requires an open
+// subscription, which proves that the conversation exists, so that a later deletion blocks it. The caller holds s.mu.
+func (s *Session) expectMessage(id chat.ConvID) {
+	b, sender := s.subs.all[id], s.deps.Sender
+	if b == nil || !b.open || !sender.recipientIsFar(id) || sender.backend.Level() < fsm.Level3 {
+		return
+	}
+	peer := chat.DirectPeer(b.conv, s.who.User)
+	if peer == "" || len(s.reads.subscribe.jobs) >= s.cfg.RequestsMax { // the rest of the queue is for subscriptions
+		return
+	}
+	s.enqueueRead(&s.reads.subscribe, func() {
+		// The entry serves both directions, and a connection stays open briefly after its own account is deleted.
+		if deleted, err := firstDeleted(sender.backend, peer, s.who.User); deleted == "" && err == nil {
+			sender.directs.trust(b.conv, directTrust)
+		}
+	})
+}
 
 // checkRecipient prevents a direct message to a deleted user from being appended.
 func (s *Sender) checkRecipient(_ context.Context, m *Outgoing) error {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -44,7 +45,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 	if req.Sealed { // a sync token that was issued for the list without encrypted conversations must not match
 		scope = " sealed"
 	}
-	out, err := router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
+	return router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
 		if !m.SameSlots(left.by) { // a conversation that has moved would be counted in both groups
 			*left, groups = unreadSums{m, make(unread)}, nil
 		}
@@ -60,8 +61,17 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 			delete(known, g)
 			delete(left.unread, g)
 		}
-		answers.hideBlockedMentions(ctx, b, user)
 		out := answers.merge(known, q.Limit, left.unread)
+		listed := out.Rows // blocks change only the mention counts, so the pages need not wait for them
+		var mentions sync.WaitGroup
+		if slices.ContainsFunc(listed, func(r wire.FeedRow) bool { return r.Mentioned || r.Here != 0 }) {
+			mentions.Go(func() {
+				answers.hideBlockedMentions(ctx, b, user)
+				out.Rows = answers.merge(known, q.Limit, left.unread).Rows
+			})
+		}
+		out.Pages = firstPages(ctx, b, user, listed, req)
+		mentions.Wait()
 		out.Partial = len(answers)+len(empty) < len(all)
 		if req.Place == "" {
 			if len(known) == 0 && len(empty) > 0 { // a token without any group would make the next read omit deleted conversations
@@ -71,11 +81,6 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		}
 		return out, nil
 	})
-	if err != nil {
-		return wire.Feed{}, err
-	}
-	out.Pages = firstPages(ctx, b, user, out.Rows, req)
-	return out, nil
 }
 
 // feedRow converts a row of the conversation list to its protocol form.
@@ -111,7 +116,7 @@ func firstPages(ctx context.Context, b Backend, user chat.UserID, listed []wire.
 		}
 		parts[i] = router.GroupRead{Group: b.Map().GroupOfKey(string(listed[i].Conv)), Request: text, Optional: true}
 	}
-	ctx, cancel := context.WithTimeout(ctx, feedWait)
+	ctx, cancel := context.WithTimeout(ctx, b.RoundTrip().Timeout(feedWait))
 	defer cancel()
 	_ = b.ReadEach(ctx, parts, feedWait) // use whichever responses arrived in time
 	var pages []wire.FeedPage

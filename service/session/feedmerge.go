@@ -32,7 +32,7 @@ func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known fe
 		}
 	}
 	if len(short) > 0 {
-		ctx, cancel := context.WithTimeout(ctx, feedWait)
+		ctx, cancel := context.WithTimeout(ctx, b.RoundTrip().Timeout(feedWait))
 		defer cancel()
 		_, _ = answers.ask(ctx, b, short, known, q) // on failure this page is shorter, and the next page has the rest
 	}
@@ -45,7 +45,7 @@ func (a groupFeeds) hideBlockedMentions(ctx context.Context, b Backend, user cha
 	for _, f := range a {
 		lists = append(lists, f.Rows)
 	}
-	blocking.Filter{Reader: b, Level: b.Level(), User: user, Wait: feedWait}.Rows(ctx, lists...)
+	blocking.Filter{Reader: b, Level: b.Level(), User: user, Wait: b.RoundTrip().Timeout(feedWait)}.Rows(ctx, lists...)
 }
 
 // shareOf returns how many rows of a page to request from one Raft group. A group rarely contributes more rows than that. Conversations are

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -50,6 +51,8 @@ type groupLogs struct {
 type logView struct{ fsm.Reader }
 
 func (logView) Index() uint64 { return 1 }
+
+func (*groupLogs) RoundTrip() *rtt.Estimate { return nil }
 
 func (b *groupLogs) ReadEach(_ context.Context, parts []router.GroupRead, _ time.Duration) (err error) {
 	b.rounds++

@@ -90,7 +90,7 @@ func (s *Session) pushFeed() {
 	s.feed.moved = nil
 	s.mu.Unlock()
 	// A read waits until some group responds. If the changed groups have lost their leaders, the other groups' changes must not wait long.
-	wait := min(s.cfg.ReadWait, feedRetry)
+	wait := min(s.cfg.ReadWait, s.deps.Backend.RoundTrip().Timeout(feedRetry))
 	if slices.Contains(groups, shard.Meta) {
 		s.feed.unread, wait = unreadSums{}, s.cfg.ReadWait
 	}

@@ -45,6 +45,13 @@ func (s *Session) hold(p *pending) {
 	}
 }
 
+// canHold reports whether [Session.hold] has room for a send. It is for sends that could block the connection instead.
+func (s *Session) canHold(line *pipeline) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.mayHold(line) == nil
+}
+
 // mayHold returns an error if the session cannot queue another send that must wait before it is proposed. The caller holds s.mu.
 func (s *Session) mayHold(line *pipeline) error {
 	switch all := &s.writes.holds; {

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
@@ -60,13 +62,19 @@ func (w *Marks) Write(user chat.UserID, marks []wire.Mark, done func(error)) {
 		return
 	}
 	go func() { // the goroutines are bounded, because the caller counts the request until `done` is called
-		ctx, cancel := context.WithTimeout(context.Background(), marksEvery)
+		ctx, cancel := context.WithTimeout(context.Background(), w.backend.RoundTrip().Timeout(marksEvery))
 		defer cancel()
+		var lookups errgroup.Group
+		lookups.SetLimit(w.backend.RoundTrip().Overlap())
 		for i, k := range marks {
-			if tellsDelivery(k) && !w.Presence.Shows(ctx, user, chat.DirectPeer(k.Conv, user), Knows(w.backend)) {
-				marks[i].Delivered = 0
-			}
+			lookups.Go(func() error {
+				if tellsDelivery(k) && !w.Presence.Shows(ctx, user, chat.DirectPeer(k.Conv, user), Knows(w.backend)) {
+					marks[i].Delivered = 0
+				}
+				return nil
+			})
 		}
+		_ = lookups.Wait() // no lookup returns an error
 		w.write(user, marks, done)
 	}()
 }

@@ -128,6 +128,7 @@ func (s *Session) typing(req *wire.TypingRequest) {
 	tell := now-s.presence.typedAt > int64(typingEvery)
 	if tell {
 		s.presence.typedAt = now
+		s.expectMessage(req.Conv)
 	}
 	s.mu.Unlock()
 	if tell && !s.presence.member.Hidden() {

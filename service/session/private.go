@@ -135,7 +135,7 @@ func checkLogin(b Backend, who *auth.Principal, req *wire.KeyRequest, now time.T
 	if p := chat.PurposeOf(req.Text); p != chat.TakingOut && p != chat.StartAnew || who.Epoch == 0 || who.Key {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
+	ctx, cancel := context.WithTimeout(context.Background(), b.RoundTrip().Timeout(accountWait))
 	defer cancel()
 	known, err := router.Ask(ctx, b, user.AccountQuery{User: who.User, Level: wire.Leader})
 	fresh := slices.ContainsFunc(known.Sessions, func(s user.Session) bool {
@@ -239,7 +239,7 @@ func readCurrent(ctx context.Context, b Backend, parts []router.GroupRead) error
 	limited := ctx
 	if len(first) > 1 {
 		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(ctx, keysWait)
+		limited, cancel = context.WithTimeout(ctx, b.RoundTrip().Timeout(keysWait))
 		defer cancel()
 	}
 	errs := make([]error, len(parts))

@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/internal/stack"
 )
 
-// readQueue holds pending reads, of which at most ReadersMax run concurrently. Each kind of read has its own queue, so that one
+// readQueue holds pending reads, of which only a few run concurrently. Each kind of read has its own queue, so that one
 // kind cannot delay another.
 type readQueue struct {
 	jobs    []func()
@@ -63,9 +63,18 @@ func (s *Session) enqueueRead(q *readQueue, job func()) {
 	s.startWorker(q)
 }
 
+// readersMax returns a queue's limit on concurrent reads. A reconnecting client opens hundreds of subscriptions, so their limit grows with
+// the distance to the nodes. CatchUpBytes bounds their pages, whereas the larger results of requests need a [readSlot].
+func (s *Session) readersMax(q *readQueue) int {
+	if q == &s.reads.subscribe || q == &s.reads.retry {
+		return s.cfg.ReadersMax * s.deps.Backend.RoundTrip().Overlap()
+	}
+	return s.cfg.ReadersMax
+}
+
 // startWorker starts a worker if the queue has a job and is below its limit on concurrent reads. The caller holds s.mu.
 func (s *Session) startWorker(q *readQueue) {
-	if q.running < s.cfg.ReadersMax && len(q.jobs) > 0 && s.state < ending {
+	if q.running < s.readersMax(q) && len(q.jobs) > 0 && s.state < ending {
 		q.running++
 		s.wg.Go(func() { s.runWorker(q) })
 	}
@@ -77,7 +86,7 @@ func (s *Session) runWorker(q *readQueue) {
 	for {
 		s.mu.Lock()
 		s.awaitRoom()
-		if len(q.jobs) == 0 || q.running > s.cfg.ReadersMax || s.state >= ending {
+		if len(q.jobs) == 0 || q.running > s.readersMax(q) || s.state >= ending {
 			q.running--
 			s.mu.Unlock()
 			return
@@ -87,6 +96,7 @@ func (s *Session) runWorker(q *readQueue) {
 		if q.jobs = q.jobs[1:]; len(q.jobs) == 0 {
 			q.jobs = nil
 		}
+		s.startWorker(q) // the limit may have grown
 		s.mu.Unlock()
 		job()
 	}

@@ -65,7 +65,7 @@ func (s *Sender) checkLink(who *auth.Principal, req wire.Request) error {
 	if s.linksRegister == nil || !createsLimitedLink(who, req) || s.backend.Level() < fsm.Level3 || s.backend.Level() >= fsm.Level5 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
+	ctx, cancel := context.WithTimeout(context.Background(), s.backend.RoundTrip().Timeout(accountWait))
 	defer cancel()
 	if registers, err := s.linksRegister(ctx, who.User); err != nil || !registers {
 		return err

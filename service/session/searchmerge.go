@@ -75,7 +75,7 @@ func searchGroups(ctx context.Context, b Backend, q search.Query, groups []shard
 // tryRead runs a later round, and reports whether any group responded. A failure only shortens the page, because the hits so far and their
 // cursor are still correct.
 func (s *searchMerge) tryRead(ctx context.Context, reads []router.GroupRead) bool {
-	ctx, cancel := context.WithTimeout(ctx, searchWait)
+	ctx, cancel := context.WithTimeout(ctx, s.backend.RoundTrip().Timeout(searchWait))
 	defer cancel()
 	return s.backend.ReadEach(ctx, reads, searchWait) == nil
 }
@@ -102,7 +102,8 @@ func (s *searchMerge) add(ctx context.Context, reads []router.GroupRead) error {
 		}
 	}
 	if s.query.Mentions {
-		hits = blocking.Filter{Reader: s.backend, Level: s.backend.Level(), User: s.query.User, Wait: searchWait}.Hits(ctx, hits)
+		wait := s.backend.RoundTrip().Timeout(searchWait)
+		hits = blocking.Filter{Reader: s.backend, Level: s.backend.Level(), User: s.query.User, Wait: wait}.Hits(ctx, hits)
 	}
 	s.hits = append(s.hits, hits...)
 	slices.SortFunc(s.hits, func(a, b chat.Hit) int { return search.PlaceOf(&a).Compare(search.PlaceOf(&b)) })

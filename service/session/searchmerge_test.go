@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -54,6 +55,8 @@ func newSearchedLogs(t *testing.T, groupOf func() shard.GroupID) *searchedLogs {
 	slices.SortFunc(b.want, search.Place.Compare)
 	return b
 }
+
+func (*searchedLogs) RoundTrip() *rtt.Estimate { return nil }
 
 func (b *searchedLogs) ReadEach(_ context.Context, reads []router.GroupRead, _ time.Duration) (err error) {
 	var groups []shard.GroupID

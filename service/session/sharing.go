@@ -114,7 +114,7 @@ func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvI
 // addContacts adds to `seen` the users who have the viewer as a contact. The viewer's own contact list is irrelevant, because a user can
 // add anyone to that list.
 func (s *Sharing) addContacts(ctx context.Context, seen *Seen, viewer chat.UserID, users []chat.UserID) {
-	ctx, cancel := context.WithTimeout(ctx, contactsWait)
+	ctx, cancel := context.WithTimeout(ctx, s.backend.RoundTrip().Timeout(contactsWait))
 	defer cancel()
 	m, batch := s.backend.Map(), make([]router.GroupRead, len(users))
 	for i, u := range users {

@@ -198,6 +198,7 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 	s.out.add(&wire.Reply{
 		Type: wire.Subscribed, Ref: ref, Conv: b.conv, Head: page.Head, From: from,
 	})
+	s.expectMessage(b.conv)
 	if b.live {
 		b.tail.SetVisible(page.Visible, page.CurrentOnly)
 		s.skipTo(b, max(from, since)-1)
@@ -221,7 +222,7 @@ func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, 
 	if left <= 0 {
 		return page, false, chat.E("subscribe", chat.Timeout, "the request timed out; try again", nil)
 	}
-	try := backoff.Policy{Min: s.cfg.TryWait, Max: left}.Delay(b.tries + 1)
+	try := backoff.Policy{Min: s.deps.Backend.RoundTrip().Timeout(s.cfg.TryWait), Max: left}.Delay(b.tries + 1)
 	ctx, cancel := context.WithTimeout(s.reads.ctx, try)
 	defer cancel()
 	page, err = read(ctx)

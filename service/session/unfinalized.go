@@ -27,7 +27,7 @@ func checkUnfinalized(b Backend, req wire.Request, caller chat.UserID) fsm.Resul
 	if level >= fsm.Level5 || actsAsApp(b) {
 		return fsm.Result{}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
+	ctx, cancel := context.WithTimeout(context.Background(), b.RoundTrip().Timeout(accountWait))
 	defer cancel()
 	e := edge{b, req.Head().Conv, caller}
 	switch req := req.(type) {
@@ -56,7 +56,7 @@ func Succession(ctx context.Context, r router.Reader, level fsm.Level, id chat.C
 	if level != fsm.Level4 || len(changes) == 0 || changes[0].Role != chat.NoRole || chat.IsPrivate(id) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, accountWait)
+	ctx, cancel := context.WithTimeout(ctx, 3*accountWait) // for three reads in sequence
 	defer cancel()
 	page, _ := router.Ask(ctx, r, reads.Query{Conv: id, User: reads.App, Mode: reads.Before, Seq: 2})
 	if len(page.Entries) != 1 || page.Entries[0].Device == chat.AppDevice {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -16,7 +17,7 @@ import (
 type Config struct {
 	ProposalsMax int           // in flight and waiting on this node
 	BytesMax     int64         // of their commands
-	ReadsMax     int           // at once
+	ReadsMax     int           // at once, on a LAN
 	Deadline     time.Duration // of a request that brings none, and the longest
 	Sweep        time.Duration // between looks at deadlines and leaders
 	BackoffMax   time.Duration // between attempts of one group
@@ -123,6 +124,8 @@ type Deps struct {
 	FetchMap func(node shard.NodeID)
 	Metrics  Metrics
 	Tracer   *trace.Tracer // nil if tracing is disabled
+
+	RoundTrip *rtt.Estimate // to the other nodes
 }
 
 // Metrics are called on the paths of requests and must be cheap. Each may be

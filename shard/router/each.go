@@ -54,9 +54,9 @@ func (q *GroupRead) wire() uint8 {
 }
 
 // ReadEach reads from the leaders of several Raft groups, with one request per node. It waits no longer than the
-// duration `wait`. If a group has not responded by then, its read stays unanswered. If no group has responded, ReadEach
-// doubles the duration and retries, until Config.Deadline has passed. A permanent rejection by any group fails the
-// whole call.
+// duration `wait`, which it extends by the distance to the nodes. If a group has not responded by then, its read stays unanswered.
+// If no group has responded, ReadEach doubles the duration and retries, until Config.Deadline has passed. A permanent rejection by any
+// group fails the whole call.
 //
 // A read also stays unanswered if the group's leader runs a version that does not support it. ReadEach returns an error
 // for an unsupported read only if all reads are unsupported. If a read has a routing key whose slot has moved, the read
@@ -78,7 +78,7 @@ func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Dura
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Deadline)
 	defer cancel()
 	for ; ctx.Err() == nil; wait *= 2 {
-		err := r.readWithin(ctx, reads, wait)
+		err := r.readWithin(ctx, reads, r.RoundTrip().Timeout(wait))
 		if err != nil || slices.ContainsFunc(reads, func(q GroupRead) bool { return q.Answered }) {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/late"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -126,6 +127,9 @@ func (r *Router) Unreachable() error {
 
 // Map is the newest map, nil while none is known.
 func (r *Router) Map() *shard.Map { return r.m.Load() }
+
+// RoundTrip returns the round-trip time to the other nodes.
+func (r *Router) RoundTrip() *rtt.Estimate { return r.deps.RoundTrip }
 
 // Level is the level of commands that may go to logs now.
 func (r *Router) Level() fsm.Level {

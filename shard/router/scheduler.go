@@ -40,6 +40,7 @@ func (r *Router) run() {
 		if now.Sub(polled) >= idlePoll {
 			polled = now
 			r.pollLeaders()
+			r.reads.Resize(int64(r.cfg.ReadsMax * r.RoundTrip().Overlap()))
 		}
 		timer.Reset(next)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
@@ -292,6 +293,9 @@ func (c *Cluster) Read(_ context.Context, req []byte) ([]byte, error) {
 	c.reads++
 	return answer(c.store, req)
 }
+
+// RoundTrip implements [session.Backend].
+func (*Cluster) RoundTrip() *rtt.Estimate { return nil }
 
 // ReadEach implements [session.Backend].
 func (c *Cluster) ReadEach(_ context.Context, parts []router.GroupRead, _ time.Duration) error {
