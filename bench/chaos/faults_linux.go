@@ -83,6 +83,8 @@ func Faults() []Fault {
 		{"restart-front", "restart one front-end gracefully", frontends, onFront(restart)},
 		{"pause-front", "suspend one front-end (SIGSTOP) for 1 to 6 s", frontends, onFront(pause)},
 		{"cut-front", "partition one front-end from one node or from all nodes", needs{network: true, frontends: true}, onFront(cutFront)},
+		{"followers-front", "partition one front-end from the leaders, but not from the followers", needs{network: true, frontends: true}, onFront(followersFront)},
+		{"delay-front", "delay the packets to one front-end by 100 to 400 ms", needs{network: true, delays: true, frontends: true}, onFront(delayFront)},
 		{"power", "power cut of one node", disks, onNode(power)},
 		{"power-all", "power cut of all nodes at once", disks, powerAll},
 		{"full", "one node's disk is full", disks, onNode(full)},

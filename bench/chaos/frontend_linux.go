@@ -88,3 +88,30 @@ func cutFront(x *env, f *node) error {
 	}
 	return x.healed(2*time.Second, 12*time.Second, errors.Join(errs...))
 }
+
+// followersFront moves all leaders to one node, and partitions a front-end from it. The front-end reaches only followers until the cluster
+// spreads the leaders again.
+func followersFront(x *env, f *node) error {
+	n := x.leader()
+	s, err := x.c.Status(x.ctx)
+	if n == nil || err != nil {
+		return errIdle
+	}
+	ctx, cancel := context.WithTimeout(x.ctx, 10*time.Second)
+	defer cancel()
+	led := 0
+	for _, g := range s.Groups {
+		if g.Leader == n.ID() || x.c.Transfer(ctx, g.Group, n.ID()) == nil {
+			led++
+		}
+	}
+	x.note("%s does not reach %s, which leads %d of %d groups", f.ID(), n.ID(), led, len(s.Groups))
+	return x.healed(3*time.Second, 12*time.Second, x.c.lab.Cut(f.host, n.host))
+}
+
+// delayFront gives a front-end the round-trip time of another continent, to both the nodes and its clients.
+func delayFront(x *env, f *node) error {
+	trip := time.Duration(100+x.rnd.IntN(300)) * time.Millisecond
+	x.note("packets to %s take %v", f.ID(), trip)
+	return x.healed(5*time.Second, 15*time.Second, f.host.Delay(trip, trip/50, float64(x.rnd.IntN(2))/100, x.rnd.Uint64()))
+}

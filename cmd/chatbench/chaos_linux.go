@@ -112,7 +112,7 @@ var faultGroups = map[string][]string{
 	"process": {"kill", "kill-leader", "kill-two", "kill-all", "restart", "restart-all", "pause", "pause-leader", "transfer"},
 	"network": {"isolate", "isolate-leader", "split", "bridge", "one-way", "loss", "rate"},
 	"delay":   {"delay", "late"},
-	"front":   {"kill-front", "restart-front", "pause-front", "cut-front"},
+	"front":   {"kill-front", "restart-front", "pause-front", "cut-front", "followers-front", "delay-front"},
 	"disk":    {"power", "power-all", "full"},
 	"file":    {"fsync", "torn", "enospc", "slow-disk", "stall-disk"},
 	"zone":    {"kill-zone"},
