@@ -65,7 +65,7 @@ type FoundPeople struct {
 		Bot     bool        `json:"bot"`     // the user is a bot
 		Shared  bool        `json:"shared"`  // the user shares a conversation with the caller
 	} `json:"people"`
-	Partial bool `json:"partial"` // part of the cluster did not respond, so results may be missing
+	Partial bool `json:"partial"` // part of the cluster did not respond or the search reached a limit, so results may be missing
 }
 
 // FindPeople searches the users who are visible to the caller.

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -20,6 +21,7 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 	if err := bob.Do(t.Context(), http.MethodPut, "/v1/profile", map[string]string{"name": "Боря Иванов"}, new(any)); err != nil {
 		t.Fatal(err)
 	}
+	createCrowd(t, c)
 	for _, tt := range []struct {
 		args        []string
 		stdin, want string
@@ -29,6 +31,7 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 		{[]string{"send", "capitals", "@Dora2X", "--create", "--member", "Dora2X"}, "", "Dora2X"},
 		{[]string{"send", "capitals", "@dora2x"}, "", "Dora2X"},
 		{[]string{"chat", "room"}, "@Боря, привет\n", "bob"},
+		{[]string{"send", "crowd", "@Боря, привет", "--member", "bob"}, "", "bob"},
 		{[]string{"chat", "room"}, "/reply #3 @CAS\n", "cas"},
 	} {
 		if _, stderr, code := talk(t, c, "ann", tt.stdin, tt.args...); code != cli.ExitOK {
@@ -55,6 +58,31 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 	for _, want := range []string{"bob (in the thread of #3): @here green", "no messages found", "notifications for this conversation: mentions"} {
 		if !strings.Contains(got+stderr, want) {
 			t.Errorf("the commands about threads say %s%s, want %q in it", got, stderr, want)
+		}
+	}
+}
+
+// createCrowd creates a large channel whose info does not list the last members.
+func createCrowd(t *testing.T, c *clustertest.Cluster) {
+	t.Helper()
+	run := func(want string, args ...string) {
+		t.Helper()
+		if _, stderr, code := talk(t, c, "ann", "", args...); !strings.Contains(stderr, want) || want == "" && code != cli.ExitOK {
+			t.Fatalf("%.80q exits with %d and prints %q, want %q", args, code, stderr, want)
+		}
+	}
+	run("", "create", "crowd", "--channel", "--members-max", "1")
+	run("can raise its setting members_max up to 100000", "send", "crowd", "hello", "--member", "bob")
+	run("--members-max must be", "update", "crowd", "--members-max", "0")
+	run("", "update", "crowd", "--members-max", "100000")
+	ann := &adminclient.Client{Base: c.Nodes[0].URL(), Token: client.StaticToken(c.Token(t, "ann"))}
+	for batch := range 6 {
+		changes := make([]map[string]string, 100)
+		for i := range changes {
+			changes[i] = map[string]string{"user": fmt.Sprint("a", batch*100+i), "role": "writer"}
+		}
+		if err := ann.Do(t.Context(), http.MethodPost, "/v1/conversations/crowd/members", map[string]any{"changes": changes}, new(any)); err != nil {
+			t.Fatal(err)
 		}
 	}
 }

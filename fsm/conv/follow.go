@@ -113,7 +113,7 @@ func (m *Machine) follow(c *Follow) (fsm.Result, error) {
 	if err := m.listFirstFollowers(f.h, thread); err != nil {
 		return res, err
 	}
-	if room, err := m.countFollower(f.h, thread, f.user, !c.Stop); err != nil || !room {
+	if room, err := m.countFollower(f.h, thread, f.user, !c.Stop, chat.ThreadFollowersMax); err != nil || !room {
 		return threadFull, err
 	}
 	if !c.Stop {
@@ -213,13 +213,14 @@ func (f *follower) changed() error {
 	return err
 }
 
-// addFollower makes a user follow a thread from now on. It does nothing if the user is not a member, or if the thread is full.
+// addFollower makes a user follow a thread from now on. It does nothing if the user is not a member. It ignores the limit on
+// followers, because a mention in a thread-only reply notifies only a follower.
 func (m *Machine) addFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	who, err := h.role(m.tx.W, []byte(user))
 	if err != nil || who.role == chat.NoRole {
 		return err
 	}
-	if room, err := m.countFollower(h, thread, user, true); err != nil || !room {
+	if _, err := m.countFollower(h, thread, user, true, math.MaxUint64); err != nil {
 		return err
 	}
 	return m.putFollower(h, thread, user)
@@ -282,7 +283,7 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	if v.ThreadOnly {
 		f.mark.LiftedMS = h.TimeMS
 	}
-	room, err := m.countFollower(h, thread, sender, true)
+	room, err := m.countFollower(h, thread, sender, true, chat.ThreadFollowersMax)
 	if err == nil && room {
 		err = cmp.Or(f.readTo(rows.Behind{Thread: thread}, h.Seq), f.updateMark())
 	}

@@ -14,7 +14,7 @@ var threadFull = fsm.Refuse(chat.MemberLimit,
 
 // countFollower counts a user who is about to follow or unfollow a thread, and returns false if the thread has no room for them. One reply
 // may update all followers, so a large channel limits them. In other conversations, the member limit has the same effect.
-func (m *Machine) countFollower(h *hot, thread chat.Seq, user chat.UserID, follows bool) (bool, error) {
+func (m *Machine) countFollower(h *hot, thread chat.Seq, user chat.UserID, follows bool, limit rows.Number) (bool, error) {
 	if !h.Large() {
 		return true, nil
 	}
@@ -33,7 +33,7 @@ func (m *Machine) countFollower(h *hot, thread chat.Seq, user chat.UserID, follo
 	switch {
 	case !follows:
 		count = max(count, 1) - 1
-	case count >= chat.ThreadFollowersMax:
+	case count >= limit:
 		return false, nil
 	default:
 		count++

@@ -100,6 +100,13 @@ func changesOf(fs *pflag.FlagSet) (ch client.Changes, err error) {
 			return ch, err
 		}
 	}
+	limit, err := memberLimit(fs)
+	if err != nil {
+		return ch, err
+	}
+	if limit != 0 {
+		ch.MembersMax = &limit
+	}
 	err = addLevel4Changes(fs, &ch)
 	return ch, err
 }
@@ -136,12 +143,22 @@ func addLevel4Changes(fs *pflag.FlagSet, ch *client.Changes) (err error) {
 	return err
 }
 
-// sharedSettingFlags adds the flags that [permissionsOf] and [conversationData] read.
+// sharedSettingFlags adds the flags that [permissionsOf], [memberLimit] and [conversationData] read.
 func sharedSettingFlags(fs *pflag.FlagSet) {
 	fs.String("post", "", "who can send messages: admins or members")
 	fs.String("invite", "", "who can add members and create invite links: admins or members")
 	fs.String("everyone", "", "who can use @all and @here: admins or members")
 	fs.String("data", "", "custom data for applications, as a JSON object ({} = none)")
+	fs.Int("members-max", 0, "member limit: up to 500 for a group conversation, and up to 100000 for a channel")
+}
+
+// memberLimit returns the value of the flag --members-max, or 0 if it was not given.
+func memberLimit(fs *pflag.FlagSet) (int, error) {
+	limit, err := fs.GetInt("members-max")
+	if fs.Changed("members-max") && (limit < 1 || limit > chat.LargeChannelMembersMax) {
+		return 0, cli.UsageError("--members-max must be from 1 to 500 for a group conversation, or to 100000 for a channel")
+	}
+	return limit, err
 }
 
 // permissionsOf returns the permissions whose flags were given.
@@ -171,8 +188,9 @@ func (a *app) updateCommand() *cobra.Command {
 		Aliases: []string{"alter"},
 		Short:   "Change the settings of a conversation",
 		Long: `Change the title, topic, avatar, message retention or slow mode of a
-conversation, its permissions, or the history that new members see, or make a
-channel public. Settings that you do not specify keep their values.
+conversation, its permissions, its member limit, or the history that new members
+see, or make a channel public. Settings that you do not specify keep their
+values.
 
 With --history visible, new members can read the messages from now on. With
 --history all, current and new members can also read all earlier messages; only
@@ -180,6 +198,7 @@ an owner can choose this. Every user can read the whole history of a public
 channel.`,
 		Example: `  chatnode update tea --topic "green or black" --avatar 🍵
   chatnode update news --open --listed --post admins
+  chatnode update news --members-max 100000
   chatnode update tea --history visible --invite members
   chatnode update tea --retention 30d --slow-mode 30s`,
 		Args: cobra.ExactArgs(1),
@@ -366,6 +385,10 @@ conversation as "--encrypted NAME" or by its ID, d~~NAME.`,
 		if err != nil {
 			return err
 		}
+		limit, err := memberLimit(cmd.Flags())
+		if err != nil {
+			return err
+		}
 		data, err := conversationData(cmd.Flags())
 		if err != nil {
 			return err
@@ -377,7 +400,9 @@ conversation as "--encrypted NAME" or by its ID, d~~NAME.`,
 		defer func() { _ = c.Close() }()
 		ctx, cancel := requestContext(cmd)
 		defer cancel()
-		n := client.Conversation{Conv: conv, Title: title, Policy: chat.AllHistory, Members: writers(members), Permissions: permissions, Listed: public, Data: data}
+		n := client.Conversation{
+			Conv: conv, Title: title, Policy: chat.AllHistory, Members: writers(members), MembersMax: limit, Permissions: permissions, Listed: public, Data: data,
+		}
 		if channel || public {
 			n.Kind = chat.Channel
 		}
@@ -393,7 +418,7 @@ conversation as "--encrypted NAME" or by its ID, d~~NAME.`,
 	cmd.Flags().StringSliceVar(&members, "member", nil, "users to add as members (repeatable or comma-separated)")
 	cmd.Flags().StringVar(&title, "title", "", "display name of the conversation")
 	cmd.Flags().BoolVar(&fromJoin, "from-join", false, "let new members read only the messages that are sent after they join")
-	cmd.Flags().BoolVar(&channel, "channel", false, "create a channel, which can have up to 10,000 members")
+	cmd.Flags().BoolVar(&channel, "channel", false, "create a channel, which allows 10,000 members by default")
 	cmd.Flags().BoolVar(&public, "public", false, "create a channel that every user can find, read and join")
 	sharedSettingFlags(cmd.Flags())
 	encryptedFlag(cmd)

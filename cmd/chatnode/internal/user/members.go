@@ -11,7 +11,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/humanize"
 )
 
 // open creates the conversation if it does not exist and `create` is true, and adds the given users as members. The
@@ -70,12 +69,11 @@ func invite(ctx context.Context, c *client.Client, conv chat.ConvID, users []str
 		at, member := slices.BinarySearchFunc(info.Members, change.User, func(m chat.Member, u chat.UserID) int {
 			return strings.Compare(string(m.User), string(u))
 		})
-		switch {
-		case member:
-			continue
-		case at == len(info.Members) && info.MemberCount > len(info.Members): // the member list is truncated before this user
-			err = humanize.New("members", chat.TooLarge, "the conversation has too many members to check whether this user is already one", nil)
-		default:
+		var err error
+		if at == len(info.Members) && info.MemberCount > len(info.Members) { // the member list is truncated before this user
+			member, _, err = findMember(ctx, c, conv, change.User)
+		}
+		if err == nil && !member {
 			_, err = c.ChangeMembers(ctx, conv, change)
 		}
 		if err != nil && chat.CodeOf(err) != chat.AlreadyMember {
@@ -83,4 +81,19 @@ func invite(ctx context.Context, c *client.Client, conv chat.ConvID, users []str
 		}
 	}
 	return errors.Join(failed...)
+}
+
+// findMember reports whether a user is a member of a conversation of any size, and whether that member has no account yet.
+func findMember(ctx context.Context, c *client.Client, conv chat.ConvID, user chat.UserID) (member, invited bool, err error) {
+	for q := (client.MemberQuery{Conv: conv, Text: string(user), Limit: chat.InfoMembersMax}); ; q.Offset += q.Limit {
+		found, err := c.FindMembers(ctx, q)
+		for _, m := range found.Members {
+			if m.User == user {
+				return true, m.Invited, nil
+			}
+		}
+		if err != nil || q.Offset+q.Limit >= found.Matches {
+			return false, false, err
+		}
+	}
 }

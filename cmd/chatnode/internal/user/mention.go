@@ -26,6 +26,9 @@ const (
 // profiles.
 var needsNames = regexp.MustCompile(`\B@\S*[^\sa-z\d._:@,;!?)-]`)
 
+// mentionStart matches the first word of a mention.
+var mentionStart = regexp.MustCompile(`\B@[\pL\pM\pN_]+`)
+
 // mentioner finds the mentions in the messages of one command.
 type mentioner struct {
 	client *client.Client
@@ -52,7 +55,7 @@ func (m *mentioner) fill(ctx context.Context, msg client.Message) client.Message
 	if msg.To != "" {
 		conv = chat.DirectID(m.client.Welcome().User, msg.To)
 	}
-	people := m.roster(ctx, conv, needsNames.MatchString(msg.Text))
+	people := m.roster(ctx, conv, msg.Text)
 	msg.Mentions = client.MentionedUsers(msg.Text, people...)
 	if everyone := client.MentionedEveryone(msg.Text, people...); everyone != "" && !msg.ThreadOnly && m.mayAddressEveryone(ctx, conv) {
 		msg.Everyone = everyone
@@ -73,9 +76,10 @@ func (m *mentioner) mayAddressEveryone(ctx context.Context, conv chat.ConvID) bo
 	return err == nil && hasFeature(m.client, "notify") && info.Permissions.MayAddressEveryone(info.Kind, info.Role, info.MemberCount)
 }
 
-// roster returns the members that it can fetch within rosterTimeout, with display names if `named` is set. It ignores
-// errors, which must not prevent a message from being sent.
-func (m *mentioner) roster(ctx context.Context, conv chat.ConvID, named bool) []client.Person {
+// roster returns the members that it can fetch within rosterTimeout, with display names if the text needs them. It
+// ignores errors, which must not prevent a message from being sent.
+func (m *mentioner) roster(ctx context.Context, conv chat.ConvID, text string) []client.Person {
+	named := needsNames.MatchString(text)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if conv == m.conv && (m.named || !named) && time.Since(m.fetched) < rosterTTL {
@@ -88,6 +92,10 @@ func (m *mentioner) roster(ctx context.Context, conv chat.ConvID, named bool) []
 	if err != nil {
 		return nil
 	}
+	if named && info.MemberCount > len(info.Members) && hasFeature(m.client, "people") {
+		m.conv = "" // the result applies only to this text
+		return m.search(ctx, conv, text)
+	}
 	api, err := m.caller()
 	for _, member := range info.Members {
 		var profile struct {
@@ -99,4 +107,15 @@ func (m *mentioner) roster(ctx context.Context, conv chat.ConvID, named bool) []
 		m.people = append(m.people, client.Person{User: member.User, Name: profile.Name})
 	}
 	return m.people
+}
+
+// search returns the members whom the mentions in a text may mean, in a conversation that is too large to fetch them all.
+func (m *mentioner) search(ctx context.Context, conv chat.ConvID, text string) (people []client.Person) {
+	for _, word := range mentionStart.FindAllString(text, chat.MentionsMax) {
+		found, _ := m.client.FindMembers(ctx, client.MemberQuery{Conv: conv, Text: word, Limit: chat.InfoMembersMax})
+		for _, member := range found.Members {
+			people = append(people, client.Person{User: member.User, Name: member.Name})
+		}
+	}
+	return people
 }

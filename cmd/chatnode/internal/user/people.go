@@ -100,7 +100,7 @@ func findPeople(ctx context.Context, c *client.Client, q client.PeopleQuery) (st
 		lines = append(lines, line)
 	}
 	if found.Partial {
-		lines = append(lines, "… part of the cluster is unavailable, so the results may be incomplete")
+		lines = append(lines, "… the results may be incomplete: part of the cluster is unavailable, or the search reached a limit")
 	}
 	return cmp.Or(joinLines(lines), "no users found"), nil
 }
@@ -108,13 +108,10 @@ func findPeople(ctx context.Context, c *client.Client, q client.PeopleQuery) (st
 // add runs the slash command /add. The output lists the users who have no account yet and were therefore only invited.
 func (c *slashCommands) add(ctx context.Context, conv chat.ConvID, users []string) (string, error) {
 	err := invite(ctx, c.c, conv, users)
-	found, _ := c.c.FindMembers(ctx, client.MemberQuery{Conv: conv, Limit: chat.InfoMembersMax}) // an error here does not affect the users who were added
-	var invited []string
-	for _, m := range found.Members {
-		if m.Invited && slices.Contains(users, string(m.User)) {
-			invited = append(invited, string(m.User))
-		}
-	}
+	invited := slices.DeleteFunc(slices.Clone(users), func(user string) bool {
+		_, invited, _ := findMember(ctx, c.c, conv, chat.UserID(user)) // an error here does not affect the users who were added
+		return !invited
+	})
 	if len(invited) == 0 {
 		return "", err
 	}
@@ -135,7 +132,7 @@ func (c *slashCommands) findMembers(ctx context.Context, conv chat.ConvID, text 
 		}
 		lines = append(lines, named(m.User, m.Name)+", "+m.Role)
 	}
-	if found.Matches > len(found.Members) {
+	if found.Matches > len(found.Members) || found.Partial {
 		lines = append(lines, "… to find the other members, search by name: /members WORDS")
 	}
 	return joinLines(lines), nil

@@ -123,6 +123,9 @@ func (c *slashCommands) who(ctx context.Context, conv chat.ConvID) (string, erro
 	for _, m := range info.Members {
 		names = append(names, string(m.User))
 	}
+	if more := info.MemberCount - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more (search with /members WORDS)", more))
+	}
 	said := fmt.Sprintf("%s: %d entries, %d messages; members: %s", conv, info.Head, info.MsgNo, strings.Join(names, ", "))
 	if there := c.there(ctx, conv, info.Members); there != "" {
 		said += "\n" + there
