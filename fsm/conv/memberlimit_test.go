@@ -73,7 +73,9 @@ func TestCreateLargeChannel(t *testing.T) {
 
 	s.say("ann", s.say("ann", 0))
 	s.ok(conv.Delete{Conv: s.in, Actor: "ann", Device: "phone", ClientID: s.id()})
-	trimAll(t, s.log, now)
+	for range 2 {
+		s.ok(conv.Trim{Conv: s.in, UpTo: 5})
+	}
 	s.equal("rows after the deletion", s.countRows(rows.KindMemberIndex)+s.countRows(rows.KindFollowerCount), 0)
 }
 

@@ -85,12 +85,18 @@ func answerRoster(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 
 func (in *reading) rosterPage(q RosterQuery) (list []chat.Member, err error) {
 	lower := rows.IndexOf(cmp.Or(q.After.Role, chat.Owner)).Key(&in.prefix, q.After.User+"\x00")
-	err = rows.ScanRoster(in.r, lower, (rows.AudienceIndex+1).Key(&in.prefix, ""), func(m chat.Member) bool {
-		if q.Skip > 0 {
-			q.Skip--
-		} else {
-			list = append(list, m)
+	upper := (rows.AudienceIndex + 1).Key(&in.prefix, "")
+	if q.Skip > 0 {
+		err := in.r.Scan(slices.Clone(lower), upper, false, func(key, _ []byte) (bool, error) { // several times as fast as decoding the rows
+			lower, q.Skip = append(append(lower[:0], key...), 0), q.Skip-1
+			return q.Skip > 0, nil
+		})
+		if err != nil {
+			return nil, err
 		}
+	}
+	err = rows.ScanRoster(in.r, lower, upper, func(m chat.Member) bool {
+		list = append(list, m)
 		return len(list) < q.Limit
 	})
 	return list, err
