@@ -92,7 +92,7 @@ type FeedSink interface {
 
 // DueSink is a [Sink] that also wants to know who is to be told of messages, before a view shows it.
 type DueSink interface {
-	Due(group uint32, user chat.UserID)
+	Due(group uint32, index uint64, user chat.UserID, bulk bool)
 }
 
 // MemberView answers who is a member, as of the entry that came with it.

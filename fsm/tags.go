@@ -140,6 +140,7 @@ const (
 	TagTouch          Tag = 310
 	TagSetTarget      Tag = 311
 	TagDue            Tag = 312
+	TagBulkDue        Tag = 392
 	TagPushed         Tag = 313
 	TagSetHandle      Tag = 314
 	TagHookCursor     Tag = 315
@@ -302,6 +303,7 @@ var commands = [...]struct {
 	TagTouch:          {Level2, keyed},
 	TagSetTarget:      {Level2, keyed},
 	TagDue:            {Level2, keyed},
+	TagBulkDue:        {Level5, keyed},
 	TagPushed:         {Level2, keyed},
 	TagHookCursor:     {Level2, keyed},
 	TagClaimHandle:    {Level2, keyed},

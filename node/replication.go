@@ -230,7 +230,9 @@ func (s feedSink) Moved(index uint64, id chat.ConvID, head chat.Seq) {
 }
 
 // Due implements [fsm.DueSink].
-func (s feedSink) Due(group uint32, u chat.UserID) { s.push.Due(group, u) }
+func (s feedSink) Due(group uint32, index uint64, u chat.UserID, bulk bool) {
+	s.push.Due(group, index, u, bulk)
+}
 
 // feed gives the live feed of what a node leads.
 func (n *Node) feed(node shard.NodeID) fanout.Feed {

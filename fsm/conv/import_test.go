@@ -56,8 +56,7 @@ func TestImportKeepsAuthorsAndNotifiesNobody(t *testing.T) {
 			s, history := newImportScene(t), oldHistory()
 			for at := 0; at < len(history); at += size {
 				s.importBatch("a", chat.Seq(at), at+size == len(history), history[at:at+size]...)
-				absent, err := reads.ReadAbsent(s.log.Store, group, s.in, now, func(chat.UserID) bool { return true })
-				s.equal("the users to notify", []any{absent.Users, err}, []any{[]reads.Unread{}, nil})
+				s.equal("the users to notify", s.everyoneToNotify(), []reads.Unread{})
 			}
 			salts := map[chat.Salt]bool{}
 			for i, want := range history {

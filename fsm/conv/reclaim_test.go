@@ -77,8 +77,8 @@ func TestReclaim(t *testing.T) {
 				page, err := reads.ReadPage(s.log.Store, group, reads.Query{Conv: "g", All: true, Mode: mode, Limit: 1})
 				s.equal("the first and the last entry", []any{len(page.Entries), err}, []any{1, nil})
 			}
-			_, err = reads.ReadAbsent(s.log.Store, group, "g", now, func(chat.UserID) bool { return true })
-			s.equal("push notifications", err, nil)
+			_, err = reads.OpenAbsent(s.log.Store, group, "g")
+			s.equal("push notifications", chat.CodeOf(err), chat.NotFound)
 		})
 	}
 }

@@ -231,14 +231,13 @@ func TestWhoIsToBeTold(t *testing.T) {
 	s := newScene(t, fsm.Level3)
 	told := func(after string, want ...chat.UserID) {
 		t.Helper()
-		a, err := reads.ReadAbsent(s.log.Store, group, s.in, now, func(chat.UserID) bool { return true })
 		var got []chat.UserID
-		for _, u := range a.Users {
-			if u.MsgNo == a.MsgNo {
+		for _, u := range s.everyoneToNotify() {
+			if u.MsgNo == s.absent().Head().MsgNo {
 				got = append(got, u.User)
 			}
 		}
-		s.equal("who is told of "+after, []any{got, err}, []any{want, nil})
+		s.equal("who is told of "+after, got, want)
 	}
 	s.ok(conv.SetNotify{SetMark: conv.SetMark{Conv: s.in, User: "bob"}, Notify: chat.NotifyMentions})
 	s.ok(conv.SetNotify{SetMark: conv.SetMark{Conv: s.in, User: "cy"}, Notify: chat.NotifyNone})

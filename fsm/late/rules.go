@@ -91,7 +91,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagRegister: adds, fsm.TagImportAccount: adds,
 	fsm.TagSaveDraft: versioned, fsm.TagEndOrder: versioned, fsm.TagEndSync: versioned, fsm.TagEndCheck: versioned,
 	fsm.TagSupersedeLink: versioned, fsm.TagEndLinked: versioned,
-	fsm.TagTouch: advances, fsm.TagDue: advances, fsm.TagPushed: advances, fsm.TagHookCursor: advances, fsm.TagPushCursor: advances,
+	fsm.TagTouch: advances, fsm.TagDue: advances, fsm.TagBulkDue: advances, fsm.TagPushed: advances, fsm.TagHookCursor: advances, fsm.TagPushCursor: advances,
 	fsm.TagBeginCheck: advances,
 	fsm.TagDeleteUser: final, fsm.TagEraseAccount: final, fsm.TagOnboarded: final,
 

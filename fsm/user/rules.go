@@ -38,6 +38,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagTouch:           ofGroup(touch),
 	fsm.TagPushCursor:      ofGroup(pushCursor),
 	fsm.TagDue:             ofGroup(due),
+	fsm.TagBulkDue:         ofGroup(bulkDue),
 	fsm.TagPushed:          ofGroup(pushed),
 	fsm.TagChangeGroup:     ofGroup(changeGroup),
 	fsm.TagMapGroup:        ofGroup(mapGroup),

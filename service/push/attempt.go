@@ -24,7 +24,7 @@ type attempt struct {
 // conversations that need no retry, and the last outcome.
 func (w *Worker) attemptAll(ctx context.Context, t *task, targets []target, all []news, skip func(*target) bool) (taken [][]*news, last []Outcome) {
 	attempts, earlier := make([]*attempt, len(targets)), t.unfinished
-	snapshot := &task{group: t.group, user: t.user, sent: maps.Clone(t.sent), late: t.late} // an attempt may outlive this run of the task
+	snapshot := &task{group: t.group, user: t.user, bulk: t.bulk, sent: maps.Clone(t.sent), late: t.late} // an attempt may outlive this run of the task
 	for i := range targets {
 		to := &targets[i]
 		if a := earlier[to.device]; a != nil && a.setMS == to.setMS {

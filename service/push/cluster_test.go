@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
@@ -37,10 +38,13 @@ type testCluster struct {
 	active  map[chat.UserID][]chat.DeviceID
 	failing map[shard.GroupID]bool // takes no commands
 
-	service *Service
-	users   usersearch.Directory
-	stop    func()
-	views   atomic.Int64 // the views that the scanner has open
+	service   *Service
+	users     usersearch.Directory
+	stop      func()
+	level     fsm.Level
+	perSecond int
+
+	sweepDelay atomic.Int64 // nanoseconds that each command of the sweeper takes
 
 	clockOff atomic.Int64 // milliseconds that are added to the time of commands
 
@@ -66,7 +70,8 @@ func newTestCluster(t *testing.T) *testCluster {
 	}
 	w := &testCluster{
 		answers: func(*Target, chat.ConvID) Outcome { return Outcome{} },
-		T:       t, m: m, logs: map[shard.GroupID]*fsmtest.Log{}, active: map[chat.UserID][]chat.DeviceID{}, failing: map[shard.GroupID]bool{},
+		level:   fsm.LevelMax, perSecond: 100,
+		T: t, m: m, logs: map[shard.GroupID]*fsmtest.Log{}, active: map[chat.UserID][]chat.DeviceID{}, failing: map[shard.GroupID]bool{},
 		told: map[string][]chat.Seq{}, badges: map[chat.UserID]uint64{}, followers: map[*func()]struct{}{}, posted: map[chat.ConvID][]chat.Seq{},
 	}
 	for g := range shard.GroupID(groups) + 1 {
@@ -83,7 +88,7 @@ func newTestCluster(t *testing.T) *testCluster {
 // start begins to lead all groups, as a node does that knows nothing of before.
 func (w *testCluster) start() {
 	deps := Deps{
-		Level: func() fsm.Level { return fsm.LevelMax }, Led: func() []shard.GroupID { return []shard.GroupID{0, 1, 2} },
+		Level: func() fsm.Level { return w.level }, Led: func() []shard.GroupID { return []shard.GroupID{0, 1, 2} },
 		View:    func(g shard.GroupID) (View, error) { return w.view(g), nil },
 		Propose: func(_ context.Context, g shard.GroupID, c fsm.Command) error { return w.do(g, c) },
 		Active: func(_ shard.GroupID, u chat.UserID) []chat.DeviceID {
@@ -93,9 +98,9 @@ func (w *testCluster) start() {
 		},
 		Router: w, Sender: w, Post: w.post, Follow: w.follow, Logger: slog.New(slog.DiscardHandler),
 	}
-	service := &Service{worker: newWorker(Config{Preview: true, PerSecond: 100}, deps, 64)}
-	deps.View = func(g shard.GroupID) (View, error) { w.views.Add(1); return countedView{w.view(g), &w.views}, nil }
-	service.scanner = newScanner(deps)
+	service := &Service{worker: newWorker(Config{Preview: true, PerSecond: w.perSecond}, deps, 64)}
+	service.scanner = newScanner(w.watched(deps, new(atomic.Int64)))
+	service.scanner.sweeper = newSweeper(w.watched(deps, &w.sweepDelay))
 	w.mu.Lock()
 	w.service = service
 	for g, l := range w.logs {
@@ -112,6 +117,30 @@ func (w *testCluster) start() {
 	}
 }
 
+// watchedRouter is the router of one scanning goroutine.
+type watchedRouter struct {
+	*testCluster
+	views atomic.Int64 // the views that the goroutine has open
+	delay *atomic.Int64
+}
+
+func (w *testCluster) watched(deps Deps, delay *atomic.Int64) Deps {
+	r := &watchedRouter{testCluster: w, delay: delay}
+	deps.Router = r
+	deps.View = func(g shard.GroupID) (View, error) { r.views.Add(1); return countedView{w.view(g), &r.views}, nil }
+	return deps
+}
+
+func (r *watchedRouter) ProposeWait(ctx context.Context, key string, cmd []byte) (fsm.Result, error) {
+	if n := r.views.Load(); n != 0 {
+		r.Errorf("the scanner has %d views open while it waits for another Raft group", n)
+	}
+	if !mono.Sleep(ctx, time.Duration(r.delay.Load())) {
+		return fsm.Result{}, ctx.Err()
+	}
+	return r.testCluster.ProposeWait(ctx, key, cmd)
+}
+
 type sink struct {
 	*testCluster
 	group shard.GroupID
@@ -119,7 +148,9 @@ type sink struct {
 
 func (sink) Appended(*chat.Entry, fsm.MemberView)              {}
 func (sink) MembersChanged(uint64, chat.ConvID, []chat.Change) {}
-func (s sink) Due(g uint32, u chat.UserID)                     { s.service.Due(g, u) }
+func (s sink) Due(g uint32, index uint64, u chat.UserID, bulk bool) {
+	s.service.Due(g, index, u, bulk)
+}
 
 func (s sink) Moved(index uint64, c chat.ConvID, _ chat.Seq) {
 	s.service.Appended(s.group, index, c)
@@ -208,6 +239,9 @@ func (w *testCluster) do(g shard.GroupID, c fsm.Command) error {
 	if w.failing[g] {
 		return chat.E("propose", chat.Unavailable, "the group has no leader", nil)
 	}
+	if fsm.LevelOf(c.Tag()) > w.level {
+		w.Errorf("%T was proposed at feature level %d", c, w.level)
+	}
 	res, err := w.logs[g].Apply(time.Now().UnixMilli()+w.clockOff.Load(), c)
 	if err == nil {
 		err = res[0].Err("do")
@@ -265,9 +299,6 @@ func (w *testCluster) wait(d time.Duration) {
 
 // ProposeWait implements [Router].
 func (w *testCluster) ProposeWait(_ context.Context, key string, cmd []byte) (fsm.Result, error) {
-	if n := w.views.Load(); n != 0 {
-		w.Errorf("the scanner has %d views open while it waits for another Raft group", n)
-	}
 	c, err := user.Decode(cmd)
 	if err != nil {
 		return fsm.Result{}, err

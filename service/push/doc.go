@@ -15,4 +15,5 @@
 //	    notification.
 //	N4  A failing provider is retried with backoff and does not delay notifications through other providers. A failing
 //	    subscription does not delay the other subscriptions of its provider.
+//	N5  Notifications for a channel's audience (bulk) do not delay the others (urgent), except that they keep a fifth of the rate limit.
 package push

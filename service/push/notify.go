@@ -33,6 +33,7 @@ func (t *target) sinceMS() int64 {
 
 // state is a user's push state, as stored in the user's Raft group.
 type state struct {
+	index   uint64                     // the log index at which the state was read
 	items   []user.DueItem             // pending notification records
 	told    map[chat.ConvID]chat.MsgNo // for each conversation, the last message that the user was notified of
 	targets []target
@@ -43,12 +44,21 @@ type state struct {
 	later   time.Duration // delay before checking for messages sent since the subscription was registered; 0 for no check
 }
 
+// isUrgent reports whether an urgent notification is pending for a conversation.
+func (s *state) isUrgent(id chat.ConvID) bool {
+	return slices.ContainsFunc(s.items, func(i user.DueItem) bool { return i.Conv == id && i.Urgent() })
+}
+
 // notify sends a user's pending notifications. It returns the delay until the user must be processed again, or 0 if nothing is left to do.
 func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 	s, err := w.read(t.group, t.user)
 	if err != nil {
 		return 0 // the group's new leader takes over
 	}
+	if w.lags(t, s.index) {
+		return lagWait
+	}
+	t.urgent = slices.ContainsFunc(s.items, user.DueItem.Urgent)
 	if err := w.removeRevoked(ctx, t.group, t.user, s.revoked); err != nil {
 		return w.retry(t, err)
 	}
@@ -58,10 +68,6 @@ func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 		}
 	}
 	if len(s.targets) == 0 || len(s.items) == 0 {
-		if s.later == 0 && !t.missed && (len(s.targets) > 0 || len(s.hooks) == 0) {
-			t.missed = true // the pending record that was just announced may not be visible to reads yet
-			return readTime
-		}
 		return s.later
 	}
 	if rest := w.rest(t, &s); rest > 0 {
@@ -91,6 +97,9 @@ func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 	if len(told) > 0 {
 		err = cmp.Or(w.markNotified(ctx, t, &s, told), err)
 	}
+	if err == nil && !missing {
+		t.urgent = slices.ContainsFunc(listed, func(n news) bool { return n.waits && s.isUrgent(n.Conv) })
+	}
 	switch {
 	case err != nil:
 		return sooner(again, w.retry(t, err))
@@ -110,7 +119,7 @@ func (w *Worker) markNotified(ctx context.Context, t *task, s *state, told []use
 	// subscribed, because the scanner skipped it.
 	unrecorded := slices.DeleteFunc(slices.Clone(told), func(n user.News) bool { _, ok := s.told[n.Conv]; return ok })
 	if len(unrecorded) > 0 {
-		if err := w.deps.Propose(ctx, t.group, user.Due{User: t.user, News: unrecorded}); err != nil {
+		if err := w.deps.Propose(ctx, t.group, w.deps.dueCommand(unrecorded, true)); err != nil {
 			return err
 		}
 	}
@@ -136,7 +145,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 	if err != nil {
 		return s, err
 	}
-	s.revoked = revoked
+	s.index, s.revoked = v.Index(), revoked
 	for _, one := range all {
 		parsed, err := Parse(one.JSON)
 		switch {
@@ -184,7 +193,7 @@ func (w *Worker) rest(t *task, s *state) time.Duration {
 	for i := range s.targets {
 		to := &s.targets[i]
 		l := t.lateOf(to)
-		least = min(least, max(w.breaker.Rests(to.Host()), time.Until(l.until)))
+		least = min(least, max(w.lane(t.bulk).breaker.Rests(to.Host()), time.Until(l.until)))
 		l.kind, l.sinceMS = to.Kind, cmp.Or(l.sinceMS, s.items[0].TimeMS)
 		waiting[to.device] = l
 	}
@@ -233,6 +242,12 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 		}
 	}
 	slices.SortFunc(listed, func(a, b news) int {
+		switch x, y := s.isUrgent(a.Conv), s.isUrgent(b.Conv); {
+		case x && !y:
+			return -1
+		case y && !x:
+			return 1
+		}
 		return cmp.Or(cmp.Compare(a.TimeMS, b.TimeMS), cmp.Compare(a.Conv, b.Conv))
 	})
 	return slices.CompactFunc(listed, func(a, b news) bool { return a.Conv == b.Conv }), over, missing

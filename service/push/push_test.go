@@ -150,16 +150,16 @@ func TestManyNotes(t *testing.T) {
 		t.Fatalf("%d users wait, %v", len(users), err)
 	}
 	for _, u := range users[:rowsAtOnce] {
-		l.Must(t, 1, user.Pushed{User: u, News: []user.News{{User: u, No: 1}}})
+		l.Must(t, 1, user.Pushed{User: u.User, News: []user.News{{User: u.User, No: 1}}})
 	}
 	w := newWorker(Config{PerSecond: 1}, Deps{
 		View: func(shard.GroupID) (View, error) { return snapshot{Reader: l.Store}, nil }, Logger: slog.New(slog.DiscardHandler),
 	}, 1)
-	for w.rescan(1); len(w.wake) > 0 && len(w.tasks) == 0; {
-		<-w.wake
+	for w.rescan(1); len(w.load) > 0 && len(w.tasks) == 0; {
+		<-w.load
 		w.continueScans()
 	}
-	if w.tasks[users[rowsAtOnce]] == nil {
+	if w.tasks[users[rowsAtOnce].User] == nil {
 		t.Error("nobody looks further")
 	}
 }
@@ -176,7 +176,7 @@ func TestPerSecond(t *testing.T) {
 		done := make(chan struct{})
 		go func() { defer close(done); w.run(ctx) }()
 		for i := range 5000 {
-			w.due(1, chat.UserID(fmt.Sprint("user", i)))
+			w.due(1, 0, chat.UserID(fmt.Sprint("user", i)), i%2 == 0)
 			time.Sleep(time.Millisecond)
 		}
 		cancel()

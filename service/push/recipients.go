@@ -2,100 +2,160 @@ package push
 
 import (
 	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// recipients collects the users who must be notified about the conversations of one Raft group. The users are grouped by the
-// Raft group that stores each user.
+const (
+	subscribedMax = 1 << 20 // users whose subscription status is cached
+	groupsAtOnce  = 32      // Raft groups in which notifications are recorded concurrently
+)
+
+// subscribedTTL is how long [recipients] caches that a user has no push subscription. If the user subscribes during this time,
+// the leader of the user's Raft group finds the messages that were skipped.
+const subscribedTTL = 10 * time.Second
+
+// recipients collects the users who must be notified, and records their pending notifications in batches. It is not safe for
+// concurrent use.
 type recipients struct {
-	deps       *Deps
-	subscribed map[chat.UserID]bool
-	news       map[shard.GroupID][]user.News
-	recorded   bool
+	deps       Deps
+	batches    map[shard.GroupID]*batch // by the Raft group that stores the users
+	subscribed map[chat.UserID]bool     // caches which users have a subscription
+	since      time.Time                // when the field subscribed was last cleared
+	failures   map[shard.GroupID]failure
 }
 
-// wants reports whether a user may have a push subscription. It returns false only if the user is known to have none.
-func (b *recipients) wants(u chat.UserID) bool {
-	has, known := b.subscribed[u]
-	return has || !known
+// batch holds the notifications to record in one Raft group.
+type batch struct {
+	urgent, bulk []user.News
+	subscribed   map[chat.UserID]bool // has an entry for each user
+	unknown      []chat.UserID        // the users whose entries have yet to be looked up
+	recorded     bool
+	err          error
 }
 
-func (b *recipients) add(id chat.ConvID, a reads.Absent) {
-	for _, u := range a.Users {
-		g := b.deps.Router.Map().GroupOfKey(string(u.User))
-		b.news[g] = append(b.news[g], user.News{User: u.User, Conv: id, No: u.MsgNo})
+// failure is the last failure of a Raft group. It is remembered so that not every batch waits for a group that has no leader.
+type failure struct {
+	at  time.Time
+	err error
+}
+
+func newRecipients(deps Deps) *recipients {
+	return &recipients{
+		deps: deps, batches: make(map[shard.GroupID]*batch), subscribed: make(map[chat.UserID]bool), failures: make(map[shard.GroupID]failure),
 	}
 }
 
-// record stores the pending notifications in the users' Raft groups. It returns the conversations for which at least one
-// user's notification could not be recorded.
-func (b *recipients) record(ctx context.Context) (failed map[chat.ConvID]bool, err error) {
-	failed = make(map[chat.ConvID]bool)
-	for _, news := range b.news {
-		one := b.lookUp(ctx, news)
-		if one == nil {
-			one = b.propose(ctx, news)
+// add collects those of the users who must be notified about a conversation. It overwrites the slice.
+func (r *recipients) add(id chat.ConvID, a *reads.Absent, users []chat.UserID) error {
+	if time.Since(r.since) > subscribedTTL || len(r.subscribed) > subscribedMax {
+		clear(r.subscribed)
+		r.since = time.Now()
+	}
+	users = slices.DeleteFunc(users, func(u chat.UserID) bool {
+		has, known := r.subscribed[u]
+		return known && !has
+	})
+	unread, err := a.Among(users, clustertime.Now().UnixMilli())
+	for _, u := range unread {
+		g := r.deps.Router.Map().GroupOfKey(string(u.User))
+		b := r.batches[g]
+		if b == nil {
+			b = &batch{subscribed: make(map[chat.UserID]bool)}
+			r.batches[g] = b
 		}
-		if one != nil {
-			err = one
-			for _, n := range news {
-				failed[n.Conv] = true
+		if !b.subscribed[u.User] && !r.subscribed[u.User] {
+			b.unknown = append(b.unknown, u.User)
+		}
+		b.subscribed[u.User] = true
+		if u.Personal != 0 {
+			b.urgent = append(b.urgent, user.News{User: u.User, Conv: id, No: u.Personal})
+		}
+		if u.MsgNo > u.Personal {
+			b.bulk = append(b.bulk, user.News{User: u.User, Conv: id, No: u.MsgNo})
+		}
+	}
+	return err
+}
+
+// record stores the collected notifications in the users' Raft groups. It returns the conversations for which at least one
+// user's notification could not be recorded, and whether any notification was recorded.
+func (r *recipients) record(ctx context.Context) (failed map[chat.ConvID]bool, recorded bool, err error) {
+	maps.DeleteFunc(r.failures, func(_ shard.GroupID, f failure) bool { return time.Since(f.at) >= scanRetryDelay })
+	var all errgroup.Group
+	all.SetLimit(groupsAtOnce)
+	for g, b := range r.batches {
+		all.Go(func() error {
+			if b.err = r.failures[g].err; b.err == nil {
+				b.err = b.record(ctx, &r.deps)
 			}
-		}
+			return b.err
+		})
 	}
-	return failed, err
-}
-
-// lookUp queries which of the users have a push subscription. It skips users for whom the answer is already cached.
-func (b *recipients) lookUp(ctx context.Context, news []user.News) error {
-	var users []chat.UserID
-	asked := make(map[chat.UserID]bool)
-	for i, n := range news {
-		if _, known := b.subscribed[n.User]; !known && !asked[n.User] {
-			asked[n.User] = true
-			users = append(users, n.User)
-		}
-		if len(users) == 0 || len(users) < user.ListMax && i < len(news)-1 {
+	err = all.Wait()
+	failed = make(map[chat.ConvID]bool)
+	for g, b := range r.batches {
+		recorded = recorded || b.recorded
+		if b.err == nil {
+			maps.Copy(r.subscribed, b.subscribed)
 			continue
 		}
-		has, err := router.Ask(ctx, b.deps.Router, user.ReachedQuery{Users: users})
+		if r.failures[g].err == nil {
+			r.failures[g] = failure{time.Now(), b.err}
+		}
+		for _, n := range slices.Concat(b.urgent, b.bulk) {
+			failed[n.Conv] = true
+		}
+	}
+	clear(r.batches)
+	return failed, recorded, err
+}
+
+func (b *batch) record(ctx context.Context, deps *Deps) error {
+	for users := range slices.Chunk(b.unknown, user.ListMax) {
+		has, err := router.Ask(ctx, deps.Router, user.ReachedQuery{Users: users})
 		if err != nil {
 			return err
 		}
 		for i, u := range users {
 			b.subscribed[u] = has[i]
 		}
-		users = users[:0]
 	}
-	return nil
+	if err := b.propose(ctx, deps, b.urgent, false); err != nil {
+		return err
+	}
+	return b.propose(ctx, deps, b.bulk, true)
 }
 
-func (b *recipients) propose(ctx context.Context, news []user.News) error {
-	var d user.Due
-	for i, n := range news {
-		if b.subscribed[n.User] {
-			d.News = append(d.News, n)
-		}
-		if len(d.News) == 0 || len(d.News) < user.NewsMax && i < len(news)-1 {
-			continue
-		}
-		d.User = d.News[0].User
-		result, err := b.deps.Router.ProposeWait(ctx, string(d.User), fsm.Encode(nil, d))
+func (b *batch) propose(ctx context.Context, deps *Deps, all []user.News, bulk bool) error {
+	all = slices.DeleteFunc(slices.Clone(all), func(n user.News) bool { return !b.subscribed[n.User] })
+	for news := range slices.Chunk(all, user.NewsMax) {
+		result, err := deps.Router.ProposeWait(ctx, string(news[0].User), fsm.Encode(nil, deps.dueCommand(news, bulk)))
 		if err != nil {
 			return err
 		}
 		if err := result.Err("push"); err != nil {
 			return err
 		}
-		d.News, b.recorded = d.News[:0], true
+		b.recorded = true
 	}
 	return nil
+}
+
+// dueCommand returns the command that records pending notifications. Below feature level 5, all of them are urgent.
+func (d *Deps) dueCommand(news []user.News, bulk bool) fsm.Command {
+	return user.NewDue(news, bulk && d.Level() >= fsm.Level5)
 }
 
 // countTargets returns the number of push subscriptions of all users.

@@ -34,6 +34,7 @@ type shown struct {
 	title    string
 	timeMS   int64
 	inThread bool
+	lane     *lane
 }
 
 // replace stops tracking a notification that is about to be replaced by a newer one.
@@ -57,7 +58,7 @@ func (w *Worker) watch(ctx context.Context, t *task, to *target, n *Notice) {
 		}
 		s.mu.Lock()
 		if len(s.shown) < user.DueMax {
-			s.shown[sent{to.device, n.Conv}] = shown{n.Seq, n.Title, n.TimeMS, n.Thread != 0}
+			s.shown[sent{to.device, n.Conv}] = shown{n.Seq, n.Title, n.TimeMS, n.Thread != 0, w.lane(t.bulk)}
 		}
 		again = s.ended // tracking for the user has just stopped, so start it again
 		s.mu.Unlock()
@@ -111,7 +112,7 @@ func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s 
 			return true
 		}
 		n := Notice{User: u, Conv: at.conv, Seq: old.seq, Title: old.title, TimeMS: old.timeMS, Badge: state.badge(all.rows), Read: true}
-		return !errors.Is(w.sendOne(ctx, &state.targets[i], &n, true).Err, errFull) // a retraction is attempted only once
+		return !errors.Is(w.sendOne(ctx, old.lane, &state.targets[i], &n, true).Err, errFull) // a retraction is attempted only once
 	})
 	if s.ended = len(s.shown) == 0; s.ended {
 		w.mu.Lock()

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -27,32 +28,27 @@ const (
 	cursorInterval     = 10 * time.Second // interval for saving the cursor after notifications; limits repeated notifications
 	cursorIdleInterval = 10 * time.Minute
 
-	movedMax      = 100_000 // if a Raft group has more pending conversations, the whole group is rescanned
-	headsMax      = 5000    // conversation heads per step of a rescan
-	readAtOnce    = 1000    // conversations read from one view
-	subscribedMax = 1 << 20 // users whose subscription status is cached
+	movedMax   = 100_000 // if a Raft group has more pending conversations, the whole group is rescanned
+	headsMax   = 5000    // conversation heads per step of a rescan
+	readAtOnce = 1000    // conversations read from one view
 )
-
-// subscribedTTL is how long [Scanner] caches that a user has no push subscription. If the user subscribes during this time,
-// the leader of the user's Raft group finds the messages that Scanner skipped.
-const subscribedTTL = 10 * time.Second
 
 // Scanner finds the users who have unread messages in the conversations of the Raft groups that this node leads. It
 // records a pending notification in the Raft group of each such user. The leader of that group then sends the push
-// notifications.
+// notifications. In channels, it examines only the mentioned users itself, and leaves the audience to its [sweeper].
 type Scanner struct {
-	deps   Deps
-	wake   wake.Signal
-	wanted atomic.Bool // at least one push subscription exists
+	sweeper *sweeper
+	deps    Deps
+	wake    wake.Signal
+	wanted  atomic.Bool // at least one push subscription exists
 
 	mu    sync.Mutex // guards the field moved
 	moved map[shard.GroupID]*moved
 
 	// These fields are used only by the goroutine of run.
-	subscribed map[chat.UserID]bool // caches which users have a subscription
-	since      time.Time            // when the field subscribed was last cleared
-	took       time.Duration        // time that the last pass spent reading, excluding waits
-	counted    bool                 // the field wanted is up to date
+	recipients *recipients
+	took       time.Duration // time that the last pass spent reading, excluding waits
+	counted    bool          // the field wanted is up to date
 	progress   map[shard.GroupID]*progress
 }
 
@@ -67,16 +63,17 @@ type moved struct {
 type progress struct {
 	rescanning bool   // a rescan for changes since the cursor is in progress
 	place      []byte // the key at which the rescan continues
+	covered    uint64 // all changes up to this log index were processed or handed to the sweeper
 	cursor     uint64 // the last saved cursor
 	saved      time.Time
-	recorded   bool // a notification was queued since the last save
-	numbers    map[chat.ConvID]chat.MsgNo
+	recorded   bool                          // a notification was queued since the last save
+	seen       map[chat.ConvID]rows.HeadInfo // the latest entry that was processed
 }
 
 func newScanner(deps Deps) *Scanner {
 	return &Scanner{
 		deps: deps, wake: wake.New(), moved: make(map[shard.GroupID]*moved),
-		subscribed: make(map[chat.UserID]bool), progress: make(map[shard.GroupID]*progress),
+		sweeper: newSweeper(deps), recipients: newRecipients(deps), progress: make(map[shard.GroupID]*progress),
 	}
 }
 
@@ -117,6 +114,9 @@ func (s *Scanner) of(g shard.GroupID) *moved {
 
 // run processes new messages until ctx is canceled.
 func (s *Scanner) run(ctx context.Context) {
+	var sweeping sync.WaitGroup
+	defer sweeping.Wait()
+	sweeping.Go(func() { s.sweeper.run(ctx) })
 	count := time.NewTicker(countInterval)
 	defer count.Stop()
 	for {
@@ -157,16 +157,13 @@ func (s *Scanner) anySubscribed(ctx context.Context) bool {
 		clear(s.moved)
 		s.mu.Unlock()
 		clear(s.progress)
+		s.sweeper.retain(nil)
 	}
 	return targets > 0
 }
 
 // pass processes the changes in all Raft groups that this node leads, and reports whether all succeeded.
 func (s *Scanner) pass(ctx context.Context) bool {
-	if time.Since(s.since) > subscribedTTL || len(s.subscribed) > subscribedMax {
-		clear(s.subscribed)
-		s.since = time.Now()
-	}
 	led := make(map[shard.GroupID]bool)
 	ok := true
 	s.took = 0
@@ -184,6 +181,17 @@ func (s *Scanner) pass(ctx context.Context) bool {
 	s.mu.Lock()
 	maps.DeleteFunc(s.moved, func(g shard.GroupID, _ *moved) bool { return !led[g] })
 	s.mu.Unlock()
+	s.sweeper.retain(led)
+	limits := s.sweeper.cursorLimits()
+	for g, p := range s.progress {
+		index := p.covered
+		if limit, ok := limits[g]; ok {
+			index = min(index, limit)
+		}
+		if err := s.save(ctx, g, p, index); err != nil {
+			s.deps.Logger.Debug("failed to save the progress of push notifications; will retry", "group", g, "err", err)
+		}
+	}
 	return ok
 }
 
@@ -199,13 +207,12 @@ func (s *Scanner) group(ctx context.Context, g shard.GroupID) (err error) {
 	for ids := range slices.Chunk(slices.Collect(maps.Keys(convs)), readAtOnce) {
 		failed, one := s.processBatch(ctx, g, p, ids, convs)
 		for id := range failed {
-			delete(p.numbers, id)
 			s.markChanged(g, convs[id], id)
 		}
 		err = cmp.Or(err, one)
 	}
-	if err == nil {
-		err = s.save(ctx, g, p, index)
+	if err == nil && !p.rescanning {
+		p.covered = index
 	}
 	return err
 }
@@ -214,49 +221,64 @@ func (s *Scanner) group(ctx context.Context, g shard.GroupID) (err error) {
 func (s *Scanner) processBatch(
 	ctx context.Context, g shard.GroupID, p *progress, ids []chat.ConvID, convs map[chat.ConvID]uint64,
 ) (map[chat.ConvID]bool, error) {
-	b := recipients{deps: &s.deps, subscribed: s.subscribed, news: make(map[shard.GroupID][]user.News)}
 	began := time.Now()
-	err := s.read(g, p, ids, convs, &b)
+	heads, readErr := s.read(g, p, ids, convs)
 	s.took += time.Since(began)
-	if err != nil {
-		failed := make(map[chat.ConvID]bool)
-		for _, id := range ids {
+	failed, recorded, err := s.recipients.record(ctx)
+	p.recorded = p.recorded || recorded
+	for _, id := range ids {
+		head, ok := heads[id]
+		if !ok {
 			failed[id] = true
+		} else if !failed[id] {
+			p.seen[id] = head
 		}
-		return failed, err
 	}
-	failed, err := b.record(ctx)
-	p.recorded = p.recorded || b.recorded
-	return failed, err
+	return failed, cmp.Or(readErr, err)
 }
 
-// read adds the users with unread messages in the given conversations to b, the batch of users to notify.
-func (s *Scanner) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[chat.ConvID]uint64, b *recipients) error {
+// read examines the given conversations, and returns the latest entry of each. Those that are missing from the result must be retried.
+func (s *Scanner) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[chat.ConvID]uint64) (map[chat.ConvID]rows.HeadInfo, error) {
 	v, err := s.deps.View(g)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
-	nowMS := clustertime.Now().UnixMilli()
+	heads := make(map[chat.ConvID]rows.HeadInfo, len(ids))
 	for _, id := range ids {
 		if convs[id] > v.Index() {
-			s.markChanged(g, convs[id], id)
 			continue
 		}
-		a, err := reads.ReadAbsent(v, uint32(g), id, nowMS, b.wants)
-		if chat.CodeOf(err) == chat.NotFound {
-			continue // the slot moved to another group, which handles the conversation
+		head, one := s.examine(v, g, p, id)
+		if one == nil {
+			heads[id] = head
 		}
-		if err != nil {
-			return err
-		}
-		if p.numbers[id] == a.MsgNo {
-			continue // the latest entry is not a message
-		}
-		p.numbers[id] = a.MsgNo
-		b.add(id, a)
+		err = cmp.Or(err, one)
 	}
-	return nil
+	return heads, err
+}
+
+// examine adds the users whom a conversation's new entries address personally to the recipients, and hands their audience to the sweeper.
+func (s *Scanner) examine(v View, g shard.GroupID, p *progress, id chat.ConvID) (head rows.HeadInfo, err error) {
+	a, err := reads.OpenAbsent(v, uint32(g), id)
+	if chat.CodeOf(err) == chat.NotFound {
+		return head, nil // the conversation was deleted, or its slot moved to another group, which handles it
+	}
+	if err != nil {
+		return head, err
+	}
+	users, audience, err := a.Addressed(p.seen[id], clustertime.Now().Add(-MaxAge).UnixMilli())
+	if err != nil {
+		return head, err
+	}
+	if err := s.recipients.add(id, a, users); err != nil {
+		return head, err
+	}
+	if !audience.Empty() {
+		p.recorded = p.recorded || audience.Everyone
+		err = s.sweeper.add(channelID{g, id}, audience, p.covered)
+	}
+	return a.Head(), err
 }
 
 // take returns the changed conversations of a Raft group. A new leader rescans the group for changes from before its
@@ -270,24 +292,27 @@ func (s *Scanner) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	p = s.progress[g]
 	if p == nil {
-		p = &progress{numbers: make(map[chat.ConvID]chat.MsgNo)}
+		p = &progress{seen: make(map[chat.ConvID]rows.HeadInfo)}
 		s.progress[g] = p
 	}
-	if len(p.numbers) > movedMax {
-		clear(p.numbers)
+	if len(p.seen) > movedMax {
+		clear(p.seen)
 	}
 	s.mu.Lock()
 	m := s.of(g)
 	convs = m.convs
 	m.convs = make(map[chat.ConvID]uint64)
-	if m.all && v.Index() < m.from {
+	index = v.Index()
+	if m.all && index < m.from {
+		index = 0 // the rescan has yet to start
 		s.wake.Notify()
 	} else if m.all {
-		m.all, p.rescanning, p.place = false, true, nil
+		m.all, p.rescanning, p.place, p.covered = false, true, nil, 0
+		clear(p.seen) // a sweep is abandoned if its slot leaves, and the slot may have returned
 	}
 	s.mu.Unlock()
 	if !p.rescanning {
-		return p, convs, v.Index(), nil
+		return p, convs, index, nil
 	}
 	cursor, err := user.ReadPushCursor(v, uint32(g))
 	if err == nil {
@@ -305,7 +330,7 @@ func (s *Scanner) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint
 	if p.rescanning {
 		s.wake.Notify()
 	}
-	return p, convs, v.Index(), nil
+	return p, convs, index, nil
 }
 
 // save periodically records in the Raft log that all changes up to the given log index have been checked for push
@@ -315,12 +340,12 @@ func (s *Scanner) save(ctx context.Context, g shard.GroupID, p *progress, index 
 	if p.recorded {
 		every = cursorInterval
 	}
-	if p.rescanning || index <= p.cursor || time.Since(p.saved) < every {
+	if index <= p.cursor || time.Since(p.saved) < every {
 		return nil
 	}
 	if err := s.deps.Propose(ctx, g, user.PushCursor{Index: index}); err != nil {
 		return err
 	}
-	p.cursor, p.saved, p.recorded = index, time.Now(), false
+	p.cursor, p.saved, p.recorded = index, time.Now(), index < p.covered // save again soon after a sweep
 	return nil
 }

@@ -91,7 +91,7 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 		for j := range all {
 			if n := &all[j]; t.wants(to, n) {
 				n.waits = true
-				l.sinceMS = cmp.Or(l.sinceMS, n.TimeMS) // all is sorted oldest first
+				l.sinceMS = min(cmp.Or(l.sinceMS, n.TimeMS), n.TimeMS)
 			}
 		}
 		if l.sinceMS == 0 {
@@ -115,7 +115,7 @@ func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (t
 		}
 		w.replace(t.user, sent{to.device, n.Conv})
 		failed := t.lateOf(to).failures > 0
-		o = w.sendOne(ctx, to, n.messages[at].localized(to.Locale), failed)
+		o = w.sendOne(ctx, w.lane(t.bulk), to, n.messages[at].localized(to.Locale), failed)
 		if o.Result == Later && t.lateOf(to).failures+1 == failuresMax {
 			w.warn(&to.Target, o)
 		}
@@ -135,8 +135,8 @@ func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (t
 	return taken, Outcome{}
 }
 
-func (w *Worker) sendOne(ctx context.Context, to *target, n *Notice, failedBefore bool) Outcome {
-	return w.breaker.Do(to.Host(), func() Outcome {
+func (w *Worker) sendOne(ctx context.Context, l *lane, to *target, n *Notice, failedBefore bool) Outcome {
+	return l.breaker.Do(to.Host(), func() Outcome {
 		o := w.deps.Sender.Send(ctx, &to.Target, n)
 		o.repeated = failedBefore
 		w.attempts.WithLabelValues(to.Kind, o.Result.String()).Inc()

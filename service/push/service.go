@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// usersAtOnce is the number of users that a node notifies concurrently.
+// usersAtOnce is the number of users that a node notifies concurrently in each [lane].
 const usersAtOnce = 256
 
 // Deps holds the dependencies of a [Service].
@@ -67,9 +67,9 @@ func (s *Service) Appended(g shard.GroupID, index uint64, id chat.ConvID) {
 }
 
 // Due implements [fsm.DueSink].
-func (s *Service) Due(group uint32, u chat.UserID) {
+func (s *Service) Due(group uint32, index uint64, u chat.UserID, bulk bool) {
 	if s != nil {
-		s.worker.due(shard.GroupID(group), u)
+		s.worker.due(shard.GroupID(group), index, u, bulk)
 	}
 }
 

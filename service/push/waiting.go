@@ -37,7 +37,7 @@ func (w *Worker) Waiting() map[string]Waiting {
 	return all
 }
 
-// Behind returns how long the next user in the queue has been overdue. This delay grows while notifications arrive faster than the worker's
+// Behind returns how long the next user in either lane has been overdue. This delay grows while notifications arrive faster than the worker's
 // rate limit allows it to send them.
 func (w *Worker) Behind() time.Duration {
 	if w == nil {
@@ -45,8 +45,11 @@ func (w *Worker) Behind() time.Duration {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.queue) == 0 {
-		return 0
+	var longest time.Duration
+	for _, q := range []queue{w.urgent.queue, w.bulk.queue} {
+		if len(q) > 0 {
+			longest = max(longest, time.Since(q[0].at))
+		}
 	}
-	return max(time.Since(w.queue[0].at), 0)
+	return longest
 }

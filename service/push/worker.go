@@ -21,8 +21,9 @@ import (
 
 // Timing of notifications.
 const (
-	readTime   = 3 * time.Second  // delay that lets a user who has the conversation open read the message
-	activeTime = 30 * time.Second // additional delay if the user is active on another device
+	readTime   = 3 * time.Second        // delay that lets a user who has the conversation open read the message
+	activeTime = 30 * time.Second       // additional delay if the user is active on another device
+	lagWait    = 100 * time.Millisecond // delay if reads do not reflect a pending record yet
 	retryLeast = 5 * time.Second
 	retryMost  = 5 * time.Minute
 	rowsAtOnce = 1000
@@ -33,22 +34,22 @@ const (
 
 // Worker sends the notifications and webhook requests of the users whose Raft groups this node leads.
 type Worker struct {
-	cfg         Config
-	deps        Deps
-	concurrency int                           // maximum number of users notified at the same time
-	namesakes   *lru.Cache[string, namesakes] // by folded name
-	attempts    *prometheus.CounterVec
-	breaker     *Breaker // for push notifications
-	posts       *Breaker // for webhook requests
-	wake        wake.Signal
-	pages       chan struct{} // semaphore for pages of entries being delivered to webhooks
-	refused     obs.Rarely    // limits log messages about failed deliveries
-	full        obs.Rarely    // limits log messages about the webhook limit
-	busy        sync.WaitGroup
+	cfg          Config
+	deps         Deps
+	urgent, bulk lane
+	namesakes    *lru.Cache[string, namesakes] // by folded name
+	attempts     *prometheus.CounterVec
+	posts        *Breaker // for webhook requests
+	wake         wake.Signal
+	load         wake.Signal   // the field looking is not empty
+	pages        chan struct{} // semaphore for pages of entries being delivered to webhooks
+	refused      obs.Rarely    // limits log messages about failed deliveries
+	full         obs.Rarely    // limits log messages about the webhook limit
+	busy         sync.WaitGroup
 
 	mu      sync.Mutex // guards the fields below
 	tasks   map[chat.UserID]*task
-	queue   queue
+	streak  int // urgent tasks started since the last bulk task
 	screens map[chat.UserID]*screens
 	hooks   map[hookID]time.Time     // served webhooks, and when each started failing
 	homes   map[hookID]shard.GroupID // the Raft group in which each webhook was last found
@@ -66,7 +67,10 @@ type task struct {
 	at      time.Time           // time of the next run
 	place   int                 // index in the queue; -1 while running
 	again   bool                // a new message arrived while the task was running
-	missed  bool                // the task's first run found no pending record
+	index   uint64              // the log index in the home group of the latest pending record
+	bulk    bool                // the task's lane; it does not change while the task is running
+	promote bool                // an urgent message arrived while the task was running
+	urgent  bool                // the current run leaves an urgent notification pending
 	waited  bool                // the user has been given time to read on another device
 	retries int                 // consecutive failed reads or writes
 	sent    map[sent]chat.MsgNo // what has been delivered to some subscriptions but not yet to all
@@ -82,36 +86,46 @@ type sent struct {
 
 func newWorker(cfg Config, deps Deps, concurrency int) *Worker {
 	return &Worker{
-		cfg: cfg, deps: deps, concurrency: concurrency, attempts: newAttemptCounter(), namesakes: lru.New[string, namesakes](namesakesBytesMax),
-		breaker: NewBreaker(concurrency, retryMost, deps.Logger), posts: NewBreaker(postsMax, hookLook, deps.Logger),
+		cfg: cfg, deps: deps, attempts: newAttemptCounter(), namesakes: lru.New[string, namesakes](namesakesBytesMax),
+		urgent: lane{breaker: NewBreaker(concurrency, retryMost, deps.Logger), free: concurrency},
+		bulk:   lane{breaker: NewBreaker(concurrency, retryMost, deps.Logger), free: concurrency},
+		posts:  NewBreaker(postsMax, hookLook, deps.Logger), load: wake.New(),
 		wake: wake.New(), pages: make(chan struct{}, postsMax), screens: make(map[chat.UserID]*screens),
 		tasks: make(map[chat.UserID]*task), looking: make(map[shard.GroupID]*scan), hooks: make(map[hookID]time.Time),
 		homes: make(map[hookID]shard.GroupID),
 	}
 }
 
-// due schedules a user who has a new pending notification.
-func (w *Worker) due(g shard.GroupID, u chat.UserID) {
+// due schedules a user who has a pending notification. The index is that of the log entry that records it, or 0 if reads already
+// reflect the record.
+func (w *Worker) due(g shard.GroupID, index uint64, u chat.UserID, bulk bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.plan(g, u, time.Now().Add(readTime))
-}
-
-// plan schedules the processing of a user's pending notifications. The caller must hold w.mu.
-func (w *Worker) plan(g shard.GroupID, u chat.UserID, at time.Time) {
-	t := w.tasks[u]
+	t, at := w.tasks[u], time.Now().Add(readTime)
 	switch {
 	case t == nil:
-		t = &task{group: g, user: u, at: at}
+		t = &task{group: g, user: u, at: at, bulk: bulk}
 		w.tasks[u] = t
-		heap.Push(&w.queue, t)
+		heap.Push(&w.lane(bulk).queue, t)
 	case t.place < 0:
-		t.again = true
+		t.at, t.again, t.promote = at, true, t.promote || !bulk
+	case t.bulk && !bulk:
+		heap.Remove(&w.bulk.queue, t.place)
+		if t.at.Before(at) { // even if the task is overdue, the user gets time to read the new message
+			t.waited = false
+		}
+		if !t.waited {
+			t.at = at
+		}
+		t.bulk = false
+		heap.Push(&w.urgent.queue, t)
 	case !t.waited && t.at.After(at):
 		t.at = at
-		heap.Fix(&w.queue, t.place)
+		heap.Fix(&w.lane(t.bulk).queue, t.place)
 	}
-	t.home = g
+	if t.home != g || index > t.index {
+		t.home, t.index = g, index
+	}
 	w.wake.Notify()
 }
 
@@ -120,7 +134,7 @@ func (w *Worker) rescan(g shard.GroupID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.looking[g] = new(scan)
-	w.wake.Notify()
+	w.load.Notify()
 }
 
 // resign stops processing notifications for the users of Raft groups that this node no longer leads.
@@ -138,7 +152,7 @@ func (w *Worker) resign() {
 	}
 	for u, t := range w.tasks {
 		if !led[t.home] && t.place >= 0 {
-			heap.Remove(&w.queue, t.place)
+			heap.Remove(&w.lane(t.bulk).queue, t.place)
 			delete(w.tasks, u)
 		}
 	}
@@ -147,7 +161,16 @@ func (w *Worker) resign() {
 // run sends notifications until ctx is canceled.
 func (w *Worker) run(ctx context.Context) {
 	defer w.busy.Wait()
-	slots := make(chan struct{}, w.concurrency)
+	w.busy.Go(func() { // loading is not rate-limited, because an urgent record may be stored after many bulk records
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-w.load:
+				w.continueScans()
+			}
+		}
+	})
 	every := time.Second / time.Duration(w.cfg.PerSecond)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -158,7 +181,6 @@ func (w *Worker) run(ctx context.Context) {
 		case <-w.wake:
 		case <-timer.C:
 		}
-		w.continueScans()
 		t, wait := w.next()
 		if t == nil {
 			if wait > 0 {
@@ -166,14 +188,8 @@ func (w *Worker) run(ctx context.Context) {
 			}
 			continue
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case slots <- struct{}{}:
-		}
 		w.busy.Go(func() {
 			stack.Grow()
-			defer func() { <-slots }()
 			w.done(t, w.notify(ctx, t))
 		})
 		if !mono.Sleep(ctx, every) {
@@ -190,23 +206,23 @@ func (w *Worker) continueScans() {
 	w.mu.Unlock()
 	for g, s := range looking {
 		users, next, err := w.waiting(g, s.place)
-		w.mu.Lock()
 		for _, u := range users {
-			w.plan(g, u, time.Now().Add(readTime))
+			w.due(g, 0, u.User, u.Bulk)
 		}
+		w.mu.Lock()
 		if w.looking[g] == s {
 			s.place = next
 			if err != nil || next == nil {
 				delete(w.looking, g) // the scan is complete, or the new leader takes it over
 			} else {
-				w.wake.Notify() // continue the scan, even if it has found no user yet
+				w.load.Notify()
 			}
 		}
 		w.mu.Unlock()
 	}
 }
 
-func (w *Worker) waiting(g shard.GroupID, place []byte) ([]chat.UserID, []byte, error) {
+func (w *Worker) waiting(g shard.GroupID, place []byte) ([]user.Waiting, []byte, error) {
 	v, err := w.deps.View(g)
 	if err != nil {
 		return nil, nil, err
@@ -219,56 +235,44 @@ func (w *Worker) waiting(g shard.GroupID, place []byte) ([]chat.UserID, []byte, 
 func (w *Worker) next() (*task, time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.queue) == 0 {
-		return nil, 0
+	urgent, urgentWait := w.urgent.ready()
+	bulk, bulkWait := w.bulk.ready()
+	if !urgent && !bulk {
+		return nil, sooner(urgentWait, bulkWait)
 	}
-	if wait := time.Until(w.queue[0].at); wait > 0 {
-		return nil, wait
+	l := &w.urgent
+	w.streak++
+	if bulk && (!urgent || w.streak >= bulkShare) {
+		l, w.streak = &w.bulk, 0
 	}
-	t := heap.Pop(&w.queue).(*task)
-	t.group = t.home
+	l.free--
+	t := heap.Pop(&l.queue).(*task)
+	t.group, t.urgent = t.home, !t.bulk
 	return t, 0
+}
+
+// lags reports whether a view at the given log index lacks a pending record of the task. Records are announced before reads reflect them.
+func (w *Worker) lags(t *task, index uint64) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return index < t.index
 }
 
 // done schedules the next run of a user's task after the given delay. A delay of 0 removes the task.
 func (w *Worker) done(t *task, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if t.again && (!t.waited || t.home != t.group) && (after == 0 || after > readTime) {
-		after = readTime
+	if t.again && (!t.waited || t.home != t.group) {
+		after = sooner(after, max(time.Until(t.at), time.Millisecond))
 	}
-	t.again = false
+	w.lane(t.bulk).free++
+	w.wake.Notify()
+	t.bulk = !t.urgent && !t.promote
+	t.again, t.promote = false, false
 	if after == 0 {
 		delete(w.tasks, t.user)
 		return
 	}
 	t.at = time.Now().Add(after)
-	heap.Push(&w.queue, t)
-	w.wake.Notify()
-}
-
-// queue is a min-heap of tasks, ordered by the time of their next run.
-type queue []*task
-
-func (q queue) Len() int           { return len(q) }
-func (q queue) Less(i, j int) bool { return q[i].at.Before(q[j].at) }
-func (q queue) Swap(i, j int) {
-	q[i], q[j] = q[j], q[i]
-	q[i].place, q[j].place = i, j
-}
-
-// Push implements [heap.Interface].
-func (q *queue) Push(x any) {
-	t := x.(*task)
-	t.place = len(*q)
-	*q = append(*q, t)
-}
-
-// Pop implements [heap.Interface].
-func (q *queue) Pop() any {
-	old := *q
-	t := old[len(old)-1]
-	old[len(old)-1] = nil
-	*q, t.place = old[:len(old)-1], -1
-	return t
+	heap.Push(&w.lane(t.bulk).queue, t)
 }

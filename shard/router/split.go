@@ -19,7 +19,7 @@ import (
 // gathers reports whether an encoded command batches items from several slots.
 func gathers(cmd []byte) bool {
 	tag, _, _ := fsm.Split(cmd)
-	return tag == fsm.TagMarks || tag == fsm.TagTouch || tag == fsm.TagDue
+	return tag == fsm.TagMarks || tag == fsm.TagTouch || tag == fsm.TagDue || tag == fsm.TagBulkDue
 }
 
 // split divides a command that contains items of several slots into one command per slot.
@@ -36,7 +36,7 @@ func split(cmd []byte) (map[shard.Slot][]byte, error) {
 	default:
 		c, err := fsm.Read[user.Due](body)
 		return bySlot(c.News, func(n user.News) string { return string(n.User) },
-			func(part []user.News) fsm.Command { return user.Due{User: part[0].User, News: part} }), err
+			func(part []user.News) fsm.Command { return user.NewDue(part, tag == fsm.TagBulkDue) }), err
 	}
 }
 

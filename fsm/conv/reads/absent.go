@@ -8,81 +8,76 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Absent lists the members of a conversation who have unread messages that may need a push notification.
+// Absent finds the members of one conversation who have unread messages that may need a push notification. It is valid as long as
+// the reader from which it was opened.
 type Absent struct {
-	MsgNo chat.MsgNo // the conversation's latest message number
-	Users []Unread
-}
-
-// Unread identifies the latest message that a user should be notified of.
-type Unread struct {
-	User  chat.UserID
-	MsgNo chat.MsgNo
-}
-
-// ReadAbsent returns the members who should be notified of an unread message, according to their notification setting for this
-// conversation. It considers only the members for whom the function `wanted` returns true. It does not apply a user's default
-// setting for all group conversations. That default is stored in the user's own Raft group, and the leader of that Raft group
-// applies it later.
-func ReadAbsent(r fsm.Reader, group uint32, conv chat.ConvID, nowMS int64, wanted func(chat.UserID) bool) (a Absent, err error) {
-	in, err := open("push", r, group, conv, "", true)
-	if err != nil || in.head.MsgNo == 0 {
-		return a, err
-	}
-	a.MsgNo = in.head.MsgNo
-	var members []chat.UserID
-	err = r.Scan(in.prefix.Key(nil, rows.KindMember), in.prefix.Key(nil, rows.KindMember+1), false, func(k, val []byte) (bool, error) {
-		u := chat.UserID(k[rows.PrefixBytes+1:])
-		if !wanted(u) {
-			return true, nil
-		}
-		var row rows.Member
-		err := rows.Decode(k, val, &row)
-		if row.Role != chat.NoRole {
-			members = append(members, u)
-		}
-		return true, err
-	})
-	if err != nil || len(members) == 0 { // a deleted conversation loses its members before the entries that are read below
-		return a, err
-	}
-	head, _, err := rows.ReadHead(r, &in.prefix)
-	if err != nil {
-		return a, err
-	}
-	news := newsOf{in: &in, group: group, head: head}
-	if err := news.findShown(); err != nil {
-		return a, err
-	}
-	for _, u := range members {
-		k, ok, err := rows.ReadMark(r, group, u, conv)
-		if err != nil {
-			return a, err
-		}
-		if !ok || k.MutedUntil > nowMS || k.Notify == chat.NotifyNone {
-			continue
-		}
-		no, err := news.newest(u, &k)
-		if err != nil {
-			return a, err
-		}
-		if no != 0 {
-			a.Users = append(a.Users, Unread{u, no})
-		}
-	}
-	return a, nil
-}
-
-// newsOf determines which message each member of one conversation should be notified of.
-type newsOf struct {
-	in    *reading
+	in    reading
 	group uint32
 	head  rows.Head
 	shown chat.MsgNo    // the latest message that is not thread-only
 	call  rows.HeadInfo // the latest message with @all
 }
 
-func (n *newsOf) findShown() error {
+// Unread identifies the latest message that a user should be notified of.
+type Unread struct {
+	User  chat.UserID
+	MsgNo chat.MsgNo
+	// Personal is the latest message that is addressed to the user and not to a channel's audience, or 0 if there is none. In a
+	// channel, that is a message that mentions the user by name. Elsewhere, it equals MsgNo.
+	Personal chat.MsgNo
+}
+
+// OpenAbsent returns the [Absent] of a conversation. It fails with the code `not_found` if the conversation was deleted.
+func OpenAbsent(r fsm.Reader, group uint32, conv chat.ConvID) (*Absent, error) {
+	in, err := open("push", r, group, conv, "", true)
+	if err != nil {
+		return nil, err
+	}
+	if in.row.Deleted {
+		return nil, notFound("push")
+	}
+	head, _, err := rows.ReadHead(r, &in.prefix)
+	return &Absent{in: in, group: group, head: head}, err
+}
+
+// Head returns the position of the conversation's latest entry.
+func (n *Absent) Head() rows.HeadInfo { return n.in.head }
+
+// Among returns those of the given users who should be notified of an unread message, according to their notification setting for
+// this conversation. It does not apply a user's default setting for all group conversations. That default is stored in the user's
+// own Raft group, and the leader of that Raft group applies it later.
+func (n *Absent) Among(users []chat.UserID, nowMS int64) (unread []Unread, err error) {
+	if len(users) == 0 || n.in.head.MsgNo == 0 {
+		return nil, nil
+	}
+	if err := n.findShown(); err != nil {
+		return nil, err
+	}
+	for _, u := range users {
+		k, ok, err := rows.ReadMark(n.in.r, n.group, u, n.in.row.ID)
+		if err != nil {
+			return nil, err
+		}
+		if !ok || k.Role == chat.NoRole || k.MutedUntil > nowMS || k.Notify == chat.NotifyNone {
+			continue
+		}
+		no, err := n.newest(u, &k)
+		if err != nil {
+			return nil, err
+		}
+		if no == 0 {
+			continue
+		}
+		personal, err := n.personal(u, &k, no)
+		if err != nil {
+			return nil, err
+		}
+		unread = append(unread, Unread{u, no, personal})
+	}
+	return unread, nil
+}
+
+func (n *Absent) findShown() error {
 	r, p := n.in.r, &n.in.prefix
 	n.shown = n.in.head.MsgNo
 	if quiet := n.head.Annotated.Quiet; quiet != 0 {
@@ -102,14 +97,14 @@ func (n *newsOf) findShown() error {
 
 // newest returns the message number of the latest unread message that may trigger a notification for a member, or 0 if there is
 // none.
-func (n *newsOf) newest(u chat.UserID, k *rows.Mark) (no chat.MsgNo, err error) {
+func (n *Absent) newest(u chat.UserID, k *rows.Mark) (no chat.MsgNo, err error) {
 	switch {
 	case k.ReadNo >= n.shown:
 	case k.Notify.In(n.in.row.Kind, chat.NotifyDefault) == chat.NotifyAll:
 		no = n.shown
 	default:
 		if k.Flags&rows.Mentioned != 0 {
-			no, err = lastMention(n.in.r, n.group, n.in.row.ID, u, k.MutedUntil)
+			no, err = n.lastMention(u, k, false)
 		}
 		if n.call.TimeMS >= k.MutedUntil {
 			no = max(no, n.call.MsgNo)
@@ -125,17 +120,36 @@ func (n *newsOf) newest(u chat.UserID, k *rows.Mark) (no chat.MsgNo, err error) 
 	return max(no, answers.last.MsgNo), err
 }
 
-// lastMention returns the message number of the latest message at or after sinceMS that mentions the user, or 0 if there is
-// none.
-func lastMention(r fsm.Reader, group uint32, conv chat.ConvID, u chat.UserID, sinceMS int64) (chat.MsgNo, error) {
-	list, err := rows.ReadCountedMentions(r, group, u, MentionsCounted)
-	at := slices.IndexFunc(list, func(m rows.Mention) bool { return m.Conv == conv && m.TimeMS >= sinceMS })
+// personal returns [Unread.Personal] for a member who should be notified of the message `newest`.
+func (n *Absent) personal(u chat.UserID, k *rows.Mark, newest chat.MsgNo) (chat.MsgNo, error) {
+	if n.in.row.Kind != chat.Channel {
+		return newest, nil
+	}
+	if k.Flags&rows.Mentioned == 0 && !k.Behind {
+		return 0, nil
+	}
+	no, err := n.lastMention(u, k, k.Behind)
+	return min(no, newest), err
+}
+
+// lastMention returns the message number of the latest message that mentions the user. It returns 0 if there is none, if it was
+// sent while the conversation was muted, or if the user has read it in the main timeline.
+func (n *Absent) lastMention(u chat.UserID, k *rows.Mark, inThreads bool) (no chat.MsgNo, err error) {
+	var list []rows.Mention
+	if inThreads {
+		list, err = rows.ReadMentions(n.in.r, n.group, u, rows.Mention{}, MentionsCounted)
+	} else {
+		list, err = rows.ReadCountedMentions(n.in.r, n.group, u, MentionsCounted)
+	}
+	at := slices.IndexFunc(list, func(m rows.Mention) bool { return m.Conv == n.in.row.ID && m.TimeMS >= k.MutedUntil })
 	if err != nil || at < 0 {
 		return 0, err
 	}
-	p := rows.PrefixOf(group, conv)
-	e, err := rows.ReadEntry(r, &p, list[at].Seq)
-	return e.MsgNo, err
+	e, err := rows.ReadEntry(n.in.r, &n.in.prefix, list[at].Seq)
+	if e.ThreadOnly || e.MsgNo > k.ReadNo {
+		no = e.MsgNo
+	}
+	return no, err
 }
 
 // ReadMoved returns the conversations of a Raft group that have changed after the given log index and whose latest entry is not

@@ -1,0 +1,58 @@
+package push
+
+import "time"
+
+// bulkShare guarantees bulk notifications one in every bulkShare turns of the rate limit.
+const bulkShare = 5
+
+// lane holds the tasks of one priority: urgent or bulk. The lanes share only the rate limit. Each has its own concurrency limits, so
+// that requests to a slow push service in one lane cannot block the other.
+type lane struct {
+	breaker *Breaker
+
+	// These fields are guarded by Worker.mu.
+	queue queue
+	free  int // number of additional tasks that may run concurrently
+}
+
+// ready reports whether a task can start now. If not, it returns the time until one is due, or 0 if the lane is empty or full.
+func (l *lane) ready() (ok bool, wait time.Duration) {
+	if len(l.queue) == 0 || l.free == 0 {
+		return false, 0
+	}
+	wait = time.Until(l.queue[0].at)
+	return wait <= 0, wait
+}
+
+func (w *Worker) lane(bulk bool) *lane {
+	if bulk {
+		return &w.bulk
+	}
+	return &w.urgent
+}
+
+// queue is a min-heap of tasks, ordered by the time of their next run.
+type queue []*task
+
+func (q queue) Len() int           { return len(q) }
+func (q queue) Less(i, j int) bool { return q[i].at.Before(q[j].at) }
+func (q queue) Swap(i, j int) {
+	q[i], q[j] = q[j], q[i]
+	q[i].place, q[j].place = i, j
+}
+
+// Push implements [heap.Interface].
+func (q *queue) Push(x any) {
+	t := x.(*task)
+	t.place = len(*q)
+	*q = append(*q, t)
+}
+
+// Pop implements [heap.Interface].
+func (q *queue) Pop() any {
+	old := *q
+	t := old[len(old)-1]
+	old[len(old)-1] = nil
+	*q, t.place = old[:len(old)-1], -1
+	return t
+}
