@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 )
@@ -57,6 +58,14 @@ func personOf(u chat.UserID, stored []byte) (person, error) {
 	return p, nil
 }
 
+// personFor adds to a user's card what depends on the viewer or on the time, and therefore cannot be cached.
+func (s *Server) personFor(viewer, u chat.UserID, card account.Card) (person, error) {
+	p, err := personOf(u, card.Profile)
+	p.Address, p.Disabled, p.Data, p.Status = card.Address, card.Disabled, card.Data, card.Status.At(clustertime.Now())
+	p.Unknown = !card.Known && p.Name == "" && u != viewer && s.deps.Accounts.MayTellUnknown(viewer, u)
+	return p, err
+}
+
 // profiles returns the profiles of several users, in the order of the request.
 func (s *Server) profiles(c *call) error {
 	var users []chat.UserID
@@ -65,34 +74,17 @@ func (s *Server) profiles(c *call) error {
 			c.query.fault("ids", fmt.Sprintf("a comma-separated list of 1 to %d user IDs", profilesMax))
 		}
 	}
-	stored, err := timed(c, func(ctx context.Context) (map[chat.UserID][]byte, error) { return s.deps.Accounts.Profiles(ctx, users) })
-	if err != nil {
-		return err
-	}
-	disabled, err := timed(c, func(ctx context.Context) (map[chat.UserID]bool, error) { return s.deps.Accounts.Disabled(ctx, users) })
-	if err != nil {
-		return err
-	}
-	data, err := timed(c, func(ctx context.Context) (map[chat.UserID]chat.Data, error) {
-		return s.deps.Accounts.ProfileData(ctx, users...)
+	cards, err := timed(c, func(ctx context.Context) (map[chat.UserID]account.Card, error) {
+		return s.deps.Accounts.Cards(ctx, &c.who, users)
 	})
 	if err != nil {
 		return err
 	}
-	statuses, err := timed(c, func(ctx context.Context) (map[chat.UserID]chat.CustomStatus, error) {
-		return s.deps.Accounts.Statuses(ctx, users...)
-	})
-	if err != nil {
-		return err
-	}
-	list, addresses := make([]person, len(users)), s.deps.Accounts.Addresses(c.ctx(), users)
+	list := make([]person, len(users))
 	for i, u := range users {
-		b, known := stored[u]
-		if list[i], err = personOf(u, b); err != nil {
+		if list[i], err = s.personFor(c.who.User, u, cards[u]); err != nil {
 			return err
 		}
-		list[i].Address, list[i].Disabled, list[i].Data, list[i].Status = addresses[u], disabled[u], data[u], statuses[u]
-		list[i].Unknown = !known && list[i].Name == "" && u != c.who.User && s.deps.Accounts.MayTellUnknown(c.who.User, u)
 	}
 	return c.ok(map[string]any{"users": list}, nil)
 }

@@ -29,19 +29,12 @@ const profileTextMax = 500
 // profile returns the profile of the user in the URL path. If the path has no user, it returns the caller's profile.
 func (s *Server) profile(c *call) error {
 	u := cmp.Or(chat.UserID(c.name), c.who.User)
-	b, err := s.deps.Accounts.Profile(c.ctx(), u)
+	card, err := s.deps.Accounts.Card(c.ctx(), &c.who, u)
 	if err != nil {
 		return err
 	}
-	answer, err := personOf(u, b)
-	if err == nil {
-		err = s.addDataAndStatus(c, &answer)
-	}
-	if err == nil && u != c.who.User {
-		answer.Disabled, err = s.deps.Accounts.IsDisabled(c.ctx(), u)
-	}
-	answer.Address = s.deps.Accounts.Addresses(c.ctx(), []chat.UserID{u})[u]
-	answer.Unknown = len(b) == 0 && answer.Name == "" && u != c.who.User && s.deps.Accounts.Unknown(c.ctx(), c.who.User, u)
+	answer, err := s.personFor(c.who.User, u, card)
+	answer.Disabled = answer.Disabled && u != c.who.User
 	return c.ok(answer, err)
 }
 
@@ -79,9 +72,8 @@ func (s *Server) setProfile(c *call, body profileRequest) error {
 	if err := s.deps.Accounts.SetProfile(c.ctxFor(fmt.Sprintf("%q", body.profile)), c.who.User, b); err != nil {
 		return err
 	}
-	answer := person{User: c.who.User, profile: p}
-	err = s.addDataAndStatus(c, &answer)
-	return c.ok(answer, err)
+	card, err := s.deps.Accounts.Card(c.ctx(), &c.who, c.who.User)
+	return c.ok(person{User: c.who.User, profile: p, profileData: profileData{card.Data}, Status: card.Status}, err)
 }
 
 func isWebAddress(s string) bool {

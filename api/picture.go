@@ -57,7 +57,9 @@ func (s *Server) convPicture(c *call) error {
 }
 
 func (s *Server) userPicture(c *call) error {
-	return c.picture(func(ctx context.Context) ([]byte, error) { return s.deps.Accounts.Picture(ctx, chat.UserID(c.name)) })
+	return c.picture(func(ctx context.Context) ([]byte, error) {
+		return s.deps.Accounts.PictureFor(ctx, &c.who, chat.UserID(c.name), c.query.Get("v"))
+	})
 }
 
 // picture responds with the current avatar image. The response may be cached indefinitely only if the URL specifies the

@@ -14,14 +14,3 @@ func (s *Server) setProfileData(c *call, body profileData) error {
 	}
 	return c.ok(body, s.deps.Accounts.SetProfileData(c.ctx(), c.who.User, body.Data))
 }
-
-// addDataAndStatus adds the parts of a user's profile that are stored in rows of their own.
-func (s *Server) addDataAndStatus(c *call, p *person) error {
-	data, err := s.deps.Accounts.ProfileData(c.ctx(), p.User)
-	if err != nil {
-		return err
-	}
-	statuses, err := s.deps.Accounts.Statuses(c.ctx(), p.User)
-	p.Data, p.Status = data[p.User], statuses[p.User]
-	return err
-}

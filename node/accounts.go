@@ -23,7 +23,11 @@ func (n *base) startAccounts(sockets *session.Registry) {
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
 		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),
+		CacheProfiles: n.frontend,
 	})
+	cards, avatars := n.accounts.ProfileCaches()
+	n.manageCache("profiles", cards)
+	n.manageCache("avatars", avatars)
 	n.verifier.Live, n.verifier.Kept = n.accounts.Live, n.accounts.KeyKept
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
 	n.background("token user checks", n.accounts.LookAtUsers)

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/readcache"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/credentials"
@@ -76,6 +77,9 @@ type base struct {
 	routes   []api.Route // client port routes specific to a node or a front-end
 	uploads  uploads
 	changes  changeStream
+
+	frontend bool
+	caches   []readcache.Control // empty on a node
 
 	beforeSend *beforesend.Webhook
 

@@ -85,8 +85,13 @@ func (n *base) connectFiles(id peer.Identity) error {
 			return peer.DialFiles(ctx, n.certs.Guard().Expecting(dial, node), n.view.Map().Peer(node))
 		},
 	}
-	n.uploads.service = attachments.NewGateway(n.cfg.Files, n.router, n.fileLocator(), large)
+	cfg := n.cfg.Files
+	if !n.frontend {
+		cfg.CacheBytes = 0 // a node reads from its own disk or from a nearby node
+	}
+	n.uploads.service = attachments.NewGateway(cfg, n.router, n.fileLocator(), large)
 	n.onStop("file connections", func() { n.uploads.client.Close(); n.uploads.service.Close() })
+	n.manageCache("attachments", n.uploads.service.ContentCache())
 	return nil
 }
 

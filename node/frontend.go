@@ -43,6 +43,7 @@ func NewFrontend(ctx context.Context, cfg Config, how Options, log *slog.Logger)
 	}
 	cfg.Listen.Peer, cfg.Advertise.Peer = "", ""
 	f := &Frontend{base: newBase(cfg, how, log), reported: wake.New()}
+	f.frontend = true
 	if err := f.start(ctx); err != nil {
 		return nil, f.abort(ctx, err)
 	}
@@ -102,6 +103,7 @@ func (f *Frontend) start(ctx context.Context) error {
 	if err := f.awaitService(ctx); err != nil {
 		return err
 	}
+	f.background("cache life", func(ctx context.Context) { f.limitCacheLife(ctx, f.caches...) })
 	f.background("reports", f.reports)
 	f.background("node reachability watcher", f.watchNodes)
 	f.log.Info("front-end started", "ready", f.Ready(), "node", f.self, "cluster", f.cluster, "client",

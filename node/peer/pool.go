@@ -123,6 +123,14 @@ func (p *Pool) Up(node shard.NodeID) bool {
 	return l != nil && l.calls.up()
 }
 
+// Connection returns a comparable value that identifies the current connection to a node, or nil if the node is down.
+func (p *Pool) Connection(node shard.NodeID) any {
+	if l := p.link(node); l != nil && l.calls.up() {
+		return l.calls.cur.Load()
+	}
+	return nil
+}
+
 // Speaks reports whether a process that supports the wire version answers as the node.
 func (p *Pool) Speaks(node shard.NodeID, wire uint32) bool {
 	l := p.link(node)

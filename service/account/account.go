@@ -43,7 +43,8 @@ type Deps struct {
 	Now       func() time.Time
 	Log       *slog.Logger
 
-	RoundTrip *rtt.Estimate // to the nodes
+	RoundTrip     *rtt.Estimate // to the nodes
+	CacheProfiles bool          // serve other users' cards and avatar images from memory for a short time
 }
 
 // Service bundles the parts of this package, so that a node can create and pass them together. It has no behavior of its own.
@@ -56,7 +57,8 @@ type Service struct {
 
 // New creates the parts of a Service and connects them.
 func New(deps Deps) *Service {
-	b, passwords := backend{&deps}, auth.NewPasswords() // shared, because it limits the number of concurrent hash computations
+	b := backend{&deps, newProfileCaches(deps.CacheProfiles)}
+	passwords := auth.NewPasswords() // shared, because it limits the number of concurrent hash computations
 	access, directory := newAccess(b), newDirectory(b)
 	signIn := newSignIn(b, access, directory, passwords)
 	return &Service{access, signIn, directory, newProvisioning(b, access, signIn, directory, passwords)}

@@ -27,7 +27,10 @@ type Store interface {
 }
 
 // backend reads and changes the replicated state on behalf of the other types of this package.
-type backend struct{ deps *Deps }
+type backend struct {
+	deps   *Deps
+	caches profileCaches
+}
 
 // clusterNow returns the time for expiry dates, which other nodes check.
 func (s backend) clusterNow() time.Time { return clustertime.At(s.deps.Now()) }
@@ -35,7 +38,10 @@ func (s backend) clusterNow() time.Time { return clustertime.At(s.deps.Now()) }
 // do proposes a command to the Raft group that owns `key`, and waits for the result. A rejection is returned as an error.
 func (s backend) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.Result, error) {
 	r, err := router.Await(ctx, func(done func(fsm.Result, error)) {
-		router.ProposeWithKey(s.deps.Store, router.KeyOf(ctx), key, fsm.Encode(nil, cmd), s.deps.Now().Add(proposeWait), done)
+		router.ProposeWithKey(s.deps.Store, router.KeyOf(ctx), key, fsm.Encode(nil, cmd), s.deps.Now().Add(proposeWait), func(r fsm.Result, err error) {
+			s.caches.forget(chat.UserID(key)) // even after an error or a cancellation, because the command may have been applied
+			done(r, err)
+		})
 	})
 	switch {
 	case err == nil:

@@ -6,23 +6,11 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // Profile returns a user's public profile as JSON, or nil if there is none.
 func (s *Directory) Profile(ctx context.Context, u chat.UserID) ([]byte, error) {
 	return ask(ctx, s.backend, user.ProfileQuery{User: u})
-}
-
-// Unknown reports whether the caller `by` should be told that no one has signed in with the name `u`, which may be a typo. To prevent user
-// enumeration, each caller is told about only a few names and is then throttled. An unknown name can still belong to a user of an identity
-// provider who has never connected.
-func (s *Directory) Unknown(ctx context.Context, by, u chat.UserID) bool {
-	if !user.ValidName(u) {
-		return false
-	}
-	known, err := ask(ctx, s.backend, user.AccountQuery{User: u, Level: wire.Leader})
-	return err == nil && !known.Exists && s.MayTellUnknown(by, u)
 }
 
 // MayTellUnknown reports whether the caller `by` may be told that the name `u` has no account. To prevent user enumeration, such responses

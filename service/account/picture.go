@@ -3,6 +3,7 @@ package account
 import (
 	"context"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 )
@@ -10,6 +11,21 @@ import (
 // Picture returns a user's avatar image, which is empty if there is none.
 func (s *Directory) Picture(ctx context.Context, u chat.UserID) ([]byte, error) {
 	return ask(ctx, s.backend, user.PictureQuery{User: u})
+}
+
+// PictureFor is like [Directory.Picture], but may return another user's image from the cache. If the viewer expects a [chat.PictureVersion],
+// a cached image of another version is not used.
+func (s *Directory) PictureFor(ctx context.Context, viewer *auth.Principal, u chat.UserID, version string) ([]byte, error) {
+	if needsFresh(viewer, u) {
+		return s.Picture(ctx, u)
+	}
+	wasCached := s.caches.avatars.Has(u)
+	picture, err := cachedOne(ctx, s.caches.avatars, u, s.Picture)
+	if err == nil && wasCached && version != "" && version != chat.PictureVersion(picture) {
+		s.caches.avatars.Forget(u)
+		return cachedOne(ctx, s.caches.avatars, u, s.Picture)
+	}
+	return picture, err
 }
 
 // SetPicture replaces a user's avatar image and profile. The profile must contain the image's [chat.PictureVersion].

@@ -27,10 +27,12 @@ type Config struct {
 	UserBytes int64         `json:"user_bytes" help:"storage quota in bytes for the attachments of each user (0 = unlimited)"`
 	Keep      time.Duration `json:"keep" help:"age at which attachments are deleted; their messages are kept (0 = never delete)"`
 	S3        string        `json:"s3" help:"S3 bucket for large attachments: s3://BUCKET/PREFIX?endpoint=URL&from=8MiB (from= is the minimum attachment size)"`
+
+	CacheBytes int64 `json:"cache_bytes" help:"memory in bytes in which a front-end caches attachments and previews of up to 1 MiB (0 = no cache)"`
 }
 
 // DefaultConfig returns the default settings.
-func DefaultConfig() Config { return Config{MaxBytes: 4 << 30} }
+func DefaultConfig() Config { return Config{MaxBytes: 4 << 30, CacheBytes: 128 << 20} }
 
 // Validate returns an error that lists all invalid settings.
 func (c Config) Validate() error {
@@ -41,6 +43,9 @@ func (c Config) Validate() error {
 	if c.UserBytes < 0 {
 		errs = append(errs, fmt.Errorf("files.user_bytes: %d is too small: must be at least 0", c.UserBytes))
 	}
+	if c.CacheBytes < 0 {
+		errs = append(errs, fmt.Errorf("files.cache_bytes: %d is too small: must be at least 0", c.CacheBytes))
+	}
 	return errors.Join(append(errs, offload.Config{S3: c.S3, Keep: c.Keep}.Validate())...)
 }
 
@@ -49,7 +54,7 @@ func (c Config) unsentBytes() int64 { return max(16*c.MaxBytes, 1<<30) }
 
 // NewGateway returns the service that handles users' uploads and downloads. The bucket is nil if files.s3 is not set.
 func NewGateway(cfg Config, backend gateway.Backend, nodes Locator, bucket gateway.Bucket) *gateway.Service {
-	return gateway.New(gateway.Config{MaxBytes: cfg.MaxBytes, UserBytes: cfg.UserBytes, Keep: cfg.Keep},
+	return gateway.New(gateway.Config{MaxBytes: cfg.MaxBytes, UserBytes: cfg.UserBytes, Keep: cfg.Keep, CacheBytes: int(cfg.CacheBytes)},
 		gateway.Deps{Backend: backend, Replicas: nodes.Replicas, Others: nodes.Others, Bucket: bucket})
 }
 

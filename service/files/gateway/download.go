@@ -2,10 +2,13 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"io"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/readcache"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -17,20 +20,22 @@ type Found struct {
 	Sum  chat.Hash // hash of the original file, even for a preview
 	Type string    // media type of the original file, even for a preview
 
-	s       *Service
-	row     rows.File // for an unsent file, the row that it will get once it is attached to a message
-	preview bool
+	contentKey // an unsent file has the row that it will get once it is attached to a message
+	s          *Service
+	sent       bool
+	checked    time.Time // when the access check began
 }
 
 // Find looks up a file or its preview, and checks that the user may read it.
 func (s *Service) Find(ctx context.Context, ref Ref, preview bool) (*Found, error) {
+	checked := time.Now()
 	a, err := s.access(ctx, ref)
 	if err == nil && a.Writes && !a.Sent {
 		if a.File, _, a.Reads, err = s.unsent(ctx, ref, s.state); err == nil && !a.Reads {
 			a, err = s.access(ctx, ref) // the file's message may have just been committed
 		}
 	}
-	f := &Found{Size: a.File.Size, Sum: a.File.Sum, Type: a.File.Type, s: s, row: a.File, preview: preview}
+	f := &Found{Size: a.File.Size, Sum: a.File.Sum, Type: a.File.Type, contentKey: contentKey{a.File, preview}, s: s, sent: a.Sent, checked: checked}
 	switch {
 	case err != nil:
 		return nil, err
@@ -81,6 +86,11 @@ func (s *Service) unsent(ctx context.Context, ref Ref, state stateFunc) (f rows.
 
 // Open returns a reader that starts at `offset`. The caller must stop reading after `length` bytes.
 func (f *Found) Open(ctx context.Context, offset, length int64) (io.ReadCloser, error) {
+	if f.cacheable(length) {
+		if r, err := f.openCached(ctx, offset, length); !errors.Is(err, readcache.ErrNoRoom) {
+			return r, err
+		}
+	}
 	return f.s.OpenStored(ctx, f.row, f.preview, offset, length)
 }
 
@@ -100,15 +110,22 @@ func (f *Found) ReadAll(ctx context.Context) ([]byte, error) {
 
 // OpenStored opens a file or its preview, on a node or in S3. It does not check permissions.
 func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, offset, length int64) (io.ReadCloser, error) {
-	// After a slot move, the new replicas may not have the file yet.
-	nodes := func() []quorum.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) }
+	return s.openFrom(ctx, s.sources(f.Conv), f, preview, offset, length)
+}
+
+// sources returns the nodes that may store a conversation's files. After a slot move, the new replicas may not have them yet.
+func (s *Service) sources(conv chat.ConvID) []quorum.Replica {
+	return append(s.replicas(conv), s.others(conv)...)
+}
+
+func (s *Service) openFrom(ctx context.Context, nodes []quorum.Replica, f rows.File, preview bool, offset, length int64) (io.ReadCloser, error) {
 	switch {
 	case f.Where == rows.Expired:
 		return nil, errExpired()
 	case preview:
-		return quorum.Open(ctx, nodes(), files.PreviewOf(&f), offset, length)
+		return quorum.Open(ctx, nodes, files.PreviewOf(&f), offset, length)
 	case f.Where == rows.OnNodes:
-		r, err := quorum.Open(ctx, nodes(), files.CopyOf(&f), offset, length)
+		r, err := quorum.Open(ctx, nodes, files.CopyOf(&f), offset, length)
 		if chat.CodeOf(err) != chat.Expired || s.deps.Bucket == nil {
 			return r, err
 		}

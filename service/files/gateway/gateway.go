@@ -7,6 +7,7 @@
 //	A1  Every call reads the user's permissions from the conversation's Raft group. Non-members and former members get not_found.
 //	A2  Until a file is attached to a message, only its uploader can see it.
 //	A3  A message takes a file's size, hash and type from a majority of the replicas, never from the client.
+//	A4  Cached content is reachable only through the result of the request's own access check.
 package gateway
 
 import (
@@ -19,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/readcache"
 	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -28,9 +30,10 @@ import (
 
 // Config holds the attachment limits that an operator sets.
 type Config struct {
-	MaxBytes  int64         // maximum size of one file
-	UserBytes int64         // storage quota per user; 0 = unlimited
-	Keep      time.Duration // retention period; 0 keeps files permanently
+	MaxBytes   int64         // maximum size of one file
+	UserBytes  int64         // storage quota per user; 0 = unlimited
+	Keep       time.Duration // retention period; 0 keeps files permanently
+	CacheBytes int           // memory for the content of small files; 0 disables the cache
 }
 
 // Backend is the part of the router that the service uses.
@@ -61,11 +64,12 @@ type Service struct {
 	replicator *quorum.Replicator
 	active     active
 	accesses   *accesses
+	content    *readcache.Cache[contentKey, []byte]
 }
 
 // New returns a Service.
 func New(cfg Config, deps Deps) *Service {
-	return &Service{cfg: cfg, deps: deps, replicator: quorum.New(), accesses: newAccesses(deps.Backend)}
+	return &Service{cfg: cfg, deps: deps, replicator: quorum.New(), accesses: newAccesses(deps.Backend), content: newContentCache(cfg.CacheBytes)}
 }
 
 // Close waits for outstanding calls to slow replicas. All requests must have finished.

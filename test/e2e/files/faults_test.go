@@ -75,18 +75,26 @@ func killsAtEveryStep(c caller) {
 }
 
 // cutOffFromTheLeader checks that a node does not authorize a download alone. It cannot tell stopped peers from peers that it cannot reach,
-// which may have removed the member.
+// which may have removed the member. The same holds for a front-end that reaches only this node and has the file in its cache.
 func cutOffFromTheLeader(c caller) {
 	f, nodes := newFile("", 1000), c.c.Nodes
 	c = c.on(nodes[0])
 	c.post(201, f)
 	c.send(200, f)
 	c.awaitCopies(f, 1, nodes...)
+	front := c.on(c.c.Frontends[0])
+	front.reads(f)
 	nodes[1].Kill(c)
 	nodes[2].Kill(c)
-	if _, err := try(c.request("GET", c.path(f), nil)); err == nil || !strings.Contains(err.Error(), "status 50") {
-		c.Errorf("a download without the leader returned %v, want a retryable error", err)
+	var downloads sync.WaitGroup
+	for _, via := range []caller{c, front} {
+		downloads.Go(func() {
+			if _, err := try(via.request("GET", c.path(f), nil)); err == nil || !strings.Contains(err.Error(), "status 50") {
+				c.Errorf("a download from %s without the leader returned %v, want a retryable error", via.node.ID, err)
+			}
+		})
 	}
+	downloads.Wait()
 	nodes[1].Launch(c)
 	nodes[2].Launch(c)
 	c.c.WaitHealthy(c)
