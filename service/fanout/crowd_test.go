@@ -87,7 +87,7 @@ func (h *hall) write(t *testing.T, s *seat) time.Duration {
 	defer h.mu.Unlock()
 	h.queued = max(h.queued, len(h.queue)+1)
 	s.calls++
-	text, last, _ := s.w.Frame(s.cursor, 0, 1<<20)
+	text, last, _ := s.w.Frame(s.cursor, 0, "", 1<<20)
 	if text == nil {
 		if s.cursor < s.w.Head() {
 			h.reads.Add(1) // a session would make its own frame, or ask the log

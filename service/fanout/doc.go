@@ -40,8 +40,10 @@
 // messages would have had to overtake that queue.
 //
 // Only a new entry wakes all of a conversation's subscribers at once. A changed read position wakes only the connections that requested
-// read receipts. Typing indicators are not sent on a node where more than 500 connections subscribe to the conversation. After a member is
-// removed, the access of the current subscribers is checked again in batches of 256.
+// read receipts. Typing indicators are not sent on a node where more than 500 connections subscribe to the conversation. When a member is
+// removed, only that user's access is checked again.
+//
+// Live subscribers receive a selection of the entries (live.go), in which joins, departures and reactions never displace a message.
 //
 // # Conversation lists
 //
@@ -50,7 +52,8 @@
 //
 // Live updates of a conversation list use the same query as an explicit request for the list, so their results cannot disagree. The
 // conversation's leader only signals that a user's list has changed. The node that the user is connected to then reads the changes that the
-// client has not received yet, as identified by the client's sync token, at most ten times per second. For a conversation with more than
-// 500 members, the leader signals changes to the members' lists only every five seconds. After a leader change, the lists with conversations
-// in that Raft group are read again, at a rate of 1,000 lists per second.
+// client has not received yet, as identified by the client's sync token, at most ten times per second. The leader sends at most 2,000
+// signals per second for a conversation, and if more than 500 members are subscribed, it signals each at most every five seconds
+// (sweep.go). Mentioned users are signaled immediately. After a leader change, the lists with conversations in that Raft group are read
+// again, at a rate of 1,000 lists per second.
 package fanout

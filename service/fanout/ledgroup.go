@@ -26,7 +26,7 @@ type ledGroup struct {
 	members memberships
 	moved   map[uint32]struct{} // indexes of the conversations that have changed
 	told    map[uint32]struct{} // numbers of the users to notify, besides the members of the conversations in `moved`
-	resting map[uint32]int64    // for each large conversation, when it may next trigger notifications
+	sweeps  map[uint64]*sweep   // by the hash of the conversation ID
 
 	pending bool // the group is in Moves.pending
 	begun   bool
@@ -48,7 +48,7 @@ func (m *Moves) Group(id shard.GroupID) GroupMoves {
 	defer m.mu.Unlock()
 	g := &ledGroup{
 		id: id, members: newMemberships(), moved: make(map[uint32]struct{}), told: make(map[uint32]struct{}),
-		resting: make(map[uint32]int64), left: make(map[uint32]struct{}), rested: mono.Now(),
+		sweeps: make(map[uint64]*sweep), left: make(map[uint32]struct{}), rested: mono.Now(),
 	}
 	m.groups[id] = g
 	return GroupMoves{m, g}
@@ -128,7 +128,7 @@ func (s GroupMoves) MembersChanged(index uint64, conv chat.ConvID, changes []cha
 	}
 }
 
-// Marked implements [fsm.FeedSink]. It notifies the user, so that their other devices show the new read position.
+// Marked implements [fsm.FeedSink]. It notifies the user, without pacing, of a new read position or mention.
 func (s GroupMoves) Marked(index uint64, _ chat.ConvID, user chat.UserID, _, _ chat.Seq) {
 	s.m.mu.Lock()
 	defer s.m.mu.Unlock()
@@ -149,21 +149,7 @@ func (s GroupMoves) ChangeIndexMoved(index uint64) { s.Marked(index, "", ChangeS
 func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(g.resting, func(_ uint32, until int64) bool { return now >= until })
-	for place := range g.moved {
-		list := g.members.convs[place].users
-		if place == anyConv || len(list) > largeFollows {
-			if g.resting[place] != 0 {
-				continue
-			}
-			g.resting[place] = now + int64(largeRest)
-			m.scheduleAfter(largeRest, g)
-		}
-		delete(g.moved, place)
-		for _, n := range list {
-			g.told[n] = struct{}{}
-		}
-	}
+	m.sweep(g, now)
 	if len(g.told) > 0 {
 		users, g.told = g.told, make(map[uint32]struct{})
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// membershipsMax limits the memberships tracked per Raft group. Each membership uses about ten bytes. Beyond the limit, users are treated
+// membershipsMax limits the memberships tracked per Raft group. Each membership uses about 16 bytes. Beyond the limit, users are treated
 // as members of all conversations (anyConv).
 const membershipsMax = 4_000_000
 
@@ -19,10 +19,13 @@ type memberships struct {
 	places map[uint64]uint32 // conversation indexes, by the hash of the conversation ID
 	convs  []convUsers       // by conversation index
 	free   []uint32          // unused conversation indexes
-	of     map[uint32][]uint32
+	of     map[uint32][]membership
 	pairs  int
 	most   int
 }
+
+// membership locates a user in convs[place].users, so that leaving does not search a large conversation.
+type membership struct{ place, at uint32 }
 
 type convUsers struct {
 	hash  uint64
@@ -31,7 +34,7 @@ type convUsers struct {
 
 func newMemberships() memberships {
 	return memberships{
-		seed: maphash.MakeSeed(), places: make(map[uint64]uint32), convs: make([]convUsers, anyConv+1), of: make(map[uint32][]uint32), most: membershipsMax,
+		seed: maphash.MakeSeed(), places: make(map[uint64]uint32), convs: make([]convUsers, anyConv+1), of: make(map[uint32][]membership), most: membershipsMax,
 	}
 }
 
@@ -52,10 +55,10 @@ func (m *memberships) add(user uint32, hash uint64) {
 		}
 		m.places[hash], m.convs[place].hash = place, hash
 	}
-	if slices.Contains(m.of[user], place) {
+	if m.find(user, place) >= 0 {
 		return
 	}
-	m.of[user] = append(m.of[user], place)
+	m.of[user] = append(m.of[user], membership{place, uint32(len(m.convs[place].users))})
 	m.convs[place].users = append(m.convs[place].users, user)
 	m.pairs++
 }
@@ -63,26 +66,34 @@ func (m *memberships) add(user uint32, hash uint64) {
 // remove records that a user is no longer a member of a conversation.
 func (m *memberships) remove(user uint32, hash uint64) {
 	place, ok := m.places[hash]
-	i := slices.Index(m.of[user], place)
+	i := m.find(user, place)
 	if !ok || i < 0 {
 		return
 	}
+	m.leave(m.of[user][i])
 	m.of[user] = slices.Delete(m.of[user], i, i+1)
-	m.leave(user, place)
+}
+
+// find returns the index of a conversation in m.of[user], or -1.
+func (m *memberships) find(user, place uint32) int {
+	return slices.IndexFunc(m.of[user], func(in membership) bool { return in.place == place })
 }
 
 // forget removes a user from all conversations.
 func (m *memberships) forget(user uint32) {
-	for _, place := range m.of[user] {
-		m.leave(user, place)
+	for _, in := range m.of[user] {
+		m.leave(in)
 	}
 	delete(m.of, user)
 }
 
-func (m *memberships) leave(user, place uint32) {
-	c := &m.convs[place]
-	i, last := slices.Index(c.users, user), len(c.users)-1
-	c.users[i] = c.users[last]
+func (m *memberships) leave(in membership) {
+	place, c := in.place, &m.convs[in.place]
+	last := len(c.users) - 1
+	if int(in.at) < last {
+		other := c.users[last]
+		c.users[in.at], m.of[other][m.find(other, place)].at = other, in.at
+	}
 	c.users = c.users[:last]
 	m.pairs--
 	if last == 0 && place != anyConv {

@@ -14,9 +14,7 @@ import (
 
 const (
 	movesGather  = 10 * time.Millisecond // changes within this window are combined into one notification
-	largeFollows = 500                   // a conversation with more subscribed members than this notifies them only once per largeRest
-	largeRest    = 5 * time.Second
-	keepFollowed = time.Minute // how long to keep a user without subscribers, in case the user reconnects
+	keepFollowed = time.Minute           // how long to keep a user without subscribers, in case the user reconnects
 )
 
 // Follower is notified that a user's conversation list (feed) may have changed in a Raft group. The group [shard.Meta] stands for any

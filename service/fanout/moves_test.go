@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -53,7 +54,7 @@ func (e *ear) FeedMoved(u chat.UserID, _ shard.GroupID) { e.users[u] = true }
 func (e *ear) heard(t *testing.T, m *Moves, g *ledGroup) []chat.UserID {
 	t.Helper()
 	for range 3 { // what is read is told in the next pass
-		g.rested = 0
+		g.rested = mono.Now()
 		m.tell(t.Context(), g)
 		m.read(t.Context(), g)
 	}
@@ -196,7 +197,10 @@ func TestManyConversationsAreAddedInSteps(t *testing.T) {
 
 // TestLargeConversationsRest: many followers are told once, and again after a while; so is who has
 // more conversations than there is room for.
-func TestLargeConversationsRest(t *testing.T) {
+func TestLargeConversationsRest(t *testing.T) { synctest.Test(t, largeConversationsRest) }
+
+func largeConversationsRest(t *testing.T) {
+	t.Helper()
 	source := &members{in: map[chat.ConvID][]chat.UserID{"small": {"ann"}}}
 	m, e := NewMoves(source), &ear{make(map[chat.UserID]bool)}
 	sink := m.Group(1)
@@ -212,16 +216,23 @@ func TestLargeConversationsRest(t *testing.T) {
 	sink.g.members.most = sink.g.members.pairs
 	m.Follow("ann", e)
 	e.heard(t, m, sink.g)
+	inASecond := func() (users []chat.UserID) {
+		for range 10 {
+			users = append(users, e.heard(t, m, sink.g)...)
+			time.Sleep(time.Second / 10)
+		}
+		return users
+	}
 	sink.Moved(1, "large", 1)
-	if n := len(e.heard(t, m, sink.g)); n != largeFollows+2 {
+	if n := len(inASecond()); n != largeFollows+2 {
 		t.Errorf("%d users hear, want all", n)
 	}
 	sink.Moved(1, "large", 2)
-	if list := e.heard(t, m, sink.g); len(list) != 0 {
+	if list := inASecond(); len(list) != 0 {
 		t.Errorf("%d hear again at once", len(list))
 	}
-	sink.g.resting = map[uint32]int64{}
-	if n := len(e.heard(t, m, sink.g)); n != largeFollows+2 {
+	time.Sleep(largeRest)
+	if n := len(inASecond()); n != largeFollows+2 {
 		t.Errorf("%d users hear after the rest, want all", n)
 	}
 }

@@ -14,8 +14,6 @@ const (
 	roundsFrom = 50          // minimum number of watchers for delivery in rounds
 	roundMax   = time.Second // maximum duration of a round, from its start until the next may start
 	tailFactor = 8           // factor by which the entry buffer may grow to hold the last two rounds
-
-	livePerSec = 20 // entries per second for watchers that may skip entries; also the burst size
 )
 
 // audience is a set of sessions subscribed to one conversation (watchers) that receive new entries in the same way. It is guarded by the
@@ -31,14 +29,12 @@ type audience struct {
 	pace     pace
 	frames   []roundFrame
 
-	live    bool     // the watchers skip to the latest entries when they lag or the rate exceeds livePerSec
-	allowed float64  // token bucket: the number of entries allowed as of roundAt
-	skipped chat.Seq // entries up to this one are skipped
+	live *selection // nil if the watchers receive every entry
 }
 
-func newAudience(live bool) *audience {
+func newAudience(live *selection) *audience {
 	now := mono.Now()
-	return &audience{watchers: make(map[*Watch]struct{}), live: live, allowed: livePerSec, roundAt: now, pace: newPace(now)}
+	return &audience{watchers: make(map[*Watch]struct{}), live: live, roundAt: now, pace: newPace(now)}
 }
 
 // functions returns the callbacks to run when the conversation has new entries. The list is built lazily rather than whenever a watcher
@@ -59,22 +55,17 @@ func (a *audience) behind(last chat.Seq) bool { return len(a.uncalled) > 0 || a.
 // dueAt returns when the current round of deliveries to these subscribers continues, or when the next round starts.
 func (a *audience) dueAt() int64 {
 	at := a.pace.nextAt(a.size)
-	if a.live && len(a.uncalled) == 0 {
-		at = max(at, a.roundAt+int64((1-a.allowed)*float64(time.Second/livePerSec)))
+	if a.live != nil && len(a.uncalled) == 0 {
+		at = max(at, a.roundAt+int64(a.live.pause()))
 	}
 	return at
 }
 
-// begin starts a delivery round. The buffer of recent entries holds the sequence numbers in the range (base, last].
-func (a *audience) begin(base, last chat.Seq, now int64) {
-	if a.live {
-		a.allowed = min(livePerSec, a.allowed+time.Duration(now-a.roundAt).Seconds()*livePerSec)
-		fresh := last - max(a.told, base)
-		deliver := min(fresh, chat.Seq(max(1, a.allowed)))
-		a.allowed -= float64(deliver)
-		if fresh > deliver {
-			a.skipped = last - deliver
-		}
+// begin starts a delivery round that ends at the sequence number `last`.
+func (a *audience) begin(last chat.Seq, now int64) {
+	if a.live != nil {
+		a.live.choose(time.Duration(now-a.roundAt), a.told)
+		a.frames = nil // they may contain entries that are no longer chosen
 	}
 	a.before, a.told, a.roundAt = a.told, last, now
 	a.uncalled = a.functions()
@@ -109,7 +100,7 @@ func (t *topic) rounds() (moved []func()) {
 		}
 		if hurry := t.filling(a); hurry || now >= a.dueAt() {
 			if len(a.uncalled) == 0 {
-				a.begin(t.base, t.last, now)
+				a.begin(t.last, now)
 			}
 			moved = join(moved, a.next(now, hurry))
 		}
@@ -161,7 +152,7 @@ func (t *topic) audience(live bool) *audience {
 		return t.audiences[0]
 	}
 	if len(t.audiences) == 1 {
-		a := newAudience(true)
+		a := newAudience(&selection{chosen: slices.Clone(t.tail), allowed: livePerSec, spare: livePerSec})
 		a.before, a.told = t.last, t.last
 		t.audiences = append(t.audiences, a)
 	}
@@ -171,13 +162,11 @@ func (t *topic) audience(live bool) *audience {
 // filling reports whether a set of subscribers must be notified early. Otherwise entries would drop out of the buffer of recent entries
 // (the tail) before they are delivered, and every watcher would have to read them from storage. The caller must hold t.mu.
 func (t *topic) filling(a *audience) bool {
-	return !a.live && t.over(tailFactor/2) && (len(a.uncalled) > 0 || int(t.last-a.told) > len(t.tail)/2)
+	return a.live == nil && t.over(tailFactor/2) && (len(a.uncalled) > 0 || int(t.last-a.told) > len(t.tail)/2)
 }
 
 // delivered reports whether the oldest buffered entry is no longer needed by any delivery round. The caller must hold t.mu.
-func (t *topic) delivered() bool {
-	return !slices.ContainsFunc(t.audiences, func(a *audience) bool { return t.base >= max(a.before, a.skipped) })
-}
+func (t *topic) delivered() bool { return t.base < t.audiences[0].before }
 
 // over reports whether the buffer of recent entries is larger than its normal size limit multiplied by `factor`. The caller must hold t.mu.
 func (t *topic) over(factor int) bool {

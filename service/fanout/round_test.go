@@ -15,28 +15,29 @@ import (
 
 // viewer takes entries as a session does: when it was called, and then all that there are.
 type viewer struct {
-	t      *testing.T
-	w      *Watch
-	name   string
-	live   bool
-	called atomic.Bool
-	cursor chat.Seq
-	frames int
-	shared int
-	missed int // entries skipped
+	t        *testing.T
+	w        *Watch
+	name     string
+	live     bool
+	called   atomic.Bool
+	cursor   chat.Seq
+	frames   int
+	shared   int
+	missed   int // entries skipped
+	messages int
 }
 
 // take takes one frame.
 func (v *viewer) take() {
 	v.called.Store(false)
 	if v.live {
-		if to, ok := v.w.Skip(v.cursor, 0); !ok {
+		if to, ok := v.w.Skip(v.cursor, 0, ""); !ok {
 			v.t.Errorf("%s asks the log", v.name)
 		} else if to == v.cursor && v.w.Head() == to {
 			return
 		}
 	}
-	text, last, more := v.w.Frame(v.cursor, 0, 2<<10)
+	text, last, more := v.w.Frame(v.cursor, 0, "", 2<<10)
 	if text != nil {
 		v.shared++
 	} else {
@@ -64,6 +65,9 @@ func (v *viewer) take() {
 				v.t.Errorf("%s is behind %d and got %d", v.name, v.cursor, e.Seq)
 			}
 			v.cursor = e.Seq
+			if e.Type == chat.Message {
+				v.messages++
+			}
 		}
 	}
 	if v.cursor != last {
@@ -77,7 +81,7 @@ func (v *viewer) take() {
 // own makes a frame for this viewer alone.
 func (v *viewer) own() (text []byte, last chat.Seq, more bool) {
 	var out wire.Frames
-	from, _ := v.w.Skip(v.cursor, 0)
+	from, _ := v.w.Skip(v.cursor, 0, "")
 	if from > v.cursor {
 		out.Commit(wire.AppendReply(out.Begin(), &wire.Reply{Type: wire.Skip, Conv: "c", From: v.cursor + 1, To: from}))
 	}
@@ -117,7 +121,8 @@ func testRounds(t *testing.T, watchers int, rnd *rand.Rand) {
 	for range 200 {
 		for range rnd.IntN(8) {
 			seq++
-			h.Deliver(&chat.Entry{Seq: seq, Type: chat.Message, Conv: "c", Body: chat.Body{Text: fmt.Sprint(seq)}})
+			typ := []chat.EntryType{chat.Message, chat.MemberAdded, chat.MemberAdded}[rnd.IntN(3)]
+			h.Deliver(&chat.Entry{Seq: seq, Type: typ, Conv: "c", Body: chat.Body{Text: fmt.Sprint(seq)}})
 		}
 		for range rnd.IntN(2 * len(all)) {
 			if v := all[rnd.IntN(len(all))]; v.called.Load() {

@@ -17,6 +17,9 @@ const (
 	TailBytesMax   = 256 << 10
 )
 
+// removedMax is the number of removed users that a topic remembers. When it is reached, all live watchers check their access once.
+const removedMax = 4096
+
 // topic is a conversation that at least one local client has open.
 type topic struct {
 	hub  *Hub
@@ -28,13 +31,13 @@ type topic struct {
 	dropped int      // bytes of entries removed from `tail` but still in its backing array
 	base    chat.Seq // sequence number of the entry before the first one in tail
 	last    chat.Seq // base + len(tail), or more while entries are missing
-	removal chat.Seq // the latest known entry that removes members; 0 if there is none
-	access  chat.Seq // the latest entry that may have revoked access, or that was never buffered
+	access  chat.Seq // the latest entry that may have revoked the access of a user who is not in `removed`
 	edit    chat.Seq // the latest known edit of a message; 0 if there is none
 	known   bool     // base and last are valid
 	heard   int64    // the time since which no entry has been missed, from mono.Now
 
-	marks marks
+	removed map[chat.UserID]chat.Seq // for each recently removed or banned user, the latest such entry
+	marks   marks
 
 	audiences []*audience // [0] receives every entry; [1], created on demand, has the live watchers
 	timer     *time.Timer // runs the next step of a round; created on first use
@@ -53,7 +56,7 @@ type topic struct {
 }
 
 func newTopic(h *Hub, conv chat.ConvID) *topic {
-	return &topic{hub: h, conv: conv, audiences: []*audience{newAudience(false)}}
+	return &topic{hub: h, conv: conv, audiences: []*audience{newAudience(nil)}}
 }
 
 type tailEntry struct {
@@ -88,18 +91,28 @@ func (t *topic) deliver(e *chat.Entry) (moved []func(), missing bool) {
 func (t *topic) jump(last chat.Seq) {
 	t.tail, t.bytes, t.dropped = nil, 0, 0
 	t.known, t.base, t.last, t.access, t.heard = true, last, last, last, mono.Now()
+	t.dropCopies(func(tailEntry) bool { return true }) // a missed entry may have deleted any message
+}
+
+// dropCopies drops the shared frames, and those entries of the live selection for which `gone` returns true. The caller must hold t.mu.
+func (t *topic) dropCopies(gone func(tailEntry) bool) {
+	for _, a := range t.audiences {
+		a.frames = nil
+		if a.live != nil {
+			a.live.drop(gone)
+		}
+	}
 }
 
 // forget drops the buffered entries up to the last entry that contains text of a deleted message. Watchers that still need those entries
 // read them from storage. Later entries stay buffered, because otherwise every deletion would make all watchers read from storage. The
 // caller must hold t.mu.
 func (t *topic) forget(message chat.Seq) {
-	for _, a := range t.audiences {
-		a.frames = nil
-	}
+	hasText := func(e tailEntry) bool { return e.seq == message || e.edits == message }
+	t.dropCopies(hasText)
 	n := 0
 	for i, e := range t.tail {
-		if t.base+chat.Seq(i)+1 == message || e.edits == message {
+		if hasText(e) {
 			n = i + 1
 		}
 	}
@@ -121,20 +134,21 @@ func (t *topic) push(e *chat.Entry) {
 	json := wire.AppendEntry(make([]byte, 0, 320+len(e.Body.Text)+len(e.Body.Text)/8), e)
 	entry := tailEntry{seq: e.Seq, json: json}
 	if e.Type == chat.MemberRemoved {
-		entry.removed, t.removal = e.Body.Changes, e.Seq
+		entry.removed = e.Body.Changes
 	}
 	// A ban also ends the subscription of a user who reads a public channel without being a member.
 	if e.Type == chat.Edit && e.Target == 1 {
 		if user := chat.ParseRestrictionChange(e.Body.Text).Ban; user != "" {
-			entry.removed, t.removal = []chat.Change{{User: user}}, e.Seq
+			entry.removed = []chat.Change{{User: user}}
 		}
 	}
 	if entry.edits = e.EditedMessage(); entry.edits != 0 {
 		entry.bare, t.edit = wire.AppendEntry(nil, new(e.WithoutBody())), e.Seq
 	}
 	entry.closes = changesAccess(e)
-	if entry.closes || entry.removed != nil {
-		t.access = e.Seq
+	t.noteAccess(&entry)
+	for _, a := range t.audiences[1:] {
+		a.live.offer(entry, isMinor(e))
 	}
 	t.tail = append(t.tail, entry)
 	t.bytes += len(json)
@@ -151,6 +165,25 @@ func (t *topic) push(e *chat.Entry) {
 		// garbage collected when the last reader is done.
 		t.tail, t.dropped = append(make([]tailEntry, 0, 2*len(t.tail)), t.tail...), 0
 	}
+}
+
+// noteAccess records whose access an entry may revoke. The caller must hold t.mu.
+func (t *topic) noteAccess(e *tailEntry) {
+	if e.closes || len(t.removed)+len(e.removed) > removedMax {
+		t.access, t.removed = e.seq, nil
+		return
+	}
+	for _, c := range e.removed {
+		if t.removed == nil {
+			t.removed = make(map[chat.UserID]chat.Seq)
+		}
+		t.removed[chat.UserID(strings.Clone(string(c.User)))] = e.seq
+	}
+}
+
+// keepsAccess reports whether a user who had access at the sequence number `at` certainly still has it. The caller must hold t.mu.
+func (t *topic) keepsAccess(user chat.UserID, at chat.Seq) bool {
+	return max(t.access, t.removed[user]) <= at
 }
 
 // changesAccess reports whether an entry makes the conversation public or private, shares its earlier history, or deletes it.

@@ -50,7 +50,7 @@ func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {
 	t := w.t
 	t.mu.Lock()
 	told, at := w.a.told, max(after, since)
-	if t.removal <= at || at < t.base || at >= told { // the common case: no removal to look for
+	if t.keepsAccess(user, at) || at < t.base || at >= told { // the common case: no removal to look for
 		t.mu.Unlock()
 		return told
 	}
@@ -74,16 +74,19 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 		t.mu.Unlock()
 		return dst, after, false, true
 	}
-	if after < t.base {
+	if w.evicted(after) {
 		t.mu.Unlock()
 		return dst, after, false, false
 	}
 	// Entries are immutable, so only taking the slice needs the lock.
-	run, reader := t.tail[after-t.base:w.a.told-t.base], w.reader
+	run, reader := w.pending(after), w.reader
 	w.a.pace.serve()
 	t.mu.Unlock()
 	last = after
 	for i := range run {
+		if run[i].seq != last+1 { // a skip comes first
+			break
+		}
 		json, hidden := run[i].json, reader.lacksTarget(&run[i])
 		if run[i].closes && last >= since || hidden && reader.currentOnly {
 			return dst, last, false, i > 0
@@ -109,19 +112,35 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 // Skip is for a subscriber that needs only the latest entries. Given that the subscriber has received the entries up to the sequence number
 // `after`, Skip returns the last entry to skip. The user was a member at the sequence number `since`. The result `ok` is false if only a
 // read from storage can determine whether the user still has access.
-func (w *Watch) Skip(after, since chat.Seq) (to chat.Seq, ok bool) {
+func (w *Watch) Skip(after, since chat.Seq, user chat.UserID) (to chat.Seq, ok bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
-	to = w.skip(after)
-	return to, to == after || w.t.access <= max(after, since)
+	if w.a.live == nil || after >= w.a.told {
+		return after, true
+	}
+	to = w.skip(w.pending(after))
+	return to, to == after && after >= w.t.base || w.t.keepsAccess(user, max(after, since))
 }
 
-// skip is like [Watch.Skip], but does not check that the user still has access to the conversation. The caller must hold the topic's lock.
-func (w *Watch) skip(after chat.Seq) chat.Seq {
-	if !w.a.live || !w.t.known || after >= w.a.told {
-		return after
+// skip returns the sequence number before the first pending entry, or the end of the round if there is none. The caller must hold the
+// topic's lock.
+func (w *Watch) skip(pending []tailEntry) chat.Seq {
+	if len(pending) == 0 {
+		return w.a.told
 	}
-	return min(max(after, w.a.skipped, w.t.base), w.a.told)
+	return pending[0].seq - 1
+}
+
+// evicted reports whether the watcher must read the entry that follows `after` from storage. The caller must hold the topic's lock.
+func (w *Watch) evicted(after chat.Seq) bool { return w.a.live == nil && after < w.t.base }
+
+// pending returns the entries to deliver after the sequence number `after`, which must not be evicted. They have gaps if the watcher is
+// live. The caller must hold the topic's lock.
+func (w *Watch) pending(after chat.Seq) []tailEntry {
+	if w.a.live != nil {
+		return w.a.live.after(after)
+	}
+	return w.t.tail[after-w.t.base : w.a.told-w.t.base]
 }
 
 // framesKept is the number of encoded frames that are cached for a set of subscribers, so that slow subscribers can still share them.
@@ -136,12 +155,12 @@ type roundFrame struct {
 
 // Frame returns an encoded frame of up to about bytesMax bytes with the entries that follow the sequence number `after`. All watchers at
 // the same position share the frame. The result `more` reports whether further entries follow `last`, the final entry in the frame. Frame
-// returns nil if the conversation has few subscribers, if a member may have been removed, or if an entry must be hidden from this user.
-func (w *Watch) Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool) {
+// returns nil if the conversation has few subscribers, if the user may have been removed, or if an entry must be hidden from this user.
+func (w *Watch) Frame(after, since chat.Seq, user chat.UserID, bytesMax int) (text []byte, last chat.Seq, more bool) {
 	t, a := w.t, w.a
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(a.watchers) < roundsFrom || after >= a.told || w.skip(after) < t.base || t.access > max(after, since) {
+	if len(a.watchers) < roundsFrom || after >= a.told || w.evicted(after) || !t.keepsAccess(user, max(after, since)) {
 		return nil, after, false
 	}
 	if t.edit > after && w.mayHide(after) {
@@ -168,33 +187,27 @@ func (w *Watch) mayHide(after chat.Seq) bool {
 	if see := w.reader.intervals; len(see) == 0 || see[0] == (rows.Interval{From: 1}) {
 		return false
 	}
-	t := w.t
-	if after < t.base { // a cached frame may contain entries that are no longer buffered
-		return true
-	}
-	return slices.ContainsFunc(t.tail[after-t.base:w.a.told-t.base], func(e tailEntry) bool { return w.reader.lacksTarget(&e) })
+	return slices.ContainsFunc(w.pending(after), func(e tailEntry) bool { return w.reader.lacksTarget(&e) })
 }
 
 // build encodes the frame with the entries that follow the sequence number `after`. The caller must hold the topic's lock.
 func (w *Watch) build(after chat.Seq, bytesMax int) roundFrame {
 	t, told := w.t, w.a.told
-	from := w.skip(after)
+	last, pending := after, w.pending(after)
 	var out wire.Frames
-	if from > after {
-		out.Commit(wire.AppendReply(out.Begin(), &wire.Reply{Type: wire.Skip, Conv: t.conv, From: after + 1, To: from}))
-	}
-	last := from
-	if from < told {
+	for full := false; last < told && !full && out.Count() < wire.FrameObjectsMax; {
+		if to := w.skip(pending); to > last {
+			out.Commit(wire.AppendReply(out.Begin(), &wire.Reply{Type: wire.Skip, Conv: t.conv, From: last + 1, To: to}))
+			last = to
+			continue
+		}
 		buf := wire.OpenEntries(out.Begin(), t.conv, told)
-		for _, e := range t.tail[from-t.base : told-t.base] {
+		for from := last; !full && len(pending) > 0 && pending[0].seq == last+1; last++ {
 			if last > from {
-				if len(buf)+len(e.json) > bytesMax {
-					break
-				}
 				buf = append(buf, ',')
 			}
-			buf = append(buf, e.json...)
-			last++
+			buf, pending = append(buf, pending[0].json...), pending[1:]
+			full = len(pending) > 0 && len(buf)+len(pending[0].json) > bytesMax
 		}
 		out.Commit(wire.CloseEntries(buf))
 	}

@@ -139,8 +139,8 @@ func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 	return ok
 }
 
-// readAccess checks whether the user of a subscription in live mode (which may skip entries) may still read the conversation. When a member
-// is removed, every subscriber must check, so the checks are batched. Only a user whose access has changed needs a separate read, to find
+// readAccess checks whether the user of a subscription in live mode (which may skip entries) may still read the conversation. After a gap in
+// the tail, every subscriber must check, so the checks are batched. Only a user whose access has changed needs a separate read, to find
 // the entry at which the access ended, or a user for whom the tail has requested it (`separately`).
 func (s *Session) readAccess(ctx context.Context, b *subscription, separately bool) (reads.Page, error) {
 	if !separately && s.followsOn(b, 0) {

@@ -50,10 +50,10 @@ type Tail interface {
 	Marks(after uint64) (list []reads.Mark, next uint64, ok bool)
 	// Frame returns a pre-encoded frame, shared with other sessions, that contains the entries from `after`+1 to `last`. The result `more`
 	// reports whether further entries follow. The result `text` is nil if the session must encode its own frame.
-	Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool)
+	Frame(after, since chat.Seq, user chat.UserID, bytesMax int) (text []byte, last chat.Seq, more bool)
 	// Skip returns the last sequence number that a subscription in live mode (which may omit entries) should skip, given that the subscription has received
 	// the entries up to `after`. The result `ok` is false if the caller must first check in the log that the user may still read.
-	Skip(after, since chat.Seq) (to chat.Seq, ok bool)
+	Skip(after, since chat.Seq, user chat.UserID) (to chat.Seq, ok bool)
 	// HearTyping registers fn to be called when a user is typing in the conversation. fn must not block.
 	HearTyping(fn func(user chat.UserID))
 	// Close releases this buffer of recent entries. A notification that is already in progress may call the callback `moved`, which was

@@ -50,7 +50,7 @@ func (s *Session) sharedFrame() *Frame {
 	if b.closed || b.receipts.wanted || b.cursor+1 < b.visibleFrom {
 		return nil
 	}
-	text, last, more := b.tail.Frame(b.cursor, b.memberAt, s.cfg.FrameBytes)
+	text, last, more := b.tail.Frame(b.cursor, b.memberAt, ReaderOf(&s.who), s.cfg.FrameBytes)
 	if text == nil {
 		return nil
 	}
@@ -117,7 +117,7 @@ func (s *Session) skip(b *subscription) bool {
 	if !b.live {
 		return true
 	}
-	to, ok := b.tail.Skip(b.cursor, b.memberAt)
+	to, ok := b.tail.Skip(b.cursor, b.memberAt, ReaderOf(&s.who))
 	if ok {
 		s.skipTo(b, to)
 	}

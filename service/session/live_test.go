@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -102,13 +103,14 @@ func TestLiveEndsWithTheMembership(t *testing.T) {
 	}
 }
 
-// TestLiveViewersAskTogether: after somebody's removal all who skip past it have to ask for their access.
+// TestLiveViewersAskTogether: after a channel is made private, all who skip past it have to ask for their access.
 func TestLiveViewersAskTogether(t *testing.T) {
 	const viewers = 20
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
-		c.Room(t, "r", "bob", "cas")
+		c.Must(t, conv.Create{Conv: "r", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: sessiontest.ID(4000)})
+		c.Members(t, "r", 4001, chat.Writer, "bob")
 		deps := c.Deps()
 		deps.Accesses = session.NewAccesses(distant{c})
 		defer deps.Accesses.Close()
@@ -120,7 +122,7 @@ func TestLiveViewersAskTogether(t *testing.T) {
 			d.Stall(true)
 			all = append(all, d)
 		}
-		c.Members(t, "r", 5000, chat.NoRole, "cas")
+		c.Must(t, conv.Alter{Conv: "r", Actor: "ann", Device: "d", ClientID: sessiontest.ID(5000), Fields: chat.AlterOpen})
 		var last chat.Seq
 		for i := range uint64(100) {
 			last = c.Say(t, "r", i, "x").Seq
@@ -132,12 +134,43 @@ func TestLiveViewersAskTogether(t *testing.T) {
 		}
 		for _, d := range all {
 			d.Await("the newest entry", func(got []wire.Reply) bool {
-				at, _ := covered(t, got, 2)
+				at, _ := covered(t, got, 3)
 				return at == last
 			})
 		}
 		if n := c.Reads() - reads; n < 1 || n > 2 {
 			t.Errorf("%d viewers read the log %d times, want once for the first and once for the others", viewers, n)
+		}
+	})
+}
+
+// TestLiveDuringMemberChanges: others who come and go neither displace a message nor cause a read.
+func TestLiveDuringMemberChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sessiontest.New(t)
+		c.Room(t, "r", "bob")
+		d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+		d.Send(`{"type":"subscribe","ref":1,"conv":"r","live":true}`)
+		d.Answer(1)
+		synctest.Wait()
+		reads, missing := c.Reads(), make(map[chat.Seq]bool)
+		var last chat.Seq
+		for i := range uint64(200) {
+			if i%20 == 0 {
+				missing[c.Say(t, "r", i, "x").Seq] = true
+			}
+			guest := chat.UserID(fmt.Sprint("guest", i))
+			c.Members(t, "r", 1000+i, chat.Writer, guest)
+			last = c.Members(t, "r", 2000+i, chat.NoRole, guest).Seq
+		}
+		time.Sleep(time.Second)
+		for _, r := range d.Got() {
+			for _, e := range r.Entries {
+				delete(missing, e.Seq)
+			}
+		}
+		if at, skipped := covered(t, d.Got(), 2); at != last || skipped == 0 || len(missing) > 0 || c.Reads() > reads {
+			t.Errorf("reached entry %d of %d with %d reads, and skipped %d, including the messages %v", at, last, c.Reads()-reads, skipped, missing)
 		}
 	})
 }
