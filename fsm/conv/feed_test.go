@@ -184,6 +184,18 @@ func TestSinkHearsOfFeeds(t *testing.T) {
 	}
 }
 
+func TestSinkHearsOfMentions(t *testing.T) {
+	l, m := newFeeds(t), &moves{}
+	l.Must(t, now, fsmtest.Group("g", "ann", id(0), chat.Change{User: "bob", Role: chat.Writer}))
+	l.Machine.SetSink(m)
+	send := fsmtest.Send("g", "ann", id(1), "a")
+	send.Mentions = []chat.UserID{"bob", "eve"}
+	l.Must(t, now, send)
+	if diff := cmp.Diff([]string{"3: bob in g 0 0", "3: g to 2"}, m.list); diff != "" {
+		t.Errorf("events (-want +got):\n%s", diff)
+	}
+}
+
 // TestMembersTakeNoRoom before they do something: large groups would fill the memory with them.
 func TestMembersTakeNoRoom(t *testing.T) {
 	part := conv.New()

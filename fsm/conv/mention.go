@@ -104,6 +104,9 @@ func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte
 			k.Flags |= rows.Mentioned
 			m.markChanged(h, user, k)
 		}
+		if m.tx.Feeds != nil {
+			m.tx.Feeds.Marked(m.tx.Index, h.ID, user, 0, 0)
+		}
 		if err := m.put(rows.MentionKey(m.tx.Group, u, at), rows.InThread(threadOnly)); err != nil {
 			return err
 		}
