@@ -45,8 +45,7 @@ type subscriber struct {
 func ServeClients(ctx context.Context, in io.Reader, out io.WriteCloser) error {
 	c := &Clients{ctx: ctx, before: newSharedHist(), after: newSharedHist(), resumed: newSharedHist()}
 	s := rpc.NewServer()
-	v := &Viewers{ctx: ctx, first: newSharedHist(), delivery: newSharedHist()}
-	if err := errors.Join(s.Register(c), s.Register(v)); err != nil {
+	if err := errors.Join(s.Register(c), s.Register(newViewers(ctx))); err != nil {
 		return err
 	}
 	s.ServeCodec(jsonrpc.NewServerCodec(duplex{in, out}))

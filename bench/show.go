@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"runtime"
-	"slices"
 	"sync"
 	"time"
 
@@ -128,23 +126,7 @@ func (s *show) probe(ctx context.Context, window time.Duration) (Latency, error)
 // gather connects the viewers, each as a different user, and leaves them idle.
 func (s *show) gather(ctx context.Context, from chat.Seq, before moment) error {
 	s.r.say("connecting %d viewers from %d processes", s.viewers, len(s.load))
-	urls, shares := s.r.Target.URLs(), make([]Audience, len(s.load))
-	for p := range shares {
-		first := p * s.viewers / len(shares)
-		at := first % len(urls)
-		shares[p] = Audience{Addresses: slices.Concat(urls[at:], urls[:at]), Conv: s.channel, From: from, Begin: s.begin, Yield: s.Yield}
-		if s.r.Target.Spawned() && runtime.GOOS == "linux" { // where all of 127/8 is loopback, and each address has its own ports
-			shares[p].Source = fmt.Sprintf("127.0.1.%d", p+1)
-		}
-		for i := first; i < (p+1)*s.viewers/len(shares); i++ {
-			token, err := s.r.Target.Tokens(fmt.Sprint("viewer-", i))(ctx)
-			if err != nil {
-				return err
-			}
-			shares[p].Tokens = append(shares[p].Tokens, token)
-		}
-	}
-	if err := s.load.call("Viewers.Open", func(p int) any { return shares[p] }, nothing); err != nil {
+	if err := s.load.openViewers(ctx, s.r, Audience{Conv: s.channel, From: from, Begin: s.begin, Yield: s.Yield}, 0, s.viewers); err != nil {
 		return err
 	}
 	joined := s.usage()
@@ -197,6 +179,11 @@ func (s *show) measure(ctx context.Context, calmCores float64, calmRSS int64) er
 	if err := s.r.Sink.Add(*res); err != nil {
 		return err
 	}
+	return uncovered(res)
+}
+
+// uncovered returns an error if a viewer has missed an entry without notice.
+func uncovered(res *Result) error {
 	if v := res.Values; v["gaps"] > 0 || v["behind"] > 0 {
 		return fmt.Errorf(
 			"some entries were neither delivered nor reported as skipped: %.0f gaps, and %.0f viewers did not reach the last entry", v["gaps"], v["behind"])

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"runtime"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -26,6 +28,17 @@ type Viewers struct {
 	gaps     atomic.Int64 // entries and skips that did not follow the one before
 }
 
+func newViewers(ctx context.Context) *Viewers {
+	return &Viewers{ctx: ctx, first: newSharedHist(), delivery: newSharedHist()}
+}
+
+func (v *Viewers) clients() (all []*client.Client) {
+	for i := range v.all {
+		all = append(all, v.all[i].Client)
+	}
+	return all
+}
+
 type viewer struct {
 	*client.Client
 	next atomic.Uint64 // the seq that the next entry or skip has to begin with
@@ -40,6 +53,41 @@ type Audience struct {
 	From      chat.Seq
 	Begin     time.Time // stamps count from here
 	Yield     bool      // see [Fanout]
+	Members   bool      // the viewers follow their conversation lists, and fail over to the other addresses
+}
+
+func viewerName(i int) string { return fmt.Sprint("viewer-", i) }
+
+// share returns the audience with the addresses and tokens of the viewers from `first` up to but excluding `end`.
+func (a Audience) share(ctx context.Context, r *Run, first, end int) (Audience, error) {
+	a.Addresses = rotated(r.Target.URLs(), first)
+	for i := first; i < end; i++ {
+		token, err := r.Target.Tokens(viewerName(i))(ctx)
+		if err != nil {
+			return a, err
+		}
+		a.Tokens = append(a.Tokens, token)
+	}
+	return a, nil
+}
+
+func rotated(addresses []string, by int) []string {
+	by %= len(addresses)
+	return slices.Concat(addresses[by:], addresses[:by])
+}
+
+// openViewers divides a range of viewers among the processes, and connects them.
+func (all clientProcesses) openViewers(ctx context.Context, r *Run, a Audience, first, end int) error {
+	return each(len(all), len(all), func(p int) error {
+		share, err := a.share(ctx, r, first+p*(end-first)/len(all), first+(p+1)*(end-first)/len(all))
+		if err != nil {
+			return err
+		}
+		if r.Target.Spawned() && runtime.GOOS == "linux" { // where all of 127/8 is loopback, and each address has its own ports
+			share.Source = fmt.Sprintf("127.0.1.%d", p+1)
+		}
+		return all[p].Call("Viewers.Open", share, nothing(p))
+	})
 }
 
 // joinMax bounds the time in which one viewer connects and subscribes. The SDK would retry for ever at a full front-end.
@@ -55,25 +103,33 @@ func (v *Viewers) Open(a Audience, _ *struct{}) error {
 	v.begin, v.all = a.Begin, make([]viewer, len(a.Tokens))
 	cfg := client.DefaultConfig()
 	lean(&cfg)
-	cfg.Agent = "chatbench"
+	cfg.Agent, cfg.InOrder = "chatbench", true
 	if a.Source != "" {
 		cfg.NetDial = (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(a.Source)}}).DialContext
 	}
 	return each(len(v.all), atOnce, func(i int) error {
-		address := a.Addresses[i%len(a.Addresses)]
-		if err := v.join(&v.all[i], address, a.Tokens[i], &a, cfg); err != nil {
+		addresses := rotated(a.Addresses, i)
+		if !a.Members {
+			addresses = addresses[:1]
+		}
+		if err := v.join(&v.all[i], addresses, a.Tokens[i], &a, cfg); err != nil {
 			return fmt.Errorf(
-				"connect a viewer to %s: %w (a front-end accepts connections up to three quarters of `ulimit -n`; you may need more front-ends)", address, err)
+				"connect a viewer to %s: %w (a front-end accepts connections up to three quarters of `ulimit -n`; you may need more front-ends)", addresses[0], err)
 		}
 		return nil
 	})
 }
 
-func (v *Viewers) join(one *viewer, address, token string, a *Audience, cfg client.Config) (err error) {
+func (v *Viewers) join(one *viewer, addresses []string, token string, a *Audience, cfg client.Config) (err error) {
 	ctx, cancel := context.WithTimeout(v.ctx, joinMax)
 	defer cancel()
-	if one.Client, err = client.Dial(ctx, []string{address}, client.StaticToken(token), cfg); err != nil {
+	if one.Client, err = client.Dial(ctx, addresses, client.StaticToken(token), cfg); err != nil {
 		return err
+	}
+	if a.Members {
+		if _, err := one.Feed(ctx, client.FeedQuery{}); err != nil { // the server pushes changes from now on
+			return err
+		}
 	}
 	one.next.Store(uint64(a.From))
 	sub, err := one.SubscribeLiveFunc(a.Conv, a.From, func(e []chat.Entry) { v.deliver(one, e) }, func(from, to chat.Seq) {

@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
@@ -40,6 +42,38 @@ func (t *Target) AddGroups(ctx context.Context, count int) error {
 		return err
 	}
 	return t.await(ctx, "add groups", func(s launch.Status) error { return s.AtRest(begun.Epoch) })
+}
+
+// MoveSlot moves a conversation's slot to another Raft group, and returns when the move has finished.
+func (t *Target) MoveSlot(ctx context.Context, conv chat.ConvID, to int) error {
+	before, err := t.Status(ctx)
+	if err != nil {
+		return err
+	}
+	begun, err := t.Groups(ctx, "move", map[string]any{"conv": conv, "to": to})
+	if err != nil {
+		return err
+	}
+	moved := false
+	err = t.await(ctx, "move a slot", func(s launch.Status) error {
+		moved = s.Groups[to].Slots > before.Groups[to].Slots
+		return s.AtRest(begun.Epoch)
+	})
+	if err == nil && !moved {
+		return errors.New("the cluster aborted the slot move")
+	}
+	return err
+}
+
+// LeaderOf waits until a Raft group has a leader, and returns its index in Nodes.
+func (t *Target) LeaderOf(ctx context.Context, group int) (i int, err error) {
+	err = t.await(ctx, "find a leader", func(s launch.Status) error {
+		if i = slices.IndexFunc(t.Nodes, func(n *Node) bool { return n.ID == s.Groups[group].Leader }); i < 0 {
+			return fmt.Errorf("group %d has no leader", group)
+		}
+		return nil
+	})
+	return i, err
 }
 
 // AddNodes adds nodes to a spawned cluster. It returns when they have their share of the replicas, and leadership is balanced

@@ -121,6 +121,7 @@ func (s *Status) AtRest(epoch uint64) error {
 // Group is one Raft group. Group 0 is the meta group.
 type Group struct {
 	Group    int
+	Slots    int
 	Leader   string
 	Term     uint64
 	Replicas []struct {
