@@ -85,7 +85,7 @@ type FeedSink interface {
 	// MembersChanged tells who has become a member, has another role, or with [chat.NoRole]
 	// is no member any more.
 	MembersChanged(index uint64, conv chat.ConvID, changes []chat.Change)
-	// Marked tells that a member has read, was delivered to, or has changed his settings.
+	// Marked tells that a member has read, was delivered to or mentioned, or has changed his settings.
 	// A number is 0 when nobody else is to know it.
 	Marked(index uint64, conv chat.ConvID, user chat.UserID, read, delivered chat.Seq)
 }
@@ -93,6 +93,11 @@ type FeedSink interface {
 // DueSink is a [Sink] that also wants to know who is to be told of messages, before a view shows it.
 type DueSink interface {
 	Due(group uint32, index uint64, user chat.UserID, bulk bool)
+}
+
+// LargeChannelSink is a [Sink] that is told which of the conversations with new entries are large channels.
+type LargeChannelSink interface {
+	LargeChannel(conv chat.ConvID)
 }
 
 // MemberView answers who is a member, as of the entry that came with it.

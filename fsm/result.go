@@ -37,6 +37,15 @@ func RefuseFor(waitMS int64, msg string) Result {
 	return Refuse(chat.RateLimited, msg).withDetails(rejectionDetails{waitMS: waitMS})
 }
 
+// Overloaded is a leader's response to a command that it has not proposed, because the command's conversation is overloaded. It is a
+// result and not an error, because the Raft group itself works. State machines never return it.
+func Overloaded(wait time.Duration, msg string) Result {
+	return Refuse(chat.Busy, msg).withDetails(rejectionDetails{waitMS: wait.Milliseconds()})
+}
+
+// IsOverloaded reports whether the result was made by [Overloaded].
+func (r *Result) IsOverloaded() bool { return r.Code == chat.Busy && r.details().waitMS > 0 }
+
 // Err is the result as an error of an operation: nil when it was accepted.
 func (r Result) Err(op string) error {
 	if r.Code == chat.OK {

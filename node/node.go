@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/feedcache"
+	"github.com/chatnode/chatnode/service/overload"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/search"
@@ -70,6 +71,7 @@ type Node struct {
 	mover          *mover.Mover
 	meter          placement.Meter
 	late           lateRequests
+	overload       *overload.Limiter
 	search         *search.Index // nil when the operator wants none
 	lists          *feedcache.Cache
 	people         usersearch.Directory
@@ -256,6 +258,7 @@ type guarded struct {
 	meter *placement.Meter
 	late  *lateRequests
 	agent *membership.Agent
+	limit *overload.Limiter
 }
 
 // Propose refuses with disk_full while the disk is below its reserve. The meta
@@ -267,6 +270,9 @@ func (h guarded) Propose(g shard.GroupID, cmd []byte, done func(fsm.Result, erro
 	}
 	if g == shard.Meta && h.agent.FromOlderCopy(cmd) {
 		done(fsm.Refuse(chat.Forbidden, "this node is already running at another address, and this data directory is a copy: stop this process"), nil)
+		return
+	}
+	if done = h.limit.Admit(g, cmd, done); done == nil {
 		return
 	}
 	h.meter.Count(cmd)

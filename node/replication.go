@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/overload"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/session"
@@ -63,7 +64,8 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 		return nil, nil, err
 	}
 	n.late.metric = n.metrics.LateRequests()
-	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late, n.agent}))
+	n.overload = overload.New(n.leaderJobs().Read, n.metrics.ChannelBusy())
+	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late, n.agent, n.overload}))
 	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer, n.irrelevant); err != nil {
 		return nil, nil, err
 	}
@@ -89,7 +91,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 			return nil
 		}
 		moves := n.moves.Group(g)
-		return feedSink{n.bus, moves, n.changes.ends.Lead(g, n.host.Applied(g), moves.ChangeIndexMoved), n.changes.webhooks.Sink(g), n.push, g}
+		return feedSink{n.bus, moves, n.changes.ends.Lead(g, n.host.Applied(g), moves.ChangeIndexMoved), n.changes.webhooks.Sink(g), n.overload, n.push, g}
 	})
 	n.background("moves", n.moves.Run)
 	n.startFollows(n.moves)
@@ -214,6 +216,7 @@ type feedSink struct {
 	fanout.GroupMoves
 	changeSink
 	webhookSink
+	fsm.LargeChannelSink
 	push  *push.Service
 	group shard.GroupID
 }

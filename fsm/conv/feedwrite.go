@@ -145,6 +145,9 @@ func (m *Machine) writeFeeds() error {
 		if m.tx.Feeds != nil && (!h.Deleted || h.cardIndex == m.tx.Index) {
 			m.tx.Feeds.Moved(m.tx.Index, h.ID, h.Seq)
 		}
+		if sink, ok := m.tx.Sink.(fsm.LargeChannelSink); ok && h.Large() {
+			sink.LargeChannel(h.ID)
+		}
 	}
 	for _, c := range m.feed.marks {
 		c.row.Changed = false

@@ -121,6 +121,16 @@ func (m Registry) LateRequests() func(outcome string) {
 	return func(outcome string) { late.WithLabelValues(outcome).Inc() }
 }
 
+// ChannelBusy registers the counter of writes that overloaded channels reject, and returns a function that increments it.
+func (m Registry) ChannelBusy() func() {
+	busy := prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "chatnode_channel_busy_total",
+		Help: "Number of writes that this node rejected as a leader because a large channel had too many writes in flight.",
+	})
+	m.MustRegister(busy)
+	return busy.Inc
+}
+
 // SSOEvents registers the counter of single sign-on events, and returns a function that increments it.
 func (m Registry) SSOEvents() func(provider, event string) {
 	all := prometheus.NewCounterVec(prometheus.CounterOpts{

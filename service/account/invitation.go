@@ -3,6 +3,7 @@ package account
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -177,9 +179,19 @@ func (s *Provisioning) takeSeat(ctx context.Context, link Link, left uint32, u c
 	return "", &chat.Error{Op: "register", Code: chat.Busy, Msg: "too many people are using this invitation right now; try again", RetryAfter: time.Second}
 }
 
+// joinRetriesMax limits how often a registration retries joining an overloaded channel.
+const joinRetriesMax = 8
+
 // join adds a new user to the link's conversation and returns the conversation's ID, or "" on failure. The account is kept in either case.
 func (s *Provisioning) join(ctx context.Context, link Link, u chat.UserID, device chat.DeviceID) chat.ConvID {
-	_, err := s.do(ctx, "join", string(link.Conv), conv.Accept{Conv: link.Conv, User: u, Device: device, ClientID: randomID(), Hash: link.hash()})
+	accept := conv.Accept{Conv: link.Conv, User: u, Device: device, ClientID: randomID(), Hash: link.hash()}
+	_, err := s.do(ctx, "join", string(link.Conv), accept)
+	for range joinRetriesMax {
+		if e, ok := errors.AsType[*chat.Error](err); !ok || e.Code != chat.Busy || !mono.Sleep(ctx, e.RetryAfter) {
+			break
+		}
+		_, err = s.do(ctx, "join", string(link.Conv), accept)
+	}
 	if err != nil && chat.CodeOf(err) != chat.AlreadyMember {
 		s.deps.Log.Info("registered a new user, but failed to add them to the conversation they were invited to", "user", u, "err", err)
 		return ""

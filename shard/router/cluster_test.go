@@ -31,6 +31,8 @@ type cluster struct {
 	log    []string // commands, each once
 	known  map[string]bool
 	fault  func(node shard.NodeID) error // asked before each append and each read of a quorum
+
+	overloaded string // a command that leaders do not admit
 }
 
 type testNode struct {
@@ -104,6 +106,8 @@ func (n *testNode) Propose(_ shard.GroupID, cmd []byte, done func(fsm.Result, er
 		err = chat.E("propose", chat.NotLeader, "", nil)
 	case c.fault != nil && c.fault(n.id) != nil:
 		err = c.fault(n.id)
+	case c.overloaded == string(cmd):
+		res = fsm.Overloaded(time.Second, "")
 	default:
 		if !c.known[string(cmd)] {
 			c.known[string(cmd)] = true

@@ -122,6 +122,11 @@ func (p *proposal) answered(token uint64, local bool, res fsm.Result, err error)
 		g.unlockAndRecycle(p)
 		return
 	}
+	// An overloaded conversation says nothing about earlier attempts, and is not retried here, because that would hold up its whole group.
+	overloaded := err == nil && res.IsOverloaded()
+	if overloaded {
+		err = res.Err("propose")
+	}
 	if err == nil && (res.Code != chat.Moved || !p.to.keyed) {
 		if d := g.parkedSlotOf(p); d != nil && p.probe {
 			d.served = true
@@ -143,7 +148,7 @@ func (p *proposal) answered(token uint64, local bool, res fsm.Result, err error)
 		g.r.nudge()
 		return
 	}
-	if v == final || v == refused && !p.maybe || g.closed {
+	if v == final || overloaded || v == refused && !p.maybe || g.closed {
 		if p.maybe {
 			err = errUnavailable(true)
 		}

@@ -57,6 +57,7 @@ var rows = []row{
 	{path: "node/fileport", rank: 40},
 	{path: "service/session", rank: 32},
 	{path: "service/fanout", rank: 30},
+	{path: "service/overload", rank: 30},
 	{path: "service/presence", rank: 30},
 	{path: "service/erasure", rank: 32},
 	{path: "shard/router", rank: 30},
