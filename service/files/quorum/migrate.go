@@ -18,7 +18,7 @@ const migrateTimeout = 2 * time.Second
 // anything. Other nodes can have the upload when the conversation moved to the group after the upload started. The other nodes then discard
 // their copies.
 func (s *Replicator) Migrate(ctx context.Context, set, others []Replica, key files.Key, by chat.UserID) (bool, error) {
-	have := statAll(ctx, others, key, by)
+	have := s.statAll(ctx, others, key, by)
 	if len(have) == 0 {
 		return false, nil
 	}
@@ -48,8 +48,8 @@ func compareProgress(a, b *files.State) int {
 }
 
 // statAll returns the nodes that have the user's upload. Nodes that do not respond within migrateTimeout are left out.
-func statAll(ctx context.Context, nodes []Replica, key files.Key, by chat.UserID) []replicaState {
-	ctx, cancel := context.WithTimeout(ctx, migrateTimeout)
+func (s *Replicator) statAll(ctx context.Context, nodes []Replica, key files.Key, by chat.UserID) []replicaState {
+	ctx, cancel := context.WithTimeout(ctx, s.RoundTrip.Timeout(migrateTimeout))
 	defer cancel()
 	all := make([]replicaState, len(nodes))
 	var asking sync.WaitGroup

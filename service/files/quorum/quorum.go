@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/files"
 )
 
@@ -45,6 +46,8 @@ const (
 
 // Replicator replicates the uploads that one process receives.
 type Replicator struct {
+	RoundTrip *rtt.Estimate // to the replicas; set it before the first call
+
 	buffers buffers
 	running sync.WaitGroup // calls to replicas, which may outlive their request
 

@@ -19,6 +19,7 @@ type response[T, V any] struct {
 // round is a call that is made to several targets concurrently.
 type round[T, V any] struct {
 	targets   int
+	grace     time.Duration
 	responses chan response[T, V]
 	over      chan struct{}
 }
@@ -26,7 +27,7 @@ type round[T, V any] struct {
 // ask starts to call all targets concurrently. The caller must call collect on the result. If the function `drop` is not nil, it cleans up
 // after each target that failed or responded too late.
 func ask[T, V any](s *Replicator, targets []T, call func(T) (V, error), drop func(T, V)) *round[T, V] {
-	r := &round[T, V]{targets: len(targets), responses: make(chan response[T, V]), over: make(chan struct{})}
+	r := &round[T, V]{targets: len(targets), grace: s.RoundTrip.Timeout(grace), responses: make(chan response[T, V]), over: make(chan struct{})}
 	for _, t := range targets {
 		s.running.Go(func() {
 			value, err := call(t)
@@ -58,7 +59,7 @@ func (r *round[T, V]) collect(ctx context.Context, need int, enough func([]respo
 			if a.err != nil {
 				faults = append(faults, a.err)
 			} else if good = append(good, a); len(good) == need {
-				timer.Reset(grace)
+				timer.Reset(r.grace)
 			}
 		case <-timer.C:
 			waiting = 0
