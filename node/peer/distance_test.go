@@ -53,7 +53,8 @@ func connectFar(t *testing.T, delay *rtt.Estimate) *Pool {
 		return &delayedConn{Conn: c, delay: delay}, err
 	}})
 	for begun := time.Now(); !p.Up("s"); synctest.Wait() {
-		if time.Sleep(time.Millisecond); time.Since(begun) > 5*time.Second {
+		time.Sleep(time.Millisecond)
+		if time.Since(begun) > 5*time.Second {
 			t.Fatal("the node does not respond")
 		}
 	}
