@@ -47,6 +47,8 @@ func extendsDeclaration(released, current string) bool {
 		switch {
 		case was[0] == is[0]:
 			was, is = was[1:], is[1:]
+		case was[0] == "}" && is[0] == "," && len(is) > 1: // a destructured parameter also lists the name of a new property
+			is = is[2:]
 		case was[0] == ")" && is[0] == "," && len(is) > 2 && is[2] == "?":
 			is = is[1:]
 		case was[0] == ")" && len(is) > 1 && is[1] == "?":

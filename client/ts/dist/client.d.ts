@@ -114,7 +114,7 @@ export declare class Client<S extends Sealer = Sealer> {
      * subscription are verified too. `changed` is called when the verification state changes.
      */
     verify(conv: string, changed?: () => void): History;
-    /** Reads a conversation's settings, members and latest sequence number. */
+    /** Reads a conversation's settings, first 500 members and latest sequence number. */
     info(conv: string): Promise<Info>;
     /** Requests a Merkle inclusion proof (`seq`) or consistency proof (`from_size`), and returns it without verifying it. */
     proof(conv: string, of: {

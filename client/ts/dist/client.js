@@ -68,14 +68,15 @@ export class Client {
         };
         const write = (object, answer) => {
             // An older server would ignore these fields and report success.
-            const { type, data, more, content_type, post, invite, everyone, listed, policy, operators } = object;
+            const { type, data, more, content_type, post, invite, everyone, listed, policy, operators, members_max } = object;
             const settings = type === "alter" || type === "create";
-            const feature = (operators ? "search_operators" : "") ||
+            const ofLevel5 = operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "";
+            const feature = ofLevel5 ||
                 (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
                 (post ? "permissions" : data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
             if (!feature || this.welcome?.features?.includes(feature))
                 return this.link.write(object, answer);
-            const message = `${feature} requires feature level ${operators ? 5 : 4}: see chatnode upgrade`;
+            const message = `${feature} requires feature level ${ofLevel5 ? 5 : 4}: see chatnode upgrade`;
             queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
         };
         this.calls = new Calls(write, requestWithin);
@@ -236,7 +237,7 @@ export class Client {
         void history.start();
         return history;
     }
-    /** Reads a conversation's settings, members and latest sequence number. */
+    /** Reads a conversation's settings, first 500 members and latest sequence number. */
     async info(conv) {
         const info = await this.request({ type: "info", conv });
         this.histories.get(conv)?.claim({ size: info.head, root: info.root });

@@ -108,7 +108,7 @@ export interface CreateOptions {
     data?: Data;
     /** Whether new members can read the entries from before they joined. */
     policy?: Policy;
-    /** The member limit. The default depends on `kind`. */
+    /** The member limit: up to 500 for a group (default 100), and 100,000 for a channel (default 10,000). Above 10,000, it requires `large_channels`. */
     members_max?: number;
     /** The initial members other than the creator. */
     members?: Change[];

@@ -74,7 +74,7 @@ export interface FoundPeople {
         bot?: boolean;
         shared?: boolean;
     }[];
-    /** Whether part of the cluster did not respond, so that results may be missing. */
+    /** Whether results may be missing, because part of the cluster did not respond or the search reached a limit. */
     partial: boolean;
 }
 /** The result of {@link findMembers}. */
@@ -94,6 +94,10 @@ export interface FoundMembers {
     matches: number;
     /** The total number of members. */
     member_count: number;
+    /** The cursor to pass as `page` for the next page. It is absent on the last page, and from servers up to release 0.4.0. */
+    next?: string;
+    /** Whether a search in a large channel may have more matches. A longer text finds them. */
+    partial?: boolean;
 }
 /** A group conversation or channel that two users share. */
 export interface Common {
@@ -122,11 +126,14 @@ export declare function findPeople(caller: Caller, text: string, { conv, limit }
 }): Promise<FoundPeople>;
 /**
  * Lists the members whose name or ID contains every word of `text`. Owners and admins come first, and the rest are sorted
- * by name.
+ * by name. A large channel sorts its full list by user ID, and returns only the best matches of a search.
+ *
+ * `page` is the `next` of the previous page. Unlike `offset`, it is not affected by members who join or leave.
  */
-export declare function findMembers(caller: Caller, conv: string, text?: string, { offset, limit }?: {
+export declare function findMembers(caller: Caller, conv: string, text?: string, { offset, limit, page }?: {
     limit?: number | undefined;
     offset?: number | undefined;
+    page?: string | undefined;
 }): Promise<FoundMembers>;
 /** Returns up to 50 group conversations and channels that the caller shares with a user, smallest first. */
 export declare function inCommon(caller: Caller, user: string): Promise<Common[]>;

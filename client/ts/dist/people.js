@@ -20,10 +20,12 @@ export function findPeople(caller, text, { conv = "", limit = 20 } = {}) {
 }
 /**
  * Lists the members whose name or ID contains every word of `text`. Owners and admins come first, and the rest are sorted
- * by name.
+ * by name. A large channel sorts its full list by user ID, and returns only the best matches of a search.
+ *
+ * `page` is the `next` of the previous page. Unlike `offset`, it is not affected by members who join or leave.
  */
-export function findMembers(caller, conv, text = "", { offset = 0, limit = 60 } = {}) {
-    const query = new URLSearchParams({ q: text, offset: String(offset), limit: String(limit) });
+export function findMembers(caller, conv, text = "", { offset = 0, limit = 60, page = "" } = {}) {
+    const query = new URLSearchParams({ q: text, offset: String(offset), limit: String(limit), ...(page && { page }) });
     return caller.http("GET", `/v1/conversations/${encodeURIComponent(conv)}/members?${query}`);
 }
 /** Returns up to 50 group conversations and channels that the caller shares with a user, smallest first. */

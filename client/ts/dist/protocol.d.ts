@@ -239,6 +239,8 @@ export interface Info {
     non_member?: boolean;
     /** If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds. */
     restricted_until?: number;
+    /** The member limit of a group or channel. Requires the feature large_channels. */
+    members_max?: number;
     member_count: number;
     members: {
         user: string;
@@ -413,6 +415,8 @@ export interface Settings {
     share_history?: boolean;
     /** Replaces the application's custom data. An empty object removes it. Requires the feature channels. */
     data?: Data;
+    /** The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels. */
+    members_max?: number;
 }
 /** Source identifies a message to forward. */
 export interface Source {

@@ -68,7 +68,7 @@ export interface FoundPeople {
    * shares a conversation with the caller.
    */
   people: { user: string; name?: string; address?: string; bot?: boolean; shared?: boolean }[];
-  /** Whether part of the cluster did not respond, so that results may be missing. */
+  /** Whether results may be missing, because part of the cluster did not respond or the search reached a limit. */
   partial: boolean;
 }
 
@@ -83,6 +83,10 @@ export interface FoundMembers {
   matches: number;
   /** The total number of members. */
   member_count: number;
+  /** The cursor to pass as `page` for the next page. It is absent on the last page, and from servers up to release 0.4.0. */
+  next?: string;
+  /** Whether a search in a large channel may have more matches. A longer text finds them. */
+  partial?: boolean;
 }
 
 /** A group conversation or channel that two users share. */
@@ -122,10 +126,12 @@ export function findPeople(caller: Caller, text: string, { conv = "", limit = 20
 
 /**
  * Lists the members whose name or ID contains every word of `text`. Owners and admins come first, and the rest are sorted
- * by name.
+ * by name. A large channel sorts its full list by user ID, and returns only the best matches of a search.
+ *
+ * `page` is the `next` of the previous page. Unlike `offset`, it is not affected by members who join or leave.
  */
-export function findMembers(caller: Caller, conv: string, text = "", { offset = 0, limit = 60 } = {}): Promise<FoundMembers> {
-  const query = new URLSearchParams({ q: text, offset: String(offset), limit: String(limit) });
+export function findMembers(caller: Caller, conv: string, text = "", { offset = 0, limit = 60, page = "" } = {}): Promise<FoundMembers> {
+  const query = new URLSearchParams({ q: text, offset: String(offset), limit: String(limit), ...(page && { page }) });
   return caller.http("GET", `/v1/conversations/${encodeURIComponent(conv)}/members?${query}`);
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findChannels, joinChannel, Session } from "../dist/index.js";
+import { findChannels, findMembers, joinChannel, Session } from "../dist/index.js";
 import { client, fresh, urls } from "./nodes.js";
 
 test("a user finds, previews and joins a public channel", async (t) => {
@@ -28,4 +28,33 @@ test("a setting that the server has not announced is rejected instead of being i
   await assert.rejects(ann.create({ kind: "group", post: "admins" }), { code: "invalid" });
   await ann.create({ kind: "group", policy: "all" });
   assert.equal((await ann.info(conv)).head, 1);
+});
+
+test("a member limit can be raised, and a cursor survives a departure", async (t) => {
+  const user = fresh("host");
+  const session = await Session.register(urls[0], { user, password: "correct horse" });
+  const host = client(t, user);
+  const { conv } = await host.create({ kind: "channel", members_max: 2 });
+  const writers = ["m1", "m2", "m3"].map((user) => ({ user, role: "writer" }));
+  await assert.rejects(host.members(conv, writers), { reason: "conversation_full", args: { limit: 2 } });
+  await host.alter(conv, { members_max: 100_000 });
+  await host.members(conv, writers);
+  assert.equal((await host.info(conv)).members_max, 100_000);
+  await assert.rejects(host.alter(conv, { members_max: 3 }), { code: "invalid" });
+
+  const first = await findMembers(session, conv, "", { limit: 2 });
+  await host.members(conv, [{ user: "m1", role: "none" }]);
+  const second = await findMembers(session, conv, "", { page: first.next });
+  assert.deepEqual([...first.members, ...second.members].map(({ user }) => user), [user, "m1", "m2", "m3"]);
+  assert.equal(second.next, undefined);
+});
+
+test("without large_channels, a member limit can be set only at creation and up to 10,000", async (t) => {
+  const ann = client(t, "ann");
+  const welcome = await ann.ready();
+  welcome.features = welcome.features.filter((feature) => feature !== "large_channels");
+  const { conv } = await ann.create({ kind: "channel", members_max: 10_000 });
+  const refusal = { reason: "upgrade_required", message: /feature level 5/ };
+  await assert.rejects(ann.create({ kind: "channel", members_max: 10_001 }), refusal);
+  await assert.rejects(ann.alter(conv, { title: "Changed", members_max: 5 }), refusal);
 });

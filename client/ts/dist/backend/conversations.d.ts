@@ -32,11 +32,12 @@ export declare class Conversations {
     delete(conv: string): Promise<Ack>;
     /** Yields every conversation of the cluster, in no particular order. */
     list(): AsyncGenerator<ListedConversation>;
-    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. */
-    members(conv: string, { text, offset, limit }?: {
+    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. `page` is the previous page's `next`. */
+    members(conv: string, { text, offset, limit, page }?: {
         text?: string;
         offset?: number;
         limit?: number;
+        page?: string;
     }): Promise<FoundMembers>;
     /** Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind. */
     changeMembers(conv: string, changes: Change[]): Promise<Ack>;

@@ -1,3 +1,4 @@
+import { errorOf } from "../errors.js";
 import { newID, randomHex } from "../ids.js";
 import { path } from "./request.js";
 /** Manages conversations and their members, without being a member. Use it as `backend.conversations`. */
@@ -19,6 +20,13 @@ export class Conversations {
     }
     /** Changes the given settings. */
     async update(conv, settings) {
+        if (settings.members_max) {
+            // A server that does not report the limit may ignore the field and report success.
+            const { kind, members_max } = await this.get(conv);
+            const message = "changing members_max requires feature level 5: see chatnode upgrade";
+            if (!members_max && kind !== "direct")
+                throw errorOf({ code: "invalid", reason: "upgrade_required", message });
+        }
         return this.api.request("PATCH", path `/v1/conversations/${conv}`, { body: settings, key: newID() });
     }
     /** Permanently deletes a group conversation or channel for all members. */
@@ -34,9 +42,9 @@ export class Conversations {
             page = found.page;
         } while (page);
     }
-    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. */
-    async members(conv, { text, offset, limit } = {}) {
-        return this.api.request("GET", path `/v1/conversations/${conv}/members`, { query: { q: text, offset, limit } });
+    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. `page` is the previous page's `next`. */
+    async members(conv, { text, offset, limit, page } = {}) {
+        return this.api.request("GET", path `/v1/conversations/${conv}/members`, { query: { q: text, offset, limit, page } });
     }
     /** Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind. */
     async changeMembers(conv, changes) {

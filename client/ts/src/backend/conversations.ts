@@ -1,3 +1,4 @@
+import { errorOf } from "../errors.js";
 import { newID, randomHex } from "../ids.js";
 import type { CreateOptions } from "../options.js";
 import type { FoundMembers } from "../people.js";
@@ -35,6 +36,12 @@ export class Conversations {
 
   /** Changes the given settings. */
   async update(conv: string, settings: Settings): Promise<Ack> {
+    if (settings.members_max) {
+      // A server that does not report the limit may ignore the field and report success.
+      const { kind, members_max } = await this.get(conv);
+      const message = "changing members_max requires feature level 5: see chatnode upgrade";
+      if (!members_max && kind !== "direct") throw errorOf({ code: "invalid", reason: "upgrade_required", message });
+    }
     return this.api.request("PATCH", path`/v1/conversations/${conv}`, { body: settings, key: newID() });
   }
 
@@ -54,9 +61,9 @@ export class Conversations {
     } while (page);
   }
 
-  /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. */
-  async members(conv: string, { text, offset, limit }: { text?: string; offset?: number; limit?: number } = {}): Promise<FoundMembers> {
-    return this.api.request("GET", path`/v1/conversations/${conv}/members`, { query: { q: text, offset, limit } });
+  /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. `page` is the previous page's `next`. */
+  async members(conv: string, { text, offset, limit, page }: { text?: string; offset?: number; limit?: number; page?: string } = {}): Promise<FoundMembers> {
+    return this.api.request("GET", path`/v1/conversations/${conv}/members`, { query: { q: text, offset, limit, page } });
   }
 
   /** Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind. */
