@@ -56,8 +56,9 @@ test("a UserError is shown as it is", () => {
 
 test("arguments are formatted", () => {
   const text = (reason, args) => errorText({ code: "invalid", reason, args });
-  assert.equal(text("conversation_full", { limit: 10_000 }), "This conversation is limited to 10,000 members.");
-  assert.equal(text("conversation_full", { limit: 1 }), "This conversation is limited to 1 member.");
+  assert.match(text("conversation_full", { limit: 10_000 }), /limit of 10,000. An admin can raise it/);
+  assert.match(text("conversation_full", { limit: 500 }), /Groups can't be larger/);
+  assert.match(text("conversation_full", { limit: 100_000 }), /can't be raised/);
   assert.equal(text("file_too_large", { limit: 25_000_000 }), "This file is too large. The limit is 25 MB.");
   assert.match(text("restricted", { until: new Date(2030, 0, 15, 9, 30).getTime() }), /until 15 Jan 2030, 09:30\.$/);
   assert.equal(text("rejected_by_app", { text: "No links, please." }), "No links, please.");

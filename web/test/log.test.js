@@ -73,3 +73,17 @@ test("a log that follows the newest messages has a constant size, and reactions 
   for (let seq = 2601; seq <= 3000; seq++) log.append([{ seq, type: "react", target: 2600, text: "👍" }]);
   assert.equal(log.entries[0].seq, 2301);
 });
+
+test("after a skip, a log is replaced without losing the reader's place", async () => {
+  const log = logOf([message(1)]);
+  log.append([{ type: "skip", seq: 8 }, message(9), { type: "skip", seq: 100 }]);
+  for (const own of [message(5), message(9)]) log.insert(own);
+  assert.deepEqual([log.entries.map(({ seq }) => seq), log.high], [[1, 5, 9], 100]);
+
+  log.reading = { seq: 9 };
+  log.read = async ({ around }) => ({ entries: [message(around - 1), message(around)], notes: [{ seq: around, erased: true }] });
+  log.begin({ entries: [message(100)], head: 100, more: true });
+  assert.ok(log.shown.partial && !log.newest.partial);
+  await log.show(9);
+  assert.ok(!log.shown.partial && log.find(8) && log.find(9).note.erased);
+});

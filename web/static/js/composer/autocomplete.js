@@ -1,5 +1,5 @@
 // What the box offers: members after an @, channels after a #, emoji after a colon. It also says what @all and @here would do.
-import { html, useLayoutEffect, useState } from "../ui/view.js";
+import { html, useLayoutEffect, useMemo, useState } from "../ui/view.js";
 import { findMentions } from "../../sdk/mention.js";
 import { begunChannel, useChannelSuggestions } from "../channels/channel-autocomplete.js";
 import { begunName } from "../emoji/shortcodes.js";
@@ -9,7 +9,7 @@ import { folded, isOpaque } from "../people/names.js";
 import { Person, usePeople } from "../people/user-search.js";
 import { Icon } from "../ui/icons.js";
 import { useEmojiSuggestions } from "./emoji-autocomplete.js";
-import { everyoneOf, mayCall, rosterOf } from "./mentions.js";
+import { everyoneOf, mayCall, recentSenders, rosterOf } from "./mentions.js";
 import { replaceText } from "./textarea.js";
 
 /** @typedef {{key: string, text: string, view: () => unknown, typed?: boolean, taken?: () => void}} Offer typed: the box has it already */
@@ -53,14 +53,15 @@ function begunOffer(area) {
  * @param {import("../state/model.js").Model} model
  * @param {import("../state/room.js").Room} room
  * @param {string} query
+ * @param {string[]} senders who stand in for the members of a crowded conversation
  * @param {string[]} remote members whom the service has found
  * @param {boolean} calls whether this text could call everyone
  * @returns {Offer[]}
  */
-function memberOffers({ me, people }, room, query, remote, calls) {
+function memberOffers({ me, people }, room, query, senders, remote, calls) {
   const { members, complete } = rosterOf(room);
   const known = (user) => `${people.name(user)} ${people.handle(user)} ${query.includes(":") ? user : ""}`;
-  const here = [...members].filter((user) => fits(known(user), query));
+  const here = (room.crowded ? senders : [...members]).filter((user) => fits(known(user), query));
   const users = [...new Set([...here, ...remote])]
     .filter((user) => user !== me && !people.disabled(user))
     .sort((a, b) => Number(b === query) - Number(a === query))
@@ -95,13 +96,14 @@ export function Autocomplete({ model, room, box, text, edit, threadOnly }) {
     setBegun(box.current === document.activeElement ? begunOffer(box.current) : null);
     pick(null);
     // A pasted text may mention by name too, so the names have to be here when it is sent.
-    if (/\B@(?![a-z])\p{L}/u.test(text)) for (const user of rosterOf(room).members) people.name(user);
+    if (!room.crowded && /\B@(?![a-z])\p{L}/u.test(text)) for (const user of rosterOf(room).members) people.name(user);
   }, [text]);
   const emoji = useEmojiSuggestions(box, text, begun?.emoji && begun.query);
   const channels = useChannelSuggestions(model, room, begun?.channel ? begun.query : null, offersMax);
   const member = begun && !begun.emoji && !begun.channel;
   const remote = usePeople(model, member && !room.direct && !room.private && !rosterOf(room).complete ? begun.query : "", room.id).users;
-  const offers = member ? memberOffers(model, room, begun.query, remote, !edit && !threadOnly) : [...channels, ...emoji].slice(0, offersMax);
+  const senders = useMemo(() => recentSenders(room), [member]); // the suggestions must not move with each new message
+  const offers = member ? memberOffers(model, room, begun.query, senders, remote, !edit && !threadOnly) : [...channels, ...emoji].slice(0, offersMax);
   const at = Math.max(0, offers.findIndex(({ key }) => key === picked));
   const close = () => setBegun(null);
   const complete = (offer = offers[at]) => {

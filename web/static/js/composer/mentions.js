@@ -1,5 +1,6 @@
 // Who can be mentioned in a conversation. The rule for mentions is the SDK's.
 import { mayMentionEveryone, mentionedEveryone, mentionedUsers } from "../../sdk/index.js";
+import { isMessage } from "../messages/entries.js";
 
 /**
  * The members that the page knows of. `info` lists at most 500, so beyond that those who have written stand in.
@@ -16,6 +17,11 @@ export function rosterOf({ info, log, row }) {
   if (!complete) for (const { sender } of log.entries) if (sender) members.add(sender);
   return { members, complete };
 }
+
+const sendersMax = 50;
+
+/** The authors of the latest messages, most recent first. @param {import("../state/room.js").Room} room @returns {string[]} */
+export const recentSenders = ({ log }) => [...new Set(log.entries.filter(isMessage).map(({ sender }) => sender).reverse())].slice(0, sendersMax);
 
 /**
  * @param {string} text

@@ -65,6 +65,7 @@ function Members({ call, channel, ask }) {
       ${page && html`<span class="soft">${t("common.memberCount", { count: page.member_count })}</span>`}
       <span class="grow"></span>${step(t("consoleChannels.addMemberAction"), SetRole)}</div>
     <${ErrorNote} text=${pages.error} />
+    ${page?.partial && html`<p class="soft" role="status">${t("common.moreMatches")}</p>`}
     ${ownerless && html`<p class="note warn" role="status">${t("consoleChannels.ownerless")}</p>`}
     ${page && html`<${Card}>${page.members.length ? list : html`<p class="soft" role="status">${t("common.noResults")}</p>`}</>`}
     <${Pager} pages=${pages} />`;

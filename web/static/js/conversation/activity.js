@@ -5,6 +5,7 @@ import { t } from "../i18n/translate.js";
 import { isMessage } from "../messages/entries.js";
 import { inOneLine } from "../messages/markdown.js";
 import { trackReading } from "./read-tracking.js";
+import { sampleWhenBusy } from "./sampling.js";
 
 const sayEvery = 2000; // ms
 const doubtedMax = 20; // senders
@@ -82,5 +83,6 @@ function refreshProfiles({ people, me }, room) {
 export function Activity({ model, room, at }) {
   useEffect(() => trackReading(room, at), [room]);
   useEffect(() => refreshProfiles(model, room), [room]);
+  useEffect(() => sampleWhenBusy(model, room), [room]);
   return html`<${LiveAnnouncer} model=${model} room=${room} />`;
 }

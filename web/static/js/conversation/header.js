@@ -40,8 +40,8 @@ function about(model, room) {
     if (!seen) return model.people.handle(room.other);
     return day(seen) === day(Date.now()) ? t("people.lastSeenToday", { time: clock(seen) }) : t("people.lastSeenOn", { date: since(seen) });
   }
-  const { member_count: members } = { ...room.info, ...room.row };
-  if (!members) return "";
-  const online = (room.info?.members ?? []).filter(({ user }) => user !== model.me && model.presence(user)).length;
+  const members = room.size;
+  if (!members || members === Infinity) return "";
+  const online = !room.crowded && room.info?.members.filter(({ user }) => user !== model.me && model.presence(user)).length;
   return online ? t("conversation.membersOnline", { count: members, online: online + 1 }) : t("common.memberCount", { count: members });
 }

@@ -22,6 +22,7 @@ export function trackReading(room, at) {
     }
     const { top, bottom } = scroller.getBoundingClientRect();
     const rows = [...scroller.querySelectorAll("[data-seq]")].filter((row) => seqOf(row) > read);
+    if (room.crowded && !unread && !rows.length) return; // only joins and departures are new
     const visible = rows.filter((row) => {
       const end = row.getBoundingClientRect().bottom;
       return end >= top && end <= bottom + 1;

@@ -9,6 +9,7 @@ const states = {
   offline: { icon: "clock", text: t("connection.offlineNotice"), queues: true },
   reconnecting: { icon: "retry", text: t("connection.reconnecting"), queues: true },
   slow: { icon: "clock", text: t("connection.slowMode"), queues: true },
+  busy: { icon: "clock", text: t("connection.busy"), queues: true },
   readonly: { icon: "lock", text: t("connection.readOnlyNotice"), queues: true },
   back: { icon: "check", text: t("connection.backOnline") },
   invalid: { icon: "alert", text: t("connection.rejected") },
@@ -25,8 +26,8 @@ function Typing({ model, users }) {
 export function StatusLine({ model, room }) {
   useChanges(model.status);
   const waiting = room.pending.filter((message) => message.state === "waiting").length;
-  const tooSoon = ({ state, error }) => state === "waiting" && error?.code === "rate_limited";
-  const now = model.status.now ?? (room.slow > 0 && room.pending.some(tooSoon) ? "slow" : null);
+  const delayedBy = (code) => room.pending.some(({ state, error }) => state === "waiting" && error?.code === code);
+  const now = model.status.now ?? (room.slow > 0 && delayedBy("rate_limited") ? "slow" : delayedBy("busy") ? "busy" : null);
   const { icon, text, queues } = states[now] ?? {};
   if (!text) return room.typing.length > 0 && html`<${Typing} model=${model} users=${room.typing} />`;
   return html`<span class=${now}><${Icon} name=${icon} s />

@@ -3,6 +3,7 @@ import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { structureOf, threadOf } from "../../sdk/index.js";
 import { followThread, markThread, threadState } from "../../sdk/threads.js";
 import { Composer } from "../composer/composer.js";
+import { saveEdit } from "../drafts/save-edit.js";
 import { UnsentDraft } from "../drafts/unsent.js";
 import { errorText } from "../i18n/error-text.js";
 import { rich, t } from "../i18n/translate.js";
@@ -44,6 +45,8 @@ class Thread extends Observable {
   async open() {
     const room = this.#room;
     room.live.add(this.take);
+    room.completeViews++;
+    if (room.sampling) await room.sample(false);
     const page = await this.log.read({ limit: openEntries }); // once it is here, the features are known
     const { thread = this.of, following = false, unread_from = Infinity } = room.threaded ? await threadState(this.#client, room.id, this.of) : {};
     this.root = thread;
@@ -63,6 +66,7 @@ class Thread extends Observable {
 
   close() {
     this.#room.live.delete(this.take);
+    this.#room.completeViews--;
     this.draft?.save();
   }
 
@@ -145,7 +149,7 @@ function Answers({ model, room, thread }) {
   const title = html`<bdi>${model.title(room)}</bdi>`;
   const threadOnly = room.threaded && !also;
   const send = (message) => {
-    if (draft.edit) return room.saveEdit(draft, message);
+    if (draft.edit) return saveEdit(model, room.id, draft, message);
     room.send({ ...message, target: draft.reply?.seq ?? thread.target, ...(threadOnly && { only: "thread", everyone: undefined }) });
     setAlso(false);
     own.current.newest();

@@ -158,7 +158,7 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
   const hasSurplus = () => {
     if (last - first <= 2 * page + surplusMax) return false;
     const row = [...rows()].find(({ dataset }) => Number(dataset.seq) >= entries[last - 2 * page].seq);
-    return last - first > keep || (row && top(row) < -2 * near);
+    return list.length > keep || (row && top(row) < -2 * near);
   };
   const moved = () => {
     const s = scroller.current;

@@ -3,7 +3,7 @@ import { html, useEffect, useState } from "../ui/view.js";
 import { PictureEditor } from "../attachments/optional.js";
 import { explain } from "../encryption/error-messages.js";
 import { Encryption } from "../encryption/loader.js";
-import { errorText } from "../i18n/error-text.js";
+import { errorText, UserError } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { InviteDialog } from "../invitations/invite-dialog.js";
 import { count, spanName } from "../lib/format.js";
@@ -20,8 +20,9 @@ import { Icon } from "../ui/icons.js";
 import { Panel } from "../ui/panel.js";
 import { Switch } from "../ui/switch.js";
 import { AccessFields } from "./access-fields.js";
+import { MemberLimit } from "./member-limit.js";
 import { Members } from "./members.js";
-import { manages, mayInvite, roleForNewMembers, setRole } from "./roles.js";
+import { findRole, manages, mayInvite, roleForNewMembers, setRole } from "./roles.js";
 import { WebhooksDialog } from "./webhooks-dialog.js";
 
 const days = 864e5;
@@ -92,7 +93,10 @@ export function AddMembersDialog({ model, room, onClose }) {
   const [users, setUsers] = useState([]);
   const run = async () => {
     const role = await roleForNewMembers(model, room);
-    const changes = users.map((user) => ({ user, role }));
+    // The picker cannot exclude the members that `info` omits, and adding one of them would change their role.
+    const changes = [];
+    for (const user of users) if (!(room.crowded && model.has("people") && (await findRole(model, room, user)))) changes.push({ user, role });
+    if (!changes.length) throw new UserError(t("error.alreadyMember"));
     await model.client.members(room.id, changes).catch((error) => Promise.reject(room.private ? explain(error, model) : error));
     await room.loadInfo();
   };
@@ -106,7 +110,7 @@ function Rename({ model, room, onClose }) {
   const [typed, setTyped] = useState({});
   const type = (field) => (value) => setTyped((now) => ({ ...now, [field]: value }));
   const typeText = (field) => (event) => type(field)(event.target.value);
-  const { title, topic, retention_ms, slow_ms } = { ...room.info, ...typed };
+  const { title, topic, retention_ms, slow_ms, kind, members_max } = { ...room.info, ...typed };
   const run = async () => {
     const now = Object.entries(typed).filter(([, value]) => value !== undefined).map(([name, value]) => [name, value.trim?.() ?? value]);
     const changes = now.filter(([name, value]) => (value || null) !== (room.info?.[name] || null));
@@ -119,6 +123,7 @@ function Rename({ model, room, onClose }) {
     <${Field} id="topic" label=${t("common.description")} value=${topic ?? ""} onInput=${typeText("topic")} dir="auto" maxlength="200"
       hint=${room.private && t("details.titleNotEncrypted")} />
     <${AccessFields} model=${model} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
+    ${room.info?.members_max && html`<${MemberLimit} kind=${kind} members=${room.size} value=${members_max} onChange=${type("members_max")} />`}
     <${Span} id="kept" label=${t("details.autoDelete")} value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />
     <${Span} id="slow" label=${t("details.slowMode")} value=${slow_ms ?? 0} options=${slowFor} onPick=${type("slow_ms")} /><//>`;
 }

@@ -1,6 +1,6 @@
 // The panel that shows the Merkle root of a conversation, and tells when it is not the one that
 // this device knows.
-import { html } from "../ui/view.js";
+import { html, useEffect } from "../ui/view.js";
 import { rich, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { dateAndTime } from "../lib/date-time.js";
@@ -17,6 +17,10 @@ const Figure = ({ root, size, text }) =>
 
 export function HistoryPanel({ model, room, onClose }) {
   useChanges(room);
+  useEffect(() => {
+    room.completeViews++;
+    return () => room.completeViews--;
+  }, [room]);
   const { history } = room;
   const body = { verified: Verified, broken: Broken }[history?.state] ?? Open;
   return html`<${Panel} title=${t("conversation.verifyHistory")} sub=${model.title(room)} onClose=${onClose}>

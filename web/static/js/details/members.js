@@ -1,5 +1,5 @@
 // The members in the details of a conversation, and the search among them.
-import { html, useEffect, useState } from "../ui/view.js";
+import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { findMembers } from "../../sdk/people.js";
 import { locale, rich, t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
@@ -11,7 +11,9 @@ import { manages, mayInvite, ranks } from "./roles.js";
 /** @typedef {{members: {user: string, role: string, name?: string, invited?: boolean, disabled?: boolean}[], matches: number}} Found */
 
 const pageRows = 60;
+const sectionRows = 300; // "Show more" extends the list up to this length, and then starts a new section
 const typingPause = 150; // ms
+const firstSection = { cursors: [], limit: pageRows };
 const roleNames = { owner: t("common.owner"), admin: t("common.admin"), writer: "", reader: t("common.readOnly") };
 
 /** Searches what the page has: the first 500 members, under the names that it has read. @returns {Found} */
@@ -23,49 +25,55 @@ function findHere({ people }, room, text, limit) {
   return { members: all.slice(0, limit), matches: all.length };
 }
 
-/** Asks the service, a page at a time. The last answer stays until the next one is there. @returns {Found | null} */
-function useFound(model, room, text, limit, wanted) {
+/** Reads one section of the list, given the cursors that lead to it. The last answer stays until the next one is there. @returns {Found | null} */
+function useFound(model, room, text, { cursors, limit }, wanted) {
   const [found, setFound] = useState(null);
   useEffect(() => {
     if (!wanted) return setFound(null);
     let current = true;
-    const ask = async () => {
-      const have = found?.text === text && found.info === room.info ? found.members : [];
-      const page = await findMembers(model.session, room.id, text, { offset: have.length, limit: Math.min(Math.max(limit - have.length, 1), 500) });
-      const members = [...new Map([...have, ...page.members].map((member) => [member.user, member])).values()];
-      return { members, matches: page.matches, text, info: room.info };
-    };
+    const page = cursors.at(-1);
+    const offset = page ? 0 : cursors.length * sectionRows; // older servers return no cursor
+    const ask = async () => ({ cursors, ...(await findMembers(model.session, room.id, text, { page, offset, limit })) });
     const timer = setTimeout(() => ask().catch(() => ({ failed: true })).then((next) => current && setFound(next)), text ? typingPause : 0);
     return () => {
       current = false;
       clearTimeout(timer);
     };
-  }, [text, limit, wanted, room.info]);
+  }, [text, cursors, limit, wanted, room.info]);
   return wanted ? found : null;
 }
 
 /** @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, role: string, onAdd: () => void}} props */
 export function Members({ model, room, role, onAdd }) {
   const [text, setText] = useState("");
-  const [limit, setLimit] = useState(pageRows);
+  const [section, setSection] = useState(firstSection);
+  const heading = useRef();
   const { people, me } = model;
-  const total = room.info?.member_count ?? 0;
+  const total = room.size;
   const query = text.trim();
   const remote = model.has("people") && (query !== "" || total > pageRows);
   /** @type {any} */
-  const told = useFound(model, room, query, limit, model.has("people")); // of a short list, only who is invited or disabled
+  const told = useFound(model, room, query, section, model.has("people")); // of a short list, only who is invited or disabled
   const answer = remote ? told : null;
   const invited = new Set(told?.members?.filter((member) => member.invited).map(({ user }) => user));
   const disabled = new Set(told?.members?.filter((member) => member.disabled).map(({ user }) => user));
   // A long list waits for the service, which spares the page reading every name.
   const waiting = remote && !answer && total > pageRows;
-  const { members, matches } = waiting ? { members: [], matches: 0 } : answer?.members ? answer : findHere(model, room, query, limit);
+  const { members, matches } = waiting ? { members: [], matches: 0 } : answer?.members ? answer : findHere(model, room, query, section.limit);
   const partial = !waiting && !answer?.members && (room.info?.members.length ?? 0) < total;
   const { ghosts = [], anew = [] } = model.privacy?.statusOf(room) ?? {};
   const type = ({ target }) => {
     setText(target.value);
-    setLimit(pageRows);
+    setSection(firstSection);
   };
+  const { cursors = firstSection.cursors, next } = answer ?? {};
+  const turnTo = (to) => {
+    setSection({ cursors: to, limit: sectionRows });
+    heading.current.scrollIntoView();
+    heading.current.focus();
+  };
+  const hasMore = next || (!cursors.at(-1) && matches > cursors.length * sectionRows + members.length);
+  const showMore = () => (answer?.members?.length >= sectionRows ? turnTo([...cursors, next]) : setSection({ cursors, limit: members.length + pageRows }));
   const row = ({ user, role: has, name: given }) => {
     const label = people.name(user);
     const name = label === user && given ? printable(given) : label;
@@ -78,17 +86,23 @@ export function Members({ model, room, role, onAdd }) {
       <span class="grow cut">${user === me ? rich("reactions.ownName", { name: shown }) : shown}</span>
       <span class="soft role">${state}</span></button></li>`;
   };
-  const said = partial ? t("details.partialMembers", { number: room.info?.members.length ?? 0 }) : query && !waiting && tally(matches, total);
-  return html`<div class="head"><h3>${t("common.members")} <span class="soft num">${count(total)}</span></h3>
+  const said = partial ? t("details.partialMembers", { number: room.info?.members.length ?? 0 }) : query && !waiting && tally(matches, total, answer?.partial);
+  return html`<div class="head"><h3 ref=${heading} tabindex="-1">${t("common.members")} <span class="soft num">${count(total)}</span></h3>
       ${mayInvite(room) && html`<button class="btn bare s" onClick=${onAdd}><${Icon} name="plus" s />${t("common.add")}</button>`}</div>
     <div class="among"><label class="seek"><${Icon} name="search" s />
         <input type="search" placeholder=${t("details.nameOrUsername")} aria-label=${t("details.searchMembers")} maxlength="200"
           dir=${text ? "auto" : null} value=${text} onInput=${type} /></label>
       <p class="soft num" role="status">${said}</p>
       ${invited.size > 0 && manages(role) && html`<p class="soft">${t("details.invitedHint")}</p>`}</div>
-    <ul class="rows members">${members.map(row)}
-      ${matches > members.length && html`<li key="more"><button class="rowb further" onClick=${() => setLimit(members.length + pageRows)}>
+    <ul class="rows members">
+      ${cursors.length > 0 && html`<li key="previous"><button class="rowb further" onClick=${() => turnTo(cursors.slice(0, -1))}>
+        ${t("details.showPreviousMembers")}</button></li>`}
+      ${members.map(row)}
+      ${hasMore && html`<li key="more"><button class="rowb further" onClick=${showMore}>
         ${t("details.showMoreMembers", { total: matches })}</button></li>`}</ul>`;
 }
 
-const tally = (matches, total) => (matches ? t("details.matchingMembers", { matches, total }) : t("details.noMembersFound"));
+function tally(matches, total, partial) {
+  if (partial) return t("common.moreMatches");
+  return matches ? t("details.matchingMembers", { matches, total }) : t("details.noMembersFound");
+}

@@ -1,4 +1,5 @@
 // The roles of members.
+import { findMembers } from "../../sdk/people.js";
 import { explain } from "../encryption/error-messages.js";
 
 export const ranks = ["owner", "admin", "writer", "reader"];
@@ -8,6 +9,12 @@ export const manages = (role) => role === "owner" || role === "admin";
 
 /** Whether the user may add members and create invite links. @param {import("../state/room.js").Room} room */
 export const mayInvite = ({ direct, info }) => !direct && (manages(info?.role) || (info?.role === "writer" && info.invite === "members"));
+
+/** Asks the server for the role of a user whom `info` may not list. @param {import("../state/model.js").Model} model @param {string} user */
+export async function findRole(model, room, user) {
+  const { members } = await findMembers(model.session, room.id, user, { limit: 500 });
+  return members.find((member) => member.user === user)?.role;
+}
 
 /**
  * Gives a member another role, or with "none" removes them.

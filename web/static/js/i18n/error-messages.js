@@ -2,6 +2,7 @@
 import { dateAndTime } from "../lib/date-time.js";
 import { formatSize } from "../lib/file-size.js";
 import { listOf } from "../lib/format.js";
+import { highestLimit } from "../state/membership.js";
 import { setExplainer } from "./error-text.js";
 import { isolated, t } from "./translate.js";
 
@@ -9,6 +10,12 @@ import { isolated, t } from "./translate.js";
  * Returns an error message, given the error's `args`, its `retryAfter`, and the `names` of the users that it refers to.
  * @typedef {(details: {limit: number, until: number, text?: string, retryAfter?: number, names: string[]}) => string} Message
  */
+
+/** The error does not say whether the conversation is a group or a channel. @type {Message} */
+function conversationFull({ limit }) {
+  if (limit >= highestLimit.channel) return t("error.channelFull", { limit });
+  return limit === highestLimit.group ? t("error.groupFull", { limit }) : t("error.conversationFull", { limit });
+}
 
 /** @type {Record<string, Message>} */
 const byReason = {
@@ -50,7 +57,8 @@ const byReason = {
   user_deleted: ({ names }) => t("error.userDeleted", { name: names[0] }),
   managed_by_provider: () => t("error.managedByProvider"),
   abandoned: () => t("error.abandoned"),
-  conversation_full: ({ limit }) => t("error.conversationFull", { count: limit }),
+  conversation_full: conversationFull,
+  thread_full: ({ limit }) => t("error.threadFull", { limit }),
 
   rejected_by_app: ({ text }) => text || t("error.rejectedByApp"),
   message_too_long: () => t("messages.tooLong"),

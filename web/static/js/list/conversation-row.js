@@ -40,6 +40,7 @@ function preview(model, room, open) {
   }
   if (!log.newest) return "\u00a0"; // it is being read
   const entry = log.newest.entries.findLast(isSystemMessage);
+  if (!entry && room.crowded) return t("common.memberCount", { count: room.size }); // its joins are hidden
   return entry ? html`<${SystemText} entry=${entry} model=${model} />` : t("conversation.empty");
 }
 

@@ -1,6 +1,7 @@
 // The dialog that begins a conversation.
 import { html, useState } from "../ui/view.js";
 import { privateID } from "../../sdk/index.js";
+import { MemberLimit } from "../details/member-limit.js";
 import { rememberReadersOnly } from "../details/roles.js";
 import { explain, unreviewed } from "../encryption/error-messages.js";
 import { t } from "../i18n/translate.js";
@@ -56,6 +57,7 @@ export function CreateDialog({ model, go, onClose, publicChannel = false }) {
   const [wantsPublic, setPublic] = useState(publicChannel);
   const [chosenPolicy, setPolicy] = useState(null);
   const [chosenPost, setPost] = useState(null);
+  const [channelLimit, setChannelLimit] = useState(membersMax.channel);
   const listed = kind === "channel" && wantsPublic;
   const policy = listed ? "all" : (chosenPolicy ?? (kind === "channel" ? "all" : "from_join"));
   const post = chosenPost ?? (listed ? "members" : "admins");
@@ -68,7 +70,7 @@ export function CreateDialog({ model, go, onClose, publicChannel = false }) {
     const adminsOnly = kind === "channel" && post === "admins";
     const asReaders = adminsOnly && !model.has("permissions"); // without the setting, only the role prevents posting
     const access = listed ? { listed, post } : adminsOnly && !asReaders && { post };
-    const settings = { kind, title: title.trim(), policy, members_max: membersMax[kind], ...access };
+    const settings = { kind, title: title.trim(), policy, members_max: kind === "channel" ? channelLimit : membersMax.group, ...access };
     const members = users.map((user) => ({ user, role: asReaders ? "reader" : "writer" }));
     const first = members.slice(0, membersPerCommand);
     const { conv } = await model.client.create({ ...settings, members: first });
@@ -101,6 +103,8 @@ export function CreateDialog({ model, go, onClose, publicChannel = false }) {
     ${kind === "channel" && model.has("channels") && html`<${PublicSwitch} on=${listed} onChange=${setPublic} />`}
     ${kind === "channel" && html`<${Choice} legend=${t("create.whoCanPost")} name="post" value=${post} onPick=${setPost} options=${writers} />`}
     ${!person && !listed && html`<${Choice} legend=${t("create.history")} name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
+    ${kind === "channel" && model.has("large_channels") &&
+      html`<${MemberLimit} kind=${kind} members=${users.length + 1} value=${channelLimit} onChange=${setChannelLimit} />`}
     ${mayBePrivate(kind) && html`<${EncryptionSwitch} person=${person} member=${member} on=${privately} fixed=${only} onChange=${setWanted} />`}
   <//>`;
 }

@@ -4,6 +4,7 @@ const followedMax = 200; // subscriptions for receipts; a connection may have 1,
 const readsMax = 8; // at once
 const pause = 50; // ms
 const pauseAfterFailure = 5000; // ms
+const pauseAfterJoins = 60_000; // ms; a deletion or an edit may be among them
 
 /** @typedef {import("../state/room.js").Room} Room */
 
@@ -19,6 +20,7 @@ export class LastMessages {
   #model;
   #reading = new Set();
   #restored;
+  #recentlyRead = new Map(); // crowded room → its row at that time
   #due = false;
 
   /** @param {import("../state/model.js").Model} model */
@@ -46,12 +48,27 @@ export class LastMessages {
     const wanted = [...new Set([...recent, ...rows.rooms.values()])];
     const followed = new Set(wanted.filter(awaitsReceipts).slice(-followedMax));
     for (const room of rooms.values()) room.followReceipts(followed.has(room));
-    for (const room of wanted) if ((room.stale || this.#restored.has(room)) && !this.#reading.has(room) && this.#reading.size < readsMax) this.#read(room);
+    const due = wanted.filter((room) => ((room.stale && !this.#onlyJoins(room)) || this.#restored.has(room)) && !this.#reading.has(room));
+    for (const room of due.slice(0, readsMax - this.#reading.size)) this.#read(room);
+  }
+
+  /** @param {Room} room */
+  #onlyJoins(room) {
+    const row = this.#recentlyRead.get(room);
+    return row?.msg_no === room.row.msg_no && row.member_count !== room.row.member_count;
+  }
+
+  /** @param {Room} room */
+  #remember(room) {
+    const forget = () => this.#recentlyRead.delete(room) && this.#soon();
+    if (!this.#recentlyRead.has(room)) setTimeout(forget, pauseAfterJoins);
+    this.#recentlyRead.set(room, room.row);
   }
 
   /** @param {Room} room */
   async #read(room) {
     const { head } = room.row;
+    if (room.crowded) this.#remember(room);
     this.#reading.add(room);
     await room.refresh().then(() => this.#restored.delete(room), () => {});
     if (room.log.high < head || this.#restored.has(room)) await new Promise((done) => setTimeout(done, pauseAfterFailure));

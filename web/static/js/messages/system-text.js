@@ -156,6 +156,8 @@ function settingChanged(change, context) {
     case "invite":
     case "everyone":
       return mine ? rich("system.youChangedPermissions") : rich("system.changedPermissions", { name });
+    case "members_max":
+      return mine ? rich("system.youSetMemberLimit", { limit: value }) : rich("system.setMemberLimit", { name, limit: value });
     case "pin":
       return mine ? rich("system.youPinned") : rich("system.pinned", { name });
     case "unpin":

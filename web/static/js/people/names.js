@@ -49,9 +49,18 @@ export class Labels {
     const name = /[^\s\p{Cc}\p{DI}\u2800]/u.test(chosen) ? printable(chosen) : user;
     const key = user.startsWith("hook:") ? user : skeleton(name); // incoming webhooks may share a name, which ends with "(bot)"
     const old = this.#users.get(user);
-    if (old) this.#counts.set(old.key, this.#count(old.key) - 1);
+    this.delete(user);
     this.#counts.set(key, this.#count(key) + 1);
     this.#users.set(user, { name, key, address: address ?? old?.address }); // a search may tell it where a profile does not
+  }
+
+  /** @param {string} user */
+  delete(user) {
+    const old = this.#users.get(user);
+    if (!old) return;
+    this.#users.delete(user);
+    if (this.#count(old.key) > 1) this.#counts.set(old.key, this.#count(old.key) - 1);
+    else this.#counts.delete(old.key);
   }
 
   /** @param {string} user */

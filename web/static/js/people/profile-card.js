@@ -1,8 +1,7 @@
 // A person's card: who they are, and what the user can do about them.
 import { html, useEffect, useState } from "../ui/view.js";
 import { privateID } from "../../sdk/index.js";
-import { findMembers } from "../../sdk/people.js";
-import { manages, ranks, setRole } from "../details/roles.js";
+import { findRole, manages, ranks, setRole } from "../details/roles.js";
 import { Encryption } from "../encryption/loader.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
@@ -80,8 +79,7 @@ function useRole(model, room, user) {
   const listed = info?.members.find((member) => member.user === user)?.role;
   const beyond = !listed && manages(info?.role) && info.members.length < info.member_count && model.has("people");
   useEffect(() => {
-    const take = ({ members }) => setFound(members.find((member) => member.user === user)?.role);
-    if (beyond) findMembers(model.session, room.id, user, { limit: 500 }).then(take, () => {});
+    if (beyond) findRole(model, room, user).then(setFound, () => {});
   }, [info, beyond]);
   return listed ?? (beyond ? found : undefined);
 }

@@ -1,5 +1,6 @@
 // Search in the messages, beside a conversation.
 import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
+import { recentSenders } from "../composer/mentions.js";
 import { visit } from "../details/pins-panel.js";
 import { locale, t } from "../i18n/translate.js";
 import { addressOf } from "../shell/links.js";
@@ -31,12 +32,10 @@ export function SearchPanel({ model, room, at, go, onClose }) {
   const [found, more] = useSearch(model, text, here ? room.id : undefined, room.private && !here);
   useEffect(() => box.current.focus(), []);
   const { people } = model;
+  const users = useMemo(() => (room.crowded ? [model.me, ...recentSenders(room)] : (room.info?.members.map(({ user }) => user) ?? [])), [room.info]);
   const members = useMemo(
-    () =>
-      (room.info?.members ?? [])
-        .map(({ user }) => [user, people.name(user)])
-        .sort(([, a], [, b]) => a.localeCompare(b, locale)),
-    [room.info, people.version],
+    () => [...new Set(from ? [...users, from] : users)].map((user) => [user, people.name(user)]).sort(([, a], [, b]) => a.localeCompare(b, locale)),
+    [users, people.version],
   );
   const idle = text ? t("search.searching") : t("search.onDevice");
   const pick = (hit) => {

@@ -9,6 +9,8 @@ const newestMin = 200; // of them stay when the run is cut, and are kept on the 
 
 // Entries that follow each other: all that may be read from low to high.
 class Run {
+  partial = false; // the server has skipped entries, which may have edited or deleted these
+
   constructor(entries, low, high, first) {
     this.entries = entries;
     this.low = low;
@@ -61,28 +63,37 @@ export class MessageLog extends Observable {
 
   // Begins with a page of the newest entries, unless newer ones are there.
   begin(page) {
-    if (this.newest && this.newest.high >= page.head) return;
+    if (this.newest && this.newest.high >= page.head + Number(this.newest.partial)) return;
     const low = page.from ?? page.entries[0]?.seq ?? page.head + 1;
     const run = new Run(this.#kept(withNotes(page)), low, page.head, !page.more);
     // A page without notes has all changes of its messages, since they came later.
     if (page.from === undefined) for (const entry of page.entries) if (changesMessage(entry)) this.#note(entry, [run]);
-    if (this.atNewest) this.shown = run;
+    if (this.shown?.partial ? !this.reading : this.atNewest) this.shown = run;
     this.newest = run;
     this.#tell();
   }
 
-  // Takes live entries, in order.
+  // Takes live entries, in order. The type "skip" stands for omitted entries up to its number.
   append(entries) {
     const run = this.newest;
     const fresh = entries.filter((entry) => entry.seq > this.high);
     if (!run || !fresh.length) return;
-    run.entries.push(...this.#kept(fresh));
+    const received = fresh.filter(({ type }) => type !== "skip");
+    if (received.length < fresh.length) for (const loaded of this.#runs) loaded.partial = true;
+    run.entries.push(...this.#kept(received));
     run.high = fresh.at(-1).seq;
     for (const entry of fresh) if (changesMessage(entry)) this.#note(entry);
     if (fresh.some(({ target }) => target === 1)) for (const loaded of this.#runs) loaded.first = loaded.low < 2; // more history may be shared
     if (run !== this.shown && run.entries.length > 2 * newestMin) this.#cutStart(run, newestMin);
     if (!this.reading) this.#dropUnrendered(run);
     if (run.entries.length > entriesMax) this.#cutAroundReader(run);
+    this.#tell();
+  }
+
+  /** Adds a message that the server has skipped. */
+  insert(message) {
+    if (!this.newest?.partial || this.find(message.seq)) return;
+    this.newest.entries.splice(indexOf(this.newest.entries, message.seq), 0, message);
     this.#tell();
   }
 
@@ -128,6 +139,11 @@ export class MessageLog extends Observable {
     return unloaded + later.filter(isLiving).length;
   }
 
+  /** The message count at an entry, if it is known. The newest entry may be one that is not kept. @param {number} seq */
+  messagesUpTo(seq) {
+    return (seq === this.high ? this.newest?.entries.at(-1) : this.find(seq))?.msg_no;
+  }
+
   find(seq) {
     for (const run of [this.shown, this.newest]) {
       const entry = run?.entries[indexOf(run.entries, seq)];
@@ -139,7 +155,7 @@ export class MessageLog extends Observable {
   async loadOlder() {
     if (!this.shown || this.shown.first) return;
     await this.#extend("before", this.shown.low, (run, page) => {
-      run.entries.unshift(...withNotes(page));
+      run.entries.unshift(...withNotes(page).filter(this.#shows));
       run.low = page.from ?? page.entries[0]?.seq ?? run.low;
       run.first = !page.more;
       if (run.entries.length > entriesMax) this.#cutEnd(run);
@@ -147,9 +163,9 @@ export class MessageLog extends Observable {
   }
 
   async loadNewer() {
-    if (!this.shown || this.atNewest) return;
+    if (!this.shown || this.atNewest || this.shown.partial) return;
     await this.#extend("after", this.shown.high, (run, page) => {
-      run.entries.push(...withNotes(page));
+      run.entries.push(...withNotes(page).filter(this.#shows));
       run.high = page.to ?? page.entries.at(-1)?.seq ?? (this.newest ?? run).low - 1;
       this.#join(run);
       if (run.entries.length > entriesMax) this.#cutStart(run, entriesMax / 2);
@@ -169,14 +185,14 @@ export class MessageLog extends Observable {
   async show(seq, early) {
     if (!this.shown || !this.newest) return;
     if (seq >= this.newest.low) this.shown = this.newest;
-    else if (!(this.shown.low <= seq && seq <= this.shown.high)) {
+    else if (this.shown.partial || !(this.shown.low <= seq && seq <= this.shown.high)) {
       let page = early && (await early);
       // The early page is outdated if it is older than the newest entries, or if keys for its unreadable entries may have arrived.
       const current = page?.head >= this.high && !page.entries.some((entry) => entry.unreadable);
       if (!(current && page.from <= seq && seq <= page.to)) page = await this.read({ around: seq, limit: 2 * pageEntries });
       const entries = withNotes(page);
       if (!entries.length) return;
-      const run = new Run(entries, page.from ?? entries[0].seq, page.to ?? entries.at(-1).seq, false);
+      const run = new Run(entries.filter(this.#shows), page.from ?? entries[0].seq, page.to ?? entries.at(-1).seq, false);
       this.shown = run;
       this.#join(run);
     }
@@ -225,6 +241,7 @@ export class MessageLog extends Observable {
     const { entries } = this.newest;
     run.entries.push(...entries.slice(indexOf(entries, run.high + 1)));
     run.high = this.newest.high;
+    run.partial = this.newest.partial;
     this.newest = this.shown = run;
   }
 

@@ -7,6 +7,7 @@ const usersPerAsk = 50; // the longest ids still fit into an address that proxie
 // Nothing tells a page of a new name, so it asks again: rarely for all that it shows, and soon for who is active.
 const trustFor = 300_000; // ms
 const doubtAfter = 5000; // ms
+const profilesMax = 2000; // beyond it, those that are no longer shown are dropped
 
 // The names that people have given themselves. Until one is known, the user id stands for it.
 export class People extends Observable {
@@ -18,6 +19,8 @@ export class People extends Observable {
   #trustedSince = Date.now();
   #wanted = new Set();
   #asking = 0;
+  #unstored = new Set();
+  #storing = false;
   #unknown = new Map(); // nobody has signed in under these yet; how often the service has said so
   version = 0;
 
@@ -98,10 +101,21 @@ export class People extends Observable {
     const now = Date.now();
     if (now - this.#trustedSince > trustFor) {
       this.#trustedSince = now;
+      this.#dropUnused();
       for (const [user, due] of this.#asked) if (due <= now) this.#asked.delete(user);
       this.redraw(); // which asks for those that are still shown
     }
     for (const user of this.#doubted) if (!(this.#asked.get(user) > now)) this.#want(user);
+  }
+
+  #dropUnused() {
+    for (const user of this.#profiles.keys()) {
+      if (this.#profiles.size <= profilesMax) return;
+      if (this.#asked.has(user)) continue;
+      this.#profiles.delete(user);
+      this.#labels.delete(user);
+      this.#store(user);
+    }
   }
 
   // Everybody whose name was needed so far.
@@ -119,8 +133,22 @@ export class People extends Observable {
     const old = this.#profiles.get(user);
     if (["name", "about", "avatar", "address", "disabled", "status"].every((field) => JSON.stringify(old?.[field]) === JSON.stringify(profile[field]))) return;
     this.#take(user, profile);
-    this.#model.storage.set(`person/${user}`, profile).catch(() => {});
+    this.#store(user);
     this.redraw();
+  }
+
+  // Writes one profile at a time. A message is stored before it is sent, and must not wait behind the profiles of an audience.
+  async #store(changed) {
+    this.#unstored.add(changed);
+    if (this.#storing) return;
+    this.#storing = true;
+    const { storage } = this.#model;
+    for (const user of this.#unstored) {
+      this.#unstored.delete(user);
+      const profile = this.#profiles.get(user);
+      await (profile ? storage.set(`person/${user}`, profile) : storage.delete(`person/${user}`)).catch(() => {});
+    }
+    this.#storing = false;
   }
 
   #take(user, profile) {

@@ -1,11 +1,13 @@
 import { isPrivate } from "../../sdk/index.js";
-import { Draft, trimmed } from "../drafts/draft.js";
-import { errorText } from "../i18n/error-text.js";
+import { Draft } from "../drafts/draft.js";
 import { Observable, newestOf } from "../lib/observable.js";
+import { paced } from "../lib/paced.js";
 import { changesMessage, isMessage, noted, showsOutside, withNotes } from "../messages/entries.js";
+import { extendToMessage, isJoinOrLeave, movesOthers, outdatesInfo } from "./membership.js";
 import { MessageLog } from "./message-log.js";
+import { StoredPage } from "./stored-page.js";
 
-/** @import { Entry, History, Info, Subscription } from "../../sdk/index.js" */
+/** @import { History, Info, Subscription } from "../../sdk/index.js" */
 
 const behindMax = 400; // entries that are read one by one after a while; for more, begin anew
 const unreadMax = 200; // above it a conversation opens at its newest message
@@ -18,10 +20,8 @@ const quotesMax = 300;
 const pagePause = 1000; // ms
 const infoPause = 300; // ms
 const expireEvery = 3_600_000; // ms at most; more often when the next message is due
-
-// Whether an entry changes who is in the conversation, or what it is called.
-const changesInfo = ({ type, target }) =>
-  ["member_added", "member_removed", "role_changed"].includes(type) || (type === "edit" && target === 1);
+const listedMax = 500; // members that `info` lists
+const crowdPauses = { entries: 1000, marks: 10_000, info: 3000 }; // ms; thousands of clients react to each entry of a crowded conversation
 
 // One conversation of the user.
 export class Room extends Observable {
@@ -37,8 +37,8 @@ export class Room extends Observable {
   #delivered = 0; // what the service was told to be here
   #threadDrafts = new Map();
   #timers = {};
-  /** @type {Entry[] | null} */
-  #kept = null; // the entries that the device has
+  #stored;
+  #subscribedAfter; // from here on, the user sees whom they add or remove, even in a crowded conversation
   row = { unread: 0, head: 0, msg_no: 0, read: 0, read_no: 0, time: 0 }; // what the list says of it
   /** @type {Info | null} */
   info = null; // members and settings, once asked for
@@ -54,6 +54,8 @@ export class Room extends Observable {
   /** @type {string | null} */
   ended = null; // why nothing more comes: a code
   turn = 0; // grows when all that is loaded of it has to be read anew
+  sampling = false; // the server may skip entries; see conversation/sampling.js
+  completeViews = 0; // open panels that need every entry
 
   constructor(id, session, client, storage) {
     super();
@@ -65,7 +67,9 @@ export class Room extends Observable {
     this.#storage = storage;
     this.draft = new Draft(storage, `draft/${id}`);
     this.draft.listen(() => this.changed());
-    this.log = new MessageLog((query) => this.#read(query), this.me, ({ only }) => !only);
+    const hidden = (entry) => this.crowded && movesOthers(entry, this.me) && !(entry.sender === this.me && entry.seq > this.#subscribedAfter);
+    this.log = new MessageLog((query) => this.#read(query), this.me, (entry) => !entry.only && !hidden(entry));
+    this.#stored = new StoredPage(storage, id, this.log);
     this.log.listen(() => this.#logChanged());
   }
 
@@ -86,7 +90,10 @@ export class Room extends Observable {
     if (this.private && query.around) query.limit = openEntries; // each is decrypted, and a screen has fewer
     const page = await this.#client.history(this.id, { ...query, ...(this.lively && { view }) });
     this.history?.check(page.entries).catch(() => {}); // its state tells
-    return page;
+    if (!page.more || !page.entries.some(isJoinOrLeave)) return page;
+    if (this.size === Infinity) await this.loadInfo();
+    if (!this.crowded || !(query.before || query.after) || query.limit === 1 || !page.from || page.entries.some(isMessage)) return page;
+    return extendToMessage(page, query.after ? 1 : -1, async (seq) => (await this.#client.history(this.id, { before: seq + 1, limit: 1 })).entries[0]);
   }
 
   // How many entries the service has beyond those that are loaded.
@@ -110,7 +117,13 @@ export class Room extends Observable {
   }
 
   get size() {
-    return this.saved ? 1 : this.direct ? 2 : (this.row.member_count ?? this.info?.member_count ?? Infinity);
+    const { info, row } = this;
+    return this.saved ? 1 : this.direct ? 2 : info && info.head >= row.head ? info.member_count : (row.member_count ?? info?.member_count ?? Infinity);
+  }
+
+  /** Whether it is known to have more members than `info` lists. */
+  get crowded() {
+    return this.size > listedMax && this.size < Infinity;
   }
 
   get direct() {
@@ -184,27 +197,23 @@ export class Room extends Observable {
   }
 
   // Takes the newest entries that the device has kept.
-  async restore() {
-    if (this.log.newest) return;
-    const page = await this.#storage.get(`page/${this.id}`).catch(() => null);
-    if (!page || this.log.newest) return;
-    this.#kept = page.entries;
-    this.log.begin(page);
+  restore() {
+    return this.#stored.restore();
   }
 
-  open() {
+  open(keepPlace = false) {
     if (!this.#opened) this.#unsubscribe(); // that of the list
     this.#opened = true;
-    this.#opening ??= this.#open().finally(() => (this.#opening = null));
+    this.#opening ??= this.#open(keepPlace).finally(() => (this.#opening = null));
     return this.#opening;
   }
 
-  async #open() {
+  async #open(keepPlace) {
     if (this.#subscription) return;
     await this.restore();
     const { turn } = this;
     let early; // the page where the reader is likely to begin
-    while (this.#opened && (!this.log.newest || this.behind > behindMax)) {
+    while (this.#opened && (!this.log.newest || this.log.newest.partial || this.behind > behindMax)) {
       try {
         const { unread, read } = this.row;
         const beginsAbove = this.private && unread > openEntries && unread <= unreadMax;
@@ -225,18 +234,31 @@ export class Room extends Observable {
     this.#subscribe();
     this.history ??= this.#client.verify(this.id, () => this.changed());
     this.unmark();
-    await this.#findUnread(turn === this.turn && early);
+    if (!keepPlace) await this.#findUnread(turn === this.turn && early);
+    else if (this.log.reading) await this.log.show(this.log.reading.seq);
     this.changed();
     this.loadInfo();
   }
 
+  /** Switches to a subscription that may skip entries, or back. The history cannot be verified meanwhile. @param {boolean} on */
+  async sample(on) {
+    if (on === this.sampling || !this.#subscription || this.#opening) return this.#opening;
+    this.#unsubscribe();
+    this.sampling = on;
+    return on ? this.#subscribe() : this.open(true);
+  }
+
   #subscribe() {
+    this.#subscribedAfter ??= this.log.high;
     this.#subscription = this.#client.subscribe(this.id, {
       from: this.log.high + 1,
-      entries: (entries) => this.#take(entries),
+      live: this.sampling || undefined,
+      entries: (entries) => this.#receive(...entries),
+      skipped: (_, seq) => this.#receive({ type: "skip", seq }),
       marks: (marks) => this.#takeReceipts(marks),
       ended: (error) => {
         this.#subscription = null;
+        this.sampling = false;
         this.ended = error.code;
         this.changed();
       },
@@ -246,7 +268,14 @@ export class Room extends Observable {
   #unsubscribe() {
     this.#subscription?.close();
     this.#subscription = null;
+    this.sampling = false;
+    this.#receive.flush();
+    this.history?.close();
+    this.history = null;
   }
+
+  #receive = paced((entries) => this.#take(entries), () => (this.crowded ? crowdPauses.entries : 0));
+  #sendRead = paced((seqs) => this.#client.mark({ conv: this.id, read: seqs.at(-1) }), () => (this.crowded && this.#opened ? crowdPauses.marks : 0));
 
   #take(entries) {
     for (const entry of entries) {
@@ -259,8 +288,7 @@ export class Room extends Observable {
     if (answers.length && this.size <= receiptsMax) this.#takeReceipts(answers.map(({ sender, seq }) => ({ user: sender, read: seq })));
     this.log.append(entries);
     for (const take of this.live) take(entries);
-    const unpins = ({ type, target }) => type === "redact" && this.info?.pinned?.includes(target);
-    if (this.#opened && (entries.some(changesInfo) || entries.some(unpins))) this.#infoChanged();
+    if (this.#opened && entries.some((entry) => outdatesInfo(entry, this))) this.#infoChanged();
   }
 
   #takeReceipts(marks) {
@@ -281,7 +309,7 @@ export class Room extends Observable {
 
   // Whether the list has to read its last message, which does not come by itself.
   get stale() {
-    return !this.#subscription && this.behind > 0;
+    return !this.#subscription && (this.behind > 0 || !!this.log.newest?.partial);
   }
 
   // Takes "marked unread" away.
@@ -294,7 +322,7 @@ export class Room extends Observable {
     this.#timers.info ??= setTimeout(() => {
       this.#timers.info = undefined;
       this.loadInfo();
-    }, infoPause);
+    }, this.crowded ? Math.random() * crowdPauses.info : infoPause);
   }
 
   #readInfo = newestOf(() => this.#client.info(this.id), (info) => (this.info = info));
@@ -302,7 +330,7 @@ export class Room extends Observable {
   async loadInfo() {
     await this.#readInfo().catch(() => {}); // what is known stays
     this.#expire();
-    if (this.#opened && this.info && !this.direct) {
+    if (this.#opened && this.info && !this.direct && !this.crowded) {
       const others = this.info.members.map(({ user }) => user).filter((user) => user !== this.me);
       this.#client.watch(others.slice(0, watchedMax), this.id);
     }
@@ -345,9 +373,8 @@ export class Room extends Observable {
     this.#opened = false;
     this.#opening = null;
     this.#unsubscribe();
+    this.#sendRead.flush();
     this.quotes = new Map();
-    this.history?.close();
-    this.history = null;
     if (this.info) this.#client.watch([], this.id);
     this.unreadFrom = null;
     this.log.shrink();
@@ -363,6 +390,7 @@ export class Room extends Observable {
 
   // Changes what the user has set for this conversation: pinned, muted_until, …
   async set(settings) {
+    this.#sendRead.flush();
     if (settings.marked_unread) await this.#client.marksStored(); // one that came later would take the flag away
     const { version } = this.row;
     await this.#session.http("PATCH", `/v1/feed/${encodeURIComponent(this.id)}`, settings);
@@ -384,8 +412,8 @@ export class Room extends Observable {
   markRead(seq) {
     this.unmark();
     if (seq <= this.row.read) return;
-    this.#readTo(seq, seq === this.row.head ? this.row.msg_no : (this.log.find(seq)?.msg_no ?? this.row.read_no));
-    this.#client.mark({ conv: this.id, read: seq });
+    this.#readTo(seq, seq === this.row.head ? this.row.msg_no : (this.log.messagesUpTo(seq) ?? this.row.read_no));
+    this.#sendRead(seq);
     this.changed();
   }
 
@@ -432,26 +460,7 @@ export class Room extends Observable {
   }
 
   tellTyping() {
-    if (this.row.head && !this.saved) this.#client.typing(this.id);
-  }
-
-  // Gives a message the text of the edit in the box, where it stays until the service has it.
-  async saveEdit(draft, { mentions, preview, content_type }) {
-    const { edit } = draft;
-    if (edit.saving) return;
-    const text = trimmed(edit.text);
-    draft.edited(edit, { saving: true });
-    for (;;) {
-      try {
-        await this.#client.ready();
-        if (draft.edit !== edit) return; // it was left meanwhile
-        const mayRetype = this.#client.welcome?.features?.includes("edit_content_type");
-        await this.#client.editMessage(this.id, edit.message.seq, { text, mentions, preview, ...(mayRetype && { content_type }) });
-        return draft.edited(edit);
-      } catch (error) {
-        if (error.code !== "timeout") return draft.edited(edit, { error: errorText(error) });
-      }
-    }
+    if (this.row.head && !this.saved && !this.crowded) this.#client.typing(this.id);
   }
 
   // Takes what the outbox says of a message. One that was sent stays until its entry has come.
@@ -471,7 +480,7 @@ export class Room extends Observable {
 
   #logChanged() {
     const { high } = this.log;
-    if (high > (this.row.delivered ?? 0) && high > this.#delivered && this.row.head) {
+    if (high > (this.row.delivered ?? 0) && high > this.#delivered && this.row.head && !this.crowded) {
       this.#delivered = high;
       this.#client.mark({ conv: this.id, delivered: high });
     }
@@ -484,17 +493,7 @@ export class Room extends Observable {
   #savePage() {
     clearTimeout(this.#timers.page);
     this.#timers.page = undefined;
-    if (this.gone || !(this.#recent || this.#opened)) {
-      this.#kept = null;
-      this.#storage.delete(`page/${this.id}`).catch(() => {});
-      return;
-    }
-    const page = this.log.page();
-    if (!page || page.entries.some((entry) => entry.unreadable)) return; // the next page may be able to read it
-    const same =
-      page.entries.length === this.#kept?.length && page.entries.every((entry, i) => entry === this.#kept?.[i]);
-    if (same) return; // older ones were read
-    this.#kept = page.entries;
-    this.#storage.set(`page/${this.id}`, page).catch(() => {});
+    if (this.gone || this.log.newest?.partial || !(this.#recent || this.#opened)) this.#stored.delete();
+    else this.#stored.save();
   }
 }
