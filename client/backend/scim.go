@@ -28,6 +28,8 @@ type SCIMMapping struct {
 	Banned    int         `json:"banned"`     // users who were not added because they are banned
 	OverLimit int         `json:"over_limit"` // users who were not added because the conversation is full
 	LastOwner bool        `json:"last_owner"` // the only owner has left the groups, but was not removed
+
+	MembersMax int `json:"members_max"` // the member limit, if users are over it; from feature level 5
 }
 
 // SCIMGroups yields the SCIM groups whose name contains text, oldest first. It stops after the first error. It requires feature level 4.

@@ -76,7 +76,7 @@ type SyncOutcome uint8
 // The outcomes of a synchronization.
 const (
 	SyncApplied  SyncOutcome = iota
-	SyncOutdated             // the conversation has seen a higher version, as can happen after a restore; the mapping gets a new version
+	SyncOutdated             // work remains, or the conversation has seen a higher version after a restore; the mapping gets a new version
 	SyncConvGone             // the conversation was deleted; the mapping is deleted too
 )
 

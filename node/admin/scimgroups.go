@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
@@ -38,6 +39,8 @@ type SCIMMapping struct {
 	Banned    int         `json:"banned,omitempty"`     // users who were not added because they are banned
 	OverLimit int         `json:"over_limit,omitempty"` // users who were not added because the conversation is full
 	LastOwner bool        `json:"last_owner,omitempty"` // the only owner has left the groups, but was not removed
+
+	MembersMax int `json:"members_max,omitempty"` // the member limit, if users are over it; from feature level 5
 }
 
 // SCIMGroupsAnswer is a page of SCIM groups, oldest first.
@@ -118,10 +121,24 @@ func (a *admin) scimGroups(r *http.Request) (any, error) {
 		}
 		answer.Groups = append(answer.Groups, describeGroup(&g, mappings[g.provider]))
 	}
+	a.addMemberLimits(r.Context(), answer.Groups)
 	if more {
 		answer.Next = found[len(found)-1].ID.String()
 	}
 	return answer, nil
+}
+
+// addMemberLimits adds the limits of the full conversations, as far as they can be read promptly.
+func (a *admin) addMemberLimits(ctx context.Context, groups []SCIMGroup) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for _, g := range groups {
+		for i, m := range g.Mappings {
+			if m.OverLimit > 0 && ctx.Err() == nil {
+				g.Mappings[i].MembersMax = a.Accounts.Roster(g.Provider).MemberLimit(ctx, m.Conv)
+			}
+		}
+	}
 }
 
 func describeGroup(g *providedGroup, mappings map[chat.ConvID]user.Mapping) SCIMGroup {

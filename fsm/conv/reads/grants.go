@@ -55,13 +55,21 @@ func answerGrants(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 	if err != nil {
 		return dst, err
 	}
+	lower, upper := rows.Named(&in.prefix, rows.KindGrant, q.After+"\x00"), in.prefix.Key(nil, rows.KindGrant+1)
+	if members.Next != "" {
+		upper = rows.Named(&in.prefix, rows.KindGrant, members.Next+"\x00")
+	}
+	granted := make(map[chat.UserID]bool, len(members.List))
+	err = rows.Scan(r, lower, upper, func(key []byte, grant rows.Grant) bool {
+		granted[chat.UserID(key[rows.PrefixBytes+1:])] = grant.Source == q.Source
+		return true
+	})
+	if err != nil {
+		return dst, err
+	}
 	page := Grants{Next: members.Next}
 	for _, m := range members.List {
-		var grant rows.Grant
-		if _, err := rows.Get(r, rows.Named(&in.prefix, rows.KindGrant, m.User), &grant); err != nil {
-			return dst, err
-		}
-		if grant.Source == q.Source {
+		if granted[m.User] {
 			page.Granted = append(page.Granted, m.User)
 		} else {
 			page.Others = append(page.Others, m.User)

@@ -15,7 +15,7 @@ import (
 
 // Limits of requests that change a group. They are higher than those for users, because a request can list all members.
 const (
-	groupBodyBytesMax  = 8 << 20
+	groupBodyBytesMax  = 16 << 20                 // fits the most members with their display names
 	groupOperationsMax = 2 * user.GroupMembersMax // authentik sends one operation for each added or removed member
 	groupChangesMax    = 4                        // concurrent requests; further requests wait, because each can take much memory
 )

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 )
 
@@ -81,10 +82,15 @@ func (a *app) scimGroupsCommand() *cobra.Command {
 			return cli.WriteJSON(a.Stdout, all)
 		}
 		rows := [][]string{{"ID", "NAME", "MEMBERS", "CHANNELS"}}
+		advised := map[chat.ConvID]bool{}
 		for _, g := range all.Groups {
 			channels := make([]string, len(g.Mappings))
 			for i, m := range g.Mappings {
 				channels[i] = describeMapping(m)
+				if m.OverLimit > 0 && !m.Pending && !advised[m.Conv] {
+					advised[m.Conv] = true
+					fmt.Fprintf(a.Stderr, "chatnode: %s\n", humanize.MemberLimit(m.Conv, m.MembersMax))
+				}
 			}
 			rows = append(rows, []string{g.ID, cli.OneLine(g.Name), strconv.Itoa(g.Members), cli.OrDash(strings.Join(channels, ", "))})
 		}
