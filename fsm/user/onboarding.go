@@ -42,13 +42,15 @@ func (in *change) onboarded(Onboarded) (fsm.Result, error) {
 	return fsm.Result{}, in.W.Delete(onboardingKey(in.Group, in.User))
 }
 
-// ReadOnboarding returns up to `limit` accounts of a Raft group that are queued for onboarding. An account may have been
-// disabled or deleted since it was queued.
-func ReadOnboarding(r fsm.Reader, group uint32, limit int) ([]Account, error) {
+// ReadOnboarding returns up to `limit` accounts of a Raft group that are queued for onboarding, follow `after` and are not
+// skipped. An account may have been disabled or deleted since it was queued.
+func ReadOnboarding(r fsm.Reader, group uint32, after chat.UserID, limit int, skip func(chat.UserID) bool) ([]Account, error) {
 	var users []chat.UserID
 	lower := onboardingKey(group, "")
-	err := r.Scan(lower, onboardingKey(group, "\xff"), false, func(key, val []byte) (bool, error) {
-		users = append(users, chat.UserID(key[len(lower):]))
+	err := r.Scan(onboardingKey(group, after+"\x00"), onboardingKey(group, "\xff"), false, func(key, val []byte) (bool, error) {
+		if u := chat.UserID(key[len(lower):]); !skip(u) {
+			users = append(users, u)
+		}
 		_, err := fsm.VerifyChecksum(key, val)
 		return len(users) < limit, err
 	})

@@ -15,7 +15,7 @@ func TestOnboardingQueue(t *testing.T) {
 	l := newLog(t)
 	wantQueued := func(want ...chat.UserID) {
 		t.Helper()
-		accounts, err := user.ReadOnboarding(l.Store, group, 100)
+		accounts, err := user.ReadOnboarding(l.Store, group, "", 100, func(chat.UserID) bool { return false })
 		var got []chat.UserID
 		for _, a := range accounts {
 			got = append(got, a.User)

@@ -18,6 +18,7 @@ const proposeWait = 10 * time.Second
 // Store reads and changes the replicated state. A node's router implements it.
 type Store interface {
 	Reader
+	Read(ctx context.Context, req []byte) ([]byte, error)
 	Propose(key string, cmd []byte, deadline time.Time, done func(fsm.Result, error))
 }
 

@@ -3,13 +3,17 @@ package channels
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
@@ -19,9 +23,10 @@ const (
 	// joinDevice is the device of the entries that add users to default channels.
 	joinDevice chat.DeviceID = "default-channels"
 
-	signInWait    = 2 * time.Second // the longest that a first sign-in waits to be added to the default channels
-	onboardEvery  = 5 * time.Second
-	onboardAtOnce = 100 // accounts per step of the job
+	signInWait     = 2 * time.Second // the longest that a first sign-in waits to be added to the default channels
+	onboardEvery   = 5 * time.Second
+	onboardAtOnce  = 100 // accounts per step of the job
+	onboardWorkers = 16  // accounts that a step adds concurrently
 )
 
 // Onboarding adds new accounts to the default channels. The state machine queues the accounts; see [user.Onboarded].
@@ -42,7 +47,7 @@ func (o Onboarding) SignedIn(ctx context.Context, u chat.UserID) {
 	defer cancel()
 	defaults, err := defaultChannels(ctx, o.Store)
 	if err == nil {
-		err = o.onboard(ctx, u, defaults)
+		err = o.onboard(ctx, u, defaults, func(chat.ConvID, chat.UserID, int) bool { return true }) // the job decides who may wait
 	}
 	if err != nil {
 		o.Logger.Info("failed to add a new user to the default channels; will retry", "user", u, "err", err)
@@ -51,40 +56,54 @@ func (o Onboarding) SignedIn(ctx context.Context, u chat.UserID) {
 
 // Run adds the queued accounts to the default channels, until ctx is canceled.
 func (o Onboarding) Run(ctx context.Context, host leaderjob.Host) {
+	waiting := &waitlist{Onboarding: o, users: make(map[chat.ConvID]map[chat.UserID]bool)}
+	cursors := make(map[shard.GroupID]chat.UserID)
 	host.Run(ctx, leaderjob.Job{
 		Name: "default channels", Interval: onboardEvery, MinLevel: fsm.Level4,
-		Step: func(ctx context.Context, g shard.GroupID) (bool, error) { return o.step(ctx, host, g) },
+		Step: func(ctx context.Context, g shard.GroupID) (more bool, err error) {
+			cursors[g], err = o.step(ctx, host, g, cursors[g], waiting)
+			return cursors[g] != "", err
+		},
 	})
 }
 
-func (o Onboarding) step(ctx context.Context, host leaderjob.Host, g shard.GroupID) (more bool, err error) {
+// step handles the next queued accounts after a cursor. It returns the next cursor, or "" at the end of the queue.
+func (o Onboarding) step(ctx context.Context, host leaderjob.Host, g shard.GroupID, after chat.UserID, waiting *waitlist) (next chat.UserID, err error) {
+	waiting.release(ctx)
 	var queued []user.Account
 	err = host.Read(g, func(r fsm.Reader) (err error) {
-		queued, err = user.ReadOnboarding(r, uint32(g), onboardAtOnce)
+		queued, err = user.ReadOnboarding(r, uint32(g), after, onboardAtOnce, waiting.has)
 		return err
 	})
 	if err != nil || len(queued) == 0 {
-		return false, err
+		return "", err
 	}
 	defaults, err := defaultChannels(ctx, o.Store)
 	if err != nil {
-		return false, err
+		return "", err
 	}
+	// A failure means that a Raft group is unavailable or a channel is busy, so the remaining accounts stay queued for the next round.
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(onboardWorkers)
 	for _, account := range queued {
 		wanted := defaults
 		if account.Flags&(user.Disabled|user.Deleted) != 0 { // an account that is enabled again is queued by its first sign-in
 			wanted = nil
 		}
-		// A failure means that a Raft group is unavailable, so the remaining accounts would fail too.
-		if err := o.onboard(ctx, account.User, wanted); err != nil {
-			return false, err
+		if ctx.Err() == nil {
+			all.Go(func() error { return o.onboard(ctx, account.User, wanted, waiting.add) })
 		}
 	}
-	return len(queued) == onboardAtOnce, nil
+	if err := all.Wait(); err != nil || len(queued) < onboardAtOnce {
+		return "", err
+	}
+	return queued[len(queued)-1].User, nil
 }
 
-// onboard adds a user to the given default channels, and then removes the user from the queue.
-func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.ConvID) (failed error) {
+// onboard adds a user to the given default channels, and then removes the user from the queue. If a channel is full and its limit can be
+// raised, `wait` decides whether the user stays in the queue.
+func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.ConvID, wait func(chat.ConvID, chat.UserID, int) bool) (failed error) {
+	waits := false
 	for _, id := range defaults {
 		err := apply(ctx, o.Store, string(id), conv.Join{Conv: id, User: u, Device: joinDevice, ClientID: randomID(), Automatic: true})
 		switch chat.CodeOf(err) {
@@ -92,12 +111,21 @@ func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.
 		case chat.Forbidden: // the user is banned, or all members have left
 			o.Logger.Warn("a new user was not added to a default channel", "user", u, "conv", id, "err", err)
 		case chat.MemberLimit:
-			o.Logger.Warn("a new user was not added to a default channel because the channel is full", "user", u, "conv", id)
+			limit := 0
+			if e, ok := errors.AsType[*chat.Error](err); ok {
+				limit = int(e.Args.Limit)
+			}
+			if limit < chat.LargeChannelMembersMax && wait(id, u, limit) {
+				waits = true
+				continue
+			}
+			o.Logger.Warn("a new user was not added to a default channel because the channel is full",
+				"user", u, "conv", id, "advice", humanize.MemberLimit(id, limit))
 		default:
 			failed = cmp.Or(failed, err)
 		}
 	}
-	if failed != nil {
+	if failed != nil || waits {
 		return failed
 	}
 	return apply(ctx, o.Store, string(u), user.Onboarded{User: u})

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/node/admin"
@@ -22,10 +23,10 @@ func (a *app) channelCommand() *cobra.Command {
   chatnode channel default general`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use list, default, publish, members, set-member or remove-member")
+			return cli.UsageError("missing subcommand: use list, default, publish, update, members, set-member or remove-member")
 		},
 	}
-	cmd.AddCommand(a.channelListCommand(), a.channelDefaultCommand(), a.channelPublishCommand())
+	cmd.AddCommand(a.channelListCommand(), a.channelDefaultCommand(), a.channelPublishCommand(), a.channelUpdateCommand())
 	cmd.AddCommand(a.channelMembersCommand(), a.channelSetMemberCommand(), a.channelRemoveMemberCommand())
 	return cmd
 }
@@ -102,5 +103,29 @@ member. Every user can then read its whole history and join it.`,
 			return cli.UsageError("every user would be able to read all messages of this channel, including earlier ones: add --yes to confirm")
 		}
 		return c.Post(ctx, admin.ChannelsPath+"/listed", admin.ChannelRequest{Conv: chat.ConvID(args[0]), Listed: new(!off)}, &admin.ChannelRequest{})
+	})
+}
+
+func (a *app) channelUpdateCommand() *cobra.Command {
+	var limit int
+	cmd := &cobra.Command{
+		Use:   "update CHANNEL --members-max N",
+		Short: "Change the member limit of any channel or group conversation",
+		Long: `Change a member limit without being a member. Users who are waiting for room,
+because of a default channel or a SCIM group, are then added automatically.`,
+		Example: "  chatnode channel update general --members-max 100000",
+		Args:    cobra.ExactArgs(1),
+	}
+	cmd.Flags().IntVar(&limit, "members-max", 0, "the member limit: at most 100000 for a channel, and 500 for a group")
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		if limit < 1 || limit > chat.LargeChannelMembersMax {
+			return cli.UsageError("--members-max must be a number from 1 to 100000")
+		}
+		application, err := asApplication(ctx, c)
+		if err != nil {
+			return err
+		}
+		_, err = application.UpdateConversation(ctx, chat.ConvID(args[0]), client.Changes{MembersMax: &limit})
+		return err
 	})
 }
