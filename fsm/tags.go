@@ -49,6 +49,7 @@ const (
 	TagCapitalsLevel5   Tag = 85
 	TagAlterLevel5      Tag = 86
 	TagCreateLevel5     Tag = 87
+	TagImportLevel5     Tag = 88
 
 	TagWithRights Tag = 47
 	TagEraseAll   Tag = 48
@@ -210,6 +211,7 @@ var commands = [...]struct {
 
 	TagWithRightsLevel5: {Level5, keyed},
 	TagCapitalsLevel5:   {Level5, keyed},
+	TagImportLevel5:     {Level5, keyed},
 	TagAlterLevel5:      {Level5, keyed},
 	TagCreateLevel5:     {Level5, keyed},
 

@@ -118,6 +118,8 @@ func (m *Machine) checkImported(h *hot, e *ImportEntry) fsm.Result {
 		return fsm.Refuse(chat.Invalid, "it is older than the previous entry: sort the entries by time")
 	case invalid(e.Sender) || slices.ContainsFunc(e.Mentions, invalid):
 		return fsm.Refuse(chat.Invalid, "a user ID is malformed")
+	case e.Op == ImportMessage && h.Members > chat.ChannelMembersMax: // bounds readAll
+		return fsm.Refuse(chat.Invalid, "a message cannot be imported while the channel has more than 10,000 members: add the others after the last message")
 	}
 	return fsm.Result{}
 }
@@ -159,7 +161,7 @@ func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID
 	case ImportMembers:
 		return m.changeMembers(&ChangeMembers{Conv: conv, Actor: e.Sender, Device: device, ClientID: id, Changes: e.Changes})
 	case ImportSettings:
-		c := AlterWithPermissions{Alter: Alter{Conv: conv, Actor: e.Sender, Device: device, ClientID: id}}
+		c := AlterWithPermissions{Alter: Alter{Conv: conv, Actor: e.Sender, Device: device, ClientID: id}, Options: Options{MembersMax: e.MembersMax}}
 		if e.Text != "" {
 			c.Fields, c.Topic = chat.AlterTopic, e.Text
 		}
@@ -181,6 +183,9 @@ func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID
 // readAll advances every member's read position to the latest entry. It runs in the same transaction as the imported messages, so
 // they are never unread and cause no notifications.
 func (m *Machine) readAll(h *hot) error {
+	if h.Members > chat.ChannelMembersMax+imports.MembersMax {
+		return nil // the batch cannot have appended a message, and a new member has nothing unread
+	}
 	var members []chat.UserID
 	err := rows.Each(m.tx.W, &h.Prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
 		if row.Role != chat.NoRole {
@@ -205,7 +210,7 @@ func (m *Machine) readAll(h *hot) error {
 
 // allowedDuringImport lists the commands that append no entry to an existing conversation, and the deletion that abandons an import.
 var allowedDuringImport = []fsm.Tag{
-	fsm.TagImport, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagCreateLevel5,
+	fsm.TagImport, fsm.TagImportLevel5, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagCreateLevel5,
 	fsm.TagMarks, fsm.TagSetMark, fsm.TagSetNotify, fsm.TagFollow, fsm.TagMarkThread, fsm.TagIndexSenders,
 }
 

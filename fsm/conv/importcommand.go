@@ -2,6 +2,7 @@ package conv
 
 import (
 	"math"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -25,7 +26,7 @@ type ImportOp uint8
 const (
 	ImportCreate   ImportOp = 1 // Kind, Changes, and the title in Text
 	ImportMembers  ImportOp = 2 // Changes
-	ImportSettings ImportOp = 3 // Public, AdminsOnly, and the topic in Text
+	ImportSettings ImportOp = 3 // Public, AdminsOnly, MembersMax, and the topic in Text
 	ImportMessage  ImportOp = 4
 	ImportReact    ImportOp = 5 // Target and Text
 	ImportErase    ImportOp = 6 // Target
@@ -47,13 +48,19 @@ type ImportEntry struct {
 	Changes     []chat.Change
 	Public      bool
 	AdminsOnly  bool
+	MembersMax  uint32 // feature level 5
 }
 
 // ImportState is the progress of an import after an [Import] command.
 type ImportState imports.State
 
 // Tag implements [fsm.Command].
-func (Import) Tag() fsm.Tag { return fsm.TagImport }
+func (c Import) Tag() fsm.Tag {
+	if slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.MembersMax != 0 }) {
+		return fsm.TagImportLevel5
+	}
+	return fsm.TagImport
+}
 
 // AppendBody implements [fsm.Command].
 func (c Import) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -81,6 +88,7 @@ func (e *ImportEntry) walk(f *fsm.Codec) {
 	fsm.List(f, 11, &e.Changes, changesPerCommandMax, changeFields)
 	fsm.Bool(f, 12, &e.Public)
 	fsm.Bool(f, 13, &e.AdminsOnly)
+	fsm.Uint(f, 14, &e.MembersMax, math.MaxUint32)
 }
 
 // Walk implements [fsm.Walker].

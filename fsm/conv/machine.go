@@ -82,7 +82,8 @@ func (m *Machine) End(tx *fsm.Tx) error {
 
 // rules has the method that applies each command. Messages are not in it: they are read without a copy.
 var rules = map[fsm.Tag]rule{
-	fsm.TagImport: ruleOf((*Machine).importBatch),
+	fsm.TagImport:       ruleOf((*Machine).importBatch).forTag(fsm.TagImport),
+	fsm.TagImportLevel5: ruleOf((*Machine).importBatch).forTag(fsm.TagImportLevel5),
 
 	fsm.TagCreate:        ruleOf((*Machine).create),
 	fsm.TagChangeMembers: ruleOf((*Machine).changeMembers),

@@ -75,7 +75,7 @@ func (m *Model) importEntry(salt chat.Salt, id chat.ConvID, e conv.ImportEntry) 
 }
 
 func importedSettings(base conv.Alter, e conv.ImportEntry) conv.AlterWithPermissions {
-	c := conv.AlterWithPermissions{Alter: base}
+	c := conv.AlterWithPermissions{Alter: base, Options: conv.Options{MembersMax: e.MembersMax}}
 	if e.Text != "" {
 		c.Fields, c.Topic = chat.AlterTopic, e.Text
 	}

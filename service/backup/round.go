@@ -172,7 +172,7 @@ func (r *round) scan(payload []byte) {
 			r.Level = max(r.Level, uint32(raise.To))
 		case fsm.TagBeginSlots, fsm.TagAdvanceSlots:
 			r.moves = true
-		case fsm.TagImport:
+		case fsm.TagImport, fsm.TagImportLevel5:
 			batch, _ := fsm.Read[conv.Import](body)
 			for i := 0; i < len(batch.Entries) && !r.o.WithoutFiles; i++ {
 				r.uploads = append(r.uploads, uploadsOf(filesOf(&conv.Append{Conv: batch.Conv, Attachments: batch.Entries[i].Attachments}))...)

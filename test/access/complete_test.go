@@ -38,7 +38,7 @@ var commandGuards = map[string]string{
 	"the permission table": `
 		Append, Post, Compose, AppendLevel4, Act, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
 		AlterLevel5, Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook`,
-	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, Retire`,
+	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, ImportLevel5, Retire`,
 	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions, CreateLevel5`,
 	"the wrapped command":                             `Capitals, CapitalsLevel4, CapitalsLevel5, WithRights, WithRightsLevel5, Attempt, Audit`,
 	"it changes only the caller's own state": `

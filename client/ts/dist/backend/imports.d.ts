@@ -59,6 +59,8 @@ export interface ImportEntry {
     public?: boolean;
     /** Only admins can post. */
     admins_only?: boolean;
+    /** The member limit, in a `settings` entry. Members beyond 10,000 must follow the last message. */
+    members_max?: number;
 }
 /** A consecutive part of a conversation's history. */
 export interface ImportBatch {

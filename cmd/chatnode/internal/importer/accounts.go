@@ -97,19 +97,23 @@ For other people, change the name after the comma, or pass --rename-taken to add
 // proposeNames gives each user without an account a name that no other user of the export has. Everyone's first choice has priority over
 // the numbered names.
 func proposeNames(list []*naming, used map[chat.UserID]bool) {
-	for _, numbered := range []bool{false, true} {
-		for _, n := range list {
-			for n.Account == "" {
-				name := accountName(n.User, n.attempt)
-				if !used[name] {
-					n.Account, used[name] = name, true
-				} else if !numbered {
-					break
-				} else {
-					n.attempt++
-				}
-			}
+	for _, n := range list {
+		if name := accountName(n.User, n.attempt); n.Account == "" && !used[name] {
+			n.Account, used[name] = name, true
 		}
+	}
+	reached := map[[2]string]int{} // the last attempt of a namesake, so that thousands of them do not each count from the start
+	for _, n := range list {
+		if n.Account != "" {
+			continue
+		}
+		key := [2]string{cmp.Or(n.Username, n.Name), string(accountName(n.User, 0))}
+		n.attempt = max(n.attempt, reached[key])
+		for used[accountName(n.User, n.attempt)] {
+			n.attempt++
+		}
+		n.Account = accountName(n.User, n.attempt)
+		used[n.Account], reached[key] = true, n.attempt
 	}
 }
 

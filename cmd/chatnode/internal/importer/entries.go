@@ -38,6 +38,7 @@ type writer struct {
 //   - Former members are added and removed before anything else. User erasure then finds their messages, but they can read nothing.
 //   - The first 100 members are added next. The server updates every member's read position in each batch, so the other members are added
 //     only before the last message.
+//   - Members beyond 10,000 are added at the end, because the server accepts no message after them.
 func (h *history) entries(kind chat.Kind) iter.Seq[entry] {
 	return func(yield func(entry) bool) {
 		w := &writer{history: h, yield: yield, timeMS: h.CreatedMS, threads: map[int64]chat.Seq{}}
@@ -57,6 +58,10 @@ func (h *history) entries(kind chat.Kind) iter.Seq[entry] {
 		}
 		if last < 0 {
 			w.addMembers(late)
+		}
+		if len(h.overflow) > 0 {
+			w.write(raiseLimit)
+			w.addMembers(h.overflow)
 		}
 	}
 }
@@ -169,10 +174,15 @@ func prefix(text string, n int) string {
 
 // digest returns a hash of the entries, and their number. If two runs have the same hash, one can continue where the other stopped. The
 // hash does not cover any text, because the server keeps it, and it must not reveal a message that is deleted later.
+//
+// It ignores the overflow, so that it recognizes the imports of version 0.4.0, which omitted those members.
 func (h *history) digest(kind chat.Kind) (sum string, entries chat.Seq) {
 	hash := sha256.New()
 	var b []byte
 	for e := range h.entries(kind) {
+		if e.MembersMax != 0 {
+			break
+		}
 		b = fmt.Appendf(b[:0], "%s %d %s %d", e.Type, e.TimeMS, e.Sender, e.Target)
 		if e.Type != imports.Message && e.Type != imports.React {
 			b = fmt.Append(b, e.Kind, e.Members, e.Public)

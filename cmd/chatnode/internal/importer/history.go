@@ -30,7 +30,7 @@ var (
 	customReaction  = source.Changed("reactions", "custom emoji; shown as :name:")
 	lostPin         = source.Omitted("pins", "their messages were omitted or deleted")
 	tooManyPins     = source.Omitted("pins", "a conversation can have only 50; the latest were kept")
-	tooManyMembers  = source.Omitted("memberships", "a channel can have only 10,000 members, and a group conversation 500")
+	tooManyMembers  = source.Omitted("memberships", "a channel can have only 100,000 members, and a group conversation 500")
 	noMembers       = source.Changed("conversations", "private and without members; nobody can read them until the application role adds members")
 	longDescription = source.Changed("titles and topics", "too long; shortened")
 )
@@ -40,7 +40,8 @@ type history struct {
 	*source.Conversation
 	messages []source.Message // in order; a reaction's Name is its final text, and only messages with replies have an ID
 	members  []imports.Member
-	former   []chat.UserID // authors and reacting users who are not members
+	overflow []imports.Member // the members of a channel beyond the first 10,000
+	former   []chat.UserID    // authors and reacting users who are not in members
 	creator  chat.UserID
 	losses   *source.Tally
 }
@@ -246,7 +247,7 @@ func (h *history) chooseMembers() {
 	}
 	most := chat.GroupMembersMax
 	if h.Kind == chat.Channel { // other conversations have no owner, so that no one can show their history to a new member
-		most = chat.ChannelMembersMax
+		most = chat.LargeChannelMembersMax
 		for _, u := range h.Admins {
 			roles[u.Account] = chat.Admin
 		}
@@ -266,7 +267,12 @@ func (h *history) chooseMembers() {
 		h.count(noMembers, 1)
 	}
 	for _, u := range users[:min(len(users), most)] {
-		h.members = append(h.members, imports.Member{User: u, Role: roles[u].String()})
+		member := imports.Member{User: u, Role: roles[u].String()}
+		if len(h.members) == chat.ChannelMembersMax {
+			h.overflow = append(h.overflow, member)
+			continue
+		}
+		h.members = append(h.members, member)
 		delete(wrote, u)
 	}
 	h.former = slices.DeleteFunc(slices.Clone(active), func(u chat.UserID) bool { return !wrote[u] })
@@ -285,9 +291,13 @@ const unknownCreator chat.UserID = "system:import"
 // member. It returns nil if no member can sign in.
 func (h *history) owner() *source.User {
 	members := slices.DeleteFunc(slices.Clone(h.Members), (*source.User).Disabled)
+	admins := map[*source.User]bool{}
+	for _, u := range h.Admins {
+		admins[u] = true
+	}
 	for _, suits := range []func(*source.User) bool{
 		func(u *source.User) bool { return u == h.Creator },
-		func(u *source.User) bool { return slices.Contains(h.Admins, u) },
+		func(u *source.User) bool { return admins[u] },
 		func(u *source.User) bool { return u.Admin },
 		func(*source.User) bool { return true },
 	} {

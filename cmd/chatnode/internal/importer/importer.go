@@ -152,7 +152,11 @@ func (r *run) importOne(ctx context.Context, j job) error {
 		h.count(beforeDeletion, 1)
 		return nil
 	}
-	out := ConversationReport{Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Members: len(h.members), Unchanged: state.Done}
+	out := ConversationReport{Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Unchanged: state.Done}
+	if err == nil {
+		err = s.planOverflow(ctx, state)
+	}
+	out.Members = len(h.members) + len(h.overflow)
 	if err == nil {
 		out.Counts, err = s.send(ctx, state)
 	}
@@ -181,8 +185,9 @@ func (s *sender) begin(ctx context.Context, first int) (state imports.State, err
 	origin := hashOf(s.Prefix+" "+s.Origin) + ":"
 	for attempt := first; attempt < idAttemptsMax; attempt++ {
 		s.id, s.kind = conversationID(s.Conversation, s.Prefix, attempt)
-		s.source, s.total = s.digest(s.kind)
-		s.source = origin + s.source
+		digest, total := s.digest(s.kind)
+		same := []string{origin + digest + s.overflowDigest(), origin + digest}
+		s.source, s.total = same[0], total
 		if s.Downloads != nil {
 			s.source += withDownloads
 		}
@@ -191,7 +196,7 @@ func (s *sender) begin(ctx context.Context, first int) (state imports.State, err
 		case chat.CodeOf(err) == chat.Exists, err == nil && !strings.HasPrefix(state.Source, origin):
 			continue
 		case err != nil:
-		case strings.TrimSuffix(state.Source, withDownloads) != strings.TrimSuffix(s.source, withDownloads):
+		case !slices.Contains(same, strings.TrimSuffix(state.Source, withDownloads)):
 			err = errDiffers
 		case s.kind != s.Kind:
 			s.count(directAsGroup, 1)

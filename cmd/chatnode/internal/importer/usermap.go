@@ -36,8 +36,9 @@ func mapUsers(users []*source.User, file []byte) error {
 	byName := map[string][]*source.User{}
 	for _, u := range users {
 		for _, name := range []string{u.ID, u.Username, u.Email} {
-			if name = strings.ToLower(name); name != "" && !slices.Contains(byName[name], u) {
-				byName[name] = append(byName[name], u)
+			name = strings.ToLower(name)
+			if known := byName[name]; name != "" && (len(known) == 0 || known[len(known)-1] != u) {
+				byName[name] = append(known, u)
 			}
 		}
 	}
