@@ -4,13 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"encoding/json"
-	"maps"
 	"math"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -22,16 +18,7 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-const (
-	opMembers = "members"
-
-	// Each display name is stored in its user's Raft group, so the names of a channel's members are spread over all groups. Long lists of
-	// names are cached briefly, so that only the first keystroke of a search reads them.
-	namesLife = 30 * time.Second
-	namesMax  = 1 << 16
-
-	namesAtOnce = 4000 // keeps a request to one node within its size limit, even with the longest IDs
-)
+const opMembers = "members"
 
 // Member is a member of a conversation, with the display name from their profile.
 type Member struct {
@@ -187,82 +174,4 @@ func (s *Directory) bestMembers(ctx context.Context, q MemberSearch, byID []chat
 		}
 	}
 	return found, byName.partial || max(len(byID), len(byName.people)) == usersearch.FoundMax, s.fillNames(ctx, found)
-}
-
-func (s *Directory) fillNames(ctx context.Context, members []Member) error {
-	large := len(members) > chat.GroupMembersMax
-	if large {
-		s.names.fill(members, s.deps.Now())
-	}
-	var missing []chat.UserID
-	for _, m := range members {
-		if m.key == "" {
-			missing = append(missing, m.User)
-		}
-	}
-	profiles, disabled := make(map[chat.UserID][]byte, len(missing)), make(map[chat.UserID]bool)
-	for some := range slices.Chunk(missing, namesAtOnce) {
-		read, err := s.Profiles(ctx, some)
-		if err != nil {
-			return err
-		}
-		maps.Copy(profiles, read)
-		inactive, err := s.Disabled(ctx, some)
-		if err != nil {
-			return err
-		}
-		maps.Copy(disabled, inactive)
-	}
-	for i := range members {
-		if m := &members[i]; m.key == "" {
-			var profile struct{ Name string }
-			stored, known := profiles[m.User]
-			m.Invited, m.Disabled = !known && s.registrable(m.User), disabled[m.User]
-			_ = json.Unmarshal(stored, &profile) // a user without a profile is listed by ID
-			m.Name = chat.CleanName(profile.Name)
-			m.key = searchtext.Fold(strings.TrimSpace(m.Name + " " + string(m.User)))
-		}
-	}
-	if large && len(missing) > 0 {
-		s.names.keep(members, s.deps.Now())
-	}
-	return nil
-}
-
-// nameCache caches display names for up to namesLife. The zero value is ready to use.
-type nameCache struct {
-	mu    sync.Mutex // guards the following fields
-	known map[chat.UserID]Member
-	since time.Time
-}
-
-func (c *nameCache) expire(now time.Time) {
-	if c.known == nil || now.Sub(c.since) > namesLife || len(c.known) > namesMax {
-		c.known, c.since = make(map[chat.UserID]Member), now
-	}
-}
-
-func (c *nameCache) fill(members []Member, now time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.expire(now)
-	for i := range members {
-		known := c.known[members[i].User]
-		members[i].Name, members[i].Invited, members[i].Disabled, members[i].key = known.Name, known.Invited, known.Disabled, known.key
-	}
-}
-
-func (c *nameCache) keep(members []Member, now time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.expire(now)
-	for _, m := range members {
-		c.known[m.User] = m
-	}
-}
-
-func (c *nameCache) forget(u chat.UserID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.known, u)
 }

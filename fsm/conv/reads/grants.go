@@ -51,7 +51,7 @@ func answerGrants(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 	if err != nil {
 		return dst, err
 	}
-	members, err := in.memberPage(q.After)
+	members, err := in.memberPage(q.After, memberRowsPerPage)
 	if err != nil {
 		return dst, err
 	}

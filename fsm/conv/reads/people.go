@@ -42,7 +42,7 @@ type Members struct {
 }
 
 func (m *Members) walk(c *flat.Codec) {
-	for i := range flat.List(c, &m.List, memberRowsPerPage) {
+	for i := range flat.List(c, &m.List, chat.ChannelMembersMax) {
 		flat.Str8(c, &m.List[i].User)
 		flat.Byte(c, &m.List[i].Role)
 	}
@@ -67,7 +67,7 @@ func answerMembers(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 	if err != nil {
 		return dst, err
 	}
-	page, err := in.memberPage(q.After)
+	page, err := in.memberPage(q.After, memberRowsPerPage)
 	return flat.Encode(dst, page.walk), err
 }
 
@@ -81,15 +81,16 @@ func openMembers(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID)
 }
 
 // memberPage returns the page of members that follows the given user.
-func (in *reading) memberPage(after chat.UserID) (Members, error) {
-	page, seen := Members{Count: in.row.Members}, 0
+func (in *reading) memberPage(after chat.UserID, rowsMax int) (Members, error) {
+	page, seen, bytes := Members{Count: in.row.Members}, 0, 0
 	lower, upper := append(rows.Named(&in.prefix, rows.KindMember, after), 0), in.prefix.Key(nil, rows.KindMember+1)
 	err := rows.Scan(in.r, lower, upper, func(key []byte, row rows.Member) bool {
 		user := chat.UserID(key[rows.PrefixBytes+1:])
 		if row.Role != chat.NoRole {
 			page.List = append(page.List, chat.Change{User: user, Role: row.Role})
+			bytes += len(user)
 		}
-		if seen++; seen == memberRowsPerPage {
+		if seen++; seen == rowsMax || bytes >= memberRowsPerPage*chat.UserIDBytesMax {
 			page.Next = user
 		}
 		return page.Next == ""

@@ -41,7 +41,7 @@ func (q *RosterQuery) walk(c *flat.Codec) {
 type Roster struct {
 	Members
 
-	// Indexed is false if the conversation has no member indexes. To save a round trip, Members is then the first page of a [MembersQuery].
+	// Indexed is false if the conversation has no member indexes. To save round trips, Members is then a long first page of a [MembersQuery].
 	Indexed bool
 }
 
@@ -71,7 +71,7 @@ func answerRoster(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 	var list []chat.Member
 	switch {
 	case !page.Indexed:
-		page.Members, err = in.memberPage("")
+		page.Members, err = in.memberPage("", chat.ChannelMembersMax)
 	case q.Prefix != "":
 		list, err = in.lowestIDs(q.Prefix, q.Limit)
 	default:

@@ -1,0 +1,119 @@
+package account
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/searchtext"
+)
+
+const (
+	// Each display name is stored in its user's Raft group, so the names of a channel's members are spread over all groups. Long lists of
+	// names are cached briefly, so that only the first keystroke of a search reads them.
+	namesLife = 30 * time.Second
+	namesMax  = 1 << 16
+
+	namesAtOnce = 4000 // keeps a request to one node within its size limit, even with the longest IDs
+)
+
+func (s *Directory) fillNames(ctx context.Context, members []Member) error {
+	large := len(members) > chat.GroupMembersMax
+	if large {
+		s.names.fill(members, s.deps.Now())
+	}
+	var missing []chat.UserID
+	for _, m := range members {
+		if m.key == "" {
+			missing = append(missing, m.User)
+		}
+	}
+	profiles, disabled, err := s.readNames(ctx, missing)
+	if err != nil {
+		return err
+	}
+	for i := range members {
+		if m := &members[i]; m.key == "" {
+			var profile struct{ Name string }
+			stored, known := profiles[m.User]
+			m.Invited, m.Disabled = !known && s.registrable(m.User), disabled[m.User]
+			_ = json.Unmarshal(stored, &profile) // a user without a profile is listed by ID
+			m.Name = chat.CleanName(profile.Name)
+			m.key = searchtext.Fold(strings.TrimSpace(m.Name + " " + string(m.User)))
+		}
+	}
+	if large && len(missing) > 0 {
+		s.names.keep(members, s.deps.Now())
+	}
+	return nil
+}
+
+// readNames returns the results of [Directory.Profiles] and [Directory.Disabled] in one round trip.
+func (s *Directory) readNames(ctx context.Context, users []chat.UserID) (map[chat.UserID][]byte, map[chat.UserID]bool, error) {
+	group, ctx := errgroup.WithContext(ctx)
+	profiles, disabled := readInChunks(ctx, group, users, s.Profiles), readInChunks(ctx, group, users, s.Disabled)
+	return profiles, disabled, group.Wait()
+}
+
+// readInChunks starts concurrent reads for the users. The result is complete when the group has finished.
+func readInChunks[V any](
+	ctx context.Context, group *errgroup.Group, users []chat.UserID, read func(context.Context, []chat.UserID) (map[chat.UserID]V, error),
+) map[chat.UserID]V {
+	var mu sync.Mutex
+	all := make(map[chat.UserID]V)
+	for chunk := range slices.Chunk(users, namesAtOnce) {
+		group.Go(func() error {
+			some, err := read(ctx, chunk)
+			mu.Lock()
+			defer mu.Unlock()
+			maps.Copy(all, some)
+			return err
+		})
+	}
+	return all
+}
+
+// nameCache caches display names for up to namesLife. The zero value is ready to use.
+type nameCache struct {
+	mu    sync.Mutex // guards the following fields
+	known map[chat.UserID]Member
+	since time.Time
+}
+
+func (c *nameCache) expire(now time.Time) {
+	if c.known == nil || now.Sub(c.since) > namesLife || len(c.known) > namesMax {
+		c.known, c.since = make(map[chat.UserID]Member), now
+	}
+}
+
+func (c *nameCache) fill(members []Member, now time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.expire(now)
+	for i := range members {
+		known := c.known[members[i].User]
+		members[i].Name, members[i].Invited, members[i].Disabled, members[i].key = known.Name, known.Invited, known.Disabled, known.key
+	}
+}
+
+func (c *nameCache) keep(members []Member, now time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.expire(now)
+	for _, m := range members {
+		c.known[m.User] = m
+	}
+}
+
+func (c *nameCache) forget(u chat.UserID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.known, u)
+}
