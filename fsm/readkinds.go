@@ -57,6 +57,7 @@ const (
 	QueryRoster          = 90
 	QueryRoles           = 91
 	QueryMemberKeys      = 92
+	QueryBlocked         = 93
 	QueryChanges         = 220 // fsm/changes
 	QueryChangeEnds      = 221 // fsm/changes
 	QueryChangeBacklog   = 222 // fsm/changes

@@ -10,6 +10,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -25,6 +26,9 @@ type Filter struct {
 	Level  fsm.Level
 	User   chat.UserID
 	Wait   time.Duration // how long each of the filter's reads waits for the slowest Raft group
+
+	// Eager lets [Filter.Rows] read all of the user's blocks before it knows the senders. That saves a round trip, but asks every Raft group.
+	Eager bool
 }
 
 // Blocked returns those of the given users whom the filter's user has blocked. The list may contain duplicates.
@@ -55,6 +59,22 @@ func (f Filter) Blocked(ctx context.Context, users []chat.UserID) map[chat.UserI
 	return blocked
 }
 
+// allBlocked returns all users whom the filter's user has blocked, or nil if it cannot read them all.
+func (f Filter) allBlocked(ctx context.Context) map[chat.UserID]bool {
+	ctx, cancel := context.WithTimeout(ctx, f.Wait)
+	defer cancel()
+	parts, err := router.AskAll(ctx, f.Reader, reads.BlockedQuery{User: f.User}, f.Wait)
+	users := slices.Concat(parts...)
+	if err != nil || len(users) >= reads.BlockedMax {
+		return nil
+	}
+	blocked := make(map[chat.UserID]bool, len(users))
+	for _, u := range users {
+		blocked[u] = true
+	}
+	return blocked
+}
+
 // Rows removes the mentions by blocked users from the rows of a conversation list. It reads nothing unless a row has an unread mention.
 func (f Filter) Rows(ctx context.Context, lists ...[]reads.FeedRow) {
 	if f.Level < fsm.Level4 {
@@ -67,6 +87,11 @@ func (f Filter) Rows(ctx context.Context, lists ...[]reads.FeedRow) {
 				mentioned[rows[i].Conv] = &rows[i]
 			}
 		}
+	}
+	var blocked map[chat.UserID]bool
+	var early sync.WaitGroup
+	if f.Eager && f.Level >= fsm.Level5 && len(mentioned) > 0 {
+		early.Go(func() { blocked = f.allBlocked(ctx) })
 	}
 	type mention struct {
 		reads.Mentioner
@@ -82,7 +107,10 @@ func (f Filter) Rows(ctx context.Context, lists ...[]reads.FeedRow) {
 			mentions, senders = append(mentions, mention{m, mentioned[convs[m.Conv]]}), append(senders, m.Sender)
 		}
 	})
-	blocked := f.Blocked(ctx, senders)
+	early.Wait()
+	if blocked == nil {
+		blocked = f.Blocked(ctx, senders)
+	}
 	for _, m := range mentions {
 		switch {
 		case !blocked[m.Sender] || m.Seq > m.row.Head: // the row may be older than the list of mentions

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/rtt"
@@ -84,6 +85,15 @@ func TestRoundTripsAtDistance(t *testing.T) {
 		expect(4, chat.OK, subscriptions...)
 		if first := expect(2, chat.OK, `"type":"feed","first":3`); len(first.Feed.Pages) != 3 {
 			t.Errorf("the first screen has %d pages, want 3", len(first.Feed.Pages))
+		}
+
+		c.Room(t, "tea", "ann", "eve", "fay")
+		expect(1, chat.OK, `"type":"set","conv":"d~ann~eve","blocked":true`)
+		for _, sender := range []chat.UserID{"eve", "fay"} {
+			c.Must(t, conv.Append{Conv: "tea", Sender: sender, Device: "phone", ClientID: sessiontest.ID(900), Text: "@ann", Mentions: []chat.UserID{"ann"}})
+		}
+		if row := expect(2, chat.OK, `"type":"feed","first":3`).Feed.Rows[0]; row.Conv != "tea" || row.Mentions != 1 {
+			t.Errorf("the first row is %+v, want tea with only the mention by fay", row)
 		}
 
 		expect(2, chat.OK, direct("bob"), direct("cat"), direct("bob"))

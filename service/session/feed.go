@@ -66,7 +66,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		var mentions sync.WaitGroup
 		if slices.ContainsFunc(listed, func(r wire.FeedRow) bool { return r.Mentioned || r.Here != 0 }) {
 			mentions.Go(func() {
-				answers.hideBlockedMentions(ctx, b, user)
+				answers.hideBlockedMentions(ctx, b, user, len(groups) == 0 && b.RoundTrip().Far())
 				out.Rows = answers.merge(known, q.Limit, left.unread).Rows
 			})
 		}

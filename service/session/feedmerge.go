@@ -40,12 +40,12 @@ func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known fe
 }
 
 // hideBlockedMentions removes the mentions by users whom the given user has blocked from the rows.
-func (a groupFeeds) hideBlockedMentions(ctx context.Context, b Backend, user chat.UserID) {
+func (a groupFeeds) hideBlockedMentions(ctx context.Context, b Backend, user chat.UserID, eager bool) {
 	lists := make([][]reads.FeedRow, 0, len(a))
 	for _, f := range a {
 		lists = append(lists, f.Rows)
 	}
-	blocking.Filter{Reader: b, Level: b.Level(), User: user, Wait: b.RoundTrip().Timeout(feedWait)}.Rows(ctx, lists...)
+	blocking.Filter{Reader: b, Level: b.Level(), User: user, Wait: b.RoundTrip().Timeout(feedWait), Eager: eager}.Rows(ctx, lists...)
 }
 
 // shareOf returns how many rows of a page to request from one Raft group. A group rarely contributes more rows than that. Conversations are

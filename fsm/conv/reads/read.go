@@ -28,7 +28,7 @@ var since = [...]uint8{
 	fsm.QueryRestrictions: 4, fsm.QueryInviteLinks: 4, fsm.QueryDuties: 4, fsm.QueryRanking: 4, fsm.QueryMentioners: 4, fsm.QueryCases: 4,
 	fsm.QueryChannel: 4, fsm.QueryRestrictedIn: 4,
 
-	fsm.QueryRoster: 5, fsm.QueryRoles: 5, fsm.QueryMemberKeys: 5,
+	fsm.QueryRoster: 5, fsm.QueryRoles: 5, fsm.QueryMemberKeys: 5, fsm.QueryBlocked: 5,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -121,6 +121,8 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerChannel(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == fsm.QueryGrants:
 		return answerGrants(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == fsm.QueryBlocked:
+		return answerBlocked(dst, r, group, rest)
 	case h.Kind == fsm.QueryCommon:
 		return answerCommon(dst, r, group, rest)
 	case h.Kind == fsm.QueryCircle:
