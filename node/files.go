@@ -89,7 +89,7 @@ func (n *base) connectFiles(id peer.Identity) error {
 	if !n.frontend {
 		cfg.CacheBytes = 0 // a node reads from its own disk or from a nearby node
 	}
-	n.uploads.service = attachments.NewGateway(cfg, n.router, n.fileLocator(), large)
+	n.uploads.service = attachments.NewGateway(cfg, n.router, n.fileLocator(), large, n.router.RoundTrip())
 	n.onStop("file connections", func() { n.uploads.client.Close(); n.uploads.service.Close() })
 	n.manageCache("attachments", n.uploads.service.ContentCache())
 	return nil

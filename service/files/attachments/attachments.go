@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/service/files/offload"
@@ -53,9 +54,9 @@ func (c Config) Validate() error {
 func (c Config) unsentBytes() int64 { return max(16*c.MaxBytes, 1<<30) }
 
 // NewGateway returns the service that handles users' uploads and downloads. The bucket is nil if files.s3 is not set.
-func NewGateway(cfg Config, backend gateway.Backend, nodes Locator, bucket gateway.Bucket) *gateway.Service {
+func NewGateway(cfg Config, backend gateway.Backend, nodes Locator, bucket gateway.Bucket, trip *rtt.Estimate) *gateway.Service {
 	return gateway.New(gateway.Config{MaxBytes: cfg.MaxBytes, UserBytes: cfg.UserBytes, Keep: cfg.Keep, CacheBytes: int(cfg.CacheBytes)},
-		gateway.Deps{Backend: backend, Replicas: nodes.Replicas, Others: nodes.Others, Bucket: bucket})
+		gateway.Deps{Backend: backend, Replicas: nodes.Replicas, Others: nodes.Others, Bucket: bucket, RoundTrip: trip})
 }
 
 // StorageDeps holds the dependencies of [OpenStorage].

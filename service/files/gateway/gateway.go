@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/readcache"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -55,6 +56,8 @@ type Deps struct {
 	Replicas func(g shard.GroupID) []quorum.Replica // the group's replicas, in the order in which to try reads
 	Others   func(g shard.GroupID) []quorum.Replica // other nodes, which may have files of slots that moved to g; may be nil
 	Bucket   Bucket                                 // nil if S3 is not configured
+
+	RoundTrip *rtt.Estimate // to the nodes
 }
 
 // Service gives users access to the cluster's attachments. It is safe for concurrent use.
@@ -69,7 +72,9 @@ type Service struct {
 
 // New returns a Service.
 func New(cfg Config, deps Deps) *Service {
-	return &Service{cfg: cfg, deps: deps, replicator: quorum.New(), accesses: newAccesses(deps.Backend), content: newContentCache(cfg.CacheBytes)}
+	replicator := quorum.New()
+	replicator.RoundTrip = deps.RoundTrip
+	return &Service{cfg: cfg, deps: deps, replicator: replicator, accesses: newAccesses(deps.Backend), content: newContentCache(cfg.CacheBytes)}
 }
 
 // Close waits for outstanding calls to slow replicas. All requests must have finished.
