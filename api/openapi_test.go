@@ -33,7 +33,7 @@ func TestDocumentRefusesWhatIsRefused(t *testing.T) {
 // TestDocumentPromisesWhatIsSent: an info has all that the document says of it.
 func TestDocumentPromisesWhatIsSent(t *testing.T) {
 	s, l, token := newServer(t, nil)
-	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level4}); err != nil {
+	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level5}); err != nil {
 		t.Fatal(err)
 	}
 	ann := newCaller(t, s, token("ann"))

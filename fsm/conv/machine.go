@@ -82,8 +82,8 @@ func (m *Machine) End(tx *fsm.Tx) error {
 
 // rules has the method that applies each command. Messages are not in it: they are read without a copy.
 var rules = map[fsm.Tag]rule{
-	fsm.TagImport:       ruleOf((*Machine).importBatch).forTag(fsm.TagImport),
-	fsm.TagImportLevel5: ruleOf((*Machine).importBatch).forTag(fsm.TagImportLevel5),
+	fsm.TagImport:       ruleForTag((*Machine).importBatch, fsm.TagImport),
+	fsm.TagImportLevel5: ruleForTag((*Machine).importBatch, fsm.TagImportLevel5),
 
 	fsm.TagCreate:        ruleOf((*Machine).create),
 	fsm.TagChangeMembers: ruleOf((*Machine).changeMembers),
@@ -128,10 +128,10 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagEnableChanges: ruleOf((*Machine).enableChanges),
 	fsm.TagTrimChanges:   ruleOf((*Machine).trimChanges),
 
-	fsm.TagAlterWithPermissions:  ruleOf((*Machine).alterWithPermissions).forTag(fsm.TagAlterWithPermissions),
-	fsm.TagAlterLevel5:           ruleOf((*Machine).alterWithPermissions).forTag(fsm.TagAlterLevel5),
-	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions).forTag(fsm.TagCreateWithPermissions),
-	fsm.TagCreateLevel5:          ruleOf((*Machine).createWithPermissions).forTag(fsm.TagCreateLevel5),
+	fsm.TagAlterWithPermissions:  ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterWithPermissions),
+	fsm.TagAlterLevel5:           ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterLevel5),
+	fsm.TagCreateWithPermissions: ruleForTag((*Machine).createWithPermissions, fsm.TagCreateWithPermissions),
+	fsm.TagCreateLevel5:          ruleForTag((*Machine).createWithPermissions, fsm.TagCreateLevel5),
 	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),
 
 	fsm.TagRestrict:   ruleOf((*Machine).restrict),
@@ -150,34 +150,31 @@ type rule struct {
 }
 
 func ruleOf[T fsm.Command, P fsm.Walker[T]](apply func(*Machine, *T) (fsm.Result, error)) rule {
+	return newRule(fsm.Read[T, P], apply)
+}
+
+// ruleForTag is like [ruleOf] for a command whose tag depends on its fields. The tag of one feature level must not carry the fields of another.
+func ruleForTag[T fsm.Command, P fsm.Walker[T]](apply func(*Machine, *T) (fsm.Result, error), tag fsm.Tag) rule {
+	return newRule(func(body []byte) (T, error) {
+		c, err := fsm.Read[T, P](body)
+		if err == nil && c.Tag() != tag {
+			err = chat.E("decode", chat.Invalid, "the command's fields do not match the feature level of its tag", nil)
+		}
+		return c, err
+	}, apply)
+}
+
+func newRule[T fsm.Command](read func([]byte) (T, error), apply func(*Machine, *T) (fsm.Result, error)) rule {
 	return rule{
-		decode: func(body []byte) (fsm.Command, error) { return fsm.Read[T, P](body) },
+		decode: func(body []byte) (fsm.Command, error) { return read(body) },
 		apply: func(m *Machine, body []byte) (fsm.Result, error) {
-			c, err := fsm.Read[T, P](body)
+			c, err := read(body)
 			if err := cmp.Or(err, m.writeFeeds()); err != nil {
 				return fsm.Result{}, err
 			}
 			return apply(m, &c)
 		},
 	}
-}
-
-// forTag restricts the rule of a command whose tag depends on its fields, so that the tag of one feature level cannot carry the fields of
-// another.
-func (r rule) forTag(tag fsm.Tag) rule {
-	decode := func(body []byte) (fsm.Command, error) {
-		c, err := r.decode(body)
-		if err == nil && c.Tag() != tag {
-			err = chat.E("decode", chat.Invalid, "the command's fields do not match the feature level of its tag", nil)
-		}
-		return c, err
-	}
-	return rule{decode: decode, apply: func(m *Machine, body []byte) (fsm.Result, error) {
-		if _, err := decode(body); err != nil {
-			return fsm.Result{}, err
-		}
-		return r.apply(m, body)
-	}}
 }
 
 // Apply implements [fsm.Part].

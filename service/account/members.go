@@ -114,7 +114,7 @@ func (m *Member) walkCursor(c *flat.Codec) {
 
 func parseCursor(page string) (m Member, err error) {
 	b, err := base64.RawURLEncoding.DecodeString(page)
-	if page != "" && (err != nil || !flat.Decode(b, m.walkCursor) || m.User == "" || m.Role > chat.Owner) {
+	if page != "" && (err != nil || !flat.Decode(b, m.walkCursor) || m.User == "") {
 		return m, chat.E(opMembers, chat.Invalid, "page must be the value of next from the previous page", nil)
 	}
 	return m, nil

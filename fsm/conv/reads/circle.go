@@ -126,7 +126,8 @@ func (g *gathering) addPeer(c *Listed, peer chat.UserID) error {
 
 // addMembers adds the members of a conversation. If they do not all fit, it lists the conversation in Large.
 func (g *gathering) addMembers(conv chat.ConvID, missing int) (err error) {
-	if p := rows.PrefixOf(g.group, conv); missing <= chat.ChannelMembersMax {
+	if missing <= chat.ChannelMembersMax {
+		p := rows.PrefixOf(g.group, conv)
 		err = rows.Each(g.r, &p, rows.KindMember, func(user []byte, row rows.Member) bool {
 			if row.Role != chat.NoRole && g.add(chat.UserID(user)) {
 				missing--

@@ -60,7 +60,7 @@ func (RosterQuery) Decode(b []byte) (Roster, error) { return decode(opMembers, b
 
 func answerRoster(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req []byte) ([]byte, error) {
 	var q RosterQuery
-	if !flat.Decode(req, q.walk) || q.After.Role > chat.Owner {
+	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
 	in, err := openMembers(r, group, conv, q.User)
@@ -125,9 +125,7 @@ type RolesQuery struct {
 
 func (q *RolesQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.User)
-	for i := range flat.List(c, &q.Users, RosterMax) {
-		flat.Str8(c, &q.Users[i])
-	}
+	flat.Str8s(c, &q.Users, RosterMax)
 	flat.Count(c, &q.Limit, RosterMax)
 }
 

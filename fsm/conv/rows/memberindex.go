@@ -25,7 +25,9 @@ const (
 )
 
 // IndexOf returns the part of the roster that has the members with a role.
-func IndexOf(role chat.Role) MemberIndex { return MemberIndex(chat.Owner - max(role, chat.Writer)) }
+func IndexOf(role chat.Role) MemberIndex {
+	return MemberIndex(chat.Owner - min(max(role, chat.Writer), chat.Owner))
+}
 
 // Key returns the key of a member's row in the index.
 func (x MemberIndex) Key(p *Prefix, user chat.UserID) []byte {
