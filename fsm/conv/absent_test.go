@@ -84,7 +84,7 @@ func TestPushExaminesOnlyTheAudience(t *testing.T) {
 		{"@here", func() { s.ok(s.call("ann", chat.EveryoneHere)) }, 3, nil},
 		{"a join", func() { s.role(chat.Writer, "new") }, 0, nil},
 		{"a mention", func() { s.say("ann", 0, "m7") }, 3, []chat.UserID{"m7"}},
-		{"a mention in a thread", func() { s.answer("ann", root, "m8") }, 2, []chat.UserID{"m8"}},
+		{"a mention in a thread", func() { s.answer("ann", root, "m8") }, 3, []chat.UserID{"m8"}},
 		{"too many entries", func() {
 			for range 1001 {
 				s.say("ann", 0)

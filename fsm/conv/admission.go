@@ -169,16 +169,18 @@ func (a *action) planOwner(p *planned) (res fsm.Result, err error) {
 		return lastOwner, nil
 	}
 	var best chat.Member // the member who has held the highest role for the longest time
-	consider := func(m chat.Member) {
+	left := successorsMax
+	return res, rows.EachMember(a.m.tx.W, &h.Prefix, &h.Conv, chat.Reader, func(m chat.Member) bool {
 		if (m.Role > best.Role || m.Role == best.Role && m.Seq < best.Seq) && !slices.Contains(p.changes, chat.Change{User: m.User}) {
 			best, p.successor = m, m.User
 		}
-	}
-	if err := rows.EachMember(a.m.tx.W, &h.Prefix, &h.Conv, chat.Admin, consider); err != nil || p.successor != "" {
-		return res, err
-	}
-	return res, rows.EachMember(a.m.tx.W, &h.Prefix, &h.Conv, chat.Reader, consider)
+		left--
+		return left > 0 || !h.Indexed()
+	})
 }
+
+// successorsMax limits the members of a large channel among whom a command chooses an owner. They begin with the admins.
+const successorsMax = 1000
 
 // RoleSearchEntriesMax limits the entries that one command reads to find the roles of returning members, who share it equally.
 const RoleSearchEntriesMax = 2000

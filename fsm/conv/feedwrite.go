@@ -222,6 +222,9 @@ func (m *Machine) changeMarks(h *hot, changes []chat.Change, typ chat.EntryType)
 		k.Role = c.Role
 		if c.Role == chat.NoRole {
 			k.Left, k.Title = h.HeadInfo, h.Title
+			if err := (&follower{m, h, c.User, k}).leave(); err != nil {
+				return err
+			}
 		}
 		if err := m.setMark(h, c.User, k); err != nil {
 			return err

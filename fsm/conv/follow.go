@@ -113,14 +113,13 @@ func (m *Machine) follow(c *Follow) (fsm.Result, error) {
 	if err := m.listFirstFollowers(f.h, thread); err != nil {
 		return res, err
 	}
-	if room, err := m.countFollower(f.h, thread, f.user, !c.Stop, chat.ThreadFollowersMax); err != nil || !room {
+	if c.Stop {
+		return res, cmp.Or(m.removeFollower(f.h, thread, f.user), f.changed())
+	}
+	if room, err := m.indexFollower(f.h, thread, f.user, true, chat.ThreadFollowersMax); err != nil || !room {
 		return threadFull, err
 	}
-	if !c.Stop {
-		return res, m.putFollower(f.h, thread, f.user)
-	}
-	w, p := m.tx.W, &f.h.Prefix
-	return res, cmp.Or(w.Delete(rows.CaughtUpKey(p, thread, f.user)), w.Delete(rows.BehindKey(p, thread, f.user)), f.changed())
+	return res, m.putFollower(f.h, thread, f.user)
 }
 
 // markThread applies [MarkThread].
@@ -220,7 +219,7 @@ func (m *Machine) addFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	if err != nil || who.role == chat.NoRole {
 		return err
 	}
-	if _, err := m.countFollower(h, thread, user, true, math.MaxUint64); err != nil {
+	if _, err := m.indexFollower(h, thread, user, true, math.MaxUint64); err != nil {
 		return err
 	}
 	return m.putFollower(h, thread, user)
@@ -262,7 +261,9 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	}
 	err := m.listFirstFollowers(h, thread)
 	for _, user := range v.Mentions {
-		err = cmp.Or(err, m.addFollower(h, thread, chat.UserID(user)))
+		if string(user) != string(sender) { // who is added below, within the limit
+			err = cmp.Or(err, m.addFollower(h, thread, chat.UserID(user)))
+		}
 	}
 	if err != nil {
 		return err
@@ -283,7 +284,7 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	if v.ThreadOnly {
 		f.mark.LiftedMS = h.TimeMS
 	}
-	room, err := m.countFollower(h, thread, sender, true, chat.ThreadFollowersMax)
+	room, err := m.indexFollower(h, thread, sender, true, chat.ThreadFollowersMax)
 	if err == nil && room {
 		err = cmp.Or(f.readTo(rows.Behind{Thread: thread}, h.Seq), f.updateMark())
 	}
@@ -291,9 +292,13 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	return err
 }
 
-// fallBehind records the latest entry as a follower's first unread reply. It does nothing for a former member.
+// fallBehind records the latest entry as a follower's first unread reply. A former member is skipped, and in a large
+// channel loses their place.
 func (m *Machine) fallBehind(h *hot, thread chat.Seq, user chat.UserID, threadOnly bool) error {
 	f, err := m.follower(h, user)
+	if err == nil && f == nil && h.Large() {
+		return m.removeFollower(h, thread, user)
+	}
 	if err != nil || f == nil {
 		return err
 	}

@@ -54,7 +54,7 @@ func (m *Machine) extendIndexes(h *hot) error {
 	if err != nil {
 		return err
 	}
-	h.Indexing = rows.Indexing{Begun: true, Complete: len(batch) < indexBatchRows}
+	h.Indexing = rows.Indexing{Since: h.Indexing.Since, Complete: len(batch) < indexBatchRows}
 	if !h.Indexed() {
 		h.Indexing.Through = batch[len(batch)-1].User
 	}

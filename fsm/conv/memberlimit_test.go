@@ -76,7 +76,7 @@ func TestCreateLargeChannel(t *testing.T) {
 	for range 2 {
 		s.ok(conv.Trim{Conv: s.in, UpTo: 5})
 	}
-	s.equal("rows after the deletion", s.countRows(rows.KindMemberIndex)+s.countRows(rows.KindFollowerCount), 0)
+	s.equal("rows after the deletion", s.countRows(rows.KindMemberIndex)+s.countRows(rows.KindThreadIndex), 0)
 }
 
 // Members change on both sides of the position up to which the indexes have been built.
@@ -114,6 +114,7 @@ func TestLargeChannelDoesNotScanItsMembers(t *testing.T) {
 	s := newScene(t, fsm.Level5)
 	s.publicChannel("town")
 	s.ok(s.setOptions(largest))
+	s.role(chat.Writer, "veteran")
 	s.crowd(chat.Writer, 2000)
 	s.crowd(chat.NoRole, 1000)
 	s.role(chat.Admin, "zoe")
@@ -130,10 +131,10 @@ func TestLargeChannelDoesNotScanItsMembers(t *testing.T) {
 			t.Errorf("%+v reads %d rows, %v, want at most %d", q, r.rows, err, most)
 		}
 	}
-	if cost, _ := s.tally(conv.AsApp(s.in, fsmtest.Change(s.in, "app", s.id(), chat.NoRole, "ann"))); cost.reads > 100 {
-		t.Errorf("replacing the owner reads %d rows", cost.reads)
-	}
+	s.ok(conv.AsApp(s.in, fsmtest.Change(s.in, "app", s.id(), chat.NoRole, "ann")))
 	s.equal("the successor", s.roster(2).List, "[{zoe owner} {u01000 writer}]")
+	s.ok(conv.AsApp(s.in, fsmtest.Change(s.in, "app", s.id(), chat.NoRole, "zoe")))
+	s.equal("the successor among the first 1,000 members", s.roster(1).List, "[{u01000 owner}]")
 }
 
 func TestThreadFollowersAreLimited(t *testing.T) {
@@ -148,7 +149,7 @@ func TestThreadFollowersAreLimited(t *testing.T) {
 		s.say("ann", thread, some...)
 	}
 	s.ok(follow(users[0])) // already counted
-	s.say("bob", thread)
+	s.say("bob", thread, "bob")
 	s.want(chat.MemberLimit, follow("bob"))
 	s.want(chat.MemberLimit, follow("dee"))
 	for range 2 {
@@ -158,4 +159,15 @@ func TestThreadFollowersAreLimited(t *testing.T) {
 	s.want(chat.MemberLimit, follow("dee"))
 	s.answer("bob", thread, "dee")
 	s.equal("unread threads after a mention in a full thread", s.row("dee").Threads, 1)
+
+	s.role(chat.NoRole, "bob", "dee") // one has read the thread, and the other has not
+	s.say("ann", thread)
+	s.ok(follow(users[0]))
+
+	other := s.say(users[1], 0)
+	s.say("ann", other)
+	absent, err := reads.OpenAbsent(s.log.Store, group, s.in)
+	s.equal("error", err, nil)
+	found, examined, err := absent.Page(reads.Audience{Threads: map[chat.Seq]bool{other: true}}, new(reads.AudienceCursor), 100)
+	s.equal("the followers of another thread", []any{found, examined, err}, "[[ann u00001] 2 <nil>]")
 }

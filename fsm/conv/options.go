@@ -103,7 +103,7 @@ func (a *action) applyOptions(o *Options, open bool) fsm.Result {
 	}
 	h.Listed = open && (o.Listing == Listed || h.Listed && o.Listing != Unlisted)
 	h.SetData(o.Data)
-	h.SetMembersMax(o.MembersMax)
+	h.SetMembersMax(h.Seq+1, o.MembersMax)
 	return fsm.Result{}
 }
 

@@ -20,7 +20,7 @@ func (m *Machine) removeRest(h *hot) error {
 		rows.KindMember, rows.KindFormerReader, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindInvitation, rows.KindDeleted,
 		rows.KindQuiet, rows.KindFollower, rows.KindCall, rows.KindErasedFile, rows.KindBox, rows.KindKeyEvent, rows.KindKeyDebt,
 		rows.KindRestriction, rows.KindAdmission, rows.KindCase, rows.KindOpenCase, rows.KindErasure, rows.KindWebhook, rows.KindImport,
-		rows.KindGrant, rows.KindSyncVersion, rows.KindWritten, rows.KindAuthor, rows.KindSenders, rows.KindMemberIndex, rows.KindFollowerCount,
+		rows.KindGrant, rows.KindSyncVersion, rows.KindWritten, rows.KindAuthor, rows.KindSenders, rows.KindMemberIndex, rows.KindThreadIndex,
 	} {
 		lower := h.Prefix.Key(nil, kind)
 		keys, err := rows.Keys(m.tx.W, lower, h.Prefix.Key(nil, kind+1), room)

@@ -1,6 +1,7 @@
 package reads
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"math"
@@ -113,16 +114,37 @@ func (n *Absent) Page(a Audience, c *AudienceCursor, most int) (users []chat.Use
 		})
 	}
 	if err == nil && examined < most && !a.Everyone && len(a.Threads) > 0 {
-		if c.follower == nil {
-			c.follower = rows.BehindKey(p, 0, "")
-		}
-		// The rows of followers with unread replies are ordered by user, so those of other threads have to be skipped.
-		err = r.Scan(slices.Clone(c.follower), p.Key(nil, rows.KindFollower+1), false, func(k, _ []byte) (bool, error) {
-			c.follower = append(append(c.follower[:0], k...), 0)
-			thread, u, _ := rows.FollowerOf(k)
-			return visit(u, a.Threads[thread]), nil
-		})
+		err = n.followers(a, c, visit)
 	}
 	c.Done = examined < most
 	return users, examined, err
+}
+
+// followers continues a cursor through the followers of the audience's threads, until visit returns false.
+func (n *Absent) followers(a Audience, c *AudienceCursor, visit func(u chat.UserID, included bool) bool) (err error) {
+	p, more := &n.in.prefix, true
+	scan := func(lower, upper []byte, parse func(key []byte) (chat.UserID, bool)) error {
+		if bytes.Compare(c.follower, lower) > 0 {
+			lower = slices.Clone(c.follower)
+		}
+		if bytes.Compare(lower, upper) >= 0 {
+			return nil
+		}
+		return n.in.r.Scan(lower, upper, false, func(key, _ []byte) (bool, error) {
+			c.follower, more = append(append(c.follower[:0], key...), 0), visit(parse(key))
+			return more, nil
+		})
+	}
+	threads := slices.Sorted(maps.Keys(a.Threads))
+	if !n.in.row.Large() || threads[0] < n.in.row.Indexing.Since { // without a complete index, skip through the unread replies of all users
+		return scan(rows.BehindKey(p, 0, ""), p.Key(nil, rows.KindFollower+1), func(key []byte) (chat.UserID, bool) {
+			thread, u, _ := rows.FollowerOf(key)
+			return u, a.Threads[thread]
+		})
+	}
+	for i := 0; i < len(threads) && more && err == nil; i++ {
+		upper := rows.ThreadIndexKey(p, threads[i]+1, "")
+		err = scan(rows.ThreadIndexKey(p, threads[i], "\x00"), upper, func(key []byte) (chat.UserID, bool) { return chat.UserID(key[len(upper):]), true })
+	}
+	return err
 }

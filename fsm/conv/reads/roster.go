@@ -191,6 +191,9 @@ func answerMemberKeys(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, 
 		return dst, err
 	}
 	keys := make([]fsm.UserKey, 0, in.row.Members)
-	err = rows.EachMember(r, &in.prefix, &in.row, chat.Reader, func(m chat.Member) { keys = append(keys, fsm.KeyOfUser(m.User)) })
+	err = rows.EachMember(r, &in.prefix, &in.row, chat.Reader, func(m chat.Member) bool {
+		keys = append(keys, fsm.KeyOfUser(m.User))
+		return true
+	})
 	return flat.Encode(dst, func(c *flat.Codec) { walkMemberKeys(&keys, c) }), err
 }

@@ -144,7 +144,10 @@ func answerRanking(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 		return dst, notFound(opSuccession)
 	}
 	var list []chat.Member
-	err = rows.EachMember(r, &in.prefix, &in.row, q.MinRole, func(m chat.Member) { list = append(list, m) })
+	err = rows.EachMember(r, &in.prefix, &in.row, q.MinRole, func(m chat.Member) bool {
+		list = append(list, m)
+		return true
+	})
 	slices.SortFunc(list, BySuccession)
 	list = list[:min(len(list), RankingMax)]
 	return flat.Encode(dst, func(c *flat.Codec) { walkRanking(&list, c) }), err

@@ -88,10 +88,12 @@ func (v *Conv) walk(c *flat.Codec) {
 	}
 }
 
-// SetMembersMax applies a change of the member limit. Zero changes nothing.
-func (v *Conv) SetMembersMax(limit uint32) {
+// SetMembersMax applies a change of the member limit as of the entry seq. Zero changes nothing.
+func (v *Conv) SetMembersMax(seq chat.Seq, limit uint32) {
 	v.MembersMax = cmp.Or(limit, v.MembersMax)
-	v.Indexing.Begun = v.Large() || limit > chat.ChannelMembersMax
+	if !v.Large() && limit > chat.ChannelMembersMax {
+		v.Indexing.Since = seq
+	}
 }
 
 // WalkPermissions encodes or decodes permissions as part of a row or response.

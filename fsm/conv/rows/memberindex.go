@@ -8,8 +8,8 @@ import (
 
 // The kinds of rows that only large channels have. They require feature level 5.
 const (
-	KindMemberIndex   byte = 0x33 // ‖ [MemberIndex] u8 ‖ user id
-	KindFollowerCount byte = 0x34 // ‖ seq u64 of a thread; a [Number] that omits the followers from before the channel became large
+	KindMemberIndex byte = 0x33 // ‖ [MemberIndex] u8 ‖ user id
+	KindThreadIndex byte = 0x34 // ‖ seq u64 of a thread ‖ user id; see [ThreadIndexKey]
 )
 
 // MemberIndex identifies one of the lists in which a large channel keeps its current members, sorted by user ID.
@@ -46,15 +46,13 @@ func ScanRoster(r fsm.Reader, lower, upper []byte, fn func(chat.Member) bool) er
 	})
 }
 
-// EachMember calls fn for each current member who has at least the role `lowest`. Members with the same role are sorted by user ID.
-func EachMember(r fsm.Reader, p *Prefix, conv *Conv, lowest chat.Role, fn func(chat.Member)) error {
+// EachMember calls fn for each current member who has at least the role `lowest`, until fn returns false. Members with the same role
+// are sorted by user ID.
+func EachMember(r fsm.Reader, p *Prefix, conv *Conv, lowest chat.Role, fn func(chat.Member) bool) error {
 	left := conv.Members
 	visit := func(m chat.Member) bool {
-		if m.Role >= lowest {
-			fn(m)
-		}
 		left--
-		return left > 0
+		return (m.Role < lowest || fn(m)) && left > 0
 	}
 	if conv.Indexed() {
 		return ScanRoster(r, OwnerIndex.Key(p, ""), (IndexOf(lowest)+1).Key(p, ""), visit)
@@ -64,23 +62,32 @@ func EachMember(r fsm.Reader, p *Prefix, conv *Conv, lowest chat.Role, fn func(c
 	})
 }
 
+// ThreadIndexKey returns the key of the empty row that lists a follower of a thread. The row without a user is the [Number] of those rows.
+// A thread that began before [Indexing.Since] may have further followers.
+func ThreadIndexKey(p *Prefix, thread chat.Seq, user chat.UserID) []byte {
+	return append(p.Numbered(KindThreadIndex, thread), user...)
+}
+
 // Indexing is the state of a channel's member indexes.
 type Indexing struct {
-	Begun    bool
+	Since    chat.Seq // the entry that made the channel large; 0 if it is not
 	Complete bool
 	Through  chat.UserID // until the indexes are complete, they have only the members up to this ID
 }
 
 func (i *Indexing) walk(c *flat.Codec) {
-	c.Flags(&i.Begun, &i.Complete)
+	flat.Uint(c, &i.Since)
+	c.Flags(&i.Complete)
 	flat.Str8(c, &i.Through)
 }
 
 // Covers reports whether the indexes must reflect a user's membership.
-func (i *Indexing) Covers(user chat.UserID) bool { return i.Complete || i.Begun && user <= i.Through }
+func (i *Indexing) Covers(user chat.UserID) bool {
+	return i.Complete || i.Since != 0 && user <= i.Through
+}
 
 // Large reports whether the conversation is a large channel: one whose member limit has ever been above [chat.ChannelMembersMax].
-func (v *Conv) Large() bool { return v.Indexing.Begun }
+func (v *Conv) Large() bool { return v.Indexing.Since != 0 }
 
 // Indexed reports whether the member indexes are complete. Otherwise, readers must scan the [Member] rows.
 func (v *Conv) Indexed() bool { return v.Indexing.Complete }

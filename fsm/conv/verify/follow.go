@@ -112,7 +112,7 @@ type optionsChange struct {
 func (v *verifier) changeOptions(seq chat.Seq, change *optionsChange) {
 	v.options.Listed = *cmp.Or(change.Listed, &v.options.Listed) && v.settings.Open
 	v.options.SetData(chat.Data(change.Data))
-	v.options.SetMembersMax(change.MembersMax)
+	v.options.SetMembersMax(seq, change.MembersMax)
 	for _, policy := range [...]chat.HistoryPolicy{chat.FromJoin, chat.AllHistory} {
 		if change.Policy == policy.String() {
 			v.options.ChangePolicy(seq, policy, change.ShareHistory)
@@ -122,7 +122,7 @@ func (v *verifier) changeOptions(seq chat.Seq, change *optionsChange) {
 
 func (v *verifier) checkAltered() error {
 	sameOptions := v.options.Listed == v.row.Listed && v.options.Data == v.row.Data && slices.Equal(v.options.Sharing, v.row.Sharing) &&
-		v.options.MembersMax == v.row.MembersMax && v.options.Large() == v.row.Large()
+		v.options.MembersMax == v.row.MembersMax && v.options.Indexing.Since == v.row.Indexing.Since
 	if !sameOptions || v.settings != v.row.Settings || v.permissions != v.row.Permissions || !slices.Equal(v.pins, v.row.Pins) {
 		return v.broken("the conversation's main row does not match its entries")
 	}

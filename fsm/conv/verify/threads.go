@@ -30,17 +30,18 @@ func (v *verifier) addressed(e *rows.Stored) error {
 	return nil
 }
 
+type follower struct {
+	thread chat.Seq
+	user   chat.UserID
+}
+
 // checkFollowers verifies that the thread follower rows are consistent with each other. The entries do not record who
 // follows a thread or how far they have read, so the rows cannot be rebuilt.
 func (v *verifier) checkFollowers() error {
 	if got := v.head.Called; got.All < v.called.All || got.All > v.at.Seq || got.Here != 0 && got.Here != v.called.Here {
 		return v.broken("the head row does not refer to the latest @all and @here messages", "got", got, "want", v.called)
 	}
-	type follower struct {
-		thread chat.Seq
-		user   chat.UserID
-	}
-	seen, behind, counts := map[follower]bool{}, map[chat.UserID]bool{}, map[chat.Seq]rows.Number{}
+	seen, behind := map[follower]bool{}, map[chat.UserID]bool{}
 	lower, upper := v.prefix.Key(nil, rows.KindFollower), v.prefix.Key(nil, rows.KindFollower+1)
 	err := v.r.Scan(lower, upper, false, func(k, val []byte) (bool, error) {
 		thread, user, isBehind := rows.FollowerOf(k)
@@ -48,9 +49,6 @@ func (v *verifier) checkFollowers() error {
 			return false, v.broken("a thread follower row is duplicated, belongs to a non-member, or is not stored under the thread's first message", "thread", thread)
 		}
 		seen[follower{thread, user}] = true
-		if user != "" {
-			counts[thread]++
-		}
 		if !isBehind {
 			return true, rows.Decode(k, val, nil)
 		}
@@ -69,16 +67,29 @@ func (v *verifier) checkFollowers() error {
 			return cmp.Or(err, v.broken("the unread-threads flag in a read state row does not match the user's thread follower rows", "user", user))
 		}
 	}
-	return v.checkFollowerCounts(counts)
+	return v.checkThreadIndex(seen)
 }
 
-// checkFollowerCounts verifies that a large channel counts no more followers than a thread has.
-func (v *verifier) checkFollowerCounts(actual map[chat.Seq]rows.Number) (failed error) {
-	err := rows.Each(v.r, &v.prefix, rows.KindFollowerCount, func(key []byte, count rows.Number) bool {
-		if thread := rows.LastSeq(key); !v.row.Large() || count > actual[thread] {
-			failed = v.broken("the stored number of a thread's followers does not match its follower rows", "thread", thread)
+// checkThreadIndex compares a large channel's index of followers with the actual followers. It removes the listed ones from `actual`.
+func (v *verifier) checkThreadIndex(actual map[follower]bool) error {
+	var left rows.Number // the rows that the current thread's count still promises
+	wrong := false
+	lower := v.prefix.Key(nil, rows.KindThreadIndex)
+	err := v.r.Scan(lower, v.prefix.Key(nil, rows.KindThreadIndex+1), false, func(k, val []byte) (bool, error) {
+		f := follower{rows.LastSeq(k[:len(lower)+8]), chat.UserID(k[len(lower)+8:])}
+		if f.user == "" {
+			wrong = left != 0 || !v.row.Large()
+			return !wrong, rows.Decode(k, val, &left)
 		}
-		return failed == nil
+		wrong, left = !actual[f], left-1
+		delete(actual, f)
+		return !wrong, rows.Decode(k, val, nil)
 	})
-	return cmp.Or(err, failed)
+	for f := range actual {
+		wrong = wrong || f.user != "" && v.row.Large() && f.thread > v.row.Indexing.Since
+	}
+	if err == nil && (wrong || left != 0) {
+		return v.broken("the index of thread followers does not match the follower rows")
+	}
+	return err
 }
