@@ -263,10 +263,11 @@ func (s *session) tick(cfg *Config, now time.Time, nth uint64) (broken bool) {
 	s.mu.Lock()
 	calls := s.busy
 	s.mu.Unlock()
+	extra := s.trip.Timeout(0).Round(cfg.PingEvery) // otherwise a few milliseconds would cost a whole tick
 	if calls > 0 || nth%idlePings(s.pong != nil) == 0 {
 		s.pinged.CompareAndSwap(0, mono.Of(now))
 		s.probe()
-		if sent := s.timed.Load(); sent != 0 && mono.Since(sent) >= cfg.BreakAfter { // a full outbox has dropped the ping or its pong
+		if sent := s.timed.Load(); sent != 0 && mono.Since(sent) >= cfg.SilentAfter/2+extra { // a full outbox may have dropped the ping or its pong
 			s.sendPing()
 		}
 	}
@@ -275,7 +276,6 @@ func (s *session) tick(cfg *Config, now time.Time, nth uint64) (broken bool) {
 		return false
 	}
 	quiet := time.Duration(mono.Of(now) - first)
-	extra := s.trip.Timeout(0).Round(cfg.PingEvery) // otherwise a few milliseconds would cost a whole tick
 	if quiet >= cfg.SilentAfter+extra && !s.silent.Swap(true) {
 		s.failAll(false)
 	}
