@@ -56,7 +56,7 @@ func (o Onboarding) SignedIn(ctx context.Context, u chat.UserID) {
 
 // Run adds the queued accounts to the default channels, until ctx is canceled.
 func (o Onboarding) Run(ctx context.Context, host leaderjob.Host) {
-	waiting := &waitlist{Onboarding: o, users: make(map[chat.ConvID]map[chat.UserID]bool)}
+	waiting := &waitlist{Onboarding: o, users: make(map[chat.ConvID]map[chat.UserID]bool), limits: make(map[chat.ConvID]int)}
 	cursors := make(map[shard.GroupID]chat.UserID)
 	host.Run(ctx, leaderjob.Job{
 		Name: "default channels", Interval: onboardEvery, MinLevel: fsm.Level4,

@@ -1,6 +1,7 @@
 package channels
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -21,8 +22,9 @@ type waitlist struct {
 	Onboarding
 	checked time.Time // when the channels were last checked for room
 
-	mu    sync.Mutex // serializes add; the other methods are called only while no worker runs
-	users map[chat.ConvID]map[chat.UserID]bool
+	mu     sync.Mutex // serializes add; the other methods are called only while no worker runs
+	users  map[chat.ConvID]map[chat.UserID]bool
+	limits map[chat.ConvID]int // from the rejections, because info lacks the limit below feature level 5
 }
 
 // add lets a user wait for a full channel. It returns false if too many users are waiting.
@@ -36,7 +38,7 @@ func (w *waitlist) add(id chat.ConvID, u chat.UserID, limit int) bool {
 		w.users[id] = make(map[chat.UserID]bool)
 		w.Logger.Warn("a default channel is full, so new users will be added when it has room", "conv", id, "advice", humanize.MemberLimit(id, limit))
 	}
-	w.users[id][u] = true
+	w.users[id][u], w.limits[id] = true, limit
 	return true
 }
 
@@ -68,7 +70,7 @@ func (w *waitlist) release(ctx context.Context) {
 				continue
 			}
 			if info.MembersMax < chat.LargeChannelMembersMax { // nobody waits at the highest limit
-				room = info.MembersMax - info.MemberCount
+				room = cmp.Or(info.MembersMax, w.limits[id]) - info.MemberCount
 			}
 		}
 		for u := range users {
@@ -81,6 +83,7 @@ func (w *waitlist) release(ctx context.Context) {
 		}
 		if len(users) == 0 {
 			delete(w.users, id)
+			delete(w.limits, id)
 		}
 	}
 }
