@@ -50,10 +50,10 @@ func (s *Directory) FindPeople(ctx context.Context, search Search) (found []user
 		return nil, false, err
 	}
 	q.Circle, q.Blockers = c.Members, c.Blockers
-	parts := make([]matches, 1+len(c.Large))
+	parts, candidates := make([]matches, 1+len(c.Large)), s.candidatesOnce(ctx, q.Text)
 	var searches errgroup.Group
 	for i, conv := range c.Large {
-		large := largeSearch{Search: search, outside: !q.Within, blockers: c.Blockers}
+		large := largeSearch{Search: search, candidates: candidates, outside: !q.Within, blockers: c.Blockers}
 		large.Conv = conv
 		searches.Go(func() (err error) {
 			if parts[1+i], err = s.findInLarge(ctx, large); err != nil && large.outside { // the caller may have left this channel

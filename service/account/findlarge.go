@@ -3,6 +3,7 @@ package account
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -17,8 +18,9 @@ import (
 // largeSearch is a user search among the members of a large channel.
 type largeSearch struct {
 	Search
-	outside  bool          // it is part of a search among all users, to which visibility settings and blocks apply
-	blockers []fsm.UserKey // the users who have blocked the caller, sorted
+	candidates func() (matches, error) // see [Directory.candidatesOnce]
+	outside    bool                    // it is part of a search among all users, to which visibility settings and blocks apply
+	blockers   []fsm.UserKey           // the users who have blocked the caller, sorted
 }
 
 func (q *largeSearch) hides(p usersearch.Person) bool {
@@ -31,17 +33,18 @@ type matches struct {
 	people  []usersearch.Person
 	roles   map[chat.UserID]chat.Role
 	partial bool
+	more    bool // there may be worse matches
 }
 
 // findInLarge searches all users, and then asks the channel's leader which of the best matches are members. That cost does not depend on the
 // size of the channel. Only if non-members may have displaced members does it also search by the keys of all members.
 func (s *Directory) findInLarge(ctx context.Context, q largeSearch) (matches, error) {
-	candidates, more, err := s.candidates(ctx, q.Text)
+	candidates, err := q.candidates()
 	if err != nil {
 		return matches{}, err
 	}
 	found, err := s.keepMembers(ctx, q, candidates)
-	if err != nil || !more || len(found.people) == q.Limit {
+	if err != nil || !candidates.more || len(found.people) == q.Limit {
 		return found, err
 	}
 	if s.keySearches.Take(string(q.Conv)) > 0 {
@@ -55,8 +58,13 @@ func (s *Directory) findInLarge(ctx context.Context, q largeSearch) (matches, er
 	return s.keepMembers(ctx, q, candidates)
 }
 
-// candidates returns the best matches among all users, including hidden ones, and whether there may be worse matches.
-func (s *Directory) candidates(ctx context.Context, text string) (found matches, more bool, err error) {
+// candidatesOnce lets the searches in several channels share one call of [Directory.candidates].
+func (s *Directory) candidatesOnce(ctx context.Context, text string) func() (matches, error) {
+	return sync.OnceValues(func() (matches, error) { return s.candidates(ctx, text) })
+}
+
+// candidates returns the best matches among all users, including hidden ones.
+func (s *Directory) candidates(ctx context.Context, text string) (found matches, err error) {
 	q := usersearch.Query{Text: text, Limit: usersearch.FoundMax, IncludeHidden: true}
 	var ends []usersearch.Person // the last match of each Raft group that may have more
 	found.partial, err = s.readSome(ctx, func(m *shard.Map) ([]router.GroupRead, error) { return directoryParts(m, q) }, func(answer []byte) error {
@@ -72,7 +80,8 @@ func (s *Directory) candidates(ctx context.Context, text string) (found matches,
 		found.people = slices.DeleteFunc(found.people, func(p usersearch.Person) bool { return usersearch.Compare(p, end) > 0 })
 	}
 	found.people = bestOf(found.people, reads.RosterMax)
-	return found, len(ends) > 0 || len(found.people) == reads.RosterMax, err
+	found.more = len(ends) > 0 || len(found.people) == reads.RosterMax
+	return found, err
 }
 
 // keepMembers returns the best candidates who are members and visible to the caller. It fails if the caller cannot read the channel.

@@ -162,7 +162,7 @@ func (s *Directory) matchingMembers(ctx context.Context, q MemberSearch, page re
 // bestMembers adds the matches of the user search to the members whose ID begins with the text. The user search alone would miss members
 // who are disabled or have no account.
 func (s *Directory) bestMembers(ctx context.Context, q MemberSearch, byID []chat.Change) (found []Member, partial bool, err error) {
-	search := largeSearch{Search: Search{Asker: q.Asker, Text: q.Text, Conv: q.Conv, Limit: usersearch.FoundMax}}
+	search := largeSearch{Search: Search{Asker: q.Asker, Text: q.Text, Conv: q.Conv, Limit: usersearch.FoundMax}, candidates: s.candidatesOnce(ctx, q.Text)}
 	byName, err := s.findInLarge(ctx, search)
 	if err != nil {
 		return nil, false, err
