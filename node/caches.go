@@ -21,7 +21,7 @@ func (n *base) manageCache(name string, cache readcache.Control) {
 	if !n.frontend {
 		return
 	}
-	cache.LimitLife(eraseWithinMin) // until the nodes have reported their setting
+	cache.LimitLife(eraseWithinLeast) // until the nodes have reported their setting
 	n.caches = append(n.caches, cache)
 	n.metrics.RegisterCache(name, cache.Stats)
 	n.onStop(name+" cache", cache.Close)
@@ -45,7 +45,7 @@ func (f *Frontend) limitCacheLife(ctx context.Context, caches ...readcache.Contr
 			}
 		}
 		for _, cache := range caches {
-			cache.LimitLife(max(shortest, eraseWithinMin))
+			cache.LimitLife(max(shortest, eraseWithinLeast))
 		}
 	}
 }
@@ -65,7 +65,7 @@ func (f *Frontend) refreshEraseSettings(ctx context.Context, old map[shard.NodeI
 		asking.Go(func() {
 			if status, err := f.pool.Status(ctx, n.ID); err == nil { // otherwise the next round asks again
 				// Release 0.4.0 and earlier do not report the setting, so the strictest value is assumed.
-				*s = eraseSetting{max(time.Duration(status.EraseWithinMS)*time.Millisecond, eraseWithinMin), connection}
+				*s = eraseSetting{max(time.Duration(status.EraseWithinMS)*time.Millisecond, eraseWithinLeast), connection}
 			}
 		})
 	}

@@ -154,10 +154,10 @@ const (
 	GroupsMax   = 256
 	ReplicasMax = 7
 
-	eraseWithinMin = time.Second
-	eraseWithinMax = 30 * 24 * time.Hour
-	peerLifeLeast  = 3 * time.Second
-	peerLifeMax    = 10 * 365 * 24 * time.Hour
+	eraseWithinLeast = time.Second
+	eraseWithinMax   = 30 * 24 * time.Hour
+	peerLifeLeast    = 3 * time.Second
+	peerLifeMax      = 10 * 365 * 24 * time.Hour
 )
 
 // Default is a configuration that starts on loopback once it has a data
@@ -236,7 +236,7 @@ func (c Config) Validate() error {
 	if c.Storage.ScrubEvery < time.Second {
 		errs.add("storage.scrub_every: %v is too short: must be at least 1s", c.Storage.ScrubEvery)
 	}
-	if e := c.Storage.EraseWithin; e < eraseWithinMin || e > eraseWithinMax {
+	if e := c.Storage.EraseWithin; e < eraseWithinLeast || e > eraseWithinMax {
 		errs.add("storage.erase_within: %v is out of range: must be between 1s and %v", e, eraseWithinMax)
 	}
 	if e := c.Storage.ErasureGrace; e < time.Second || e > 24*time.Hour {

@@ -138,7 +138,7 @@ func TestExpiryNeedsNoRequest(t *testing.T) {
 			f.want(7, 1)
 			time.Sleep(left - 1)
 			f.wantBytes(cost)
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			f.wantBytes(0)
 		})
 	}

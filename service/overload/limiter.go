@@ -32,7 +32,7 @@ const (
 )
 
 const (
-	retryMin    = 500 * time.Millisecond // retry times are spread up to twice this, so that clients do not return together
+	retryLeast  = 500 * time.Millisecond // retry times are spread up to twice this, so that clients do not return together
 	channelsMax = 16 << 10
 )
 
@@ -96,7 +96,7 @@ func (l *Limiter) Admit(g shard.GroupID, cmd []byte, done func(fsm.Result, error
 		}
 		if !l.take(c, free, w) {
 			l.rejected()
-			done(fsm.Overloaded(retryMin+rand.N(retryMin), "this channel is receiving more writes than it can handle: try again shortly"), nil)
+			done(fsm.Overloaded(retryLeast+rand.N(retryLeast), "this channel is receiving more writes than it can handle: try again shortly"), nil)
 			return nil
 		}
 	}

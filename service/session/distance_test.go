@@ -88,7 +88,7 @@ func TestRoundTripsAtDistance(t *testing.T) {
 		}
 
 		c.Room(t, "tea", "ann", "eve", "fay")
-		expect(1, chat.OK, `"type":"set","conv":"d~ann~eve","blocked":true`)
+		expect(2, chat.OK, `"type":"set","conv":"d~ann~eve","blocked":true`)
 		for _, sender := range []chat.UserID{"eve", "fay"} {
 			c.Must(t, conv.Append{Conv: "tea", Sender: sender, Device: "phone", ClientID: sessiontest.ID(900), Text: "@ann", Mentions: []chat.UserID{"ann"}})
 		}
