@@ -127,3 +127,9 @@ func StartMerges(s *State) {
 	s.engine.manualOnly.Store(false)
 	s.engine.merging.flushing(0)
 }
+
+// ClaimFilterStep begins a step of [View.BuildUserFilter] that never ends, and reports whether it could.
+func (v *View) ClaimFilterStep() bool {
+	_, from := v.filterStep()
+	return from != nil
+}

@@ -19,6 +19,9 @@ type userFilter struct {
 	words []uint64
 	users int
 	next  []byte // the key at which the scan continues, or nil once it is complete
+
+	// scanning is set while a reader does a step. Others do not repeat it, because it may pass over all the rows that a slot move has deleted.
+	scanning bool
 }
 
 func newUserFilter(g *GroupState, words int) *userFilter {
@@ -83,20 +86,20 @@ func (v *View) BuildUserFilter() {
 		return
 	}
 	users, next, err := v.scanUsers(from)
+	v.g.mu.Lock()
+	defer v.g.mu.Unlock()
+	f.scanning = false
 	if err != nil {
 		return // the store reports corruption itself, and other users' rows must not fail this read; the filter still matches everyone
 	}
-	v.g.mu.Lock()
-	defer v.g.mu.Unlock()
 	for _, u := range users {
 		f.add(u)
 	}
-	if string(f.next) == string(from) { // otherwise another reader was faster
-		f.next = next
-	}
+	f.next = next
 }
 
-// filterStep returns the key at which this view can continue the scan, or nil if it cannot. It replaces a missing or full filter.
+// filterStep claims the next step of the scan and returns its first key, or nil if this view cannot do it. It replaces a missing or
+// full filter.
 func (v *View) filterStep() (f *userFilter, from []byte) {
 	g := v.g
 	g.mu.Lock()
@@ -106,7 +109,9 @@ func (v *View) filterStep() (f *userFilter, from []byte) {
 		g.users = newUserFilter(g, filterWordsMin)
 	case f.full():
 		g.users = newUserFilter(g, 2*len(f.words))
+	case f.scanning || f.next == nil:
 	case f == v.mem.users && v.hides == nil: // the view has all rows that are older than the filter, and hides none of them
+		f.scanning = true
 		return f, f.next
 	}
 	return nil, nil

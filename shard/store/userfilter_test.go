@@ -110,6 +110,18 @@ func TestUserFilterMissesNobody(t *testing.T) {
 	}
 }
 
+func TestUserFilterHasOneScanner(t *testing.T) {
+	t.Parallel()
+	f := &filtered{t: t, g: group(t, openState(t, t.TempDir(), store.StateOptions{}), 1)}
+	f.join(1, 1)
+	f.step(f.view()) // creates the filter
+	v := f.view()
+	defer v.Close()
+	if first, second := v.ClaimFilterStep(), v.ClaimFilterStep(); !first || second {
+		t.Errorf("the first reader scans: %v, and the second: %v", first, second)
+	}
+}
+
 func TestUserFilterCoversHiddenRows(t *testing.T) {
 	t.Parallel()
 	f := &filtered{t: t, g: group(t, openState(t, t.TempDir(), store.StateOptions{}), 1)}
