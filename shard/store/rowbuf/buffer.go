@@ -21,8 +21,9 @@ type Buffer struct {
 
 	fetched uint64 // keeps what Seek reads for the sake of reading it from being optimised away
 
-	orderMu sync.Mutex // guards order; taken behind mu
-	order   []uint32   // the numbers of chains in the order of keys, as far as someone asked
+	orderMu sync.Mutex        // guards order and long; taken behind mu
+	order   []uint32          // the numbers of chains in the order of keys, as far as someone asked
+	long    map[Mark][]sorted // the order of each [longChain] that was scanned, by its first position
 
 	bytes atomic.Int64
 }

@@ -57,7 +57,7 @@ type Cursor struct {
 	most   int      // rows of the next fetch
 	head   Mark     // within an ordered chain: where the rest begins, 0 for none
 	depth  uint32   // and, ascending, the depth of the next position
-	left   []sorted // within an unordered chain: the rest, a part of sorted
+	left   []sorted // within an unordered chain: the rest, a part of sorted or of Buffer.long
 	places []Mark   // memory of fetches
 	sorted []sorted // memory of fetches from unordered chains
 	spare  []sorted // memory of sorting
@@ -238,6 +238,10 @@ func (c *Cursor) fetchOrdered() {
 func (c *Cursor) sort(ch *chain) {
 	b := c.s.b
 	at := b.back(ch.last, func(at Mark) bool { return at < c.s.limit })
+	if b.mem.depth(at) >= longChain && withinChain(c.lower, c.upper) {
+		c.left = b.inRange(ch, c.lower, c.upper)
+		return
+	}
 	c.sorted = slices.Grow(c.sorted[:0], int(b.mem.depth(at))+1)
 	for ; at != 0; at = b.mem.link(at) {
 		key := b.mem.key(at)
@@ -251,19 +255,17 @@ func (c *Cursor) sort(ch *chain) {
 
 // fetchSorted takes the next rows of an unordered chain.
 func (c *Cursor) fetchSorted() {
-	n := min(c.more(), len(c.left))
-	if c.reverse {
-		end := len(c.left) - n
-		for _, s := range slices.Backward(c.left[end:]) {
-			c.take(s.at)
+	for most := c.more(); len(c.rows) < most && len(c.left) > 0; {
+		var at Mark
+		if c.reverse {
+			at, c.left = c.left[len(c.left)-1].at, c.left[:len(c.left)-1]
+		} else {
+			at, c.left = c.left[0].at, c.left[1:]
 		}
-		c.left = c.left[:end]
-		return
+		if at < c.s.limit {
+			c.take(at)
+		}
 	}
-	for _, s := range c.left[:n] {
-		c.take(s.at)
-	}
-	c.left = c.left[n:]
 }
 
 // more gives the number of rows of a fetch.
