@@ -50,7 +50,7 @@ func TestAsyncAPI(t *testing.T) {
 		}
 	}
 	for _, frame := range []string{
-		`{"type":"create","id":"018f3c5e-7b1a-7000-8000-000000000001","conv":"r","kind":"channel","members_max":10001}`,
+		`{"type":"create","id":"018f3c5e-7b1a-7000-8000-000000000001","conv":"r","kind":"channel","members_max":100001}`,
 		`{"type":"members","id":"018f3c5e-7b1a-7000-8000-000000000001","conv":"r","changes":[]}`,
 		`{"type":"history","conv":"r","limit":201}`,
 		`{"type":"subscribe","conv":"r","from":0}`,
