@@ -50,7 +50,7 @@ func TestRefusalsNameTheLimit(t *testing.T) {
 	c.must(t, "ann", "room", creating(`"kind":"group","members_max":2,"title":"`+strings.Repeat("я", 256)+`"`))
 	for v, limit := range map[*verb]string{
 		creating(`"kind":"group","members_max":501`):                            " 500",
-		creating(`"kind":"channel","members_max":10001`):                        "10000 for a channel",
+		creating(`"kind":"channel","members_max":100001`):                       "100000 for a channel",
 		creating(`"kind":"group","title":"` + strings.Repeat("я", 257) + `"`):   "256 characters",
 		changing(many(101, `{"user":"b","role":"writer"}`)):                     "at most 100 ",
 		changing(`{"user":"b","role":"writer"},{"user":"c","role":"writer"}`):   " 2 ",

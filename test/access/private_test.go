@@ -68,7 +68,7 @@ func TestPrivateConversations(t *testing.T) {
 	c.must(t, "ann", conv, keying(2, statement("ann bob cas")+`,"changes":[{"user":"cas","role":"writer"}]`))
 	c.asOperator(t, "POST", "/v1/admin/users", `{"user":"ann","password":"a long password","admin":false}`, "")
 	c.asOperator(t, "POST", "/v1/admin/users/delete", `{"user":"ann"}`, "")
-	c.has(t, "bob", conv, new(verbs["info"]), `"role":"owner","member_count":2`, true)
+	c.has(t, "bob", conv, new(verbs["info"]), `"role":"owner","members_max":500,"member_count":2`, true)
 	c.refused(t, "bob", conv, sending(sealedUnder(5)), "stale_key")
 	c.refused(t, "bob", conv, keying(7, statement("ann bob cas")+`,"changes":[{"user":"ann","role":"writer"}]`), "has been deleted")
 }
