@@ -3,7 +3,6 @@ package channels
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"time"
 
@@ -103,7 +102,7 @@ func (o Onboarding) step(ctx context.Context, host leaderjob.Host, g shard.Group
 // onboard adds a user to the given default channels, and then removes the user from the queue. If a channel is full and its limit can be
 // raised, `wait` decides whether the user stays in the queue.
 func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.ConvID, wait func(chat.ConvID, chat.UserID, int) bool) (failed error) {
-	waits := false
+	full := make(map[chat.ConvID]int) // the limit of each full channel
 	for _, id := range defaults {
 		err := apply(ctx, o.Store, string(id), conv.Join{Conv: id, User: u, Device: joinDevice, ClientID: randomID(), Automatic: true})
 		switch chat.CodeOf(err) {
@@ -111,22 +110,26 @@ func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.
 		case chat.Forbidden: // the user is banned, or all members have left
 			o.Logger.Warn("a new user was not added to a default channel", "user", u, "conv", id, "err", err)
 		case chat.MemberLimit:
-			limit := 0
-			if e, ok := errors.AsType[*chat.Error](err); ok {
-				limit = int(e.Args.Limit)
-			}
-			if limit < chat.LargeChannelMembersMax && wait(id, u, limit) {
-				waits = true
-				continue
-			}
-			o.Logger.Warn("a new user was not added to a default channel because the channel is full",
-				"user", u, "conv", id, "advice", humanize.MemberLimit(id, limit))
+			_, args := chat.ReasonOf(err)
+			full[id] = int(args.Limit)
 		default:
 			failed = cmp.Or(failed, err)
 		}
 	}
-	if failed != nil || waits {
+	if failed != nil { // the user must not wait yet, because the job does not retry a waiting user
 		return failed
+	}
+	waits := false
+	for id, limit := range full {
+		if limit < chat.LargeChannelMembersMax && wait(id, u, limit) {
+			waits = true
+			continue
+		}
+		o.Logger.Warn("a new user was not added to a default channel because the channel is full",
+			"user", u, "conv", id, "advice", humanize.MemberLimit(id, limit))
+	}
+	if waits {
+		return nil
 	}
 	return apply(ctx, o.Store, string(u), user.Onboarded{User: u})
 }

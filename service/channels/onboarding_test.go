@@ -26,7 +26,7 @@ import (
 type testStore struct {
 	*accounttest.Store
 	index Index
-	busy  atomic.Int32 // the number of joins to reject
+	busy  atomic.Int32 // the number of joins to reject in the channel "general"
 }
 
 func (s *testStore) ReadEach(_ context.Context, parts []router.GroupRead, _ time.Duration) (err error) {
@@ -37,7 +37,7 @@ func (s *testStore) ReadEach(_ context.Context, parts []router.GroupRead, _ time
 }
 
 func (s *testStore) Propose(key string, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
-	if tag, _, _ := fsm.Split(cmd); tag == fsm.TagJoin && s.busy.Add(-1) >= 0 {
+	if tag, _, _ := fsm.Split(cmd); tag == fsm.TagJoin && key == "general" && s.busy.Add(-1) >= 0 {
 		done(fsm.Refuse(chat.Busy, "overloaded"), nil)
 		return
 	}
