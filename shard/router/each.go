@@ -37,7 +37,8 @@ type GroupRead struct {
 	Answer   []byte
 	Answered bool
 
-	unknown error // set if the group's leader runs a version that does not support the request
+	unknown  error          // set if the group's leader runs a version that does not support the request
+	declined []shard.NodeID // the nodes that have left the read unanswered, usually because they do not lead the group
 }
 
 func (q *GroupRead) open() bool { return !q.Answered && q.unknown == nil }
@@ -134,7 +135,7 @@ func (r *Router) byNode(reads []GroupRead) (all []nodeReads) {
 		if !q.open() {
 			continue
 		}
-		node, version := r.groups[q.Group].resolve(now), q.wire()
+		node, version := r.nodeFor(q, now), q.wire()
 		if node == "" {
 			continue
 		}
@@ -145,6 +146,24 @@ func (r *Router) byNode(reads []GroupRead) (all []nodeReads) {
 		all[at].reads = append(all[at].reads, q)
 	}
 	return all
+}
+
+// nodeFor returns the node to ask for a read. A former leader declines a read without naming its successor. A process that has no replica
+// of the group therefore tries the other replicas, instead of waiting until a ping announces the new leader.
+func (r *Router) nodeFor(q *GroupRead, now int64) shard.NodeID {
+	node, m := r.groups[q.Group].resolve(now), r.m.Load()
+	if m == nil || !slices.Contains(q.declined, node) {
+		return node
+	}
+	if row, ok := m.Group(q.Group); ok && !row.Has(r.deps.Self) {
+		for _, other := range row.Replicas {
+			if !slices.Contains(q.declined, other) && r.deps.Remote.Up(other) {
+				return other
+			}
+		}
+	}
+	q.declined = nil
+	return node
 }
 
 // readRound concurrently queries the leaders of all groups that have not responded yet, with one request per node and
@@ -196,6 +215,11 @@ func (r *Router) readNodeOf(ctx context.Context, n *nodeReads) error {
 			n.reads[i].Answer, n.reads[i].Answered = answer, true
 			return nil
 		})
+	}
+	for _, q := range n.reads {
+		if !q.Answered && err == nil && len(b) < eachBytesSoft { // a full response omits reads for lack of room
+			q.declined = append(q.declined, n.node)
+		}
 	}
 	if ctx.Err() != nil && !errors.Is(err, ErrOlder) {
 		return nil

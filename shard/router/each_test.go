@@ -64,6 +64,35 @@ func TestReadEach(t *testing.T) {
 	}
 }
 
+// withoutReplicas is the local side of a front-end.
+type withoutReplicas struct{ *testNode }
+
+func (withoutReplicas) Leader(shard.GroupID) (shard.NodeID, bool) { return "", false }
+
+func TestReadEachFindsANewLeaderWithoutAPing(t *testing.T) {
+	t.Parallel()
+	virtually(t, func(t *testing.T) {
+		c := newCluster(t, DefaultConfig(), Metrics{})
+		echoEach(c)
+		n := &testNode{c: c, id: "front"}
+		front, err := New(DefaultConfig(), Deps{Self: n.id, Local: withoutReplicas{n}, Remote: testRemote{n}, Answer: answer})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer front.Close()
+		front.SetMap(c.m)
+		for _, leader := range []shard.NodeID{"a", "b", "c"} {
+			c.lead("")
+			time.AfterFunc(100*time.Millisecond, func() { c.lead(leader) })
+			front.LeaderChanged(1, "a")
+			front.LeaderChanged(2, leader)
+			if err := ReadAll(t.Context(), front, []GroupRead{{Group: 1}, {Group: 2}}, 300*time.Millisecond); err != nil {
+				t.Errorf("after the election of %s: %v", leader, err)
+			}
+		}
+	})
+}
+
 func TestReadEachBesideAnOlderNode(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, DefaultConfig(), Metrics{})

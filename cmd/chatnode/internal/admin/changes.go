@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/internal/atomicfile"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/service/changestream"
@@ -28,6 +29,7 @@ import (
 const (
 	appTokenLife = 5 * time.Minute // a token from /v1/admin/app-token is valid for longer
 	retryNotices = time.Minute     // least time between two notices about retries
+	partialsMax  = 10              // incomplete pages after which a run without --follow gives up; an election causes fewer
 )
 
 const changesHelp = `Print the change stream as JSON Lines: every new entry of every conversation,
@@ -167,7 +169,7 @@ func (p *changePrinter) follow(ctx context.Context, stream *backend.Client) erro
 }
 
 func (p *changePrinter) catchUp(ctx context.Context, stream *backend.Client) error {
-	for {
+	for partials := 0; ; {
 		page, err := stream.ReadChanges(ctx, p.options)
 		if err == nil {
 			err = p.print(page)
@@ -176,6 +178,9 @@ func (p *changePrinter) catchUp(ctx context.Context, stream *backend.Client) err
 		case err != nil:
 			return p.advise(err)
 		case page.More:
+		case page.Partial && partials < partialsMax:
+			partials++
+			mono.Sleep(ctx, changestream.RetryPause)
 		case page.Partial:
 			return errors.New("part of the cluster is unavailable, so some entries were not printed yet; run the command again")
 		default:
