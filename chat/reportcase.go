@@ -30,6 +30,9 @@ type ReportCase struct {
 	Sender UserID `json:"sender"` // the sender of the reported message
 	Count  int    `json:"count"`  // the number of users who reported the message
 
+	// Title is the current title of the conversation. It is empty if the conversation has none, has been deleted or is unavailable.
+	Title string `json:"title,omitempty"`
+
 	// Message is the copy of the message in the earliest report, without a reason. It is nil if all reports have been deleted.
 	Message *Report `json:"message,omitempty"`
 	// EditedText is the text of the message in the latest report, if it differs from the text in Message.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -25,6 +26,7 @@ const ReportsPath = "/v1/admin/reports"
 const (
 	opReports      = "reports"
 	reportsDefault = 50
+	titlesWait     = 3 * time.Second
 	resolveTimeout = conv.CaseClaimTime * 2 / 3 // for all actions of one resolution
 
 	moderatorDevice chat.DeviceID = "moderator"
@@ -50,7 +52,32 @@ func (a *admin) reports(r *http.Request) (any, error) {
 	case state != "" && state != "open" && state != "resolved":
 		return nil, chat.E(opReports, chat.Invalid, "state must be open or resolved", nil)
 	}
-	return a.cases(r.Context(), reads.CasesQuery{Resolved: state == "resolved", Before: chat.Seq(before), Limit: int(limit)})
+	page, err := a.cases(r.Context(), reads.CasesQuery{Resolved: state == "resolved", Before: chat.Seq(before), Limit: int(limit)})
+	if err != nil {
+		return nil, err
+	}
+	return page, a.addTitles(r.Context(), page.List)
+}
+
+// addTitles sets the titles of the conversations that respond in time.
+func (a *admin) addTitles(ctx context.Context, cases []chat.ReportCase) error {
+	parts := make([]router.GroupRead, len(cases))
+	for i := range cases {
+		req, err := reads.InfoQuery{Conv: cases[i].Conv, User: reads.App}.Request()
+		if err != nil {
+			return err
+		}
+		parts[i] = router.GroupRead{Group: a.Router.Map().GroupOfKey(string(cases[i].Conv)), Request: req, Optional: true}
+	}
+	ctx, cancel := context.WithTimeout(ctx, titlesWait)
+	defer cancel()
+	_ = a.Router.ReadEach(ctx, parts, titlesWait) // the queue must work while a reported conversation is unavailable
+	for i := range parts {
+		if info, err := (reads.InfoQuery{}).Decode(parts[i].Answer); err == nil {
+			cases[i].Title = info.Title
+		}
+	}
+	return nil
 }
 
 func (a *admin) cases(ctx context.Context, q reads.CasesQuery) (reads.Cases, error) {

@@ -105,13 +105,25 @@ func TestTeamStory(t *testing.T) {
 	call[string](ann, "says", "dialog", "Report sent")
 	call[bool](ann, "press", "dialog button", "Done")
 
+	boss := open(browser, t, n.URL()+"/", laptop())
+	call[bool](boss, "register", "boss")
+	tm.cli(t, n, "user", "admin", "boss")
+	boss = open(browser, t, n.URL()+"/", laptop()) // a new session has the rights at once
+	call[bool](boss, "fill", "#user", "boss")
+	call[bool](boss, "fill", "#password", "correct horse")
+	call[bool](boss, "press", "form .btn.main", "")
+	call[string](boss, "says", ".tip.reports", "Open reports: 1")
+	boss.review("moderation open reports")
+
 	leader.Kill(t)
 
 	ops := open(browser, t, n.URL()+"/console", laptop())
 	call[bool](ops, "press", ".btn", "Use a token")
 	call[bool](ops, "fill", "#token", tm.AdminToken(t))
 	call[bool](ops, "press", ".btn.main", "Open the console")
+	call[string](ops, "says", `a[href="/console/reports"] .badge`, "1")
 	call[bool](ops, "press", `a[href="/console/reports"]`, "")
+	call[string](ops, "says", ".report h2", "Design")
 	call[string](ops, "says", ".report blockquote", "Cheap pills")
 	call[string](ops, "says", ".report li", "<b>Spam</b>")
 	ops.review("moderation queue")
@@ -122,6 +134,7 @@ func TestTeamStory(t *testing.T) {
 	ops.review("moderation actions")
 	call[bool](ops, "press", "dialog button", "Resolve report")
 	call[string](ops, "says", "main", "No open reports")
+	call[bool](ops, "gone", `a[href="/console/reports"] .badge`)
 	if out := tm.cli(t, n, "reports", "--resolved"); !strings.Contains(out, "revoke_link ban delete_message delete_all") {
 		t.Errorf("chatnode reports --resolved prints:\n%s", out)
 	}

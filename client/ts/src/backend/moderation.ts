@@ -12,6 +12,8 @@ export interface ReportCase {
   id: number;
   /** The conversation of the reported message. */
   conv: string;
+  /** In a list of reports, the current title of that conversation, if it has one. */
+  title?: string;
   /** The sequence number of the reported message. */
   seq: number;
   /** The sender of the reported message. */

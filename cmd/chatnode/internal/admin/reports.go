@@ -68,6 +68,7 @@ func (a *app) printCase(c *chat.ReportCase, asJSON bool) error {
 			lines = append(lines, label+": "+cli.OneLine(text))
 		}
 	}
+	add("conversation", c.Title)
 	if m := c.Message; m != nil {
 		lines = append(lines, "text: "+cli.OneLine(m.Text))
 		for _, file := range m.Attachments {

@@ -107,6 +107,8 @@ function Console({ cluster, onLeave }) {
   const keepsFiles = status?.groups.some(({ level }) => level >= filesLevel);
   const entries = Object.entries(pages).filter(([key]) => key !== "files" || keepsFiles).map(([key, [icon, text]]) =>
     html`<li><a href="/console${key && `/${key}`}" aria-current=${key === page ? "page" : null}><${Icon} name=${icon} />${text}
+      ${key === "reports" && cluster.openReports &&
+        html`<span class="badge warnb" aria-label=${t("moderation.openReports", { number: cluster.openReports })}>${cluster.openReports}</span>`}
       ${key === "" && things > 0 &&
         html`<span class="badge warnb" aria-label=${t("consoleHealth.recommendationCount", { count: things })}>${count(things)}</span>`}</a></li>`);
   const content = status

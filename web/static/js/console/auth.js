@@ -1,6 +1,7 @@
 // Who may look at the cluster: an administrator who signed in, or a token from a terminal.
 import { serviceTime } from "../../sdk/ids.js";
 import { BrowserStorage, Nodes, Session } from "../../sdk/index.js";
+import { scopeOf } from "../auth/token-scope.js";
 import { UserError } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 
@@ -31,14 +32,10 @@ const tabStorage = {
 // Without a quorum nobody can open or renew a session. The node then gives a pass, which shows status and series only.
 const askForPass = async (credentials) => (await request("POST", "observe", undefined, credentials)).pass;
 
-/** The roles that a token names, or null if it has all rights or does not tell. The node decides; this only hides what it would refuse. */
+/** The roles that a token names, or null if it has all rights or does not tell. */
 function rolesOf(token) {
-  try {
-    const { scope } = JSON.parse(atob(token.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
-    return scope.startsWith("admin:") ? scope.replaceAll("admin:", "").split(" ") : null;
-  } catch {
-    return null;
-  }
+  const scope = scopeOf(token);
+  return scope.startsWith("admin:") ? scope.replaceAll("admin:", "").split(" ") : null;
 }
 
 class Access {

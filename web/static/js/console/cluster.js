@@ -1,8 +1,10 @@
 import { Observable } from "../lib/observable.js";
+import { openReports } from "../moderation/open-reports.js";
 
 const statusEvery = 2000; // ms
 const seriesEvery = 15_000;
 const eventsEvery = 5000;
+const reportsEvery = 15_000;
 const silentAfter = 5000;
 const eventsMax = 1000;
 const overlap = 10_000; // the clocks of nodes differ
@@ -15,6 +17,7 @@ export class Cluster extends Observable {
   series = {}; // by hours
   /** @type {any[]} */
   events = [];
+  openReports = ""; // their number as text
   answered = 0; // when the status came last
   /** @type {any} */
   failed = null; // why it does not come now
@@ -29,6 +32,7 @@ export class Cluster extends Observable {
     this.#every(statusEvery, () => this.#readStatus(), (error) => (this.failed = error));
     this.#every(seriesEvery, () => Promise.all([...this.#hours].map((hours) => this.#readSeries(hours))));
     this.#every(eventsEvery, () => this.#readEvents());
+    this.#every(reportsEvery, () => this.countReports());
   }
 
   get silent() {
@@ -43,6 +47,12 @@ export class Cluster extends Observable {
   async show(hours) {
     this.#hours.add(hours);
     if (!this.series[hours]) await this.#readSeries(hours).catch(() => {});
+    this.changed();
+  }
+
+  async countReports() {
+    if (!this.access.may("app")) return;
+    this.openReports = await openReports((path) => this.call("GET", path)).catch(() => this.openReports);
     this.changed();
   }
 

@@ -40,6 +40,7 @@ function Queue({ cluster, ask, state }) {
     try {
       const { reports, next } = await cluster.call("GET", `reports?state=${state}&limit=${pageSize}&before=${before}`);
       setPage({ reports: [...loaded, ...reports], next });
+      cluster.countReports();
     } catch (failure) {
       setError(errorText(failure));
     }
@@ -60,13 +61,15 @@ function Queue({ cluster, ask, state }) {
 }
 
 /** @param {{report: ReportCase, onDismiss: () => void, onAct: () => void}} props */
-function Case({ report: { conv, seq, sender, count: total, message, edited_text: edited, edited_data: editedData, reports, resolution }, onDismiss, onAct }) {
+function Case({ report, onDismiss, onAct }) {
+  const { conv, title, seq, sender, count: total, message, edited_text: edited, edited_data: editedData, reports, resolution } = report;
+  const conversation = title ? html`<bdi title=${conv}>${title}</bdi>` : ltr(conv);
   const files = message?.attachments?.map(({ name }) => name) ?? [];
   const { webhook, preview, data } = /** @type {Partial<import("../../sdk/moderate.js").Report>} */ (message ?? {});
   const quote = (text) => text && html`<blockquote dir="auto">${text}</blockquote>`;
   const reporter = ({ user, time, reason = "" }) => html`<li key=${user}><bdi>${user}</bdi> <span class="soft">${dateAndMinuteOf(time)}</span>
     ${reason && html`<p dir="auto">${reason}</p>`}</li>`;
-  return html`<section class="card report"><h2>${rich("consoleReports.heading", { sender: ltr(sender), conversation: ltr(conv) })}</h2>
+  return html`<section class="card report"><h2>${rich("consoleReports.heading", { sender: ltr(sender), conversation })}</h2>
     <p class="soft">${message
       ? t("consoleReports.messageSent", { number: seq, time: dateAndMinuteOf(message.time) })
       : t("consoleReports.message", { number: seq })}</p>

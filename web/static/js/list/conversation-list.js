@@ -15,6 +15,7 @@ export const FirstSteps = lazy(() => import("./first-steps.js"), "FirstSteps", "
 const ListKeys = lazy(() => import("./list-keys.js"), "ListKeys", "idle");
 const MentionList = lazy(() => import("./mention-list.js"), "MentionList", "idle");
 const QuickSwitcher = lazy(() => import("../search/quick-switcher.js"), "QuickSwitcher", "idle");
+const ReportsNotice = lazy(() => import("../moderation/reports-notice.js"), "ReportsNotice", "idle");
 
 const rowsMore = 60;
 // Rows stay in place for a pointer that moves, but not for one that was left lying there.
@@ -80,7 +81,7 @@ export function ConversationList({ model, open, go, tell }) {
       <div class="seg" role="group" aria-label=${t("list.filterLabel")}>${offered.map(filter)}</div>
       ${!model.session.stored && html`<p class="note">${t("list.storageBlocked")}</p>`}
     </div>
-    ${content()}${model.privacy?.inUse && html`<${Encryption} part="AccountBanners" model=${model} />`}<${Install} /></nav>`;
+    ${content()}${model.privacy?.inUse && html`<${Encryption} part="AccountBanners" model=${model} />`}<${ReportsNotice} model=${model} /><${Install} /></nav>`;
 }
 
 function Bar({ model, tell }) {
