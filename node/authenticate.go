@@ -60,6 +60,9 @@ func (n *base) openAuth(secret string) (err error) {
 	if err := n.openBeforeSend(); err != nil {
 		return permanent.Error(err)
 	}
+	if err := n.openEmail(); err != nil {
+		return permanent.Error(err)
+	}
 	if err := n.openIssuers(); err != nil {
 		return err
 	}

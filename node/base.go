@@ -26,6 +26,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/beforesend"
+	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push/provider"
@@ -82,6 +83,7 @@ type base struct {
 	caches   []readcache.Control // empty on a node
 
 	beforeSend *beforesend.Webhook
+	mailer     *email.Mailer // nil if email is disabled
 
 	ready    atomic.Bool   // the process has been ready at least once
 	serving  chan struct{} // closed when ready is set

@@ -38,11 +38,7 @@ func (n *Node) startChangeJobs() error {
 	jobs := n.leaderJobs()
 	deps := webhooks.Deps{
 		Cluster: n.cluster, Stream: n.changes.stream, Router: n.router, Client: webhooks.NewClient(dialer),
-		Led: jobs.Led, Read: jobs.Read, WaitApplied: n.host.WaitApplied, Metrics: n.metrics, Logger: n.log,
-	}
-	if n.awaitsPushResume() {
-		deps.Paused = errors.New("delivery is paused because this cluster was restored; unless this is a restore test, set push.resume to " +
-			n.cluster + " on every node")
+		Led: jobs.Led, Read: jobs.Read, WaitApplied: n.host.WaitApplied, Metrics: n.metrics, Logger: n.log, Paused: n.deliveryPaused(),
 	}
 	n.changes.webhooks = webhooks.NewSender(deps)
 	n.background("cluster webhooks", n.changes.webhooks.Run)
@@ -52,8 +48,17 @@ func (n *Node) startChangeJobs() error {
 
 // awaitsPushResume reports whether the cluster was restored and must not send anything yet. The setting push.resume must contain the new
 // cluster's ID, so that a restore test with a copy of the production configuration reaches no real device or endpoint.
-func (n *Node) awaitsPushResume() bool {
+func (n *base) awaitsPushResume() bool {
 	return datadir.IsRestored(n.cluster) && n.cfg.Push.Resume != n.cluster
+}
+
+// deliveryPaused returns an error that explains [base.awaitsPushResume], or nil if the cluster may send.
+func (n *base) deliveryPaused() error {
+	if !n.awaitsPushResume() {
+		return nil
+	}
+	return errors.New("delivery is paused because this cluster was restored; unless this is a restore test, set push.resume to " +
+		n.cluster + " on every node and front-end")
 }
 
 // The receivers of a Raft group's events for the change stream and for cluster webhooks.

@@ -48,6 +48,7 @@ type Config struct {
 	Cluster   Cluster       `json:"cluster"`
 	Presence  Presence      `json:"presence"`
 	Push      Push          `json:"push"`
+	Email     Email         `json:"email"`
 	Previews  Previews      `json:"previews"`
 	Private   Private       `json:"private"`
 	Reports   Reports       `json:"reports"`
@@ -281,7 +282,7 @@ func (c Config) ValidateFrontend() error {
 	if c.Cluster.JoinTimeout <= 0 {
 		errs.add("cluster.join_timeout: must be positive, got %v", c.Cluster.JoinTimeout)
 	}
-	errs = append(errs, c.Files.Validate(), c.BeforeSend.Validate())
+	errs = append(errs, c.Files.Validate(), c.BeforeSend.Validate(), c.Email.Validate())
 	errs.atLeast("memory.limit_bytes", c.Memory.LimitBytes, 0)
 	errs.atLeast("memory.gc_percent", int64(c.Memory.GCPercent), 10)
 	if _, err := safedial.ParseNetworks(c.Proxies); err != nil {

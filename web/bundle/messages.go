@@ -19,7 +19,7 @@ import (
 var translateCall = regexp.MustCompile(`(?m)^\s*//.*|(?:^|[^\w.$]|\.\.\.)(?:t|rich)\(\s*(?:("[^"]*")(\s*[,)]))?`)
 
 // serverPrefixes are the prefixes of the messages that Go code uses. Scripts may use them too.
-var serverPrefixes = []string{"language.", "push."}
+var serverPrefixes = []string{"language.", "mail.", "push."}
 
 // translator inlines the English messages into the scripts, and compiles the other languages.
 type translator struct {

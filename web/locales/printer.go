@@ -12,14 +12,15 @@ import (
 )
 
 const (
-	pushPrefix     = "push." // the prefix of the messages that the server renders
+	pushPrefix     = "push." // the server renders the messages with these prefixes
+	mailPrefix     = "mail."
 	localeBytesMax = 64
 )
 
 // rightToLeft matches the text that `isolated` in translate.js isolates: right-to-left letters and bidirectional controls.
 var rightToLeft = regexp.MustCompile(`[\x{0590}-\x{08ff}\x{fb1d}-\x{fefc}\x{200e}\x{200f}\x{202a}-\x{202e}\x{2066}-\x{2069}]`)
 
-// pushCatalogs holds the push.* messages of all languages. English comes first.
+// pushCatalogs holds the push.* and mail.* messages of all languages. English comes first.
 type pushCatalogs struct {
 	catalogs []*Catalog
 	matcher  language.Matcher
@@ -41,7 +42,7 @@ func loadPushCatalogs(fsys fs.FS) *pushCatalogs {
 		all := c.Messages
 		c.Messages = make(map[string]Message)
 		for id, m := range all {
-			if strings.HasPrefix(id, pushPrefix) {
+			if strings.HasPrefix(id, pushPrefix) || strings.HasPrefix(id, mailPrefix) {
 				c.Messages[id] = m
 			}
 		}
@@ -81,7 +82,7 @@ func WellFormed(locale string) bool {
 // Values holds the values of a message's placeholders. The value "count" also selects the plural form, and must be an int.
 type Values map[string]any
 
-// Printer renders the push.* messages in one language. It is safe for concurrent use.
+// Printer renders the push.* and mail.* messages in one language. It is safe for concurrent use.
 type Printer struct {
 	catalog, english *Catalog
 	isolate          bool
@@ -99,6 +100,12 @@ func (p *pushCatalogs) printer(locale string) Printer {
 	}
 	return printer
 }
+
+// Language returns the tag of the printer's language.
+func (p Printer) Language() string { return p.catalog.Tag.String() }
+
+// RightToLeft reports whether the printer's language is written from right to left.
+func (p Printer) RightToLeft() bool { return p.catalog.RightToLeft() }
 
 // Text renders a message. If the language lacks the message or its plural form, Text uses English, with the English plural rules.
 func (p Printer) Text(id string, values Values) string {
