@@ -25,27 +25,28 @@ var (
 // fails if the code declares a kind that is missing here. A new area or letter also needs a [slotRule].
 var RowKinds = []RowKind{
 	// Users; see fsm/user.
-	{AreaUser, 0x01, Level2, UserInPlace, exported("account"), nameReserved, repeated("accounts")}, // account
-	{AreaUser, 0x02, Level2, UserInPlace, exported("profile"), WithAccount, reverts},               // profile
-	{AreaUser, 0x03, Level2, UserInPlace, exported("settings"), WithAccount, reverts},              // setting
-	{AreaUser, 0x04, Level2, UserInPlace, exported("account"), WithAccount, repeated("accounts")},  // session or API key
-	{AreaUser, 0x05, Level2, UserInPlace, exported("contacts"), WithAccount, reverts},              // contact, which belongs to the user who added it
-	{AreaUser, 0x06, Level2, UserInPlace, exported("last seen"), WithAccount, reverts},             // last-seen time
-	{AreaUser, 0x07, Level2, UserInPlace, exported("push"), deleted("push"), repeated("accounts")}, // push subscription or bot webhook
-	{AreaUser, 0x08, Level2, UserInPlace, credential, WithAccount, oldCluster},                     // sign-in ticket
-	{AreaUser, 0x09, Level2, UserInPlace, exported("addresses"), cleaned("addresses"), reverts},    // email address
-	{AreaUser, 0x0a, Level2, UserInPlace, bookkeeping, deleted("push"), derived},                   // position of a bot webhook
-	{AreaUser, 0x0e, Level3, UserInPlace, exported("drafts"), WithAccount, reverts},                // draft
-	{AreaUser, 0x11, Level3, UserInPlace, exported("profile"), WithAccount, reverts},               // avatar
-	{AreaUser, 0x12, Level3, UserInPlace, exported("identity"), WithAccount, reverts},              // attributes from an identity provider
-	{AreaUser, 0x13, Level3, UserInPlace, credential, deleted("sso"), repeated("accounts")},        // SSO sign-in of a session
-	{AreaUser, 0x16, Level3, UserInPlace, bookkeeping, WithAccount, repeated("accounts")},          // last SCIM update
-	{AreaUser, 0x21, Level4, UserInPlace, exported("profile data"), WithAccount, reverts},          // custom data
-	{AreaUser, 0x24, Level4, UserInPlace, exported("origin"), deleted("origin"), reverts},          // origin of an imported account
-	{AreaUser, 0x27, Level4, UserInPlace, exported("availability"), WithAccount, reverts},          // status and do not disturb
-	{AreaUser, 0x30, Level5, UserInPlace, derived, cleaned("imports"), repeated("deleted users")},  // origin hash, kept so that no import revives the user
-	{AreaHandle, 0, Level2, UserInValue, exported("addresses"), cleaned("addresses"), reverts},     // owner of an email address or another handle
-	{AreaDue, 0, Level2, UserInPlace, bookkeeping, deleted("push"), derived},                       // pending push notifications
+	{AreaUser, 0x01, Level2, UserInPlace, exported("account"), nameReserved, repeated("accounts")},  // account
+	{AreaUser, 0x02, Level2, UserInPlace, exported("profile"), WithAccount, reverts},                // profile
+	{AreaUser, 0x03, Level2, UserInPlace, exported("settings"), WithAccount, reverts},               // setting
+	{AreaUser, 0x04, Level2, UserInPlace, exported("account"), WithAccount, repeated("accounts")},   // session or API key
+	{AreaUser, 0x05, Level2, UserInPlace, exported("contacts"), WithAccount, reverts},               // contact, which belongs to the user who added it
+	{AreaUser, 0x06, Level2, UserInPlace, exported("last seen"), WithAccount, reverts},              // last-seen time
+	{AreaUser, 0x07, Level2, UserInPlace, exported("push"), deleted("push"), repeated("accounts")},  // push subscription or bot webhook
+	{AreaUser, 0x08, Level2, UserInPlace, credential, WithAccount, oldCluster},                      // sign-in ticket
+	{AreaUser, 0x09, Level2, UserInPlace, exported("addresses"), cleaned("addresses"), reverts},     // email address
+	{AreaUser, 0x0a, Level2, UserInPlace, bookkeeping, deleted("push"), derived},                    // position of a bot webhook
+	{AreaUser, 0x0e, Level3, UserInPlace, exported("drafts"), WithAccount, reverts},                 // draft
+	{AreaUser, 0x11, Level3, UserInPlace, exported("profile"), WithAccount, reverts},                // avatar
+	{AreaUser, 0x12, Level3, UserInPlace, exported("identity"), WithAccount, reverts},               // attributes from an identity provider
+	{AreaUser, 0x13, Level3, UserInPlace, credential, deleted("sso"), repeated("accounts")},         // SSO sign-in of a session
+	{AreaUser, 0x16, Level3, UserInPlace, bookkeeping, WithAccount, repeated("accounts")},           // last SCIM update
+	{AreaUser, 0x21, Level4, UserInPlace, exported("profile data"), WithAccount, reverts},           // custom data
+	{AreaUser, 0x24, Level4, UserInPlace, exported("origin"), deleted("origin"), reverts},           // origin of an imported account
+	{AreaUser, 0x27, Level4, UserInPlace, exported("availability"), WithAccount, reverts},           // status and do not disturb
+	{AreaUser, 0x30, Level5, UserInPlace, derived, cleaned("imports"), repeated("deleted users")},   // origin hash, kept so that no import revives the user
+	{AreaUser, 0x31, Level5, UserInPlace, exported("addresses"), WithAccount, repeated("accounts")}, // verification of an email address
+	{AreaHandle, 0, Level2, UserInValue, exported("addresses"), cleaned("addresses"), reverts},      // owner of an email address or another handle
+	{AreaDue, 0, Level2, UserInPlace, bookkeeping, deleted("push"), derived},                        // pending push notifications
 
 	// SCIM; see fsm/user/roster.go.
 	{AreaRoster, 0x01, Level3, Nobody, none, none, derived},                                      // totals

@@ -159,6 +159,10 @@ const (
 	TagMapGroup     Tag = 371
 	TagEndSync      Tag = 372
 
+	TagAddAddress    Tag = 393
+	TagVerifyAddress Tag = 394
+	TagResetPassword Tag = 395
+
 	TagSetIdentity      Tag = 350
 	TagMakeLinkedTicket Tag = 351
 	TagBeginCheck       Tag = 352
@@ -321,6 +325,10 @@ var commands = [...]struct {
 	TagChangeGroup: {Level4, keyed},
 	TagMapGroup:    {Level4, keyed},
 	TagEndSync:     {Level4, keyed},
+
+	TagAddAddress:    {Level5, keyed},
+	TagVerifyAddress: {Level5, keyed},
+	TagResetPassword: {Level5, keyed},
 
 	TagSetIdentity:      {Level3, keyed},
 	TagMakeLinkedTicket: {Level3, keyed},

@@ -82,6 +82,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagMakeTicket:       overwritesAll[user.MakeTicket](byRouter, "ticket"), // a late copy would restore a used or replaced ticket
 	fsm.TagMakeLinkedTicket: overwritesAll[user.MakeLinkedTicket](byRouter),
 	fsm.TagSetHandle:        overwritesAll[user.SetHandle](byRouter, "handles"),
+	fsm.TagAddAddress:       overwritesAll[user.AddAddress](byRouter, "handles"),
+	fsm.TagResetPassword:    overwrites(byRouter, func(c user.ResetPassword) []string { return subject("session", c.Device) }),
 	fsm.TagClaimHandle:      overwrites(byRouter, func(c user.ClaimHandle) []string { return subject("claim", c.User) }),
 	fsm.TagFreeHandle:       overwrites(byRouter, func(c user.FreeHandle) []string { return subject("claim", c.User) }),
 	fsm.TagSetRecord:        overwrites(byRouter, func(c user.SetRecord) []string { return subject("record", c.Record.ID) }),
@@ -90,7 +92,7 @@ var rules = map[fsm.Tag]rule{
 
 	fsm.TagRegister: adds, fsm.TagImportAccount: adds,
 	fsm.TagSaveDraft: versioned, fsm.TagEndOrder: versioned, fsm.TagEndSync: versioned, fsm.TagEndCheck: versioned,
-	fsm.TagSupersedeLink: versioned, fsm.TagEndLinked: versioned,
+	fsm.TagSupersedeLink: versioned, fsm.TagEndLinked: versioned, fsm.TagVerifyAddress: versioned,
 	fsm.TagTouch: advances, fsm.TagDue: advances, fsm.TagBulkDue: advances, fsm.TagPushed: advances, fsm.TagHookCursor: advances, fsm.TagPushCursor: advances,
 	fsm.TagBeginCheck: advances,
 	fsm.TagDeleteUser: final, fsm.TagEraseAccount: final, fsm.TagOnboarded: final,

@@ -119,6 +119,9 @@ func (r *reconciler) checkNote(key []byte, handle string) error {
 	if err != nil || !IsAddress(handle) || row.User == r.account.User {
 		return err
 	}
+	if err := r.Delete(userKey(r.GroupOf(string(r.account.User)), r.account.User, kindAddress, handle)); err != nil {
+		return err
+	}
 	return r.Delete(key)
 }
 

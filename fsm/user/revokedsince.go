@@ -31,7 +31,7 @@ func (c Comparison) Accounts() error {
 		if err != nil {
 			return err
 		}
-		return errors.Join(c.devices(&then), c.rights(&then, later), c.disabled(&then, later))
+		return errors.Join(c.devices(&then), c.rights(&then, later), c.disabled(&then, later), c.addresses(later.User))
 	})
 }
 
@@ -57,6 +57,27 @@ func (c Comparison) devices(then *Known) error {
 		if err != nil {
 			return err
 		}
+	}
+	return err
+}
+
+// addresses removes the verified email addresses that the user has lost, because they receive messages and password links.
+func (c Comparison) addresses(u chat.UserID) error {
+	then, thenErr := ReadMailbox(c.Then, c.ThenGroup, u)
+	later, err := ReadMailbox(c.Later, c.LaterGroup, u)
+	if err = errors.Join(thenErr, err); err != nil {
+		return err
+	}
+	repeat := func(cmd fsm.Command) { err = errors.Join(err, c.Repeat("an email address of "+string(u), cmd)) }
+	for _, a := range append(then.Addresses, Address{Address: then.Identity.Address}) {
+		if then.Verified(a.Address) && !later.Verified(a.Address) {
+			repeat(FreeHandle{Handle: a.Address, User: u})
+			repeat(SetHandle{User: u, Handle: a.Address, Remove: true})
+		}
+	}
+	if id := then.Identity; id.Address != "" && !later.Verified(id.Address) {
+		id.Address = ""
+		repeat(SetIdentity{User: u, Identity: id})
 	}
 	return err
 }

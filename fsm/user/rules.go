@@ -44,6 +44,10 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagMapGroup:        ofGroup(mapGroup),
 	fsm.TagEndSync:         ofGroup(endSync),
 
+	fsm.TagAddAddress:    ofUser((*change).addAddress),
+	fsm.TagVerifyAddress: ofUser((*change).verifyAddress),
+	fsm.TagResetPassword: ofUser((*change).resetPassword),
+
 	fsm.TagEraseAccount: ofAnyUser((*change).erase),
 
 	fsm.TagSetIdentity:      ofUser((*change).setIdentity),

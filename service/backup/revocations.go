@@ -43,7 +43,13 @@ type comparison struct {
 }
 
 func (c *comparison) users() user.Comparison {
-	return user.Comparison{Then: c.then, Later: c.later, ThenGroup: c.group, LaterGroup: c.laterGroup, Slots: &c.owned, Repeat: c.revoke}
+	repeat := func(what string, cmd fsm.Command) error {
+		if free, ok := cmd.(user.FreeHandle); ok { // a handle has a slot of its own
+			return c.groupOf(free.Handle).revoke(what, cmd)
+		}
+		return c.revoke(what, cmd)
+	}
+	return user.Comparison{Then: c.then, Later: c.later, ThenGroup: c.group, LaterGroup: c.laterGroup, Slots: &c.owned, Repeat: repeat}
 }
 
 // revoke applies a command that needs no actor, and tells the operator if it is rejected.

@@ -1,0 +1,96 @@
+package user
+
+import (
+	"encoding/json"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/wire"
+)
+
+const aboutMailbox byte = 94
+
+// LanguageSetting is the setting that holds the language of a user's email: a BCP 47 tag as a JSON string.
+const LanguageSetting = "email.language"
+
+// Mailbox is what decides whether, where and in which language a user gets email.
+type Mailbox struct {
+	Account   Account
+	Identity  Identity
+	Addresses []Address
+	Language  string // not validated; "" if unknown
+}
+
+// Walk implements [fsm.Walker].
+func (m *Mailbox) Walk(f *fsm.Codec) {
+	fsm.One(f, 1, &m.Account)
+	fsm.One(f, 2, &m.Identity)
+	fsm.List(f, 3, &m.Addresses, HandlesMax, (*Address).Walk)
+	fsm.Text(f, 4, &m.Language)
+}
+
+// To returns the address to which the user's mail goes: the one from the identity provider, or else the one that was verified last.
+// It returns "" if there is none, and for disabled users, deleted users and bots.
+func (m *Mailbox) To() string {
+	if m.Account.Flags&(Disabled|Deleted|Bot) != 0 {
+		return ""
+	}
+	if m.Identity.Address != "" {
+		return m.Identity.Address
+	}
+	var last Address
+	for _, a := range m.Addresses {
+		if a.VerifiedMS > last.VerifiedMS {
+			last = a
+		}
+	}
+	return last.Address
+}
+
+// Find returns the row of an address, or the zero value if its verification has not begun.
+func (m *Mailbox) Find(address string) Address {
+	for _, a := range m.Addresses {
+		if a.Address == address {
+			return a
+		}
+	}
+	return Address{}
+}
+
+// Verified reports whether the user or an identity provider has verified an address.
+func (m *Mailbox) Verified(address string) bool {
+	return address != "" && address == m.Identity.Address || m.Find(address).VerifiedMS != 0
+}
+
+// Resets reports whether a link that is sent to an address may set the user's password. It never may for the user of an identity provider,
+// because the password would bypass the provider.
+func (m *Mailbox) Resets(address string) bool {
+	return m.Verified(address) && !m.Identity.Known && m.To() != "" && ValidName(m.Account.User)
+}
+
+// ReadMailbox reads a user's [Mailbox] from a local replica.
+func ReadMailbox(r fsm.Reader, group uint32, user chat.UserID) (m Mailbox, err error) {
+	if m.Account, _, err = findAccount(r, group, user); err != nil || m.Account.User != user {
+		return Mailbox{}, err
+	}
+	if m.Identity, _, err = find[Identity](r, userKey(group, user, kindIdentity, "")); err != nil {
+		return m, err
+	}
+	if m.Addresses, err = readAll(r, group, user, kindAddress, readAddress); err != nil {
+		return m, err
+	}
+	language, err := ReadSetting(r, group, user, LanguageSetting)
+	_ = json.Unmarshal(language, &m.Language) // any other value selects the default language
+	return m, err
+}
+
+// MailboxQuery asks for a user's [Mailbox]. It requires feature level 5.
+type MailboxQuery struct{ User chat.UserID }
+
+// Request encodes the query.
+func (q MailboxQuery) Request() ([]byte, error) {
+	return request(aboutMailbox, string(q.User), wire.Linearizable, "")
+}
+
+// Decode decodes the response.
+func (MailboxQuery) Decode(b []byte) (Mailbox, error) { return readRow[Mailbox](b) }
