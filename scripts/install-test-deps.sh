@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs any missing test dependencies other than Go: browsers, packet filters for network
-# partitions, curl, nginx, Alertmanager, an S3 server (rclone), and Node.js with the ws package. Prints details
-# only on failure.
+# partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit), and Node.js with
+# the ws package. Prints details only on failure.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -98,6 +98,23 @@ if ! command -v prometheus-alertmanager >/dev/null 2>&1; then
 	echo "install: prometheus-alertmanager"
 	if ! install_alertmanager; then
 		echo "install: cannot install prometheus-alertmanager, which needs root and apt"
+		failed=1
+	fi
+fi
+
+# Debian has no Mailpit. Building it takes minutes, so prefer conda-forge.
+install_mailpit() {
+	local prefix=/usr/local/lib/chatnode-test-mailpit
+	[[ $(id -u) == 0 ]] || return 1
+	if ! { command -v micromamba >/dev/null 2>&1 && try micromamba create -y -p "$prefix" -c conda-forge mailpit; }; then
+		try env GOBIN="$prefix/bin" go install github.com/axllent/mailpit@v1.30.1 || return 1
+	fi
+	ln -sf "$prefix/bin/mailpit" /usr/local/bin/mailpit
+}
+if ! command -v mailpit >/dev/null 2>&1; then
+	echo "install: mailpit"
+	if ! install_mailpit; then
+		echo "install: cannot install mailpit, which needs root, and either micromamba or Go"
 		failed=1
 	fi
 fi

@@ -13,7 +13,7 @@ export GORACE=atexit_sleep_ms=0
 
 # Every package that is in none of these three lists belongs to the integration tier, so a new
 # package cannot be left out.
-web_packages=(./test/e2e/web ./test/e2e/typescript ./test/e2e/clients ./test/e2e/sso)
+web_packages=(./test/e2e/web ./test/e2e/typescript ./test/e2e/clients ./test/e2e/sso ./test/e2e/smtp)
 system_packages=(./test/e2e/filetools ./test/e2e/newcomer)
 fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in the system tier
 # The tests of ./test/e2e/web that use Firefox or WebKit belong to the system tier.
