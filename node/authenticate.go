@@ -16,7 +16,7 @@ import (
 // of [Config.Validate], plus errors for missing or invalid secrets and keys.
 func (c Config) Startable() error {
 	_, err := givenSecret(c, false)
-	errs := []error{c.Validate(), c.checkIssuerFiles(), c.checkBeforeSend(), err}
+	errs := []error{c.Validate(), c.checkIssuerFiles(), c.checkBeforeSend(), c.checkEmailPassword(), err}
 	_, err = reload.ReadFiles(c.Auth.AcceptSecretFiles)
 	errs = append(errs, err)
 	if c.Push.Enabled {

@@ -159,7 +159,7 @@ func (n *base) handler(
 	operators.Signer, operators.ReportsConv = n.secrets.Signer, chat.ConvID(n.cfg.Reports.Conv)
 	operators.IssuerPrefixes = n.cfg.Auth.issuerPrefixes()
 	operators.OwnCertificates, operators.UsesSSO = n.certs.Keyring == nil, n.cfg.Auth.usesSSO
-	operators.Changes = n.changes.stream
+	operators.Changes, operators.Mailer = n.changes.stream, n.mailer
 	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Handler: socket})
 	routes = append(routes, n.routes...)
 	for path, h := range map[string]http.Handler{

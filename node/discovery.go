@@ -27,7 +27,7 @@ func (f *Frontend) reports(ctx context.Context) {
 		own := frontends.Frontend{
 			ID: f.self, Client: f.addrs.Client, URL: f.addrs.socketOf(f.addrs.Client), Zone: f.cfg.Zone, Version: f.how.Version, Level: uint32(fsm.LevelMax),
 			Connections: f.clients.ws.Len(), Limit: f.clients.limit, Draining: f.draining.Load() || f.stopping.Load(), KeyIDs: f.secrets.KeyIDs(),
-			Trust: f.attached.Followed(), BeforeSend: f.beforeSend.Fingerprint(), ClockOffsetMS: f.clock.Status().OffsetMS,
+			Trust: f.attached.Followed(), BeforeSend: f.beforeSend.Fingerprint(), ClockOffsetMS: f.clock.Status().OffsetMS, Email: f.mailer.Status(),
 		}
 		own.Load = max(min(1, float64(own.Connections)/float64(max(1, own.Limit))), cpu.Share())
 		f.pool.Report(own.Encode())

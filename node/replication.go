@@ -299,7 +299,7 @@ func (n *Node) status() shard.NodeStatus {
 		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(), EraseWithinMS: n.cfg.Storage.EraseWithin.Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(), IndexAtRisk: n.search.PurgeAtRisk(),
 		Ready: n.Ready(), Stopping: n.stopping.Load() || n.draining.Load(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
-		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()),
+		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()), Email: n.mailer.Status(),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 	}
 }

@@ -42,6 +42,8 @@ type NodeStatus struct {
 
 	BeforeSend string `json:"before_send,omitempty"` // fingerprint of the before-send webhook's settings; "" if there is none
 
+	Email EmailStatus `json:"email,omitzero"`
+
 	// For people. Only placement decides by one of them: the free space.
 	Version   string `json:"version,omitempty"`
 	UptimeMS  int64  `json:"uptime_ms,omitempty"`
@@ -109,4 +111,10 @@ type Change struct {
 	Op    Op      `json:"op"`
 	Node  NodeID  `json:"node"`
 	Peer  string  `json:"peer,omitempty"` // the node's peer address, to add it
+}
+
+// EmailStatus reports whether a node or front-end can send email.
+type EmailStatus struct {
+	Enabled bool   `json:"enabled"`
+	Error   string `json:"error,omitempty"` // why delivery is paused, or why the last attempt failed
 }

@@ -21,3 +21,10 @@ cluster:
 # Or terminate TLS at a reverse proxy that reaches the nodes over a private network:
 #insecure: true
 #proxies: [10.0.0.0/8]
+
+# Email for password resets, invitations and notices of unread messages. Check it with `chatnode test-email ADDRESS`.
+#email:
+#  smtp_url: smtp://USER@smtp.example.org:587
+#  password_file: /etc/chatnode/smtp.password
+#  from: Example Chat <chat@example.org>
+#  public_url: https://chat.example.org

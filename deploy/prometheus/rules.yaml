@@ -227,6 +227,16 @@ groups:
         annotations:
           summary: "Requests arrive late and are ignored. Check the network between the nodes, their disks and the timeouts of proxies."
 
+      # The threshold is between one failure and two, because increase() extrapolates.
+      - alert: ChatnodeEmailFailing
+        expr: >-
+          sum without (result) (increase(chatnode_email_attempts_total{result=~"failed|denied"}[30m])) > 1.5
+          unless ignoring (result) increase(chatnode_email_attempts_total{result="sent"}[30m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot send email."
+
       - alert: ChatnodePushWaits
         expr: chatnode_push_oldest_seconds{kind!="hook"} > 600
         for: 5m

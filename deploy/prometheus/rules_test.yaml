@@ -426,6 +426,23 @@ tests:
             exp_annotations: *late
       - {alertname: ChatnodeLateRequests, eval_time: 25m}
 
+  - name: EmailFailing
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_email_attempts_total{job="chat",instance="n1",result="failed"}', values: 0+1x20}
+      - {series: 'chatnode_email_attempts_total{job="chat",instance="n1",result="sent"}', values: 7x20}
+      - {series: 'chatnode_email_attempts_total{job="chat",instance="n2",result="denied"}', values: 0+1x20}
+      - {series: 'chatnode_email_attempts_total{job="chat",instance="n2",result="sent"}', values: 0+1x20}
+      - {series: 'chatnode_email_attempts_total{job="chat",instance="n3",result="failed"}', values: 0 1x19}
+      - {series: 'chatnode_email_attempts_total{job="chat",instance="n3",result="rejected"}', values: 0+1x20}
+    alert_rule_test:
+      - {alertname: ChatnodeEmailFailing, eval_time: 9m}
+      - alertname: ChatnodeEmailFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {job: chat, instance: n1, severity: warning}
+            exp_annotations: {summary: "n1 cannot send email."}
+
   - name: PushWaits
     interval: 1m
     input_series:

@@ -67,7 +67,7 @@ func (a *admin) audited(w http.ResponseWriter, r *http.Request, who chat.UserID,
 		Actor: string(who), Remote: ratelimit.Host(r), Node: a.Self, Request: w.Header().Get("X-Request-Id"), Action: strings.TrimPrefix(r.URL.Path, "/v1/admin/"),
 	}
 	when := recordingOf(r.Method, rec.Action)
-	if when != recordNever {
+	if when != recordNever && rec.Action != "email/test" { // email addresses stay out of logs
 		rec.Target = targetOf(r)
 	}
 	if r.Method == http.MethodPut || r.Method == http.MethodDelete { // one path has both

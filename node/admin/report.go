@@ -65,6 +65,8 @@ type NodeReport struct {
 	BeforeSend    string       `json:"before_send,omitempty"`     // fingerprint of the before-send webhook's settings; "" if there is none
 	ClockOffsetMS int64        `json:"clock_offset_ms,omitempty"` // as in [shard.ClockStatus]
 	Error         string       `json:"error,omitempty"`
+
+	Email shard.EmailStatus `json:"email,omitzero"`
 }
 
 // GroupReport is one group over all its replicas.
@@ -167,6 +169,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 	out.addClocks(answers)
 	out.compareSecrets()
 	out.compareBeforeSend()
+	out.addEmailHints()
 	return out
 }
 
@@ -261,7 +264,7 @@ func nodeReport(n *shard.Node, a answer) NodeReport {
 	}
 	s := a.status
 	out.Reachable = s.Node == n.ID
-	out.Level, out.KeyIDs, out.BeforeSend, out.ClockOffsetMS = s.Level, s.KeyIDs, s.BeforeSend, s.Clock.OffsetMS
+	out.Level, out.KeyIDs, out.BeforeSend, out.ClockOffsetMS, out.Email = s.Level, s.KeyIDs, s.BeforeSend, s.Clock.OffsetMS, s.Email
 	out.Version, out.UptimeMS, out.FreeBytes, out.DiskFull, out.LogBytes = s.Version, s.UptimeMS, s.FreeBytes, s.DiskFull, s.LogBytes
 	out.Replicas, out.Draining, out.Erasures, out.ErasureMS = len(s.Groups), s.Stopping, s.Erasures, s.ErasureMS
 	for _, g := range s.Groups {

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/changestream"
+	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/webhooks"
@@ -44,7 +45,8 @@ type Deps struct {
 	Archives *Archives // nil on a front-end
 	Files    *gateway.Service
 	Changes  *changestream.Stream
-	Past     History // this process's monitoring history
+	Mailer   *email.Mailer // nil if email is disabled
+	Past     History       // this process's monitoring history
 	Recall   func(ctx context.Context, node shard.NodeID, kind string, arg int64) ([]byte, error)
 	Verifier *auth.Verifier
 	Accounts *account.Service
@@ -102,6 +104,7 @@ func Routes(d Deps) []api.Route {
 		allow(auth.RoleRead, read("audit", a.audit)),
 		allow(auth.RoleOperate, post("upgrade", http.StatusOK, a.upgrade)),
 		allow(auth.RoleOperate, post("drain", http.StatusOK, a.drain)),
+		allow(auth.RoleOperate, post("email/test", http.StatusOK, a.testEmail)),
 		post("invitations", http.StatusCreated, a.invite),
 		post("users", http.StatusCreated, a.onUser(a.addUser, "password", "admin", "roles", "bot", "key_name", "scopes", "ticket")),
 		allow(auth.RoleApp, post("users/disable", http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled"))),

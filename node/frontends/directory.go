@@ -45,6 +45,8 @@ type Frontend struct {
 	BeforeSend  string       `json:"before_send,omitempty"` // fingerprint of the before-send webhook's settings; "" if there is none
 
 	ClockOffsetMS int64 `json:"clock_offset_ms,omitempty"` // as in [shard.ClockStatus]
+
+	Email shard.EmailStatus `json:"email,omitzero"`
 }
 
 // Encode returns the report as JSON.

@@ -21,6 +21,8 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -28,7 +30,7 @@ import (
 // account only a few connections.
 const ConnectionsMax = 3
 
-const errorRunesMax = 500
+const errorRunesMax = 400 // an error must fit in the status report of a front-end
 
 // Mailer sends email. It is safe for concurrent use. A nil Mailer means that email is disabled.
 type Mailer struct {
@@ -36,6 +38,8 @@ type Mailer struct {
 	paused      func() error
 	password    atomic.Pointer[string]
 	connections chan struct{} // a semaphore
+	attempts    *prometheus.CounterVec
+	trouble     atomic.Pointer[trouble] // the failure of the last attempt, or nil
 }
 
 // New returns a mailer, or nil if email is not configured. While paused returns an error, the mailer sends nothing; paused may be nil.
@@ -48,8 +52,11 @@ func New(cfg Config, paused func() error) (*Mailer, error) {
 	if err != nil {
 		return nil, err
 	}
+	if paused == nil {
+		paused = func() error { return nil }
+	}
 	s.server.dial = new(net.Dialer).DialContext
-	m := &Mailer{settings: s, paused: paused, connections: make(chan struct{}, ConnectionsMax)}
+	m := &Mailer{settings: s, paused: paused, connections: make(chan struct{}, ConnectionsMax), attempts: newAttempts()}
 	m.password.Store(new(""))
 	return m, nil
 }
@@ -82,10 +89,8 @@ func (m *Mailer) Site() string {
 
 // Send returns once the SMTP server has accepted the message. [FailureOf] classifies its errors.
 func (m *Mailer) Send(ctx context.Context, msg Message) error {
-	if m.paused != nil {
-		if err := m.paused(); err != nil {
-			return err
-		}
+	if err := m.paused(); err != nil {
+		return err
 	}
 	to, err := ParseAddress(msg.To)
 	if err != nil {
@@ -102,13 +107,14 @@ func (m *Mailer) Send(ctx context.Context, msg Message) error {
 		return &sendError{deferred, "render the email: " + err.Error()}
 	}
 	at, err := m.deliver(ctx, to, data)
-	if err == nil {
-		return nil
+	if err != nil {
+		if errors.Is(ctx.Err(), context.Canceled) {
+			return ctx.Err()
+		}
+		err = &sendError{classify(at, err), fmt.Sprintf("SMTP server %s: %s: %s", m.server.address(), at, m.redact(m.server.explain(at, err)))}
 	}
-	if errors.Is(ctx.Err(), context.Canceled) {
-		return ctx.Err()
-	}
-	return &sendError{classify(at, err), fmt.Sprintf("SMTP server %s: %s: %s", m.server.address(), at, m.redact(m.server.explain(at, err)))}
+	m.record(err)
+	return err
 }
 
 // explain describes an error, with advice for the usual mistakes in the settings.

@@ -14,7 +14,7 @@ type Config struct {
 	Preview   bool       `json:"preview" help:"include the message text in push notifications"`
 	PerSecond int        `json:"per_second" help:"maximum number of users that this node notifies per second"`
 	Allow     []string   `json:"allow" help:"private networks to which webhooks and push notifications may be sent, such as 10.0.0.0/8"`
-	Resume    string     `json:"resume" help:"set to the ID of this cluster to re-enable push notifications and webhooks after a restore"`
+	Resume    string     `json:"resume" help:"set to the ID of this cluster to re-enable email, push notifications and webhooks after a restore"`
 	FCM       FCMConfig  `json:"fcm"`
 	APNS      APNSConfig `json:"apns"`
 }

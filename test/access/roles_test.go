@@ -61,7 +61,7 @@ func TestRolesOfRoutes(t *testing.T) {
 		"POST transfer": auth.RoleOperate, "POST remove": auth.RoleOperate, "POST upgrade": auth.RoleOperate, "POST drain": auth.RoleOperate,
 		"GET channels": auth.RoleRead | auth.RoleApp, "GET scim/groups": auth.RoleRead | auth.RoleApp,
 
-		"GET debug":   auth.RoleOperate,
+		"GET debug": auth.RoleOperate, "POST email/test": auth.RoleOperate,
 		"GET changes": auth.RoleRead | auth.RoleApp, "GET webhooks": auth.RoleRead,
 		"GET backup": auth.RoleBackup, "GET backup/file": auth.RoleBackup, "GET backup/:group": auth.RoleBackup,
 		"GET backup/log/:group": auth.RoleBackup, "POST backup/progress": auth.RoleBackup,

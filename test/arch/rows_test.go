@@ -198,6 +198,7 @@ var owners = []struct {
 	{"github.com/cockroachdb/pebble", []string{"shard/store", "internal/testkit/filescan"}},
 	{"github.com/labstack/echo", []string{"api"}},
 	{"github.com/rs/cors", []string{"api"}},
+	{"github.com/wneessen/go-mail", []string{"service/email"}},
 	{"github.com/elimity-com/scim", []string{"service/account/scim"}},
 	{"github.com/scim2/filter-parser", []string{"service/account/scim"}},
 	{"github.com/olahol/melody", []string{"ws"}},

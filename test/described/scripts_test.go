@@ -268,6 +268,7 @@ const cluster = `
 	tokens = op GET admin/join-tokens
 	op POST admin/join-tokens/revoke {"id":"${tokens.tokens.0.id}"}
 	op POST admin/join-token {"hash":"$hash"}
+	op POST admin/email/test {"to":"ann@example.org","locale":"de"}
 	op POST admin/certs/enable
 	op POST admin/certs/rotate-ca
 	op GET admin/certs

@@ -22,6 +22,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/service/email/emailtest"
 )
 
 const secret = "a secret for tests only, of 32 bytes and more"
@@ -47,6 +48,7 @@ func (w *world) config(id string) node.Config {
 	cfg.Auth.Secret, cfg.Auth.Findable, cfg.Private.Allow, cfg.Zone = secret, "everyone", "yes", "a"
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
 	cfg.Push.Allow, cfg.Previews.Allow = []string{"127.0.0.1/32"}, []string{"127.0.0.1/32"}
+	cfg.Email = emailtest.Start(w, emailtest.Options{}).Config()
 	return cfg
 }
 

@@ -60,6 +60,8 @@ export declare class Backend implements Requester {
     constructor(nodes: string | string[], { secret, audience, user, token }: BackendOptions);
     /** Returns a token with which one of the application's users can connect. It is signed locally, and the user needs no account. */
     token(user: string, options?: TokenOptions): Promise<string>;
+    /** Sends a test email. If email is disabled or the SMTP server does not accept the message, it rejects with the code `conflict` and the server's reply. */
+    sendTestEmail(to: string): Promise<void>;
     /**
      * Calls any route of the HTTP API (docs/reference/http-api.md). If the request is safe to repeat, it is retried on the other nodes for up to 30 seconds
      * after a temporary error.

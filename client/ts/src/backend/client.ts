@@ -85,6 +85,11 @@ export class Backend implements Requester {
     return this.signer.sign(user, options);
   }
 
+  /** Sends a test email. If email is disabled or the SMTP server does not accept the message, it rejects with the code `conflict` and the server's reply. */
+  async sendTestEmail(to: string): Promise<void> {
+    await this.request("POST", "/v1/admin/email/test", { body: { to } });
+  }
+
   /**
    * Calls any route of the HTTP API (docs/reference/http-api.md). If the request is safe to repeat, it is retried on the other nodes for up to 30 seconds
    * after a temporary error.

@@ -60,7 +60,7 @@ func (a *app) writeRebuilt(cmd *cobra.Command, r *rebuild.Report) error {
 	return a.Printf(`all users must sign in again, and bots need new API keys
 start node %s (data directory %s) to create cluster %s:
   %s
-push notifications and webhooks are paused; unless this is a restore test, start every node with --push-resume %s
+email, push notifications and webhooks are paused; unless this is a restore test, start every node and front-end with --push-resume %s
 `, r.Node, humanize.Printable(r.DataDir), r.Cluster, start, r.Cluster)
 }
 
