@@ -15,11 +15,12 @@ const joinPath = "/v1/conversations/:conv/join"
 
 // channelRoutes registers the routes of the channel directory.
 func (s *Server) channelRoutes() {
-	s.get("/v1/channels", s.authenticated(auth.Read, s.findChannels, "q", "limit", "page"))
+	s.get("/v1/channels", s.authenticated(auth.Read, s.findChannels, "q", "limit", "page", "archived"))
 	s.echo.POST(joinPath, s.authenticated(session.ScopeOf(wire.Accept), s.write(wire.Accept)))
 }
 
 func (s *Server) findChannels(c *call) error {
 	q := channels.Query{User: c.who.User, Text: c.query.Get("q"), Page: c.query.Get("page"), Limit: int(c.query.number("limit", 1, chat.ChannelsPageMax))}
+	q.Archived = c.query.flag("archived")
 	return c.ok(timed(c, func(ctx context.Context) (chat.ChannelPage, error) { return channels.Search(ctx, s.deps.Backend, q) }))
 }

@@ -80,7 +80,9 @@ func (s *Server) postIncoming(c *call) error {
 // failLikeSlack responds to a failed request to an incoming webhook with one of Slack's plain-text errors.
 func failLikeSlack(c echo.Context, err error, p *wire.Problem) {
 	status, name := p.Status, string(p.Code)
-	switch {
+	switch reason, _ := chat.ReasonOf(err); {
+	case reason == chat.ReasonChannelArchived:
+		status, name = http.StatusGone, "channel_is_archived"
 	case errors.Is(err, incoming.ErrNoText):
 		name = "no_text"
 	case errors.Is(err, incoming.ErrRevoked):

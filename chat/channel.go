@@ -9,12 +9,13 @@ const (
 
 // ListedChannel is a public channel as the channel directory shows it.
 type ListedChannel struct {
-	Conv        ConvID `json:"conv"`              // the channel's ID
-	Title       string `json:"title,omitempty"`   // display name
-	Topic       string `json:"topic,omitempty"`   // topic or description
-	MemberCount int    `json:"member_count"`      // number of members
-	Joined      bool   `json:"joined,omitempty"`  // the caller is a member
-	Default     bool   `json:"default,omitempty"` // new accounts are added to the channel
+	Conv        ConvID `json:"conv"`               // the channel's ID
+	Title       string `json:"title,omitempty"`    // display name
+	Topic       string `json:"topic,omitempty"`    // topic or description
+	MemberCount int    `json:"member_count"`       // number of members
+	Joined      bool   `json:"joined,omitempty"`   // the caller is a member
+	Default     bool   `json:"default,omitempty"`  // new accounts are added to the channel
+	Archived    bool   `json:"archived,omitempty"` // the channel can be read, but not joined
 }
 
 // ChannelPage is one page of the channel directory.

@@ -61,6 +61,7 @@ const (
 	ReasonUserDeleted          Reason = "user_deleted"            // the account of Args.User has been deleted
 	ReasonManagedByProvider    Reason = "managed_by_provider"     // an identity provider manages the membership
 	ReasonAbandoned            Reason = "abandoned"               // all members have left, so the next one must be an owner
+	ReasonChannelArchived      Reason = "channel_archived"        // the channel is read-only until an admin restores it
 	ReasonThreadFull           Reason = "thread_full"             // the thread has reached its limit of Args.Limit followers
 	ReasonConversationFull     Reason = "conversation_full"       // the conversation has reached its limit of Args.Limit members
 )

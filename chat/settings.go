@@ -180,6 +180,7 @@ type Info struct {
 	// restricted. See [Restriction].
 	RestrictedUntilMS int64
 
+	Archived    bool     // the channel is archived, and therefore read-only
 	MembersMax  int      // member limit; 0 in a direct conversation, and without the server feature "large_channels"
 	MemberCount int      // total number of members
 	Members     []Member // at most [InfoMembersMax] members, sorted by user ID

@@ -50,6 +50,10 @@ type Changes struct {
 	// MembersMax changes the member limit, up to [chat.GroupMembersMax] or [chat.LargeChannelMembersMax]. It cannot be lower than the number
 	// of members. It requires the server feature "large_channels".
 	MembersMax *int `json:"members_max,omitempty"`
+
+	// Archived archives a channel for everyone, or restores it. An archived channel is read-only, and is hidden from conversation lists and
+	// the channel directory. It requires the server feature "archived_channels".
+	Archived *bool `json:"archived,omitempty"`
 }
 
 // Alter updates the settings of a conversation. The caller must be an admin of the conversation.
@@ -75,6 +79,12 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 			return chat.Ack{}, err
 		}
 		req.MembersMax = uint64(*ch.MembersMax)
+	}
+	req.Archived = ch.Archived
+	if ch.Archived != nil {
+		if err := c.requireFeature(5, "alter", "archived_channels", "archiving or restoring a channel"); err != nil {
+			return chat.Ack{}, err
+		}
 	}
 	if ch.Title == nil || !c.opens(conv) {
 		return c.act(ctx, req)

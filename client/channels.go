@@ -14,6 +14,8 @@ type ChannelQuery struct {
 	Text  string // words that the title or topic must contain, ignoring case and accents; empty matches all channels
 	Page  string // the field Next of the previous page; empty for the first page
 	Limit int    // maximum results, up to 100; 0 means 30
+
+	Archived bool // list the archived channels instead of the active ones; requires the server feature "archived_channels"
 }
 
 // Channels returns a page of the channel directory, which lists the public channels that any user can join. To preview a
@@ -23,6 +25,12 @@ func (c *Client) Channels(ctx context.Context, q ChannelQuery) (page chat.Channe
 		return page, err
 	}
 	query := url.Values{"q": {q.Text}, "page": {q.Page}}
+	if q.Archived {
+		if err := c.requireFeature(5, "channels", "archived_channels", "listing archived channels"); err != nil {
+			return page, err
+		}
+		query.Set("archived", "true")
+	}
 	if q.Limit != 0 {
 		query.Set("limit", strconv.Itoa(q.Limit))
 	}

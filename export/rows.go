@@ -222,6 +222,7 @@ func (c *Cluster) memberships(ctx context.Context, u chat.UserID, to *userData) 
 			to.add("membership", object{
 				"conv": r.Conv, "role": r.Role.String(), "read": r.Read, "muted_until_ms": r.MutedUntilMS, "notify": r.Notify.String(),
 				"pinned": r.Flags&rows.Pinned != 0, "archived": r.Flags&rows.Archived != 0, "blocks": r.Flags&rows.Blocks != 0,
+				"channel_archived": r.ChannelArchived,
 			})
 		}
 	}

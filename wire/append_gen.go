@@ -387,6 +387,10 @@ func (v *AlterRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"members_max":`...)
 		dst = strconv.AppendUint(dst, uint64(v.MembersMax), 10)
 	}
+	if v.Archived != nil {
+		dst = append(dst, `,"archived":`...)
+		dst = strconv.AppendBool(dst, *v.Archived)
+	}
 	return dst
 }
 
@@ -1228,6 +1232,10 @@ func appendInfo(dst []byte, v *chat.Info) []byte {
 		dst = append(dst, `,"listed":`...)
 		dst = strconv.AppendBool(dst, v.Listed)
 	}
+	if v.Archived {
+		dst = append(dst, `,"archived":`...)
+		dst = strconv.AppendBool(dst, v.Archived)
+	}
 	if v.Data != "" {
 		dst = append(dst, `,"data":`...)
 		dst = append(dst, v.Data...)
@@ -1597,6 +1605,10 @@ func appendFeedRow(dst []byte, v *FeedRow) []byte {
 	if v.Archived {
 		dst = append(dst, `,"archived":`...)
 		dst = strconv.AppendBool(dst, v.Archived)
+	}
+	if v.ChannelArchived {
+		dst = append(dst, `,"channel_archived":`...)
+		dst = strconv.AppendBool(dst, v.ChannelArchived)
 	}
 	if v.MarkedUnread {
 		dst = append(dst, `,"marked_unread":`...)

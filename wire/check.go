@@ -227,8 +227,9 @@ func (v *AlterRequest) Check() error {
 	code, rule := v.Permissions.Check(0)
 	err := cmp.Or(
 		v.checkChange(),
-		require(v.Fields != 0 || !v.Permissions.IsZero() || v.Listed != nil || v.Policy != 0 || v.ShareHistory || v.Data != "" || v.MembersMax != 0,
-			"specify at least one setting to change: post, invite, everyone, listed, policy, data, members_max, "+chat.SettingNames()),
+		require(v.Fields != 0 || !v.Permissions.IsZero() || v.Listed != nil || v.Policy != 0 || v.ShareHistory || v.Data != "" ||
+			v.MembersMax != 0 || v.Archived != nil,
+			"specify at least one setting to change: post, invite, everyone, listed, policy, data, members_max, archived, "+chat.SettingNames()),
 		require(v.MembersMax <= chat.LargeChannelMembersMax, membersMaxRule),
 		require(code == chat.OK, rule),
 		require(kept == 0 || kept >= chat.RetentionMinMS && kept <= chat.RetentionMaxMS,

@@ -519,6 +519,10 @@ func (d *Decoder) readFeedRow(name string, v *FeedRow) {
 			if o.once(d, fArchived) {
 				v.Archived = d.bool(key)
 			}
+		case "channel_archived":
+			if o.once(d, fChannelArchived) {
+				v.ChannelArchived = d.bool(key)
+			}
 		case "marked_unread":
 			if o.once(d, fMarkedUnread) {
 				v.MarkedUnread = d.bool(key)
@@ -1250,6 +1254,10 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 			case "listed":
 				if o.once(d, fListed) {
 					v.Info.Listed = d.bool(key)
+				}
+			case "archived":
+				if o.once(d, fArchived) {
+					v.Info.Archived = d.bool(key)
 				}
 			case "data":
 				if o.once(d, fData) {
@@ -2024,6 +2032,12 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			case "members_max":
 				if o.given(d, fMembersMax) {
 					v.MembersMax = uint64(d.uint(key))
+				}
+				continue
+			case "archived":
+				if o.once(d, fArchived) {
+					v.Archived = new(bool)
+					*v.Archived = d.bool(key)
 				}
 				continue
 			}

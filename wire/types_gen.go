@@ -533,6 +533,7 @@ type AlterRequest struct {
 	ShareHistory bool               // With the policy all: also share the entries before this change. Only owners can set it.
 	Data         chat.Data          // Replaces the application's custom data. An empty object removes it. Requires the feature channels.
 	MembersMax   uint64             // The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels.
+	Archived     *bool              // Archives a channel for everyone, which makes it read-only, or restores it. Requires the feature archived_channels.
 	Fields       chat.AlterFields   // Selects the fields of Settings to change.
 	Settings     chat.Settings
 	Permissions  chat.Permissions // Requires feature level 4.
@@ -921,34 +922,35 @@ type Limits struct {
 
 // FeedRow is one conversation in a user's conversation list.
 type FeedRow struct {
-	Conv         chat.ConvID // The conversation ID.
-	Role         chat.Role   // The user's role, or none for a former member.
-	TimeMS       int64       // The time of the latest activity that the user may see, in Unix milliseconds.
-	Version      uint64      // The version of the row. Replace your copy unless it has a higher version.
-	Head         chat.Seq    // The latest sequence number of the conversation.
-	MsgNo        chat.MsgNo
-	Read         chat.Seq    // The sequence number of the last entry that the user has read.
-	ReadNo       chat.MsgNo  // The read position as a message number.
-	Delivered    chat.Seq    // The sequence number of the last entry that the user has received.
-	Unread       uint64      // The number of unread messages.
-	Mentions     uint64      // The number of unread messages that mention the user.
-	Threads      uint64      // The number of followed threads that have unread thread-only replies.
-	Answer       chat.Seq    // The sequence number of the latest unread reply in a followed thread.
-	Here         chat.Seq    // The sequence number of the latest unread @here message.
-	Notify       chat.Notify // The user's notification preference. Omitted if it is the default.
-	Members      uint64
-	Pinned       bool
-	Archived     bool
-	MarkedUnread bool
-	Hidden       bool
-	Private      bool
-	Blocked      bool
-	Mentioned    bool
-	Deleted      bool // True if the conversation was deleted. Remove the row.
-	MutedUntilMS int64
-	Kind         chat.Kind // The kind of conversation. Omitted if the title and members have not changed since the sync token.
-	Title        string
-	Avatar       string // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
+	Conv            chat.ConvID // The conversation ID.
+	Role            chat.Role   // The user's role, or none for a former member.
+	TimeMS          int64       // The time of the latest activity that the user may see, in Unix milliseconds.
+	Version         uint64      // The version of the row. Replace your copy unless it has a higher version.
+	Head            chat.Seq    // The latest sequence number of the conversation.
+	MsgNo           chat.MsgNo
+	Read            chat.Seq    // The sequence number of the last entry that the user has read.
+	ReadNo          chat.MsgNo  // The read position as a message number.
+	Delivered       chat.Seq    // The sequence number of the last entry that the user has received.
+	Unread          uint64      // The number of unread messages.
+	Mentions        uint64      // The number of unread messages that mention the user.
+	Threads         uint64      // The number of followed threads that have unread thread-only replies.
+	Answer          chat.Seq    // The sequence number of the latest unread reply in a followed thread.
+	Here            chat.Seq    // The sequence number of the latest unread @here message.
+	Notify          chat.Notify // The user's notification preference. Omitted if it is the default.
+	Members         uint64
+	Pinned          bool
+	Archived        bool // True if the user has archived the conversation in their own list.
+	ChannelArchived bool // True if the channel is archived for everyone. The row is then also hidden, and has nothing unread.
+	MarkedUnread    bool
+	Hidden          bool
+	Private         bool
+	Blocked         bool
+	Mentioned       bool
+	Deleted         bool // True if the conversation was deleted. Remove the row.
+	MutedUntilMS    int64
+	Kind            chat.Kind // The kind of conversation. Omitted if the title and members have not changed since the sync token.
+	Title           string
+	Avatar          string // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
 }
 
 // FeedPage contains the latest entries of one conversation in the conversation list.
@@ -995,6 +997,7 @@ const (
 	fBox
 	fBoxes
 	fChanges
+	fChannelArchived
 	fCluster
 	fCode
 	fContentType

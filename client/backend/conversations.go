@@ -53,6 +53,7 @@ func (c *Client) UpdateConversation(ctx context.Context, conv chat.ConvID, ch cl
 	setField(body, "everyone", ch.Everyone)
 	setField(body, "listed", ch.Listed)
 	setField(body, "members_max", ch.MembersMax)
+	setField(body, "archived", ch.Archived)
 	if ch.Policy != nil {
 		body["policy"] = ch.Policy.String()
 	}

@@ -81,6 +81,9 @@ func (a *action) checkInvitation(i *rows.Invitation) (res fsm.Result, err error)
 	if i == nil || a.m.tx.Level < fsm.Level3 {
 		return res, nil
 	}
+	if a.h.Frozen(a.m.kind, rows.Invite) {
+		return ChannelArchived(), nil
+	}
 	by, err := a.h.role(a.m.tx.W, []byte(i.By))
 	if err != nil || !a.h.RoleMay(by.role, rows.Invite) {
 		return notFound, err
@@ -132,6 +135,10 @@ func (a *action) planRoles(p *planned, via entrance) fsm.Result {
 		}
 		if ch.Role == chat.Owner {
 			p.owners++
+		}
+		succeeds := ch.Role == chat.Owner && a.may(rows.RemoveOwner) // restoring a backup may have to replace the owners
+		if typ == chat.MemberAdded && a.h.Frozen(a.m.kind, rows.Invite) && !succeeds {
+			return ChannelArchived()
 		}
 		leaving := typ == chat.MemberRemoved && ch.User == a.user
 		if !leaving && via == (entrance{}) && !a.may(rows.RoleChange(was, ch.Role)) {

@@ -102,6 +102,8 @@ func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result,
 	switch allowed := m.may(h, role, rows.Write); {
 	case allowed && !m.actor(role).Restrictable(m.tx.Level):
 		return res, nil
+	case role != chat.NoRole && h.Frozen(m.kind, rows.Write):
+		return ChannelArchived(), nil
 	case !allowed && m.kind != rows.ByUser:
 		return appInPrivate, nil
 	case role == chat.NoRole:

@@ -41,7 +41,8 @@ func TestChannelEqualsModel(t *testing.T) {
 			t.Errorf("seed %d: %v", seed, err)
 		}
 	}
-	for _, change := range []string{"conv.Join", "automatic join", "conv.Accept", "conv.ChangeMembers", "hide history", "show history", "share history"} {
+	changes := []string{"conv.Join", "automatic join", "conv.Accept", "conv.ChangeMembers", "hide history", "show history", "share history", "archive"}
+	for _, change := range changes {
 		if succeeded[change] < 3 {
 			t.Errorf("%s succeeded too rarely to be tested: %v", change, succeeded)
 		}
@@ -53,6 +54,8 @@ func describeChange(cmd fsm.Command) string {
 	switch join, _ := cmd.(conv.Join); {
 	case join.Automatic:
 		return "automatic join"
+	case alter.Options.Archiving == conv.Archive:
+		return "archive"
 	case alter.Options.ShareHistory:
 		return "share history"
 	case alter.Options.Policy == chat.AllHistory:

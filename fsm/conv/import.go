@@ -168,6 +168,9 @@ func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID
 		if e.Public {
 			c.Fields, c.Open, c.Options.Listing = c.Fields|chat.AlterOpen, true, Listed
 		}
+		if e.Archived {
+			c.Options.Archiving = Archive
+		}
 		if e.AdminsOnly {
 			c.Permissions.Post = chat.PermitAdmins
 		}

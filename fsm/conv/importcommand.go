@@ -26,7 +26,7 @@ type ImportOp uint8
 const (
 	ImportCreate   ImportOp = 1 // Kind, Changes, and the title in Text
 	ImportMembers  ImportOp = 2 // Changes
-	ImportSettings ImportOp = 3 // Public, AdminsOnly, MembersMax, and the topic in Text
+	ImportSettings ImportOp = 3 // Public, AdminsOnly, MembersMax, Archived, and the topic in Text
 	ImportMessage  ImportOp = 4
 	ImportReact    ImportOp = 5 // Target and Text
 	ImportErase    ImportOp = 6 // Target
@@ -49,6 +49,7 @@ type ImportEntry struct {
 	Public      bool
 	AdminsOnly  bool
 	MembersMax  uint32 // feature level 5
+	Archived    bool   // feature level 5
 }
 
 // ImportState is the progress of an import after an [Import] command.
@@ -56,7 +57,7 @@ type ImportState imports.State
 
 // Tag implements [fsm.Command].
 func (c Import) Tag() fsm.Tag {
-	if slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.MembersMax != 0 }) {
+	if slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.MembersMax != 0 || e.Archived }) {
 		return fsm.TagImportLevel5
 	}
 	return fsm.TagImport
@@ -89,6 +90,7 @@ func (e *ImportEntry) walk(f *fsm.Codec) {
 	fsm.Bool(f, 12, &e.Public)
 	fsm.Bool(f, 13, &e.AdminsOnly)
 	fsm.Uint(f, 14, &e.MembersMax, math.MaxUint32)
+	fsm.Bool(f, 15, &e.Archived)
 }
 
 // Walk implements [fsm.Walker].

@@ -17,10 +17,11 @@ type Options struct {
 	ShareHistory bool               // also share the entries before this change; requires the policy AllHistory
 	Data         chat.Data          // replaces the custom data; [chat.EmptyData] removes it
 	MembersMax   uint32             // the member limit; feature level 5
+	Archiving    Archiving          // feature level 5
 }
 
 // NeedsLevel5 reports whether one of the options requires feature level 5.
-func (o *Options) NeedsLevel5() bool { return o.MembersMax != 0 }
+func (o *Options) NeedsLevel5() bool { return o.MembersMax != 0 || o.Archiving != 0 }
 
 // Listing is a change to whether a public channel is in the channel directory.
 type Listing uint8
@@ -38,6 +39,7 @@ func (o *Options) walk(f *fsm.Codec) {
 	fsm.Bool(f, 42, &o.ShareHistory)
 	fsm.Text(f, 43, &o.Data)
 	fsm.Uint(f, 44, &o.MembersMax, math.MaxUint32)
+	fsm.Uint(f, 45, &o.Archiving, uint64(Unarchive))
 }
 
 // appendFields appends the JSON fields that record the options in an entry. The output must never change, because it is stored
@@ -58,6 +60,9 @@ func (o *Options) appendFields(fields []string) []string {
 	if o.MembersMax != 0 {
 		fields = append(fields, fmt.Sprintf(`"members_max":%d`, o.MembersMax))
 	}
+	if o.Archiving != 0 {
+		fields = append(fields, `"archived":`+strconv.FormatBool(o.Archiving == Archive))
+	}
 	return fields
 }
 
@@ -66,6 +71,8 @@ func (o *Options) check(id chat.ConvID, kind chat.Kind) fsm.Result {
 	switch {
 	case o.Listing != 0 && kind != chat.Channel:
 		return fsm.Refuse(chat.Invalid, "only a channel can be listed in the channel directory")
+	case o.Archiving != 0 && kind != chat.Channel:
+		return fsm.Refuse(chat.Invalid, "only a channel can be archived for everyone")
 	case o.ShareHistory && o.Policy != chat.AllHistory:
 		return fsm.Refuse(chat.Invalid, "share_history requires the policy all in the same request")
 	case o.Policy != 0 && kind == chat.Direct:
@@ -90,7 +97,7 @@ func (a *action) applyOptions(o *Options, open bool) fsm.Result {
 	case o.Listing == Listed && !open:
 		return fsm.Refuse(chat.Invalid, "only a public channel can be listed: also set open, which lets every user read the channel's whole history").
 			WithReason(chat.ReasonChannelNotPublic)
-	case open && !a.may(rows.Publishing(h.Open, h.SharedFrom(), h.MsgNo)):
+	case open && rows.Publishing(h.Open, h.SharedFrom(), h.MsgNo) == rows.PublishHistory && !a.may(rows.PublishHistory):
 		return HistoryIsHidden()
 	case o.ShareHistory && !a.may(rows.ShareHistory):
 		return fsm.Refuse(chat.Forbidden, "only an owner can share earlier messages, because their authors expected them to stay hidden").
@@ -102,6 +109,7 @@ func (a *action) applyOptions(o *Options, open bool) fsm.Result {
 		return fsm.Refuse(chat.Invalid, fmt.Sprintf("the history of this conversation has been made visible %d times, which is the limit", rows.SharingPeriodsMax))
 	}
 	h.Listed = open && (o.Listing == Listed || h.Listed && o.Listing != Unlisted)
+	h.Archived = o.Archiving == Archive || h.Archived && o.Archiving != Unarchive
 	h.SetData(o.Data)
 	h.SetMembersMax(h.Seq+1, o.MembersMax)
 	return fsm.Result{}

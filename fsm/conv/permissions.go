@@ -60,7 +60,7 @@ func (c *CreateWithPermissions) Walk(f *fsm.Codec) {
 	c.Create.Walk(f)
 	c.walk(f)
 	walkLevel4Settings(f, &c.Permissions, &c.Options)
-	if limit := c.Options.MembersMax; c.Options.Policy != 0 || limit != 0 && limit <= chat.ChannelMembersMax {
+	if limit := c.Options.MembersMax; c.Options.Policy != 0 || c.Options.Archiving != 0 || limit != 0 && limit <= chat.ChannelMembersMax {
 		f.Refuse()
 	}
 }
@@ -125,7 +125,7 @@ func (m *Machine) changePermissions(h *hot, changes chat.Permissions) error {
 		if err != nil {
 			return err
 		}
-		if !h.RoleMay(member.Role, rows.Invite) {
+		if !h.KeepsLinks(member.Role) {
 			members = append(members, user)
 		}
 	}

@@ -130,6 +130,9 @@ func (m *Machine) createWebhook(c *CreateWebhook) (fsm.Result, error) {
 	if h == nil {
 		return res, err
 	}
+	if h.Frozen(rows.ByWebhook, rows.Post) {
+		return ChannelArchived(), nil
+	}
 	if !validWebhookName(c.Name) {
 		return fsm.Refuse(chat.Invalid, "the name of a webhook must have 1 to 40 characters"), nil
 	}
@@ -232,6 +235,9 @@ func (m *Machine) postWebhook(c *PostWebhook) (fsm.Result, error) {
 	})
 	if a == nil {
 		return res, err
+	}
+	if h.Frozen(rows.ByWebhook, rows.Post) {
+		return a.keep(ChannelArchived())
 	}
 	restriction, err := rows.ReadRestriction(m.tx.W, &h.Prefix, &h.Conv, a.user)
 	if err != nil {

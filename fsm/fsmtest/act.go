@@ -217,6 +217,10 @@ func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fs
 	switch {
 	case in.Restriction(c.Sender).Banned && !m.rights.App:
 		return m.refuse(c, in.outsider(c.Sender))
+	case c.Type != chat.Redact && !s.member() && in.archived():
+		return m.refuse(c, in.outsider(c.Sender))
+	case s.member() && (c.Type != chat.Redact || c.Text != "" || !own && s.Role < chat.Admin) && in.archived():
+		return m.refuse(c, chat.Forbidden)
 	case m.level >= fsm.Level3 && s != nil && c.Text == "" && (c.Type == chat.Redact && (own || m.rights.App) || c.Type == chat.React && was.Body.Text != ""):
 	case !s.member():
 		return m.refuse(c, in.outsider(c.Sender))

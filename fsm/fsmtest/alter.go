@@ -63,6 +63,8 @@ func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, g
 	switch {
 	case !s.member():
 		return m.refuse(c, in.membersOnly())
+	case in.archived() && !m.rights.App && o.Archiving != conv.Unarchive && text != `{"archived":true}`:
+		return m.refuse(c, chat.Forbidden)
 	case kind == chat.Direct && (c.Fields != 0 || !p.IsZero() || o.Data == ""):
 		return refuse(chat.Invalid)
 	case kind != chat.Direct && s.Role < chat.Admin:
@@ -112,9 +114,9 @@ func (m *Model) invite(ms int64, c conv.Invite) fsm.Result {
 	switch {
 	case in.Entries[0].Body.Kind == chat.Direct:
 		return refuse(chat.FixedMembers)
-	case !in.mayInvite(in.Standings()[c.Actor].Role):
+	case !in.mayInvite(in.Standings()[c.Actor].Role) && !in.archived():
 		return refuse(chat.Forbidden)
-	case c.Uses != 0 && in.restricted(ms, c.Actor):
+	case c.Uses != 0 && (in.restricted(ms, c.Actor) || in.archived()):
 		return refuse(chat.Forbidden)
 	case c.Uses == 0 && there == nil:
 		return refuse(chat.Invalid)
@@ -161,6 +163,8 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 	}
 	switch s := in.Standings()[c.User]; {
 	case m.level < fsm.Level3:
+	case in.archived():
+		return m.refuse(c, chat.Forbidden)
 	case !in.mayInvite(in.Standings()[i.Actor].Role), m.level >= fsm.Level5 && in.restricted(ms, i.Actor):
 		return m.refuse(c, chat.NotFound)
 	case in.Restriction(c.User).Banned:

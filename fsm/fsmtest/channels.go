@@ -14,6 +14,7 @@ import (
 // Options is the state of the settings of feature levels 4 and 5, other than permissions.
 type Options struct {
 	Listed     bool
+	Archived   bool
 	SharedFrom chat.Seq // the first entry that a new member can read; 0 if the history is hidden
 	Data       chat.Data
 	MembersMax int
@@ -27,6 +28,11 @@ func (c *Conversation) Options() (o Options) {
 	return o
 }
 
+// archived reports whether the conversation is an archived channel.
+func (c *Conversation) archived() bool {
+	return c.Entries[0].Body.Kind == chat.Channel && c.Options().Archived
+}
+
 // follow applies the changes that an entry records.
 func (o *Options) follow(e chat.Entry) {
 	o.MembersMax = cmp.Or(int(e.Body.MembersMax), o.MembersMax)
@@ -38,6 +44,7 @@ func (o *Options) follow(e chat.Entry) {
 	}
 	var change struct {
 		Open, Listed *bool
+		Archived     *bool
 		Policy       string
 		ShareHistory bool `json:"share_history"`
 		Data         json.RawMessage
@@ -61,6 +68,7 @@ func (o *Options) follow(e chat.Entry) {
 		o.SharedFrom = e.Seq
 	}
 	o.MembersMax = cmp.Or(change.MembersMax, o.MembersMax)
+	o.Archived = *cmp.Or(change.Archived, &o.Archived)
 	switch data := chat.Data(change.Data); data {
 	case "":
 	case "{}":
@@ -98,12 +106,15 @@ func optionFields(o conv.Options) (fields []string) {
 	if o.MembersMax != 0 {
 		fields = append(fields, fmt.Sprint(`"members_max":`, o.MembersMax))
 	}
+	if o.Archiving != 0 {
+		fields = append(fields, fmt.Sprint(`"archived":`, o.Archiving == conv.Archive))
+	}
 	return fields
 }
 
 func validOptions(o conv.Options, kind chat.Kind) bool {
-	return (o.Listing == 0 || kind == chat.Channel) && (o.Policy == 0 || kind != chat.Direct) && (!o.ShareHistory || o.Policy == chat.AllHistory) &&
-		(o.Data == "" || o.Data[0] == '{' && json.Valid([]byte(o.Data)))
+	return (o.Listing == 0 && o.Archiving == 0 || kind == chat.Channel) && (o.Policy == 0 || kind != chat.Direct) &&
+		(!o.ShareHistory || o.Policy == chat.AllHistory) && (o.Data == "" || o.Data[0] == '{' && json.Valid([]byte(o.Data)))
 }
 
 func (m *Model) setDefault(c conv.SetDefault) fsm.Result {
@@ -132,7 +143,7 @@ func (m *Model) join(ms int64, salt chat.Salt, c conv.Join, got fsm.Result) fsm.
 		return m.refuse(c, in.membersOnly())
 	case !m.user(c.User) || !chat.ValidID(c.Device):
 		return refuse(chat.Invalid)
-	case in.Restriction(c.User).Banned, in.abandoned():
+	case in.Restriction(c.User).Banned, in.abandoned(), in.archived():
 		return m.refuse(c, chat.Forbidden)
 	case in.memberCount() >= in.Options().MembersMax:
 		return m.refuse(c, chat.MemberLimit)
@@ -174,6 +185,12 @@ func (g *Generator) NextInChannel(m *Model) fsm.Command {
 	}
 	if m.level >= fsm.Level5 && g.r.IntN(6) == 0 {
 		return g.forLargeChannel(in, actor)
+	}
+	if m.level >= fsm.Level5 && g.r.IntN(12) == 0 {
+		return conv.AlterWithPermissions{
+			Alter:   conv.Alter{Conv: in, Actor: actor, Device: "phone", ClientID: g.id(), Fields: oneOf(g, 0, 0, chat.AlterTopic)},
+			Options: conv.Options{Archiving: oneOf(g, conv.Archive, conv.Unarchive, conv.Unarchive, conv.Unarchive)},
+		}
 	}
 	switch g.r.IntN(12) {
 	case 0, 1, 2:

@@ -219,6 +219,10 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 		if s.member() {
 			c.attend(&row, u)
 		}
+		if s.member() && c.archived() {
+			row.ChannelArchived, row.Flags = true, row.Flags&^rows.Unread|rows.Hidden
+			row.Mentions, row.Threads, row.Answer, row.Here = 0, 0, 0, 0
+		}
 		if c.Entries[0].Body.Kind != chat.Direct || head.MsgNo > 0 || mark.Read > 0 {
 			feed = append(feed, row)
 		}

@@ -95,7 +95,7 @@ func (m *Model) setPreview(ms int64, salt chat.Salt, c conv.SetPreview, requeste
 	switch {
 	case !s.member():
 		return m.refuse(c, in.outsider(c.Sender))
-	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender):
+	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender), in.archived():
 		return m.refuse(c, chat.Forbidden)
 	case msg == nil || msg.Erased():
 		return m.refuse(c, chat.Invalid)

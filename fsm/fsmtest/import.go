@@ -82,6 +82,9 @@ func importedSettings(base conv.Alter, e conv.ImportEntry) conv.AlterWithPermiss
 	if e.Public {
 		c.Fields, c.Open, c.Options.Listing = c.Fields|chat.AlterOpen, true, conv.Listed
 	}
+	if e.Archived {
+		c.Options.Archiving = conv.Archive
+	}
 	if e.AdminsOnly {
 		c.Permissions.Post = chat.PermitAdmins
 	}

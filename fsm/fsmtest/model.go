@@ -334,7 +334,7 @@ func (m *Model) append(ms int64, salt chat.Salt, c conv.Append, got fsm.Result) 
 	switch {
 	case !s.member():
 		return m.refuse(c, conv.outsider(c.Sender))
-	case s.Role < chat.Writer, conv.blocked(c.Sender), conv.restricted(ms, c.Sender), conv.adminsOnly(s.Role):
+	case s.Role < chat.Writer, conv.blocked(c.Sender), conv.restricted(ms, c.Sender), conv.adminsOnly(s.Role), conv.archived():
 		return m.refuse(c, chat.Forbidden)
 	case conv.Entries[len(conv.Entries)-1].MsgNo == 0 && m.mayNotBegin(c):
 		return m.refuse(c, chat.Forbidden)
@@ -481,7 +481,7 @@ func (m *Model) judge(all map[chat.UserID]*Standing, c conv.ChangeMembers) (typ 
 			(t == chat.MemberRemoved && ch.User == c.Actor) ||
 			(actor == chat.Admin && t == chat.MemberRemoved && was.Role < chat.Admin) ||
 			(m.Convs[c.Conv].mayInvite(actor) && t == chat.MemberAdded && ch.Role < chat.Admin)
-		if !allowed {
+		if !allowed || t == chat.MemberAdded && m.Convs[c.Conv].archived() && (!m.rights.App || ch.Role != chat.Owner) {
 			return 0, chat.Forbidden
 		}
 		if m.level < fsm.Level3 && t == chat.MemberAdded && len(was.Spans) >= chat.RejoinsMax {

@@ -67,7 +67,7 @@ func (m *Model) syncMembers(ms int64, salt chat.Salt, c conv.SyncMembers) fsm.Re
 	if len(e.Body.Changes) == 0 {
 		return fsm.Result{}
 	}
-	if in.abandoned() {
+	if in.abandoned() || in.archived() && !c.Remove {
 		return refuse(chat.Forbidden)
 	}
 	for i, ch := range e.Body.Changes {

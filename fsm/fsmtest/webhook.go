@@ -98,6 +98,8 @@ func (m *Model) createWebhook(ms int64, c conv.CreateWebhook) fsm.Result {
 		return refuse(code)
 	}
 	switch w := in.webhooks[webhookID(c.Hash)]; {
+	case in.archived():
+		return refuse(chat.Forbidden)
 	case c.Name == "":
 		return refuse(chat.Invalid)
 	case w != nil && (w.Name != c.Name || in.revoked(w)):
@@ -134,7 +136,7 @@ func (m *Model) postWebhook(ms int64, salt chat.Salt, c conv.PostWebhook, got fs
 	}); done {
 		return res
 	}
-	if c.Rejected || m.level >= fsm.Level5 && in.Restriction(message.Sender).ActiveAt(in.now(ms)) {
+	if c.Rejected || in.archived() || m.level >= fsm.Level5 && in.Restriction(message.Sender).ActiveAt(in.now(ms)) {
 		return m.refuse(message, chat.Forbidden)
 	}
 	if code := badMessage(message); code != chat.OK {

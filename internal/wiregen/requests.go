@@ -224,5 +224,6 @@ func options() []row {
 		optional("data", customData, "Replaces the application's custom data. An empty object removes it. Requires the feature channels."),
 		optional("members_max", number.max(chat.LargeChannelMembersMax),
 			"The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels."),
+		optional("archived", toggle, "Archives a channel for everyone, which makes it read-only, or restores it. Requires the feature archived_channels."),
 	}
 }

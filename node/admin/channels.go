@@ -40,9 +40,15 @@ func (a *admin) findChannels(r *http.Request) (any, error) {
 	if only != "" && only != "true" {
 		return nil, chat.E("channels", chat.Invalid, "default must be true, or be omitted to list all channels", nil)
 	}
+	archived := params.Get("archived")
+	if archived != "" && archived != "true" && archived != "false" {
+		return nil, chat.E("channels", chat.Invalid, "archived must be true or false", nil)
+	}
 	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 	defer cancel()
-	return channels.Search(ctx, a.Router, channels.Query{Text: params.Get("q"), Page: params.Get("page"), Limit: int(limit), DefaultOnly: only != ""})
+	return channels.Search(ctx, a.Router, channels.Query{
+		Text: params.Get("q"), Page: params.Get("page"), Limit: int(limit), DefaultOnly: only != "", Archived: archived == "true",
+	})
 }
 
 func (a *admin) setDefaultChannel(r *http.Request) (any, error) {

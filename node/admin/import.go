@@ -117,7 +117,7 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.Router.Level().Require(fsm.LevelOf(c.Tag()), opImport, "changing the member limit"); err != nil {
+	if err := a.Router.Level().Require(fsm.LevelOf(c.Tag()), opImport, "changing the member limit or archiving a channel"); err != nil {
 		return nil, err
 	}
 	if c.After == 0 && len(c.Entries) > 0 { // one record per conversation, because a large import has thousands of batches

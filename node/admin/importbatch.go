@@ -40,10 +40,10 @@ func importEntry(in *imports.Entry) (conv.ImportEntry, error) {
 	e := conv.ImportEntry{
 		Op: importOps[in.Type], TimeMS: max(in.TimeMS, 0), Sender: in.Sender, Target: in.Target, Text: in.Text, ContentType: in.ContentType,
 		ThreadOnly: in.ThreadOnly, Mentions: in.Mentions, Attachments: in.Attachments, Public: in.Public, AdminsOnly: in.AdminsOnly,
-		MembersMax: in.MembersMax,
+		MembersMax: in.MembersMax, Archived: in.Archived,
 	}
-	if in.MembersMax != 0 && e.Op != conv.ImportSettings {
-		return e, errors.New("members_max is allowed only in an entry of the type settings")
+	if (in.MembersMax != 0 || in.Archived) && e.Op != conv.ImportSettings {
+		return e, errors.New("members_max and archived are allowed only in an entry of the type settings")
 	}
 	switch e.Op {
 	case 0:

@@ -290,6 +290,9 @@ func (r *syncPass) propose(ctx context.Context, c conv.SyncMembers, users []chat
 			}
 		}
 		res, err := r.s.do(ctx, opGroup, string(c.Conv), c)
+		if reason, _ := chat.ReasonOf(err); reason == chat.ReasonChannelArchived {
+			return nil // the periodic synchronization adds the users once the channel is restored
+		}
 		if err != nil {
 			return err
 		}

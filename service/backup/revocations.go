@@ -156,6 +156,16 @@ func (c *convComparison) settings() error {
 	if u := chat.KeyLogUser(c.was.ID); u != "" && c.is.Keys.Seen != c.was.Keys.Seen {
 		c.newest.repo.o.Note("the encryption devices of " + string(u) + " changed after the restore point: ask the user to remove any lost device again")
 	}
+	if c.is.Archived && !c.was.Archived { // a command of its own, so that a lower feature level does not reject the other changes
+		err := c.revokeAs(byServer, "write access", func(by chat.UserID, id chat.ClientID) fsm.Command {
+			return conv.AlterWithPermissions{
+				Alter: conv.Alter{Conv: c.was.ID, Actor: by, Device: restoreDevice, ClientID: id}, Options: conv.Options{Archiving: conv.Archive},
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
 	tightened := func(was, is chat.Permission) chat.Permission {
 		if is == chat.PermitAdmins && was != is {
 			return is

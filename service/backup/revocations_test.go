@@ -51,7 +51,7 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		p := rows.PrefixOf(g, "club")
 		var club rows.Conv
 		must(rows.Get(v, p.Numbered(rows.KindConv), &club))
-		add(club.Open, club.Permissions)
+		add(club.Open, club.Archived, club.Permissions)
 		rows.Each(v, &p, rows.KindMember, func(u []byte, m rows.Member) bool { return add(string(u), m.Role) })
 		rows.Each(v, &p, rows.KindInvitation, func(hash []byte, i rows.Invitation) bool { return add(hash[0], i.Left) })
 		rows.Each(v, &p, rows.KindRestriction, func(u []byte, r rows.Restriction) bool { return add(string(u), r.Banned, r.Reason) })
@@ -132,6 +132,7 @@ func TestLaterRevocations(t *testing.T) {
 		user.ChangeAccount{User: "twice", Mask: user.Disabled, Flags: user.Disabled}, user.SetActive{User: "twice", Stamp: 1},
 		user.ImportAccount{User: "late-guest", Origin: "U2", Disabled: true},
 		conv.SetMark{Conv: "d~ann~stranger", User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+	do(conv.AsApp("club", conv.AlterWithPermissions{Alter: open(false), Options: conv.Options{Archiving: conv.Archive}}))
 	heir := []chat.Change{{User: "heir", Role: chat.Owner}}
 	do(conv.Key{Conv: plans.Conv, Sender: "ann", Device: "phone", ClientID: newID(), Seen: 2, Changes: heir, Statement: key},
 		fsmtest.Change(plans.Conv, "ann", newID(), chat.NoRole, "ann"))

@@ -35,7 +35,8 @@ type groupIndex struct {
 
 type indexed struct {
 	match
-	text [inTopic + 1]string // for each rank, the words that a query must match
+	archived bool
+	text     [inTopic + 1]string // for each rank, the words that a query must match
 }
 
 // Answer executes an encoded search on the rows of a Raft group, and appends the result to dst.
@@ -92,8 +93,9 @@ func buildIndex(r fsm.Reader, group uint32, version rows.Number) (*groupIndex, e
 		title := textindex.Words(cmp.Or(row.Title, string(row.ID)))
 		all := title + textindex.Words(row.Topic)
 		x.channels[i] = indexed{
-			match: match{position{order: all[:min(len(title), orderBytesMax)], conv: row.ID}, l.Default},
-			text:  [...]string{inTitle: all[:len(title)], inTopic: all},
+			match:    match{position{order: all[:min(len(title), orderBytesMax)], conv: row.ID}, l.Default},
+			archived: row.Archived,
+			text:     [...]string{inTitle: all[:len(title)], inTopic: all},
 		}
 	}
 	slices.SortFunc(x.channels, func(a, b indexed) int { return a.compare(b.position) })
@@ -118,7 +120,7 @@ func (x *groupIndex) find(q *indexQuery) (found []match) {
 			if len(found) == q.limit {
 				return found
 			}
-			if ch := &x.channels[i]; (ch.isDefault || !q.defaultOnly) && ch.matchesAt(rank, needles) {
+			if ch := &x.channels[i]; ch.archived == q.archived && (ch.isDefault || !q.defaultOnly) && ch.matchesAt(rank, needles) {
 				found = append(found, match{position{rank, ch.order, ch.conv}, ch.isDefault})
 			}
 		}

@@ -107,7 +107,7 @@ func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.
 		err := apply(ctx, o.Store, string(id), conv.Join{Conv: id, User: u, Device: joinDevice, ClientID: randomID(), Automatic: true})
 		switch chat.CodeOf(err) {
 		case chat.OK, chat.NotFound: // the channel may have been deleted
-		case chat.Forbidden: // the user is banned, or all members have left
+		case chat.Forbidden: // the user is banned, all members have left, or the channel has just been archived
 			o.Logger.Warn("a new user was not added to a default channel", "user", u, "conv", id, "err", err)
 		case chat.MemberLimit:
 			_, args := chat.ReasonOf(err)

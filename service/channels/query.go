@@ -80,13 +80,14 @@ type indexQuery struct {
 	after       position
 	limit       int
 	defaultOnly bool
+	archived    bool // find archived channels instead of active ones; feature level 5
 }
 
 func (q *indexQuery) walk(c *flat.Codec) {
 	flat.Str(c, &q.text, utf8.UTFMax*chat.ChannelQueryRunesMax)
 	q.after.walk(c)
 	flat.Count(c, &q.limit, matchesMax)
-	c.Flags(&q.defaultOnly)
+	c.Flags(&q.defaultOnly, &q.archived)
 }
 
 // Request encodes the query.

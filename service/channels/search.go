@@ -35,16 +35,17 @@ type Query struct {
 	Page        string      // the cursor from the previous page
 	Limit       int         // at most [chat.ChannelsPageMax]; 0 selects the default
 	DefaultOnly bool        // list only the default channels
+	Archived    bool        // list the archived channels instead of the active ones
 }
 
 // Search returns a page of the channel directory.
 func Search(ctx context.Context, r Reader, q Query) (chat.ChannelPage, error) {
 	after, err := parseCursor(q.Page)
-	if err := cmp.Or(checkLevel(r), q.check(), err); err != nil {
+	if err := cmp.Or(checkLevel(r), q.check(r.Level()), err); err != nil {
 		return chat.ChannelPage{}, err
 	}
 	limit := cmp.Or(q.Limit, pageDefault)
-	found, partial, err := findMatches(ctx, r, indexQuery{text: q.Text, after: after, limit: limit + 1, defaultOnly: q.DefaultOnly})
+	found, partial, err := findMatches(ctx, r, indexQuery{text: q.Text, after: after, limit: limit + 1, defaultOnly: q.DefaultOnly, archived: q.Archived})
 	if err != nil {
 		return chat.ChannelPage{}, err
 	}
@@ -60,12 +61,14 @@ func checkLevel(r Reader) error {
 	return r.Level().Require(fsm.Level4, op, "the channel directory")
 }
 
-func (q *Query) check() error {
+func (q *Query) check(level fsm.Level) error {
 	switch {
 	case !utf8.ValidString(q.Text) || utf8.RuneCountInString(q.Text) > chat.ChannelQueryRunesMax:
 		return chat.E(op, chat.Invalid, fmt.Sprintf("the search text (q) must be valid UTF-8 of at most %d characters", chat.ChannelQueryRunesMax), nil)
 	case q.Limit < 0 || q.Limit > chat.ChannelsPageMax:
 		return chat.E(op, chat.Invalid, fmt.Sprintf("limit must be an integer from 1 to %d", chat.ChannelsPageMax), nil)
+	case q.Archived:
+		return level.Require(fsm.Level5, op, "listing archived channels")
 	}
 	return nil
 }

@@ -225,6 +225,12 @@ func optionsOf(req wire.Request) (o conv.Options) {
 		}
 	case *wire.AlterRequest:
 		o = conv.Options{Policy: req.Policy, ShareHistory: req.ShareHistory, Data: req.Data, MembersMax: uint32(req.MembersMax)}
+		if req.Archived != nil {
+			o.Archiving = conv.Unarchive
+			if *req.Archived {
+				o.Archiving = conv.Archive
+			}
+		}
 		if req.Listed != nil {
 			o.Listing = conv.Unlisted
 			if *req.Listed {

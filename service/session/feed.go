@@ -90,7 +90,7 @@ func feedRow(r *reads.FeedRow) wire.FeedRow {
 		Read: r.Read, ReadNo: r.ReadNo, Delivered: r.Delivered, Unread: r.Unread(), MutedUntilMS: r.MutedUntilMS,
 		Pinned: r.Flags&rows.Pinned != 0, Archived: r.Flags&rows.Archived != 0, MarkedUnread: r.Flags&rows.Unread != 0,
 		Hidden: r.Flags&rows.Hidden != 0, Private: r.Flags&rows.Private != 0, Blocked: r.Flags&rows.Blocks != 0,
-		Mentioned: r.Mentions > 0, Mentions: uint64(r.Mentions), Deleted: r.Deleted,
+		Mentioned: r.Mentions > 0, Mentions: uint64(r.Mentions), Deleted: r.Deleted, ChannelArchived: r.ChannelArchived,
 		Notify: r.Notify, Threads: uint64(r.Threads), Answer: r.Answer, Here: r.Here,
 	}
 	if row.MutedUntilMS != 0 && row.MutedUntilMS <= clustertime.Now().UnixMilli() {

@@ -25,7 +25,10 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 		return nil
 	}
 	op := req.Type().String()
-	if options := optionsOf(req); options.NeedsLevel5() {
+	switch options := optionsOf(req); {
+	case options.Archiving != 0:
+		return level.Require(fsm.Level5, op, "archiving or restoring a channel")
+	case options.NeedsLevel5():
 		return level.Require(fsm.Level5, op, "changing members_max, or setting it above 10000,")
 	}
 	if level >= fsm.Level4 {

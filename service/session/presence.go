@@ -54,7 +54,7 @@ func (s *Session) features() []string {
 		all = append(all, "changes")
 	}
 	if s.deps.Backend.Level() >= fsm.Level5 {
-		all = append(all, "search_operators", "large_channels")
+		all = append(all, "search_operators", "large_channels", "archived_channels")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")

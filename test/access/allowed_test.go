@@ -67,6 +67,7 @@ manage webhooks  No         No       No          No      No             No
 change settings  No         Yes      No          No      No             No
 share history    No         Yes      No          No      No             No
 publish history  Yes/No     Yes      Yes/No      Yes/No  Yes/No         Yes/No
+archive          No         Yes      No          No      No             No
 delete           No         No       No          No      No             No
 `
 

@@ -40,7 +40,7 @@ type Type string
 const (
 	Create   Type = "create"   // the first entry; uses Kind, Title and Members
 	Members  Type = "members"  // adds members, removes members or changes roles
-	Settings Type = "settings" // uses Topic, Public, AdminsOnly and MembersMax
+	Settings Type = "settings" // uses Topic, Public, AdminsOnly, MembersMax and Archived
 	Message  Type = "message"  // uses Text, ContentType, Target, ThreadOnly, Mentions and Attachments
 	React    Type = "react"    // adds the reaction Text to the message Target
 	Erase    Type = "erase"    // deletes the message Target
@@ -67,6 +67,7 @@ type Entry struct {
 	Public     bool     `json:"public,omitempty"`      // everyone can read the channel and find it in the directory
 	AdminsOnly bool     `json:"admins_only,omitempty"` // only admins can post
 	MembersMax uint32   `json:"members_max,omitempty"` // the member limit; requires feature level 5
+	Archived   bool     `json:"archived,omitempty"`    // archives the channel, but later entries are still imported; requires feature level 5
 }
 
 // Member assigns a role to a user.

@@ -18,6 +18,8 @@ export interface ListedChannel {
   joined?: boolean;
   /** Whether new accounts are added to the channel. */
   default?: boolean;
+  /** Whether the channel is archived. It can be read, but not joined. */
+  archived?: boolean;
 }
 
 /** One page of the channel directory. */
@@ -32,10 +34,10 @@ export interface ChannelPage {
 
 /**
  * Lists the channels whose title or topic contains every word of `text`, ignoring case and accents. To preview a channel, read it like
- * any other conversation.
+ * any other conversation. With `archived`, it lists the archived channels instead, which requires the server feature `archived_channels`.
  */
-export function findChannels(caller: Caller, text = "", { page = "", limit = 30 } = {}): Promise<ChannelPage> {
-  return caller.http("GET", `/v1/channels?${new URLSearchParams({ q: text, page, limit: String(limit) })}`);
+export function findChannels(caller: Caller, text = "", { page = "", limit = 30, archived = false } = {}): Promise<ChannelPage> {
+  return caller.http("GET", `/v1/channels?${new URLSearchParams({ q: text, page, limit: String(limit), ...(archived && { archived: "true" }) })}`);
 }
 
 /** Joins a channel of the directory. Fails with `already_member` if the user is a member. */

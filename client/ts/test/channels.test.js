@@ -58,3 +58,18 @@ test("without large_channels, a member limit can be set only at creation and up 
   await assert.rejects(ann.create({ kind: "channel", members_max: 10_001 }), refusal);
   await assert.rejects(ann.alter(conv, { title: "Changed", members_max: 5 }), refusal);
 });
+
+test("an archived channel is read-only, and is listed on request", async (t) => {
+  const [conv, user] = [fresh("old"), fresh("keeper")];
+  const session = await Session.register(urls[0], { user, password: "correct horse" });
+  const keeper = client(t, user);
+  await keeper.create({ conv, kind: "channel", title: conv, listed: true });
+  await keeper.alter(conv, { archived: true });
+  await assert.rejects(keeper.alter(conv, { topic: "New" }), { code: "forbidden", reason: "channel_archived" });
+  const { hidden, channel_archived, archived } = (await keeper.feed()).rows.find((row) => row.conv === conv);
+  assert.deepEqual([hidden, channel_archived, archived], [true, true, undefined]);
+  assert.deepEqual((await findChannels(session, conv)).channels, []);
+  assert.equal((await findChannels(session, conv, { archived: true })).channels[0].archived, true);
+  keeper.welcome.features = keeper.welcome.features.filter((feature) => feature !== "archived_channels");
+  await assert.rejects(keeper.alter(conv, { archived: false }), { reason: "upgrade_required" });
+});

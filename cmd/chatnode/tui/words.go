@@ -130,6 +130,9 @@ func altered(e *chat.Entry) string {
 	if who, ok := changes["post"].(string); ok {
 		done = append(done, "set who can post to "+Name(who))
 	}
+	if archived, ok := changes["archived"].(bool); ok {
+		done = append(done, map[bool]string{true: "archived the channel", false: "restored the channel"}[archived])
+	}
 	return strings.Join(done, ", ")
 }
 

@@ -24,7 +24,7 @@ func walkChannel(ch *chat.ListedChannel, c *flat.Codec) {
 	flat.Str(c, &ch.Title, utf8.UTFMax*chat.TitleRunesMax)
 	flat.Str(c, &ch.Topic, utf8.UTFMax*chat.TopicRunesMax)
 	flat.Count(c, &ch.MemberCount, chat.LargeChannelMembersMax)
-	c.Flags(&ch.Joined)
+	c.Flags(&ch.Joined, &ch.Archived)
 }
 
 // Request encodes the query.
@@ -48,7 +48,7 @@ func answerChannel(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 	case err != nil && chat.CodeOf(err) != chat.NotFound:
 		return dst, err
 	case err == nil && in.row.Listed:
-		ch = chat.ListedChannel{Conv: conv, Title: in.row.Title, Topic: in.row.Topic, MemberCount: in.row.Members, Joined: in.joined}
+		ch = chat.ListedChannel{Conv: conv, Title: in.row.Title, Topic: in.row.Topic, MemberCount: in.row.Members, Joined: in.joined, Archived: in.row.Archived}
 	}
 	return flat.Encode(dst, func(c *flat.Codec) { walkChannel(&ch, c) }), nil
 }

@@ -135,6 +135,10 @@ type FeedRow struct {
 	Attention
 
 	Deleted bool // the conversation was deleted, and the caller should remove it
+
+	// ChannelArchived is set for the members of an archived channel. The row then has the flag [rows.Hidden], which released clients
+	// know, and nothing unread. The stored read state is unchanged.
+	ChannelArchived bool
 }
 
 // Attention holds the fields of a [FeedRow] about threads and notifications. All its fields are zero below feature level 3.
@@ -152,7 +156,7 @@ func (r *FeedRow) walk(c *flat.Codec) {
 	hasCard, hasErased := r.Card != nil, r.Erased > 0
 	hasPicture := hasCard && r.Card.Picture != ""
 	hasAttention := r.Attention != Attention{}
-	c.Flags(&hasCard, &r.Deleted, &hasErased, &hasPicture, &hasAttention)
+	c.Flags(&hasCard, &r.Deleted, &hasErased, &hasPicture, &hasAttention, &r.ChannelArchived)
 	flat.Uint(c, &r.Version)
 	flat.Uint(c, &r.Head)
 	flat.Uint(c, &r.MsgNo)
@@ -185,9 +189,9 @@ func (r *FeedRow) walk(c *flat.Codec) {
 // Place returns the sort position of the row.
 func (r *FeedRow) Place() FeedPlace { return FeedPlace{r.TimeMS, r.Conv} }
 
-// Unread returns the number of unread messages. It is 0 for a former member, who could not mark them as read.
+// Unread returns the number of unread messages. It is 0 for a former member, who could not mark them as read, and in an archived channel.
 func (r *FeedRow) Unread() uint64 {
-	if r.Role == chat.NoRole || r.ReadNo >= r.MsgNo {
+	if r.Role == chat.NoRole || r.ChannelArchived || r.ReadNo >= r.MsgNo {
 		return 0
 	}
 	return uint64(r.MsgNo-r.ReadNo) - r.Erased

@@ -33,6 +33,7 @@ type FileAsk struct {
 type FileAccess struct {
 	Member bool // the user can currently read the conversation, or could create it as a direct conversation
 	Writes bool
+	Frozen bool      // nobody can upload, because the channel is archived
 	Sent   bool      // the file is attached to a message, or was until it was deleted
 	Reads  bool      // the user may read that message
 	File   rows.File // set only if Reads is true
@@ -46,7 +47,7 @@ func (q *FileQuery) walk(c *flat.Codec) {
 }
 
 func (a *FileAccess) walk(c *flat.Codec) {
-	c.Flags(&a.Member, &a.Writes, &a.Sent, &a.Reads)
+	c.Flags(&a.Member, &a.Writes, &a.Sent, &a.Reads, &a.Frozen)
 	if a.Reads {
 		a.File.Walk(c)
 	}
@@ -78,6 +79,7 @@ func readFileAccess(r fsm.Reader, group uint32, conv chat.ConvID, q FileAsk) (a 
 	}
 	f, sent, err := rows.ReadFile(r, group, rows.FileKeyOf(conv, q.File))
 	a = FileAccess{Member: true, Writes: in.row.RoleMay(in.see.Role, rows.Post), Sent: sent, Reads: sent && in.see.Sees(f.Seq)}
+	a.Frozen = in.row.Frozen(rows.ByUser, rows.Post)
 	if a.Reads {
 		a.File = f
 	}

@@ -35,7 +35,7 @@ func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 		Conv: in.row.ID, Kind: in.row.Kind, Pinned: in.row.Pins, Policy: in.row.CurrentPolicy(),
 		Head: t.Seq, MsgNo: t.MsgNo, TimeMS: t.TimeMS, Root: t.Tree.Root(), Role: in.see.Role,
 		MemberCount: in.row.Members, Members: list, Permissions: in.row.Permissions,
-		Listed: in.row.Listed, NonMember: level >= fsm.Level4 && in.row.Open && !in.joined && !q.All, Data: in.row.Data,
+		Listed: in.row.Listed, NonMember: level >= fsm.Level4 && in.row.Open && !in.joined && !q.All, Data: in.row.Data, Archived: in.row.Archived,
 	}
 	if level >= fsm.Level5 && in.row.Kind != chat.Direct {
 		info.MembersMax = int(in.row.MembersMax)
@@ -96,7 +96,7 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	// In peer protocol version 1, the encoding ends here. In versions 2 and 3, it ends after the settings. The fields of
 	// feature level 4 are sent only if one is set, and at that level the cluster can no longer contain older nodes.
 	s := in.Settings()
-	ofLevel5 := in.MembersMax != 0
+	ofLevel5 := in.MembersMax != 0 || in.Archived
 	ofLevel4 := ofLevel5 || !in.Permissions.IsZero() || in.Listed || in.NonMember || in.HistoryFrom != 0 || in.Data != "" || in.RestrictedUntilMS != 0
 	if !c.More(s != chat.Settings{Title: s.Title} || len(in.Pinned) > 0 || ofLevel4) {
 		return
@@ -120,7 +120,7 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	in.SetSettings(s)
 	if c.More(ofLevel4) {
 		rows.WalkPermissions(c, &in.Permissions)
-		c.Flags(&in.Listed, &in.NonMember)
+		c.Flags(&in.Listed, &in.NonMember, &in.Archived)
 		flat.Uint(c, &in.HistoryFrom)
 		flat.Str(c, (*string)(&in.Data), chat.DataBytesMax)
 		flat.Uint(c, &in.RestrictedUntilMS)

@@ -129,6 +129,9 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 			c.Erased, err = rows.CountDeleted(r, p, c.ReadNo)
 		}
 		err = cmp.Or(err, c.addAttention(r, p, user, h))
+		if h.Archived {
+			c.ChannelArchived, c.Flags, c.Attention = true, c.Flags&^rows.Unread|rows.Hidden, Attention{Notify: c.Notify}
+		}
 	}
 	return err
 }
@@ -273,6 +276,9 @@ func (l *List) row(c *Listed, after uint64) FeedRow {
 
 // eachUnreadMention calls fn for each message that [FeedRow.Mentions] counts.
 func (l *List) eachUnreadMention(c *Listed, fn func(chat.Seq)) {
+	if c.ChannelArchived {
+		return
+	}
 	count := 0
 	for _, seq := range l.mentions[c.Conv] {
 		if seq > c.Read && c.Role != chat.NoRole {

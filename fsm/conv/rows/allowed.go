@@ -51,6 +51,7 @@ const (
 	ChangeSettings               // change the title, picture, permissions or other settings
 	ShareHistory                 // show hidden messages to members
 	PublishHistory               // show hidden messages to all users, by making a channel public
+	Archive                      // archive or restore a channel
 	DeleteConv                   // delete the conversation
 
 	Actions // the number of actions
@@ -67,31 +68,36 @@ var permissions = [Actions]struct {
 	creator bool      // the object's creator is always allowed
 	direct  bool      // both users of a direct conversation are allowed
 	speech  bool      // denied to restricted callers, and in an end-to-end encrypted conversation to all but users
+	frozen  bool      // denied in an archived channel
+	exempt  ActorKind // the kinds of callers to which `frozen` does not apply
 	since   fsm.Level // below this feature level, the action needs no right of its own
 }{
-	Write:          {role: chat.Writer, kinds: backend | ByJob | ByWebhook, speech: true},
-	Post:           {role: chat.Writer, kinds: backend | ByJob | ByWebhook, speech: true},
-	MentionAll:     {role: chat.Writer, kinds: backend | ByWebhook, speech: true},
+	Write:          {role: chat.Writer, kinds: backend | ByJob | ByWebhook, speech: true, frozen: true, exempt: ByJob},
+	Post:           {role: chat.Writer, kinds: backend | ByJob | ByWebhook, speech: true, frozen: true, exempt: ByJob},
+	MentionAll:     {role: chat.Writer, kinds: backend | ByWebhook, speech: true, frozen: true},
 	ExceedLimits:   {role: chat.Admin, kinds: backend | ByJob | ByWebhook},
-	ChangeContent:  {role: nobody, creator: true},
+	ChangeContent:  {role: nobody, creator: true, frozen: true},
 	DeleteMessage:  {role: chat.Admin, kinds: backend | ByJob, creator: true},
-	PinMessage:     {role: chat.Admin, kinds: backend, direct: true, speech: true},
-	Invite:         {role: chat.Writer, kinds: backend | ByProvisioner, speech: true},
+	PinMessage:     {role: chat.Admin, kinds: backend, direct: true, speech: true, frozen: true},
+	Invite:         {role: chat.Writer, kinds: backend | ByProvisioner, speech: true, frozen: true},
 	ManageLink:     {role: chat.Admin, kinds: ByApplication, creator: true},
 	PromoteReader:  {role: chat.Admin, kinds: backend, since: fsm.Level5},
 	Moderate:       {role: chat.Admin, kinds: backend | ByProvisioner},
 	ManageRoles:    {role: chat.Owner, kinds: backend | ByProvisioner},
 	RemoveOwner:    {role: nobody, kinds: backend},
 	ManageWebhooks: {role: chat.Admin, kinds: ByApplication},
-	ChangeSettings: {role: chat.Admin, kinds: backend, direct: true},
+	ChangeSettings: {role: chat.Admin, kinds: backend, direct: true, frozen: true, exempt: ByApplication},
 	ShareHistory:   {role: chat.Owner, kinds: backend},
 	PublishHistory: {role: chat.Owner, kinds: backend, since: fsm.Level5},
+	Archive:        {role: chat.Admin, kinds: backend},
 	DeleteConv:     {role: chat.Owner, kinds: ByApplication},
 }
 
 // Allowed reports whether the actor may perform an action in a conversation. It does not allocate.
 func Allowed(level fsm.Level, actor Actor, action Action, conv *Conv) bool {
 	switch rule := &permissions[action]; {
+	case conv.Frozen(actor.Kind, action):
+		return false
 	case level < rule.since, rule.creator && actor.Creator:
 		return true
 	case rule.speech && actor.Restricted && actor.Restrictable(level):
@@ -103,6 +109,13 @@ func Allowed(level fsm.Level, actor Actor, action Action, conv *Conv) bool {
 	default:
 		return actor.Role >= rule.role && conv.permits(action, actor.Role)
 	}
+}
+
+// Frozen reports whether [Allowed] denies an action because the channel is archived. An import can still complete such a channel, and
+// upload its files.
+func (v *Conv) Frozen(kind ActorKind, action Action) bool {
+	rule := &permissions[action]
+	return v.Archived && rule.frozen && kind&(rule.exempt|ByImporter) == 0 && !v.Importing
 }
 
 // permits applies the conversation's own permission settings.
@@ -128,6 +141,11 @@ func (a Actor) Restrictable(level fsm.Level) bool {
 // same at all levels.
 func (v *Conv) RoleMay(role chat.Role, action Action) bool {
 	return Allowed(fsm.LevelMax, Actor{Role: role}, action, v)
+}
+
+// KeepsLinks reports whether a member with the given role keeps their invite links. Archiving only suspends them.
+func (v *Conv) KeepsLinks(role chat.Role) bool {
+	return role >= permissions[Invite].role && v.permits(Invite, role)
 }
 
 // RoleChange returns the action that changes a user's role. A ban, and deleting all messages of a user, count as a removal.

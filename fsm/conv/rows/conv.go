@@ -39,7 +39,9 @@ type Conv struct {
 	Sharing     []SharingPeriod // empty until the history visibility is changed
 	Data        chat.Data
 
-	Indexing Indexing // feature level 5
+	// These fields require feature level 5.
+	Indexing Indexing
+	Archived bool // see [Conv.Frozen]
 }
 
 func (v *Conv) walk(c *flat.Codec) {
@@ -54,7 +56,7 @@ func (v *Conv) walk(c *flat.Codec) {
 		flat.Count(c, &v.Refusers, RefusersMax)
 	}
 	// Each optional section is written if it or any later section has a value.
-	hasOptions := v.Large() || !v.Permissions.IsZero() || v.Listed || len(v.Sharing) > 0 || v.Data != ""
+	hasOptions := v.Large() || v.Archived || !v.Permissions.IsZero() || v.Listed || len(v.Sharing) > 0 || v.Data != ""
 	hasKeys := hasOptions || v.Keys.Seen != 0
 	trims := hasKeys || v.RetentionMS != 0 || v.Trimmed.Seq != 0
 	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || v.Importing || len(v.Pins) > 0 || trims) { // level 2
@@ -79,7 +81,7 @@ func (v *Conv) walk(c *flat.Codec) {
 	}
 	if c.More(hasOptions) { // level 4
 		WalkPermissions(c, &v.Permissions)
-		c.Flags(&v.Listed)
+		c.Flags(&v.Listed, &v.Archived)
 		walkSharing(c, &v.Sharing)
 		flat.Str(c, (*string)(&v.Data), chat.DataBytesMax)
 	}

@@ -101,6 +101,7 @@ type Head struct {
 	Trimmed   chat.MsgNo // number of messages that retention has removed
 	Annotated Annotated
 	Called    Called
+	Archived  bool // as in [Conv]; unrelated to the personal flag [Archived]
 }
 
 func (h *Head) walk(c *flat.Codec) {
@@ -109,7 +110,7 @@ func (h *Head) walk(c *flat.Codec) {
 	flat.Uint(c, &h.CardIndex)
 	h.Card.Walk(c)
 	a := &h.Annotated
-	longest := h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
+	longest := h.Archived || h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
 	if c.More(h.Trimmed != 0 || a.Since != 0 || longest) {
 		flat.Uint(c, &h.Trimmed)
 	}
@@ -125,6 +126,9 @@ func (h *Head) walk(c *flat.Codec) {
 		flat.Uint(c, &a.AnswerMS)
 		flat.Uint(c, &h.Called.All)
 		flat.Uint(c, &h.Called.Here)
+	}
+	if c.More(h.Archived) { // level 5
+		c.Flags(&h.Archived)
 	}
 }
 

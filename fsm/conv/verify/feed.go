@@ -27,6 +27,7 @@ func (v *verifier) feedRows(n *feedRowCount) error {
 	}
 	h, want := v.head, v.head
 	want.Newest, want.Card, want.Trimmed, want.Annotated = v.at, v.row.Card(), v.row.Trimmed.MsgNo, v.annotated
+	want.Archived = v.row.Archived
 	if h != want {
 		return v.broken("the head row does not match the conversation", "got", h, "want", want)
 	}

@@ -103,6 +103,7 @@ func (v *verifier) altered(e *rows.Stored) error {
 // optionsChange holds the fields with which an entry records a change of the settings of feature levels 4 and 5, other than permissions.
 type optionsChange struct {
 	Listed       *bool
+	Archived     *bool
 	Policy       string
 	ShareHistory bool `json:"share_history"`
 	Data         json.RawMessage
@@ -111,6 +112,7 @@ type optionsChange struct {
 
 func (v *verifier) changeOptions(seq chat.Seq, change *optionsChange) {
 	v.options.Listed = *cmp.Or(change.Listed, &v.options.Listed) && v.settings.Open
+	v.options.Archived = *cmp.Or(change.Archived, &v.options.Archived)
 	v.options.SetData(chat.Data(change.Data))
 	v.options.SetMembersMax(seq, change.MembersMax)
 	for _, policy := range [...]chat.HistoryPolicy{chat.FromJoin, chat.AllHistory} {
@@ -122,7 +124,7 @@ func (v *verifier) changeOptions(seq chat.Seq, change *optionsChange) {
 
 func (v *verifier) checkAltered() error {
 	sameOptions := v.options.Listed == v.row.Listed && v.options.Data == v.row.Data && slices.Equal(v.options.Sharing, v.row.Sharing) &&
-		v.options.MembersMax == v.row.MembersMax && v.options.Indexing.Since == v.row.Indexing.Since
+		v.options.MembersMax == v.row.MembersMax && v.options.Indexing.Since == v.row.Indexing.Since && v.options.Archived == v.row.Archived
 	if !sameOptions || v.settings != v.row.Settings || v.permissions != v.row.Permissions || !slices.Equal(v.pins, v.row.Pins) {
 		return v.broken("the conversation's main row does not match its entries")
 	}

@@ -123,7 +123,7 @@ type verifier struct {
 	called      rows.Called // considers only messages that are not erased
 	settings    chat.Settings
 	permissions chat.Permissions
-	options     rows.Conv // only the fields Policy, Sharing, Listed, Data, MembersMax and Indexing.Since
+	options     rows.Conv // only the fields Policy, Sharing, Listed, Archived, Data, MembersMax and Indexing.Since
 	pins        rows.Pins
 	keys        rows.Keyring
 

@@ -53,6 +53,37 @@ func TestRaisedLimitIsNoticed(t *testing.T) {
 	c.wantCount("room", 5)
 }
 
+func TestArchivedChannelOnlyLosesMembers(t *testing.T) {
+	c := withRoom(t, 0)
+	roster := c.accounts.Roster("corp:")
+	step := c.steps(roster)
+	create := fsmtest.Group("old", "zoe", c.id())
+	create.Kind = chat.Channel
+	c.propose(chat.OK, create)
+	eng, _ := chat.ParseClientID(c.ids["eng"])
+	if err := roster.MapGroup(t.Context(), eng, "old"); err != nil {
+		t.Fatal(err)
+	}
+	set := func(to conv.Archiving) {
+		alter := conv.Alter{Conv: "old", Actor: "zoe", Device: "phone", ClientID: c.id()}
+		c.propose(chat.OK, conv.AlterWithPermissions{Alter: alter, Options: conv.Options{Archiving: to}})
+	}
+	c.setMembers("eng", "ann")
+	step()
+	set(conv.Archive)
+	c.setMembers("eng", "bob cy")
+	step()
+	c.wantCount("old", 1)
+	before := c.store.Index()
+	step()
+	if c.store.Index() != before {
+		t.Error("the job proposes commands while the channel stays archived")
+	}
+	set(conv.Unarchive)
+	c.steps(roster)() // a new job begins with the periodic synchronization
+	c.wantCount("old", 3)
+}
+
 func TestLargeChangesTakeTurns(t *testing.T) {
 	c := withRoom(t, 0)
 	roster := c.accounts.Roster("corp:")

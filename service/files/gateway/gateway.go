@@ -135,6 +135,8 @@ func (s *Service) writer(ctx context.Context, ref Ref) (reads.FileAccess, error)
 	case err != nil:
 	case !a.Member:
 		err = errNotFound()
+	case a.Frozen:
+		err = chat.E(op, chat.Forbidden, "you cannot upload files, because this channel is archived", nil).WithReason(chat.ReasonChannelArchived)
 	case !a.Writes:
 		err = chat.E(op, chat.Forbidden, "you cannot upload files, because you have read-only access to this conversation", nil).
 			WithReason(chat.ReasonReadOnly)

@@ -23,16 +23,16 @@ func (a *app) channelCommand() *cobra.Command {
   chatnode channel default general`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use list, default, publish, update, members, set-member or remove-member")
+			return cli.UsageError("missing subcommand: use list, default, publish, archive, update, members, set-member or remove-member")
 		},
 	}
-	cmd.AddCommand(a.channelListCommand(), a.channelDefaultCommand(), a.channelPublishCommand(), a.channelUpdateCommand())
+	cmd.AddCommand(a.channelListCommand(), a.channelDefaultCommand(), a.channelPublishCommand(), a.channelArchiveCommand(), a.channelUpdateCommand())
 	cmd.AddCommand(a.channelMembersCommand(), a.channelSetMemberCommand(), a.channelRemoveMemberCommand())
 	return cmd
 }
 
 func (a *app) channelListCommand() *cobra.Command {
-	var defaults, asJSON bool
+	var defaults, archived, asJSON bool
 	cmd := &cobra.Command{
 		Use:   "list [WORDS…]",
 		Short: "List or search the channel directory",
@@ -41,11 +41,15 @@ func (a *app) channelListCommand() *cobra.Command {
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().BoolVar(&defaults, "default", false, "list only the default channels")
+	cmd.Flags().BoolVar(&archived, "archived", false, "list the archived channels instead of the active ones")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		query := url.Values{"q": {strings.Join(args, " ")}, "limit": {strconv.Itoa(chat.ChannelsPageMax)}}
 		if defaults {
 			query.Set("default", "true")
+		}
+		if archived {
+			query.Set("archived", "true")
 		}
 		found, err := cli.AllChannels(func(cursor string) (page chat.ChannelPage, err error) {
 			query.Set("page", cursor)
@@ -103,6 +107,25 @@ member. Every user can then read its whole history and join it.`,
 			return cli.UsageError("every user would be able to read all messages of this channel, including earlier ones: add --yes to confirm")
 		}
 		return c.Post(ctx, admin.ChannelsPath+"/listed", admin.ChannelRequest{Conv: chat.ConvID(args[0]), Listed: new(!off)}, &admin.ChannelRequest{})
+	})
+}
+
+func (a *app) channelArchiveCommand() *cobra.Command {
+	var off bool
+	cmd := &cobra.Command{
+		Use:   "archive CHANNEL",
+		Short: "Archive or restore any channel, without being a member",
+		Example: `  chatnode channel archive launch
+  chatnode channel archive launch --off`,
+		Args: cobra.ExactArgs(1),
+	}
+	cmd.Flags().BoolVar(&off, "off", false, "restore the channel")
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		application, err := asApplication(ctx, c)
+		if err == nil {
+			_, err = application.UpdateConversation(ctx, chat.ConvID(args[0]), client.Changes{Archived: new(!off)})
+		}
+		return err
 	})
 }
 

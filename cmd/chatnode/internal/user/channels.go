@@ -13,7 +13,7 @@ import (
 )
 
 func (a *app) channelsCommand() *cobra.Command {
-	var asJSON bool
+	var archived, asJSON bool
 	cmd := &cobra.Command{
 		Use:   "channels [WORDS…]",
 		Short: "List or search the public channels",
@@ -33,7 +33,7 @@ join-channel".`,
 		found, err := cli.AllChannels(func(page string) (chat.ChannelPage, error) {
 			ctx, cancel := requestContext(cmd)
 			defer cancel()
-			return c.Channels(ctx, client.ChannelQuery{Text: strings.Join(args, " "), Page: page, Limit: chat.ChannelsPageMax})
+			return c.Channels(ctx, client.ChannelQuery{Text: strings.Join(args, " "), Page: page, Limit: chat.ChannelsPageMax, Archived: archived})
 		})
 		if err != nil {
 			return err
@@ -47,6 +47,7 @@ join-channel".`,
 		}
 		return cli.Table(a.Stdout, rows...)
 	}
+	cmd.Flags().BoolVar(&archived, "archived", false, "list the archived channels instead of the active ones")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	clientFlags(cmd)
 	return cmd
@@ -83,4 +84,39 @@ func (a *app) leaveCommand() *cobra.Command {
 		_, err := c.Leave(ctx, conv)
 		return err
 	})
+}
+
+func (a *app) archiveCommand() *cobra.Command {
+	var off bool
+	cmd := &cobra.Command{
+		Use:   "archive [CHANNEL]",
+		Short: "Archive or restore a channel, or list your archived channels",
+		Long: `Archive a channel for everyone. It becomes read-only, and is hidden from
+conversation lists and the channel directory. You must be one of its admins.
+Without a channel, list the archived channels of which you are a member.`,
+		Example: `  chatnode archive launch
+  chatnode archive
+  chatnode archive launch --off`,
+		Args: cobra.MaximumNArgs(1),
+	}
+	cmd.Flags().BoolVar(&off, "off", false, "restore the channel")
+	change := a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {
+		_, err := c.Alter(ctx, conv, client.Changes{Archived: new(!off)})
+		return err
+	}).RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		switch {
+		case len(args) > 0:
+			return change(cmd, args)
+		case off:
+			return cli.UsageError("missing CHANNEL: name the channel to restore")
+		}
+		c, err := a.dial(cmd)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = c.Close() }()
+		return a.listConversations(cmd, c, true)
+	}
+	return cmd
 }

@@ -25,7 +25,7 @@ func ChatCommands(shared *cli.App) []*cobra.Command {
 	return append([]*cobra.Command{
 		a.chatCommand(), a.sendCommand(), a.tailCommand(), a.filesCommand(), a.searchCommand(), a.peopleCommand(), a.createCommand(), a.renameCommand(),
 		a.reportCommand(), a.eraseAllCommand(),
-		a.channelsCommand(), a.joinChannelCommand(), a.leaveCommand(),
+		a.channelsCommand(), a.joinChannelCommand(), a.leaveCommand(), a.archiveCommand(),
 		a.updateCommand(), a.inviteCommand(), a.acceptCommand(), a.transferOwnershipCommand(), a.deleteCommand(), a.webhookCommand(), a.webClientCommand(),
 		a.incomingWebhookCommand(),
 	}, a.moderationCommands()...)

@@ -26,7 +26,7 @@ func (a *app) runFullScreen(cmd *cobra.Command) error {
 	}
 	defer func() { _ = c.Close() }()
 	if !cli.IsTerminal(a.Stdin) || !cli.IsTerminal(a.Stdout) {
-		return a.listConversations(cmd, c)
+		return a.listConversations(cmd, c, false)
 	}
 	does := slashCommands{app: a, c: c, mention: a.mentioner(cmd, c)}
 	return tui.Run(cmd.Context(), tui.Options{
@@ -47,8 +47,8 @@ func (a *app) runFullScreen(cmd *cobra.Command) error {
 	})
 }
 
-// listConversations prints the conversations of a user, the newest first.
-func (a *app) listConversations(cmd *cobra.Command, c *client.Client) error {
+// listConversations prints the conversations of a user, or else their archived channels, the newest first.
+func (a *app) listConversations(cmd *cobra.Command, c *client.Client, archived bool) error {
 	rows := [][]string{{"CONVERSATION", "UNREAD", "LAST", "NAME"}}
 	for q := (client.FeedQuery{Limit: wire.FeedRowsMax}); ; {
 		ctx, cancel := requestContext(cmd)
@@ -59,7 +59,8 @@ func (a *app) listConversations(cmd *cobra.Command, c *client.Client) error {
 		}
 		for i := range f.Rows {
 			r := &f.Rows[i]
-			if r.Hidden || r.Deleted || r.Blocked && r.MsgNo == 0 { // blocking a user creates an empty direct conversation
+			hidden := r.Hidden || r.Deleted || r.Blocked && r.MsgNo == 0 // blocking a user creates an empty direct conversation
+			if archived && !r.ChannelArchived || !archived && hidden {
 				continue
 			}
 			rows = append(rows, []string{
