@@ -91,7 +91,7 @@ func (w *writer) begin(kind chat.Kind) (late []imports.Member) {
 	early := min(len(w.members), chat.MembersPerCommand)
 	w.addMembers(w.members[:early])
 	if kind == chat.Channel && (w.Topic != "" || w.Public || w.Archived) {
-		w.write(imports.Entry{Type: imports.Settings, Topic: w.Topic, Public: w.Public, AdminsOnly: w.Archived})
+		w.write(imports.Entry{Type: imports.Settings, Topic: w.Topic, Public: w.Public, AdminsOnly: w.Archived && !w.archives, Archived: w.archives})
 	}
 	return w.members[early:]
 }

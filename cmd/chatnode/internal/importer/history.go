@@ -44,6 +44,8 @@ type history struct {
 	former   []chat.UserID    // authors and reacting users who are not in members
 	creator  chat.UserID
 	losses   *source.Tally
+
+	archives bool // the channel is archived, and the server supports that
 }
 
 // newHistory repairs or omits what the server would reject. It modifies messages.

@@ -156,6 +156,9 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	if err == nil {
 		err = s.planOverflow(ctx, state)
 	}
+	if err == nil {
+		err = s.planArchiving(ctx, state)
+	}
 	out.Members = len(h.members) + len(h.overflow)
 	if err == nil {
 		out.Counts, err = s.send(ctx, state)

@@ -43,10 +43,7 @@ func (s *sender) planOverflow(ctx context.Context, state imports.State) (err err
 	case state.Done:
 		return omit(overflowWasOmitted)
 	default:
-		// A batch from another source changes nothing, but is rejected if the server does not support its fields.
-		probe := imports.Batch{Source: "probe", After: s.total, Entries: []imports.Entry{raiseLimit}}
-		err = retry(ctx, func() error { return s.Client.Post(ctx, imports.BatchPath(s.id), probe, new(imports.State)) })
-		if chat.CodeOf(err) == chat.Invalid {
+		if err = s.probe(ctx, raiseLimit); chat.CodeOf(err) == chat.Invalid {
 			return omit(overflowNeedsUpgrade)
 		}
 	}

@@ -30,6 +30,19 @@ func crowdUser(i int) chat.UserID { return chat.UserID(fmt.Sprintf("u%05d", i)) 
 // that returns false.
 func importCrowd(t *testing.T, store *accounttest.Store, members int, before func(*conv.Import) bool) (ConversationReport, []source.Count) {
 	t.Helper()
+	c := &source.Conversation{Kind: chat.Channel, Name: "all"}
+	for i := range members {
+		c.Members = append(c.Members, &source.User{Account: crowdUser(i)})
+	}
+	c.Read = func(*source.Tally) ([]source.Message, error) {
+		return []source.Message{{Author: c.Members[0], TimeUS: 1e15, Text: "hello", Mentions: []chat.UserID{crowdUser(crowdSize - 1)}, Pinned: true}}, nil
+	}
+	return importInto(t, store, c, before)
+}
+
+// importInto is like importCrowd for any conversation with the name "all".
+func importInto(t *testing.T, store *accounttest.Store, c *source.Conversation, before func(*conv.Import) bool) (ConversationReport, []source.Count) {
+	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var b imports.Batch
 		json.NewDecoder(r.Body).Decode(&b)
@@ -47,13 +60,6 @@ func importCrowd(t *testing.T, store *accounttest.Store, members int, before fun
 		})
 	}))
 	defer server.Close()
-	c := &source.Conversation{Kind: chat.Channel, Name: "all"}
-	for i := range members {
-		c.Members = append(c.Members, &source.User{Account: crowdUser(i)})
-	}
-	c.Read = func(*source.Tally) ([]source.Message, error) {
-		return []source.Message{{Author: c.Members[0], TimeUS: 1e15, Text: "hello", Mentions: []chat.UserID{crowdUser(crowdSize - 1)}, Pinned: true}}, nil
-	}
 	client := &adminclient.Client{Base: server.URL}
 	r := &run{Options: Options{Client: client, Progress: new(Progress)}, tally: new(source.Tally), now: time.Now()}
 	must(t, r.importOne(t.Context(), job{Conversation: c}))

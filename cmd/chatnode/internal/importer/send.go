@@ -111,6 +111,12 @@ func (s *sender) request(ctx context.Context, b imports.Batch) (state imports.St
 	return state, err
 }
 
+// probe fails with `invalid` if the server does not support the fields of an entry. A batch from another source changes nothing.
+func (s *sender) probe(ctx context.Context, e imports.Entry) error {
+	b := imports.Batch{Source: "probe", After: s.total, Entries: []imports.Entry{e}}
+	return retry(ctx, func() error { return s.Client.Post(ctx, imports.BatchPath(s.id), b, new(imports.State)) })
+}
+
 // advance reports the progress up to the entry head.
 func (s *sender) advance(head chat.Seq, report func(work int64)) {
 	now := work(s.Conversation) * int64(head) / int64(s.total)

@@ -1,0 +1,39 @@
+package importer
+
+import (
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/account/accounttest"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+func TestArchivedChannelResumes(t *testing.T) {
+	t.Parallel()
+	c := &source.Conversation{Kind: chat.Channel, Name: "all", Archived: true, Members: []*source.User{{Account: "ann"}}}
+	c.Read = func(*source.Tally) (all []source.Message, _ error) {
+		for i := range int64(imports.EntriesMax) {
+			all = append(all, source.Message{Author: c.Members[0], TimeUS: 1e15 + i, Text: "hello", Pinned: i == 0})
+		}
+		return all, nil
+	}
+	for level, post := range map[fsm.Level]chat.Permission{fsm.Level4: chat.PermitAdmins, fsm.Level5: ""} {
+		store := accounttest.NewAt(t, level)
+		_, omitted := importInto(t, store, c, func(c *conv.Import) bool { return !c.Last })
+		if (len(omitted) > 0) != (level == fsm.Level4) {
+			t.Errorf("level %d omits %v", level, omitted)
+		}
+		store.Finalize(t)
+		got, _ := importInto(t, store, c, everyBatch)
+		info, err := router.Ask(t.Context(), store, reads.InfoQuery{Conv: "all", User: reads.App})
+		if err != nil || got.Error != "" || info.MsgNo != imports.EntriesMax || info.Archived != (level == fsm.Level5) || info.Permissions.Post != post {
+			t.Errorf("begun at level %d: %+v, %+v, %v", level, got, info, err)
+		}
+		must(t, store.Verify())
+	}
+}
