@@ -16,6 +16,8 @@ export interface ListedChannel {
     joined?: boolean;
     /** Whether new accounts are added to the channel. */
     default?: boolean;
+    /** Whether the channel is archived. It can be read, but not joined. */
+    archived?: boolean;
 }
 /** One page of the channel directory. */
 export interface ChannelPage {
@@ -28,9 +30,10 @@ export interface ChannelPage {
 }
 /**
  * Lists the channels whose title or topic contains every word of `text`, ignoring case and accents. To preview a channel, read it like
- * any other conversation.
+ * any other conversation. With `archived`, it lists the archived channels instead, which requires the server feature `archived_channels`.
  */
-export declare function findChannels(caller: Caller, text?: string, { page, limit }?: {
+export declare function findChannels(caller: Caller, text?: string, { page, limit, archived }?: {
+    archived?: boolean | undefined;
     limit?: number | undefined;
     page?: string | undefined;
 }): Promise<ChannelPage>;

@@ -70,7 +70,8 @@ export class Client {
             // An older server would ignore these fields and report success.
             const { type, data, more, content_type, post, invite, everyone, listed, policy, operators, members_max } = object;
             const settings = type === "alter" || type === "create";
-            const ofLevel5 = operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "";
+            const ofLevel5 = (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
+                (operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
             const feature = ofLevel5 ||
                 (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
                 (post ? "permissions" : data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");

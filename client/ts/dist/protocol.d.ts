@@ -155,7 +155,10 @@ export interface FeedRow {
     notify?: Notify;
     member_count?: number;
     pinned?: boolean;
+    /** True if the user has archived the conversation in their own list. */
     archived?: boolean;
+    /** True if the channel is archived for everyone. The row is then also hidden, and has nothing unread. */
+    channel_archived?: boolean;
     marked_unread?: boolean;
     hidden?: boolean;
     private?: boolean;
@@ -225,6 +228,8 @@ export interface Info {
     history_from?: number;
     /** True if the channel is in the channel directory, so that any user can join it. */
     listed?: boolean;
+    /** True if the channel is archived, and therefore read-only. */
+    archived?: boolean;
     /** The application's custom data. */
     data?: Data;
     /** The latest sequence number of the conversation. */
@@ -417,6 +422,8 @@ export interface Settings {
     data?: Data;
     /** The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels. */
     members_max?: number;
+    /** Archives a channel for everyone, which makes it read-only, or restores it. Requires the feature archived_channels. */
+    archived?: boolean;
 }
 /** Source identifies a message to forward. */
 export interface Source {

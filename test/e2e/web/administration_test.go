@@ -188,6 +188,10 @@ func managesChannels(ops *person) {
 	confirm(ops, "Make default")
 	call[string](ops, "says", "header", "Remove from defaults…")
 	inspect(ops, "channel")
+	for _, step := range []string{"Archive channel", "Restore channel"} {
+		call[bool](ops, "press", "header button", step+"…")
+		confirm(ops, step)
+	}
 	call[bool](ops, "press", "nav a", "Channels")
 	call[string](ops, "says", "tbody", "Default channel")
 }

@@ -28,7 +28,10 @@ func TestChannels(t *testing.T) {
 	for _, step := range []struct {
 		name string
 		run  func(writer)
-	}{{"directory", browseAndJoin}, {"links", channelLinks}, {"settings", channelSettings}, {"shared history", sharedHistory}} {
+	}{
+		{"directory", browseAndJoin}, {"links", channelLinks}, {"settings", channelSettings}, {"shared history", sharedHistory},
+		{"names", channelNames}, {"archive", archivedChannel},
+	} {
 		t.Run(step.name, func(t *testing.T) { step.run(writer{within(t, ann), c, bob, "design"}) })
 	}
 }
@@ -77,11 +80,13 @@ func channelSettings(w writer) {
 	call[bool](w.person, "press", "dialog .seg button", "Channel")
 	call[bool](w.person, "fill", "#title", "Launch")
 	w.shots("channels create")
+	w.expects("#public", "e.checked", "true")
+	call[bool](w.person, "press", "#public", "")
 	call[bool](w.person, "press", "dialog .btn.main", "Create channel")
 	call[string](w.person, "says", ".who", "Launch")
 	call[bool](w.person, "press", ".who", "")
 	call[bool](w.person, "press", ".hero button", "Settings")
-	w.expects("dialog select", "e.value", "private|all|admins|admins|admins|0|0")
+	w.expects("dialog select", "e.value", "private|all|members|admins|admins|0|0")
 	call[bool](w.person, "pick", "#invite", "members")
 	call[bool](w.person, "pick", "#everyone", "members")
 	call[bool](w.person, "pick", "#visibility", "public")
@@ -95,7 +100,7 @@ func channelSettings(w writer) {
 		w.t.Fatalf("the directory has %+v, %v", page, err)
 	}
 	info, err := w.bob.Info(w.t.Context(), page.Channels[0].Conv)
-	if want := (chat.Permissions{Post: "admins", Invite: "members", Everyone: "members"}); err != nil || info.Permissions != want {
+	if want := (chat.Permissions{Invite: "members", Everyone: "members"}); err != nil || info.Permissions != want {
 		w.t.Errorf("permissions = %+v, %v, want %+v", info.Permissions, err, want)
 	}
 }
@@ -114,6 +119,54 @@ func sharedHistory(w writer) {
 	w.shots("channels history")
 	call[bool](w.person, "press", "dialog .btn.main", "Save")
 	call[string](w.person, "says", ".msg", "Before ann") // without a reload
+}
+
+func channelNames(w writer) {
+	w.load("")
+	call[bool](w.person, "fill", ".list .seek input", "#gener")
+	call[bool](w.person, "press", ".finder .found button", "General")
+	call[string](w.person, "says", ".join-bar", "previewing")
+
+	call[bool](w.person, "press", `[aria-label="New conversation"]`, "")
+	call[bool](w.person, "press", "dialog .seg button", "Channel")
+	call[bool](w.person, "fill", "#title", "general")
+	call[string](w.person, "says", ".namesake", "General")
+	accessible(w.person)
+	call[bool](w.person, "fill", "#title", "Gen")
+	w.expects(".namesake", "e.textContent", "")
+	call[bool](w.person, "press", "dialog .btn.main", "Create channel")
+	w.expects(talkBox, "e.ariaLabel", "Message to Gen")
+	call[bool](w.person, "press", ".who", "")
+	call[bool](w.person, "press", ".hero button", "Settings")
+	w.expects("#visibility, #post", "e.value", "public|members")
+	call[bool](w.person, "fill", "#title", "#Revenue")
+	call[bool](w.person, "press", ".namesake button", "View")
+	call[string](w.person, "says", ".who", "Revenue")
+}
+
+func archivedChannel(w writer) {
+	const row = `.conv[href="/c/design"] b`
+	w.becomes(chat.Admin)
+	w.load("/info")
+	call[bool](w.person, "press", ".rows.last button", "Archive channel")
+	call[bool](w.person, "press", "dialog .btn.stop", "Archive channel")
+	call[string](w.person, "says", ".system", "You archived the channel")
+	call[string](w.person, "says", ".closed", "archived")
+	w.expects(row, "e.textContent", "")
+	call[bool](w.person, "press", ".list .seg button", "Archived")
+	w.expects(row, "e.textContent", "Design")
+	accessible(w.person)
+	call[bool](w.person, "press", ".closed button", "Restore channel")
+	w.expects(talkBox, "e.ariaLabel", "Message to Design")
+
+	w.must(w.bob.Alter(w.t.Context(), "general", client.Changes{Archived: new(true)}))
+	call[bool](w.person, "press", `[aria-label="Browse channels"]`, "")
+	call[bool](w.person, "press", ".browse .seg button", "Archived")
+	w.expects(".browse li b, .browse li button", "e.textContent", "General")
+	call[bool](w.person, "press", ".browse li a", "General")
+	w.expects(".closed", "e.textContent.trim()", "This channel is archived and read-only.")
+	w.must(w.bob.Alter(w.t.Context(), "general", client.Changes{Archived: new(false)}))
+	call[string](w.person, "says", ".join-bar", "previewing")
 }
 
 // defaultChannel creates a public channel to which new accounts are added.

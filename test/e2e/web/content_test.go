@@ -198,6 +198,7 @@ func announcementChannel(w writer) {
 	call[bool](w.person, "press", `[aria-label="New conversation"]`, "")
 	call[bool](w.person, "press", "dialog .seg button", "Channel")
 	call[bool](w.person, "fill", "#title", "Announcements")
+	call[bool](w.person, "press", "dialog .choice label", "Admins only")
 	call[bool](w.person, "press", "dialog .btn.main", "Create channel")
 	call[bool](w.person, "press", ".begin button", "Invite link")
 	call[bool](w.person, "press", "dialog button", "Create link")

@@ -20,10 +20,10 @@ export class Conversations {
     }
     /** Changes the given settings. */
     async update(conv, settings) {
-        if (settings.members_max) {
-            // A server that does not report the limit may ignore the field and report success.
+        if (settings.members_max || settings.archived !== undefined) {
+            // A server that does not report the limit may ignore these fields and report success.
             const { kind, members_max } = await this.get(conv);
-            const message = "changing members_max requires feature level 5: see chatnode upgrade";
+            const message = "changing members_max or archived requires feature level 5: see chatnode upgrade";
             if (!members_max && kind !== "direct")
                 throw errorOf({ code: "invalid", reason: "upgrade_required", message });
         }

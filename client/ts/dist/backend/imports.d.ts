@@ -61,6 +61,8 @@ export interface ImportEntry {
     admins_only?: boolean;
     /** The member limit, in a `settings` entry. Members beyond 10,000 must follow the last message. */
     members_max?: number;
+    /** Archives the channel. Later entries are still imported. Requires feature level 5. */
+    archived?: boolean;
 }
 /** A consecutive part of a conversation's history. */
 export interface ImportBatch {

@@ -17,19 +17,23 @@ export function BrowseDialog({ model, go, onClose }) {
   const [text, setText] = useState("");
   const [failure, setFailure] = useState(null);
   const [creating, setCreating] = useState(false);
-  const { channels, waiting, partial, error, more, retry } = useChannels(model, text.trim(), pageSize);
-  if (creating) return html`<${CreateDialog} model=${model} go=${go} onClose=${onClose} publicChannel />`;
+  const [archived, setArchived] = useState(false);
+  const { channels, waiting, partial, error, more, retry } = useChannels(model, text.trim(), pageSize, archived);
+  if (creating) return html`<${CreateDialog} model=${model} go=${go} onClose=${onClose} channel />`;
   const open = (conv) => {
     onClose();
     go(addressOf(conv));
   };
   const joinAndOpen = (conv) => join(model, conv).then(() => open(conv), (cause) => setFailure(errorText(cause)));
   const problem = error ?? (partial && t("channels.partial"));
-  const empty = text.trim() ? t("channels.noResults") : t("channels.empty");
+  const empty = text.trim() ? t("channels.noResults") : archived ? t("channels.noneArchived") : t("channels.empty");
+  const tab = (value, label) => html`<button aria-pressed=${archived === value} onClick=${() => setArchived(value)}>${label}</button>`;
   return html`<${Dialog} label=${t("channels.browse")} onClose=${onClose}><div class="dlg browse"><h2>${t("channels.browse")}</h2>
     <label class="seek"><${Icon} name="search" s />
       <input type="search" placeholder=${t("channels.search")} aria-label=${t("channels.search")} maxlength=${queryMax} autofocus
         value=${text} onInput=${(event) => setText(event.target.value)} /></label>
+    ${model.has("archived_channels") && html`<div class="seg" role="group" aria-label=${t("list.filterLabel")}>
+      ${tab(false, t("channels.active"))}${tab(true, t("list.filterArchived"))}</div>`}
     <div class="scroll" aria-busy=${waiting}>
       <ul role="list">${channels.map((channel) => html`<${ChannelRow} key=${channel.conv} channel=${channel} onOpen=${open} onJoin=${joinAndOpen} />`)}</ul>
       <p class="soft" role="status">${!channels.length && !waiting && !error && empty}</p>
@@ -43,7 +47,7 @@ export function BrowseDialog({ model, go, onClose }) {
 }
 
 /** @param {{channel: import("../../sdk/index.js").ListedChannel, onOpen: (conv: string) => void, onJoin: (conv: string) => void}} props */
-function ChannelRow({ channel: { conv, title, topic, member_count, joined }, onOpen, onJoin }) {
+function ChannelRow({ channel: { conv, title, topic, member_count, joined, archived }, onOpen, onJoin }) {
   const name = printable(title || conv);
   const preview = (event) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -54,5 +58,6 @@ function ChannelRow({ channel: { conv, title, topic, member_count, joined }, onO
       <span class="grow"><b class="cut" dir="auto" translate="no">${name}</b>
         <small class="cut">${t("common.memberCount", { count: member_count })}${topic && html` · <bdi>${printable(topic)}</bdi>`}</small></span></a>
     ${joined && html`<span class="soft joined">${t("channels.joined")}</span>`}
-    ${!joined && html`<button class="btn s" aria-label=${t("channels.joinNamed", { name })} onClick=${() => onJoin(conv)}>${t("common.join")}</button>`}</li>`;
+    ${!joined && !archived &&
+      html`<button class="btn s" aria-label=${t("channels.joinNamed", { name })} onClick=${() => onJoin(conv)}>${t("common.join")}</button>`}</li>`;
 }

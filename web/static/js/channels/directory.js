@@ -15,20 +15,21 @@ export const queryMax = 200; // characters
  * @param {Model} model
  * @param {string | null} text null searches nothing
  * @param {number} limit the size of a page
+ * @param {boolean} [archived] searches the archived channels instead
  * @returns {{channels: ListedChannel[], waiting: boolean, partial?: boolean, error?: string, more?: () => void, retry: () => void}}
  */
-export function useChannels(model, text, limit) {
-  const [request, setRequest] = useState({ text, page: "" });
+export function useChannels(model, text, limit, archived = false) {
+  const [request, setRequest] = useState({ text, archived, page: "" });
   const [result, setResult] = useState({ request: null, channels: [] });
   useEffect(() => {
-    if (text !== request.text) setRequest({ text, page: "" });
-  }, [text]);
+    if (text !== request.text || archived !== request.archived) setRequest({ text, archived, page: "" });
+  }, [text, archived]);
   useEffect(() => {
     if (request.text === null) return;
     let current = true;
     const earlier = request.page ? result.channels : [];
     const search = async () => {
-      const page = await findChannels(model.session, request.text, { page: request.page, limit })
+      const page = await findChannels(model.session, request.text, { page: request.page, limit, archived })
         .catch((error) => ({ channels: [], error: errorText(error) }));
       // A channel that was renamed between two pages can be on both.
       const channels = [...new Map([...earlier, ...page.channels].map((channel) => [channel.conv, channel])).values()];
@@ -44,8 +45,8 @@ export function useChannels(model, text, limit) {
   return {
     ...result,
     waiting,
-    more: result.next && !waiting ? () => setRequest({ text, page: result.next }) : undefined,
-    retry: () => setRequest({ text, page: "" }),
+    more: result.next && !waiting ? () => setRequest({ text, archived, page: result.next }) : undefined,
+    retry: () => setRequest({ text, archived, page: "" }),
   };
 }
 

@@ -15,6 +15,8 @@ async function readChannel(call, conv) {
   return { ...info, title: info.title || conv, default: defaults.channels.some((c) => c.conv === conv) };
 }
 
+const archiveLabel = (archived) => (archived ? t("channels.restore") : t("channels.archive"));
+
 const changeMember = (call, conv, user, role) => callAsApp(call, "POST", `${conversationPath(conv)}/members`, { changes: [{ user, role }] });
 
 export function Channel({ cluster: { call }, id: conv, ask }) {
@@ -30,10 +32,13 @@ export function Channel({ cluster: { call }, id: conv, ask }) {
     [t("consoleChannels.id"), ltr(conv)],
     channel.topic && [t("consoleChannels.topic"), html`<bdi>${channel.topic}</bdi>`],
     [t("consoleChannels.visibility"), channel.listed ? t("consoleChannels.public") : unlisted],
+    channel.archived && [t("console.status"), t("list.archivedChannel")],
     [t("consoleChannels.defaultChannel"), channel.default ? t("console.yes") : t("console.no")],
   ]);
   return html`<header class="titled"><h1 class="wrap" dir="auto">${channel.title}</h1><span class="grow"></span>
-      ${channel.listed && step(channel.default ? t("consoleChannels.unsetDefaultAction") : t("consoleChannels.setDefaultAction"), SetDefault)}
+      ${channel.kind === "channel" && channel.members_max && step(`${archiveLabel(channel.archived)}…`, SetArchived)}
+      ${channel.listed && !channel.archived &&
+        step(channel.default ? t("consoleChannels.unsetDefaultAction") : t("consoleChannels.setDefaultAction"), SetDefault)}
       ${channel.kind === "channel" && step(channel.listed ? t("consoleChannels.makePrivateAction") : t("consoleChannels.makePublicAction"), SetListed)}</header>
     <${ErrorNote} text=${error} /><section class="card">${about}</section>
     <${Members} call=${call} channel=${channel} ask=${ask} />`;
@@ -104,3 +109,9 @@ const SetListed = ({ call, channel: { conv, title, listed: was }, onDone, onClos
     onClose=${onClose} run=${() => call("POST", "channels/listed", { conv, listed: !was }).then(onDone)}>
     <p>${was ? t("consoleChannels.makePrivateEffect") : t("consoleChannels.makePublicEffect")}</p>
     <${Command}>channel publish ${conv} ${was ? "--off" : "--yes"}</></>`;
+
+const SetArchived = ({ call, channel: { conv, title, archived: was }, onDone, onClose }) =>
+  html`<${FormDialog} title=${was ? t("channels.restoreTitle", { title }) : t("channels.archiveTitle", { title })} button=${archiveLabel(was)} danger=${!was}
+    onClose=${onClose} run=${() => callAsApp(call, "PATCH", conversationPath(conv), { archived: !was }).then(onDone)}>
+    ${!was && html`<p>${t("channels.archiveEffect")}</p>`}
+    <${Command}>channel archive ${conv}${was && " --off"}</></>`;

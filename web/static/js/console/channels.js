@@ -1,4 +1,5 @@
 import { html, useState } from "../ui/view.js";
+import { Namesake } from "../channels/namesake.js";
 import { locale, t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
 import { FormDialog } from "../ui/dialog.js";
@@ -33,13 +34,16 @@ function ChannelList({ cluster: { call, access }, ask }) {
   const [text, setText] = useState("");
   const [view, setView] = useState("public");
   const [q, full] = [text.trim(), access.may()];
-  const views = { public: t("consoleChannels.public"), default: t("consoleChannels.default"), ...(full && { all: t("console.all") }) };
-  const search = (page) => call("GET", withQuery("channels", { q, page, limit: pageSize, default: view === "default" ? "true" : "" }));
+  const views = {
+    public: t("consoleChannels.public"), default: t("consoleChannels.default"), archived: t("list.filterArchived"), ...(full && { all: t("console.all") }),
+  };
+  const search = (page) => call("GET", withQuery("channels", { q, page, limit: pageSize, ...(view !== "public" && { [view]: "true" }) }));
   const pages = usePages((page) => (view === "all" ? readAll(call, page) : search(page)), `${view} ${q}`);
   const { page } = pages;
   const title = (c) => (full ? html`<a href=${channelURL(c.conv)}>${c.title || c.conv}</a>` : c.title || c.conv);
   const type = (c) => {
     if (c.kind === "group") return t("consoleConversations.group");
+    if (c.archived) return t("list.archivedChannel");
     if (c.default) return t("consoleChannels.defaultChannel");
     return c.kind && !c.open ? t("consoleChannels.privateChannel") : t("consoleChannels.publicChannel");
   };
@@ -70,10 +74,16 @@ function CreateChannel({ call, onDone, onClose }) {
   const create = () => callAsApp(call, "POST", "/v1/conversations", {
     conv, kind: "channel", title: title.trim(), policy: "all", ...(listed && { listed }), members: [{ user: owner.trim(), role: "owner" }],
   });
+  const search = (q, options) => call("GET", withQuery("channels", { q, ...options }));
+  const open = (other) => {
+    onClose();
+    location.assign(channelURL(other));
+  };
   return html`<${FormDialog} title=${t("consoleChannels.createTitle")} button=${t("consoleChannels.create")} onClose=${onClose}
     run=${() => create().then(onDone)}>
     <${Field} id="title" label=${t("common.name")} required autofocus autocomplete="off" dir="auto"
       value=${title} onInput=${(event) => setTitle(event.target.value)} />
+    <${Namesake} search=${search} title=${title} onOpen=${open} />
     <${UserField} call=${call} label=${t("common.owner")} value=${owner} onType=${setOwner} />
     <${Checkbox} label=${t("consoleChannels.createPublic")} checked=${listed} onToggle=${setListed} /></>`;
 }

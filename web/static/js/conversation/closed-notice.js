@@ -1,5 +1,6 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { restrictionOf } from "../../sdk/moderation.js";
+import { ArchivedBar } from "../channels/archived-bar.js";
 import { JoinBar } from "../channels/join-bar.js";
 import { UnsentDraft } from "../drafts/unsent.js";
 import { errorText } from "../i18n/error-text.js";
@@ -24,8 +25,11 @@ export function ClosedNotice({ model, room, onFailure }) {
     return html`<p class="closed">${t("conversation.blocked", { name: model.title(room) })}${" "}
       <button class="btn s" onClick=${unblock}>${t("conversation.unblock")}</button></p>`;
   }
+  if (room.archived && !room.ended && !room.gone) {
+    return html`<${ArchivedBar} model=${model} room=${room} onFailure=${onFailure} /><${UnsentDraft} draft=${draft} />`;
+  }
   const outside = row.role ? row.role === "none" : info?.non_member;
-  const mayJoin = info?.listed && outside && !row.deleted && !restriction?.banned;
+  const mayJoin = info?.listed && !room.archived && outside && !row.deleted && !restriction?.banned;
   const reason = restriction?.reason && html`<br /><span>${t("conversation.restrictionReason", { reason: restriction.reason })}</span>`;
   const notice = html`<p class="closed"><span>${whyClosed(room, restriction)}</span>${reason}</p>`;
   return html`${mayJoin ? html`<${JoinBar} model=${model} room=${room} />` : notice}<${UnsentDraft} draft=${draft} />`;

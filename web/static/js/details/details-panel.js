@@ -1,6 +1,7 @@
 // The panel about a conversation: its members, and what the user has set for it.
 import { html, useEffect, useState } from "../ui/view.js";
 import { PictureEditor } from "../attachments/optional.js";
+import { NameHint } from "../channels/name-hint.js";
 import { explain } from "../encryption/error-messages.js";
 import { Encryption } from "../encryption/loader.js";
 import { errorText, UserError } from "../i18n/error-text.js";
@@ -47,24 +48,28 @@ export function DetailsPanel({ model, room, go, onClose }) {
   const role = info?.role ?? row.role;
   const joined = !info?.non_member;
   const channel = (info?.kind ?? row.kind) === "channel";
+  const edits = !room.direct && !room.archived && manages(role);
   const set = (settings) => room.set(settings).catch((error) => setFailure(errorText(error)));
   const hero = html`<div class="hero"><${RoomAvatar} model=${model} room=${room} size="xl" />
     <h3 dir="auto">${title}</h3>
     ${about && html`<p class="soft" dir="auto">${about}</p>`}
     ${info?.retention_ms > 0 && html`<p class="soft">${t("details.autoDeleteAfter", { duration: spanName(info.retention_ms) })}</p>`}
+    ${room.archived && html`<p class="soft">${t("list.archivedChannel")}</p>`}
     ${info?.listed && html`<p class="soft">${t("details.publicChannel")}</p>`}
     ${info?.post === "admins" && html`<p class="soft">${t("details.onlyAdminsPost")}</p>`}
     ${info?.slow_ms > 0 && html`<p class="soft">${t("composer.slowMode", { duration: spanName(info.slow_ms) })}</p>`}
-    ${!room.direct && manages(role) && html`<${PictureEditor} model=${model} room=${room} />`}
-    ${!room.direct && manages(role) && html`<button class="btn bare s" onClick=${opens(Rename)}>${t("common.settings")}</button>`}</div>`;
+    ${edits && html`<${PictureEditor} model=${model} room=${room} />`}
+    ${edits && html`<button class="btn bare s" onClick=${opens(Rename)}>${t("common.settings")}</button>`}</div>`;
   return html`<${Panel} title=${t("details.title")} onClose=${onClose}><div class="scroll">
     ${person ? html`<${Profile} model=${model} user=${room.other} />` : hero}
     ${room.private && html`<${Encryption} part="About" model=${model} room=${room} />`}
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
     <ul class="rows">
-      ${!room.saved && joined && html`<${NotifyRow} model=${model} room=${room} onFailure=${setFailure} />`}
-      ${joined && html`<${Switch} icon="pin" text=${t("notifications.pinChat")} on=${!!row.pinned} onChange=${(on) => set({ pinned: on })} />
-        <${Switch} icon="list" text=${t("details.archived")} on=${!!row.archived} onChange=${(on) => set({ archived: on })} />`}
+      ${!room.saved && joined && !room.archived && html`<${NotifyRow} model=${model} room=${room} onFailure=${setFailure} />`}
+      ${joined && !room.archived && html`<${Switch} icon="pin" text=${t("notifications.pinChat")}
+          on=${!!row.pinned} onChange=${(on) => set({ pinned: on })} />
+        <${Switch} icon="list" text=${t("details.archived")} more=${channel && t("details.archivedHint")}
+          on=${!!row.archived} onChange=${(on) => set({ archived: on })} />`}
       ${person && html`<${Switch} icon="lock" text=${t("details.blocked")} more=${t("details.blockedHint", { name: title })}
         on=${!!row.blocked} onChange=${(on) => set({ blocked: on })} />`}
       ${model.files && row.head > 0 && html`<${Row} icon="file" text=${t("attachments.galleryTitle")} onClick=${() => go(addressOf(room.id, "files"))} />`}
@@ -83,6 +88,7 @@ export function DetailsPanel({ model, room, go, onClose }) {
       html`<${Members} model=${model} room=${room} role=${role} onAdd=${opens(AddMembersDialog)} />
       <ul class="rows last">
         ${joined && html`<${Row} icon="exit" text=${channel ? t("details.leaveChannel") : t("details.leaveGroup")} bad onClick=${opens(Leave)} />`}
+        ${channel && edits && model.has("archived_channels") && html`<${Row} icon="list" text=${t("channels.archive")} bad onClick=${opens(Archive)} />`}
         ${role === "owner" &&
           html`<${Row} icon="trash" text=${channel ? t("details.deleteChannel") : t("details.deleteGroup")} bad onClick=${opens(Remove)} />`}</ul>`
     }
@@ -106,7 +112,7 @@ export function AddMembersDialog({ model, room, onClose }) {
 }
 
 // Sends only what is changed here: the rest may still be on its way, or be changed by others meanwhile.
-function Rename({ model, room, onClose }) {
+function Rename({ model, room, go, onClose }) {
   const [typed, setTyped] = useState({});
   const type = (field) => (value) => setTyped((now) => ({ ...now, [field]: value }));
   const typeText = (field) => (event) => type(field)(event.target.value);
@@ -120,6 +126,7 @@ function Rename({ model, room, onClose }) {
   };
   return html`<${FormDialog} title=${t("common.settings")} button=${t("common.save")} disabled=${!title?.trim()} run=${run} onClose=${onClose}>
     <${Field} id="title" label=${t("common.name")} value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
+    ${!room.private && (typed.title || typed.listed) && html`<${NameHint} model=${model} title=${title ?? ""} except=${room.id} go=${go} onClose=${onClose} />`}
     <${Field} id="topic" label=${t("common.description")} value=${topic ?? ""} onInput=${typeText("topic")} dir="auto" maxlength="200"
       hint=${room.private && t("details.titleNotEncrypted")} />
     <${AccessFields} model=${model} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
@@ -136,7 +143,11 @@ const Span = ({ id, label, value, options, onPick }) =>
 
 const Leave = ({ model, room, go, onClose }) => html`<${FormDialog} title=${t("details.leaveTitle", { title: model.title(room) })}
   button=${t("details.leave")} danger onClose=${onClose} run=${() => setRole(model, room, model.me, "none").then(() => go("/"))}>
-  <p>${room.info?.listed ? t("details.leavePublicWarning") : t("details.leaveWarning")}</p><//>`;
+  <p>${room.info?.listed && !room.archived ? t("details.leavePublicWarning") : t("details.leaveWarning")}</p><//>`;
+
+const Archive = ({ model, room, go, onClose }) => html`<${FormDialog} title=${t("channels.archiveTitle", { title: model.title(room) })}
+  button=${t("channels.archive")} danger onClose=${onClose} run=${() => model.client.alter(room.id, { archived: true }).then(() => go(addressOf(room.id)))}>
+  <p>${t("channels.archiveEffect")}</p><//>`;
 
 const Remove = ({ model, room, go, onClose }) => html`<${FormDialog} title=${t("details.deleteTitle", { title: model.title(room) })}
   button=${t("messages.delete")} danger onClose=${onClose} run=${() => model.client.deleteConversation(room.id).then(() => go("/"))}>

@@ -8,7 +8,8 @@ export const ranks = ["owner", "admin", "writer", "reader"];
 export const manages = (role) => role === "owner" || role === "admin";
 
 /** Whether the user may add members and create invite links. @param {import("../state/room.js").Room} room */
-export const mayInvite = ({ direct, info }) => !direct && (manages(info?.role) || (info?.role === "writer" && info.invite === "members"));
+export const mayInvite = ({ direct, archived, info }) =>
+  !direct && !archived && (manages(info?.role) || (info?.role === "writer" && info.invite === "members"));
 
 /** Asks the server for the role of a user whom `info` may not list. @param {import("../state/model.js").Model} model @param {string} user */
 export async function findRole(model, room, user) {

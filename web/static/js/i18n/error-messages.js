@@ -56,6 +56,7 @@ const byReason = {
   user_not_addable: ({ names }) => t("error.userNotAddable", { name: names[0] }),
   user_deleted: ({ names }) => t("error.userDeleted", { name: names[0] }),
   managed_by_provider: () => t("error.managedByProvider"),
+  channel_archived: () => t("channels.archivedNotice"),
   abandoned: () => t("error.abandoned"),
   conversation_full: conversationFull,
   thread_full: ({ limit }) => t("error.threadFull", { limit }),

@@ -21,11 +21,12 @@ const rowsMore = 60;
 // Rows stay in place for a pointer that moves, but not for one that was left lying there.
 const holdAfterMove = 2000; // ms
 const holdAfterLeave = 1000; // ms
+const isArchived = (row) => !!(row.archived || row.channel_archived);
 const filters = {
   all: [t("list.filterAll"), () => true],
   unread: [t("list.filterUnread"), (row) => row.unread > 0 || row.threads || row.marked_unread],
   mentions: [t("list.filterMentions"), () => false], // messages in place of conversations
-  archived: [t("list.filterArchived"), ({ archived }) => archived],
+  archived: [t("list.filterArchived"), isArchived],
 };
 
 const emptyTexts = { all: t("list.allArchived"), unread: t("list.noUnread"), archived: t("list.noArchived") };
@@ -43,8 +44,8 @@ export function ConversationList({ model, open, go, tell }) {
   const [shown, setShown] = useState(rowsMore); // rows in the page
   const area = useRef();
   const aim = () => model.hold(holdAfterMove);
-  const fits = ({ row }) => !!row.archived === (only === "archived") && (filters[only][1](row) || row === open?.row);
-  const all = model.list();
+  const fits = ({ row }) => isArchived(row) === (only === "archived") && (filters[only][1](row) || row === open?.row);
+  const all = model.listWithArchived();
   const rooms = all.filter(fits);
   // The first ones are always there, the others when they have something.
   const always = model.has("search") ? 3 : 2;

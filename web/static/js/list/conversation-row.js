@@ -59,7 +59,7 @@ export function ConversationRow({ model, room, open, go }) {
   };
   const onContextMenu = (event) => {
     event.preventDefault();
-    setMenu("row");
+    if (!room.archived) setMenu("row");
   };
   const { last } = room;
   const notify = room.muted ? "none" : notifyOf(room.row, model.groups);
@@ -77,7 +77,7 @@ export function ConversationRow({ model, room, open, go }) {
     </span>
     <span class="line2">
       ${state && (open || !room.draft.begun) && html`<${DeliveryStatus} state=${state} />`}
-      <span class="cut" dir="auto">${preview(model, room, open)}</span>
+      <span class="cut" dir="auto">${room.archived ? t("list.archivedChannel") : preview(model, room, open)}</span>
       ${mentioned && unread > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
       ${threads > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.newThreadReplies")}><${Icon} name="thread" s /></span>`}
       ${pinned && !unread && html`<${Icon} name="pin" s label=${t("list.pinned")} />`}

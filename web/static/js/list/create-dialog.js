@@ -1,6 +1,7 @@
 // The dialog that begins a conversation.
 import { html, useState } from "../ui/view.js";
 import { privateID } from "../../sdk/index.js";
+import { NameHint } from "../channels/name-hint.js";
 import { MemberLimit } from "../details/member-limit.js";
 import { rememberReadersOnly } from "../details/roles.js";
 import { explain, unreviewed } from "../encryption/error-messages.js";
@@ -12,7 +13,7 @@ import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
 
 const kinds = { person: t("create.directMessage"), group: t("create.group"), channel: t("create.channel") };
-const writers = { admins: t("create.adminsOnly"), members: t("create.allMembers") };
+const writers = { members: t("create.allMembers"), admins: t("create.adminsOnly") };
 const policies = { from_join: t("create.historyHidden"), all: t("create.historyVisible") };
 const membersMax = { group: 500, channel: 10_000 };
 const membersPerCommand = 100;
@@ -44,23 +45,22 @@ const PublicSwitch = ({ on, onChange }) => html`<label class="setting-switch"><s
   <small>${t("create.publicChannelHint")}</small></span>
   <input id="public" type="checkbox" role="switch" class="switch" checked=${on} onChange=${({ target }) => onChange(target.checked)} /></label>`;
 
-/** With `publicChannel`, the dialog starts with the settings for a public channel. */
-export function CreateDialog({ model, go, onClose, publicChannel = false }) {
+/** With `channel`, the dialog starts on the tab for channels. */
+export function CreateDialog({ model, go, onClose, channel = false }) {
   const only = model.has("private_only");
   const member = model.client.welcome?.private_member;
   const mayBePrivate = (key) => model.has("private") && (key === "group" || (key === "person" && !member));
   const offered = Object.entries(kinds).filter(([key]) => !only || key === "channel" || mayBePrivate(key));
-  const [kind, setKind] = useState(publicChannel ? "channel" : offered[0][0]);
+  const [kind, setKind] = useState(channel ? "channel" : offered[0][0]);
   const [wanted, setWanted] = useState(false);
   const [users, setUsers] = useState([]);
   const [title, setTitle] = useState("");
-  const [wantsPublic, setPublic] = useState(publicChannel);
+  const [wantsPublic, setPublic] = useState(true);
   const [chosenPolicy, setPolicy] = useState(null);
-  const [chosenPost, setPost] = useState(null);
+  const [post, setPost] = useState("members");
   const [channelLimit, setChannelLimit] = useState(membersMax.channel);
-  const listed = kind === "channel" && wantsPublic;
+  const listed = kind === "channel" && wantsPublic && model.has("channels");
   const policy = listed ? "all" : (chosenPolicy ?? (kind === "channel" ? "all" : "from_join"));
-  const post = chosenPost ?? (listed ? "members" : "admins");
   const person = kind === "person";
   const privately = mayBePrivate(kind) && (wanted || only);
 
@@ -98,6 +98,7 @@ export function CreateDialog({ model, go, onClose, publicChannel = false }) {
     <div class="seg" role="group" aria-label=${t("create.type")}>${offered.map(tab)}</div>
     ${!person && html`<${Field} id="title" label=${t("common.name")} value=${title} onInput=${(event) => setTitle(event.target.value)}
       dir="auto" maxlength="80" autocomplete="off" />`}
+    ${!person && !privately && html`<${NameHint} model=${model} title=${title} go=${go} onClose=${onClose} />`}
     <${UserPicker} model=${model} direct=${person} privately=${privately} label=${person ? t("create.to") : t("common.members")}
       users=${users} onChange=${pick} without=${[model.me]} max=${(membersMax[kind] ?? membersMax.group) - 1} hint=${hint} />
     ${kind === "channel" && model.has("channels") && html`<${PublicSwitch} on=${listed} onChange=${setPublic} />`}

@@ -14,7 +14,7 @@ import { isErased, textOf } from "./entries.js";
 // common is what use-messages.js says that all messages of a conversation have in common.
 function changesOf(item, { model, conversation: room, draft, writable, openThread, openDialog, pinned: isPinned, failed }) {
   const own = item.sender === model.me;
-  const manages = writable && (room.direct || ["admin", "owner"].includes(room.info?.role));
+  const manages = (writable || room.archived) && (room.direct || ["admin", "owner"].includes(room.info?.role));
   const posts = writable && room.mayPost;
   const pinned = isPinned(item);
   return [
@@ -26,7 +26,7 @@ function changesOf(item, { model, conversation: room, draft, writable, openThrea
       { icon: "bookmark", text: t("messages.save"), key: "S", run: () => openDialog("save", item) },
     model.has("reactions") && item.note?.reactions?.length &&
       { icon: "users", text: t("messages.viewReactions"), run: () => openDialog("reactions", item) },
-    manages &&
+    manages && writable &&
       { icon: "pin", text: pinned ? t("messages.unpin") : t("messages.pin"), key: "P", run: () => model.client.pin(room.id, item.seq, !pinned).catch(failed) },
     (own || (manages && !room.direct)) &&
       { icon: "trash", text: t("messages.delete"), key: "Delete", bad: true, run: () => openDialog("delete", item) },
@@ -39,7 +39,8 @@ function actionsOf(item, common) {
   const { me, conversation: room, leave, failed } = common;
   return [
     ...(room.lively && item.seq && !isErased(item) ? changesOf(item, common) : []),
-    leave && !room.saved && { icon: "dot", text: t("messages.markUnread"), key: "U", run: () => room.set({ marked_unread: true }).then(leave, failed) },
+    leave && !room.saved && !room.archived &&
+      { icon: "dot", text: t("messages.markUnread"), key: "U", run: () => room.set({ marked_unread: true }).then(leave, failed) },
     item.sender !== me && { icon: "user", text: t("messages.viewProfile"), key: "I", run: () => showProfile(item.sender) },
     !isErased(item) && { icon: "copy", text: t("messages.copyText"), key: "C", run: () => copy(textOf(item)) },
     { icon: "link", text: t("common.copyLink"), key: "L", run: () => copy(location.origin + addressOf(room.id, item.seq)) },

@@ -171,7 +171,7 @@ function Content({ item, room, long }) {
 
 // near is the message while the pointer or the focus is on it.
 const reaction = ({ text, count: n }, own, toggle, room, near) => html`<li key=${text} data-emoji=${text}>
-  <button aria-pressed=${own} disabled=${!own && !room.writable} onClick=${() => toggle(text)}>
+  <button aria-pressed=${own} disabled=${own ? room.conversation.archived : !room.writable} onClick=${() => toggle(text)}>
     <bdi>${text}</bdi> <span class="num">${count(n)}</span>
     ${near && html`<${ReactionTooltip} item=${near} text=${text} n=${n} room=${room} />`}</button></li>`;
 

@@ -5,8 +5,9 @@ export const SystemText = lazy(() => import("./system-text.js"), "SystemText", "
 
 // The settings that have a sentence. If an entry changes several, it reports the first one.
 const settings =
-  "title topic listed open retention_ms slow_ms share_history policy post invite everyone members_max ban unban restrict unrestrict erase_all pin unpin avatar";
-const clearable = /^(title|topic|open|avatar)$|_ms/; // an empty value is also a change
+  "archived title topic listed open retention_ms slow_ms share_history policy post invite everyone members_max " +
+  "ban unban restrict unrestrict erase_all pin unpin avatar";
+const clearable = /^(archived|title|topic|open|avatar)$|_ms/; // an empty value is also a change
 
 /** Returns the changes of an entry that edits a conversation, and as `setting` the name of the one to report. @param {{text: string}} entry */
 export function settingsChangeOf({ text }) {

@@ -127,6 +127,9 @@ function settingChanged(change, context) {
   const { mine, name } = context;
   const value = change[change.setting];
   switch (change.setting) {
+    case "archived":
+      if (value) return mine ? rich("system.youArchived") : rich("system.archived", { name });
+      return mine ? rich("system.youUnarchived") : rich("system.unarchived", { name });
     case "title":
       return mine ? rich("system.youRenamed", { title: printable(value) }) : rich("system.renamed", { name, title: printable(value) });
     case "topic":

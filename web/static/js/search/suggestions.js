@@ -23,7 +23,7 @@ function valuesOf(model, { name, value }, encrypted) {
   }
   if (name !== "in") return [[`${name}:${day(7)} `, t("search.date")]].filter(begun);
   return model
-    .list()
+    .listWithArchived()
     .filter((room) => !room.private === !encrypted && fits(`${model.title(room)} ${room.direct ? room.other : ""}`))
     .map((room) => (room.direct ? [`in:@${room.other} `, model.title(room)] : [`${inTitle(model.title(room))} `, ""]));
 }

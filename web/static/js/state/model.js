@@ -182,6 +182,12 @@ export class Model extends Observable {
     return this.#order;
   }
 
+  /** Like `list`, followed by the archived channels of which the user is a member. @returns {Room[]} */
+  listWithArchived() {
+    const archived = [...this.rooms.values()].filter(({ row }) => row.channel_archived);
+    return [...this.list(), ...archived.sort((a, b) => b.row.time - a.row.time)];
+  }
+
   /** Keeps the order of the list while somebody aims at it. @param {number} ms for how long from now */
   hold(ms) {
     clearTimeout(this.#timers.sort);

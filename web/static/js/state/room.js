@@ -112,6 +112,12 @@ export class Room extends Observable {
     return this.row.deleted || this.ended === "banned";
   }
 
+  /** Whether it is a channel that is archived for everyone. `row.archived` is the user's own choice. */
+  get archived() {
+    const { role = "none", channel_archived } = this.row;
+    return !!(role === "none" ? this.info?.archived : channel_archived);
+  }
+
   get muted() {
     return this.row.muted_until > this.#client.now();
   }
@@ -177,7 +183,7 @@ export class Room extends Observable {
   }
 
   get writable() {
-    const paused = this.history?.state === "broken" || this.info?.restricted_until;
+    const paused = this.history?.state === "broken" || this.info?.restricted_until || this.archived;
     return !this.ended && !paused && !["reader", "none"].includes(this.row.role ?? this.info?.role);
   }
 
