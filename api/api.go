@@ -157,7 +157,7 @@ func (s *Server) routes() {
 	read("/v1/feed", s.feed, "token before limit first entries wait sealed")
 	read("/v1/search", s.search, "q prefix operators languages conv from before after zone limit page")
 	read("/v1/mentions", s.mentions, "conv limit page")
-	read("/v1/presence", s.presence, "users conv")
+	read("/v1/presence", s.presence, "users conv do_not_disturb")
 	s.echo.GET(conv+"/events", s.authenticated(auth.Read, s.events, "after", "live"))
 	s.get("/v1/openapi.json", serveOpenAPI)
 	s.accountRoutes()

@@ -29,5 +29,6 @@ func (s *Server) setDoNotDisturb(c *call, body doNotDisturb) error {
 	if err := s.deps.Accounts.SetDoNotDisturb(c.ctx(), c.who.User, body.DoNotDisturb); err != nil {
 		return err
 	}
+	s.deps.Presence.Refresh(c.who.User)
 	return c.ok(doNotDisturb{body.DoNotDisturb, body.DoNotDisturb.Active(clustertime.Now())}, nil)
 }

@@ -16,7 +16,7 @@ import (
 // presence returns the online status of the requested users.
 func (s *Server) presence(c *call) error {
 	q := &c.query
-	conv := q.conv()
+	conv, pauses := q.conv(), q.flag("do_not_disturb")
 	var users []chat.UserID
 	for u := range strings.SplitSeq(q.Get("users"), ",") {
 		if !chat.ValidUserID(u) {
@@ -30,7 +30,7 @@ func (s *Server) presence(c *call) error {
 		if err != nil {
 			return nil, err
 		}
-		return s.deps.Presence.Look(ctx, c.who.User, seen.Users, session.Knows(s.deps.Backend)), nil
+		return s.deps.Presence.Look(ctx, c.who.User, seen.Users, session.Knows(s.deps.Backend), pauses), nil
 	})
 	return c.reply(&wire.Reply{Type: wire.PresenceType, Conv: conv, Presence: wire.PresenceBody{Users: found}}, err)
 }

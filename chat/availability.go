@@ -2,8 +2,10 @@ package chat
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -86,8 +88,22 @@ func (d DoNotDisturb) Active(now time.Time) bool {
 	return now.UnixMilli() < d.UntilMS || d.Schedule != nil && d.Schedule.includes(now)
 }
 
+// zones caches time zones by name, because loading one reads a file. It is limited by the size of the time zone database.
+var zones sync.Map
+
+func loadZone(name string) (*time.Location, error) {
+	if zone, ok := zones.Load(path.Clean(name)); ok {
+		return zone.(*time.Location), nil
+	}
+	zone, err := time.LoadLocation(name)
+	if err == nil {
+		zones.Store(path.Clean(name), zone)
+	}
+	return zone, err
+}
+
 func (q *QuietHours) includes(now time.Time) bool {
-	zone, err := time.LoadLocation(q.Zone)
+	zone, err := loadZone(q.Zone)
 	if err != nil {
 		return false
 	}

@@ -54,7 +54,7 @@ func (c *Client) WatchPresence(ctx context.Context, conv chat.ConvID, users ...c
 			c.mu.Lock()
 			s.lost = false
 			c.mu.Unlock()
-			r, err := c.do(ctx, &wire.WatchRequest{Header: in(conv), Users: append([]chat.UserID{}, users...)})
+			r, err := c.do(ctx, &wire.WatchRequest{Header: in(conv), Users: append([]chat.UserID{}, users...), DoNotDisturb: true})
 			if ctx.Err() != nil || !yield(Presence{Users: r.Presence.Users}, err) || err != nil {
 				return
 			}

@@ -615,6 +615,10 @@ func (v *WatchRequest) appendFields(dst []byte) []byte {
 		dst = append(AppendString(dst, string(items[0])), ',')
 	}
 	dst = closeList(dst)
+	if v.DoNotDisturb {
+		dst = append(dst, `,"do_not_disturb":`...)
+		dst = strconv.AppendBool(dst, v.DoNotDisturb)
+	}
 	return dst
 }
 
@@ -1683,6 +1687,10 @@ func appendPresence(dst []byte, v *Presence) []byte {
 	if v.Stale {
 		dst = append(dst, `,"stale":`...)
 		dst = strconv.AppendBool(dst, v.Stale)
+	}
+	if v.DoNotDisturb {
+		dst = append(dst, `,"do_not_disturb":`...)
+		dst = strconv.AppendBool(dst, v.DoNotDisturb)
 	}
 	return dst
 }

@@ -618,6 +618,10 @@ func (d *Decoder) readPresence(name string, v *Presence) {
 			if o.once(d, fStale) {
 				v.Stale = d.bool(key)
 			}
+		case "do_not_disturb":
+			if o.once(d, fDoNotDisturb) {
+				v.DoNotDisturb = d.bool(key)
+			}
 		default:
 			d.p.skip()
 		}
@@ -2301,6 +2305,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					}
 				}
 				continue
+			case "do_not_disturb":
+				if o.given(d, fDoNotDisturb) {
+					v.DoNotDisturb = d.bool(key)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2654,6 +2663,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = chat.DeviceID(d.string(key))
 			if v != "" {
 				h.stray.add(fDevice)
+			}
+		}
+		return
+	case "do_not_disturb":
+		if o.given(d, fDoNotDisturb) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fDoNotDisturb)
 			}
 		}
 		return

@@ -680,7 +680,8 @@ func (*DeleteRequest) Type() Type { return Delete }
 // WatchRequest subscribes to the online status of the listed users. The server responds with presence.
 type WatchRequest struct {
 	Header
-	Users []chat.UserID
+	Users        []chat.UserID
+	DoNotDisturb bool // Set to true to receive do_not_disturb with all presence states on this connection.
 }
 
 // Type implements [Request].
@@ -963,10 +964,11 @@ type FeedPage struct {
 
 // Presence is the online status of one user.
 type Presence struct {
-	User   chat.UserID // The user ID.
-	State  PresenceState
-	SeenMS int64 // When the user was last online, to the minute. Omitted if the user is online or the time is unknown.
-	Stale  bool  // True if the state may be out of date because the node that tracks the user is not responding.
+	User         chat.UserID // The user ID.
+	State        PresenceState
+	SeenMS       int64 // When the user was last online, to the minute. Omitted if the user is online or the time is unknown.
+	Stale        bool  // True if the state may be out of date because the node that tracks the user is not responding.
+	DoNotDisturb bool  // True while the user's notifications are paused. Sent only if the request asked for it.
 }
 
 // SavedDraft is an unsent message. A draft without text and reply has been cleared.
@@ -1009,6 +1011,7 @@ const (
 	fDelivered
 	fDetail
 	fDevice
+	fDoNotDisturb
 	fDrafts
 	fDup
 	fDurationMS

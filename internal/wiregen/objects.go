@@ -216,6 +216,7 @@ var presence = declared("Presence", "is the online status of one user.",
 	always("state", userState),
 	optional("seen", unixMS, "When the user was last online, to the minute. Omitted if the user is online or the time is unknown."),
 	optional("stale", boolean, "True if the state may be out of date because the node that tracks the user is not responding."),
+	optional("do_not_disturb", boolean, "True while the user's notifications are paused. Sent only if the request asked for it."),
 )
 
 var span = existing("chat.Span", "", always("from", integer("int")), always("to", integer("int")))

@@ -163,6 +163,7 @@ var requests = []*object{
 	request("delete", "deletes a conversation for all its members. The server responds with ack.", conv, id),
 	request("watch", "subscribes to the online status of the listed users. The server responds with presence.",
 		anyConv, always("users", list(userID, limit("WatchedMax"))),
+		optional("do_not_disturb", boolean, "Set to true to receive do_not_disturb with all presence states on this connection."),
 	),
 	request("presence", "sets the online status that other users see for this device. The server responds with presence.", always("state", ownState)),
 	request("typing", "sends a typing indicator. The server responds with typing only if the request has a ref.", conv),

@@ -17,10 +17,16 @@ const trackerIdleTimeout = 10 * time.Second
 // appendPresence appends the encoding of a presence item, which has this layout:
 //
 //	group uvarint ‖ state u8 ‖ reach u8 ‖ left ms uvarint ‖ quiet ms uvarint ‖ seen uvarint ‖ device str8 ‖ user
+//
+// In a Tell item, `left` is 1 if do not disturb is active. Releases up to 0.4 ignore the field there, and send 0.
 func appendPresence(dst []byte, it *presence.Item) []byte {
 	dst = binary.AppendUvarint(dst, uint64(it.Group))
 	dst = append(dst, byte(it.State), byte(it.Reach))
-	dst = binary.AppendUvarint(dst, uint64(it.Left.Milliseconds()))
+	left := uint64(it.Left.Milliseconds())
+	if it.Paused {
+		left = 1
+	}
+	dst = binary.AppendUvarint(dst, left)
 	dst = binary.AppendUvarint(dst, uint64(it.Quiet.Milliseconds()))
 	dst = binary.AppendUvarint(dst, it.Seen)
 	dst = appendStr8(dst, string(it.Device))
@@ -45,6 +51,9 @@ func readPresence(in item) (it presence.Item, err error) {
 		if *n.to, b, err = cutUvarint(b, n.most); err != nil {
 			return it, err
 		}
+	}
+	if it.Kind == presence.Tell {
+		it.Paused, left = left == 1, 0
 	}
 	it.Left, it.Quiet = time.Duration(left)*time.Millisecond, time.Duration(quiet)*time.Millisecond
 	device, b, err := cutStr8(b)

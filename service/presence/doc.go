@@ -1,4 +1,4 @@
-// Package presence tracks which users are online, idle or offline, and when they were last seen.
+// Package presence tracks which users are online, idle or offline, who has do not disturb on, and when they were last seen.
 //
 // It has two sides. A [Tracker] runs in every process that serves clients. It monitors their heartbeats and records which users
 // they watch. [Owners] holds the presence tables of the Raft groups that a node leads. A user's owner is the leader of the user's

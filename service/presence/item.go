@@ -31,6 +31,7 @@ type Item struct {
 	Device  chat.DeviceID // set for Up
 	State   State
 	Reach   Reach
+	Paused  bool          // for Tell: do not disturb is active
 	Left    time.Duration // time until the device expires
 	Quiet   time.Duration // time since the device was last heard from
 	Seen    uint64        // the user's last-seen time in minutes since the Unix epoch; 0 if unknown

@@ -140,7 +140,7 @@ func (t *Turn) Watch(ctx context.Context, users, open []chat.UserID) ([]wire.Pre
 	f.mu.Lock()
 	v.pushed = f.cfg.Now()
 	for _, p := range answer {
-		if s := v.subject(p.User); s != nil && f.presence(s) == p {
+		if s := v.subject(p.User); s != nil && v.presence(s) == p {
 			delete(v.changed, p.User) // the response already has this state
 		}
 	}

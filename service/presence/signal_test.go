@@ -12,7 +12,7 @@ import (
 func look(t *testing.T, f *simTracker) wire.Presence {
 	t.Helper()
 	synctest.Wait()
-	return f.Look(t.Context(), "u0", []chat.UserID{"u1"}, nil)[0]
+	return f.Look(t.Context(), "u0", []chat.UserID{"u1"}, nil, false)[0]
 }
 
 func TestWithdrawingShowsAtOnce(t *testing.T) {

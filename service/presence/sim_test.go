@@ -32,7 +32,8 @@ type cluster struct {
 	ctx   context.Context
 	wg    sync.WaitGroup
 
-	hidden atomic.Bool // everybody, from now on
+	hidden atomic.Bool  // everybody, from now on
+	pause  atomic.Value // everybody's chat.DoNotDisturb
 
 	mu       sync.Mutex // guards what follows
 	leaders  [simGroups]shard.NodeID
@@ -77,10 +78,11 @@ func (c *cluster) addStore(id shard.NodeID) {
 	owners := NewOwners(c.config(), OwnersDeps{
 		Leads: func(g shard.GroupID) bool { node, _ := c.leader(g); return node == id },
 		Facts: func(shard.GroupID, chat.UserID) (Facts, error) {
+			pause, _ := c.pause.Load().(chat.DoNotDisturb)
 			if c.hidden.Load() {
-				return Facts{Reach: Nobody}, nil
+				return Facts{Reach: Nobody, Pause: pause}, nil
 			}
-			return Facts{Reach: Everyone}, nil
+			return Facts{Reach: Everyone, Pause: pause}, nil
 		},
 		Save: func(shard.GroupID, map[chat.UserID]uint64) {},
 	})

@@ -20,8 +20,8 @@ type Storage struct {
 	Logger  *slog.Logger
 }
 
-// Facts reads a user's stored visibility setting and last-seen time. This node must be the leader of the user's
-// Raft group.
+// Facts reads a user's stored visibility setting, do-not-disturb settings and last-seen time. This node must be the leader of
+// the user's Raft group.
 func (s Storage) Facts(g shard.GroupID, u chat.UserID) (Facts, error) {
 	v, err := s.View(g)
 	if err != nil {
@@ -42,8 +42,12 @@ func (s Storage) Facts(g shard.GroupID, u chat.UserID) (Facts, error) {
 	var name string
 	_ = json.Unmarshal(setting, &name) // ignore a non-string value, which an older version could store
 	reach, _ := ParseReach(name)
+	pause, err := readPause(v, g, u)
+	if err != nil {
+		return Facts{}, err
+	}
 	seen, err := user.ReadSeen(v, uint32(g), u)
-	return Facts{Reach: reach, Seen: seen}, err
+	return Facts{Reach: reach, Pause: pause, Seen: seen}, err
 }
 
 // Save writes last-seen times to the users' Raft group. A failed write is not retried: the time is saved when the

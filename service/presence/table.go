@@ -37,8 +37,10 @@ type record struct {
 	person
 	user     chat.UserID
 	watchers []*reporter
-	known    bool // the `reach` and `lastSeen` fields have been loaded from storage
+	known    bool // the `reach`, `pause` and `lastSeen` fields have been loaded from storage
 	reach    Reach
+	pause    chat.DoNotDisturb
+	paused   bool   // whether `pause` applied at the last step with a watcher
 	met      bool   // a tracker has reported the user's sessions, which overrides the states that watchers show
 	lastSeen uint64 // in minutes since the Unix epoch
 	saved    uint64 // the value of lastSeen that was last queued for writing
@@ -194,7 +196,7 @@ func (h *table) watch(r *reporter, it *Item, f *Facts, now int64) {
 	}
 	if f != nil {
 		changed := rec.known && rec.reach != f.Reach
-		rec.known, rec.reach, rec.lastSeen = true, f.Reach, max(rec.lastSeen, f.Seen)
+		rec.known, rec.reach, rec.pause, rec.lastSeen = true, f.Reach, f.Pause, max(rec.lastSeen, f.Seen)
 		if changed {
 			h.tell(rec)
 		}
@@ -228,10 +230,10 @@ func (h *table) unwatch(r *reporter, rec *record, now int64) {
 }
 
 func (h *table) item(rec *record) Item {
-	it := Item{Kind: Tell, Group: h.group, User: rec.user, State: rec.shown, Reach: rec.reach}
+	it := Item{Kind: Tell, Group: h.group, User: rec.user, State: rec.shown, Reach: rec.reach, Paused: rec.paused}
 	switch {
 	case rec.reach == Nobody:
-		it.State = wire.StateUnknown
+		it.State, it.Paused = wire.StateUnknown, false
 	case rec.shown == wire.StateOffline:
 		it.Seen = rec.lastSeen
 	}
@@ -254,6 +256,9 @@ func (h *table) step(rec *record, now int64) (told bool) {
 		}
 	}
 	told, next := rec.step(now)
+	toggled, pauseDue := rec.stepPause(now)
+	// A new owner must not replace the state that watchers show with "unknown". Its first state follows soon.
+	told, next = told || toggled && rec.shown != wire.StateUnknown, earlier(next, pauseDue)
 	if told {
 		h.tell(rec)
 	}

@@ -65,6 +65,7 @@ type subject struct {
 	state      State
 	reach      Reach
 	seen       uint64
+	paused     bool // do not disturb is active
 	viewers    map[*Viewer]struct{}
 	listeners  map[*func()]struct{} // see [Tracker.Listen]
 	left       int64                // when the last viewer stopped watching
@@ -229,16 +230,19 @@ func (f *Tracker) show(s *subject, it *Item) {
 		}
 	}
 	same := s.state == it.State && s.reach == it.Reach && s.seen == it.Seen
-	s.state, s.reach, s.seen = it.State, it.Reach, it.Seen
+	toggled := s.paused != it.Paused
+	s.state, s.reach, s.seen, s.paused = it.State, it.Reach, it.Seen, it.Paused
 	if s.told != nil {
 		close(s.told)
 		s.told = nil
 	}
-	if same {
+	if same && !toggled {
 		return
 	}
 	for v := range s.viewers {
-		v.change(s.user)
+		if !same || v.Pauses.Load() {
+			v.change(s.user)
+		}
 	}
 }
 
@@ -272,7 +276,10 @@ func (f *Tracker) stale(d *groupState) bool {
 	return d.lost != 0 && f.cfg.Now()-d.lost > int64(f.cfg.Limit)
 }
 
-// presence returns a watched user's state as it is sent to clients.
-func (f *Tracker) presence(s *subject) wire.Presence {
-	return wire.Presence{User: s.user, State: s.state, SeenMS: int64(s.seen) * time.Minute.Milliseconds(), Stale: f.stale(s.groupState)}
+// presence returns a watched user's state as it is sent to the client.
+func (v *Viewer) presence(s *subject) wire.Presence {
+	return wire.Presence{
+		User: s.user, State: s.state, SeenMS: int64(s.seen) * time.Minute.Milliseconds(), Stale: v.tracker.stale(s.groupState),
+		DoNotDisturb: s.paused && v.Pauses.Load(),
+	}
 }

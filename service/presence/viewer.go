@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -29,6 +30,8 @@ type May func(ctx context.Context, viewer chat.UserID, in chat.ConvID, users []c
 
 // Viewer is a client that watches the presence of users.
 type Viewer struct {
+	Pauses atomic.Bool // the client has asked who has do not disturb on
+
 	tracker *Tracker
 	user    chat.UserID
 	knows   Knows
@@ -57,11 +60,13 @@ func (f *Tracker) View(user chat.UserID, knows Knows, may May, push func([]wire.
 }
 
 // Look returns the current states of the given users, as far as the viewer may see them. It does not subscribe to changes.
-func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.UserID, knows Knows) []wire.Presence {
+func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.UserID, knows Knows, pauses bool) []wire.Presence {
 	f.mu.Lock()
 	subjects := f.subjects(users)
 	f.mu.Unlock()
-	return f.answer(ctx, &Viewer{tracker: f, user: viewer, knows: knows}, subjects)
+	v := &Viewer{tracker: f, user: viewer, knows: knows}
+	v.Pauses.Store(pauses)
+	return f.answer(ctx, v, subjects)
 }
 
 // subjects returns the tracker's record ([subject]) for each of the given users. For each user who was not watched before, it sends a watch
@@ -120,7 +125,7 @@ func (v *Viewer) see(ctx context.Context, subjects []*subject, update bool) []wi
 	list := make([]wire.Presence, 0, len(subjects))
 	for _, s := range subjects {
 		v.tracker.mu.Lock()
-		p, reach, told := v.tracker.presence(s), s.reach, s.told == nil
+		p, reach, told := v.presence(s), s.reach, s.told == nil
 		v.tracker.mu.Unlock()
 		hidden := told && (reach == Nobody || reach == Contacts && s.user != v.user && !knows(s.user))
 		wasHidden := v.setHidden(s, hidden)

@@ -55,6 +55,7 @@ func (s *Session) features() []string {
 	}
 	if s.deps.Backend.Level() >= fsm.Level5 {
 		all = append(all, "search_operators", "large_channels", "archived_channels")
+		all = append(all, "threads", "presence_do_not_disturb")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")
@@ -95,6 +96,9 @@ func (s *Session) watch(req *wire.WatchRequest) {
 	if v == nil {
 		return // the session is closing
 	}
+	if req.DoNotDisturb {
+		v.Pauses.Store(true)
+	}
 	turn := v.Turn(req.Conv)
 	queued := s.enqueueRequest(req, wire.Linearizable, func(ctx context.Context) (*wire.Reply, error) {
 		rep := &wire.Reply{Type: wire.PresenceType, Conv: req.Conv}
@@ -105,7 +109,7 @@ func (s *Session) watch(req *wire.WatchRequest) {
 		case seen.Large:
 			turn.Skip()
 			rep.Presence.TTLMS = uint64(presenceLife.Milliseconds())
-			rep.Presence.Users = s.deps.Presence.Look(ctx, s.who.User, seen.Users, Knows(s.deps.Backend))
+			rep.Presence.Users = s.deps.Presence.Look(ctx, s.who.User, seen.Users, Knows(s.deps.Backend), v.Pauses.Load())
 		default:
 			rep.Presence.Users, err = turn.Watch(ctx, seen.Users, seen.Open)
 		}

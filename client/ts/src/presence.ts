@@ -10,6 +10,8 @@ export interface PresenceState {
   seen?: number;
   /** The state may be out of date, because the user's node has not reported for a while. */
   stale?: boolean;
+  /** The user has do not disturb on. Requires the server feature `presence_do_not_disturb`. */
+  do_not_disturb?: boolean;
 }
 
 /** The typing indicators of one conversation. */
@@ -112,7 +114,7 @@ export class Presence {
   private ask(conv: string, users: string[]): void {
     clearTimeout(this.pauses.get(conv));
     if (!this.online) return;
-    this.write({ type: "watch", conv: conv || undefined, users }, (frame) => {
+    this.write({ type: "watch", conv: conv || undefined, users, do_not_disturb: true }, (frame) => {
       if (frame.type !== "presence") return;
       this.take(frame);
       // The server does not push changes for large conversations, so poll.
