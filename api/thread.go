@@ -2,15 +2,18 @@ package api
 
 import (
 	"cmp"
+	"context"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 
-// threadRoutes registers the routes for following threads and marking them as read. They are idempotent, so they need no
+// threadRoutes registers the routes for listing and following threads and marking them as read. They are idempotent, so they need no
 // Idempotency-Key.
 func (s *Server) threadRoutes(conv, message string) {
+	s.get("/v1/threads", s.authenticated(auth.Read, s.threads, "limit", "page"))
 	s.get(message+"/follow", s.authenticated(auth.Read, func(c *call) error {
 		return s.ownThread(c, &wire.ThreadRequest{Target: c.seq})
 	}))
@@ -39,4 +42,12 @@ func (s *Server) ownThread(c *call, req wire.Request) error {
 		return c.reply(c.fetch(req))
 	}
 	return c.reply(s.propose(c, req))
+}
+
+// threads lists the threads that the caller follows.
+func (s *Server) threads(c *call) error {
+	limit := int(c.query.number("limit", 1, chat.ThreadsPageMax))
+	return c.ok(timed(c, func(ctx context.Context) (chat.ThreadPage, error) {
+		return session.Threads(ctx, s.deps.Backend, c.who.User, c.query.Get("page"), limit)
+	}))
 }

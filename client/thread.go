@@ -2,6 +2,8 @@ package client
 
 import (
 	"context"
+	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -29,6 +31,28 @@ func (c *Client) Unfollow(ctx context.Context, conv chat.ConvID, message chat.Se
 func (c *Client) Following(ctx context.Context, conv chat.ConvID, message chat.Seq) (wire.ThreadState, error) {
 	r, err := c.do(ctx, &wire.ThreadRequest{Header: in(conv), Target: message})
 	return r.Thread, err
+}
+
+// Threads returns one page of the threads that the user follows: first those with unread replies, and then by latest reply. The cursor
+// is [chat.ThreadPage.Next] of the previous page, or "". A limit of 0 uses the server's default. Threads requires the server feature "threads".
+func (c *Client) Threads(ctx context.Context, cursor string, limit int) (page chat.ThreadPage, err error) {
+	if err := c.requireFeature(5, "threads", "threads", "listing followed threads"); err != nil {
+		return page, err
+	}
+	query := url.Values{}
+	if cursor != "" {
+		query.Set("page", cursor)
+	}
+	if limit != 0 {
+		query.Set("limit", strconv.Itoa(limit))
+	}
+	err = c.getPeople(ctx, "threads", "/v1/threads?"+query.Encode(), &page)
+	for i := range page.Threads {
+		if t := &page.Threads[i]; chat.IsPrivate(t.Conv) { // the server cannot read it, so any text would be forged
+			t.Title, t.Root.Text, t.Latest.Text = "", "", ""
+		}
+	}
+	return page, err
 }
 
 // MarkThread marks the thread that contains the given message as read, up to the sequence number `read`. If `message`

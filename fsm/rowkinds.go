@@ -95,6 +95,7 @@ var RowKinds = []RowKind{
 	{AreaConv, 0x32, Level5, Nobody, none, none, derived},                                                            // time of an entry from the future
 	{AreaConv, 0x33, Level5, UserInKey, derived, cleaned("memberships"), derived},                                    // member index of a large channel
 	{AreaConv, 0x34, Level5, UserInKey, derived, onlyID, derived},                                                    // follower of a thread in a large channel
+	{AreaConv, 0x39, Level5, UserInKey, derived, onlyID, derived},                                                    // threads by follower
 	{AreaConv, 0x3c, Level5, UserInKey, derived, onlyID, derived},                                                    // author who needs no membership
 	{AreaConv, 0x3d, Level5, Nobody, none, none, derived},                                                            // sender index
 	{AreaAuthor, 0, Level5, UserInKey, derived, onlyID, derived},                                                     // conversations by author

@@ -11,7 +11,7 @@ import (
 )
 
 // BackfillAuthors is one step of completing the [rows.KindAuthor] rows of the conversations that were created below feature level 5. It
-// also queues the long ones for [IndexSenders]. It has no effect unless [AuthorBackfillDue] is true.
+// also writes their [rows.KindFollowed] rows, and queues the long ones for [IndexSenders]. It has no effect unless [AuthorBackfillDue] is true.
 type BackfillAuthors struct{}
 
 // The work of one [BackfillAuthors] is measured in scanned bytes. Other commands wait while it is applied.
@@ -108,7 +108,7 @@ func (m *Machine) backfillAuthors(*BackfillAuthors) (res fsm.Result, err error) 
 			return res, m.put(rows.AuthorBackfillKey(m.tx.Group), &at)
 		}
 		p := rows.PrefixAt(m.tx.Group, place)
-		complete, err := m.completeAuthors(p, &at.After, &room)
+		complete, err := m.completeAuthors(p, &at, &room)
 		if err != nil {
 			return res, err
 		}
@@ -118,8 +118,8 @@ func (m *Machine) backfillAuthors(*BackfillAuthors) (res fsm.Result, err error) 
 	}
 }
 
-// completeAuthors lists the authors of a conversation's entries after *after, until *room is used up. It updates both.
-func (m *Machine) completeAuthors(p *rows.Prefix, after *chat.Seq, room *int) (complete bool, err error) {
+// completeAuthors lists the authors of a conversation's entries after at.After, until *room is used up. It updates both.
+func (m *Machine) completeAuthors(p *rows.Prefix, at *rows.AuthorBackfill, room *int) (complete bool, err error) {
 	if complete, err := rows.Get(m.tx.W, p.Numbered(rows.KindAuthor), nil); err != nil || complete {
 		return complete, err
 	}
@@ -127,8 +127,11 @@ func (m *Machine) completeAuthors(p *rows.Prefix, after *chat.Seq, room *int) (c
 	if err != nil || row.Deleted {
 		return true, err
 	}
+	if err := m.completeFollowed(p, row.ID, &at.Follows, room); err != nil || *room <= 0 {
+		return false, err
+	}
 	users := map[chat.UserID]bool{}
-	err = rows.ScanEntries(m.tx.W, p, *after+1, rows.End, false, func(e *rows.Stored) (bool, error) {
+	err = rows.ScanEntries(m.tx.W, p, at.After+1, rows.End, false, func(e *rows.Stored) (bool, error) {
 		known := len(users)
 		users[chat.UserID(e.Sender)] = true
 		if e.Type == chat.MemberRemoved { // a user who left below feature level 2 has no read state row
@@ -136,7 +139,7 @@ func (m *Machine) completeAuthors(p *rows.Prefix, after *chat.Seq, room *int) (c
 				users[c.User] = true
 			}
 		}
-		*after, *room = e.Seq, *room-e.Size-entryWork-(len(users)-known)*lookupWork
+		at.After, *room = e.Seq, *room-e.Size-entryWork-(len(users)-known)*lookupWork
 		return *room > 0, nil
 	})
 	reports, reportsErr := rows.StoresReports(m.tx.W, p)
@@ -159,7 +162,7 @@ func (m *Machine) completeAuthors(p *rows.Prefix, after *chat.Seq, room *int) (c
 		return false, nil
 	}
 	indexed, err := rows.SendersIndexed(m.tx.W, p)
-	if err == nil && *after >= indexed+rows.SegmentEntries {
+	if err == nil && at.After >= indexed+rows.SegmentEntries {
 		err = m.put(m.pendingSegmentKey(row.ID), nil)
 	}
 	return true, cmp.Or(err, m.put(p.Numbered(rows.KindAuthor), nil))

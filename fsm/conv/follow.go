@@ -119,7 +119,10 @@ func (m *Machine) follow(c *Follow) (fsm.Result, error) {
 	if room, err := m.indexFollower(f.h, thread, f.user, true, chat.ThreadFollowersMax); err != nil || !room {
 		return threadFull, err
 	}
-	return res, m.putFollower(f.h, thread, f.user)
+	if err := m.putFollower(f.h, thread, f.user); err != nil || m.tx.Level < fsm.Level5 {
+		return res, err
+	}
+	return res, f.changed() // the user's devices reload their lists of threads
 }
 
 // markThread applies [MarkThread].
@@ -173,7 +176,7 @@ func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 			return f.m.put(key, &rows.Behind{First: seq, ThreadOnly: e.ThreadOnly})
 		}
 	}
-	return cmp.Or(w.Delete(key), f.m.put(rows.CaughtUpKey(p, b.Thread, f.user), nil))
+	return cmp.Or(w.Delete(key), f.m.putCaughtUp(p, b.Thread, f.user))
 }
 
 // readAlong updates the member's read positions in threads after the member's read position in the conversation has advanced. A
@@ -230,24 +233,25 @@ func (m *Machine) putFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	if _, behind, err := m.tx.W.Get(rows.BehindKey(&h.Prefix, thread, user)); err != nil || behind {
 		return err
 	}
-	return m.put(rows.CaughtUpKey(&h.Prefix, thread, user), nil)
+	return m.putCaughtUp(&h.Prefix, thread, user)
+}
+
+// putCaughtUp writes the rows of a follower without unread replies. Every follower starts in that state.
+func (m *Machine) putCaughtUp(p *rows.Prefix, thread chat.Seq, user chat.UserID) error {
+	return cmp.Or(m.put(rows.CaughtUpKey(p, thread, user), nil), m.listFollowed(p, thread, user))
 }
 
 // listFirstFollowers writes the rows for the users who follow a thread from its start ([rows.FirstFollowers]), unless those
 // rows have already been written. Most messages never start a thread, so this is deferred until the first reply or [Follow].
 func (m *Machine) listFirstFollowers(h *hot, thread chat.Seq) error {
-	listed := rows.CaughtUpKey(&h.Prefix, thread, "")
-	if _, done, err := m.tx.W.Get(listed); err != nil || done {
+	users, err := rows.ImplicitFollowers(m.tx.W, &h.Prefix, h.ID, thread)
+	if users == nil {
 		return err
 	}
-	root, err := rows.ReadEntry(m.tx.W, &h.Prefix, thread)
-	if err != nil {
-		return err
-	}
-	for _, user := range rows.FirstFollowers(h.ID, &root.View) {
+	for _, user := range users {
 		err = cmp.Or(err, m.addFollower(h, thread, user))
 	}
-	return cmp.Or(err, m.put(listed, nil))
+	return cmp.Or(err, m.put(rows.CaughtUpKey(&h.Prefix, thread, ""), nil))
 }
 
 // tellFollowers updates the followers of a thread for the latest entry, which is a reply. The sender and the mentioned
@@ -257,7 +261,8 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 		return nil
 	}
 	if m.importedMS != 0 { // an imported reply is not unread for anyone
-		return m.addFollower(h, thread, sender)
+		_, err := m.listImplicitFollowers(&h.Prefix, h.ID, thread)
+		return cmp.Or(err, m.addFollower(h, thread, sender))
 	}
 	err := m.listFirstFollowers(h, thread)
 	for _, user := range v.Mentions {

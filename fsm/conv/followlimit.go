@@ -36,6 +36,9 @@ func (m *Machine) indexFollower(h *hot, thread chat.Seq, user chat.UserID, follo
 // removeFollower makes a user unfollow a thread. If they may have had unread replies, the caller must update their read state.
 func (m *Machine) removeFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	_, err := m.indexFollower(h, thread, user, false, 0)
+	if m.tx.Level >= fsm.Level5 {
+		err = errors.Join(err, m.tx.W.Delete(rows.FollowedKey(&h.Prefix, thread, user)))
+	}
 	return errors.Join(err, m.tx.W.Delete(rows.CaughtUpKey(&h.Prefix, thread, user)), m.tx.W.Delete(rows.BehindKey(&h.Prefix, thread, user)))
 }
 

@@ -18,7 +18,7 @@ func (m *Machine) removeRest(h *hot) error {
 	room := restMax
 	for _, kind := range [...]byte{
 		rows.KindMember, rows.KindFormerReader, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindInvitation, rows.KindDeleted,
-		rows.KindQuiet, rows.KindFollower, rows.KindCall, rows.KindErasedFile, rows.KindBox, rows.KindKeyEvent, rows.KindKeyDebt,
+		rows.KindQuiet, rows.KindFollower, rows.KindFollowed, rows.KindCall, rows.KindErasedFile, rows.KindBox, rows.KindKeyEvent, rows.KindKeyDebt,
 		rows.KindRestriction, rows.KindAdmission, rows.KindCase, rows.KindOpenCase, rows.KindErasure, rows.KindWebhook, rows.KindImport,
 		rows.KindGrant, rows.KindSyncVersion, rows.KindWritten, rows.KindAuthor, rows.KindSenders, rows.KindMemberIndex, rows.KindThreadIndex,
 	} {

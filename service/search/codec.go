@@ -20,6 +20,7 @@ const (
 	prefixWire    = 3
 	operatorsWire = 5
 	timeWire      = 2
+	threadsWire   = 5
 )
 
 // HitsMax is the maximum number of hits per page.

@@ -33,6 +33,9 @@ func (x *Index) Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([
 	if !ok {
 		return dst, fsm.ErrRead()
 	}
+	if h.Options[0] == threadsOption {
+		return answerThreads(dst, v, g, rest)
+	}
 	if h.Options[0] == timeOption {
 		return answerTime(dst, v, g, chat.ConvID(h.Key), rest)
 	}

@@ -48,10 +48,7 @@ func searchGroups(ctx context.Context, b Backend, q search.Query, groups []shard
 		if _, err := q.Compile(); err != nil && !q.Mentions { // the groups that skip the search would not reject it
 			return wire.Found{}, err
 		}
-		member := router.MemberOf(fsm.KeyOfUser(q.User), 0)
-		for i := range reads {
-			reads[i].Member = member
-		}
+		skipIrrelevant(reads, q.User)
 	}
 	if err := b.ReadEach(ctx, reads, searchWait); err != nil {
 		return wire.Found{}, err
@@ -69,6 +66,14 @@ func searchGroups(ctx context.Context, b Backend, q search.Query, groups []shard
 		if len(reads) == 0 || overLimit || !s.tryRead(ctx, reads) {
 			return s.page(partial), ctx.Err()
 		}
+	}
+}
+
+// skipIrrelevant allows the Raft groups that have none of a user's conversations to return an empty response.
+func skipIrrelevant(reads []router.GroupRead, user chat.UserID) {
+	member := router.MemberOf(fsm.KeyOfUser(user), 0)
+	for i := range reads {
+		reads[i].Member = member
 	}
 }
 

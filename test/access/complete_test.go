@@ -26,7 +26,7 @@ var otherRoutes = map[string]string{
 	"the scope of the token": `
 		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes`,
 	"what the caller can read of each conversation": `
-		GET feed, GET search, GET mentions, GET users/{user}/conversations, POST keys, GET conversations/{conv}/events, GET conversations/{conv}/picture,
+		GET feed, GET search, GET mentions, GET threads, GET users/{user}/conversations, POST keys, GET conversations/{conv}/events, GET conversations/{conv}/picture,
 		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link`,
 	"rows.ChangeContent":  `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview`,
 	"rows.Write":          `POST conversations/{conv}/keys`,

@@ -101,6 +101,7 @@ func TestEveryConsumerShowsOnlyVisibleContent(t *testing.T) {
 			toBob, toApp := state == "edited", state == "edited" || state == "before joining"
 			check("the change stream", c.plainRequest(t, appUser, "POST", "/v1/changes", `{"cursor":"`+stream.Cursor+`"}`), toApp, log)
 			c.plainRequest(t, "bob", "POST", "/v1/conversations/d~bob~bob/messages", `{"to":"bob","forward":{"conv":"tea","seq":3}}`)
+			c.plainRequest(t, "bob", "PUT", teaPath+"/messages/5/follow", `{}`)
 			c.plainRequest(t, "bob", "POST", teaPath+"/messages/3/report", `{}`)
 			for path, parts := range map[string]string{
 				teaPath + "/entries":                  log,
@@ -111,6 +112,7 @@ func TestEveryConsumerShowsOnlyVisibleContent(t *testing.T) {
 				teaPath + "/messages?view=files":      log,
 				"/v1/feed?first=2&entries=10":         log,
 				"/v1/search?q=zebra&conv=tea":         "text file",
+				"/v1/threads":                         "text",
 				"/v1/mentions":                        "text",
 				"/v1/conversations/d~bob~bob/entries": current,
 			} {

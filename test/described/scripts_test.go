@@ -30,6 +30,8 @@ const lists = `
 	ann GET users/bob/conversations
 	ann GET people?q=bo
 	ann GET presence?users=ann,bob
+	ann GET presence?users=ann,bob&do_not_disturb=true
+	ann GET threads
 	ann GET feed
 	ann GET feed?limit=1
 	ann GET feed?entries=3&sealed=true

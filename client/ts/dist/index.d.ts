@@ -22,7 +22,7 @@ export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser, type Restriction } from "./moderation.js";
 export { inviteLinkOf, listInviteLinks, revokeInviteLink, type InviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";
-export { followThread, markThread, threadState } from "./threads.js";
+export { followedThreads, followThread, markThread, threadState, type Excerpt, type FollowedThread, type ThreadPage } from "./threads.js";
 export { directID, isPrivate, privateID, structureOf, threadOf, type Message, type Outgoing, type Revision, type Structure } from "./message.js";
 export { Nodes } from "./nodes.js";
 export type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";

@@ -19,7 +19,7 @@ export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser } from "./moderation.js";
 export { inviteLinkOf, listInviteLinks, revokeInviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";
-export { followThread, markThread, threadState } from "./threads.js";
+export { followedThreads, followThread, markThread, threadState } from "./threads.js";
 export { directID, isPrivate, privateID, structureOf, threadOf } from "./message.js";
 export { Nodes } from "./nodes.js";
 export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";

@@ -94,7 +94,7 @@ export class Presence {
         clearTimeout(this.pauses.get(conv));
         if (!this.online)
             return;
-        this.write({ type: "watch", conv: conv || undefined, users }, (frame) => {
+        this.write({ type: "watch", conv: conv || undefined, users, do_not_disturb: true }, (frame) => {
             if (frame.type !== "presence")
                 return;
             this.take(frame);

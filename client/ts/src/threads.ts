@@ -1,7 +1,63 @@
 // Followed threads. All functions require the server feature `notify`. They are functions instead of methods so
 // that bundlers can omit them.
 import type { Client } from "./client.js";
+import { isPrivate } from "./message.js";
 import type { Thread } from "./protocol.js";
+import type { Session } from "./session.js";
+
+/** The beginning of a message. */
+export interface Excerpt {
+  /** The message's sequence number. */
+  seq: number;
+  /** When it was sent, as a Unix time in milliseconds. */
+  time_ms: number;
+  /** The sender's user ID. */
+  sender: string;
+  /** Empty if the message is end-to-end encrypted, or if `blocked` is set. */
+  text: string;
+  /** The user has blocked the sender. */
+  blocked?: boolean;
+}
+
+/** A thread that the user follows. */
+export interface FollowedThread {
+  /** The conversation's ID. */
+  conv: string;
+  /** The conversation's title. */
+  title?: string;
+  /** The sequence number of the root message. */
+  thread: number;
+  /** Missing if the root is deleted, expired or hidden from the user. */
+  root?: Excerpt;
+  /** The latest reply. Use its `seq` to read, mark or unfollow the thread. */
+  latest: Excerpt;
+  /** The number of replies. Missing if the root is expired or hidden from the user. */
+  replies?: number;
+  /** The thread has unread replies. */
+  unread?: boolean;
+}
+
+/** The result of {@link followedThreads}. */
+export interface ThreadPage {
+  /** First the threads with unread replies, and then by latest reply. */
+  threads: FollowedThread[];
+  /** Pass it as `page` to continue. Missing on the last page. */
+  next?: string;
+  /** Threads may be missing, for example because a Raft group did not respond. */
+  partial?: boolean;
+}
+
+/** Lists the threads that the user follows in all conversations. Requires the server feature `threads`. */
+export async function followedThreads(session: Pick<Session, "http">, { page, limit }: { page?: string; limit?: number } = {}): Promise<ThreadPage> {
+  const query = new URLSearchParams({ ...(page && { page }), ...(limit && { limit: String(limit) }) });
+  const result = await session.http<ThreadPage>("GET", `/v1/threads?${query}`);
+  // The server cannot read private conversations, so any text from one would be forged.
+  for (const thread of result.threads.filter(({ conv }) => isPrivate(conv))) {
+    delete thread.title;
+    for (const message of [thread.root, thread.latest]) if (message) message.text = "";
+  }
+  return result;
+}
 
 /** Returns whether the user follows the thread that contains the message `target`, and the user's read position in it. */
 export function threadState(client: Client, conv: string, target: number): Promise<Thread> {

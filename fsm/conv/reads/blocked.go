@@ -31,11 +31,16 @@ func answerBlocked(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, 
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	var users []chat.UserID
-	err := eachMark(r, group, q.User, func(conv []byte, mark rows.Mark) {
+	users, err := ReadBlocked(r, group, q.User)
+	return flat.Encode(dst, func(c *flat.Codec) { walkBlocked(&users, c) }), err
+}
+
+// ReadBlocked returns up to [BlockedMax] users whom a user has blocked in this Raft group's direct conversations.
+func ReadBlocked(r fsm.Reader, group uint32, user chat.UserID) (users []chat.UserID, err error) {
+	err = eachMark(r, group, user, func(conv []byte, mark rows.Mark) {
 		if mark.Flags&rows.Blocks != 0 && !chat.IsPrivate(chat.ConvID(conv)) && len(users) < BlockedMax {
-			users = append(users, rows.PeerOf(conv, q.User))
+			users = append(users, rows.PeerOf(conv, user))
 		}
 	})
-	return flat.Encode(dst, func(c *flat.Codec) { walkBlocked(&users, c) }), err
+	return users, err
 }

@@ -44,20 +44,21 @@ func ReadThread(r fsm.Reader, group uint32, q ThreadQuery) (t Thread, err error)
 	if err != nil || k.Role == chat.NoRole {
 		return t, err
 	}
-	var b rows.Behind
-	if t.Following, err = rows.Get(r, rows.BehindKey(&in.prefix, t.Root, q.User), &b); err != nil || t.Following {
-		t.UnreadFrom = b.First
-		return t, err
-	}
-	if _, t.Following, err = r.Get(rows.CaughtUpKey(&in.prefix, t.Root, q.User)); err != nil || t.Following {
-		return t, err
-	}
-	if _, listed, err := r.Get(rows.CaughtUpKey(&in.prefix, t.Root, "")); err != nil || listed {
-		return t, err
-	}
-	root, err := rows.ReadEntry(r, &in.prefix, t.Root)
-	t.Following = err == nil && slices.Contains(rows.FirstFollowers(q.Conv, &root.View), q.User)
+	t.Following, t.UnreadFrom, err = in.follows(q.User, t.Root)
 	return t, err
+}
+
+// follows reports whether a member follows a thread, and returns their first unread reply, if any.
+func (in *reading) follows(user chat.UserID, thread chat.Seq) (bool, chat.Seq, error) {
+	var b rows.Behind
+	if behind, err := rows.Get(in.r, rows.BehindKey(&in.prefix, thread, user), &b); err != nil || behind {
+		return behind, b.First, err
+	}
+	if _, caughtUp, err := in.r.Get(rows.CaughtUpKey(&in.prefix, thread, user)); err != nil || caughtUp {
+		return caughtUp, 0, err
+	}
+	users, err := rows.ImplicitFollowers(in.r, &in.prefix, in.row.ID, thread)
+	return slices.Contains(users, user), 0, err
 }
 
 // unreadAnswers summarizes a member's unread replies in the threads that the member follows.

@@ -40,12 +40,17 @@ type AuthorBackfill struct {
 	Done  bool
 	Place string   // the next conversation
 	After chat.Seq // its last scanned entry
+
+	Follows string // the rest of the next key to examine for the conversation's [KindFollowed] rows
 }
 
 func (b *AuthorBackfill) walk(c *flat.Codec) {
 	c.Flags(&b.Done)
 	flat.Str8(c, &b.Place)
 	flat.Uint(c, &b.After)
+	if c.More(b.Follows != "") {
+		flat.Str8(c, &b.Follows)
+	}
 }
 
 // AuthorBackfillKey returns the key of a Raft group's [AuthorBackfill] row.

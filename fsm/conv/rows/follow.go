@@ -33,6 +33,16 @@ func BehindKey(p *Prefix, thread chat.Seq, user chat.UserID) []byte {
 	return binary.BigEndian.AppendUint64(flat.AppendStr8(append(p.Key(nil, KindFollower), followerBehind), user), uint64(thread))
 }
 
+// KindFollowed is the kind of the rows that index threads by follower (feature level 5). They also cover the [FirstFollowers] of a thread
+// that has replies but no rows for them. Those users may never become followers, so a reader must confirm each thread. The index is complete
+// once the list of authors ([KindAuthor]) is.
+const KindFollowed byte = 0x39
+
+// FollowedKey returns the key of a [KindFollowed] row.
+func FollowedKey(p *Prefix, thread chat.Seq, user chat.UserID) []byte {
+	return binary.BigEndian.AppendUint64(flat.AppendStr8(p.Key(nil, KindFollowed), user), uint64(thread))
+}
+
 // FollowerOf parses the key of a row that records that a user follows a thread.
 func FollowerOf(key []byte) (thread chat.Seq, user chat.UserID, behind bool) {
 	rest := key[PrefixBytes+2:]
@@ -105,4 +115,16 @@ func FirstFollowers(conv chat.ConvID, root *View) []chat.UserID {
 		return []chat.UserID{chat.UserID(root.Sender), PeerOf(conv, root.Sender)}
 	}
 	return append(slices.Clone(StructureOf(root).Mentions), chat.UserID(root.Sender))
+}
+
+// ImplicitFollowers returns the [FirstFollowers] of a thread, or nil if their rows have been written.
+func ImplicitFollowers(r fsm.Reader, p *Prefix, conv chat.ConvID, thread chat.Seq) ([]chat.UserID, error) {
+	if _, listed, err := r.Get(CaughtUpKey(p, thread, "")); err != nil || listed {
+		return nil, err
+	}
+	root, err := ReadEntry(r, p, thread)
+	if err != nil {
+		return nil, err
+	}
+	return FirstFollowers(conv, &root.View), nil
 }

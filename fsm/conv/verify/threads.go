@@ -67,7 +67,31 @@ func (v *verifier) checkFollowers() error {
 			return cmp.Or(err, v.broken("the unread-threads flag in a read state row does not match the user's thread follower rows", "user", user))
 		}
 	}
+	if err := v.checkFollowed(seen); err != nil {
+		return err
+	}
 	return v.checkThreadIndex(seen)
+}
+
+// checkFollowed verifies the index of threads by follower. If it claims to be complete, it must have every follower.
+func (v *verifier) checkFollowed(actual map[follower]bool) error {
+	listed := map[string]bool{}
+	err := v.r.Scan(v.prefix.Key(nil, rows.KindFollowed), v.prefix.Key(nil, rows.KindFollowed+1), false, func(k, val []byte) (bool, error) {
+		listed[string(k)] = true
+		return true, rows.Decode(k, val, nil)
+	})
+	if err != nil || v.row.Deleted {
+		return err
+	}
+	if complete, err := rows.Get(v.r, v.prefix.Numbered(rows.KindAuthor), nil); !complete {
+		return err
+	}
+	for f := range actual {
+		if f.user != "" && !listed[string(rows.FollowedKey(&v.prefix, f.thread, f.user))] {
+			return v.broken("a thread is missing from the index of a user's followed threads", "thread", f.thread, "user", f.user)
+		}
+	}
+	return nil
 }
 
 // checkThreadIndex compares a large channel's index of followers with the actual followers. It removes the listed ones from `actual`.

@@ -23,6 +23,10 @@ func statusAndDoNotDisturb(w writer) {
 	w.load("")
 	call[bool](w.person, "press", ".msg .name", "")
 	w.expects(".custom-status", "e.textContent", "🌴 <b>Away</b>")
+	const shown = `[!!e.querySelector(".dot.dnd"), e.textContent.includes("Do not disturb")]`
+	w.expects(".hero", shown, "true,true")
+	w.must(nil, w.bob.SetDoNotDisturb(ctx, chat.DoNotDisturb{}))
+	w.expects(".hero", shown, "false,false")
 
 	w.visit(run[string](w.person, "location.origin") + "/#settings/status")
 	w.expects(".do-not-disturb p", "e.textContent", "Pause notifications on all your devices.")

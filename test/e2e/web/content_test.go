@@ -34,6 +34,7 @@ func TestContent(t *testing.T) {
 		conv string
 		run  func(writer)
 	}{
+		{"threads", threadsView},
 		{"paste", pastedRichText},
 		{"formatting", formattedMessages},
 		{"status", statusAndDoNotDisturb},

@@ -86,6 +86,8 @@ func (c *slashCommands) do(ctx context.Context, conv chat.ConvID, line string) (
 		return c.save(ctx, conv, strings.TrimSpace(rest))
 	case "/open":
 		return c.openFiles(ctx, conv, strings.TrimSpace(rest))
+	case "/threads":
+		return c.threads(ctx)
 	case "/mentions":
 		return c.mentions(ctx)
 	case "/pins":

@@ -1,8 +1,10 @@
 package user
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -29,6 +31,27 @@ func (c *slashCommands) thread(ctx context.Context, conv chat.ConvID, rest strin
 		_ = c.c.MarkThread(ctx, conv, seq, info.Head) // fails for a non-member, who has no read position
 	}
 	return said, err
+}
+
+// threads runs /threads: it lists the latest reply of each followed thread on the first page.
+func (c *slashCommands) threads(ctx context.Context) (string, error) {
+	page, err := c.c.Threads(ctx, "", 0)
+	if err != nil {
+		return "", err
+	}
+	var lines []string
+	for _, t := range page.Threads {
+		text, _, _ := strings.Cut(t.Latest.Text, "\n")
+		line := fmt.Sprintf("%s #%d %s: %s", t.Conv, t.Latest.Seq, t.Latest.Sender, text)
+		if t.Unread {
+			line = "(unread) " + line
+		}
+		lines = append(lines, line)
+	}
+	if page.Partial {
+		lines = append(lines, "some threads may be missing; try again later")
+	}
+	return cmp.Or(joinLines(lines), "you follow no threads with replies"), nil
 }
 
 // follow runs /follow if the argument `on` is true, and /unfollow otherwise.

@@ -34,6 +34,7 @@ function about(model, room) {
   if (room.direct) {
     if (model.people.disabled(room.other)) return t("people.accountDisabled");
     if (model.people.status(room.other)) return html`<bdi>${model.people.status(room.other)}</bdi>`; // the avatar shows the presence
+    if (model.paused(room.other)) return t("availability.doNotDisturb");
     const state = model.presence(room.other);
     if (state) return state === "on" ? t("people.online") : t("people.away");
     const { seen } = model.client.presenceOf(room.other);

@@ -22,13 +22,15 @@ function Typing({ model, users }) {
   return html`<span class="typing"><i></i><i></i><i></i><span>${text}</span></span>`;
 }
 
-// The content of the line between the messages and the composer: the connection state, or who is typing.
+// The content of the line between the messages and the composer: the connection state, who is typing, or do not disturb.
 export function StatusLine({ model, room }) {
-  useChanges(model.status);
+  useChanges(model, model.status);
   const waiting = room.pending.filter((message) => message.state === "waiting").length;
   const delayedBy = (code) => room.pending.some(({ state, error }) => state === "waiting" && error?.code === code);
   const now = model.status.now ?? (room.slow > 0 && delayedBy("rate_limited") ? "slow" : delayedBy("busy") ? "busy" : null);
   const { icon, text, queues } = states[now] ?? {};
+  if (!text && !room.typing.length && room.direct && !room.saved && model.paused(room.other))
+    return html`<span><${Icon} name="mute" s /><span>${t("availability.pausedBy", { name: shortName(model.people.name(room.other)) })}</span></span>`;
   if (!text) return room.typing.length > 0 && html`<${Typing} model=${model} users=${room.typing} />`;
   return html`<span class=${now}><${Icon} name=${icon} s />
     <span><span>${text}</span>${queues && waiting > 0 && html` <span>${t("connection.waitingCount", { count: waiting })}</span>`}</span>

@@ -95,6 +95,12 @@ class Thread extends Observable {
     this.changed();
   }
 
+  /** Rereads whether the user follows the thread, which they can also change in the Threads view or on another device. */
+  async refresh() {
+    this.following = !!(await threadState(this.#client, this.#room.id, this.of)).following;
+    this.changed();
+  }
+
   /** @param {number} seq */
   markRead(seq) {
     if (seq <= this.#read || !this.following || !this.#room.row.answer) return;
@@ -142,8 +148,14 @@ function Answers({ model, room, thread }) {
   const [also, setAlso] = useState(false);
   const own = useRef(); // the ways to move through the thread
   const box = useRef();
-  useChanges(room, thread, log, draft, model.people, model.status);
+  useChanges(model, room, thread, log, draft, model.people, model.status);
   useEffect(() => followReading(thread, own), [thread]);
+  const row = useRef(room.row);
+  useEffect(() => {
+    const ownChange = room.row.version !== row.current.version && room.row.head === row.current.head;
+    if (ownChange && room.threaded) thread.refresh().catch(() => {}); // the button keeps its state
+    row.current = room.row;
+  }, [room.row]);
   const jump = (seq) => own.current.go(seq);
   const { over, setFailure, render, ...messages } = useMessages({ model, room, log, draft, jump, thread: thread.root, from: thread.unreadFrom });
   const title = html`<bdi>${model.title(room)}</bdi>`;

@@ -82,7 +82,7 @@ export function Members({ model, room, role, onAdd }) {
     const state = disabled.has(user) || people.disabled(user) ? t("details.disabled") : access;
     const shown = html`<bdi translate="no">${(room.private && model.privacy?.nameWithID(user)) || name}</bdi>`;
     return html`<li key=${user}><button class="rowb" data-user=${user} aria-haspopup="dialog">
-      <${Avatar} id=${user} name=${name} size="s" presence=${user === me ? "on" : model.presence(user)} />
+      <${Avatar} id=${user} name=${name} size="s" presence=${user === me ? "on" : model.dot(user)} />
       <span class="grow cut">${user === me ? rich("reactions.ownName", { name: shown }) : shown}</span>
       <span class="soft role">${state}</span></button></li>`;
   };

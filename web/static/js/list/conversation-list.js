@@ -14,6 +14,7 @@ import { ConversationRow } from "./conversation-row.js";
 export const FirstSteps = lazy(() => import("./first-steps.js"), "FirstSteps", "idle");
 const ListKeys = lazy(() => import("./list-keys.js"), "ListKeys", "idle");
 const MentionList = lazy(() => import("./mention-list.js"), "MentionList", "idle");
+const ThreadList = lazy(() => import("./thread-list.js"), "ThreadList", "idle");
 const QuickSwitcher = lazy(() => import("../search/quick-switcher.js"), "QuickSwitcher", "idle");
 const ReportsNotice = lazy(() => import("../moderation/reports-notice.js"), "ReportsNotice", "idle");
 
@@ -26,6 +27,7 @@ const filters = {
   all: [t("list.filterAll"), () => true],
   unread: [t("list.filterUnread"), (row) => row.unread > 0 || row.threads || row.marked_unread],
   mentions: [t("list.filterMentions"), () => false], // messages in place of conversations
+  threads: [t("list.filterThreads"), () => false],
   archived: [t("list.filterArchived"), isArchived],
 };
 
@@ -48,7 +50,7 @@ export function ConversationList({ model, open, go, tell }) {
   const all = model.listWithArchived();
   const rooms = all.filter(fits);
   // The first ones are always there, the others when they have something.
-  const always = model.has("search") ? 3 : 2;
+  const always = model.has("threads") ? 4 : model.has("search") ? 3 : 2;
   const offered = Object.keys(filters).filter(
     (name, i) => i < always || name === only || all.some(({ row }) => filters[name][1](row)),
   );
@@ -60,11 +62,14 @@ export function ConversationList({ model, open, go, tell }) {
     setQuery("");
     go(address);
   };
-  const filter = (name) => html`<button aria-pressed=${only === name} onClick=${() => setOnly(name)}>${filters[name][0]}</button>`;
+  const replies = all.some(({ row }) => row.answer) && html`<i class="news" role="img" aria-label=${t("list.newThreadReplies")}></i>`;
+  const filter = (name) =>
+    html`<button aria-pressed=${only === name} onClick=${() => setOnly(name)}>${filters[name][0]}${name === "threads" && replies}</button>`;
   const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${pick} />`;
   const content = () => {
     if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} setQuery=${setQuery} open=${open} go=${pick} />`;
     if (only === "mentions") return html`<${MentionList} model=${model} go=${pick} />`;
+    if (only === "threads") return html`<${ThreadList} model=${model} open=${open} go=${pick} />`;
     if (rooms.length) return html`<ul class="scroll" role="list" onScroll=${more}>${rooms.slice(0, shown).map(row)}</ul>`;
     if (all.length) return html`<div class="void"><p>${emptyTexts[only]}</p></div>`;
     if (!model.loaded) return html`<${Skeleton} />`;

@@ -19,7 +19,7 @@ const badgeMax = 999;
 export function RoomAvatar({ model, room, size }) {
   if (room.saved) return html`<span class="face room g0 ${size}" aria-hidden="true"><${Icon} name="bookmark" /></span>`;
   return room.direct
-    ? html`<${Avatar} id=${room.other} name=${model.title(room)} size=${size} presence=${model.presence(room.other)} />`
+    ? html`<${Avatar} id=${room.other} name=${model.title(room)} size=${size} presence=${model.dot(room.other)} />`
     : html`<${Avatar} id=${room.id} room size=${size} />`;
 }
 

@@ -14,6 +14,7 @@ const commonShown = 3;
 /** @param {About} about */
 function statusOf({ model, user }) {
   if (model.people.disabled(user)) return t("people.accountDisabled");
+  if (model.paused(user)) return t("availability.doNotDisturb");
   const state = model.presence(user);
   if (state) return state === "on" ? t("people.online") : t("people.away");
   const { seen } = model.client.presenceOf(user);
@@ -28,7 +29,7 @@ export function Profile({ model, user, heading = "h3" }) {
   const name = people.name(user);
   const status = user !== me && statusOf({ model, user });
   const about = people.about(user);
-  return html`<div class="hero"><${Avatar} id=${user} name=${name} presence=${user === me ? "on" : model.presence(user)} size="xl" />
+  return html`<div class="hero"><${Avatar} id=${user} name=${name} presence=${user === me ? "on" : model.dot(user)} size="xl" />
     <${heading} dir="auto" translate="no">${name}<//>
     <p class="soft"><span class="mono" dir="ltr" translate="no">${people.handle(user) || user}</span>${status && ` · ${status}`}</p>
     ${people.status(user) && html`<p class="custom-status" dir="auto">${people.status(user)}</p>`}

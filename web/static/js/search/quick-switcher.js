@@ -37,7 +37,7 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${go} />`;
   const person = (user) => html`<li key=${user}>
     <button onClick=${() => go(addressOf(model.directID(user)))}>
-      <${Person} people=${people} user=${user} presence=${model.presence(user)} /></button></li>`;
+      <${Person} people=${people} user=${user} presence=${model.dot(user)} /></button></li>`;
   /** @param {import("../../sdk/index.js").ListedChannel} found */
   const channel = ({ conv, title, member_count }) => html`<li key=${conv}>
     <button onClick=${() => go(addressOf(conv))}><${Avatar} id=${conv} room size="s" />

@@ -169,6 +169,16 @@ export class Model extends Observable {
     return { online: "on", idle: "idle" }[this.client.presenceOf(user).state];
   }
 
+  /** Returns whether the user has do not disturb on. @param {string} user */
+  paused(user) {
+    return this.client.presenceOf(user).do_not_disturb && !this.people.disabled(user);
+  }
+
+  /** Returns the dot on a user's avatar. @param {string} user */
+  dot(user) {
+    return this.paused(user) ? "dnd" : this.presence(user);
+  }
+
   // The conversations, pinned ones first, then by their newest message. While the list is held,
   // those in it keep their places.
   list() {

@@ -1,0 +1,41 @@
+//go:build e2e
+
+package web
+
+import (
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+)
+
+func threadsView(w writer) {
+	reply := func(root chat.Seq, text string) {
+		w.must(w.bob.Send(w.t.Context(), client.Message{Conv: w.conv, Text: text, Target: root, ThreadOnly: true, Mentions: []chat.UserID{"ann"}}))
+	}
+	listed := func(want string) {
+		w.t.Helper()
+		w.expects(".threads li", `e.className + e.querySelector(".latest").textContent.split(":")[1]`, want)
+	}
+	w.receives("Lunch?")
+	call[bool](w.person, "press", ".list .seg button", "Threads")
+	call[string](w.person, "says", ".threads", "No threads yet")
+	reply(2, "thanks")
+	reply(3, "pizza")
+	listed("fresh pizza|fresh thanks")
+	w.expects(".seg .news", "e.role", "img")
+	accessible(w.person)
+
+	w.clicks(`.threads li:first-child [aria-label="Mark as read"]`)
+	listed("fresh thanks| pizza")
+	w.clicks(".threads .fresh .summary")
+	call[string](w.person, "says", ".side .msg", "thanks")
+	listed(" pizza| thanks")
+	w.expects(".seg .news", "e.role", "")
+
+	w.clicks(`.threads li:last-child [aria-label="Unfollow thread"]`)
+	listed(" pizza")
+	w.expects(".also button", "e.textContent.trim()", "Follow")
+	w.clicks(".also button")
+	listed(" pizza| thanks")
+	w.becomes(chat.NoRole)
+	listed("")
+}
