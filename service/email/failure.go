@@ -39,7 +39,7 @@ const (
 	sent     result = "sent"
 	rejected result = "rejected" // the mailbox does not exist
 	deferred result = "deferred" // the mailbox is temporarily unavailable
-	denied   result = "denied"   // the server's policy forbids this message, which the operator must fix
+	denied   result = "denied"   // the server refuses this message for a reason that the operator must fix
 	failed   result = "failed"   // the server is unusable
 )
 
@@ -65,6 +65,7 @@ var (
 	anyAddress   = regexp.MustCompile(`[^\s<>"]+@[^\s<>",:;]+`)
 	aboutSender  = regexp.MustCompile(`(?i)^[45]\.1\.[78]\b|\bsender\b`)
 	noMailbox    = regexp.MustCompile(`^5\.(1\.([12346]|10)|2\.1)\b`)
+	mailboxWords = regexp.MustCompile(`(?i)user|mailbox|recipient|address`)
 	fullMailbox  = regexp.MustCompile(`^[45]\.2\.2\b`)
 	policyStatus = regexp.MustCompile(`^5\.[3-7]\.\d`)
 	policyWords  = regexp.MustCompile(`(?i)relay|rcpthosts|\bauth|client host|\b(helo|ehlo)\b|denied|prohibit|blocked|blacklist|spam|limit|quota`)
@@ -88,11 +89,11 @@ func classify(at step, err error) result {
 		return rejected
 	case fullMailbox.MatchString(text), code == 552 && at == stepRecipient:
 		return deferred
-	case policyStatus.MatchString(text), policyWords.MatchString(text):
+	case at == stepData, policyStatus.MatchString(text), policyWords.MatchString(text):
 		return denied
 	case code < 500:
 		return deferred
-	case at == stepRecipient && (code == 501 || code == 550 || code == 551 || code == 553):
+	case (code == 501 || code == 550 || code == 551 || code == 553) && mailboxWords.MatchString(text):
 		return rejected
 	}
 	return denied
