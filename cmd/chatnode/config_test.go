@@ -59,3 +59,12 @@ func TestConfigSaysWhereFrom(t *testing.T) {
 		}
 	}
 }
+
+func TestConfigChecksSMTPPassword(t *testing.T) {
+	environ := []string{"CHATNODE_EMAIL_FROM=chat@example.org", "CHATNODE_EMAIL_PUBLIC_URL=https://chat.example.org", "CHATNODE_EMAIL_PASSWORD_FILE=missing"}
+	for url, want := range map[string]string{"smtp://ann:hunter2@localhost": "must not contain a password", "smtp://ann@localhost": "email.password_file: "} {
+		if out, errs, _ := runApp(t, environ, "config", "--email-smtp-url", url); !strings.Contains(errs, want) || strings.Contains(out+errs, "hunter2") {
+			t.Errorf("%s: want %q and no password, got %s%s", url, want, out, errs)
+		}
+	}
+}

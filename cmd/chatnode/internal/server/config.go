@@ -79,6 +79,9 @@ func reportSettings(cfg node.Config, loaded config.Loaded) []settingReport {
 		if text, _ := v.Value.(string); text != "" && v.Flag == "" { // a string setting that has no flag is a secret
 			r.Value = hidden
 		}
+		if v.Key == "email.smtp_url" && cfg.Email.SMTPURL != "" && cfg.Email.Validate() != nil { // an invalid URL may contain the password
+			r.Value = hidden
+		}
 		if d, ok := v.Value.(time.Duration); ok {
 			r.Value = d.String()
 		}
