@@ -19,6 +19,11 @@ test("tokens can be restricted", async (t) => {
   assert.ok(!inspect(backend, { depth: 9 }).includes(secret));
 });
 
+test("a test email reports why it was not sent", async () => {
+  await assert.rejects(backend.sendTestEmail("ann"), { code: "invalid" });
+  await assert.rejects(backend.sendTestEmail("ann@example.org"), { code: "conflict", message: /email is disabled/ });
+});
+
 test("users and their profiles can be managed", async () => {
   const user = fresh("seller");
   assert.equal(await backend.users.get(user), undefined);

@@ -20,6 +20,7 @@ func tourConsole(s screen) {
 		{"scim", "consoleScim.empty"},
 		{"reports", ".report"},
 		{"files", "consoleFiles.stored"},
+		{"email", "consoleEmail.off"},
 		{"events", ".log td"},
 		{"conversations", ".lookup"},
 	} {

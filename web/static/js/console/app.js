@@ -16,6 +16,7 @@ import { Channels } from "./channels.js";
 import { Cluster } from "./cluster.js";
 import { action, ltr, sentences } from "./components.js";
 import { Conversations } from "./conversations.js";
+import { Email } from "./email.js";
 import { EventsPage } from "./events.js";
 import { Files } from "./files.js";
 import { secondOf } from "./format.js";
@@ -42,6 +43,7 @@ const pages = {
   conversations: ["thread", t("consoleConversations.title"), Conversations],
   reports: ["flag", t("consoleReports.title"), Reports],
   files: ["file", t("consoleFiles.title"), Files],
+  email: ["at", t("consoleEmail.title"), Email],
   events: ["list", t("consoleEvents.title"), EventsPage],
 };
 

@@ -192,6 +192,8 @@ export function recommendations({ status, series, events, since }, now) {
       text: [t("consoleHealth.mixedVersionsAdvice", { versions: listOf(versions.sort()) })],
     });
   }
+  if ([...nodes, ...(status.frontends ?? [])].some((p) => p.email?.error))
+    out.push({ title: t("consoleEmail.failing"), text: [t("consoleEmail.failingAdvice")] });
   out.push(...zoneAdvice(status), ...slotAdvice(status.slots));
   if (upgrade.to && !upgrade.missing.length) {
     out.push({
