@@ -17,7 +17,7 @@ const (
 	RoleChanged   EntryType = 5 // the roles of members changed
 	Edit          EntryType = 6 // a message was edited; Body.Text is the new text
 	Redact        EntryType = 7 // a message was deleted, along with the text of its edits
-	React         EntryType = 8 // a reaction; Body.Text is the new emoji, and Body.Title is the user's previous emoji
+	React         EntryType = 8 // a reaction; it removes the sender's emoji Body.Title and then adds Body.Text, either of which may be empty
 	Key           EntryType = 9 // a change of encryption keys; Body.Text is a signed statement (see package sealed)
 )
 

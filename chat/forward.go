@@ -22,5 +22,5 @@ type Reactor struct {
 	Text string // the emoji
 }
 
-// ReactorsMax is the maximum number of users in one page of a message's reactions.
+// ReactorsMax is the maximum number of items in one page of a message's reactions.
 const ReactorsMax = 200

@@ -18,7 +18,8 @@ type Note struct {
 	RepliedMS int64      // time of the latest reply, in Unix milliseconds
 	Repliers  []UserID   // the most recent distinct users who replied; at most [RepliersMax]
 	Reactions []Reaction // reaction counts, by emoji
-	Own       string     // the caller's own reaction; empty if none
+	Own       string     // the reaction that the caller's latest React entry added, if any
+	OwnOthers []string   // the caller's other reactions, oldest first; see [Note.OwnReactions]
 
 	Preview *LinkPreview // if not nil, replaces the message's link preview; see [Entry.Preview]
 
@@ -32,6 +33,12 @@ type Note struct {
 // ReactionBytesMax is the maximum length of a reaction in bytes. The longest emoji takes 35 bytes.
 const ReactionBytesMax = 64
 
+// Limits on the reactions to one message at feature level 5. Below it, they are 1 and 20.
+const (
+	OwnReactionsMax  = 50  // reactions of one user
+	ReactionKindsMax = 100 // different reactions; released clients reject a longer list
+)
+
 // RepliersMax is the maximum number of users in [Note.Repliers].
 const RepliersMax = 3
 
@@ -40,15 +47,23 @@ func (n *Note) Empty() bool {
 	return n.Edit == 0 && !n.Erased && n.Replies == 0 && len(n.Reactions) == 0 && n.Preview == nil
 }
 
-// Reaction is the number of users who reacted to a message with one emoji. A user can have only one reaction per
-// message.
+// OwnReactions returns all of the caller's reactions to the message, oldest first.
+func (n *Note) OwnReactions() []string {
+	all := slices.Clone(n.OwnOthers)
+	if n.Own != "" {
+		all = append(all, n.Own)
+	}
+	return all
+}
+
+// Reaction is the number of users who reacted to a message with one emoji.
 type Reaction struct {
 	Text  string // the emoji
 	Count uint64 // number of users who chose the emoji
 }
 
 // Apply updates the note with a later entry. That entry must be an edit of the message, its deletion, a reaction to
-// it, or a reply in its thread. The parameter `self` is the user whose reaction is tracked in Own.
+// it, or a reply in its thread. The parameter `self` is the user whose reactions are tracked in Own and OwnOthers.
 func (n *Note) Apply(e *Entry, self UserID) {
 	if e.Opened != nil && e.Opened.Err != nil && (e.Type == Edit || e.Type == React) {
 		return
@@ -66,12 +81,16 @@ func (n *Note) Apply(e *Entry, self UserID) {
 		}
 	case Redact:
 		n.Text, n.Edit, n.EditedMS, n.Erased = "", 0, 0, true
-		n.Reactions, n.Own, n.Preview = nil, "", nil
+		n.Reactions, n.Own, n.OwnOthers, n.Preview = nil, "", nil, nil
 		n.ContentType, n.Data, n.More, n.Streamed = "", "", false, false
 	case React:
 		n.Reactions = ReplaceReaction(n.Reactions, e.Body.Title, e.Body.Text)
 		if e.Sender == self {
-			n.Own = e.Body.Text
+			others := n.OwnReactions()
+			if i := slices.Index(others, e.Body.Title); i >= 0 {
+				others = slices.Concat(others[:i], others[i+1:]) // nil if none remain, as in a page
+			}
+			n.Own, n.OwnOthers = e.Body.Text, others
 		}
 	}
 }

@@ -77,6 +77,7 @@ const (
 	ReasonTooManyMentions    Reason = "too_many_mentions"    // the message mentions more than Args.Limit users
 	ReasonTooManyAttachments Reason = "too_many_attachments" // the message has more than Args.Limit attachments
 	ReasonTooManyReactions   Reason = "too_many_reactions"   // the message already has Args.Limit different reactions
+	ReasonOwnReactionLimit   Reason = "own_reaction_limit"   // the user already has Args.Limit reactions to the message
 	ReasonTooManyPins        Reason = "too_many_pins"        // the conversation already has Args.Limit pinned messages
 )
 

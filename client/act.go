@@ -68,17 +68,6 @@ func (c *Client) Erase(ctx context.Context, conv chat.ConvID, message chat.Seq) 
 	})
 }
 
-// React sets the caller's emoji reaction to a message, replacing any earlier one. An empty emoji removes the
-// reaction.
-func (c *Client) React(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) (chat.Ack, error) {
-	if chat.IsPrivate(conv) && emoji != "" && spelling(emoji) == "" {
-		return chat.Ack{}, fault("react", chat.Invalid, "a reaction in an encrypted conversation must be a single emoji without a skin tone", nil)
-	}
-	return c.actOn(ctx, conv, sealed.Text{Type: chat.React, Target: message, Content: sealed.Content{Text: emoji}}, func(text string) wire.Request {
-		return &wire.ReactRequest{Header: in(conv), Target: message, Text: text}
-	})
-}
-
 // Pin pins a message for all members. In a group conversation or channel, the caller must be an admin.
 func (c *Client) Pin(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.act(ctx, &wire.PinRequest{Header: in(conv), Target: message})
@@ -93,7 +82,7 @@ func (c *Client) Unpin(ctx context.Context, conv chat.ConvID, message chat.Seq) 
 // the text first.
 func (c *Client) actOn(ctx context.Context, conv chat.ConvID, t sealed.Text, wrap func(text string) wire.Request) (chat.Ack, error) {
 	if chat.IsPrivate(conv) {
-		return c.actPrivate(ctx, wrap("").Type().String(), conv, t, wrap)
+		return c.actPrivate(ctx, wrap("").Type().String(), conv, t, wrap, c.act)
 	}
 	return c.act(ctx, wrap(t.Text))
 }

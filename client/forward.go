@@ -17,7 +17,7 @@ func (c *Client) Save(ctx context.Context, conv chat.ConvID, message chat.Seq) (
 }
 
 // Reactors yields the users who reacted to a message with the given emoji, ordered by user ID. An empty emoji matches
-// all reactions. It requires the server feature "reactions".
+// all reactions, and yields a user once for each. It requires the server feature "reactions".
 func (c *Client) Reactors(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) iter.Seq2[chat.Reactor, error] {
 	return func(yield func(chat.Reactor, error) bool) {
 		for place := ""; ; {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/emoji"
+	"github.com/chatnode/chatnode/wire"
 )
 
 // The server counts encrypted reactions by opaque tags. To find the emoji for a tag, a client computes the tag of each
@@ -105,4 +106,75 @@ func (c *Client) openReactors(ctx context.Context, conv chat.ConvID, message cha
 		return nil
 	})
 	return who, err
+}
+
+// addPrivateReaction adds a reaction unless the user has it under any key, which the server cannot tell. It looks after encrypting: a
+// reaction that another device adds later either has the same tag, or has a newer key that makes the server reject this attempt.
+func (c *Client) addPrivateReaction(ctx context.Context, plain wire.ReactRequest) (chat.Ack, error) {
+	wrap := func(text string) wire.Request {
+		req := plain
+		req.Text = text
+		return &req
+	}
+	return c.actPrivate(ctx, opReact, plain.Conv, reactionText(plain.Target, plain.Text), wrap, func(ctx context.Context, req wire.Request) (chat.Ack, error) {
+		tags, err := c.ownTags(ctx, &plain)
+		switch {
+		case err != nil:
+			return chat.Ack{}, err
+		case len(tags) > 0:
+			return c.removeTag(ctx, plain, unusedTag)
+		}
+		return c.act(ctx, req)
+	})
+}
+
+// unusedTag belongs to no reaction. Removing it gets the server's acknowledgment for a request that changes nothing, without revealing
+// which tags stand for the same emoji.
+const unusedTag = "AAAAAAAAAAAAAAAA"
+
+func (c *Client) removePrivateReaction(ctx context.Context, plain wire.ReactRequest) (ack chat.Ack, err error) {
+	tags, err := c.ownTags(ctx, &plain)
+	if len(tags) == 0 {
+		tags = []string{unusedTag}
+	}
+	for ; err == nil && len(tags) > 0; tags = tags[1:] {
+		ack, err = c.removeTag(ctx, plain, tags[0])
+	}
+	return ack, err
+}
+
+func (c *Client) removeTag(ctx context.Context, req wire.ReactRequest, tag string) (chat.Ack, error) {
+	req.Text, req.Action = tag, wire.ReactRemove
+	return c.act(ctx, &req)
+}
+
+// ownTags returns the tags under which the user has the emoji of a request. [Client.React] can cause more than one.
+func (c *Client) ownTags(ctx context.Context, plain *wire.ReactRequest) (tags []string, err error) {
+	r, err := c.room(ctx, opReact, plain.Conv)
+	if err != nil {
+		return nil, err
+	}
+	page, err := c.history(ctx, Query{Conv: plain.Conv, Messages: true, Page: wire.Before, At: plain.Target + 1, Limit: 1})
+	if err != nil {
+		return nil, err
+	}
+	if err := r.sync(ctx); err != nil {
+		return nil, err
+	}
+	err = r.locked(func() error {
+		if r.device == nil {
+			return lockedError(opReact)
+		}
+		if !slices.Contains(usersOf(r.keys.Members()), r.user) {
+			return fault(opReact, chat.Forbidden, "a former member of an encrypted conversation can remove only their latest reaction: react with an empty emoji", nil)
+		}
+		r.keys.Unlock(r.log(r.user))
+		for tagOf := range r.keys.Taggers(plain.Target) {
+			if tag := tagOf(plain.Text); len(page.Notes) > 0 && slices.Contains(page.Notes[0].OwnReactions(), tag) {
+				tags = append(tags, tag)
+			}
+		}
+		return nil
+	})
+	return tags, err
 }

@@ -271,6 +271,7 @@ func (in *reading) revealNote(n *chat.Note) {
 		}
 	}
 	n.Own, n.Reactions = emoji[0], counted
+	n.OwnOthers = slices.Concat(slices.DeleteFunc(in.emojiOf(n.Seq, n.OwnOthers...), func(sign string) bool { return sign == "" })) // nil if empty
 }
 
 // openFeed decrypts the pages of messages that were prefetched with the user's conversation list. It omits a page that

@@ -215,8 +215,11 @@ func (r *room) membersAmong(mentions []chat.UserID) []chat.UserID {
 }
 
 // actPrivate encrypts an edit, deletion or reaction, and sends the request that the function `wrap` builds from the
-// ciphertext.
-func (c *Client) actPrivate(ctx context.Context, op string, conv chat.ConvID, t sealed.Text, wrap func(text string) wire.Request) (chat.Ack, error) {
+// ciphertext with the function `send`.
+func (c *Client) actPrivate(
+	ctx context.Context, op string, conv chat.ConvID, t sealed.Text, wrap func(text string) wire.Request,
+	send func(context.Context, wire.Request) (chat.Ack, error),
+) (chat.Ack, error) {
 	if err := checkContent(op, t.Type, t.Content); err != nil {
 		return chat.Ack{}, err
 	}
@@ -236,7 +239,7 @@ func (c *Client) actPrivate(ctx context.Context, op string, conv chat.ConvID, t 
 			if edit, ok := req.(*wire.EditRequest); ok {
 				edit.Mentions = r.membersAmong(edit.Mentions)
 			}
-			ack, err = c.act(ctx, req)
+			ack, err = send(ctx, req)
 		}
 		if chat.CodeOf(err) != chat.StaleKey {
 			return ack, err

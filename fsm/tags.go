@@ -50,6 +50,7 @@ const (
 	TagAlterLevel5      Tag = 86
 	TagCreateLevel5     Tag = 87
 	TagImportLevel5     Tag = 88
+	TagReact            Tag = 89
 
 	TagWithRights Tag = 47
 	TagEraseAll   Tag = 48
@@ -189,6 +190,7 @@ var commands = [...]struct {
 	TagAlter:         {Level2, keyed},
 	TagTrim:          {Level2, keyed},
 	TagReclaim:       {Level5, keyed},
+	TagReact:         {Level5, keyed},
 	TagInvite:        {Level2, keyed},
 	TagAccept:        {Level2, keyed},
 	TagPin:           {Level2, keyed},

@@ -573,6 +573,10 @@ func (v *ReactRequest) appendFields(dst []byte) []byte {
 	dst = strconv.AppendUint(dst, uint64(v.Target), 10)
 	dst = append(dst, `,"text":`...)
 	dst = AppendString(dst, string(v.Text))
+	if v.Action != "" {
+		dst = append(dst, `,"action":`...)
+		dst = AppendString(dst, string(v.Action))
+	}
 	return dst
 }
 
@@ -1103,6 +1107,14 @@ func appendNote(dst []byte, v *chat.Note) []byte {
 	if v.Own != "" {
 		dst = append(dst, `,"own":`...)
 		dst = AppendString(dst, string(v.Own))
+	}
+	if len(v.OwnOthers) > 0 {
+		dst = append(dst, `,"own_others":`...)
+		dst = append(dst, '[')
+		for items := v.OwnOthers; len(items) > 0; items = items[1:] {
+			dst = append(AppendString(dst, string(items[0])), ',')
+		}
+		dst = closeList(dst)
 	}
 	if v.Preview != nil {
 		dst = append(dst, `,"preview":`...)

@@ -288,8 +288,16 @@ func (v *EditRequest) Check() error {
 func (v *ReactRequest) Check() error {
 	// Over HTTP, where the target is in the path, a body without text removes the reaction.
 	hasText := v.given.has(fText) || !v.given.has(fTarget)
-	err := cmp.Or(v.checkAct(v.Target), require(hasText, "the text field is required"))
-	if err == nil && len(v.Text) > chat.TextBytesMax { // the state machine enforces the exact limit, which depends on the feature level
+	err := cmp.Or(
+		v.checkAct(v.Target),
+		require(hasText && (v.Action == "" || v.Text != ""), "the text field is required"),
+		require(v.Action == "" || v.Action == ReactAdd || v.Action == ReactRemove, "action must be add or remove"),
+	)
+	most := chat.TextBytesMax // the state machine enforces the exact limit, which depends on the feature level
+	if v.Action == ReactRemove {
+		most = chat.ReactionBytesMax
+	}
+	if err == nil && len(v.Text) > most {
 		return tooLarge("a reaction must be at most %d bytes long", chat.ReactionBytesMax)
 	}
 	return err

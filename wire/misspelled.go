@@ -21,6 +21,7 @@ var riskyFields = [...]struct {
 	{Invite, fExpires, []string{"expires", "expires_ms", "expires_at", "expires_in"}},
 	{MarkThread, fTarget, []string{"target", "thread", "seq"}},
 	{React, fText, []string{"text", "emoji", "reaction"}},
+	{React, fAction, []string{"action", "add", "remove"}},
 	{Draft, fText, []string{"text"}},
 	{Draft, fThread, []string{"thread"}},
 }

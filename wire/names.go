@@ -52,6 +52,12 @@ const (
 	Since            // the entries at or after a given time
 )
 
+// The values of [ReactRequest.Action].
+const (
+	ReactAdd    = "add"
+	ReactRemove = "remove"
+)
+
 // The values of [HistoryRequest.View]. A view summarizes edits, deletions and reactions in notes (see [chat.Note]) instead
 // of returning them as separate entries.
 const (

@@ -354,6 +354,13 @@ func (d *Decoder) readNote(name string, v *chat.Note) {
 			if o.once(d, fOwn) {
 				v.Own = string(d.string(key))
 			}
+		case "own_others":
+			if o.once(d, fOwnOthers) {
+				for l := d.list(key); d.item(&l, 100); {
+					i := grow(&v.OwnOthers)
+					v.OwnOthers[i] = string(d.string(key))
+				}
+			}
 		case "preview":
 			if o.once(d, fPreview) {
 				v.Preview = new(chat.LinkPreview)
@@ -2263,6 +2270,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Text = string(d.string(key))
 				}
 				continue
+			case "action":
+				if o.given(d, fAction) {
+					v.Action = string(d.string(key))
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2523,6 +2535,15 @@ func (d *Decoder) readRequest(o *members, req Request) {
 
 func (d *Decoder) readStray(o *members, h *Header) {
 	switch key := o.key; key {
+	case "action":
+		if o.given(d, fAction) {
+			var v string
+			v = string(d.string(key))
+			if v != "" {
+				h.stray.add(fAction)
+			}
+		}
+		return
 	case "after":
 		if d.atString() {
 			if o.given(d, fAfter) {

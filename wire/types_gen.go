@@ -641,11 +641,12 @@ type EraseRequest struct {
 // Type implements [Request].
 func (*EraseRequest) Type() Type { return Erase }
 
-// ReactRequest sets or removes the user's reaction to a message. The server responds with ack.
+// ReactRequest adds, removes or replaces a reaction to a message. The server responds with ack.
 type ReactRequest struct {
 	Header
 	Target chat.Seq // The sequence number of the message.
-	Text   string   // The emoji, at most 64 bytes unless it is encrypted. An empty text removes the reaction.
+	Text   string   // The emoji, at most 64 bytes unless it is encrypted. An empty text removes the user's latest reaction.
+	Action string   // Adds or removes only this emoji. If omitted, the emoji replaces the one in own. Requires the feature multiple_reactions.
 }
 
 // Type implements [Request].
@@ -983,6 +984,7 @@ type SavedDraft struct {
 
 const (
 	_ field = iota
+	fAction
 	fAfter
 	fAlt
 	fAnswer
@@ -1074,6 +1076,7 @@ const (
 	fOpen
 	fOperators
 	fOwn
+	fOwnOthers
 	fPageBytes
 	fPageEntries
 	fPages

@@ -93,6 +93,9 @@ func (w *worker) amend(ctx context.Context, conv string, pick uint64) {
 	if typ == chat.React || typ == chat.Edit && about != 1 {
 		in["text"] = body
 	}
+	if typ == chat.React && m.seq%2 == 0 { // these messages get no replacements, so a removal always appends an entry
+		in["action"] = "add"
+	}
 	w.begin()
 	go func() {
 		defer w.end()
@@ -100,6 +103,11 @@ func (w *worker) amend(ctx context.Context, conv string, pick uint64) {
 		w.l.insist(ctx, op, int(pick>>20%1024), method, path, launch.Token(w.l.c.keys.Secret, user, ""), in)
 		if op.Outcome == check.OK {
 			w.l.amended(m, typ, about, body)
+		}
+		if op.Outcome == check.OK && in["action"] != "" && kind == 1 {
+			undo := &check.Op{Kind: check.Amend, Conv: conv, User: user, MsgID: client.NewID().String()}
+			undo.Sum, in["action"] = amendSum(typ, user, undo.MsgID, about, ""), "remove"
+			w.l.insist(ctx, undo, int(pick>>30%1024), method, path, launch.Token(w.l.c.keys.Secret, user, ""), in)
 		}
 	}()
 }

@@ -89,6 +89,8 @@ func finalEntry(e *chat.Entry, root client.Root) check.Entry {
 	res := check.Entry{Seen: seen(e), MsgID: e.ClientID.String(), Sender: string(e.Sender), Device: string(e.Device), MsgNo: uint64(e.MsgNo),
 		Message: e.Type == chat.Message, All: e.Body.Policy == chat.AllHistory, Root: fmt.Sprintf("%x", root.Hash[:])}
 	switch e.Type {
+	case chat.React:
+		res.Reacts, res.Removes, res.Adds = uint64(e.Target), e.Body.Title, e.Body.Text
 	case chat.Redact:
 		res.Erases = uint64(e.Target)
 	case chat.Edit:

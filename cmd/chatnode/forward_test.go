@@ -33,7 +33,7 @@ func TestSharingInATerminal(t *testing.T) {
 	}
 	must("ann", site.URL+"\n", "chat room --member bob")
 	clustertest.Until(t, "the preview has come", func() error { return says("bob", "", []string{"tail", "room"}, "[link] Green tea") })
-	must("bob", "/react 👍\n/reactions\n/forward nowhere @cas\n/save-message\n/forward\n", "chat room",
+	must("bob", "/react 👍\n/react 🎉\n/unreact 🎉\n/reactions\n/forward nowhere @cas\n/save-message\n/forward\n", "chat room",
 		"👍 bob", "#2 was forwarded to @cas", "! nowhere: ", "#2 was added to Saved messages", "specify one to five conversations")
 	must("ann", "/nopreview\n", "chat room")
 	must("ann", "", "tail room", "* ann removed the link preview from #2")

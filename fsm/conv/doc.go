@@ -38,8 +38,8 @@
 // # Edits, replies and reactions
 //
 // Each edit, reply, reaction and deletion is a separate entry in the conversation's log. A message's notes row summarizes the edits,
-// replies and reactions to that message, so a history page can show the current state of a message without scanning later entries. A user
-// has at most one reaction per message. A reaction entry identifies the reaction that it replaces, so live subscribers can update the
+// replies and reactions to that message, so a history page can show the current state of a message without scanning later entries.
+// A reaction entry identifies the reaction that it removes as well as the one that it adds, so live subscribers can update the
 // reaction counts without another request to the server. A reply to a reply belongs to the thread of the first message.
 //
 // # Unread counts

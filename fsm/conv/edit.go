@@ -54,8 +54,11 @@ func (m *Machine) applyEdit(c *Edit) (fsm.Result, error) {
 	return m.actWith(&c.Act, r)
 }
 
-// revision is what an edit sets besides the text. A deletion or a reaction has the zero revision.
+// revision is what a command sets besides the fields of [Act].
 type revision struct {
+	adds    bool   // the reaction joins the user's other reactions
+	removes string // the reaction to remove
+
 	mentions    []chat.UserID     // nil keeps the current mentions
 	preview     *chat.LinkPreview // nil keeps the link preview that the message was sent with
 	contentType string

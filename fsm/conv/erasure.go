@@ -196,11 +196,7 @@ func (m *Machine) eraseEntry(h *hot, seq chat.Seq, user, by chat.UserID) (res fs
 	switch {
 	case typ == chat.Message:
 		about = seq
-	case typ == chat.React:
-		if current, err := isCurrentReaction(m.tx.W, &h.Prefix, about, user, seq); err != nil || !current {
-			return res, err
-		}
-	case typ != chat.Edit:
+	case typ != chat.Edit && typ != chat.React:
 		return res, nil
 	}
 	msg, err := m.anyMessage(h, about)
@@ -208,18 +204,11 @@ func (m *Machine) eraseEntry(h *hot, seq chat.Seq, user, by chat.UserID) (res fs
 	case err != nil || msg == nil:
 		return res, err
 	case typ == chat.React: // clients and the note attribute a reaction to the sender of its entry
-		return (&action{m: m, h: h, user: user}).react(msg, "")
+		return (&action{m: m, h: h, user: user}).eraseReaction(msg, seq)
 	case msg.Erased != 0:
 		return res, nil
 	}
 	return (&action{m: m, h: h, user: by}).erase(msg, "")
-}
-
-// isCurrentReaction reports whether the entry seq is the user's present reaction to the message.
-func isCurrentReaction(r fsm.Reader, p *rows.Prefix, message chat.Seq, user chat.UserID, seq chat.Seq) (bool, error) {
-	var reaction rows.Reaction
-	_, err := rows.Get(r, rows.ReactionKey(p, message, user), &reaction)
-	return reaction.Seq == seq, err
 }
 
 // NextEraseBatch scans the next part of a conversation for a job. ok is false if the job is complete or the conversation has been deleted.

@@ -146,7 +146,8 @@ func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID
 		}
 		return m.append(&v)
 	case ImportReact:
-		return m.act(&Act{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Type: chat.React, Target: e.Target, Text: e.Text})
+		c := Act{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Type: chat.React, Target: e.Target, Text: e.Text}
+		return m.actWith(&c, revision{adds: m.tx.Level >= fsm.Level5})
 	}
 	if err := m.writeFeeds(); err != nil { // the following commands read the rows that it writes
 		return fsm.Result{}, err

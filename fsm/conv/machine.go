@@ -95,6 +95,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagFollow:        ruleOf((*Machine).follow),
 	fsm.TagMarkThread:    ruleOf((*Machine).markThread),
 	fsm.TagAct:           ruleOf((*Machine).act),
+	fsm.TagReact:         ruleOf((*Machine).react),
 	fsm.TagRevise:        ruleOf((*Machine).revise),
 	fsm.TagSetPreview:    ruleOf((*Machine).setPreview),
 	fsm.TagAlter:         ruleOf((*Machine).alter),

@@ -121,27 +121,15 @@ func (c *Conversation) Note(seq chat.Seq, u chat.UserID) chat.Note {
 		s := last.Structure()
 		n.ContentType, n.Data, n.More, n.Streamed = last.Body.ContentType, s.Data, s.More, s.Streamed
 	}
-	of := map[chat.UserID]string{}
-	for _, e := range reacts {
-		count := func(text string, by int) {
-			i := slices.IndexFunc(n.Reactions, func(r chat.Reaction) bool { return r.Text == text })
-			if i < 0 {
-				i = len(n.Reactions)
-				n.Reactions = append(n.Reactions, chat.Reaction{Text: text})
+	n.Reactions = countReactions(reacts)
+	if len(reacts) > 0 {
+		n.Own = c.reaction(u, seq).Body.Text
+		for _, e := range c.held(u, seq) {
+			if e.Body.Text != n.Own {
+				n.OwnOthers = append(n.OwnOthers, e.Body.Text)
 			}
-			if n.Reactions[i].Count += uint64(by); n.Reactions[i].Count == 0 {
-				n.Reactions = slices.Delete(n.Reactions, i, i+1)
-			}
-		}
-		if was := of[e.Sender]; was != "" {
-			count(was, -1)
-		}
-		of[e.Sender] = e.Body.Text
-		if e.Body.Text != "" {
-			count(e.Body.Text, 1)
 		}
 	}
-	n.Own = of[u]
 	return n
 }
 
@@ -206,13 +194,18 @@ func (m *Model) badAct(c conv.Act) chat.Code {
 }
 
 func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fsm.Result {
+	return m.actOrReact(ms, salt, edit, conv.React{}, got)
+}
+
+// actOrReact is like act. If the command is a [conv.React], edit is derived from it.
+func (m *Model) actOrReact(ms int64, salt chat.Salt, edit conv.Edit, react conv.React, got fsm.Result) fsm.Result {
 	c, in := edit.Act, m.Convs[edit.Conv]
 	if res, done := in.retried(ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
-		return e.Type != c.Type || e.Target != c.Target || !e.Erased() && !m.repeatsAct(edit, e)
+		return e.Type != c.Type || e.Target != c.Target || !e.Erased() && !m.repeatsAct(edit, e) || react.Remove && !m.sameEmoji(react.Text, e.Body.Title)
 	}); done {
 		return res
 	}
-	s, msg, was := in.acting(c.Sender), in.message(c.Sender, c.Target), in.reaction(c.Sender, c.Target)
+	s, msg, removable := in.acting(c.Sender), in.message(c.Sender, c.Target), react.Remove || len(in.held(c.Sender, c.Target)) > 0
 	own := msg != nil && msg.Sender == c.Sender
 	switch {
 	case in.Restriction(c.Sender).Banned && !m.rights.App:
@@ -221,7 +214,7 @@ func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fs
 		return m.refuse(c, in.outsider(c.Sender))
 	case s.member() && (c.Type != chat.Redact || c.Text != "" || !own && s.Role < chat.Admin) && in.archived():
 		return m.refuse(c, chat.Forbidden)
-	case m.level >= fsm.Level3 && s != nil && c.Text == "" && (c.Type == chat.Redact && (own || m.rights.App) || c.Type == chat.React && was.Body.Text != ""):
+	case m.level >= fsm.Level3 && s != nil && c.Text == "" && (c.Type == chat.Redact && (own || m.rights.App) || c.Type == chat.React && removable):
 	case !s.member():
 		return m.refuse(c, in.outsider(c.Sender))
 	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender), c.Type == chat.Edit && in.adminsOnly(s.Role):
@@ -253,15 +246,8 @@ func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fs
 		title, contentType = s.title(), s.contentType
 	case c.Type == chat.Redact && msg.ThreadOnly:
 		title = fmt.Sprintf(`{"thread":%d}`, in.Thread(msg.Seq))
-	case c.Type == chat.React && c.Text == "" && was.Body.Text == "":
-		return m.refuse(c, chat.Invalid)
-	case c.Type == chat.React && m.sameText(c, was.Body.Text):
-		return in.ack(was.Seq, true)
 	case c.Type == chat.React:
-		title = was.Body.Text
-		if i := slices.IndexFunc(note.Reactions, func(r chat.Reaction) bool { return m.sameText(c, r.Text) }); i >= 0 {
-			c.Text = note.Reactions[i].Text
-		}
+		return m.changeReactions(ms, salt, c, react)
 	}
 	res := in.add(ms, salt, entry(c, c.Type, c.Target, chat.Body{ContentType: contentType, Text: c.Text, Title: title}))
 	if c.Type == chat.Redact {

@@ -127,7 +127,7 @@ func (m *Model) eraseBatch(ms int64, salt chat.Salt, c conv.EraseBatch) fsm.Resu
 
 // eraseEntry deletes the message that e is or edits, or removes the reaction that e is.
 func (c *Conversation) eraseEntry(ms int64, salt chat.Salt, e chat.Entry, by chat.UserID) {
-	if e.Type == chat.React && e.Body.Text != "" && c.reaction(e.Sender, e.Target).Seq == e.Seq {
+	if e.Type == chat.React && slices.ContainsFunc(c.held(e.Sender, e.Target), func(held chat.Entry) bool { return held.Seq == e.Seq }) {
 		removal := chat.Body{Title: e.Body.Text}
 		c.add(ms, salt, chat.Entry{Conv: e.Conv, Sender: e.Sender, Device: chat.EraseDevice, Type: chat.React, Target: e.Target, Body: removal})
 	}
@@ -205,7 +205,7 @@ func (g *Generator) withRights(id chat.ConvID, cmd fsm.Command) fsm.Command {
 	modeled := []fsm.Tag{
 		fsm.TagAppend, fsm.TagPost, fsm.TagCompose, fsm.TagAppendLevel4, fsm.TagAct, fsm.TagRevise, fsm.TagEditLevel4, fsm.TagSetPreview, fsm.TagReplacePreview,
 		fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagChangeMembers, fsm.TagAlter, fsm.TagAlterWithPermissions, fsm.TagPin, fsm.TagDelete,
-		fsm.TagRestrict, fsm.TagEraseAll,
+		fsm.TagRestrict, fsm.TagEraseAll, fsm.TagReact,
 	}
 	if g.r.IntN(6) > 0 || !slices.Contains(modeled, tag) {
 		return cmd

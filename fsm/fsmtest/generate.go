@@ -218,6 +218,9 @@ func (g *Generator) NextAbout(m *Model) fsm.Command {
 	if e.Type == chat.React {
 		c.Target = e.Target
 	}
+	if m.level >= fsm.Level5 && g.r.IntN(2) == 0 {
+		return g.react(in, c)
+	}
 	switch g.r.IntN(3) {
 	case 0:
 		return conv.Append{Conv: e.Conv, Sender: user, Device: "phone", ClientID: c.ClientID, Text: "yes", Target: e.Seq}

@@ -224,6 +224,8 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.changeThread(c)
 	case conv.Act:
 		return m.hideAck(c, m.act(ms, salt, conv.Edit{Act: c}, got))
+	case conv.React:
+		return m.react(ms, salt, c, got)
 	case conv.Revise:
 		return m.hideAck(c.Act, m.act(ms, salt, conv.Edit{Act: c.Act, SetsMentions: true, Mentions: c.Mentions}, got))
 	case conv.Edit:

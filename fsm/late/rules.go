@@ -45,6 +45,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagRestrict:             overwrites(byCommand, func(c conv.Restrict) []string { return members(c.User) }),
 	fsm.TagPin:                  overwrites(byCommand, func(c conv.Pin) []string { return subject("pin", c.Target) }),
 	fsm.TagAct:                  decided(act),
+	fsm.TagReact:                overwrites(byCommand, func(c conv.React) []string { return subject("reaction", c.Target, c.Sender) }),
 	fsm.TagRevise:               decided(func(c conv.Revise) (plan, bool) { return act(c.Act) }),
 	fsm.TagEditLevel4:           overwrites(byCommand, func(c conv.Edit) []string { return subject("text", c.Target) }),
 	fsm.TagSetPreview:           decided(setPreview),

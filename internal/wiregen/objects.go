@@ -108,8 +108,9 @@ var note = existing("chat.Note", "summarizes the edits, replies and reactions of
 	optional("replies", number, "The number of replies, if the message is the root of a thread."),
 	optional("replied", unixMS, "The time of the latest reply, in Unix milliseconds."),
 	optional("repliers", list(userID, 100).max(chat.RepliersMax), "The users who replied most recently."),
-	optional("reactions", list(nested(existing("chat.Reaction", "", always("text", text), always("count", number))), 100)),
-	optional("own", text, "The caller's reaction."),
+	optional("reactions", list(nested(existing("chat.Reaction", "", always("text", text), always("count", number))), chat.ReactionKindsMax)),
+	optional("own", text, "The reaction that the caller's latest react entry added."),
+	optional("own_others", list(text, chat.ReactionKindsMax).max(chat.OwnReactionsMax), "The caller's other reactions, oldest first."),
 	optional("preview", pointer(nested(linkPreview)), "The current link preview, which replaces the one in the message."),
 	optional("content_type", text, "The current media type, if an edit has changed it."),
 	// A string, because an object at this depth could exceed the nesting that released clients accept.

@@ -7,8 +7,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-
-	"github.com/chatnode/chatnode/chat"
 )
 
 // view is an object under the name that a document or an SDK has published for it.
@@ -150,7 +148,7 @@ var bodies = views{
 	"Accept":       {of: find(requests, "accept"), without: "conv id"},
 	"Marks":        {of: find(requests, "mark")},
 	"FeedSettings": {of: find(requests, "set"), without: "conv id", extra: schema{"minProperties": 1, "additionalProperties": false}},
-	"Text":         {of: &object{rows: []row{always("text", text.max(chat.TextRunesMax))}}}, // of react
+	"Text":         {of: find(requests, "react"), without: "conv id target"},
 	"ThreadMark":   {of: find(requests, "mark_thread"), without: "conv"},
 	"Edit":         {of: find(requests, "edit"), without: "conv id target"},
 	"Draft":        {of: find(requests, "draft"), without: "conv"},

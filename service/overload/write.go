@@ -29,7 +29,7 @@ func parse(cmd []byte) (w write, ok bool) {
 		if c, err := fsm.Read[conv.Capitalized](body); err == nil {
 			return parse(c.Command)
 		}
-	case fsm.TagAppend, fsm.TagPost, fsm.TagCompose, fsm.TagAppendLevel4, fsm.TagAct, fsm.TagRevise, fsm.TagEditLevel4,
+	case fsm.TagAppend, fsm.TagPost, fsm.TagCompose, fsm.TagAppendLevel4, fsm.TagAct, fsm.TagReact, fsm.TagRevise, fsm.TagEditLevel4,
 		fsm.TagChangeMembers, fsm.TagJoin, fsm.TagAccept:
 		w = write{joins: tag == fsm.TagJoin || tag == fsm.TagAccept, cost: 1 + len(body)/writeBytes}
 		f := fsm.ReadFields(body) // all of these begin with the conversation and the user

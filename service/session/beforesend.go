@@ -88,7 +88,7 @@ func (s *Sender) Handles(req wire.Request) bool {
 // needsVerdict reports whether the before-send webhook must decide about m. A forward whose source is gone has no content. A reaction is
 // checked only if it has readable text, so that rules for messages, such as a minimum length, do not reject emoji.
 func (m *Outgoing) needsVerdict() bool {
-	if m.reaction && (m.cmd.Text == "" || chat.IsPrivate(m.cmd.Conv) || emoji.Is(m.cmd.Text)) {
+	if m.reaction && (m.cmd.Text == "" || m.action == wire.ReactRemove || chat.IsPrivate(m.cmd.Conv) || emoji.Is(m.cmd.Text)) {
 		return false
 	}
 	return m.checked && !m.cmd.SourceGone

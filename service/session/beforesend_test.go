@@ -97,5 +97,14 @@ func TestReactionsAreChecked(t *testing.T) {
 			ann.want(chat.Forbidden, uint64(10+i), "react", react+text)
 		}
 		ann.want(retry, 1, "react", react+`"nice"`) // it is stored, so it must not be reported as rejected
+		if level < fsm.Level5 {
+			ann.want(chat.Invalid, 20, "react", react+`"🎉","action":"add"`)
+			continue
+		}
+		ann.want(chat.Forbidden, 20, "react", react+`"rude","action":"add"`)
+		ann.want(chat.OK, 21, "react", react+`"rude","action":"remove"`)
+		if r := ann.Answer(ann.start(22, "react", react+`"🎉","action":"add"`)); r.Ack.Seq != 6 {
+			t.Errorf("an addition after a removal without effect gets %+v, want the sequence number 6", r.Ack)
+		}
 	}
 }

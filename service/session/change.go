@@ -183,7 +183,7 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID) fsm.Comma
 		statement := conv.Statement{Text: req.Text, Boxes: req.Boxes}
 		return conv.Key{Conv: c, Sender: user, Device: device, ClientID: id, Seen: req.Seen, Changes: req.Changes, Statement: statement}
 	case *wire.ReactRequest:
-		return act(chat.React, req.Target, req.Text)
+		return reactCommand(act(chat.React, req.Target, req.Text), req.Action)
 	case *wire.DropPreviewRequest:
 		return conv.SetPreview{Conv: c, Sender: user, Device: device, ClientID: id, Target: req.Target}
 	case *wire.PinRequest:
@@ -210,6 +210,14 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID) fsm.Comma
 		return conv.Delete{Conv: c, Actor: user, Device: device, ClientID: id}
 	}
 	return nil
+}
+
+// reactCommand returns the command for a reaction with the given [wire.ReactRequest.Action].
+func reactCommand(c conv.Act, action string) fsm.Command {
+	if action == "" {
+		return c
+	}
+	return conv.React{Conv: c.Conv, Sender: c.Sender, Device: c.Device, ClientID: c.ClientID, Target: c.Target, Text: c.Text, Remove: action == wire.ReactRemove}
 }
 
 // optionsOf returns the options that a create or alter request sets.

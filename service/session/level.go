@@ -31,6 +31,9 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	case options.NeedsLevel5():
 		return level.Require(fsm.Level5, op, "changing members_max, or setting it above 10000,")
 	}
+	if react, ok := req.(*wire.ReactRequest); ok && react.Action != "" {
+		return level.Require(fsm.Level5, op, "having several reactions to a message")
+	}
 	if level >= fsm.Level4 {
 		return nil
 	}

@@ -54,7 +54,7 @@ func (s *Session) features() []string {
 		all = append(all, "changes")
 	}
 	if s.deps.Backend.Level() >= fsm.Level5 {
-		all = append(all, "search_operators", "large_channels", "archived_channels")
+		all = append(all, "search_operators", "large_channels", "archived_channels", "multiple_reactions")
 		all = append(all, "threads", "presence_do_not_disturb")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {

@@ -89,6 +89,9 @@ func checkSealed(req wire.Request) error {
 	case *wire.ReactRequest:
 		_, text := chat.CutReaction(req.Text)
 		sealed = req.Text == "" || text != ""
+		if req.Action == wire.ReactRemove {
+			sealed = len(req.Text) == chat.ReactionTagBytes && chat.IsBase64URL(req.Text)
+		}
 	case *wire.DraftRequest:
 		return forbidden(req, "drafts of end-to-end encrypted conversations cannot be stored on the server")
 	case *wire.MembersRequest:

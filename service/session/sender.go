@@ -87,7 +87,8 @@ var steps = [...]step{
 type Outgoing struct {
 	cmd      conv.Append // for an edit, only the fields that editCommand reads are set; Target is the edited message
 	edit     bool
-	reaction bool // edit is set too, because a reaction is queued like an edit
+	reaction bool   // edit is set too, because a reaction is queued like an edit
+	action   string // see [wire.ReactRequest.Action]
 	who      auth.Principal
 	capitals chat.Capitals // the uppercase letters of the client ID
 	forwards bool
@@ -127,7 +128,7 @@ func (m *Outgoing) fill(req wire.Request, who *auth.Principal, device chat.Devic
 		m.edit, m.link = true, req.Preview
 	case *wire.ReactRequest:
 		m.cmd = conv.Append{Conv: req.Conv, Text: req.Text, Target: req.Target}
-		m.edit, m.reaction = true, true
+		m.edit, m.reaction, m.action = true, true, req.Action
 	}
 	head := req.Head()
 	m.cmd.Sender, m.cmd.Device, m.cmd.ClientID = who.User, device, head.ID
@@ -203,7 +204,7 @@ func (m *Outgoing) editCommand(level fsm.Level) fsm.Command {
 	edit := conv.Act{Conv: a.Conv, Sender: a.Sender, Device: a.Device, ClientID: a.ClientID, Type: chat.Edit, Target: a.Target, Text: a.Text}
 	if m.reaction {
 		edit.Type = chat.React
-		return edit
+		return reactCommand(edit, m.action)
 	}
 	if a.ContentType != "" || a.Data != "" || a.More || a.Rewritten {
 		return conv.Edit{

@@ -36,7 +36,7 @@ var otherRoutes = map[string]string{
 // commandGuards lists every Raft log command by what decides who may cause it.
 var commandGuards = map[string]string{
 	"the permission table": `
-		Append, Post, Compose, AppendLevel4, Act, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
+		Append, Post, Compose, AppendLevel4, Act, React, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
 		AlterLevel5, Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook`,
 	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, ImportLevel5, Retire`,
 	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions, CreateLevel5`,

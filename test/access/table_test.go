@@ -27,6 +27,8 @@ send             ok             ok             ok             forbidden      ok 
 messages         1-6            1-6            1-6            1-6            1-3,5-6        1-3       not_found 1-6
 edit             ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
 react            ok             ok             ok             forbidden      ok             not_found not_found forbidden
+add emoji        ok             ok             ok             forbidden      ok             not_found not_found forbidden
+remove emoji     ok             ok             ok             ok             ok             invalid   not_found forbidden
 erase            ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 who reacted      ok             ok             ok             ok             ok             not_found not_found ok
 no preview       ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
@@ -121,6 +123,7 @@ forward 6        forbidden
 answer 6         forbidden
 call everyone    forbidden
 react            forbidden
+add emoji        forbidden
 upload           forbidden
 invite           forbidden
 add a reader     forbidden

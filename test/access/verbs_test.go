@@ -45,6 +45,8 @@ var verbs = map[string]verb{
 	"erase all": {"POST", "/v1/conversations/{conv}/erase", "", `{"user":"tom"}`, `"head":7`},
 
 	"list members": {"GET", "/v1/conversations/{conv}/members", "", `{}`, ""},
+	"add emoji":    {"PUT", "/v1/conversations/{conv}/messages/{seq}/reaction", "react", `{"target":6,"text":"👍","action":"add"}`, `"head":7`},
+	"remove emoji": {"PUT", "/v1/conversations/{conv}/messages/{seq}/reaction", "react", `{"target":6,"text":"👍","action":"remove"}`, ""},
 	"who reacted":  {"GET", "/v1/conversations/{conv}/messages/{seq}/reactions", "reactions", `{"target":6}`, ""},
 	"no preview":   {"DELETE", "/v1/conversations/{conv}/messages/{seq}/preview", "drop_preview", `{"target":6}`, `"head":7`},
 	"forward 6":    {"POST", "/v1/conversations/{conv}/messages", "send", `{"forward":{"conv":"CONV","seq":6}}`, `"head":7`},

@@ -178,8 +178,12 @@ export declare class Client<S extends Sealer = Sealer> {
     editMessage(conv: string, target: number, content: Revision): Promise<Ack>;
     /** Deletes a message for all members. Requires the server feature `messages`. */
     erase(conv: string, target: number): Promise<Ack>;
-    /** Sets the user's emoji reaction to a message. An empty string removes it. Requires the server feature `messages`. */
+    /** Replaces the user's reaction `own` to a message. An empty string removes the latest reaction. Requires the server feature `messages`. */
     react(conv: string, target: number, emoji: string): Promise<Ack>;
+    /** Adds a reaction to a message, unless the user already has it, and keeps their others. Requires the server feature `multiple_reactions`. */
+    addReaction(conv: string, target: number, emoji: string): Promise<Ack>;
+    /** The opposite of {@link addReaction}. A former member of an encrypted conversation must use {@link react} instead. */
+    removeReaction(conv: string, target: number, emoji: string): Promise<Ack>;
     /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
     pin(conv: string, target: number, pinned?: boolean): Promise<Ack>;
     /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. */

@@ -71,6 +71,7 @@ export class Client {
             const { type, data, more, content_type, post, invite, everyone, listed, policy, operators, members_max } = object;
             const settings = type === "alter" || type === "create";
             const ofLevel5 = (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
+                (type === "react" && object["action"] ? "multiple_reactions" : "") ||
                 (operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
             const feature = ofLevel5 ||
                 (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
@@ -324,9 +325,17 @@ export class Client {
     erase(conv, target) {
         return this.request({ type: "erase", conv, id: newID(), target });
     }
-    /** Sets the user's emoji reaction to a message. An empty string removes it. Requires the server feature `messages`. */
+    /** Replaces the user's reaction `own` to a message. An empty string removes the latest reaction. Requires the server feature `messages`. */
     react(conv, target, emoji) {
         return this.request({ type: "react", conv, id: newID(), target, text: emoji });
+    }
+    /** Adds a reaction to a message, unless the user already has it, and keeps their others. Requires the server feature `multiple_reactions`. */
+    addReaction(conv, target, emoji) {
+        return this.request({ type: "react", conv, id: newID(), target, text: emoji, action: "add" });
+    }
+    /** The opposite of {@link addReaction}. A former member of an encrypted conversation must use {@link react} instead. */
+    removeReaction(conv, target, emoji) {
+        return this.request({ type: "react", conv, id: newID(), target, text: emoji, action: "remove" });
     }
     /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
     pin(conv, target, pinned = true) {

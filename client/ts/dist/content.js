@@ -1,5 +1,6 @@
 // The current state of a message. chat/note.go and chat/content.go have the same rules for Go.
 import { structureOf } from "./message.js";
+import { applyReaction } from "./reactions.js";
 /** Returns the current content of a message. `note` is the message's note from a page of history, if it has one. */
 export function contentOf(message, note) {
     if (message.type === "erased" || note?.erased)
@@ -32,14 +33,8 @@ export function applyToNote(note, entry, self) {
         case "redact":
             return { seq: note.seq, erased: true, replies: note.replies };
         case "react":
-            return { ...note, reactions: count(count(note.reactions ?? [], entry.title, -1), entry.text, 1), own: entry.sender === self ? entry.text : note.own };
+            return applyReaction(note, entry, self);
         default:
             return note;
     }
-}
-function count(reactions, emoji, change) {
-    if (!emoji)
-        return reactions;
-    const all = reactions.some(({ text }) => text === emoji) ? reactions : [...reactions, { text: emoji, count: 0 }];
-    return all.map((one) => (one.text === emoji ? { ...one, count: one.count + change } : one)).filter((one) => one.count > 0);
 }

@@ -32,6 +32,7 @@ export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProf
 export type { Common, FoundMembers, FoundPeople, Offer, Profile } from "./people.js";
 export type { PresenceState, Typing } from "./presence.js";
 export { deleteAllMessages, reportMessage, reportOf, type Report } from "./moderate.js";
+export { ownReactions } from "./reactions.js";
 export { dropPreview, firstLink, previewLink, whoReacted } from "./sharing.js";
 export type * from "./protocol.js";
 export { Push } from "./push.js";

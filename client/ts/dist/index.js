@@ -25,6 +25,7 @@ export { Nodes } from "./nodes.js";
 export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
 export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
 export { deleteAllMessages, reportMessage, reportOf } from "./moderate.js";
+export { ownReactions } from "./reactions.js";
 export { dropPreview, firstLink, previewLink, whoReacted } from "./sharing.js";
 export { Push } from "./push.js";
 export { commonSeq } from "./rewind.js";

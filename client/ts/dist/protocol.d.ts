@@ -318,8 +318,10 @@ export interface Note {
         text: string;
         count: number;
     }[];
-    /** The caller's reaction. */
+    /** The reaction that the caller's latest react entry added. */
     own?: string;
+    /** The caller's other reactions, oldest first. */
+    own_others?: string[];
     /** The current link preview, which replaces the one in the message. */
     preview?: LinkPreview;
     /** The current media type, if an edit has changed it. */

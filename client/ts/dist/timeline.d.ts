@@ -21,8 +21,10 @@ export interface TimelineMessage extends Content {
         text: string;
         count: number;
     }[];
-    /** The user's own reaction. */
+    /** The reaction that `Client.react` would replace. */
     own?: string;
+    /** All of the user's own reactions, oldest first. Timelines always set it. */
+    ownReactions?: string[];
     /** The number of replies in the thread that this message started. */
     replies: number;
     /** The message is unfinished and has had no update for a minute. */

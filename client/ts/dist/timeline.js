@@ -1,6 +1,7 @@
 import { applyToNote, contentOf } from "./content.js";
 import { asChatError, Rewound } from "./errors.js";
 import { structureOf, threadOf } from "./message.js";
+import { ownReactions } from "./reactions.js";
 import { tell } from "./retry.js";
 import { streamTimeout } from "./stream.js";
 const pageEntries = 50;
@@ -221,5 +222,5 @@ function viewOf({ entry, note }) {
     const { seq, id, sender, time, target } = entry;
     const { reactions = [], own, replies = 0 } = note;
     const sent = content.deleted ? { attachments: [] } : { attachments: structureOf(entry).attachments ?? [], entry };
-    return { seq, id, sender, time, target, ...content, ...sent, reactions, own: own || undefined, replies, interrupted: false };
+    return { seq, id, sender, time, target, ...content, ...sent, reactions, own: own || undefined, ownReactions: ownReactions(note), replies, interrupted: false };
 }

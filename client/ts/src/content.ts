@@ -1,6 +1,7 @@
 // The current state of a message. chat/note.go and chat/content.go have the same rules for Go.
 import { structureOf } from "./message.js";
 import type { Data, Entry, LinkPreview, Note } from "./protocol.js";
+import { applyReaction } from "./reactions.js";
 
 /** The current content of a message, after its latest edit. */
 export interface Content {
@@ -53,16 +54,8 @@ export function applyToNote(note: Note, entry: Entry, self: string): Note {
     case "redact":
       return { seq: note.seq, erased: true, replies: note.replies };
     case "react":
-      return { ...note, reactions: count(count(note.reactions ?? [], entry.title, -1), entry.text, 1), own: entry.sender === self ? entry.text : note.own };
+      return applyReaction(note, entry, self);
     default:
       return note;
   }
-}
-
-type Reactions = NonNullable<Note["reactions"]>;
-
-function count(reactions: Reactions, emoji: string | undefined, change: number): Reactions {
-  if (!emoji) return reactions;
-  const all = reactions.some(({ text }) => text === emoji) ? reactions : [...reactions, { text: emoji, count: 0 }];
-  return all.map((one) => (one.text === emoji ? { ...one, count: one.count + change } : one)).filter((one) => one.count > 0);
 }

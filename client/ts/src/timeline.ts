@@ -3,6 +3,7 @@ import { applyToNote, contentOf, type Content } from "./content.js";
 import { asChatError, Rewound, type ChatError } from "./errors.js";
 import { structureOf, threadOf } from "./message.js";
 import type { Attachment, Entry, Note, Page } from "./protocol.js";
+import { ownReactions } from "./reactions.js";
 import { tell, type Timer } from "./retry.js";
 import { streamTimeout } from "./stream.js";
 import type { Subscription } from "./subscription.js";
@@ -26,8 +27,10 @@ export interface TimelineMessage extends Content {
   attachments: Attachment[];
   /** The number of users who reacted with each emoji. */
   reactions: { text: string; count: number }[];
-  /** The user's own reaction. */
+  /** The reaction that `Client.react` would replace. */
   own?: string;
+  /** All of the user's own reactions, oldest first. Timelines always set it. */
+  ownReactions?: string[];
   /** The number of replies in the thread that this message started. */
   replies: number;
   /** The message is unfinished and has had no update for a minute. */
@@ -275,5 +278,5 @@ function viewOf({ entry, note }: Item): TimelineMessage {
   const { seq, id, sender, time, target } = entry;
   const { reactions = [], own, replies = 0 } = note;
   const sent = content.deleted ? { attachments: [] } : { attachments: structureOf(entry).attachments ?? [], entry };
-  return { seq, id, sender, time, target, ...content, ...sent, reactions, own: own || undefined, replies, interrupted: false };
+  return { seq, id, sender, time, target, ...content, ...sent, reactions, own: own || undefined, ownReactions: ownReactions(note), replies, interrupted: false };
 }

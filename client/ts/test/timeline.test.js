@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { resumeStream, stream, timelineOf } from "../dist/index.js";
 import { client, fresh } from "./nodes.js";
+import { followReactionVectors } from "./reaction-vectors.js";
 
 async function room(t) {
   const [ann, bob, conv] = [client(t, "ann"), client(t, "bob"), fresh("timeline")];
@@ -86,4 +87,9 @@ test("oversized data and a missing feature are errors", async (t) => {
   ann.welcome.features = ["messages"]; // as an older server announces them
   await assert.rejects(ann.send({ conv, text: "hi", data: {} }), /feature level 4/);
   await assert.rejects(stream(ann, { conv }, ["hi"]).then(({ seq }) => ann.editMessage(conv, seq, { text: "ho", more: true })), /feature level 4/);
+});
+
+test("a user has several reactions", async (t) => {
+  const { ann, bob, conv } = await room(t);
+  await followReactionVectors(ann, bob, conv);
 });

@@ -55,7 +55,7 @@ func describe(e *chat.Entry) string {
 		return fmt.Sprintf("* %s deleted #%d", e.Sender, e.Target)
 	case chat.React:
 		if e.Body.Text == "" {
-			return fmt.Sprintf("* %s removed their reaction to #%d", e.Sender, e.Target)
+			return fmt.Sprintf("* %s removed their reaction to #%d: %s", e.Sender, e.Target, e.Body.Title)
 		}
 		return fmt.Sprintf("* %s reacted to #%d: %s", e.Sender, e.Target, e.Body.Text)
 	case chat.Edit:

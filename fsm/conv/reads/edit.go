@@ -17,7 +17,9 @@ func fitEdit(n *chat.Note, room int) int {
 	return room
 }
 
-func usesLevel4(n chat.Note) bool { return n.ContentType != "" || n.Data != "" || n.More || n.Streamed }
+func usesLevel4(n chat.Note) bool {
+	return n.ContentType != "" || n.Data != "" || n.More || n.Streamed || usesLevel5(n) // a trailer needs those before it
+}
 
 // walkEditDetails encodes or decodes the fields of notes that require feature level 4. They are an optional trailer after the link
 // previews, so nodes that cannot decode the trailer never receive it.

@@ -1,6 +1,7 @@
 package reads
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -104,7 +105,12 @@ func AppendMessages(dst []byte, r fsm.Reader, group uint32, q MessagesQuery) ([]
 		return dst, err
 	}
 	m := Messages{From: in.looked.From, To: in.looked.To}
-	if m.Notes, err = in.notes(q.User, &below, &above); err != nil {
+	m.Notes, err = in.notes(q.User, &below, &above)
+	if errors.Is(err, errNotesTooLarge) {
+		q.Limit = (len(below.items) + len(above.items)) / 2
+		return AppendMessages(dst, r, group, q)
+	}
+	if err != nil {
 		return dst, err
 	}
 	return flat.Encode(flat.AppendStr(dst, page), m.walkNotes), nil
@@ -126,10 +132,11 @@ func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note,
 		first = last + 1
 	}
 	room := notesTextMax
-	for _, n := range stored { // the page limits assume short reactions, so subtract the excess of longer ones
-		for _, r := range n.Reactions {
-			room -= 2 * max(len(r.Text)-rows.Level2ReactionBytesMax, 0) // counted twice, because it may also be the reader's own reaction
-		}
+	for _, it := range items {
+		room -= reactionBytes(stored[it.seq].Reactions)
+	}
+	if room < 0 {
+		return nil, errNotesTooLarge
 	}
 	for _, it := range items {
 		row, ok := stored[it.seq]
@@ -164,11 +171,14 @@ func (in *reading) note(user chat.UserID, seq chat.Seq, n *rows.Note) (chat.Note
 	if out.Erased {
 		n.Reactions = nil
 	}
-	var own rows.Reaction
+	var own rows.Reactions
 	if len(n.Reactions) > 0 && user != "" {
 		_, err = rows.Get(in.r, rows.ReactionKey(&in.prefix, seq, user), &own)
 	}
-	out.Replies, out.RepliedMS, out.Repliers, out.Reactions, out.Own = n.Replies, n.RepliedMS, n.Repliers, n.Reactions, own.Text
+	out.Replies, out.RepliedMS, out.Repliers, out.Reactions, out.Own = n.Replies, n.RepliedMS, n.Repliers, n.Reactions, own.Latest.Text
+	for _, r := range own.Others {
+		out.OwnOthers = append(out.OwnOthers, r.Text)
+	}
 	return out, err
 }
 
@@ -201,6 +211,7 @@ func (m *Messages) walkNotes(c *flat.Codec) {
 	}
 	walkPreviews(c, m.Notes)
 	walkEditDetails(c, m.Notes)
+	walkOwnOthers(c, m.Notes)
 }
 
 // DecodeMessages decodes the output of [AppendMessages].

@@ -1,6 +1,8 @@
 package reads
 
 import (
+	"slices"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -22,7 +24,8 @@ type ReactorsQuery struct {
 	Limit int         // 0 means the maximum, chat.ReactorsMax
 }
 
-// Reactors is a page of the users who have reacted to a message, sorted by user ID.
+// Reactors is a page of the reactions to a message, sorted by user ID. The reactions of one user are never split between pages, so a page
+// with a single user may exceed the query's limit.
 type Reactors struct {
 	List []chat.Reactor
 	Next chat.UserID // the value of After for the next page; "" on the last page
@@ -84,15 +87,15 @@ func (in *reading) reactors(q *ReactorsQuery) (page Reactors, err error) {
 	limit, looked, last := bounded(q.Limit, chat.ReactorsMax), 0, q.After
 	first := in.prefix.Numbered(rows.KindReaction, q.Seq)
 	lower := append(rows.ReactionKey(&in.prefix, q.Seq, q.After), 0)
-	err = rows.Scan(in.r, lower, in.prefix.Numbered(rows.KindReaction, q.Seq+1), func(key []byte, row rows.Reaction) bool {
-		wanted := q.Text == "" || chat.SameReaction(q.Text, row.Text)
-		if looked++; looked > reactorsScanMax || wanted && len(page.List) == limit {
+	err = rows.Scan(in.r, lower, in.prefix.Numbered(rows.KindReaction, q.Seq+1), func(key []byte, row rows.Reactions) bool {
+		wanted := slices.DeleteFunc(row.All(), func(r rows.Reaction) bool { return q.Text != "" && !chat.SameReaction(q.Text, r.Text) })
+		if looked++; looked > reactorsScanMax || len(page.List) > 0 && len(page.List)+len(wanted) > limit {
 			page.Next = last
 			return false
 		}
 		last = chat.UserID(key[len(first):])
-		if wanted {
-			page.List = append(page.List, chat.Reactor{User: last, Text: row.Text})
+		for _, r := range wanted {
+			page.List = append(page.List, chat.Reactor{User: last, Text: r.Text})
 		}
 		return true
 	})

@@ -105,7 +105,7 @@ func Named[T flat.Bytes](p *Prefix, kind byte, name T) []byte {
 	return append(p.Key(make([]byte, 0, PrefixBytes+1+len(name)), kind), name...)
 }
 
-// ReactionKey returns the key of a user's [Reaction] to a message.
+// ReactionKey returns the key of a user's [Reactions] to a message.
 func ReactionKey(p *Prefix, seq chat.Seq, user chat.UserID) []byte {
 	return append(p.Numbered(KindReaction, seq), user...)
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Limits on the reactions and edits of one message.
+// Limits on the reactions and edits of one message at earlier feature levels.
 const (
-	ReactionKindsMax = 20
+	Level4ReactionKindsMax = 20
 
 	Level2EditsMax         = 64
 	Level2ReactionBytesMax = 32
@@ -59,21 +59,10 @@ func ReadNotes(r fsm.Reader, p *Prefix, first, last chat.Seq, into map[chat.Seq]
 
 // WalkReactions encodes or decodes the reactions to a message.
 func WalkReactions(c *flat.Codec, list *[]chat.Reaction) {
-	for i := range flat.List(c, list, ReactionKindsMax) {
+	for i := range flat.List(c, list, chat.ReactionKindsMax) {
 		flat.Str8(c, &(*list)[i].Text)
 		flat.Uint(c, &(*list)[i].Count)
 	}
-}
-
-// Reaction is the row of one user's reaction to a message.
-type Reaction struct {
-	Seq  chat.Seq
-	Text string
-}
-
-func (a *Reaction) walk(c *flat.Codec) {
-	flat.Uint(c, &a.Seq)
-	flat.Str8(c, &a.Text)
 }
 
 // Replied records a new reply to the message: it increments the reply count and updates the list of users who replied.

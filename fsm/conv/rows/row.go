@@ -43,7 +43,7 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Behind:
 		row.walk(c)
-	case *Reaction:
+	case *Reactions:
 		row.walk(c)
 	case *Invitation:
 		row.walk(c)

@@ -156,14 +156,19 @@ func (v *verifier) annotate(e *rows.Stored) {
 		n.Erased = e.Seq
 		v.uncount(e.Target)
 	case chat.React:
-		key, was := string(rows.ReactionKey(&v.prefix, e.Target, chat.UserID(e.Sender))), ""
-		if old, ok := v.want[key].(*rows.Reaction); ok {
-			was = old.Text
+		key := string(rows.ReactionKey(&v.prefix, e.Target, chat.UserID(e.Sender)))
+		own, ok := v.want[key].(*rows.Reactions)
+		if !ok {
+			own = new(rows.Reactions)
 		}
-		text := chat.CountedReaction(v.row.ID, string(e.Text))
-		n.Reactions = chat.ReplaceReaction(n.Reactions, was, text)
-		v.want[key] = &rows.Reaction{Seq: e.Seq, Text: text}
-		if text == "" {
+		removed, added := string(e.Title), chat.CountedReaction(v.row.ID, string(e.Text))
+		if !slices.ContainsFunc(own.All(), func(r rows.Reaction) bool { return r.Text == removed }) {
+			removed = "" // the counts then differ if the entry removed another user's reaction
+		}
+		n.Reactions = chat.ReplaceReaction(n.Reactions, removed, added)
+		own.Apply(e.Seq, removed, added)
+		v.want[key] = own
+		if len(own.All()) == 0 {
 			delete(v.want, key)
 		}
 	}

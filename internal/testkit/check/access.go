@@ -51,9 +51,9 @@ func (c *conv) intruders() {
 	}
 }
 
-// takesBack reports whether an entry deletes an earlier message of its sender, as a former member may.
+// takesBack reports whether an entry deletes an earlier message of its sender or only removes a reaction, as a former member may.
 func (c *conv) takesBack(e *Entry) bool {
-	return e.Erases > 0 && e.Erases <= c.head() && c.log[e.Erases-1].Sender == e.Sender
+	return e.Reacts > 0 && e.Adds == "" || e.Erases > 0 && e.Erases <= c.head() && c.log[e.Erases-1].Sender == e.Sender
 }
 
 // sent returns the time when the entry was first sent. It returns the minimum value if the entry was never sent, which another

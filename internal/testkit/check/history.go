@@ -181,9 +181,12 @@ type Entry struct {
 	Message bool     `json:"m,omitempty"`   // counts in MsgNo, needs the role of a writer
 	All     bool     `json:"all,omitempty"` // on seq 1: newcomers may read all history
 	Changes []Change `json:"changes,omitempty"`
-	Erases  uint64   `json:"erases,omitempty"` // the message whose text is gone from here on
-	Edits   uint64   `json:"edits,omitempty"`  // the message that has a new text
-	Root    string   `json:"root,omitempty"`   // over the entries up to this one; "" = not computed
+	Erases  uint64   `json:"erases,omitempty"`  // the message whose text is gone from here on
+	Edits   uint64   `json:"edits,omitempty"`   // the message that has a new text
+	Reacts  uint64   `json:"reacts,omitempty"`  // the message to which the sender's reactions change
+	Removes string   `json:"removes,omitempty"` // the reaction that is removed
+	Adds    string   `json:"adds,omitempty"`    // the reaction that is added afterwards
+	Root    string   `json:"root,omitempty"`    // over the entries up to this one; "" = not computed
 }
 
 // Final is a conversation after the run: the whole log as read from each

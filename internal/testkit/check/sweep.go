@@ -112,6 +112,7 @@ func (c *conv) check() {
 	c.senders()
 	c.reads()
 	c.erasures()
+	c.reactions()
 	c.leaks()
 	c.denials()
 	c.delivered()
@@ -213,7 +214,7 @@ func (c *conv) acks() {
 		case op.Outcome == Refused:
 		case !in:
 			c.bad(Lost, "op %d (%s %s of %s) was acknowledged at seq %d and is not in the log", op.ID, op.Kind, op.MsgID, op.User, op.Seq)
-		case op.Seq == c.log[at-1].Erases && c.takesBack(&c.log[at-1]): // a former member is told the place of the message
+		case op.Seq == max(c.log[at-1].Erases, c.log[at-1].Reacts) && c.takesBack(&c.log[at-1]): // a former member is told the place of the message
 			c.ackRoot(op)
 		case at != op.Seq:
 			c.bad(Ack, "op %d (%s) was acknowledged at seq %d but is at seq %d", op.ID, op.MsgID, op.Seq, at)

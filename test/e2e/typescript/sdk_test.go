@@ -125,6 +125,7 @@ func againstNodes(t *testing.T, dir string) {
 	env := []string{
 		"CHATNODE_VECTORS=" + filepath.Join(root, "sealed/testdata/vectors.json"),
 		"CHATNODE_SEARCH_VECTORS=" + filepath.Join(root, "client/testdata/search.json"),
+		"CHATNODE_REACTION_VECTORS=" + filepath.Join(root, "client/testdata/reactions.json"),
 		"CHATNODE_URLS=" + strings.Join(c.Addrs(), ","),
 		"CHATNODE_CONTROL=" + control(t, c),
 		"CHATNODE_AUTH_SECRET=" + clustertest.Secret,

@@ -163,6 +163,16 @@ func whoReacted(s teaRoom) {
 	call[string](s.bob, "says", ".picks", "cas") // by a long press
 	s.bob.shot("reacted by a long press")
 	call[bool](s.bob, "press", "dialog .btn.main", "Done")
+
+	call[bool](s.ann, "press", ".reactions button", "🎉")
+	call[bool](s.ann, "choose", "News of Tea", "👀")
+	call[string](s.bob, "says", ".reactions", "👀 1")
+	s.ann.visit(s.url + "/c/tea")
+	const own = `.reactions [aria-pressed="true"]`
+	call[bool](s.ann, "press", own, "👍 2")
+	call[string](s.ann, "says", `.reactions [aria-pressed="false"]`, "👍 1")
+	call[string](s.ann, "says", own, "🎉 2")
+	call[string](s.ann, "says", own, "👀 1")
 }
 
 func previewLink(s teaRoom) {

@@ -2,7 +2,6 @@ import type { Note } from "../protocol.js";
 import type { Conversation } from "./conversation.js";
 /** Returns all emoji that members can react with. */
 export type EmojiTable = () => Promise<string[]>;
-export declare const sameEmoji: (a: string, b: string) => boolean;
 export declare class Reactions {
     private readonly of;
     private readonly table;
@@ -16,5 +15,9 @@ export declare class Reactions {
     /** Returns the emoji for each reaction tag of a message, or "" if none matches. */
     emojiOf(target: number, tags: (string | undefined)[]): Promise<string[]>;
     /** Decrypts the reactions of a note. It merges the counts, because an emoji has a different tag under each key. */
-    ofNote({ seq, reactions, own }: Note): Promise<Pick<Note, "reactions" | "own">>;
+    ofNote({ seq, reactions, own, own_others }: Note): Promise<Pick<Note, "reactions" | "own" | "own_others">>;
+    /** Returns the tags under which the user has an emoji, given the note as the server sent it. `Client.react` can cause more than one. */
+    ownTags(note: Note, emoji: string): Promise<string[]>;
+    /** Returns the keys under which members may have reacted to a message. */
+    private keysFor;
 }

@@ -1,3 +1,4 @@
+import { countReaction, ownReactions, sameReaction } from "../reactions.js";
 import { countBelow } from "./convlog.js";
 import { Recent } from "./recent.js";
 import { tagOf } from "./text.js";
@@ -11,8 +12,6 @@ const common = [
 const keysForCommon = 64;
 const keysForAll = 8;
 const tagsKept = 4096;
-const plain = (emoji) => emoji.replace(/[\ufe0e\ufe0f]/g, "");
-export const sameEmoji = (a, b) => plain(a) === plain(b);
 export class Reactions {
     of;
     table;
@@ -23,7 +22,7 @@ export class Reactions {
     }
     /** Returns whether other clients can recover this emoji from its tag. */
     async isKnown(emoji) {
-        const fits = (other) => sameEmoji(emoji, other);
+        const fits = (other) => sameReaction(emoji, other);
         return !emoji || !this.table || quick.some(fits) || common.some(fits) || (await this.table()).some(fits);
     }
     learn(target, tag, emoji) {
@@ -38,9 +37,9 @@ export class Reactions {
     }
     /** Returns the emoji for each reaction tag of a message, or "" if none matches. */
     async emojiOf(target, tags) {
-        const { log, secrets } = this.of;
+        const { secrets } = this.of;
         const open = new Set(tags.filter((tag) => !!tag && !this.known.has(`${target} ${tag}`)));
-        const keys = log.keys.slice(Math.max(0, countBelow(log.keys, target, ({ seq }) => seq) - 1));
+        const keys = this.keysFor(target);
         const search = async (emoji, most) => {
             for (const key of keys.filter((_, i) => i < most / 2 || i >= keys.length - most / 2)) {
                 const secret = open.size ? await secrets.of(key) : undefined;
@@ -64,16 +63,21 @@ export class Reactions {
         return tags.map((tag) => this.known.get(`${target} ${tag}`) ?? "");
     }
     /** Decrypts the reactions of a note. It merges the counts, because an emoji has a different tag under each key. */
-    async ofNote({ seq, reactions = [], own }) {
+    async ofNote({ seq, reactions = [], own, own_others = [] }) {
         const [mine, ...emoji] = await this.emojiOf(seq, [own, ...reactions.map(({ text }) => text)]);
-        const sums = [];
-        for (const [i, text] of emoji.entries()) {
-            const sum = sums.find((other) => sameEmoji(other.text, text));
-            if (sum)
-                sum.count += reactions[i].count;
-            else if (text)
-                sums.push({ text, count: reactions[i].count });
-        }
-        return { reactions: sums, own: mine };
+        const sums = reactions.reduce((all, { count }, i) => countReaction(all, emoji[i], count), []);
+        const others = (await this.emojiOf(seq, own_others)).filter(Boolean);
+        return { reactions: sums, own: mine, ...(others.length > 0 && { own_others: others }) };
+    }
+    /** Returns the tags under which the user has an emoji, given the note as the server sent it. `Client.react` can cause more than one. */
+    async ownTags(note, emoji) {
+        const secrets = await Promise.all(this.keysFor(note.seq).map((key) => this.of.secrets.of(key)));
+        const tags = await Promise.all(secrets.map(async (secret) => secret && tagOf(secret, note.seq, emoji)));
+        return ownReactions(note).filter((tag) => tags.includes(tag));
+    }
+    /** Returns the keys under which members may have reacted to a message. */
+    keysFor(target) {
+        const { keys } = this.of.log;
+        return keys.slice(Math.max(0, countBelow(keys, target, ({ seq }) => seq) - 1));
     }
 }

@@ -212,7 +212,7 @@ export class Reader {
         return { ...opened, text: clear, ...present({ content_type, late }), ...withTitle(present({ mentions, attachments, thread, everyone, more })) };
     }
     async note(note, message, withReactions) {
-        const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, content_type: _type, data_json: _data, ...rest } = note;
+        const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, own_others: _more, content_type: _type, data_json: _data, ...rest } = note;
         const reactions = withReactions ? await this.reactions.ofNote(note) : {};
         if (!edit || !message || message.unreadable === "invalid")
             return present({ ...rest, ...reactions });

@@ -70,6 +70,8 @@ export declare class Room {
      */
     private tend;
     private info;
+    /** Returns the tags under which the user has reacted to a message with an emoji. */
+    private ownTags;
     /** Lists who reacted. The filtering by emoji runs on the device, because one emoji has several tags. */
     private reactors;
 }

@@ -23,6 +23,15 @@ export declare class Writer {
     private membersAmong;
     /** Encrypts and sends an `edit`, `erase` or `react` request. */
     change(type: "edit" | "erase" | "react", target: number, id: string, text?: string, mentions?: string[], edit?: Partial<Revision>): Promise<Ack>;
+    /**
+     * Adds a reaction unless the user has it under any key, which the server cannot tell. It looks after encrypting: a reaction that another
+     * device adds later either has the same tag, or has a newer key that makes the server reject this attempt.
+     */
+    addReaction(target: number, id: string, emoji: string, ownTags: () => Promise<string[]>): Promise<Ack>;
+    /** Removes the user's reactions that have the given tags. */
+    removeReaction(target: number, id: string, [text, ...more]: string[]): Promise<Ack>;
+    /** Repeats an attempt to encrypt and send while the server reports that its key is outdated. */
+    private withCurrentKey;
     create(options: Partial<CreateOptions>): Promise<Ack>;
     members(changes: Change[], id: string): Promise<Ack>;
     key(plan: Plan): Promise<Ack>;

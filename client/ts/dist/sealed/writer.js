@@ -6,6 +6,8 @@ import { Maker } from "./maker.js";
 import { queue } from "./secret.js";
 import { membersMax } from "./statement.js";
 import { sealText } from "./text.js";
+// Removing a tag that belongs to no reaction gets an acknowledgment, without revealing which tags stand for the same emoji.
+const unusedTag = "AAAAAAAAAAAAAAAA";
 const contentMax = 290 << 10; // keeps the ciphertext within 400 KiB
 const changesMax = 100; // membership changes per request
 const uploadsMax = 10; // uploads per message
@@ -63,14 +65,37 @@ export class Writer {
         if (data)
             throw dataRefusal();
         const takesBack = type !== "edit" && !text;
-        for (let tries = 1;; tries++) {
-            const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions, content_type }, tries > 1).catch((error) => {
+        return this.withCurrentKey(async (again) => {
+            const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions, content_type }, again).catch((error) => {
                 if (!takesBack || !cannotWrite(error))
                     throw error;
                 return type === "react" ? "" : undefined;
             });
+            return this.client.ask({ type, conv: this.of.conv, id, target, text: sealed, mentions: this.membersAmong(mentions), more });
+        });
+    }
+    /**
+     * Adds a reaction unless the user has it under any key, which the server cannot tell. It looks after encrypting: a reaction that another
+     * device adds later either has the same tag, or has a newer key that makes the server reject this attempt.
+     */
+    addReaction(target, id, emoji, ownTags) {
+        return this.withCurrentKey(async (again) => {
+            const text = await this.seal("react", target, id, { text: emoji }, again);
+            if ((await ownTags()).length)
+                return this.removeReaction(target, id, []);
+            return this.client.ask({ type: "react", conv: this.of.conv, id, target, text, action: "add" });
+        });
+    }
+    /** Removes the user's reactions that have the given tags. */
+    async removeReaction(target, id, [text = unusedTag, ...more]) {
+        const ack = await this.client.ask({ type: "react", conv: this.of.conv, id, target, text, action: "remove" });
+        return more.length ? this.removeReaction(target, newID(), more) : ack;
+    }
+    /** Repeats an attempt to encrypt and send while the server reports that its key is outdated. */
+    async withCurrentKey(attempt) {
+        for (let tries = 1;; tries++) {
             try {
-                return await this.client.ask({ type, conv: this.of.conv, id, target, text: sealed, mentions: this.membersAmong(mentions), more });
+                return await attempt(tries > 1);
             }
             catch (error) {
                 if (error.code !== "stale_key" || tries >= triesMax)

@@ -1,5 +1,6 @@
 // The server counts encrypted reactions by opaque tags. A member finds the emoji for a tag by trying candidates.
 import type { Note } from "../protocol.js";
+import { countReaction, ownReactions, sameReaction } from "../reactions.js";
 import type { Conversation } from "./conversation.js";
 import { countBelow } from "./convlog.js";
 import { Recent } from "./recent.js";
@@ -20,10 +21,6 @@ const keysForCommon = 64;
 const keysForAll = 8;
 const tagsKept = 4096;
 
-const plain = (emoji: string): string => emoji.replace(/[\ufe0e\ufe0f]/g, "");
-
-export const sameEmoji = (a: string, b: string): boolean => plain(a) === plain(b);
-
 export class Reactions {
   private readonly known = new Recent<string, string>(tagsKept); // emoji by target and tag; "" if none matches
 
@@ -34,7 +31,7 @@ export class Reactions {
 
   /** Returns whether other clients can recover this emoji from its tag. */
   async isKnown(emoji: string): Promise<boolean> {
-    const fits = (other: string) => sameEmoji(emoji, other);
+    const fits = (other: string) => sameReaction(emoji, other);
     return !emoji || !this.table || quick.some(fits) || common.some(fits) || (await this.table()).some(fits);
   }
 
@@ -49,9 +46,9 @@ export class Reactions {
 
   /** Returns the emoji for each reaction tag of a message, or "" if none matches. */
   async emojiOf(target: number, tags: (string | undefined)[]): Promise<string[]> {
-    const { log, secrets } = this.of;
+    const { secrets } = this.of;
     const open = new Set(tags.filter((tag): tag is string => !!tag && !this.known.has(`${target} ${tag}`)));
-    const keys = log.keys.slice(Math.max(0, countBelow(log.keys, target, ({ seq }) => seq) - 1));
+    const keys = this.keysFor(target);
     const search = async (emoji: () => string[] | Promise<string[]>, most: number) => {
       for (const key of keys.filter((_, i) => i < most / 2 || i >= keys.length - most / 2)) {
         const secret = open.size ? await secrets.of(key) : undefined;
@@ -72,14 +69,23 @@ export class Reactions {
   }
 
   /** Decrypts the reactions of a note. It merges the counts, because an emoji has a different tag under each key. */
-  async ofNote({ seq, reactions = [], own }: Note): Promise<Pick<Note, "reactions" | "own">> {
+  async ofNote({ seq, reactions = [], own, own_others = [] }: Note): Promise<Pick<Note, "reactions" | "own" | "own_others">> {
     const [mine, ...emoji] = await this.emojiOf(seq, [own, ...reactions.map(({ text }) => text)]);
-    const sums: { text: string; count: number }[] = [];
-    for (const [i, text] of emoji.entries()) {
-      const sum = sums.find((other) => sameEmoji(other.text, text));
-      if (sum) sum.count += reactions[i]!.count;
-      else if (text) sums.push({ text, count: reactions[i]!.count });
-    }
-    return { reactions: sums, own: mine };
+    const sums = reactions.reduce<typeof reactions>((all, { count }, i) => countReaction(all, emoji[i], count), []);
+    const others = (await this.emojiOf(seq, own_others)).filter(Boolean);
+    return { reactions: sums, own: mine, ...(others.length > 0 && { own_others: others }) };
+  }
+
+  /** Returns the tags under which the user has an emoji, given the note as the server sent it. `Client.react` can cause more than one. */
+  async ownTags(note: Note, emoji: string): Promise<string[]> {
+    const secrets = await Promise.all(this.keysFor(note.seq).map((key) => this.of.secrets.of(key)));
+    const tags = await Promise.all(secrets.map(async (secret) => secret && tagOf(secret, note.seq, emoji)));
+    return ownReactions(note).filter((tag) => tags.includes(tag));
+  }
+
+  /** Returns the keys under which members may have reacted to a message. */
+  private keysFor(target: number): Conversation["log"]["keys"] {
+    const { keys } = this.of.log;
+    return keys.slice(Math.max(0, countBelow(keys, target, ({ seq }) => seq) - 1));
   }
 }

@@ -3,6 +3,7 @@
 import type { Client, CreateOptions, HistoryOptions } from "../client.js";
 import type { Revision } from "../message.js";
 import type { Change, Info, Page, Reactors } from "../protocol.js";
+import { sameReaction } from "../reactions.js";
 import type { Timer } from "../retry.js";
 import type { Storage } from "../storage.js";
 import type { Account } from "./account.js";
@@ -11,7 +12,7 @@ import { Refusal } from "./bytes.js";
 import { Conversation, type Doubts } from "./conversation.js";
 import { mayMove } from "./convlog.js";
 import { keepDigest, lastWriters } from "./notice.js";
-import { Reactions, sameEmoji, type EmojiTable } from "./reactions.js";
+import { Reactions, type EmojiTable } from "./reactions.js";
 import { Reader, type ReaderOptions } from "./reader.js";
 import { writer } from "./statement.js";
 import { Writer } from "./writer.js";
@@ -101,8 +102,12 @@ export class Room {
         return this.reactors(request as { text?: string }, target);
       case "edit":
         return this.writer.change(type, target, id, text, mentions, request as Partial<Revision>);
-      case "erase":
       case "react":
+        if (!request["action"]) return this.writer.change(type, target, id, text);
+        if (!text) throw new Refusal("invalid", "the reaction to add or remove is empty");
+        if (request["action"] === "remove") return this.writer.removeReaction(target, id, await this.ownTags(target, text));
+        return this.writer.addReaction(target, id, text, () => this.ownTags(target, text));
+      case "erase":
         return this.writer.change(type, target, id, text, mentions);
       case "create":
         return this.writer.create(request as Partial<CreateOptions>);
@@ -171,6 +176,16 @@ export class Room {
     return { ...info, title: of.log.title || undefined };
   }
 
+  /** Returns the tags under which the user has reacted to a message with an emoji. */
+  private async ownTags(target: number, emoji: string): Promise<string[]> {
+    const { notes } = await this.client.ask<Page>({ type: "history", conv: this.conv, view: "messages", before: target + 1, limit: 1 });
+    await this.of.sync();
+    if (!this.account.device || !this.of.log.role(this.of.user)) {
+      throw new Refusal("forbidden", "only a member's approved device can choose a reaction to remove: react with an empty emoji to remove the latest");
+    }
+    return notes?.[0]?.seq === target ? this.reactions.ownTags(notes[0], emoji) : [];
+  }
+
   /** Lists who reacted. The filtering by emoji runs on the device, because one emoji has several tags. */
   private async reactors({ text, limit = 200, before }: { text?: string; limit?: number; before?: string }, target: number): Promise<Reactors> {
     const who: Reactors["who"] = [];
@@ -178,10 +193,11 @@ export class Room {
     for (let pages = 0; pages < reactorPagesMax; pages++) {
       const page = await this.client.ask<Reactors>({ type: "reactions", conv: this.conv, target, before, limit: text ? undefined : limit });
       const emoji = await this.reactions.emojiOf(target, page.who.map((one) => one.text));
-      who.push(...page.who.map(({ user }, i) => ({ user, text: emoji[i]! })).filter((one) => one.text && (!text || sameEmoji(one.text, text))));
+      who.push(...page.who.map(({ user }, i) => ({ user, text: emoji[i]! })).filter((one) => one.text && (!text || sameReaction(one.text, text))));
       before = who.length > limit ? who[limit - 1]!.user : page.before;
       if (!before || who.length >= limit) break;
     }
-    return { conv: this.conv, who: who.slice(0, limit), ...(before && { before }) };
+    // The next page starts after a user, so this one must have all of that user's reactions.
+    return { conv: this.conv, who: who.filter(({ user }, i) => i < limit || user === before), ...(before && { before }) };
   }
 }

@@ -5,6 +5,7 @@ import { Files, MemoryStorage, privateID, structureOf, whoReacted } from "../../
 import { saveDraft } from "../../dist/drafts.js";
 import { downloadSealed, newFileKey, openNotice, uploadSealed } from "../../dist/sealed/index.js";
 import { client, urls } from "../nodes.js";
+import { followReactionVectors } from "../reaction-vectors.js";
 import { device, follow, fresh, group, people, texts, until } from "./people.js";
 
 test("two people write first at the same time, and the service gets no word of it", async (t) => {
@@ -153,4 +154,18 @@ test("entries open that have expired on their way, so that the service refuses t
   const tab = await device(t, ann.user, { store: ann.store, liar: { request } });
   for (const after of [6, 4, 3, 0]) assert.equal((await texts(tab, conv, { after })).at(-1), "7");
   assert.deepEqual(tab.liar.sent.filter(request), []); // asking for one would cost a round trip
+});
+
+test("a user has several reactions, also across keys", async (t) => {
+  const [ann, bob] = await people(t, "ann", "bob");
+  const conv = await group(ann, [bob]);
+  const seq = await followReactionVectors(ann.chat, bob.chat, conv);
+  await bob.chat.addReaction(conv, seq, "🚀");
+  await ann.chat.alter(conv, { title: "A new key" });
+  assert.equal((await bob.chat.addReaction(conv, seq, "🚀")).dup, true);
+  await bob.chat.addReaction(conv, seq, "🎉");
+  const reacted = async () => (await whoReacted(ann.chat, conv, seq, { limit: 2 })).who.map(({ text }) => text);
+  assert.deepEqual(await reacted(), ["👍", "🚀", "🎉"]);
+  await bob.chat.removeReaction(conv, seq, "🚀");
+  assert.deepEqual(await reacted(), ["👍", "🎉"]);
 });

@@ -139,7 +139,7 @@ func convert(tb testing.TB, open format, path string) (out converted, err error)
 	must(tb, err)
 	const group = 1
 	log := fsmtest.Log{Machine: fsm.New(group, conv.New()), Store: fsmtest.NewStore()}
-	log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level4})
+	log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level5})
 	out.convs = map[chat.ConvID][]string{}
 	for _, c := range r.export.Conversations {
 		describe(c, r.tally)

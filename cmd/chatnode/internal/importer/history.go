@@ -10,7 +10,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/slackmsg"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -24,10 +23,6 @@ var (
 	controlCodes    = source.Changed("messages", "control characters removed")
 	splitMessage    = source.Changed("messages", "too long or too many attachments; split into several messages")
 	lostReaction    = source.Omitted("reactions", "their messages were omitted or deleted")
-	secondReaction  = source.Omitted("reactions", "a user can have only one reaction per message")
-	tooManyKinds    = source.Omitted("reactions", "a message can have only 20 different reactions")
-	badReaction     = source.Omitted("reactions", "the name is missing, too long or not one word")
-	customReaction  = source.Changed("reactions", "custom emoji; shown as :name:")
 	lostPin         = source.Omitted("pins", "their messages were omitted or deleted")
 	tooManyPins     = source.Omitted("pins", "a conversation can have only 50; the latest were kept")
 	tooManyMembers  = source.Omitted("memberships", "a channel can have only 100,000 members, and a group conversation 500")
@@ -45,12 +40,13 @@ type history struct {
 	creator  chat.UserID
 	losses   *source.Tally
 
-	archives bool // the channel is archived, and the server supports that
+	archives        bool                      // the channel is archived, and the server supports that
+	level4Reactions map[int][]source.Reaction // by index in messages; only where feature level 4 allows other reactions
 }
 
 // newHistory repairs or omits what the server would reject. It modifies messages.
 func newHistory(c *source.Conversation, messages []source.Message, now time.Time, t *source.Tally) *history {
-	h := &history{Conversation: c, messages: messages, losses: t}
+	h := &history{Conversation: c, messages: messages, losses: t, level4Reactions: map[int][]source.Reaction{}}
 	h.repairTimes(now.UnixMilli() * 1000)
 	h.buildThreads()
 	pins := 0
@@ -60,7 +56,7 @@ func newHistory(c *source.Conversation, messages []source.Message, now time.Time
 			h.omitAnnotations(m)
 			m.Files, m.Reactions, m.Pinned = nil, nil, false
 		}
-		h.chooseReactions(m)
+		h.chooseReactions(i)
 		if m.Pinned {
 			if pins++; pins > rows.PinsMax {
 				m.Pinned = false
@@ -194,35 +190,6 @@ func cleanText(text string) string {
 		return r
 	}, text)
 	return strings.TrimRightFunc(strings.TrimLeft(text, "\n"), unicode.IsSpace)
-}
-
-func (h *history) chooseReactions(m *source.Message) {
-	if len(m.Reactions) == 0 {
-		return
-	}
-	users, kinds := map[chat.UserID]bool{}, map[string]bool{}
-	kept := m.Reactions[:0]
-	for _, r := range m.Reactions {
-		text, standard := slackmsg.Emoji(r.Name)
-		if !standard {
-			text = ":" + r.Name + ":"
-		}
-		switch {
-		case !standard && (r.Name == "" || len(text) > chat.ReactionBytesMax || chat.CleanName(text) != text || strings.Contains(text, " ")):
-			h.count(badReaction, 1)
-		case users[r.User.Account]:
-			h.count(secondReaction, 1)
-		case !kinds[text] && len(kinds) == rows.ReactionKindsMax:
-			h.count(tooManyKinds, 1)
-		default:
-			users[r.User.Account], kinds[text] = true, true
-			kept = append(kept, source.Reaction{User: r.User, Name: text})
-			if !standard {
-				h.count(customReaction, 1)
-			}
-		}
-	}
-	m.Reactions = kept
 }
 
 // chooseMembers assigns the roles, and sorts the members so that admins and authors come first.

@@ -159,7 +159,8 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	if err == nil {
 		err = s.planArchiving(ctx, state)
 	}
-	out.Members = len(h.members) + len(h.overflow)
+	h.count(level4Reaction, h.counts().Reactions-s.counts().Reactions)
+	out.Members = len(s.members) + len(s.overflow)
 	if err == nil {
 		out.Counts, err = s.send(ctx, state)
 	}
@@ -185,22 +186,14 @@ const withDownloads = ":downloads"
 
 // begin finds the conversation's ID, creates the conversation if necessary, and returns the progress of its import.
 func (s *sender) begin(ctx context.Context, first int) (state imports.State, err error) {
-	origin := hashOf(s.Prefix+" "+s.Origin) + ":"
+	origin, full := hashOf(s.Prefix+" "+s.Origin)+":", s.history
 	for attempt := first; attempt < idAttemptsMax; attempt++ {
 		s.id, s.kind = conversationID(s.Conversation, s.Prefix, attempt)
-		digest, total := s.digest(s.kind)
-		same := []string{origin + digest + s.overflowDigest(), origin + digest}
-		s.source, s.total = same[0], total
-		if s.Downloads != nil {
-			s.source += withDownloads
-		}
-		state, err = s.create(ctx)
+		state, err = s.createOrResume(ctx, origin, full)
 		switch {
-		case chat.CodeOf(err) == chat.Exists, err == nil && !strings.HasPrefix(state.Source, origin):
+		case chat.CodeOf(err) == chat.Exists, errors.Is(err, errDiffers) && !strings.HasPrefix(state.Source, origin):
 			continue
 		case err != nil:
-		case !slices.Contains(same, strings.TrimSuffix(state.Source, withDownloads)):
-			err = errDiffers
 		case s.kind != s.Kind:
 			s.count(directAsGroup, 1)
 		case attempt > 0:
@@ -210,6 +203,35 @@ func (s *sender) begin(ctx context.Context, first int) (state imports.State, err
 		return state, err
 	}
 	return state, chat.E("import", chat.Exists, "all IDs that were tried for it are in use: pass another --prefix", nil)
+}
+
+// createOrResume sets s.history to the form of the history with which the import began, or else to the fullest that the server accepts.
+func (s *sender) createOrResume(ctx context.Context, origin string, full *history) (state imports.State, err error) {
+	forms := slices.Compact([]*history{full, full.atLevel4()})
+	if len(forms) > 1 && s.Client != nil {
+		switch err := s.probe(ctx, raiseLimit); { // any entry of feature level 5 would do
+		case chat.CodeOf(err) == chat.Invalid:
+			forms = forms[1:]
+		case err != nil:
+			return state, err
+		}
+	}
+	for i, h := range forms {
+		digest, total := h.digest(s.kind)
+		same := []string{origin + digest + h.overflowDigest(), origin + digest}
+		s.history, s.source, s.total = h, same[0], total
+		if s.Downloads != nil {
+			s.source += withDownloads
+		}
+		if i == 0 {
+			state, err = s.create(ctx)
+		}
+		if err != nil || slices.Contains(same, strings.TrimSuffix(state.Source, withDownloads)) {
+			return state, err
+		}
+	}
+	s.history = full
+	return state, errDiffers
 }
 
 // create sends the conversation's first entry. A dry run sends an empty batch instead, which changes nothing but gets the same response

@@ -76,9 +76,10 @@ red-town-square
   8 +3s ci message "Build\nTests: 7000000"
   9 +9s ann message "later 🎉 👋🏿 @bob, @nobody" @[bob]
   10 +9s bob react ->9 "👍🏻"
-  11 +9s cy react ->9 ":party_parrot:"
-  12 +9s bob pin ->9
-  13 +9s cy message ->9 thread-only "too early"
+  11 +9s bob react ->9 "❤️"
+  12 +9s cy react ->9 ":party_parrot:"
+  13 +9s bob pin ->9
+  14 +9s cy message ->9 thread-only "too early"
 1 attachments: not in the export
 1 custom emoji: not supported
 1 headers: direct and group conversations are imported without them
@@ -86,7 +87,6 @@ red-town-square
 1 lines: of an unknown type, or without their required fields
 1 messages: system notices, such as "joined the channel"
 1 profile pictures: not imported; users can upload them again
-1 reactions: a user can have only one reaction per message
 1 saved messages: the messages are imported, but not who saved them
 1 conversations: public only within an invite-only team; imported as private channels
 1 messages: control characters removed

@@ -113,7 +113,7 @@ func (s *sender) request(ctx context.Context, b imports.Batch) (state imports.St
 
 // probe fails with `invalid` if the server does not support the fields of an entry. A batch from another source changes nothing.
 func (s *sender) probe(ctx context.Context, e imports.Entry) error {
-	b := imports.Batch{Source: "probe", After: s.total, Entries: []imports.Entry{e}}
+	b := imports.Batch{Source: "probe", After: 1, Entries: []imports.Entry{e}}
 	return retry(ctx, func() error { return s.Client.Post(ctx, imports.BatchPath(s.id), b, new(imports.State)) })
 }
 

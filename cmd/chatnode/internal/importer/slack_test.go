@@ -96,20 +96,21 @@ general
   7 +1s ann message "Hi @bob, see #G1 and **this**" @[bob]
   8 +1s bob react ->7 "👍🏻"
   9 +1s guest.x react ->7 "👍🏻"
-  10 +1s ann react ->7 ":party_parrot:"
-  11 +1s bob pin ->7
-  12 +1s bob message "second in this millisecond"
-  13 +2s ci message "build failed"
-  14 +3s slackbot message "[empty message]"
-  15 +3s slackbot erase ->14
-  16 +3s ann message "no time"
-  17 +100s bob message ->7 thread-only "a day later"
-  18 +101s guest.x message ->14 thread-only "after deletion"
-  19 +102s ann message "orphan"
-  20 +103s bob message ->19 thread-only "to the orphan"
-  21 +104s bob message ->6 "for all"
-  22 +105s ann message "future"
-  23 +105s ann message "**[Plan](https://example.org/plan)**\n[Attachment not imported: a.txt]\n[Attachmen" +b.txt
+  10 +1s bob react ->7 ":party_parrot:"
+  11 +1s ann react ->7 ":party_parrot:"
+  12 +1s bob pin ->7
+  13 +1s bob message "second in this millisecond"
+  14 +2s ci message "build failed"
+  15 +3s slackbot message "[empty message]"
+  16 +3s slackbot erase ->15
+  17 +3s ann message "no time"
+  18 +100s bob message ->7 thread-only "a day later"
+  19 +101s guest.x message ->15 thread-only "after deletion"
+  20 +102s ann message "orphan"
+  21 +103s bob message ->20 thread-only "to the orphan"
+  22 +104s bob message ->6 "for all"
+  23 +105s ann message "future"
+  24 +105s ann message "**[Plan](https://example.org/plan)**\n[Attachment not imported: a.txt]\n[Attachmen" +b.txt
 secret
   1 +0s ann create channel "secret"
   2 +0s ann members [{bob writer}]
@@ -135,7 +136,6 @@ vacant
 1 messages: system notices, such as "joined the channel"
 1 pins: their messages are not in the export
 1 profile pictures: not imported; users can upload them again
-1 reactions: a user can have only one reaction per message
 1 reactions: their users are not listed in the export
 1 attachments: stored by other services; imported as links
 1 conversations: direct or group conversations without members in the export; their authors became members
@@ -144,7 +144,7 @@ vacant
 3 messages: time missing or in the future; given the time of another message
 1 messages: older than the export; restored from the copy in a reply
 1 messages: replies to messages that are not in the export; start their threads
-1 reactions: custom emoji; shown as :name:`
+2 reactions: custom emoji; shown as :name:`
 
 func TestSlack(t *testing.T) {
 	got, err := convert(t, slack.Open, slackExport.folder(t))
@@ -211,7 +211,7 @@ func TestLimitsOfTheServerAreRespected(t *testing.T) {
 		"__uploads/F1/a":      "content",
 	}.folder(t))
 	must(t, err)
-	for _, want := range []string{"200 pins: a conversation can", "230 reactions: a message can", "1 messages: too long or too many", "1 titles and topics"} {
+	for _, want := range []string{"200 pins: a conversation can", "150 reactions: a message can", "1 messages: too long or too many", "1 titles and topics"} {
 		if !strings.Contains(got.String(), "\n"+want) {
 			t.Errorf("the summary does not contain %q: %q", want, got.losses)
 		}

@@ -19,7 +19,7 @@ func withEmoji(complete func(context.Context, client.Message) client.Message) fu
 // commandWithEmoji expands emoji shortcodes in the slash commands that send text.
 func commandWithEmoji(line string) string {
 	switch name, _ := cutCommand(line); name {
-	case "/reply", "/thread-reply", "/react", "/edit":
+	case "/reply", "/thread-reply", "/react", "/unreact", "/edit":
 		return emoji.Expand(line)
 	}
 	return line

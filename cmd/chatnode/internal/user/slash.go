@@ -100,7 +100,7 @@ func (c *slashCommands) do(ctx context.Context, conv chat.ConvID, line string) (
 		return c.list(ctx, client.Query{Conv: conv, Answers: true})
 	case "/notify":
 		return c.notify(ctx, conv, strings.TrimSpace(rest))
-	case "/reply", "/thread-reply", "/react", "/edit", "/delete", "/pin", "/unpin":
+	case "/reply", "/thread-reply", "/react", "/unreact", "/edit", "/delete", "/pin", "/unpin":
 		return "", c.act(ctx, conv, name, rest)
 	case "/forward", "/save-message", "/reactions", "/nopreview":
 		return c.share(ctx, conv, name, rest)

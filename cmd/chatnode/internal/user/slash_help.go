@@ -30,8 +30,8 @@ encryption`
 var slashTopics = []struct{ name, text string }{
 	{"messages", `Messages:
   /reply TEXT     reply to a message
-  /react EMOJI    react to a message
-  /react          remove your reaction
+  /react EMOJI    add a reaction to a message
+  /unreact EMOJI  remove it (default: latest)
   /reactions      list who reacted
   /edit TEXT      edit your message
   /delete         delete your message

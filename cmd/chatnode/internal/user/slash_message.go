@@ -36,8 +36,8 @@ func (c *slashCommands) act(ctx context.Context, conv chat.ConvID, name, rest st
 	switch name {
 	case "/reply", "/thread-reply":
 		err = c.send(ctx, client.Message{Conv: conv, Text: text, ThreadOnly: name == "/thread-reply", Target: seq})
-	case "/react":
-		_, err = c.c.React(ctx, conv, seq, word)
+	case "/react", "/unreact":
+		_, err = c.react(ctx, conv, seq, word, name == "/unreact")
 	case "/edit":
 		_, err = c.c.EditWithMentions(ctx, conv, seq, text, c.mention.fill(ctx, client.Message{Conv: conv, Text: text}).Mentions)
 	case "/pin":
@@ -51,6 +51,17 @@ func (c *slashCommands) act(ctx context.Context, conv chat.ConvID, name, rest st
 		_, err = c.c.Erase(ctx, conv, seq)
 	}
 	return err
+}
+
+// react adds or removes a reaction. Without an emoji, it removes the latest one. Below feature level 5, a new reaction replaces the old one.
+func (c *slashCommands) react(ctx context.Context, conv chat.ConvID, seq chat.Seq, emoji string, remove bool) (chat.Ack, error) {
+	switch {
+	case emoji != "" && remove:
+		return c.c.RemoveReaction(ctx, conv, seq, emoji)
+	case emoji != "" && slices.Contains(c.c.Welcome().Features, "multiple_reactions"):
+		return c.c.AddReaction(ctx, conv, seq, emoji)
+	}
+	return c.c.React(ctx, conv, seq, emoji)
 }
 
 // message returns the message that a slash command refers to, and the remaining text. If the text `rest` starts with

@@ -69,6 +69,7 @@ const byReason = {
   clock_ahead: () => t("error.clockAhead"),
   too_many_mentions: ({ limit }) => t("error.tooManyMentions", { count: limit }),
   too_many_attachments: ({ limit }) => t("error.tooManyAttachments", { count: limit }),
+  own_reaction_limit: ({ limit }) => t("error.ownReactionLimit", { limit }),
   too_many_reactions: ({ limit }) => t("error.tooManyReactions", { count: limit }),
   too_many_pins: ({ limit }) => t("error.tooManyPins", { count: limit }),
 

@@ -2,6 +2,7 @@
 // The service gives it as notes of a page; entries that come live are added to them here.
 
 import { structureOf, threadOf } from "../../sdk/index.js";
+import { applyReaction, countReaction } from "../../sdk/reactions.js";
 
 const repliersMax = 3;
 
@@ -49,26 +50,11 @@ export function noted(message, by, me) {
       replies: (note.replies ?? 0) + 1,
       repliers: [...(note.repliers ?? []).filter((user) => user !== by.sender), by.sender].slice(-repliersMax),
     }),
-    react: () => ({
-      ...note,
-      reactions: counted(counted(note.reactions ?? [], by.title, -1), by.text, 1),
-      own: by.sender === me ? by.text : note.own,
-    }),
+    react: () => applyReaction(note, by, me),
   }[by.type];
   const erased = by.type === "redact" && { text: "", title: JSON.stringify({ ...structureOf(message), preview: null }) };
   return { ...message, ...erased, note: next() };
 }
 
-/** Keyboards send one emoji with or without the variation selector. */
-export const sameReaction = (a = "", b = "") => a.replaceAll("\ufe0f", "") === b.replaceAll("\ufe0f", "");
-
 /** Adds up equal reactions, which older messages may have in two spellings. */
-export const foldReactions = (reactions) => reactions.reduce((all, { text, count }) => counted(all, text, count), []);
-
-function counted(reactions, text, n) {
-  if (!text) return reactions;
-  const at = reactions.findIndex((reaction) => sameReaction(reaction.text, text));
-  if (at < 0) return n > 0 ? [...reactions, { text, count: n }] : reactions;
-  const count = reactions[at].count + n;
-  return reactions.map((old, i) => (i === at ? { ...old, count } : old)).filter((reaction) => reaction.count > 0);
-}
+export const foldReactions = (reactions) => reactions.reduce((all, { text, count }) => countReaction(all, text, count), []);

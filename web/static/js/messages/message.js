@@ -1,6 +1,7 @@
 // One item of the log, in each of its states.
 import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
+import { ownReactions, sameReaction } from "../../sdk/reactions.js";
 import { AttachmentList } from "../attachments/attachment-list.js";
 import { filesOf, isVisual } from "../attachments/describe.js";
 import { t } from "../i18n/translate.js";
@@ -10,7 +11,7 @@ import { Avatar, DeliveryStatus } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
 import { hash } from "../ui/identicon.js";
 import { lazy } from "../ui/lazy.js";
-import { foldReactions, isErased, isUnfinished, previewOf, sameReaction, textOf, typeOf } from "./entries.js";
+import { foldReactions, isErased, isUnfinished, previewOf, textOf, typeOf } from "./entries.js";
 import { directionOf, endsWithBlock, inOneLine, markdown, onlyEmoji, plain } from "./markdown.js";
 import { SystemText } from "./system-messages.js";
 
@@ -60,14 +61,15 @@ export function Message({ item, first, last, again, state, room }) {
   const text = textOf(item);
   const erased = isErased(item);
   const files = erased || !room.model.files ? [] : filesOf(item);
-  const { edited: updated = 0, streamed, reactions, own, replies } = item.note ?? {};
+  const { edited: updated = 0, streamed, reactions, replies } = item.note ?? {};
   const edited = updated > 0 && !streamed;
   const unfinished = !erased && isUnfinished(item);
   const mine = item.sender === room.me;
   const bot = item.device === "!hook";
   const faced = room.faces && !mine;
   const active = near || menu;
-  const toggle = (emoji) => room.react(item, sameReaction(emoji, own) ? "" : emoji);
+  const isOwn = (emoji) => ownReactions(item.note).some((own) => sameReaction(own, emoji));
+  const toggle = (emoji) => room.react(item, emoji, isOwn(emoji));
   const react = item.seq && room.writable && !erased && toggle;
   const preview = !erased && previewOf(item);
   const copied = !erased && (item.forward ?? structureOf(item).forward); // of one that is on its way, and in the log
@@ -128,7 +130,7 @@ export function Message({ item, first, last, again, state, room }) {
           html`<${MessageToolbar} item=${item} menu=${menu} setMenu=${setMenu}
             react=${react} reply=${room.conversation.mayPost && (() => room.reply(item))} />`}</div>
       ${reactions?.length > 0 && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
-        ${foldReactions(reactions).map((r) => reaction(r, sameReaction(r.text, own), toggle, room, near && item))}</ul>`}
+        ${foldReactions(reactions).map((r) => reaction(r, isOwn(r.text), toggle, room, near && item))}</ul>`}
       ${replies > 0 && room.openThread && html`<${Replies} item=${item} room=${room} />`}
       ${state === "failed" && html`<${SendFailure} item=${item} room=${room} />`}</div>
     ${menu && html`<${MessageMenu} key=${menu} item=${item} room=${room} all=${menu === "more"} onEmoji=${react} onClose=${() => setMenu(null)} />`}

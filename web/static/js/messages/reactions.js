@@ -55,7 +55,7 @@ export function ReactionsDialog({ model, room, item, at = "", onClose }) {
     const name = html`<bdi translate="no">${people.name(user)}</bdi>`;
     return user === me ? rich("reactions.ownName", { name }) : name;
   };
-  const row = ({ user, text: emoji }) => html`<li key=${user}><button type="button" class="rowb" data-user=${user} onClick=${onClose}>
+  const row = ({ user, text: emoji }) => html`<li key=${`${user} ${emoji}`}><button type="button" class="rowb" data-user=${user} onClick=${onClose}>
     <${Avatar} id=${user} name=${people.name(user)} size="s" />
     <span class="grow cut">${nameOf(user)}</span><bdi class="emoji cut">${emoji}</bdi></button></li>`;
   return html`<${InfoDialog} title=${t("messages.reactions")} onClose=${onClose}>

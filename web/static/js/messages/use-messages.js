@@ -2,6 +2,7 @@
 // thread.
 import { html, useMemo, useRef, useState } from "../ui/view.js";
 import { findMentions, structureOf } from "../../sdk/index.js";
+import { ownReactions, sameReaction } from "../../sdk/reactions.js";
 import { rosterOf } from "../composer/mentions.js";
 import { Encryption } from "../encryption/loader.js";
 import { errorText } from "../i18n/error-text.js";
@@ -117,8 +118,12 @@ function shared({ model, room, draft, setFailure, setDialog, leave, takenBack })
     pinned: (item) => pins.has(item.seq),
     find: (seq) => room.quoted(seq),
     reply: (item) => draft.answer(item),
-    react: ({ seq, note }, text) =>
-      client.react(room.id, seq, text).then(() => takenBack({ type: "react", target: seq, title: note?.own, text }), failed),
+    react({ seq, note }, emoji, remove) {
+      // A former member of an encrypted conversation can remove only their latest reaction.
+      const single = !model.has("multiple_reactions") || (room.private && room.ended && sameReaction(emoji, ownReactions(note).at(-1)));
+      const sent = single ? client.react(room.id, seq, remove ? "" : emoji) : client[remove ? "removeReaction" : "addReaction"](room.id, seq, emoji);
+      return sent.then(({ dup }) => remove && !dup && takenBack({ type: "react", target: seq, title: emoji }), failed);
+    },
     conversation: room,
     draft,
     leave,
