@@ -49,6 +49,7 @@ func (s *Server) accountRoutes() {
 	v1.PUT("/contacts/:user", manage(withBody(s.setContact)))
 	v1.DELETE("/contacts/:user", manage(s.removeContact))
 	s.peopleRoutes()
+	s.accountMailRoutes()
 }
 
 // device contains the fields of a sign-in request that describe the device.
@@ -81,6 +82,9 @@ type registration struct {
 	Invitation string `json:"invitation"`
 	Join       string `json:"join"`
 	FullName   string `json:"name"`
+	Email      string `json:"email"`
+	EmailProof string `json:"email_proof"`
+	Locale     string `json:"locale"`
 	device
 }
 
@@ -90,6 +94,7 @@ func (s *Server) register(c *call, body registration) error {
 		return err
 	}
 	r := account.Registration{Name: body.User, Password: body.Password, Invitation: body.Invitation, Request: request}
+	r.Email, r.EmailProof, r.Locale = body.Email, body.EmailProof, body.Locale
 	if body.Join != "" {
 		if r.Join, err = account.ParseLink(body.Join); err != nil {
 			return err

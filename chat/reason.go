@@ -36,6 +36,7 @@ const (
 	ReasonNameMixedScripts           Reason = "name_mixed_scripts"            // the word in Args.Text mixes look-alike letters of two alphabets
 	ReasonEmailInvalid               Reason = "email_invalid"                 // the email address is malformed
 	ReasonEmailTaken                 Reason = "email_taken"                   // the email address belongs to another user
+	ReasonEmailFailed                Reason = "email_failed"                  // the mail server did not accept the email
 	ReasonRegistrationClosed         Reason = "registration_closed"           // only administrators can create accounts
 	ReasonInvitationRequired         Reason = "invitation_required"           // registration requires an invitation
 	ReasonInvitationInvalid          Reason = "invitation_invalid"            // the invitation is malformed or no longer valid

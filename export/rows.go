@@ -106,9 +106,12 @@ func (c *Cluster) availability(ctx context.Context, u chat.UserID, to *userData)
 }
 
 func (c *Cluster) addresses(ctx context.Context, u chat.UserID, to *userData) error {
-	all, err := c.Accounts.Handles(ctx, u)
-	for _, address := range all {
-		to.add("address", address)
+	list, err := c.Accounts.AddressList(ctx, u)
+	for _, a := range list.Addresses {
+		to.add("address", a.Address)
+		if a.Verified {
+			to.add("verified_address", a.Address)
+		}
 	}
 	return err
 }

@@ -23,7 +23,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
 		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),
-		CacheProfiles: n.frontend,
+		CacheProfiles: n.frontend, Mailer: n.mailer,
 	})
 	cards, avatars := n.accounts.ProfileCaches()
 	n.manageCache("profiles", cards)
@@ -31,6 +31,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.verifier.Live, n.verifier.Kept = n.accounts.Live, n.accounts.KeyKept
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
 	n.background("token user checks", n.accounts.LookAtUsers)
+	n.background("account email", n.accounts.SendQueued)
 }
 
 // startAccountDuties starts the background tasks for accounts. They run only on store nodes.

@@ -176,7 +176,9 @@ func (n *base) handler(
 	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: nodes.All, Frontends: operators.Frontends, RoundTrip: n.router.RoundTrip()}
 	n.background("cluster origins", failover.Run)
 	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: frontends.Path, Handler: failover.Handler(nodes.AsFallback(failover.Refresh))})
-	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: n.sso.Methods(), Peers: failover.Peers})
+	signIn := n.sso.Methods()
+	signIn.Email = n.mailer != nil // the page is rendered once, so it asks whether the feature level allows email
+	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: signIn, Peers: failover.Peers})
 	if err != nil {
 		return nil, err
 	}

@@ -106,6 +106,7 @@ func Routes(d Deps) []api.Route {
 		allow(auth.RoleOperate, post("drain", http.StatusOK, a.drain)),
 		allow(auth.RoleOperate, post("email/test", http.StatusOK, a.testEmail)),
 		post("invitations", http.StatusCreated, a.invite),
+		post("invitations/email", http.StatusOK, a.inviteByEmail),
 		post("users", http.StatusCreated, a.onUser(a.addUser, "password", "admin", "roles", "bot", "key_name", "scopes", "ticket")),
 		allow(auth.RoleApp, post("users/disable", http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled"))),
 		route([]string{http.MethodGet}, "export", a.guard(a.export)),

@@ -65,6 +65,13 @@ type InvitationRequest struct {
 	TTLSeconds int64 `json:"ttl_seconds"`
 }
 
+// EmailInvitationRequest asks to send an invitation to register by email.
+type EmailInvitationRequest struct {
+	To         string `json:"to"`
+	TTLSeconds int64  `json:"ttl_seconds"`
+	Locale     string `json:"locale,omitempty"`
+}
+
 // InvitationAnswer contains the new invitation.
 type InvitationAnswer struct {
 	Invitation string `json:"invitation"`
@@ -202,10 +209,29 @@ func (a *admin) invite(r *http.Request) (any, error) {
 	if err := a.decode(r, &req, bodyShape{example: `{"ttl_seconds": NUMBER}`}); err != nil {
 		return nil, err
 	}
-	ttl := time.Duration(req.TTLSeconds) * time.Second
-	if req.TTLSeconds < 1 || req.TTLSeconds > int64(invitationMax/time.Second) {
-		return nil, chat.E("invite", chat.Invalid, "the lifetime of an invitation must be between 1 second and 30 days", nil)
+	ttl, err := invitationLife(req.TTLSeconds)
+	if err != nil {
+		return nil, err
 	}
 	invitation, err := a.Accounts.Invitation(r.Context(), callerOf(r), ttl)
 	return InvitationAnswer{Invitation: invitation}, err
+}
+
+func (a *admin) inviteByEmail(r *http.Request) (any, error) {
+	var req EmailInvitationRequest
+	if err := a.decode(r, &req, bodyShape{example: `{"to": "ADDRESS", "ttl_seconds": NUMBER}`, strict: true}); err != nil {
+		return nil, err
+	}
+	ttl, err := invitationLife(req.TTLSeconds)
+	if err != nil {
+		return nil, err
+	}
+	return struct{}{}, a.Accounts.MailInvitation(r.Context(), callerOf(r), ttl, account.MailRequest{To: req.To, Locale: req.Locale})
+}
+
+func invitationLife(seconds int64) (time.Duration, error) {
+	if seconds < 1 || seconds > int64(invitationMax/time.Second) {
+		return 0, chat.E("invite", chat.Invalid, "the lifetime of an invitation must be between 1 second and 30 days", nil)
+	}
+	return time.Duration(seconds) * time.Second, nil
 }

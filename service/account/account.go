@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/email"
 )
 
 // The values of the auth.registration setting.
@@ -36,6 +37,7 @@ type Deps struct {
 	Issuers      []string         // the prefixes of the user IDs of identity providers
 	Findable     usersearch.Reach // the widest visibility that users can have in user search
 	NoPasswords  bool             // users can sign in only with SSO or with a link from an operator
+	Mailer       *email.Mailer    // nil if email is disabled
 	// First makes a user the first administrator of the cluster, and reports false if there already is one.
 	First func(ctx context.Context, u chat.UserID) (bool, error)
 	// SignedOut, if not nil, is called after this process has revoked sessions of a user.
@@ -53,6 +55,7 @@ type Service struct {
 	*SignIn
 	*Directory
 	*Provisioning
+	*Mail
 }
 
 // New creates the parts of a Service and connects them.
@@ -61,7 +64,8 @@ func New(deps Deps) *Service {
 	passwords := auth.NewPasswords() // shared, because it limits the number of concurrent hash computations
 	access, directory := newAccess(b), newDirectory(b)
 	signIn := newSignIn(b, access, directory, passwords)
-	return &Service{access, signIn, directory, newProvisioning(b, access, signIn, directory, passwords)}
+	mail := &Mail{b, signIn, directory, make(chan mailJob, mailsQueuedMax)}
+	return &Service{access, signIn, directory, newProvisioning(b, access, signIn, directory, mail, passwords), mail}
 }
 
 // randomID returns a version 4 UUID. Such a UUID has no timestamp, so it never expires when it is used as an idempotency key.

@@ -10,6 +10,22 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
+var errAddressTaken = chat.E("address", chat.Exists, "this email address belongs to another user", nil).WithReason(chat.ReasonEmailTaken)
+
+func errInvalidAddress(cause error) error {
+	return chat.E("address", chat.Invalid, "enter a valid email address of at most 100 characters, such as ann@example.org", cause).
+		WithReason(chat.ReasonEmailInvalid)
+}
+
+// handleOf returns the form in which an email address is stored.
+func handleOf(address string) (string, error) {
+	handle := strings.ToLower(address)
+	if a, err := mail.ParseAddress(handle); err != nil || a.Address != handle || len(handle) > user.HandleBytesMax {
+		return "", errInvalidAddress(err)
+	}
+	return handle, nil
+}
+
 // Handles returns the email addresses with which a user can sign in.
 func (s *Directory) Handles(ctx context.Context, u chat.UserID) ([]string, error) {
 	return ask(ctx, s.backend, user.HandlesQuery{User: u})
@@ -17,18 +33,17 @@ func (s *Directory) Handles(ctx context.Context, u chat.UserID) ([]string, error
 
 // AddHandle adds an email address with which a user can sign in. It fails if the address belongs to another user.
 func (s *Directory) AddHandle(ctx context.Context, u chat.UserID, address string) error {
-	handle := strings.ToLower(address)
-	if a, err := mail.ParseAddress(handle); err != nil || a.Address != handle || len(handle) > user.HandleBytesMax {
-		return chat.E("address", chat.Invalid, "enter a valid email address of at most 100 characters, such as ann@example.org", err).
-			WithReason(chat.ReasonEmailInvalid)
+	handle, err := handleOf(address)
+	if err != nil {
+		return err
 	}
 	if _, err := s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle}); err != nil {
 		return err
 	}
-	_, err := s.do(ctx, "address", handle, user.ClaimHandle{Handle: handle, User: u})
+	_, err = s.do(ctx, "address", handle, user.ClaimHandle{Handle: handle, User: u})
 	if chat.CodeOf(err) == chat.Exists {
 		_, _ = s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle, Remove: true}) // a leftover entry is harmless
-		return chat.E("address", chat.Exists, "this email address belongs to another user", nil).WithReason(chat.ReasonEmailTaken)
+		return errAddressTaken
 	}
 	return err
 }

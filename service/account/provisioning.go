@@ -16,14 +16,15 @@ type Provisioning struct {
 	access      *Access
 	signIn      *SignIn
 	directory   *Directory
+	mail        *Mail
 	passwords   *auth.Passwords
 	invitations invitationLimits
 
 	mayRemoveLastAdmin bool
 }
 
-func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Directory, passwords *auth.Passwords) *Provisioning {
-	return &Provisioning{backend: b, access: access, signIn: signIn, directory: directory, passwords: passwords, invitations: newInvitationLimits()}
+func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Directory, mail *Mail, passwords *auth.Passwords) *Provisioning {
+	return &Provisioning{backend: b, access: access, signIn: signIn, directory: directory, mail: mail, passwords: passwords, invitations: newInvitationLimits()}
 }
 
 // Add creates an account on behalf of an operator. If a user already connects under this name with externally issued tokens, Add sets the

@@ -31,11 +31,19 @@ type Registration struct {
 	Join       Link          // an invitation to a conversation, instead of Invitation
 	Profile    []byte        // the initial profile, or nil
 	Request    chat.ClientID // the idempotency key; if it is zero, one is generated
+
+	Email      string // an optional address
+	EmailProof string // from an invitation that was sent to that address
+	Locale     string // the language of the verification email
 }
 
 // Register creates an account through self-service registration, and signs the device in.
 func (s *Provisioning) Register(ctx context.Context, r Registration, d Device) (Grant, error) {
 	if _, err := s.label("device", d.Name, chat.TooLarge); err != nil { // validate before the account is created
+		return Grant{}, err
+	}
+	address, err := s.mail.checkRecipient(r.Email)
+	if r.Email != "" && err != nil {
 		return Grant{}, err
 	}
 	u := chat.UserID(strings.ToLower(r.Name))
@@ -64,6 +72,11 @@ func (s *Provisioning) Register(ctx context.Context, r Registration, d Device) (
 	if r.Profile != nil {
 		if err := s.directory.SetProfile(ctx, u, r.Profile); err != nil {
 			s.deps.Log.Info("registered a new user, but failed to store their display name", "user", u, "err", err)
+		}
+	}
+	if address != "" {
+		if err := s.mail.addFirstAddress(ctx, a, r.EmailProof, MailRequest{address, r.Locale, d.Address}); err != nil {
+			s.deps.Log.Info("registered a new user, but failed to begin verifying their email address", "user", u, "err", err)
 		}
 	}
 	if r.Join != (Link{}) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/wire"
@@ -57,6 +58,11 @@ func (s *SignIn) open(ctx context.Context, a *user.Account, d Device) (Grant, er
 
 // begin validates the device and proposes the command that creates its session.
 func (s *SignIn) begin(ctx context.Context, d Device, c user.OpenSession) (user.Session, error) {
+	return s.beginWith(ctx, d, &c, &c)
+}
+
+// beginWith is like [SignIn.begin] for a command that contains c.
+func (s *SignIn) beginWith(ctx context.Context, d Device, c *user.OpenSession, cmd fsm.Command) (user.Session, error) {
 	if d.ID == "" {
 		d.ID = chat.DeviceID("d-" + randomHex(8))
 	}
@@ -68,7 +74,7 @@ func (s *SignIn) begin(ctx context.Context, d Device, c user.OpenSession) (user.
 		return user.Session{}, err
 	}
 	c.Device, c.Name = d.ID, name
-	r, err := s.do(ctx, "sign in", string(c.User), c)
+	r, err := s.do(ctx, "sign in", string(c.User), cmd)
 	if err != nil {
 		return user.Session{}, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -33,6 +34,7 @@ const (
 	stepEndAddress
 	stepBeginName
 	stepEndName
+	stepMail // see [mailCount]
 )
 
 // guess is a request that reports one step of a sign-in attempt to the node that counts failed sign-ins. The response is how long the
@@ -71,12 +73,19 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// LoginThrottle counts failed sign-ins for the Raft groups that a node leads. The zero value is ready to use.
-type LoginThrottle struct{ failures auth.Failures }
+// LoginThrottle counts failed sign-ins and emails for the Raft groups that a node leads. The zero value is ready to use.
+type LoginThrottle struct {
+	failures  auth.Failures
+	initMails sync.Once
+	mails     [len(mailLimits)]*ratelimit.Rate
+}
 
 // Answer handles a request of the kind [fsm.QueryFailedSignIns], and appends the response to dst.
 func (g *LoginThrottle) Answer(dst, req []byte, now time.Time) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
+	if err == nil && guessStep(h.Options[0]) == stepMail {
+		return g.countMail(dst, mailLimit(h.Options[1]), h.Key)
+	}
 	address, outcome := string(rest), auth.Outcome(h.Options[1])
 	if err != nil || outcome > auth.Right {
 		return dst, fsm.ErrRead()

@@ -47,15 +47,20 @@ func (s *SignIn) RevokeTickets(ctx context.Context, u chat.UserID) (kept bool, e
 	return false, err
 }
 
-// UseTicket signs a device in with a ticket (a single-use sign-in token). Afterwards, only a retry of the same request can use the ticket.
+// UseTicket signs a device in with a ticket (a single-use sign-in token) or an emailed password link. Afterwards, only a retry of the same
+// request can use it.
 func (s *SignIn) UseTicket(ctx context.Context, use Use, d Device) (Grant, error) {
 	t, ok := s.deps.Secret().VerifyTicket(s.deps.Cluster, pasted(use.Ticket))
-	if !ok {
+	c := &user.OpenSession{User: t.User, Ticket: t.Number, Request: use.Request}
+	var cmd fsm.Command = c
+	if mailed, valid := s.openToken(kindReset, use.Ticket); valid && !s.deps.NoPasswords {
+		reset := &user.ResetPassword{OpenSession: user.OpenSession{User: mailed.user, Ticket: mailed.stamp, Request: use.Request}, Address: mailed.address}
+		c, cmd = &reset.OpenSession, reset
+	} else if !ok {
 		return Grant{},
 			chat.E("ticket", chat.Unauthenticated, "this sign-in link is not valid on this server; check that you copied all of it, or ask for a new one", nil).
 				WithReason(chat.ReasonLinkExpired)
 	}
-	c := user.OpenSession{User: t.User, Ticket: t.Number, Request: use.Request}
 	if c.Request.IsZero() {
 		_, _ = rand.Read(c.Request[:]) // never fails
 	}
@@ -68,15 +73,15 @@ func (s *SignIn) UseTicket(ctx context.Context, use Use, d Device) (Grant, error
 			return Grant{}, err
 		}
 	}
-	opened, err := s.begin(ctx, d, c)
+	opened, err := s.beginWith(ctx, d, c, cmd)
 	if err != nil {
 		return Grant{}, err
 	}
-	s.access.forget(t.User)
+	s.access.forget(c.User)
 	if opened.Epoch == 1 {
-		s.firstSignIn(ctx, t.User)
+		s.firstSignIn(ctx, c.User)
 	}
-	a, err := s.account(ctx, t.User)
+	a, err := s.account(ctx, c.User)
 	if err != nil {
 		return Grant{}, err
 	}

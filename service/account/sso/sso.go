@@ -122,11 +122,12 @@ type Button struct {
 type Methods struct {
 	Passwords bool     `json:"passwords"`
 	Providers []Button `json:"providers"`
+	Email     bool     `json:"email,omitempty"` // addresses can be verified, and can reset a password
 }
 
 // Methods returns the sign-in methods, with the providers in the order of the configuration.
 func (s *Service) Methods() Methods {
-	w := Methods{Passwords: s.deps.Accounts.TakesPasswords(), Providers: []Button{}}
+	w := Methods{Passwords: s.deps.Accounts.TakesPasswords(), Providers: []Button{}, Email: s.deps.Accounts.CheckEmail() == nil}
 	for _, p := range s.providers {
 		w.Providers = append(w.Providers, Button{p.ID, p.Name})
 	}

@@ -1,0 +1,80 @@
+package account
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/url"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/email"
+	"github.com/chatnode/chatnode/web/locales"
+)
+
+// MailInvitation sends an administrator's [Provisioning.Invitation]. Administrators invite whole teams, so only the limit per address applies.
+func (s *Provisioning) MailInvitation(ctx context.Context, by auth.Principal, ttl time.Duration, r MailRequest) (err error) {
+	if r.To, err = s.mail.checkRecipient(r.To); err != nil {
+		return err
+	}
+	if s.deps.Registration == Closed {
+		return chat.E(opEmail, chat.Forbidden, "registration is closed on this server, so an invitation would not work; add the user instead", nil).
+			WithReason(chat.ReasonRegistrationClosed)
+	}
+	if err := s.mail.take(ctx, mailCount{mailsPerAddress, r.To}); err != nil {
+		return err
+	}
+	invitation, err := s.Invitation(ctx, by, ttl)
+	if err != nil {
+		return err
+	}
+	body := locales.NewPrinter(r.Locale).Text("mail.inviteBody", locales.Values{"site": s.deps.Mailer.Site()})
+	return s.mail.sendInvitation(ctx, r, body, "/#invite="+invitation, ttl)
+}
+
+// MailLink sends a single-use invitation to a conversation that the caller has created.
+func (s *Provisioning) MailLink(ctx context.Context, who auth.Principal, link Link, r MailRequest) (err error) {
+	if r.To, err = s.mail.checkRecipient(r.To); err != nil {
+		return err
+	}
+	o, err := s.Offer(ctx, link, r.Client)
+	switch {
+	case err != nil:
+		return err
+	case o.By != who.User:
+		return chat.E(opEmail, chat.Forbidden, "only the creator of an invitation can send it by email", nil)
+	case o.Ended || o.Left != 1:
+		return chat.E(opEmail, chat.Invalid, "an emailed invitation must be valid for exactly one use; create one with uses set to 1", nil)
+	case who.Epoch == 0 && !o.Registers: // the users of an application must not send mail in the operator's name
+		return chat.E(opEmail, chat.Forbidden, "this token cannot send invitations by email; sign in, or share the link yourself", nil)
+	}
+	if err := s.mail.takeFrom(ctx, who.User, kindProof, r); err != nil {
+		return err
+	}
+	stored, err := s.directory.Profile(ctx, who.User)
+	if err != nil {
+		return err
+	}
+	var profile struct {
+		Name string `json:"name"`
+	}
+	name := string(who.User)
+	if json.Unmarshal(stored, &profile) == nil && profile.Name != "" {
+		name = profile.Name + " (" + name + ")" // anyone can choose any display name
+	}
+	values := locales.Values{"name": name, "title": cmp.Or(o.Title, string(link.Conv)), "site": s.deps.Mailer.Site()}
+	path := "/#join=" + url.QueryEscape(string(link.Conv)) + "/" + url.QueryEscape(link.Code)
+	return s.mail.sendInvitation(ctx, r, locales.NewPrinter(r.Locale).Text("mail.joinBody", values), path, time.UnixMilli(o.ExpiresMS).Sub(s.clusterNow()))
+}
+
+// sendInvitation mails an invite link together with a proof of the address. Unlike the invitation, the proof is unknown to the inviter.
+func (s *Mail) sendInvitation(ctx context.Context, r MailRequest, body, path string, life time.Duration) error {
+	path += "&email=" + url.QueryEscape(r.To) + "&proof=" + s.signToken(kindProof, mailToken{address: r.To, stamp: randomNumber()}, life)
+	p := locales.NewPrinter(r.Locale)
+	return s.send(ctx, email.Message{
+		To: r.To, Locale: p.Language(), Subject: p.Text("mail.inviteSubject", locales.Values{"site": s.deps.Mailer.Site()}), Paragraphs: []string{body},
+		Button: email.Link{Label: p.Text("mail.inviteButton", nil), URL: s.deps.Mailer.Link(path)},
+		Footer: []string{p.Text("mail.inviteFooter", locales.Values{"date": s.clusterNow().Add(life).UTC().Format("2006-01-02 15:04 MST")})},
+	})
+}

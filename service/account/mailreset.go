@@ -1,0 +1,66 @@
+package account
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/email"
+	"github.com/chatnode/chatnode/web/locales"
+)
+
+var errNoPasswordLink = chat.E(opEmail, chat.NotFound, "no account that may have a password has verified this address", nil)
+
+// RequestReset mails a password link if an account has verified the address. The account is looked up in the background, so neither the
+// result nor the duration of the call depends on it.
+func (s *Mail) RequestReset(ctx context.Context, r MailRequest) error {
+	address, err := s.checkRecipient(r.To)
+	if err != nil {
+		return err
+	}
+	if s.deps.NoPasswords {
+		return errNoPasswords
+	}
+	if err := s.take(ctx, mailCount{resetsPerClient, r.Client}); err != nil {
+		return err
+	}
+	if err := s.take(ctx, mailCount{resetsPerAddress, address}); chat.CodeOf(err) == chat.RateLimited {
+		return nil // an error would reveal that someone else has asked for this address
+	} else if err != nil {
+		return err
+	}
+	language := locales.NewPrinter(r.Locale).Language() // the queue must not hold text of any length
+	s.later(func(ctx context.Context) error {
+		if err := s.MailPasswordLink(ctx, address, language); !errors.Is(err, errNoPasswordLink) {
+			return err
+		}
+		return nil
+	})
+	return nil
+}
+
+// MailPasswordLink sends a link that sets the password of the account that has verified an address, even if it has no password yet. It
+// has no rate limit, and its error reveals whether there is such an account.
+func (s *Mail) MailPasswordLink(ctx context.Context, address, locale string) error {
+	address, err := s.checkRecipient(address)
+	if err != nil {
+		return err
+	}
+	u, err := ask(ctx, s.backend, user.HandleQuery{Handle: address})
+	if err != nil || u == "" {
+		return cmp.Or[error](err, errNoPasswordLink)
+	}
+	m, err := s.mailbox(ctx, u)
+	if err != nil || !s.resets(&m, address) {
+		return cmp.Or[error](err, errNoPasswordLink)
+	}
+	token := s.signToken(kindReset, mailToken{user: u, address: address, stamp: m.Find(address).Stamp(m.Account.Password)}, resetLife)
+	p, values := locales.NewPrinter(cmp.Or(m.Language, locale)), locales.Values{"user": string(u), "site": s.deps.Mailer.Site()}
+	return s.deps.Mailer.Send(ctx, email.Message{
+		To: address, Locale: p.Language(), Subject: p.Text("mail.resetSubject", values), Paragraphs: []string{p.Text("mail.resetBody", values)},
+		Button: email.Link{Label: p.Text("mail.resetButton", nil), URL: s.deps.Mailer.Link("/#reset=" + token)},
+		Footer: []string{p.Text("mail.resetFooter", nil)},
+	})
+}

@@ -1,0 +1,61 @@
+// The pages that request a password link and redeem it.
+import { html, useState } from "../ui/view.js";
+import { requestPasswordReset } from "../../sdk/email.js";
+import { Session } from "../../sdk/index.js";
+import { errorText } from "../i18n/error-text.js";
+import { locale, t } from "../i18n/translate.js";
+import { deviceName } from "../lib/device-name.js";
+import { isEmailedReset } from "../shell/links.js";
+import { Field } from "../ui/field.js";
+import { emailAddress, newPassword, useForm } from "../ui/form.js";
+import { useEmailLink } from "./email-link.js";
+import { AuthLayout, Heading } from "./layout.js";
+
+/** @typedef {import("../../sdk/index.js").Nodes} Nodes */
+
+/** @param {{nodes: Nodes, address?: string, note?: string, onBack: () => void}} props */
+export function ForgotPassword({ nodes, address = "", note, onBack }) {
+  const [{ email }, bind] = useForm({ email: address });
+  const [state, setState] = useState(/** @type {{busy?: boolean, sent?: boolean, error?: string}} */ ({}));
+  const submit = (/** @type {Event} */ event) => {
+    event.preventDefault();
+    setState({ busy: true });
+    requestPasswordReset(nodes, { to: email.trim(), locale }).then(() => setState({ sent: true }), (error) => setState({ error: errorText(error) }));
+  };
+  return html`<${AuthLayout} onSubmit=${submit}><${Heading} title=${t("address.resetTitle")} />
+    ${state.sent
+      ? html`<p class="note ok" role="status">${t("address.resetSent", { address: email })}</p><p class="soft">${t("address.resetHelp")}</p>`
+      : html`${note && html`<p class="note bad" role="alert">${note}</p>`}
+        <${Field} ...${bind("email")} ...${emailAddress} required autofocus error=${state.error} />
+        <button class="btn main wide" disabled=${state.busy}>${t("address.sendLink")}</button>`}
+    <button type="button" class="btn wide" onClick=${onBack}>${t("common.back")}</button><//>`;
+}
+
+/** Forgets the link, and returns to the saved session or to the sign-in page. */
+function leave() {
+  history.replaceState(null, "");
+  location.reload();
+}
+
+/** @param {{nodes: Nodes, storage: import("../../sdk/index.js").Storage, link: {kind: string, value: string}, onSession: (session: Session) => void}} props */
+export function Reset({ nodes, storage, link, onSession }) {
+  const emailed = isEmailedReset(link);
+  const preview = useEmailLink(nodes, emailed && link.value);
+  const [{ password }, bind] = useForm({ password: "" });
+  const [error, setError] = useState(null);
+  const submit = async (/** @type {Event} */ event) => {
+    event.preventDefault();
+    setError(null);
+    try {
+      onSession(await Session.byTicket(nodes, { ticket: link.value, new_password: password, device_name: deviceName() }, storage));
+    } catch (failure) {
+      setError(failure.code === "unauthenticated" ? t("auth.resetLinkExpired") : errorText(failure));
+    }
+  };
+  if (preview.error?.code === "not_found") return html`<${ForgotPassword} nodes=${nodes} note=${t("auth.resetLinkExpired")} onBack=${leave} />`;
+  return html`<${AuthLayout} onSubmit=${submit}><${Heading} title=${t("auth.choosePassword")} />
+    ${emailed && html`<${Field} id="user" label=${t("common.username")} value=${preview.user} readonly dir="ltr" autocomplete="username" />`}
+    <${Field} ...${bind("password")} label=${t("auth.newPassword")} ...${newPassword} autofocus error=${error} />
+    <button class="btn main wide">${t("auth.saveAndSignIn")}</button>
+    ${emailed && html`<button type="button" class="btn wide" onClick=${leave}>${t("common.cancel")}</button>`}<//>`;
+}
