@@ -30,6 +30,9 @@ type Registration struct {
 	Invitation string // an account invitation code from an administrator
 	Join       string // alternatively, a conversation invitation as CONVERSATION/CODE; requires feature level 3
 	Name       string // the user's display name
+
+	Email      string // an address to verify; requires a server that sends email
+	EmailProof string // the value "proof" of an invite link that was sent to Email, which verifies it immediately
 }
 
 // Register creates an account with a.User and a.Password, and signs in. If r.Join is set, it also joins that
@@ -37,7 +40,7 @@ type Registration struct {
 // joining failed; call [Client.Accept] to join.
 func (a *Account) Register(ctx context.Context, r Registration) (joined chat.ConvID, err error) {
 	body := map[string]string{"user": a.User, "password": a.Password, "device_name": a.Name}
-	for field, value := range map[string]string{"invitation": r.Invitation, "join": r.Join, "name": r.Name} {
+	for field, value := range map[string]string{"invitation": r.Invitation, "join": r.Join, "name": r.Name, "email": r.Email, "email_proof": r.EmailProof} {
 		if value != "" { // older nodes reject unknown fields
 			body[field] = value
 		}
@@ -49,9 +52,14 @@ func (a *Account) Register(ctx context.Context, r Registration) (joined chat.Con
 	if err := a.call(ctx, "/v1/register", NewID().String(), body, &answer); err != nil {
 		return "", err
 	}
+	return answer.Joined, a.adopt(ctx, answer.Grant)
+}
+
+// adopt continues with a new session.
+func (a *Account) adopt(ctx context.Context, g Grant) error {
 	a.mu.Lock()
-	a.Grant, a.unkept = answer.Grant, a.Keep != nil
+	a.User, a.Grant, a.unkept = string(g.User), g, a.Keep != nil
 	a.mu.Unlock()
-	_, err = a.Token(ctx) // passes the grant to Keep
-	return answer.Joined, err
+	_, err := a.Token(ctx) // passes the grant to Keep
+	return err
 }

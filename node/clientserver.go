@@ -76,6 +76,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
+		Email:   n.mailer != nil,
 		Backend: b, Marks: marks, Follow: n.follows.Open, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: session.NewRegistry(), Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer,

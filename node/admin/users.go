@@ -219,7 +219,7 @@ func (a *admin) invite(r *http.Request) (any, error) {
 
 func (a *admin) inviteByEmail(r *http.Request) (any, error) {
 	var req EmailInvitationRequest
-	if err := a.decode(r, &req, bodyShape{example: `{"to": "ADDRESS", "ttl_seconds": NUMBER}`, strict: true}); err != nil {
+	if err := decodeStrict(r, &req, `{"to":"ann@example.org","ttl_seconds":86400}`); err != nil {
 		return nil, err
 	}
 	ttl, err := invitationLife(req.TTLSeconds)

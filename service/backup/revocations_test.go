@@ -38,6 +38,8 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		for _, u := range []chat.UserID{"root", "bot", "token-only", "gone", "corp:off", "suspended", "twice", "guest"} {
 			k := must(user.ReadAccount(v, g, u))
 			add(u, k.Flags, k.DisabledBy, k.Password, k.Sessions, must(user.ReadTargets(v, g, u)))
+			m := must(user.ReadMailbox(v, g, u))
+			add(m.Addresses, m.Identity, string(must(user.Answer(nil, v, g, must(user.HandleQuery{Handle: string(u) + "@example.org"}.Request())))))
 		}
 		add(string(must(user.Answer(nil, v, g, must(user.HandleQuery{Handle: user.OriginHash("U3")}.Request())))))
 		q := user.RosterQuery{Roster: user.RosterName("corp:"), Limit: 10}
@@ -107,6 +109,12 @@ func TestLaterRevocations(t *testing.T) {
 		return user.SetDisabled{User: u, By: user.ByApplication, Disabled: true}
 	}
 	do(user.Register{User: "twice"}, suspend("twice"), user.ImportAccount{User: "guest", Origin: "U1"})
+	for u, password := range map[chat.UserID]string{"root": "leaked", "twice": "", "guest": ""} {
+		a := user.Address{Address: string(u) + "@example.org"}
+		do(user.SetHandle{User: u, Handle: a.Address}, user.ClaimHandle{User: u, Handle: a.Address}, user.AddAddress{User: u, Address: a.Address},
+			user.VerifyAddress{User: u, Address: a.Address, Stamp: a.Stamp(password)})
+	}
+	do(user.SetIdentity{User: "twice", Identity: user.Identity{Known: true, Address: "twice@example.org"}})
 	key := conv.Statement{Text: "key", Boxes: []chat.Box{{For: "ann", Box: "a"}, {For: "bob", Box: "b"}, {For: "heir", Box: "h"}}}
 	plans := fsmtest.Group("d~~plans", "ann", newID(), chat.Change{User: "bob", Role: chat.Writer}, chat.Change{User: "heir", Role: chat.Writer})
 	do(conv.CreatePrivate{Create: plans, Statement: key})
@@ -133,6 +141,10 @@ func TestLaterRevocations(t *testing.T) {
 		user.ImportAccount{User: "late-guest", Origin: "U2", Disabled: true},
 		conv.SetMark{Conv: "d~ann~stranger", User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
 	do(conv.AsApp("club", conv.AlterWithPermissions{Alter: open(false), Options: conv.Options{Archiving: conv.Archive}}))
+	for u, address := range map[chat.UserID]string{"root": "root@example.org", "twice": "twice@example.org"} {
+		do(user.FreeHandle{User: u, Handle: address}, user.SetHandle{User: u, Handle: address, Remove: true})
+	}
+	do(user.SetIdentity{User: "twice", Identity: user.Identity{Known: true}})
 	heir := []chat.Change{{User: "heir", Role: chat.Owner}}
 	do(conv.Key{Conv: plans.Conv, Sender: "ann", Device: "phone", ClientID: newID(), Seen: 2, Changes: heir, Statement: key},
 		fsmtest.Change(plans.Conv, "ann", newID(), chat.NoRole, "ann"))

@@ -54,6 +54,7 @@ type Deps struct {
 	Presence *presence.Tracker
 	// Typing sends a user's typing indicator to the other members, if the user may write in the conversation. It must not block.
 	Typing   func(conv chat.ConvID, user chat.UserID)
+	Email    bool // the node has a mailer
 	Backend  Backend
 	Tails    Tails
 	Verify   func(token string) (auth.Principal, error)

@@ -63,6 +63,9 @@ func (s *Session) features() []string {
 			all = append(all, "reports")
 		}
 	}
+	if s.deps.Email && s.deps.Backend.Level() >= fsm.Level5 {
+		all = append(all, "email")
+	}
 	if s.fileBytes() > 0 {
 		all = append(all, "files")
 	}

@@ -244,7 +244,10 @@ func permissionsOfOtherRoutes(t *testing.T, c *cluster) {
 	most.expect(t, "forbidden", "pat", "PUT", "/v1/profile", `{"name":"Pat"}`)
 	profile.expect(t, "ok", "pat", "PUT", "/v1/profile", `{"name":"Pat"}`)
 	profile.expect(t, "forbidden", "pat", "PUT", "/v1/devices/phone/push", `{"kind":"hook","endpoint":"https://127.0.0.1:1/"}`)
-	for _, route := range []string{"POST /v1/password", "POST /v1/unregister", "PUT /v1/addresses/pat@example.org", "DELETE /v1/sessions/phone"} {
+	for _, route := range []string{
+		"POST /v1/password", "POST /v1/unregister", "PUT /v1/addresses/pat@example.org", "DELETE /v1/sessions/phone",
+		"POST /v1/email/verification", "POST /v1/email/confirm",
+	} {
 		method, path, _ := strings.Cut(route, " ")
 		c.restrictedTo(auth.Read|auth.Manage|auth.Profile).expect(t, "forbidden", "pat", method, path, "")
 	}

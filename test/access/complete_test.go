@@ -14,10 +14,12 @@ import (
 // otherRoutes lists, by what guards them, the routes that have no row in the access tables. TestRolesOfRoutes covers every admin route.
 var otherRoutes = map[string]string{
 	"nothing, or a secret in the request": `
+		POST email/reset, POST email/link, POST email/invitation,
 		POST register, POST login, POST ticket, POST refresh, POST invitation, GET frontends, GET openapi.json, GET sign-in, GET sign-in/{provider},
 		GET sign-in/{provider}/callback, POST sign-in/{provider}/callback, POST sign-in/{provider}/device, POST sign-in/{provider}/ticket,
 		POST sign-in/{provider}/logout, OPTIONS files/{conv}, OPTIONS files/{conv}/{file}, DELETE files/cookie, POST /hooks/{conv}/{secret}`,
 	"it concerns only the caller's own data": `
+		GET email/addresses, POST email/verification, POST email/confirm,
 		POST logout, GET me, GET password, POST password, POST unregister, GET sessions, DELETE sessions/{device}, GET devices/{device}/push,
 		PUT devices/{device}/push, DELETE devices/{device}/push, GET profile, PUT profile, PUT profile/data, PUT profile/picture, PUT profile/status,
 		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},

@@ -40,7 +40,7 @@ var chunks = map[string][]string{
 	"js/lazy/notifier.js":      {"notifications/notifier.js"},
 	"js/lazy/person.js":        {"people/profile-card.js"},
 	"js/lazy/private/index.js": {"encryption/index.js"},
-	"js/lazy/signin.js":        {"auth/sign-in.js", "auth/ticket.js", "invitations/join-dialog.js"},
+	"js/lazy/signin.js":        {"auth/sign-in.js", "auth/ticket.js", "auth/verify-dialog.js", "invitations/join-dialog.js"},
 	"js/lazy/system-text.js":   {"messages/system-text.js"},
 }
 

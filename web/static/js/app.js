@@ -20,7 +20,7 @@ import { ProfileCards } from "./people/profile-cards.js";
 import { showBadge } from "./pwa/installable.js";
 import "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
-import { addressOf, resumeLink, takeLink } from "./shell/links.js";
+import { addressOf, isEmailedReset, resumeLink, takeLink } from "./shell/links.js";
 import { Model } from "./state/model.js";
 import { Avatar } from "./ui/avatar.js";
 import { lazy, preloadAll, preloadWhenIdle } from "./ui/lazy.js";
@@ -31,9 +31,12 @@ const nodes = new Nodes(location.origin);
 
 const Background = lazy(() => import("./shell/background.js"), "Background", "idle");
 const SignIn = lazy(() => import("./auth/sign-in.js"), "SignIn");
-const JoinDialog = lazy(() => import("./invitations/join-dialog.js"), "JoinDialog");
 const Restored = lazy(() => import("./shell/restored.js"), "Restored");
 const Settings = lazy(() => import("./settings/settings.js"), "Settings");
+const linkDialogs = {
+  join: lazy(() => import("./invitations/join-dialog.js"), "JoinDialog"),
+  verify: lazy(() => import("./auth/verify-dialog.js"), "VerifyDialog"),
+};
 const panels = {
   files: lazy(() => import("./attachments/optional.js"), "Gallery"),
   info: lazy(() => import("./details/details-panel.js"), "DetailsPanel"),
@@ -140,6 +143,7 @@ function NoConversation({ model, tell }) {
 // Who signed in before, or by the link that was opened.
 async function arrive(link) {
   const saved = () => Session.saved(nodes, storage).catch(() => undefined);
+  if (isEmailedReset(link)) return {};
   if (link?.kind !== "ticket") return { session: await saved() };
   try {
     const { signInWithTicket } = await import("./auth/ticket.js");
@@ -162,7 +166,7 @@ function App({ taken }) {
   const start = async (session, left = link) => {
     const next = await begin(session, () => end({ keep: false, why: t("app.signedOut") }));
     setReason(null);
-    if (left?.kind !== "join") dropLink();
+    if (!linkDialogs[left?.kind]) dropLink();
     if (left?.kind === "ticket") resumeLink();
     setModel(next);
   };
@@ -205,7 +209,7 @@ function App({ taken }) {
     return html`<${SignIn} nodes=${nodes} storage=${storage} onSession=${start} reason=${reason} link=${link} onClose=${() => {}} />`;
   if (model.restored) return html`<${Restored} model=${model} storage=${storageOf(model.session)} onClose=${() => start(model.session)} />`;
   return html`<${Chat} model=${model} onSignOut=${signOut} />
-    ${link && html`<${JoinDialog} model=${model} nodes=${nodes} link=${link} onClose=${dropLink} />`}`;
+    ${link && html`<${linkDialogs[link.kind]} model=${model} nodes=${nodes} link=${link} onClose=${dropLink} />`}`;
 }
 
 if (isPrivate(placeOf(here()).conv)) Encryption.load().catch(() => {}); // after a failure, its first use retries

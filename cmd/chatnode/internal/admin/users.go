@@ -278,7 +278,13 @@ func (a *app) userInviteCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 	}
 	cmd.Flags().DurationVar(&ttl, "ttl", 72*time.Hour, "how long the invitation stays valid, at most 30d")
+	address := cmd.Flags().String("email", "", "send the link to this email address instead of printing it")
+	locale := cmd.Flags().String("locale", "", "language of the email, such as de (default: English)")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
+		if *address != "" {
+			req := admin.EmailInvitationRequest{To: *address, TTLSeconds: int64(ttl / time.Second), Locale: *locale}
+			return c.Post(ctx, "/v1/admin/invitations/email", req, &struct{}{})
+		}
 		var made admin.InvitationAnswer
 		err := c.Post(ctx, "/v1/admin/invitations", admin.InvitationRequest{TTLSeconds: int64(ttl / time.Second)}, &made)
 		if err != nil {

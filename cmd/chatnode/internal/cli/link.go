@@ -13,6 +13,7 @@ import (
 const (
 	LinkTicket = "ticket" // signs the user in
 	LinkReset  = "reset"  // signs the user in after they choose a new password
+	LinkVerify = "verify" // verifies an email address
 	LinkInvite = "invite" // invitation to register an account
 	LinkJoin   = "join"   // invitation to join a conversation
 )
@@ -45,6 +46,7 @@ func ParseLink(text string) (base, kind, value string) {
 		return "", "", ""
 	}
 	kind, value, _ = strings.Cut(u.Fragment, "=")
+	value, _, _ = strings.Cut(value, "&")               // an emailed invitation has further parameters
 	base, _ = client.BaseURL(u.Scheme + "://" + u.Host) // "" for another scheme
 	return base, kind, value
 }

@@ -15,7 +15,7 @@ func AccountCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
 		a.registerCommand(), a.loginCommand(), a.logoutCommand(), a.whoamiCommand(), a.passwordCommand(), a.sessionsCommand(),
-		a.emailCommand(), a.deviceCommand(), a.profileCommand(), a.deleteAccountCommand(),
+		a.emailCommand(), a.forgotPasswordCommand(), a.deviceCommand(), a.profileCommand(), a.deleteAccountCommand(),
 	}
 }
 

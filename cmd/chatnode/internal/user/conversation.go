@@ -237,6 +237,7 @@ func (a *app) inviteCommand() *cobra.Command {
 		expires time.Duration
 		reader  bool
 		revoke  string
+		address string
 	)
 	cmd := &cobra.Command{
 		Use:   "invite CONVERSATION",
@@ -252,6 +253,9 @@ opening it in a browser or by passing it to "chatnode accept".`,
 	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the link stays valid")
 	cmd.Flags().BoolVar(&reader, "read-only", false, "give invited users read-only access")
 	cmd.Flags().StringVar(&revoke, "revoke", "", "revoke this invite link instead of creating one")
+	cmd.Flags().StringVar(&address, "email", "", "send a single-use link to this email address instead of printing it")
+	cmd.MarkFlagsMutuallyExclusive("email", "uses")
+	cmd.MarkFlagsMutuallyExclusive("email", "revoke")
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {
 		if revoke != "" {
 			return c.TakeBack(ctx, conv, strings.TrimPrefix(joinCode(revoke), string(conv)+"/"))
@@ -262,6 +266,9 @@ opening it in a browser or by passing it to "chatnode accept".`,
 		i := client.Invitation{Conv: conv, Uses: uses, Expires: time.UnixMilli(c.Welcome().TimeMS).Add(expires)}
 		if reader {
 			i.Role = chat.Reader
+		}
+		if address != "" {
+			return c.InviteByEmail(ctx, i, address, "")
 		}
 		i, err := c.Invite(ctx, i)
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 // joinCode extracts the CONVERSATION/CODE value from an invite link. It returns any other input unchanged.
 func joinCode(given string) string {
 	if _, value, ok := strings.Cut(given, "#"+cli.LinkJoin+"="); ok {
+		value, _, _ = strings.Cut(value, "&")
 		if value, err := url.PathUnescape(value); err == nil {
 			return value
 		}

@@ -29,7 +29,7 @@ as this user.
 
 USER is a username, an email address, or a link printed by
 "chatnode user add --link" or "chatnode user reset --link". With a link, you are
-prompted to choose a new password.
+prompted to choose a new password. "chatnode forgot-password" emails you a link.
 
 With --sso, omit USER and sign in through your organization's OpenID Connect
 provider. The command opens a browser. If this machine has no browser, it prints
@@ -66,7 +66,7 @@ providers, pass the provider's ID as the argument.`,
 }
 
 func (a *app) registerCommand() *cobra.Command {
-	var invitation, name string
+	var invitation, name, address string
 	cmd := &cobra.Command{
 		Use:     "register USER",
 		Short:   "Create your own account and sign in",
@@ -81,12 +81,14 @@ func (a *app) registerCommand() *cobra.Command {
 		if name != "" {
 			body["name"] = name
 		}
+		a.addEmailFields(body, address, invitation)
 		return a.signIn(cmd, "/v1/register", args[0], body)
 	}
 	signInFlags(cmd)
 	cmd.Flags().StringVar(&invitation, "invitation", "",
 		"invitation code or link; a link selects the server unless --addr is set, and a link to a conversation also adds you to it")
 	cmd.Flags().StringVar(&name, "name", "", "display name that other users see")
+	cmd.Flags().StringVar(&address, "email", "", "your email address, to be verified (default: the recipient of an emailed invitation)")
 	return cmd
 }
 

@@ -3,21 +3,24 @@ import { html, useState } from "../ui/view.js";
 import { newID } from "../../sdk/ids.js";
 import { Session } from "../../sdk/index.js";
 import { errorText, UserError } from "../i18n/error-text.js";
-import { rich, t } from "../i18n/translate.js";
+import { locale, rich, t } from "../i18n/translate.js";
 import { Inviter, obstacleOf, InvitationAvatar, termsOf, titleOf, useInvitation } from "../invitations/preview.js";
 import { deviceName } from "../lib/device-name.js";
 import { folded } from "../people/names.js";
 import { addressOf } from "../shell/links.js";
 import { Field } from "../ui/field.js";
-import { newPassword, oldPassword, useForm } from "../ui/form.js";
+import { emailAddress, newPassword, oldPassword, useForm } from "../ui/form.js";
 import { Icon } from "../ui/icons.js";
+import { useEmail, useEmailLink } from "./email-link.js";
 import { AuthLayout, fact, Heading } from "./layout.js";
+import { ForgotPassword, Reset } from "./reset.js";
 import { Providers, SignInError, signInMethods } from "./sso.js";
 
 /** The field that each error reason refers to. The messages for other reasons appear below the form. */
 const fieldByReason = {
   username_invalid: "user",
   username_taken: "user",
+  email_invalid: "email",
   name_blank: "name",
   name_too_long: "name",
   name_mixed_scripts: "name",
@@ -57,15 +60,17 @@ function describeFailure(error) {
 /** onSession gets the session, and the link if that still has to be dealt with. */
 export function SignIn({ nodes, storage, onSession, reason, link }) {
   const offer = useInvitation(nodes, link?.kind === "join" ? link.value : undefined);
+  const { user, address, error } = useEmailLink(nodes, link?.kind === "verify" && link.value);
+  const note = user ? t("address.signInToVerify", { user, address }) : error ? errorText(error) : reason;
   const [passed, pass] = useState(false); // the user knows that the link leads nowhere
-  if (link?.kind === "reset") return html`<${Reset} nodes=${nodes} storage=${storage} ticket=${link.value} onSession=${onSession} />`;
+  if (link?.kind === "reset") return html`<${Reset} nodes=${nodes} storage=${storage} link=${link} onSession=${onSession} />`;
   if (offer?.state === "waiting") return html`<${AuthLayout}><p class="soft" role="status">${t("invitations.opening")}</p><//>`;
   const [heading, why] = (offer && !passed && obstacleOf(offer)) || [];
   if (heading)
     return html`<${AuthLayout}><${Heading} title=${heading} /><p>${why}</p>
       ${offer?.state === "failed" && html`<button type="button" class="btn main wide" onClick=${offer.again}>${t("common.retry")}</button>`}
       <button type="button" class="btn wide" onClick=${() => pass(true)}>${t("common.signIn")}</button><//>`;
-  return html`<${Account} nodes=${nodes} storage=${storage} onSession=${onSession} reason=${reason} link=${link} offer=${passed ? null : offer} />`;
+  return html`<${Account} nodes=${nodes} storage=${storage} onSession=${onSession} reason=${note} link=${link} offer=${passed ? null : offer} />`;
 }
 
 /** Makes an account. Only a cluster that can show an offer is sure to take the name along with it. */
@@ -97,14 +102,18 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
   const registration = fact("registration");
   const invited = link?.kind === "invite" ? link.value : "";
   const [fresh, setFresh] = useState(signInMethods.passwords && (invited !== "" || !!offer?.registers));
-  const [typed, bind] = useForm({ name: "", password: "", invitation: invited });
-  const { name, password, invitation, user = fresh ? userNameFor(name) : "" } = typed;
+  const [forgot, setForgot] = useState(false);
+  const mails = useEmail(nodes);
+  const mailed = new URLSearchParams(link?.params);
+  const [typed, bind] = useForm({ name: "", password: "", email: mailed.get("email") ?? "", invitation: invited });
+  const { name, password, email, invitation, user = fresh ? userNameFor(name) : "" } = typed;
   const [error, setError] = useState(null);
   const [busy, setBusy] = useState(false);
 
   const submit = async (event) => {
     event.preventDefault();
     const account = { user: user.trim(), password, device_name: deviceName(), ...(fresh && invitation && { invitation: invitation.trim() }) };
+    if (fresh && mails && email.trim()) Object.assign(account, { email: email.trim(), email_proof: mailed.get("proof") ?? "", locale });
     const mistake = fresh ? checkNew(account) : null;
     setError(mistake && describeFailure(mistake));
     if (mistake) return;
@@ -125,6 +134,11 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
     setError(null);
     setFresh(!fresh);
   };
+  if (forgot) return html`<${ForgotPassword} nodes=${nodes} address=${user.includes("@") ? user : ""} onBack=${() => setForgot(false)} />`;
+  const forget = (event) => {
+    event.preventDefault();
+    setForgot(true);
+  };
   const field = (id) => ({ ...bind(id), error: error?.field === id && error.text });
   const shown = offer?.state === "open";
   const toJoin = signInMethods.passwords ? t("auth.signInOrCreateToJoin") : t("auth.signInToJoin");
@@ -143,7 +157,8 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
     <${Field} ...${field("user")} value=${user} label=${t("common.username")} dir="ltr" autocomplete="username" autocapitalize="none"
       spellcheck="false" required autofocus=${!fresh && signInMethods.providers.length === 0} hint=${fresh && t("auth.usernameHint")} />
     <${Field} ...${field("password")} label=${t("common.password")} ...${fresh ? newPassword : oldPassword} />
-    ${!fresh && html`<p class="soft">${t("auth.forgotPassword")}</p>`}
+    ${!fresh && html`<p class="soft">${mails ? html`<a href="#" onClick=${forget}>${t("address.forgot")}</a>` : t("auth.forgotPassword")}</p>`}
+    ${fresh && mails && html`<${Field} ...${field("email")} ...${emailAddress} label=${t("address.optional")} hint=${t("address.signUpHint")} />`}
     ${fresh && registration === "invite" && !invited && !offer?.registers && html`<${Field} ...${bind("invitation")} label=${t("auth.inviteCode")}
       dir="ltr" autocomplete="off" spellcheck="false" required hint=${t("auth.inviteCodeHint")} />`}
     ${error && !error.field && html`<p class="note bad" role="alert"><${Icon} name="alert" />${error.text}</p>`}
@@ -156,21 +171,3 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
 const Offer = ({ offer }) => html`<div class="offer"><${InvitationAvatar} picture=${offer.picture} room id=${offer.conv} size="xl" />
   <h1 dir="auto">${titleOf(offer)}</h1>
   ${offer.topic && html`<p dir="auto">${offer.topic}</p>`}<p class="soft terms">${termsOf(offer)}</p><${Inviter} offer=${offer} /></div>`;
-
-// Chooses a new password, by a link that holds once.
-function Reset({ nodes, storage, ticket, onSession }) {
-  const [{ password }, bind] = useForm({ password: "" });
-  const [error, setError] = useState(null);
-  const submit = async (event) => {
-    event.preventDefault();
-    setError(null);
-    try {
-      onSession(await Session.byTicket(nodes, { ticket, new_password: password, device_name: deviceName() }, storage));
-    } catch (failure) {
-      setError(failure.code === "unauthenticated" ? t("auth.resetLinkExpired") : errorText(failure));
-    }
-  };
-  return html`<${AuthLayout} onSubmit=${submit}><${Heading} title=${t("auth.choosePassword")} />
-    <${Field} ...${bind("password")} label=${t("auth.newPassword")} ...${newPassword} autofocus error=${error} />
-    <button class="btn main wide">${t("auth.saveAndSignIn")}</button><//>`;
-}

@@ -5,7 +5,7 @@ import { t } from "../i18n/translate.js";
 import "../ui/extra-icons.js";
 import { Icon } from "../ui/icons.js";
 
-/** @type {{passwords: boolean, providers: {id: string, name: string}[]}} */
+/** @type {{passwords: boolean, email?: boolean, providers: {id: string, name: string}[]}} */
 export const signInMethods = JSON.parse(document.querySelector('meta[name="sign-in"]')?.getAttribute("content") || '{"passwords":true,"providers":[]}');
 
 /** @type {Record<string, (name: string) => string>} */
@@ -29,7 +29,7 @@ export function SignInError({ value }) {
 /** An invitation is a secret, so it waits in this tab instead of going to the provider. @param {{kind: string, value: string} | null} [link] */
 function keep(link) {
   try {
-    if (link?.kind === "join") sessionStorage.setItem("link", `#join=${link.value}`);
+    if (link?.kind === "join" || link?.kind === "verify") sessionStorage.setItem("link", `#${link.kind}=${link.value}`);
   } catch {
     // The link can be opened again.
   }

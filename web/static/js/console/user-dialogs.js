@@ -1,6 +1,8 @@
 // The dialogs that show and change a user's account.
 import { html, useState } from "../ui/view.js";
+import { signInMethods as server } from "../auth/sso.js";
 import { rich, t } from "../i18n/translate.js";
+import { InviteByEmail } from "../invitations/email-form.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { CreateKey } from "./api-keys.js";
@@ -131,4 +133,6 @@ const invitationDays = 3;
 export const Invite = ({ call, onClose }) =>
   html`<${CreateLink} title=${t("consoleUsers.inviteTitle")} kind="invite" onClose=${onClose}
     create=${async () => (await call("POST", "invitations", { ttl_seconds: invitationDays * 86400 })).invitation}>
-    <p>${t("consoleUsers.inviteEffect", { count: invitationDays })}</p><${Command}>user invite</></>`;
+    <p>${t("consoleUsers.inviteEffect", { count: invitationDays })}</p>
+    ${server.email && html`<${InviteByEmail} send=${(to) => call("POST", "invitations/email", { ...to, ttl_seconds: invitationDays * 86400 })} />`}
+    <${Command}>user invite</></>`;

@@ -33,6 +33,7 @@ const byReason = {
   name_blank: () => t("error.nameBlank"),
   name_too_long: ({ limit }) => t("error.nameTooLong", { count: limit }),
   name_mixed_scripts: ({ text }) => t("error.nameMixedScripts", { word: text }),
+  email_failed: () => t("error.emailFailed"),
   email_invalid: () => t("error.emailInvalid"),
   email_taken: () => t("error.emailTaken"),
   registration_closed: () => t("error.registrationClosed"),

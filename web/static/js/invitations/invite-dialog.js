@@ -1,4 +1,5 @@
 import { html, useEffect, useState } from "../ui/view.js";
+import { inviteByEmail } from "../../sdk/email.js";
 import { listInviteLinks, revokeInviteLink } from "../../sdk/moderation.js";
 import { roleForNewMembers } from "../details/roles.js";
 import { errorText } from "../i18n/error-text.js";
@@ -8,6 +9,7 @@ import { dateAndTime } from "../lib/date-time.js";
 import { newestOf, useChanges } from "../lib/observable.js";
 import { Dialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
+import { InviteByEmail } from "./email-form.js";
 
 const onlyHere = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(location.hostname);
 
@@ -39,6 +41,7 @@ export function InviteDialog({ model, room, onClose }) {
     setInvitation(await client.invite(room.id, { role: await roleForNewMembers(model, room) }));
     setCopied(false);
   };
+  const mail = async (recipient) => inviteByEmail(client, model.session, room.id, { ...recipient, role: await roleForNewMembers(model, room) }).then(reload);
   const revoke = async ({ id, by, expires }) => {
     await revokeInviteLink(client, room.id, id);
     if (by === model.me && expires === invitation?.expires) setInvitation(null);
@@ -58,6 +61,7 @@ export function InviteDialog({ model, room, onClose }) {
         <input class="input" id="link" dir="ltr" readonly value=${link} onFocus=${(event) => event.target.select()} /></div>
       <p class="soft" role="status">${t("invitations.created", { count: invitation.uses, date: dateAndTime(invitation.expires) })}</p>`}
     ${link && onlyHere && html`<p class="note">${t("invitations.localOnly")}</p>`}
+    ${model.has("email") && html`<${InviteByEmail} send=${mail} />`}
     ${links.length > 0 && html`<ul class="records" aria-label=${t("invitations.active")}>${links.map(row)}</ul>`}
     <div class="row"><button class="btn">${t("common.done")}</button>
       ${link && "share" in navigator && html`<button type="button" class="btn" onClick=${share}>${t("invitations.share")}</button>`}

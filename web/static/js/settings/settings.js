@@ -16,6 +16,7 @@ import { Field } from "../ui/field.js";
 import { newPassword, oldPassword, useForm } from "../ui/form.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
+import { Addresses } from "./addresses.js";
 import { appearance, setAppearance } from "./appearance.js";
 import { BlockedUsers } from "./blocked.js";
 import { Availability } from "./availability.js";
@@ -29,6 +30,7 @@ const pages = {
   notifications: ["bell", t("common.notifications"), NotificationSettings],
   blocked: ["ban", t("settings.blockedUsers"), BlockedUsers],
   devices: ["laptop", t("settings.devices"), Devices],
+  email: ["at", t("address.label"), Addresses],
   password: ["lock", t("common.password"), Password],
   look: ["theme", t("settings.appearance"), Look],
   status: ["clock", t("settings.availability"), Availability],
@@ -42,6 +44,7 @@ export function Settings({ model, at, go, onSignOut }) {
   const open = letIn ? "devices" : pages[at] ? at : wide ? "profile" : null;
   const name = model.people.name(model.me);
   const [, title, Page] = pages[open] ?? [];
+  const offered = { password: signInMethods.passwords, email: !!model.has("email") };
   const link = (key) =>
     html`<li><a class="rowb" href="/#settings/${key}" aria-current=${key === open ? "page" : null} onClick=${follow}>
       <${Icon} name=${pages[key][0]} />${pages[key][1]}</a></li>`;
@@ -58,7 +61,7 @@ export function Settings({ model, at, go, onSignOut }) {
         <h2 class="grow">${t("common.settings")}</h2></header>
       <div class="profile"><${Avatar} id=${model.me} name=${name} />
         <span class="grow"><b dir="auto" translate="no">${name}</b><small translate="no">${model.people.handle(model.me)}</small></span></div>
-      <ul class="rows">${Object.keys(pages).filter((key) => signInMethods.passwords || key !== "password").map(link)}</ul>
+      <ul class="rows">${Object.keys(pages).filter((key) => offered[key] ?? true).map(link)}</ul>
       <ul class="rows last"><li><button class="rowb" onClick=${() => setOut(true)}><${Icon} name="exit" />${t("common.signOut")}</button></li></ul></nav>
     <section class="talk page" aria-label=${title ?? t("common.settings")}>${open && page}</section>
     ${out && html`<${SignOut} model=${model} onSignOut=${onSignOut} onClose=${() => setOut(false)} />`}</main>`;

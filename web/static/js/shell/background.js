@@ -1,5 +1,6 @@
 // Behavior of the whole page that renders nothing, and is therefore not part of the first load.
 import { useEffect, useLayoutEffect } from "../ui/view.js";
+import { locale } from "../i18n/translate.js";
 import { day } from "../lib/format.js";
 import { listenForShortcuts } from "./shortcuts.js";
 
@@ -20,9 +21,17 @@ function watchClock(model) {
   return () => clearInterval(timer);
 }
 
+/** Makes the server write emails in the language of this page. @param {import("../../sdk/index.js").Session} session */
+async function storeLanguage(session) {
+  const { settings } = await session.http("GET", "/v1/settings");
+  if (settings["email.language"] !== locale) await session.http("PUT", "/v1/settings/email.language", locale);
+}
+
 /** @param {import("./shortcuts.js").Props} props */
 export function Background(props) {
   useLayoutEffect(() => listenForShortcuts(props), [props.room, props.place]);
   useEffect(() => watchClock(props.model), [props.model]);
+  const mails = props.model.has("email");
+  useEffect(() => void (mails && storeLanguage(props.model.session).catch(() => {})), [props.model, mails]); // the next page load retries
   return null;
 }

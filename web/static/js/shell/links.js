@@ -1,22 +1,25 @@
 // What a link brings behind its #, as docs/reference/http-api.md has it: /#ticket=…, #reset=…, #invite=…, #join=CONV/CODE, #refused=….
-const kinds = ["ticket", "refused", "reset", "invite", "join"];
+const kinds = ["ticket", "refused", "reset", "invite", "join", "verify"];
 
-const partsOf = (hash) => hash.match(/^#(\w+)=(.+)$/) ?? [];
+const partsOf = (hash) => hash.match(/^#(\w+)=([^&]+)(.*)/) ?? [];
 
 // Takes it out of the address, so that no copy of the address gives it away. The tab's history keeps an invitation, since a phone
 // may load the page again while its user looks for a password.
 export function takeLink() {
   // A link that is opened in a tab with this page changes only the part behind the #.
   addEventListener("hashchange", () => kinds.includes(partsOf(location.hash)[1]) && location.reload());
-  const [hash, kind, value] = partsOf(location.hash || (history.state?.link ?? ""));
+  const [hash, kind, value, params] = partsOf(location.hash || (history.state?.link ?? ""));
   if (!kinds.includes(kind)) return null;
   history.replaceState(kind === "ticket" || kind === "refused" ? null : { link: hash }, "", location.pathname);
   try {
-    return { kind, value: kind === "join" ? value : decodeURIComponent(value) };
+    return { kind, params, value: kind === "join" ? value : decodeURIComponent(value) };
   } catch {
     return null; // a broken escape
   }
 }
+
+/** An emailed password link also works for a user who is still signed in. @param {{kind: string, value: string} | null} link */
+export const isEmailedReset = (link) => link?.kind === "reset" && link.value.startsWith("cnp_");
 
 // Opens the link that has waited in this tab while its user signed in at the company.
 export function resumeLink() {

@@ -15,3 +15,5 @@ export function useForm(initial) {
 
 export const oldPassword = { type: "password", required: true, autocomplete: "current-password" };
 export const newPassword = { ...oldPassword, autocomplete: "new-password", hint: t("ui.passwordHint") };
+// Browsers reject some valid addresses in a field of the type "email", so the server validates them.
+export const emailAddress = { label: t("address.label"), inputmode: "email", autocomplete: "email", autocapitalize: "none", spellcheck: false, dir: "ltr" };
