@@ -53,6 +53,7 @@ func (c *cluster) plant() {
 		user.Touch{User: lee, Seen: []user.Seen{{User: lee, Minute: 7}}},
 		user.SetTarget{User: lee, Device: "mineDevice", Target: []byte(`{"kind":"fcm","token":"hiddenToken"}`)},
 		user.SetHandle{User: lee, Handle: "mineAddress@example.org"}, user.ClaimHandle{User: lee, Handle: "mineAddress@example.org"},
+		user.AddAddress{User: lee, Address: "minePending@example.org"},
 		user.SaveDraft{User: lee, Conv: "tea", Text: "mineDraft"},
 		user.SetIdentity{User: lee, Identity: user.Identity{Known: true, Name: "mineIdentity"}},
 		user.SetProfileData{User: lee, Data: `{"a":"mineData"}`},

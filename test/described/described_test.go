@@ -75,6 +75,7 @@ func TestEveryOperationSucceeds(t *testing.T) {
 	w.run(moderation)
 	w.run(lists)
 	w.frames()
+	w.accountMail()
 	w.run(removals)
 	w.run(lists)
 	w.operate(n)

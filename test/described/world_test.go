@@ -40,6 +40,7 @@ type world struct {
 	url       string
 	transport *conform.Transport
 	vars      map[string]any
+	smtp      *emailtest.Server
 }
 
 func (w *world) config(id string) node.Config {
@@ -48,7 +49,10 @@ func (w *world) config(id string) node.Config {
 	cfg.Auth.Secret, cfg.Auth.Findable, cfg.Private.Allow, cfg.Zone = secret, "everyone", "yes", "a"
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
 	cfg.Push.Allow, cfg.Previews.Allow = []string{"127.0.0.1/32"}, []string{"127.0.0.1/32"}
-	cfg.Email = emailtest.Start(w, emailtest.Options{}).Config()
+	if w.smtp == nil {
+		w.smtp = emailtest.Start(w, emailtest.Options{})
+	}
+	cfg.Email = w.smtp.Config()
 	return cfg
 }
 
