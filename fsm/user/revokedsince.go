@@ -78,6 +78,8 @@ func (c Comparison) addresses(u chat.UserID) error {
 	if id := then.Identity; id.Address != "" && !later.Verified(id.Address) {
 		id.Address = ""
 		repeat(SetIdentity{User: u, Identity: id})
+	} else if !id.Known && later.Identity.Known && len(then.Addresses) > 0 { // the remaining addresses no longer reset the password
+		repeat(SetIdentity{User: u, Identity: Identity{Known: true}})
 	}
 	return err
 }

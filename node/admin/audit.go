@@ -140,6 +140,9 @@ func targetOf(r *http.Request) string {
 			fields[name] = v
 		}
 	}
+	if strings.HasSuffix(r.URL.Path, "/email") { // the audit log would keep an address after its user is erased
+		delete(fields, "to")
+	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if v := fields[name]; v != "" && v != false {

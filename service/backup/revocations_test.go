@@ -144,7 +144,7 @@ func TestLaterRevocations(t *testing.T) {
 	for u, address := range map[chat.UserID]string{"root": "root@example.org", "twice": "twice@example.org"} {
 		do(user.FreeHandle{User: u, Handle: address}, user.SetHandle{User: u, Handle: address, Remove: true})
 	}
-	do(user.SetIdentity{User: "twice", Identity: user.Identity{Known: true}})
+	do(user.SetIdentity{User: "twice", Identity: user.Identity{Known: true}}, user.SetIdentity{User: "guest", Identity: user.Identity{Known: true}})
 	heir := []chat.Change{{User: "heir", Role: chat.Owner}}
 	do(conv.Key{Conv: plans.Conv, Sender: "ann", Device: "phone", ClientID: newID(), Seen: 2, Changes: heir, Statement: key},
 		fsmtest.Change(plans.Conv, "ann", newID(), chat.NoRole, "ann"))

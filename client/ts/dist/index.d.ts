@@ -12,6 +12,8 @@ export { Client } from "./client.js";
 export { contentOf, type Content } from "./content.js";
 export { ChatError, Rewound, type Code, type ErrorArgs } from "./errors.js";
 export { readDrafts, saveDraft, type DraftChange } from "./drafts.js";
+export { confirmEmail, emailAddresses, inviteByEmail, previewEmailLink, removeEmail, requestPasswordReset, verifyEmail } from "./email.js";
+export type { EmailAddress, EmailLink, Recipient } from "./email.js";
 export { Feed, type FeedOptions } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export type { History, Root } from "./history.js";

@@ -11,6 +11,7 @@ export { Client } from "./client.js";
 export { contentOf } from "./content.js";
 export { ChatError, Rewound } from "./errors.js";
 export { readDrafts, saveDraft } from "./drafts.js";
+export { confirmEmail, emailAddresses, inviteByEmail, previewEmailLink, removeEmail, requestPasswordReset, verifyEmail } from "./email.js";
 export { Feed } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export { isOtherCluster, newID } from "./ids.js";

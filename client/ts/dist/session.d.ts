@@ -37,12 +37,16 @@ export declare class Session {
     /**
      * Creates an account and signs in. `invitation` is an account invitation code, which some servers require.
      * Alternatively, `join` is a conversation invitation in the form CONVERSATION/CODE, which also makes the user a member.
-     * `name` is the user's display name.
+     * `name` is the user's display name. `email` receives a verification link in the language of `locale`, unless `email_proof` is the
+     * value `proof` of an invite link that was sent to it.
      */
     static register(node: Address, account: Credentials & {
         invitation?: string;
         join?: string;
         name?: string;
+        email?: string;
+        email_proof?: string;
+        locale?: string;
     }, storage?: Storage): Promise<Session>;
     /** Signs in with a single-use ticket from a sign-in link. Some tickets also let the user set a new password. */
     static byTicket(node: Address, use: {

@@ -43,7 +43,8 @@ export class Session {
     /**
      * Creates an account and signs in. `invitation` is an account invitation code, which some servers require.
      * Alternatively, `join` is a conversation invitation in the form CONVERSATION/CODE, which also makes the user a member.
-     * `name` is the user's display name.
+     * `name` is the user's display name. `email` receives a verification link in the language of `locale`, unless `email_proof` is the
+     * value `proof` of an invite link that was sent to it.
      */
     static register(node, account, storage) {
         return Session.open(node, "/v1/register", { body: account, key: newID() }, storage);

@@ -116,7 +116,7 @@ func (w mailWalk) addAddress(s, signedOut screen) {
 	s.load(link)
 	s.see("error.linkExpired")
 	s.load("/#settings/email")
-	s.see("address.verified")
+	s.see("address.primary")
 	s.show(".cards .tool", "address.removeEffect")
 	s.tap("dialog .stop")
 	run[bool](s.person, `person.until(() => document.querySelectorAll(".cards li").length === 1)`)
@@ -134,7 +134,7 @@ func (w mailWalk) invite(ann, guest screen) {
 	ann.fill("#email", "bob@example.net") // the mail server rejects this domain
 	ann.show("address.sendInvitation", "error.emailInvalid")
 	ann.fill("#email", "bob@example.org")
-	ann.show("address.sendInvitation", "dialog .note.ok")
+	ann.show("address.sendInvitation", "dialog .note[role=status]")
 	if n := run[int](ann.person, `document.querySelectorAll("dialog .records li").length`); n != 1 {
 		t.Errorf("%d invite links are active, want only the one that was sent", n)
 	}
@@ -147,9 +147,12 @@ func (w mailWalk) invite(ann, guest screen) {
 	guest.load(link)
 	guest.show("address.verify", "address.nowVerified")
 
-	ann.load("/console/users")
+	ann.load("/console/people")
 	ann.tap("consoleUsers.inviteAction")
 	ann.fill("#email", "cas@example.org")
 	ann.show("address.sendInvitation", "address.invited")
 	w.link(t, "cas@example.org")
+	if log := w.cluster.Nodes[0].Log(); strings.Contains(log, "@example.") {
+		t.Errorf("the log contains an address:\n%s", log)
+	}
 }

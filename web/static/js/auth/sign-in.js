@@ -154,11 +154,11 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
   if (!signInMethods.passwords) return html`<${AuthLayout} inviting=${shown}>${top}<p class="soft">${t("auth.ssoOnly")}</p><//>`;
   return html`<${AuthLayout} inviting=${shown} onSubmit=${submit}>${top}
     ${fresh && html`<${Field} ...${field("name")} label=${t("auth.yourName")} autocomplete="name" dir="auto" maxlength="60" autofocus />`}
+    ${fresh && mails && html`<${Field} ...${field("email")} ...${emailAddress} label=${t("address.optional")} hint=${t("address.signUpHint")} />`}
     <${Field} ...${field("user")} value=${user} label=${t("common.username")} dir="ltr" autocomplete="username" autocapitalize="none"
       spellcheck="false" required autofocus=${!fresh && signInMethods.providers.length === 0} hint=${fresh && t("auth.usernameHint")} />
     <${Field} ...${field("password")} label=${t("common.password")} ...${fresh ? newPassword : oldPassword} />
     ${!fresh && html`<p class="soft">${mails ? html`<a href="#" onClick=${forget}>${t("address.forgot")}</a>` : t("auth.forgotPassword")}</p>`}
-    ${fresh && mails && html`<${Field} ...${field("email")} ...${emailAddress} label=${t("address.optional")} hint=${t("address.signUpHint")} />`}
     ${fresh && registration === "invite" && !invited && !offer?.registers && html`<${Field} ...${bind("invitation")} label=${t("auth.inviteCode")}
       dir="ltr" autocomplete="off" spellcheck="false" required hint=${t("auth.inviteCodeHint")} />`}
     ${error && !error.field && html`<p class="note bad" role="alert"><${Icon} name="alert" />${error.text}</p>`}

@@ -27,5 +27,5 @@ export function InviteByEmail({ send }) {
   return html`<${Field} ...${bind("email")} ...${emailAddress} label=${t("address.invite")} autocomplete="off" error=${state.error} readonly=${state.busy}
       onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === "Enter" && !event.isComposing && submit(event)} />
     <p><button type="button" class="btn" aria-disabled=${state.busy} onClick=${submit}>${t("address.sendInvitation")}</button></p>
-    ${state.sent && html`<p class="note ok" role="status">${t("address.invited", { address: state.sent })}</p>`}`;
+    ${state.sent && html`<p class="note" role="status">${t("address.invited", { address: state.sent })}</p>`}`;
 }

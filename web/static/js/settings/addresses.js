@@ -28,8 +28,8 @@ export function Addresses({ model: { session } }) {
   const close = () => setDialog(null);
   const card = (/** @type {import("../../sdk/email.js").EmailAddress} */ { address, verified, primary, managed }) => html`<li key=${address}>
     <span class="grow"><b><bdi dir="ltr" translate="no">${address}</bdi></b>
-      <small>${primary ? t("address.primary") : verified ? t("address.verified") : t("address.unverified")}</small></span>
-    ${!verified && html`<button class="btn s" onClick=${() => setDialog({ address })}>${t("address.resend")}</button>`}
+      <small>${primary ? t("address.primary") : verified ? t("address.verified") : t("address.unverified")}</small>
+      ${!verified && html`<button class="btn s" onClick=${() => setDialog({ address })}>${t("address.resend")}</button>`}</span>
     ${!managed && html`<${IconButton} icon="trash" label=${t("common.remove")} onClick=${() => setDialog({ address, remove: true })} />`}</li>`;
   return html`<p class="soft">${t("address.purpose")}</p>
     ${note && html`<p class="note ${note[1]}" role="status">${note[0]}</p>`}
