@@ -2,10 +2,8 @@ package chat
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -88,26 +86,13 @@ func (d DoNotDisturb) Active(now time.Time) bool {
 	return now.UnixMilli() < d.UntilMS || d.Schedule != nil && d.Schedule.includes(now)
 }
 
-// zones caches time zones by name, because loading one reads a file. It is limited by the size of the time zone database.
-var zones sync.Map
-
-func loadZone(name string) (*time.Location, error) {
-	if zone, ok := zones.Load(path.Clean(name)); ok {
-		return zone.(*time.Location), nil
-	}
-	zone, err := time.LoadLocation(name)
-	if err == nil {
-		zones.Store(path.Clean(name), zone)
-	}
-	return zone, err
+func (q *QuietHours) includes(now time.Time) bool {
+	zone, err := time.LoadLocation(q.Zone)
+	return err == nil && q.IncludesLocal(now.In(zone))
 }
 
-func (q *QuietHours) includes(now time.Time) bool {
-	zone, err := loadZone(q.Zone)
-	if err != nil {
-		return false
-	}
-	local := now.In(zone)
+// IncludesLocal reports whether a time, which must already be in the schedule's zone, is within the quiet hours.
+func (q *QuietHours) IncludesLocal(local time.Time) bool {
 	clock, today := local.Format(clockLayout), local.Weekday() // times in this layout can be compared as strings
 	if q.Start < q.End {
 		return slices.Contains(q.Days, today) && q.Start <= clock && clock < q.End

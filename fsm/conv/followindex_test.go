@@ -136,7 +136,8 @@ func checkFollowed(t *testing.T, model *fsmtest.Model, r *replica, user chat.Use
 		}
 	}
 	for _, row := range model.Feed(user) {
-		if c := model.Convs[row.Conv]; row.Answer != 0 && row.Flags&rows.Hidden == 0 {
+		c := model.Convs[row.Conv]
+		if row.Answer != 0 && row.Flags&rows.Hidden == 0 {
 			for _, e := range c.UnreadAnswers(user) {
 				want = append(want, fmt.Sprint(row.Conv, " ", c.Thread(e.Seq)))
 			}

@@ -36,7 +36,7 @@ type OwnersDeps struct {
 // Facts is the stored presence data of a user.
 type Facts struct {
 	Reach Reach
-	Pause chat.DoNotDisturb
+	Pause Pause
 	Seen  uint64 // last-seen time in minutes since the Unix epoch; 0 if unknown
 }
 

@@ -39,10 +39,10 @@ func TestDoNotDisturbIsPushedOnTime(t *testing.T) {
 				t.Fatalf("do not disturb did not become %v at %v", paused, at)
 			}
 		}
-		c.pause.Store(chat.DoNotDisturb{
+		c.pause.Store(Pause{zone: time.UTC, DoNotDisturb: chat.DoNotDisturb{
 			UntilMS:  midnight.Add(90 * time.Second).UnixMilli(),
 			Schedule: &chat.QuietHours{Zone: "UTC", Days: []time.Weekday{time.Saturday}, Start: "00:03", End: "00:05"},
-		})
+		}})
 		time.AfterFunc(time.Until(midnight.Add(20*time.Second)), func() { f.Refresh("u2") })
 		expect(20*time.Second, true)
 		expect(90*time.Second, false)

@@ -33,7 +33,7 @@ type cluster struct {
 	wg    sync.WaitGroup
 
 	hidden atomic.Bool  // everybody, from now on
-	pause  atomic.Value // everybody's chat.DoNotDisturb
+	pause  atomic.Value // everybody's Pause
 
 	mu       sync.Mutex // guards what follows
 	leaders  [simGroups]shard.NodeID
@@ -78,7 +78,7 @@ func (c *cluster) addStore(id shard.NodeID) {
 	owners := NewOwners(c.config(), OwnersDeps{
 		Leads: func(g shard.GroupID) bool { node, _ := c.leader(g); return node == id },
 		Facts: func(shard.GroupID, chat.UserID) (Facts, error) {
-			pause, _ := c.pause.Load().(chat.DoNotDisturb)
+			pause, _ := c.pause.Load().(Pause)
 			if c.hidden.Load() {
 				return Facts{Reach: Nobody, Pause: pause}, nil
 			}

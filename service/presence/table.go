@@ -39,7 +39,7 @@ type record struct {
 	watchers []*reporter
 	known    bool // the `reach`, `pause` and `lastSeen` fields have been loaded from storage
 	reach    Reach
-	pause    chat.DoNotDisturb
+	pause    Pause
 	paused   bool   // whether `pause` applied at the last step with a watcher
 	met      bool   // a tracker has reported the user's sessions, which overrides the states that watchers show
 	lastSeen uint64 // in minutes since the Unix epoch

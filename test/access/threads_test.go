@@ -4,15 +4,15 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 )
 
 func TestThreadsAreMergedAndHidden(t *testing.T) {
 	t.Parallel()
 	c := start(t)
-	ann := c.sdk(t, "ann")
+	ann, bob := c.sdk(t, "ann"), c.sdk(t, "bob")
 	want := func(what, expected string) {
 		t.Helper()
 		var got []string
@@ -38,12 +38,25 @@ func TestThreadsAreMergedAndHidden(t *testing.T) {
 	}
 	c.plainRequest(t, "ann", "POST", "/v1/conversations/b/answers/read", `{"read":3}`)
 	want("with one thread read", "a! c! d! e! b!")
-	if err := c.sdk(t, "bob").Ban(t.Context(), "c", "ann", ""); err != nil {
+	if err := bob.Ban(t.Context(), "c", "ann", ""); err != nil {
 		t.Fatal(err)
 	}
 	want("after a ban", "a! d! e! b!")
 	c.must(t, "ann", "d~ann~bob", new(verbs["block"]))
 	want("after a block", "a d e b")
+	for i, expected := range []string{"a e b", "a d e b"} {
+		if _, err := bob.Alter(t.Context(), "d", client.Changes{Archived: new(i == 0)}); err != nil {
+			t.Fatal(err)
+		}
+		want("after archiving or restoring", expected)
+	}
+	if _, err := bob.EraseAll(t.Context(), "a", "bob"); err != nil {
+		t.Fatal(err)
+	}
+	wait.True(t, "the erased thread is gone", func() bool {
+		page, err := ann.Threads(t.Context(), "", 0)
+		return err == nil && len(page.Threads) == 3
+	})
 	for _, query := range []string{"page=x", "page=CAE", "limit=0", "limit=101"} {
 		if got := c.plainRequest(t, "ann", "GET", "/v1/threads?"+query, ""); !strings.HasPrefix(got, "400") {
 			t.Errorf("%s: %s", query, got)
@@ -64,7 +77,7 @@ func TestDoNotDisturbIsAsPrivateAsPresence(t *testing.T) {
 		})
 	}
 	sees("it is off", "bob", true, false)
-	c.plainRequest(t, "ann", "PUT", "/v1/do-not-disturb", fmt.Sprintf(`{"until_ms":%d}`, time.Now().Add(time.Hour).UnixMilli()))
+	c.plainRequest(t, "ann", "PUT", "/v1/do-not-disturb", `{"schedule":{"zone":"Asia/Kolkata","days":[0,1,2,3,4,5,6],"start":"09:00","end":"09:00"}}`)
 	sees("it is on", "bob", true, true)
 	sees("it is sent only on request", "bob", false, false)
 	sees("it is hidden from a stranger", "cy", true, false)

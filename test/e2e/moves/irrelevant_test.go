@@ -47,11 +47,19 @@ func TestSkippedGroupsChangeNoResult(t *testing.T) {
 		if i > 0 { // the conversation arrives in a group that has skipped bob so far
 			c.move(i == 1, "tea")
 		}
-		must(ann.Send(c.ctx, client.Message{Conv: "tea", Text: "oolong for @bob", Mentions: []chat.UserID{"bob"}}))
+		root := must(ann.Send(c.ctx, client.Message{Conv: "tea", Text: "oolong for @bob", Mentions: []chat.UserID{"bob"}}))
 		told(func(r wire.FeedRow) bool { return int(r.Unread) == i+1 })
 		f := feed(bob, empty)
 		if int(f.TotalUnread) != i+1 || !slices.ContainsFunc(f.Rows, func(r wire.FeedRow) bool { return r.Conv == "cake" && r.Deleted }) {
 			t.Errorf("after %d moves, the changes are %+v", i, f)
+		}
+		must(ann.Send(c.ctx, client.Message{Conv: "tea", Text: "or sencha", Target: root.Seq, ThreadOnly: true}))
+		threads := whole(t, func() ([]chat.FollowedThread, bool) {
+			page := must(ann.Threads(c.ctx, "", 0))
+			return page.Threads, page.Partial
+		})
+		if len(threads) != i+1 {
+			t.Errorf("after %d moves, the followed threads are %+v", i, threads)
 		}
 		for name, find := range map[string]func() (wire.Found, error){
 			"search":   func() (wire.Found, error) { return bob.Search(c.ctx, client.SearchQuery{Text: "oolong"}) },

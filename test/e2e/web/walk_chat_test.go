@@ -94,6 +94,7 @@ func tourSignUp(s screen) {
 func tourList(s screen) {
 	s.see(`.conv[href$="~bob"] .badge`)
 	s.show("list.filterMentions", ".hits button")
+	s.show("list.filterThreads", ".threads li")
 	s.tap("list.filterAll")
 	s.openMenu(`.conv[href="/c/x3"]`, "contextmenu")
 	s.show("notifications.openMute", "notifications.muteForHour")
