@@ -41,6 +41,7 @@ func (s *Server) accountRoutes() {
 	v1.PUT("/profile/status", manage(withBody(s.setStatus)))
 	s.get("/v1/do-not-disturb", read(s.doNotDisturb))
 	v1.PUT("/do-not-disturb", manage(withBody(s.setDoNotDisturb)))
+	s.emailNoticeRoutes()
 	s.get("/v1/users/:user", read(s.profile))
 	s.get("/v1/settings", read(withSecret(s.settings))) // settings may contain secrets
 	v1.PUT("/settings/:name", manage(s.setSetting))

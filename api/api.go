@@ -51,6 +51,8 @@ type Deps struct {
 	Now       func() time.Time
 	Logger    *slog.Logger
 	Routes    []Route // served beside the API: sockets, health, metrics, control
+
+	EmailNotices bool // the server is configured to send them
 }
 
 // Route hands a path to a handler as it is, for its methods. Every answer has

@@ -55,7 +55,8 @@ func (c *cluster) plant() {
 		user.SetHandle{User: lee, Handle: "mineAddress@example.org"}, user.ClaimHandle{User: lee, Handle: "mineAddress@example.org"},
 		user.AddAddress{User: lee, Address: "minePending@example.org"},
 		user.SaveDraft{User: lee, Conv: "tea", Text: "mineDraft"},
-		user.SetIdentity{User: lee, Identity: user.Identity{Known: true, Name: "mineIdentity"}},
+		user.SetIdentity{User: lee, Identity: user.Identity{Known: true, Name: "mineIdentity", Address: "lee@example.org"}},
+		user.NewEmailDue([]user.News{{User: lee, Conv: "hiddenNotice", No: 1}}, false), user.SetEmailNotices{User: lee, Off: true},
 		user.SetProfileData{User: lee, Data: `{"a":"mineData"}`},
 		user.SetAvailability{User: lee, Name: user.StatusRow, Value: `{"text":"mineStatus"}`},
 		user.SetRecord{Roster: roster, Record: user.Record{

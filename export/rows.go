@@ -44,7 +44,7 @@ var handlers = fsm.MustHandlers(fsm.StageExport, map[string]func(*Cluster, conte
 	"account": (*Cluster).account, "profile": (*Cluster).profile, "profile data": (*Cluster).profileData, "availability": (*Cluster).availability,
 	"addresses": (*Cluster).addresses, "settings": (*Cluster).settings, "contacts": (*Cluster).contacts, "drafts": (*Cluster).drafts,
 	"last seen": (*Cluster).lastSeen, "push": (*Cluster).push, "identity": (*Cluster).identity, "origin": (*Cluster).origin, "scim": (*Cluster).scim,
-	"entries": (*Cluster).authorship, "memberships": (*Cluster).memberships, "restrictions": (*Cluster).restrictions,
+	"entries": (*Cluster).authorship, "memberships": (*Cluster).memberships, "restrictions": (*Cluster).restrictions, "email notices": (*Cluster).emailNotices,
 })
 
 // account omits the password hash, which is a credential.
@@ -166,6 +166,17 @@ func (c *Cluster) push(ctx context.Context, u chat.UserID, to *userData) error {
 			return err
 		}
 		to.add("push_subscription", object{"device": one.Device, "kind": t.Kind, "locale": t.Locale, "time_ms": one.SetMS})
+	}
+	return err
+}
+
+func (c *Cluster) emailNotices(ctx context.Context, u chat.UserID, to *userData) error {
+	enabled, _, err := c.Accounts.EmailNotices(ctx, u)
+	if reason, _ := chat.ReasonOf(err); reason == chat.ReasonUpgradeRequired {
+		return nil
+	}
+	if err == nil && !enabled {
+		to.add("email_notices", object{"enabled": false})
 	}
 	return err
 }

@@ -29,7 +29,10 @@ const (
 	AreaWebhook byte = 0x13 // cluster webhooks: hash64 (slot first) ‖ idhash
 	AreaRequest byte = 0x17 // remembered requests: slot ‖ bucket
 	AreaAuthor  byte = 0x18 // conversations by author: user ‖ 0 ‖ conversation
-	AreaEnd     byte = 0xff // behind all areas
+
+	AreaEmailDue byte = 0x1b // pending email notices: hash64 (slot first) ‖ idhash
+
+	AreaEnd byte = 0xff // behind all areas
 )
 
 // GroupBytes is the length of the group's prefix of every key. Checksums cover

@@ -93,6 +93,7 @@ type FeedSink interface {
 // DueSink is a [Sink] that also wants to know who is to be told of messages, before a view shows it.
 type DueSink interface {
 	Due(group uint32, index uint64, user chat.UserID, bulk bool)
+	EmailDue(group uint32, index uint64, user chat.UserID, bulk bool)
 }
 
 // LargeChannelSink is a [Sink] that is told which of the conversations with new entries are large channels.

@@ -58,6 +58,7 @@ const (
 	QueryRoles           = 91
 	QueryMemberKeys      = 92
 	QueryBlocked         = 93
+	QueryMissed          = 97
 	QueryChanges         = 220 // fsm/changes
 	QueryChangeEnds      = 221 // fsm/changes
 	QueryChangeBacklog   = 222 // fsm/changes

@@ -48,6 +48,11 @@ var RowKinds = []RowKind{
 	{AreaHandle, 0, Level2, UserInValue, exported("addresses"), cleaned("addresses"), reverts},      // owner of an email address or another handle
 	{AreaDue, 0, Level2, UserInPlace, bookkeeping, deleted("push"), derived},                        // pending push notifications
 
+	// Email notices.
+	{AreaUser, 0x34, Level5, UserInPlace, exported("email notices"), WithAccount, repeated("accounts")}, // opt-out
+	{AreaEmailDue, 0, Level5, UserInPlace, bookkeeping, deleted("notice"), derived},                     // pending notices
+	{AreaGroup, 'Y', Level5, Nobody, none, none, reverts},                                               // log position
+
 	// SCIM; see fsm/user/roster.go.
 	{AreaRoster, 0x01, Level3, Nobody, none, none, derived},                                      // totals
 	{AreaRoster, 0x02, Level3, UserInValue, exported("scim"), cleaned("scim"), repeated("scim")}, // provisioned user

@@ -36,6 +36,8 @@ var areas = [256]slotRule{
 	AreaAuthor:  {slot: bySecondID},
 	AreaFile:    {slot: byPlace, placed: true},
 	AreaSummary: {slot: byPlace, placed: true},
+
+	AreaEmailDue: {slot: byPlace, placed: true},
 }
 
 // letters holds the [slotRule] for each kind of row in [AreaGroup], indexed by the letter in the key that identifies the kind.
@@ -59,6 +61,7 @@ var letters = [256]slotRule{
 	'W': {stays: true},    // the progress of the author backfill
 	'T': {stays: true},    // the number of push subscriptions
 	'P': {stays: true},    // the log position of push notifications
+	'Y': {stays: true},    // the log position of email notices
 
 	'A': {slot: byFirstID}, // a running job that deletes one user's messages in a conversation
 	'X': {slot: byID},      // a deleted user whose messages are being erased

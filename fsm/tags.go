@@ -66,6 +66,11 @@ const (
 	TagSetProfileData Tag = 366
 
 	TagSetAvailability Tag = 390
+
+	TagEmailDue        Tag = 400
+	TagEmailed         Tag = 401
+	TagEmailCursor     Tag = 402
+	TagSetEmailNotices Tag = 403
 	TagJoin            Tag = 58
 	TagSetDefault      Tag = 59
 	TagOnboarded       Tag = 367
@@ -236,6 +241,11 @@ var commands = [...]struct {
 	TagSetProfileData: {Level4, keyed},
 
 	TagSetAvailability: {Level4, keyed},
+
+	TagEmailDue:        {Level5, keyed},
+	TagEmailed:         {Level5, keyed},
+	TagEmailCursor:     {Level5, wholeGroup},
+	TagSetEmailNotices: {Level5, keyed},
 	TagJoin:            {Level4, keyed},
 	TagSetDefault:      {Level4, keyed},
 	TagOnboarded:       {Level4, keyed},

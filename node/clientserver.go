@@ -192,7 +192,8 @@ func (n *base) handler(
 		Sender: deps.Sender, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
-		Files: n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso,
+		EmailNotices: n.sendsEmailNotices(),
+		Files:        n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso,
 	})
 }
 

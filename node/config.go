@@ -22,6 +22,7 @@ import (
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/beforesend"
 	"github.com/chatnode/chatnode/service/changestream"
+	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/files/attachments"
 	"github.com/chatnode/chatnode/service/linkpreview"
 	"github.com/chatnode/chatnode/service/presence"
@@ -181,6 +182,7 @@ func Default() Config {
 		Cluster:   Cluster{Groups: 8, Replicas: 3, JoinTimeout: time.Minute},
 		Presence:  presence.DefaultSettings(),
 		Push:      push.DefaultConfig(),
+		Email:     email.DefaultConfig(),
 		Previews:  linkpreview.DefaultConfig(),
 		Private:   Private{Allow: "no"},
 		Reports:   Reports{Conv: "chatnode:reports"},

@@ -40,6 +40,7 @@ func (n *Node) slotsMoved(m *shard.Map) {
 		if n.host.IsLeader(g) {
 			n.moves.Gained(g)
 			n.push.Leads(g)
+			n.emailNotices.Leads(g)
 		}
 	}
 }
@@ -48,6 +49,7 @@ func (n *Node) slotsMoved(m *shard.Map) {
 func (n *Node) slotsChanged(c fsm.SlotChange) {
 	if c.Step == fsm.Activated {
 		n.push.Gained(shard.GroupID(c.Group), c.Index)
+		n.emailNotices.Gained(shard.GroupID(c.Group), c.Index)
 	}
 }
 

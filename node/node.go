@@ -66,6 +66,7 @@ type Node struct {
 	guesses        account.LoginThrottle // counts failed sign-ins for the Raft groups that this node leads
 	presenceOwners *presence.Owners
 	push           *push.Service
+	emailNotices   *push.Service
 	agent          *membership.Agent
 	admission      *membership.Admission
 	mover          *mover.Mover

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"context"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/service/push"
@@ -43,14 +45,34 @@ func (n *Node) startPush() error {
 			"set push.resume to the cluster ID on every node", "cluster", n.cluster)
 		return nil
 	}
-	n.push = push.New(n.cfg.Push, push.Deps{
-		Level: n.agent.Level, Led: n.host.Led, View: n.ledView, Propose: n.leaderJobs().Apply, Router: n.router, Active: n.presenceOwners.Active,
-		Sender: senders, Post: senders.Post, Logger: n.log,
-		Follow: func(u chat.UserID, moved func()) func() { return n.follows.Open(u, func(shard.GroupID) { moved() }) },
-	})
+	deps := n.pushDeps()
+	deps.Sender, deps.Post = senders, senders.Post
+	n.push = push.New(n.cfg.Push, deps)
 	n.push.RegisterMetrics(n.metrics)
 	n.background("push", n.push.Run)
 	return nil
+}
+
+func (n *base) sendsEmailNotices() bool { return n.mailer != nil && n.cfg.Email.NoticeDelay > 0 }
+
+// startEmailNotices starts sending email notices for the Raft groups that this node leads.
+func (n *Node) startEmailNotices() {
+	switch {
+	case n.cfg.Email.NoticeDelay == 0 || n.awaitsPushResume():
+	case n.mailer == nil:
+		n.background("email notices", func(ctx context.Context) { push.WarnWithoutEmail(ctx, n.pushDeps()) })
+	default:
+		n.emailNotices = push.NewEmail(n.cfg.Push, n.pushDeps(), push.EmailDeps{Mailer: n.mailer, Delay: n.cfg.Email.NoticeDelay, Secret: n.secrets.Signer})
+		n.background("email notices", n.emailNotices.Run)
+	}
+	n.emailNotices.RegisterEmailMetrics(n.metrics)
+}
+
+func (n *Node) pushDeps() push.Deps {
+	return push.Deps{
+		Level: n.agent.Level, Led: n.host.Led, View: n.ledView, Propose: n.leaderJobs().Apply, Router: n.router, Active: n.presenceOwners.Active, Logger: n.log,
+		Follow: func(u chat.UserID, moved func()) func() { return n.follows.Open(u, func(shard.GroupID) { moved() }) },
+	}
 }
 
 // ledView returns a view of a Raft group, or an error if this node is not its leader.

@@ -91,11 +91,15 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 			return nil
 		}
 		moves := n.moves.Group(g)
-		return feedSink{n.bus, moves, n.changes.ends.Lead(g, n.host.Applied(g), moves.ChangeIndexMoved), n.changes.webhooks.Sink(g), n.overload, n.push, g}
+		return feedSink{
+			n.bus, moves, n.changes.ends.Lead(g, n.host.Applied(g), moves.ChangeIndexMoved), n.changes.webhooks.Sink(g), n.overload,
+			n.push, n.emailNotices, g,
+		}
 	})
 	n.background("moves", n.moves.Run)
 	n.startFollows(n.moves)
 	n.openPresence()
+	n.startEmailNotices()
 	if err := n.startPush(); err != nil {
 		return nil, nil, err
 	}
@@ -218,6 +222,7 @@ type feedSink struct {
 	webhookSink
 	fsm.LargeChannelSink
 	push  *push.Service
+	email *push.Service
 	group shard.GroupID
 }
 
@@ -230,11 +235,17 @@ var (
 func (s feedSink) Moved(index uint64, id chat.ConvID, head chat.Seq) {
 	s.GroupMoves.Moved(index, id, head)
 	s.push.Appended(s.group, index, id)
+	s.email.Appended(s.group, index, id)
 }
 
 // Due implements [fsm.DueSink].
 func (s feedSink) Due(group uint32, index uint64, u chat.UserID, bulk bool) {
 	s.push.Due(group, index, u, bulk)
+}
+
+// EmailDue implements [fsm.DueSink].
+func (s feedSink) EmailDue(group uint32, index uint64, u chat.UserID, bulk bool) {
+	s.email.Due(group, index, u, bulk)
 }
 
 // feed gives the live feed of what a node leads.
@@ -281,11 +292,13 @@ func (n *Node) leaderChanged(c raftgroup.Change) {
 	if c.Local {
 		n.moves.Lead(c.Group)
 		n.push.Leads(c.Group)
+		n.emailNotices.Leads(c.Group)
 	} else {
 		n.moves.Resign(c.Group)
 		n.bus.Resign()
 		n.presenceOwners.Resign()
 		n.push.Resign()
+		n.emailNotices.Resign()
 	}
 	if c.Group == shard.Meta {
 		n.agent.Wake()

@@ -74,6 +74,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagSetProfileData:   overwritesAll[user.SetProfileData](byKey, "profile data"),
 	fsm.TagSetIdentity:      overwritesAll[user.SetIdentity](byRouter, "identity"),
 	fsm.TagSetAvailability:  overwrites(byKey, func(c user.SetAvailability) []string { return subject("availability", c.Name) }),
+	fsm.TagSetEmailNotices:  overwritesAll[user.SetEmailNotices](byKey, "email notices"),
 	fsm.TagSetSetting:       overwrites(byKey, func(c user.SetSetting) []string { return subject("setting", c.Name) }),
 	fsm.TagSetContact:       overwritesAll[user.SetContact](byKey, "contacts"),
 	fsm.TagSetTarget:        decided(setTarget),
@@ -95,6 +96,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagSaveDraft: versioned, fsm.TagEndOrder: versioned, fsm.TagEndSync: versioned, fsm.TagEndCheck: versioned,
 	fsm.TagSupersedeLink: versioned, fsm.TagEndLinked: versioned, fsm.TagVerifyAddress: versioned,
 	fsm.TagTouch: advances, fsm.TagDue: advances, fsm.TagBulkDue: advances, fsm.TagPushed: advances, fsm.TagHookCursor: advances, fsm.TagPushCursor: advances,
+	fsm.TagEmailDue: advances, fsm.TagEmailed: advances, fsm.TagEmailCursor: advances,
 	fsm.TagBeginCheck: advances,
 	fsm.TagDeleteUser: final, fsm.TagEraseAccount: final, fsm.TagOnboarded: final,
 

@@ -27,7 +27,8 @@ type Cluster interface {
 func Reconcile(c Cluster, groups uint32) (chat.UserID, error) {
 	r := reconciler{Cluster: c}
 	for g := uint32(1); g <= groups; g++ {
-		err := cmp.Or(scanArea(c, g, fsm.AreaUser, r.userRow), scanArea(c, g, fsm.AreaHandle, r.handleRow), scanArea(c, g, fsm.AreaDue, r.dueRow))
+		err := cmp.Or(scanArea(c, g, fsm.AreaUser, r.userRow), scanArea(c, g, fsm.AreaHandle, r.handleRow),
+			scanArea(c, g, fsm.AreaDue, r.dueRow), scanArea(c, g, fsm.AreaEmailDue, r.dueRow))
 		if err != nil {
 			return "", err
 		}
@@ -171,6 +172,9 @@ func (r *reconciler) dueRow(key, val []byte) error {
 			return err
 		}
 		item.No, item.Pushed = min(item.No, no), min(item.Pushed, no)
+		if item.Bulk && key[fsm.GroupBytes] == fsm.AreaEmailDue { // the old cluster has probably mailed this whole audience already
+			item.Pushed = item.No
+		}
 	}
 	if slices.Equal(before, d.items) {
 		return nil

@@ -31,7 +31,7 @@ func (c Comparison) Accounts() error {
 		if err != nil {
 			return err
 		}
-		return errors.Join(c.devices(&then), c.rights(&then, later), c.disabled(&then, later), c.addresses(later.User))
+		return errors.Join(c.devices(&then), c.rights(&then, later), c.disabled(&then, later), c.addresses(later.User), c.emailNotices(&then))
 	})
 }
 

@@ -48,6 +48,11 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagVerifyAddress: ofUser((*change).verifyAddress),
 	fsm.TagResetPassword: ofUser((*change).resetPassword),
 
+	fsm.TagEmailDue:        ofGroup(emailDue),
+	fsm.TagEmailed:         ofGroup(emailed),
+	fsm.TagEmailCursor:     ofGroup(emailCursor),
+	fsm.TagSetEmailNotices: ofUser((*change).emailNotices),
+
 	fsm.TagEraseAccount: ofAnyUser((*change).erase),
 
 	fsm.TagSetIdentity:      ofUser((*change).setIdentity),

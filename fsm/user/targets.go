@@ -10,7 +10,10 @@ import (
 type TargetsQuery struct{ User chat.UserID }
 
 // ReachedQuery asks which users have a push subscription or webhook. All users must belong to the same Raft group.
-type ReachedQuery struct{ Users []chat.UserID }
+type ReachedQuery struct {
+	Users []chat.UserID
+	Email bool // ask instead which users receive email notices; feature level 5
+}
 
 // TargetCountQuery asks a Raft group for the total number of its users' push subscriptions and webhooks.
 type TargetCountQuery struct{}
@@ -25,7 +28,11 @@ func (q ReachedQuery) Request() ([]byte, error) {
 	if len(q.Users) == 0 || len(q.Users) > ListMax {
 		return nil, fsm.ErrRead()
 	}
-	b, err := request(aboutReached, string(q.Users[0]), wire.Leader, "")
+	about := aboutReached
+	if q.Email {
+		about = aboutEmailReached
+	}
+	b, err := request(about, string(q.Users[0]), wire.Leader, "")
 	return fsm.Write(b, q), err
 }
 
@@ -44,10 +51,10 @@ func (q ReachedQuery) Decode(b []byte) ([]bool, error) { return readBools(b, len
 // Decode decodes the response.
 func (TargetCountQuery) Decode(b []byte) (uint64, error) { return readCount(b) }
 
-func reached(dst []byte, r fsm.Reader, group uint32, query []byte) ([]byte, error) {
+func reached(dst []byte, r fsm.Reader, group uint32, query []byte, is func(fsm.Reader, uint32, chat.UserID) (bool, error)) ([]byte, error) {
 	q, err := fsm.Read[ReachedQuery](query)
 	if err != nil {
 		return dst, fsm.ErrRead()
 	}
-	return appendBools(dst, q.Users, func(u chat.UserID) (bool, error) { return hasTarget(r, group, u) })
+	return appendBools(dst, q.Users, func(u chat.UserID) (bool, error) { return is(r, group, u) })
 }

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Config holds the settings under "email". The zero value disables email.
@@ -18,7 +19,14 @@ type Config struct {
 	From         string `json:"from" help:"sender of email, as an address or as NAME <ADDRESS>"`
 	PublicURL    string `json:"public_url" help:"URL of the web client for links in email, such as https://chat.example.org"`
 	Insecure     bool   `json:"insecure" help:"allow an SMTP server without TLS or with an unverified certificate; use only on a trusted private network"`
+
+	NoticeDelay time.Duration `json:"notice_delay" help:"time that a mention or direct message stays unread before it is emailed; 0 disables email notices"`
 }
+
+// DefaultConfig returns the default settings, with which email is disabled.
+func DefaultConfig() Config { return Config{NoticeDelay: 15 * time.Minute} }
+
+func (c Config) disabled() bool { return c == Config{NoticeDelay: c.NoticeDelay} }
 
 // settings is a parsed [Config].
 type settings struct {
@@ -29,7 +37,10 @@ type settings struct {
 
 // Validate returns an error that lists all invalid settings.
 func (c Config) Validate() error {
-	if c == (Config{}) {
+	if c.NoticeDelay != 0 && (c.NoticeDelay < time.Second || c.NoticeDelay > 24*time.Hour) {
+		return fmt.Errorf("email.notice_delay: must be 0, or between 1s and 24h, got %v", c.NoticeDelay)
+	}
+	if c.disabled() {
 		return nil
 	}
 	_, err := c.parse()

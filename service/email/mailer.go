@@ -45,7 +45,7 @@ type Mailer struct {
 // New returns a mailer, or nil if email is not configured. While paused returns an error, the mailer sends nothing; paused may be nil.
 // The caller passes the contents of the password file to [Mailer.SetPassword].
 func New(cfg Config, paused func() error) (*Mailer, error) {
-	if cfg == (Config{}) {
+	if cfg.disabled() {
 		return nil, nil
 	}
 	s, err := cfg.parse()

@@ -102,7 +102,7 @@ func TestUrgentOvertakesBulk(t *testing.T) {
 
 func TestBulkKeepsItsShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorker(Config{}, Deps{}, 1000)
+		w := newWorker(Config{}, Deps{}, byPush, 1000)
 		for i := range 200 {
 			w.due(1, 0, chat.UserID(fmt.Sprint("user", i)), i < 100)
 		}

@@ -39,6 +39,10 @@ type testCluster struct {
 	failing map[shard.GroupID]bool // takes no commands
 
 	service   *Service
+	notices   *Service // nil unless mail is set
+	mail      *EmailDeps
+	hideText  bool
+	log       strings.Builder // warnings
 	users     usersearch.Directory
 	stop      func()
 	level     fsm.Level
@@ -96,25 +100,40 @@ func (w *testCluster) start() {
 			defer w.mu.Unlock()
 			return w.active[u]
 		},
-		Router: w, Sender: w, Post: w.post, Follow: w.follow, Logger: slog.New(slog.DiscardHandler),
+		Router: w, Sender: w, Post: w.post, Follow: w.follow, Logger: slog.New(slog.NewTextHandler(logWriter{w}, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
-	service := &Service{worker: newWorker(Config{Preview: true, PerSecond: w.perSecond}, deps, 64)}
-	service.scanner = newScanner(w.watched(deps, new(atomic.Int64)))
-	service.scanner.sweeper = newSweeper(w.watched(deps, &w.sweepDelay))
+	service := &Service{worker: newWorker(Config{Preview: true, PerSecond: w.perSecond}, deps, byPush, 64)}
+	service.notify = service.worker.notify
+	service.scanner = newScanner(w.watched(deps, new(atomic.Int64)), byPush)
+	service.scanner.sweeper = newSweeper(w.watched(deps, &w.sweepDelay), byPush)
 	w.mu.Lock()
-	w.service = service
+	w.service, w.notices = service, nil
+	runNotices := func(ctx context.Context) { WarnWithoutEmail(ctx, deps) }
+	if w.mail != nil {
+		w.notices = NewEmail(Config{Preview: !w.hideText}, deps, *w.mail)
+		runNotices = w.notices.Run
+	}
 	for g, l := range w.logs {
 		l.Machine.SetSink(sink{w, g})
 		service.Leads(g)
+		w.notices.Leads(g)
 	}
 	w.mu.Unlock()
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { service.Run(ctx) })
+	running.Go(func() { runNotices(ctx) })
 	w.stop = func() {
 		cancel()
 		running.Wait()
 	}
+}
+
+type logWriter struct{ *testCluster }
+
+func (w logWriter) Write(line []byte) (n int, err error) {
+	w.set(func() { n, err = w.log.Write(line) })
+	return n, err
 }
 
 // watchedRouter is the router of one scanning goroutine.
@@ -152,8 +171,13 @@ func (s sink) Due(g uint32, index uint64, u chat.UserID, bulk bool) {
 	s.service.Due(g, index, u, bulk)
 }
 
+func (s sink) EmailDue(g uint32, index uint64, u chat.UserID, bulk bool) {
+	s.notices.Due(g, index, u, bulk)
+}
+
 func (s sink) Moved(index uint64, c chat.ConvID, _ chat.Seq) {
 	s.service.Appended(s.group, index, c)
+	s.notices.Appended(s.group, index, c)
 	s.wakeFollowers()
 }
 

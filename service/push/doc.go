@@ -1,8 +1,10 @@
-// Package push sends push notifications for unread messages, and delivers conversation entries to webhooks.
+// Package push sends push notifications and email notices for unread messages, and delivers conversation entries to webhooks.
 //
 // When a user must be notified about a conversation, the [Scanner] on the conversation's leader writes a durable pending record to the
 // user's Raft group. The [Worker] on that Raft group's leader first gives the user time to read the message. It then reads what is still
 // unread and passes a notification ([Notice]) to the [Sender] of each of the user's push subscriptions ([Target]).
+//
+// Email notices have a second scanner and worker with their own records; see [NewEmail].
 //
 // Invariants:
 //
@@ -16,4 +18,6 @@
 //	N4  A failing provider is retried with backoff and does not delay notifications through other providers. A failing
 //	    subscription does not delay the other subscriptions of its provider.
 //	N5  Notifications for a channel's audience (bulk) do not delay the others (urgent), except that they keep a fifth of the rate limit.
+//	N6  An email notice quotes a message once, unless a node fails between sending the email and storing that fact. Its content is read
+//	    just before each attempt. Do not disturb and SMTP failures postpone it without a time limit.
 package push

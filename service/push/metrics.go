@@ -42,3 +42,19 @@ func (s *Service) RegisterMetrics(m prometheus.Registerer) {
 		Help: "Time that users wait in the queue before their notifications are sent. A rising value indicates that push.per_second is too low.",
 	}, func() float64 { return w.Behind().Truncate(time.Millisecond).Seconds() }))
 }
+
+// RegisterEmailMetrics registers the metrics of a Service from [NewEmail]. They are zero for a nil Service.
+func (s *Service) RegisterEmailMetrics(m prometheus.Registerer) {
+	var w *Worker
+	if s != nil {
+		w = s.worker
+	}
+	m.MustRegister(
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "chatnode_email_notices_waiting", Help: "Number of users whose email notice is waiting for a retry because delivery failed.",
+		}, func() float64 { return float64(w.Waiting()[emailKind].Targets) }),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "chatnode_email_notices_behind_seconds", Help: "Time that email notices wait in the queue after they are due.",
+		}, func() float64 { return w.Behind().Truncate(time.Millisecond).Seconds() }),
+	)
+}

@@ -119,7 +119,7 @@ func (w *Worker) markNotified(ctx context.Context, t *task, s *state, told []use
 	// subscribed, because the scanner skipped it.
 	unrecorded := slices.DeleteFunc(slices.Clone(told), func(n user.News) bool { _, ok := s.told[n.Conv]; return ok })
 	if len(unrecorded) > 0 {
-		if err := w.deps.Propose(ctx, t.group, w.deps.dueCommand(unrecorded, true)); err != nil {
+		if err := w.deps.Propose(ctx, t.group, w.medium.dueCommand(w.deps.Level(), unrecorded, true)); err != nil {
 			return err
 		}
 	}
@@ -156,12 +156,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			s.targets = append(s.targets, target{parsed, one.Device, one.JSON, one.SetMS})
 		}
 	}
-	rule, err := user.ReadSetting(v, uint32(g), u, chat.NotifySetting)
-	if err != nil {
-		return s, err
-	}
-	s.groups = GroupRule(rule)
-	if s.paused, err = isPaused(v, g, u); err != nil {
+	if err := s.readPreferences(v, g, u); err != nil {
 		return s, err
 	}
 	items, err := user.ReadDue(v, uint32(g), u)

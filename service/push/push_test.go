@@ -154,7 +154,7 @@ func TestManyNotes(t *testing.T) {
 	}
 	w := newWorker(Config{PerSecond: 1}, Deps{
 		View: func(shard.GroupID) (View, error) { return snapshot{Reader: l.Store}, nil }, Logger: slog.New(slog.DiscardHandler),
-	}, 1)
+	}, byPush, 1)
 	for w.rescan(1); len(w.load) > 0 && len(w.tasks) == 0; {
 		<-w.load
 		w.continueScans()
@@ -171,10 +171,10 @@ func TestPerSecond(t *testing.T) {
 		w := newWorker(Config{PerSecond: 10}, Deps{View: func(shard.GroupID) (View, error) {
 			looks.Add(1)
 			return nil, errors.New("the group is led elsewhere")
-		}}, 4)
+		}}, byPush, 4)
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		go func() { defer close(done); w.run(ctx) }()
+		go func() { defer close(done); w.run(ctx, w.notify) }()
 		for i := range 5000 {
 			w.due(1, 0, chat.UserID(fmt.Sprint("user", i)), i%2 == 0)
 			time.Sleep(time.Millisecond)

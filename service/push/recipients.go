@@ -30,6 +30,7 @@ const subscribedTTL = 10 * time.Second
 // concurrent use.
 type recipients struct {
 	deps       Deps
+	medium     *medium
 	batches    map[shard.GroupID]*batch // by the Raft group that stores the users
 	subscribed map[chat.UserID]bool     // caches which users have a subscription
 	since      time.Time                // when the field subscribed was last cleared
@@ -51,9 +52,10 @@ type failure struct {
 	err error
 }
 
-func newRecipients(deps Deps) *recipients {
+func newRecipients(deps Deps, m *medium) *recipients {
 	return &recipients{
-		deps: deps, batches: make(map[shard.GroupID]*batch), subscribed: make(map[chat.UserID]bool), failures: make(map[shard.GroupID]failure),
+		deps: deps, medium: m,
+		batches: make(map[shard.GroupID]*batch), subscribed: make(map[chat.UserID]bool), failures: make(map[shard.GroupID]failure),
 	}
 }
 
@@ -67,7 +69,7 @@ func (r *recipients) add(id chat.ConvID, a *reads.Absent, users []chat.UserID) e
 		has, known := r.subscribed[u]
 		return known && !has
 	})
-	unread, err := a.Among(users, clustertime.Now().UnixMilli())
+	unread, err := r.medium.unread(a, users, clustertime.Now().UnixMilli())
 	for _, u := range unread {
 		g := r.deps.Router.Map().GroupOfKey(string(u.User))
 		b := r.batches[g]
@@ -98,7 +100,7 @@ func (r *recipients) record(ctx context.Context) (failed map[chat.ConvID]bool, r
 	for g, b := range r.batches {
 		all.Go(func() error {
 			if b.err = r.failures[g].err; b.err == nil {
-				b.err = b.record(ctx, &r.deps)
+				b.err = b.record(ctx, &r.deps, r.medium)
 			}
 			return b.err
 		})
@@ -108,7 +110,9 @@ func (r *recipients) record(ctx context.Context) (failed map[chat.ConvID]bool, r
 	for g, b := range r.batches {
 		recorded = recorded || b.recorded
 		if b.err == nil {
-			maps.Copy(r.subscribed, b.subscribed)
+			if !r.medium.email { // nothing would find the skipped messages of a user who has just verified an address
+				maps.Copy(r.subscribed, b.subscribed)
+			}
 			continue
 		}
 		if r.failures[g].err == nil {
@@ -122,9 +126,9 @@ func (r *recipients) record(ctx context.Context) (failed map[chat.ConvID]bool, r
 	return failed, recorded, err
 }
 
-func (b *batch) record(ctx context.Context, deps *Deps) error {
+func (b *batch) record(ctx context.Context, deps *Deps, m *medium) error {
 	for users := range slices.Chunk(b.unknown, user.ListMax) {
-		has, err := router.Ask(ctx, deps.Router, user.ReachedQuery{Users: users})
+		has, err := router.Ask(ctx, deps.Router, user.ReachedQuery{Users: users, Email: m.email})
 		if err != nil {
 			return err
 		}
@@ -132,16 +136,16 @@ func (b *batch) record(ctx context.Context, deps *Deps) error {
 			b.subscribed[u] = has[i]
 		}
 	}
-	if err := b.propose(ctx, deps, b.urgent, false); err != nil {
+	if err := b.propose(ctx, deps, m, b.urgent, false); err != nil {
 		return err
 	}
-	return b.propose(ctx, deps, b.bulk, true)
+	return b.propose(ctx, deps, m, b.bulk, true)
 }
 
-func (b *batch) propose(ctx context.Context, deps *Deps, all []user.News, bulk bool) error {
+func (b *batch) propose(ctx context.Context, deps *Deps, m *medium, all []user.News, bulk bool) error {
 	all = slices.DeleteFunc(slices.Clone(all), func(n user.News) bool { return !b.subscribed[n.User] })
 	for news := range slices.Chunk(all, user.NewsMax) {
-		result, err := deps.Router.ProposeWait(ctx, string(news[0].User), fsm.Encode(nil, deps.dueCommand(news, bulk)))
+		result, err := deps.Router.ProposeWait(ctx, string(news[0].User), fsm.Encode(nil, m.dueCommand(deps.Level(), news, bulk)))
 		if err != nil {
 			return err
 		}
@@ -151,11 +155,6 @@ func (b *batch) propose(ctx context.Context, deps *Deps, all []user.News, bulk b
 		b.recorded = true
 	}
 	return nil
-}
-
-// dueCommand returns the command that records pending notifications. Below feature level 5, all of them are urgent.
-func (d *Deps) dueCommand(news []user.News, bulk bool) fsm.Command {
-	return user.NewDue(news, bulk && d.Level() >= fsm.Level5)
 }
 
 // countTargets returns the number of push subscriptions of all users.

@@ -23,6 +23,17 @@ func GroupRule(value []byte) chat.Notify {
 	return rule
 }
 
+// readPreferences loads the preferences that apply to all of a user's conversations.
+func (s *state) readPreferences(r fsm.Reader, g shard.GroupID, u chat.UserID) error {
+	rule, err := user.ReadSetting(r, uint32(g), u, chat.NotifySetting)
+	if err != nil {
+		return err
+	}
+	s.groups = GroupRule(rule)
+	s.paused, err = isPaused(r, g, u)
+	return err
+}
+
 // choice returns the user's notification preference for a conversation, ignoring whether it is muted.
 func (s *state) choice(r *reads.FeedRow) chat.Notify {
 	kind := chat.Group

@@ -13,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
@@ -39,6 +38,7 @@ const (
 type Scanner struct {
 	sweeper *sweeper
 	deps    Deps
+	medium  *medium
 	wake    wake.Signal
 	wanted  atomic.Bool // at least one push subscription exists
 
@@ -70,10 +70,10 @@ type progress struct {
 	seen       map[chat.ConvID]rows.HeadInfo // the latest entry that was processed
 }
 
-func newScanner(deps Deps) *Scanner {
+func newScanner(deps Deps, m *medium) *Scanner {
 	return &Scanner{
-		deps: deps, wake: wake.New(), moved: make(map[shard.GroupID]*moved),
-		sweeper: newSweeper(deps), recipients: newRecipients(deps), progress: make(map[shard.GroupID]*progress),
+		deps: deps, medium: m, wake: wake.New(), moved: make(map[shard.GroupID]*moved),
+		sweeper: newSweeper(deps, m), recipients: newRecipients(deps, m), progress: make(map[shard.GroupID]*progress),
 	}
 }
 
@@ -127,9 +127,11 @@ func (s *Scanner) run(ctx context.Context) {
 		case <-count.C:
 			s.counted = false
 		}
-		pause := scanPause
+		pause := s.medium.pause
 		if s.anySubscribed(ctx) && !s.pass(ctx) {
 			pause = scanRetryDelay
+		} else if s.rescanning() {
+			pause = scanPause
 		}
 		if !mono.Sleep(ctx, max(pause, (scanShare-1)*s.took)) {
 			return
@@ -137,8 +139,22 @@ func (s *Scanner) run(ctx context.Context) {
 	}
 }
 
-// anySubscribed reports whether any user has a push subscription.
+// rescanning reports whether the rescan of a Raft group is unfinished.
+func (s *Scanner) rescanning() bool {
+	for _, p := range s.progress {
+		if p.rescanning {
+			return true
+		}
+	}
+	return false
+}
+
+// anySubscribed reports whether any user has a push subscription. Email notices need none.
 func (s *Scanner) anySubscribed(ctx context.Context) bool {
+	if s.medium.email {
+		s.wanted.Store(s.deps.Level() >= fsm.Level5)
+		return s.wanted.Load()
+	}
 	if s.deps.Level() < fsm.Level2 {
 		return false
 	}
@@ -203,6 +219,9 @@ func (s *Scanner) group(ctx context.Context, g shard.GroupID) (err error) {
 	s.took += time.Since(began)
 	if err != nil {
 		return err
+	}
+	if s.medium.email && len(convs) > 0 { // reads must reflect the latest changes, or a busy conversation would wait for another long pause
+		mono.Sleep(ctx, lagWait)
 	}
 	for ids := range slices.Chunk(slices.Collect(maps.Keys(convs)), readAtOnce) {
 		failed, one := s.processBatch(ctx, g, p, ids, convs)
@@ -274,6 +293,9 @@ func (s *Scanner) examine(v View, g shard.GroupID, p *progress, id chat.ConvID) 
 	if err := s.recipients.add(id, a, users); err != nil {
 		return head, err
 	}
+	if s.medium.email { // only @all mentions an audience
+		audience = reads.Audience{Everyone: audience.Everyone}
+	}
 	if !audience.Empty() {
 		p.recorded = p.recorded || audience.Everyone
 		err = s.sweeper.add(channelID{g, id}, audience, p.covered)
@@ -314,7 +336,7 @@ func (s *Scanner) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint
 	if !p.rescanning {
 		return p, convs, index, nil
 	}
-	cursor, err := user.ReadPushCursor(v, uint32(g))
+	cursor, err := s.medium.readCursor(v, uint32(g))
 	if err == nil {
 		var before []chat.ConvID
 		before, p.place, err = reads.ReadMoved(v, uint32(g), p.place, cursor, clustertime.Now().Add(-MaxAge).UnixMilli(), headsMax)
@@ -343,7 +365,7 @@ func (s *Scanner) save(ctx context.Context, g shard.GroupID, p *progress, index 
 	if index <= p.cursor || time.Since(p.saved) < every {
 		return nil
 	}
-	if err := s.deps.Propose(ctx, g, user.PushCursor{Index: index}); err != nil {
+	if err := s.deps.Propose(ctx, g, s.medium.cursor(index)); err != nil {
 		return err
 	}
 	p.cursor, p.saved, p.recorded = index, time.Now(), index < p.covered // save again soon after a sweep

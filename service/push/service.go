@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -39,16 +40,18 @@ type Router interface {
 	ProposeWait(ctx context.Context, key string, cmd []byte) (fsm.Result, error)
 }
 
-// Service runs the [Scanner] and the [Worker] of a node. The methods that report events do not block. They do nothing on a nil Service,
-// which stands for a node where push notifications are disabled.
+// Service runs the [Scanner] and the [Worker] of a node for one medium: push or email. The methods that report events do not block. They do
+// nothing on a nil Service, which stands for a node where the medium is disabled.
 type Service struct {
 	scanner *Scanner
 	worker  *Worker
+	notify  func(context.Context, *task) time.Duration
 }
 
 // New returns a Service for a valid configuration. Start it with [Service.Run].
 func New(cfg Config, deps Deps) *Service {
-	return &Service{scanner: newScanner(deps), worker: newWorker(cfg, deps, usersAtOnce)}
+	w := newWorker(cfg, deps, byPush, usersAtOnce)
+	return &Service{scanner: newScanner(deps, byPush), worker: w, notify: w.notify}
 }
 
 // Run sends notifications until ctx is canceled.
@@ -56,7 +59,7 @@ func (s *Service) Run(ctx context.Context) {
 	var scanning sync.WaitGroup
 	defer scanning.Wait()
 	scanning.Go(func() { s.scanner.run(ctx) })
-	s.worker.run(ctx)
+	s.worker.run(ctx, s.notify)
 }
 
 // Appended reports that a conversation has new entries at the given log index.

@@ -52,9 +52,9 @@ type sweep struct {
 	failed bool // the sweep continues for the other users, and is then repeated
 }
 
-func newSweeper(deps Deps) *sweeper {
+func newSweeper(deps Deps, m *medium) *sweeper {
 	return &sweeper{
-		deps: deps, wake: wake.New(), recipients: newRecipients(deps), queued: make(map[channelID]*sweep), running: make(map[channelID]*sweep),
+		deps: deps, wake: wake.New(), recipients: newRecipients(deps, m), queued: make(map[channelID]*sweep), running: make(map[channelID]*sweep),
 	}
 }
 

@@ -29,13 +29,14 @@ const (
 	rowsAtOnce = 1000
 
 	// MaxAge is the age at which a message no longer triggers a notification.
-	MaxAge = 24 * time.Hour
+	MaxAge = user.NoticeAgeMS * time.Millisecond
 )
 
 // Worker sends the notifications and webhook requests of the users whose Raft groups this node leads.
 type Worker struct {
 	cfg          Config
 	deps         Deps
+	medium       *medium
 	urgent, bulk lane
 	namesakes    *lru.Cache[string, namesakes] // by folded name
 	attempts     *prometheus.CounterVec
@@ -77,6 +78,10 @@ type task struct {
 	late    map[chat.DeviceID]late
 
 	unfinished map[chat.DeviceID]*attempt // requests to slow push services that an earlier run left in progress
+
+	// These fields are used only for email notices.
+	mailed   []user.News // what has been sent but not yet stored as sent
+	deferred bool        // the last failure concerned only this user's address
 }
 
 type sent struct {
@@ -84,9 +89,9 @@ type sent struct {
 	conv   chat.ConvID
 }
 
-func newWorker(cfg Config, deps Deps, concurrency int) *Worker {
+func newWorker(cfg Config, deps Deps, m *medium, concurrency int) *Worker {
 	return &Worker{
-		cfg: cfg, deps: deps, attempts: newAttemptCounter(), namesakes: lru.New[string, namesakes](namesakesBytesMax),
+		cfg: cfg, deps: deps, medium: m, attempts: newAttemptCounter(), namesakes: lru.New[string, namesakes](namesakesBytesMax),
 		urgent: lane{breaker: NewBreaker(concurrency, retryMost, deps.Logger), free: concurrency},
 		bulk:   lane{breaker: NewBreaker(concurrency, retryMost, deps.Logger), free: concurrency},
 		posts:  NewBreaker(postsMax, hookLook, deps.Logger), load: wake.New(),
@@ -101,7 +106,10 @@ func newWorker(cfg Config, deps Deps, concurrency int) *Worker {
 func (w *Worker) due(g shard.GroupID, index uint64, u chat.UserID, bulk bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	t, at := w.tasks[u], time.Now().Add(readTime)
+	t, at := w.tasks[u], time.Now().Add(w.medium.delay)
+	if index == 0 { // the record may have waited under the previous leader
+		at = time.Now().Add(readTime)
+	}
 	switch {
 	case t == nil:
 		t = &task{group: g, user: u, at: at, bulk: bulk}
@@ -158,8 +166,8 @@ func (w *Worker) resign() {
 	}
 }
 
-// run sends notifications until ctx is canceled.
-func (w *Worker) run(ctx context.Context) {
+// run calls notify for each task that is due, until ctx is canceled. The result of notify is the delay for [Worker.done].
+func (w *Worker) run(ctx context.Context, notify func(context.Context, *task) time.Duration) {
 	defer w.busy.Wait()
 	w.busy.Go(func() { // loading is not rate-limited, because an urgent record may be stored after many bulk records
 		for {
@@ -190,7 +198,7 @@ func (w *Worker) run(ctx context.Context) {
 		}
 		w.busy.Go(func() {
 			stack.Grow()
-			w.done(t, w.notify(ctx, t))
+			w.done(t, notify(ctx, t))
 		})
 		if !mono.Sleep(ctx, every) {
 			return
@@ -228,7 +236,7 @@ func (w *Worker) waiting(g shard.GroupID, place []byte) ([]user.Waiting, []byte,
 		return nil, nil, err
 	}
 	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
-	return user.ReadWaiting(v, uint32(g), place, rowsAtOnce)
+	return w.medium.readWaiting(v, uint32(g), place, rowsAtOnce)
 }
 
 // next returns the next task that is due. If none is due, it returns the time until one will be.

@@ -55,7 +55,7 @@ func (s *Session) features() []string {
 	}
 	if s.deps.Backend.Level() >= fsm.Level5 {
 		all = append(all, "search_operators", "large_channels", "archived_channels", "multiple_reactions")
-		all = append(all, "threads", "presence_do_not_disturb")
+		all = append(all, "threads", "presence_do_not_disturb", "email_notices")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")

@@ -19,7 +19,7 @@ import (
 // gathers reports whether an encoded command batches items from several slots.
 func gathers(cmd []byte) bool {
 	tag, _, _ := fsm.Split(cmd)
-	return tag == fsm.TagMarks || tag == fsm.TagTouch || tag == fsm.TagDue || tag == fsm.TagBulkDue
+	return tag == fsm.TagMarks || tag == fsm.TagTouch || tag == fsm.TagDue || tag == fsm.TagBulkDue || tag == fsm.TagEmailDue
 }
 
 // split divides a command that contains items of several slots into one command per slot.
@@ -33,6 +33,10 @@ func split(cmd []byte) (map[shard.Slot][]byte, error) {
 		c, err := fsm.Read[user.Touch](body)
 		return bySlot(c.Seen, func(s user.Seen) string { return string(s.User) },
 			func(part []user.Seen) fsm.Command { return user.Touch{User: part[0].User, Seen: part} }), err
+	case fsm.TagEmailDue:
+		c, err := fsm.Read[user.EmailDue](body)
+		return bySlot(c.News, func(n user.News) string { return string(n.User) },
+			func(part []user.News) fsm.Command { return user.NewEmailDue(part, c.Bulk) }), err
 	default:
 		c, err := fsm.Read[user.Due](body)
 		return bySlot(c.News, func(n user.News) string { return string(n.User) },

@@ -17,14 +17,15 @@ var otherRoutes = map[string]string{
 		POST email/reset, POST email/link, POST email/invitation,
 		POST register, POST login, POST ticket, POST refresh, POST invitation, GET frontends, GET openapi.json, GET sign-in, GET sign-in/{provider},
 		GET sign-in/{provider}/callback, POST sign-in/{provider}/callback, POST sign-in/{provider}/device, POST sign-in/{provider}/ticket,
-		POST sign-in/{provider}/logout, OPTIONS files/{conv}, OPTIONS files/{conv}/{file}, DELETE files/cookie, POST /hooks/{conv}/{secret}`,
+		POST sign-in/{provider}/logout, OPTIONS files/{conv}, OPTIONS files/{conv}/{file}, DELETE files/cookie, POST /hooks/{conv}/{secret},
+		GET unsubscribe/{token}, POST unsubscribe/{token}`,
 	"it concerns only the caller's own data": `
 		GET email/addresses, POST email/verification, POST email/confirm,
 		POST logout, GET me, GET password, POST password, POST unregister, GET sessions, DELETE sessions/{device}, GET devices/{device}/push,
 		PUT devices/{device}/push, DELETE devices/{device}/push, GET profile, PUT profile, PUT profile/data, PUT profile/picture, PUT profile/status,
 		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},
 		GET drafts, PUT drafts/{conv}, PUT files/cookie, GET account/files, GET addresses, PUT addresses/{address}, DELETE addresses/{address},
-		GET do-not-disturb, PUT do-not-disturb`,
+		GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices`,
 	"the scope of the token": `
 		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes`,
 	"what the caller can read of each conversation": `
@@ -44,7 +45,8 @@ var commandGuards = map[string]string{
 	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions, CreateLevel5`,
 	"the wrapped command":                             `Capitals, CapitalsLevel4, CapitalsLevel5, WithRights, WithRightsLevel5, Attempt, Audit`,
 	"it changes only the caller's own state": `
-		Marks, SetMark, SetNotify, Follow, MarkThread, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability, SetSetting, SetContact,
+		Marks, SetMark, SetNotify, Follow, MarkThread, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability,
+		SetEmailNotices, SetSetting, SetContact,
 		SetTarget, SaveDraft`,
 	"the account service, for a user, an operator or an identity provider": `
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
@@ -56,7 +58,7 @@ var commandGuards = map[string]string{
 	"only nodes propose it": `
 		Trim, MoveFile, ForgetObject, EraseUser, DropRestriction, Onboarded, Probe, JoinNode, UpdateNode, SetReplicas, AdvanceTrust, SwitchMove, EndMove,
 		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,
-		BulkDue,
+		BulkDue, EmailDue, Emailed, EmailCursor,
 		HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim`,
 }
 

@@ -67,6 +67,7 @@ func TestEveryOperationSucceeds(t *testing.T) {
 	w.run(signUp)
 	w.run(lists) // while they are empty
 	w.singleSignOn(provider)
+	w.emailNotices()
 	w.run(accounts)
 	w.run(messages)
 	w.files()

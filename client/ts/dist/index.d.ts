@@ -30,6 +30,8 @@ export { Nodes } from "./nodes.js";
 export type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
 export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
 export type { CustomStatus, DoNotDisturb, QuietHours } from "./availability.js";
+export { emailNotices, setEmailNotices } from "./email-notices.js";
+export type { EmailNotices } from "./email-notices.js";
 export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
 export type { Common, FoundMembers, FoundPeople, Offer, Profile } from "./people.js";
 export type { PresenceState, Typing } from "./presence.js";

@@ -24,6 +24,7 @@ export { followedThreads, followThread, markThread, threadState } from "./thread
 export { directID, isPrivate, privateID, structureOf, threadOf } from "./message.js";
 export { Nodes } from "./nodes.js";
 export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
+export { emailNotices, setEmailNotices } from "./email-notices.js";
 export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
 export { deleteAllMessages, reportMessage, reportOf } from "./moderate.js";
 export { ownReactions } from "./reactions.js";

@@ -53,6 +53,18 @@ func (n *Absent) Among(users []chat.UserID, nowMS int64) (unread []Unread, err e
 	if err := n.findShown(); err != nil {
 		return nil, err
 	}
+	return n.among(users, nowMS, func(u chat.UserID, k *rows.Mark) (Unread, error) {
+		no, err := n.newest(u, k)
+		if err != nil || no == 0 {
+			return Unread{}, err
+		}
+		personal, err := n.personal(u, k, no)
+		return Unread{u, no, personal}, err
+	})
+}
+
+// among calls find for each of the users who is a member and has not silenced the conversation, and returns the results that name a message.
+func (n *Absent) among(users []chat.UserID, nowMS int64, find func(chat.UserID, *rows.Mark) (Unread, error)) (unread []Unread, err error) {
 	for _, u := range users {
 		k, ok, err := rows.ReadMark(n.in.r, n.group, u, n.in.row.ID)
 		if err != nil {
@@ -61,18 +73,13 @@ func (n *Absent) Among(users []chat.UserID, nowMS int64) (unread []Unread, err e
 		if !ok || k.Role == chat.NoRole || k.MutedUntil > nowMS || k.Notify == chat.NotifyNone {
 			continue
 		}
-		no, err := n.newest(u, &k)
+		one, err := find(u, &k)
 		if err != nil {
 			return nil, err
 		}
-		if no == 0 {
-			continue
+		if one.MsgNo != 0 {
+			unread = append(unread, one)
 		}
-		personal, err := n.personal(u, &k, no)
-		if err != nil {
-			return nil, err
-		}
-		unread = append(unread, Unread{u, no, personal})
 	}
 	return unread, nil
 }

@@ -23,7 +23,7 @@ var since = [...]uint8{
 	fsm.QueryFile: 3, fsm.QueryGallery: 3, fsm.QueryFileUsage: 3, fsm.QueryFates: 3,
 	fsm.QueryPicture: 3, fsm.QuerySource: 3, fsm.QueryReactors: 3, fsm.QueryKeys: 3,
 
-	fsm.QueryConversations: 4, fsm.QueryErasure: 4, fsm.QuerySent: 5,
+	fsm.QueryConversations: 4, fsm.QueryErasure: 4, fsm.QuerySent: 5, fsm.QueryMissed: 5,
 
 	fsm.QueryRestrictions: 4, fsm.QueryInviteLinks: 4, fsm.QueryDuties: 4, fsm.QueryRanking: 4, fsm.QueryMentioners: 4, fsm.QueryCases: 4,
 	fsm.QueryChannel: 4, fsm.QueryRestrictedIn: 4,
@@ -123,6 +123,8 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerGrants(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == fsm.QueryBlocked:
 		return answerBlocked(dst, r, group, rest)
+	case h.Kind == fsm.QueryMissed:
+		return answerMissed(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == fsm.QueryCommon:
 		return answerCommon(dst, r, group, rest)
 	case h.Kind == fsm.QueryCircle:

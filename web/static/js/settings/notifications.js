@@ -6,6 +6,7 @@ import { useChanges } from "../lib/observable.js";
 import { notifierOf } from "../notifications/push.js";
 import { Icon } from "../ui/icons.js";
 import { Switch } from "../ui/switch.js";
+import { EmailNotices } from "./email-notices.js";
 
 /** @type {Record<import("../notifications/notifier.js").Obstacle, {icon: string, title: string, text: string, again?: boolean}>} */
 const obstacles = {
@@ -48,7 +49,8 @@ function InGroups({ model }) {
 /** @param {{model: import("../state/model.js").Model}} props */
 export function NotificationSettings({ model }) {
   useChanges(model);
-  return html`<${OnThisDevice} model=${model} />${model.client.welcome?.features?.includes("notify") && html`<${InGroups} model=${model} />`}`;
+  return html`<${OnThisDevice} model=${model} />${model.has("email_notices") && html`<${EmailNotices} model=${model} />`}
+    ${model.client.welcome?.features?.includes("notify") && html`<${InGroups} model=${model} />`}`;
 }
 
 /** @param {{model: import("../state/model.js").Model}} props */

@@ -1,0 +1,202 @@
+package push
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/email"
+	"github.com/chatnode/chatnode/shard"
+)
+
+const (
+	emailKind      = "email" // in metrics; also stands for the mailbox's device and the SMTP server's host
+	emailPerSecond = 500     // users examined, whether or not they get an email
+	deferredMost   = time.Hour
+)
+
+// EmailDeps holds the further dependencies of email notices.
+type EmailDeps struct {
+	Mailer *email.Mailer
+	Delay  time.Duration      // how long a message must stay unread
+	Secret func() *auth.HS256 // protects the unsubscribe links
+}
+
+// emailer sends the email notices that its [Worker] schedules.
+type emailer struct {
+	*Worker
+	EmailDeps
+}
+
+// NewEmail returns the Service of email notices. It shares no goroutine, queue or row with that of push notifications, and uses only the
+// field Preview of their configuration.
+func NewEmail(cfg Config, deps Deps, mail EmailDeps) *Service {
+	m := byEmail(mail.Delay)
+	deps.Logger = deps.Logger.With("kind", emailKind)
+	w := newWorker(Config{Preview: cfg.Preview, PerSecond: emailPerSecond}, deps, m, usersAtOnce)
+	// With no more tasks than connections, a notice is sent right after it is read, and a password reset waits for one notice at most.
+	w.urgent.free, w.bulk.free = email.ConnectionsMax-1, 1
+	w.urgent.breaker = NewBreaker(usersAtOnce, retryMost, slog.New(slog.DiscardHandler)) // deliver logs the failures
+	w.bulk.breaker = w.urgent.breaker
+	return &Service{scanner: newScanner(deps, m), worker: w, notify: emailer{w, mail}.mail}
+}
+
+// emailState is a user's state for email notices. Its items are the pending ones.
+type emailState struct {
+	state
+	mailbox user.Mailbox
+	sinceMS int64
+}
+
+func (e emailer) readState(t *task) (s emailState, err error) {
+	v, err := e.deps.View(t.group)
+	if err != nil {
+		return s, err
+	}
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
+	if s.mailbox, err = user.ReadNoticeMailbox(v, uint32(t.group), t.user); err != nil {
+		return s, err
+	}
+	if s.items, s.sinceMS, err = user.ReadEmailDue(v, uint32(t.group), t.user); err != nil {
+		return s, err
+	}
+	s.index, s.items = v.Index(), slices.DeleteFunc(s.items, func(i user.DueItem) bool { return !i.Waits() })
+	err = s.readPreferences(v, t.group, t.user)
+	return s, err
+}
+
+// mail is the counterpart of [Worker.notify]. It ignores presence, because a connected user may not be looking.
+func (e emailer) mail(ctx context.Context, t *task) time.Duration {
+	if len(t.mailed) > 0 {
+		if err := e.markMailed(ctx, t); err != nil {
+			return e.retry(t, err)
+		}
+		return retryLeast
+	}
+	s, err := e.readState(t)
+	switch {
+	case err != nil || e.deps.Router.Map().GroupOfKey(string(t.user)) != t.group:
+		return 0 // the new leader of the user's slot takes over
+	case e.lags(t, s.index):
+		return lagWait
+	case len(s.items) == 0:
+		return 0
+	}
+	l := t.late[emailKind]
+	l.kind, l.sinceMS = emailKind, s.items[0].TimeMS
+	t.urgent = slices.ContainsFunc(s.items, user.DueItem.Urgent) && (l.failures < failuresMax || !t.deferred)
+	if rest := max(e.urgent.breaker.Rests(emailKind), time.Until(l.until)); rest > 0 {
+		e.postponed(t, map[chat.DeviceID]late{emailKind: l})
+		return rest
+	}
+	if s.paused {
+		e.postponed(t, nil)
+		return min(e.Delay, retryMost)
+	}
+
+	d, incomplete := e.collect(ctx, t.user, &s)
+	if incomplete != nil && t.retries < failuresMax { // an election should not split the notice, but a lost Raft group must not block it
+		return e.retry(t, incomplete)
+	}
+	if wait := e.Delay - clustertime.Since(time.UnixMilli(d.oldestMS)); len(d.convs) > 0 && wait > 0 && wait <= e.Delay {
+		e.postponed(t, nil)
+		return wait
+	}
+	msg, err := e.compose(ctx, &s.mailbox, d.convs)
+	if err != nil {
+		return e.retry(t, err)
+	}
+	if len(msg.Items) > 0 {
+		if again := e.deliver(ctx, t, l, msg); again > 0 {
+			return again
+		}
+	}
+	e.postponed(t, nil)
+	t.mailed = d.covered
+	if err := errors.Join(e.markMailed(ctx, t), incomplete); err != nil {
+		return e.retry(t, err)
+	}
+	t.retries = 0
+	return 0
+}
+
+// deliver sends a notice. It returns the delay until the next attempt, or 0 if none is needed.
+func (e emailer) deliver(ctx context.Context, t *task, l late, msg email.Message) time.Duration {
+	o := e.urgent.breaker.Do(emailKind, func() Outcome {
+		err := e.Mailer.Send(ctx, msg)
+		switch email.FailureOf(err) {
+		case email.Outage:
+			return Outcome{Result: Later, Err: err, repeated: l.failures > 0}
+		case email.Deferred:
+			return Outcome{Result: Later, Err: err, OfTarget: true}
+		case email.Rejected:
+			e.deps.Logger.Warn("the SMTP server rejected a user's address; this email notice is dropped", "user", t.user, "err", err)
+			return Outcome{Result: Rejected}
+		}
+		return Outcome{}
+	})
+	if o.Result != Later {
+		return 0
+	}
+	l.failures++
+	wait := max(o.After, retryDelay(l.failures))
+	if o.OfTarget {
+		wait = backoff.Policy{Min: min(e.Delay, time.Minute), Max: deferredMost, Jitter: true}.Delay(l.failures)
+		if !t.deferred || l.failures == 1 {
+			e.deps.Logger.Warn("the SMTP server deferred a user's email notice; will retry", "user", t.user, "err", o.Err)
+		}
+	} else if held, ok := e.refused.Now(time.Now()); ok && ctx.Err() == nil && !errors.Is(o.Err, errResting) {
+		e.deps.Logger.Warn("cannot send email notices; will retry", "user", t.user, "err", o.Err, "not_logged", held)
+	}
+	l.until, t.deferred = time.Now().Add(wait), o.OfTarget
+	e.postponed(t, map[chat.DeviceID]late{emailKind: l})
+	return wait
+}
+
+// markMailed stores the field mailed of a task. It uses the router, because the leader may have changed during the SMTP session.
+func (e emailer) markMailed(ctx context.Context, t *task) error {
+	if len(t.mailed) == 0 {
+		return nil
+	}
+	result, err := e.deps.Router.ProposeWait(ctx, string(t.user), fsm.Encode(nil, user.Emailed{User: t.user, News: t.mailed}))
+	if err != nil {
+		return err
+	}
+	t.mailed = nil
+	return result.Err("email notice")
+}
+
+// WarnWithoutEmail runs on a node that has no email settings, until ctx is canceled. It logs a warning every hour while the node leads a
+// Raft group in which other nodes handle email notices.
+func WarnWithoutEmail(ctx context.Context, deps Deps) {
+	unaffected := func(g shard.GroupID) bool {
+		if g == shard.Meta {
+			return true
+		}
+		v, err := deps.View(g)
+		if err != nil {
+			return true
+		}
+		defer v.Close()                                 //nolint:errcheck // closing a read-only view cannot lose data
+		cursor, _ := user.ReadEmailCursor(v, uint32(g)) // the scrubber reports damaged rows
+		waiting, _, _ := user.ReadEmailWaiting(v, uint32(g), nil, 1)
+		return cursor == 0 && len(waiting) == 0
+	}
+	for pause := time.Minute; mono.Sleep(ctx, pause); {
+		pause = time.Minute
+		if groups := slices.DeleteFunc(slices.Clone(deps.Led()), unaffected); len(groups) > 0 {
+			deps.Logger.Warn("email notices are on hold in the Raft groups that this node leads, because it has no email settings; "+
+				"give every node the same settings, or set email.notice_delay to 0", "groups", groups)
+			pause = time.Hour
+		}
+	}
+}
