@@ -123,6 +123,10 @@ func sharedHistory(w writer) {
 
 func channelNames(w writer) {
 	w.load("")
+	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "general", Text: "Pizza on Friday"}))
+	call[bool](w.person, "fill", ".list .seek input", "pizza in:gen")
+	call[bool](w.person, "press", ".operators.values button", "in:#General")
+	call[string](w.person, "says", ".finder .hits", "on Friday")
 	call[bool](w.person, "fill", ".list .seek input", "#gener")
 	call[bool](w.person, "press", ".finder .found button", "General")
 	call[string](w.person, "says", ".join-bar", "previewing")

@@ -50,6 +50,10 @@ export function useChannels(model, text, limit, archived = false) {
   };
 }
 
+/** Returns a search that finds nothing if the server lacks the feature. @param {Model} model @returns {import("./namesake.js").Search} */
+export const directorySearch = (model) => async (text, options) =>
+  model.has(options.archived ? "archived_channels" : "channels") ? findChannels(model.session, text, options) : { channels: [] };
+
 /** Joins a channel. It succeeds if the user is already a member. @param {Model} model @param {string} conv */
 export async function join(model, conv) {
   await joinChannel(model.client, conv).catch((error) => {

@@ -10,7 +10,7 @@ const typingPause = 200; // ms
 const pagesMax = 10; // the directory is sorted by title, so many longer names can precede the exact one
 
 /** Makes "#Release-planning" equal to "release planning", but not "C#" to "C". @param {string} name */
-const comparable = (name) => folded(name).replace(/^\s*#|[\s_-]+/g, " ").trim();
+export const comparable = (name) => folded(name).replace(/^\s*#|[\s_-]+/g, " ").trim();
 
 /**
  * Prefers an active channel to an archived one.

@@ -10,6 +10,12 @@ export const usesOperators = (text) => partsOf(text).some((part) => /^(in:|has:|
 /** Whether a query says where to search. @param {string} text */
 export const namesConversation = (text) => partsOf(text).some((part) => /^in:/i.test(part));
 
+/** Returns the name after `in:` if a query has only one, and it is not a user's. @param {string} text */
+export function onlyChannelName(text) {
+  const named = partsOf(text).filter(namesConversation);
+  return named.length === 1 && named[0][3] !== "@" ? lastOperator(named[0])?.value.replace(/["“”„‟«»「」『』]$/, "") : undefined;
+}
+
 /** Returns the operator at the end of a query, with the text before it. @param {string} text */
 export function lastOperator(text) {
   const part = partsOf(text).at(-1) ?? "";

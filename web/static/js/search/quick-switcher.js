@@ -44,7 +44,7 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
       <span class="cut" dir="auto" translate="no">${printable(title || conv)}</span>
       <small class="soft cut">${t("common.memberCount", { count: member_count })}</small></button></li>`;
   return html`<div class="scroll finder">
-    <${OperatorValues} model=${model} query=${query} onChange=${setQuery} />
+    <${OperatorValues} model=${model} query=${query} onChange=${setQuery} withDirectory />
     ${rooms.length > 0 && html`<h3>${t("search.conversations")}</h3><ul role="list">${rooms.map(row)}</ul>`}
     ${others.length > 0 && html`<h3>${t("search.people")}</h3><ul class="found">${others.map(person)}</ul>`}
     ${channels.length > 0 && html`<h3>${t("search.publicChannels")}</h3><ul class="found">${channels.map(channel)}</ul>`}

@@ -1,10 +1,12 @@
 // Suggests search operators and their values.
 import { html } from "../ui/view.js";
+import { useChannels } from "../channels/directory.js";
 import { t } from "../i18n/translate.js";
-import { folded } from "../people/names.js";
+import { folded, printable } from "../people/names.js";
 import { day, fromUser, inTitle, lastOperator } from "./operators.js";
 
 const suggestionsMax = 6;
+const directoryPage = 30;
 
 // Each suggestion is the text to insert and its description.
 const mine = ["from:me ", t("search.fromMe")];
@@ -12,7 +14,7 @@ const contents = [["has:link ", t("search.hasLink")], ["has:file ", t("search.ha
 const operators = [["in:", t("search.inConversation")], ["from:", t("search.fromPerson")], mine, ...contents, ["-", t("search.withoutWord")]];
 
 // It asks the server nothing, because a search in an encrypted chat must stay on the device.
-function valuesOf(model, { name, value }, encrypted) {
+function valuesOf(model, { name, value }, encrypted, channels) {
   const { people, me } = model;
   const fits = (text) => folded(text).includes(folded(value));
   const begun = (suggestion) => suggestion[0].startsWith(`${name}:${value.toLowerCase()}`);
@@ -22,10 +24,12 @@ function valuesOf(model, { name, value }, encrypted) {
     return [mine].filter(begun).concat(users.map((user) => [`${fromUser(user)} `, people.label(user)]));
   }
   if (name !== "in") return [[`${name}:${day(7)} `, t("search.date")]].filter(begun);
+  const unjoined = channels.filter(({ joined, title }) => !joined && title && fits(title));
   return model
     .listWithArchived()
     .filter((room) => !room.private === !encrypted && fits(`${model.title(room)} ${room.direct ? room.other : ""}`))
-    .map((room) => (room.direct ? [`in:@${room.other} `, model.title(room)] : [`${inTitle(model.title(room))} `, ""]));
+    .map((room) => (room.direct ? [`in:@${room.other} `, model.title(room)] : [`${inTitle(model.title(room))} `, ""]))
+    .concat(unjoined.map(({ title }) => [`${inTitle(printable(title))} `, t("details.publicChannel")]));
 }
 
 function List({ kind, items, start, onChange }) {
@@ -40,11 +44,14 @@ function List({ kind, items, start, onChange }) {
 
 const supported = (model, encrypted) => encrypted || model.has("search_operators");
 
-/** Completes the operator at the end of a query. */
-export function OperatorValues({ model, query, encrypted, onChange }) {
+/** Completes the operator at the end of a query. With `withDirectory`, it asks the server for public channels. */
+export function OperatorValues({ model, query, encrypted, onChange, withDirectory = false }) {
   const last = supported(model, encrypted) && lastOperator(query);
+  const asked = withDirectory && last && last.name === "in" && !last.sign && model.has("channels") ? last.value : null;
+  const { channels } = useChannels(model, asked, directoryPage);
   if (!last) return null;
-  const items = valuesOf(model, last, encrypted).filter(([text]) => !query.endsWith(text.trim())).slice(0, suggestionsMax);
+  const items = valuesOf(model, last, encrypted, asked === null ? [] : channels)
+    .filter(([text]) => !query.endsWith(text.trim())).slice(0, suggestionsMax);
   return html`<${List} kind="values" items=${items} start=${last.before + last.sign} onChange=${onChange} />`;
 }
 

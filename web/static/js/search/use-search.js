@@ -1,8 +1,10 @@
 // Reads what a search finds, while somebody types.
 import { useEffect, useState } from "../ui/view.js";
+import { directorySearch } from "../channels/directory.js";
+import { comparable, findNamesake } from "../channels/namesake.js";
 import { errorText } from "../i18n/error-text.js";
 import { catalog, t } from "../i18n/translate.js";
-import { finished, usesOperators } from "./operators.js";
+import { finished, onlyChannelName, usesOperators } from "./operators.js";
 
 const pause = 200; // ms after a key
 const readsMax = 10; // until something is found
@@ -45,10 +47,20 @@ export const isQuery = (text) => /[\p{L}\p{N}].*[\p{L}\p{N}\p{M}+#]|[\u0e00-\u0e
 const languagesOf = (text) =>
   [catalog.language, ...navigator.languages, "en", "ar", /[äöüß]/i.test(text) && "de", /[áéíóúñ]/i.test(text) && "es"].filter(Boolean).join();
 
+/**
+ * Returns the public channel that `in:` names, if the user has not joined it. The server searches such a channel only by its ID.
+ * @param {import("../state/model.js").Model} model @param {string} text
+ */
+async function unjoinedChannel(model, text) {
+  const name = onlyChannelName(text);
+  if (!name || model.listWithArchived().some((room) => [room.id, model.title(room)].map(comparable).includes(comparable(name)))) return undefined;
+  return (await findNamesake(directorySearch(model), name))?.conv;
+}
+
 async function search(model, text, conv, allPrivate, before) {
   // A server without operators still runs other queries. The SDK rejects those that it would misread.
   const options = { before, prefix: true, operators: model.has("search_operators") || usesOperators(text), languages: languagesOf(text) };
-  if (!allPrivate) return model.client.search(text, { conv, ...options });
+  if (!allPrivate) return model.client.search(text, { conv: conv || (await unjoinedChannel(model, text)), ...options });
   const convs = model.list().filter((room) => room.private).map(({ id }) => id);
   return (await model.client.sealed()).search(text, { convs, ...options });
 }
