@@ -29,12 +29,14 @@ func TestArchivedChannelIsReadOnly(t *testing.T) {
 	sent.More = true
 	seq, accept := s.ok(sent), s.invite("abe")
 	s.ok(s.act("dee", chat.React, seq, "👍"))
+	s.ok(s.addReaction("abe", seq, "🎉"))
 	s.ok(s.createWebhook("abe", 1))
 	writes := func() []fsm.Command {
 		return []fsm.Command{
 			fsmtest.Send(s.in, "ann", s.id(), "more"), conv.AsApp(s.in, fsmtest.Send(s.in, "app", s.id(), "more")), s.withFiles("bob", 1),
 			conv.Edit{Act: s.act("bob", chat.Edit, seq, "streamed"), More: true}, s.act("bob", chat.Edit, seq, "edited"),
 			s.act("bob", chat.React, seq, "👍"), s.act("dee", chat.React, seq, ""), s.setPreview("bob", seq, chat.LinkPreview{}),
+			s.addReaction("abe", seq, "🚀"), s.removeReaction("abe", seq, "🎉"),
 			conv.Pin{Conv: s.in, Actor: "ann", Device: "phone", ClientID: s.id(), Target: seq},
 			s.postWebhook(1), s.createWebhook("abe", 2), s.alter(chat.AlterTopic, chat.Settings{Topic: "new"}),
 			conv.Invite{Conv: s.in, Actor: "ann", Hash: chat.Hash{0, 1}, Role: chat.Writer, ExpiresMS: now + 1e6, Uses: 1},
