@@ -46,7 +46,7 @@ func TestDocumentPromisesWhatIsSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann.do("PATCH", "/v1/conversations/room", `{"listed":true,"policy":"all","invite":"members","everyone":"members","data":{"a":1}}`,
+	ann.do("PATCH", "/v1/conversations/room", `{"listed":true,"policy":"all","invite":"members","everyone":"members","data":{"a":1},"archived":true}`,
 		headerIdempotency, key()).want(t, 200, "")
 	ann.do("PUT", "/v1/conversations/room/restrictions/eve", `{"duration_ms":3600000}`, headerIdempotency, key()).want(t, 200, "")
 	got := newCaller(t, s, token("eve")).do("GET", "/v1/conversations/room", "").want(t, 200, "")
