@@ -44,7 +44,7 @@ func reactBeside(t *testing.T, old release, name string, args ...string) {
 	c.WaitHealthy(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	ok := func(_ chat.Ack, err error) { noError(t, err) }
+	ok := func(_ any, err error) { noError(t, err) }
 	ann, bob, token := dial(t, c, owner, n.URL()), dial(t, c, "voter", n.URL()), c.Token(t, "voter")
 	ok(ann.Create(ctx, client.Conversation{Conv: "votes", Members: []chat.Change{{User: "voter", Role: chat.Writer}}}))
 	ok(ann.Send(ctx, client.Message{Conv: "votes", Text: "vote"}))

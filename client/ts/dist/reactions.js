@@ -16,7 +16,8 @@ export function applyReaction(note, { sender, title, text }, self) {
 export function countReaction(counts, emoji, change) {
     if (!emoji)
         return counts;
-    const found = counts.find(({ text }) => sameReaction(text, emoji));
+    // A message from feature level 2 may count two spellings separately.
+    const found = counts.find(({ text }) => text === emoji) ?? counts.find(({ text }) => sameReaction(text, emoji));
     const next = found ? counts.map((one) => (one === found ? { ...one, count: one.count + change } : one)) : [...counts, { text: emoji, count: change }];
     return next.filter(({ count }) => count > 0);
 }

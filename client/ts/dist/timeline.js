@@ -221,6 +221,7 @@ function viewOf({ entry, note }) {
     const content = contentOf(entry, note);
     const { seq, id, sender, time, target } = entry;
     const { reactions = [], own, replies = 0 } = note;
+    const mine = { own: own || undefined, ownReactions: ownReactions(note) };
     const sent = content.deleted ? { attachments: [] } : { attachments: structureOf(entry).attachments ?? [], entry };
-    return { seq, id, sender, time, target, ...content, ...sent, reactions, own: own || undefined, ownReactions: ownReactions(note), replies, interrupted: false };
+    return { seq, id, sender, time, target, ...content, ...sent, reactions, ...mine, replies, interrupted: false };
 }
