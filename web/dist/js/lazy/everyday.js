@@ -69,7 +69,7 @@ ${c.private&&T`<${ba} name="lock" s label=${D("Encrypted")} />`}<time class="num
 <span class="cut soft" dir="auto">${n?l(n):T`<i>${D("Original message unavailable")}</i>`}</span>
 <span class="cut latest" dir="auto">${l(s)}</span></button>
 <footer>${o&&T`<span class="badge">${D("New replies")}</span>`}
-<span class="grow cut soft">${r&&D("{count} reply|{count} replies",{count:r})}</span>
+<span class="grow soft">${r&&D("{count} reply|{count} replies",{count:r})}</span>
 ${o&&T`<${ss} icon="check" s label=${D("Mark as read")}
 onClick=${()=>a(Ot(e.client,t,s.seq,s.seq))} />`}
 <${ss} icon="mute" s label=${D("Unfollow thread")} onClick=${()=>a(es(e.client,t,s.seq,!1))} />

@@ -50,7 +50,7 @@ function ThreadRow({ model, thread: { conv, root, latest, replies, unread }, go,
       <span class="cut soft" dir="auto">${root ? preview(root) : html`<i>${t("thread.rootUnavailable")}</i>`}</span>
       <span class="cut latest" dir="auto">${preview(latest)}</span></button>
     <footer>${unread && html`<span class="badge">${t("conversation.newReplies")}</span>`}
-      <span class="grow cut soft">${replies && t("messages.replyCount", { count: replies })}</span>
+      <span class="grow soft">${replies && t("messages.replyCount", { count: replies })}</span>
       ${unread && html`<${IconButton} icon="check" s label=${t("notifications.markRead")}
         onClick=${() => onChange(markThread(model.client, conv, latest.seq, latest.seq))} />`}
       <${IconButton} icon="mute" s label=${t("thread.unfollowHint")} onClick=${() => onChange(followThread(model.client, conv, latest.seq, false))} />
