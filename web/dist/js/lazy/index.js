@@ -319,7 +319,7 @@ ${e.client.welcome?.features?.includes("notify")&&J`<${Bc} model=${e} />`}`}func
 more=${o?T("Turning on…"):T("On this device, even when the page is closed")} />
 <${Z} icon="laptop" text=${T("Desktop notifications")} more=${T("When the page is open in the background")} ...${l("tab")} />
 ${r.tab&&J`<${Z} icon="sound" text=${T("Sound")} more=${T("While the page is open")} ...${l("sound")} />`}
-<${Z} icon="thread" text=${T("Message preview")} more=${T("Show the message text in notifications")} ...${l("text")} />
+<${Z} icon="thread" text=${T("Message preview")} more=${T("Show the message text in notifications on this device")} ...${l("text")} />
 </ul>`}var tt={profile:["user",k("Profile"),Zc],notifications:["bell",k("Notifications"),ua],blocked:["ban",k("Blocked users"),Wo],devices:["laptop",k("Devices"),Xc],email:["at",k("Email address"),Ho],password:["lock",k("Password"),eu],look:["theme",k("Appearance"),tu],status:["clock",k("Status and do not disturb"),Zo]};function Jc({model:e,at:t,go:n,onSignOut:s}){Cn(e.people);let[o,a]=ve(!1),r=matchMedia("(min-width: 760px)").matches,i=t==="letin",l=i?"devices":tt[t]?t:r?"profile":null,c=e.people.name(e.me),[,u,d]=tt[l]??[],p={password:Uo.passwords,email:!!e.has("email")},f=m=>I`<li><a class="rowb" href="/#settings/${m}" aria-current=${m===l?"page":null} onClick=${$}>
 <${xn} name=${tt[m][0]} />${tt[m][1]}</a></li>`,$=m=>{m.preventDefault(),n(`/${m.currentTarget.hash}`)},b=I`<header class="bar">
 <${pa} class="tool back" icon="back" label=${k("Back")} onClick=${()=>n("/#settings")} /><h2>${u}</h2></header>
