@@ -13,6 +13,9 @@ import (
 	"github.com/chatnode/chatnode/web/locales"
 )
 
+// expiryLayout cannot wrap, because a wrapped date is unreadable in right-to-left text.
+const expiryLayout = "2006/01/02\u00a015:04\u00a0MST"
+
 // MailInvitation sends an administrator's [Provisioning.Invitation]. Administrators invite whole teams, so only the limit per address applies.
 func (s *Provisioning) MailInvitation(ctx context.Context, by auth.Principal, ttl time.Duration, r MailRequest) (err error) {
 	if r.To, err = s.mail.checkRecipient(r.To); err != nil {
@@ -75,6 +78,6 @@ func (s *Mail) sendInvitation(ctx context.Context, r MailRequest, body, path str
 	return s.send(ctx, email.Message{
 		To: r.To, Locale: p.Language(), Subject: p.Text("mail.inviteSubject", locales.Values{"site": s.deps.Mailer.Site()}), Paragraphs: []string{body},
 		Button: email.Link{Label: p.Text("mail.inviteButton", nil), URL: s.deps.Mailer.Link(path)},
-		Footer: []string{p.Text("mail.inviteFooter", locales.Values{"date": s.clusterNow().Add(life).UTC().Format("2006-01-02 15:04 MST")})},
+		Footer: []string{p.Text("mail.inviteFooter", locales.Values{"date": s.clusterNow().Add(life).UTC().Format(expiryLayout)})},
 	})
 }

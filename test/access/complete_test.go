@@ -50,7 +50,8 @@ var commandGuards = map[string]string{
 		SetTarget, SaveDraft`,
 	"the account service, for a user, an operator or an identity provider": `
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
-		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink, AddAddress, VerifyAddress, ResetPassword`,
+		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink,
+		AddAddress, VerifyAddress, ResetPassword`,
 	"the role that an admin route requires": `
 		SetDefault, ResolveCase, ImportAccount, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
 		Bootstrap, SetNodeState, RemoveNode, SetToken, CreateToken, RevokeToken, AddAuthority, BeginMove, AbortMove, PauseMoves, AddGroups,
