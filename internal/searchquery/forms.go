@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/chatnode/chatnode/internal/searchtext"
 )
 
 // paradigm is a set of endings that are interchangeable after certain stems. Both are in folded form, so that German umlauts and Spanish
@@ -58,9 +60,13 @@ var (
 	// uninflected lists frequent words that the rules would confuse with unrelated ones.
 	uninflected = strings.Fields("new news it its hi his ha has even evening الله الذي التي الان")
 
+	spellUmlauts = strings.NewReplacer("ä", "ae", "ö", "oe", "ü", "ue")
+	foldUmlauts  = strings.NewReplacer("aue", "aue", "eue", "eue", "ae", "a", "oe", "o", "ue", "u") // Bauer and teuer have none
+	number       = regexp.MustCompile(`^[0-9٠-٩]{2,6}$`)                                            // the index looks up only the first six characters of a form
+
 	arabicWord = regexp.MustCompile(`^[ء-ي]{2,}$`)
-	articles   = strings.Fields("ال وال بال فال كال لل ولل وبال") // alone, and after a conjunction or preposition
-	particles  = []string{"", "و", "ب", "ل"}                      // never removed, because many words begin with these letters
+	articles   = strings.Fields("ال وال بال فال كال لل ولل وبال ٱل") // alone, and after a conjunction or preposition
+	particles  = []string{"", "و", "ب", "ل"}                         // never removed, because many words begin with these letters
 )
 
 // knownLanguages returns the languages that have rules, from a list such as "de-AT,en".
@@ -73,20 +79,46 @@ func knownLanguages(list string) (known []string) {
 	return known
 }
 
-// formsOf returns the forms of a folded word, or nil if no rule applies.
-func formsOf(word string, languages []string) (forms []string) {
+// formsOf returns the forms of a word, given as typed and folded, or nil if no rule applies.
+func formsOf(typed, word string, languages []string) (forms []string) {
 	if slices.Contains(uninflected, word) {
 		return nil
 	}
 	for _, language := range languages {
-		if language == "ar" && arabicWord.MatchString(word) {
-			forms = append(forms, arabicForms(word)...)
-		} else {
-			forms = append(forms, inflect(word, language)...)
+		forms = append(forms, formsIn(word, language)...)
+		if other := respell(typed, word, language); other != word {
+			forms = append(append(forms, other), formsIn(other, language)...)
 		}
 	}
 	slices.Sort(forms)
 	return slices.Compact(forms)
+}
+
+func formsIn(word, language string) []string {
+	if language == "ar" && arabicWord.MatchString(word) {
+		return arabicForms(word)
+	}
+	return inflect(word, language)
+}
+
+// respell returns another spelling of a word that folding does not unify, or else the word itself.
+func respell(typed, word, language string) string {
+	switch lower := strings.ToLower(typed); {
+	case language == "de" && strings.ContainsAny(lower, "äöü"):
+		return searchtext.Fold(spellUmlauts.Replace(lower))
+	case language == "de" && len(word) > 3:
+		return foldUmlauts.Replace(word)
+	case language == "ar" && number.MatchString(word):
+		return strings.Map(func(r rune) rune {
+			if r <= '9' {
+				return r - '0' + '٠'
+			}
+			return r - '٠' + '0'
+		}, word)
+	case language == "ar":
+		return strings.ReplaceAll(word, "ٱ", "ا")
+	}
+	return word
 }
 
 func inflect(word, language string) (forms []string) {

@@ -102,7 +102,7 @@ func (m *Matcher) addPhrase(c Condition) {
 		if first, _ := utf8.DecodeRune(text[w.Start:]); i == len(words)-1 && s.signs == "" && !searchtext.Alone(first) {
 			s.Prefix = c.Prefix
 			if c.Forms && m.inflected < inflectedMax {
-				if s.Forms = formsOf(string(s.Letters), m.Languages); len(s.Forms) > 0 {
+				if s.Forms = formsOf(c.Text[w.Start:w.End], string(s.Letters), m.Languages); len(s.Forms) > 0 {
 					m.inflected++
 				}
 			}
