@@ -17,7 +17,10 @@ import (
 
 var (
 	entries = []string{"sw.js", "sw-private.js", "js/app.js", "css/app.css", "css/lazy.css", "js/console/app.js", "css/console.css"}
-	copied  = []string{"index.html", "console.html", "icon.svg", "emoji.txt", "icon-unread.svg"}
+	copied  = []string{
+		"index.html", "console.html", "icon.svg", "icon-unread.svg",
+		"emoji.txt", "emoji/ar.txt", "emoji/de.txt", "emoji/es.txt", "emoji/zh.txt",
+	}
 
 	// Minified code has indentation only inside view.js templates, where whitespace around a line break is insignificant.
 	indentation  = regexp.MustCompile(`\n +`)

@@ -22,10 +22,10 @@ const isOwnFile = (response) => response.ok && !!response.headers.get("Cache-Con
 /** Looks in the files of all versions: the older one serves until the newer one is complete. @param {string} path */
 const kept = (path) => caches.match(path, { ignoreVary: true }).catch(() => undefined);
 
-/** Returns the paths of the files that this device needs: the catalog of its own language, and encryption code only if it is in use. */
+/** Returns the paths of the files that this device needs: the texts of its own language, and encryption code only if it is in use. */
 async function neededFiles() {
   const [language, encryption] = await Promise.all([deviceLanguage(), storage.get("private").catch(() => false)]);
-  const isNeeded = (name) => (name.startsWith("locales/") ? name === `locales/${language}.json` : encryption || !name.includes("/private/"));
+  const isNeeded = (name) => (/^(locales|emoji)\//.test(name) ? name.includes(`/${language}.`) : encryption || !name.includes("/private/"));
   return files.filter(isNeeded).map((name) => assets + name);
 }
 

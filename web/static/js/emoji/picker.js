@@ -29,10 +29,17 @@ let names = null;
 /** @type {Promise<EmojiNames> | null} */
 let loading = null;
 
-async function loadNames() {
-  const answer = await fetch(new URL("../../emoji.txt", import.meta.url)); // from js/lazy, where this part is served
+/** @param {string} name */
+async function loadText(name) {
+  const answer = await fetch(new URL(`../../${name}.txt`, import.meta.url)); // from js/lazy, where this part is served
   if (!answer.ok) throw new Error(answer.statusText);
-  return (names = new EmojiNames(await answer.text()));
+  return answer.text();
+}
+
+async function loadNames() {
+  // Without the keywords of the user's language, the English ones still work.
+  const keywords = catalog.language === "en" ? "" : loadText(`emoji/${catalog.language}`).catch(() => "");
+  return (names = new EmojiNames(await loadText("emoji"), await keywords));
 }
 
 /** The names of emoji, which are loaded when they are first needed. @param {boolean} needed @returns {[EmojiNames | null, failed: boolean]} */
@@ -105,7 +112,8 @@ function Picker({ verb, own, pick }) {
   const first = sections[0][1][0];
   const button = (emoji) => {
     const name = emoji.names?.[0];
-    return html`<button key=${emoji.sign} tabindex=${emoji === first ? 0 : -1} aria-label=${labelOf(verb, name?.replaceAll("_", " ") ?? emoji.sign)}
+    return html`<button key=${emoji.sign} tabindex=${emoji === first ? 0 : -1}
+      aria-label=${labelOf(verb, emoji.label ?? name?.replaceAll("_", " ") ?? emoji.sign)}
       title=${name && `:${name}:`} onClick=${() => pick(emoji.sign)}>${emoji.sign}</button>`;
   };
   const section = ([title, list]) => [title && html`<h2>${title}</h2>`, html`<div class="signs" translate="no">${list.map(button)}</div>`];

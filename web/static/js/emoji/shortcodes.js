@@ -1,13 +1,14 @@
 // Emoji by their names, such as :tada:. The terminal has the same rules in internal/emoji.
+import { fold } from "../../sdk/searchtext.js";
 
-/** @typedef {{sign: string, names: string[], words: string[], group: string}} Named */
+/** @typedef {{sign: string, names: string[], words: string[], group: string, label?: string}} Named */
 
 // Code, closed or not.
 const code = /```.*?(?:```|$)|`[^`\n]*`?/gs;
 // Names count at the start of a word only: times and addresses have something before their colons.
 const written = /(?<=^|[\s(\p{So}\ufe0f])(?::[a-z\d_+-]+:)+(?![\w/:])/gu;
 // Two characters, so that :D and :p stay what they are.
-const begun = /(?<=^|[\s(\p{So}\ufe0f]):(?:[a-z][a-z\d_+-]+|[+-]1)$/u;
+const begun = /(?<=^|[\s(\p{So}\ufe0f]):(?:[\p{Ll}\p{Lo}][\p{Ll}\p{Lo}\p{M}\d_+-]+|\p{sc=Han}|[+-]1)$/u;
 const nameMax = 60; // characters
 
 /** The text with all code overwritten, so that positions still hold. @param {string} text */
@@ -20,7 +21,10 @@ export function begunName(text, to) {
 }
 
 /** Whether a text may have a name, finished or not. @param {string} text */
-export const mayHaveName = (text) => /(?<![\w:]):[a-z\d+-]/.test(text);
+export const mayHaveName = (text) => /(?<![\w:]):[\p{Ll}\p{Lo}\d+-]/u.test(text);
+
+/** Splits a text into the words that are compared: folded, and without the Arabic article. @param {string} text */
+const wordsOf = (text) => fold(text).split(/[\s:_,،]+/).filter(Boolean).map((word) => word.replace(/^ال(?=..)/, ""));
 
 /** The emoji that have names. */
 export class EmojiNames {
@@ -29,14 +33,18 @@ export class EmojiNames {
   /** @type {Map<string, Named>} */
   #byName = new Map();
 
-  /** @param {string} table the text of emoji.txt */
-  constructor(table) {
+  /** @param {string} table the text of emoji.txt @param {string} [keywords] the text of a file in web/static/emoji */
+  constructor(table, keywords = "") {
+    const translated = new Map(keywords.split("\n").map((line) => line.split("\t")).map(([sign, ...columns]) => [sign, columns]));
     let group = "";
     for (const line of table.split("\n")) {
       const [sign, names, more = ""] = line.split("\t");
       if (line.startsWith("= ")) group = line.slice(2);
       if (!names) continue;
-      const emoji = { sign, group, names: names.split(" "), words: `${names} ${names.replace(/[_-]/g, " ")} ${more}`.split(" ") };
+      const [label, local = ""] = translated.get(sign) ?? [];
+      const all = `${names} ${names.replaceAll("-", " ")} ${more} ${label ?? ""} ${local}`;
+      const words = wordsOf(`${all} ${all.replace(/[äöü]/gi, "$&e")}`); // Kaese finds Käse
+      const emoji = { sign, group, label, names: names.split(" "), words: [...new Set(words)] };
       this.all.push(emoji);
       for (const name of emoji.names) this.#byName.set(name, emoji);
     }
@@ -49,16 +57,19 @@ export class EmojiNames {
    * @param {string[]} favourites
    */
   find(query, favourites) {
-    const parts = query.toLowerCase().split(/[\s:_]+/).filter(Boolean);
+    const parts = wordsOf(query);
     const name = parts.join("_");
     /** @param {Named} emoji */
-    const rank = ({ sign, names, words }) => {
-      if (names.includes(name)) return -1;
+    const rank = ({ sign, names, words, label = "" }) => {
+      if (names.includes(name)) return -2;
+      if (wordsOf(label).join("_") === name) return -1;
       if (favourites.includes(sign)) return favourites.indexOf(sign);
       return favourites.length + Number(!names.some((one) => one.startsWith(name))) * 2 + Number(!words.includes(name));
     };
-    const fits = ({ sign, words }) => parts.every((part) => part === sign || words.some((word) => word.startsWith(part)));
-    return this.all.filter(fits).sort((a, b) => rank(a) - rank(b));
+    // Chinese has no spaces, so any part of a word counts.
+    const has = (words, part) => words.some(/\p{sc=Han}/u.test(part) ? (word) => word.includes(part) : (word) => word.startsWith(part));
+    const found = this.all.filter(({ sign, words }) => parts.every((part) => has(words, part) || part === fold(sign)));
+    return found.map((emoji) => ({ emoji, place: rank(emoji) })).sort((a, b) => a.place - b.place).map(({ emoji }) => emoji);
   }
 
   /** The names in a text, each with its emoji. @param {string} text */
