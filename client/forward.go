@@ -3,10 +3,9 @@ package client
 import (
 	"context"
 	"iter"
-	"regexp"
-	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/markdown"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -58,20 +57,11 @@ func (c *Client) DropPreview(ctx context.Context, conv chat.ConvID, message chat
 	return c.act(ctx, &wire.DropPreviewRequest{Header: in(conv), Target: message})
 }
 
-// codeOrLink matches links, and also Markdown code so that links inside code are skipped.
-var codeOrLink = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`|\\bhttps?://[^\\s\\pZ\\p{So}<>\"`、。，！？）」]+")
-
 // FirstLink returns the first link in text that is eligible for a preview, or "" if there is none. It ignores
 // links inside Markdown code. Use the result for [Message.Preview].
 func FirstLink(text string) string {
-	for _, link := range codeOrLink.FindAllString(text, -1) {
-		for was := ""; link != was; {
-			was, link = link, strings.TrimRight(link, ".,:;!?'*")
-			if strings.Count(link, ")") > strings.Count(link, "(") {
-				link = strings.TrimSuffix(link, ")")
-			}
-		}
-		if chat.ValidPreviewURL(link) {
+	for _, span := range markdown.Parse(text) {
+		if link := span.Destination(text); chat.ValidPreviewURL(link) {
 			return link
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/markdown"
 )
 
 // Mention parsing. ts/src/mention.ts implements the same rules, and testdata/mentions.json tests both.
@@ -24,13 +25,15 @@ type Mention struct {
 	User     chat.UserID // the mentioned user
 }
 
+const atSigns = "@＠"
+
 var (
-	// The pattern also matches Markdown code and URLs, but only so that mentions inside them are skipped.
-	atSign = regexp.MustCompile("(?s)```.*?```|``[^\n]+?``|`[^`\n]+`|(?i:https?)://[!-_a-~]+|@")
 	// A user ID without trailing punctuation: bob, staff:bob, cas@example.org, auth0|17.
 	bareID      = regexp.MustCompile(`^\w+(?:(?:[.:@|+=]|-+)\w+)*`)
 	lowerStart  = regexp.MustCompile(`^[a-z\d]`)
 	capitalized = regexp.MustCompile(`^[A-Z][a-z._-]+\d*$`)
+	nameOrPath  = regexp.MustCompile(`^[\pL\pM\pN_-]+(/\w)?`)
+	quotedLine  = regexp.MustCompile(`(?m)^>.*`)
 	pathSegment = regexp.MustCompile(`^/\w`)
 )
 
@@ -38,21 +41,61 @@ var (
 // display names, different capitalization and IDs with unusual characters. Any other word that looks like a user
 // ID is returned too, because a client may not know all members. The server ignores mentions of non-members.
 func FindMentions(text string, people ...Person) []Mention {
-	var found []Mention
-	end := -2 // end of the previous mention
-	for _, at := range atSign.FindAllStringIndex(text, -1) {
-		from := at[0]
-		before, _ := utf8.DecodeLastRuneInString(text[:from])
-		inPath := before == '/' && end != from-1 // an @ inside a path is not a mention, except in a list such as @ann/@bob
-		if text[from] != '@' || from < end || inPath || before == '@' || wordPart(before) {
+	return slices.DeleteFunc(scanMentions(markdown.Prose(text), people), func(m Mention) bool { return m.User == "" })
+}
+
+// UnmatchedMentions returns what looks like a mention but refers neither to one of the given members nor to everyone, so that you can
+// warn the sender. User is empty unless the word could be a user ID.
+func UnmatchedMentions(text string, members ...Person) (unmatched []Mention) {
+	prose := markdown.Prose(text)
+	for _, m := range scanMentions(prose, members) {
+		if m.audience(text) != "" || slices.ContainsFunc(members, func(p Person) bool { return p.User == m.User }) {
 			continue
 		}
-		if user, length := resolveMention(text[from+1:], people); user != "" {
-			end = from + 1 + length
-			found = append(found, Mention{From: from, To: end, User: user})
+		if m.word(text) == "" {
+			match := nameOrPath.FindStringSubmatch(prose[m.To:])
+			if match == nil || match[1] != "" {
+				continue
+			}
+			m.To += len(match[0])
 		}
+		unmatched = append(unmatched, m)
+	}
+	return unmatched
+}
+
+// scanMentions returns what looks like a mention in the result of [markdown.Prose]. User is empty for an unknown or ambiguous name.
+func scanMentions(prose string, people []Person) (found []Mention) {
+	end := -2 // end of the previous mention
+	for from, sign := range prose {
+		if from < end || !strings.ContainsRune(atSigns, sign) {
+			continue
+		}
+		before, _ := utf8.DecodeLastRuneInString(prose[:from])
+		inPath := before == '/' && end != from-1 // an @ inside a path is not a mention, except in a list such as @ann/@bob
+		if inPath || strings.ContainsRune(atSigns, before) || continuesWord(before, '@') {
+			continue
+		}
+		start := from + utf8.RuneLen(sign)
+		user, length := resolveMention(prose[start:], people)
+		end = start + length
+		found = append(found, Mention{From: from, To: end, User: user})
 	}
 	return found
+}
+
+// word returns the mention without its at sign.
+func (m Mention) word(text string) string { return strings.TrimLeft(text[m.From:m.To], atSigns) }
+
+// audience returns the value of [Message.Everyone] that the mention stands for, if any.
+func (m Mention) audience(text string) chat.Everyone {
+	switch strings.ToLower(m.word(text)) {
+	case "all", "channel", "everyone":
+		return chat.EveryoneAll
+	case "here":
+		return chat.EveryoneHere
+	}
+	return ""
 }
 
 // MentionedUsers returns the value of [Message.Mentions] for text: the distinct users that [FindMentions] finds,
@@ -67,19 +110,15 @@ func MentionedUsers(text string, people ...Person) []chat.UserID {
 	return users
 }
 
-// MentionedEveryone returns the value of [Message.Everyone] for text. It recognizes @all and @here, prefers
-// @all, and ignores quoted lines. These words keep their meaning even if a user has the ID "all" or "here".
+// MentionedEveryone returns the value of [Message.Everyone] for text. It recognizes @all, its synonyms @channel and @everyone, and
+// @here. It prefers @all and ignores quoted lines. These words keep their meaning even if they are also the ID of a user.
 //
 // Set Message.Everyone only if [chat.Permissions.MayAddressEveryone] allows it; otherwise the server rejects the message.
 func MentionedEveryone(text string, people ...Person) (everyone chat.Everyone) {
-	for _, m := range FindMentions(text, people...) {
-		if strings.HasPrefix(text[strings.LastIndexByte(text[:m.From], '\n')+1:], ">") {
-			continue
-		}
-		for _, word := range []string{text[m.From+1 : m.To], string(m.User)} {
-			if e := chat.Everyone(word); e == chat.EveryoneAll || e == chat.EveryoneHere && everyone == "" {
-				everyone = e
-			}
+	prose := quotedLine.ReplaceAllString(markdown.Prose(text), "")
+	for _, m := range scanMentions(prose, people) {
+		if e := m.audience(prose); e == chat.EveryoneAll || everyone == "" {
+			everyone = e
 		}
 	}
 	return everyone
@@ -91,7 +130,7 @@ func resolveMention(rest string, people []Person) (user chat.UserID, length int)
 	id := bareID.FindString(rest[:min(len(rest), chat.UserIDBytesMax+2)])
 	endsAt := func(n int) bool {
 		next, _ := utf8.DecodeRuneInString(rest[n:])
-		return n > 0 && n >= len(id) && !wordPart(next) && !pathSegment.MatchString(rest[n:])
+		return n > 0 && n >= len(id) && !continuesWord(next, rest[n-1]) && !pathSegment.MatchString(rest[n:])
 	}
 	// Never match a display name against text that looks like an ID. Otherwise users could rename themselves to
 	// receive another user's mentions.
@@ -137,9 +176,9 @@ func mentionRank(typed, form string, user chat.UserID) int {
 	return rank
 }
 
-// wordPart reports whether r continues a word. It is false for scripts that put no space between a name and the
-// next word. Like the TypeScript SDK, it covers only the Basic Multilingual Plane.
-func wordPart(r rune) bool {
-	return r <= 0xffff && (r == '_' || unicode.IsLetter(r) || unicode.IsNumber(r)) &&
-		!unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai, unicode.Lm)
+// continuesWord reports whether r continues the word of the neighboring byte. Arabic attaches short words to an at sign or a Latin
+// name. Like the TypeScript SDK, it covers only the Basic Multilingual Plane.
+func continuesWord(r rune, neighbor byte) bool {
+	return r <= 0xffff && (r == '_' || unicode.IsLetter(r) || unicode.IsNumber(r)) && !markdown.Unspaced(r) &&
+		(neighbor > '~' || !unicode.Is(unicode.Arabic, r))
 }

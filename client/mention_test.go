@@ -21,7 +21,11 @@ func TestMentionVectors(t *testing.T) {
 	var file struct {
 		People        []Person
 		Always, Known []vector
-		Everyone      []struct {
+		Unmatched     []struct {
+			Text string
+			Want []string
+		}
+		Everyone []struct {
 			Text   string
 			People []Person
 			Want   chat.Everyone
@@ -47,6 +51,15 @@ func TestMentionVectors(t *testing.T) {
 	}
 	check(file.Always, nil)
 	check(slices.Concat(file.Always, file.Known), file.People)
+	for _, v := range file.Unmatched {
+		var got []string
+		for _, m := range UnmatchedMentions(v.Text, file.People...) {
+			got = append(got, v.Text[m.From:m.To])
+		}
+		if !slices.Equal(got, v.Want) {
+			t.Errorf("UnmatchedMentions(%q) = %q, want %q", v.Text, got, v.Want)
+		}
+	}
 	for _, v := range file.Everyone {
 		if got := MentionedEveryone(v.Text, v.People...); got != v.Want {
 			t.Errorf("MentionedEveryone(%q, %v) = %q, want %q", v.Text, v.People, got, v.Want)

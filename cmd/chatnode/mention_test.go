@@ -44,6 +44,7 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 	}
 	for _, tt := range []struct{ user, stdin, want, not string }{
 		{"ann", "@all tea\n", `\"everyone\":\"all\"`, `"only"`},
+		{"ann", "_＠channel_ tea\n", `\"everyone\":\"all\"`, `"only"`},
 		{"ann", "> @all tea\n", `"text":"> @all tea"`, "everyone"},
 		{"bob", "/thread-reply #3 @here green\n", `"only":"thread"`, "everyone"},
 	} {
@@ -54,10 +55,25 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 			t.Errorf("%q wrote %s, want %s and no %s", tt.stdin, got, tt.want, tt.not)
 		}
 	}
+	mentionWarnings(t, c)
 	got, stderr, _ := talk(t, c, "ann", "/replies\n/thread #3\n/replies\n/unfollow #3\n/notify mentions\n", "chat", "room")
 	for _, want := range []string{"bob (in the thread of #3): @here green", "no messages found", "notifications for this conversation: mentions"} {
 		if !strings.Contains(got+stderr, want) {
 			t.Errorf("the commands about threads say %s%s, want %q in it", got, stderr, want)
+		}
+	}
+}
+
+func mentionWarnings(t *testing.T, c *clustertest.Cluster) {
+	t.Helper()
+	for _, tt := range []struct{ user, conv, stdin, want string }{
+		{"ann", "room", "_@bob_ @zed @Зоя\n", "not notified: @zed, @Зоя ("},
+		{"ann", "crowd", "@bob @a99 @zed\n", "not notified: @zed ("},
+		{"a1", "crowd", "@everyone\n", "@all notifies nobody"},
+		{"ann", "room", "/edit @cas\n", "mentions that an edit adds notify nobody"},
+	} {
+		if _, stderr, _ := talk(t, c, tt.user, tt.stdin, "chat", tt.conv); !strings.Contains(stderr, tt.want) {
+			t.Errorf("%q prints %q, want %q", tt.stdin, stderr, tt.want)
 		}
 	}
 }

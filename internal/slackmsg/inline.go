@@ -5,9 +5,11 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/chatnode/chatnode/internal/markdown"
 )
 
-// The rules in this file mirror the patterns in web/static/js/messages/markdown.js. Both sides are tested with testdata/rendered.json.
+// This file writes Markdown for the parser in internal/markdown. testdata/rendered.json tests it with the web client's renderer.
 
 var (
 	backticks   = regexp.MustCompile("`+")
@@ -163,7 +165,10 @@ func writeCode(out *strings.Builder, text string) {
 func (w lineWriter) escape(out *strings.Builder, text string) {
 	for i, r := range text {
 		before, next := lastRune(text[:i]), firstRune(text[min(i+1, len(text)):])
-		opens := i == 0 || startsWord(before) && (!unicode.IsSpace(next) || i+1 == len(text))
+		opens := i == 0 || i+1 == len(text) && startsWord(before) // the neighboring span is unknown
+		if !opens && (r == '*' || r == '_') {
+			opens, _ = markdown.Roles(text, i, i+1)
+		}
 		switch {
 		case r == '(' && (i == 0 || before == ']'):
 			out.WriteString(joinerIf(lastRune(out.String()) == ']'))

@@ -147,11 +147,3 @@ func writeTable(rows [][][]span) string {
 	}
 	return strings.Join(slices.Insert(lines, 1, "|"+strings.Repeat(" --- |", columns)), "\n")
 }
-
-// decoration matches the links, headings, bold signs and fences that this package writes. Its only group is the label of a link.
-var decoration = regexp.MustCompile(`\[((?:[^\[\]\n]|\[[^\[\]\n]*\])+)\]\([^\s()]+\)|(?m:^### |^` + "`{3,5}" + `$\n?)|\*\*`)
-
-// Summary returns converted Markdown with less markup, for a notification that shows it as plain text.
-func Summary(markdown string) string {
-	return strings.ReplaceAll(decoration.ReplaceAllString(markdown, "$1"), joiner, "")
-}

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/markdown"
 )
 
 var workspace = Converter{
@@ -165,6 +166,7 @@ func FuzzConvert(f *testing.F) {
 		f.Add(c.payload)
 	}
 	f.Add("*a _b_* ~c~ `d` <https://example.com|e> <@U1> :tada: ```f```\n&gt; g <!date^1^{date}^https://example.com|h>")
+	f.Add(`*a*b c*d* "_e_" 这是*斜体*文字 f**g**h 改~~三~~点`)
 	f.Fuzz(func(t *testing.T, input string) {
 		var m Message
 		if json.Unmarshal([]byte(input), &m) != nil {
@@ -178,6 +180,11 @@ func FuzzConvert(f *testing.F) {
 		literal := workspace.Convert(Message{Blocks: object{"type": "rich_text", "elements": object{"elements": []any{
 			object{"type": "text", "text": "x\n", "style": object{"bold": true}}, object{"type": "text", "text": input},
 		}}}})
+		for _, s := range markdown.Parse(literal.Text)[1:] {
+			if s.Kind == markdown.Italic || s.Kind == markdown.Bold || s.Kind == markdown.Struck {
+				t.Fatalf("the literal text %q became %q, which has emphasis", input, literal.Text)
+			}
+		}
 		strip := strings.NewReplacer(joiner, "", "`", "")
 		want := strings.Fields(strip.Replace("**x**\n" + str(input)))
 		if !literal.Truncated && !slices.Equal(strings.Fields(strip.Replace(literal.Text)), want) {
@@ -186,9 +193,9 @@ func FuzzConvert(f *testing.F) {
 	})
 }
 
-func TestSummary(t *testing.T) {
+func TestPlainText(t *testing.T) {
 	text := workspace.Text("*<https://example.com/a|[FIRING:1] disk>* 2*3\n```df```").Text
-	if got, want := Summary(text), "[FIRING:1] disk 2*3\ndf\n"; got != want {
-		t.Errorf("Summary(%q) = %q, want %q", text, got, want)
+	if got, want := markdown.Plain(text), "[FIRING:1] disk 2*3\ndf"; got != want {
+		t.Errorf("Plain(%q) = %q, want %q", text, got, want)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/internal/markdown"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -167,10 +167,10 @@ func (w *Worker) newMessage(ctx context.Context, u chat.UserID, r *reads.FeedRow
 	var attachments []chat.Attachment
 	switch {
 	case !w.cfg.Preview:
-	case e.Device == chat.WebhookDevice && e.Body.ContentType == "text/markdown": // the links of an alert would fill the notification
-		n.Text = cut(slackmsg.Summary(e.Body.Text))
 	case !chat.IsPrivate(r.Conv) && e.Body.Text == "":
 		attachments = e.Structure().Attachments
+	case !chat.IsPrivate(r.Conv) && e.Body.ContentType == "text/markdown":
+		n.Text = cut(markdown.Plain(e.Body.Text))
 	case !chat.IsPrivate(r.Conv):
 		n.Text = cut(e.Body.Text)
 	case e.Body.Text == "" || len(e.Body.Text) > sealedBytesMax:

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { insertLink, toggleMarker } from "../static/js/composer/format-selection.js";
+import { blank, parseInline } from "../static/sdk/markdown.js";
 
 // Applies a shortcut to a text in which ⟨ and ⟩ mark the selection.
 function apply(marked, format, marker) {
@@ -34,4 +35,41 @@ test("several lines of code become a block", () => {
 
 test("a link selects the placeholder of its URL", () => {
   assert.equal(apply("see ⟨the spec ⟩", insertLink), "see [the spec](⟨https://⟩) ");
+});
+
+test("every selection is formatted, and restored by the same shortcut", () => {
+  for (const text of [
+    "Don't (re)commit .env, a/b-c or 42%!", "Die „Größe“ der Kolleg*innen", "¿Mañana, a las 3:30?", "注意：改到“三点”和API。",
+    "هل والاجتماع غدًا، «نعم»؟", "my_var = x[1]",
+  ])
+    for (const [marker, kind] of Object.entries({ "**": "strong", _: "em", "~~": "s", "`": "code" }))
+      for (let from = 0; from < text.length; from++)
+        for (let to = from + 1; to <= text.length; to++) {
+          const part = text.slice(from, to);
+          if (part !== part.trim()) continue;
+          const before = `${text.slice(0, from)}⟨${part}⟩${text.slice(to)}`;
+          const after = apply(before, toggleMarker, marker);
+          const source = after.replace(/[⟨⟩]/g, "");
+          const spans = parseInline(source);
+          const shown = (start, end) => blank(source, spans).slice(start, end).replaceAll("\0", "").replaceAll("\u200b", "");
+          assert.deepEqual([shown(), ...spans.map((span) => span.kind + shown(span.start, span.end))], [text, kind + part], after);
+          assert.equal(apply(after, toggleMarker, marker), before);
+        }
+});
+
+test("a shortcut respects the Markdown around the selection", () => {
+  for (const [marker, before, after] of [
+    ["**", "⟨- a\n- b⟩", "- ⟨**a**\n- **b**⟩"],
+    ["**", "⟨**a**\nb⟩", "⟨**a**\n**b**⟩"],
+    ["**", "**a ⟨b⟩ c**", "**a** ⟨b⟩ **c**"],
+    ["**", "⟨**a** b **c**⟩", "**⟨a b c⟩**"],
+    ["**", "**_⟨a⟩_**", "_⟨a⟩_"],
+    ["**", "**a⟨⟩**", "**a**⟨⟩"],
+    ["_", "**⟨⟩**", "**_⟨⟩_**"],
+    ["_", "**a ⟨b** c⟩", "_⟨**a b** c⟩_"],
+    ["_", "@⟨bob⟩", "_⟨@bob⟩_"],
+    ["~~", "https://⟨example⟩.org", "~~⟨https://example.org⟩~~"],
+    ["`", "⟨a ` b⟩", "`` ⟨a ` b⟩ ``"],
+    ["`", "```\n⟨a\nb⟩\n```", "⟨a\nb⟩"],
+  ]) assert.equal(apply(before, toggleMarker, marker), after);
 });

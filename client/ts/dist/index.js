@@ -17,6 +17,7 @@ export { filePath, Files } from "./files.js";
 export { isOtherCluster, newID } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook } from "./incoming.js";
 export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers } from "./mention.js";
+export { unmatchedMentions } from "./unmatched.js";
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser } from "./moderation.js";
 export { inviteLinkOf, listInviteLinks, revokeInviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";

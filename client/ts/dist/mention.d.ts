@@ -14,6 +14,14 @@ export interface Mention {
     /** The mentioned user's ID. */
     user: string;
 }
+/** The number of users that one message can mention. */
+export declare const mentionsMax = 50;
+/** Overwrites markers, code and links with NUL. Returns "" for a text without an at sign. */
+export declare const proseOf: (text: string) => string;
+/** Returns what looks like a mention in the result of `proseOf`. The user is "" for an unknown or ambiguous name. */
+export declare function scan(prose: string, people: Person[]): Mention[];
+/** Returns the value of `Message.everyone` that a mention stands for, if any. */
+export declare function audienceOf(text: string, { from, to }: Mention): "all" | "here" | undefined;
 /**
  * Returns the mentions in a text, ignoring code and URLs. For the given people, it also recognizes display names,
  * different capitalization and IDs with unusual characters. Any other word that looks like a user ID is returned too,
@@ -31,8 +39,8 @@ export declare function findMentions(text: string, people?: Person[]): Mention[]
  */
 export declare function mentionedUsers(text: string, people?: Person[]): string[];
 /**
- * Returns the value of `Message.everyone` for a text. It recognizes `@all` and `@here`, prefers `@all`, and ignores quoted
- * lines. These words keep their meaning even if a user has the ID "all" or "here".
+ * Returns the value of `Message.everyone` for a text. It recognizes `@all`, its synonyms `@channel` and `@everyone`, and `@here`.
+ * It prefers `@all` and ignores quoted lines. These words keep their meaning even if they are also the ID of a user.
  */
 export declare function mentionedEveryone(text: string, people?: Person[]): "all" | "here" | undefined;
 /** Returns whether a member may set `Message.everyone`, given a conversation's `Info`. The server rejects the message otherwise. */

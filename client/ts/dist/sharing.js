@@ -1,4 +1,5 @@
 import { newID } from "./ids.js";
+import { parseInline } from "./markdown.js";
 /**
  * Lists the users who reacted to a message, optionally only with the emoji `text`. Requires the server feature
  * `reactions`.
@@ -17,26 +18,16 @@ export function previewLink(client, url) {
 export function dropPreview(client, conv, target) {
     return client.request({ type: "drop_preview", conv, id: newID(), target });
 }
-// Also matches Markdown code, so that links inside code are skipped.
-const codeOrLink = /```.*?```|`[^`\n]*`|\bhttps?:\/\/[^\s<>"`\p{So}、。，！？）」]+/gsu;
 const webAddress = /^https?:\/\/[^/?#@:\\][^/?#@\\]*([/?#][^\\]*)?$/;
 const linkMax = 2048;
-const countOf = (text, sign) => text.split(sign).length;
 /**
  * Returns the first link in a text that is eligible for a preview, ignoring links in Markdown code. Use it for
  * `Message.preview`.
  */
 export function firstLink(text) {
-    for (let [link] of text.matchAll(codeOrLink)) {
-        if (link.length > linkMax)
-            continue;
-        for (let was = ""; link !== was;) {
-            was = link;
-            link = link.replace(/[.,:;!?'*]$/, "");
-            if (countOf(link, ")") > countOf(link, "("))
-                link = link.replace(/\)$/, "");
-        }
-        if (webAddress.test(link))
+    for (const { kind, from, end, to } of parseInline(text)) {
+        const link = kind === "url" ? text.slice(from, to) : kind === "link" ? text.slice(end + 2, to - 1) : "";
+        if (link.length <= linkMax && webAddress.test(link))
             return link;
     }
     return undefined;

@@ -23,6 +23,7 @@ export { isOtherCluster, newID } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, type IncomingWebhook } from "./incoming.js";
 export type { State } from "./link.js";
 export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";
+export { unmatchedMentions } from "./unmatched.js";
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser, type Restriction } from "./moderation.js";
 export { inviteLinkOf, listInviteLinks, revokeInviteLink, type InviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";

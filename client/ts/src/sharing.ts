@@ -1,6 +1,7 @@
 // Reaction lists and link previews. These are functions instead of methods so that bundlers can omit them.
 import type { Client } from "./client.js";
 import { newID } from "./ids.js";
+import { parseInline } from "./markdown.js";
 import type { Ack, LinkPreview, Reactors } from "./protocol.js";
 
 /**
@@ -24,26 +25,17 @@ export function dropPreview(client: Client, conv: string, target: number): Promi
   return client.request({ type: "drop_preview", conv, id: newID(), target });
 }
 
-// Also matches Markdown code, so that links inside code are skipped.
-const codeOrLink = /```.*?```|`[^`\n]*`|\bhttps?:\/\/[^\s<>"`\p{So}、。，！？）」]+/gsu;
 const webAddress = /^https?:\/\/[^/?#@:\\][^/?#@\\]*([/?#][^\\]*)?$/;
 const linkMax = 2048;
-
-const countOf = (text: string, sign: string) => text.split(sign).length;
 
 /**
  * Returns the first link in a text that is eligible for a preview, ignoring links in Markdown code. Use it for
  * `Message.preview`.
  */
 export function firstLink(text: string): string | undefined {
-  for (let [link] of text.matchAll(codeOrLink)) {
-    if (link.length > linkMax) continue;
-    for (let was = ""; link !== was; ) {
-      was = link;
-      link = link.replace(/[.,:;!?'*]$/, "");
-      if (countOf(link, ")") > countOf(link, "(")) link = link.replace(/\)$/, "");
-    }
-    if (webAddress.test(link)) return link;
+  for (const { kind, from, end, to } of parseInline(text)) {
+    const link = kind === "url" ? text.slice(from, to) : kind === "link" ? text.slice(end + 2, to - 1) : "";
+    if (link.length <= linkMax && webAddress.test(link)) return link;
   }
   return undefined;
 }

@@ -159,6 +159,7 @@ func (m *model) told(msg tea.Msg) tea.Cmd {
 			m.open.note(told(msg.err))
 		}
 	case answerMsg:
+		m.showWarnings()
 		if m.isOpen(msg.conv) {
 			m.open.note(cmp.Or(told(msg.err), msg.text))
 		} else if msg.err != nil { // a file transfer can fail after the user has switched conversations
@@ -316,10 +317,22 @@ func (m *model) say() tea.Cmd {
 		m.notice = told(err) // the text stays in the input
 		return nil
 	}
+	m.showWarnings()
 	t.sending = append(t.sending, outgoing{id: msg.ID, text: line})
 	t.lines, t.up = nil, 0
 	m.input.Reset()
 	return nil
+}
+
+func (m *model) showWarnings() {
+	for len(m.o.Warnings) > 0 {
+		text := <-m.o.Warnings
+		if m.open != nil {
+			m.open.note(text)
+		} else {
+			m.notice = text
+		}
+	}
 }
 
 func (m *model) sent(msg sentMsg) tea.Cmd {

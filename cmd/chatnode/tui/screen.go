@@ -21,6 +21,8 @@ type Options struct {
 	Client  *client.Client
 	Opened  func(ctx context.Context, conv chat.ConvID)                // called when a conversation is opened
 	Mention func(ctx context.Context, m client.Message) client.Message // adds the mentions found in the message's text
+
+	Warnings <-chan string // what Mention and Command have to tell the user; read after each call
 	// Command runs a slash command in a conversation and returns its output.
 	Command func(ctx context.Context, conv chat.ConvID, line string) (string, error)
 	// Notes returns the security notices to show when an encrypted conversation is opened. It may be nil.

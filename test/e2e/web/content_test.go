@@ -90,7 +90,7 @@ func pastedRichText(w writer) {
 		{`<b style="font-weight:normal"><p style="margin-bottom:0pt">a <span style="font-weight:700">b </span>c</p><p>d</p></b>`, "a **b** c\nd"},
 		{
 			`<style>p{color:red}</style><p>un<b>believ</b>able <a href="https://example.org/a_(b)">[1]</a></p>`,
-			"unbelievable [(1)](https://example.org/a_%28b%29)",
+			"un**believ**able [(1)](https://example.org/a_%28b%29)",
 		},
 		{`<ol start=3><li><p>a</p></li><li><i>b</i></li></ol><blockquote><p>c</p></blockquote>d`, "3. a\n4. _b_\n\n> c\n\nd"},
 		{`<a href="https://example.org/">example.org</a> <a href="javascript:ran=1">x</a><img src="/pasted.png">`, "https://example.org/ x"},

@@ -16,6 +16,7 @@ func TestLogic(t *testing.T) {
 	if _, err := exec.LookPath("node"); err != nil {
 		require.Missing(t, "Node.js")
 	}
+	axe(t) // installs the development dependencies, which include commonmark
 	files, err := filepath.Glob("../../../web/test/*.test.js")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no tests in web/test: %v", err)

@@ -30,12 +30,14 @@ func TestWriting(t *testing.T) {
 		{"typing", typingGoesToTheBox},
 		{"layouts", layoutsAndInputMethods},
 		{"mentions", mentionsByIDAndName},
+		{"shortcuts", shortcutsInEveryLanguage},
 		{"picking", enterTakesWhatIsShown},
 		{"shown", shownAsWritten},
 		{"drafts", draftsAreKept},
 		{"removed", rightsEndWhileTyping},
 		{"growing", boxGrowsByScript},
 		{"large", mentionsBeyondTheRoster},
+		{"warnings", mentionsNotifyOrWarn}, // after "picking", because the server reports only a few users as unknown
 	} {
 		t.Run(tt.conv, func(t *testing.T) {
 			w := writer{within(t, ann), c, bob, chat.ConvID(tt.conv)}
@@ -115,6 +117,8 @@ func mentionsBeyondTheRoster(w writer) {
 	call[bool](w.person, "write", "@zoe@example.org: look")
 	w.sent("@zoe@example.org: look", "zoe@example.org")
 	w.expects(".at", "e.textContent", "@zoe@example.org")
+	call[bool](w.person, "write", "@zoe@example.org @m99 @eve.")
+	call[string](w.person, "says", ".composer .left", "Not notified: @eve.")
 }
 
 func enterTakesWhatIsShown(w writer) {

@@ -1,4 +1,5 @@
 // Word forms for search. internal/searchquery/forms.go has the same rules, and explains them.
+import { fold } from "../searchtext.js";
 /** For each language, the stems and the endings that are interchangeable after them. */
 const paradigms = new Map([
     ["en", [
@@ -35,7 +36,7 @@ const paradigms = new Map([
         ]],
 ]);
 const uninflected = "new news it its hi his ha has even evening الله الذي التي الان".split(" ");
-const articles = "ال وال بال فال كال لل ولل وبال".split(" ");
+const articles = "ال وال بال فال كال لل ولل وبال ٱل".split(" ");
 const particles = ["", "و", "ب", "ل"];
 const inflect = (word, language) => (paradigms.get(language) ?? []).flatMap(([pattern, list]) => {
     const endings = list.split(",");
@@ -46,12 +47,25 @@ function arabicForms(word) {
     const bare = word.slice(articles.find((article) => word.startsWith(article) && word.length - article.length >= 2)?.length);
     return [articles[0] + word, ...[bare, ...inflect(bare, "ar")].flatMap((form) => [...particles, ...articles].map((start) => start + form))];
 }
-/** Returns the forms of a folded word in a list of languages such as "de-AT,en". */
-export function formsOf(word, languages) {
+const formsIn = (word, language) => (language === "ar" && /^[ء-ي]{2,}$/.test(word) ? arabicForms(word) : inflect(word, language));
+/** Returns another spelling of a word that folding does not unify, or else the word itself. */
+function respell(typed, word, language) {
+    if (language === "de" && /[äöü]/i.test(typed))
+        return fold(typed.replace(/[äöü]/gi, "$&e"));
+    if (language === "de" && word.length > 3)
+        return word.replace(/([ae]ue)|([aou])e/g, "$1$2"); // Bauer and teuer have no umlaut
+    if (language !== "ar")
+        return word;
+    const digits = "0123456789٠١٢٣٤٥٦٧٨٩";
+    return /^[0-9٠-٩]{2,6}$/.test(word) ? word.replace(/./g, (digit) => digits.at(digits.indexOf(digit) - 10)) : word.replaceAll("ٱ", "ا");
+}
+/** Returns the forms of a word, given as typed and folded, in a list of languages such as "de-AT,en". */
+export function formsOf(typed, word, languages) {
     if (uninflected.includes(word))
         return [];
     return languages.toLowerCase().split(",").flatMap((tag) => {
         const language = tag.trim().split("-")[0];
-        return language === "ar" && /^[ء-ي]{2,}$/.test(word) ? arabicForms(word) : inflect(word, language);
+        const other = respell(typed, word, language);
+        return [...formsIn(word, language), ...(other === word ? [] : [other, ...formsIn(other, language)])];
     });
 }

@@ -8,14 +8,15 @@ import { formsOf } from "./forms.js";
 const limits = { words: 40, senders: 10, filters: 20, inflected: 8 };
 // In scripts without spaces, each character counts as a word, so that any substring can match as a phrase.
 const unspaced = String.raw `\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}\p{So}`;
-const word = new RegExp(String.raw `[${unspaced}]\p{M}*|(?:(?![${unspaced}])[\p{L}\p{N}](?:\p{M}|${ignored.source})*)+(?:[+#]+(?![\p{L}\p{N}]))?`, "gu");
+const emphasis = String.raw `(?<=[\p{L}\p{M}])\*+(?![${unspaced}])(?=\p{L})`; // inside a word, as in **ket**tle
+const word = new RegExp(String.raw `[${unspaced}]\p{M}*|(?:(?![${unspaced}])[\p{L}\p{N}](?:\p{M}|${ignored.source})*(?:${emphasis})?)+(?:[+#]+(?![\p{L}\p{N}]))?`, "gu");
 const quotes = '"“”„‟«»「」『』';
 const inQuotes = new RegExp(`^[${quotes}]([^${quotes}]*)(.?)$`);
 const negated = new RegExp(String.raw `^-[\p{L}\p{N}\p{So}#@${quotes}]`, "u"); // but not --force or ->
 const separators = new RegExp(String.raw `[-\s${quotes}]+`, "g");
 const invalidQuery = (reason, message) => Object.assign(new Refusal("invalid", message), { reason });
 export const searchable = (message) => searchableText(message.text ?? "", structureOf(message));
-const wordsOf = (text) => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one), from: index, to: index + one.length }));
+const wordsOf = (text) => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one.replaceAll("*", "")), from: index, to: index + one.length }));
 /** Normalizes a title, so that in:tea-time finds "#Tea Time". */
 const nameKey = (title) => fold(title).replace(/^#+/, "").replace(separators, " ").trim();
 const same = (a, b = "") => a.toLowerCase() === b.toLowerCase();
@@ -98,10 +99,12 @@ export class Terms {
     }
     addPhrase(part, exclude) {
         const [, quoted, closed] = inQuotes.exec(part) ?? [];
-        const words = wordsOf(quoted ?? part).map(({ folded }) => folded);
-        if (!words.length)
+        const found = wordsOf(quoted ?? part);
+        if (!found.length)
             return;
-        const forms = quoted === undefined && this.inflected < limits.inflected ? formsOf(words.at(-1), this.syntax.languages ?? "") : [];
+        const words = found.map(({ folded }) => folded);
+        const { from, to, folded } = found.at(-1);
+        const forms = quoted === undefined && this.inflected < limits.inflected ? formsOf(part.slice(from, to), folded, this.syntax.languages ?? "") : [];
         if (forms.length)
             this.inflected++;
         this.phrases.push({ words, exclude, forms, begins: !!this.syntax.prefix && !closed && !exclude });

@@ -29,9 +29,16 @@ func (a *app) runFullScreen(cmd *cobra.Command) error {
 		return a.listConversations(cmd, c, false)
 	}
 	does := slashCommands{app: a, c: c, mention: a.mentioner(cmd, c)}
+	warnings := make(chan string, 8)
+	does.mention.warn = func(text string) {
+		select {
+		case warnings <- text:
+		default: // the screen's own goroutine calls this function, so it must not wait
+		}
+	}
 	return tui.Run(cmd.Context(), tui.Options{
 		Client: c, Input: a.Stdin, Output: cli.Raw(a.Stdout), Environ: a.Environ,
-		Opened: does.remember, Mention: withEmoji(does.typed),
+		Opened: does.remember, Mention: withEmoji(does.typed), Warnings: warnings,
 		Progress: does.meter.String, Rewinds: rewinds, Private: wantsEncrypted(cmd) || hasFeature(c, "private_only"),
 		Notes: func(ctx context.Context, conv chat.ConvID) string {
 			return strings.Join(a.privacyNotes(ctx, cmd, c, conv), "\n")

@@ -39,7 +39,7 @@ func (c *slashCommands) act(ctx context.Context, conv chat.ConvID, name, rest st
 	case "/react", "/unreact":
 		_, err = c.react(ctx, conv, seq, word, name == "/unreact")
 	case "/edit":
-		_, err = c.c.EditWithMentions(ctx, conv, seq, text, c.mention.fill(ctx, client.Message{Conv: conv, Text: text}).Mentions)
+		_, err = c.c.EditWithMentions(ctx, conv, seq, text, c.mention.inEdit(ctx, conv, text))
 	case "/pin":
 		_, err = c.c.Pin(ctx, conv, seq)
 	case "/unpin":

@@ -1,4 +1,4 @@
-// What the box offers: members after an @, channels after a #, emoji after a colon. It also says what @all and @here would do.
+// What the box offers: members after an @, channels after a #, emoji after a colon.
 import { html, useLayoutEffect, useMemo, useState } from "../ui/view.js";
 import { findMentions } from "../../sdk/mention.js";
 import { begunChannel, useChannelSuggestions } from "../channels/channel-autocomplete.js";
@@ -9,7 +9,7 @@ import { folded, isOpaque } from "../people/names.js";
 import { Person, usePeople } from "../people/user-search.js";
 import { Icon } from "../ui/icons.js";
 import { useEmojiSuggestions } from "./emoji-autocomplete.js";
-import { everyoneOf, mayCall, recentSenders, rosterOf } from "./mentions.js";
+import { mayCall, recentSenders, rosterOf } from "./mentions.js";
 import { replaceText } from "./textarea.js";
 
 /** @typedef {{key: string, text: string, view: () => unknown, typed?: boolean, taken?: () => void}} Offer typed: the box has it already */
@@ -17,22 +17,15 @@ import { replaceText } from "./textarea.js";
 const offersMax = 8;
 const typedMax = 121; // an @ and the longest id
 
-const everyone = { all: t("composer.allMembers"), here: t("composer.onlineMembers") };
-
-/** Says before sending whom the @all or @here in a text reaches, or why it reaches nobody. */
-function reachOf(word, room, { edit, threadOnly }) {
-  if (!word || !room.threaded || room.direct || edit) return null;
-  if (!mayCall(room)) return t("composer.mentionAdminsOnly", { mention: `@${word}` });
-  if (threadOnly) return t("composer.mentionInThread", { mention: `@${word}` });
-  return word === "all" ? t("composer.notifiesAll", { count: room.size }) : t("composer.notifiesOnline");
-}
+const everyone = { all: t("composer.allMembers"), here: t("composer.onlineMembers"), channel: t("composer.allMembers"), everyone: t("composer.allMembers") };
 
 /** The mention that is being typed before the cursor, if one can begin there. @param {HTMLTextAreaElement} area */
 function begunMention({ value, selectionEnd: to }) {
-  const typed = value.slice(Math.max(0, to - typedMax), to).match(/[@＠][^\s,/]*$/)?.[0];
+  const typed = value.slice(Math.max(0, to - typedMax), to).match(/[@＠][^\s,/，、،]*$/)?.[0];
   if (!typed) return null;
   const from = to - typed.length;
-  const possible = findMentions(`${value.slice(0, from)}@x ${value.slice(to)}`).some((mention) => mention.from === from);
+  const before = value.slice(0, from).replace(/(?<!\w)_$/, " "); // italics that are not closed yet
+  const possible = findMentions(`${before}@x ${value.slice(to)}`).some((mention) => mention.from === from);
   return possible && !typed.includes("`") ? { from, to, query: folded(typed.slice(1)) } : null;
 }
 
@@ -66,7 +59,8 @@ function memberOffers({ me, people }, room, query, senders, remote, calls) {
     .filter((user) => user !== me && !people.disabled(user))
     .sort((a, b) => Number(b === query) - Number(a === query))
     .slice(0, offersMax);
-  const words = calls && mayCall(room) ? Object.keys(everyone).filter((word) => word.startsWith(query) && !users.includes(word)) : [];
+  const offered = query.length > 1 ? Object.keys(everyone) : ["all", "here"]; // the synonyms would crowd the first suggestions
+  const words = calls && mayCall(room) ? offered.filter((word) => word.startsWith(query) && !users.includes(word)) : [];
   users.splice(words.includes(query) ? 0 : users.length, 0, ...words);
   const view = (user) =>
     words.includes(user)
@@ -77,7 +71,7 @@ function memberOffers({ me, people }, room, query, senders, remote, calls) {
     const { name } = people.person(user);
     if (!name || !complete || !isOpaque(user)) return user;
     const [mention] = findMentions(`@${name} `, [...members].map((member) => people.person(member)));
-    return mention?.user === user && mention.to === name.length + 1 && !Object.hasOwn(everyone, name) ? name : user;
+    return mention?.user === user && mention.to === name.length + 1 && !Object.hasOwn(everyone, name.toLowerCase()) ? name : user;
   };
   return users.map((user) => ({ key: user, text: `@${written(user)} `, typed: user === query, view: () => view(user) }));
 }
@@ -95,8 +89,6 @@ export function Autocomplete({ model, room, box, text, edit, threadOnly }) {
   useLayoutEffect(() => {
     setBegun(box.current === document.activeElement ? begunOffer(box.current) : null);
     pick(null);
-    // A pasted text may mention by name too, so the names have to be here when it is sent.
-    if (!room.crowded && /\B@(?![a-z])\p{L}/u.test(text)) for (const user of rosterOf(room).members) people.name(user);
   }, [text]);
   const emoji = useEmojiSuggestions(box, text, begun?.emoji && begun.query);
   const channels = useChannelSuggestions(model, room, begun?.channel ? begun.query : null, offersMax);
@@ -134,8 +126,7 @@ export function Autocomplete({ model, room, box, text, edit, threadOnly }) {
   });
   const option = (offer, i) =>
     html`<li key=${offer.key} id="offer-${i}" role="option" aria-selected=${i === at} onClick=${() => complete(offer)}>${offer.view()}</li>`;
-  const reach = reachOf(everyoneOf(text, room, people), room, { edit, threadOnly });
-  if (!offers.length) return reach && html`<p class="left" role="status">${reach}</p>`;
+  if (!offers.length) return null;
   const label = begun.emoji ? t("emoji.title") : begun.channel ? t("composer.channels") : t("common.members");
   return html`<ul class="complete" id="offers" role="listbox" aria-label=${label}
     onMouseDown=${(event) => event.preventDefault()}>${offers.map(option)}</ul>`;

@@ -30,7 +30,7 @@ const touch = matchMedia("(pointer: coarse)");
 // message; an edit is in the draft.
 export function Composer({ model, room, log = room.log, draft, label, placeholder, onSend, box, onEditLast, threadOnly }) {
   const { edit, reply } = draft;
-  const [, draw] = useState(null);
+  const [{ sent }, draw] = useState({}); // the last message, until the next input
   const text = draft.shown;
   useChanges(draft, model.status);
   useText(box, text);
@@ -61,7 +61,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
   const sendable = (text.trim() || files.length > 0 || uploading) && characters <= textMax;
   const send = () => {
     if (!sendable) return;
-    onSend({
+    const message = {
       text: trimmed(text),
       mentions: mentionsOf(text, room, model.people),
       everyone: mayCall(room) ? everyoneOf(text, room, model.people) : undefined,
@@ -69,7 +69,9 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
       ...(hasMarkdown(text) && { content_type: "text/markdown" }),
       ...(files.length && { attachments: files }),
       ...(uploading && { tray }),
-    });
+    };
+    onSend(message);
+    draw({ sent: message });
     if (!edit) draft.clear();
     box.current.focus({ preventScroll: true });
   };
@@ -100,7 +102,8 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     ${!room.private && text.includes("://") && model.has("previews") &&
       html`<${DraftPreview} client=${model.client} draft=${draft} text=${text} link=${link} />`}
     ${files.length > 0 && html`<${AttachedURLs} draft=${draft} />`}
-    <${Hints} model=${model} room=${room} edit=${edit} text=${text} left=${characters > 0 ? textMax - characters : null} />
+    <${Hints} model=${model} room=${room} edit=${edit} text=${text} sent=${sent} threadOnly=${threadOnly}
+      left=${characters > 0 ? textMax - characters : null} />
     <${Formatting} box=${box} />
     <div class="box">
       ${!touch.matches && html`<${IconButton} icon="smile" label=${t("emoji.title")} expanded=${emoji} onClick=${() => setEmoji(!emoji)} />`}

@@ -168,7 +168,7 @@ function markUp(runs, [name, ...inner]) {
   return out;
 }
 
-/** Leaves out emphasis that would be displayed as literal markers, for example within a word. @param {Run[]} runs */
+/** Leaves out emphasis that would be displayed as literal markers, for example italics within a word. @param {Run[]} runs */
 function lineOf(runs) {
   const displayed = (markdown) => blankSigns(markdown).replaceAll("\0", "");
   const emphasized = markUp(runs, ["href", "struck", "bold", "italic", "code"]);

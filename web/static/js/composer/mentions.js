@@ -1,5 +1,5 @@
 // Who can be mentioned in a conversation. The rule for mentions is the SDK's.
-import { mayMentionEveryone, mentionedEveryone, mentionedUsers } from "../../sdk/index.js";
+import { findMentions, mayMentionEveryone, mentionedEveryone, mentionsMax } from "../../sdk/mention.js";
 import { isMessage } from "../messages/entries.js";
 
 /**
@@ -29,10 +29,10 @@ export const recentSenders = ({ log }) => [...new Set(log.entries.filter(isMessa
  * @param {import("../state/people.js").People} people
  */
 export function mentionsOf(text, room, people) {
-  if (!text.includes("@")) return [];
   const { members, complete } = rosterOf(room);
   const guessed = !complete && !room.private; // the service sees mentions, and so would see any word behind an @
-  return mentionedUsers(text, [...members].map((user) => people.person(user))).filter((user) => guessed || members.has(user));
+  const users = findMentions(text, [...members].map((user) => people.person(user))).map(({ user }) => user);
+  return [...new Set(users)].filter((user) => guessed || members.has(user)).slice(0, mentionsMax);
 }
 
 /** @param {import("../state/room.js").Room} room */

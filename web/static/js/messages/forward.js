@@ -2,7 +2,8 @@
 import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
 import { filesOf } from "../attachments/describe.js";
-import { mentionsOf } from "../composer/mentions.js";
+import { MentionHints } from "../composer/mention-hints.js";
+import { everyoneOf, mayCall, mentionsOf } from "../composer/mentions.js";
 import { catalog, isolated, rich, t } from "../i18n/translate.js";
 import { exactTime, listOf } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
@@ -112,7 +113,8 @@ export function Forward({ model, room, item, onClose }) {
   const run = async () => {
     const text = word.trim();
     for (const to of chosen) {
-      if (text) to.send({ text, mentions: mentionsOf(text, to, people), ...(hasMarkdown(text) && { content_type: "text/markdown" }) });
+      const everyone = mayCall(to) ? everyoneOf(text, to, people) : undefined;
+      if (text) to.send({ text, mentions: mentionsOf(text, to, people), everyone, ...(hasMarkdown(text) && { content_type: "text/markdown" }) });
       if (room.private || to.private) await sendCopy(model, room, item, to);
       else to.send({ text: "", forward: { conv: room.id, seq: item.seq } });
     }
@@ -137,5 +139,6 @@ export function Forward({ model, room, item, onClose }) {
       ${full && html`<br />`}${(full || !chosen.length) && html`<span>${limit}</span>`}</p>
     <${Field} id="word" label=${t("forward.comment")} value=${word} onInput=${(event) => setWord(event.target.value)} autocomplete="off" dir="auto"
       maxlength="4000" hint=${copied ? t("forward.sentAsCopy") : t("forward.showsSender")} />
+    ${/[@＠]/.test(word) && chosen.map((to) => html`<${MentionHints} key=${to.id} model=${model} room=${to} text=${word} title=${model.title(to)} />`)}
     ${exposed && html`<p class="note bad" role="alert"><${Icon} name="alert" />${t("forward.leavesEncryption")}</p>`}<//>`;
 }

@@ -1,6 +1,7 @@
 // Renders the Markdown of messages: paragraphs, headings, quotes, lists, tables, code, emphasis, links and mentions. The renderer creates
 // elements rather than HTML source, so nothing that a user writes can become a tag. Unknown syntax is displayed as it was typed.
 import { html } from "../ui/view.js";
+import { blank, fencesIn, parseInline } from "../../sdk/markdown.js";
 import { filesOf, describeFiles } from "../attachments/describe.js";
 import { catalog, t } from "../i18n/translate.js";
 import { openHere } from "../shell/links.js";
@@ -11,29 +12,8 @@ import { isErased, textOf, typeOf } from "./entries.js";
 
 const CopyButton = lazy(() => import("./copy-button.js"), "CopyButton", "idle");
 
-const { raw } = String; // \x60 below is the backtick
-
-// An address ends before quotes, emoji, a bracket that it did not open, and the punctuation of the sentence.
-const inLink = raw`[^\s<>"\x60()[\]{}«»‹›‘“”„…—\u3000-\u3004\u3008-\u303f\uff00-\uffef\p{Bidi_C}\p{ExtPict}]`;
-const link = raw`(?:https?://|(?<![\w.@/-])www\.(?=[^\s.]+\.\p{L}))(?:${inLink}|[([{]${inLink}*[)\]}])+(?<![.,;:!?'’*،؟।])`;
-const labeled = raw`\[((?:[^[\]\n]|\[[^[\]\n]{0,500}\]){1,500})\]\(((?:https?://|mailto:)(?:${inLink}|[([{]${inLink}*[)\]}])+)\)`;
 const email = /(?<![\p{sc=Latn}\d_.+@/-])\w[\w.+'-]{0,63}@(?:[a-z\d-]+\.)+[a-z]{2,}(?![\w-]|[:.]\w)/giu;
 
-// Asterisks count only around whole words, so that 2*x*y, src/*/gen/*.js and count(*) stay as they are.
-const starred = raw`(?![\s/.,:;)\]=_-])[^*\n]+(?<![\s/(\\_-])`;
-const code = raw`(?<![\w\x60])(?:\x60\x60[^\x60\n].*?\x60\x60|\x60[^\x60\n]+\x60)`;
-const strong = raw`(?<![\p{Cased}\d*/)\]\\])\*\*(?:${starred}|_[^*_\n]+_)\*\*(?![\p{Cased}\d*/(])`;
-// The same goes for underscores: snake_case, __init__ and o_o stay.
-const underscored = raw`_(?=[^_\n]*[\p{L}\d])(?![\s/.,:;)\]=-])[^_\n]+(?<![\s/(\\.-])_|_[\p{L}\d][^_\n]*\._`;
-const emphasis = raw`(?<![^\s(“„«。，、])(?:\*${starred}\*|${underscored})(?=[.,;:!?)”“»…]*(?:[\s。，、]|$))`;
-// And for tildes, which also begin paths and soften the end of a sentence~~
-const struck = raw`(?<![^\s(“„«。，、])~~(?![\s/])[^~\n]+(?<!\s)~~(?![\w~/(])`;
-const inPlain = new RegExp(`(${link})`, "giu");
-const inMarkdown = new RegExp(`(${link})|${labeled}|${code}|${strong}|${emphasis}|${struck}`, "giu");
-
-// The word after the opening backticks is a language only if both fences have their own lines.
-// A longer fence encloses code that itself contains three backticks.
-const fence = /(`{3,5})(?:([\w+#.-]+)\n(?=(?:(?!\1).)+\n\1))?\n?(.+?)\n?\1/gs;
 // A list has at least two items: one line that begins with a dash or a number is a sentence.
 const list = /^[1-9]?\d\. .+(?:\n[1-9]?\d\. .+)+|^([-*]) (?!\*[ /]).+(?:\n\1 .+)+/gm;
 
@@ -88,13 +68,10 @@ export function weave(text, ranges, inside, outside) {
 
 /** Returns the direction of the first letter outside of mentions, or else that of the page. @param {string} text @param {Mentions} mentions */
 export function directionOf(text, mentions) {
-  const prose = text.includes("@") ? weave(text, mentions(text), () => "", String).flat(2).join("") : text;
+  const prose = weave(text, mentions(text), () => "", String).flat(2).join("");
   if (!/\p{L}/u.test(prose)) return catalog.dir;
   return /^\P{L}*[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/u.test(prose) ? "rtl" : "ltr";
 }
-
-/** How many signs open a span, and close it. @param {string} span */
-const signsOf = (span) => (span[0] === span[1] ? 2 : 1);
 
 /**
  * Puts NUL in the place of the signs of Markdown, so that positions in the text still hold. The signs of quotes and of struck
@@ -102,28 +79,18 @@ const signsOf = (span) => (span[0] === span[1] ? 2 : 1);
  * @param {string} text
  */
 export function blankSigns(text) {
-  const blank = (whole, kept, at) => ("\0".repeat(at) + kept).padEnd(whole.length, "\0");
-  const span = (whole, address, label) => {
-    if (address) return address;
-    if (label) return blank(whole, label.replace(inMarkdown, span), 1);
-    const signs = signsOf(whole);
-    const inner = whole.slice(signs, -signs);
-    const kept = whole[0] === "`" ? inner : inner.replace(inMarkdown, span);
-    return whole[0] === "~" ? `~~${kept}~~` : blank(whole, kept, signs);
-  };
-  const block = (match) => blank(match[0], match[3], match[0].lastIndexOf(match[3], match[0].length - match[1].length - match[3].length));
   const prose = (rest) => rest
-    .replace(heading, (whole, signs, title) => blank(whole, title, signs.length + 1))
-    .replace(/^\|(?: *:?-+:? *\|)+$/gm, (delimiterRow) => blank(delimiterRow, "", 0))
-    .replace(inMarkdown, span);
-  return weave(text, matches(text, fence), block, prose).flat(2).join("");
+    .replace(heading, (whole, signs, title) => title.padStart(whole.length, "\0"))
+    .replace(/^\|(?: *:?-+:? *\|)+$|\u200b/gm, (hidden) => "\0".repeat(hidden.length));
+  const blocks = weave(text, fencesIn(text), ({ from, to }) => text.slice(from, to), prose).flat(2).join("");
+  return blank(blocks, parseInline(text).filter(({ kind }) => kind !== "s"));
 }
 
 /** @param {string} text */
-const blocksIn = (text) => [...matches(text, fence), ...quotesIn(text), ...tablesIn(text), ...matches(text, heading), ...listsIn(text)];
+const blocksIn = (text) => [...fencesIn(text), ...quotesIn(text), ...tablesIn(text), ...matches(text, heading), ...listsIn(text)];
 
 /** Whether a text says more as Markdown than as it stands. @param {string} text */
-export const hasMarkdown = (text) => blocksIn(text).length > 0 || matches(text, inMarkdown).some(([, address]) => !address);
+export const hasMarkdown = (text) => blocksIn(text).length > 0 || parseInline(text).some(({ kind }) => kind !== "url");
 
 /** Returns whether a text ends inside a code block that is not closed yet. @param {string} text */
 export function endsInCode(text) {
@@ -148,7 +115,7 @@ export function inOneLine(message) {
 const anchor = (href, text) => html`<a href=${href} dir="ltr" target="_blank" rel="noopener noreferrer" onClick=${openHere}>${text}</a>`;
 
 /** A label can claim any destination, so the real one follows it: the host in its ASCII form, or the email address. */
-function labeledLink([whole, , label, href]) {
+function labeledLink(whole, label, href, content) {
   let url;
   try {
     url = new URL(href);
@@ -157,42 +124,57 @@ function labeledLink([whole, , label, href]) {
   }
   const destination = url.host || url.pathname;
   const evident = label === destination || url.origin === globalThis.location?.origin;
-  return [anchor(href, html`<bdi>${spans(label, inMarkdown, null)}</bdi>`), !evident && html` <bdi class="soft" dir="ltr">(${destination})</bdi>`];
+  return [anchor(href, html`<bdi>${content}</bdi>`), !evident && html` <bdi class="soft" dir="ltr">(${destination})</bdi>`];
 }
 
-/** @param {string} text @param {RegExp} pattern @param {Mentions | null} mentions null in the label of a link, which has no further links */
-function spans(text, pattern, mentions) {
-  const emails = (rest) => weave(rest, matches(rest, email), (match) => anchor(`mailto:${match[0]}`, match[0]), String);
-  const mention = ({ user, name, me }) => html`<bdi class=${me ? "at me" : "at"} translate="no" data-user=${user}>@${name}</bdi>`;
-  const span = (match) => {
-    const [whole, address, label] = match;
-    if (address) return mentions ? anchor(address.replace(/^www/i, "https://$&"), address.replace(/^https?:\/\//, "")) : address;
-    if (label) return labeledLink(match);
-    const signs = signsOf(whole);
-    const inner = whole.slice(signs, -signs);
-    if (whole[0] === "`") return html`<code dir="ltr">${inner}</code>`;
-    return html`<${{ "**": "strong", "~~": "s" }[whole.slice(0, 2)] ?? "em"}>${spans(inner, pattern, mentions)}<//>`;
+/** @param {string} text @param {Mentions} mentions @param {boolean} [isPlain] */
+function spans(text, mentions, isPlain) {
+  /** @type {any[]} the spans and mentions that remain to be drawn, last first */
+  const pending = [...parseInline(text, isPlain), ...mentions(text)].sort((a, b) => b.from - a.from);
+  const words = (from, to, inLabel) => {
+    const rest = text.slice(from, to).replace(/^\u200b|\u200b$/g, ""); // the formatting shortcuts put these next to markers
+    return inLabel || !rest.includes("@") ? rest : weave(rest, matches(rest, email), (match) => anchor(`mailto:${match[0]}`, match[0]), String);
   };
-  return weave(text, matches(text, pattern), span, (rest) => (mentions && rest.includes("@") ? weave(rest, mentions(rest), mention, emails) : rest));
+  const span = ({ kind, from, start, end, to, user, name, me }, inLabel) => {
+    const [whole, inner] = [text.slice(from, to), text.slice(start, end)];
+    if (!kind) return inLabel ? whole : html`<bdi class=${me ? "at me" : "at"} translate="no" data-user=${user}>@${name}</bdi>`;
+    if (kind === "url") return inLabel ? whole : anchor(whole.replace(/^www/i, "https://$&"), whole.replace(/^https?:\/\//, ""));
+    if (kind === "link") return labeledLink(whole, inner, text.slice(end + 2, to - 1), range(start, end, true));
+    return whole[0] === "`" ? html`<code dir="ltr">${inner}</code>` : html`<${kind}>${range(start, end, inLabel)}<//>`;
+  };
+  const range = (at, end, inLabel) => {
+    const parts = [];
+    while (pending.at(-1)?.from < end) {
+      const next = pending.pop();
+      if (next.from < at) continue;
+      parts.push(words(at, next.from, inLabel), span(next, inLabel));
+      at = next.to;
+    }
+    return [...parts, words(at, end, inLabel)].filter(Boolean);
+  };
+  return range(0, text.length, false);
 }
 
 /** @param {string} text @param {Mentions} mentions */
-export const plain = (text, mentions, pattern = inPlain) => html`<p class="plain">${spans(text, pattern, mentions)}</p>`;
+export const plain = (text, mentions, isPlain = true) => html`<p class="plain">${spans(text, mentions, isPlain)}</p>`;
 
 /** @param {string} text @param {Mentions} mentions */
 export function markdown(text, mentions) {
-  const paragraph = (lines) => /\S/.test(lines) && plain(lines.replace(/^\n+/, "").trimEnd(), mentions, inMarkdown);
-  const item = (line) => html`<li value=${line.match(/^\d+/)?.[0]}>${spans(line.replace(/\S+ /, ""), inMarkdown, mentions)}</li>`;
+  const paragraph = (lines) => /\S/.test(lines) && plain(lines.replace(/^\n+/, "").trimEnd(), mentions, false);
+  const item = (line) => html`<li value=${line.match(/^\d+/)?.[0]}>${spans(line.replace(/\S+ /, ""), mentions)}</li>`;
   const items = (match) => html`<${match[1] ? "ul" : "ol"} class=${match[1] === "-" ? "md dashed" : "md"} dir="auto">${match[0].split("\n").map(item)}<//>`;
-  const block = (match) => html`<div class="code-block" dir="ltr">
-    <pre class="code" tabindex="0" role="group"
-      aria-label=${match[2] ? t("messages.codeIn", { language: match[2] }) : t("messages.code")}><code>${match[3]}</code></pre>
-    <${CopyButton} text=${match[3]} /></div>`;
-  const title = (match) => html`<h2 class="md h${match[1].length}" dir="auto">${spans(match[2], inMarkdown, mentions)}</h2>`;
+  const block = ({ from, start, end }) => {
+    const [language, code] = [text.slice(from, start).replace(/[`\n]/g, ""), text.slice(start, end)];
+    return html`<div class="code-block" dir="ltr">
+      <pre class="code" tabindex="0" role="group"
+        aria-label=${language ? t("messages.codeIn", { language }) : t("messages.code")}><code>${code}</code></pre>
+      <${CopyButton} text=${code} /></div>`;
+  };
+  const title = (match) => html`<h2 class="md h${match[1].length}" dir="auto">${spans(match[2], mentions)}</h2>`;
   const grid = (match) => {
     const [header, delimiters, ...body] = rowsOf(match[0]);
     const align = (column) => (delimiters[column]?.endsWith(":") ? (delimiters[column][0] === ":" ? "center" : "end") : null);
-    const row = (cells, tag) => html`<tr>${cells.map((cell, i) => html`<${tag} data-align=${align(i)}>${spans(cell, inMarkdown, mentions)}<//>`)}</tr>`;
+    const row = (cells, tag) => html`<tr>${cells.map((cell, i) => html`<${tag} data-align=${align(i)}>${spans(cell, mentions)}<//>`)}</tr>`;
     return html`<div class="md-table" tabindex="0" role="group" aria-label=${t("messages.table")} dir="auto">
       <table><thead>${row(header, "th")}</thead><tbody>${body.map((cells) => row(cells, "td"))}</tbody></table></div>`;
   };
@@ -200,7 +182,7 @@ export function markdown(text, mentions) {
   const sections = (rest) => weave(rest, matches(rest, heading), title, lines);
   const prose = (rest) => weave(rest, tablesIn(rest), grid, sections);
   const quoted = (match) => html`<blockquote dir="auto">${prose(match[0].replace(/^> ?/gm, ""))}</blockquote>`;
-  return weave(text, matches(text, fence), block, (rest) => weave(rest, quotesIn(rest), quoted, prose));
+  return weave(text, fencesIn(text), block, (rest) => weave(rest, quotesIn(rest), quoted, prose));
 }
 
 const emoji =

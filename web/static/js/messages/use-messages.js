@@ -1,7 +1,8 @@
 // What the messages of a conversation look like and what can be done with them, in its log and in a
 // thread.
 import { html, useMemo, useRef, useState } from "../ui/view.js";
-import { findMentions, structureOf } from "../../sdk/index.js";
+import { structureOf } from "../../sdk/index.js";
+import { audienceOf, findMentions, mentionsMax } from "../../sdk/mention.js";
 import { ownReactions, sameReaction } from "../../sdk/reactions.js";
 import { rosterOf } from "../composer/mentions.js";
 import { Encryption } from "../encryption/loader.js";
@@ -105,14 +106,19 @@ function shared({ model, room, draft, setFailure, setDialog, leave, takenBack })
     name,
     sender: (user) => (room.private && model.privacy?.nameWithID(user)) || name(user),
     fullName: (user) => people.name(user),
-    // A name counts only for those whom the message did mention: names change, and the text does not.
+    // A name counts only for those whom the message did mention: names change, and the text does not. History does not say
+    // whom an edit mentions, so there it counts for every member.
     mentions(item, text) {
+      if (!/[@＠]/.test(text)) return [];
       const named = (item.mentions ?? structureOf(item).mentions ?? []).filter((user) => !complete || members.has(user));
       for (const user of named) people.name(user); // asks for names that are missing
       const everyone = item.everyone ?? structureOf(item).everyone;
-      return findMentions(text, named.map((user) => people.person(user)))
-        .filter(({ user }) => user === me || user === everyone || members.has(user) || named.includes(user))
-        .map((mention) => ({ ...mention, name: mention.user === everyone ? everyone : people.name(mention.user), me: [me, everyone].includes(mention.user) }));
+      return findMentions(text, [...named, ...(item.note?.edited ? members : [])].map((user) => people.person(user))).flatMap((mention) => {
+        const { from, to, user } = mention;
+        if (everyone && audienceOf(text, mention) === everyone) return { ...mention, user: everyone, name: text.slice(from + 1, to), me: true };
+        const counts = named.includes(user) || (named.length < mentionsMax && (user === me || members.has(user)));
+        return counts ? { ...mention, name: people.name(user), me: user === me } : [];
+      });
     },
     writable,
     pinned: (item) => pins.has(item.seq),

@@ -146,7 +146,7 @@ func (x *export) mentions(text string) (string, []chat.UserID) {
 	var users []chat.UserID
 	end := 0
 	for _, m := range client.FindMentions(text) {
-		u := x.users[strings.ToLower(text[m.From+1:m.To])]
+		u := x.users[strings.ToLower(strings.TrimLeft(text[m.From:m.To], "@＠"))]
 		if u == nil {
 			continue
 		}
