@@ -67,7 +67,7 @@ func (a *admin) audited(w http.ResponseWriter, r *http.Request, who chat.UserID,
 		Actor: string(who), Remote: ratelimit.Host(r), Node: a.Self, Request: w.Header().Get("X-Request-Id"), Action: strings.TrimPrefix(r.URL.Path, "/v1/admin/"),
 	}
 	when := recordingOf(r.Method, rec.Action)
-	if when != recordNever && rec.Action != "email/test" { // email addresses stay out of logs
+	if when != recordNever {
 		rec.Target = targetOf(r)
 	}
 	if r.Method == http.MethodPut || r.Method == http.MethodDelete { // one path has both
@@ -140,7 +140,7 @@ func targetOf(r *http.Request) string {
 			fields[name] = v
 		}
 	}
-	if strings.HasSuffix(r.URL.Path, "/email") { // the audit log would keep an address after its user is erased
+	if strings.Contains(r.URL.Path, "/email") { // the audit log would keep an address after its user is erased
 		delete(fields, "to")
 	}
 	var parts []string
