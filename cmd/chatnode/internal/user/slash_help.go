@@ -45,7 +45,7 @@ var slashTopics = []struct{ name, text string }{
 	{"threads", `Threads and notifications:
   /thread-reply TEXT  reply in the thread only
   /thread             show a message's thread
-  /threads            list the threads you follow
+  /threads            list followed threads
   /follow             follow a thread
   /unfollow           unfollow a thread
   /replies            list unread replies in
