@@ -1,6 +1,7 @@
 package searchtext
 
 import (
+	"bytes"
 	"unicode"
 	"unicode/utf8"
 )
@@ -30,8 +31,8 @@ func (s *Splitter) Split(text []byte) []Word {
 			case asciiFold[c] != 0:
 				i = s.asciiLetters(text, i)
 				continue
-			case c == '*' && s.inWord():
-				if n := boldWithin(text, i); n > 0 {
+			case (c == '*' || c == '_' || c == '~' || c == '`') && s.inWord():
+				if n := markersWithin(text, i); n > 0 {
 					i += n
 					continue
 				}
@@ -111,19 +112,23 @@ func Alone(r rune) bool {
 		unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.So)
 }
 
-// boldWithin returns the number of asterisks at the offset if they are Markdown emphasis inside a word, and otherwise 0. The asterisks must
-// have a letter on both sides, as in **ket**tle but not in 2*3.
-func boldWithin(text []byte, at int) int {
-	end := at
-	for end < len(text) && text[end] == '*' {
-		end++
+// markersWithin returns the length of the Markdown markers at the offset if the word continues after them, and otherwise 0. It does so after
+// asterisks between letters, as in **ket**tle but not in 2*3, and after any markers with the zero-width space that a formatting shortcut adds.
+func markersWithin(text []byte, at int) int {
+	const gap, joiner = "\u200b", "\u2060" // internal/slackmsg puts the latter next to asterisks
+	if text[at] != '*' && at+1 < len(text) && asciiFold[text[at-1]] != 0 && asciiFold[text[at+1]] != 0 {
+		return 0 // a fast path for snake_case
 	}
-	before, _ := utf8.DecodeLastRune(text[:at])
-	behind, _ := utf8.DecodeRune(text[end:])
-	if !unicode.IsLetter(before) && !unicode.IsMark(before) || !unicode.IsLetter(behind) {
+	head, rest := bytes.TrimRight(text[:at], gap+joiner), bytes.TrimLeft(text[at:], "*_~`"+gap+joiner)
+	markers := text[len(head) : len(text)-len(rest)]
+	before, _ := utf8.DecodeLastRune(head)
+	behind, _ := utf8.DecodeRune(rest)
+	asterisks := !bytes.ContainsAny(markers, "_~`") && unicode.In(before, unicode.L, unicode.M) && unicode.IsLetter(behind)
+	shortcut := bytes.Contains(markers, []byte(gap)) && unicode.In(behind, unicode.L, unicode.N)
+	if Alone(behind) || !asterisks && !shortcut {
 		return 0
 	}
-	return end - at
+	return len(text) - len(rest) - at
 }
 
 // composed extends the byte size of a character to include any following Japanese voicing marks or Korean jamo, which belong to

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { insertLink, toggleMarker } from "../static/js/composer/format-selection.js";
 import { blank, parseInline } from "../static/sdk/markdown.js";
+import { Terms } from "../static/sdk/sealed/query.js";
 
 // Applies a shortcut to a text in which ⟨ and ⟩ mark the selection.
 function apply(marked, format, marker) {
@@ -54,6 +55,16 @@ test("every selection is formatted, and restored by the same shortcut", () => {
           const shown = (start, end) => blank(source, spans).slice(start, end).replaceAll("\0", "").replaceAll("\u200b", "");
           assert.deepEqual([shown(), ...spans.map((span) => span.kind + shown(span.start, span.end))], [text, kind + part], after);
           assert.equal(apply(after, toggleMarker, marker), before);
+        }
+});
+
+test("search finds a word of which any part is formatted", () => {
+  for (const word of ["Größe", "ipv6only", "والاجتماع", "这是API文档"])
+    for (const marker of ["**", "_", "~~", "`"])
+      for (let from = 0; from < word.length; from++)
+        for (let to = from + 1; to <= word.length; to++) {
+          const { text } = toggleMarker(word, from, to, marker);
+          assert.ok(new Terms(word, {}, "ann").match({ text }), text);
         }
 });
 

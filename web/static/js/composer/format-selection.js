@@ -1,5 +1,5 @@
 // Computes the edits that the formatting shortcuts make to the text of a message.
-import { blank, parseInline } from "../../sdk/markdown.js";
+import { blank, parseInline, unspaced } from "../../sdk/markdown.js";
 import { findMentions } from "../../sdk/mention.js";
 
 /**
@@ -34,6 +34,12 @@ const closing = (opening) => [...opening].reverse().join("");
 /** @param {string} line @param {number} from @param {number} to @returns {Parts} */
 const split = (line, from, to) => [line.slice(0, from), line.slice(from, to), line.slice(to)];
 
+/** Returns whether search would see two words where a marker stands in one. @param {string} left @param {string} marker @param {string} right */
+function splitsWord(left, marker, right) {
+  const pair = left.slice(-1) + right.slice(0, 1);
+  return /^[\p{L}\p{M}\p{N}]{2}$/u.test(pair) && !unspaced.test(pair) && !marker.includes(gap) && (marker[0] !== "*" || /\p{N}/u.test(pair));
+}
+
 /** Adds the first spelling of a marker that the parser accepts at this place. @param {Parts} parts @param {string} marker @returns {Parts} */
 function wrap(parts, marker) {
   const line = parts.join("");
@@ -41,6 +47,7 @@ function wrap(parts, marker) {
   const content = selected || "x"; // stands for what the user will type
   const others = marker === "`" ? 0 : parseInline(line).length;
   const works = (/** @type {string} */ opening) => {
+    if (splitsWord(before, opening, selected) || splitsWord(selected, opening, after)) return false;
     const spans = parseInline(before + opening + content + closing(opening) + after);
     const outside = Number(opening[0] === gap);
     const [from, to] = [before.length + outside, before.length + 2 * opening.length + content.length - outside];
