@@ -70,7 +70,7 @@ func mentionWarnings(t *testing.T, c *clustertest.Cluster) {
 		{"ann", "room", "_@bob_ @zed @Зоя\n", "not notified: @zed, @Зоя ("},
 		{"ann", "crowd", "@bob @a99 @zed\n", "not notified: @zed ("},
 		{"a1", "crowd", "@everyone\n", "@all notifies nobody"},
-		{"ann", "room", "/edit @cas\n", "mentions that an edit adds notify nobody"},
+		{"ann", "room", "/edit @cas\n", "mentions that an edit adds may not notify"},
 	} {
 		if _, stderr, _ := talk(t, c, tt.user, tt.stdin, "chat", tt.conv); !strings.Contains(stderr, tt.want) {
 			t.Errorf("%q prints %q, want %q", tt.stdin, stderr, tt.want)

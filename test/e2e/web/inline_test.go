@@ -53,7 +53,7 @@ func mentionsNotifyOrWarn(w writer) {
 	}
 	w.presses("ArrowUp")
 	w.expects(talkBox, "e.value", text)
-	warns("@here.", "Mentions added in an edit")
+	warns("@here.", "when added in an edit")
 	w.presses("Escape")
 	w.expects(talkBox, "e.value", "")
 	warns("> @all.", "no effect in a quote")

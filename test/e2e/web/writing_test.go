@@ -100,7 +100,7 @@ func mentionsByIDAndName(w writer) {
 	w.expects(".msg[data-seq] .at", "e.textContent", "@Аня Иванова")
 	w.presses("ArrowUp")
 	call[bool](w.person, "fill", talkBox, text+" @bob.")
-	call[string](w.person, "says", ".composer .left", "Mentions added in an edit don't notify anyone")
+	call[string](w.person, "says", ".composer .left", "will find this under Mentions")
 	w.presses("Enter")
 	w.sent(text+" @bob.", "staff:7", "bob")
 }

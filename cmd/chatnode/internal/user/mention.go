@@ -83,7 +83,7 @@ func (m *mentioner) fill(ctx context.Context, msg client.Message) client.Message
 func (m *mentioner) inEdit(ctx context.Context, conv chat.ConvID, text string) []chat.UserID {
 	users := m.fill(ctx, client.Message{Conv: conv, Text: text}).Mentions
 	if len(users) > 0 {
-		m.warn("mentions that an edit adds notify nobody; send a new message to notify someone")
+		m.warn("mentions that an edit adds may not notify anyone; to be sure, send a new message")
 	}
 	return users
 }

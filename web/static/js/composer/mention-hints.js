@@ -45,7 +45,7 @@ function useMembership({ model, room }, users) {
 function reachOf({ model, room, edit, threadOnly, text: unsent }, text, mention) {
   const audience = everyoneOf(text, room, model.people);
   if (!audience || room.direct) return t("composer.mentionNoEffect", { mention });
-  if (edit) return audience !== structureOf(edit.message).everyone && t("composer.mentionInEdit");
+  if (edit) return audience !== structureOf(edit.message).everyone && t("composer.mentionNoEffect", { mention });
   if (!mayCall(room)) return room.threaded && t("composer.mentionAdminsOnly", { mention });
   if (threadOnly) return t("composer.mentionInThread", { mention });
   return unsent && (audience === "all" ? t("composer.notifiesAll", { count: room.size }) : t("composer.notifiesOnline"));

@@ -19,6 +19,9 @@ const isNews = (row, groups) =>
   !row.deleted && !row.hidden && row.role !== "none" && !(row.muted_until > Date.now()) &&
   (wantedOf(row, groups) > 0 || (row.here > 0 && notifyOf(row, groups) !== "none"));
 
+/** Whether a new entry has added an unread mention. If that entry is an edit, the mention is in an older message. */
+const gainedMention = (row, old) => row.head > old?.head && row.mentions > (old.mentions ?? 0) && (row.read ?? 0) >= (old.read ?? 0);
+
 /** Whether the message of a notification has been read, or is gone. */
 function isOver(row, { seq, thread }, groups) {
   if (row.deleted) return true;
@@ -103,7 +106,8 @@ export class InPageNotifications {
         return row && isOver(row, data ?? {}, this.#model.groups);
       }, this.#model.unread);
     }
-    const grown = moved.filter((row) => row.msg_no > (before.get(row.conv)?.msg_no ?? 0)).sort((a, b) => a.time - b.time);
+    const mentioned = (row) => notifyOf(row, this.#model.groups) === "mentions" && gainedMention(row, before.get(row.conv));
+    const grown = moved.filter((row) => row.msg_no > (before.get(row.conv)?.msg_no ?? 0) || mentioned(row)).sort((a, b) => a.time - b.time);
     if (inFront()) {
       for (const row of grown) claimRow(row); // it is quicker than the other tabs, and keeps them quiet
       return;
@@ -114,7 +118,7 @@ export class InPageNotifications {
       await model.loadGroups().catch(() => {}); // a hidden page does not read it by itself
     }
     for (const row of grown.filter((one) => isNews(one, model.groups)).slice(-atOnceMax)) {
-      await this.#announce(row, before.get(row.conv)?.head ?? 0).catch(() => {}); // the list shows it anyway
+      await this.#announce(row, mentioned(row) ? (row.read ?? 0) : (before.get(row.conv)?.head ?? 0)).catch(() => {}); // the list shows it anyway
     }
   }
 
