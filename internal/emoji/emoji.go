@@ -67,7 +67,7 @@ func plain(sign string) string {
 var (
 	// piece matches either Markdown code (even if unterminated) or a sequence of shortcodes at the start of a word.
 	// Times and URLs do not match, because other characters precede their colons.
-	piece = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`?|" + `(?:^|[\s(\p{So}\x{fe0f}])(?::[a-z\d_+-]+:)+[\w/:]?`)
+	piece = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`?|" + `(?:^|[\s(\p{So}\x{fe0f}\p{Han}，。！？、（])(?::[a-z\d_+-]+:)+[\w/:]?`)
 	name  = regexp.MustCompile(`:[a-z\d_+-]+:`)
 )
 

@@ -21,6 +21,7 @@ test("emoji are found in the user's language and in English", () => {
 });
 
 test("a colon starts suggestions in any script", () => {
-  for (const query of ["käse", "قلب", "赞"]) assert.equal(begunName(`:${query}`, query.length + 1)?.query, query);
+  for (const query of ["käse", "Käse", "قلب", "赞"]) assert.equal(begunName(`:${query}`, query.length + 1)?.query, query);
+  assert.equal(begunName("好。:赞", 4)?.query, "赞");
   assert.equal(begunName("注意:赞", 4), null);
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { begunChannel } from "../static/js/channels/channel-autocomplete.js";
 import { merge } from "../static/js/drafts/merge.js";
 import { withPick } from "../static/js/emoji/favorites.js";
 import { begunName, EmojiNames } from "../static/js/emoji/shortcodes.js";
@@ -58,4 +59,9 @@ test("drafts of two devices", () => {
 test("a search begins with the second letter", () => {
   for (const text of ["ke", "a b", "c#", "茶", "🎉", "чá", "42"]) assert.ok(isQuery(text), text);
   for (const text of ["", "k", " k ", '"k', "?!"]) assert.ok(!isQuery(text), text);
+});
+
+test("a channel name needs no space after Chinese text", () => {
+  for (const [value, want] of [["see #tea", "tea"], ["请看#市场", "市场"], ["好，＃tea", "tea"], ["请按#"], ["问题#12"], ["C#x"]])
+    assert.equal(begunChannel({ value, selectionEnd: value.length })?.query, want, value);
 });

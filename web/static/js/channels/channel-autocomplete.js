@@ -11,9 +11,9 @@ const typedMax = 80; // characters
 /** Returns the channel name that is being typed before the cursor, if any. @param {HTMLTextAreaElement} area */
 export function begunChannel({ value, selectionEnd: to }) {
   const before = value.slice(0, to);
-  const typed = before.slice(-typedMax).match(/(?<=^|[\s(])#[^\s#`[\]()]*$/)?.[0];
+  const typed = before.slice(-typedMax).match(/(?:(?<=^|[\s(])|(?<=[\p{sc=Han}，。！？、：（])(?=..))[#＃][^\s#＃`[\]()]*$/u)?.[0];
   const inCode = endsInCode(before) || before.slice(before.lastIndexOf("\n") + 1).split("`").length % 2 === 0;
-  if (!typed || inCode || /^#\d+$/.test(typed)) return null; // #123 is the number of an issue
+  if (!typed || inCode || /^.\d+$/.test(typed)) return null; // #123 is the number of an issue
   return { from: to - typed.length, to, query: folded(typed.slice(1)), channel: true };
 }
 

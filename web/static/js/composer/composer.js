@@ -96,7 +96,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
   };
 
   return html`<div class="composer">
-    ${/[@＠:#]/.test(text) && html`<${Autocomplete} model=${model} room=${room} box=${box} text=${text} edit=${edit} threadOnly=${threadOnly} />`}
+    ${/[@＠:#＃]/.test(text) && html`<${Autocomplete} model=${model} room=${room} box=${box} text=${text} edit=${edit} threadOnly=${threadOnly} />`}
     ${draft.other && !edit && html`<${DraftConflict} draft=${draft} />`}
     ${(edit || reply) && html`<${DraftContext} model=${model} room=${room} log=${log} draft=${draft} />`}
     ${!room.private && text.includes("://") && model.has("previews") &&

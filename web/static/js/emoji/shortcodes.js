@@ -5,10 +5,10 @@ import { fold } from "../../sdk/searchtext.js";
 
 // Code, closed or not.
 const code = /```.*?(?:```|$)|`[^`\n]*`?/gs;
-// Names count at the start of a word only: times and addresses have something before their colons.
-const written = /(?<=^|[\s(\p{So}\ufe0f])(?::[a-z\d_+-]+:)+(?![\w/:])/gu;
-// Two characters, so that :D and :p stay what they are.
-const begun = /(?<=^|[\s(\p{So}\ufe0f]):(?:[\p{Ll}\p{Lo}][\p{Ll}\p{Lo}\p{M}\d_+-]+|\p{sc=Han}|[+-]1)$/u;
+// Names count at the start of a word only: times and addresses have something before their colons. Chinese has no spaces.
+const written = /(?<=^|[\s(\p{So}\ufe0f\p{sc=Han}，。！？、（])(?::[a-z\d_+-]+:)+(?![\w/:])/gu;
+// Two characters, so that :D and :p stay what they are. German nouns add a capital.
+const begun = /(?<=^|[\s(\p{So}\ufe0f，。！？、（]):(?:\p{Lu}?[\p{Ll}\p{Lo}][\p{Ll}\p{Lo}\p{M}\d_+-]+|\p{sc=Han}|[+-]1)$/u;
 const nameMax = 60; // characters
 
 /** The text with all code overwritten, so that positions still hold. @param {string} text */
@@ -21,7 +21,7 @@ export function begunName(text, to) {
 }
 
 /** Whether a text may have a name, finished or not. @param {string} text */
-export const mayHaveName = (text) => /(?<![\w:]):[\p{Ll}\p{Lo}\d+-]/u.test(text);
+export const mayHaveName = (text) => /(?<![\w:]):\p{Lu}?[\p{Ll}\p{Lo}\d+-]/u.test(text);
 
 /** Splits a text into the words that are compared: folded, and without the Arabic article. @param {string} text */
 const wordsOf = (text) => fold(text).split(/[\s:_,،]+/).filter(Boolean).map((word) => word.replace(/^ال(?=..)/, ""));
