@@ -92,6 +92,7 @@ func pastedRichText(w writer) {
 			`<style>p{color:red}</style><p>un<b>believ</b>able <a href="https://example.org/a_(b)">[1]</a></p>`,
 			"un**believ**able [(1)](https://example.org/a_%28b%29)",
 		},
+		{`这是<i>斜体</i>文字`, "这是\u200b_\u200b斜体\u200b_\u200b文字"},
 		{`<ol start=3><li><p>a</p></li><li><i>b</i></li></ol><blockquote><p>c</p></blockquote>d`, "3. a\n4. _b_\n\n> c\n\nd"},
 		{`<a href="https://example.org/">example.org</a> <a href="javascript:ran=1">x</a><img src="/pasted.png">`, "https://example.org/ x"},
 		{"Run <code>a</code>:<pre>b\n  c</pre>", "Run `a`:\n```\nb\n  c\n```"},

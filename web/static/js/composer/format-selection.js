@@ -18,7 +18,7 @@ function trimSelection(/** @type {string} */ text, /** @type {number} */ from, /
 
 /** @type {Record<string, string>} */
 const kinds = { "**": "strong", _: "em", "~~": "s", "`": "code" };
-const gap = "\u200b"; // a zero-width space, which makes a marker count where it would otherwise be text
+export const gap = "\u200b"; // a zero-width space, which makes a marker count where it would otherwise be text
 const blockMarkers = /^(?:> )?(?:[-*] |\d\d?\. |#{1,6} )?/;
 
 /** Returns the opening markers that can stand for a marker, the plainest first. @param {string} marker */

@@ -1,5 +1,6 @@
 // Converts pasted HTML to the Markdown that messages/markdown.js renders.
-import { blankSigns } from "../messages/markdown.js";
+import { blank, parseInline } from "../../sdk/markdown.js";
+import { gap } from "./format-selection.js";
 
 /**
  * @typedef {{bold?: boolean, italic?: boolean, struck?: boolean, code?: boolean, href?: string, keepSpaces?: boolean}} Format
@@ -154,26 +155,30 @@ const markers = {
   code: (text) => (text.includes("`") ? `\`\`${text}\`\`` : `\`${text}\``),
 };
 
-/** Marks up the runs, with the first of the given formats outermost. @param {Run[]} runs @param {string[]} formats @returns {string} */
-function markUp(runs, [name, ...inner]) {
+/**
+ * Marks up the runs, with the first of the given formats outermost.
+ * @param {Run[]} runs @param {string[]} formats @param {string} pad goes on both sides of each marker of emphasis @returns {string}
+ */
+function markUp(runs, [name, ...inner], pad = "") {
   if (!name) return runs.map(({ text }) => text).join("");
   let out = "";
   for (let from = 0, to = 1; from < runs.length; to++) {
     const value = runs[from].format[name] || false;
     if (to < runs.length && (runs[to].format[name] || false) === value) continue;
-    const text = markUp(runs.slice(from, to), inner);
-    out += value ? around(text, (core) => markers[name](core, value)) : text;
+    const text = markUp(runs.slice(from, to), inner, pad);
+    const mark = (core) => pad + markers[name](["href", "code"].includes(name) ? core : pad + core + pad, value) + pad;
+    out += value ? around(text, mark) : text;
     from = to;
   }
   return out;
 }
 
-/** Leaves out emphasis that would be displayed as literal markers, for example italics within a word. @param {Run[]} runs */
+/** Pads markers that would be displayed as text, for example within a word. If that fails, it leaves out emphasis. @param {Run[]} runs */
 function lineOf(runs) {
-  const displayed = (markdown) => blankSigns(markdown).replaceAll("\0", "");
-  const emphasized = markUp(runs, ["href", "struck", "bold", "italic", "code"]);
-  const plain = markUp(runs, ["href", "struck", "code"]);
-  return displayed(emphasized) === displayed(plain) ? emphasized : plain;
+  const displayed = (markdown) => blank(markdown, parseInline(markdown)).replaceAll("\0", "").replaceAll(gap, "");
+  const wanted = displayed(markUp(runs, ["href", "code"], gap));
+  const spellings = ["", gap].map((pad) => markUp(runs, ["href", "struck", "bold", "italic", "code"], pad));
+  return spellings.find((markdown) => displayed(markdown) === wanted) ?? markUp(runs, ["href", "struck", "code"]);
 }
 
 /**
