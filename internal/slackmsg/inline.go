@@ -13,7 +13,7 @@ import (
 
 var (
 	backticks   = regexp.MustCompile("`+")
-	afterItalic = regexp.MustCompile(`^[.,;:!?)”“»…]*(?:[\s。，、]|$)`)
+	afterItalic = regexp.MustCompile(`^[.,;:!?)”“»…؟،؛]*(?:[\s。，、！？：；）]|$)`)
 )
 
 // nesting lists the styles from the outermost to the innermost.
@@ -117,7 +117,7 @@ func touches(a, b rune) bool {
 
 // startsWord reports whether italics can start after the character.
 func startsWord(r rune) bool {
-	return unicode.IsSpace(r) || strings.ContainsRune("(“„«。，、\ufeff", r)
+	return unicode.IsSpace(r) || strings.ContainsRune("(“„«¿¡。，、！？：；（\ufeff", r)
 }
 
 func joinerIf(condition bool) string {

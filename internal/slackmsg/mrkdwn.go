@@ -21,6 +21,7 @@ var (
 	// inlineToken matches code, a link or mention in angle brackets, a URL, or a character that may start or end a style.
 	inlineToken = regexp.MustCompile("`[^`]+`|<[^<>]+>|" + urlPattern + "|[*_~]")
 	linkTarget  = regexp.MustCompile(`^(?i:[a-z][a-z\d+.-]*://|mailto:|tel:)\S`)
+	wildcard    = regexp.MustCompile(`^(?:\(\*\)|\[\*\]|"\*"|'\*'|[/.-]\*(?:/|\.\w))`)
 	styleOfSign = map[string]style{"*": bold, "_": italic, "~": strike}
 )
 
@@ -137,12 +138,17 @@ func decodeText(spans []span, decoded []bool) (out []span) {
 // opensStyle reports whether the sign at the given index can start a style. The signs in 2*3, snake_case, src/*.go and **x cannot.
 func opensStyle(line string, i int) bool {
 	sign, before, after := rune(line[i]), lastRune(line[:i]), firstRune(line[i+1:])
-	return !inWord(before) && before != sign && !strings.ContainsRune(`/\)]=`, before) && !unicode.IsSpace(after) && after != sign
+	return !inWord(before) && before != sign && !strings.ContainsRune(`/\)]=`, before) && !unicode.IsSpace(after) && after != sign && !isWildcard(line, i)
 }
 
 func closesStyle(line string, i int) bool {
 	sign, before, after := rune(line[i]), lastRune(line[:i]), firstRune(line[i+1:])
-	return !unicode.IsSpace(before) && before != sign && !inWord(after) && after != sign
+	return !unicode.IsSpace(before) && before != sign && !inWord(after) && after != sign && !isWildcard(line, i)
+}
+
+// isWildcard reports whether the sign at the given index is an asterisk as in count(*), "*", logs/*/a or app-*.log.
+func isWildcard(line string, i int) bool {
+	return i > 0 && wildcard.MatchString(line[i-1:min(i+3, len(line))])
 }
 
 // reference converts a link, mention or date in angle brackets. Any other text in angle brackets is literal.
