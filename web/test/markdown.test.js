@@ -93,11 +93,15 @@ test("code blocks", () => {
 });
 
 test("the longest messages of unclosed markers render in bounded time", { timeout: 60_000 }, () => {
-  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) ", "|", "|\n", "|-", "-|-\n", "# A", "# A\n", "#"]) {
+  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) ", "|", "|\n", "|-", "-|-\n", "# A", "# A\n", "#", "\r", "\u2028"]) {
     const text = unit.repeat(99_999 / unit.length);
     assert.ok(markdown(text, nobody));
     assert.equal(blankSigns(text).length, text.length);
   }
+});
+
+test("only a line feed starts a table, so that each line is searched once", () => {
+  for (const separator of "\n\r\u2028\u2029") assert.equal(hasMarkdown(`a|b${separator}c|d\n-|-`), separator === "\n");
 });
 
 test("a leading mention does not set the direction of a message", () => {

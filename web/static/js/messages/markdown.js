@@ -21,7 +21,8 @@ const list = /^[1-9]?\d\. .+(?:\n[1-9]?\d\. .+)+|^([-*]) (?!\*[ /]).+(?:\n\1 .+)
 // line, or above a line that looks like code.
 const heading = /^(#{2,6}|#(?<!# .*\n#)(?! \p{Ll}|.*\n(?:[\p{Ll}$./]|# |\w+=))) (\S.*)/gmu;
 // A table has a header row and a delimiter row, followed by any number of rows that contain a pipe.
-const table = /^[^|\n]*\|.*\n(?=[^|\n]*\|)[ |:-]+$(?:\n[^|\n]*\|.*)*/gm;
+// It does not start with ^, which also matches after each carriage return and would take quadratic time.
+const table = /(?<![^\n])[^|\n]*\|.*\n(?=[^|\n]*\|)[ |:-]+$(?:\n[^|\n]*\|.*)*/gm;
 
 // "> 5 degrees" on its own is a comparison.
 const quote = /^> (?!\d.*$(?!\n>)).*\S.*(?:\n>(?: .*)?$)*/gm;

@@ -113,7 +113,8 @@ function shared({ model, room, draft, setFailure, setDialog, leave, takenBack })
       const named = (item.mentions ?? structureOf(item).mentions ?? []).filter((user) => !complete || members.has(user));
       for (const user of named) people.name(user); // asks for names that are missing
       const everyone = item.everyone ?? structureOf(item).everyone;
-      return findMentions(text, [...named, ...(item.note?.edited ? members : [])].map((user) => people.person(user))).flatMap((mention) => {
+      const anyMember = item.note?.edited && members.size * item.note.text?.length < 1e6; // each at sign is compared with each member
+      return findMentions(text, [...named, ...(anyMember ? members : [])].map((user) => people.person(user))).flatMap((mention) => {
         const { from, to, user } = mention;
         if (everyone && audienceOf(text, mention) === everyone) return { ...mention, user: everyone, name: text.slice(from + 1, to), me: true };
         const counts = named.includes(user) || (named.length < mentionsMax && (user === me || members.has(user)));
