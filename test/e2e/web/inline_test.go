@@ -85,3 +85,27 @@ func TestSearchInGerman(t *testing.T) {
 	call[bool](w.person, "fill", ".list .seek input", "mueller projektgroesse")
 	w.expects(".hits mark", "e.textContent", "Müllers|Projektgröße")
 }
+
+func TestEncryptedMentions(t *testing.T) {
+	t.Parallel()
+	url := clustertest.Start(t, clustertest.Config{Groups: 1, Args: privateArgs()}).Nodes[0].URL()
+	ann, bob := newDevice(t, url).registered("ann"), newDevice(t, url).registered("bob")
+	ann.do("planPrivate", "Tea", "bob")
+	ann.do("confirm", "Create group")
+	ann.do("write", "Draft")
+	ann.do("says", ".msg[data-seq]", "Draft")
+	ann.do("choose", "Draft", "Edit")
+	ann.do("holds", "Draft")
+	ann.do("write", "Edited _@bob_.")
+	ann.do("says", ".msg", "Edited @bob")
+	ann.do("paste", []string{"cup.png"})
+	ann.do("write", "Caption 请@bob看。")
+	ann.do("says", ".msg[data-seq]", "Caption")
+	ann.do("choose", "Caption", "Reply in thread")
+	ann.do("writeIn", ".side", "Reply و**@bob**،")
+	bob.do("says", ".top .news", "")
+	bob.do("press", ".top .seg button", "Mentions")
+	for _, text := range []string{"Edited", "Caption", "Reply"} {
+		bob.do("says", ".hits li", text)
+	}
+}

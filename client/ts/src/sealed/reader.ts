@@ -242,13 +242,15 @@ export class Reader {
   }
 
   private async note(note: Note, message: OpenedEntry | undefined, withReactions: boolean): Promise<Note> {
-    const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, own_others: _more, content_type: _type, data_json: _data, ...rest } = note;
+    const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, own_others: _more, content_type: _type, data_json: _data, ...other } = note;
+    const rest = { ...other, mentions: undefined }; // only a signed edit may supply them
     const reactions = withReactions ? await this.reactions.ofNote(note) : {};
     if (!edit || !message || message.unreadable === "invalid") return present({ ...rest, ...reactions });
     // The server omitted the text because it did not fit in the page.
     if (text === undefined) return present({ ...rest, ...reactions, edit, edited });
     const read = await this.read({ seq: edit, type: "edit", target: note.seq, sender: message.sender, text });
     if (typeof read !== "object") return present({ ...rest, ...reactions });
-    return { ...present({ ...rest, ...reactions, content_type: read.content.content_type }), text: read.content.text, edit, edited };
+    const { content_type, mentions } = read.content;
+    return { ...present({ ...rest, ...reactions, content_type, mentions }), text: read.content.text, edit, edited };
   }
 }

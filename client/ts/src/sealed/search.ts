@@ -1,7 +1,7 @@
 // Searches private conversations on the device, because the server cannot index them. The query syntax is in
 // docs/guides/search-and-drafts.md.
 import { structureOf } from "../message.js";
-import type { Entry, Found, Hit, Page } from "../protocol.js";
+import type { Entry, Found, Hit, Note, Page } from "../protocol.js";
 import { Refusal } from "./bytes.js";
 import { type Marks, searchable, Terms } from "./query.js";
 
@@ -29,8 +29,11 @@ const readMax = 2000; // messages scanned per page of results
 const excerptMax = 200;
 const excerptBefore = 60;
 
-const mentions = (message: Entry, user: string): boolean =>
-  message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user));
+/** A message with the text of its latest edit, and that edit's mentions if it has any. */
+type Edited = Entry & { mentions?: string[] | undefined };
+
+const mentions = (message: Edited, user: string): boolean =>
+  message.sender !== user && !!(structureOf(message).everyone || (message.mentions ?? structureOf(message).mentions)?.includes(user));
 
 /** Returns an excerpt of a text around its first match. */
 function excerpt(text: string, marks: Marks): { text: string; marks: Marks } {
@@ -50,7 +53,7 @@ interface Cursor extends Pick<Hit, "conv" | "kind" | "title"> {
   /** All messages from this sequence number on have been examined. */
   before?: number | undefined;
   /** Messages that were fetched but not examined yet, oldest first. */
-  ahead: Entry[];
+  ahead: Edited[];
   /** The cursor for the next history page; 0 at the start of the conversation. */
   next?: number | undefined;
 }
@@ -80,9 +83,9 @@ export async function search(read: ReadMessages, convs: string[], query: Query, 
       partial = true;
     });
     if (!terms.covers(cursor.conv, page?.title)) return void (cursor.next = 0);
-    const notes = new Map(page?.notes?.map((note) => [note.seq, note]));
+    const notes = new Map<number, Note & Pick<Edited, "mentions">>(page?.notes?.map((note) => [note.seq, note]));
     const living = page?.entries.filter(({ type, seq }) => type === "message" && !notes.get(seq)?.erased) ?? [];
-    const ahead = living.map((message) => ({ ...message, text: notes.get(message.seq)?.text ?? message.text }));
+    const ahead = living.map((message) => ({ ...message, text: notes.get(message.seq)?.text ?? message.text, mentions: notes.get(message.seq)?.mentions }));
     Object.assign(cursor, { ahead, kind: page?.kind, title: page?.title, next: page?.more ? (page.from ?? page.entries[0]?.seq ?? 0) : 0 });
     if (!ahead.length) cursor.before = cursor.next;
     count += Math.max(1, page?.entries.length ?? 0);

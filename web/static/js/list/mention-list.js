@@ -25,7 +25,10 @@ function useAnswers(model) {
 /** The service searches no private conversation, so the device looks into those with unread mentions. */
 async function withPrivate(model, page) {
   const rooms = model.list().filter((room) => room.private && room.row.mentions).slice(0, roomsMax);
-  const read = ({ id, row }) => model.client.mentions({ conv: id, limit: Math.min(row.mentions, hitsMax) }).then(({ hits }) => hits, () => []);
+  const read = ({ id, row }) => {
+    const limit = row.threads || row.here ? hitsMax : Math.min(row.mentions, hitsMax); // thread replies and @here are found, but not counted
+    return model.client.mentions({ conv: id, limit }).then(({ hits }) => hits.filter(({ seq }) => seq > (row.read ?? 0)), () => []);
+  };
   const own = await Promise.all(rooms.map(read));
   return { ...page, hits: [...own.flat(), ...page.hits].sort((a, b) => b.time - a.time) };
 }
