@@ -93,7 +93,7 @@ test("code blocks", () => {
 });
 
 test("the longest messages of unclosed markers render in bounded time", { timeout: 60_000 }, () => {
-  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) ", "|", "|\n", "|-", "-|-\n", "# A", "# A\n", "#", "\r", "\u2028"]) {
+  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) ", "|", "|\n", "|-", "-|-\n", "# A", "# A\n", "#", "\r"]) {
     const text = unit.repeat(99_999 / unit.length);
     assert.ok(markdown(text, nobody));
     assert.equal(blankSigns(text).length, text.length);

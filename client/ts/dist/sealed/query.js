@@ -8,7 +8,11 @@ import { formsOf } from "./forms.js";
 const limits = { words: 40, senders: 10, filters: 20, inflected: 8 };
 // In scripts without spaces, each character counts as a word, so that any substring can match as a phrase.
 const unspaced = String.raw `\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}\p{So}`;
-const emphasis = String.raw `(?<=[\p{L}\p{M}])\*+(?![${unspaced}])(?=\p{L})`; // inside a word, as in **ket**tle
+// Markers inside a word: asterisks as in **ket**tle, or any with the zero-width space that a formatting shortcut adds.
+const marker = "[*_~`\u200b\u2060]";
+const asterisks = String.raw `(?<=[\p{L}\p{M}]\u2060*)[*\u2060]+(?=\p{L})`;
+const shortcut = String.raw `${marker}+(?=[\p{L}\p{N}])(?<=\u200b${marker}*)`;
+const emphasis = `(?:${asterisks}|${shortcut})(?![${unspaced}])`;
 const word = new RegExp(String.raw `[${unspaced}]\p{M}*|(?:(?![${unspaced}])[\p{L}\p{N}](?:\p{M}|${ignored.source})*(?:${emphasis})?)+(?:[+#]+(?![\p{L}\p{N}]))?`, "gu");
 const quotes = '"“”„‟«»「」『』';
 const inQuotes = new RegExp(`^[${quotes}]([^${quotes}]*)(.?)$`);
@@ -16,7 +20,7 @@ const negated = new RegExp(String.raw `^-[\p{L}\p{N}\p{So}#@${quotes}]`, "u"); /
 const separators = new RegExp(String.raw `[-\s${quotes}]+`, "g");
 const invalidQuery = (reason, message) => Object.assign(new Refusal("invalid", message), { reason });
 export const searchable = (message) => searchableText(message.text ?? "", structureOf(message));
-const wordsOf = (text) => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one.replaceAll("*", "")), from: index, to: index + one.length }));
+const wordsOf = (text) => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one.replace(/[*_~`]/g, "")), from: index, to: index + one.length }));
 /** Normalizes a title, so that in:tea-time finds "#Tea Time". */
 const nameKey = (title) => fold(title).replace(/^#+/, "").replace(separators, " ").trim();
 const same = (a, b = "") => a.toLowerCase() === b.toLowerCase();

@@ -212,7 +212,8 @@ export class Reader {
         return { ...opened, text: clear, ...present({ content_type, late }), ...withTitle(present({ mentions, attachments, thread, everyone, more })) };
     }
     async note(note, message, withReactions) {
-        const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, own_others: _more, content_type: _type, data_json: _data, ...rest } = note;
+        const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, own_others: _more, content_type: _type, data_json: _data, ...kept } = note;
+        const rest = { ...kept, mentions: undefined }; // only a signed edit may supply them
         const reactions = withReactions ? await this.reactions.ofNote(note) : {};
         if (!edit || !message || message.unreadable === "invalid")
             return present({ ...rest, ...reactions });
@@ -222,6 +223,7 @@ export class Reader {
         const read = await this.read({ seq: edit, type: "edit", target: note.seq, sender: message.sender, text });
         if (typeof read !== "object")
             return present({ ...rest, ...reactions });
-        return { ...present({ ...rest, ...reactions, content_type: read.content.content_type }), text: read.content.text, edit, edited };
+        const { content_type, mentions } = read.content;
+        return { ...present({ ...rest, ...reactions, content_type, mentions }), text: read.content.text, edit, edited };
     }
 }

@@ -6,7 +6,7 @@ import { searchable, Terms } from "./query.js";
 const readMax = 2000; // messages scanned per page of results
 const excerptMax = 200;
 const excerptBefore = 60;
-const mentions = (message, user) => message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user));
+const mentions = (message, user) => message.sender !== user && !!(structureOf(message).everyone || (message.mentions ?? structureOf(message).mentions)?.includes(user));
 /** Returns an excerpt of a text around its first match. */
 function excerpt(text, marks) {
     if (text.length <= excerptMax)
@@ -49,7 +49,7 @@ export async function search(read, convs, query, user) {
             return void (cursor.next = 0);
         const notes = new Map(page?.notes?.map((note) => [note.seq, note]));
         const living = page?.entries.filter(({ type, seq }) => type === "message" && !notes.get(seq)?.erased) ?? [];
-        const ahead = living.map((message) => ({ ...message, text: notes.get(message.seq)?.text ?? message.text }));
+        const ahead = living.map((message) => ({ ...message, text: notes.get(message.seq)?.text ?? message.text, mentions: notes.get(message.seq)?.mentions }));
         Object.assign(cursor, { ahead, kind: page?.kind, title: page?.title, next: page?.more ? (page.from ?? page.entries[0]?.seq ?? 0) : 0 });
         if (!ahead.length)
             cursor.before = cursor.next;
