@@ -15,6 +15,7 @@ var archive, unarchive = conv.Options{Archiving: conv.Archive}, conv.Options{Arc
 
 // launchChannel returns a scene in a public channel with the owner ann, the admin abe, and the writers bob and dee.
 func launchChannel(t *testing.T) *scene {
+	t.Helper()
 	s := newScene(t, fsm.Level5)
 	s.want(chat.Invalid, s.setOptions(archive)) // a group conversation
 	s.publicChannel("launch")
