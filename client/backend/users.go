@@ -59,7 +59,7 @@ func (c *Client) CreateBot(ctx context.Context, user chat.UserID, scopes ...stri
 	return c.CreateAPIKey(ctx, user, "", scopes...)
 }
 
-// ResetPassword sets a new password and signs the user out everywhere.
+// ResetPassword sets a new password and signs the user out everywhere. The user must verify their email addresses again.
 func (c *Client) ResetPassword(ctx context.Context, user chat.UserID, password string) error {
 	body := map[string]any{"user": user, "password": password}
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: usersPath + "/reset", Body: body, Idempotent: true}, nil)

@@ -134,5 +134,17 @@ func (in *change) resetPassword(c ResetPassword) (fsm.Result, error) {
 	if err != nil || c.Password == "" { // a link that only signed in would stay valid
 		return fsm.Refuse(chat.Invalid, "this link requires a new password"), err
 	}
-	return in.openWith(c.OpenSession, ticket{EndsMS: in.TimeMS}, m.Resets(c.Address) && m.Find(c.Address).Stamp(in.Password) == c.Ticket)
+	return in.openWith(c.OpenSession, ticket{EndsMS: in.TimeMS, mailedTo: c.Address}, m.Resets(c.Address) && m.Find(c.Address).Stamp(in.Password) == c.Ticket)
+}
+
+// unverify cancels the verification of the user's own addresses, except one. A password reset calls it, because whoever knew the old
+// password could have verified an address with which to reset the new one. The addresses remain as handles.
+func (in *change) unverify(but string) error {
+	m, err := ReadMailbox(in.W, in.Group, in.User)
+	for _, a := range m.Addresses {
+		if err == nil && a.Address != but && a.Address != m.Identity.Address {
+			err = in.W.Delete(in.key(kindAddress, a.Address))
+		}
+	}
+	return err
 }

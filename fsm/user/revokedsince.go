@@ -88,7 +88,8 @@ func (c Comparison) addresses(u chat.UserID) error {
 func (c Comparison) rights(then *Known, later *Account) error {
 	change := ChangeAccount{User: later.User, Mask: then.Flags &^ later.Flags & (Admin | Roles)}
 	if then.Password != "" && then.Password != later.Password {
-		change.Password = later.Password
+		// Without Keep, this would be a reset, which cancels the verification of addresses that the user still has.
+		change.Password, change.Keep = later.Password, "no device" // not a valid ID
 	}
 	if change.Mask == 0 && change.Password == "" {
 		return nil

@@ -49,6 +49,9 @@ type UserAnswer struct {
 	// TicketsKept means that the ticket did not replace earlier ones, which can happen below feature level 5.
 	TicketsKept bool `json:"tickets_kept,omitempty"`
 
+	// Unverified lists, in the response to a reset, the email addresses that the user must verify again once the password has changed.
+	Unverified []string `json:"unverified,omitempty"`
+
 	// Ownerless lists, in the response to a disable request, the user's conversations that have no enabled owner and no admin to promote.
 	Ownerless []chat.ConvID `json:"ownerless,omitempty"`
 }
@@ -188,8 +191,11 @@ func (a *admin) disableUser(r *http.Request, req UserRequest) (any, error) {
 }
 
 func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
-	err := req.signsIn()
-	answer := UserAnswer{User: req.User}
+	if err := req.signsIn(); err != nil {
+		return nil, err
+	}
+	addresses, err := a.Accounts.SelfVerified(r.Context(), req.User)
+	answer := UserAnswer{User: req.User, Unverified: addresses}
 	switch {
 	case err != nil:
 	case req.Ticket:

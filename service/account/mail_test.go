@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -124,7 +125,7 @@ func TestChangesInvalidateEmailedLinks(t *testing.T) {
 	}{
 		"an hour":  {func(m *mailing) error { m.wait(61 * time.Minute); return nil }, chat.Unauthenticated, chat.OK, chat.OK},
 		"a day":    {func(m *mailing) error { m.wait(25 * time.Hour); return nil }, chat.Unauthenticated, chat.NotFound, chat.OK},
-		"password": {func(m *mailing) error { return m.Reset(m.t.Context(), "ann", password) }, chat.Unauthenticated, chat.NotFound, chat.OK},
+		"password": {func(m *mailing) error { return m.Reset(m.t.Context(), "ann", password) }, chat.Unauthenticated, chat.NotFound, chat.NotFound},
 		"deleted":  {func(m *mailing) error { return m.Delete(m.t.Context(), "ann") }, chat.NotFound, chat.NotFound, chat.NotFound},
 		"disabled": {func(m *mailing) error {
 			return m.apply(user.ChangeAccount{User: "ann", Mask: user.Disabled, Flags: user.Disabled})
@@ -156,6 +157,40 @@ func TestChangesInvalidateEmailedLinks(t *testing.T) {
 			m.want(tt.reset, m.reset(link, 1))
 			m.want(tt.confirm, m.confirm("ann", m.nextLink("work@example.org")))
 			m.want(tt.again, m.MailPasswordLink(t.Context(), annAddress, ""))
+		})
+	}
+}
+
+func TestResetCancelsVerifications(t *testing.T) {
+	const other = "other@example.org"
+	for name, tt := range map[string]struct {
+		change func(m *mailing, ticket string) error
+		kept   []string
+	}{
+		"administrator's password": {func(m *mailing, _ string) error { return m.Reset(m.t.Context(), "ann", "a new password") }, nil},
+		"administrator's link":     {func(m *mailing, ticket string) error { return m.reset(ticket, 1) }, nil},
+		"emailed link": {func(m *mailing, _ string) error {
+			m.want(chat.OK, m.MailPasswordLink(m.t.Context(), annAddress, ""))
+			return m.reset(m.nextLink(annAddress), 1)
+		}, []string{annAddress}},
+		"own change": {func(m *mailing, _ string) error {
+			return m.ChangePassword(m.t.Context(), auth.Principal{User: "ann", Epoch: 1}, password, "a new password", "")
+		}, []string{annAddress, other}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := openMailing(t)
+			m.want(chat.OK, m.VouchAddress(t.Context(), "ann", annAddress))
+			ticket, err := m.Ticket(t.Context(), "ann", time.Hour)
+			m.want(chat.OK, err)
+			m.want(chat.OK, m.VouchAddress(t.Context(), "ann", other)) // the old password works until the link is used
+			m.want(chat.OK, tt.change(m, ticket))
+			if got, err := m.SelfVerified(t.Context(), "ann"); err != nil || !slices.Equal(got, tt.kept) {
+				t.Errorf("verified: %v, %v, want %v", got, err, tt.kept)
+			}
+			if err := m.MailPasswordLink(t.Context(), other, ""); (err == nil) != slices.Contains(tt.kept, other) {
+				t.Errorf("a password link for the other address: %v", err)
+			}
+			m.want(chat.OK, m.store.Verify())
 		})
 	}
 }

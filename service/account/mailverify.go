@@ -175,3 +175,15 @@ func (s *Mail) addFirstAddress(ctx context.Context, a *user.Account, proof strin
 	}
 	return err
 }
+
+// SelfVerified returns a user's verified addresses, except that of an identity provider. An administrator's password reset cancels their
+// verification.
+func (s *Mail) SelfVerified(ctx context.Context, u chat.UserID) (addresses []string, err error) {
+	list, err := s.AddressList(ctx, u)
+	for _, a := range list.Addresses {
+		if a.Verified && !a.Managed {
+			addresses = append(addresses, a.Address)
+		}
+	}
+	return addresses, err
+}

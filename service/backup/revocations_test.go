@@ -35,7 +35,7 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		for _, w := range must(webhook.All(v, g)) {
 			add(w.Name, w.Settings, w.Secret)
 		}
-		for _, u := range []chat.UserID{"root", "bot", "token-only", "gone", "corp:off", "suspended", "twice", "guest"} {
+		for _, u := range []chat.UserID{"root", "bot", "token-only", "gone", "corp:off", "suspended", "twice", "guest", "careful"} {
 			k := must(user.ReadAccount(v, g, u))
 			add(u, k.Flags, k.DisabledBy, k.Password, k.Sessions, must(user.ReadTargets(v, g, u)))
 			m := must(user.ReadMailbox(v, g, u))
@@ -108,8 +108,8 @@ func TestLaterRevocations(t *testing.T) {
 	suspend := func(u chat.UserID) fsm.Command {
 		return user.SetDisabled{User: u, By: user.ByApplication, Disabled: true}
 	}
-	do(user.Register{User: "twice"}, suspend("twice"), user.ImportAccount{User: "guest", Origin: "U1"})
-	for u, password := range map[chat.UserID]string{"root": "leaked", "twice": "", "guest": ""} {
+	do(user.Register{User: "careful", Password: "old"}, user.Register{User: "twice"}, suspend("twice"), user.ImportAccount{User: "guest", Origin: "U1"})
+	for u, password := range map[chat.UserID]string{"root": "leaked", "careful": "old", "twice": "", "guest": ""} {
 		a := user.Address{Address: string(u) + "@example.org"}
 		do(user.SetHandle{User: u, Handle: a.Address}, user.ClaimHandle{User: u, Handle: a.Address}, user.AddAddress{User: u, Address: a.Address},
 			user.VerifyAddress{User: u, Address: a.Address, Stamp: a.Stamp(password)})
@@ -126,7 +126,7 @@ func TestLaterRevocations(t *testing.T) {
 		user.SetRecord{Roster: roster, Record: records[0]}, user.SetActive{User: "corp:off", Stamp: 1},
 		user.SetRecord{Roster: roster, Record: records[1], Remove: true}, user.ChangeGroup{Roster: roster, ID: team, Remove: []chat.ClientID{records[2].ID}},
 		user.MapGroup{Roster: roster, Group: team, Conv: "club", Remove: true},
-		user.ChangeAccount{User: "root", Password: "new", Mask: user.Admin},
+		user.ChangeAccount{User: "root", Password: "new", Mask: user.Admin}, user.ChangeAccount{User: "careful", Was: "old", Password: "new"},
 		user.EndSession{User: "bot", Device: "revoked"}, user.SetTarget{User: "bot", Device: "hook"},
 		user.Register{User: "token-only"}, user.ChangeAccount{User: "token-only", Mask: user.Disabled, Flags: user.Disabled},
 		user.ImportAccount{User: "gone", Origin: "U3"}, user.DeleteUser{User: "gone"}, user.ClaimHandle{Handle: user.OriginHash("U3"), User: "system:import"},

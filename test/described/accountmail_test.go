@@ -40,4 +40,5 @@ func (w *world) accountMail() {
 	if u := must(again.ResetPassword(ctx, w.smtp.Next(w, address).Links[0])); u != "mia" {
 		w.Errorf("the link signed in %s", u)
 	}
+	w.run(`op POST admin/users/reset {"user":"mia","ticket":true} until "unverified":["mia@example.org"]`)
 }

@@ -101,7 +101,7 @@ export class Users {
     return (await this.api.request<{ key: string }>("POST", users, { body: { user: bot, bot: true, key_name: name, scopes } })).key;
   }
 
-  /** Sets a new password and signs the user out everywhere. */
+  /** Sets a new password and signs the user out everywhere. The user must verify their email addresses again. */
   async resetPassword(user: string, password: string): Promise<void> {
     await this.api.request("POST", `${users}/reset`, { body: { user, password }, idempotent: true });
   }

@@ -106,6 +106,10 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 			fmt.Fprintf(a.Stderr, "%s is an administrator\n", got.User)
 		}
 		a.warnTicketsKept(&got)
+		if len(got.Unverified) > 0 {
+			fmt.Fprintf(a.Stderr, "chatnode: with the new password, these addresses receive no notices or password links until %s verifies them again: %s\n",
+				got.User, cli.OneLine(strings.Join(got.Unverified, ", ")))
+		}
 		if req.Ticket {
 			return a.PrintLink(c.Base, cli.LinkReset, got.Ticket)
 		}

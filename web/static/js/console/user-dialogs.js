@@ -126,6 +126,7 @@ const ResetPassword = ({ call, user, onClose }) =>
   html`<${CreateLink} title=${t("consoleUsers.resetTitle", { user })} kind="reset" onClose=${onClose}
     create=${async () => (await call("POST", "users/reset", { user, ticket: true })).ticket}>
     <p>${t("consoleUsers.resetEffect", { user })}</p>
+    ${server.email && html`<p>${t("consoleUsers.resetAddresses", { user })}</p>`}
     <${Command}>user reset ${user} --link</></>`;
 
 const invitationDays = 3;
