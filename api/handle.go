@@ -11,5 +11,5 @@ func (s *Server) addHandle(c *call) error {
 }
 
 func (s *Server) removeHandle(c *call) error {
-	return c.done(s.deps.Accounts.RemoveHandle(c.ctx(), c.who.User, c.name))
+	return c.done(s.deps.Accounts.RemoveAddress(c.ctx(), c.who.User, c.name))
 }

@@ -106,6 +106,24 @@ func TestOwnerVerifiesAnAddressThatAnotherUserTyped(t *testing.T) {
 	m.want(chat.OK, m.store.Verify())
 }
 
+func TestVerifiedAddressIsToldOfChanges(t *testing.T) {
+	m := openMailing(t)
+	m.sendQueued()
+	told := func(want string) {
+		t.Helper()
+		if got := m.smtp.Next(t, annAddress).Text; !strings.Contains(got, want) {
+			t.Errorf("the alert lacks %q:\n%s", want, got)
+		}
+	}
+	for _, address := range []string{annAddress, "other@example.org"} {
+		m.want(chat.OK, m.request("ann", address))
+		m.want(chat.OK, m.confirm("ann", m.nextLink(address)))
+	}
+	told("other@example.org was added")
+	m.want(chat.OK, m.RemoveAddress(t.Context(), "ann", strings.ToUpper(annAddress)))
+	told("was removed")
+}
+
 func TestWeakCredentialsCannotVerify(t *testing.T) {
 	m := openMailing(t)
 	m.want(chat.OK, m.apply(user.Register{User: "customer"}))

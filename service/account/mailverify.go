@@ -117,7 +117,15 @@ func (s *Mail) ConfirmAddress(ctx context.Context, u chat.UserID, token string) 
 	if t.user != u {
 		return "", chat.E(opEmail, chat.Forbidden, "this link is for the account "+string(t.user)+"; sign in as that user, or ignore the link", nil)
 	}
-	return t.address, s.markVerified(ctx, t)
+	before, err := s.mailbox(ctx, u)
+	if err != nil {
+		return "", err
+	}
+	if err := s.markVerified(ctx, t); err != nil {
+		return "", err
+	}
+	s.alertVerified(&before, t.address)
+	return t.address, nil
 }
 
 // VouchAddress gives a user a verified address without sending an email. The caller must know that the address is theirs.
