@@ -3,10 +3,18 @@ package backend
 import (
 	"context"
 	"net/http"
+	"time"
 )
 
 // SendTestEmail sends a test email to an address. If email is disabled or the SMTP server does not accept the message, the error has the
 // code conflict and contains the server's reply.
 func (c *Client) SendTestEmail(ctx context.Context, to string) error {
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/email/test", Body: map[string]string{"to": to}}, nil)
+}
+
+// InviteByEmail sends a single-use invitation to register, which is valid for at most 30 days. The locale is the language of the email,
+// such as "de", or "" for English. InviteByEmail requires email settings and feature level 5.
+func (c *Client) InviteByEmail(ctx context.Context, to, locale string, ttl time.Duration) error {
+	body := map[string]any{"to": to, "locale": locale, "ttl_seconds": int64(ttl / time.Second)}
+	return c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/invitations/email", Body: body}, nil)
 }

@@ -24,6 +24,11 @@ test("a test email reports why it was not sent", async () => {
   await assert.rejects(backend.sendTestEmail("ann@example.org"), { code: "conflict", message: /email is disabled/ });
 });
 
+test("an invitation reports why it was not sent", async () => {
+  await assert.rejects(backend.users.inviteByEmail("ann@example.org", { ttl: 31 * 86400 }), { message: /30 days/ });
+  await assert.rejects(backend.users.inviteByEmail("ann@example.org", { locale: "de" }), { message: /sends no email/ });
+});
+
 test("users and their profiles can be managed", async () => {
   const user = fresh("seller");
   assert.equal(await backend.users.get(user), undefined);

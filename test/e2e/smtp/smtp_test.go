@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -92,6 +93,22 @@ func TestPasswordIsReloaded(t *testing.T) {
 	}
 	clustertest.Until(t, "the new password is used", func() error { return sdk.SendTestEmail(t.Context(), "ann@example.org") })
 	s.Next(t, "ann@example.org")
+}
+
+func TestBackendInvitesByEmail(t *testing.T) {
+	t.Parallel()
+	s := mailpit.Start(t)
+	c := clustertest.Start(t, clustertest.Config{Groups: 1, Args: s.Flags(site)})
+	sdk, err := backend.New(backend.Config{Addresses: c.Addrs(), Secret: []byte(clustertest.Secret)})
+	if err == nil {
+		err = sdk.InviteByEmail(t.Context(), "ann@example.org", "de", time.Hour)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if m := s.Next(t, "ann@example.org"); !strings.Contains(m.Text, "Einladung") || !strings.HasPrefix(m.Links[0], site+"/#invite=") {
+		t.Errorf("unexpected message: %s", m.Raw)
+	}
 }
 
 func TestRestoreTestSendsNothing(t *testing.T) {

@@ -91,6 +91,14 @@ export class Users {
     return this.api.request("POST", users, { body: { user, password, admin: false } });
   }
 
+  /**
+   * Sends a single-use invitation to register, which is valid for `ttl` seconds: three days by default, and at most 30.
+   * `locale` is the language of the email. It requires email settings and feature level 5.
+   */
+  async inviteByEmail(to: string, { locale, ttl = 3 * 86400 }: { locale?: string; ttl?: number } = {}): Promise<void> {
+    await this.api.request("POST", "/v1/admin/invitations/email", { body: { to, locale, ttl_seconds: ttl } });
+  }
+
   /** Creates a bot, or another API key for an existing bot, and returns the key. `scopes` may list `read`, `send` and `manage`; the default is all. */
   createBot(user: string, scopes?: string[]): Promise<string> {
     return this.createAPIKey(user, "", scopes);
