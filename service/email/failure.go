@@ -6,6 +6,9 @@ import (
 	"regexp"
 )
 
+// ErrOutdated means that [Message.Outdated] has stopped a message. It is not a [Failure].
+var ErrOutdated = errors.New("the email was not sent because its content is outdated")
+
 // Failure tells the caller of [Mailer.Send] what to do about an error.
 type Failure int
 

@@ -106,7 +106,10 @@ func (m *Mailer) Send(ctx context.Context, msg Message) error {
 	if err != nil {
 		return &sendError{deferred, "render the email: " + err.Error()}
 	}
-	at, err := m.deliver(ctx, to, data)
+	at, err := m.deliver(ctx, to, data, msg.Outdated)
+	if errors.Is(err, ErrOutdated) {
+		return err
+	}
 	if err != nil {
 		if errors.Is(ctx.Err(), context.Canceled) {
 			return ctx.Err()

@@ -29,6 +29,10 @@ type Message struct {
 
 	// Unsubscribe is the URL to which mail clients send a one-click POST request (RFC 8058). It appears only in the headers.
 	Unsubscribe string
+
+	// Outdated, if set, is called when the SMTP server is ready for the content, which can be long after [Mailer.Send] was called. If it
+	// returns true, Send returns [ErrOutdated].
+	Outdated func() bool
 }
 
 // Item is a titled list of quotes, such as the unread messages of one conversation.

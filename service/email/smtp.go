@@ -67,7 +67,7 @@ func (c limitedConn) Read(p []byte) (int, error) { return c.limited.Read(p) }
 
 // deliver sends one message over a new connection, and returns the step that failed. It uses go-mail's low-level client, because the
 // high-level one ignores the context after dialing, and leaves the connection open if STARTTLS fails.
-func (m *Mailer) deliver(ctx context.Context, to string, data []byte) (step, error) {
+func (m *Mailer) deliver(ctx context.Context, to string, data []byte, outdated func() bool) (step, error) {
 	deadline := time.Now().Add(setupTimeout)
 	dialing, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
@@ -100,7 +100,7 @@ func (m *Mailer) deliver(ctx context.Context, to string, data []byte) (step, err
 	if err := m.server.authenticate(c, *m.password.Load()); err != nil {
 		return stepAuth, err
 	}
-	return transfer(c, m.from.Address, to, data)
+	return transfer(c, m.from.Address, to, data, outdated)
 }
 
 // helloName returns a fully qualified name or an address literal, because strict servers reject anything else, such as a container's name.
@@ -147,7 +147,7 @@ func (s server) authenticate(c *smtp.Client, password string) error {
 	return fmt.Errorf("the server offers only %s: enable PLAIN or LOGIN", offered)
 }
 
-func transfer(c *smtp.Client, from, to string, data []byte) (step, error) {
+func transfer(c *smtp.Client, from, to string, data []byte, outdated func() bool) (step, error) {
 	switch supported, _ := c.Extension("SMTPUTF8"); {
 	case !supported && !isASCII(from):
 		return stepSender, errNeedsUTF8
@@ -160,6 +160,9 @@ func transfer(c *smtp.Client, from, to string, data []byte) (step, error) {
 	}
 	if err := c.Rcpt("<" + to + ">"); err != nil {
 		return stepRecipient, err
+	}
+	if outdated != nil && outdated() {
+		return stepData, ErrOutdated
 	}
 	if err := c.UpdateDeadline(dataTimeout); err != nil {
 		return stepData, err

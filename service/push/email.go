@@ -116,6 +116,7 @@ func (e emailer) mail(ctx context.Context, t *task) time.Duration {
 		return e.retry(t, err)
 	}
 	if len(msg.Items) > 0 {
+		msg.Outdated = func() bool { return e.outdated(ctx, t, d.convs, &msg) }
 		if again := e.deliver(ctx, t, l, msg); again > 0 {
 			return again
 		}
@@ -129,10 +130,25 @@ func (e emailer) mail(ctx context.Context, t *task) time.Duration {
 	return 0
 }
 
+// outdated reports whether the recipient or the quotes of a notice have changed, or cannot be read. It ignores newer messages, so that a
+// busy conversation cannot postpone the notice forever.
+func (e emailer) outdated(ctx context.Context, t *task, convs []missed, msg *email.Message) bool {
+	s, err := e.readState(t)
+	if err != nil || s.paused || s.mailbox.To() != msg.To {
+		return true
+	}
+	now, err := e.compose(ctx, &s.mailbox, convs)
+	return err != nil || !slices.EqualFunc(now.Items, msg.Items, func(a, b email.Item) bool { return slices.Equal(a.Quotes, b.Quotes) })
+}
+
 // deliver sends a notice. It returns the delay until the next attempt, or 0 if none is needed.
 func (e emailer) deliver(ctx context.Context, t *task, l late, msg email.Message) time.Duration {
+	outdated := false
 	o := e.urgent.breaker.Do(emailKind, func() Outcome {
 		err := e.Mailer.Send(ctx, msg)
+		if outdated = errors.Is(err, email.ErrOutdated); outdated {
+			return Outcome{} // the server works
+		}
 		switch email.FailureOf(err) {
 		case email.Outage:
 			return Outcome{Result: Later, Err: err, repeated: l.failures > 0}
@@ -144,6 +160,9 @@ func (e emailer) deliver(ctx context.Context, t *task, l late, msg email.Message
 		}
 		return Outcome{}
 	})
+	if outdated {
+		return e.retry(t, email.ErrOutdated)
+	}
 	if o.Result != Later {
 		return 0
 	}

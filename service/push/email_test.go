@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/email/emailtest"
 )
 
@@ -179,6 +180,25 @@ func TestEmailReflectsLaterChanges(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestEmailReflectsChangesWhileItWaitsForConnection(t *testing.T) {
+	withEmail(t, func(w *mailCluster) {
+		connected := make(chan struct{})
+		slow, err := email.New(w.smtp.Config(), func() error { <-connected; return nil })
+		if err != nil {
+			w.Fatal(err)
+		}
+		w.mail.Mailer = slow
+		w.restart()
+		w.mention("tea", "deleted", "bob")
+		w.mention("tea", "kept", "bob", "cy")
+		w.expect(noticeTime)
+		w.must("tea", conv.Act{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Type: chat.Redact, Target: 2})
+		w.must("cy", user.ChangeAccount{User: "cy", Mask: user.Disabled, Flags: user.Disabled})
+		close(connected)
+		w.expect(time.Minute, "bob> kept")
+	})
 }
 
 func TestEmailFollowsThreadReads(t *testing.T) {
