@@ -163,6 +163,9 @@ func (e emailer) quote(ctx context.Context, to *user.Mailbox, m *missed) (items 
 		if len(items) == 0 || !rows.IsDirect(n.Conv) || n.Thread != thread {
 			items = append(items, email.Item{Title: n.Title, URL: e.Mailer.Link(fmt.Sprintf("/c/%s/%d", url.QueryEscape(string(n.Conv)), n.Seq))})
 		}
+		if from := entry.Structure().Forward; from != nil && n.Text != "" { // the words are not the sender's
+			n.From = p.Text("mail.noticeForwarded", locales.Values{"name": e.senderName(ctx, from.Sender)})
+		}
 		last := &items[len(items)-1]
 		last.Quotes = append(last.Quotes, email.Quote{Author: n.From, Text: cmp.Or(n.Text, p.Text("push.newMessage", nil))})
 		thread = n.Thread

@@ -214,6 +214,17 @@ func TestEmailFollowsThreadReads(t *testing.T) {
 	})
 }
 
+func TestEmailQuotesPlainTextAndNamesForwards(t *testing.T) {
+	withEmail(t, func(w *mailCluster) {
+		direct := chat.DirectID("ann", "bob")
+		w.tell(direct, conv.Append{Direct: "bob", Text: "**bold** and `code`", ContentType: "text/markdown"})
+		w.tell(direct, conv.Append{Direct: "bob", Text: "I quit", Forward: &chat.Origin{Sender: "cy", TimeMS: 1}})
+		if m := w.expect(noticeTime, "bob> bold and code> I quit")[0]; !strings.Contains(strings.ToLower(m.Text), "forwarded from cy") {
+			w.Errorf("the notice does not name the author:\n%s", m.Text)
+		}
+	})
+}
+
 func TestEmailHidesText(t *testing.T) {
 	withEmail(t, func(w *mailCluster) {
 		key := conv.Statement{Text: "AQ", Boxes: []chat.Box{{For: "ann", Box: "AQ"}, {For: "bob", Box: "AQ"}}}
