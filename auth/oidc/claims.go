@@ -85,6 +85,11 @@ func (c Claims) Address() string {
 	return c.Text("email")
 }
 
+// AddressVerified reports whether the provider states that the user owns [Claims.Address].
+func (c Claims) AddressVerified() bool {
+	return c.HasAny("email_verified", "true") || c.HasAny("xms_edov", "true")
+}
+
 // Required maps claim names to their allowed values. Each claim must contain at least one of the values that are
 // allowed for it.
 type Required map[string][]string

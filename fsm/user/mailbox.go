@@ -35,7 +35,7 @@ func (m *Mailbox) To() string {
 	if m.Account.Flags&(Disabled|Deleted|Bot) != 0 {
 		return ""
 	}
-	if m.Identity.Address != "" {
+	if m.Verified(m.Identity.Address) {
 		return m.Identity.Address
 	}
 	var last Address
@@ -57,9 +57,13 @@ func (m *Mailbox) Find(address string) Address {
 	return Address{}
 }
 
-// Verified reports whether the user or an identity provider has verified an address.
+// Verified reports whether the user or an identity provider has verified an address. A provider's address needs no row. It gets one if the
+// provider does not vouch for it.
 func (m *Mailbox) Verified(address string) bool {
-	return address != "" && address == m.Identity.Address || m.Find(address).VerifiedMS != 0
+	if row := m.Find(address); row.Address != "" {
+		return row.VerifiedMS != 0
+	}
+	return address != "" && address == m.Identity.Address
 }
 
 // Resets reports whether a link that is sent to an address may set the user's password. It never may for the user of an identity provider,

@@ -75,7 +75,7 @@ func (c Comparison) addresses(u chat.UserID) error {
 			repeat(SetHandle{User: u, Handle: a.Address, Remove: true})
 		}
 	}
-	if id := then.Identity; id.Address != "" && !later.Verified(id.Address) {
+	if id := then.Identity; then.Verified(id.Address) && !later.Verified(id.Address) {
 		id.Address = ""
 		repeat(SetIdentity{User: u, Identity: id})
 	} else if !id.Known && later.Identity.Known && len(then.Addresses) > 0 { // the remaining addresses no longer reset the password

@@ -5,9 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -18,6 +20,8 @@ type ExternalProfile struct {
 	Address string
 	Picture []byte // at most [chat.PictureBytesMax] bytes
 	Admin   *bool  // false revokes administrator rights only if the provider granted them
+
+	Unverified bool // the provider does not state that the user owns the address
 }
 
 // Provision updates an account from its identity provider, and creates the account if necessary. It keeps a name or avatar that
@@ -58,10 +62,31 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 	if err := s.followProfile(ctx, u, c, &id); err != nil {
 		return err
 	}
-	if err := s.followAddress(ctx, u, strings.ToLower(c.Address), &id); err != nil {
+	if err := s.followAddress(ctx, u, c, &id); err != nil {
+		return err
+	}
+	if err := s.followVerification(ctx, u, c, &id); err != nil {
 		return err
 	}
 	return save()
+}
+
+// followVerification keeps mail from a provider's new address until the provider or the user verifies it. The identity must not be saved yet.
+func (s *Provisioning) followVerification(ctx context.Context, u chat.UserID, c ExternalProfile, id *user.Identity) error {
+	if c.Address == "" || id.Address == "" || s.deps.Store.Level() < fsm.Level5 {
+		return nil
+	}
+	m, err := s.mailbox(ctx, u)
+	switch {
+	case err != nil, m.Verified(id.Address):
+	case !c.Unverified && m.Find(id.Address).Address != "":
+		err = s.mail.VouchAddress(ctx, u, id.Address)
+	case c.Unverified && m.Find(id.Address).Address == "":
+		if _, err = s.mail.addAddress(ctx, &m.Account, id.Address); chat.CodeOf(err) == chat.TooLarge {
+			id.Address, err = "", nil // it remains as if the user had typed it
+		}
+	}
+	return err
 }
 
 // followProfile updates the display name and avatar, unless the user has replaced the provider's values.
@@ -109,7 +134,8 @@ func (s *Provisioning) followProfile(ctx context.Context, u chat.UserID, c Exter
 }
 
 // followAddress replaces the email address that the provider supplied earlier.
-func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, address string, id *user.Identity) error {
+func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, c ExternalProfile, id *user.Identity) error {
+	address := strings.ToLower(c.Address)
 	if address == "" {
 		return nil
 	}
@@ -129,7 +155,7 @@ func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, address
 		err = s.replaceTypedAddress(ctx, u, address)
 	}
 	if chat.CodeOf(err) == chat.Exists {
-		err = s.takeOverAddress(ctx, u, address)
+		err = s.takeOverAddress(ctx, u, address, c.Unverified)
 	}
 	switch chat.CodeOf(err) {
 	case chat.OK:
@@ -146,7 +172,7 @@ func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, address
 func (s *Provisioning) replaceTypedAddress(ctx context.Context, u chat.UserID, address string) error {
 	typed, err := s.directory.Handles(ctx, u)
 	if err == nil && len(typed) >= user.HandlesMax {
-		s.deps.Log.Info("removing an unverified email address to make room for the one from an identity provider", "user", u)
+		s.deps.Log.Info("removing a self-added email address to make room for the one from an identity provider", "user", u)
 		err = s.directory.removeHandle(ctx, u, typed[len(typed)-1])
 	}
 	if err != nil {
@@ -157,7 +183,7 @@ func (s *Provisioning) replaceTypedAddress(ctx context.Context, u chat.UserID, a
 
 // takeOverAddress moves an email address to the user u, from a user who merely typed it in or from a disabled account of the same identity
 // provider. A provider reuses an address when it re-creates a user, or when it gives the address of a user who has left to a new one.
-func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, address string) error {
+func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, address string, unverified bool) error {
 	owner, err := s.named(ctx, address, wire.Linearizable)
 	if err != nil {
 		return err
@@ -166,11 +192,16 @@ func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, addre
 	if err != nil {
 		return err
 	}
+	if unverified {
+		if proven, err := s.mail.SelfVerified(ctx, owner); err != nil || slices.Contains(proven, address) {
+			return cmp.Or[error](err, errAddressTaken)
+		}
+	}
 	origin, err := s.directory.addressOrigin(ctx, owner, address)
 	switch {
 	case err != nil:
 	case origin == user.BySelf:
-		s.deps.Log.Info("moving an unverified email address to the user whom an identity provider gave it to", "from", owner, "user", u)
+		s.deps.Log.Info("moving a self-added email address to the user whom an identity provider gave it to", "from", owner, "user", u)
 		err = s.directory.removeHandle(ctx, owner, address)
 	case known.Flags&user.Disabled != 0 && issuerPrefix(owner) == issuerPrefix(u):
 		err = s.releaseAddress(ctx, owner)

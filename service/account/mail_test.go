@@ -124,6 +124,30 @@ func TestVerifiedAddressIsToldOfChanges(t *testing.T) {
 	told("was removed")
 }
 
+func TestProviderDoesNotVouchForAddress(t *testing.T) {
+	m := openMailing(t)
+	provision := func(address string, unverified bool, want string) {
+		t.Helper()
+		m.want(chat.OK, m.Provision(t.Context(), "corp:sue", account.ExternalProfile{Address: address, Unverified: unverified}))
+		m.wantAddresses("corp:sue", want)
+	}
+	m.want(chat.OK, m.VouchAddress(t.Context(), "ann", annAddress))
+	provision(annAddress, true, "[]")
+
+	provision("a@example.org", true, "[{a@example.org false false true}]")
+	m.want(chat.Exists, m.VouchAddress(t.Context(), "ann", "a@example.org"))
+	m.want(chat.OK, m.request("corp:sue", "a@example.org"))
+	m.want(chat.OK, m.confirm("corp:sue", m.nextLink("a@example.org")))
+	provision("a@example.org", true, "[{a@example.org true true true}]")
+
+	// SCIM vouches for the address, after or before a sign-in.
+	provision("b@example.org", true, "[{b@example.org false false true}]")
+	provision("b@example.org", false, "[{b@example.org true true true}]")
+	provision("c@example.org", false, "[{c@example.org true true true}]")
+	provision("c@example.org", true, "[{c@example.org true true true}]")
+	m.want(chat.OK, m.store.Verify())
+}
+
 func TestWeakCredentialsCannotVerify(t *testing.T) {
 	m := openMailing(t)
 	m.want(chat.OK, m.apply(user.Register{User: "customer"}))

@@ -152,7 +152,7 @@ func (s *Mail) markVerified(ctx context.Context, t mailToken) error {
 		return err
 	}
 	if holder != "" && holder != t.user {
-		if m, err := s.mailbox(ctx, holder); err != nil || m.Verified(t.address) {
+		if m, err := s.mailbox(ctx, holder); err != nil || m.Verified(t.address) || m.Identity.Address == t.address {
 			return cmp.Or[error](err, errAddressTaken)
 		}
 		if err := s.directory.removeHandle(ctx, holder, t.address); err != nil && chat.CodeOf(err) != chat.NotFound { // the holder may be deleted

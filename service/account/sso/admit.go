@@ -39,6 +39,7 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, no
 	}
 	who := account.ExternalProfile{
 		Name: cmp.Or(claims.Name(), name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access),
+		Unverified: !claims.AddressVerified(),
 	}
 	if admin := claims.HasAny(p.GroupsClaim, p.AdminGroups...); admin || incomplete == nil {
 		who.Admin = &admin

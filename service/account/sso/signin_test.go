@@ -243,3 +243,17 @@ func TestDeviceFlow(t *testing.T) {
 	}
 	o.checkFor("check_passed", 1)
 }
+
+func TestOnlyVerifiedAddressGetsEmail(t *testing.T) {
+	t.Parallel()
+	o, idp := withProvider(t, nil)
+	idp.Set("bob", ssotest.Claims{"email": "bob@example.org"})
+	idp.Set("cy", ssotest.Claims{"email": "cy@example.org", "xms_edov": true})
+	for name, want := range map[string]bool{"ann": true, "bob": false, "cy": true} {
+		b := o.browser()
+		g := o.arrive(b.Follow(b.LogIn(b.Follow(o.url+begin), name).String()))
+		if _, got, err := o.accounts.EmailNotices(t.Context(), g.User); err != nil || got != want {
+			t.Errorf("%s gets email: %v, %v, want %v", name, got, err, want)
+		}
+	}
+}
