@@ -203,6 +203,19 @@ func TestChangesInvalidateEmailedLinks(t *testing.T) {
 	}
 }
 
+func TestExpiredPasswordLinkSaysSo(t *testing.T) {
+	m := openMailing(t)
+	m.want(chat.OK, m.VouchAddress(t.Context(), "ann", annAddress))
+	m.want(chat.OK, m.MailPasswordLink(t.Context(), annAddress, ""))
+	m.wait(61 * time.Minute)
+	link := m.nextLink(annAddress)
+	for link, want := range map[string]string{link: "has expired", link[:len(link)-4]: "copied all of it"} {
+		if err := m.reset(link, 1); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
 func TestResetCancelsVerifications(t *testing.T) {
 	const other = "other@example.org"
 	for name, tt := range map[string]struct {

@@ -56,6 +56,8 @@ func (s *SignIn) UseTicket(ctx context.Context, use Use, d Device) (Grant, error
 	if mailed, valid := s.openToken(kindReset, use.Ticket); valid && !s.deps.NoPasswords {
 		reset := &user.ResetPassword{OpenSession: user.OpenSession{User: mailed.user, Ticket: mailed.stamp, Request: use.Request}, Address: mailed.address}
 		c, cmd = &reset.OpenSession, reset
+	} else if mailed.user != "" && !s.deps.NoPasswords {
+		return Grant{}, user.LinkExpired().Err("ticket")
 	} else if !ok {
 		return Grant{},
 			chat.E("ticket", chat.Unauthenticated, "this sign-in link is not valid on this server; check that you copied all of it, or ask for a new one", nil).

@@ -60,11 +60,19 @@ export declare class Users {
     setRoles(user: string, roles: ("read" | "operate" | "backup")[]): Promise<void>;
     /** Creates an account with a password. It is never an administrator. Users who get their tokens from the application need no account. */
     create(user: string, password: string): Promise<User>;
+    /**
+     * Sends a single-use invitation to register, which is valid for `ttl` seconds: three days by default, and at most 30.
+     * `locale` is the language of the email. It requires email settings and feature level 5.
+     */
+    inviteByEmail(to: string, { locale, ttl }?: {
+        locale?: string;
+        ttl?: number;
+    }): Promise<void>;
     /** Creates a bot, or another API key for an existing bot, and returns the key. `scopes` may list `read`, `send` and `manage`; the default is all. */
     createBot(user: string, scopes?: string[]): Promise<string>;
     /** Like {@link createBot}, but gives the key a name. {@link sessions} lists a bot's keys, and {@link revokeSession} revokes one. */
     createAPIKey(bot: string, name: string, scopes?: string[]): Promise<string>;
-    /** Sets a new password and signs the user out everywhere. */
+    /** Sets a new password and signs the user out everywhere. The user must verify their email addresses again. */
     resetPassword(user: string, password: string): Promise<void>;
     /** Suspends a user who is not an administrator: the user's connections close and their tokens stop working. */
     disable(user: string): Promise<void>;

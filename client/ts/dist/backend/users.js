@@ -37,6 +37,13 @@ export class Users {
     create(user, password) {
         return this.api.request("POST", users, { body: { user, password, admin: false } });
     }
+    /**
+     * Sends a single-use invitation to register, which is valid for `ttl` seconds: three days by default, and at most 30.
+     * `locale` is the language of the email. It requires email settings and feature level 5.
+     */
+    async inviteByEmail(to, { locale, ttl = 3 * 86400 } = {}) {
+        await this.api.request("POST", "/v1/admin/invitations/email", { body: { to, locale, ttl_seconds: ttl } });
+    }
     /** Creates a bot, or another API key for an existing bot, and returns the key. `scopes` may list `read`, `send` and `manage`; the default is all. */
     createBot(user, scopes) {
         return this.createAPIKey(user, "", scopes);
@@ -45,7 +52,7 @@ export class Users {
     async createAPIKey(bot, name, scopes) {
         return (await this.api.request("POST", users, { body: { user: bot, bot: true, key_name: name, scopes } })).key;
     }
-    /** Sets a new password and signs the user out everywhere. */
+    /** Sets a new password and signs the user out everywhere. The user must verify their email addresses again. */
     async resetPassword(user, password) {
         await this.api.request("POST", `${users}/reset`, { body: { user, password }, idempotent: true });
     }
