@@ -125,7 +125,8 @@ function shared({ model, room, draft, setFailure, setDialog, leave, takenBack })
     pinned: (item) => pins.has(item.seq),
     find: (seq) => room.quoted(seq),
     reply: (item) => draft.answer(item),
-    react({ seq, note }, emoji, remove) {
+    async react({ seq, note }, emoji, remove) {
+      if (!client.welcome && !(await client.ready().catch(failed))) return; // stored messages appear before the server's features are known
       // A former member of an encrypted conversation can remove only their latest reaction.
       const single = !model.has("multiple_reactions") || (room.private && room.ended && sameReaction(emoji, ownReactions(note).at(-1)));
       const sent = single ? client.react(room.id, seq, remove ? "" : emoji) : client[remove ? "removeReaction" : "addReaction"](room.id, seq, emoji);
