@@ -20,6 +20,9 @@ type Structure struct {
 	Rewritten bool `json:"rewritten"` // the before-send webhook replaced the author's text
 
 	Webhook *WebhookAuthor `json:"webhook"` // the incoming webhook that posted the message; nil for other messages
+
+	// OriginalTimeMS is the time at which an imported message was written, if it was appended after newer entries. Otherwise it is 0.
+	OriginalTimeMS int64 `json:"original_time,omitempty"`
 }
 
 // Structure returns the metadata of a message or an edit, and the zero value for other entries. In an edit,

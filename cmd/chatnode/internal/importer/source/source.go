@@ -15,6 +15,9 @@ type Export struct {
 	Users         []*User
 	Conversations []*Conversation
 	Close         func() // releases temporary files
+
+	// AsOfMS is the latest past time that occurs in the export, or 0 if it has no messages. It tells an older export from a newer one.
+	AsOfMS int64
 }
 
 // User is a person or a bot.
@@ -56,6 +59,13 @@ type Conversation struct {
 	Creator   *User // may be nil
 	Members   []*User
 	Admins    []*User
+	Unlisted  bool // the export does not describe the conversation, so its members and settings are guesses
+
+	// Anchor identifies the conversation after a renaming, if that changes its Origin. It contains no text of a message, and may be empty.
+	Anchor string
+
+	// OtherPins has the times of the pinned messages that are not in the export, in Unix microseconds. Read sets it.
+	OtherPins []int64
 
 	Records int   // the number of messages and notices in the export
 	Bytes   int64 // their size in the export
@@ -82,6 +92,10 @@ type Message struct {
 	Pinned    bool
 	Deleted   bool // only its replies remain
 	Notice    bool // written by the system, such as "ann joined the channel"
+	Edited    bool // the export says that the text was changed after it was sent
+
+	Quoted        bool // known only from the copy in another message, which may be outdated or incomplete
+	MoreReactions bool // the message may have reactions that the export does not list
 }
 
 // Reaction is one user's reaction to a message.
