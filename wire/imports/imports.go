@@ -28,9 +28,15 @@ const (
 // [State], so a batch can be retried at any time.
 type Batch struct {
 	Source  string   `json:"source"`         // identifies the complete history; the same in all its batches
-	After   chat.Seq `json:"after"`          // the number of entries imported so far; 0 creates the conversation
+	After   chat.Seq `json:"after"`          // the last imported entry; 0 creates the conversation
 	Entries []Entry  `json:"entries"`        // each becomes exactly one entry, starting at the sequence number After+1
 	Last    bool     `json:"last,omitempty"` // completes the import, so that members can write
+
+	// Extend applies the batch even if the import is complete, or if other entries follow After. It requires feature level 5. The entries are
+	// then appended at the end, and a target above After refers to an entry of this batch, numbered from After+1.
+	Extend bool `json:"extend,omitempty"`
+	// AsOfMS is the time of the data that has been imported. The server keeps the highest value. It requires feature level 5.
+	AsOfMS int64 `json:"as_of,omitempty"`
 }
 
 // Type is the type of an [Entry].
@@ -47,10 +53,32 @@ const (
 	Pin      Type = "pin"      // pins the message Target
 )
 
+// The types of entries that require feature level 5.
+const (
+	Edit    Type = "edit"    // replaces Text, ContentType and Mentions of the message Target
+	Unreact Type = "unreact" // removes the reaction Text from the message Target
+	Unpin   Type = "unpin"   // unpins the message Target
+)
+
+// Setting names a field of an entry of the type [Settings].
+type Setting string
+
+// The values of [Entry.Set].
+const (
+	SetTitle      Setting = "title"
+	SetTopic      Setting = "topic"
+	SetPublic     Setting = "public"
+	SetAdminsOnly Setting = "admins_only"
+	SetArchived   Setting = "archived"
+)
+
+// RefMax is the highest value of [Entry.Ref]. JavaScript can represent it exactly.
+const RefMax = 1<<53 - 1
+
 // Entry is one event in an imported history.
 type Entry struct {
 	Type   Type        `json:"type"`
-	TimeMS int64       `json:"time"` // Unix milliseconds; must not decrease or be in the future
+	TimeMS int64       `json:"time"` // Unix milliseconds; must not be in the future, or decrease unless Batch.Extend is set
 	Sender chat.UserID `json:"sender"`
 	Target chat.Seq    `json:"target,omitempty"` // for a message, the message that it replies to
 
@@ -68,6 +96,9 @@ type Entry struct {
 	AdminsOnly bool     `json:"admins_only,omitempty"` // only admins can post
 	MembersMax uint32   `json:"members_max,omitempty"` // the member limit; requires feature level 5
 	Archived   bool     `json:"archived,omitempty"`    // archives the channel, but later entries are still imported; requires feature level 5
+
+	Set []Setting `json:"set,omitempty"` // the settings to change even if their values are empty or false; requires feature level 5
+	Ref uint64    `json:"ref,omitempty"` // identifies a message in the other system, even after its deletion; requires feature level 5
 }
 
 // Member assigns a role to a user.
@@ -80,7 +111,7 @@ type Member struct {
 type State struct {
 	Applied bool     `json:"applied"` // this request's batch was appended
 	Source  string   `json:"source"`  // the source with which the import began
-	Head    chat.Seq `json:"head"`    // the number of imported entries
+	Head    chat.Seq `json:"head"`    // the last imported entry
 	Done    bool     `json:"done"`    // the last batch has been applied
 }
 
