@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -67,31 +66,6 @@ func decodeImport(r *http.Request, into any, example string) error {
 		return err
 	}
 	return jsonbody.Strict(body, into, example)
-}
-
-func (a *admin) importAccounts(_ http.ResponseWriter, r *http.Request) (any, error) {
-	var req imports.AccountsRequest
-	if err := decodeImport(r, &req, `{"users": […]}`); err != nil {
-		return nil, err
-	}
-	if len(req.Users) > imports.AccountsMax {
-		return nil, chat.E(opImport, chat.TooLarge, "one request can import at most 100 accounts: split it into several requests", nil)
-	}
-	for i, u := range req.Users {
-		if !chat.ValidUserID(string(u.User)) || u.Origin == "" || len(u.Origin) > imports.SourceBytesMax {
-			return nil, chat.E(opImport, chat.Invalid, fmt.Sprintf("users[%d] needs an origin of 1 to 128 bytes, and a user ID of %s", i, chat.UserIDRule), nil)
-		}
-	}
-	states := make([]imports.AccountState, len(req.Users))
-	all, ctx := errgroup.WithContext(r.Context())
-	all.SetLimit(importConcurrency)
-	for i, u := range req.Users {
-		all.Go(func() (err error) {
-			states[i], err = a.Accounts.Import(ctx, u, req.DryRun)
-			return err
-		})
-	}
-	return imports.AccountsResponse{Users: states}, all.Wait()
 }
 
 // importedConv returns the conversation in a request's path, and the rest of the path.
