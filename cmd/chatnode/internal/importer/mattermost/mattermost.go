@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
@@ -49,6 +50,7 @@ type line struct {
 		Participants []struct{ Username string }
 		Header       string `json:"header"`
 	} `json:"direct_channel"`
+	Info struct{ Created string } // of the version line
 }
 
 type team struct {
@@ -67,12 +69,15 @@ type channel struct {
 	DeletedAt   source.Decimal `json:"deleted_at"`
 }
 
+// millis converts one of Mattermost's times to Unix milliseconds.
+func millis(ms source.Decimal) int64 { return int64(ms) / 1e6 }
+
 // conversation is a conversation with the position of its posts.
 type conversation struct {
 	source.Conversation
-	channel channel
-	listed  bool
-	last    position
+	channel  channel
+	earliest []int64 // the times of the two earliest posts
+	last     position
 }
 
 // export holds what is needed to convert posts. It does not change after [Open] returns.
@@ -86,6 +91,8 @@ type export struct {
 	memberships   []member
 	inTeam        map[teamMember]bool
 	firstMS       int64 // the time of the earliest post
+	latest        source.Latest
+	parts         int // the number of version lines, which is more than 1 if exports were concatenated
 	out           source.Export
 }
 
@@ -94,6 +101,7 @@ type export struct {
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
 	x := &export{
 		archive: a, teams: map[string]team{}, users: map[string]*source.User{}, conversations: map[string]*conversation{}, inTeam: map[teamMember]bool{},
+		latest: source.NewLatest(),
 	}
 	var err error
 	if x.file, err = findLines(a); err != nil {
@@ -110,6 +118,9 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 	x.markOutsiders()
 	for _, c := range x.out.Conversations {
 		x.describe(x.conversations[c.Origin], t)
+		if c.Records > 0 {
+			x.out.AsOfMS = x.latest.MS
+		}
 	}
 	x.out.System, x.out.Close = "Mattermost", x.posts.close
 	return &x.out, nil
@@ -217,14 +228,20 @@ func splitLines(data []byte, atEOF bool) (advance int, token []byte, err error) 
 // add records one line, and reports whether it is of a known type.
 func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err error) {
 	switch {
-	case l.Type == "version", l.Type == "role", l.Type == "scheme": // settings of the server
+	case l.Type == "version":
+		x.parts++
+		if created, err := time.Parse(time.RFC3339, l.Info.Created); err == nil {
+			x.latest.Add(created.UnixMilli())
+		}
+	case l.Type == "role", l.Type == "scheme": // settings of the server
 	case l.Type == "emoji":
 		t.Add(customEmoji, 1, "")
 	case l.Team != nil:
 		x.teams[l.Team.Name] = *l.Team
 	case l.Channel != nil && l.Channel.Name != "":
 		c := x.channel(l.Channel.Team, l.Channel.Name)
-		c.channel, c.listed = *l.Channel, true
+		c.channel, c.Unlisted = *l.Channel, false
+		x.latest.Add(millis(l.Channel.DeletedAt))
 	case l.User != nil && l.User.Username != "":
 		x.addUser(l.User, t)
 	case l.Bot != nil && l.Bot.Username != "":
@@ -266,7 +283,7 @@ func channelOrigin(teamName, name string) string {
 func (x *export) channel(teamName, name string) *conversation {
 	c, added := x.conversation(channelOrigin(teamName, name))
 	if added {
-		c.Kind, c.channel = chat.Channel, channel{Team: teamName, Name: name}
+		c.Kind, c.Unlisted, c.channel = chat.Channel, true, channel{Team: teamName, Name: name}
 		x.teams[teamName] = cmp.Or(x.teams[teamName], team{Name: teamName})
 	}
 	return c
@@ -300,10 +317,17 @@ func (x *export) direct(usernames []string) *conversation {
 func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally) (err error) {
 	for _, p := range p.thread() {
 		c.Records++
+		if ms := millis(p.CreateAt); ms > 0 && !slices.Contains(c.earliest, ms) {
+			c.earliest = append(c.earliest, ms)
+			slices.Sort(c.earliest)
+			c.earliest = c.earliest[:min(len(c.earliest), 2)]
+		}
 		t.Add(savedPost, len(p.SavedBy), "")
 		x.author(p)
+		x.latest.Add(millis(p.CreateAt), millis(p.EditAt))
 		for _, r := range p.Reactions {
 			x.user(r.User)
+			x.latest.Add(millis(r.CreateAt))
 		}
 		for _, a := range p.Attachments {
 			if _, err := archive.Clean(a.Path); err != nil {
@@ -311,7 +335,7 @@ func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally)
 			}
 		}
 	}
-	if ms := int64(p.CreateAt) / 1e6; ms > 0 {
+	if ms := millis(p.CreateAt); ms > 0 {
 		x.firstMS = min(cmp.Or(x.firstMS, ms), ms)
 	}
 	c.Bytes += int64(len(text))
@@ -321,7 +345,10 @@ func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally)
 
 // describe completes the description of a conversation. Channel names are unique only within a team.
 func (x *export) describe(c *conversation, t *source.Tally) {
-	c.Read = func(*source.Tally) ([]source.Message, error) { return x.read(c) }
+	c.Read = func(t *source.Tally) ([]source.Message, error) { return x.read(c, t) }
+	if len(c.earliest) == 2 {
+		c.Anchor = fmt.Sprintf("mattermost:%s:%d,%d", c.Kind, c.earliest[0], c.earliest[1])
+	}
 	if c.Kind != chat.Channel {
 		return
 	}
@@ -338,7 +365,7 @@ func (x *export) describe(c *conversation, t *source.Tally) {
 			t.Add(teamOnly, 1, c.Name)
 		}
 	}
-	if !c.listed {
+	if c.Unlisted {
 		t.Add(unlistedChannel, 1, c.Name)
 	}
 }

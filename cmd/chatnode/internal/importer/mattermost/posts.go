@@ -17,7 +17,10 @@ import (
 	"github.com/chatnode/chatnode/internal/slackmsg"
 )
 
-var missingFile = source.Omitted("attachments", "not in the export")
+var (
+	missingFile = source.Omitted("attachments", "not in the export")
+	duplicate   = source.Omitted("messages", "duplicates")
+)
 
 // post is a post or a reply.
 type post struct {
@@ -28,6 +31,7 @@ type post struct {
 	Type     string         `json:"type"`
 	Message  string         `json:"message"`
 	CreateAt source.Decimal `json:"create_at"`
+	EditAt   source.Decimal `json:"edit_at"`
 	Pinned   bool           `json:"is_pinned"`
 	SavedBy  []string       `json:"flagged_by"`
 	Replies  []*post        `json:"replies"`
@@ -38,8 +42,9 @@ type post struct {
 		Cards            []card `json:"attachments"`
 	}
 	Reactions []struct {
-		User string `json:"user"`
-		Name string `json:"emoji_name"`
+		User     string         `json:"user"`
+		Name     string         `json:"emoji_name"`
+		CreateAt source.Decimal `json:"create_at"`
 	}
 	Attachments []struct{ Path string }
 }
@@ -83,34 +88,69 @@ func (p *post) thread() []*post {
 	return slices.DeleteFunc(append([]*post{p}, p.Replies...), func(p *post) bool { return p == nil })
 }
 
+// collection holds the posts of a conversation while it is read.
+type collection struct {
+	list []source.Message
+	seen map[identity]version // nil unless exports were concatenated
+}
+
+// identity identifies a post, because exports have no IDs.
+type identity struct {
+	timeUS, parent int64
+	author         *source.User
+}
+
+type version struct {
+	index  int
+	editAt source.Decimal
+}
+
+// add adds a post or replaces an older version of it, and returns its ID.
+func (c *collection) add(m source.Message, editAt source.Decimal) int64 {
+	id := identity{m.TimeUS, m.Parent, m.Author}
+	known, ok := c.seen[id]
+	if !ok || known.editAt == editAt && c.list[known.index].Text != m.Text {
+		known, c.list = version{len(c.list), editAt}, append(c.list, m)
+	} else if editAt > known.editAt {
+		known.editAt, c.list[known.index] = editAt, m
+	}
+	if c.seen != nil {
+		c.seen[id] = known
+	}
+	if m.Parent == 0 {
+		c.list[known.index].ID = int64(known.index + 1)
+	}
+	return c.list[known.index].ID
+}
+
 // read converts the posts of a conversation.
-func (x *export) read(c *conversation) ([]source.Message, error) {
-	list := make([]source.Message, 0, c.Records)
+func (x *export) read(c *conversation, t *source.Tally) ([]source.Message, error) {
+	all := collection{list: make([]source.Message, 0, c.Records)}
+	if x.parts > 1 {
+		all.seen = map[identity]version{}
+	}
 	err := x.posts.backward(c.last, func(text []byte) {
 		var l line
 		_ = json.Unmarshal(text, &l) // Open has validated the line
 		if c.Kind != chat.Channel {
 			l.Post = l.DirectPost
 		}
-		root := int64(len(list) + 1) // posts have no IDs
-		for i, p := range slices.Backward(l.Post.thread()) {
+		root := all.add(x.convert(l.Post), l.Post.EditAt)
+		for _, p := range slices.Backward(l.Post.thread()[1:]) {
 			m := x.convert(p)
-			if i == 0 {
-				m.ID = root
-			} else {
-				m.Parent = root
-			}
-			list = append(list, m)
+			m.Parent = root
+			all.add(m, p.EditAt)
 		}
 	})
-	slices.Reverse(list)
-	return list, err
+	slices.Reverse(all.list)
+	t.Add(duplicate, c.Records-len(all.list), c.Name)
+	return all.list, err
 }
 
 func (x *export) convert(p *post) source.Message {
 	m := source.Message{
 		TimeUS: int64(p.CreateAt) / 1000, Author: x.author(p), Text: p.Message, ContentType: "text/markdown",
-		Pinned: p.Pinned, Notice: strings.HasPrefix(p.Type, "system_"),
+		Pinned: p.Pinned, Edited: p.EditAt != 0, Notice: strings.HasPrefix(p.Type, "system_"),
 	}
 	for i := range p.Props.Cards {
 		m.Text = source.Join("\n\n", m.Text, p.Props.Cards[i].markdown())
@@ -150,8 +190,13 @@ func (x *export) mentions(text string) (string, []chat.UserID) {
 		if u == nil {
 			continue
 		}
-		out.WriteString(text[end:m.From] + "@" + string(u.Account))
+		out.WriteString(text[end:m.From] + "@")
 		end = m.To
+		if u.Deleted {
+			out.WriteString(source.DeletedName)
+			continue
+		}
+		out.WriteString(string(u.Account))
 		if len(users) < chat.MentionsMax && !slices.Contains(users, u.Account) {
 			users = append(users, u.Account)
 		}

@@ -45,6 +45,7 @@ func (x *export) addUser(in *user, tally *source.Tally) *source.User {
 	if in.Picture != "" {
 		tally.Add(source.ProfilePicture, 1, "")
 	}
+	x.latest.Add(millis(in.DeleteAt))
 	u := x.user(in.Username)
 	if in.Email != "" { // exports have no user IDs, and two servers can have different people with the same username
 		u.Email, u.Origin = in.Email, "mattermost:"+strings.ToLower(in.Username+" "+in.Email)

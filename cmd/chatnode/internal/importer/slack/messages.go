@@ -10,13 +10,9 @@ import (
 )
 
 var (
-	duplicate     = source.Omitted("messages", "duplicates")
-	revision      = source.Omitted("messages", "records of edits and deletions")
 	changedExport = source.Omitted("messages", "added to the export during the import")
 	truncated     = source.Changed("messages", "too long; shortened")
-	restoredRoot  = source.Changed("messages", "older than the export; restored from the copy in a reply")
 	unlistedReact = source.Omitted("reactions", "their users are not listed in the export")
-	lostPin       = source.Omitted("pins", "their messages are not in the export")
 	deletedFile   = source.Omitted("attachments", "deleted in Slack")
 	hiddenFile    = source.Omitted("attachments", "hidden by the limits of Slack's free plan")
 	noFileLink    = source.Omitted("attachments", "the export has no link to them")
@@ -31,15 +27,21 @@ var noticeSubtypes = []string{"bot_add", "bot_remove", "bot_enable", "bot_disabl
 type message struct {
 	authorship
 	slackmsg.Message
+	revisionFields
 	Subtype   string         `json:"subtype"`
 	TS        source.Decimal `json:"ts"`
 	ThreadTS  source.Decimal `json:"thread_ts"`
+	Edited    edit           `json:"edited"`
 	Reactions []reaction     `json:"reactions"`
 	Files     []file         `json:"files"`
 	File      *file          `json:"file"` // until 2018
 	PinnedTo  []string       `json:"pinned_to"`
 	PinInfo   pinInfo        `json:"pinned_info"`
 	Root      *message       `json:"root"` // in a reply that also appears in the channel
+}
+
+type edit struct {
+	TS source.Decimal `json:"ts"`
 }
 
 type pinInfo struct {
@@ -57,66 +59,14 @@ type file struct {
 	Download string `json:"url_private_download"`
 }
 
-// read converts the messages of a conversation.
-func (x *export) read(c *conversation, t *source.Tally) ([]source.Message, error) {
-	list := make([]source.Message, 0, c.Records)
-	index := make(map[int64]int, c.Records)
-	var roots []*message
-	add := func(m *message, file string) {
-		out, ok := x.convert(m, file, t)
-		if i, seen := index[out.ID]; ok && seen && out.ID != 0 {
-			if list[i].Author == out.Author && list[i].Text == out.Text {
-				t.Add(duplicate, 1, file)
-				return
-			}
-			out.ID = 0
-		}
-		if ok {
-			index[out.ID], list = len(list), append(list, out)
-		}
-	}
-	for _, f := range c.days {
-		if f.Size == 0 {
-			continue
-		}
-		err := each(f, func(m *message) {
-			add(m, f.Name)
-			if _, seen := index[int64(m.ThreadTS)]; m.Root != nil && m.Root.TS != 0 && !seen {
-				roots = append(roots, m.Root)
-			}
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
-	for _, root := range roots { // the thread began before the period of the export
-		if _, seen := index[int64(root.TS)]; !seen {
-			add(root, c.Name)
-			t.Add(restoredRoot, 1, c.Name)
-		}
-	}
-	for _, pin := range c.listing.Pins {
-		if i, ok := index[int64(pin.ID)]; ok && pin.ID != 0 {
-			list[i].Pinned, list[i].PinnedBy = true, cmp.Or(list[i].PinnedBy, x.users.byKey[pin.User])
-		} else {
-			t.Add(lostPin, 1, c.Name)
-		}
-	}
-	return list, nil
-}
-
 // convert converts a message of the named file, or counts it as omitted and returns false.
 func (x *export) convert(m *message, file string, t *source.Tally) (source.Message, bool) {
 	out := source.Message{
 		ID: int64(m.TS), TimeUS: int64(m.TS), Author: x.users.byKey[m.key()], Pinned: len(m.PinnedTo) > 0, PinnedBy: x.users.byKey[m.PinInfo.User],
-		Broadcast: m.Subtype == "thread_broadcast" || m.Subtype == "reply_broadcast", Deleted: m.Subtype == "tombstone",
+		Broadcast: m.Subtype == "thread_broadcast" || m.Subtype == "reply_broadcast", Deleted: m.Subtype == "tombstone", Edited: m.Edited.TS != 0,
 		Notice: strings.HasPrefix(m.Subtype, "channel_") || strings.HasPrefix(m.Subtype, "group_") || slices.Contains(noticeSubtypes, m.Subtype),
 	}
-	switch {
-	case m.Subtype == "message_changed", m.Subtype == "message_deleted":
-		t.Add(revision, 1, file)
-		return out, false
-	case out.Author == nil:
+	if out.Author == nil {
 		t.Add(changedExport, 1, file)
 		return out, false
 	}
@@ -147,7 +97,10 @@ func (x *export) convert(m *message, file string, t *source.Tally) (source.Messa
 				out.Reactions = append(out.Reactions, source.Reaction{User: u, Name: r.Name})
 			}
 		}
-		t.Add(unlistedReact, max(r.Count, len(r.Users))-(len(out.Reactions)-before), file)
+		if unlisted := max(r.Count, len(r.Users)) - (len(out.Reactions) - before); unlisted > 0 {
+			out.MoreReactions = true
+			t.Add(unlistedReact, unlisted, file)
+		}
 	}
 	return out, true
 }

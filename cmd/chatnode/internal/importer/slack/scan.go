@@ -73,12 +73,16 @@ type reaction struct {
 	Count int      `json:"count"`
 }
 
-// participants has the fields of a message that name users.
+// participants has the fields of a message that name users or times.
 type participants struct {
 	authorship
-	Subtype   string        `json:"subtype"`
-	Reactions []reaction    `json:"reactions"`
-	Root      *participants `json:"root"`
+	Subtype   string         `json:"subtype"`
+	Reactions []reaction     `json:"reactions"`
+	TS        source.Decimal `json:"ts"`
+	Edited    edit           `json:"edited"`
+	Root      *participants  `json:"root"`
+	Original  *participants  `json:"original"`
+	Changed   *participants  `json:"message"`
 }
 
 // scan validates all daily files, counts their messages, and finds the users that users.json does not list.
@@ -117,6 +121,7 @@ func (x *export) scanConversation(ctx context.Context, c *conversation, t *sourc
 			}
 		}
 	}
+	c.latest = x.latest
 	var authors []string
 	present := map[string]bool{}
 	for _, f := range c.days {
@@ -127,9 +132,11 @@ func (x *export) scanConversation(ctx context.Context, c *conversation, t *sourc
 		c.Bytes += f.Size
 		err := each(f, func(m *participants) {
 			c.Records++
-			note(m)
-			if m.Root != nil {
-				note(m.Root)
+			c.latest.Add(millis(m.TS), millis(m.Edited.TS))
+			for _, m := range []*participants{m, m.Root, m.Original, m.Changed} {
+				if m != nil {
+					note(m)
+				}
 			}
 			if _, seen := present[m.User]; !seen {
 				authors = append(authors, m.User)
@@ -141,7 +148,7 @@ func (x *export) scanConversation(ctx context.Context, c *conversation, t *sourc
 		}
 	}
 	for _, id := range authors {
-		if c.inferred && present[id] {
+		if c.Unlisted && present[id] {
 			c.listing.Members = append(c.listing.Members, id)
 		}
 	}

@@ -58,21 +58,29 @@ type listing struct {
 	IM       bool           `json:"is_im"`
 	MPIM     bool           `json:"is_mpim"`
 	Members  []string       `json:"members"`
-	Topic    struct{ Value string }
-	Purpose  struct{ Value string }
+	Topic    description
+	Purpose  description
 	Pins     []struct {
 		ID   source.Decimal
 		User string
 	}
 }
 
+type description struct {
+	Value   string         `json:"value"`
+	LastSet source.Decimal `json:"last_set"`
+}
+
+// millis converts one of Slack's times to Unix milliseconds.
+func millis(seconds source.Decimal) int64 { return int64(seconds) / 1000 }
+
 // conversation is a conversation with the files of its messages.
 type conversation struct {
 	source.Conversation
-	listing  listing
-	dirs     []string // the folders of the files that list it; several workspaces can share a channel
-	days     []*archive.File
-	inferred bool // the export does not list its members, so they are inferred from its messages
+	listing listing
+	dirs    []string // the folders of the files that list it; several workspaces can share a channel
+	days    []*archive.File
+	latest  source.Latest
 }
 
 // export holds what is needed to convert messages. It does not change after [Open] returns.
@@ -82,12 +90,14 @@ type export struct {
 	byID          map[string]*conversation
 	uploads       map[string]*archive.File // by file ID
 	converter     slackmsg.Converter
+	latest        source.Latest // of the lists
 }
 
 // Open validates all files of an export, and finds its users and conversations.
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
 	x := &export{users: directory{byKey: map[string]*source.User{}}, byID: map[string]*conversation{}, uploads: map[string]*archive.File{}}
 	x.converter = slackmsg.Converter{User: x.users.mention, Channel: x.channelName}
+	x.latest = source.NewLatest()
 	files := a.Files()
 	if a.Single {
 		x.addUnlisted(strings.TrimSuffix(files[0].Name, path.Ext(files[0].Name)), files, t)
@@ -106,8 +116,11 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 		case c.Records == 0 && commentSection.MatchString(c.listing.Name):
 			t.Add(noComments, 1, c.listing.Name)
 			continue
-		case c.Records > 0 && c.inferred && c.Kind != chat.Channel:
+		case c.Records > 0 && c.Unlisted && c.Kind != chat.Channel:
 			t.Add(memberless, 1, cmp.Or(c.listing.Name, c.listing.ID))
+		}
+		if c.Records > 0 {
+			out.AsOfMS = max(out.AsOfMS, c.latest.MS)
 		}
 		out.Conversations = append(out.Conversations, x.describe(c))
 	}
@@ -140,6 +153,7 @@ func (x *export) readLists(exportName string, files []*archive.File, t *source.T
 			if u.Profile.CustomImage && x.users.byKey[u.ID] == nil {
 				t.Add(source.ProfilePicture, 1, "")
 			}
+			x.latest.Add(millis(u.Updated))
 			x.users.add(u.ID, u.user())
 		}))
 	}
@@ -185,6 +199,7 @@ func (x *export) addListed(list *archive.File, l *listing, kind chat.Kind, publi
 		t.Add(badListing, 1, list.Name)
 		return nil
 	}
+	x.latest.Add(millis(l.Created), millis(l.Topic.LastSet), millis(l.Purpose.LastSet))
 	if first := x.byID[id]; first != nil {
 		first.dirs = append(first.dirs, path.Dir(list.Name))
 		return nil
@@ -197,14 +212,14 @@ func (x *export) addListed(list *archive.File, l *listing, kind chat.Kind, publi
 	case l.MPIM, kind == chat.Channel && !public && strings.HasPrefix(l.Name, "mpdm-"):
 		c.Kind = chat.Group
 	}
-	c.inferred = c.Kind != chat.Channel && len(l.Members) == 0 // older versions of slackdump omit the members
+	c.Unlisted = c.Kind != chat.Channel && len(l.Members) == 0 // older versions of slackdump omit the members
 	x.byID[id], x.conversations = c, append(x.conversations, c)
 	return c
 }
 
 func (x *export) addUnlisted(name string, days []*archive.File, t *source.Tally) {
-	c := &conversation{listing: listing{Name: name}, days: days, inferred: true}
-	c.Origin, c.Kind = "slack:folder:"+name, chat.Channel
+	c := &conversation{listing: listing{Name: name}, days: days}
+	c.Origin, c.Kind, c.Unlisted = "slack:folder:"+name, chat.Channel, true
 	x.conversations = append(x.conversations, c)
 	t.Add(unlistedFolder, 1, name)
 }
@@ -219,7 +234,7 @@ func (x *export) channelName(id string) string {
 // describe completes the description of a conversation.
 func (x *export) describe(c *conversation) *source.Conversation {
 	out, l := &c.Conversation, &c.listing
-	out.Name, out.Archived, out.CreatedMS, out.Creator = cmp.Or(l.Name, l.ID), l.Archived, int64(l.Created)/1000, x.users.byKey[l.Creator]
+	out.Name, out.Archived, out.CreatedMS, out.Creator = cmp.Or(l.Name, l.ID), l.Archived, millis(l.Created), x.users.byKey[l.Creator]
 	if c.Kind == chat.Channel {
 		if match := commentSection.FindStringSubmatch(l.Name); match != nil {
 			out.Name = "Comments on " + cmp.Or(match[1], "a canvas")

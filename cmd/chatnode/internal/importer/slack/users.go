@@ -29,6 +29,8 @@ type account struct {
 	Restricted bool    `json:"is_restricted"`
 	OneChannel bool    `json:"is_ultra_restricted"`
 	External   bool    `json:"is_stranger"`
+
+	Updated source.Decimal `json:"updated"`
 }
 
 func (a *account) user() source.User {
@@ -68,10 +70,14 @@ func (d *directory) add(key string, u source.User) *source.User {
 
 // mention resolves a user ID in a text.
 func (d *directory) mention(id string) (chat.UserID, string) {
-	if u := d.byKey[id]; u != nil {
-		return u.Account, cmp.Or(u.Name, u.Username)
+	u := d.byKey[id]
+	switch {
+	case u == nil:
+		return "", ""
+	case u.Deleted:
+		return "", source.DeletedName
 	}
-	return "", ""
+	return u.Account, cmp.Or(u.Name, u.Username)
 }
 
 // authorship has the fields of a message that identify its author.

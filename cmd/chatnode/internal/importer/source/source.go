@@ -39,6 +39,9 @@ type User struct {
 	Deleted bool        // likewise: the account from an earlier import has been deleted
 }
 
+// DeletedName replaces the name in a mention of a user who is [User.Deleted]. The brackets keep it from matching an account.
+const DeletedName = "(deleted user)"
+
 // ProfilePicture is the summary entry for avatars, which neither the Slack nor the Mattermost reader imports.
 var ProfilePicture = Omitted("profile pictures", "not imported; users can upload them again")
 
@@ -64,7 +67,7 @@ type Conversation struct {
 	// Anchor identifies the conversation after a renaming, if that changes its Origin. It contains no text of a message, and may be empty.
 	Anchor string
 
-	// OtherPins has the times of the pinned messages that are not in the export, in Unix microseconds. Read sets it.
+	// OtherPins has the times of the pinned messages that are not in the export, in Unix microseconds, or 0 for a file. Read sets it.
 	OtherPins []int64
 
 	Records int   // the number of messages and notices in the export
