@@ -54,7 +54,7 @@ func media(kind, label, url string) []span {
 // detectLinks splits the URLs in ordinary text into spans of their own.
 func detectLinks(s span) (spans []span) {
 	pos := 0
-	if s.url == "" && s.style&code == 0 {
+	if s.url == "" && s.style&code == 0 && (strings.Contains(s.text, "://") || strings.Contains(strings.ToLower(s.text), "www.")) { // the pattern is slow
 		for _, match := range detectedURL.FindAllStringIndex(s.text, -1) {
 			text := s.text[match[0]:match[1]]
 			url := text

@@ -2,9 +2,7 @@ package archive
 
 import (
 	"archive/tar"
-	"archive/zip"
 	"bufio"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +10,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/zip"
 
 	"github.com/chatnode/chatnode/internal/humanize"
 )

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/goccy/go-json"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
@@ -29,6 +30,7 @@ const lineBytesMax = 64 << 20
 var (
 	badLine         = source.Omitted("lines", "not valid JSON")
 	unknownLine     = source.Omitted("lines", "of an unknown type, or without their required fields")
+	noRecipients    = source.Omitted("messages", "direct messages whose participants are not in the export; upgrade Mattermost and export again")
 	customEmoji     = source.Omitted("custom emoji", "not supported")
 	directHeader    = source.Omitted("headers", "direct and group conversations are imported without them")
 	savedPost       = source.Omitted("saved messages", "the messages are imported, but not who saved them")
@@ -218,8 +220,8 @@ func (x *export) scan(ctx context.Context, t *source.Tally) error {
 
 // splitLines is like [bufio.ScanLines], but also ends a line at a single carriage return.
 func splitLines(data []byte, atEOF bool) (advance int, token []byte, err error) {
-	i := bytes.IndexAny(data, "\r\n")
-	if i >= 0 && i+1 < len(data) && data[i] == '\r' && data[i+1] != '\n' {
+	first, _, _ := bytes.Cut(data, []byte("\n"))
+	if i := bytes.IndexByte(first, '\r'); i >= 0 && i+1 < len(first) {
 		return i + 1, data[:i], nil
 	}
 	return bufio.ScanLines(data, atEOF)
@@ -258,8 +260,11 @@ func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err err
 		return c != nil, nil
 	case l.Post != nil && l.Post.Channel != "":
 		return true, x.addPost(x.channel(l.Post.Team, l.Post.Channel), l.Post, text, t)
-	case l.DirectPost != nil && x.direct(l.DirectPost.Members) != nil:
-		return true, x.addPost(x.direct(l.DirectPost.Members), l.DirectPost, text, t)
+	case l.DirectPost != nil:
+		if c := x.direct(l.DirectPost.Members); c != nil {
+			return true, x.addPost(c, l.DirectPost, text, t)
+		}
+		t.Add(noRecipients, len(l.DirectPost.thread()), "")
 	default:
 		return false, nil
 	}
@@ -314,7 +319,7 @@ func (x *export) direct(usernames []string) *conversation {
 	return c
 }
 
-func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally) (err error) {
+func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally) error {
 	for _, p := range p.thread() {
 		c.Records++
 		if ms := millis(p.CreateAt); ms > 0 && !slices.Contains(c.earliest, ms) {
@@ -339,8 +344,7 @@ func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally)
 		x.firstMS = min(cmp.Or(x.firstMS, ms), ms)
 	}
 	c.Bytes += int64(len(text))
-	c.last, err = x.posts.append(c.last, text)
-	return err
+	return x.posts.append(&c.last, text)
 }
 
 // describe completes the description of a conversation. Channel names are unique only within a team.

@@ -2,12 +2,13 @@ package mattermost
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/goccy/go-json"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -17,10 +18,7 @@ import (
 	"github.com/chatnode/chatnode/internal/slackmsg"
 )
 
-var (
-	missingFile = source.Omitted("attachments", "not in the export")
-	duplicate   = source.Omitted("messages", "duplicates")
-)
+var missingFile = source.Omitted("attachments", "not in the export")
 
 // post is a post or a reply.
 type post struct {
@@ -88,63 +86,33 @@ func (p *post) thread() []*post {
 	return slices.DeleteFunc(append([]*post{p}, p.Replies...), func(p *post) bool { return p == nil })
 }
 
-// collection holds the posts of a conversation while it is read.
-type collection struct {
-	list []source.Message
-	seen map[identity]version // nil unless exports were concatenated
-}
-
-// identity identifies a post, because exports have no IDs.
-type identity struct {
-	timeUS, parent int64
-	author         *source.User
-}
-
-type version struct {
-	index  int
-	editAt source.Decimal
-}
-
-// add adds a post or replaces an older version of it, and returns its ID.
-func (c *collection) add(m source.Message, editAt source.Decimal) int64 {
-	id := identity{m.TimeUS, m.Parent, m.Author}
-	known, ok := c.seen[id]
-	if !ok || known.editAt == editAt && c.list[known.index].Text != m.Text {
-		known, c.list = version{len(c.list), editAt}, append(c.list, m)
-	} else if editAt > known.editAt {
-		known.editAt, c.list[known.index] = editAt, m
-	}
-	if c.seen != nil {
-		c.seen[id] = known
-	}
-	if m.Parent == 0 {
-		c.list[known.index].ID = int64(known.index + 1)
-	}
-	return c.list[known.index].ID
-}
-
 // read converts the posts of a conversation.
 func (x *export) read(c *conversation, t *source.Tally) ([]source.Message, error) {
-	all := collection{list: make([]source.Message, 0, c.Records)}
-	if x.parts > 1 {
-		all.seen = map[identity]version{}
-	}
+	list, editAt := make([]source.Message, 0, c.Records), make([]source.Decimal, 0, c.Records)
 	err := x.posts.backward(c.last, func(text []byte) {
 		var l line
 		_ = json.Unmarshal(text, &l) // Open has validated the line
 		if c.Kind != chat.Channel {
 			l.Post = l.DirectPost
 		}
-		root := all.add(x.convert(l.Post), l.Post.EditAt)
-		for _, p := range slices.Backward(l.Post.thread()[1:]) {
+		root := int64(len(list) + 1) // posts have no IDs
+		for i, p := range slices.Backward(l.Post.thread()) {
 			m := x.convert(p)
-			m.Parent = root
-			all.add(m, p.EditAt)
+			if i == 0 {
+				m.ID = root
+			} else {
+				m.Parent = root
+			}
+			list, editAt = append(list, m), append(editAt, p.EditAt)
 		}
 	})
-	slices.Reverse(all.list)
-	t.Add(duplicate, c.Records-len(all.list), c.Name)
-	return all.list, err
+	slices.Reverse(list)
+	if x.parts > 1 && err == nil {
+		slices.Reverse(editAt)
+		list = latestVersions(list, editAt)
+		t.Add(duplicate, c.Records-len(list), c.Name)
+	}
+	return list, err
 }
 
 func (x *export) convert(p *post) source.Message {

@@ -2,8 +2,10 @@ package mattermost
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 )
@@ -11,11 +13,15 @@ import (
 // spill is a temporary file of records. Each record points to the previous record of its conversation, so memory holds only one position
 // per conversation:
 //
-//	previous offset u64 ‖ previous size u32 ‖ line
+//	previous offset u64 ‖ previous size u32 ‖ lines, each preceded by a line feed
 type spill struct {
 	file archive.Scratch
 	w    *bufio.Writer
 	size int64
+
+	// The lines in buffer become one record per conversation, which saves most of the reads.
+	buffer  []byte
+	pending map[*position][][]byte
 }
 
 // position locates a record. The zero value means that there is none.
@@ -31,20 +37,39 @@ func newSpill() (*spill, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &spill{file: file, w: bufio.NewWriterSize(file, 1<<20)}, nil
+	return &spill{file: file, w: bufio.NewWriterSize(file, 64<<10), buffer: make([]byte, 0, 1<<20), pending: map[*position][][]byte{}}, nil
 }
 
-func (s *spill) append(previous position, line []byte) (position, error) {
-	record := binary.BigEndian.AppendUint64(s.w.AvailableBuffer(), uint64(previous.offset))
-	n, err := s.w.Write(append(binary.BigEndian.AppendUint32(record, previous.size), line...))
-	at := position{s.size, uint32(n)}
-	s.size += int64(n)
-	return at, err
+// append adds a line to the conversation whose latest record is at last. It or flush updates last.
+func (s *spill) append(last *position, line []byte) error {
+	start := len(s.buffer)
+	if start+len(line) > cap(s.buffer) {
+		s.pending[last] = append(s.pending[last], line)
+		return s.flush()
+	}
+	s.buffer = append(s.buffer, line...)
+	s.pending[last] = append(s.pending[last], s.buffer[start:])
+	return nil
 }
 
-func (s *spill) flush() error { return s.w.Flush() }
+func (s *spill) flush() error {
+	for last, lines := range s.pending {
+		record := binary.BigEndian.AppendUint64(s.w.AvailableBuffer(), uint64(last.offset))
+		size, _ := s.w.Write(binary.BigEndian.AppendUint32(record, last.size)) // Flush returns the errors
+		for _, line := range lines {
+			_ = s.w.WriteByte('\n')
+			_, _ = s.w.Write(line)
+			size += 1 + len(line)
+		}
+		*last = position{s.size, uint32(size)}
+		s.size += int64(size)
+	}
+	clear(s.pending)
+	s.buffer = s.buffer[:0]
+	return s.w.Flush()
+}
 
-// backward calls fn for the line at a position and for all earlier lines of its conversation, latest first. It is safe for concurrent use
+// backward calls fn for the lines at a position and for all earlier lines of its conversation, latest first. It is safe for concurrent use
 // after flush.
 func (s *spill) backward(at position, fn func(line []byte)) error {
 	var record []byte
@@ -53,7 +78,9 @@ func (s *spill) backward(at position, fn func(line []byte)) error {
 		if _, err := s.file.ReadAt(record, at.offset); err != nil {
 			return fmt.Errorf("cannot read a temporary file: %w", err)
 		}
-		fn(record[headerBytes:])
+		for _, line := range slices.Backward(bytes.Split(record[headerBytes+1:], []byte("\n"))) {
+			fn(line)
+		}
 		at = position{int64(binary.BigEndian.Uint64(record)), binary.BigEndian.Uint32(record[8:])}
 	}
 	return nil

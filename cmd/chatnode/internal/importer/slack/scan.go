@@ -1,14 +1,16 @@
 package slack
 
 import (
+	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"runtime"
 	"strings"
+	"sync"
 
+	"github.com/goccy/go-json"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
@@ -20,7 +22,7 @@ import (
 // fileBytesMax limits one JSON file. It is enough for the messages of a very busy day, or for a list of 100,000 users.
 const fileBytesMax = 256 << 20
 
-// each calls fn for each element of the JSON array in a file. It holds only one element in memory.
+// each calls fn for each element of the JSON array in a file. Of a large file, it holds only one element in memory.
 func each[T any](f *archive.File, fn func(*T)) error {
 	if f.Size > fileBytesMax {
 		return fmt.Errorf("%s is too large: it has %s, and the limit for one JSON file is %s", f.Name, humanize.Bytes(f.Size), humanize.Bytes(fileBytesMax))
@@ -28,13 +30,39 @@ func each[T any](f *archive.File, fn func(*T)) error {
 	r, err := f.Open()
 	if err == nil {
 		defer r.Close()
-		err = eachElement(json.NewDecoder(textfile.NewReader(r)), fn)
+		err = decode(textfile.NewReader(r), fn)
 	}
 	switch {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return fmt.Errorf("%s is truncated: download or copy the export again", f.Name)
 	case err != nil:
 		return fmt.Errorf("cannot read %s as part of a Slack export: %w", f.Name, err)
+	}
+	return nil
+}
+
+// smallFileBytes is the size below which a file is decoded in one call, which takes half as long.
+const smallFileBytes = 256 << 10
+
+var buffers = sync.Pool{New: func() any { return bufio.NewReaderSize(nil, smallFileBytes) }}
+
+func decode[T any](r io.Reader, fn func(*T)) error {
+	buffered, _ := buffers.Get().(*bufio.Reader)
+	defer buffers.Put(buffered)
+	buffered.Reset(r)
+	content, err := buffered.Peek(smallFileBytes)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	var all []*T
+	if err == nil || json.Unmarshal(content, &all) != nil { // eachElement knows which faults to tolerate
+		return eachElement(json.NewDecoder(buffered), fn)
+	}
+	for _, element := range all {
+		if element == nil {
+			element = new(T)
+		}
+		fn(element)
 	}
 	return nil
 }

@@ -1,10 +1,11 @@
 package source
 
 import (
-	"encoding/json"
 	"errors"
 	"strconv"
 	"strings"
+
+	"github.com/goccy/go-json"
 )
 
 // Lenient returns the error of a JSON decoder, unless it only reports a field of an unexpected type. The decoder has then skipped that
