@@ -59,6 +59,8 @@ const (
 	QueryMemberKeys      = 92
 	QueryBlocked         = 93
 	QueryMissed          = 97
+	QueryImports         = 105
+	QueryImportLog       = 106
 	QueryChanges         = 220 // fsm/changes
 	QueryChangeEnds      = 221 // fsm/changes
 	QueryChangeBacklog   = 222 // fsm/changes

@@ -3,6 +3,8 @@ package backend
 import (
 	"context"
 	"net/http"
+	"net/url"
+	"strconv"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/wire/imports"
@@ -21,4 +23,16 @@ func (c *Client) ImportAccounts(ctx context.Context, r imports.AccountsRequest) 
 func (c *Client) Import(ctx context.Context, conv chat.ConvID, b imports.Batch) (state imports.State, err error) {
 	err = c.Do(ctx, Request{Method: http.MethodPost, Path: Path("/v1/admin/import", conv), Body: b, Idempotent: true}, &state)
 	return state, err
+}
+
+// Imports returns a page of the conversations that imports have created. `after` is "" or [imports.List.Next]. It requires feature level 5.
+func (c *Client) Imports(ctx context.Context, after string) (list imports.List, err error) {
+	err = c.Do(ctx, Request{Path: imports.ListPath, Query: url.Values{"after": {after}}}, &list)
+	return list, err
+}
+
+// ImportLog returns a page of an imported conversation's entries. `after` is 0 or [imports.Log.Next]. It requires feature level 5.
+func (c *Client) ImportLog(ctx context.Context, conv chat.ConvID, after chat.Seq) (log imports.Log, err error) {
+	err = c.Do(ctx, Request{Path: Path(imports.ListPath, conv), Query: url.Values{"after": {strconv.FormatUint(uint64(after), 10)}}}, &log)
+	return log, err
 }

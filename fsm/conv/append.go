@@ -159,6 +159,9 @@ func (v *AppendView) structure() []byte {
 	if v.Everyone != "" {
 		b = wire.AppendString(append(b, `,"everyone":`...), string(v.Everyone))
 	}
+	if v.originalMS != 0 {
+		b = strconv.AppendInt(append(b, `,"original_time":`...), v.originalMS, 10)
+	}
 	b = appendData(appendFlag(appendFlag(b, "more", v.More), "rewritten", v.Rewritten), v.Data)
 	if len(b) == 0 {
 		return nil

@@ -26,7 +26,8 @@ type AppendView struct {
 	More      bool
 	Rewritten bool
 
-	thread chat.Seq // for a reply to a reply, the thread's first message; set while the command is applied
+	thread     chat.Seq // for a reply to a reply, the thread's first message; set while the command is applied
+	originalMS int64    // see [chat.Structure.OriginalTimeMS]; set by an import
 }
 
 func (v *AppendView) ofLevel3() bool {

@@ -18,6 +18,8 @@ import (
 //
 //   - The entry has its original time, the device [chat.ImportDevice] and no client ID.
 //   - A reply does not become unread for the thread's followers, and every member has read the whole batch afterwards.
+//
+// importextend.go has the rules for a conversation that is already in use.
 
 // importBatch applies [Import]. If it rejects an entry, it keeps the entries before it.
 func (m *Machine) importBatch(c *Import) (fsm.Result, error) {
@@ -30,32 +32,73 @@ func (m *Machine) importBatch(c *Import) (fsm.Result, error) {
 	}
 	row := rows.Import{Source: c.Source}
 	if h != nil {
-		row = rows.Import{}
-		if _, err := rows.Get(m.tx.W, h.Prefix.Numbered(rows.KindImport), &row); err != nil {
+		if row, err = rows.ReadImport(m.tx.W, &h.Prefix); err != nil {
 			return fsm.Result{}, err
 		}
 	}
 	switch {
 	case taken, h != nil && row.Head == 0:
 		return fsm.Refuse(chat.Exists, "this conversation ID is in use, and history can only be imported into a new conversation: choose another ID"), nil
-	case row.Source != c.Source, row.Head != c.After, h == nil && len(c.Entries) == 0, h != nil && !h.Importing:
+	case row.Source != c.Source, row.Head != c.After, h == nil && len(c.Entries) == 0, h != nil && !h.Importing && !c.Extend:
+		m.eraseUnapplied(h, c)
 		return importState(h, row, false), nil
-	case h != nil && h.Seq != row.Head: // the sequence numbers that the importer has computed would be wrong
+	case h != nil && h.Seq != row.Head && !c.Extend: // the sequence numbers that the importer has computed would be wrong
 		return fsm.Refuse(chat.Conflict, "the conversation was changed during its import: delete it and import it again"), nil
 	}
-	res, err := m.importEntries(c)
+	return m.appendBatch(h, c, row)
+}
+
+// appendBatch appends a batch that matches the import's progress, and stores the new progress. h is nil if the batch creates the conversation.
+func (m *Machine) appendBatch(h *hot, c *Import, row rows.Import) (fsm.Result, error) {
+	var before rows.HeadInfo
+	if h != nil {
+		before, m.extending = h.HeadInfo, !h.Importing
+	}
+	defer func() { m.extending = false }()
+	res, err := m.importEntries(c, before.Seq)
 	if h = m.hot.get([]byte(c.Conv)); err != nil || h == nil {
 		return res, err
 	}
-	row.Head, h.Importing = h.Seq, res.Refused() || !c.Last
-	err = cmp.Or(m.put(h.Prefix.Numbered(rows.KindImport), &row), m.setConv(h))
-	if err == nil && (c.Last || slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.Op == ImportMessage })) {
+	if h.Seq > before.Seq {
+		row.Head = h.Seq
+		if m.extending && row.Extended == 0 {
+			row.Extended = before.Seq + 1
+		}
+	}
+	if !res.Refused() {
+		row.AsOfMS = max(row.AsOfMS, c.AsOfMS)
+	}
+	h.Importing = !m.extending && (res.Refused() || !c.Last)
+	err = cmp.Or(m.put(h.Prefix.Numbered(rows.KindImport), &row), m.putRefs(h, c.Entries[:h.Seq-before.Seq]), m.setConv(h))
+	if err == nil && !m.extending && (c.Last || slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.Op == ImportMessage })) {
 		err = m.readAll(h)
 	}
 	if res.Refused() {
+		m.eraseUnapplied(h, c)
 		return res, err
 	}
 	return importState(h, row, true), err
+}
+
+// eraseUnapplied purges a batch from the Raft log, because it may repeat the text of a message that has been deleted.
+func (m *Machine) eraseUnapplied(h *hot, c *Import) {
+	if h != nil && len(c.Entries) > 0 && m.tx.Level >= fsm.Level5 {
+		m.eraseCommand(h)
+	}
+}
+
+// putRefs stores the references of the entries that were just appended, if they have any.
+func (m *Machine) putRefs(h *hot, entries []ImportEntry) error {
+	var refs rows.ImportRefs
+	for i := range entries {
+		if ref := entries[i].Ref; ref != 0 || refs != nil {
+			refs = append(refs, ref)
+		}
+	}
+	if refs == nil {
+		return nil
+	}
+	return m.put(h.Prefix.Numbered(rows.KindImport, h.Seq), &refs)
 }
 
 func importState(h *hot, row rows.Import, applied bool) fsm.Result {
@@ -78,29 +121,35 @@ func (c *Import) check() fsm.Result {
 	return fsm.Result{}
 }
 
-// importEntries appends the entries of a batch, up to the first one that is rejected.
-func (m *Machine) importEntries(c *Import) (fsm.Result, error) {
+// importEntries appends the entries of a batch after the entry `head`, up to the first one that is rejected.
+func (m *Machine) importEntries(c *Import, head chat.Seq) (fsm.Result, error) {
 	defer m.actAs(rows.ByImporter, chat.ImportDevice)()
 	defer func() { m.importedMS = 0 }()
 	random := sha256.Sum256(m.tx.Salt[:])
 	id := importID(m.tx.TimeMS, random[:])
 	h := m.hot.get([]byte(c.Conv))
 	for i := range c.Entries {
-		e, seq := &c.Entries[i], c.After+chat.Seq(i)+1
+		e, n := &c.Entries[i], chat.Seq(i)+1
+		m.importedMS = e.TimeMS
+		if c.Extend && h != nil {
+			m.importedMS = max(e.TimeMS, h.TimeMS)
+			if e.Target > c.After {
+				e.Target = head + min(e.Target-c.After, n) // a later target is as invalid as the entry itself, and must not overflow
+			}
+		}
 		res := m.checkImported(h, e)
 		if !res.Refused() {
 			var err error
-			m.importedMS = e.TimeMS
 			if res, err = m.withOwnSalt(i, func() (fsm.Result, error) { return m.importEntry(c.Conv, e, id) }); err != nil {
 				return res, err
 			}
 			h = m.hot.get([]byte(c.Conv))
 		}
-		if !res.Refused() && h.Seq != seq {
+		if !res.Refused() && h.Seq != head+n {
 			res = fsm.Refuse(chat.Invalid, "it repeats an earlier entry")
 		}
 		if res.Refused() {
-			return fsm.Refuse(res.Code, fmt.Sprintf("cannot import entry %d: %s", seq, cmp.Or(res.Msg, string(res.Code)))), nil
+			return fsm.Refuse(res.Code, fmt.Sprintf("cannot import entry %d: %s", c.After+n, cmp.Or(res.Msg, string(res.Code)))), nil
 		}
 	}
 	return fsm.Result{}, nil
@@ -114,11 +163,13 @@ func (m *Machine) checkImported(h *hot, e *ImportEntry) fsm.Result {
 		return fsm.Refuse(chat.Invalid, "the first entry, and no other, must create the conversation")
 	case e.TimeMS <= 0 || e.TimeMS > m.tx.TimeMS: // a future time would make the client IDs of new messages expire
 		return fsm.Refuse(chat.Invalid, "its time is missing or in the future")
-	case h != nil && e.TimeMS < h.TimeMS:
+	case h != nil && m.importedMS < h.TimeMS:
 		return fsm.Refuse(chat.Invalid, "it is older than the previous entry: sort the entries by time")
 	case invalid(e.Sender) || slices.ContainsFunc(e.Mentions, invalid):
 		return fsm.Refuse(chat.Invalid, "a user ID is malformed")
-	case e.Op == ImportMessage && h.Members > chat.ChannelMembersMax: // bounds readAll
+	case e.Op == ImportEdit && len(e.Mentions) > chat.MentionsMax:
+		return fsm.Refuse(chat.TooLarge, "a message can mention at most 50 users")
+	case e.Op == ImportMessage && h.Members > chat.ChannelMembersMax && !m.extending: // bounds readAll
 		return fsm.Refuse(chat.Invalid, "a message cannot be imported while the channel has more than 10,000 members: add the others after the last message")
 	}
 	return fsm.Result{}
@@ -144,6 +195,9 @@ func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID
 		for _, u := range e.Mentions {
 			v.Mentions = append(v.Mentions, []byte(u))
 		}
+		if e.TimeMS < m.importedMS {
+			v.setOriginalTime(e.TimeMS)
+		}
 		return m.append(&v)
 	case ImportReact:
 		c := Act{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Type: chat.React, Target: e.Target, Text: e.Text}
@@ -160,28 +214,50 @@ func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID
 		}
 		return m.create(&c)
 	case ImportMembers:
+		if res, err := m.checkImportedMembers(m.hot.get([]byte(conv)), e.Changes); err != nil || res.Refused() {
+			return res, err
+		}
 		return m.changeMembers(&ChangeMembers{Conv: conv, Actor: e.Sender, Device: device, ClientID: id, Changes: e.Changes})
 	case ImportSettings:
-		c := AlterWithPermissions{Alter: Alter{Conv: conv, Actor: e.Sender, Device: device, ClientID: id}, Options: Options{MembersMax: e.MembersMax}}
-		if e.Text != "" {
-			c.Fields, c.Topic = chat.AlterTopic, e.Text
-		}
-		if e.Public {
-			c.Fields, c.Open, c.Options.Listing = c.Fields|chat.AlterOpen, true, Listed
-		}
-		if e.Archived {
-			c.Options.Archiving = Archive
-		}
-		if e.AdminsOnly {
-			c.Permissions.Post = chat.PermitAdmins
-		}
-		return m.alterWithPermissions(&c)
+		return m.alterWithPermissions(e.settings(Alter{Conv: conv, Actor: e.Sender, Device: device, ClientID: id}))
 	case ImportErase:
 		return m.act(&Act{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Type: chat.Redact, Target: e.Target})
-	case ImportPin:
-		return m.pin(&Pin{Conv: conv, Actor: e.Sender, Device: device, ClientID: id, Target: e.Target})
+	case ImportEdit:
+		act := Act{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Type: chat.Edit, Target: e.Target, Text: e.Text}
+		return m.applyEdit(&Edit{Act: act, SetsMentions: true, Mentions: e.Mentions, ContentType: e.ContentType})
+	case ImportUnreact:
+		return m.react(&React{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Target: e.Target, Text: e.Text, Remove: true})
+	case ImportPin, ImportUnpin:
+		return m.pin(&Pin{Conv: conv, Actor: e.Sender, Device: device, ClientID: id, Target: e.Target, Unpin: e.Op == ImportUnpin})
 	}
 	return fsm.Refuse(chat.Invalid, "its type is missing"), nil
+}
+
+// settings adds the changes of an [ImportSettings] entry to a command.
+func (e *ImportEntry) settings(base Alter) *AlterWithPermissions {
+	c := &AlterWithPermissions{Alter: base, Options: Options{MembersMax: e.MembersMax}}
+	if e.Set&ImportSetTitle != 0 {
+		c.Fields, c.Title = chat.AlterTitle, e.Title
+	}
+	if e.Text != "" || e.Set&ImportSetTopic != 0 {
+		c.Fields, c.Topic = c.Fields|chat.AlterTopic, e.Text
+	}
+	if e.Public {
+		c.Fields, c.Open, c.Options.Listing = c.Fields|chat.AlterOpen, true, Listed
+	} else if e.Set&ImportSetPublic != 0 {
+		c.Fields |= chat.AlterOpen
+	}
+	if e.Archived {
+		c.Options.Archiving = Archive
+	} else if e.Set&ImportSetArchived != 0 {
+		c.Options.Archiving = Unarchive
+	}
+	if e.AdminsOnly {
+		c.Permissions.Post = chat.PermitAdmins
+	} else if e.Set&ImportSetAdminsOnly != 0 {
+		c.Permissions.Post = chat.PermitMembers
+	}
+	return c
 }
 
 // readAll advances every member's read position to the latest entry. It runs in the same transaction as the imported messages, so

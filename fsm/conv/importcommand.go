@@ -14,9 +14,13 @@ import (
 type Import struct {
 	Conv    chat.ConvID
 	Source  string   // identifies the complete history
-	After   chat.Seq // the number of entries imported so far; 0 creates the conversation
+	After   chat.Seq // the last imported entry; 0 creates the conversation
 	Entries []ImportEntry
 	Last    bool // completes the import
+
+	// These fields require feature level 5. See [imports.Batch].
+	Extend bool
+	AsOfMS int64
 }
 
 // ImportOp selects the command that an [ImportEntry] stands for.
@@ -26,11 +30,30 @@ type ImportOp uint8
 const (
 	ImportCreate   ImportOp = 1 // Kind, Changes, and the title in Text
 	ImportMembers  ImportOp = 2 // Changes
-	ImportSettings ImportOp = 3 // Public, AdminsOnly, MembersMax, Archived, and the topic in Text
+	ImportSettings ImportOp = 3 // Public, AdminsOnly, MembersMax, Archived, Set, Title, and the topic in Text
 	ImportMessage  ImportOp = 4
 	ImportReact    ImportOp = 5 // Target and Text
 	ImportErase    ImportOp = 6 // Target
 	ImportPin      ImportOp = 7 // Target
+
+	// These operations require feature level 5.
+	ImportEdit    ImportOp = 8  // Target, Text, ContentType and Mentions
+	ImportUnreact ImportOp = 9  // Target and Text
+	ImportUnpin   ImportOp = 10 // Target
+)
+
+// ImportSet selects the settings that an [ImportEntry] changes even if their values are empty or false.
+type ImportSet uint8
+
+// The bits of an [ImportSet]. They are stored in the Raft log.
+const (
+	ImportSetTitle ImportSet = 1 << iota
+	ImportSetTopic
+	ImportSetPublic
+	ImportSetAdminsOnly
+	ImportSetArchived
+
+	importSetAll = 1<<iota - 1
 )
 
 // ImportEntry becomes exactly one entry, so that an importer can compute sequence numbers in advance.
@@ -48,8 +71,17 @@ type ImportEntry struct {
 	Changes     []chat.Change
 	Public      bool
 	AdminsOnly  bool
-	MembersMax  uint32 // feature level 5
-	Archived    bool   // feature level 5
+
+	// These fields require feature level 5.
+	MembersMax uint32
+	Archived   bool
+	Set        ImportSet
+	Title      string
+	Ref        uint64
+}
+
+func (e ImportEntry) needsLevel5() bool {
+	return e.Op > ImportPin || e.MembersMax != 0 || e.Archived || e.Set != 0 || e.Title != "" || e.Ref != 0
 }
 
 // ImportState is the progress of an import after an [Import] command.
@@ -57,7 +89,7 @@ type ImportState imports.State
 
 // Tag implements [fsm.Command].
 func (c Import) Tag() fsm.Tag {
-	if slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.MembersMax != 0 || e.Archived }) {
+	if c.Extend || c.AsOfMS != 0 || slices.ContainsFunc(c.Entries, ImportEntry.needsLevel5) {
 		return fsm.TagImportLevel5
 	}
 	return fsm.TagImport
@@ -73,10 +105,12 @@ func (c *Import) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &c.After, math.MaxUint64)
 	fsm.List(f, 4, &c.Entries, imports.EntriesMax, (*ImportEntry).walk)
 	fsm.Bool(f, 5, &c.Last)
+	fsm.Bool(f, 6, &c.Extend)
+	fsm.Uint(f, 7, &c.AsOfMS, math.MaxInt64)
 }
 
 func (e *ImportEntry) walk(f *fsm.Codec) {
-	fsm.Uint(f, 1, &e.Op, uint64(ImportPin))
+	fsm.Uint(f, 1, &e.Op, uint64(ImportUnpin))
 	fsm.Uint(f, 2, &e.TimeMS, math.MaxInt64)
 	fsm.Text(f, 3, &e.Sender)
 	fsm.Uint(f, 4, &e.Target, math.MaxUint64)
@@ -91,6 +125,9 @@ func (e *ImportEntry) walk(f *fsm.Codec) {
 	fsm.Bool(f, 13, &e.AdminsOnly)
 	fsm.Uint(f, 14, &e.MembersMax, math.MaxUint32)
 	fsm.Bool(f, 15, &e.Archived)
+	fsm.Uint(f, 16, &e.Set, importSetAll)
+	fsm.Text(f, 17, &e.Title)
+	fsm.Uint(f, 18, &e.Ref, imports.RefMax)
 }
 
 // Walk implements [fsm.Walker].

@@ -20,6 +20,7 @@ type Machine struct {
 	files FileWatcher // may be nil
 
 	importedMS int64 // the original time of the entry that is being imported; 0 for other commands
+	extending  bool  // that entry is added to a completed import
 
 	capitals chat.Capitals // of the client id of the present command
 

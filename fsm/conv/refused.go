@@ -60,7 +60,7 @@ func (m *Machine) mask(h *hot, user []byte, res fsm.Result) (fsm.Result, error) 
 // refuse refuses a command for good, and keeps the answer. It is for refusals that
 // follow from the state only.
 func (m *Machine) refuse(h *hot, user []byte, id *chat.ClientID, res fsm.Result) (fsm.Result, error) {
-	if !m.tx.Level.ValidUserID(string(user)) {
+	if !m.tx.Level.ValidUserID(string(user)) || m.extending { // an import must not displace the user's own rejections
 		return res, nil
 	}
 	if !slices.Contains(rows.KeptCodes[:], res.Code) {

@@ -2,6 +2,7 @@ package conv
 
 import (
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
@@ -23,6 +24,9 @@ func (m *Machine) removeRest(h *hot) error {
 		rows.KindGrant, rows.KindSyncVersion, rows.KindWritten, rows.KindAuthor, rows.KindSenders, rows.KindMemberIndex, rows.KindThreadIndex,
 	} {
 		lower := h.Prefix.Key(nil, kind)
+		if kind == rows.KindImport && m.tx.Level >= fsm.Level5 {
+			lower = append(lower, 0) // keeps [rows.Import]
+		}
 		keys, err := rows.Keys(m.tx.W, lower, h.Prefix.Key(nil, kind+1), room)
 		if err != nil {
 			return err

@@ -71,11 +71,10 @@ func (a *admin) conversations(r *http.Request) (any, error) {
 			return nil, chat.E(op, chat.Invalid, fmt.Sprintf("limit must be a number from 1 to %d", reads.ConversationsMax), nil)
 		}
 	}
-	after, err := hex.DecodeString(params.Get("page"))
-	if err != nil || len(after) != 0 && len(after) != len(reads.PlaceOf("")) {
-		return nil, chat.E(op, chat.Invalid, "page must be the cursor from the previous response; omit it for the first page", err)
+	var err error
+	if q.After, err = placeCursor(r, op, "page"); err != nil {
+		return nil, err
 	}
-	q.After = string(after)
 	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 	defer cancel()
 	parts, err := router.AskAll(ctx, a.Router, q, moveTimeout)
@@ -88,6 +87,15 @@ func (a *admin) conversations(r *http.Request) (any, error) {
 		answer.Conversations = append(answer.Conversations, ListedConversation{c.Conv, wire.KindName(c.Kind), c.Seq, c.MsgNo, c.TimeMS})
 	}
 	return answer, nil
+}
+
+// placeCursor decodes the query parameter that continues a list of conversations.
+func placeCursor(r *http.Request, op, name string) (string, error) {
+	after, err := hex.DecodeString(r.URL.Query().Get(name))
+	if err != nil || len(after) != 0 && len(after) != len(reads.PlaceOf("")) {
+		return "", chat.E(op, chat.Invalid, name+" must be the cursor from the previous response; omit it for the first page", err)
+	}
+	return string(after), nil
 }
 
 // originOf returns the origin of a caller's changes to accounts. A restricted administrator can call only the routes of roles, and

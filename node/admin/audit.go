@@ -41,7 +41,7 @@ const (
 // recordingOf returns when a request is written to the audit log. A request is audited if it changes something, or if
 // it reads all messages of a Raft group, conversation or user.
 func recordingOf(method, action string) recording {
-	if strings.HasPrefix(action, "import/") { // [admin.importBatch] writes one record per conversation
+	if strings.HasPrefix(action, "import/") { // [admin.importBatch] and [admin.importLog] write one record per conversation
 		return recordNever
 	}
 	group, isBackup := strings.CutPrefix(action, "backup/")

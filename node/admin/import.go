@@ -34,12 +34,16 @@ const (
 
 // importRoutes returns the routes of history imports. They limit their bodies themselves.
 func (a *admin) importRoutes() []api.Route {
-	route := func(method, path string, h func(http.ResponseWriter, *http.Request) (any, error)) api.Route {
+	route := func(method, path string, h endpoint) api.Route {
+		level, feature := fsm.Level4, "importing history"
+		if method == http.MethodGet {
+			level, feature = fsm.Level5, "reading earlier imports"
+		}
 		serve := a.guard(func(w http.ResponseWriter, r *http.Request) error {
-			if err := a.Router.Level().Require(fsm.LevelOf(fsm.TagImport), opImport, "importing history"); err != nil {
+			if err := a.Router.Level().Require(level, opImport, feature); err != nil {
 				return err
 			}
-			return asJSON(http.StatusOK, func(r *http.Request) (any, error) { return h(w, r) })(w, r)
+			return h(w, r)
 		})
 		return allow(auth.RoleApp, api.Route{Methods: []string{method}, Path: path, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if method == http.MethodPost {
@@ -50,10 +54,17 @@ func (a *admin) importRoutes() []api.Route {
 			}
 		})})
 	}
+	withJSON := func(h func(http.ResponseWriter, *http.Request) (any, error)) endpoint {
+		return func(w http.ResponseWriter, r *http.Request) error {
+			return asJSON(http.StatusOK, func(r *http.Request) (any, error) { return h(w, r) })(w, r)
+		}
+	}
 	return []api.Route{
-		route(http.MethodPost, imports.AccountsPath, a.importAccounts),
-		route(http.MethodPost, "/v1/admin/import/:conv", a.importBatch),
-		route(http.MethodPut, "/v1/admin/import/:conv/files/:file", a.importFile),
+		route(http.MethodGet, imports.ListPath, asJSON(http.StatusOK, a.listImports)),
+		route(http.MethodGet, "/v1/admin/import/:conv", a.importLog),
+		route(http.MethodPost, imports.AccountsPath, withJSON(a.importAccounts)),
+		route(http.MethodPost, "/v1/admin/import/:conv", withJSON(a.importBatch)),
+		route(http.MethodPut, "/v1/admin/import/:conv/files/:file", withJSON(a.importFile)),
 	}
 }
 
@@ -91,10 +102,11 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.Router.Level().Require(fsm.LevelOf(c.Tag()), opImport, "changing the member limit or archiving a channel"); err != nil {
+	const feature = "a batch with extend, as_of, ref, set, members_max, archived, edit, unreact or unpin"
+	if err := a.Router.Level().Require(fsm.LevelOf(c.Tag()), opImport, feature); err != nil {
 		return nil, err
 	}
-	if c.After == 0 && len(c.Entries) > 0 { // one record per conversation, because a large import has thousands of batches
+	if (c.After == 0 || c.Extend && c.Last) && len(c.Entries) > 0 { // one record per conversation, because a large import has thousands of batches
 		a.record(r.Context(), recordOf(r))
 	}
 	rejection := a.Accounts.CheckAuthors(r.Context(), authorsOf(&batch))
@@ -103,8 +115,8 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 	}
 	if rejection != nil {
 		// If the request is a retry, it has passed these checks before. An empty batch finds that out.
-		state, err := a.proposeImport(r.Context(), conv.Import{Conv: c.Conv, Source: c.Source, After: c.After})
-		if err == nil && state.Source == c.Source && state.Head == c.After && !state.Done {
+		state, err := a.proposeImport(r.Context(), conv.Import{Conv: c.Conv, Source: c.Source, After: c.After, Extend: c.Extend})
+		if err == nil && state.Source == c.Source && state.Head == c.After && (c.Extend || !state.Done) {
 			return nil, rejection
 		}
 		return state, err
@@ -114,7 +126,7 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 
 func authorsOf(b *imports.Batch) (all []chat.UserID) {
 	for i := range b.Entries {
-		if e := &b.Entries[i]; (e.Type == imports.Message || e.Type == imports.React) && chat.ValidUserID(string(e.Sender)) {
+		if e := &b.Entries[i]; (e.Type == imports.Message || e.Type == imports.Edit || e.Type == imports.React) && chat.ValidUserID(string(e.Sender)) {
 			all = append(all, e.Sender)
 		}
 	}

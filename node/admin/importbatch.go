@@ -13,11 +13,17 @@ import (
 var importOps = map[imports.Type]conv.ImportOp{
 	imports.Create: conv.ImportCreate, imports.Members: conv.ImportMembers, imports.Settings: conv.ImportSettings,
 	imports.Message: conv.ImportMessage, imports.React: conv.ImportReact, imports.Erase: conv.ImportErase, imports.Pin: conv.ImportPin,
+	imports.Edit: conv.ImportEdit, imports.Unreact: conv.ImportUnreact, imports.Unpin: conv.ImportUnpin,
+}
+
+var importSettings = map[imports.Setting]conv.ImportSet{
+	imports.SetTitle: conv.ImportSetTitle, imports.SetTopic: conv.ImportSetTopic, imports.SetPublic: conv.ImportSetPublic,
+	imports.SetAdminsOnly: conv.ImportSetAdminsOnly, imports.SetArchived: conv.ImportSetArchived,
 }
 
 // ImportCommand converts a batch to its command. It rejects what the command cannot encode; the state machine checks the rest.
 func ImportCommand(id chat.ConvID, b *imports.Batch) (conv.Import, error) {
-	c := conv.Import{Conv: id, Source: b.Source, After: b.After, Last: b.Last}
+	c := conv.Import{Conv: id, Source: b.Source, After: b.After, Last: b.Last, Extend: b.Extend, AsOfMS: max(b.AsOfMS, 0)}
 	if len(b.Entries) > imports.EntriesMax {
 		return c, chat.E(opImport, chat.TooLarge, "a batch can have at most 512 entries: send smaller batches", nil)
 	}
@@ -40,14 +46,23 @@ func importEntry(in *imports.Entry) (conv.ImportEntry, error) {
 	e := conv.ImportEntry{
 		Op: importOps[in.Type], TimeMS: max(in.TimeMS, 0), Sender: in.Sender, Target: in.Target, Text: in.Text, ContentType: in.ContentType,
 		ThreadOnly: in.ThreadOnly, Mentions: in.Mentions, Attachments: in.Attachments, Public: in.Public, AdminsOnly: in.AdminsOnly,
-		MembersMax: in.MembersMax, Archived: in.Archived,
+		MembersMax: in.MembersMax, Archived: in.Archived, Ref: in.Ref,
 	}
-	if (in.MembersMax != 0 || in.Archived) && e.Op != conv.ImportSettings {
-		return e, errors.New("members_max and archived are allowed only in an entry of the type settings")
+	if (in.MembersMax != 0 || in.Archived || len(in.Set) > 0) && e.Op != conv.ImportSettings {
+		return e, errors.New("members_max, archived and set are allowed only in an entry of the type settings")
+	}
+	if in.Ref > imports.RefMax {
+		return e, fmt.Errorf("ref must be at most %d", uint64(imports.RefMax))
+	}
+	for _, name := range in.Set {
+		if importSettings[name] == 0 {
+			return e, errors.New("set can contain only title, topic, public, admins_only and archived")
+		}
+		e.Set |= importSettings[name]
 	}
 	switch e.Op {
 	case 0:
-		return e, errors.New("type must be create, members, settings, message, react, erase or pin")
+		return e, errors.New("type must be create, members, settings, message, edit, react, unreact, erase, pin or unpin")
 	case conv.ImportCreate:
 		var ok bool
 		if e.Kind, ok = named(in.Kind, chat.Direct, chat.Channel); !ok {
@@ -56,6 +71,9 @@ func importEntry(in *imports.Entry) (conv.ImportEntry, error) {
 		e.Text = in.Title
 	case conv.ImportSettings:
 		e.Text = in.Topic
+		if e.Set&conv.ImportSetTitle != 0 {
+			e.Title = in.Title
+		}
 	}
 	if len(in.Mentions) > chat.MentionsMax || len(in.Attachments) > chat.AttachmentsMax || len(in.Members) > chat.MembersPerCommand {
 		return e, errors.New("an entry can have at most 50 mentions, 10 attachments and 100 members")

@@ -29,6 +29,8 @@ type Overview struct {
 	Conv chat.ConvID
 	Kind chat.Kind
 	rows.HeadInfo
+
+	Source string // only in the response to an [ImportsQuery]
 }
 
 // Conversations is the response to a [ConversationsQuery].
@@ -101,16 +103,16 @@ type placedHead struct {
 	rows.HeadInfo
 }
 
-// headsAfter returns up to `most` conversations that are not deleted and follow the place `after`. The result `next` is the last place
+// headsAfter returns up to `most` conversations that follow the place `after`. The result `next` is the last place
 // that was examined, or "" if there are no more conversations.
-func headsAfter(r fsm.Reader, group uint32, after string, most int) (list []placedHead, next string, err error) {
+func headsAfter(r fsm.Reader, group uint32, after string, most int, withDeleted bool) (list []placedHead, next string, err error) {
 	scanned := 0
 	var from []byte
 	if after != "" {
 		from = append([]byte(after), 0xff)
 	}
 	err = rows.ScanHeads(r, group, from, func(place []byte, h rows.Head) bool {
-		if h.Card.Kind != 0 {
+		if h.Card.Kind != 0 || withDeleted {
 			list = append(list, placedHead{string(place), h.Card.Kind, h.Newest})
 		}
 		if scanned++; len(list) >= most || scanned == headsScannedMax {
@@ -126,7 +128,7 @@ func answerConversations(dst []byte, r fsm.Reader, group uint32, req []byte) ([]
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	heads, next, err := headsAfter(r, group, q.After, q.Limit)
+	heads, next, err := headsAfter(r, group, q.After, q.Limit, false)
 	if err != nil {
 		return dst, err
 	}
@@ -137,7 +139,7 @@ func answerConversations(dst []byte, r fsm.Reader, group uint32, req []byte) ([]
 			return dst, err
 		}
 		if chat.KeyLogUser(row.ID) == "" {
-			page.List = append(page.List, Overview{row.ID, h.kind, h.HeadInfo})
+			page.List = append(page.List, Overview{Conv: row.ID, Kind: h.kind, HeadInfo: h.HeadInfo})
 		}
 	}
 	return flat.Encode(dst, page.walk), nil

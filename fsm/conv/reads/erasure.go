@@ -138,7 +138,7 @@ func (q *ErasureQuery) candidates(r fsm.Reader, group uint32, page *Erasure, sca
 		page.Next, scan.after = q.After[:placeBytes], rows.LastSeq([]byte(q.After))
 		return []placedHead{{place: page.Next}}, nil
 	}
-	heads, page.Next, err = headsAfter(r, group, q.After, headsScannedMax)
+	heads, page.Next, err = headsAfter(r, group, q.After, headsScannedMax, false)
 	return heads, err
 }
 

@@ -29,6 +29,7 @@ var since = [...]uint8{
 	fsm.QueryChannel: 4, fsm.QueryRestrictedIn: 4,
 
 	fsm.QueryRoster: 5, fsm.QueryRoles: 5, fsm.QueryMemberKeys: 5, fsm.QueryBlocked: 5,
+	fsm.QueryImports: 5, fsm.QueryImportLog: 5,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -89,6 +90,10 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return dst, err
 	case h.Kind == fsm.QueryConversations:
 		return answerConversations(dst, r, group, rest)
+	case h.Kind == fsm.QueryImports:
+		return answerImports(dst, r, group, rest)
+	case h.Kind == fsm.QueryImportLog:
+		return answerImportLog(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == fsm.QueryErasure:
 		return answerErasure(dst, r, group, rest)
 	case h.Kind == fsm.QueryFeed:

@@ -1,14 +1,13 @@
 package verify
 
 import (
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// followImport records the end of the imported entries with which a conversation begins.
+// followImport records the last imported entry.
 func (v *verifier) followImport(e *rows.Stored) {
-	if e.Seq == v.imported+1 && string(e.Device) == string(chat.ImportDevice) {
-		v.imported++
+	if e.Imported() {
+		v.imported = e.Seq
 	}
 }
 
