@@ -4,11 +4,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/markdown"
+	"github.com/chatnode/chatnode/internal/mention"
 )
 
 // Mention parsing. ts/src/mention.ts implements the same rules, and testdata/mentions.json tests both.
@@ -25,16 +24,9 @@ type Mention struct {
 	User     chat.UserID // the mentioned user
 }
 
-const atSigns = "@＠"
-
 var (
-	// A user ID without trailing punctuation: bob, staff:bob, cas@example.org, auth0|17.
-	bareID      = regexp.MustCompile(`^\w+(?:(?:[.:@|+=]|-+)\w+)*`)
-	lowerStart  = regexp.MustCompile(`^[a-z\d]`)
-	capitalized = regexp.MustCompile(`^[A-Z][a-z._-]+\d*$`)
-	nameOrPath  = regexp.MustCompile(`^[\pL\pM\pN_-]+(/\w)?`)
-	quotedLine  = regexp.MustCompile(`(?m)^>.*`)
-	pathSegment = regexp.MustCompile(`^/\w`)
+	nameOrPath = regexp.MustCompile(`^[\pL\pM\pN_-]+(/\w)?`)
+	quotedLine = regexp.MustCompile(`(?m)^>.*`)
 )
 
 // FindMentions returns the @mentions in text, ignoring code and URLs. For the given people, it also recognizes
@@ -66,36 +58,18 @@ func UnmatchedMentions(text string, members ...Person) (unmatched []Mention) {
 
 // scanMentions returns what looks like a mention in the result of [markdown.Prose]. User is empty for an unknown or ambiguous name.
 func scanMentions(prose string, people []Person) (found []Mention) {
-	end := -2 // end of the previous mention
-	for from, sign := range prose {
-		if from < end || !strings.ContainsRune(atSigns, sign) {
-			continue
-		}
-		before, _ := utf8.DecodeLastRuneInString(prose[:from])
-		inPath := before == '/' && end != from-1 // an @ inside a path is not a mention, except in a list such as @ann/@bob
-		if inPath || strings.ContainsRune(atSigns, before) || continuesWord(before, '@') {
-			continue
-		}
-		start := from + utf8.RuneLen(sign)
-		user, length := resolveMention(prose[start:], people)
-		end = start + length
-		found = append(found, Mention{From: from, To: end, User: user})
-	}
+	mention.Scan(prose, people, func(from, to int, user chat.UserID) { found = append(found, Mention{From: from, To: to, User: user}) })
 	return found
 }
 
 // word returns the mention without its at sign.
-func (m Mention) word(text string) string { return strings.TrimLeft(text[m.From:m.To], atSigns) }
+func (m Mention) word(text string) string {
+	return strings.TrimLeft(text[m.From:m.To], mention.AtSigns)
+}
 
 // audience returns the value of [Message.Everyone] that the mention stands for, if any.
 func (m Mention) audience(text string) chat.Everyone {
-	switch strings.ToLower(m.word(text)) {
-	case "all", "channel", "everyone":
-		return chat.EveryoneAll
-	case "here":
-		return chat.EveryoneHere
-	}
-	return ""
+	return mention.Audience(m.word(text))
 }
 
 // MentionedUsers returns the value of [Message.Mentions] for text: the distinct users that [FindMentions] finds,
@@ -122,63 +96,4 @@ func MentionedEveryone(text string, people ...Person) (everyone chat.Everyone) {
 		}
 	}
 	return everyone
-}
-
-// resolveMention finds the user to whom the text after an @ refers. It returns that user and the length of the match
-// in bytes.
-func resolveMention(rest string, people []Person) (user chat.UserID, length int) {
-	id := bareID.FindString(rest[:min(len(rest), chat.UserIDBytesMax+2)])
-	endsAt := func(n int) bool {
-		next, _ := utf8.DecodeRuneInString(rest[n:])
-		return n > 0 && n >= len(id) && !continuesWord(next, rest[n-1]) && !pathSegment.MatchString(rest[n:])
-	}
-	// Never match a display name against text that looks like an ID. Otherwise users could rename themselves to
-	// receive another user's mentions.
-	byName := !lowerStart.MatchString(id) || !endsAt(len(id))
-	best := 0
-	for _, p := range people {
-		firstName, _, _ := strings.Cut(p.Name, " ")
-		forms := []string{string(p.User), p.Name, firstName}
-		if !byName {
-			forms = forms[:1]
-		}
-		for _, form := range forms {
-			typed := rest[:min(len(form), len(rest))]
-			if !strings.EqualFold(typed, form) || !endsAt(len(typed)) {
-				continue
-			}
-			if rank := mentionRank(typed, form, p.User); rank > best {
-				user, length, best = p.User, len(typed), rank
-			} else if rank == best && p.User != user {
-				user = "" // an ambiguous match mentions no one
-			}
-		}
-	}
-	if best > 0 || len(id) > chat.UserIDBytesMax || !endsAt(len(id)) {
-		return user, length
-	}
-	if capitalized.MatchString(id) { // phone keyboards capitalize words automatically
-		id = strings.ToLower(id)
-	}
-	return chat.UserID(id), len(id)
-}
-
-// mentionRank ranks the matches for a mention. An exact user ID ranks first, followed by the longest match. If the
-// lengths are equal, a user ID ranks above a display name.
-func mentionRank(typed, form string, user chat.UserID) int {
-	rank := 2 * len(typed)
-	if typed == string(user) {
-		rank += 1e6
-	}
-	if form == string(user) {
-		rank++
-	}
-	return rank
-}
-
-// continuesWord reports whether r continues the word of the neighboring byte. Arabic attaches short words to an at sign or a Latin
-// name. Like the TypeScript SDK, it covers only the Basic Multilingual Plane.
-func continuesWord(r rune, neighbor byte) bool {
-	return r <= 0xffff && (r == '_' || unicode.IsLetter(r) || unicode.IsNumber(r)) && !markdown.Unspaced(r) &&
-		(neighbor > '~' || !unicode.Is(unicode.Arabic, r))
 }

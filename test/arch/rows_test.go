@@ -26,7 +26,8 @@ var rows = []row{
 	{path: "chat", rank: 0},
 	{path: "merkle", rank: 1},
 	{path: "sealed", rank: 2},
-	{path: "internal/markdown", rank: 4},
+	{path: "internal/markdown", rank: 3},
+	{path: "internal/mention", rank: 4},
 	{path: "internal", rank: 5},
 	{path: "web/locales", rank: 6},
 	{path: "shard", rank: 10},
@@ -78,7 +79,7 @@ var rows = []row{
 	{path: "client", rank: 40, only: []string{
 		"wire", "chat", "merkle", "sealed", "internal/emoji", "internal/mono", "internal/humanize", "internal/sabotage",
 		"internal/atomicfile", "internal/jsonapi", "internal/searchquery", "internal/searchtext", "internal/sniff", "internal/stall", "internal/wake",
-		"internal/rtt", "internal/markdown",
+		"internal/rtt", "internal/markdown", "internal/mention",
 	}},
 	{path: "client/backend", rank: 41, only: []string{"client", "auth", "wire", "chat", "merkle", "internal"}},
 	{path: "api", rank: 40},
