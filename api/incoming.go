@@ -68,7 +68,7 @@ func (s *Server) postIncoming(c *call) error {
 	}
 	header := c.Request().Header
 	err = s.deps.Incoming.Post(c.ctx(), incoming.Request{
-		Conv: chat.ConvID(id), Secret: strings.TrimSuffix(c.Param("secret"), "/"),
+		Conv: chat.ConvID(id), Secret: strings.TrimSuffix(c.Param("secret"), "/"), LinkNames: c.QueryParam("link_names"),
 		IdempotencyKey: header.Get(headerIdempotency), ContentType: header.Get(echo.HeaderContentType), Body: body,
 	})
 	if err != nil {

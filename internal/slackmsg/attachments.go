@@ -15,26 +15,39 @@ func (d *document) addAttachment(a object) {
 	}
 	d.gap = true
 	d.addText(str(a["pretext"]), formats("pretext"))
-	start := len(d.blocks)
+	start, losses := len(d.blocks), d.losses
 	// A link preview or a shared message contains the words of someone else, who must not mention anyone here.
 	unfurled := cmp.Or(str(a["from_url"]), str(a["original_url"])) != ""
 	mentions, everyone := d.result.Mentions, d.result.Everyone
 
-	d.addLine(d.linkedLine(a["author_name"], a["author_link"], 0))
+	author := d.linkedLine(a["author_name"], a["author_link"], 0)
+	if d.request != nil {
+		author = join(join(author, separator, d.linkedLine(a["author_subname"], nil, 0)), separator, d.linkedLine(a["service_name"], nil, 0))
+	}
+	d.addLine(author)
 	d.addLine(d.linkedLine(a["title"], a["title_link"], bold))
 	d.addText(str(a["text"]), formats("text"))
 	for _, field := range objects(a["fields"]) {
 		d.addField(field, formats("fields"))
 	}
 	d.addBlocks(a["blocks"])
-	if !unfurled {
-		d.addLine(media("Image", "", oneLine(a["image_url"])))
+	if !unfurled || d.request != nil {
+		d.addLine(d.media("Image", "", oneLine(a["image_url"])))
 	}
-	if len(d.blocks) == start && str(a["pretext"]) == "" {
-		d.addText(str(a["fallback"]), false)
+	addFallback := func() { d.addText(str(a["fallback"]), false) }
+	if lost := d.losses > losses; len(d.blocks) == start && (lost || str(a["pretext"]) == "") {
+		addFallback()
+	} else if lost {
+		d.addFallback(start, true, addFallback)
+	}
+	if d.request != nil {
+		d.addLine(d.media("Thumbnail", "", oneLine(a["thumb_url"])))
 	}
 	d.addLine(d.joinElements(objects(a["actions"]), separator))
 	d.addLine(join(d.linkedLine(a["footer"], nil, 0), separator, []span{{text: formatDate(integer(a["ts"]), "", "")}}))
+	if len(d.blocks) == start {
+		d.addOtherFields(a, []string{"pretext", "blocks", "fallback", "fields", "actions", "ts", "title_link", "author_link"})
+	}
 
 	card := d.blocks[start:]
 	if unfurled {
@@ -65,6 +78,9 @@ func (d *document) linkedLine(text, url any, st style) []span {
 // addField adds a field as "Title: value". A value with several lines starts below its title.
 func (d *document) addField(field object, formatting bool) {
 	title, value := d.linkedLine(field["title"], nil, bold), strings.TrimSpace(str(field["value"]))
+	if _, hasValue := field["value"]; !hasValue && field["title"] == nil || field["text"] != nil || field["name"] != nil {
+		d.addOtherFields(field, []string{"title", "value", "short"})
+	}
 	if value == "" || strings.Contains(value, "\n") || strings.Contains(value, fence) {
 		d.addLine(title)
 		d.addText(value, formatting)

@@ -2,61 +2,131 @@ package slackmsg
 
 import (
 	"cmp"
+	"slices"
 	"strings"
+
+	"github.com/chatnode/chatnode/internal/markdown"
 )
 
-const tableColumnsMax = 20 // Slack's limit
+const tableColumnsMax = 20 // Slack's limit; further cells share the last column
 
-// addBlocks adds Block Kit blocks. It omits interactive elements other than link buttons, because there is no app to receive a click.
+// addBlocks adds Block Kit blocks, each as a paragraph.
 func (d *document) addBlocks(blocks any) {
 	for _, b := range objects(blocks) {
 		d.gap = true
-		switch str(b["type"]) {
-		case "header":
-			if spans := d.textObjectLine(b["text"]); !blank(spans) {
-				d.add(block{marker: "### ", spans: spans})
-			}
-		case "context":
-			d.addLine(d.joinElements(objects(b["elements"]), " "))
-		case "actions":
-			d.addLine(d.joinElements(objects(b["elements"]), separator))
-		case "image":
-			d.addLine(media("Image", cmp.Or(d.label(b["title"]), oneLine(b["alt_text"])), oneLine(b["image_url"])))
-		case "video":
-			d.addLine(media("Video", d.label(b["title"]), cmp.Or(oneLine(b["title_url"]), oneLine(b["video_url"]))))
-			d.addTextObject(b["description"])
-		case "markdown":
-			if text := strings.TrimSpace(str(b["text"])); text != "" {
-				d.add(block{kind: markdownBlock, text: text})
-			}
-		case "rich_text":
-			d.addRichText(objects(b["elements"]))
-		case "table", "data_table":
-			d.addTextObject(b["caption"])
-			d.addTable(array(b["rows"]))
-		default: // a section, or a type that Slack added later
-			d.addTextObject(b["text"])
-			for _, field := range array(b["fields"]) {
-				d.addTextObject(field)
-			}
-			d.addLine(d.joinElements(objects(b["accessory"]), ""))
+		start := len(d.blocks)
+		if b["type"] == "markdown" { // in a text object, this type is a misspelling of mrkdwn
+			d.addMarkdown(b["text"])
+		} else {
+			d.addContent(b)
+		}
+		if d.request != nil && len(d.blocks) == start && b["type"] != "divider" {
+			d.losses++
 		}
 	}
 }
 
-// addTextObject adds a text object, or a string in its place.
-func (d *document) addTextObject(v any) {
-	o := obj(v)
-	switch {
-	case o == nil:
-		d.addText(str(v), true)
-	case str(o["type"]) == "plain_text":
+// addContent adds a text, a block, an element or an array of them.
+func (d *document) addContent(v any) {
+	for _, item := range appendItems(nil, v) {
+		if b := obj(item); b != nil {
+			d.nested(func() { d.addBlock(b) })
+		} else {
+			d.addText(str(item), true)
+		}
+	}
+}
+
+func (d *document) addBlock(b object) {
+	switch kind := str(b["type"]); kind {
+	case "divider":
+	case "mrkdwn", "plain_text", "markdown", "text", "raw_text", "raw_number":
+		d.addTextObject(b)
+	case "header":
+		if spans := d.textObjectLine(b["text"]); !blank(spans) {
+			d.add(block{marker: "### ", spans: spans})
+		}
+	case "context":
+		d.addContext(b)
+	case "actions", "context_actions":
+		d.addLine(d.joinElements(objects(b["elements"]), separator))
+	case "image":
+		d.addImage(b)
+	case "video":
+		d.addLine(d.media("Video", cmp.Or(d.label(b["title"]), oneLine(b["alt_text"])), cmp.Or(oneLine(b["title_url"]), oneLine(b["video_url"]))))
+		d.addContent(b["description"])
+		if d.request != nil {
+			d.addLine(join(d.textObjectLine(b["author_name"]), separator, d.textObjectLine(b["provider_name"])))
+		}
+	case "rich_text":
+		d.addRichText(objects(b["elements"]))
+	case "rich_text_section", "rich_text_list", "rich_text_quote", "rich_text_preformatted":
+		d.addRichText([]object{b})
+	case "link", "user", "usergroup", "channel", "broadcast", "emoji", "date":
+		d.addRichLines(b, block{})
+	case "table", "data_table":
+		d.addContent(b["caption"])
+		d.addTable(array(b["rows"]))
+	case "data_visualization":
+		d.addCard(b)
+		d.addChart(obj(b["chart"]))
+	case "section", "alert", "card", "carousel", "container", "plan", "task_card":
+		d.addCard(b)
+		d.addOtherFields(b, cardFields)
+	case "input":
+		d.losses++
+		d.addCard(b)
+	case "file": // has only the ID of a file in Slack
+		d.omit(strings.TrimSpace("file " + oneLine(b["external_id"])))
+	default:
+		if control.MatchString(kind) || b["action_id"] != nil || b["integration"] != nil { // their other fields are for the app, and may be secret
+			d.addLine(d.controlLine(b))
+		} else {
+			d.addUnknown(b)
+		}
+	}
+}
+
+func (d *document) addImage(b object) {
+	url := oneLine(b["image_url"])
+	if url == "" && d.request != nil {
+		if url = oneLine(obj(b["slack_file"])["url"]); url == "" {
+			d.omit("image")
+		}
+	}
+	d.addLine(d.media("Image", cmp.Or(d.label(b["title"]), oneLine(b["alt_text"])), url))
+}
+
+// addMarkdown adds text that is already Markdown, in which only Slack's mentions need to be converted.
+func (d *document) addMarkdown(v any) {
+	text := strings.TrimSpace(str(v))
+	if text == "" {
+		return
+	}
+	var out strings.Builder
+	prose, pos := []byte(markdown.Prose(text)), 0
+	for _, match := range angled.FindAllIndex(prose, -1) {
+		if from, to := match[0], match[1]; strings.IndexByte("@!#", text[from+1]) >= 0 {
+			out.WriteString(text[pos:from] + d.reference(text[from:to], false).text)
+			clear(prose[from:to])
+			pos = to
+		}
+	}
+	if d.linkNames {
+		d.mentionNames(string(prose))
+	}
+	d.add(block{kind: markdownBlock, text: out.String() + text[pos:]})
+}
+
+func (d *document) addTextObject(o object) {
+	if o["type"] == "plain_text" {
 		for line := range strings.Lines(strings.TrimSpace(plainText(o))) {
 			d.add(block{spans: []span{{text: strings.TrimSuffix(line, "\n")}}})
 		}
-	default:
-		d.addText(str(o["text"]), true)
+		return
 	}
+	defer d.setLinkNames(o["type"] == "mrkdwn" && !enabled(o["verbatim"]))()
+	d.addText(str(o["text"]), true)
 }
 
 func plainText(o object) string {
@@ -69,24 +139,39 @@ func plainText(o object) string {
 
 // textObjectLine returns a text object as one line.
 func (d *document) textObjectLine(v any) []span {
-	return d.asLine(func() { d.addTextObject(v) })
+	return d.asLine(func() { d.addContent(v) })
 }
 
 // label returns a text object without its formatting.
 func (d *document) label(v any) string { return flatten(d.textObjectLine(v)).text }
 
-// asLine returns the blocks that the function adds as one line, and leaves the document's blocks unchanged.
-func (d *document) asLine(add func()) (line []span) {
+// capture returns the blocks that the function adds, and leaves the document's blocks unchanged.
+func (d *document) capture(add func()) (added []block) {
 	blocks, gap := d.blocks, d.gap
 	d.blocks = nil
 	add()
-	for _, b := range d.blocks {
-		if b.kind == codeBlock {
-			b.spans = []span{{text: oneLine(b.text), style: code}}
+	added, d.blocks, d.gap = d.blocks, blocks, gap
+	return added
+}
+
+// asLine is like capture, but returns one line.
+func (d *document) asLine(add func()) []span { return joinBlocks(d.capture(add)) }
+
+func joinBlocks(blocks []block) (line []span) {
+	for _, b := range blocks {
+		switch b.kind {
+		case lineBlock:
+			line = join(line, " ", b.spans)
+		case codeBlock:
+			line = join(line, " ", []span{{text: oneLine(b.text), style: code}})
+		case markdownBlock:
+			line = join(line, " ", []span{{text: oneLine(b.text)}})
+		case tableBlock:
+			for _, cell := range slices.Concat(b.rows...) {
+				line = join(line, " ", cell)
+			}
 		}
-		line = join(line, " ", b.spans)
 	}
-	d.blocks, d.gap = blocks, gap
 	return line
 }
 
@@ -103,34 +188,19 @@ func join(line []span, sep string, spans []span) []span {
 	return append(line, spans...)
 }
 
-// joinElements returns the texts and link buttons of a block as one line. Images are icons here, and are omitted.
-func (d *document) joinElements(elements []object, sep string) (line []span) {
-	for _, e := range elements {
-		if url := oneLine(e["url"]); url != "" {
-			line = join(line, sep, []span{link(d.label(e["text"]), url, 0)})
-		} else if kind := str(e["type"]); kind == "mrkdwn" || kind == "plain_text" {
-			line = join(line, sep, d.textObjectLine(e))
-		}
-	}
-	return line
-}
-
 func (d *document) addTable(rows []any) {
 	table := block{kind: tableBlock}
 	for _, row := range rows {
-		cells := array(row)
-		if len(cells) > tableColumnsMax {
-			cells, d.result.Truncated = cells[:tableColumnsMax], true
+		cells, isArray := row.([]any)
+		if !isArray {
+			cells = appendItems(nil, row)
 		}
 		var line [][]span
-		for _, cell := range cells {
-			switch o := obj(cell); {
-			case o == nil:
-				line = append(line, []span{{text: oneLine(cell)}})
-			case str(o["type"]) == "rich_text":
-				line = append(line, d.asLine(func() { d.addRichText(objects(o["elements"])) }))
-			default:
-				line = append(line, []span{{text: cmp.Or(oneLine(o["text"]), oneLine(o["value"]))}})
+		for i, cell := range cells {
+			if i < tableColumnsMax {
+				line = append(line, d.tableCell(cell))
+			} else {
+				line[len(line)-1] = join(line[len(line)-1], separator, d.tableCell(cell))
 			}
 		}
 		if len(line) > 0 {
@@ -141,4 +211,15 @@ func (d *document) addTable(rows []any) {
 		d.gap = true
 		d.add(table)
 	}
+}
+
+func (d *document) tableCell(cell any) []span {
+	o := obj(cell)
+	if o == nil {
+		return []span{{text: oneLine(cell)}}
+	}
+	if text := cmp.Or(oneLine(o["text"]), oneLine(o["value"])); text != "" && o["type"] != "mrkdwn" && o["url"] == nil {
+		return []span{{text: text}}
+	}
+	return d.textObjectLine(o)
 }

@@ -39,13 +39,13 @@ func isLabel(text string) bool {
 	return utf8.RuneCountInString(text) <= labelRunesMax && validLabel.MatchString(text)
 }
 
-// media returns a link to an image or a video. Messages cannot embed remote content. A file that is stored by Slack is only named,
-// because its URL stops working when the workspace is closed.
-func media(kind, label, url string) []span {
+// media returns a link to an image or a video. Messages cannot embed remote content. In an export, a file that is stored by Slack
+// is only named, because its URL stops working when the workspace is closed.
+func (d *document) media(kind, label, url string) []span {
 	if label == "" && url == "" {
 		return nil
 	}
-	if strings.HasPrefix(url, "https://files.slack.com/") || url == "" {
+	if d.request == nil && strings.HasPrefix(url, "https://files.slack.com/") || url == "" {
 		return []span{{text: strings.TrimSuffix(kind+": "+label, ": ")}}
 	}
 	return []span{link(cmp.Or(label, kind), url, 0)}
@@ -54,7 +54,7 @@ func media(kind, label, url string) []span {
 // detectLinks splits the URLs in ordinary text into spans of their own.
 func detectLinks(s span) (spans []span) {
 	pos := 0
-	if s.url == "" && s.style&code == 0 && (strings.Contains(s.text, "://") || strings.Contains(strings.ToLower(s.text), "www.")) { // the pattern is slow
+	if s.url == "" && s.style&code == 0 && mayHaveURL(s.text) {
 		for _, match := range detectedURL.FindAllStringIndex(s.text, -1) {
 			text := s.text[match[0]:match[1]]
 			url := text
@@ -67,6 +67,11 @@ func detectLinks(s span) (spans []span) {
 	}
 	s.text = s.text[pos:]
 	return append(spans, s)
+}
+
+// mayHaveURL is a fast test that is true for every text in which urlPattern matches.
+func mayHaveURL(text string) bool {
+	return strings.Contains(text, "://") || strings.Contains(text, "w.") || strings.Contains(text, "W.")
 }
 
 // needsMarkup reports whether a link must be written as [label](url), given the text that follows it.

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/chatnode/chatnode/chat"
 )
 
 // joiner is the invisible word joiner. The Markdown of chatnode has no backslash escapes, so that paths and emoticons stay as they
@@ -18,8 +16,8 @@ const joiner = "\u2060"
 // blockStart matches a line of literal text that would start a quote, a heading, a bulleted list or the body of a table.
 var blockStart = regexp.MustCompile(`^(?:>|\s*#+\s|\* |[\s:-]*\|[\s|:-]*$)`)
 
-// write returns the document as plain text if it has no formatting, and as Markdown otherwise.
-func (d *document) write() Result {
+// write returns the document as plain text if it has no formatting, and as Markdown otherwise, in at most room characters.
+func (d *document) write(room int) Result {
 	r := d.result
 	for i := range d.blocks {
 		d.blocks[i].spans = normalize(d.blocks[i].spans)
@@ -28,7 +26,6 @@ func (d *document) write() Result {
 		r.ContentType = "text/markdown"
 	}
 	var out strings.Builder
-	room := chat.TextRunesMax
 	for i, b := range d.blocks {
 		lineBreak := "\n"
 		switch {

@@ -74,8 +74,12 @@ func (d *document) inline(line string, formatting bool) []span {
 	var decoded []bool          // for each span, whether its entities and emoji have been handled
 	open := make(map[style]int) // for each style that has started, the index of the span with its sign
 	add := func(s span, isDecoded bool) { spans, decoded = append(spans, s), append(decoded, isDecoded) }
+	hasTokens := strings.ContainsAny(line, "`<*_~") || mayHaveURL(line)
 	for pos := 0; pos < len(line); {
-		match := inlineToken.FindStringIndex(line[pos:])
+		var match []int
+		if hasTokens {
+			match = inlineToken.FindStringIndex(line[pos:])
+		}
 		if match == nil {
 			add(span{text: line[pos:]}, false)
 			break
@@ -112,6 +116,9 @@ func (d *document) inline(line string, formatting bool) []span {
 			add(span{text: token}, false)
 		}
 		pos = to
+	}
+	if d.linkNames {
+		d.mentionNames(proseOf(spans, decoded))
 	}
 	return decodeText(spans, decoded)
 }
@@ -159,6 +166,7 @@ func (d *document) reference(token string, formatting bool) span {
 	isID := len(target) > 1 && !strings.Contains(target, " ")
 	switch {
 	case linkTarget.MatchString(target), labeled && target == "":
+		defer d.setLinkNames(false)()
 		s := flatten(d.inline(label, formatting))
 		return link(s.text, target, s.style)
 	case isID && target[0] == '@':
@@ -167,7 +175,7 @@ func (d *document) reference(token string, formatting bool) span {
 		return span{text: d.channel(target[1:], name)}
 	case strings.HasPrefix(target, "!date^"):
 		parts := append(strings.SplitN(target, "^", 4), "", "") // the command, the time, the format and an optional link
-		return link(formatDate(integer(parts[1]), parts[2], name), parts[3], 0)
+		return link(cmp.Or(formatDate(integer(parts[1]), parts[2], name), parts[1]), parts[3], 0)
 	case strings.HasPrefix(target, "!subteam^"):
 		return span{text: "@" + firstName(strings.TrimPrefix(name, "@"), strings.TrimPrefix(target, "!subteam^"))}
 	case isID && target[0] == '!':

@@ -8,6 +8,8 @@ import (
 
 const listIndentMax = 8 // Slack's limit
 
+var styleOfName = map[string]style{"bold": bold, "italic": italic, "strike": strike, "code": code}
+
 // addRichText adds the elements of a rich_text block, which is how Slack stores the messages that people write.
 func (d *document) addRichText(elements []object) {
 	for i, e := range elements {
@@ -24,7 +26,7 @@ func (d *document) addRichText(elements []object) {
 			}
 		case "rich_text_preformatted":
 			var text strings.Builder
-			for _, part := range objects(e["elements"]) {
+			for _, part := range partsOf(e) {
 				text.WriteString(cmp.Or(str(part["text"]), d.richSpan(part).text))
 			}
 			d.addCode(text.String())
@@ -37,13 +39,21 @@ func (d *document) addRichText(elements []object) {
 	}
 }
 
+// partsOf returns the inline elements of a section. It also accepts an inline element in place of the section.
+func partsOf(section object) []object {
+	if section["elements"] == nil && (section["text"] != nil || !strings.HasPrefix(str(section["type"]), "rich_text_")) {
+		return []object{section}
+	}
+	return objects(section["elements"])
+}
+
 // addRichLines adds the lines of a section. The first line is based on the given block, and the others keep only its quotation.
 func (d *document) addRichLines(section object, line block) {
-	for _, e := range objects(section["elements"]) {
+	for _, e := range partsOf(section) {
 		s := d.richSpan(e)
-		for name, st := range map[string]style{"bold": bold, "italic": italic, "strike": strike, "code": code} {
-			if str(obj(e["style"])[name]) == "true" {
-				s.style |= st
+		for name, value := range obj(e["style"]) {
+			if str(value) == "true" {
+				s.style |= styleOfName[name]
 			}
 		}
 		for i, text := range strings.Split(s.text, "\n") {
@@ -64,22 +74,36 @@ func (d *document) richSpan(e object) span {
 	switch str(e["type"]) {
 	case "text":
 		return span{text: str(e["text"])}
-	case "user":
+	case "user", "canvas_user_mention":
 		return span{text: d.mention(str(e["user_id"]), d.labelOf("@"+str(e["user_id"])))}
 	case "channel":
 		return span{text: d.channel(str(e["channel_id"]), d.labelOf("#"+str(e["channel_id"])))}
 	case "usergroup":
 		return span{text: "@" + firstName(d.labelOf("!subteam^"+str(e["usergroup_id"])), str(e["usergroup_id"]))}
 	case "broadcast":
-		return span{text: d.broadcast(str(e["range"]))}
+		return span{text: cmp.Or(d.broadcast(str(e["range"])), "@"+oneLine(e["range"]))}
 	case "date":
-		return link(formatDate(integer(e["timestamp"]), oneLine(e["format"]), oneLine(e["fallback"])), oneLine(e["url"]), 0)
+		date := formatDate(integer(e["timestamp"]), oneLine(e["format"]), oneLine(e["fallback"]))
+		return link(cmp.Or(date, oneLine(e["timestamp"])), oneLine(e["url"]), 0)
 	case "color":
 		return span{text: oneLine(e["value"])}
 	case "emoji":
 		return span{text: richEmoji(e)}
 	}
-	return link(oneLine(e["text"]), oneLine(e["url"]), 0) // a link, or a type that Slack added later
+	// This is a link, a reference to something in Slack such as a canvas, or a type that Slack added later.
+	if s := link(cmp.Or(oneLine(e["text"]), oneLine(e["label"])), oneLine(e["url"]), 0); s.text != "" {
+		return s
+	}
+	if d.request == nil && e["elements"] == nil { // the fallback would repeat a person's whole message
+		return span{}
+	}
+	line := d.asLine(func() { d.nested(func() { d.addUnknown(e) }) })
+	for i, s := range line {
+		if s.url != "" && s.url != s.text {
+			line[i].text += " (" + s.url + ")"
+		}
+	}
+	return flatten(line)
 }
 
 // labelOf returns the label that the message's text has for a reference such as "!subteam^S1", or "". Rich text contains only IDs, and

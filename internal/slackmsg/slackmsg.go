@@ -1,13 +1,14 @@
 // Package slackmsg converts Slack messages to chatnode messages. It reads Slack's markup (mrkdwn), legacy attachments and Block Kit
 // blocks, and writes plain text or the Markdown that web/static/js/messages/markdown.js renders.
 //
-// The conversion has two stages. The parsers (mrkdwn.go, blocks.go, richtext.go and attachments.go) build a document, and
+// The conversion has two stages. The parsers (mrkdwn.go, richtext.go, attachments.go and those for blocks) build a document, and
 // markdown.go writes that document. The parsers accept any JSON value in any field, because the tools that post to Slack send
 // numbers, nulls and single objects where the documentation asks for strings and arrays.
 package slackmsg
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 )
@@ -37,17 +38,49 @@ type Result struct {
 	Truncated   bool          // content beyond the limits was omitted
 }
 
-// Convert converts a message. As in Slack, the text is only a fallback if the message has blocks.
+// Convert converts a message from an export. Slack has already marked its mentions, so a plain @name is only text.
 func (c Converter) Convert(m Message) Result {
-	d := &document{Converter: c, fallback: m.Text}
+	d := &document{Converter: c}
+	d.addMessage(m)
+	return d.write(chat.TextRunesMax)
+}
+
+// addMessage adds a message. As in Slack, blocks replace the text, unless the text may say something that would otherwise be lost.
+func (d *document) addMessage(m Message) {
+	d.fallback = m.Text
+	addText := func() { d.addText(str(m.Text), str(m.Mrkdwn) != "false") }
 	d.addBlocks(m.Blocks)
 	if len(d.blocks) == 0 {
-		d.addText(str(m.Text), str(m.Mrkdwn) != "false")
+		addText()
+	} else if d.losses > 0 || d.request != nil {
+		d.addFallback(0, d.losses > 0, addText)
 	}
 	for _, a := range objects(m.Attachments) {
 		d.addAttachment(a)
 	}
-	return d.write()
+}
+
+// addFallback inserts the text that the function adds before the blocks from the given index on. It does so if the text mentions someone
+// new, or if content was lost, but not if those blocks already contain the text.
+func (d *document) addFallback(start int, lost bool, add func()) {
+	mentions, everyone := d.result.Mentions, d.result.Everyone
+	text := d.capture(add)
+	if !lost && slices.Equal(mentions, d.result.Mentions) && everyone == d.result.Everyone {
+		return
+	}
+	if !strings.Contains(wording(d.blocks[start:]), wording(text)) {
+		text[0].gap, d.blocks[start].gap = true, true
+		d.blocks = slices.Insert(d.blocks, start, text...)
+	}
+}
+
+// wording returns the words and link destinations of blocks.
+func wording(blocks []block) string {
+	var out strings.Builder
+	for _, s := range joinBlocks(blocks) {
+		out.WriteString(s.text + s.url)
+	}
+	return out.String()
 }
 
 // Text converts a text in Slack's markup.
@@ -97,6 +130,11 @@ type document struct {
 	blocks []block
 	gap    bool // the next block starts a paragraph
 	result Result
+	depth  int // the number of blocks and elements around the current one
+	losses int // the number of blocks and elements that could not be converted completely
+
+	request   *request // nil for a message from an export
+	linkNames bool     // a plain @name in the current text is a mention
 
 	fallback any               // the message's text
 	labels   map[string]string // the labels of the references in fallback; see [document.labelOf]
@@ -111,6 +149,20 @@ func (d *document) add(b block) {
 	d.blocks = append(d.blocks, b)
 }
 
+const depthMax = 32
+
+// nested calls a function that converts the content of a block or element, unless that content is nested too deeply.
+func (d *document) nested(convert func()) {
+	if d.depth == depthMax {
+		d.result.Truncated = true
+		d.losses++
+		return
+	}
+	d.depth++
+	convert()
+	d.depth--
+}
+
 // addLine adds a line unless it is empty.
 func (d *document) addLine(spans []span) {
 	if !blank(spans) {
@@ -120,6 +172,9 @@ func (d *document) addLine(spans []span) {
 
 // mention returns the text for a mention of a user.
 func (d *document) mention(id, label string) string {
+	if d.request != nil {
+		return d.mentionMember(id, label)
+	}
 	var user chat.UserID
 	var name string
 	if d.User != nil {
@@ -145,6 +200,9 @@ func (d *document) channel(id, label string) string {
 
 // broadcast returns the text for a mention of the whole conversation, or "" if the word is not such a mention.
 func (d *document) broadcast(word string) string {
+	if d.request != nil && word == "all" { // Mattermost's spelling
+		word = "channel"
+	}
 	switch word {
 	case "channel", "everyone", "group":
 		d.result.Everyone = chat.EveryoneAll

@@ -2,13 +2,13 @@ package incoming
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"mime"
-	"mime/multipart"
-	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -26,7 +26,7 @@ var errPayload = chat.E(op, chat.Invalid,
 
 // payload is a request to a Slack incoming webhook. Other fields, such as channel and icon_url, are ignored.
 type payload struct {
-	slackmsg.Message
+	slackmsg.Request
 	Username any `json:"username"`
 }
 
@@ -40,43 +40,79 @@ func (p *payload) username() string {
 // parsePayload decodes a request body. Like Slack, it does not rely on the content type: curl labels JSON as a form by default, and other
 // tools send no type at all.
 func parsePayload(contentType string, body []byte) (p payload, err error) {
-	text := trim(string(body))
-	if _, params, err := mime.ParseMediaType(contentType); err == nil && params["boundary"] != "" {
-		text = multipartPayload(body, params["boundary"])
+	if body, err = decompress(body); err != nil {
+		return p, err
 	}
-	candidates := []string{text}
-	if !strings.HasPrefix(text, "{") {
-		form, _ := url.ParseQuery(text) // returns the valid fields even if others are malformed
-		if !form.Has("payload") && (form.Has("text") || form.Has("attachments") || form.Has("blocks")) {
-			message := slackmsg.Message{Text: form.Get("text"), Attachments: form.Get("attachments"), Blocks: form.Get("blocks")}
-			return payload{message, form.Get("username")}, nil
+	_, params, _ := mime.ParseMediaType(contentType) // a malformed type has no parameters
+	var fields []field
+	switch text := trim(string(body)); {
+	case strings.HasPrefix(text, "{"):
+		fields = []field{{name: "payload", readings: []string{text}}}
+	case params["boundary"] != "":
+		fields, err = multipartFields(body, params["boundary"])
+	default:
+		fields, err = formFields(text)
+	}
+	if err != nil {
+		return p, err
+	}
+	for i := range fields {
+		fields[i].charset = cmp.Or(fields[i].charset, params["charset"])
+	}
+	at := slices.IndexFunc(fields, func(f field) bool { return f.name == "payload" })
+	if at >= 0 {
+		if err := p.decodeField(fields[at]); err != nil {
+			return p, err
 		}
-		// Shell scripts often do not encode the field, so an ampersand or a percent sign in the message breaks the form.
-		candidates = []string{trim(form.Get("payload")), trim(strings.TrimPrefix(text, "payload="))}
+		fields = slices.Delete(fields, at, at+1)
 	}
-	for _, c := range candidates {
-		if strings.HasPrefix(c, "{") && (decode(c, &p) == nil || decode(repairJSON(c), &p) == nil) {
-			return p, nil
+	if err := p.addFields(fields); err != nil {
+		return p, err
+	}
+	if at < 0 && p.Text == nil && p.MarkdownText == nil && p.Attachments == nil && p.Blocks == nil {
+		return p, errPayload
+	}
+	return p, nil
+}
+
+// decodeField decodes the first reading of a field that is a JSON object.
+func (p *payload) decodeField(f field) error {
+	for _, reading := range f.readings {
+		text, err := toUTF8(reading, f.charset)
+		if err != nil {
+			return err
+		}
+		if text = trim(text); strings.HasPrefix(text, "{") && (decode(text, p) == nil || decode(repairJSON(text), p) == nil) {
+			return nil
 		}
 	}
-	return p, errPayload
+	return errPayload
+}
+
+// addFields sets the options and content that a form has outside of the field payload.
+func (p *payload) addFields(fields []field) error {
+	content := map[string]*any{"text": &p.Text, "markdown_text": &p.MarkdownText, "attachments": &p.Attachments, "blocks": &p.Blocks}
+	options := map[string]*any{"username": &p.Username, "link_names": &p.LinkNames, "parse": &p.Parse, "mrkdwn": &p.Mrkdwn}
+	for _, f := range fields {
+		switch target := cmp.Or(content[f.name], options[f.name]); {
+		case target != nil && (*target == nil || *target == ""):
+			text, err := toUTF8(f.readings[0], f.charset)
+			if err != nil {
+				return err
+			}
+			*target = text
+		case strings.HasPrefix(f.name, "attachments") && target == nil, strings.HasPrefix(f.name, "blocks") && target == nil: // such as blocks[0][text]
+			p.Omitted = append(p.Omitted, "form fields that are not JSON")
+		case f.file != "":
+			p.Omitted = append(p.Omitted, "file "+f.file)
+		case (content[f.name] != nil || f.name == "payload") && f.readings[0] != "":
+			p.Omitted = append(p.Omitted, "repeated field "+f.name)
+		}
+	}
+	return nil
 }
 
 func trim(text string) string { return strings.Trim(text, " \t\r\n\ufeff") }
-
-func multipartPayload(body []byte, boundary string) string {
-	parts := multipart.NewReader(bytes.NewReader(body), boundary)
-	for {
-		part, err := parts.NextPart()
-		if err != nil {
-			return ""
-		}
-		if part.FormName() == "payload" {
-			content, _ := io.ReadAll(part) // a truncated part is not valid JSON
-			return trim(string(content))
-		}
-	}
-}
 
 func decode(text string, p *payload) error {
 	*p = payload{}

@@ -1,14 +1,29 @@
 package incoming
 
 import (
+	"compress/gzip"
 	"net/url"
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/chat"
 )
 
 const form = "application/x-www-form-urlencoded"
+
+const multipartForm = "multipart/form-data; boundary=B"
+
+func part(disposition, content string) string {
+	return "--B\r\nContent-Disposition: form-data; name=" + disposition + "\r\n\r\n" + content + "\r\n"
+}
+
+func gzipped(text string) string {
+	var out strings.Builder
+	w := gzip.NewWriter(&out)
+	_, _ = w.Write([]byte(text)) // a Builder does not fail
+	_ = w.Close()
+	return out.String()
+}
 
 // The requests of tools have the structure that those tools send, with other content.
 var requests = []struct{ name, contentType, body, want string }{
@@ -22,6 +37,32 @@ var requests = []struct{ name, contentType, body, want string }{
 	{
 		"multipart form", "multipart/form-data; boundary=B",
 		"--B\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"hi\"}\r\n--B--\r\n", "hi",
+	},
+	{"plus without encoding", form, `payload={"text":"C++ at 12:00+01:00"}`, "C++ at 12:00+01:00"},
+	{"plus in one word", form, `payload={"text":"+4930"}`, "+4930"},
+	{"plus for spaces", form, `payload={"text":"Build+42+failed"}`, "Build 42 failed"},
+	{"partial encoding", form, `payload={"text":"a %26 b + c"}`, "a & b + c"},
+	{"percent before hex digits", form, `payload={"text":"LIKE %bar"}`, "LIKE %bar"},
+	{"URL without encoding", form, `payload={"text":"see https://a.example/x%2Fy%20z"}`, "see https://a.example/x%2Fy%20z"},
+	{"fields around a payload", form, `token=x&payload={"text":"a&text=b; c"}&channel=d`, "a&text=b; c"},
+	{"text without encoding", form, "text=R&D; 95% https://a.example/?a=1&b=2&channel=ops", "R&D; 95% https://a.example/?a=1&b=2"},
+	{"encoded text and unknown fields", form, "a&text=x%26y+z&b=c&", "x&y z"},
+	{"repeated field", form, "text=a&text=b", "a\n\n[Cannot be shown: repeated field text]"},
+	{"nested fields", form, "text=a&attachments%5B0%5D%5Btext%5D=b", "a\n\n[Cannot be shown: form fields that are not JSON]"},
+	{"PowerShell", "application/json", "{\"text\":\"Gr\xf6\xdfe 5 \x80\"}", "Größe 5 €"},
+	{"mixed encodings", "application/json; charset=utf-8", "{\"text\":\"✅ caf\xe9\"}", "✅ café"},
+	{"Latin-1 in a form", form, "payload=" + url.QueryEscape("{\"text\":\"caf\xe9\"}"), "café"},
+	{"declared charset", form + "; charset=Windows-1251", "text=%E4%E0", "да"},
+	{"backslash byte in Shift JIS", "application/json; charset=Shift_JIS", "{\"text\":\"\x95\x5c\"}", "表"},
+	{"UTF-8 labeled as Latin-1", "text/plain; charset=ISO-8859-1", `{"text":"café"}`, "café"},
+	{"gzip", "", gzipped(`{"text":"é"}`), "é"},
+	{"part in UTF-16", multipartForm, part("text", "\xff\xfe\xe9\x00") + "--B--", "é"},
+	{"part with a charset", multipartForm, part("text\r\nContent-Type: text/plain; charset=koi8-r", "\xc4\xc1") + "--B--", "да"},
+	{"uploaded file", multipartForm, part("payload", `{"text":"a"}`) + part("f; filename=b.png", "\x89") + "--B--", "a\n\n[Cannot be shown: file b.png]"},
+	{
+		"ElastAlert", "application/json", `{"parse":"none","text":"","attachments":[{"title":"Errors","text":"@timestamp: 5",
+"fields":[{"title":"Tags","value":["a","b"]},{"title":"Host","value":{"name":"db"}}]}]}`,
+		"**Errors**\n@timestamp: 5\n**Tags**\na\nb\n**Host:** {\"name\":\"db\"}",
 	},
 	{"JSON from a shell", "", "{'text': 'it\\'s \"up\"\nC:\\dir', 'blocks': [],\n}", "it's \"up\"\nC:\\dir"},
 	{"nulls and numbers", "", `{"text":12345678901234567890,"username":null,"attachments":null,"blocks":null,"link_names":1}`, "12345678901234567890"},
@@ -57,7 +98,8 @@ var requests = []struct{ name, contentType, body, want string }{
 func TestRequests(t *testing.T) {
 	for _, r := range requests {
 		p, err := parsePayload(r.contentType, []byte(r.body))
-		if got := (slackmsg.Converter{}).Convert(p.Message).Text; err != nil || got != r.want {
+		message, _ := p.Convert(func([]chat.UserID) ([]chat.UserID, error) { return nil, nil })
+		if got := message.Text; err != nil || got != r.want {
 			t.Errorf("%s: %v\n got %q\nwant %q", r.name, err, got, r.want)
 		}
 	}
@@ -67,6 +109,20 @@ func TestMalformedRequests(t *testing.T) {
 	for _, body := range []string{"", "hello", "null", `["text"]`, `{"text":"cut`, `{"text":"a"}{"text":"b"}`, "payload=", "payload=%7B"} {
 		if _, err := parsePayload(form, []byte(body)); err == nil {
 			t.Errorf("%q was accepted", body)
+		}
+	}
+}
+
+func TestUndecodableRequests(t *testing.T) {
+	for _, r := range []struct{ contentType, body, want string }{
+		{"text/plain; charset=nonsense", "{\"text\":\"\xe9\"}", "send it as UTF-8"},
+		{"", gzipped(`{"text":"hi"}`)[:20], "damaged gzip"},
+		{"", gzipped(strings.Repeat(" ", decompressedBytesMax+1)), "exceeds the limit"},
+		{form, strings.Repeat("a=b&", fieldsMax+1), "exceeds the limit"},
+		{multipartForm, part("text", "cut"), "incomplete"},
+	} {
+		if _, err := parsePayload(r.contentType, []byte(r.body)); err == nil || !strings.Contains(err.Error(), r.want) {
+			t.Errorf("%.40q: got %v, want %q", r.body, err, r.want)
 		}
 	}
 }
@@ -83,6 +139,9 @@ func FuzzParsePayload(f *testing.F) {
 		f.Add(r.contentType, r.body)
 	}
 	f.Fuzz(func(t *testing.T, contentType, body string) {
+		if p, err := parsePayload(form, []byte("text="+url.QueryEscape(body)+"&a=b")); err != nil || p.Text != repairUTF8(body) {
+			t.Fatalf("the encoded text %q became %q: %v", body, p.Text, err)
+		}
 		p, err := parsePayload(contentType, []byte(body))
 		if name := p.username(); err == nil && (len([]rune(name)) > 40 || strings.ContainsAny(name, "\n\x00")) {
 			t.Fatalf("the username %q is invalid", name)

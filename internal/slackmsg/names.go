@@ -1,0 +1,83 @@
+package slackmsg
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/mention"
+)
+
+// This file resolves the mentions in a [Request].
+
+// member returns the first of the names that is the ID of a member, as it is or in lower case. It returns "" if there is none.
+func (r *request) member(names ...string) chat.UserID {
+	for _, name := range names {
+		if !chat.ValidUserID(name) {
+			continue
+		}
+		for _, user := range []chat.UserID{chat.UserID(name), chat.UserID(strings.ToLower(name))} {
+			if r.members[user] {
+				return user
+			}
+			r.members[user] = false
+		}
+	}
+	return ""
+}
+
+// notify records a mention. Members displace other users from a full list. The list keeps one member too many as a sign of overflow.
+func (d *document) notify(user chat.UserID) {
+	users := d.result.Mentions
+	if len(users) > chat.MentionsMax || slices.Contains(users, user) {
+		return
+	}
+	if users = append(slices.Clip(users), user); len(users) > chat.MentionsMax {
+		users = slices.DeleteFunc(users, func(u chat.UserID) bool { return !d.request.members[u] })
+	}
+	d.result.Mentions = users
+}
+
+// mentionMember returns the text for <@id> or <@id|label>. The label helps if the ID is one of Slack's.
+func (d *document) mentionMember(id, label string) string {
+	user := d.request.member(id, label)
+	if user == "" && label == "" && chat.ValidUserID(id) {
+		user = chat.UserID(id)
+	}
+	if user == "" {
+		return "@" + firstName(label, id)
+	}
+	d.notify(user)
+	return "@" + string(user)
+}
+
+// setLinkNames decides whether a plain @name is a mention, until the returned function is called. In an export it never is.
+func (d *document) setLinkNames(on bool) (restore func()) {
+	before := d.linkNames
+	d.linkNames = on && d.request != nil
+	return func() { d.linkNames = before }
+}
+
+// mentionNames records the plain mentions in a text without code and links. Words such as @timestamp that name no member are only text.
+func (d *document) mentionNames(prose string) {
+	mention.Scan[mention.Person](prose, nil, func(from, to int, _ chat.UserID) {
+		word := strings.TrimLeft(prose[from:to], mention.AtSigns)
+		if mention.Audience(word) != "" {
+			d.broadcast(strings.ToLower(word))
+		} else if user := d.request.member(word); user != "" {
+			d.notify(user)
+		}
+	})
+}
+
+// proseOf returns the ordinary text of a line that [document.inline] has split, with NUL in place of code, links and references.
+func proseOf(spans []span, special []bool) string {
+	var prose strings.Builder
+	for i, s := range spans {
+		if special[i] {
+			s.text = "\x00"
+		}
+		prose.WriteString(s.text)
+	}
+	return strings.ReplaceAll(prose.String(), "&lt;@", "\x00") // the sender has escaped this mention
+}
