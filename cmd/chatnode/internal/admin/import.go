@@ -23,7 +23,8 @@ const importHelp = `
 
 The command imports users, channels, direct conversations, threads, reactions,
 pins and attachments, with their original authors and times. It notifies no one.
-If it is interrupted, run it again: it continues without duplicates.
+If it is interrupted, run it again: it continues without duplicates. A later
+export adds what is new, and does not undo what people have changed here.
 
 Each user gets a new account without a password, unless --users or --sso-prefix
 names another account. Messages cannot be assigned to other accounts later, so
@@ -62,6 +63,8 @@ func (a *app) importCommand() *cobra.Command {
 	slackCommand.Flags().BoolVar(&forSlack.download, "download-files", false, "download the attachments, which a Slack export only links to")
 	slackCommand.Flags().StringSliceVar(&forSlack.downloadAllow, "download-allow", nil,
 		"with --download-files: private networks or IP addresses from which files may be downloaded, comma-separated")
+	slackCommand.Flags().BoolVar(&forSlack.SkipFailedDownloads, "skip-failed-downloads", false,
+		"with --download-files: omit a file that cannot be downloaded, instead of stopping the import of its conversation")
 	cmd.AddCommand(slackCommand, a.importFrom(mattermost.Open, &forMattermost, &cobra.Command{
 		Use:   "mattermost FILE",
 		Short: "Import a Mattermost bulk export",
@@ -83,6 +86,8 @@ func (a *app) importFrom(format exportFormat, f *importFlags, cmd *cobra.Command
 	fs.BoolVar(&f.RenameTaken, "rename-taken", false, "add a number to a username that belongs to an existing account, instead of stopping")
 	fs.StringVar(&f.links, "links", "", "write a CSV file with links that let the users choose their passwords; the links are valid for one day")
 	fs.StringVar(&f.Prefix, "prefix", "", "start the IDs of channels and group conversations with this text")
+	fs.BoolVar(&f.Latest, "latest", false, "treat the export as the most recent one, even if an earlier import had newer messages")
+	fs.BoolVar(&f.IncludeDeleted, "include-deleted", false, "import conversations that have been deleted here again, under new IDs")
 	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON, including every user and conversation")
 	cmd.Args = cli.ShowUsage(cobra.ExactArgs(1))
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -95,6 +100,8 @@ func (a *app) importFrom(format exportFormat, f *importFlags, cmd *cobra.Command
 			return cli.UsageError("--links cannot be used with --dry-run, which creates no accounts")
 		case len(f.downloadAllow) > 0 && !f.download:
 			return cli.UsageError("--download-allow requires --download-files")
+		case f.SkipFailedDownloads && !f.download:
+			return cli.UsageError("--skip-failed-downloads requires --download-files")
 		case f.download:
 			if f.Downloads, err = importer.NewDownloader(f.downloadAllow); err != nil {
 				return cli.UsageError(err.Error())

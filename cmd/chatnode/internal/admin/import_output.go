@@ -1,8 +1,10 @@
 package admin
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -65,6 +67,9 @@ func (a *app) printImport(r *importer.Report, withLinks bool) error {
 			}
 		}
 	}
+	if slices.ContainsFunc(r.Conversations, func(c importer.ConversationReport) bool { return c.Continued }) {
+		fmt.Fprintf(&out, "New in this run: %s.\n", describeAdded(r.Added))
+	}
 	section("Changed", r.Changed)
 	section("Omitted", r.Omitted)
 	if unchanged > 0 {
@@ -76,17 +81,37 @@ func (a *app) printImport(r *importer.Report, withLinks bool) error {
 	return a.Printf("%s", out.String())
 }
 
+func describeAdded(a importer.Added) string {
+	var parts []string
+	add := func(n int, noun string) {
+		if n == 1 {
+			parts = append(parts, "1 "+noun)
+		} else if n > 1 {
+			parts = append(parts, fmt.Sprintf("%d %ss", n, noun))
+		}
+	}
+	add(a.Messages, "message")
+	add(a.Attachments, "attachment")
+	add(a.Edits, "edit")
+	add(a.Deletions, "deletion")
+	add(a.Reactions, "reaction change")
+	add(a.Pins, "pin change")
+	add(a.Memberships, "membership change")
+	add(a.Settings, "settings change")
+	return cmp.Or(strings.Join(parts, ", "), "no changes to conversations")
+}
+
 // importFailures returns an error that lists the conversations which were not imported completely.
 func importFailures(r *importer.Report) error {
 	const listedMax = 20
 	var all []error
 	for _, c := range r.Conversations {
 		if c.Error != "" {
-			all = append(all, fmt.Errorf("%s was not imported: %s", c.Conv, c.Error))
+			all = append(all, fmt.Errorf("%s was not imported completely: %s", c.Conv, c.Error))
 		}
 	}
 	if len(all) > listedMax {
-		all = append(all[:listedMax], fmt.Errorf("%d more conversations were not imported: --json lists them all", len(all)-listedMax))
+		all = append(all[:listedMax], fmt.Errorf("%d more conversations were not imported completely: --json lists them all", len(all)-listedMax))
 	}
 	return errors.Join(all...)
 }

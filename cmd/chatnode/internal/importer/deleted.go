@@ -36,3 +36,6 @@ func omitDeletedContent(messages []source.Message) (found bool) {
 	}
 	return found
 }
+
+// deletedInExport reports whether a message was deleted in the other system. Deleting an account here does not delete its messages.
+func deletedInExport(m *source.Message) bool { return m.Deleted && !isDeleted(m.Author) }

@@ -29,8 +29,8 @@ var (
 	deniedFile  = source.Omitted("attachments", "their links require a sign-in")
 )
 
-// errDownload marks a download that may succeed later. It stops the conversation, because a file cannot be added to a message afterwards.
-var errDownload = errors.New("run the command again, or run it without --download-files to omit the remaining linked files")
+// errDownload marks a download that may succeed later. It stops the conversation.
+var errDownload = errors.New("run the command again when the link works, or pass --skip-failed-downloads to continue without such files")
 
 // NewDownloader returns the client for [Options.Downloads]. The links come from the export's authors, so it connects only to public
 // addresses and to the given networks.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,7 +30,7 @@ const (
 var (
 	lostFile     = source.Omitted("attachments", "their messages were omitted or deleted")
 	linkedFile   = source.Omitted("attachments", "only linked in the export, and --download-files is not set")
-	lateDownload = source.Omitted("attachments", "an earlier run imported their messages without --download-files, and files cannot be added")
+	failedFile   = source.Omitted("attachments", "their downloads failed repeatedly")
 	damagedFile  = source.Omitted("attachments", "unreadable in the export")
 	oversizeFile = source.Omitted("attachments", "larger than the server accepts (files.max_bytes, files.user_bytes)")
 	changedFile  = source.Omitted("attachments", "changed since an interrupted import uploaded them")
@@ -46,23 +47,8 @@ func (s *sender) unavailable(f *source.File) (_ source.Reason, omit bool) {
 	return cmp.Or(f.Missing, linkedFile), true
 }
 
-// countFiles counts the omitted files of a message that an earlier run imported, and returns the number of the other files.
-func (s *sender) countFiles(files []source.File) (attached int) {
-	for _, f := range files {
-		switch {
-		case f.Content != nil, f.URL != "" && strings.HasSuffix(s.source, withDownloads):
-			attached++
-		case f.URL != "" && s.Downloads != nil:
-			s.count(lateDownload, 1)
-		default:
-			s.count(cmp.Or(f.Missing, linkedFile), 1)
-		}
-	}
-	return attached
-}
-
 // attachFiles uploads the files of entries and attaches them. For each file that it omits, it adds a note to the message.
-func (s *sender) attachFiles(ctx context.Context, entries []entry) (attached int, err error) {
+func (s *sender) attachFiles(ctx context.Context, entries []entry) error {
 	type outcome struct {
 		entry *entry
 		chat.Attachment
@@ -74,7 +60,10 @@ func (s *sender) attachFiles(ctx context.Context, entries []entry) (attached int
 	for i := range entries {
 		e := &entries[i]
 		for j := range e.files {
-			f, id := &e.files[j], s.fileID(e.seq, j)
+			if slices.Contains(e.attached, j) {
+				continue
+			}
+			f, id := &e.files[j], s.fileID(e, j)
 			o := &outcome{entry: e, Attachment: chat.Attachment{Name: fileName(f.Name), Type: f.Type, File: id.String()}}
 			if code, _ := o.Check(); code != chat.OK {
 				o.Type = ""
@@ -90,23 +79,32 @@ func (s *sender) attachFiles(ctx context.Context, entries []entry) (attached int
 		}
 	}
 	if err := all.Wait(); err != nil {
-		return 0, err
+		return err
 	}
 	for _, o := range outcomes {
 		if o.omitted == (source.Reason{}) {
 			o.entry.Attachments = append(o.entry.Attachments, o.Attachment)
-			attached++
 			continue
 		}
-		s.count(o.omitted, 1)
-		o.entry.Text = strings.TrimPrefix(o.entry.Text+"\n[Attachment not imported: "+o.Name+"]", "\n")
+		s.attempt.Add(o.omitted, 1, s.Name)
+		o.entry.Text = withNotes(o.entry.Text, missingNote+o.Name+"]")
 	}
-	return attached, nil
+	return nil
 }
 
-// fileID returns the same UUID in every run, so that a repeated upload is recognized.
-func (s *sender) fileID(seq chat.Seq, index int) chat.ClientID {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d", s.source, seq, index))
+// fileID returns the same UUID in every run, so that a repeated upload is recognized. Its last byte is the file's position in the message,
+// because names such as image.png do not tell a later run which file is missing.
+func (s *sender) fileID(e *entry, index int) chat.ClientID {
+	if s.level4 {
+		return uuidOf(s.source, e.seq, index)
+	}
+	id := uuidOf(fmt.Sprintln(s.source, e.Ref, e.Sender, e.files[index].Name), e.seq, index)
+	id[len(id)-1] = byte(index)
+	return id
+}
+
+func uuidOf(scope string, seq chat.Seq, index int) chat.ClientID {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d", scope, seq, index))
 	sum[6], sum[8] = sum[6]&0x0f|0x80, sum[8]&0x3f|0x80 // version 8
 	return chat.ClientID(sum[:])
 }
@@ -133,7 +131,12 @@ func (s *sender) transfer(ctx context.Context, f *source.File, id chat.ClientID,
 		open, size = f.Content.Open, f.Content.Size
 	} else {
 		d, omitted, err := download(ctx, s.Downloads, f)
-		if d == nil {
+		switch { // stopping keeps the file in its message, whereas a later run can only add it in a reply
+		case s.SkipFailedDownloads && errors.Is(err, errDownload) && ctx.Err() == nil:
+			return failedFile, nil
+		case !s.SkipFailedDownloads && omitted == deniedFile:
+			return omitted, fmt.Errorf("cannot download %s (access was refused; the export's token may have been revoked): %w", fileName(f.Name), errDownload)
+		case d == nil:
 			return omitted, err
 		}
 		defer d.Close()

@@ -10,7 +10,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/wire/imports"
 )
 
 var (
@@ -34,19 +33,19 @@ var (
 type history struct {
 	*source.Conversation
 	messages []source.Message // in order; a reaction's Name is its final text, and only messages with replies have an ID
-	members  []imports.Member
-	overflow []imports.Member // the members of a channel beyond the first 10,000
-	former   []chat.UserID    // authors and reacting users who are not in members
+	members  []chat.Change
+	overflow []chat.Change // the members of a channel beyond the first 10,000
+	former   []chat.UserID // authors and reacting users who are not in members
 	creator  chat.UserID
 	losses   *source.Tally
 
-	archives        bool                      // the channel is archived, and the server supports that
-	level4Reactions map[int][]source.Reaction // by index in messages; only where feature level 4 allows other reactions
+	deletions []int64 // the times of the omitted messages that the export reports as deleted
+	level4    bool    // the history is limited to what feature level 4 supports
 }
 
 // newHistory repairs or omits what the server would reject. It modifies messages.
-func newHistory(c *source.Conversation, messages []source.Message, now time.Time, t *source.Tally) *history {
-	h := &history{Conversation: c, messages: messages, losses: t, level4Reactions: map[int][]source.Reaction{}}
+func newHistory(c *source.Conversation, messages []source.Message, now time.Time, level4 bool, t *source.Tally) *history {
+	h := &history{Conversation: c, messages: messages, losses: t, level4: level4}
 	h.repairTimes(now.UnixMilli() * 1000)
 	h.buildThreads()
 	pins := 0
@@ -56,7 +55,7 @@ func newHistory(c *source.Conversation, messages []source.Message, now time.Time
 			h.omitAnnotations(m)
 			m.Files, m.Reactions, m.Pinned = nil, nil, false
 		}
-		h.chooseReactions(i)
+		h.chooseReactions(m)
 		if m.Pinned {
 			if pins++; pins > rows.PinsMax {
 				m.Pinned = false
@@ -93,6 +92,7 @@ func (h *history) repairTimes(nowUS int64) {
 	previous := first
 	for i := range h.messages {
 		m := &h.messages[i]
+		m.Ref = refOf(m.TimeUS)
 		switch {
 		case valid(m.TimeUS):
 			previous = m.TimeUS
@@ -133,6 +133,9 @@ func (h *history) buildThreads() {
 		if reason, omit := omission(&m); omit && m.ID == 0 {
 			h.count(reason, 1)
 			h.omitAnnotations(&m)
+			if deletedInExport(&m) {
+				h.deletions = append(h.deletions, int64(m.Ref))
+			}
 			continue
 		}
 		if m.ID != 0 {
@@ -153,8 +156,7 @@ func (h *history) buildThreads() {
 	for i := range kept {
 		m := &kept[i]
 		if _, ok := started[m.Parent]; m.Parent != 0 && !ok {
-			started[m.Parent], m.ID, m.Parent = m.TimeUS, m.Parent, 0
-			h.count(orphanedReply, 1)
+			started[m.Parent], m.ID, m.Parent, m.Orphaned = m.TimeUS, m.Parent, 0, true
 		}
 	}
 }
@@ -236,7 +238,7 @@ func (h *history) chooseMembers() {
 		h.count(noMembers, 1)
 	}
 	for _, u := range users[:min(len(users), most)] {
-		member := imports.Member{User: u, Role: roles[u].String()}
+		member := chat.Change{User: u, Role: roles[u]}
 		if len(h.members) == chat.ChannelMembersMax {
 			h.overflow = append(h.overflow, member)
 			continue

@@ -1,7 +1,7 @@
 // Package importer copies an export of another chat system into a cluster, through the import API.
 //
-// The importer keeps no state of its own. The same export and options always produce the same accounts, conversation IDs and entries, and
-// the server reports how many entries of each conversation it has. Running an import again therefore completes it without duplicates.
+// The importer keeps no state of its own. It reads the log of each conversation that was imported before, and appends what the export adds
+// to it (ADR 0121). Finishing an interrupted import and importing a later export are therefore the same operation.
 package importer
 
 import (
@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -36,6 +35,9 @@ type Options struct {
 	Prefix      string       // precedes the IDs of channels and group conversations
 	Downloads   *http.Client // downloads linked files; nil omits them
 	Progress    *Progress
+
+	SkipFailedDownloads bool // omit a file that cannot be downloaded, instead of stopping its conversation
+	IncludeDeleted      bool // import conversations again that have been deleted here
 }
 
 const (
@@ -46,15 +48,7 @@ const (
 	bytesInMemory = 64 << 20
 )
 
-var (
-	emptyConversation = source.Omitted("conversations", "direct and group conversations without messages")
-	renamedChannel    = source.Changed("conversations", "the ID is in use; given a suffix")
-	directAsGroup     = source.Changed("conversations", "the direct conversation already exists; imported as a group conversation")
-)
-
-// errDiffers means that a conversation was imported before, with other messages or accounts.
-var errDiffers = errors.New("an earlier import of it used a different export or different accounts, and history cannot be added to an existing " +
-	"conversation: use the same export and options again, or pass --prefix to import a separate copy")
+var emptyConversation = source.Omitted("conversations", "direct and group conversations without messages")
 
 // run is one execution of an import.
 type run struct {
@@ -62,6 +56,10 @@ type run struct {
 	export *source.Export
 	tally  *source.Tally
 	now    time.Time
+
+	accounts    map[chat.UserID]bool // of the export's users, except deleted ones
+	earlier     map[chat.ConvID]imports.Conversation
+	belowLevel5 bool // the cluster cannot extend an import
 
 	mu      sync.Mutex // guards the following fields while conversations are imported
 	report  Report
@@ -95,14 +93,24 @@ type job struct {
 	*source.Conversation
 	attempt int  // the first attempt for [conversationID]; 1 if an earlier conversation of the export has the same ID
 	reduced bool // deleted users were removed from it
+
+	earlier imports.Conversation // zero unless it was imported before
 }
 
 func (r *run) importAll(ctx context.Context) error {
+	earlier, err := r.findEarlier(ctx)
+	if err != nil {
+		return err
+	}
+	r.accounts = map[chat.UserID]bool{}
+	for _, u := range r.export.Users {
+		r.accounts[u.Account] = !u.Deleted
+	}
 	var jobs []job
 	var total int64
 	used := map[chat.ConvID]bool{}
 	for _, c := range r.export.Conversations {
-		j := job{Conversation: c, reduced: omitDeletedMembers(c)}
+		j := job{Conversation: c, reduced: omitDeletedMembers(c), earlier: earlier[c]}
 		if j.reduced && c.Kind == chat.Direct {
 			r.tally.Add(deletedDirect, 1, c.Name)
 			continue
@@ -141,112 +149,53 @@ func (r *run) importOne(ctx context.Context, j job) error {
 		return err
 	}
 	reduced := omitDeletedContent(messages) || j.reduced
-	h := newHistory(j.Conversation, messages, r.now, r.tally)
-	s := &sender{run: r, history: h}
+	h := newHistory(j.Conversation, messages, r.now, r.belowLevel5, r.tally)
+	s := &sender{run: r, history: h, attempt: new(source.Tally)}
 	defer func() { r.Progress.skip(work(j.Conversation) - s.progress) }()
-	if len(h.messages) == 0 && h.Kind != chat.Channel {
+	if len(h.messages) == 0 && h.Kind != chat.Channel && j.earlier.Conv == "" {
 		h.count(emptyConversation, 1)
 		return nil
 	}
-	state, err := s.begin(ctx, j.attempt)
-	if reduced && state.Done && errors.Is(err, errDiffers) {
-		h.count(beforeDeletion, 1)
-		return nil
-	}
-	out := ConversationReport{Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Unchanged: state.Done}
+	err = s.begin(ctx, j)
 	if err == nil {
-		err = s.planOverflow(ctx, state)
+		err = s.sendUntilDone(ctx)
 	}
-	if err == nil {
-		err = s.planArchiving(ctx, state)
+	out := ConversationReport{
+		Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Members: len(h.members) + len(h.overflow), Counts: s.counts,
+		Continued: s.continued, Added: s.added, Unchanged: s.wasDone && err == nil && s.added == Added{},
 	}
-	h.count(level4Reaction, h.counts().Reactions-s.counts().Reactions)
-	out.Members = len(s.members) + len(s.overflow)
-	if err == nil {
-		out.Counts, err = s.send(ctx, state)
-	}
-	switch code := chat.CodeOf(err); {
+	switch {
 	case err == nil:
 	case ctx.Err() != nil:
 		return err
-	case errors.Is(err, errDiffers), errors.Is(err, errDownload), slices.Contains([]chat.Code{chat.Invalid, chat.TooLarge, chat.Exists, chat.Conflict}, code):
-		out.Error, out.Unchanged, out.Counts = humanize.Of(err), false, Counts{}
+	case errors.Is(err, errDeleted):
+		h.count(deletedConversation, 1)
+		return nil
+	case errors.Is(err, errDiffers) && reduced && s.wasDone:
+		h.count(beforeDeletion, 1)
+		return nil
+	case errors.Is(err, errDiffers), errors.Is(err, errUnrelated), errors.Is(err, errDownload), rejected(err):
+		out.Error = humanize.Of(err)
 	default:
 		return fmt.Errorf("%s: %w", s.id, err)
+	}
+	omitted, changed := s.attempt.Counts()
+	for _, c := range slices.Concat(omitted, changed) {
+		h.count(c.Reason, c.Count)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.report.Conversations = append(r.report.Conversations, out)
 	r.report.add(out.Counts)
+	r.report.Added.add(out.Added)
 	return nil
 }
 
-// withDownloads ends the source of a conversation whose import began with downloads enabled. A later run can use the other setting, and
-// needs to know whether the messages that it skips have their linked files.
-const withDownloads = ":downloads"
-
-// begin finds the conversation's ID, creates the conversation if necessary, and returns the progress of its import.
-func (s *sender) begin(ctx context.Context, first int) (state imports.State, err error) {
-	origin, full := hashOf(s.Prefix+" "+s.Origin)+":", s.history
-	for attempt := first; attempt < idAttemptsMax; attempt++ {
-		s.id, s.kind = conversationID(s.Conversation, s.Prefix, attempt)
-		state, err = s.createOrResume(ctx, origin, full)
-		switch {
-		case chat.CodeOf(err) == chat.Exists, errors.Is(err, errDiffers) && !strings.HasPrefix(state.Source, origin):
-			continue
-		case err != nil:
-		case s.kind != s.Kind:
-			s.count(directAsGroup, 1)
-		case attempt > 0:
-			s.count(renamedChannel, 1)
-		}
-		s.source = state.Source
-		return state, err
-	}
-	return state, chat.E("import", chat.Exists, "all IDs that were tried for it are in use: pass another --prefix", nil)
-}
-
-// createOrResume sets s.history to the form of the history with which the import began, or else to the fullest that the server accepts.
-func (s *sender) createOrResume(ctx context.Context, origin string, full *history) (state imports.State, err error) {
-	forms := slices.Compact([]*history{full, full.atLevel4()})
-	if len(forms) > 1 && s.Client != nil {
-		switch err := s.probe(ctx, raiseLimit); { // any entry of feature level 5 would do
-		case chat.CodeOf(err) == chat.Invalid:
-			forms = forms[1:]
-		case err != nil:
-			return state, err
-		}
-	}
-	for i, h := range forms {
-		digest, total := h.digest(s.kind)
-		same := []string{origin + digest + h.overflowDigest(), origin + digest}
-		s.history, s.source, s.total = h, same[0], total
-		if s.Downloads != nil {
-			s.source += withDownloads
-		}
-		if i == 0 {
-			state, err = s.create(ctx)
-		}
-		if err != nil || slices.Contains(same, strings.TrimSuffix(state.Source, withDownloads)) {
-			return state, err
-		}
-	}
-	s.history = full
-	return state, errDiffers
-}
-
-// create sends the conversation's first entry. A dry run sends an empty batch instead, which changes nothing but gets the same response
-// if the ID is in use.
-func (s *sender) create(ctx context.Context) (imports.State, error) {
-	var b imports.Batch
-	if s.DryRun && s.Client != nil {
-		return s.request(ctx, b)
-	}
-	for e := range s.entries(s.kind) {
-		b.Entries = append(b.Entries, e.Entry)
-		break
-	}
-	return s.post(ctx, b)
+// rejected reports whether an error concerns only one conversation.
+func rejected(err error) bool {
+	return slices.Contains([]chat.Code{
+		chat.Invalid, chat.TooLarge, chat.Exists, chat.Conflict, chat.Forbidden, chat.NotMember, chat.AlreadyMember, chat.MemberLimit, chat.LastOwner,
+	}, chat.CodeOf(err))
 }
 
 // patience is how long a request is retried after its first failure. It covers an election and the restart of a node.

@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/wire/imports"
 )
 
 // This file decides which reactions are imported.
@@ -16,13 +17,10 @@ var (
 	badReaction    = source.Omitted("reactions", "the name is missing, too long or not one word")
 	excessReaction = source.Omitted("reactions", "a message can have 100 different reactions, and a user 50 of them, each only once")
 	customReaction = source.Changed("reactions", "custom emoji; shown as :name:")
-	level4Reaction = source.Omitted("reactions", "an import that began below feature level 5 or with version 0.4.0 keeps one per user and 20 different ones "+
-		"per message; run chatnode upgrade --finalize before the import, or import a separate copy with --prefix afterwards")
 )
 
 // chooseReactions gives the reactions of a message their final texts, and omits those that the server would reject.
-func (h *history) chooseReactions(index int) {
-	m := &h.messages[index]
+func (h *history) chooseReactions(m *source.Message) {
 	if len(m.Reactions) == 0 {
 		return
 	}
@@ -44,8 +42,10 @@ func (h *history) chooseReactions(index int) {
 			h.count(customReaction, 1)
 		}
 	}
-	if fewer := limitReactions(valid, 1, rows.Level4ReactionKindsMax); !slices.Equal(fewer, m.Reactions) {
-		h.level4Reactions[index] = fewer
+	if h.level4 {
+		fewer := limitReactions(valid, 1, rows.Level4ReactionKindsMax)
+		h.count(level4Reaction, len(m.Reactions)-len(fewer))
+		m.Reactions = fewer
 	}
 }
 
@@ -62,16 +62,46 @@ func limitReactions(all []source.Reaction, userMax, kindsMax int) (kept []source
 	return kept
 }
 
-// atLevel4 returns the history with the reactions that version 0.4.0 imports. It returns h itself if they are the same.
-func (h *history) atLevel4() *history {
-	if len(h.level4Reactions) == 0 {
-		return h
+// reactionKey identifies one user's reaction to a message. Keys are equal if [chat.SameReaction] is true for their texts.
+type reactionKey struct {
+	user chat.UserID
+	text string
+}
+
+var variationSelectors = strings.NewReplacer("\ufe0e", "", "\ufe0f", "")
+
+func keyOfReaction(user chat.UserID, text string) reactionKey {
+	return reactionKey{user, variationSelectors.Replace(text)}
+}
+
+// updateReactions makes the reactions to a stored message match the export. Those that were added here count towards the limits.
+func (w *writer) updateReactions(m *source.Message, old *storedMessage) {
+	if len(m.Reactions) == 0 && len(old.reactions) == 0 {
+		return
 	}
-	old := &history{Conversation: h.Conversation, messages: slices.Clone(h.messages), losses: new(source.Tally)}
-	for i, reactions := range h.level4Reactions {
-		old.messages[i].Reactions = reactions
+	exported, byUser, kinds := map[reactionKey]bool{}, map[chat.UserID]int{}, map[string]bool{}
+	for _, r := range m.Reactions {
+		exported[keyOfReaction(r.User.Account, r.Name)] = true
 	}
-	old.chooseMembers() // their order depends on who has reacted; h has already counted the losses
-	old.losses = h.losses
-	return old
+	for key, f := range old.reactions {
+		withdrawn := !exported[key] && !m.Quoted && !m.MoreReactions && w.accounts[key.user]
+		if withdrawn && acceptsFlag(w, "reactions", f, false) {
+			w.write(imports.Entry{Type: imports.Unreact, Sender: key.user, Target: old.seq, Text: key.text})
+		} else if f.now {
+			byUser[key.user], kinds[key.text] = byUser[key.user]+1, true
+		}
+	}
+	for _, r := range m.Reactions {
+		key := keyOfReaction(r.User.Account, r.Name)
+		switch f := old.reactions[key]; {
+		case f.now:
+			w.present.Reactions++
+		case !acceptsFlag(w, "reactions", f, true):
+		case byUser[key.user] >= chat.OwnReactionsMax, !kinds[key.text] && len(kinds) >= chat.ReactionKindsMax:
+			w.count(excessReaction, 1)
+		default:
+			byUser[key.user], kinds[key.text] = byUser[key.user]+1, true
+			w.write(imports.Entry{Type: imports.React, Sender: key.user, Target: old.seq, Text: r.Name})
+		}
+	}
 }

@@ -2,24 +2,42 @@ package importer
 
 import (
 	"context"
+	"math"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
 // batchBytesMax is the size at which a batch ends. Together with the largest entry, it stays below the limit of a Raft command.
 const batchBytesMax = 512 << 10
 
+// errMoved means that a batch was not applied, because its response was lost before, or because another importer is running.
+var errMoved = chat.E("import", chat.Conflict, "the conversation was replaced or restored during the import: run the command again", nil)
+
 // sender sends the entries of one conversation.
 type sender struct {
 	*run
 	*history
-	id       chat.ConvID
-	kind     chat.Kind
-	source   string
-	total    chat.Seq // the number of entries
-	progress int64    // the part of the conversation's work that has been reported
+	id        chat.ConvID
+	kind      chat.Kind
+	source    string
+	stored    stored        // as of the start of the current attempt
+	state     imports.State // as of the last response
+	continued bool          // an earlier run created the conversation
+	wasDone   bool          // and completed it
+	added     Added
+	progress  int64 // the part of the conversation's work that has been reported
+
+	// The remaining fields start over with each attempt.
+	attempt *source.Tally
+	counts  Counts
+	shifts  []shift
 }
+
+// shift records that people wrote in the conversation during its import, so that entries have higher numbers than planned.
+type shift struct{ from, by chat.Seq }
 
 // batch collects entries up to the limits of the import API.
 type batch struct {
@@ -39,69 +57,132 @@ func (b *batch) add(e entry) bool {
 	return true
 }
 
-// send sends the entries that the server does not have yet, and counts the content of the whole conversation.
-func (s *sender) send(ctx context.Context, state imports.State) (Counts, error) {
-	counts := s.counts()
-	s.advance(state.Head, s.Progress.skip)
-	var b batch
-	flush := func(last bool) (err error) {
-		var attached int
-		state, attached, err = s.sendBatch(ctx, state, b.entries, last)
-		counts.Attachments += attached
-		s.advance(state.Head, s.Progress.add)
-		b = batch{entries: b.entries[:0]}
+// sendUntilDone sends what the server lacks. A rejection can result from a concurrent change, such as the deletion of a message that was
+// about to be edited, so it starts over as long as that makes progress.
+func (s *sender) sendUntilDone(ctx context.Context) error {
+	const stallsMax = 3
+	if s.continued && !s.level4 {
+		if err := s.reload(ctx, math.MaxUint64); err != nil {
+			return err
+		}
+		if !s.related() {
+			return errUnrelated
+		}
+	}
+	s.wasDone = s.state.Done
+	start := s.stored.Head
+	for stalls := 0; ; {
+		before := s.state.Head
+		rejection := s.send(ctx)
+		if !rejected(rejection) {
+			return rejection
+		}
+		if err := s.reload(ctx, start); err != nil {
+			return err
+		}
+		if s.state.Head <= before {
+			stalls++
+		}
+		if stalls == stallsMax {
+			return rejection
+		}
+	}
+}
+
+// reload finds out what the server has. See [sender.load] for `since`.
+func (s *sender) reload(ctx context.Context, since chat.Seq) (err error) {
+	if s.level4 {
+		s.state, err = s.request(ctx, imports.Batch{})
 		return err
 	}
-	for e := range s.entries(s.kind) {
-		if e.seq > state.Head && !b.add(e) {
-			if err := flush(false); err != nil {
-				return counts, err
-			}
-			if e.seq > state.Head { // otherwise a second importer is ahead of this one
-				b.add(e)
-			}
-		}
-		if e.seq <= state.Head {
-			counts.Attachments += s.countFiles(e.files)
-		}
+	if err = s.load(ctx, since); chat.CodeOf(err) == chat.NotFound {
+		return errDeleted
 	}
-	if state.Done {
-		return counts, nil
-	}
-	err := flush(true)
-	return counts, err
+	s.state = imports.State{Source: s.stored.Source, Head: s.stored.Head, Done: s.stored.Done}
+	return err
 }
 
-// sendBatch uploads the files of consecutive entries, and sends the entries until the server has them all.
-func (s *sender) sendBatch(ctx context.Context, state imports.State, entries []entry, last bool) (_ imports.State, attached int, err error) {
-	if attached, err = s.attachFiles(ctx, entries); err != nil {
-		return state, 0, err
-	}
-	for end := state.Head + chat.Seq(len(entries)); state.Head < end || last && !state.Done; {
-		b := imports.Batch{After: state.Head, Last: last}
-		for _, e := range entries {
-			if e.seq > state.Head {
-				b.Entries = append(b.Entries, e.Entry)
+// send makes one attempt to send what the server lacks, and counts the content of the whole conversation.
+func (s *sender) send(ctx context.Context) (err error) {
+	s.attempt, s.counts, s.shifts = new(source.Tally), Counts{}, nil
+	w, head := s.newWriter(s.attempt), s.state.Head
+	var b batch
+	for e := range w.entries {
+		if e.seq <= head {
+			s.countEarlier(&e)
+			s.advance(w.position, s.Progress.skip)
+		} else if !b.add(e) {
+			if err = s.sendBatch(ctx, b.entries, false); err != nil {
+				break
 			}
+			s.advance(w.position, s.Progress.add)
+			b = batch{entries: b.entries[:0]}
+			b.add(e)
 		}
-		next, err := s.post(ctx, b)
-		switch {
-		case err != nil:
-			return state, 0, err
-		case next.Source != s.source, next.Head < state.Head, next.Head == state.Head && next.Done == state.Done:
-			return state, 0, chat.E("import", chat.Conflict, "the conversation was replaced or restored during the import: run the command again", nil)
-		}
-		state = next
 	}
-	return state, attached, nil
+	s.counts.add(w.present)
+	if err == nil && (len(b.entries) > 0 || !s.state.Done || !s.level4 && s.export.AsOfMS > s.stored.AsOfMS) {
+		err = s.sendBatch(ctx, b.entries, true)
+	}
+	if err != nil {
+		return err
+	}
+	s.advance(len(s.messages), s.Progress.add)
+	return s.sendLateFiles(ctx, w.lateFiles)
 }
 
-// post sends one batch. In a dry run, it returns the state that the server would have afterwards.
-func (s *sender) post(ctx context.Context, b imports.Batch) (imports.State, error) {
-	if s.DryRun {
-		return imports.State{Source: s.source, Head: b.After + chat.Seq(len(b.Entries)), Done: b.Last}, ctx.Err()
+// sendBatch uploads the files of consecutive entries, and appends the entries.
+func (s *sender) sendBatch(ctx context.Context, entries []entry, last bool) error {
+	if err := s.attachFiles(ctx, entries); err != nil {
+		return err
 	}
-	return s.request(ctx, b)
+	for i := range entries {
+		entries[i].Target = s.actual(entries[i].Target)
+	}
+	if err := s.post(ctx, entries, last); err != nil || len(entries) == 0 {
+		return err
+	}
+	if end := entries[len(entries)-1].seq; s.actual(end) != s.state.Head {
+		s.shifts = append(s.shifts, shift{from: entries[0].seq, by: s.state.Head - end})
+	}
+	return nil
+}
+
+// actual converts a planned sequence number to the one by which the next batch refers to the entry.
+func (s *sender) actual(planned chat.Seq) chat.Seq {
+	for _, shift := range slices.Backward(s.shifts) {
+		if planned >= shift.from {
+			return planned + shift.by
+		}
+	}
+	return planned
+}
+
+// post appends and counts entries. A dry run only counts them.
+func (s *sender) post(ctx context.Context, entries []entry, last bool) (err error) {
+	b := imports.Batch{After: s.state.Head, Last: last, Extend: !s.level4, Entries: make([]imports.Entry, len(entries))}
+	if last && !s.level4 {
+		b.AsOfMS = s.export.AsOfMS
+	}
+	for i := range entries {
+		b.Entries[i] = entries[i].Entry
+	}
+	next := imports.State{Applied: true, Head: b.After + chat.Seq(len(entries)), Done: last || s.state.Done}
+	if !s.DryRun {
+		next, err = s.request(ctx, b)
+	}
+	switch {
+	case err != nil:
+		return err
+	case !next.Applied:
+		return errMoved
+	}
+	s.state = next
+	for i := range entries {
+		s.counts.count(&entries[i])
+		s.added.count(&entries[i].Entry)
+	}
+	return ctx.Err()
 }
 
 // request sends one batch to the server, even in a dry run.
@@ -111,31 +192,9 @@ func (s *sender) request(ctx context.Context, b imports.Batch) (state imports.St
 	return state, err
 }
 
-// probe fails with `invalid` if the server does not support the fields of an entry. A batch from another source changes nothing.
-func (s *sender) probe(ctx context.Context, e imports.Entry) error {
-	b := imports.Batch{Source: "probe", After: 1, Entries: []imports.Entry{e}}
-	return retry(ctx, func() error { return s.Client.Post(ctx, imports.BatchPath(s.id), b, new(imports.State)) })
-}
-
-// advance reports the progress up to the entry head.
-func (s *sender) advance(head chat.Seq, report func(work int64)) {
-	now := work(s.Conversation) * int64(head) / int64(s.total)
+// advance reports the progress up to the message with the given index.
+func (s *sender) advance(position int, report func(work int64)) {
+	now := work(s.Conversation) * int64(position+1) / int64(len(s.messages)+1)
 	report(now - s.progress)
 	s.progress = now
-}
-
-// counts counts the content of a history, except its attachments.
-func (h *history) counts() (c Counts) {
-	for i := range h.messages {
-		m := &h.messages[i]
-		c.Messages++
-		c.Reactions += len(m.Reactions)
-		if m.Parent != 0 {
-			c.Replies++
-		}
-		if m.Pinned {
-			c.Pins++
-		}
-	}
-	return c
 }

@@ -99,6 +99,9 @@ type Message struct {
 
 	Quoted        bool // known only from the copy in another message, which may be outdated or incomplete
 	MoreReactions bool // the message may have reactions that the export does not list
+
+	Orphaned bool   // set by the importer: a reply whose thread is not in the export, and which has taken over the thread's ID
+	Ref      uint64 // likewise: identifies the message in later imports
 }
 
 // Reaction is one user's reaction to a message.

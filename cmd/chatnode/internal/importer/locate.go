@@ -1,0 +1,158 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+// This file decides into which conversation each conversation of the export is imported.
+
+var (
+	renamedChannel      = source.Changed("conversations", "the ID is in use; given a suffix")
+	directAsGroup       = source.Changed("conversations", "the direct conversation already exists; imported as a group conversation")
+	deletedConversation = source.Omitted("conversations", "deleted here since an earlier import; --include-deleted imports them again")
+)
+
+var (
+	errDeleted   = errors.New("the conversation has been deleted")
+	errUnrelated = errors.New("an earlier import of it had other users, so it may come from another workspace or server: " +
+		"map the users to the same accounts, or pass --prefix to import it separately")
+)
+
+// originOf returns the part of a conversation's [imports.Batch.Source] before the first colon.
+func (r *run) originOf(c *source.Conversation) string { return hashOf(r.Prefix + " " + c.Origin) }
+
+// anchorOf returns the rest of the source at feature level 5.
+func (r *run) anchorOf(c *source.Conversation) string {
+	if c.Anchor == "" {
+		return ""
+	}
+	return hashOf(r.Prefix + " " + c.Anchor)
+}
+
+// listEarlier returns the conversations of all earlier imports, and finds out whether the cluster can extend them.
+func (r *run) listEarlier(ctx context.Context) (all []imports.Conversation, _ error) {
+	for after := ""; r.Client != nil; {
+		var page imports.List
+		err := retry(ctx, func() error { return r.Client.Get(ctx, imports.ListPath+"?after="+url.QueryEscape(after), &page) })
+		if reason, _ := chat.ReasonOf(err); chat.CodeOf(err) == chat.NotFound || reason == chat.ReasonUpgradeRequired {
+			r.belowLevel5 = true
+			return nil, nil
+		}
+		all, after = append(all, page.Conversations...), page.Next
+		if err != nil || after == "" {
+			return all, err
+		}
+	}
+	return nil, nil
+}
+
+// findEarlier finds the conversations of the export that were imported before, even if they have been renamed. An anchor takes precedence,
+// because another channel can have taken over the old name, and its members must not get the old history.
+func (r *run) findEarlier(ctx context.Context) (map[*source.Conversation]imports.Conversation, error) {
+	list, err := r.listEarlier(ctx)
+	r.earlier = map[chat.ConvID]imports.Conversation{}
+	byOrigin, byAnchor, anchors := map[string][]imports.Conversation{}, map[string][]imports.Conversation{}, map[string]int{}
+	for _, c := range list {
+		r.earlier[c.Conv] = c
+		if origin, anchor, _ := strings.Cut(c.Source, ":"); !c.Deleted || !r.IncludeDeleted {
+			byOrigin[origin], byAnchor[anchor] = append(byOrigin[origin], c), append(byAnchor[anchor], c)
+		}
+	}
+	for _, c := range r.export.Conversations {
+		anchors[c.Anchor]++
+	}
+	found, claimed := map[*source.Conversation]imports.Conversation{}, map[chat.ConvID]bool{}
+	for _, c := range r.export.Conversations {
+		if same := byAnchor[r.anchorOf(c)]; c.Anchor != "" && anchors[c.Anchor] == 1 && len(same) == 1 {
+			found[c], claimed[same[0].Conv] = same[0], true
+		}
+	}
+	for _, c := range r.export.Conversations {
+		for _, same := range byOrigin[r.originOf(c)] {
+			if best, ok := found[c]; !claimed[same.Conv] && (!ok || best.Deleted && !claimed[best.Conv]) {
+				found[c] = same
+			}
+		}
+	}
+	return found, err
+}
+
+// begin finds the conversation's ID, and creates the conversation unless it was imported before.
+func (s *sender) begin(ctx context.Context, j job) (err error) {
+	if j.earlier.Deleted {
+		return errDeleted
+	}
+	if j.earlier.Conv != "" {
+		s.id, s.kind, s.continued = j.earlier.Conv, s.Kind, true
+		return nil
+	}
+	if s.level4 {
+		s.limitToLevel4()
+	}
+	origin := s.originOf(s.Conversation) + ":"
+	for attempt := j.attempt; attempt < idAttemptsMax; attempt++ {
+		s.id, s.kind = conversationID(s.Conversation, s.Prefix, attempt)
+		if other, taken := s.earlier[s.id]; taken && other.Source == "" && !s.IncludeDeleted {
+			return errDeleted // only its ID remains, which is the one that this conversation would have had
+		} else if taken {
+			continue
+		}
+		s.source = origin + s.anchorOf(s.Conversation)
+		if s.level4 {
+			s.source = origin + s.digest()
+		}
+		switch err := s.create(ctx); {
+		case chat.CodeOf(err) == chat.Exists, err == nil && !strings.HasPrefix(s.state.Source, origin):
+			continue
+		case err != nil:
+			return err
+		case s.kind != s.Kind:
+			s.count(directAsGroup, 1)
+		case attempt > 0:
+			s.count(renamedChannel, 1)
+		}
+		s.continued = !s.state.Applied
+		return s.checkDigest()
+	}
+	return chat.E("import", chat.Exists, "all IDs that were tried for it are in use: pass another --prefix", nil)
+}
+
+// create sends the conversation's first entry. A dry run sends an empty batch instead, which changes nothing but gets the same response
+// if the ID is in use.
+func (s *sender) create(ctx context.Context) (err error) {
+	var b imports.Batch
+	if !s.DryRun {
+		b.Entries = []imports.Entry{s.firstEntry(s.kind)}
+	}
+	s.state = imports.State{}
+	if s.Client != nil {
+		s.state, err = s.request(ctx, b)
+	}
+	if s.DryRun && s.state.Head == 0 {
+		s.state = imports.State{Applied: true, Source: s.source, Head: 1}
+	}
+	return err
+}
+
+// related reports whether the stored conversation can be the exported one. Two Mattermost servers can have channels with the same names.
+func (s *sender) related() bool {
+	if s.kind == chat.Direct {
+		return !slices.ContainsFunc(s.members, func(m chat.Change) bool { return !s.stored.members[m.User].known })
+	}
+	strangers := false
+	for u, f := range s.stored.members {
+		if f.known && s.accounts[u] {
+			return true
+		}
+		strangers = strangers || f.known && !f.local
+	}
+	return !strangers
+}
