@@ -1,0 +1,96 @@
+//go:build e2e
+
+package compat
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/chatnode/chatnode/bench/exportgen"
+	"github.com/chatnode/chatnode/client/backend"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
+)
+
+// TestReleasedImportsContinue finishes and extends imports that a released binary has begun or completed.
+func TestReleasedImportsContinue(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, func(t *testing.T, old release) {
+		t.Helper()
+		if old.level != fsm.Level4 {
+			return
+		}
+		c, n := single(t, "segment", old.binary)
+		n.Start(t)
+		c.WaitHealthy(t)
+		first, later := slackExport(t, 0), slackExport(t, 10)
+		expect := func(binary, addr, file, prefix, want string) {
+			t.Helper()
+			stdout, stderr, code := clustertest.RunBinary(t, binary, "import", "slack", file, "--prefix", prefix, "--addr", addr, "--token", c.AdminToken(t))
+			if got := fmt.Sprint(stdout, stderr, "exit ", code); !strings.Contains(got, want) {
+				t.Errorf("importing with the prefix %s does not print %q:\n%s", prefix, want, got)
+			}
+		}
+		expect(old.binary, n.URL(), first, "complete-", "exit 0")
+		expect(old.binary, n.URL(), first, "deleted-", "exit 0")
+		expect(old.binary, twoBatchesOnly(t, n), first, "early-", "exit 1")
+		expect(old.binary, twoBatchesOnly(t, n), first, "late-", "exit 1")
+		app, err := backend.New(backend.Config{Addresses: c.Addrs(), Secret: []byte(clustertest.Secret)})
+		noError(t, err)
+		_, err = app.DeleteConversation(t.Context(), "deleted-channel-0")
+		noError(t, err)
+
+		current := clustertest.Binary(t)
+		expect(current, n.URL(), first, "early-", "exit 0")
+		n.Stop(t)
+		n.Binary = now
+		n.Start(t)
+		expect(current, n.URL(), later, "complete-", "run chatnode upgrade --finalize, and repeat the import\nexit 1")
+		raise(t, c)
+		expect(current, n.URL(), first, "late-", "exit 0")
+		for _, prefix := range []string{"complete-", "early-", "late-"} {
+			expect(current, n.URL(), first, prefix, "New in this run: no changes")
+			expect(current, n.URL(), later, prefix, "New in this run: 10 messages")
+		}
+		expect(current, n.URL(), later, "deleted-", "1  conversations: deleted here")
+		if info, err := app.Conversation(t.Context(), "late-channel-0"); err != nil || info.MsgNo != 1010 || info.MemberCount != 110 {
+			t.Errorf("the finished import has %d messages and %d members: %v", info.MsgNo, info.MemberCount, err)
+		}
+		n.Stop(t)
+		check(t, n)
+	})
+}
+
+func slackExport(t *testing.T, added int) string {
+	t.Helper()
+	f, err := os.Create(filepath.Join(t.TempDir(), "export.zip"))
+	noError(t, err)
+	defer f.Close()
+	noError(t, exportgen.Config{Messages: 1000, PerChannel: 1000, Users: 110, Added: added}.Slack(f))
+	return f.Name()
+}
+
+// twoBatchesOnly returns the address of a proxy that interrupts an import.
+func twoBatchesOnly(t *testing.T, n *clustertest.Node) string {
+	t.Helper()
+	node, err := url.Parse(n.URL())
+	noError(t, err)
+	var batches atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/v1/admin/import/") && batches.Add(1) > 2 {
+			http.Error(w, `{"type":"error","code":"invalid","message":"interrupted"}`, http.StatusBadRequest)
+			return
+		}
+		httputil.NewSingleHostReverseProxy(node).ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
