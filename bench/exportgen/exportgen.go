@@ -19,6 +19,10 @@ type Config struct {
 	PerChannel int // messages per channel
 	Users      int // every user is a member of the first channel, and at most 50 are members of each other channel
 	Seed       uint64
+
+	// These fields describe a later export of the same workspace.
+	Added     int  // further messages per channel
+	OnlyAdded bool // omit the earlier messages, like a Slack export of a date range
 }
 
 const (
@@ -37,7 +41,17 @@ func User(n int) string { return fmt.Sprintf("user%d", n) }
 
 func slackID(n int) string { return fmt.Sprintf("U%08d", n) }
 
-func (c Config) channels() int { return (c.Messages + c.PerChannel - 1) / c.PerChannel }
+// Channels returns the number of channels.
+func (c Config) Channels() int { return (c.Messages + c.PerChannel - 1) / c.PerChannel }
+
+// span returns the number of a channel's first exported message, and the number of all its messages.
+func (c Config) span(channel int) (first, count int) {
+	count = min(c.PerChannel, c.Messages-channel*c.PerChannel)
+	if c.OnlyAdded {
+		first = count
+	}
+	return first, count + c.Added
+}
 
 func (c Config) members(channel int) int {
 	if channel == 0 {
@@ -58,7 +72,8 @@ var words = strings.Fields(`the a to of and in is it for on that this with we yo
 	meeting tomorrow today thanks please issue fix branch customer report server database latency design document question update`)
 
 // message generates the message number n of a channel. Its text ends with a word that no other message has.
-func (c Config) message(r *rand.Rand, channel, n int) message {
+func (c Config) message(channel, n int) message {
+	r := rand.New(rand.NewPCG(c.Seed, uint64(channel)<<32|uint64(n)))
 	m := message{timeS: firstMessageS + int64(n)*24*60*60/messagesPerDay, user: r.IntN(c.members(channel)), reactor: -1}
 	for range 3 + r.IntN(20) {
 		m.text += words[r.IntN(len(words))] + " "
@@ -75,7 +90,7 @@ func isReply(n int) bool { return n%5 == 4 }
 
 // Slack writes a Slack export as a zip file.
 func (c Config) Slack(w io.Writer) error {
-	z, r := zip.NewWriter(w), rand.New(rand.NewPCG(c.Seed, 0))
+	z := zip.NewWriter(w)
 	var err error
 	write := func(name string, content []object) {
 		var f io.Writer
@@ -95,16 +110,16 @@ func (c Config) Slack(w io.Writer) error {
 	}
 	write("users.json", users)
 	var lists [2][]object
-	for channel := range c.channels() {
+	for channel := range c.Channels() {
 		lists[channel%2] = append(lists[channel%2], object{
 			"id": fmt.Sprintf("C%08d", channel), "name": Channel(channel), "created": firstMessageS, "creator": ids[0], "members": ids[:c.members(channel)],
 		})
-		count := min(c.PerChannel, c.Messages-channel*c.PerChannel)
+		first, count := c.span(channel)
 		var day []object
-		for n := range count {
-			m := c.message(r, channel, n)
+		for n := first; n < count; n++ {
+			m := c.message(channel, n)
 			day = append(day, m.slack(n))
-			if len(day) == messagesPerDay || n == count-1 {
+			if (n+1)%messagesPerDay == 0 || n == count-1 {
 				write(Channel(channel)+"/"+time.Unix(firstMessageS, 0).UTC().AddDate(0, 0, n/messagesPerDay).Format(time.DateOnly)+".json", day)
 				day = nil
 			}
@@ -140,35 +155,35 @@ func (m message) slack(n int) object {
 
 // Mattermost writes a Mattermost export as a JSON Lines file, in which the posts of all channels are interleaved.
 func (c Config) Mattermost(w io.Writer) error {
-	out, r := bufio.NewWriter(w), rand.New(rand.NewPCG(c.Seed, 0))
+	out := bufio.NewWriter(w)
 	e := json.NewEncoder(out)
 	write := func(kind string, value any) {
 		_ = e.Encode(object{"type": kind, kind: value}) // Flush returns the error
 	}
 	write("version", 1)
 	write("team", object{"name": "team", "display_name": "Team", "type": "O"})
-	for channel := range c.channels() {
+	for channel := range c.Channels() {
 		write("channel", object{"team": "team", "name": Channel(channel), "display_name": Channel(channel), "type": []string{"O", "P"}[channel%2]})
 	}
 	for u := range c.Users {
 		var channels []object
-		for channel := range c.channels() {
+		for channel := range c.Channels() {
 			if u < c.members(channel) {
 				channels = append(channels, object{"name": Channel(channel), "roles": "channel_user"})
 			}
 		}
 		write("user", object{"username": User(u), "email": User(u) + "@example.org", "teams": []object{{"name": "team", "channels": channels}}})
 	}
-	for n := c.PerChannel - 1; n >= 0; n-- {
-		for channel := range c.channels() {
-			count := min(c.PerChannel, c.Messages-channel*c.PerChannel)
-			if n >= count || isReply(n) {
+	for n := c.PerChannel + c.Added - 1; n >= 0; n-- {
+		for channel := range c.Channels() {
+			first, count := c.span(channel)
+			if n+1 < first || n >= count || isReply(n) {
 				continue
 			}
-			post := c.message(r, channel, n).mattermost()
+			post := c.message(channel, n).mattermost()
 			post["team"], post["channel"] = "team", Channel(channel)
 			if isReply(n+1) && n+1 < count {
-				post["replies"] = []object{c.message(r, channel, n+1).mattermost()}
+				post["replies"] = []object{c.message(channel, n+1).mattermost()}
 			}
 			write("post", post)
 		}

@@ -80,7 +80,7 @@ func TestAccountsAndAttachments(t *testing.T) {
 			t.Errorf("an account was created:\n%s", users)
 		}
 		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken"), "--download-files is not set", "2 of the accounts have no password yet")
-		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken", "--download-files"), "0  attachments\n", "files cannot be added")
+		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken", "--download-files"), "0  attachments\n", "private network addresses")
 		contains(t, c.get(t, "ann", "/v1/conversations/board/messages"), "not_found")
 		c.reads(t, c.Token(t, "ann-2"), "board")
 		contains(t, c.run(t, 1, "user", "add", "abe", "--link"), "user reset")

@@ -37,7 +37,7 @@ func TestDryRunPredictsTheImport(t *testing.T) {
 	contains(t, c.run(t, 0, "import", "slack", export, "--dry-run"), "already imported 2 of the 2 conversations")
 
 	files["general/2020-09-14.json"] = `[{"user":"U1","text":"newer","ts":"1600100000.000100"}]`
-	contains(t, c.run(t, 1, "import", "slack", folder(t, files), "--dry-run"), "used a different export")
+	contains(t, c.run(t, 0, "import", "slack", folder(t, files), "--dry-run"), "New in this run: 1 message.")
 }
 
 // The server limits the concurrent uploads of a user. With large files, an upload that it rejects would run out of retries.

@@ -22,7 +22,7 @@ func TestArchivedChannelResumes(t *testing.T) {
 		}
 		return all, nil
 	}
-	for level, post := range map[fsm.Level]chat.Permission{fsm.Level4: chat.PermitAdmins, fsm.Level5: ""} {
+	for level, post := range map[fsm.Level]chat.Permission{fsm.Level4: chat.PermitMembers, fsm.Level5: ""} {
 		store := accounttest.NewAt(t, level)
 		_, omitted := importInto(t, store, c, func(c *conv.Import) bool { return !c.Last })
 		if (len(omitted) > 0) != (level == fsm.Level4) {
@@ -31,7 +31,7 @@ func TestArchivedChannelResumes(t *testing.T) {
 		store.Finalize(t)
 		got, _ := importInto(t, store, c, everyBatch)
 		info, err := router.Ask(t.Context(), store, reads.InfoQuery{Conv: "all", User: reads.App})
-		if err != nil || got.Error != "" || info.MsgNo != imports.EntriesMax || info.Archived != (level == fsm.Level5) || info.Permissions.Post != post {
+		if err != nil || got.Error != "" || info.MsgNo != imports.EntriesMax || !info.Archived || info.Permissions.Post != post {
 			t.Errorf("begun at level %d: %+v, %+v, %v", level, got, info, err)
 		}
 		must(t, store.Verify())

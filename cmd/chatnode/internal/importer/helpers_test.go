@@ -145,13 +145,12 @@ func convert(tb testing.TB, open format, path string) (out converted, err error)
 		describe(c, r.tally)
 		messages, err := c.Read(r.tally)
 		must(tb, err)
-		s := &sender{run: r, history: newHistory(c, messages, r.now, r.tally)}
+		s := &sender{run: r, history: newHistory(c, messages, r.now, false, r.tally), attempt: r.tally}
 		for attempt := 0; attempt == 0 || out.convs[s.id] != nil; attempt++ {
 			s.id, s.kind = conversationID(c, "", attempt)
 		}
-		entries := slices.Collect(s.entries(s.kind))
-		_, err = s.attachFiles(tb.Context(), entries)
-		must(tb, err)
+		entries := slices.Collect(s.newWriter(r.tally).entries)
+		must(tb, s.attachFiles(tb.Context(), entries))
 		for some := range slices.Chunk(entries, 3) {
 			batch := imports.Batch{Source: "test", After: some[0].seq - 1}
 			for _, e := range some {
@@ -192,7 +191,7 @@ func (e entry) String() string {
 	add(e.Text+e.Topic != "", "%.80q", e.Text+e.Topic)
 	add(e.Mentions != nil, "@%v", e.Mentions)
 	add(e.Public, "public")
-	add(e.AdminsOnly, "admins-only")
+	add(e.Archived, "archived")
 	for _, a := range e.Attachments {
 		add(true, "+%s", a.Name)
 	}

@@ -64,7 +64,7 @@ group-520078b68f9f
 red-404
   1 +0s ann create channel "Secret (Red)"
   2 +0s ann members [{ann owner}]
-  3 +0s ann settings admins-only
+  3 +0s ann settings archived
 red-town-square
   1 +0s bob create channel "Town Square (Red)"
   2 +0s bob members [{gone writer} {ci writer} {cy writer}]

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"testing"
 	"time"
 
@@ -44,6 +45,15 @@ func importCrowd(t *testing.T, store *accounttest.Store, members int, before fun
 func importInto(t *testing.T, store *accounttest.Store, c *source.Conversation, before func(*conv.Import) bool) (ConversationReport, []source.Count) {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			after, _ := strconv.Atoi(r.URL.Query().Get("after"))
+			log, err := router.Ask(r.Context(), store, reads.ImportLogQuery{Conv: "all", After: chat.Seq(after)})
+			if err != nil {
+				t.Error(err)
+			}
+			w.Write(log)
+			return
+		}
 		var b imports.Batch
 		json.NewDecoder(r.Body).Decode(&b)
 		c, err := admin.ImportCommand("all", &b)
@@ -62,6 +72,7 @@ func importInto(t *testing.T, store *accounttest.Store, c *source.Conversation, 
 	defer server.Close()
 	client := &adminclient.Client{Base: server.URL}
 	r := &run{Options: Options{Client: client, Progress: new(Progress)}, tally: new(source.Tally), now: time.Now()}
+	r.export, r.belowLevel5, r.accounts = new(source.Export), store.Level() < fsm.Level5, map[chat.UserID]bool{c.Members[0].Account: true}
 	must(t, r.importOne(t.Context(), job{Conversation: c}))
 	omitted, _ := r.tally.Counts()
 	return r.report.Conversations[0], omitted
@@ -79,7 +90,6 @@ func TestLargeChannelResumes(t *testing.T) {
 			}
 		})
 	}
-	// The first run has the source that version 0.4.0 computes, because it knows only 10,000 members.
 	importCrowd(t, store, chat.ChannelMembersMax, func(c *conv.Import) bool { return c.After < 50 })
 	importCrowd(t, store, crowdSize, func(c *conv.Import) bool {
 		if c.Last {
@@ -104,7 +114,7 @@ func TestLargeChannelResumes(t *testing.T) {
 	propose(chat.OK, fsmtest.Change("all", crowdUser(0), fsmtest.IDv4(1), chat.NoRole, crowdUser(crowdSize-1)))
 	got, omitted := importCrowd(t, store, crowdSize, everyBatch)
 	info, err := router.Ask(t.Context(), store, reads.InfoQuery{Conv: "all", User: reads.App})
-	if err != nil || info.MemberCount != crowdSize-1 || !got.Unchanged || len(omitted) > 0 {
+	if err != nil || info.MemberCount != crowdSize-1 || !got.Unchanged || len(omitted) != 1 || omitted[0].Reason != removedHere {
 		t.Errorf("after a removal and another run: %d members, %+v, %v, %v", info.MemberCount, got, omitted, err)
 	}
 	must(t, store.Verify())
@@ -113,15 +123,15 @@ func TestLargeChannelResumes(t *testing.T) {
 func TestLargeChannelBelowLevel5(t *testing.T) {
 	t.Parallel()
 	store := accounttest.NewAt(t, fsm.Level4)
-	for _, why := range []source.Reason{overflowNeedsUpgrade, overflowWasOmitted} {
-		got, omitted := importCrowd(t, store, crowdSize, everyBatch)
-		if got.Error != "" || got.Members != chat.ChannelMembersMax || len(omitted) != 1 || omitted[0].Reason != why {
-			t.Errorf("got %+v, omitted %v, want %v", got, omitted, why)
-		}
-		store.Finalize(t)
+	got, omitted := importCrowd(t, store, crowdSize, everyBatch)
+	if got.Error != "" || got.Members != chat.ChannelMembersMax || len(omitted) != 1 || omitted[0].Reason != level4Members {
+		t.Errorf("got %+v, omitted %v", got, omitted)
 	}
-	if got, _ := importCrowd(t, store, crowdSize+1, everyBatch); got.Error == "" {
-		t.Error("an export with other members is taken for the same one")
+	store.Finalize(t)
+	got, omitted = importCrowd(t, store, crowdSize, everyBatch)
+	info, err := router.Ask(t.Context(), store, reads.InfoQuery{Conv: "all", User: reads.App})
+	if err != nil || info.MemberCount != crowdSize || got.Error != "" || len(omitted) > 0 {
+		t.Errorf("after the upgrade: %d members, %+v, %v, %v", info.MemberCount, got, omitted, err)
 	}
 }
 

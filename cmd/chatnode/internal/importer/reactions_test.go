@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-func TestImportResumesWithTheReactionsThatItBeganWith(t *testing.T) {
+func TestResumedImportHasAllReactions(t *testing.T) {
 	t.Parallel()
 	ann, bob := &source.User{Account: "ann"}, &source.User{Account: "bob"}
 	c := &source.Conversation{Kind: chat.Channel, Name: "all", Members: []*source.User{ann, bob}}
@@ -24,12 +24,13 @@ func TestImportResumesWithTheReactionsThatItBeganWith(t *testing.T) {
 		}
 		return all, nil
 	}
-	for level, want := range map[fsm.Level]string{fsm.Level4: "400 1 [{👍 1} {🎉 1}]", fsm.Level5: "600 0 [{👍 1} {🎉 2}]"} {
+	const want = "600 0 [{👍 1} {🎉 2}]"
+	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
 		store := accounttest.NewAt(t, level)
 		importInto(t, store, c, func(c *conv.Import) bool { return !c.Last })
 		store.Finalize(t)
 		report, omitted := importInto(t, store, c, everyBatch)
-		page, err := router.Ask(t.Context(), store, reads.MessagesQuery{Query: reads.Query{Conv: "all", User: "ann", Limit: 1}})
+		page, err := router.Ask(t.Context(), store, reads.MessagesQuery{Query: reads.Query{Conv: "all", User: "ann", Mode: reads.After, Limit: 5}})
 		must(t, err)
 		if got := fmt.Sprint(report.Reactions, len(omitted), page.Notes[0].Reactions); got != want || report.Unchanged {
 			t.Errorf("begun at level %d: got %s and %+v, want %s", level, got, report, want)

@@ -70,7 +70,7 @@ const slackConverted = `cafe
   1 -10s ann create channel "café"
   2 -10s ann members [{ann writer}]
   3 -10s ann members [{ann none}]
-  4 -10s ann settings public admins-only
+  4 -10s ann settings public archived
   5 +0s ann message "bonjour"
 comments-on-to-do
   1 +0s ann create channel "Comments on To do?"
