@@ -72,6 +72,13 @@ func answerImportLog(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, r
 	if in.row.RetentionMS > 0 {
 		l.ExpiredMS = max(q.NowMS-in.row.RetentionMS, 0)
 	}
+	if in.row.Trimmed.Seq > 0 { // the retention period may have been shorter
+		last, err := rows.ReadEntry(r, &in.prefix, in.row.Trimmed.Seq)
+		if err != nil {
+			return dst, err
+		}
+		l.ExpiredMS = max(l.ExpiredMS, last.TimeMS)
+	}
 	if q.After == 0 && in.row.Moderated {
 		err = rows.Each(r, &in.prefix, rows.KindRestriction, func(user []byte, row rows.Restriction) bool {
 			if row.Banned {
@@ -182,7 +189,7 @@ func (l *importLog) addContent(e *rows.Stored, ref uint64, typ imports.Type, msg
 		if bytes.Contains(e.Title, []byte(`"attachments":`)) {
 			files := rows.StructureOf(&e.View).Attachments
 			for i := range files {
-				files[i] = chat.Attachment{Name: files[i].Name}
+				files[i] = chat.Attachment{Name: files[i].Name, File: files[i].File}
 			}
 			l.out = wire.AppendAttachments(l.out, files)
 		}

@@ -144,8 +144,5 @@ func TestAccountsAndAttachments(t *testing.T) {
 		err = c.app.Do(t.Context(), backend.Request{Method: http.MethodPost, Path: imports.BatchPath("other"), Body: imports.Batch{}, User: "eve"}, nil)
 		contains(t, string(chat.CodeOf(err)), "forbidden")
 	})
-	node.Stop(t)
-	if stdout, stderr, code := clustertest.Run(t, "check", node.Dir); code != 0 {
-		t.Errorf("chatnode check: %s%s", stdout, stderr)
-	}
+	c.check(t)
 }

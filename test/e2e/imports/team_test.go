@@ -70,7 +70,7 @@ func (w *team) work(changes int, fromUS int64) {
 		old := c.posts[w.IntN(len(c.posts))]
 		switch n := w.IntN(200); {
 		case n < 130 || old.timeUS < fromUS || i == changes-1:
-			c.posts = append(c.posts, w.newPost(user, old))
+			c.posts = append(c.posts, w.newPost(user, i, old))
 		case n < 145:
 			old.text, old.editedUS = fmt.Sprint(old.text, " edited ", i), w.nowUS
 		case n < 180:
@@ -97,8 +97,9 @@ func (w *team) work(changes int, fromUS int64) {
 	}
 }
 
-func (w *team) newPost(user int, old *post) *post {
-	p := &post{timeUS: w.nowUS, user: user, text: fmt.Sprint("text ", w.IntN(50)), files: max(0, w.IntN(100)-97)}
+// newPost repeats texts, but not within a millisecond. A Mattermost export does not say which of two identical posts was edited.
+func (w *team) newPost(user, number int, old *post) *post {
+	p := &post{timeUS: w.nowUS, user: user, text: fmt.Sprint("text ", number%50), files: max(0, w.IntN(100)-97)}
 	if old.root == nil && w.IntN(3) == 0 {
 		p.root = old
 	}

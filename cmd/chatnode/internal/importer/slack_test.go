@@ -134,6 +134,7 @@ vacant
 1 messages: duplicates
 1 messages: records of edits and deletions
 1 messages: system notices, such as "joined the channel"
+1 pins: their messages are not in the export
 1 profile pictures: not imported; users can upload them again
 1 reactions: their users are not listed in the export
 1 attachments: stored by other services; imported as links
