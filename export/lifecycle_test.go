@@ -44,7 +44,8 @@ func (c *cluster) plant() {
 	message.Attachments = []chat.Attachment{{Name: "mineFile", File: c.id().String(), Size: 3, SHA256: strings.Repeat("ab", 32)}}
 	link := user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte("hiddenRefreshToken")}
 	c.do(
-		user.ImportAccount{User: lee, Origin: "mineOrigin"},
+		user.ImportAccount{User: lee, Origin: "mineOrigin"}, user.AddAlias{User: lee, Origin: "hiddenAlias"},
+		user.FollowExport{User: lee, Exported: user.Exported{Name: "mineExported", Address: "mineFormer@example.org"}},
 		user.SetPicture{User: lee, Picture: picture, Profile: fmt.Appendf(nil, `{"name":"mineName","avatar":%q}`, chat.PictureVersion(picture))},
 		user.SetSetting{User: lee, Name: "theme", Value: []byte(`"mineSetting"`)},
 		user.MakeLinkedTicket{MakeTicket: user.MakeTicket{User: lee, Number: 1, EndsMS: time.Now().Add(time.Hour).UnixMilli()}, EveryMS: 1000, Link: link},

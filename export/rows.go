@@ -190,9 +190,15 @@ func (c *Cluster) identity(ctx context.Context, u chat.UserID, to *userData) err
 }
 
 func (c *Cluster) origin(ctx context.Context, u chat.UserID, to *userData) error {
-	origin, err := c.Accounts.ImportOrigin(ctx, u)
-	if origin != "" {
-		to.add("import_origin", origin)
+	i, err := c.Accounts.Imported(ctx, u)
+	if i.Origin != "" {
+		to.add("import_origin", i.Origin)
+	}
+	for _, hash := range i.Aliases {
+		to.add("import_alias", hash)
+	}
+	if e := i.Exported; e.AsOfMS != 0 {
+		to.add("import_profile", object{"name": e.Name, "address": e.Address, "time_ms": e.AsOfMS})
 	}
 	return err
 }

@@ -48,6 +48,9 @@ var RowKinds = []RowKind{
 	{AreaHandle, 0, Level2, UserInValue, exported("addresses"), cleaned("addresses"), reverts},      // owner of an email address or another handle
 	{AreaDue, 0, Level2, UserInPlace, bookkeeping, deleted("push"), derived},                        // pending push notifications
 
+	// What the last import said about a user.
+	{AreaUser, 0x35, Level5, UserInPlace, exported("origin"), WithAccount, reverts},
+
 	// Email notices.
 	{AreaUser, 0x34, Level5, UserInPlace, exported("email notices"), WithAccount, repeated("accounts")}, // opt-out
 	{AreaEmailDue, 0, Level5, UserInPlace, bookkeeping, deleted("notice"), derived},                     // pending notices

@@ -71,9 +71,12 @@ const (
 	TagEmailed         Tag = 401
 	TagEmailCursor     Tag = 402
 	TagSetEmailNotices Tag = 403
-	TagJoin            Tag = 58
-	TagSetDefault      Tag = 59
-	TagOnboarded       Tag = 367
+
+	TagAddAlias     Tag = 404
+	TagFollowExport Tag = 405
+	TagJoin         Tag = 58
+	TagSetDefault   Tag = 59
+	TagOnboarded    Tag = 367
 
 	TagDropRestriction Tag = 68
 
@@ -246,9 +249,12 @@ var commands = [...]struct {
 	TagEmailed:         {Level5, keyed},
 	TagEmailCursor:     {Level5, wholeGroup},
 	TagSetEmailNotices: {Level5, keyed},
-	TagJoin:            {Level4, keyed},
-	TagSetDefault:      {Level4, keyed},
-	TagOnboarded:       {Level4, keyed},
+
+	TagAddAlias:     {Level5, keyed},
+	TagFollowExport: {Level5, keyed},
+	TagJoin:         {Level4, keyed},
+	TagSetDefault:   {Level4, keyed},
+	TagOnboarded:    {Level4, keyed},
 
 	TagDropRestriction: {Level4, keyed},
 

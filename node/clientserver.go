@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/web"
+	"github.com/chatnode/chatnode/wire/imports"
 	"github.com/chatnode/chatnode/ws"
 )
 
@@ -158,7 +159,9 @@ func (n *base) handler(
 	operators.Past, operators.Recall, operators.Files = n.past, n.pool.Recall, n.uploads.service
 	operators.Verifier, operators.Accounts, operators.Logger = n.verifier, n.accounts, n.log
 	operators.Signer, operators.ReportsConv = n.secrets.Signer, chat.ConvID(n.cfg.Reports.Conv)
-	operators.IssuerPrefixes = n.cfg.Auth.issuerPrefixes()
+	for _, i := range n.cfg.Auth.Issuers {
+		operators.Issuers = append(operators.Issuers, imports.Issuer{Prefix: i.Prefix, UserClaim: i.Claim()})
+	}
 	operators.OwnCertificates, operators.UsesSSO = n.certs.Keyring == nil, n.cfg.Auth.usesSSO
 	operators.Changes, operators.Mailer = n.changes.stream, n.mailer
 	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Handler: socket})

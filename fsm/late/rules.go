@@ -85,6 +85,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagMakeLinkedTicket: overwritesAll[user.MakeLinkedTicket](byRouter),
 	fsm.TagSetHandle:        overwritesAll[user.SetHandle](byRouter, "handles"),
 	fsm.TagAddAddress:       overwritesAll[user.AddAddress](byRouter, "handles"),
+	fsm.TagFollowExport:     overwritesAll[user.FollowExport](byRouter, "export"),
 	fsm.TagResetPassword:    overwrites(byRouter, func(c user.ResetPassword) []string { return subject("session", c.Device) }),
 	fsm.TagClaimHandle:      overwrites(byRouter, func(c user.ClaimHandle) []string { return subject("claim", c.User) }),
 	fsm.TagFreeHandle:       overwrites(byRouter, func(c user.FreeHandle) []string { return subject("claim", c.User) }),
@@ -92,7 +93,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagChangeGroup:      overwrites(byRouter, func(c user.ChangeGroup) []string { return subject("group", c.ID) }),
 	fsm.TagMapGroup:         overwrites(byKey, func(c user.MapGroup) []string { return subject("mapping", c.Group, c.Conv) }),
 
-	fsm.TagRegister: adds, fsm.TagImportAccount: adds,
+	fsm.TagRegister: adds, fsm.TagImportAccount: adds, fsm.TagAddAlias: adds,
 	fsm.TagSaveDraft: versioned, fsm.TagEndOrder: versioned, fsm.TagEndSync: versioned, fsm.TagEndCheck: versioned,
 	fsm.TagSupersedeLink: versioned, fsm.TagEndLinked: versioned, fsm.TagVerifyAddress: versioned,
 	fsm.TagTouch: advances, fsm.TagDue: advances, fsm.TagBulkDue: advances, fsm.TagPushed: advances, fsm.TagHookCursor: advances, fsm.TagPushCursor: advances,

@@ -138,11 +138,12 @@ func (in *change) resetPassword(c ResetPassword) (fsm.Result, error) {
 }
 
 // unverify cancels the verification of the user's own addresses, except one. A password reset calls it, because whoever knew the old
-// password could have verified an address with which to reset the new one. The addresses remain as handles.
+// password could have verified an address with which to reset the new one. The addresses remain as handles. An unclaimed account has
+// had no password, and keeps its imported address.
 func (in *change) unverify(but string) error {
 	m, err := ReadMailbox(in.W, in.Group, in.User)
 	for _, a := range m.Addresses {
-		if err == nil && a.Address != but && a.Address != m.Identity.Address {
+		if err == nil && !m.Unclaimed && a.Address != but && a.Address != m.Identity.Address {
 			err = in.W.Delete(in.key(kindAddress, a.Address))
 		}
 	}

@@ -53,7 +53,11 @@ func ReadNoticeMailbox(r fsm.Reader, group uint32, u chat.UserID) (Mailbox, erro
 	if off, err := noticesOff(r, group, u); err != nil || off {
 		return Mailbox{}, err
 	}
-	return ReadMailbox(r, group, u)
+	m, err := ReadMailbox(r, group, u)
+	if m.Unclaimed {
+		return Mailbox{}, err
+	}
+	return m, err
 }
 
 func wantsEmail(r fsm.Reader, group uint32, u chat.UserID) (bool, error) {

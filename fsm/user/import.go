@@ -1,8 +1,7 @@
 package user
 
 import (
-	"crypto/sha256"
-	"fmt"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -13,10 +12,13 @@ import (
 // kindOrigin is the row that holds [ImportAccount.Origin]. It requires feature level 4.
 const kindOrigin byte = 0x24
 
-// kindOriginHash is the row that holds the [OriginHash] of a deleted account. It requires feature level 5.
+// kindOriginHash precedes the [OriginHash] of an alias, or of the origin of a deleted account. It requires feature level 5.
 const kindOriginHash byte = 0x30
 
-const aboutOrigin, aboutOriginHash byte = 78, 95
+const aboutOrigin byte = 78
+
+// AliasesMax limits the aliases of an account. An operator may map all former employees to one account.
+const AliasesMax = 10_000
 
 // ImportAccount creates a placeholder account for a person whose history is imported from another chat system. It never changes an
 // existing account, and succeeds for one only if that account has the same origin.
@@ -82,7 +84,7 @@ func (OriginQuery) Decode(b []byte) (string, error) { return string(b), nil }
 
 // OriginHash returns what remains of [ImportAccount.Origin] when the account is deleted. It is also the name of a handle, which lets an
 // import recognize the person under another user ID.
-func OriginHash(origin string) string { return fmt.Sprintf("import:%x", sha256.Sum256([]byte(origin))) }
+func OriginHash(origin string) string { return imports.OriginHash(origin) }
 
 // OriginHashOwner owns the handles that [OriginHash] names. No one can register this ID.
 const OriginHashOwner chat.UserID = "system:import"
@@ -93,16 +95,39 @@ func (in *change) keepOriginHash() error {
 	if !imported || in.Level < fsm.Level5 {
 		return err
 	}
-	return set(in.W, in.key(kindOriginHash, ""), []byte(OriginHash(string(origin))))
+	return set(in.W, in.key(kindOriginHash, OriginHash(string(origin))), nil)
 }
 
-// OriginHashQuery asks for the [OriginHash] of a deleted account.
-type OriginHashQuery struct{ User chat.UserID }
-
-// Request encodes the query.
-func (q OriginHashQuery) Request() ([]byte, error) {
-	return request(aboutOriginHash, string(q.User), wire.Linearizable, "")
+// AddAlias records that an origin identifies a user whose account was not created with it. It creates the account if necessary.
+type AddAlias struct {
+	User   chat.UserID
+	Origin string
 }
 
-// Decode decodes the response, which is "" if the account was not imported, or was deleted below feature level 5.
-func (OriginHashQuery) Decode(b []byte) (string, error) { return string(b), nil }
+// Walk implements [fsm.Walker].
+func (c *AddAlias) Walk(f *fsm.Codec) {
+	fsm.Text(f, 1, &c.User)
+	fsm.Text(f, 2, &c.Origin)
+}
+
+// Tag implements [fsm.Command].
+func (AddAlias) Tag() fsm.Tag { return fsm.TagAddAlias }
+
+// AppendBody implements [fsm.Command].
+func (c AddAlias) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
+
+func (c AddAlias) user() chat.UserID { return c.User }
+
+func (in *change) addAlias(c AddAlias) (fsm.Result, error) {
+	hash := OriginHash(c.Origin)
+	switch held, err := readAll(in.W, in.Group, in.User, kindOriginHash, readName[string]); {
+	case err != nil || slices.Contains(held, hash):
+		return fsm.Result{}, err
+	case len(held) >= AliasesMax:
+		return overLimit("an account can have at most %d import aliases: map fewer users to it", AliasesMax), nil
+	}
+	if err := set(in.W, in.key(kindOriginHash, hash), nil); err != nil {
+		return fsm.Result{}, err
+	}
+	return in.keep()
+}

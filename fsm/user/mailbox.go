@@ -19,6 +19,7 @@ type Mailbox struct {
 	Identity  Identity
 	Addresses []Address
 	Language  string // not validated; "" if unknown
+	Unclaimed bool   // the account is imported and [Mailbox.Unused]
 }
 
 // Walk implements [fsm.Walker].
@@ -27,6 +28,12 @@ func (m *Mailbox) Walk(f *fsm.Codec) {
 	fsm.One(f, 2, &m.Identity)
 	fsm.List(f, 3, &m.Addresses, HandlesMax, (*Address).Walk)
 	fsm.Text(f, 4, &m.Language)
+	fsm.Bool(f, 5, &m.Unclaimed)
+}
+
+// Unused reports whether the account has never had a password, a session or an identity provider.
+func (m *Mailbox) Unused() bool {
+	return m.Account.Password == "" && m.Account.Epoch == 0 && !m.Identity.Known
 }
 
 // To returns the address to which the user's mail goes: the one from the identity provider, or else the one that was verified last.
@@ -82,6 +89,11 @@ func ReadMailbox(r fsm.Reader, group uint32, user chat.UserID) (m Mailbox, err e
 	}
 	if m.Addresses, err = readAll(r, group, user, kindAddress, readAddress); err != nil {
 		return m, err
+	}
+	if m.Unused() {
+		if _, m.Unclaimed, err = get(r, userKey(group, user, kindOrigin, "")); err != nil {
+			return m, err
+		}
 	}
 	language, err := ReadSetting(r, group, user, LanguageSetting)
 	_ = json.Unmarshal(language, &m.Language) // any other value selects the default language

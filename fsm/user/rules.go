@@ -9,6 +9,8 @@ import (
 // that applies it.
 var rules = map[fsm.Tag]rule{
 	fsm.TagImportAccount: ofAnyUser((*change).importAccount),
+	fsm.TagAddAlias:      ofUser((*change).addAlias),
+	fsm.TagFollowExport:  ofUser((*change).followExport),
 
 	fsm.TagRegister:       ofAnyUser((*change).register),
 	fsm.TagRenewSession:   ofAnyUser((*change).renew),

@@ -26,10 +26,9 @@ import (
 const (
 	opImport = "import"
 
-	importBodyMax     = 8 << 20 // a command of 1 MiB can be six times as large in JSON
-	importTimeout     = 10 * time.Second
-	importStall       = time.Minute // how long an upload may make no progress
-	importConcurrency = 16          // accounts that one request creates concurrently
+	importBodyMax = 8 << 20 // a command of 1 MiB can be six times as large in JSON
+	importTimeout = 10 * time.Second
+	importStall   = time.Minute // how long an upload may make no progress
 )
 
 // importRoutes returns the routes of history imports. They limit their bodies themselves.

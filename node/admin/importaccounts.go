@@ -7,6 +7,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/web/locales"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -25,12 +29,41 @@ func (a *admin) importAccounts(_ http.ResponseWriter, r *http.Request) (any, err
 	}
 	states := make([]imports.AccountState, len(req.Users))
 	all, ctx := errgroup.WithContext(r.Context())
-	all.SetLimit(importConcurrency)
 	for i, u := range req.Users {
 		all.Go(func() (err error) {
-			states[i], err = a.Accounts.Import(ctx, u, req.DryRun)
+			vouch := originOf(callerOf(r)) == user.ByOperator && !a.UsesSSO(u.User)
+			states[i], err = a.Accounts.Import(ctx, u, account.ImportOptions{DryRun: req.DryRun, Vouch: vouch})
 			return err
 		})
 	}
 	return imports.AccountsResponse{Users: states}, all.Wait()
+}
+
+func (a *admin) importedAccounts(r *http.Request) (any, error) {
+	if err := a.Router.Level().Require(fsm.Level4, opImport, "importing history"); err != nil {
+		return nil, err
+	}
+	after := r.URL.Query().Get("after")
+	if after != "" && !chat.ValidUserID(after) {
+		return nil, chat.E(opImport, chat.Invalid, "the query parameter after must be the value of next in the previous page", nil)
+	}
+	page, err := a.Accounts.ImportedAccounts(r.Context(), chat.UserID(after))
+	for i, u := range page.Users {
+		page.Users[i].Claimable = u.Claimable && !a.UsesSSO(u.User)
+	}
+	page.Issuers = a.Issuers
+	return page, err
+}
+
+func (a *admin) renewLink(r *http.Request) (any, error) {
+	var req imports.LinkRequest
+	switch err := decodeStrict(r, &req, `{"user":"ann","email":true}`); {
+	case err != nil:
+		return nil, err
+	case !chat.ValidUserID(string(req.User)):
+		return nil, chat.E(opImport, chat.Invalid, "user must be the ID of an imported account", nil)
+	case req.Locale != "" && !locales.WellFormed(req.Locale):
+		return nil, chat.E(opImport, chat.Invalid, "locale must be a language tag, such as de or pt-BR", nil)
+	}
+	return a.Accounts.RenewLink(r.Context(), req)
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/chatnode/chatnode/shard/placement"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
+	"github.com/chatnode/chatnode/wire/imports"
 )
 
 // Limits for the admin endpoints.
@@ -56,7 +57,7 @@ type Deps struct {
 	Signer      func() *auth.HS256 // returns the current auth secret
 	ReportsConv chat.ConvID        // the setting reports.conv
 
-	IssuerPrefixes []string // the prefixes of the user IDs of the identity providers in auth.issuers
+	Issuers []imports.Issuer // the identity providers in auth.issuers
 
 	OwnCertificates bool  // the peer ports use operator-supplied certificates
 	ReserveBytes    int64 // the setting storage.reserve_bytes
@@ -111,6 +112,8 @@ func Routes(d Deps) []api.Route {
 		allow(auth.RoleApp, post("users/disable", http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled"))),
 		route([]string{http.MethodGet}, "export", a.guard(a.export)),
 		post("users/reset", http.StatusOK, a.onUser(a.resetUser, "password", "ticket")),
+		allow(auth.RoleApp, read("users/import", a.importedAccounts)),
+		post("users/link", http.StatusOK, a.renewLink),
 		post("users/admin", http.StatusOK, a.onUser(a.makeAdmin, "admin", "roles")),
 		allow(auth.RoleApp, post("users/delete", http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase"))),
 		post("users/sessions/end", http.StatusOK, a.onUser(a.endSession, "device")),

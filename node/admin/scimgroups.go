@@ -76,7 +76,8 @@ func (a *admin) findGroups(ctx context.Context, q user.GroupsQuery) (found []pro
 		return nil, false, err
 	}
 	var ends []chat.ClientID // of the incomplete responses
-	for _, prefix := range a.IssuerPrefixes {
+	for _, issuer := range a.Issuers {
+		prefix := issuer.Prefix
 		page, err := a.Accounts.Roster(prefix).Groups(ctx, q)
 		if err != nil {
 			return nil, false, err

@@ -150,14 +150,6 @@ func (s *Directory) LastSeen(ctx context.Context, u chat.UserID) (uint64, error)
 	return ask(ctx, s.backend, user.SeenQuery{User: u})
 }
 
-// ImportOrigin returns the importer's identifier of a user, or "" if the account was not imported.
-func (s *Directory) ImportOrigin(ctx context.Context, u chat.UserID) (string, error) {
-	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagImportAccount) {
-		return "", nil
-	}
-	return ask(ctx, s.backend, user.OriginQuery{User: u})
-}
-
 func (s *Directory) eachFeedPage(ctx context.Context, g shard.GroupID, q reads.FeedQuery, fn func(*reads.Feed)) error {
 	for {
 		f, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)

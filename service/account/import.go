@@ -2,8 +2,8 @@ package account
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -11,77 +11,87 @@ import (
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
-// Import creates a placeholder account, unless its name is in use. From feature level 5, it also updates whether an account from an
-// earlier import is disabled. With dryRun it only reports the status of the name. The cluster must be at feature level 4.
-func (s *Provisioning) Import(ctx context.Context, a imports.Account, dryRun bool) (imports.AccountState, error) {
-	state, err := s.importState(ctx, a)
-	if err == nil && !dryRun && state.Status == imports.Imported && s.deps.Store.Level() >= fsm.LevelOf(fsm.TagSetDisabled) {
-		if err := s.followExport(ctx, a); err != nil {
-			return state, err
-		}
-		return s.importState(ctx, a)
-	}
-	if err != nil || dryRun || state.Status != imports.Available {
+const opImport = "import"
+
+// ImportOptions modify [Provisioning.Import].
+type ImportOptions struct {
+	DryRun bool // only report what would happen
+	Vouch  bool // the caller may reset passwords, so the address of an unclaimed account counts as verified
+}
+
+// Import creates a placeholder account, unless its name is in use. From feature level 5, it also updates an account from an earlier import,
+// or records an alias. The cluster must be at feature level 4.
+func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOptions) (state imports.AccountState, err error) {
+	was, err := s.directory.Imported(ctx, a.User)
+	if err != nil {
 		return state, err
 	}
-	c := user.ImportAccount{User: a.User, Origin: a.Origin, Disabled: a.Disabled}
-	if name := FitName(a.Name); name != "" {
-		c.Profile, _ = json.Marshal(map[string]string{"name": name}) // cannot fail
+	if state, err = s.importStatus(ctx, a, &was); err != nil {
+		return state, err
+	}
+	a.Name = FitName(a.Name)
+	switch {
+	case a.Alias && state.Status == imports.Taken && !o.DryRun && s.deps.Store.Level() >= fsm.Level5:
+		_, err = s.do(ctx, opImport, string(a.User), user.AddAlias{User: a.User, Origin: a.Origin})
+		return state, err
+	case state.Status == imports.Imported:
+	case state.Status != imports.Available || a.Alias:
+		return state, nil
+	default:
+		if was, err = s.createImported(ctx, a, o.DryRun); chat.CodeOf(err) == chat.Exists {
+			return imports.AccountState{User: a.User, Status: imports.Taken}, nil
+		}
+	}
+	if err == nil && !a.Alias {
+		state.Changes, err = s.followExport(ctx, a, &was, o)
+	}
+	if !o.DryRun || state.Status == imports.Imported {
+		// No one has decided to admit this person despite the export.
+		unapplied := a.Disabled && !was.Account.DisabledInExport && state.Changes.Disabled != imports.Outdated
+		state.Status, state.Disabled, state.Claimable = imports.Imported, new(was.Account.Flags&user.Disabled != 0), was.Claimable() && !unapplied
+	}
+	return state, err
+}
+
+// createImported returns the state of the new account, even in a dry run.
+func (s *Provisioning) createImported(ctx context.Context, a imports.Account, dryRun bool) (i user.Imported, err error) {
+	i.Account.User, i.Unclaimed = a.User, true
+	if a.Disabled {
+		i.Account.Flags, i.Account.DisabledInExport = user.Disabled, true
+	}
+	if a.Name != "" {
+		i.Profile = withName(nil, a.Name)
+	}
+	if dryRun {
+		return i, nil
 	}
 	if user.ValidName(a.User) { // what was shared with the unregistered name was not meant for the imported person
-		err = s.vacate(ctx, a.User)
+		if err := s.vacate(ctx, a.User); err != nil {
+			return i, err
+		}
 	}
-	if err == nil {
-		_, err = s.do(ctx, "import", string(a.User), c)
-		s.directory.names.forget(a.User)
-	}
-	if chat.CodeOf(err) == chat.Exists {
-		return imports.AccountState{User: a.User, Status: imports.Taken}, nil
-	}
-	return imports.AccountState{User: a.User, Status: imports.Imported, Claimable: !a.Disabled && user.ValidName(a.User), Disabled: &a.Disabled}, err
+	_, err = s.do(ctx, opImport, string(a.User), user.ImportAccount{User: a.User, Origin: a.Origin, Profile: i.Profile, Disabled: a.Disabled})
+	s.directory.names.forget(a.User)
+	return i, err
 }
 
-// followExport applies the state of a person in a later export to their account, unless the account has an administrative role.
-func (s *Provisioning) followExport(ctx context.Context, a imports.Account) error {
-	known, err := s.account(ctx, a.User)
-	unattributed := known.Flags&user.Disabled != 0 && known.DisabledBy == 0
-	if err != nil || known.Flags&(user.Admin|user.Roles) != 0 || known.DisabledInExport == a.Disabled && !unattributed {
-		return err
-	}
-	return s.setDisabled(ctx, user.ByImport, a.User, a.Disabled)
-}
-
-func (s *Provisioning) importState(ctx context.Context, a imports.Account) (imports.AccountState, error) {
+func (s *Provisioning) importStatus(ctx context.Context, a imports.Account, was *user.Imported) (imports.AccountState, error) {
 	state := imports.AccountState{User: a.User, Status: imports.Taken}
-	hash := user.OriginHash(a.Origin)
-	known, err := s.account(ctx, a.User)
-	if err != nil {
-		return state, err
-	}
-	origin, err := ask(ctx, s.backend, user.OriginQuery{User: a.User})
-	if err != nil {
-		return state, err
-	}
-	if origin == a.Origin {
-		disabled := known.Flags&user.Disabled != 0
-		unapplied := a.Disabled && !known.DisabledInExport // no one has decided to admit this person despite the export
-		state.Status, state.Disabled = imports.Imported, &disabled
-		state.Claimable = known.Password == "" && !disabled && !unapplied && user.ValidName(a.User)
+	if was.Origin == a.Origin {
+		state.Status = imports.Imported
 		return state, nil
 	}
+	hash, deleted := user.OriginHash(a.Origin), was.Account.Flags&user.Deleted != 0
 	switch blocked, err := ask(ctx, s.backend, user.HandleQuery{Handle: hash}); {
 	case err != nil:
 		return state, err
 	case blocked != "":
 		state.Status, state.SameOrigin = imports.Deleted, new(true)
-	case known.Flags&user.Deleted != 0:
-		kept, err := s.originHash(ctx, a.User)
+	case deleted && len(was.Aliases) > 0:
+		state.Status, state.SameOrigin = imports.Deleted, new(slices.Contains(was.Aliases, hash))
+	case deleted:
 		state.Status = imports.Deleted
-		if kept != "" {
-			state.SameOrigin = new(kept == hash)
-		}
-		return state, err
-	case !known.Exists:
+	case was.Account.CreatedMS == 0:
 		used, err := s.used(ctx, a.User)
 		if !used {
 			state.Status = imports.Available
@@ -91,20 +101,15 @@ func (s *Provisioning) importState(ctx context.Context, a imports.Account) (impo
 	return state, nil
 }
 
-func (s *Provisioning) originHash(ctx context.Context, u chat.UserID) (string, error) {
-	if s.deps.Store.Level() < fsm.Level5 {
-		return "", nil
-	}
-	return ask(ctx, s.backend, user.OriginHashQuery{User: u})
-}
-
 // blockImports keeps imports from recreating a deleted user under another ID.
 func (s *Provisioning) blockImports(ctx context.Context, u chat.UserID) error {
-	hash, err := s.originHash(ctx, u)
-	if err != nil || hash == "" {
-		return err
+	i, err := s.directory.Imported(ctx, u)
+	for _, hash := range i.Aliases {
+		if err == nil {
+			err = s.noteHandle(ctx, opDelete, hash, user.OriginHashOwner) // the row must not identify the user
+		}
 	}
-	return s.noteHandle(ctx, opDelete, hash, user.OriginHashOwner) // the row must not identify the user
+	return err
 }
 
 // CheckAuthors returns an error if one of the given users has been erased, so that no import brings their messages back.
@@ -127,11 +132,7 @@ func (s *Provisioning) CheckAuthors(ctx context.Context, authors []chat.UserID) 
 // checkNotImported fails for an imported account. An operator who adds a new user must not hand over someone else's history by
 // choosing the same name.
 func (s *Provisioning) checkNotImported(ctx context.Context, u chat.UserID) error {
-	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagImportAccount) {
-		return nil
-	}
-	origin, err := ask(ctx, s.backend, user.OriginQuery{User: u})
-	if err != nil || origin == "" {
+	if i, err := s.directory.Imported(ctx, u); err != nil || i.Origin == "" {
 		return err
 	}
 	return chat.E("register", chat.Exists,

@@ -39,7 +39,7 @@ func (s *Mail) alertVerified(before *user.Mailbox, address string) {
 
 // alert needs no rate limit, because each change that it reports requires a verification email, which has one.
 func (s *Mail) alert(m *user.Mailbox, to, text string) {
-	if s.deps.Mailer == nil {
+	if s.deps.Mailer == nil || m.Unclaimed {
 		return
 	}
 	p, values := locales.NewPrinter(m.Language), locales.Values{"site": s.deps.Mailer.Site()}

@@ -3,7 +3,6 @@ package account
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"net/url"
 	"time"
 
@@ -59,12 +58,9 @@ func (s *Provisioning) MailLink(ctx context.Context, who auth.Principal, link Li
 	if err != nil {
 		return err
 	}
-	var profile struct {
-		Name string `json:"name"`
-	}
 	name := string(who.User)
-	if json.Unmarshal(stored, &profile) == nil && profile.Name != "" {
-		name = profile.Name + " (" + name + ")" // anyone can choose any display name
+	if shown := profileName(stored); shown != "" {
+		name = shown + " (" + name + ")" // anyone can choose any display name
 	}
 	values := locales.Values{"name": name, "title": cmp.Or(o.Title, string(link.Conv)), "site": s.deps.Mailer.Site()}
 	path := "/#join=" + url.QueryEscape(string(link.Conv)) + "/" + url.QueryEscape(link.Code)

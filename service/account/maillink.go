@@ -22,6 +22,7 @@ const (
 const (
 	verifyLife = 24 * time.Hour
 	resetLife  = time.Hour
+	claimLife  = 7 * 24 * time.Hour
 )
 
 var errLinkExpired = chat.E(opEmail, chat.NotFound, "this link has already been used or has expired; ask for a new one", nil).

@@ -145,14 +145,14 @@ func (s *Mail) VouchAddress(ctx context.Context, u chat.UserID, address string) 
 	return s.markVerified(ctx, t)
 }
 
-// markVerified completes a verification. It takes the address from a user who has merely typed it in.
+// markVerified completes a verification. It takes the address from a user who has merely typed it in, or from an unclaimed account.
 func (s *Mail) markVerified(ctx context.Context, t mailToken) error {
 	holder, err := ask(ctx, s.backend, user.HandleQuery{Handle: t.address})
 	if err != nil {
 		return err
 	}
 	if holder != "" && holder != t.user {
-		if m, err := s.mailbox(ctx, holder); err != nil || m.Verified(t.address) || m.Identity.Address == t.address {
+		if m, err := s.mailbox(ctx, holder); err != nil || m.Verified(t.address) && !m.Unclaimed || m.Identity.Address == t.address {
 			return cmp.Or[error](err, errAddressTaken)
 		}
 		if err := s.directory.removeHandle(ctx, holder, t.address); err != nil && chat.CodeOf(err) != chat.NotFound { // the holder may be deleted
@@ -184,12 +184,15 @@ func (s *Mail) addFirstAddress(ctx context.Context, a *user.Account, proof strin
 	return err
 }
 
-// SelfVerified returns a user's verified addresses, except that of an identity provider. An administrator's password reset cancels their
-// verification.
+// SelfVerified returns a user's verified addresses, except that of an identity provider or an unclaimed account. An administrator's password
+// reset cancels their verification.
 func (s *Mail) SelfVerified(ctx context.Context, u chat.UserID) (addresses []string, err error) {
-	list, err := s.AddressList(ctx, u)
-	for _, a := range list.Addresses {
-		if a.Verified && !a.Managed {
+	if s.deps.Store.Level() < fsm.Level5 {
+		return nil, nil
+	}
+	m, err := s.mailbox(ctx, u)
+	for _, a := range m.Addresses {
+		if a.VerifiedMS != 0 && a.Address != m.Identity.Address && !m.Unclaimed {
 			addresses = append(addresses, a.Address)
 		}
 	}

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -90,4 +91,13 @@ func (s backend) label(of, given string, tooLong chat.Code) (string, error) {
 		return "", chat.E("name", tooLong, fmt.Sprintf("the %s name must be at most %d bytes long until the cluster is upgraded", of, bytesMax), nil)
 	}
 	return name, nil
+}
+
+// profileName returns the display name in a stored profile, or "" if it has none.
+func profileName(stored []byte) string {
+	var profile struct {
+		Name string `json:"name"`
+	}
+	_ = json.Unmarshal(stored, &profile) // a profile may be missing
+	return profile.Name
 }

@@ -40,7 +40,7 @@ func (h *house) expect(want chat.Code, err error) {
 
 func (h *house) imports(a imports.Account, want string) {
 	h.t.Helper()
-	s, err := h.Import(h.t.Context(), a, false)
+	s, err := h.Import(h.t.Context(), a, account.ImportOptions{})
 	got := string(s.Status)
 	switch {
 	case s.Claimable:

@@ -187,13 +187,11 @@ func (c *comparison) deletedUsers(context.Context) error {
 
 // blockImports lets imports recognize a deleted user, even if the restore point precedes the user's import or feature level 5.
 func (c *comparison) blockImports(u chat.UserID) error {
-	req, err := user.OriginHashQuery{User: u}.Request()
-	if err != nil {
-		return err
-	}
-	hash, err := user.Answer(nil, c.later, c.laterGroup, req)
-	if err == nil && len(hash) > 0 {
-		_, err = c.groupOf(string(hash)).apply(user.ClaimHandle{Handle: string(hash), User: user.OriginHashOwner}) // as the deletion job does
+	later, err := user.ReadImported(c.later, c.laterGroup, u)
+	for _, hash := range later.Aliases {
+		if err == nil {
+			_, err = c.groupOf(hash).apply(user.ClaimHandle{Handle: hash, User: user.OriginHashOwner}) // as the deletion job does
+		}
 	}
 	return err
 }

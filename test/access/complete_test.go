@@ -53,7 +53,8 @@ var commandGuards = map[string]string{
 		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink,
 		AddAddress, VerifyAddress, ResetPassword`,
 	"the role that an admin route requires": `
-		SetDefault, ResolveCase, ImportAccount, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
+		ImportAccount, AddAlias, FollowExport,
+		SetDefault, ResolveCase, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
 		Bootstrap, SetNodeState, RemoveNode, SetToken, CreateToken, RevokeToken, AddAuthority, BeginMove, AbortMove, PauseMoves, AddGroups,
 		ReserveGroup, ReleaseGroup, SteerBalance`,
 	"only nodes propose it": `

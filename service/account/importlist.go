@@ -1,0 +1,71 @@
+package account
+
+import (
+	"context"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+const importReadsMax = 32 // accounts that one request reads concurrently
+
+// Imported returns what imports have stored about a user. At feature level 4, it uses the queries that older releases serve.
+func (s *Directory) Imported(ctx context.Context, u chat.UserID) (i user.Imported, err error) {
+	switch level := s.deps.Store.Level(); {
+	case level >= fsm.Level5:
+		return ask(ctx, s.backend, user.ImportedQuery{User: u})
+	case level < fsm.Level4:
+		return i, nil
+	}
+	known, err := s.account(ctx, u)
+	if i.Account = known.Account; err != nil || !known.Exists {
+		return i, err
+	}
+	if i.Origin, err = ask(ctx, s.backend, user.OriginQuery{User: u}); err != nil || i.Origin == "" {
+		return i, err
+	}
+	if i.Identity, err = s.Identity(ctx, u); err != nil {
+		return i, err
+	}
+	i.Unclaimed = i.Unused()
+	i.Profile, err = s.Profile(ctx, u)
+	return i, err
+}
+
+// ImportedAccounts examines the next [user.ListMax] accounts, and returns those that imports have created or used.
+func (s *Directory) ImportedAccounts(ctx context.Context, after chat.UserID) (page imports.AccountsPage, err error) {
+	q := user.AccountsQuery{After: after}
+	parts, err := router.AskAll(ctx, s.deps.Store, q, proposeWait)
+	if err != nil {
+		return page, err
+	}
+	accounts := q.Merge(parts)
+	if len(accounts) == user.ListMax {
+		page.Next = accounts[user.ListMax-1].User
+	}
+	page.Users, page.Updates = make([]imports.KnownAccount, len(accounts)), s.deps.Store.Level() >= fsm.Level5
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(importReadsMax)
+	for n := range accounts {
+		all.Go(func() error {
+			i, err := s.Imported(ctx, accounts[n].User)
+			page.Users[n] = imports.KnownAccount{
+				User: i.Account.User, Origin: i.Origin, Aliases: i.Aliases, Name: profileName(i.Profile),
+				Tracked: i.Exported.AsOfMS != 0, Claimable: i.Claimable(), Deleted: i.Account.Flags&user.Deleted != 0,
+			}
+			if slices.Contains(i.Handles, i.Exported.Address) {
+				page.Users[n].Email = i.Exported.Address
+			}
+			return err
+		})
+	}
+	err = all.Wait()
+	page.Users = slices.DeleteFunc(page.Users, func(k imports.KnownAccount) bool { return k.Origin == "" && len(k.Aliases) == 0 })
+	return page, err
+}
