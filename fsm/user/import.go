@@ -98,7 +98,8 @@ func (in *change) keepOriginHash() error {
 	return set(in.W, in.key(kindOriginHash, OriginHash(string(origin))), nil)
 }
 
-// AddAlias records that an origin identifies a user whose account was not created with it. It creates the account if necessary.
+// AddAlias records that an origin identifies a user whose account was not created with it. The account may be deleted, and is created
+// if necessary.
 type AddAlias struct {
 	User   chat.UserID
 	Origin string

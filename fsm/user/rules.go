@@ -9,7 +9,7 @@ import (
 // that applies it.
 var rules = map[fsm.Tag]rule{
 	fsm.TagImportAccount: ofAnyUser((*change).importAccount),
-	fsm.TagAddAlias:      ofUser((*change).addAlias),
+	fsm.TagAddAlias:      ofAnyUser((*change).addAlias),
 	fsm.TagFollowExport:  ofUser((*change).followExport),
 
 	fsm.TagRegister:       ofAnyUser((*change).register),

@@ -31,7 +31,7 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 	}
 	a.Name = FitName(a.Name)
 	switch {
-	case a.Alias && state.Status == imports.Taken && !o.DryRun && s.deps.Store.Level() >= fsm.Level5:
+	case a.Alias && (state.Status == imports.Taken || was.Account.Flags&user.Deleted != 0) && !o.DryRun && s.deps.Store.Level() >= fsm.Level5:
 		_, err = s.do(ctx, opImport, string(a.User), user.AddAlias{User: a.User, Origin: a.Origin})
 		return state, err
 	case state.Status == imports.Imported:
@@ -82,6 +82,9 @@ func (s *Provisioning) importStatus(ctx context.Context, a imports.Account, was 
 		return state, nil
 	}
 	hash, deleted := user.OriginHash(a.Origin), was.Account.Flags&user.Deleted != 0
+	if a.Alias && !deleted && was.Account.CreatedMS != 0 { // a deleted namesake may have had the same alias
+		return state, nil
+	}
 	switch blocked, err := ask(ctx, s.backend, user.HandleQuery{Handle: hash}); {
 	case err != nil:
 		return state, err

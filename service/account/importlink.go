@@ -59,11 +59,11 @@ func (s *Mail) mailClaim(ctx context.Context, m *user.Mailbox, locale string) (w
 	switch err := s.deps.Mailer.Send(ctx, email.Message{
 		To: to, Locale: p.Language(), Subject: p.Text("mail.claimSubject", values), Paragraphs: []string{p.Text("mail.claimBody", values)},
 		Button: email.Link{Label: p.Text("mail.claimButton", nil), URL: s.deps.Mailer.Link("/#reset=" + token)},
-		Footer: []string{p.Text("mail.claimFooter", values)},
+		Footer: []string{p.Text("mail.inviteFooter", values)},
 	}); {
 	case err == nil:
 		return "", nil
-	case email.FailureOf(err) == email.Rejected:
+	case email.FailureOf(err) != email.Outage:
 		return err.Error(), nil
 	default: // not a 5xx status, which proxies retry
 		return "", chat.E(opEmail, chat.Conflict, err.Error(), nil)

@@ -85,10 +85,10 @@ func TestAccountsAndAttachments(t *testing.T) {
 		c.reads(t, c.Token(t, "ann-2"), "board")
 		contains(t, c.run(t, 1, "user", "add", "abe", "--link"), "user reset")
 
-		users := filepath.Join(folder(t, map[string]string{"users.csv": "ann@example.org,ann\r\n"}), "users.csv")
-		capital := filepath.Join(folder(t, map[string]string{"users.csv": "ann,Ann"}), "users.csv")
-		contains(t, c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "ann"), "--users", capital, "--dry-run"), "not valid usernames")
-		c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "ann"), "--users", users)
+		users := filepath.Join(folder(t, map[string]string{"users.csv": "anna@example.org,ann\r\n"}), "users.csv")
+		capital := filepath.Join(folder(t, map[string]string{"users.csv": "anna,Ann"}), "users.csv")
+		contains(t, c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", capital, "--dry-run"), "not valid usernames")
+		c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", users)
 		c.reads(t, c.Token(t, "ann"), "mapped")
 		if downloads.Load() != 0 {
 			t.Error("a file was downloaded without --download-files")
@@ -115,6 +115,7 @@ func TestAccountsAndAttachments(t *testing.T) {
 		contains(t, c.run(t, 0, args[:3]...), "1  attachments\n")
 	})
 	t.Run("single sign-on", func(t *testing.T) {
+		contains(t, c.run(t, 1, "import", "slack", people(t, 1, "Ucy cy cy@example.org"), "--sso-prefix", "Staff:", "--dry-run"), "(configured: staff:)")
 		c.run(t, 0, "import", "slack", workspace(t, "staff", files.URL, "cy"), "--sso-prefix", "staff:")
 		const begin = "/v1/sign-in/staff"
 		idp.Allow(node.URL() + begin + "/callback")
@@ -134,7 +135,7 @@ func TestAccountsAndAttachments(t *testing.T) {
 	})
 	t.Run("server-side client", func(t *testing.T) {
 		accounts, err := c.app.ImportAccounts(t.Context(), imports.AccountsRequest{Users: []imports.Account{{User: "eve", Origin: "7"}, {User: "ann", Origin: "8"}}})
-		contains(t, fmt.Sprint(accounts, err), "[{eve imported true ", "{ann taken false <nil> <nil>}] <nil>")
+		contains(t, fmt.Sprint(accounts, err), "[{eve imported true ", "{ann taken false <nil> <nil> {  }}] <nil>")
 		state, err := c.app.Import(t.Context(), "custom", imports.Batch{Source: "irc", Last: true, Entries: []imports.Entry{
 			{Type: imports.Create, TimeMS: 1, Sender: "eve", Kind: "group", Members: []imports.Member{{User: "eve", Role: "owner"}}},
 			{Type: imports.Message, TimeMS: 2, Sender: "eve", Text: "salaries"},

@@ -33,9 +33,9 @@ check the result with --dry-run first.`
 // importFlags are the flags of the import commands.
 type importFlags struct {
 	importer.Options
-	users, ssoPrefix, links string
-	download, asJSON        bool
-	downloadAllow           []string
+	users, links     string
+	download, asJSON bool
+	downloadAllow    []string
 }
 
 // exportFormat validates an export and describes its content.
@@ -82,7 +82,7 @@ func (a *app) importFrom(format exportFormat, f *importFlags, cmd *cobra.Command
 	cli.ConnectionFlags(fs)
 	fs.BoolVar(&f.DryRun, "dry-run", false, "report what would be imported and omitted, and change nothing")
 	fs.StringVar(&f.users, "users", "", "CSV file that maps users (ID, username or email address) to chatnode user IDs")
-	fs.StringVar(&f.ssoPrefix, "sso-prefix", "", "map each user to the SSO account that consists of this prefix and the user's email address")
+	fs.StringVar(&f.SSOPrefix, "sso-prefix", "", "map each user to the SSO account that consists of this prefix and the user's email address")
 	fs.BoolVar(&f.RenameTaken, "rename-taken", false, "add a number to a username that belongs to an existing account, instead of stopping")
 	fs.StringVar(&f.links, "links", "", "write a CSV file with links that let the users choose their passwords; the links are valid for one day")
 	fs.StringVar(&f.Prefix, "prefix", "", "start the IDs of channels and group conversations with this text")
@@ -94,7 +94,7 @@ func (a *app) importFrom(format exportFormat, f *importFlags, cmd *cobra.Command
 		switch {
 		case !importPrefix.MatchString(f.Prefix):
 			return cli.UsageError("--prefix must be at most 16 letters, digits or characters from . _ : -")
-		case f.ssoPrefix != "" && (!chat.ValidUserID(f.ssoPrefix) || f.ssoPrefix[len(f.ssoPrefix)-1] != ':'):
+		case f.SSOPrefix != "" && (!chat.ValidUserID(f.SSOPrefix) || f.SSOPrefix[len(f.SSOPrefix)-1] != ':'):
 			return cli.UsageError("--sso-prefix must be the prefix of an issuer in auth.issuers, including its colon, such as staff:")
 		case f.DryRun && f.links != "":
 			return cli.UsageError("--links cannot be used with --dry-run, which creates no accounts")
@@ -161,9 +161,6 @@ func runImport(ctx context.Context, format exportFormat, name string, f *importF
 		if err := importer.MapUsers(export.Users, f.users); err != nil {
 			return nil, fmt.Errorf("--users %s: %w", f.users, err)
 		}
-	}
-	if f.ssoPrefix != "" {
-		importer.MapToSSO(export.Users, f.ssoPrefix, &tally)
 	}
 	return importer.Run(ctx, export, &tally, f.Options)
 }

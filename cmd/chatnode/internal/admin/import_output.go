@@ -76,7 +76,7 @@ func (a *app) printImport(r *importer.Report, withLinks bool) error {
 		fmt.Fprintf(&out, "An earlier run had already imported %d of the %d conversations.\n", unchanged, len(r.Conversations))
 	}
 	if unclaimed > 0 && !withLinks {
-		fmt.Fprintf(&out, "%d of the accounts have no password yet: create links with --links FILE, or with chatnode user reset NAME --link.\n", unclaimed)
+		fmt.Fprintf(&out, "%d of the accounts have no password yet: create or email their links with chatnode user links.\n", unclaimed)
 	}
 	return a.Printf("%s", out.String())
 }

@@ -31,7 +31,7 @@ func (a *app) userCommand() *cobra.Command {
   chatnode user list`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use add, list, reset, disable, enable, admin, sessions, delete or invite")
+			return cli.UsageError("missing subcommand: use add, list, reset, links, disable, enable, admin, sessions, delete or invite")
 		},
 	}
 	cmd.AddCommand(
@@ -47,7 +47,7 @@ func (a *app) userCommand() *cobra.Command {
 			Short:   "Allow a disabled user to sign in again",
 			Example: "  chatnode user enable bob",
 		}, "/disable", &admin.UserRequest{}),
-		a.userDeleteCommand(),
+		a.userDeleteCommand(), a.userLinksCommand(),
 	)
 	return cmd
 }

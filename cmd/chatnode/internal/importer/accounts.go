@@ -9,85 +9,107 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/wire/imports"
-)
-
-var (
-	renamedUser  = source.Changed("users", "the name is in use; given a number")
-	guestUser    = source.Changed("users", "guests; their accounts are disabled")
-	tokenOnly    = source.Changed("users", "mapped to new IDs that are not valid usernames; they cannot sign in with a password")
-	inactiveUser = source.Changed("users", "bots, deactivated or unknown users; their accounts are disabled")
-	outsideUser  = source.Changed("users", "not in the invite-only team; their accounts are disabled")
-	stillEnabled = source.Changed("users", "without full access in the export, but their existing accounts stay enabled and can read all public channels")
-	keptDisabled = source.Changed("users", "active in the export, but their existing accounts stay disabled")
 )
 
 // reservedNames have a meaning of their own in mentions and in the CLI's tokens.
 var reservedNames = []chat.UserID{"all", "here", "operator"}
 
+var presumedDeleted = source.Omitted("users", "their accounts have been deleted; if one is another person, map them to a new name with --users")
+
 // naming is the search for one user's account.
 type naming struct {
 	*source.User
 	mapped  bool // the operator chose the account, so it may be an existing one
+	bySSO   bool // that choice was made with --sso-prefix
 	attempt int
-	enabled bool // an earlier import created the account, and it is enabled
+
+	known     *imports.KnownAccount // the account that an earlier import used for this person
+	successor bool                  // that import knew the person by another origin
+	former    chat.UserID           // the person's deleted account, if no import has recorded that
+}
+
+// roster is the users of an export, and what the server knows about them.
+type roster struct {
+	imports.AccountsPage
+	users  []*naming
+	listed bool // the server can list imported accounts, which release 0.4.0 cannot
+	repeat bool // an earlier import had some of these people
+	unrecorded
 }
 
 // chooseAccounts gives each user an account, without changing anything on the server. A user gets an existing account only if the operator
-// has mapped the user to it, or if an earlier run created it for the same person.
-func (r *run) chooseAccounts(ctx context.Context) ([]*naming, error) {
+// has mapped the user to it, or if an earlier run used it for the same person.
+func (r *run) chooseAccounts(ctx context.Context) (*roster, error) {
+	all := new(roster)
+	for _, disabled := range []bool{false, true} { // people have the first choice
+		for _, u := range r.export.Users {
+			if u.Disabled() == disabled {
+				all.users = append(all.users, &naming{User: u, mapped: u.Account != ""})
+			}
+		}
+	}
+	for _, step := range []func(context.Context, *roster) error{r.recognize, r.mapToSSO, r.readUnrecorded, r.nameAccounts} {
+		if err := step(ctx, all); err != nil {
+			return nil, err
+		}
+	}
+	return all, all.checkUnrecorded()
+}
+
+// nameAccounts finds names for the users who need new accounts, and checks the accounts that the operator has chosen.
+func (r *run) nameAccounts(ctx context.Context, all *roster) error {
 	used := map[chat.UserID]bool{}
-	var all []*naming
-	for _, u := range r.export.Users {
-		used[u.Account], all = true, append(all, &naming{User: u, mapped: u.Account != ""})
+	for _, n := range all.users {
+		used[n.Account] = true
 	}
 	for _, name := range reservedNames {
 		used[name] = true
 	}
-	disabled := func(n *naming) int {
-		if n.Disabled() {
-			return 1
-		}
-		return 0
-	}
-	slices.SortStableFunc(all, func(a, b *naming) int { return disabled(a) - disabled(b) }) // people have the first choice
-	for open := all; len(open) > 0; {
+	for open := slices.DeleteFunc(slices.Clone(all.users), func(n *naming) bool { return n.known != nil || n.Deleted }); len(open) > 0; {
 		proposeNames(open, used)
-		states, err := r.postAccounts(ctx, open, true)
+		names := make([]imports.Account, len(open))
+		for i, n := range open {
+			names[i] = imports.Account{User: n.Account, Origin: hashOf(n.Origin)}
+		}
+		states, err := r.postAccounts(ctx, names, true)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		var again []*naming
 		var ambiguous []string
 		for i, n := range open {
 			status, same := states[i].Status, states[i].SameOrigin
-			n.enabled = states[i].Disabled != nil && !*states[i].Disabled
 			switch {
 			case status == imports.Available, status == imports.Imported, status == imports.Taken && n.mapped:
 			case same != nil && *same:
-				r.tally.Add(deletedUser, 1, string(n.Account))
-				n.Deleted, n.Account = true, unknownCreator
-			case n.mapped:
-				return nil, fmt.Errorf("%s is mapped to the account %s, which has been deleted: map the user to another account", label(n.User), n.Account)
+				r.omitUser(n, deletedUser, n.Account)
+			case status == imports.Deleted && (n.mapped || same == nil && (all.repeat || all.members[n.Account])):
+				n.former = n.Account
+				r.omitUser(n, presumedDeleted, n.Account)
 			case status == imports.Deleted && same == nil:
-				return nil, fmt.Errorf(deletedFormat, n.Account, label(n.User))
+				return fmt.Errorf(deletedFormat, n.Account, label(n.User))
 			case status == imports.Taken && n.attempt == 0 && !n.Disabled() && !r.RenameTaken:
-				ambiguous = append(ambiguous, label(n.User)+","+string(n.Account))
+				ambiguous = append(ambiguous, mapLine(n, n.Account))
 			default:
 				n.Account, again = "", append(again, n)
 			}
 		}
 		if len(ambiguous) > 0 {
-			return nil, fmt.Errorf(ambiguousFormat, r.export.System, strings.Join(ambiguous, "\n  "))
+			return fmt.Errorf(ambiguousFormat, r.export.System, strings.Join(ambiguous, "\n  "))
 		}
 		open = again
 	}
-	return slices.DeleteFunc(all, func(n *naming) bool { return n.Deleted }), nil
+	return nil
+}
+
+func (r *run) omitUser(n *naming, why source.Reason, account chat.UserID) {
+	r.tally.Add(why, 1, string(account))
+	n.Deleted, n.Account = true, unknownCreator
 }
 
 const deletedFormat = `nothing was imported, because the account %s has been deleted, and the import could bring back its owner's messages.
-If %s is another person, map them to a new name with --users. To only replace a password link, run chatnode user reset NAME --link`
+If %s is that person, map them to %[1]s with --users, which omits them. Otherwise map them to a new name`
 
 const ambiguousFormat = `nothing was imported, because existing accounts have the same names as %s users and could belong to other people.
 If they are the same people, save these lines in a file and pass it with --users:
@@ -120,19 +142,16 @@ func proposeNames(list []*naming, used map[chat.UserID]bool) {
 // label returns the name by which a user map can refer to a user.
 func label(u *source.User) string { return cmp.Or(u.Email, u.ID, u.Username) }
 
-// postAccounts sends accounts to the server, or only checks their names. Without a server, it assumes that all names are available.
-func (r *run) postAccounts(ctx context.Context, list []*naming, onlyCheck bool) (states []imports.AccountState, err error) {
+// mapLine returns a line for a user map.
+func mapLine(n *naming, account chat.UserID) string { return label(n.User) + "," + string(account) }
+
+// postAccounts sends accounts to the server, or only checks them. Without a server, it assumes that all names are available.
+func (r *run) postAccounts(ctx context.Context, list []imports.Account, onlyCheck bool) (states []imports.AccountState, err error) {
 	if r.Client == nil {
 		return slices.Repeat([]imports.AccountState{{Status: imports.Available}}, len(list)), nil
 	}
 	for some := range slices.Chunk(list, imports.AccountsMax) {
-		req := imports.AccountsRequest{DryRun: onlyCheck}
-		for _, n := range some {
-			req.Users = append(req.Users, imports.Account{
-				User: n.Account, Origin: hashOf(n.Origin), Name: prefix(n.Name, 2*chat.NameRunesMax),
-				Disabled: n.Disabled() && (!n.Unlisted || !n.enabled), // an export that only mentions a user does not disable them
-			})
-		}
+		req := imports.AccountsRequest{Users: some, DryRun: onlyCheck}
 		var got imports.AccountsResponse
 		err := retry(ctx, func() error { return r.Client.Post(ctx, imports.AccountsPath, req, &got) })
 		switch {
@@ -146,56 +165,4 @@ func (r *run) postAccounts(ctx context.Context, list []*naming, onlyCheck bool) 
 		states = append(states, got.Users...)
 	}
 	return states, nil
-}
-
-// createAccounts creates the accounts that do not exist yet, and adds all users to the report.
-func (r *run) createAccounts(ctx context.Context, all []*naming) error {
-	// Several users can be mapped to one account. Only the first is sent, so that the account does not depend on the order of requests.
-	seen := map[chat.UserID]bool{}
-	distinct := slices.DeleteFunc(slices.Clone(all), func(n *naming) bool {
-		defer func() { seen[n.Account] = true }()
-		return seen[n.Account]
-	})
-	list, err := r.postAccounts(ctx, distinct, r.DryRun)
-	if err != nil {
-		return err
-	}
-	states := map[chat.UserID]imports.AccountState{}
-	for i, n := range distinct {
-		states[n.Account] = list[i]
-	}
-	for _, n := range all {
-		state := states[n.Account]
-		existing := state.Status != imports.Available && state.Status != imports.Imported
-		disabled := !existing && n.Disabled()
-		if state.Disabled != nil && !r.DryRun {
-			disabled = *state.Disabled
-		}
-		switch {
-		case existing && !n.mapped:
-			return fmt.Errorf("someone registered the name %s during the import: run the command again", n.Account)
-		case !disabled && n.Disabled() && (!existing || n.Guest || n.Outsider):
-			r.tally.Add(stillEnabled, 1, string(n.Account))
-		case disabled && !n.Disabled():
-			r.tally.Add(keptDisabled, 1, string(n.Account))
-		case n.Outsider:
-			r.tally.Add(outsideUser, 1, string(n.Account))
-		case !existing && n.Guest && !n.Inactive:
-			r.tally.Add(guestUser, 1, string(n.Account))
-		case !existing && n.Disabled():
-			r.tally.Add(inactiveUser, 1, string(n.Account))
-		case !existing && !user.ValidName(n.Account) && !strings.Contains(string(n.Account), ":"): // such as "Ann"; a colon indicates SSO
-			r.tally.Add(tokenOnly, 1, string(n.Account))
-		}
-		if n.attempt > 0 {
-			r.tally.Add(renamedUser, 1, string(n.Account))
-		}
-		r.report.Users = append(r.report.Users, UserReport{
-			Account: n.Account, ID: n.ID, Username: n.Username, Email: n.Email, Name: n.Name,
-			Existing: existing, Disabled: disabled, Claimable: state.Claimable,
-		})
-		state.Claimable = false // one link for each account
-		states[n.Account] = state
-	}
-	return nil
 }

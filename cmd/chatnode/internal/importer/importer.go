@@ -32,6 +32,7 @@ type Options struct {
 	DryRun      bool
 	RenameTaken bool         // a user whose name belongs to an existing account gets another name
 	Latest      bool         // the export describes the present, even if an earlier import had newer messages
+	SSOPrefix   string       // precedes the email address in the account of each person whom no user map lists
 	Prefix      string       // precedes the IDs of channels and group conversations
 	Downloads   *http.Client // downloads linked files; nil omits them
 	Progress    *Progress

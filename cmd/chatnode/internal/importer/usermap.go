@@ -112,18 +112,3 @@ func cellsOf(line string) (cells []string) {
 	}
 	return cells
 }
-
-var noEmail = source.Changed("users", "no usable email address for --sso-prefix; given accounts with passwords")
-
-// MapToSSO sets the account of each remaining person to the ID that an identity provider gives the person's email address.
-func MapToSSO(users []*source.User, issuerPrefix string, t *source.Tally) {
-	for _, u := range users {
-		switch id := issuerPrefix + strings.ToLower(u.Email); {
-		case u.Account != "" || u.Bot:
-		case u.Email != "" && chat.ValidUserID(id):
-			u.Account = chat.UserID(id)
-		case !u.Disabled():
-			t.Add(noEmail, 1, label(u))
-		}
-	}
-}
