@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
-// ImportAccounts creates placeholder accounts for the people whose history is imported. It never changes an existing account. Check each
+// ImportAccounts creates placeholder accounts for the people whose history is imported, or updates those with the same origin. Check each
 // status before you import history: a name that is [imports.Taken] may belong to someone else.
 func (c *Client) ImportAccounts(ctx context.Context, r imports.AccountsRequest) ([]imports.AccountState, error) {
 	var got imports.AccountsResponse

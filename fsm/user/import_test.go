@@ -30,3 +30,42 @@ func TestGoldenImportAccount(t *testing.T) {
 		t.Errorf("encoding = %s, want %s", got, want)
 	}
 }
+
+func TestGoldenAccountUpdates(t *testing.T) {
+	for want, c := range map[string]fsm.Command{
+		"a219090a03616e6e12025531": user.AddAlias{User: "ann", Origin: "U1"},
+		"aa19170a03616e6e1208080112016e1a01611a01702201772802": user.FollowExport{
+			User: "ann", Exported: user.Exported{AsOfMS: 1, Name: "n", Address: "a"}, Profile: []byte("p"), ProfileWas: []byte("w"), Vouch: 2,
+		},
+	} {
+		if got := hex.EncodeToString(fsm.Encode(nil, c)); got != want {
+			t.Errorf("encoding = %s, want %s", got, want)
+		}
+	}
+}
+
+// The node that proposes an update may have read the account before its user claimed it, renamed it or became an administrator.
+func TestFollowExportYieldsToTheUser(t *testing.T) {
+	const address = "ann@example.org"
+	for _, claimed := range []bool{false, true} {
+		l := newLog(t)
+		l.do(fsm.RaiseLevel{To: fsm.Level5}, chat.OK)
+		update := user.FollowExport{User: "ann", Exported: user.Exported{Address: address}, Profile: []byte("new"), Vouch: 1}
+		l.do(update, chat.Invalid)
+		l.do(user.ImportAccount{User: "ann", Origin: "U1"}, chat.OK)
+		l.do(user.SetHandle{User: "ann", Handle: address}, chat.OK)
+		if claimed {
+			l.do(user.ChangeAccount{User: "ann", Password: "phc"}, chat.OK)
+			l.do(user.SetProfile{User: "ann", Profile: []byte("own")}, chat.OK)
+		}
+		l.do(update, chat.OK)
+		if i, err := user.ReadImported(l.Store, group, "ann"); err != nil || i.Verified(address) == claimed || (string(i.Profile) == "own") != claimed {
+			t.Errorf("claimed = %v: %+v, %v", claimed, i, err)
+		}
+		if m, err := user.ReadNoticeMailbox(l.Store, group, "ann"); err != nil || m.To() != "" {
+			t.Errorf("claimed = %v: notices go to %q, %v", claimed, m.To(), err)
+		}
+		l.do(user.ChangeAccount{User: "ann", Mask: user.Admin, Flags: user.Admin}, chat.OK)
+		l.do(update, chat.Forbidden)
+	}
+}

@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/test/e2e/mailpit"
+	"github.com/chatnode/chatnode/wire/imports"
 )
 
 // people returns a Slack export of the given day. Each user is "ID USERNAME ADDRESS", followed by " left" if deactivated. U0 writes a message.
@@ -96,7 +97,7 @@ func TestMattermostUsersKeepTheirAccounts(t *testing.T) {
 		lines := `{"type":"version","version":1}` + "\n" + `{"type":"channel","channel":{"team":"acme","name":"plans","type":"O"}}` + "\n"
 		for _, u := range users {
 			name, box, _ := strings.Cut(u, " ")
-			lines += fmt.Sprintf(`{"type":"user","user":{"username":%q,"email":"%s@example.org"}}`+"\n", name, box)
+			lines += fmt.Sprintf(`{"type":"user","user":{"username":%q,"email":"%s@example.org","teams":[{"name":"acme"}]}}`+"\n", name, box)
 		}
 		return folder(t, map[string]string{"import.jsonl": lines})
 	}
@@ -180,4 +181,10 @@ func TestLinksOfSeveralPagesOfAccounts(t *testing.T) {
 	}
 	c.run(t, 0, "import", "slack", people(t, 1, users...))
 	contains(t, c.run(t, 0, "user", "links", "-o", os.DevNull), "wrote 1100 ")
+	first, err := c.app.ImportedAccounts(t.Context(), "")
+	must(t, err)
+	rest, err := c.app.ImportedAccounts(t.Context(), first.Next)
+	contains(t, fmt.Sprint(len(first.Users)+len(rest.Users), rest.Next == "", err), "1100 true <nil>")
+	_, err = c.app.RenewPasswordLink(t.Context(), imports.LinkRequest{User: "user1"})
+	contains(t, string(chat.CodeOf(err)), "forbidden")
 }

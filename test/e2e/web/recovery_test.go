@@ -156,3 +156,16 @@ func (w mailWalk) invite(ann, guest screen) {
 		t.Errorf("the log contains an address:\n%s", log)
 	}
 }
+
+func TestPasswordLinkShowsTheUsername(t *testing.T) {
+	t.Parallel()
+	c, english := clustertest.Start(t, clustertest.Config{Groups: 1}), shippedCatalogs(t)[locales.Source]
+	w := &walk{cluster: c, url: c.Nodes[0].URL(), window: laptop(), catalog: english, english: english, reported: map[finding]bool{}}
+	link, _, _ := clustertest.Run(t, "user", "add", "ann-2", "--link", "--addr", w.url, "--auth-secret-file", c.SecretFile())
+	_, ticket, _ := strings.Cut(strings.TrimSpace(link), "#reset=")
+	s := w.open(t, "/#reset="+ticket)
+	s.see("#user")
+	if got := call[string](s.person, "filled", "#user"); got != "ann-2" {
+		t.Errorf("the page shows the username %q", got)
+	}
+}

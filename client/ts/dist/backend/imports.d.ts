@@ -8,8 +8,16 @@ export interface ImportAccount {
     origin: string;
     /** The display name. */
     name?: string;
-    /** Creates the account disabled. */
+    /** Whether the account is disabled. */
     disabled?: boolean;
+    /** The email address. Requires feature level 5, like the following fields. */
+    email?: string;
+    /** When this description was true, in Unix milliseconds. An older one than the last changes nothing. */
+    as_of?: number;
+    /** The description is current, whatever its time. */
+    latest?: boolean;
+    /** Only record that the origin also identifies this existing user. */
+    alias?: boolean;
 }
 /** The outcome for one {@link ImportAccount}. */
 export interface ImportAccountState {
@@ -23,6 +31,38 @@ export interface ImportAccountState {
     disabled?: boolean;
     /** With `deleted`: whether the deleted account was imported for this person, if that is known. */
     same_origin?: boolean;
+    /** What became of the values that differ from those of the last import. */
+    changes?: Partial<Record<"name" | "email" | "disabled", ImportOutcome>>;
+}
+/** The result for one value of an {@link ImportAccount}. */
+export type ImportOutcome = "updated" | "kept" | "outdated" | "unverified" | "in_use" | "malformed" | "protected" | "unsupported";
+/** An account that an import has created or used. */
+export interface ImportedAccount {
+    /** The user ID. */
+    user: string;
+    /** The origin with which the account was created. */
+    origin?: string;
+    /** For each alias, and for the origin of a deleted account: `import:` and its SHA-256 in hexadecimal. */
+    aliases?: string[];
+    /** The display name. */
+    name?: string;
+    /** The imported address, if the account still has it. */
+    email?: string;
+    /** An import has described the account at feature level 5 or later. */
+    tracked?: boolean;
+    /** The account is waiting for its first password. */
+    claimable?: boolean;
+    /** The account has been deleted. */
+    deleted?: boolean;
+}
+/** A new password link of an imported account. */
+export interface PasswordLink {
+    /** Sets the password within one day. Omitted if the account cannot be claimed. */
+    ticket?: string;
+    /** Earlier links remain valid, which can happen below feature level 5. */
+    tickets_kept?: boolean;
+    /** Why this recipient got no email. */
+    not_emailed?: string;
 }
 /** One event in an imported history. docs/reference/import-api.md lists the fields of each type. */
 export interface ImportEntry {
@@ -90,10 +130,17 @@ export interface ImportState {
 export declare class Imports {
     private readonly api;
     constructor(api: Requester);
-    /** Creates up to 100 placeholder accounts, or with `dryRun` only checks their names. It never changes an existing account. */
+    /** Creates up to 100 placeholder accounts, or updates those with the same origin. With `dryRun`, it only reports what would happen. */
     accounts(users: ImportAccount[], { dryRun }?: {
         dryRun?: boolean | undefined;
     }): Promise<ImportAccountState[]>;
+    /** Lists the accounts that imports have created or used. */
+    listAccounts(): AsyncGenerator<ImportedAccount>;
+    /** Replaces the password links of an unclaimed account, and emails one on request. It requires an admin token. */
+    renewPasswordLink(user: string, options?: {
+        email?: boolean;
+        locale?: string;
+    }): Promise<PasswordLink>;
     /** Appends a batch of history. If the returned source is the batch's, continue after the returned head. */
     append(conv: string, batch: ImportBatch): Promise<ImportState>;
 }

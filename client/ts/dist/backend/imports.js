@@ -5,10 +5,23 @@ export class Imports {
     constructor(api) {
         this.api = api;
     }
-    /** Creates up to 100 placeholder accounts, or with `dryRun` only checks their names. It never changes an existing account. */
+    /** Creates up to 100 placeholder accounts, or updates those with the same origin. With `dryRun`, it only reports what would happen. */
     async accounts(users, { dryRun = false } = {}) {
         const body = { users, dry_run: dryRun };
         return (await this.api.request("POST", "/v1/admin/users/import", { body, idempotent: true })).users;
+    }
+    /** Lists the accounts that imports have created or used. */
+    async *listAccounts() {
+        let after;
+        do {
+            const page = await this.api.request("GET", "/v1/admin/users/import", { query: { after } });
+            yield* page.users;
+            after = page.next;
+        } while (after);
+    }
+    /** Replaces the password links of an unclaimed account, and emails one on request. It requires an admin token. */
+    renewPasswordLink(user, options = {}) {
+        return this.api.request("POST", "/v1/admin/users/link", { body: { user, ...options } });
     }
     /** Appends a batch of history. If the returned source is the batch's, continue after the returned head. */
     append(conv, batch) {

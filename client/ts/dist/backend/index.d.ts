@@ -18,7 +18,7 @@ export type { CreateOptions, HistoryOptions } from "../options.js";
 export type { FoundMembers, Profile } from "../people.js";
 export type { InviteLink, Restriction } from "../moderation.js";
 export type { Moderation, ReportAction, ReportCase } from "./moderation.js";
-export type { ImportAccount, ImportAccountState, ImportBatch, ImportEntry, Imports, ImportState } from "./imports.js";
+export type { ImportAccount, ImportAccountState, ImportBatch, ImportedAccount, ImportEntry, ImportOutcome, Imports, ImportState, PasswordLink, } from "./imports.js";
 export { path, type Requester, type RequestOptions } from "./request.js";
 export type { SCIM, SCIMGroup, SCIMMapping } from "./scim.js";
 export type { Permission, TokenOptions } from "./token.js";

@@ -31,7 +31,6 @@ func (r *run) readUnrecorded(ctx context.Context, all *roster) error {
 		ours[hashOf(r.Prefix+" "+c.Origin)] = true
 	}
 	all.members = map[chat.UserID]bool{}
-	//LIST
 	for _, k := range all.Users {
 		delete(all.members, k.User)
 	}

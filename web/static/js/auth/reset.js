@@ -37,10 +37,20 @@ function leave() {
   location.reload();
 }
 
+/** Returns the user ID in a ticket, where it follows the signature and the number. @param {string} ticket */
+function userOf(ticket) {
+  try {
+    return atob(ticket.slice(4).replaceAll("-", "+").replaceAll("_", "/")).slice(24);
+  } catch {
+    return ""; // the server rejects the ticket when the form is sent
+  }
+}
+
 /** @param {{nodes: Nodes, storage: import("../../sdk/index.js").Storage, link: {kind: string, value: string}, onSession: (session: Session) => void}} props */
 export function Reset({ nodes, storage, link, onSession }) {
   const emailed = isEmailedReset(link);
   const preview = useEmailLink(nodes, emailed && link.value);
+  const user = emailed ? preview.user : userOf(link.value);
   const [{ password }, bind] = useForm({ password: "" });
   const [error, setError] = useState(null);
   const submit = async (/** @type {Event} */ event) => {
@@ -54,7 +64,7 @@ export function Reset({ nodes, storage, link, onSession }) {
   };
   if (preview.error?.code === "not_found") return html`<${ForgotPassword} nodes=${nodes} note=${t("auth.resetLinkExpired")} onBack=${leave} />`;
   return html`<${AuthLayout} onSubmit=${submit}><${Heading} title=${t("auth.choosePassword")} />
-    ${emailed && html`<${Field} id="user" label=${t("common.username")} value=${preview.user} readonly dir="ltr" autocomplete="username" />`}
+    ${(emailed || user) && html`<${Field} id="user" label=${t("common.username")} value=${user} readonly dir="ltr" autocomplete="username" />`}
     <${Field} ...${bind("password")} label=${t("auth.newPassword")} ...${newPassword} autofocus error=${error} />
     <button class="btn main wide">${t("auth.saveAndSignIn")}</button>
     ${emailed && html`<button type="button" class="btn wide" onClick=${leave}>${t("common.cancel")}</button>`}<//>`;
