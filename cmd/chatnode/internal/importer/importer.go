@@ -61,6 +61,7 @@ type run struct {
 	accounts    map[chat.UserID]bool // of the export's users, except deleted ones
 	earlier     map[chat.ConvID]imports.Conversation
 	belowLevel5 bool // the cluster cannot extend an import
+	logs        logDecoder
 
 	mu      sync.Mutex // guards the following fields while conversations are imported
 	report  Report

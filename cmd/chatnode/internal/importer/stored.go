@@ -2,11 +2,13 @@ package importer
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
+	"sync"
+
+	"github.com/goccy/go-json"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/wire/imports"
@@ -56,15 +58,14 @@ func (s *sender) load(ctx context.Context, since chat.Seq) error {
 			return err
 		}
 		st.Log = imports.Log{Banned: st.Banned}
-		if json.Unmarshal(body, &st.Log) != nil {
-			return s.Client.NotANode()
-		}
-		for i := range st.Records {
-			r := &st.Records[i]
+		err = s.logs.decode(body, &st.Log, func(r *imports.Record) {
 			st.apply(r, bySeq)
 			if !r.Local && r.Seq > since {
 				s.added.count(&r.Entry)
 			}
+		})
+		if err != nil {
+			return s.Client.NotANode()
 		}
 		if st.Next == 0 {
 			break
@@ -73,9 +74,28 @@ func (s *sender) load(ctx context.Context, since chat.Seq) error {
 	for _, u := range st.Banned {
 		record(st.members, u, chat.NoRole, true)
 	}
-	st.Records = nil
 	s.stored, s.source, s.kind = st, st.Source, st.kind
 	return nil
+}
+
+// logDecoder decodes one page of a log at a time. Its records take several megabytes, which all conversations share.
+type logDecoder struct {
+	mu      sync.Mutex
+	records []imports.Record
+}
+
+// decode passes the records to fn, and stores the other fields in log.
+func (d *logDecoder) decode(page []byte, log *imports.Log, fn func(*imports.Record)) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	clear(d.records)
+	log.Records = d.records[:0]
+	err := json.Unmarshal(page, log)
+	d.records, log.Records = log.Records, nil
+	for i := range d.records {
+		fn(&d.records[i])
+	}
+	return err
 }
 
 func (st *stored) apply(r *imports.Record, bySeq map[chat.Seq]*storedMessage) {
