@@ -165,6 +165,7 @@ func TestPasswordLinkShowsTheUsername(t *testing.T) {
 	_, ticket, _ := strings.Cut(strings.TrimSpace(link), "#reset=")
 	s := w.open(t, "/#reset="+ticket)
 	s.see("#user")
+	s.shot("password link")
 	if got := call[string](s.person, "filled", "#user"); got != "ann-2" {
 		t.Errorf("the page shows the username %q", got)
 	}

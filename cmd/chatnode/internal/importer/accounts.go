@@ -22,6 +22,7 @@ type naming struct {
 	*source.User
 	mapped  bool // the operator chose the account, so it may be an existing one
 	bySSO   bool // that choice was made with --sso-prefix
+	fresh   bool // the account does not exist yet
 	attempt int
 
 	known     *imports.KnownAccount // the account that an earlier import used for this person
@@ -49,7 +50,7 @@ func (r *run) chooseAccounts(ctx context.Context) (*roster, error) {
 			}
 		}
 	}
-	for _, step := range []func(context.Context, *roster) error{r.recognize, r.mapToSSO, r.readUnrecorded, r.nameAccounts} {
+	for _, step := range []func(context.Context, *roster) error{r.recognize, r.mapToSSO, r.readUnrecorded, r.nameAccounts, r.checkNewcomers} {
 		if err := step(ctx, all); err != nil {
 			return nil, err
 		}
@@ -82,6 +83,7 @@ func (r *run) nameAccounts(ctx context.Context, all *roster) error {
 			status, same := states[i].Status, states[i].SameOrigin
 			switch {
 			case status == imports.Available, status == imports.Imported, status == imports.Taken && n.mapped:
+				n.fresh = status == imports.Available
 			case same != nil && *same:
 				r.omitUser(n, deletedUser, n.Account)
 			case status == imports.Deleted && (n.mapped || same == nil && (all.repeat || all.members[n.Account])):

@@ -8,7 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/wire/imports"
 )
 
 // unrecorded is what the conversations of an import below feature level 5 reveal. Such an import recorded neither the time of its export nor
@@ -28,14 +32,79 @@ func (r *run) readUnrecorded(ctx context.Context, all *roster) error {
 	}
 	ours := map[string]bool{}
 	for _, c := range r.export.Conversations {
-		ours[hashOf(r.Prefix+" "+c.Origin)] = true
+		ours[r.originOf(c)] = true
 	}
 	all.members = map[chat.UserID]bool{}
+	earlier, err := r.listEarlier(ctx)
+	for _, c := range earlier {
+		if origin, _, _ := strings.Cut(c.Source, ":"); err == nil && ours[origin] && !c.Deleted {
+			err = r.readEnds(ctx, c.Conv, &all.unrecorded)
+		}
+	}
 	for _, k := range all.Users {
 		delete(all.members, k.User)
 	}
 	delete(all.members, unknownCreator)
-	return nil
+	return err
+}
+
+func (r *run) readEnds(ctx context.Context, id chat.ConvID, found *unrecorded) error {
+	const tailEntries = 500 // reactions, pins and departures can follow the last message
+	for after := chat.Seq(0); ; {
+		var page imports.Log
+		if err := retry(ctx, func() error {
+			return r.Client.Get(ctx, fmt.Sprintf("%s?after=%d", imports.BatchPath(id), after), &page)
+		}); err != nil {
+			return err
+		}
+		for _, e := range slices.DeleteFunc(page.Records, func(e imports.Record) bool { return e.Local }) {
+			for _, m := range e.Members {
+				found.members[m.User] = true
+			}
+			// The time of an added message can be that of a local one before it.
+			if asOf := r.export.AsOfMS; e.Type == imports.Message && !r.Latest && asOf != 0 && asOf < cmp.Or(page.AsOfMS, e.TimeMS) {
+				found.older = true
+			}
+		}
+		if page.Next == 0 || page.Next >= page.Head {
+			return nil
+		}
+		after = max(page.Next, page.Head-min(page.Head, tailEntries))
+	}
+}
+
+const newcomerFormat = `nothing was imported, because %s would get a new account, but is a member of %s, which an earlier import has created.
+Use the same export, --users and --sso-prefix as then. For a later export, run chatnode upgrade --finalize, and repeat the import`
+
+// checkNewcomers stands in for [roster.checkUnrecorded] at feature level 4. That level can neither show who the members of an imported
+// conversation are, nor add any.
+func (r *run) checkNewcomers(ctx context.Context, all *roster) error {
+	if r.Client == nil || all.Updates {
+		return nil
+	}
+	fresh := map[*source.User]bool{}
+	for _, n := range all.users {
+		fresh[n.User] = n.fresh
+	}
+	probes, ctx := errgroup.WithContext(ctx)
+	probes.SetLimit(workersMax)
+	for _, c := range r.export.Conversations {
+		at := slices.IndexFunc(c.Members, func(u *source.User) bool { return fresh[u] })
+		for attempt := 0; attempt < 2 && at >= 0 && c.Kind != chat.Direct; attempt++ {
+			probes.Go(func() error {
+				var state imports.State
+				id, _ := conversationID(c, r.Prefix, attempt)
+				switch err := retry(ctx, func() error { return r.Client.Post(ctx, imports.BatchPath(id), imports.Batch{Source: "probe"}, &state) }); {
+				case strings.HasPrefix(state.Source, r.originOf(c)):
+					return fmt.Errorf(newcomerFormat, label(c.Members[at]), id)
+				case chat.CodeOf(err) != chat.Exists:
+					return err
+				}
+				return nil
+			})
+		}
+	}
+	return probes.Wait()
 }
 
 const unrecordedFormat = `nothing was imported, because an earlier import used accounts that match no user of this export: %.500s.
