@@ -1,12 +1,15 @@
 package importer
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"path"
+	"regexp"
 	"strings"
 	"time"
 
@@ -21,6 +24,7 @@ import (
 const (
 	downloadBytesMax    = 4 << 30 // the default of files.max_bytes; Slack allows 1 GB
 	downloadAttemptsMax = 6
+	retryAfterMax       = 5 * time.Minute
 )
 
 var (
@@ -39,8 +43,12 @@ func NewDownloader(networks []string) (*http.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	transport, err := safedial.NewProxyTransport(dialer, &http.Transport{ForceAttemptHTTP2: true, MaxIdleConnsPerHost: workersMax * uploadsMax})
+	if err != nil {
+		return nil, err
+	}
 	return &http.Client{
-		Transport: &http.Transport{DialContext: dialer.DialContext, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: workersMax * uploadsMax},
+		Transport: transport,
 		CheckRedirect: func(r *http.Request, earlier []*http.Request) error {
 			r.Header.Del("Referer") // it contains the access token
 			if len(earlier) == 10 {
@@ -57,6 +65,18 @@ type downloaded struct {
 	io.Closer
 }
 
+// busyError is a response that invites another attempt.
+type busyError struct {
+	status     int
+	retryAfter time.Duration
+}
+
+// Error implements [error].
+func (e busyError) Error() string { return fmt.Sprintf("HTTP status %d", e.status) }
+
+// quotation matches what an error of package http repeats from a response, such as a malformed redirect with the access token.
+var quotation = regexp.MustCompile(` ?"(\\.|[^"\\])*"`)
+
 // download fetches a linked file. It returns the file, the reason to omit it, or an error.
 func download(ctx context.Context, c *http.Client, f *source.File) (d *downloaded, omitted source.Reason, err error) {
 	policy := backoff.Policy{Min: time.Second, Max: 30 * time.Second, Jitter: true}
@@ -67,10 +87,16 @@ func download(ctx context.Context, c *http.Client, f *source.File) (d *downloade
 		if withURL, ok := errors.AsType[*url.Error](err); ok {
 			err = withURL.Err
 		}
-		if attempt == downloadAttemptsMax || !mono.Sleep(ctx, policy.Delay(attempt)) {
-			return nil, omitted, fmt.Errorf("cannot download %s (%s): %w", fileName(f.Name), err.Error(), errDownload)
+		busy, _ := errors.AsType[busyError](err)
+		proxy, byProxy := errors.AsType[*safedial.ProxyError](err)
+		if attempt == downloadAttemptsMax || byProxy && !temporaryStatus(proxy.Status) || !mono.Sleep(ctx, max(policy.Delay(attempt), busy.retryAfter)) {
+			return nil, omitted, fmt.Errorf("cannot download %s (%s): %w", fileName(f.Name), quotation.ReplaceAllString(err.Error(), ""), errDownload)
 		}
 	}
+}
+
+func temporaryStatus(status int) bool {
+	return status >= http.StatusInternalServerError || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
 }
 
 func downloadOnce(ctx context.Context, c *http.Client, f *source.File) (_ *downloaded, omitted source.Reason, err error) {
@@ -88,15 +114,13 @@ func downloadOnce(ctx context.Context, c *http.Client, f *source.File) (_ *downl
 		return nil, omitted, err
 	}
 	defer resp.Body.Close()
-	// Slack responds to an expired token with a redirect to its sign-in page, which must not be imported as the file.
-	signInPage := resp.Request.URL != req.URL && strings.HasPrefix(resp.Header.Get("Content-Type"), "text/html") && f.Type != "text/html"
 	switch status := resp.StatusCode; {
-	case status >= http.StatusInternalServerError, status == http.StatusTooManyRequests, status == http.StatusRequestTimeout:
-		return nil, omitted, fmt.Errorf("HTTP status %d", status)
-	case status == http.StatusUnauthorized, status == http.StatusForbidden, status == http.StatusOK && signInPage:
-		return nil, deniedFile, nil
-	case status != http.StatusOK:
+	case temporaryStatus(status):
+		return nil, omitted, busyError{status, backoff.RetryAfter(resp.Header.Get("Retry-After"), retryAfterMax)}
+	case status == http.StatusNotFound, status == http.StatusGone:
 		return nil, goneFile, nil
+	case status != http.StatusOK:
+		return nil, deniedFile, nil
 	case resp.ContentLength > downloadBytesMax:
 		return nil, oversizeFile, nil
 	}
@@ -105,8 +129,39 @@ func downloadOnce(ctx context.Context, c *http.Client, f *source.File) (_ *downl
 		return nil, omitted, err
 	}
 	size, err := io.Copy(scratch, io.LimitReader(watchdog.Reader(resp.Body), downloadBytesMax+1))
-	if err != nil || size > downloadBytesMax {
-		return nil, oversizeFile, errors.Join(err, scratch.Close())
+	content := io.NewSectionReader(scratch, 0, size)
+	// Slack may remove metadata from an image, so the size in the export counts only if the response does not mark its own end.
+	unframed := resp.ProtoMajor == 1 && resp.ContentLength < 0 && len(resp.TransferEncoding) == 0 && !resp.Uncompressed
+	switch {
+	case err != nil:
+		err = fmt.Errorf("the transfer failed after %d bytes: %w", size, err)
+	case size > downloadBytesMax:
+		omitted = oversizeFile
+	case isSignInPage(resp, content, f):
+		omitted = deniedFile
+	case size < f.Size && (unframed || size == 0):
+		err = fmt.Errorf("the transfer ended after %d of %d bytes", size, f.Size)
+	default:
+		return &downloaded{content, scratch}, omitted, nil
 	}
-	return &downloaded{io.NewSectionReader(scratch, 0, size), scratch}, omitted, nil
+	return nil, omitted, errors.Join(err, scratch.Close())
+}
+
+// isSignInPage reports whether a successful response is a web page instead of the file. Slack redirects to one if the token has expired,
+// and proxies serve their own.
+func isSignInPage(resp *http.Response, content *io.SectionReader, f *source.File) bool {
+	starts := func(text, prefix string) bool { return strings.HasPrefix(strings.ToLower(text), prefix) }
+	redirected := resp.Request.Response != nil
+	switch {
+	case !starts(resp.Header.Get("Content-Type"), "text/html"), starts(resp.Header.Get("Content-Disposition"), "attachment"),
+		f.Size > 0 && content.Size() == f.Size:
+		return false
+	case f.Type == "application/vnd.slack-docs": // a canvas, which Slack converts to HTML
+		return redirected
+	case f.Type == "text/html", starts(path.Ext(f.Name), ".htm"):
+		return f.Size > 0 || redirected && f.Type != "text/html"
+	}
+	head := make([]byte, 512)
+	n, _ := content.ReadAt(head, 0) // the content may be shorter
+	return redirected || bytes.HasPrefix(bytes.TrimLeft(head[:n], "\ufeff \t\r\n"), []byte("<"))
 }

@@ -67,6 +67,9 @@ type Conversation struct {
 	// Anchor identifies the conversation after a renaming, if that changes its Origin. It contains no text of a message, and may be empty.
 	Anchor string
 
+	// RedactTopic removes the names of deleted users from Topic. It may be nil.
+	RedactTopic func()
+
 	// OtherPins has the times of the pinned messages that are not in the export, in Unix microseconds, or 0 for a file. Read sets it.
 	OtherPins []int64
 
@@ -114,6 +117,7 @@ type Reaction struct {
 type File struct {
 	Name    string
 	Type    string
+	Size    int64 // according to the export; 0 if unknown
 	Content *archive.File
 	URL     string // may contain an access token, so it is never stored or printed
 	Missing Reason
