@@ -85,6 +85,9 @@ func conversationID(c *source.Conversation, idPrefix string, attempt int) (chat.
 
 // describe gives a conversation a valid kind, title and topic, once its members have accounts.
 func describe(c *source.Conversation, t *source.Tally) {
+	if c.RedactTopic != nil {
+		c.RedactTopic()
+	}
 	if c.Kind == chat.Direct && (len(c.Members) == 0 || len(c.Members) > chat.DirectMembers) {
 		c.Kind = chat.Group
 	}

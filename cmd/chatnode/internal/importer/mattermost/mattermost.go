@@ -52,7 +52,12 @@ type line struct {
 		Participants []struct{ Username string }
 		Header       string `json:"header"`
 	} `json:"direct_channel"`
-	Info struct{ Created string } // of the version line
+	Info struct { // of the version line
+		Created    string
+		Additional struct {
+			Teams string `json:"team_name"`
+		}
+	}
 }
 
 type team struct {
@@ -94,7 +99,9 @@ type export struct {
 	inTeam        map[teamMember]bool
 	firstMS       int64 // the time of the earliest post
 	latest        source.Latest
-	parts         int // the number of version lines, which is more than 1 if exports were concatenated
+	parts         int                  // the number of version lines, which is more than 1 if exports were concatenated
+	lastPart      map[*source.User]int // the last of those exports that lists the user
+	scoped        bool                 // the export is limited to some teams or channels
 	out           source.Export
 }
 
@@ -103,7 +110,7 @@ type export struct {
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
 	x := &export{
 		archive: a, teams: map[string]team{}, users: map[string]*source.User{}, conversations: map[string]*conversation{}, inTeam: map[teamMember]bool{},
-		latest: source.NewLatest(),
+		latest: source.NewLatest(), lastPart: map[*source.User]int{},
 	}
 	var err error
 	if x.file, err = findLines(a); err != nil {
@@ -232,6 +239,7 @@ func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err err
 	switch {
 	case l.Type == "version":
 		x.parts++
+		x.scoped = l.Info.Additional.Teams != ""
 		if created, err := time.Parse(time.RFC3339, l.Info.Created); err == nil {
 			x.latest.Add(created.UnixMilli())
 		}
@@ -358,6 +366,7 @@ func (x *export) describe(c *conversation, t *source.Tally) {
 	}
 	ch, in := &c.channel, x.teams[c.channel.Team]
 	c.Name, c.Title, c.Topic = ch.Name, cmp.Or(ch.DisplayName, ch.Name), source.Join("\n", ch.Header, ch.Purpose)
+	c.RedactTopic = func() { c.Topic, _ = x.mentions(c.Topic, true) }
 	c.Public, c.Archived = ch.Type == "O", ch.DeletedAt != 0
 	if c.Records == 0 { // exports do not say when a channel was created
 		c.CreatedMS = x.firstMS

@@ -127,7 +127,7 @@ func (x *export) convert(p *post) source.Message {
 		m.Text = emoji.ExpandWith(m.Text, func(name string) (string, bool) { return slackmsg.Emoji(skinTones.Replace(name)) })
 	}
 	if strings.Contains(m.Text, "@") {
-		m.Text, m.Mentions = x.mentions(m.Text)
+		m.Text, m.Mentions = x.mentions(m.Text, false)
 	}
 	for _, r := range p.Reactions {
 		m.Reactions = append(m.Reactions, source.Reaction{User: x.user(r.User), Name: skinTones.Replace(r.Name)})
@@ -149,13 +149,13 @@ var skinTones = strings.NewReplacer(
 )
 
 // mentions replaces each mentioned username with the user's account, and returns the mentioned accounts.
-func (x *export) mentions(text string) (string, []chat.UserID) {
+func (x *export) mentions(text string, onlyDeleted bool) (string, []chat.UserID) {
 	var out strings.Builder
 	var users []chat.UserID
 	end := 0
 	for _, m := range client.FindMentions(text) {
 		u := x.users[strings.ToLower(strings.TrimLeft(text[m.From:m.To], "@＠"))]
-		if u == nil {
+		if u == nil || onlyDeleted && !u.Deleted {
 			continue
 		}
 		out.WriteString(text[end:m.From] + "@")

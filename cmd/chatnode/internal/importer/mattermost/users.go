@@ -2,6 +2,7 @@ package mattermost
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
@@ -21,9 +22,18 @@ type user struct {
 	Teams       []struct {
 		Name     string
 		Roles    string
-		Channels []struct{ Name, Roles string }
+		Channels []channelMembership
 	}
 }
+
+type channelMembership struct {
+	Name, Roles   string
+	Notifications *struct{} `json:"notify_props"`
+}
+
+// actual reports whether a membership in an export of selected teams exists on the server. Such an export invents memberships for authors
+// who have left, but no settings for them.
+func (m channelMembership) actual() bool { return m.Notifications != nil }
 
 // user returns the user with the given username. A user without a line of their own has been deleted permanently, or is a bot that an
 // older version did not export.
@@ -54,11 +64,16 @@ func (x *export) addUser(in *user, tally *source.Tally) *source.User {
 		u.Name = name
 	}
 	u.Inactive, u.Admin, u.Guest = in.DeleteAt != 0, strings.Contains(in.Roles, "system_admin"), strings.Contains(in.Roles, "system_guest")
+	x.lastPart[u] = x.parts
 	for _, t := range in.Teams {
-		x.inTeam[teamMember{u, t.Name}] = true
+		if x.scoped && !slices.ContainsFunc(t.Channels, channelMembership.actual) {
+			continue
+		}
+		x.inTeam[teamMember{u, t.Name, x.parts}] = true
+		u.Guest = u.Guest || strings.Contains(t.Roles, "team_guest")
 		u.Admin = u.Admin || strings.Contains(t.Roles, "team_admin")
 		for _, membership := range t.Channels {
-			x.memberships = append(x.memberships, member{u, t.Name, membership.Name, strings.Contains(membership.Roles, "channel_admin")})
+			x.memberships = append(x.memberships, member{teamMember{u, t.Name, x.parts}, membership.Name, strings.Contains(membership.Roles, "channel_admin")})
 		}
 	}
 	return u
@@ -67,6 +82,7 @@ func (x *export) addUser(in *user, tally *source.Tally) *source.User {
 type teamMember struct {
 	user *source.User
 	team string
+	part int
 }
 
 // markOutsiders finds the users who cannot read the public channels of the only team. If there are several teams, such channels become
@@ -77,22 +93,22 @@ func (x *export) markOutsiders() {
 	}
 	for _, only := range x.teams {
 		for _, u := range x.users {
-			u.Outsider = !only.OpenInvite && !u.Disabled() && !x.inTeam[teamMember{u, only.Name}]
+			u.Outsider = !only.OpenInvite && !u.Disabled() && !x.inTeam[teamMember{u, only.Name, x.lastPart[u]}]
 		}
 	}
 }
 
 // member is a user's membership in a channel, which the export may not contain.
 type member struct {
-	user          *source.User
-	team, channel string
-	admin         bool
+	teamMember
+	channel string
+	admin   bool
 }
 
 // addMembers adds the users to their channels.
 func (x *export) addMembers() {
 	for _, m := range x.memberships {
-		if c := x.conversations[channelOrigin(m.team, m.channel)]; c != nil {
+		if c := x.conversations[channelOrigin(m.team, m.channel)]; c != nil && m.part == x.lastPart[m.user] {
 			c.Members = append(c.Members, m.user)
 			if m.admin {
 				c.Admins = append(c.Admins, m.user)

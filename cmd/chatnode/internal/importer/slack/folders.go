@@ -43,6 +43,17 @@ func (fs *folders) add(f *archive.File) {
 	}
 }
 
+// lastDays returns the name of the latest daily file of each export, by the export's folder.
+func (fs *folders) lastDays() map[string]string {
+	last := map[string]string{}
+	for _, f := range fs.all {
+		if dir := path.Dir(f.path); len(f.days) > 0 {
+			last[dir] = max(last[dir], path.Base(f.days[len(f.days)-1].Name))
+		}
+	}
+	return last
+}
+
 // assign gives each conversation the daily files of its folder, and returns the remaining folders that have daily files. Slack names a
 // folder after the channel, or after the ID of a direct conversation. Unpacking can change the name, so similar names are tried after
 // all exact ones.
@@ -56,10 +67,10 @@ func (fs *folders) assign(conversations []*conversation, t *source.Tally) (rest 
 		}
 	}
 	for _, c := range conversations {
-		for _, dir := range c.dirs {
-			for _, name := range []string{c.listing.ID, c.listing.Name} {
+		for _, p := range c.places {
+			for _, name := range []string{c.listing.ID, p.name} {
 				if name != "" {
-					take(c, fs.byPath[strings.TrimPrefix(dir+"/"+name, "./")])
+					take(c, fs.byPath[strings.TrimPrefix(p.dir+"/"+name, "./")])
 				}
 			}
 		}
@@ -73,9 +84,9 @@ func (fs *folders) assign(conversations []*conversation, t *source.Tally) (rest 
 		}
 	}
 	for _, c := range conversations {
-		for _, dir := range c.dirs {
+		for _, p := range c.places {
 			if len(c.days) == 0 {
-				take(c, similar[dir+"/"+fold(c.listing.Name)])
+				take(c, similar[p.dir+"/"+fold(p.name)])
 			}
 		}
 	}

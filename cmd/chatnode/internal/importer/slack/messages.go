@@ -53,6 +53,7 @@ type file struct {
 	Name     string `json:"name"`
 	Title    string `json:"title"`
 	Type     string `json:"mimetype"`
+	Size     int64  `json:"size"`
 	Mode     string `json:"mode"`
 	External bool   `json:"is_external"`
 	URL      string `json:"url_private"`
@@ -106,7 +107,7 @@ func (x *export) convert(m *message, file string, t *source.Tally) (source.Messa
 }
 
 func (x *export) attachment(f *file) source.File {
-	out := source.File{Name: cmp.Or(f.Name, f.Title), Type: f.Type, Content: x.uploads[f.ID]}
+	out := source.File{Name: cmp.Or(f.Name, f.Title), Type: f.Type, Size: f.Size, Content: x.uploads[f.ID]}
 	url := cmp.Or(f.Download, f.URL)
 	switch {
 	case out.Content != nil:

@@ -2,6 +2,7 @@ package slack
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -111,6 +112,12 @@ type participants struct {
 	Root      *participants  `json:"root"`
 	Original  *participants  `json:"original"`
 	Changed   *participants  `json:"message"`
+
+	Text        string `json:"text"`
+	Attachments []struct {
+		Service   string `json:"service_name"`
+		PreviewOf string `json:"from_url"`
+	}
 }
 
 // scan validates all daily files, counts their messages, and finds the users that users.json does not list.
@@ -131,13 +138,22 @@ func (x *export) scan(ctx context.Context, t *source.Tally) error {
 		for _, u := range d.all {
 			x.users.add(strings.TrimPrefix(u.Origin, "slack:"), *u)
 		}
+		for clue, name := range d.bots {
+			x.users.bots.add(clue.id, clue.where, name)
+		}
+	}
+	for _, u := range x.users.all {
+		if u == x.users.byKey["bot:"+u.ID+":"] {
+			u.Name = cmp.Or(x.users.bots.best(u.ID), u.Name)
+		}
 	}
 	return nil
 }
 
 func (x *export) scanConversation(ctx context.Context, c *conversation, t *source.Tally) (directory, error) {
-	found := directory{byKey: map[string]*source.User{}}
+	found := newDirectory()
 	note := func(m *participants) {
+		found.bots.addMessage(m)
 		if key := m.key(); x.users.byKey[key] == nil {
 			found.add(key, m.author())
 		}

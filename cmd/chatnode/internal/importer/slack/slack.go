@@ -77,11 +77,15 @@ func millis(seconds source.Decimal) int64 { return int64(seconds) / 1000 }
 // conversation is a conversation with the files of its messages.
 type conversation struct {
 	source.Conversation
-	listing listing
-	dirs    []string // the folders of the files that list it; several workspaces can share a channel
-	days    []*archive.File
-	latest  source.Latest
+	listing  listing
+	places   []place // several workspaces or exports can list a channel
+	listedOn string  // the last day of the export that listing is from
+	days     []*archive.File
+	latest   source.Latest
 }
+
+// place is the folder of a file that lists a conversation, and the name that the conversation has there.
+type place struct{ dir, name string }
 
 // export holds what is needed to convert messages. It does not change after [Open] returns.
 type export struct {
@@ -90,12 +94,13 @@ type export struct {
 	byID          map[string]*conversation
 	uploads       map[string]*archive.File // by file ID
 	converter     slackmsg.Converter
-	latest        source.Latest // of the lists
+	latest        source.Latest     // of the lists
+	lastDay       map[string]string // see [folders.lastDays]
 }
 
 // Open validates all files of an export, and finds its users and conversations.
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
-	x := &export{users: directory{byKey: map[string]*source.User{}}, byID: map[string]*conversation{}, uploads: map[string]*archive.File{}}
+	x := &export{users: newDirectory(), byID: map[string]*conversation{}, uploads: map[string]*archive.File{}}
 	x.converter = slackmsg.Converter{User: x.users.mention, Channel: x.channelName}
 	x.latest = source.NewLatest()
 	files := a.Files()
@@ -144,19 +149,19 @@ func (x *export) readLists(exportName string, files []*archive.File, t *source.T
 			folders.add(f)
 		}
 	}
-	for _, f := range append(byName["org_users.json"], byName["users.json"]...) {
-		err = cmp.Or(err, each(f, func(u *account) {
-			if u.ID == "" {
-				t.Add(badListing, 1, f.Name)
-				return
-			}
-			if u.Profile.CustomImage && x.users.byKey[u.ID] == nil {
-				t.Add(source.ProfilePicture, 1, "")
-			}
-			x.latest.Add(millis(u.Updated))
-			x.users.add(u.ID, u.user())
-		}))
+	workspaces := 0
+	for _, f := range byName["channels.json"] {
+		if inWorkspace(f) {
+			workspaces++
+		}
 	}
+	if err := x.readUsers(append(byName["org_users.json"], byName["users.json"]...), workspaces, t); err != nil {
+		return err
+	}
+	for _, f := range byName["integration_logs.json"] {
+		x.users.bots.addLog(f)
+	}
+	x.lastDay = folders.lastDays()
 	for name, reason := range notImported {
 		for _, f := range byName[name] {
 			_ = each(f, func(item *map[string]any) { // nothing depends on these files
@@ -164,12 +169,6 @@ func (x *export) readLists(exportName string, files []*archive.File, t *source.T
 					t.Add(reason, 1, f.Name)
 				}
 			})
-		}
-	}
-	workspaces := 0
-	for _, f := range byName["channels.json"] {
-		if inWorkspace(f) {
-			workspaces++
 		}
 	}
 	for _, l := range listings {
@@ -192,7 +191,7 @@ func (x *export) readLists(exportName string, files []*archive.File, t *source.T
 // inWorkspace reports whether a list belongs to one of the workspaces of an Enterprise Grid export.
 func inWorkspace(f *archive.File) bool { return path.Base(path.Dir(path.Dir(f.Name))) == "teams" }
 
-// addListed adds a conversation, and returns nil if it is malformed or was listed before.
+// addListed adds a conversation, and returns nil if it is malformed or was listed before. Of several exports, the latest describes it.
 func (x *export) addListed(list *archive.File, l *listing, kind chat.Kind, public bool, t *source.Tally) *conversation {
 	id := cmp.Or(l.ID, l.Name)
 	if id == "" {
@@ -200,11 +199,18 @@ func (x *export) addListed(list *archive.File, l *listing, kind chat.Kind, publi
 		return nil
 	}
 	x.latest.Add(millis(l.Created), millis(l.Topic.LastSet), millis(l.Purpose.LastSet))
-	if first := x.byID[id]; first != nil {
-		first.dirs = append(first.dirs, path.Dir(list.Name))
+	dir := path.Dir(list.Name)
+	c, known := x.byID[id]
+	if !known {
+		c = new(conversation)
+		x.byID[id], x.conversations = c, append(x.conversations, c)
+	}
+	c.places = append(c.places, place{dir, l.Name})
+	if known && (inWorkspace(list) || x.lastDay[dir] <= c.listedOn) {
 		return nil
 	}
-	c := &conversation{listing: *l, dirs: []string{path.Dir(list.Name)}}
+	public = public && (c.Public || !known) // a channel stays private if any list says so
+	c.listing, c.listedOn = *l, x.lastDay[dir]
 	c.Origin, c.Kind, c.Public = "slack:"+id, kind, public && !l.Private && !l.IM && !l.MPIM
 	switch {
 	case l.IM:
@@ -213,7 +219,6 @@ func (x *export) addListed(list *archive.File, l *listing, kind chat.Kind, publi
 		c.Kind = chat.Group
 	}
 	c.Unlisted = c.Kind != chat.Channel && len(l.Members) == 0 // older versions of slackdump omit the members
-	x.byID[id], x.conversations = c, append(x.conversations, c)
 	return c
 }
 
@@ -240,7 +245,8 @@ func (x *export) describe(c *conversation) *source.Conversation {
 			out.Name = "Comments on " + cmp.Or(match[1], "a canvas")
 		}
 		out.Title = out.Name
-		out.Topic = source.Join("\n", x.plain(l.Topic.Value), x.plain(l.Purpose.Value))
+		out.RedactTopic = func() { out.Topic = source.Join("\n", x.plain(l.Topic.Value), x.plain(l.Purpose.Value)) }
+		out.RedactTopic()
 	}
 	for _, id := range l.Members {
 		if id != "" {

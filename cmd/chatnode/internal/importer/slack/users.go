@@ -2,8 +2,11 @@ package slack
 
 import (
 	"cmp"
+	"path"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 )
 
@@ -14,6 +17,7 @@ type profile struct {
 	RealName    string `json:"real_name"`
 	DisplayName string `json:"display_name"`
 	Email       string `json:"email"`
+	BotID       string `json:"bot_id"`
 	CustomImage bool   `json:"is_custom_image"`
 }
 
@@ -31,6 +35,11 @@ type account struct {
 	External   bool    `json:"is_stranger"`
 
 	Updated source.Decimal `json:"updated"`
+	Team    string         `json:"team_id"`
+	Owner   bool           `json:"is_primary_owner"`
+	Grid    struct {
+		ID string `json:"enterprise_id"`
+	} `json:"enterprise_user"`
 }
 
 func (a *account) user() source.User {
@@ -39,6 +48,46 @@ func (a *account) user() source.User {
 		Name:  cmp.Or(a.Profile.RealName, a.RealName, a.Profile.DisplayName, a.Name),
 		Admin: a.Admin, Bot: a.Bot || a.ID == slackbot, Guest: a.Restricted || a.OneChannel || a.External, Inactive: a.Deleted,
 	}
+}
+
+// readUsers reads the lists of users, and finds those who could not read the public channels.
+func (x *export) readUsers(lists []*archive.File, workspaces int, t *source.Tally) error {
+	updated, inAWorkspace := map[*source.User]source.Decimal{}, map[*source.User]bool{}
+	grid := slices.ContainsFunc(lists, func(f *archive.File) bool { return inWorkspace(f) || path.Base(f.Name) == "org_users.json" })
+	for _, f := range lists {
+		teams, owned := map[*source.User]string{}, map[string]bool{}
+		err := each(f, func(a *account) {
+			if a.ID == "" {
+				t.Add(badListing, 1, f.Name)
+				return
+			}
+			if a.Profile.CustomImage && x.users.byKey[a.ID] == nil {
+				t.Add(source.ProfilePicture, 1, "")
+			}
+			u := x.users.add(a.ID, a.user())
+			if !grid && a.Updated > updated[u] { // the folder may hold several exports
+				*u, updated[u] = a.user(), a.Updated
+			}
+			x.latest.Add(millis(a.Updated))
+			x.users.bots.add(a.Profile.BotID, inProfile, u.Name)
+			if teams[u] = a.Team; a.Owner && a.Team != "" && !a.External {
+				owned[a.Team], grid = true, grid || a.Grid.ID != ""
+			}
+			if inWorkspace(f) {
+				inAWorkspace[u] = true
+			}
+		})
+		if err != nil {
+			return err
+		}
+		for u, team := range teams { // through Slack Connect, people of other organizations see only the channels that are shared with them
+			u.Guest = u.Guest || !grid && !u.Bot && len(owned) > 0 && team != "" && !owned[team]
+		}
+	}
+	for _, u := range x.users.all { // with several workspaces, their channels become private instead
+		u.Outsider = workspaces == 1 && len(inAWorkspace) > 0 && !inAWorkspace[u] && !u.Disabled()
+	}
+	return nil
 }
 
 // unknownUser describes a user who is not in users.json, such as a member of another organization in a shared channel.
@@ -53,7 +102,10 @@ func unknownUser(id string) source.User {
 type directory struct {
 	all   []*source.User
 	byKey map[string]*source.User
+	bots  botNames
 }
+
+func newDirectory() directory { return directory{byKey: map[string]*source.User{}, bots: botNames{}} }
 
 // add returns the user with the given key, and adds u if there is none. An Enterprise Grid export lists a user several times, so add
 // also fills in what was unknown so far.
