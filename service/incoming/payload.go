@@ -77,16 +77,24 @@ func parsePayload(contentType string, body []byte) (p payload, err error) {
 
 // decodeField decodes the first reading of a field that is a JSON object.
 func (p *payload) decodeField(f field) error {
+	var syntax error
 	for _, reading := range f.readings {
 		text, err := toUTF8(reading, f.charset)
 		if err != nil {
 			return err
 		}
-		if text = trim(text); strings.HasPrefix(text, "{") && (decode(text, p) == nil || decode(repairJSON(text), p) == nil) {
+		if text = trim(text); !strings.HasPrefix(text, "{") {
+			continue
+		}
+		if err = decode(text, p); err == nil || decode(repairJSON(text), p) == nil {
 			return nil
 		}
+		syntax = cmp.Or(syntax, err)
 	}
-	return errPayload
+	if syntax == nil {
+		return errPayload
+	}
+	return chat.E(op, chat.Invalid, fmt.Sprintf("the message is not valid JSON (%v): build it with a JSON encoder such as jq", syntax), nil)
 }
 
 // addFields sets the options and content that a form has outside of the field payload.
@@ -122,7 +130,7 @@ func decode(text string, p *payload) error {
 		return err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errPayload
+		return errors.New("more data follows the object")
 	}
 	return nil
 }

@@ -115,6 +115,7 @@ func TestMalformedRequests(t *testing.T) {
 
 func TestUndecodableRequests(t *testing.T) {
 	for _, r := range []struct{ contentType, body, want string }{
+		{"", `{"text":NaN}`, "invalid character 'N'"},
 		{"text/plain; charset=nonsense", "{\"text\":\"\xe9\"}", "send it as UTF-8"},
 		{"", gzipped(`{"text":"hi"}`)[:20], "damaged gzip"},
 		{"", gzipped(strings.Repeat(" ", decompressedBytesMax+1)), "exceeds the limit"},
