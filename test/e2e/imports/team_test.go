@@ -196,7 +196,8 @@ func (w *team) mattermost(int64) map[string]string {
 			replies[p.root] = append(replies[p.root], p.mattermost(files))
 		}
 		for _, p := range c.posts {
-			if m := p.mattermost(files); p.root == nil {
+			if p.root == nil {
+				m := p.mattermost(files)
 				m["team"], m["channel"], m["replies"] = "team", c.name, replies[p]
 				add("post", m)
 			}

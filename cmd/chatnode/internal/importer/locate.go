@@ -62,7 +62,8 @@ func (r *run) findEarlier(ctx context.Context) (map[*source.Conversation]imports
 	byOrigin, byAnchor, anchors := map[string][]imports.Conversation{}, map[string][]imports.Conversation{}, map[string]int{}
 	for _, c := range list {
 		r.earlier[c.Conv] = c
-		if origin, anchor, _ := strings.Cut(c.Source, ":"); !c.Deleted || !r.IncludeDeleted {
+		if !c.Deleted || !r.IncludeDeleted {
+			origin, anchor, _ := strings.Cut(c.Source, ":")
 			byOrigin[origin], byAnchor[anchor] = append(byOrigin[origin], c), append(byAnchor[anchor], c)
 		}
 	}

@@ -99,7 +99,8 @@ func (by criteria) match(open []candidate, stored []*storedMessage) []candidate 
 	}
 	alike := make(map[likeness][]*storedMessage, len(stored))
 	for _, m := range stored {
-		if l := by.likeness(m.identity(), m.sender, m.text.imported); !by.text || !m.erased {
+		if !by.text || !m.erased {
+			l := by.likeness(m.identity(), m.sender, m.text.imported)
 			alike[l] = append(alike[l], m)
 		}
 	}

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -119,7 +120,7 @@ func (st *stored) apply(r *imports.Record, bySeq map[chat.Seq]*storedMessage) {
 			bySeq[r.Seq] = st.addMessage(r, target)
 		}
 	case imports.Pin, imports.Unpin:
-		record(st.pins, r.Target, r.Type == imports.Pin, r.Local)
+		record(st.pins, r.Target, r.Type == imports.Pin && !isErased(target), r.Local)
 	case imports.Erase:
 		delete(st.pins, r.Target)
 		if target != nil {
@@ -157,9 +158,7 @@ func (st *stored) addMessage(r *imports.Record, target *storedMessage) *storedMe
 		return m
 	}
 	st.messages = append(st.messages, m)
-	if originalMS := int64(r.Ref / 1000); r.Ref == 0 {
-		st.newestMS = max(st.newestMS, r.TimeMS)
-	} else if originalMS <= r.TimeMS { // otherwise the export had a time in the future
+	if originalMS := int64(cmp.Or(r.Ref, refOf(1000*r.TimeMS)) / 1000); originalMS <= r.TimeMS { // otherwise the export had a time in the future
 		st.newestMS = max(st.newestMS, originalMS)
 	}
 	return m
