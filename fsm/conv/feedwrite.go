@@ -41,6 +41,9 @@ func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
 	if !m.hasFeeds() {
 		return nil
 	}
+	if m.extending {
+		return m.uncountImported(h, sender)
+	}
 	switch outsider, err := m.writesAsOutsider(h, sender); {
 	case err != nil:
 		return err

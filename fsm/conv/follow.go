@@ -159,7 +159,7 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 }
 
 // readTo marks the thread's replies up to the sequence number `read` as read. It also marks any directly following replies that
-// the member has already read in the conversation's main timeline.
+// the member has already read in the conversation's main timeline, or that were imported.
 func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 	w, p := f.m.tx.W, &f.h.Prefix
 	key := rows.BehindKey(p, b.Thread, f.user)
@@ -172,7 +172,7 @@ func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 		if err != nil {
 			return err
 		}
-		if e.ThreadOnly || seq > f.mark.Read || i == answersPassedMax-1 {
+		if (e.ThreadOnly || seq > f.mark.Read) && !e.Imported() || i == answersPassedMax-1 {
 			return f.m.put(key, &rows.Behind{First: seq, ThreadOnly: e.ThreadOnly})
 		}
 	}

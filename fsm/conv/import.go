@@ -55,23 +55,26 @@ func (m *Machine) appendBatch(h *hot, c *Import, row rows.Import) (fsm.Result, e
 		before, m.extending = h.HeadInfo, !h.Importing
 	}
 	defer func() { m.extending = false }()
+	if m.extending && row.Extended == 0 { // edits in this batch already depend on it
+		row.Extended = row.Head + 1
+		if err := m.put(h.Prefix.Numbered(rows.KindImport), &row); err != nil {
+			return fsm.Result{}, err
+		}
+	}
 	res, err := m.importEntries(c, before.Seq)
 	if h = m.hot.get([]byte(c.Conv)); err != nil || h == nil {
 		return res, err
 	}
 	if h.Seq > before.Seq {
 		row.Head = h.Seq
-		if m.extending && row.Extended == 0 {
-			row.Extended = before.Seq + 1
-		}
 	}
 	if !res.Refused() {
 		row.AsOfMS = max(row.AsOfMS, c.AsOfMS)
 	}
 	h.Importing = !m.extending && (res.Refused() || !c.Last)
 	err = cmp.Or(m.put(h.Prefix.Numbered(rows.KindImport), &row), m.putRefs(h, c.Entries[:h.Seq-before.Seq]), m.setConv(h))
-	if err == nil && !m.extending && (c.Last || slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.Op == ImportMessage })) {
-		err = m.readAll(h)
+	if err == nil && (c.Last || slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.Op == ImportMessage })) {
+		err = m.readAll(h, before.MsgNo)
 	}
 	if res.Refused() {
 		m.eraseUnapplied(h, c)
@@ -261,10 +264,11 @@ func (e *ImportEntry) settings(base Alter) *AlterWithPermissions {
 }
 
 // readAll advances every member's read position to the latest entry. It runs in the same transaction as the imported messages, so
-// they are never unread and cause no notifications.
-func (m *Machine) readAll(h *hot) error {
-	if h.Members > chat.ChannelMembersMax+imports.MembersMax {
-		return nil // the batch cannot have appended a message, and a new member has nothing unread
+// they are never unread and cause no notifications. An extension only advances those who had read the message `before`, so that clients
+// do not show the next new message's marker above the imported ones.
+func (m *Machine) readAll(h *hot, before chat.MsgNo) error {
+	if h.Members > chat.ChannelMembersMax+imports.MembersMax || m.extending && h.MsgNo == before {
+		return nil // the batch has appended no message that counts, and a new member has nothing unread
 	}
 	var members []chat.UserID
 	err := rows.Each(m.tx.W, &h.Prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
@@ -281,8 +285,15 @@ func (m *Machine) readAll(h *hot) error {
 		if err != nil {
 			return err
 		}
+		if m.extending && k.ReadNo < before {
+			continue
+		}
+		flags := k.Flags
 		k.ReadTo(h.Seq, h.MsgNo)
 		k.Flags &^= rows.Mentioned
+		if m.extending {
+			k.Flags = flags // the user may have marked the conversation as unread
+		}
 		m.markChanged(h, user, k)
 	}
 	return nil

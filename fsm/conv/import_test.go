@@ -162,11 +162,20 @@ func TestImportEqualsModel(t *testing.T) {
 			check(fsmtest.Send("old", "bob", id(n), "live"))
 			checkReads(t, g, model, r)
 		}
+		checkFeeds := func() {
+			for _, user := range []chat.UserID{"ann", "bob", "eve"} {
+				checkFeed(t, model, r, user)
+			}
+		}
+		checkFeeds()
+		check(fsm.RaiseLevel{To: fsm.Level5})
+		extendAtRandom(g, model, chat.Seq(len(history)), func(c fsm.Command) {
+			check(c)
+			checkFeeds()
+		})
+		checkReads(t, g, model, r)
 		if err := model.CheckRoots(); err != nil {
 			t.Fatal(err)
-		}
-		for _, user := range []chat.UserID{"ann", "bob", "eve"} {
-			checkFeed(t, model, r, user)
 		}
 	}
 }

@@ -59,3 +59,16 @@ func (a *action) importEdit(msg *target, text string, r revision) (fsm.Result, e
 }
 
 var editedHere = fsm.Refuse(chat.Conflict, "the message was written or edited on this server: omit this edit")
+
+// uncountImported replaces [Machine.readOwn] in an extension. The sender may not have read the messages that were written here, and other
+// read positions cannot pass those either, so the latest message is excluded from unread counts like a deleted one.
+func (m *Machine) uncountImported(h *hot, sender []byte) error {
+	f, err := m.follower(h, chat.UserID(sender))
+	if f != nil && err == nil && f.mark.Flags&rows.Wrote == 0 {
+		f.mark.Flags |= rows.Wrote
+		m.markChanged(h, f.user, f.mark)
+	}
+	h.annotated.Deleted = h.Seq
+	m.headChanged(h)
+	return cmp.Or(err, m.uncount(h, h.MsgNo))
+}

@@ -62,14 +62,23 @@ func (a *action) replaceMentions(seq chat.Seq, users []chat.UserID) (structure [
 		return nil, err
 	}
 	at := rows.Mention{TimeMS: e.TimeMS, Conv: a.h.ID, Seq: seq}
-	if err := a.m.dropMentions(a.h, at, rows.StructureOf(&e.View).Mentions); err != nil || len(users) == 0 {
+	uncounted := e.ThreadOnly
+	own := rows.StructureOf(&e.View).Mentions
+	if e.Imported() {
+		row, err := rows.ReadImport(a.m.tx.W, &a.h.Prefix)
+		if err != nil {
+			return nil, err
+		}
+		uncounted = uncounted || row.Late(seq)
+	}
+	if err := a.m.dropMentions(a.h, at, own); err != nil || len(users) == 0 {
 		return []byte(`{"mentions":[]}`), err
 	}
 	var v AppendView
 	for _, u := range users {
 		v.Mentions = append(v.Mentions, []byte(u))
 	}
-	return v.structure(), a.m.mention(a.h, at, []byte(a.user), v.Mentions, e.ThreadOnly)
+	return v.structure(), a.m.mention(a.h, at, []byte(a.user), v.Mentions, uncounted)
 }
 
 // dropMentions deletes the mention rows for a message's current mentions. The parameter `own` lists the mentions that the
@@ -86,8 +95,8 @@ func (m *Machine) dropMentions(h *hot, at rows.Mention, own []chat.UserID) error
 }
 
 // mention writes a row that records the mention for each mentioned member other than the sender, and sets the Mentioned flag if
-// the member has not read the message.
-func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte, threadOnly bool) error {
+// the member has not read the message and it counts as unread.
+func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte, uncounted bool) error {
 	for _, u := range users {
 		who, err := h.role(m.tx.W, u)
 		if err != nil {
@@ -100,14 +109,14 @@ func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte
 		if err != nil {
 			return err
 		}
-		if k.Read < at.Seq && !threadOnly {
+		if k.Read < at.Seq && !uncounted {
 			k.Flags |= rows.Mentioned
 			m.markChanged(h, user, k)
 		}
 		if m.tx.Feeds != nil {
 			m.tx.Feeds.Marked(m.tx.Index, h.ID, user, 0, 0)
 		}
-		if err := m.put(rows.MentionKey(m.tx.Group, u, at), rows.InThread(threadOnly)); err != nil {
+		if err := m.put(rows.MentionKey(m.tx.Group, u, at), rows.InThread(uncounted)); err != nil {
 			return err
 		}
 	}

@@ -42,6 +42,12 @@ func (c *Conversation) entryAdded(e chat.Entry) {
 	if own == nil || e.Device == chat.WebhookDevice || c.rights.App && !c.Standings()[e.Sender].member() { // only members have a read position
 		own = &Mark{}
 	}
+	if e.Device == chat.ImportDevice && !c.importing {
+		if e.Type == chat.Message {
+			own.Flags |= rows.Wrote
+		}
+		return
+	}
 	if e.ThreadOnly {
 		own.Flags |= rows.Wrote
 		own.LiftedMS = e.TimeMS
@@ -53,7 +59,7 @@ func (c *Conversation) entryAdded(e chat.Entry) {
 	if e.Type == chat.Message {
 		own.Flags = own.Flags&^rows.Mentioned | rows.Wrote
 	}
-	if e.Structure().Mentions == nil || e.Type == chat.Edit && c.Entries[e.Target-1].ThreadOnly {
+	if e.Structure().Mentions == nil || e.Type == chat.Edit && uncounted(c.Entries[e.Target-1]) {
 		return
 	}
 	for u, s := range c.Standings() {
@@ -193,7 +199,7 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 			Read: mark.Read, Delivered: mark.Delivered, MutedUntilMS: mark.MutedUntilMS, Card: card,
 		}
 		for _, e := range mentions {
-			if e.Conv == id && e.Seq > mark.Read && s.member() && !c.Entries[e.Seq-1].ThreadOnly && c.Entries[e.Seq-1].Structure().Everyone != chat.EveryoneAll {
+			if e.Conv == id && e.Seq > mark.Read && s.member() && !uncounted(c.Entries[e.Seq-1]) && c.Entries[e.Seq-1].Structure().Everyone != chat.EveryoneAll {
 				row.Mentions++
 			}
 		}
@@ -204,14 +210,14 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 			row.ReadNo = max(row.ReadNo, c.Entries[c.Trimmed-1].MsgNo)
 		}
 		for _, e := range c.Entries[:head.Seq] {
+			if e.Type == chat.Message && uncounted(e) && s.member() && e.MsgNo > row.ReadNo {
+				row.Erased++
+			}
 			switch {
 			case e.ThreadOnly:
-				if s.member() && e.MsgNo > row.ReadNo {
-					row.Erased++
-				}
 			case e.Seq <= c.level2, e.Type == chat.Message, e.Target <= 1:
 				row.TimeMS = e.TimeMS
-			case e.Type == chat.Redact && s.member() && c.Entries[e.Target-1].MsgNo > row.ReadNo && !c.Entries[e.Target-1].ThreadOnly:
+			case e.Type == chat.Redact && s.member() && c.Entries[e.Target-1].MsgNo > row.ReadNo && !uncounted(c.Entries[e.Target-1]):
 				row.Erased++
 			}
 		}

@@ -47,6 +47,7 @@ type Conversation struct {
 
 	source    string // of the import that created the conversation
 	importing bool
+	imported  chat.Seq // the last imported entry
 
 	Seeds []chat.Salt // all that runs of entries have had
 	seed  chat.Salt   // of the newest run

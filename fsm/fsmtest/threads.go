@@ -75,7 +75,7 @@ func (c *Conversation) readThreads(u chat.UserID, only, read chat.Seq) {
 // UnreadAnswers returns a user's unread replies in the threads that they follow, in ascending order.
 func (c *Conversation) UnreadAnswers(u chat.UserID) (list []chat.Entry) {
 	for _, e := range c.Entries {
-		if e.Type != chat.Message || e.Target == 0 || e.Erased() {
+		if e.Type != chat.Message || e.Target == 0 || e.Erased() || e.Device == chat.ImportDevice {
 			continue
 		}
 		if read, follows := c.followers[c.Thread(e.Seq)][u]; follows && e.Seq > read && (e.ThreadOnly || e.Seq > c.Marks[u].Read) {

@@ -95,11 +95,24 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 	}
 	found, err := q.Decode(one[0].Answer)
 	for _, hit := range w.blocksOf(u).Hits(ctx, found.Hits) {
-		if hit.Seq <= r.Head { // later mentions get their own notification
+		if hit.Seq > r.Head { // later mentions get their own notification
+			continue
+		}
+		if imported, err := w.isImported(ctx, u, r, hit.Seq); err != nil || !imported {
 			return []chat.Seq{hit.Seq}, err
 		}
 	}
 	return nil, err
+}
+
+// isImported reports whether an import appended a message after the user's read position.
+func (w *Worker) isImported(ctx context.Context, u chat.UserID, r *reads.FeedRow, seq chat.Seq) (bool, error) {
+	if r.Erased == 0 { // which would count it
+		return false, nil
+	}
+	q := reads.Query{Conv: r.Conv, User: u, Mode: reads.After, Seq: seq - 1, Limit: 1, Freshness: reads.Freshness{Level: wire.Leader}}
+	p, err := router.Ask(ctx, w.deps.Router, q)
+	return len(p.Entries) > 0 && p.Entries[0].Device == chat.ImportDevice, err
 }
 
 // newest returns the latest message that the user has neither read nor been notified of, with its current text. It considers only messages
@@ -116,8 +129,12 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 		blocked := w.blockedSenders(ctx, u, n, p.Entries)
 		for _, e := range slices.Backward(p.Entries) {
 			unread := e.Seq > n.Read
+			if e.Device == chat.ImportDevice && e.MsgNo > n.told && unread {
+				q.Limit = chat.PageEntriesMax // many more may precede it
+				continue
+			}
 			if e.ThreadOnly {
-				unread = addressed && n.Threads > 0
+				unread = addressed && n.Threads > 0 && e.Device != chat.ImportDevice
 			}
 			if !unread || e.MsgNo <= n.told {
 				return nil, nil

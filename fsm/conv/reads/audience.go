@@ -67,6 +67,9 @@ func (n *Absent) Addressed(seen rows.HeadInfo, sinceMS int64) (users []chat.User
 			a.Everyone = true
 			return false, nil
 		}
+		if e.Imported() {
+			return true, nil
+		}
 		s := rows.StructureOf(&e.View)
 		for _, u := range s.Mentions {
 			mentioned[u] = true

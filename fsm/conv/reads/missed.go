@@ -181,7 +181,7 @@ func (s *missedSearch) addMentions(list []rows.Mention, personal bool, most int)
 
 // add adds an entry if it is an unread message from someone else.
 func (s *missedSearch) add(e *rows.Stored, personal bool) {
-	if e.Type != chat.Message || e.Erased() || !s.in.see.Sees(e.Seq) || string(e.Sender) == string(s.User) || string(e.Device) == string(chat.ImportDevice) {
+	if e.Type != chat.Message || e.Erased() || !s.in.see.Sees(e.Seq) || string(e.Sender) == string(s.User) || e.Imported() {
 		return
 	}
 	unread := e.Seq > s.mark.Read

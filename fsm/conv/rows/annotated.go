@@ -15,7 +15,7 @@ import (
 type Annotated struct {
 	Since    chat.Seq // the first quiet entry; 0 if there is none
 	ListedMS int64    // if the latest entries are quiet, the time of the entry before them; otherwise 0
-	Deleted  chat.Seq // the latest deleted message; [CountDeleted] is unnecessary for members who have read it
+	Deleted  chat.Seq // the latest deleted or [Import.Late] message; [CountDeleted] is unnecessary for members who have read it
 	Quiet    chat.Seq // if the latest entries are quiet, the first of those entries; otherwise 0
 
 	Answer   chat.Seq // the latest thread-only reply; used like Deleted
@@ -47,10 +47,11 @@ func (a *Annotated) EndsRun(prev HeadInfo, e *View) bool {
 
 // Deleted messages are recorded in a sparse bitmap over message numbers, stored as rows of one [Number] each. A
 // deletion therefore writes one row, no matter how many members have not read the message. A thread-only reply has its
-// bit set from the start, because it does not count as unread either.
+// bit set from the start, because it does not count as unread either. So does a message that extends an import.
 const (
 	deletedPerRow  = 64
-	deletedRowsMax = 1000 // rows read per count; the count is inexact only beyond 64,000 unread messages
+	deletedRowsMax = 1000   // rows read per count; the count is inexact only beyond 64,000 unread messages
+	fullRowsMax    = 32_000 // further rows that have all bits set, as after a large extension of an import
 )
 
 // DeletedBit returns the row key and the bit mask for a message in the bitmap of deleted messages.
@@ -62,13 +63,17 @@ func DeletedBit(p *Prefix, no chat.MsgNo) (key []byte, bit Number) {
 // parameter `after`.
 func CountDeleted(r fsm.Reader, p *Prefix, after chat.MsgNo) (count uint64, err error) {
 	first, bit := DeletedBit(p, after+1)
-	left := deletedRowsMax
+	left, full := deletedRowsMax, fullRowsMax
 	err = Scan(r, first, p.Numbered(KindDeleted+1), func(key []byte, set Number) bool {
 		if bytes.Equal(key, first) {
 			set &^= bit - 1
 		}
 		count += uint64(bits.OnesCount64(uint64(set)))
-		left--
+		if set == ^Number(0) && full > 0 {
+			full--
+		} else {
+			left--
+		}
 		return left > 0
 	})
 	return count, err

@@ -111,10 +111,10 @@ func (h *Head) walk(c *flat.Codec) {
 	h.Card.Walk(c)
 	a := &h.Annotated
 	longest := h.Archived || h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
-	if c.More(h.Trimmed != 0 || a.Since != 0 || longest) {
+	if c.More(h.Trimmed != 0 || a.Since != 0 || a.Deleted != 0 || longest) {
 		flat.Uint(c, &h.Trimmed)
 	}
-	if c.More(a.Since != 0 || longest) {
+	if c.More(a.Since != 0 || a.Deleted != 0 || longest) {
 		flat.Uint(c, &a.Since)
 		flat.Uint(c, &a.ListedMS)
 		flat.Uint(c, &a.Deleted)

@@ -85,7 +85,7 @@ func Answers(r fsm.Reader, p *Prefix, thread, from chat.Seq, reverse bool, most 
 	return seqs, err
 }
 
-// Unread returns the latest unread reply that is not deleted, and the latest such reply that is thread-only. The parameter
+// Unread returns the latest unread reply that is not deleted or imported, and the latest such reply that is thread-only. The parameter
 // `read` is the user's read position in the conversation. A result has Seq 0 if there is no such reply.
 func (b *Behind) Unread(r fsm.Reader, p *Prefix, read chat.Seq) (newest, threadOnly HeadInfo, err error) {
 	seqs, err := Answers(r, p, b.Thread, b.First, true, answersLookedMax)
@@ -94,7 +94,7 @@ func (b *Behind) Unread(r fsm.Reader, p *Prefix, read chat.Seq) (newest, threadO
 	}
 	for i := 0; i < len(seqs) && err == nil && threadOnly.Seq == 0; i++ {
 		var e Stored
-		if e, err = ReadEntry(r, p, seqs[i]); e.Erased() || !e.ThreadOnly && e.Seq <= read {
+		if e, err = ReadEntry(r, p, seqs[i]); e.Erased() || e.Imported() || !e.ThreadOnly && e.Seq <= read {
 			continue
 		}
 		if newest.Seq == 0 {

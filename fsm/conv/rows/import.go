@@ -21,7 +21,7 @@ type Import struct {
 
 	// These fields require feature level 5.
 	AsOfMS   int64    // see [imports.Batch]
-	Extended chat.Seq // the first entry that was imported after the import was complete; 0 if there is none
+	Extended chat.Seq // the entry after the first import; 0 until that is complete and has been extended
 }
 
 func (i *Import) walk(c *flat.Codec) {
@@ -32,6 +32,9 @@ func (i *Import) walk(c *flat.Codec) {
 		flat.Uint(c, &i.Extended)
 	}
 }
+
+// Late reports whether an imported entry was added to the completed import. Such a message never counts as unread, and neither do its mentions.
+func (i *Import) Late(seq chat.Seq) bool { return i.Extended != 0 && seq >= i.Extended }
 
 // ReadImport reads a conversation's [Import] row. It returns the zero value if there is none.
 func ReadImport(r fsm.Reader, p *Prefix) (row Import, err error) {

@@ -42,7 +42,7 @@ func ReadCountedMentions(r fsm.Reader, group uint32, user chat.UserID, most int)
 }
 
 // InThread returns the value of the row that records a mention of a user. The value is empty unless the mention is in a
-// thread-only reply.
+// thread-only reply, or in a message that extends an import ([Import.Late]).
 func InThread(threadOnly bool) Row {
 	if threadOnly {
 		return new(Number(1))

@@ -64,9 +64,10 @@ func (v *verifier) checkMentions() error {
 		if err != nil {
 			return err
 		}
+		uncounted := e.ThreadOnly || e.Imported() && v.progress.Late(seq)
 		for _, u := range users {
 			key := rows.MentionKey(v.group, u, rows.Mention{TimeMS: e.TimeMS, Conv: v.row.ID, Seq: seq})
-			if ok, err := rows.Get(v.r, key, rows.InThread(e.ThreadOnly)); !ok {
+			if ok, err := rows.Get(v.r, key, rows.InThread(uncounted)); !ok {
 				return cmp.Or(err, v.broken("a mention has no index row", "seq", seq, "user", u))
 			}
 		}

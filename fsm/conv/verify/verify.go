@@ -92,6 +92,8 @@ type verifier struct {
 	head   rows.Head
 	listed bool // the conversation has a head row
 
+	progress rows.Import
+
 	summary    rows.Summary
 	idState    rows.IDState // the client ID state of the last checkpoint before the summary
 	summarized bool         // the summary row has been verified
@@ -118,7 +120,7 @@ type verifier struct {
 	dropped     []chat.Seq                 // edits that were dropped to stay within the limit
 	mentioned   map[chat.Seq][]chat.UserID // the mentioned users of each message
 	files       []sentFile
-	imported    chat.Seq // the last of the imported entries with which the conversation begins
+	imported    chat.Seq // the last imported entry
 	annotated   rows.Annotated
 	called      rows.Called // considers only messages that are not erased
 	settings    chat.Settings
@@ -146,6 +148,9 @@ func (v *verifier) conversation() error {
 		return err
 	}
 	if v.head, v.listed, err = rows.ReadHead(v.r, &v.prefix); err != nil {
+		return err
+	}
+	if v.progress, err = rows.ReadImport(v.r, &v.prefix); err != nil {
 		return err
 	}
 	if v.summary, err = rows.ReadSummary(v.r, &v.prefix); err != nil {
