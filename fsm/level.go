@@ -39,7 +39,7 @@ func (l Level) Brings() string {
 		return "a probe for tests of upgrades"
 	case l == Level5:
 		return "email; several reactions per user; archived channels; the list of followed threads; channels of 100,000 members; " +
-			"protection against late requests; recovery from timestamps in the future; search operators and word forms; " +
+			"protection against late requests; recovery from timestamps in the future; search operators and word forms; extending an import; " +
 			"stricter rules for former readers, last owners, invite links, password links and disabled accounts; complete copies in reports"
 	case l == Level4:
 		return "image dimensions from the server; tus upload metadata; " +

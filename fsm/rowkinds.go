@@ -97,7 +97,7 @@ var RowKinds = []RowKind{
 	{AreaConv, 0x29, Level4, UserInValue, exported("entries"), erased("reports"), reverts},                           // report case, with its entries
 	{AreaConv, 0x2a, Level4, Nobody, none, none, derived},                                                            // open report case
 	{AreaConv, 0x2b, Level4, UserInValue, credential, onlyID, oldCluster},                                            // incoming webhook
-	{AreaConv, 0x2e, Level4, Nobody, none, none, reverts},                                                            // progress of an import
+	{AreaConv, 0x2e, Level4, Nobody, none, none, reverts},                                                            // import progress and references
 	{AreaConv, 0x30, Level4, UserInKey, derived, cleaned("memberships"), repeated("scim")},                           // member whom a SCIM group added
 	{AreaConv, 0x31, Level4, Nobody, none, none, reverts},                                                            // version of a SCIM synchronization
 	{AreaConv, 0x32, Level5, Nobody, none, none, derived},                                                            // time of an entry from the future

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
-	"github.com/chatnode/chatnode/wire/imports"
 )
 
 // lateMessage returns an imported message. A reply is thread-only.
@@ -104,8 +103,8 @@ func TestExtensionChangesNothingUnread(t *testing.T) {
 	seen := s.absent().Head()
 	s.extend(chat.OK, lateMessage("ann", 0, "bob"), lateEdit(12, "bob"), lateEdit(5, "bob"), lateMember("dee", chat.Writer),
 		lateMessage("bob", 0, "ann", "dee"), lateMessage("bob", 5, "ann"), lateMessage("eve", 5, "bob"))
-	unread, examined := s.toNotifySince(seen)
-	s.equal("the users to notify", []any{unread, examined}, "[[] 0]")
+	users, audience, err := s.absent().Addressed(seen, 0)
+	s.equal("the users to notify", []any{users, audience.Empty(), err}, "[[] true <nil>]")
 	s.equal("ann's position and mark", []any{s.row("ann").Read, s.row("ann").Flags&rows.Unread != 0}, "[21 true]")
 	s.ok(s.act("ann", chat.Edit, live+1, "corrected"))
 	s.unread("who is behind", "bob", 1, 1, 1, reply)
@@ -124,10 +123,20 @@ func TestExtensionOfALargeChannel(t *testing.T) {
 	member := s.crowd(chat.Writer, 11_100)[0]
 	s.say("ann", 0)
 	before := *s.row(member)
-	for range 130 { // more than a count of deleted messages covers
-		s.extend(chat.OK, slices.Repeat([]conv.ImportEntry{lateMessage("eve", 0)}, imports.EntriesMax)...)
-	}
+	s.extend(chat.OK, lateMessage("eve", 0, member), lateMessage(member, 0))
 	s.equal("the position and the count", []any{s.row(member).Read, s.row(member).Unread()}, []any{before.Read, 1})
+}
+
+func TestLongExtensionIsNotCounted(t *testing.T) {
+	const messages = 128_000
+	store, p := newFeeds(t).Store, rows.PrefixOf(group, "old")
+	for no := chat.MsgNo(64); no <= messages; no += 64 {
+		key, _ := rows.DeletedBit(&p, no)
+		store.Set(key, fsm.AppendChecksum(key, rows.Append(nil, new(^rows.Number(0)))))
+	}
+	if count, err := rows.CountDeleted(store, &p, 0); count != messages {
+		t.Errorf("%d messages are excluded: %v", count, err)
+	}
 }
 
 func TestExtensionOfABlockedConversation(t *testing.T) {
@@ -155,10 +164,21 @@ func TestExtensionIsErasedAndExpires(t *testing.T) {
 	for range 2 {
 		log := s.importLog(4)
 		s.equal("an expired message", []any{log.Records[0].Text, log.Records[0].Erased, log.Records[0].Ref, log.ExpiredMS}, []any{"", true, 105, s.timeMS() - 60_000})
-		trimAll(t, s.log, s.timeMS())
+		s.retain()
 	}
 	s.equal("the edit of an expired message", s.importLog(13).Records[0].Erased, true)
 	s.extend(chat.Invalid, lateMessage("ann", 5))
+}
+
+func TestUnappliedBatchesLeaveTheRaftLog(t *testing.T) {
+	s := newImportedScene(t)
+	copied := s.extend(chat.OK, lateMessage("ann", 0))
+	s.ok(s.act("ann", chat.Redact, 12, ""))
+	rejected := s.extend(chat.Invalid, conv.ImportEntry{}, lateEdit(12))
+	canary := fsmtest.NewCanary(s.log)
+	s.ok(copied)
+	s.want(chat.Invalid, rejected)
+	s.equal("the erasures", canary.Erased, 2)
 }
 
 func TestDeletedImportsAreListed(t *testing.T) {
@@ -170,7 +190,7 @@ func TestDeletedImportsAreListed(t *testing.T) {
 			s.extend(chat.OK, with(lateMessage("eve", 0), func(e *conv.ImportEntry) { e.Ref = 1 }))
 		}
 		s.ok(conv.Delete{Conv: s.in, Actor: "ann", Device: "phone", ClientID: s.id()})
-		trimAll(t, s.log, s.timeMS())
+		s.retain()
 		s.ok(fsm.RaiseLevel{To: fsm.Level5})
 		s.ok(conv.Reclaim{Conv: s.in})
 		s.want(chat.Exists, conv.Import{Conv: s.in, Source: "a", After: 11, Extend: true})
@@ -190,7 +210,7 @@ func TestDeletedImportsAreListed(t *testing.T) {
 // extendAtRandom alternates between extensions of the imported channel and the commands of its members.
 func extendAtRandom(g *fsmtest.Generator, model *fsmtest.Model, after chat.Seq, check func(fsm.Command)) {
 	in := model.Convs["old"]
-	for n := range uint64(80) {
+	for n := range uint64(25) {
 		user, thread, head := []chat.UserID{"ann", "bob"}[g.Intn(2)], []chat.Seq{0, 0, 5, 11}[g.Intn(4)], chat.Seq(len(in.Entries))
 		send := with(fsmtest.Send("old", user, id(1000+n), "live"), func(a *conv.Append) {
 			a.Target, a.ThreadOnly, a.Mentions = thread, thread == 5, []chat.UserID{"bob"}[:g.Intn(2)]

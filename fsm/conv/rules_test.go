@@ -44,7 +44,7 @@ func room(tb testing.TB) (*fsmtest.Log, *fsmtest.Store) {
 func id(n uint64) chat.ClientID { return fsmtest.ID(now, n) }
 
 // with changes a message.
-func with(a conv.Append, change func(*conv.Append)) conv.Append {
+func with[T any](a T, change func(*T)) T {
 	change(&a)
 	return a
 }

@@ -126,3 +126,28 @@ func TestLaterDeletionsByTheApplication(t *testing.T) {
 		t.Errorf("pending erasures = %+v, want that of bob", pending)
 	}
 }
+
+func TestDeletionsByAnImportAreRepeated(t *testing.T) {
+	s := newScene(t, 1, t.TempDir(), Options{Note: func(text string) { t.Errorf("note: %s", text) }})
+	extend := func(after chat.Seq, entries ...conv.ImportEntry) {
+		for i := range entries {
+			entries[i].TimeMS, entries[i].Sender = 1, "outsider"
+		}
+		s.accept(conv.Import{Conv: "old", Source: "s", After: after, Extend: true, Last: true, Entries: entries})
+	}
+	extend(0, conv.ImportEntry{Op: conv.ImportCreate, Kind: chat.Channel, Changes: []chat.Change{{User: "bob", Role: chat.Writer}}})
+	extend(1, conv.ImportEntry{Op: conv.ImportMessage, Text: "mistake", Ref: 1}, conv.ImportEntry{Op: conv.ImportSettings, Public: true})
+	s.full()
+	moment := s.Now()
+	s.pass(time.Hour)
+	extend(3, conv.ImportEntry{Op: conv.ImportErase, Target: 2}, conv.ImportEntry{Op: conv.ImportMembers, Changes: []chat.Change{{User: "bob"}}},
+		conv.ImportEntry{Op: conv.ImportSettings, Set: conv.ImportSetPublic})
+	s.increment()
+
+	pt, state := s.restore(moment)
+	later := must(pt.LaterDeletions(t.Context()))
+	if err := later.Repeat(t.Context(), []*store.GroupState{must(state.Group(1))}, t.TempDir()); err != nil || later.Messages != 1 || later.Revocations != 2 {
+		t.Errorf("repeated %+v: %v", later, err)
+	}
+	s.content(state)
+}

@@ -1,6 +1,7 @@
 package push
 
 import (
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -121,5 +122,36 @@ func TestNoticesOfThreads(t *testing.T) {
 		w.say("news", "ann")
 		w.write("news", "ann", conv.Append{Target: 2, ThreadOnly: true})
 		w.heard(map[string][]chat.Seq{"bob news": {8}, "cy news": {7}})
+	})
+}
+
+// TestExtendedImportDoesNotNotify: bob wants all messages, and cy only mentions. Both have unread messages when the import continues.
+func TestExtendedImportDoesNotNotify(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, cy := newTestCluster(t), []chat.UserID{"cy"}
+		members := []chat.Change{{User: "ann", Role: chat.Owner}, {User: "bob", Role: chat.Writer}, {User: "cy", Role: chat.Writer}}
+		w.must("old", conv.Import{Conv: "old", Source: "s", Last: true, Entries: []conv.ImportEntry{
+			{Op: conv.ImportCreate, TimeMS: 1, Sender: "ann", Kind: chat.Group, Changes: members},
+			{Op: conv.ImportMessage, TimeMS: 1, Sender: "cy", Text: "question"},
+		}})
+		extend := func(after chat.Seq) {
+			e := conv.ImportEntry{Op: conv.ImportMessage, TimeMS: 1, Sender: "ann", Text: "imported"}
+			entries := slices.Repeat([]conv.ImportEntry{e}, 300)
+			entries[0].Mentions, entries[1].Mentions, entries[1].Target, entries[1].ThreadOnly = cy, cy, 2, true
+			w.must("old", conv.Import{Conv: "old", Source: "s", After: after, Extend: true, Entries: entries})
+			w.wait(time.Minute)
+		}
+		w.subscribe("bob", "phone")
+		w.subscribe("cy", "phone")
+		w.choose("old", "cy", chat.NotifyMentions)
+		w.wait(time.Minute)
+
+		w.must("old", conv.Append{Conv: "old", Sender: "ann", Device: "phone", ClientID: w.id(), Text: "just before", Mentions: cy})
+		extend(2)
+		w.heard(map[string][]chat.Seq{"bob old": {3}, "cy old": {3}})
+		extend(303)
+		w.write("old", "ann", conv.Append{Mentions: cy})
+		w.heard(map[string][]chat.Seq{"bob old": {604}, "cy old": {604}})
 	})
 }

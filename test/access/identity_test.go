@@ -71,4 +71,7 @@ func TestCredentialsGainNothing(t *testing.T) {
 	call(http.StatusOK, operator, "POST", "/v1/admin/users/delete", `{"user":"ann","erase":true}`)
 	call(http.StatusOK, operator, "POST", "/v1/admin/import/before", batch) // a retry
 	call(http.StatusBadRequest, operator, "POST", "/v1/admin/import/after", batch)
+	const edit = `,"source":"irc","extend":true,"entries":[{"type":"edit","time":1,"sender":"ann","target":2,"text":"revived"}]}`
+	call(http.StatusOK, operator, "POST", "/v1/admin/import/before", `{"after":1`+edit) // a retry
+	call(http.StatusBadRequest, operator, "POST", "/v1/admin/import/before", `{"after":2`+edit)
 }

@@ -168,6 +168,10 @@ const attachments = `
 const integrations = `
 	op POST admin/import/old {"source":"s","after":1,"last":true,"entries":[{"type":"message","time":2,"sender":"ida","text":"old tea"}]}
 	ann GET conversations/old/entries until !import
+	op POST admin/import/old {"source":"s","after":2,"extend":true,"as_of":3,"entries":[{"type":"message","time":1,"sender":"ida","text":"late","ref":1}]}
+	op POST admin/import/old {"source":"s","after":3,"extend":true,"entries":[{"type":"settings","time":1,"sender":"ida","title":"Old","set":["title"]}]}
+	op GET admin/import
+	op GET admin/import/old?after=0
 	app POST $room/messages {"text":"tea from the application"}
 	hook = ann POST $room/incoming {"name":"Alerts"}
 	- POST ${hook.path} {"text":"tea from a webhook","username":"Kettle"}

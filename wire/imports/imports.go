@@ -43,7 +43,7 @@ type Type string
 const (
 	Create   Type = "create"   // the first entry; uses Kind, Title and Members
 	Members  Type = "members"  // adds members, removes members or changes roles
-	Settings Type = "settings" // uses Topic, Public, AdminsOnly, MembersMax and Archived
+	Settings Type = "settings" // uses Topic, Public, AdminsOnly, MembersMax, Archived and Set, and Title if Set names it
 	Message  Type = "message"  // uses Text, ContentType, Target, ThreadOnly, Mentions and Attachments
 	React    Type = "react"    // adds the reaction Text to the message Target
 	Erase    Type = "erase"    // deletes the message Target

@@ -254,7 +254,7 @@ func (m *model) page(msg pageMsg) tea.Cmd {
 // firstUnread returns the sequence number of the nth message from the end of the given entries.
 func firstUnread(entries []chat.Entry, n uint64) (seq chat.Seq) {
 	for i := len(entries) - 1; i >= 0 && n > 0; i-- {
-		if entries[i].Type == chat.Message && !entries[i].Erased() {
+		if entries[i].Type == chat.Message && !entries[i].Erased() && entries[i].Device != chat.ImportDevice {
 			seq = entries[i].Seq
 			n--
 		}

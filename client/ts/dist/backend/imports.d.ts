@@ -67,12 +67,12 @@ export interface PasswordLink {
 /** One event in an imported history. docs/reference/import-api.md lists the fields of each type. */
 export interface ImportEntry {
     /** The kind of event. */
-    type: "create" | "members" | "settings" | "message" | "react" | "erase" | "pin";
-    /** The original time in Unix milliseconds. It must not decrease or be in the future. */
+    type: "create" | "members" | "settings" | "message" | "react" | "erase" | "pin" | "edit" | "unreact" | "unpin";
+    /** The original time in Unix milliseconds. It must not be in the future, or decrease unless the batch has `extend`. */
     time: number;
     /** The original author. */
     sender: string;
-    /** The sequence number of the message that the entry replies to, reacts to, deletes or pins. */
+    /** The sequence number of the message that the entry refers to. */
     target?: number;
     /** The text of a message, or a reaction. */
     text?: string;
@@ -86,7 +86,7 @@ export interface ImportEntry {
     attachments?: Attachment[];
     /** The kind of the new conversation. */
     kind?: "direct" | "group" | "channel";
-    /** The title of the new conversation. */
+    /** The title of the conversation. */
     title?: string;
     /** The initial members, or the changes to the members. */
     members?: {
@@ -103,17 +103,25 @@ export interface ImportEntry {
     members_max?: number;
     /** Archives the channel. Later entries are still imported. Requires feature level 5. */
     archived?: boolean;
+    /** The settings to change even if their values are empty or false. A new title must be named here. Requires feature level 5. */
+    set?: ("title" | "topic" | "public" | "admins_only" | "archived")[];
+    /** Identifies a message in the other system, even after its deletion. Requires feature level 5. */
+    ref?: number;
 }
 /** A consecutive part of a conversation's history. */
 export interface ImportBatch {
     /** Identifies the complete history, and is the same in all its batches. */
     source: string;
-    /** The number of entries imported so far. 0 creates the conversation. */
+    /** The last imported entry. 0 creates the conversation. */
     after: number;
     /** At most 512 entries. */
     entries: ImportEntry[];
     /** Completes the import, so that members can write. */
     last?: boolean;
+    /** Appends the batch at the end, even if the import is complete. Requires feature level 5. */
+    extend?: boolean;
+    /** The time of the imported data. The server keeps the highest value. Requires feature level 5. */
+    as_of?: number;
 }
 /** The progress of a conversation's import. */
 export interface ImportState {
@@ -121,10 +129,43 @@ export interface ImportState {
     applied: boolean;
     /** The source with which the import began. */
     source: string;
-    /** The number of imported entries. */
+    /** The last imported entry. */
     head: number;
     /** The last batch has been applied. */
     done: boolean;
+}
+/** A conversation that an import has created. */
+export interface ImportedConversation {
+    /** The conversation's ID. */
+    conv: string;
+    /** The source of the import. It is empty if the conversation was deleted below feature level 5. */
+    source: string;
+    /** The conversation has been deleted. */
+    deleted?: boolean;
+}
+/** A stored entry in the form in which it would be imported. */
+export interface ImportRecord extends ImportEntry {
+    /** The sequence number. */
+    seq: number;
+    /** The entry was not written by an import. Such a message or edit has no content. */
+    local?: boolean;
+    /** The content has been deleted or has expired. */
+    erased?: boolean;
+}
+/** A page of an imported conversation's entries. */
+export interface ImportLog extends Omit<ImportState, "applied"> {
+    /** The highest `as_of` of all batches. */
+    as_of?: number;
+    /** Messages up to this time are older than the retention period. */
+    expired?: number;
+    /** The member limit. */
+    members_max: number;
+    /** The banned users, only on the first page. */
+    banned?: string[];
+    /** The entries in order. */
+    records: ImportRecord[];
+    /** The cursor of the next page, unless this is the last one. */
+    next?: number;
 }
 /** Imports history from another chat system. Use it as `backend.imports`. A node without the import API rejects with `not_found`. */
 export declare class Imports {
@@ -143,4 +184,8 @@ export declare class Imports {
     }): Promise<PasswordLink>;
     /** Appends a batch of history. If the returned source is the batch's, continue after the returned head. */
     append(conv: string, batch: ImportBatch): Promise<ImportState>;
+    /** Yields the conversations that imports have created, including deleted ones. Requires feature level 5. */
+    list(): AsyncGenerator<ImportedConversation>;
+    /** Returns a page of a conversation's entries. Pass its `next` as `after` to continue. Requires feature level 5. */
+    log(conv: string, after?: number): Promise<ImportLog>;
 }

@@ -27,4 +27,17 @@ export class Imports {
     append(conv, batch) {
         return this.api.request("POST", path `/v1/admin/import/${conv}`, { body: batch, idempotent: true });
     }
+    /** Yields the conversations that imports have created, including deleted ones. Requires feature level 5. */
+    async *list() {
+        let after;
+        do {
+            const page = await this.api.request("GET", "/v1/admin/import", { query: { after } });
+            yield* page.conversations;
+            after = page.next;
+        } while (after);
+    }
+    /** Returns a page of a conversation's entries. Pass its `next` as `after` to continue. Requires feature level 5. */
+    log(conv, after = 0) {
+        return this.api.request("GET", path `/v1/admin/import/${conv}`, { query: { after } });
+    }
 }
