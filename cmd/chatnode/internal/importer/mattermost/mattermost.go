@@ -220,9 +220,9 @@ func (x *export) scan(ctx context.Context, t *source.Tally) error {
 	case len(x.users) == 0 && len(x.conversations) == 0:
 		return fmt.Errorf("%s: %w", x.file.Name, errNotAnExport)
 	case broken != 0:
-		return fmt.Errorf("%s is truncated in line %d: create or copy the export again", x.file.Name, broken)
+		return fmt.Errorf("%s is truncated in line %d, which is not valid JSON: create or copy the export again", x.file.Name, broken)
 	}
-	return x.posts.flush()
+	return x.posts.finish()
 }
 
 // splitLines is like [bufio.ScanLines], but also ends a line at a single carriage return.

@@ -69,8 +69,15 @@ func (s *spill) flush() error {
 	return s.w.Flush()
 }
 
+// finish writes the remaining lines, and releases the buffers.
+func (s *spill) finish() error {
+	err := s.flush()
+	s.w, s.buffer, s.pending = nil, nil, nil
+	return err
+}
+
 // backward calls fn for the lines at a position and for all earlier lines of its conversation, latest first. It is safe for concurrent use
-// after flush.
+// after finish.
 func (s *spill) backward(at position, fn func(line []byte)) error {
 	var record []byte
 	for at.size > 0 {

@@ -20,7 +20,7 @@ func TestSpillKeepsTheOrderOfEachConversation(t *testing.T) {
 		want[i%3] = slices.Insert(want[i%3], 0, line)
 		s.append(&last[i%3], []byte(line))
 	}
-	if err := s.flush(); err != nil {
+	if err := s.finish(); err != nil {
 		t.Fatal(err)
 	}
 	for i := range last {

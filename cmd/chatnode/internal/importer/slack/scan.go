@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"strings"
 	"sync"
 
@@ -124,7 +123,7 @@ type participants struct {
 func (x *export) scan(ctx context.Context, t *source.Tally) error {
 	found := make([]directory, len(x.conversations))
 	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(runtime.GOMAXPROCS(0))
+	all.SetLimit(cap(x.readers))
 	for i, c := range x.conversations {
 		all.Go(func() (err error) {
 			found[i], err = x.scanConversation(ctx, c, t)

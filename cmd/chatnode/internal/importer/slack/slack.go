@@ -7,6 +7,7 @@ import (
 	"errors"
 	"path"
 	"regexp"
+	"runtime"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -41,6 +42,8 @@ var listings = []struct {
 	{"dms.json", chat.Direct, false}, {"mpims.json", chat.Group, false}, {"groups.json", chat.Channel, false},
 	{"file_conversations.json", chat.Channel, false}, {"channels.json", chat.Channel, true},
 }
+
+const readersMax = 4
 
 var dailyFile = regexp.MustCompile(`(?i)^\d{4}-\d\d-\d\d.*\.json$`)
 
@@ -96,13 +99,14 @@ type export struct {
 	converter     slackmsg.Converter
 	latest        source.Latest     // of the lists
 	lastDay       map[string]string // see [folders.lastDays]
+	readers       chan struct{}     // limits concurrent reads, each of which holds a decoded file
 }
 
 // Open validates all files of an export, and finds its users and conversations.
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
 	x := &export{users: newDirectory(), byID: map[string]*conversation{}, uploads: map[string]*archive.File{}}
 	x.converter = slackmsg.Converter{User: x.users.mention, Channel: x.channelName}
-	x.latest = source.NewLatest()
+	x.latest, x.readers = source.NewLatest(), make(chan struct{}, min(runtime.GOMAXPROCS(0), readersMax))
 	files := a.Files()
 	if a.Single {
 		x.addUnlisted(strings.TrimSuffix(files[0].Name, path.Ext(files[0].Name)), files, t)

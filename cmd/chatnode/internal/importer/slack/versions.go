@@ -60,6 +60,8 @@ type collection struct {
 
 // read converts the messages of a conversation.
 func (x *export) read(c *conversation, t *source.Tally) ([]source.Message, error) {
+	x.readers <- struct{}{}
+	defer func() { <-x.readers }()
 	all := collection{
 		export: x, tally: t, list: make([]source.Message, 0, c.Records), index: make(map[int64]int, c.Records), versions: map[int64]source.Decimal{},
 	}
