@@ -174,7 +174,7 @@ func TestPasswordLinksByEmail(t *testing.T) {
 
 func TestLinksOfSeveralPagesOfAccounts(t *testing.T) {
 	t.Parallel()
-	c := connect(t, clustertest.Start(t, clustertest.Config{Groups: 2}))
+	c := connect(t, clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 4}))
 	users := make([]string, 1100)
 	for i := range users {
 		users[i] = fmt.Sprintf("U%d user%[1]d %[1]d@example.org", i)

@@ -116,7 +116,7 @@ func (r *run) describeAccount(all *roster, n *naming) imports.Account {
 		return a
 	}
 	if n.unlisted() { // an export that only mentions a user changes nothing
-		a.Alias = n.known != nil
+		a.Alias, a.Disabled = n.known != nil, n.known == nil
 		return a
 	}
 	if n.known != nil && n.Name == unnamedBot(n.User) {
