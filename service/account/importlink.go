@@ -39,7 +39,8 @@ func (s *Mail) RenewLink(ctx context.Context, r imports.LinkRequest) (link impor
 	if i, err = s.directory.Imported(ctx, r.User); err != nil || !i.Claimable() {
 		return imports.Link{}, err
 	}
-	if link.Ticket = ticket; failed != nil || !r.Email {
+	link.Ticket = ticket
+	if failed != nil || !r.Email {
 		return link, failed
 	}
 	link.NotEmailed, err = s.mailClaim(ctx, &i.Mailbox, r.Locale)

@@ -24,7 +24,8 @@ func (s *Directory) Imported(ctx context.Context, u chat.UserID) (i user.Importe
 		return i, nil
 	}
 	known, err := s.account(ctx, u)
-	if i.Account = known.Account; err != nil || !known.Exists {
+	i.Account = known.Account
+	if err != nil || !known.Exists {
 		return i, err
 	}
 	if i.Origin, err = ask(ctx, s.backend, user.OriginQuery{User: u}); err != nil || i.Origin == "" {

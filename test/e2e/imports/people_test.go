@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -59,7 +60,8 @@ func (c cluster) assigns(t *testing.T, want string, args ...string) string {
 		}
 		got = append(got, cmp.Or(u.ID, u.Username)+"="+u.Account)
 	}
-	if slices.Sort(got); strings.Join(got, " ") != want {
+	slices.Sort(got)
+	if strings.Join(got, " ") != want {
 		t.Fatalf("the accounts are %s, want %s", got, want)
 	}
 	return out
@@ -167,6 +169,11 @@ func TestPasswordLinksByEmail(t *testing.T) {
 	claim(replaced, chat.Unauthenticated)
 	claim(current, chat.OK)
 	claim(current, chat.Unauthenticated)
+
+	byApp := people(t, 2, "U3 dee d@example.org")
+	stdout, stderr, _ := clustertest.Run(t, "import", "slack", byApp, "--addr", c.Nodes[0].URL(), "--token", c.RoleToken(t, auth.RoleApp))
+	contains(t, stdout+stderr, "until their users verify them")
+	contains(t, c.run(t, 1, "user", "links", "dee", "--email"), "no verified email address")
 	if n := len(smtp.Mail(t)); n != 2 {
 		t.Errorf("%d emails were sent, want 2", n)
 	}
@@ -185,6 +192,7 @@ func TestLinksOfSeveralPagesOfAccounts(t *testing.T) {
 	must(t, err)
 	rest, err := c.app.ImportedAccounts(t.Context(), first.Next)
 	contains(t, fmt.Sprint(len(first.Users)+len(rest.Users), rest.Next == "", err), "1100 true <nil>")
-	_, err = c.app.RenewPasswordLink(t.Context(), imports.LinkRequest{User: "user1"})
-	contains(t, string(chat.CodeOf(err)), "forbidden")
+	link, err := c.app.RenewPasswordLink(t.Context(), imports.LinkRequest{User: "user1"})
+	must(t, err)
+	c.post(t, "/v1/ticket", map[string]string{"ticket": link.Ticket})
 }

@@ -132,7 +132,8 @@ func (r *run) recognize(ctx context.Context, all *roster) (err error) {
 }
 
 func (r *run) adopt(n *naming, k *imports.KnownAccount) {
-	if n.known, n.Account = k, k.User; k.Deleted {
+	n.known, n.Account = k, k.User
+	if k.Deleted {
 		r.omitUser(n, deletedUser, k.User)
 	}
 }

@@ -63,7 +63,8 @@ func (r *run) createAccounts(ctx context.Context, all *roster) error {
 		states[n.Account] = list[i]
 	}
 	for _, n := range all.users {
-		if state := states[n.Account]; !n.Deleted {
+		state := states[n.Account]
+		if !n.Deleted {
 			r.reportUser(n, state)
 			state.Claimable, state.Changes = false, imports.Changes{} // once for each account
 			states[n.Account] = state
