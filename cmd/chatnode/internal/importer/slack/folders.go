@@ -47,7 +47,8 @@ func (fs *folders) add(f *archive.File) {
 func (fs *folders) lastDays() map[string]string {
 	last := map[string]string{}
 	for _, f := range fs.all {
-		if dir := path.Dir(f.path); len(f.days) > 0 {
+		if len(f.days) > 0 {
+			dir := path.Dir(f.path)
 			last[dir] = max(last[dir], path.Base(f.days[len(f.days)-1].Name))
 		}
 	}

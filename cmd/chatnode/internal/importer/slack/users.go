@@ -70,7 +70,8 @@ func (x *export) readUsers(lists []*archive.File, workspaces int, t *source.Tall
 			}
 			x.latest.Add(millis(a.Updated))
 			x.users.bots.add(a.Profile.BotID, inProfile, u.Name)
-			if teams[u] = a.Team; a.Owner && a.Team != "" && !a.External {
+			teams[u] = a.Team
+			if a.Owner && a.Team != "" && !a.External {
 				owned[a.Team], grid = true, grid || a.Grid.ID != ""
 			}
 			if inWorkspace(f) {
