@@ -55,6 +55,7 @@ func TestExtensionWorksWithOtherFeatures(t *testing.T) {
 	}
 	send(9, imports.Entry{Type: imports.Message, Text: strings.Repeat("x", 9000)})
 
+	c.run(t, 0, "groups", "isolate", "old", "--wait")
 	frontend := c.AddFrontend(t)
 	frontend.Start(t)
 	page, err := c.Get(frontend.URL()+imports.BatchPath("old"), c.AdminToken(t))
@@ -71,7 +72,7 @@ func TestExtensionWorksWithOtherFeatures(t *testing.T) {
 	}
 	contains(t, fmt.Sprint(c.app.Imports(ctx, "")), "[{old irc false}]")
 	contains(t, c.get(t, "bob", "/v1/feed"), `"unread":1`)
-	contains(t, c.get(t, "bob", "/v1/conversations/old/files/"+file.String()), "plan")
+	contains(t, c.get(t, "bob", "/v1/files/old/"+file.String()), "plan")
 	c.Nodes[0].Stop(t)
 	if stdout, stderr, code := clustertest.Run(t, "check", c.Nodes[0].Dir); code != 0 {
 		t.Errorf("chatnode check: %s%s", stdout, stderr)
