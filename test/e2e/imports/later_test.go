@@ -3,6 +3,7 @@
 package imports
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -18,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
+	"github.com/chatnode/chatnode/wire/imports"
 )
 
 // room returns the arguments that import one Slack channel. The ID of each user is their name.
@@ -120,6 +122,31 @@ func TestLaterExportRespectsChangesHere(t *testing.T) {
 		}
 		contains(t, c.run(t, 0, append(first, "--latest")...), "New in this run: 1 membership change.")
 	})
+	t.Run("access", func(t *testing.T) {
+		c.run(t, 0, room(t, "closed", "", "ann bob", said(1, "ann", "one"))...)
+		must(t, failure(c.app.ChangeMembers(ctx, "closed", chat.Change{User: "cy", Role: chat.Writer})))
+		later := room(t, "closed", private, "ann", said(2, "ann", "secret"))
+		contains(t, c.run(t, 1, later...), "New in this run: no changes", "other members here, such as cy")
+		must(t, failure(c.app.UpdateConversation(ctx, "closed", client.Changes{Open: new(false)})))
+		must(t, failure(c.app.ChangeMembers(ctx, "closed", chat.Change{User: "bob", Role: chat.Admin})))
+		contains(t, c.run(t, 0, later...), "New in this run: 1 message.", "1  memberships: ended in the export, but changed here")
+		must(t, failure(c.app.UpdateConversation(ctx, "closed", client.Changes{Open: new(true)})))
+		contains(t, c.run(t, 1, later...), "make it private here, and repeat")
+
+		c.run(t, 0, room(t, "opened", private, "ann", said(1, "ann", "one"))...)
+		c.change(t, "ann", http.MethodPatch, "opened", "one", "", object{"text": "secret"})
+		contains(t, c.run(t, 0, room(t, "opened", "", "ann", said(2, "ann", "two"))...), "people have written in the private channel")
+	})
+	t.Run("split message", func(t *testing.T) {
+		long, short := said(1, "ann", strings.Repeat("x", 99_000)), said(1, "ann", "short", `,"edited":{"ts":"1600000009"}`)
+		for id, versions := range map[string][]string{"shrunk": {long, short, short}, "outdated": {short, long}} {
+			for _, m := range versions {
+				c.run(t, 0, room(t, id, "", "ann", m)...)
+			}
+		}
+		c.shows(t, "shrunk", `shrunk "" public=true archived=false ann=owner`, "1 ann: short", "1 ann: [empty message]")
+		c.shows(t, "outdated", `outdated "" public=true archived=false ann=owner`, "1 ann: short")
+	})
 	t.Run("deleted conversation", func(t *testing.T) {
 		c.run(t, 0, room(t, "gone", "", "ann", said(1, "ann", "one"))...)
 		must(t, failure(c.app.DeleteConversation(ctx, "gone")))
@@ -167,6 +194,8 @@ func TestLaterExportIdentifiesMessagesAndChannels(t *testing.T) {
 	c.run(t, 0, "import", "mattermost", folder(t, w.mattermost(0)))
 	contains(t, c.run(t, 0, "import", "mattermost", folder(t, w.mattermost(0))), "already imported 4 of the 4")
 	c.shows(t, "room1", `renamed "" public=false archived=false user0=owner user1=writer`, "3000 user0: first", "4000 user0: first")
+	w.channels[3].members, w.channels[3].posts = []int{2, 3}, []*post{{timeUS: w.nowUS + 2e6, text: "created again"}}
+	contains(t, c.run(t, 1, "import", "mattermost", folder(t, w.mattermost(0))), "New in this run: no changes", "taken over its name")
 	otherServer := strings.NewReplacer(`"user0`, `"other0`, `"user1`, `"other1`, "1600000", "1700000").Replace(w.mattermost(0)["import.jsonl"])
 	contains(t, c.run(t, 1, "import", "mattermost", folder(t, map[string]string{"import.jsonl": otherServer})), "room0 was not imported", "another workspace")
 }
@@ -200,4 +229,32 @@ func TestFailedDownloadsAreRetried(t *testing.T) {
 	c.change(t, "ann", http.MethodDelete, "skipped", "", "", nil)
 	contains(t, c.run(t, 0, export("skipped", "look")...), " 1  attachments\n", "New in this run: no changes")
 	c.check(t)
+}
+
+func TestImportIsFinishedAfterItsUserIsDeleted(t *testing.T) {
+	t.Parallel()
+	c := connect(t, clustertest.Start(t, clustertest.Config{Groups: 1}))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }))
+	defer server.Close()
+	day := "["
+	for i := range imports.EntriesMax {
+		day += said(float64(i), "eve", "secret") + ","
+	}
+	day += said(5000, "eve", "", fmt.Sprintf(`,"files":[{"name":"x.txt","url_private":%q}]`, server.URL))
+	args := []string{"import", "slack", "--download-files", "--download-allow", "127.0.0.1", folder(t, map[string]string{
+		"users.json":           `[{"id":"ann","name":"ann"},{"id":"eve","name":"eve"}]`,
+		"channels.json":        `[{"id":"solo","members":["eve"]}]`,
+		"dms.json":             `[{"id":"D1","members":["ann","eve"]}]`,
+		"solo/2020-09-13.json": day + "]",
+		"D1/2020-09-13.json":   day + "," + said(5001, "ann", "thanks") + "]",
+	})}
+	c.run(t, 1, args...)
+	must(t, c.app.EraseUser(t.Context(), "eve"))
+	contains(t, c.run(t, 0, args...), "1  public channels", "1  direct conversations", "New in this run: 1 message.")
+	clustertest.Until(t, "the erasure", func() error {
+		if strings.Contains(c.get(t, "ann", "/v1/conversations/d~ann~eve/messages"), "secret") {
+			return errors.New("the messages are still readable")
+		}
+		return nil
+	})
 }

@@ -96,7 +96,8 @@ type job struct {
 	attempt int  // the first attempt for [conversationID]; 1 if an earlier conversation of the export has the same ID
 	reduced bool // deleted users were removed from it
 
-	earlier imports.Conversation // zero unless it was imported before
+	lostPartner bool                 // a direct conversation of a deleted user; it is only completed, because an unfinished import blocks erasure
+	earlier     imports.Conversation // zero unless it was imported before
 }
 
 func (r *run) importAll(ctx context.Context) error {
@@ -113,7 +114,8 @@ func (r *run) importAll(ctx context.Context) error {
 	used := map[chat.ConvID]bool{}
 	for _, c := range r.export.Conversations {
 		j := job{Conversation: c, reduced: omitDeletedMembers(c), earlier: earlier[c]}
-		if j.reduced && c.Kind == chat.Direct {
+		j.lostPartner = j.reduced && c.Kind == chat.Direct
+		if j.lostPartner && j.earlier.Conv == "" {
 			r.tally.Add(deletedDirect, 1, c.Name)
 			continue
 		}
@@ -122,7 +124,7 @@ func (r *run) importAll(ctx context.Context) error {
 		if used[id] {
 			j.attempt = 1
 		}
-		used[id], jobs, total = used[id] || c.Records > 0 || c.Kind == chat.Channel, append(jobs, j), total+work(c)
+		used[id], jobs, total = used[id] || c.Records > 0 && !j.lostPartner || c.Kind == chat.Channel, append(jobs, j), total+work(c)
 	}
 	slices.SortStableFunc(jobs, func(a, b job) int { return cmp.Compare(b.Bytes, a.Bytes) }) // so that no large conversation is left for the end
 	r.Progress.start(total)
@@ -160,7 +162,7 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	}
 	err = s.begin(ctx, j)
 	if err == nil {
-		err = s.sendUntilDone(ctx)
+		err = s.sendUntilDone(ctx, j)
 	}
 	out := ConversationReport{
 		Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Members: len(h.members) + len(h.overflow), Counts: s.counts,
@@ -170,13 +172,16 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	case err == nil:
 	case ctx.Err() != nil:
 		return err
+	case errors.Is(err, errDeleted) && j.lostPartner:
+		h.count(deletedDirect, 1)
+		return nil
 	case errors.Is(err, errDeleted):
 		h.count(deletedConversation, 1)
 		return nil
 	case errors.Is(err, errDiffers) && reduced && s.wasDone:
 		h.count(beforeDeletion, 1)
 		return nil
-	case errors.Is(err, errDiffers), errors.Is(err, errUnrelated), errors.Is(err, errDownload), rejected(err):
+	case errors.Is(err, errDiffers), errors.Is(err, errAccess), errors.Is(err, errDownload), rejected(err):
 		out.Error = humanize.Of(err)
 	default:
 		return fmt.Errorf("%s: %w", s.id, err)

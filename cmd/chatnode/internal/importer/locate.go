@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -20,11 +19,7 @@ var (
 	deletedConversation = source.Omitted("conversations", "deleted here since an earlier import; --include-deleted imports them again")
 )
 
-var (
-	errDeleted   = errors.New("the conversation has been deleted")
-	errUnrelated = errors.New("an earlier import of it had other users, so it may come from another workspace or server: " +
-		"map the users to the same accounts, or pass --prefix to import it separately")
-)
+var errDeleted = errors.New("the conversation has been deleted")
 
 // originOf returns the part of a conversation's [imports.Batch.Source] before the first colon.
 func (r *run) originOf(c *source.Conversation) string { return hashOf(r.Prefix + " " + c.Origin) }
@@ -141,19 +136,4 @@ func (s *sender) create(ctx context.Context) (err error) {
 		s.state = imports.State{Applied: true, Source: s.source, Head: 1}
 	}
 	return err
-}
-
-// related reports whether the stored conversation can be the exported one. Two Mattermost servers can have channels with the same names.
-func (s *sender) related() bool {
-	if s.kind == chat.Direct {
-		return !slices.ContainsFunc(s.members, func(m chat.Change) bool { return !s.stored.members[m.User].known })
-	}
-	strangers := false
-	for u, f := range s.stored.members {
-		if f.known && s.accounts[u] {
-			return true
-		}
-		strangers = strangers || f.known && !f.local
-	}
-	return !strangers
 }

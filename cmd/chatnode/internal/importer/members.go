@@ -13,6 +13,7 @@ import (
 
 var (
 	removedHere = source.Omitted("memberships", "the users have left or were removed here since an earlier import")
+	keptHere    = source.Changed("memberships", "ended in the export, but changed here; these users stay, and can read the new messages")
 	noRoom      = source.Omitted("memberships", "the conversation has reached its member limit")
 )
 
@@ -37,6 +38,8 @@ func (w *writer) changeMembers() (late []chat.Change) {
 		case f.now == chat.NoRole:
 			continue
 		case w.Unlisted, len(w.members) == 0: // Slack lists no members for an archived channel
+		case role == chat.NoRole && f.imported != chat.NoRole && f.local && w.age != older:
+			w.count(keptHere, 1)
 		case !f.accepts(w, "memberships", role):
 		case role == chat.NoRole:
 			removed = append(removed, chat.Change{User: u})

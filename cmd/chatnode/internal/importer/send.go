@@ -59,14 +59,17 @@ func (b *batch) add(e entry) bool {
 
 // sendUntilDone sends what the server lacks. A rejection can result from a concurrent change, such as the deletion of a message that was
 // about to be edited, so it starts over as long as that makes progress.
-func (s *sender) sendUntilDone(ctx context.Context) error {
+func (s *sender) sendUntilDone(ctx context.Context, j job) error {
 	const stallsMax = 3
 	if s.continued && !s.level4 {
 		if err := s.reload(ctx, math.MaxUint64); err != nil {
 			return err
 		}
-		if !s.related() {
-			return errUnrelated
+		if j.lostPartner && s.stored.Done {
+			return errDeleted
+		}
+		if err := s.checkAccess(j); err != nil {
+			return err
 		}
 	}
 	s.wasDone = s.state.Done

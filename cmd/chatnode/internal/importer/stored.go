@@ -24,7 +24,7 @@ type stored struct {
 	settings    map[imports.Setting]fact[string]
 	lastMS      int64 // the time of the last entry
 	newestMS    int64 // the original time of the newest imported message
-	written     bool  // someone has sent a message here
+	written     bool  // someone has sent or edited a message here
 	ownLimit    bool  // someone has chosen the member limit here
 	pins        map[chat.Seq]fact[bool]
 }
@@ -41,6 +41,7 @@ type storedMessage struct {
 	fileReply []*storedMessage
 	reactions map[reactionKey]fact[bool]
 	erased    bool // deleted or expired
+	long      bool // its text has been long enough to continue in another entry
 	matched   bool // it occurs in the export
 }
 
@@ -101,6 +102,7 @@ func (d *logDecoder) decode(page []byte, log *imports.Log, fn func(*imports.Reco
 
 func (st *stored) apply(r *imports.Record, bySeq map[chat.Seq]*storedMessage) {
 	st.lastMS = r.TimeMS
+	st.written = st.written || r.Local && (r.Type == imports.Message || r.Type == imports.Edit)
 	target := bySeq[r.Target] // nil for a message that was written here
 	switch r.Type {
 	case imports.Create:
@@ -115,7 +117,6 @@ func (st *stored) apply(r *imports.Record, bySeq map[chat.Seq]*storedMessage) {
 			record(st.settings, name, settingOf(&r.Entry, name), r.Local)
 		}
 	case imports.Message:
-		st.written = st.written || r.Local
 		if !r.Local {
 			bySeq[r.Seq] = st.addMessage(r, target)
 		}
@@ -167,6 +168,7 @@ func (st *stored) addMessage(r *imports.Record, target *storedMessage) *storedMe
 func (m *storedMessage) setText(r *imports.Record) {
 	m.text.record(textHash(r.Text), r.Local)
 	_, m.notes = cutNotes(r.Text)
+	m.long = m.long || len(r.Text) > partRunesMax/2
 }
 
 // settingOf returns the value of a setting as text, which is empty by default.

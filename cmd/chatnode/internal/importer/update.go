@@ -37,9 +37,13 @@ func (w *writer) update(m *source.Message, root chat.Seq, first *storedMessage, 
 		}
 		return
 	}
+	w.clearTail(m, old[len(old)-1])
+	current := true // the preceding part has the export's text
 	for i, p := range partsOf(m) {
 		if old[i] == nil {
-			w.writePart(m, root, p, true)
+			if current || p.text == "" {
+				w.writePart(m, root, p, true)
+			}
 			continue
 		}
 		edit := imports.Entry{Type: imports.Edit, Sender: old[i].sender, Target: old[i].seq, Text: p.text, ContentType: m.ContentType}
@@ -47,11 +51,28 @@ func (w *writer) update(m *source.Message, root chat.Seq, first *storedMessage, 
 			edit.Mentions = m.Mentions
 		}
 		w.edit(m, old[i], edit)
+		current = i == len(old)-1 || old[i].text.now == textHash(p.text)
 		w.findLateFiles(old[i], p.files, edit)
 	}
 	w.updateReactions(m, first)
 	if m.Pinned {
 		w.pin(first.seq, m.PinnedBy, w.stored.pins[first.seq])
+	}
+}
+
+// clearTail empties the stored parts that follow `last`, if an edit has shortened the message. They keep their attachments.
+func (w *writer) clearTail(m *source.Message, last *storedMessage) {
+	if last == nil || !last.long || m.Quoted {
+		return
+	}
+	for _, tail := range w.absent[last.identity()] {
+		if tail.sender != last.sender || tail.seq < last.seq || tail.erased {
+			continue
+		}
+		last.files = append(last.files, tail.files...)
+		if !last.text.local {
+			w.edit(m, tail, imports.Entry{Type: imports.Edit, Sender: tail.sender, Target: tail.seq})
+		}
 	}
 }
 

@@ -128,7 +128,7 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 	for _, c := range x.out.Conversations {
 		x.describe(x.conversations[c.Origin], t)
 		if c.Records > 0 {
-			x.out.AsOfMS = x.latest.MS
+			x.out.AsOfMS, x.out.NamedSinceMS = x.latest.MS, x.firstMS
 		}
 	}
 	x.out.System, x.out.Close = "Mattermost", x.posts.close

@@ -18,6 +18,9 @@ type Export struct {
 
 	// AsOfMS is the latest past time that occurs in the export, or 0 if it has no messages. It tells an older export from a newer one.
 	AsOfMS int64
+
+	// NamedSinceMS is the time of the oldest message if the export identifies channels only by their names, and otherwise 0.
+	NamedSinceMS int64
 }
 
 // User is a person or a bot.
