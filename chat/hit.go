@@ -10,6 +10,8 @@ type Hit struct {
 	Sender UserID // author of the message
 	Text   string // excerpt around the first match, with "…" where text is omitted
 	Marks  []Span // positions of the matches in Text, for highlighting
+
+	OriginalTimeMS int64 // if not 0, the time to display; see [Structure.OriginalTimeMS]
 }
 
 // Span is a range of byte offsets in a string. From is inclusive and To is exclusive.

@@ -1,6 +1,9 @@
 package chat
 
-import "encoding/json"
+import (
+	"cmp"
+	"encoding/json"
+)
 
 // Structure is the metadata of a message, such as its mentions and attachments. It is stored as a JSON object in the
 // entry's Body.Title, so it is included in the entry's Merkle leaf hash.
@@ -35,6 +38,15 @@ func (e *Entry) Structure() (s Structure) {
 		_ = json.Unmarshal([]byte(e.Body.Title), &s) // ignore metadata that this version cannot parse
 	}
 	return s
+}
+
+// WrittenMS returns the time to display for a message, in Unix milliseconds. It is TimeMS, unless an import appended the message after
+// newer entries.
+func (e *Entry) WrittenMS() int64 {
+	if e.Device != ImportDevice {
+		return e.TimeMS
+	}
+	return cmp.Or(e.Structure().OriginalTimeMS, e.TimeMS)
 }
 
 // Thread returns the sequence number of the first message in the thread to which the reply e belongs. It returns 0 if

@@ -1754,6 +1754,10 @@ func appendHit(dst []byte, v *chat.Hit) []byte {
 		}
 		dst = closeList(dst)
 	}
+	if v.OriginalTimeMS != 0 {
+		dst = append(dst, `,"original_time":`...)
+		dst = strconv.AppendUint(dst, uint64(v.OriginalTimeMS), 10)
+	}
 	return dst
 }
 

@@ -708,6 +708,10 @@ func (d *Decoder) readHit(name string, v *chat.Hit) {
 					d.readSpan(key, &v.Marks[i])
 				}
 			}
+		case "original_time":
+			if o.once(d, fOriginalTime) {
+				v.OriginalTimeMS = int64(d.uint(key))
+			}
 		default:
 			d.p.skip()
 		}

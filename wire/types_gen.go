@@ -1075,6 +1075,7 @@ const (
 	fOnly
 	fOpen
 	fOperators
+	fOriginalTime
 	fOwn
 	fOwnOthers
 	fPageBytes

@@ -56,7 +56,7 @@ func run(nodes []string, conv chat.ConvID, cursorFile string) error {
 		if err != nil {
 			return err
 		}
-		if e.Type != chat.Message || e.Erased() || e.Sender == c.Welcome().User {
+		if e.Type != chat.Message || e.Erased() || e.Device == chat.ImportDevice || e.Sender == c.Welcome().User {
 			continue
 		}
 		switch err := reply(ctx, c, conv, &e); chat.CodeOf(err) {

@@ -231,6 +231,7 @@ var hit = existing("chat.Hit", "is a message that matches a search.",
 	always("sender", userID),
 	always("text", text, "An excerpt of the message around the first match."),
 	optional("marks", list(nested(span), 100), "The ranges of text to highlight, in UTF-16 code units.").from("spansInUnits(v)"),
+	optional("original_time", unixMS, "When the message was written, if an import appended it after newer entries. Display it instead of time."),
 ).then("spansToBytes(v)")
 
 var (

@@ -192,4 +192,5 @@ func hitFields(h *chat.Hit, f *fsm.Codec) {
 		fsm.Uint(f, 1, &s.From, chat.TextBytesMax)
 		fsm.Uint(f, 2, &s.To, chat.TextBytesMax)
 	})
+	fsm.Uint(f, 9, &h.OriginalTimeMS, math.MaxInt64) // always 0, and so omitted, below feature level 5
 }

@@ -318,7 +318,7 @@ func (s *searching) read(w *walk, from chat.Seq) error {
 		text, marks := excerpt(searchtext.Shown(m.Text, searchable, marks), marks)
 		s.hits = append(s.hits, chat.Hit{
 			Conv: w.conv, Kind: card.Kind, Title: card.Title, Seq: m.Seq, TimeMS: m.TimeMS, Sender: chat.UserID(m.Sender),
-			Text: text, Marks: marks,
+			Text: text, Marks: marks, OriginalTimeMS: m.OriginalTimeMS(),
 		})
 		if hits++; hits == s.query.Limit {
 			w.next = m.Seq - 1

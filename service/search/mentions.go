@@ -36,6 +36,7 @@ func findMentions(v reads.FeedView, g shard.GroupID, q Query) (f Found, err erro
 			text, _ := excerpt(t.Text, nil)
 			f.Hits = append(f.Hits, chat.Hit{
 				Conv: m.Conv, Kind: card.Kind, Title: card.Title, Seq: m.Seq, TimeMS: m.TimeMS, Sender: chat.UserID(t.Sender), Text: text,
+				OriginalTimeMS: t.OriginalTimeMS(),
 			})
 			return false, nil
 		})

@@ -26,7 +26,8 @@ export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unre
 export { inviteLinkOf, listInviteLinks, revokeInviteLink, type InviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";
 export { followedThreads, followThread, markThread, threadState, type Excerpt, type FollowedThread, type ThreadPage } from "./threads.js";
-export { directID, isPrivate, privateID, structureOf, threadOf, type Message, type Outgoing, type Revision, type Structure } from "./message.js";
+export { directID, isImported, isPrivate, privateID, structureOf, threadOf, writtenAt } from "./message.js";
+export type { Message, Outgoing, Revision, Structure } from "./message.js";
 export { Nodes } from "./nodes.js";
 export type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
 export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";

@@ -22,7 +22,7 @@ export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unre
 export { inviteLinkOf, listInviteLinks, revokeInviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";
 export { followedThreads, followThread, markThread, threadState } from "./threads.js";
-export { directID, isPrivate, privateID, structureOf, threadOf } from "./message.js";
+export { directID, isImported, isPrivate, privateID, structureOf, threadOf, writtenAt } from "./message.js";
 export { Nodes } from "./nodes.js";
 export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
 export { emailNotices, setEmailNotices } from "./email-notices.js";

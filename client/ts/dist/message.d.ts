@@ -119,9 +119,15 @@ export interface Structure {
         name: string;
         username?: string;
     };
+    /** When the message was written, if an import appended it after newer entries. Read it with {@link writtenAt}. */
+    original_time?: number;
 }
 /** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */
 export declare function structureOf({ type, title }: Entry): Structure;
+/** Returns whether an entry was imported from another chat system. It is history even if it arrives live: do not notify or reply. */
+export declare const isImported: (entry: Entry) => boolean;
+/** Returns the time to display for a message. It is the entry's `time`, unless an import appended the message after newer entries. */
+export declare const writtenAt: (entry: Entry) => number;
 /** Returns the first message of the thread that an entry replies in, or 0 if the entry is not a reply. */
 export declare function threadOf(entry: Entry): number;
 /** Returns the ID of the conversation that a message from `user` goes to. */

@@ -33,6 +33,10 @@ export function structureOf({ type, title }) {
         return {}; // ignore metadata that this version cannot parse
     }
 }
+/** Returns whether an entry was imported from another chat system. It is history even if it arrives live: do not notify or reply. */
+export const isImported = (entry) => entry.device === "!import";
+/** Returns the time to display for a message. It is the entry's `time`, unless an import appended the message after newer entries. */
+export const writtenAt = (entry) => (isImported(entry) && structureOf(entry).original_time) || entry.time;
 /** Returns the first message of the thread that an entry replies in, or 0 if the entry is not a reply. */
 export function threadOf(entry) {
     if (entry.type !== "message" || !entry.target)

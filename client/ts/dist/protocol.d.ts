@@ -197,6 +197,8 @@ export interface Hit {
         from: number;
         to: number;
     }[];
+    /** When the message was written, if an import appended it after newer entries. Display it instead of time. */
+    original_time?: number;
 }
 /** Info contains a conversation's settings, members and latest sequence number. */
 export interface Info {

@@ -10,7 +10,7 @@ export interface TimelineMessage extends Content {
     id?: string;
     /** The author's user ID. */
     sender: string;
-    /** The time of the message, in Unix milliseconds. */
+    /** When the message was written, in Unix milliseconds. An imported message can be older than the one before it. */
     time: number;
     /** The sequence number of the message that this one replies to. */
     target?: number;

@@ -1,6 +1,6 @@
 import { applyToNote, contentOf } from "./content.js";
 import { asChatError, Rewound } from "./errors.js";
-import { structureOf, threadOf } from "./message.js";
+import { structureOf, threadOf, writtenAt } from "./message.js";
 import { ownReactions } from "./reactions.js";
 import { tell } from "./retry.js";
 import { streamTimeout } from "./stream.js";
@@ -219,9 +219,9 @@ function isMessage({ type, was }) {
 }
 function viewOf({ entry, note }) {
     const content = contentOf(entry, note);
-    const { seq, id, sender, time, target } = entry;
+    const { seq, id, sender, target } = entry;
     const { reactions = [], own, replies = 0 } = note;
     const mine = { own: own || undefined, ownReactions: ownReactions(note) };
     const sent = content.deleted ? { attachments: [] } : { attachments: structureOf(entry).attachments ?? [], entry };
-    return { seq, id, sender, time, target, ...content, ...sent, reactions, ...mine, replies, interrupted: false };
+    return { seq, id, sender, time: writtenAt(entry), target, ...content, ...sent, reactions, ...mine, replies, interrupted: false };
 }

@@ -133,6 +133,8 @@ export interface Structure {
   rewritten?: boolean;
   /** The incoming webhook that posted the message. The request chooses `username` freely, so show it only next to `name`. */
   webhook?: { name: string; username?: string };
+  /** When the message was written, if an import appended it after newer entries. Read it with {@link writtenAt}. */
+  original_time?: number;
 }
 
 /** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */
@@ -144,6 +146,12 @@ export function structureOf({ type, title }: Entry): Structure {
     return {}; // ignore metadata that this version cannot parse
   }
 }
+
+/** Returns whether an entry was imported from another chat system. It is history even if it arrives live: do not notify or reply. */
+export const isImported = (entry: Entry): boolean => entry.device === "!import";
+
+/** Returns the time to display for a message. It is the entry's `time`, unless an import appended the message after newer entries. */
+export const writtenAt = (entry: Entry): number => (isImported(entry) && structureOf(entry).original_time) || entry.time;
 
 /** Returns the first message of the thread that an entry replies in, or 0 if the entry is not a reply. */
 export function threadOf(entry: Entry): number {

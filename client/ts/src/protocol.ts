@@ -210,6 +210,8 @@ export interface Hit {
   text: string;
   /** The ranges of text to highlight, in UTF-16 code units. */
   marks?: { from: number; to: number }[];
+  /** When the message was written, if an import appended it after newer entries. Display it instead of time. */
+  original_time?: number;
 }
 
 /** Info contains a conversation's settings, members and latest sequence number. */

@@ -1,7 +1,7 @@
 import type { Client } from "./client.js";
 import { applyToNote, contentOf, type Content } from "./content.js";
 import { asChatError, Rewound, type ChatError } from "./errors.js";
-import { structureOf, threadOf } from "./message.js";
+import { structureOf, threadOf, writtenAt } from "./message.js";
 import type { Attachment, Entry, Note, Page } from "./protocol.js";
 import { ownReactions } from "./reactions.js";
 import { tell, type Timer } from "./retry.js";
@@ -19,7 +19,7 @@ export interface TimelineMessage extends Content {
   id?: string;
   /** The author's user ID. */
   sender: string;
-  /** The time of the message, in Unix milliseconds. */
+  /** When the message was written, in Unix milliseconds. An imported message can be older than the one before it. */
   time: number;
   /** The sequence number of the message that this one replies to. */
   target?: number;
@@ -275,9 +275,9 @@ function isMessage({ type, was }: Entry): boolean {
 
 function viewOf({ entry, note }: Item): TimelineMessage {
   const content = contentOf(entry, note);
-  const { seq, id, sender, time, target } = entry;
+  const { seq, id, sender, target } = entry;
   const { reactions = [], own, replies = 0 } = note;
   const mine = { own: own || undefined, ownReactions: ownReactions(note) };
   const sent = content.deleted ? { attachments: [] } : { attachments: structureOf(entry).attachments ?? [], entry };
-  return { seq, id, sender, time, target, ...content, ...sent, reactions, ...mine, replies, interrupted: false };
+  return { seq, id, sender, time: writtenAt(entry), target, ...content, ...sent, reactions, ...mine, replies, interrupted: false };
 }

@@ -221,7 +221,7 @@ type drawing struct {
 	width int
 	lines []string
 	last  *chat.Entry // the previous message; nil if another kind of line came after it
-	date  string
+	dates Dates
 }
 
 func (d *drawing) entry(e *chat.Entry) {
@@ -233,9 +233,13 @@ func (d *drawing) entry(e *chat.Entry) {
 		d.note(d.talk.names.Describe(e))
 		return
 	}
-	at := time.UnixMilli(e.TimeMS)
-	if d.last == nil || d.last.Sender != e.Sender || at.Sub(time.UnixMilli(d.last.TimeMS)) > sameBlock {
-		d.lines = append(d.lines, truncate(nameStyle(e.Sender).Render(d.talk.names.Of(e.Sender))+" "+dim.Render(at.Format("15:04")), d.width))
+	at := time.UnixMilli(e.WrittenMS())
+	clock := at.Format("15:04")
+	if d.dates.Undated(e) {
+		clock = ""
+	}
+	if d.last == nil || d.last.Sender != e.Sender || at.Sub(time.UnixMilli(d.last.WrittenMS())).Abs() > sameBlock {
+		d.lines = append(d.lines, truncate(nameStyle(e.Sender).Render(d.talk.names.Of(e.Sender))+" "+dim.Render(clock), d.width))
 	}
 	d.last = e
 	if e.Target != 0 {
@@ -310,14 +314,9 @@ func (d *drawing) noted(n *chat.Note) {
 	}
 }
 
-// Day formats the date of an entry in the local time zone.
-func Day(e *chat.Entry) string { return time.UnixMilli(e.TimeMS).Format("Monday, 2 January 2006") }
-
 // day adds a date separator if e is the first entry of its day.
 func (d *drawing) day(e *chat.Entry) {
-	date := Day(e)
-	if date != d.date {
-		d.date = date
+	if date := d.dates.Heading(e); date != "" {
 		d.rule(date)
 	}
 }

@@ -175,7 +175,7 @@ func (t *Texts) latestReply(thread chat.Seq) (none chat.Excerpt, err error) {
 // message returns a message if it is visible and not deleted, or the zero value. File names stand in for a missing text.
 func (t *Texts) message(seq chat.Seq) (e chat.Excerpt, err error) {
 	err = t.Descend(rows.Interval{From: seq, To: seq}, func(m *Text) (bool, error) {
-		e = chat.Excerpt{Seq: seq, TimeMS: m.TimeMS, Sender: chat.UserID(m.Sender), Text: string(m.Text)}
+		e = chat.Excerpt{Seq: seq, TimeMS: cmp.Or(m.OriginalTimeMS(), m.TimeMS), Sender: chat.UserID(m.Sender), Text: string(m.Text)}
 		if e.Text == "" {
 			e.Text = string(m.Searchable())
 		}

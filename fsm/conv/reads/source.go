@@ -84,8 +84,8 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 		return dst, cmp.Or(err, notFound(opSource))
 	}
 	s := Source{
-		Sender: chat.UserID(e.Sender), TimeMS: e.TimeMS, ContentType: string(e.ContentType), Text: string(e.Text), Structure: string(e.Title),
-		Shared: in.row.Open,
+		Sender: chat.UserID(e.Sender), ContentType: string(e.ContentType), Text: string(e.Text), Structure: string(e.Title),
+		TimeMS: cmp.Or(textOf(&e).OriginalTimeMS(), e.TimeMS), Shared: in.row.Open,
 	}
 	if in.current() { // a former member must not learn the current title
 		s.Title = in.row.Title

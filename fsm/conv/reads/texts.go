@@ -22,6 +22,19 @@ type Text struct {
 
 	structure []byte // the message's JSON metadata
 	revision  []byte // the JSON metadata of the edit that Text comes from, if any
+	imported  bool
+}
+
+// OriginalTimeMS returns the message's [chat.Structure.OriginalTimeMS].
+func (t *Text) OriginalTimeMS() int64 {
+	if !t.imported {
+		return 0
+	}
+	return (&Source{Structure: string(t.structure)}).Content().OriginalTimeMS
+}
+
+func textOf(e *rows.Stored) *Text {
+	return &Text{Seq: e.Seq, TimeMS: e.TimeMS, Sender: e.Sender, Text: e.Text, structure: e.Title, imported: e.Imported()}
 }
 
 // Searchable returns the text that full-text search matches: Text, followed by file names and similar details. See [searchtext.Of].
@@ -82,14 +95,14 @@ func (t *Texts) Descend(in rows.Interval, fn func(m *Text) (more bool, err error
 			if e.Type != chat.Message || e.Erased() {
 				return true, nil
 			}
-			m := Text{Seq: e.Seq, TimeMS: e.TimeMS, Sender: e.Sender, Text: e.Text, structure: e.Title}
+			m := textOf(e)
 			if edit, edited := edits[e.Seq]; edited {
 				m.Text, m.revision = edit.Text, edit.revision
 			}
 			if chat.IsPrivate(t.in.row.ID) {
 				m.Text, m.structure, m.revision = nil, nil, nil
 			}
-			more, err = fn(&m)
+			more, err = fn(m)
 			return more, err
 		})
 		if err != nil || !more {
@@ -185,7 +198,7 @@ func ScanWritten(r fsm.Reader, group uint32, p Place, in rows.Interval, fn func(
 	structures := make(map[chat.Seq][]byte) // of the edited messages
 	err := rows.ScanEntries(r, prefix, in.From, in.To, false, func(e *rows.Stored) (bool, error) {
 		if e.Type == chat.Message && !e.Erased() {
-			fn(&Text{Seq: e.Seq, TimeMS: e.TimeMS, Sender: e.Sender, Text: e.Text, structure: e.Title})
+			fn(textOf(e))
 			if edits := notes[e.Seq].Edits; len(edits) > 0 {
 				later, structures[e.Seq] = append(later, edits...), slices.Clone(e.Title)
 			}

@@ -140,7 +140,7 @@ func (l *fileLister) find(seqs []chat.Seq) (all []sharedFile, err error) {
 func filesOf(e *chat.Entry) (files []sharedFile) {
 	for _, a := range e.Structure().Attachments {
 		if a.File != "" {
-			files = append(files, sharedFile{Seq: e.Seq, Sender: e.Sender, TimeMS: e.TimeMS, Attachment: a})
+			files = append(files, sharedFile{Seq: e.Seq, Sender: e.Sender, TimeMS: e.WrittenMS(), Attachment: a})
 		}
 	}
 	return files

@@ -193,7 +193,8 @@ func describeHit(h *chat.Hit, bold bool, zone *time.Location) string {
 		}
 		text = b.String() + cli.OneLine(h.Text[at:])
 	}
-	return fmt.Sprintf("%s %s #%d %s: %s", time.UnixMilli(h.TimeMS).In(zone).Format("2006-01-02 15:04"), name, h.Seq, cli.OneLine(string(h.Sender)), text)
+	at := time.UnixMilli(cmp.Or(h.OriginalTimeMS, h.TimeMS)).In(zone)
+	return fmt.Sprintf("%s %s #%d %s: %s", at.Format("2006-01-02 15:04"), name, h.Seq, cli.OneLine(string(h.Sender)), text)
 }
 
 const hitsInChat = 10

@@ -103,7 +103,7 @@ type printer struct {
 	json   bool
 	colour bool
 	days   bool // print a date line for each day; off for scripts, which expect one line per entry
-	day    string
+	dates  tui.Dates
 }
 
 func (p *printer) follow(ctx context.Context, c *client.Client, conv chat.ConvID, from chat.Seq) error {
@@ -156,11 +156,13 @@ func (p *printer) entry(e *chat.Entry) error {
 	if isHidden(e) {
 		return nil
 	}
-	if day := tui.Day(e); p.days && day != p.day {
-		p.day = day
+	if day := p.dates.Heading(e); p.days && day != "" {
 		fmt.Fprintln(p.w, p.dim(day))
 	}
-	at := time.UnixMilli(e.TimeMS).Format("15:04:05")
+	at := time.UnixMilli(e.WrittenMS()).Format("15:04:05")
+	if p.days && p.dates.Undated(e) {
+		at = "--:--:--"
+	}
 	_, err := fmt.Fprintf(p.w, "%6d %s %s\n", e.Seq, p.dim(at), p.names.Describe(e))
 	return err
 }

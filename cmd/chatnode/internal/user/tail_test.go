@@ -1,8 +1,10 @@
 package user
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 
@@ -36,5 +38,36 @@ func TestUserTextCannotPoseAsAnEntry(t *testing.T) {
 func TestUnknownEntryType(t *testing.T) {
 	if got := tui.Describe(&chat.Entry{Sender: "ann", Type: 99}); !strings.Contains(got, "cannot display") {
 		t.Errorf("an unknown entry is %q", got)
+	}
+}
+
+func TestTailShowsOriginalTimes(t *testing.T) {
+	at := func(day int) int64 { return time.Date(2020, time.March, day, day, 0, 0, 0, time.Local).UnixMilli() }
+	old := chat.Body{Text: "tea", Title: fmt.Sprintf(`{"original_time":%d}`, at(2))}
+	var out strings.Builder
+	p := printer{w: &out, days: true}
+	for _, e := range []chat.Entry{
+		{Seq: 2, Type: chat.Message, Device: "phone", Body: old},
+		{Seq: 3, Type: chat.Message, Device: chat.ImportDevice, Body: old},
+		{Seq: 4, Type: chat.React, Device: chat.ImportDevice, Target: 3, Body: chat.Body{Text: "+"}},
+		{Seq: 5, Type: chat.Message, Device: chat.ImportDevice, Body: old},
+		{Seq: 6, Type: chat.Message, Device: chat.ImportDevice, Body: chat.Body{Text: "tea"}},
+	} {
+		e.Sender, e.TimeMS = "ann", at(9)
+		if err := p.entry(&e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const want = `Monday, 9 March 2020
+     2 09:00:00 ann: tea
+Monday, 2 March 2020 (imported)
+     3 02:00:00 ann: tea
+     4 --:--:-- * ann reacted to #3: +
+     5 02:00:00 ann: tea
+Monday, 9 March 2020
+     6 09:00:00 ann: tea
+`
+	if out.String() != want {
+		t.Errorf("printed\n%s\nwant\n%s", &out, want)
 	}
 }

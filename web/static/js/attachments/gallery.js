@@ -1,5 +1,6 @@
 // All files of a conversation, the newest first.
 import { html, useEffect, useRef, useState } from "../ui/view.js";
+import { writtenAt } from "../../sdk/index.js";
 import { locale, t } from "../i18n/translate.js";
 import { shortTime } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
@@ -35,11 +36,11 @@ export function Gallery({ model, room, onClose }) {
   const { has, empty } = tabs[tab];
   const items = shelf.items.filter(({ file }) => has(file)).reverse();
   const props = (file) => ({ store: model.files, conv: room.id, file });
-  const picture = ({ entry, file }) => html`<${Picture} key=${file.file} ...${props(file)} thumbnail label=${datedLabel(file, shortTime(entry.time))}
+  const picture = ({ entry, file }) => html`<${Picture} key=${file.file} ...${props(file)} thumbnail label=${datedLabel(file, shortTime(writtenAt(entry)))}
     onOpen=${() => model.files.view({ conv: room.id, item: entry, file: file.file })} />`;
   const row = ({ entry, file }) => html`<li key=${file.file}>
     <${FileItem} ...${props(file)}
-      more=${html` · <bdi translate="no">${model.people.name(entry.sender)}</bdi> · ${shortTime(entry.time)}`} /></li>`;
+      more=${html` · <bdi translate="no">${model.people.name(entry.sender)}</bdi> · ${shortTime(writtenAt(entry))}`} /></li>`;
   const section = ([name, list]) => html`<section key=${name}><div class="head"><h3>${name}</h3></div>
     ${tab === "media" ? html`<div class="squares">${list.map(picture)}</div>` : html`<ul class="papers">${list.map(row)}</ul>`}</section>`;
   return html`<${Panel} title=${t("attachments.galleryTitle")} sub=${model.title(room)} onClose=${onClose}>
@@ -55,7 +56,7 @@ export function Gallery({ model, room, onClose }) {
 function byMonth(items) {
   const months = new Map();
   for (const item of items) {
-    const name = month.format(item.entry.time);
+    const name = month.format(writtenAt(item.entry));
     if (!months.has(name)) months.set(name, []);
     months.get(name).push(item);
   }

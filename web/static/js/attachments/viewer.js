@@ -1,6 +1,7 @@
 // Pictures and films on the whole screen. Two fingers, a double press or the wheel enlarge; a finger
 // moves to the next one, or down and out.
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { writtenAt } from "../../sdk/index.js";
 import { catalog, t } from "../i18n/translate.js";
 import { since } from "../lib/format.js";
 import { textOf } from "../messages/entries.js";
@@ -88,7 +89,7 @@ export function Viewer({ store, conv, item, file: first, go, onForward, onClose 
       n=${i + 1} current=${i === at} onClick=${() => turnTo(i)} />`;
   return html`<dialog ref=${dialog} class="viewer" aria-label=${label} onClose=${onClose} onKeyDown=${onKeyDown}>
     <div class="top"><${Avatar} id=${entry.sender} name=${name} size="s" />
-      <p class="grow"><b class="cut" dir="auto" translate="no">${name}</b><span class="num">${since(entry.time)}</span></p>
+      <p class="grow"><b class="cut" dir="auto" translate="no">${name}</b><span class="num">${since(writtenAt(entry))}</span></p>
       <span class="num many" role="status">${total && t("attachments.position", { position: at + 1, total })}</span>
       <${IconButton} class="tool wide" icon=${icon("minus")} label=${t("attachments.zoomOut")} hint="−" disabled=${film}
         onClick=${() => zoom(1 / zoomStep)} />

@@ -1,6 +1,6 @@
 // Background work for the open conversation. None of it is visible, so it is not part of the first page load.
 import { html, useEffect, useState } from "../ui/view.js";
-import { structureOf } from "../../sdk/index.js";
+import { isImported, structureOf } from "../../sdk/index.js";
 import { t } from "../i18n/translate.js";
 import { isMessage } from "../messages/entries.js";
 import { inOneLine } from "../messages/markdown.js";
@@ -15,6 +15,7 @@ const smallMax = 100; // members; in a larger conversation each message would br
 // Returns the message that is complete with this entry, if any. A streamed message is announced once, with its final text.
 // `growing` holds the sequence numbers of the unfinished messages.
 function completedBy(entry, room, growing) {
+  if (isImported(entry)) return undefined;
   if (structureOf(entry).more) return void growing.add(isMessage(entry) ? entry.seq : entry.target);
   if (isMessage(entry)) return entry;
   const message = entry.type === "edit" && growing.delete(entry.target) && room.log.find(entry.target);

@@ -1,7 +1,7 @@
 // Drafts follow the user to their other devices. merge.js decides; this reads, writes and waits.
 import { html } from "../ui/view.js";
 import { readDrafts, saveDraft } from "../../sdk/drafts.js";
-import { isPrivate, threadOf } from "../../sdk/index.js";
+import { isPrivate, threadOf, writtenAt } from "../../sdk/index.js";
 import { t } from "../i18n/translate.js";
 import { isMessage, withNotes } from "../messages/entries.js";
 import { onDraftChange, trimmed } from "./draft.js";
@@ -92,7 +92,7 @@ class DraftSync {
       if (!saved.text) continue;
       const room = this.#model.room(saved.conv);
       const draft = saved.thread ? room.threadDraft(saved.thread) : room.draft;
-      const sentElsewhere = (entry) => isMessage(entry) && entry.sender === me && entry.device !== session.device && entry.time >= saved.time;
+      const sentElsewhere = (entry) => isMessage(entry) && entry.sender === me && entry.device !== session.device && writtenAt(entry) >= saved.time;
       const isDraft = (entry) => entry.text === trimmed(draft.text) && (saved.thread ? threadOf(entry) === saved.thread : entry.target === saved.reply);
       if (same(contentOf(draft), saved) && room.log.newest?.entries.some((entry) => sentElsewhere(entry) && isDraft(entry))) draft.take("", null);
     }

@@ -1,6 +1,6 @@
 // One conversation in the list.
 import { html, useEffect, useState } from "../ui/view.js";
-import { notifyOf } from "../../sdk/index.js";
+import { notifyOf, writtenAt } from "../../sdk/index.js";
 import { describeFiles } from "../attachments/describe.js";
 import { rich, t } from "../i18n/translate.js";
 import { count, shortTime } from "../lib/format.js";
@@ -73,7 +73,7 @@ export function ConversationRow({ model, room, open, go }) {
       ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
       ${notify === "none" && html`<${Icon} name="mute" s label=${t("list.muted")} />`}
       ${notify === "mentions" && room.row.notify === notify && html`<${Icon} name="at" s label=${t("list.mentionsOnly")} />`}
-      <time class="num">${shortTime(last?.time ?? time)}</time>
+      <time class="num">${shortTime(last ? writtenAt(last) : time)}</time>
     </span>
     <span class="line2">
       ${state && (open || !room.draft.begun) && html`<${DeliveryStatus} state=${state} />`}

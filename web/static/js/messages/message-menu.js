@@ -1,6 +1,6 @@
 // What can be done with a message, in its menu and by single keys.
 import { html } from "../ui/view.js";
-import { structureOf } from "../../sdk/index.js";
+import { structureOf, writtenAt } from "../../sdk/index.js";
 import { isolated, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { exactTime, listOf } from "../lib/format.js";
@@ -61,7 +61,7 @@ function readBy(item, { me, name, conversation: room }) {
 export const MessageMenu = ({ item, room: common, all, onEmoji, onClose }) =>
   html`<${Menu} label=${t("messages.numbered", { number: String(item.seq) })} verb="react" onEmoji=${onEmoji} onClose=${onClose}
     actions=${all ? actionsOf(item, common) : []}
-    foot=${[t("messages.numberAndTime", { number: item.seq, time: exactTime(item.time) }), readBy(item, common)]} />`;
+    foot=${[t("messages.numberAndTime", { number: item.seq, time: exactTime(writtenAt(item)) }), readBy(item, common)]} />`;
 
 /** The buttons that appear on a message under the pointer or the keyboard focus. */
 export function MessageToolbar({ item, menu, setMenu, react, reply }) {

@@ -1,16 +1,17 @@
 // One item of the log, in each of its states.
 import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
-import { structureOf } from "../../sdk/index.js";
+import { structureOf, writtenAt } from "../../sdk/index.js";
 import { ownReactions, sameReaction } from "../../sdk/reactions.js";
 import { AttachmentList } from "../attachments/attachment-list.js";
 import { filesOf, isVisual } from "../attachments/describe.js";
 import { t } from "../i18n/translate.js";
-import { clock, count, day, dayName, exactTime } from "../lib/format.js";
+import { clock, count, exactTime } from "../lib/format.js";
 import { pressOnMessage, usesPointer } from "../shell/keyboard.js";
 import { Avatar, DeliveryStatus } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
 import { hash } from "../ui/identicon.js";
 import { lazy } from "../ui/lazy.js";
+import { dayHeading, isUndated, newDay } from "./days.js";
 import { foldReactions, isErased, isUnfinished, previewOf, textOf, typeOf } from "./entries.js";
 import { directionOf, endsWithBlock, inOneLine, markdown, onlyEmoji, plain } from "./markdown.js";
 import { SystemText } from "./system-messages.js";
@@ -34,7 +35,6 @@ const isLong = (text) => text.length > longText || text.split("\n", longLines + 
 const isWide = (text) => /[ -~]{160}/.test(text);
 
 export const keyOf = (item) => item.id ?? String(item.seq);
-export const newDay = (before, item) => !before || day(before.time) !== day(item.time);
 // Whether two messages of one sender are drawn as one.
 export const joined = (a, b) =>
   a?.type === "message" &&
@@ -42,10 +42,10 @@ export const joined = (a, b) =>
   a.sender === b.sender &&
   a.device !== "!hook" && // each message of a webhook can have its own username
   !newDay(a, b) &&
-  b.time - a.time < joinWithin;
+  Math.abs(writtenAt(b) - writtenAt(a)) < joinWithin;
 
-export const DaySeparator = ({ time, onPick }) =>
-  html`<li class="day"><${onPick ? "button" : "span"} onClick=${onPick} title=${onPick && t("search.jumpToDate")}>${dayName(time)}<//></li>`;
+export const DaySeparator = ({ item, onPick }) =>
+  html`<li class="day"><${onPick ? "button" : "span"} onClick=${onPick} title=${onPick && t("search.jumpToDate")}>${dayHeading(item)}<//></li>`;
 
 export const UnreadSeparator = ({ n }) => html`<li class="unread"><span>${t("messages.newCount", { count: n })}</span></li>`;
 
@@ -59,6 +59,7 @@ export function Message({ item, first, last, again, state, room }) {
   const [menu, setMenu] = useState(null); // "react" or "more"
   const finger = useRef(); // runs out while a finger stays on the message
   const text = textOf(item);
+  const time = writtenAt(item);
   const erased = isErased(item);
   const files = erased || !room.model.files ? [] : filesOf(item);
   const { edited: updated = 0, streamed, reactions, replies } = item.note ?? {};
@@ -124,7 +125,7 @@ export function Message({ item, first, last, again, state, room }) {
         ${preview?.url && html`<${LinkCard} item=${item} preview=${preview} room=${room} />`}
         <span class="meta">${classes.pinned && html`<${Icon} name="pin" label=${t("messages.pinned")} />`}${edited && [t("messages.edited"), " "]}
           ${unfinished && html`<${StreamStatus} updated=${updated || item.time} client=${room.model.client} />`}
-          <time dir="auto" datetime=${new Date(item.time).toISOString()} title=${active && exactTime(item.time)}>${clock(item.time)}</time>
+          <time dir="auto" hidden=${isUndated(item)} datetime=${new Date(time).toISOString()} title=${active && exactTime(time)}>${clock(time)}</time>
           ${mine && html`<${DeliveryStatus} state=${state} />`}</span>
         ${active && item.seq &&
           html`<${MessageToolbar} item=${item} menu=${menu} setMenu=${setMenu}

@@ -1,4 +1,5 @@
 // Decides which entries appear as system messages. Their sentences are in system-text.js, which is not part of the first load.
+import { isImported } from "../../sdk/index.js";
 import { lazy } from "../ui/lazy.js";
 
 export const SystemText = lazy(() => import("./system-text.js"), "SystemText", "idle", true);
@@ -22,7 +23,7 @@ export function settingsChangeOf({ text }) {
 /** @param {any} entry @returns {boolean} */
 export function isSystemMessage(entry) {
   const { type } = entry;
-  if (entry.device === "!import") return false; // an import only reconstructs the members and settings
+  if (isImported(entry)) return false; // an import only reconstructs the members and settings
   if (type === "edit") return entry.target === 1 && !!settingsChangeOf(entry).setting;
   return type === "created" ? entry.kind !== "direct" : ["member_added", "member_removed", "role_changed"].includes(type);
 }

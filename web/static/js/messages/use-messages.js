@@ -9,8 +9,9 @@ import { Encryption } from "../encryption/loader.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { lazy } from "../ui/lazy.js";
+import { borrowTime, newDay } from "./days.js";
 import { isMessage, showsOutside } from "./entries.js";
-import { DaySeparator, joined, keyOf, Message, UnreadSeparator, newDay, SystemMessage } from "./message.js";
+import { DaySeparator, joined, keyOf, Message, UnreadSeparator, SystemMessage } from "./message.js";
 import { gather, isSystemMessage } from "./system-messages.js";
 
 const dialogs = {
@@ -51,10 +52,11 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
     return [...gather(model.privacy?.fold(shown, made.current) ?? shown, made.current), ...pending.filter((message) => thread || showsOutside(message))];
   };
   const render = (item, before, after) => {
+    borrowTime(item, before);
     const isFirstNew = from && item.seq >= from.seq && !(before?.seq >= from.seq);
     const beforeNew = from && after?.seq >= from.seq && !(item.seq >= from.seq);
     return [
-      newDay(before, item) && html`<${DaySeparator} key=${`day ${keyOf(item)}`} time=${item.time} onPick=${onDay} />`,
+      newDay(before, item) && html`<${DaySeparator} key=${`day ${keyOf(item)}`} item=${item} onPick=${onDay} />`,
       isFirstNew && html`<${UnreadSeparator} key="new" n=${from.count} />`,
       (item.run || item.late) && html`<${Encryption} part="TimelineNotice" key="line ${keyOf(item)}" model=${model} room=${room} item=${item} />`,
       isMessage(item)

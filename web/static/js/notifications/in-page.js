@@ -1,6 +1,6 @@
 // Notifies of messages while the page is open but not in front, by the rules of push and without any push service.
 // It also closes notifications, pushed ones too, once their messages have been read on any device.
-import { notifyOf, threadOf, wantedOf } from "../../sdk/index.js";
+import { isImported, notifyOf, threadOf, wantedOf } from "../../sdk/index.js";
 import { doNotDisturb } from "../../sdk/availability.js";
 import { inOneLine } from "../messages/markdown.js";
 import { workers } from "./push.js";
@@ -143,6 +143,7 @@ export class InPageNotifications {
     const view = !addressed && this.#model.room(row.conv).threaded ? "timeline" : "messages";
     const { entries, notes = [] } = await client.history(row.conv, { view, before: (addressed ?? row.head) + 1, limit: addressed ? 1 : newestMax });
     const message = entries
+      .filter((entry) => !isImported(entry))
       .map((entry) => ({ ...entry, ...notes.find(({ seq }) => seq === entry.seq) }))
       .findLast(({ type, seq, sender, erased }) => type === "message" && seq > after && sender !== me && !erased && !isBlocked(sender));
     return !all && addressed === row.here && client.now() - message?.time > hereFor ? undefined : message;

@@ -1,4 +1,5 @@
 import { html } from "../ui/view.js";
+import { writtenAt } from "../../sdk/index.js";
 import { t } from "../i18n/translate.js";
 import { since } from "../lib/format.js";
 import { blankSigns, inOneLine, weave } from "../messages/markdown.js";
@@ -14,7 +15,7 @@ function marked({ text, marks = [] }) {
 export function SearchResults({ model, entries, where, onPick, onMore }) {
   const hit = (entry) => html`<li key="${entry.conv} ${entry.seq}"><button onClick=${() => onPick(entry)}>
     <span class="line"><b class="cut" dir="auto" translate="no">${model.people.name(entry.sender)}</b>
-      <time class="soft num">${since(entry.time)}</time></span>
+      <time class="soft num">${since(entry.original_time ?? writtenAt(entry))}</time></span>
     ${where && html`<span class="soft cut" dir="auto">${model.titleOf(entry.type ? { conv: entry.conv } : entry)}</span>`}
     <span dir="auto">${entry.type ? inOneLine(entry) : marked(entry)}</span></button></li>`;
   return html`<ol class="scroll hits">${entries.map(hit)}

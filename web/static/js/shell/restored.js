@@ -1,7 +1,7 @@
 // What the page shows when another cluster answers than the one whose messages it has kept: the service was restored to an
 // earlier state. The device forgets nothing until the user has seen what is gone, so a reload shows it again.
 import { html, useEffect, useState } from "../ui/view.js";
-import { commonSeq, connect, structureOf } from "../../sdk/index.js";
+import { commonSeq, connect, structureOf, writtenAt } from "../../sdk/index.js";
 import { filesOf } from "../attachments/describe.js";
 import { detachDrafts } from "../drafts/detach.js";
 import { Encryption } from "../encryption/loader.js";
@@ -42,7 +42,7 @@ function sendAgain(client, { room, common }, entry) {
 const wordsOf = (entry) => [textOf(entry), ...filesOf(entry).map(({ name }) => `[${name}]`)].filter(Boolean).join(" ");
 
 function save(model, lost) {
-  const line = (entry) => `${new Date(entry.time).toISOString()} ${model.people.name(entry.sender)}: ${wordsOf(entry)}\n`;
+  const line = (entry) => `${new Date(writtenAt(entry)).toISOString()} ${model.people.name(entry.sender)}: ${wordsOf(entry)}\n`;
   const text = lost.map(({ title, messages }) => `# ${title}\n${messages.map(line).join("")}`).join("\n");
   const link = Object.assign(document.createElement("a"), { download: "lost-messages.txt" });
   link.href = URL.createObjectURL(new Blob([text], { type: "text/plain;charset=utf-8" }));
@@ -60,7 +60,7 @@ async function forget({ storage }, client, lost) {
 }
 
 function Lost({ model, title, messages }) {
-  const message = (entry) => html`<li key=${entry.seq}><span class="soft"><bdi>${model.people.name(entry.sender)}</bdi> · ${since(entry.time)}</span>
+  const message = (entry) => html`<li key=${entry.seq}><span class="soft"><bdi>${model.people.name(entry.sender)}</bdi> · ${since(writtenAt(entry))}</span>
     <p dir="auto">${wordsOf(entry)}</p></li>`;
   return html`<section><h2><bdi>${title}</bdi></h2>
     ${messages.length ? html`<ol>${messages.slice(-shownMax).map(message)}</ol>` : html`<p class="soft">${t("restored.onlyChanges")}</p>`}</section>`;

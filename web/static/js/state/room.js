@@ -1,4 +1,4 @@
-import { isPrivate } from "../../sdk/index.js";
+import { isImported, isPrivate } from "../../sdk/index.js";
 import { Draft } from "../drafts/draft.js";
 import { Observable, newestOf } from "../lib/observable.js";
 import { paced } from "../lib/paced.js";
@@ -290,7 +290,7 @@ export class Room extends Observable {
       if (entry.type === "member_removed") for (const { user } of entry.changes) this.receipts.delete(user);
     }
     // Who writes has read up to there, and the service sends no receipt for that.
-    const answers = entries.filter((entry) => isMessage(entry) && entry.sender !== this.me && !entry.only);
+    const answers = entries.filter((entry) => isMessage(entry) && entry.sender !== this.me && !entry.only && !isImported(entry));
     if (answers.length && this.size <= receiptsMax) this.#takeReceipts(answers.map(({ sender, seq }) => ({ user: sender, read: seq })));
     this.log.append(entries);
     for (const take of this.live) take(entries);

@@ -1,0 +1,106 @@
+//go:build e2e
+
+package web
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/browser"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/client/backend"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
+	"github.com/chatnode/chatnode/wire"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+func inMarch(day, minute int) int64 {
+	return time.Date(2020, time.March, day, 9, minute, 0, 0, time.Local).UnixMilli()
+}
+
+// TestLaterImport appends old messages to a conversation that ann has open, and in which people have written since the first import.
+func TestLaterImport(t *testing.T) {
+	t.Parallel()
+	ann := newSubscriber(t)
+	w := writer{ann.person, ann.c, program(t, ann.c, "bob"), "old"}
+	defer func() { _ = w.bob.Close() }()
+	app, err := backend.New(backend.Config{
+		Addresses: ann.c.Addrs(), Secret: []byte(clustertest.Secret), HTTP: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}},
+	})
+	w.must(nil, err)
+	var state imports.State
+	add := func(entries ...imports.Entry) {
+		state, err = app.Import(t.Context(), w.conv, imports.Batch{Source: "test", After: state.Head, Entries: entries, Last: true, Extend: state.Done})
+		w.must(nil, err)
+	}
+	message := func(day, minute int, text string) imports.Entry {
+		return imports.Entry{Type: imports.Message, TimeMS: inMarch(day, minute), Sender: "bob", Text: text}
+	}
+	members := []imports.Member{{User: "ann", Role: "writer"}, {User: "bob", Role: "owner"}}
+	add(imports.Entry{Type: imports.Create, TimeMS: inMarch(1, 0), Sender: "bob", Kind: "group", Title: "Orders", Members: members}, message(1, 0, "Lunch?"))
+	ann.permit(browser.PermissionSettingGranted)
+	call[string](w.person, "says", "label.rowb", "Desktop notifications") // so the code that notifies is running
+	ann.holds(`Notification.permission === "granted"`)
+	ann.holds(`navigator.serviceWorker.getRegistration().then((worker) => worker?.active)`)
+	run[any](w.person, `history.pushState(null, "", "/c/old"), dispatchEvent(new PopStateEvent("popstate")), document.hasFocus = () => false, true`)
+	call[string](w.person, "says", ".msg", "Lunch?")
+	call[string](w.person, "says", ".talk > [aria-live=polite]", "")
+	ann.say("old", "We have moved")
+	ann.sees("Orders: bob: We have moved")
+
+	reply := message(3, 30, "Scones, @ann?")
+	reply.Target, reply.Mentions = 2, []chat.UserID{"ann"}
+	add(message(2, 0, "Green tea"), message(2, 1, "Oops"), message(2, 2, "Black tea"), reply, message(3, 0, "Milk"))
+	w.expects(".msg", `+e.classList.contains("first")`, "1|1|1|0|0|1|1")
+	ann.say("tea", "Next") // anything about the import would come before this
+	ann.sees("tea: bob: Next")
+	ann.say("old", "Welcome")
+	call[string](w.person, "says", "[aria-live=polite]", "bob: Welcome") // and not a number of messages
+	originalTimes(w)
+
+	var many []imports.Entry
+	for i := range 300 {
+		many = append(many, message(4, i, fmt.Sprint("Order ", i)))
+	}
+	w.load("")
+	add(many...)
+	w.expects(".conv[aria-current] time", "e.textContent", "Mar 4, 2020")
+}
+
+// originalTimes looks for the time of message 7 wherever it is shown.
+func originalTimes(w writer) {
+	ctx := w.t.Context()
+	w.must(w.bob.Erase(ctx, w.conv, 5))
+	w.must(w.bob.Pin(ctx, w.conv, 7))
+	const date = "Tuesday, March 3, 2020"
+	w.visit(w.cluster.Nodes[0].URL() + "/healthz")
+	run[any](w.person, privateJS+";person.forgetPages()") // which still have the time of the deleted message
+	w.load("/thread/2")
+	w.expects(".side .day", "e.textContent", "Sunday, March 1, 2020|"+date+" · Imported")
+	w.expects(".talk .day", `e.textContent.replace("Yesterday", "Today")`,
+		"Sunday, March 1, 2020|Today|Monday, March 2, 2020 · Imported|"+date+" · Imported|Today")
+	w.expects(`.talk [data-seq="7"] time`, "Date.parse(e.dateTime)", fmt.Sprint(inMarch(3, 30)))
+	w.expects(".gone time", "e.hidden", "true")
+	accessible(w.person)
+	w.shot("later import")
+	w.load("/pins")
+	w.expects(".hits time", "e.textContent", date)
+	w.load("/search")
+	call[bool](w.person, "fill", ".side input", "scones")
+	w.expects(".hits time", "e.textContent", date)
+	w.load("")
+	call[bool](w.person, "press", ".list .seg button", "Mentions")
+	w.expects(".hits time", "e.textContent", date)
+
+	w.must(nil, w.bob.Follow(ctx, w.conv, 2))
+	if page, err := w.bob.Threads(ctx, "", 1); err != nil || len(page.Threads) != 1 || page.Threads[0].Latest.TimeMS != inMarch(3, 30) {
+		w.t.Errorf("followed threads = %+v, %v; want the reply's original time", page, err)
+	}
+	ack, err := w.bob.Send(ctx, client.Message{Conv: w.conv, Forward: wire.Source{Conv: w.conv, Seq: 7}})
+	w.must(nil, err)
+	w.expects(fmt.Sprintf(`[data-seq="%d"] .from button`, ack.Seq), fmt.Sprintf("e.title.includes(%q)", date), "true")
+}
