@@ -29,8 +29,11 @@ func drive[T any](v visitor, c driverCommand, params object) T {
 	return answer.Value
 }
 
+// evaluate runs a script in a task of the page. WebKit leaves the microtasks of a WebDriver script pending until the page's next callback.
+// If that belongs to a ResizeObserver, the page redraws in the middle of a frame, which real input does not cause.
 func evaluate[T any](v visitor, body string) T {
 	v.t.Helper()
+	body = "return new Promise((start) => setTimeout(start)).then(() => {" + body + "\n})"
 	return drive[T](v, executeScript, object{"script": body, "args": []any{}, "sandbox": nil, "newSandbox": false})
 }
 
@@ -122,6 +125,7 @@ func tour(v visitor) {
 	v.click(".composer textarea", "")
 	v.keys("tea" + enter)
 	v.await(`person.sees(1, "tea")`)
+	v.check("loadingStyles")
 	v.check("longDraft")
 	v.shot("long draft")
 	v.check("history")

@@ -50,6 +50,22 @@ globalThis.checks = (() => {
       const inside = left >= 0 && top >= 0 && right <= innerWidth && bottom <= innerHeight;
       return inside ? outOfReach(all(".menu button").filter(rendered)) : ["the menu leaves the window"];
     },
+    // A row arrives and the log is resized while lazy.css is loading.
+    async loadingStyles() {
+      const [styles, column, row] = [find('link[rel=stylesheet][href$="lazy.css"]'), find(".log .col"), find(".log .day").cloneNode(true)];
+      const link = Object.assign(styles.cloneNode(), { href: `${styles.href}?again` });
+      await new Promise((loaded) => requestAnimationFrame(() => {
+        link.onload = loaded;
+        styles.after(link);
+        column.append(row);
+        column.style.width = "90%";
+      }));
+      link.remove();
+      row.remove();
+      column.style.width = "";
+      await painted();
+      return thrown;
+    },
     // The newest message stays in view while the box grows.
     async longDraft() {
       const log = find(".log");

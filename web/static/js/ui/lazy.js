@@ -25,7 +25,8 @@ function fetchStyles() {
       styles = null; // the next use asks again
       fail(new TypeError("the styles did not load"));
     };
-    document.head.append(link);
+    // While a stylesheet is loading, WebKit lays out new elements that follow it only when a script measures something.
+    document.body.after(link);
   });
   return styles;
 }
