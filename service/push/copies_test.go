@@ -19,6 +19,7 @@ func TestNoticeCarriesEveryField(t *testing.T) {
 		w := newTestCluster(t)
 		copytest.Message(t, copytest.Omitted{
 			copytest.Bookkeeping:                            "not content",
+			"OriginalTimeMS":                                "an imported message notifies nobody",
 			"Target Thread ThreadOnly":                      "only together do they select the thread to open",
 			"Mentions Everyone":                             "they select the recipients",
 			"ContentType Data Preview Forward Webhook More": "a notification is one line of plain text, in a payload of at most 4 KB",

@@ -20,6 +20,7 @@ func sourceOf(e *chat.Entry) (wire.Source, *reads.Source) {
 func TestForwardCarriesEveryField(t *testing.T) {
 	copytest.Message(t, copytest.Omitted{
 		copytest.Bookkeeping:       "the copy is a new entry",
+		"OriginalTimeMS":           "the read of the source has already put it in TimeMS",
 		"Target Thread ThreadOnly": "the thread stays in its conversation",
 		"Mentions Everyone":        "a forward notifies nobody again",
 		"More":                     "a forward cannot be edited, so it could never be finished",
@@ -36,6 +37,7 @@ func TestReportCarriesEveryField(t *testing.T) {
 	for level, newer := range map[fsm.Level]string{fsm.Level4: "Data Preview Mentions Everyone Forward Webhook", fsm.Level5: ""} {
 		copytest.Message(t, copytest.Omitted{
 			copytest.Bookkeeping:            "not content",
+			"OriginalTimeMS":                "the read of the source has already put it in TimeMS",
 			"Target Thread ThreadOnly More": "a report shows one message at one time",
 			newer:                           "not part of the stored format at this level",
 		}, func(e *chat.Entry) any {

@@ -9,8 +9,8 @@ import (
 
 func TestSearchCoversEveryField(t *testing.T) {
 	copytest.Message(t, copytest.Omitted{
-		copytest.Bookkeeping + " ContentType Target Thread ThreadOnly More": "not words",
-		"Conv Seq TimeMS Sender Mentions Everyone":                          "found with filters",
+		copytest.Bookkeeping + " ContentType Target Thread ThreadOnly More OriginalTimeMS": "not words",
+		"Conv Seq TimeMS Sender Mentions Everyone":                                         "found with filters",
 		"Forward Webhook": "they name an author",
 		"Data":            "the server does not interpret it",
 	}, func(e *chat.Entry) any {
