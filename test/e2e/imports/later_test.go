@@ -196,6 +196,13 @@ func TestLaterExportIdentifiesMessagesAndChannels(t *testing.T) {
 	c.shows(t, "room1", `renamed "" public=false archived=false user0=owner user1=writer`, "3000 user0: first", "4000 user0: first")
 	w.channels[3].members, w.channels[3].posts = []int{2, 3}, []*post{{timeUS: w.nowUS + 2e6, text: "created again"}}
 	contains(t, c.run(t, 1, "import", "mattermost", folder(t, w.mattermost(0))), "New in this run: no changes", "taken over its name")
+	for _, name := range []string{"before", "after"} {
+		c.run(t, 0, "import", "mattermost", folder(t, map[string]string{"import.jsonl": fmt.Sprintf(`{"type":"user","user":{"username":%q,"email":"x@example.org"}}
+			{"type":"direct_post","direct_post":{"channel_members":[%[1]q],"user":%[1]q,"message":"note","create_at":1600000000000}}`, name)}))
+	}
+	if feed := c.get(t, "before", "/v1/feed"); strings.Contains(feed, "group-") || !strings.Contains(feed, "d~before~before") {
+		t.Errorf("a new username has duplicated a direct conversation: %s", feed)
+	}
 	otherServer := strings.NewReplacer(`"user0`, `"other0`, `"user1`, `"other1`, "1600000", "1700000").Replace(w.mattermost(0)["import.jsonl"])
 	contains(t, c.run(t, 1, "import", "mattermost", folder(t, map[string]string{"import.jsonl": otherServer})), "room0 was not imported", "another workspace")
 }

@@ -234,6 +234,9 @@ func (h *history) chooseMembers() {
 	}
 	slices.SortStableFunc(users, func(a, b chat.UserID) int { return rank(b) - rank(a) })
 	h.count(tooManyMembers, len(users)-most)
+	if len(users) > most && !h.level4 {
+		users = h.enabledFirst(users)
+	}
 	if len(users) == 0 && !h.Public && len(h.messages) > 0 {
 		h.count(noMembers, 1)
 	}
@@ -253,6 +256,17 @@ func (h *history) chooseMembers() {
 	for _, u := range slices.Concat(users, active, []chat.UserID{unknownCreator}) {
 		h.creator = cmp.Or(h.creator, u)
 	}
+}
+
+// enabledFirst moves the members who cannot sign in to the end, so that they are the first to be omitted.
+func (h *history) enabledFirst(users []chat.UserID) []chat.UserID {
+	enabled := map[chat.UserID]int{}
+	for _, u := range h.Members {
+		if !u.Disabled() {
+			enabled[u.Account] = 1
+		}
+	}
+	return slices.SortedStableFunc(slices.Values(users), func(a, b chat.UserID) int { return enabled[b] - enabled[a] })
 }
 
 // unknownCreator is the sender of the first entry of a channel that has no known users. No one can register this ID.

@@ -135,6 +135,17 @@ func TestLargeChannelBelowLevel5(t *testing.T) {
 	}
 }
 
+func TestDisabledMembersAreOmittedFirst(t *testing.T) {
+	c := &source.Conversation{Kind: chat.Group}
+	for i := range chat.GroupMembersMax + 1 {
+		c.Members = append(c.Members, &source.User{Account: crowdUser(i), Inactive: i == 0})
+	}
+	h := newHistory(c, []source.Message{{Author: c.Members[0], TimeUS: 1e15, Text: "hello"}}, time.Now(), false, new(source.Tally))
+	if len(h.members) != chat.GroupMembersMax || fmt.Sprint(h.former) != "[u00000]" {
+		t.Errorf("%d members, and the former members %v", len(h.members), h.former)
+	}
+}
+
 func TestNamesakesAreNumberedInLinearTime(t *testing.T) {
 	list := make([]*naming, 1000)
 	allocations := testing.AllocsPerRun(1, func() {
