@@ -38,8 +38,11 @@ func (m *Machine) indexAuthor(h *hot, sender chat.UserID, v *rows.View) (err err
 	case seq%rows.SegmentEntries == 0:
 		err = m.put(m.pendingSegmentKey(h.ID), nil)
 	}
-	if err != nil || !rows.NeedsNoMembership(v) || h.author == sender {
+	if err != nil || !rows.NeedsNoMembership(v) || h.author == sender || m.importedAuthors[sender] {
 		return err
+	}
+	if m.importedAuthors != nil {
+		m.importedAuthors[sender] = true
 	}
 	h.author = sender
 	return m.listAuthor(&h.Prefix, h.ID, sender)

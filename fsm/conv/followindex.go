@@ -8,12 +8,15 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// listFollowed writes a user's [rows.KindFollowed] row, unless it exists.
+// listFollowed writes a user's [rows.KindFollowed] row.
 func (m *Machine) listFollowed(p *rows.Prefix, thread chat.Seq, user chat.UserID) error {
 	if m.tx.Level < fsm.Level5 || user == "" {
 		return nil
 	}
 	key := rows.FollowedKey(p, thread, user)
+	if m.importedMS != 0 { // looking for the row takes longer than writing it again
+		return m.put(key, nil)
+	}
 	if listed, err := rows.Get(m.tx.W, key, nil); err != nil || listed {
 		return err
 	}

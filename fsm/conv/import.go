@@ -127,7 +127,8 @@ func (c *Import) check() fsm.Result {
 // importEntries appends the entries of a batch after the entry `head`, up to the first one that is rejected.
 func (m *Machine) importEntries(c *Import, head chat.Seq) (fsm.Result, error) {
 	defer m.actAs(rows.ByImporter, chat.ImportDevice)()
-	defer func() { m.importedMS = 0 }()
+	m.importedAuthors = map[chat.UserID]bool{}
+	defer func() { m.importedMS, m.importedAuthors = 0, nil }()
 	random := sha256.Sum256(m.tx.Salt[:])
 	id := importID(m.tx.TimeMS, random[:])
 	h := m.hot.get([]byte(c.Conv))

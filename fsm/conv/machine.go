@@ -22,6 +22,8 @@ type Machine struct {
 	importedMS int64 // the original time of the entry that is being imported; 0 for other commands
 	extending  bool  // that entry is added to a completed import
 
+	importedAuthors map[chat.UserID]bool // the senders that the current import batch has indexed; nil for other commands
+
 	capitals chat.Capitals // of the client id of the present command
 
 	kind   rows.ActorKind // the caller of the current command; see [Machine.actAs]

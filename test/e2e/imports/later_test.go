@@ -90,6 +90,7 @@ func TestLaterExportRespectsChangesHere(t *testing.T) {
 			t.Errorf("existing entries have changed:\n%s", diff)
 		}
 		c.change(t, "bob", http.MethodDelete, "talk", "five", "", nil)
+		contains(t, c.get(t, "bob", "/v1/feed"), `"unread":1`)
 		c.run(t, 0, append(later, "--latest")...)
 		c.shows(t, "talk", `talk "ours" public=false archived=false ann=owner bob=writer`,
 			"deleted", "2 ann: mine", "3 ann: three", "ann: trial", "4 bob: reply ->1", "deleted")

@@ -67,8 +67,8 @@ export interface PasswordLink {
 /** One event in an imported history. docs/reference/import-api.md lists the fields of each type. */
 export interface ImportEntry {
     /** The kind of event. */
-    type: "create" | "members" | "settings" | "message" | "react" | "erase" | "pin" | "edit" | "unreact" | "unpin";
-    /** The original time in Unix milliseconds. It must not be in the future, or decrease unless the batch has `extend`. */
+    type: "create" | "members" | "settings" | "message" | "react" | "erase" | "pin";
+    /** The original time in Unix milliseconds. It must not be in the future, or decrease except in an extension. */
     time: number;
     /** The original author. */
     sender: string;
@@ -118,8 +118,6 @@ export interface ImportBatch {
     entries: ImportEntry[];
     /** Completes the import, so that members can write. */
     last?: boolean;
-    /** Appends the batch at the end, even if the import is complete. Requires feature level 5. */
-    extend?: boolean;
     /** The time of the imported data. The server keeps the highest value. Requires feature level 5. */
     as_of?: number;
 }
@@ -134,6 +132,16 @@ export interface ImportState {
     /** The last batch has been applied. */
     done: boolean;
 }
+/** An {@link ImportEntry} that can also have one of the types of feature level 5. */
+export interface ImportChange extends Omit<ImportEntry, "type"> {
+    /** The kind of event. */
+    type: ImportEntry["type"] | "edit" | "unreact" | "unpin";
+}
+/** A batch for {@link Imports.extend}. */
+export interface ImportExtension extends Omit<ImportBatch, "entries"> {
+    /** At most 512 entries. */
+    entries: ImportChange[];
+}
 /** A conversation that an import has created. */
 export interface ImportedConversation {
     /** The conversation's ID. */
@@ -144,7 +152,7 @@ export interface ImportedConversation {
     deleted?: boolean;
 }
 /** A stored entry in the form in which it would be imported. */
-export interface ImportRecord extends ImportEntry {
+export interface ImportRecord extends ImportChange {
     /** The sequence number. */
     seq: number;
     /** The entry was not written by an import. Such a message or edit has no content. */
@@ -184,6 +192,8 @@ export declare class Imports {
     }): Promise<PasswordLink>;
     /** Appends a batch of history. If the returned source is the batch's, continue after the returned head. */
     append(conv: string, batch: ImportBatch): Promise<ImportState>;
+    /** Appends a batch at the end of a conversation, even if its import is complete. Requires feature level 5. */
+    extend(conv: string, batch: ImportExtension): Promise<ImportState>;
     /** Yields the conversations that imports have created, including deleted ones. Requires feature level 5. */
     list(): AsyncGenerator<ImportedConversation>;
     /** Returns a page of a conversation's entries. Pass its `next` as `after` to continue. Requires feature level 5. */

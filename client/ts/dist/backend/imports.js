@@ -27,6 +27,10 @@ export class Imports {
     append(conv, batch) {
         return this.api.request("POST", path `/v1/admin/import/${conv}`, { body: batch, idempotent: true });
     }
+    /** Appends a batch at the end of a conversation, even if its import is complete. Requires feature level 5. */
+    extend(conv, batch) {
+        return this.api.request("POST", path `/v1/admin/import/${conv}`, { body: { ...batch, extend: true }, idempotent: true });
+    }
     /** Yields the conversations that imports have created, including deleted ones. Requires feature level 5. */
     async *list() {
         let after;

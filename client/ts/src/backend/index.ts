@@ -21,7 +21,7 @@ export type { Moderation, ReportAction, ReportCase } from "./moderation.js";
 export type {
   ImportAccount, ImportAccountState, ImportBatch, ImportedAccount, ImportEntry, ImportOutcome, Imports, ImportState, PasswordLink,
 } from "./imports.js";
-export type { ImportedConversation, ImportLog, ImportRecord } from "./imports.js";
+export type { ImportChange, ImportedConversation, ImportExtension, ImportLog, ImportRecord } from "./imports.js";
 export { path, type Requester, type RequestOptions } from "./request.js";
 export type { SCIM, SCIMGroup, SCIMMapping } from "./scim.js";
 export type { Permission, TokenOptions } from "./token.js";

@@ -143,21 +143,40 @@ func (h *history) buildThreads() {
 		}
 		kept = append(kept, m)
 	}
-	h.messages = kept
 	for i := range kept {
 		if m := &kept[i]; m.Parent != 0 && m.TimeUS < started[m.Parent] {
 			m.TimeUS = started[m.Parent]
 			h.count(earlyReply, 1)
 		}
 	}
-	slices.SortStableFunc(kept, func(a, b source.Message) int {
-		return cmp.Or(cmp.Compare(a.TimeUS, b.TimeUS), cmp.Compare(min(a.Parent, 1), min(b.Parent, 1)))
-	})
+	sortByTime(kept)
+	h.messages = kept
 	for i := range kept {
 		m := &kept[i]
 		if _, ok := started[m.Parent]; m.Parent != 0 && !ok {
 			started[m.Parent], m.ID, m.Parent, m.Orphaned = m.TimeUS, m.Parent, 0, true
 		}
+	}
+}
+
+// sortByTime is a stable sort that puts replies after other messages of the same time. It sorts indexes, because messages are large.
+func sortByTime(messages []source.Message) {
+	order := make([]int, len(messages))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(i, j int) int {
+		a, b := &messages[i], &messages[j]
+		return cmp.Or(cmp.Compare(a.TimeUS, b.TimeUS), cmp.Compare(min(a.Parent, 1), min(b.Parent, 1)), i-j)
+	})
+	for start := range order { // rotates each cycle of the permutation, so that a large conversation is not copied
+		i := start
+		for order[i] != start && order[i] != i {
+			next := order[i]
+			messages[i], messages[next], order[i] = messages[next], messages[i], i
+			i = next
+		}
+		order[i] = i
 	}
 }
 
@@ -184,14 +203,24 @@ func (h *history) omitAnnotations(m *source.Message) {
 func unwanted(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' && r != '\r' }
 
 func cleanText(text string) string {
-	text = strings.ReplaceAll(strings.ToValidUTF8(text, "\ufffd"), "\r\n", "\n")
-	text = strings.Map(func(r rune) rune {
-		if unwanted(r) {
-			return -1
-		}
-		return r
-	}, text)
+	if !isPlainASCII(text) {
+		text = strings.Map(func(r rune) rune {
+			if unwanted(r) {
+				return -1
+			}
+			return r
+		}, strings.ReplaceAll(strings.ToValidUTF8(text, "\ufffd"), "\r\n", "\n"))
+	}
 	return strings.TrimRightFunc(strings.TrimLeft(text, "\n"), unicode.IsSpace)
+}
+
+func isPlainASCII(text string) bool {
+	for _, b := range []byte(text) {
+		if b > '~' || b < ' ' && b != '\n' {
+			return false
+		}
+	}
+	return true
 }
 
 // chooseMembers assigns the roles, and sorts the members so that admins and authors come first.

@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"time"
@@ -47,6 +49,9 @@ const (
 
 	// bytesInMemory limits the combined size, in the export, of the conversations that are in memory. A larger conversation is imported alone.
 	bytesInMemory = 64 << 20
+
+	// firstImportGCPercent spends time to save memory, because a first import mostly waits for the cluster.
+	firstImportGCPercent = 40
 )
 
 var emptyConversation = source.Omitted("conversations", "direct and group conversations without messages")
@@ -104,6 +109,9 @@ func (r *run) importAll(ctx context.Context) error {
 	earlier, err := r.findEarlier(ctx)
 	if err != nil {
 		return err
+	}
+	if len(earlier) == 0 && os.Getenv("GOGC") == "" {
+		defer debug.SetGCPercent(debug.SetGCPercent(firstImportGCPercent))
 	}
 	r.accounts = map[chat.UserID]bool{}
 	for _, u := range r.export.Users {

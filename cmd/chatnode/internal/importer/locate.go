@@ -79,8 +79,8 @@ func (r *run) findEarlier(ctx context.Context) (map[*source.Conversation]imports
 		}
 		if _, ok := found[c]; !ok && r.export.NamedSinceMS != 0 && r.Prefix == "" && c.Kind == chat.Direct { // a username may have changed
 			id, _ := conversationID(c, "", 0)
-			if !claimed[id] {
-				found[c] = r.earlier[id]
+			if same, ok := r.earlier[id]; ok && !claimed[id] {
+				found[c] = same
 			}
 		}
 	}

@@ -62,15 +62,20 @@ func (st *stored) match(messages []source.Message) (found [][]*storedMessage) {
 		return nil
 	}
 	found = make([][]*storedMessage, len(messages))
-	open := make([]candidate, 0, len(messages))
+	var open []candidate
+	rest := slices.Clone(st.messages)
 	for i := range messages {
-		parts := partsOf(&messages[i])
+		m, parts := &messages[i], partsOf(&messages[i])
 		found[i] = make([]*storedMessage, len(parts))
 		for j := range parts {
-			open = append(open, candidate{&messages[i], textHash(parts[j].text), &found[i][j]})
+			text := textHash(parts[j].text)
+			if len(rest) > 0 && rest[0].ref == m.Ref && rest[0].sender == m.Author.Account && rest[0].text.imported == text && !rest[0].erased {
+				found[i][j], rest[0].matched, rest = rest[0], true, rest[1:] // the unchanged beginning needs no search
+				continue
+			}
+			open = append(open, candidate{m, text, &found[i][j]})
 		}
 	}
-	rest := slices.Clone(st.messages)
 	for _, by := range []criteria{{sender: true, text: true}, {text: true}, {sender: true}, {}} {
 		open = by.match(open, rest)
 		rest = slices.DeleteFunc(rest, func(m *storedMessage) bool { return m.matched })

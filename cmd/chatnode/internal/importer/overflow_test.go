@@ -3,8 +3,10 @@ package importer
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -143,6 +145,20 @@ func TestDisabledMembersAreOmittedFirst(t *testing.T) {
 	h := newHistory(c, []source.Message{{Author: c.Members[0], TimeUS: 1e15, Text: "hello"}}, time.Now(), false, new(source.Tally))
 	if len(h.members) != chat.GroupMembersMax || fmt.Sprint(h.former) != "[u00000]" {
 		t.Errorf("%d members, and the former members %v", len(h.members), h.former)
+	}
+}
+
+func TestSortByTimeIsStable(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 0))
+	var want []source.Message
+	for id := range int64(1000) {
+		want = append(want, source.Message{ID: id, TimeUS: r.Int64N(100)})
+	}
+	got := slices.Clone(want)
+	sortByTime(got)
+	slices.SortStableFunc(want, func(a, b source.Message) int { return int(a.TimeUS - b.TimeUS) })
+	if !slices.EqualFunc(got, want, func(a, b source.Message) bool { return a.ID == b.ID }) {
+		t.Error("the order differs from that of a stable sort")
 	}
 }
 
