@@ -89,6 +89,9 @@ func OriginHash(origin string) string { return imports.OriginHash(origin) }
 // OriginHashOwner owns the handles that [OriginHash] names. No one can register this ID.
 const OriginHashOwner chat.UserID = "system:import"
 
+// SlackHandle returns the handle of the imported user with the given Slack ID. It is a hash, because it outlasts the account.
+func SlackHandle(id string) string { return "slack-" + OriginHash(id) }
+
 // keepOriginHash lets later imports recognize a user who is being deleted. Call it before the origin is deleted.
 func (in *change) keepOriginHash() error {
 	origin, imported, err := get(in.W, in.key(kindOrigin, ""))

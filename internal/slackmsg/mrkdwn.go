@@ -177,7 +177,7 @@ func (d *document) reference(token string, formatting bool) span {
 		parts := append(strings.SplitN(target, "^", 4), "", "") // the command, the time, the format and an optional link
 		return link(cmp.Or(formatDate(integer(parts[1]), parts[2], name), parts[1]), parts[3], 0)
 	case strings.HasPrefix(target, "!subteam^"):
-		return span{text: "@" + firstName(strings.TrimPrefix(name, "@"), strings.TrimPrefix(target, "!subteam^"))}
+		return span{text: d.userGroup(strings.TrimPrefix(target, "!subteam^"), name)}
 	case isID && target[0] == '!':
 		if text := cmp.Or(d.broadcast(target[1:]), name); text != "" {
 			return span{text: text}

@@ -1,6 +1,7 @@
 package slackmsg
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -10,17 +11,22 @@ import (
 
 // This file resolves the mentions in a [Request].
 
-// member returns the first of the names that is the ID of a member, as it is or in lower case. It returns "" if there is none.
+var userID = regexp.MustCompile(`^[UW][A-Z0-9]+$`)
+
+// IsUserID reports whether a name has the form of Slack's user IDs.
+func IsUserID(name string) bool { return userID.MatchString(name) }
+
+// member returns the first member whom one of the names identifies, as it is or in lower case. It returns "" if there is none.
 func (r *request) member(names ...string) chat.UserID {
 	for _, name := range names {
 		if !chat.ValidUserID(name) {
 			continue
 		}
 		for _, user := range []chat.UserID{chat.UserID(name), chat.UserID(strings.ToLower(name))} {
-			if r.members[user] {
-				return user
+			if member := r.members[user]; member != "" {
+				return member
 			}
-			r.members[user] = false
+			r.members[user] = ""
 		}
 	}
 	return ""
@@ -33,14 +39,17 @@ func (d *document) notify(user chat.UserID) {
 		return
 	}
 	if users = append(slices.Clip(users), user); len(users) > chat.MentionsMax {
-		users = slices.DeleteFunc(users, func(u chat.UserID) bool { return !d.request.members[u] })
+		users = slices.DeleteFunc(users, func(u chat.UserID) bool { return d.request.members[u] == "" })
 	}
 	d.result.Mentions = users
 }
 
-// mentionMember returns the text for <@id> or <@id|label>. The label helps if the ID is one of Slack's.
+// mentionMember returns the text for <@id> or <@id|label>. The label helps if the ID is that of a Slack user who was not imported.
 func (d *document) mentionMember(id, label string) string {
 	user := d.request.member(id, label)
+	if user == "" && IsUserID(id) {
+		d.request.unreached = append(d.request.unreached, firstName(label, id))
+	}
 	if user == "" && label == "" && chat.ValidUserID(id) {
 		user = chat.UserID(id)
 	}
@@ -49,6 +58,15 @@ func (d *document) mentionMember(id, label string) string {
 	}
 	d.notify(user)
 	return "@" + string(user)
+}
+
+// userGroup returns the text for a mention of a user group. It notifies no one, because exports do not list the groups' members.
+func (d *document) userGroup(id, label string) string {
+	name := firstName(strings.TrimPrefix(label, "@"), id)
+	if d.request != nil {
+		d.request.unreached = append(d.request.unreached, name)
+	}
+	return "@" + name
 }
 
 // setLinkNames decides whether a plain @name is a mention, until the returned function is called. In an export it never is.

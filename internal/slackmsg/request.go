@@ -33,28 +33,32 @@ type Request struct {
 
 // request is the state of the conversion of a [Request].
 type request struct {
-	members map[chat.UserID]bool // has an entry for each ID that was looked up
-	omitted []string
+	members   Members // has an entry for each name that was looked up, which is empty unless it names a member
+	omitted   []string
+	unreached []string // the mentioned Slack users and user groups that are not members
 }
 
-// Convert converts the request. If it contains mentions, Convert calls membersAmong once to learn which users in a sorted list are members.
-func (r *Request) Convert(membersAmong func([]chat.UserID) ([]chat.UserID, error)) (Result, error) {
-	members := map[chat.UserID]bool{}
+// Members maps a name in a mention to the member whom it identifies. The name is a user ID of chatnode or of Slack.
+type Members map[chat.UserID]chat.UserID
+
+// Convert converts the request. If it contains mentions, Convert calls resolve once with their sorted names.
+func (r *Request) Convert(resolve func(names []chat.UserID) (Members, error)) (Result, error) {
+	members := Members{}
 	d := r.parse(members)
 	if len(members) > 0 {
-		found, err := membersAmong(slices.Sorted(maps.Keys(members)))
+		found, err := resolve(slices.Sorted(maps.Keys(members)))
 		if err != nil {
 			return Result{}, err
 		}
-		for _, user := range found {
-			members[user] = true
+		for name, user := range found {
+			members[name], members[user] = user, user
 		}
 		d = r.parse(members)
 	}
 	return d.writeWithNotes(), nil
 }
 
-func (r *Request) parse(members map[chat.UserID]bool) *document {
+func (r *Request) parse(members Members) *document {
 	d := &document{request: &request{members: members, omitted: slices.Clone(r.Omitted)}}
 	d.linkNames = enabled(r.LinkNames) || strings.EqualFold(oneLine(r.Parse), "full")
 	m := r.Message
@@ -85,13 +89,7 @@ func (d *document) omit(what string) {
 
 // writeWithNotes writes the document, followed by a note about each kind of content that could not be delivered.
 func (d *document) writeWithNotes() Result {
-	const listRunesMax = 300
-	var notes string
-	if omitted := d.request.omitted; len(omitted) > 0 {
-		slices.Sort(omitted)
-		list, _ := truncate(oneLine(strings.Join(slices.Compact(omitted), ", ")), listRunesMax)
-		notes = "\n\n[Cannot be shown: " + list + "]"
-	}
+	notes := listNote("Cannot be shown", d.request.omitted) + listNote("Not notified", d.request.unreached)
 	if len(d.result.Mentions) > chat.MentionsMax {
 		d.result.Mentions = d.result.Mentions[:chat.MentionsMax]
 		notes += fmt.Sprintf("\n\n[Only the first %d mentioned members were notified.]", chat.MentionsMax)
@@ -105,4 +103,15 @@ func (d *document) writeWithNotes() Result {
 		r.Text += notes
 	}
 	return r
+}
+
+// listNote returns a paragraph that lists the distinct items, or "" if there are none.
+func listNote(title string, items []string) string {
+	const listRunesMax = 300
+	if len(items) == 0 {
+		return ""
+	}
+	slices.Sort(items)
+	list, _ := truncate(oneLine(strings.Join(slices.Compact(items), ", ")), listRunesMax)
+	return "\n\n[" + title + ": " + list + "]"
 }

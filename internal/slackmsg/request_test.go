@@ -18,8 +18,12 @@ func post(t *testing.T, payload string) Result {
 	if err := json.Unmarshal([]byte(payload), &r); err != nil {
 		t.Fatalf("%s: %v", payload, err)
 	}
-	got, err := r.Convert(func(users []chat.UserID) ([]chat.UserID, error) {
-		return slices.DeleteFunc(users, func(u chat.UserID) bool { return u != "bob" && !strings.HasPrefix(string(u), "ann") }), nil
+	got, err := r.Convert(func(names []chat.UserID) (Members, error) {
+		found := Members{"UBOB": "bob"}
+		for _, u := range slices.DeleteFunc(names, func(u chat.UserID) bool { return u != "bob" && !strings.HasPrefix(string(u), "ann") }) {
+			found[u] = u
+		}
+		return found, nil
 	})
 	if err != nil || !utf8.ValidString(got.Text) || strings.ContainsAny(got.Text, "\x00\r") || utf8.RuneCountInString(got.Text) > chat.TextRunesMax ||
 		len(got.Mentions) > chat.MentionsMax {
@@ -55,6 +59,21 @@ func TestMentionsInRequests(t *testing.T) {
 	for payload, want := range cases {
 		if got := post(t, payload); fmt.Sprint(got.Mentions)+string(got.Everyone) != want {
 			t.Errorf("%s mentions %v%s, want %s", payload, got.Mentions, got.Everyone, want)
+		}
+	}
+}
+
+func TestSlackIDsNotifyOrLeaveANote(t *testing.T) {
+	for payload, want := range map[string]string{
+		`{"text":"<@UBOB> <@UBOB|ann>"}`:                      "@bob @bob",
+		`{"text":"<@U9> <@W8|cas> <!subteam^S1|@ops> <@U9>"}`: "@U9 @cas @ops @U9\n\n[Not notified: U9, cas, ops]",
+		`{"markdown_text":"<@UBOB> <!subteam^S1>"}`:           "@bob @S1\n\n[Not notified: S1]",
+		"{\"text\":\"`<@U9> <!subteam^S1>`\"}":                "`<@U9> <!subteam^S1>`",
+		`{"blocks":[{"type":"rich_text","elements":[{"type":"rich_text_section","elements":[
+			{"type":"user","user_id":"UBOB"},{"type":"text","text":" "},{"type":"usergroup","usergroup_id":"S1"}]}]}]}`: "@bob @S1\n\n[Not notified: S1]",
+	} {
+		if got := post(t, payload); got.Text != want {
+			t.Errorf("%s became %q, want %q", payload, got.Text, want)
 		}
 	}
 }

@@ -79,7 +79,7 @@ func (d *document) richSpan(e object) span {
 	case "channel":
 		return span{text: d.channel(str(e["channel_id"]), d.labelOf("#"+str(e["channel_id"])))}
 	case "usergroup":
-		return span{text: "@" + firstName(d.labelOf("!subteam^"+str(e["usergroup_id"])), str(e["usergroup_id"]))}
+		return span{text: d.userGroup(str(e["usergroup_id"]), d.labelOf("!subteam^"+str(e["usergroup_id"])))}
 	case "broadcast":
 		return span{text: cmp.Or(d.broadcast(str(e["range"])), "@"+oneLine(e["range"]))}
 	case "date":

@@ -32,6 +32,9 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 	a.Name = FitName(a.Name)
 	switch {
 	case a.Alias && (state.Status == imports.Taken || was.Account.Flags&user.Deleted != 0) && !o.DryRun && s.deps.Store.Level() >= fsm.Level5:
+		if err := s.claimSlackID(ctx, a); err != nil { // first, because an importer does not repeat an alias that is stored
+			return state, err
+		}
 		_, err = s.do(ctx, opImport, string(a.User), user.AddAlias{User: a.User, Origin: a.Origin})
 		return state, err
 	case state.Status == imports.Imported:
@@ -42,6 +45,9 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 			return imports.AccountState{User: a.User, Status: imports.Taken}, nil
 		}
 	}
+	if err == nil && !o.DryRun {
+		err = s.claimSlackID(ctx, a)
+	}
 	if err == nil && !a.Alias {
 		state.Changes, err = s.followExport(ctx, a, &was, o)
 	}
@@ -51,6 +57,16 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 		state.Status, state.Disabled, state.Claimable = imports.Imported, new(was.Account.Flags&user.Disabled != 0), was.Claimable() && !unapplied
 	}
 	return state, err
+}
+
+func (s *Provisioning) claimSlackID(ctx context.Context, a imports.Account) error {
+	if a.SlackID == "" || s.deps.Store.Level() < fsm.Level5 {
+		return nil
+	}
+	if err := s.noteHandle(ctx, opImport, user.SlackHandle(a.SlackID), a.User); chat.CodeOf(err) != chat.Exists {
+		return err
+	}
+	return nil
 }
 
 // createImported returns the state of the new account, even in a dry run.

@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/slackmsg"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -153,7 +154,7 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 	if r.LinkNames != "" {
 		p.LinkNames = r.LinkNames
 	}
-	message, err := p.Convert(func(users []chat.UserID) ([]chat.UserID, error) { return s.membersAmong(ctx, r.Conv, users) })
+	message, err := p.Convert(func(names []chat.UserID) (slackmsg.Members, error) { return s.resolve(ctx, r.Conv, names) })
 	if err != nil {
 		return err
 	}
@@ -188,33 +189,6 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 	}
 	res, err := propose(ctx, s.deps.Backend, r.Conv, cmd)
 	return errorOf(verdict.Explain(res), err)
-}
-
-// membersAmong returns the members among the users, who must be sorted.
-func (s *Service) membersAmong(ctx context.Context, id chat.ConvID, users []chat.UserID) (members []chat.UserID, _ error) {
-	if s.deps.Backend.Level() < fsm.Level5 { // the leader may not know RolesQuery
-		for q := (reads.MembersQuery{Conv: id, User: reads.App}); ; {
-			page, err := read(ctx, s.deps.Backend, q)
-			for _, m := range page.List {
-				if _, found := slices.BinarySearch(users, m.User); found {
-					members = append(members, m.User)
-				}
-			}
-			if q.After = page.Next; err != nil || q.After == "" {
-				return members, err
-			}
-		}
-	}
-	for chunk := range slices.Chunk(users, reads.RosterMax) {
-		found, err := read(ctx, s.deps.Backend, reads.RolesQuery{Conv: id, User: reads.App, Users: chunk, Limit: len(chunk)})
-		if err != nil {
-			return nil, err
-		}
-		for _, m := range found.List {
-			members = append(members, m.User)
-		}
-	}
-	return members, nil
 }
 
 // restrictedAtEdge reports whether the webhook is banned or restricted, while the state machine does not check that yet.

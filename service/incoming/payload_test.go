@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/slackmsg"
 )
 
 const form = "application/x-www-form-urlencoded"
@@ -98,7 +99,7 @@ var requests = []struct{ name, contentType, body, want string }{
 func TestRequests(t *testing.T) {
 	for _, r := range requests {
 		p, err := parsePayload(r.contentType, []byte(r.body))
-		message, _ := p.Convert(func([]chat.UserID) ([]chat.UserID, error) { return nil, nil })
+		message, _ := p.Convert(func([]chat.UserID) (slackmsg.Members, error) { return slackmsg.Members{}, nil })
 		if got := message.Text; err != nil || got != r.want {
 			t.Errorf("%s: %v\n got %q\nwant %q", r.name, err, got, r.want)
 		}

@@ -28,6 +28,8 @@ type Account struct {
 	AsOfMS int64  `json:"as_of,omitempty"`  // when this description was true; an older one than the last changes nothing; 0 implies Latest
 	Latest bool   `json:"latest,omitempty"` // the description is current, whatever AsOfMS says
 	Alias  bool   `json:"alias,omitempty"`  // only record that Origin also identifies the existing user
+
+	SlackID string `json:"slack_id,omitempty"` // lets incoming webhooks mention the user by this ID, unless another user already has it
 }
 
 // AccountsResponse has one element for each account of the request, in the same order.

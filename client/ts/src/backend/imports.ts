@@ -19,6 +19,8 @@ export interface ImportAccount {
   latest?: boolean;
   /** Only record that the origin also identifies this existing user. */
   alias?: boolean;
+  /** Lets incoming webhooks mention the user by this ID, unless another user already has it. */
+  slack_id?: string;
 }
 
 /** The outcome for one {@link ImportAccount}. */

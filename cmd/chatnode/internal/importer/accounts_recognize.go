@@ -55,6 +55,14 @@ func (n *naming) address() string {
 	return strings.ToLower(strings.TrimSpace(n.Email))
 }
 
+// slackID returns the ID by which tools mention the user in Slack, or "".
+func (n *naming) slackID() string {
+	if n.Deleted || n.Origin != "slack:"+n.ID {
+		return ""
+	}
+	return n.ID
+}
+
 // aliases returns the identifiers of the user that the account may lack.
 func (n *naming) aliases() (all []string) {
 	add := func(needed bool, alias string) {

@@ -100,7 +100,7 @@ func (r *run) recordAliases(ctx context.Context, all *roster, unrecorded bool) e
 			continue
 		}
 		for _, alias := range n.aliases() {
-			list = append(list, imports.Account{User: account, Origin: alias, Alias: true})
+			list = append(list, imports.Account{User: account, Origin: alias, Alias: true, SlackID: n.slackID()})
 		}
 	}
 	_, err := r.postAccounts(ctx, list, false)
@@ -116,6 +116,7 @@ func (r *run) describeAccount(all *roster, n *naming) imports.Account {
 	if !all.Updates {
 		return a
 	}
+	a.SlackID = n.slackID()
 	if n.unlisted() { // an export that only mentions a user changes nothing
 		a.Alias, a.Disabled = n.known != nil, n.known == nil
 		return a

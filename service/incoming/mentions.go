@@ -1,0 +1,79 @@
+package incoming
+
+import (
+	"context"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/slackmsg"
+)
+
+// slackIDsMax limits the Slack IDs that one request looks up, because each takes a read.
+const slackIDsMax = 2 * chat.MentionsMax
+
+// resolve finds the members that the names in mentions identify. It does not reveal who has a Slack ID unless that user is a member.
+func (s *Service) resolve(ctx context.Context, id chat.ConvID, names []chat.UserID) (slackmsg.Members, error) {
+	slackIDs := slices.DeleteFunc(slices.Clone(names), func(name chat.UserID) bool { return !slackmsg.IsUserID(string(name)) })
+	imported, err := s.importedUsers(ctx, slackIDs[:min(len(slackIDs), slackIDsMax)])
+	if err != nil {
+		return nil, err
+	}
+	candidates := slices.DeleteFunc(slices.Concat(names, imported), func(u chat.UserID) bool { return u == "" })
+	slices.Sort(candidates)
+	members, err := s.membersAmong(ctx, id, slices.Compact(candidates))
+	found := slackmsg.Members{}
+	for _, u := range members {
+		found[u] = u
+	}
+	for i, u := range imported {
+		if found[slackIDs[i]] == "" && slices.Contains(members, u) {
+			found[slackIDs[i]] = u
+		}
+	}
+	return found, err
+}
+
+// importedUsers returns the user of each Slack ID, or "" if no import has recorded one.
+func (s *Service) importedUsers(ctx context.Context, slackIDs []chat.UserID) ([]chat.UserID, error) {
+	users := make([]chat.UserID, len(slackIDs))
+	all, ctx := errgroup.WithContext(ctx)
+	for i, id := range slackIDs {
+		all.Go(func() (err error) {
+			users[i], err = read(ctx, s.deps.Backend, user.HandleQuery{Handle: user.SlackHandle(string(id))})
+			return err
+		})
+	}
+	return users, all.Wait()
+}
+
+// membersAmong returns the members among the users, who must be sorted.
+func (s *Service) membersAmong(ctx context.Context, id chat.ConvID, users []chat.UserID) (members []chat.UserID, _ error) {
+	if s.deps.Backend.Level() < fsm.Level5 { // the leader may not know RolesQuery
+		for q := (reads.MembersQuery{Conv: id, User: reads.App}); ; {
+			page, err := read(ctx, s.deps.Backend, q)
+			for _, m := range page.List {
+				if _, found := slices.BinarySearch(users, m.User); found {
+					members = append(members, m.User)
+				}
+			}
+			if q.After = page.Next; err != nil || q.After == "" {
+				return members, err
+			}
+		}
+	}
+	for chunk := range slices.Chunk(users, reads.RosterMax) {
+		found, err := read(ctx, s.deps.Backend, reads.RolesQuery{Conv: id, User: reads.App, Users: chunk, Limit: len(chunk)})
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range found.List {
+			members = append(members, m.User)
+		}
+	}
+	return members, nil
+}
