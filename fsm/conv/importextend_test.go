@@ -91,7 +91,7 @@ func TestExtensionKeepsLocalChanges(t *testing.T) {
 	s.extend(chat.Forbidden, lateMember("dee", chat.Writer))
 	s.ok(s.setOptions(conv.Options{Archiving: conv.Archive}))
 	s.extend(chat.OK, lateMember("eve", chat.Writer), lateMessage("bob", 0))
-	s.equal("the bans, and the stored rejections", []any{s.importLog(0).Banned, s.countRows(rows.KindRefused)}, "[[dee] 0]")
+	s.equal("the stored rejections", s.countRows(rows.KindRefused), "0")
 }
 
 func TestExtensionChangesNothingUnread(t *testing.T) {

@@ -3,6 +3,8 @@ package admin
 import (
 	"context"
 	"encoding/hex"
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"strconv"
 
@@ -51,6 +53,9 @@ func (a *admin) importLog(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if after == 0 {
+		if page, err = a.addBans(ctx, id, page); err != nil {
+			return err
+		}
 		rec := recordOf(r)
 		rec.Action += "/get"
 		a.record(r.Context(), rec)
@@ -60,4 +65,29 @@ func (a *admin) importLog(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", "no-store")
 	_, _ = w.Write(page) // fails only when the client is gone
 	return nil
+}
+
+// addBans adds [imports.Log.Banned] to an encoded page. The bans are read separately, because they may not fit into one message between nodes.
+func (a *admin) addBans(ctx context.Context, id chat.ConvID, page []byte) ([]byte, error) {
+	var banned []chat.UserID
+	q := reads.RestrictionsQuery{Conv: id, User: reads.App, NowMS: clustertime.Now().UnixMilli()}
+	for {
+		restrictions, err := router.Ask(ctx, a.Router, q)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range restrictions.List {
+			if r.Banned {
+				banned = append(banned, r.User)
+			}
+		}
+		if q.After = restrictions.Next; q.After == "" {
+			break
+		}
+	}
+	if banned == nil {
+		return page, nil
+	}
+	list, err := json.Marshal(banned)
+	return fmt.Appendf(page[:len(page)-1], `,"banned":%s}`, list), err
 }

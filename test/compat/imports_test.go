@@ -43,6 +43,7 @@ func TestReleasedImportsContinue(t *testing.T) {
 		expect(old.binary, n.URL(), first, "deleted-", "exit 0")
 		expect(old.binary, twoBatchesOnly(t, n), first, "early-", "exit 1")
 		expect(old.binary, twoBatchesOnly(t, n), first, "late-", "exit 1")
+		expect(old.binary, n.URL(), misdatedExport(t, 1), "future-", "exit 0")
 		app, err := backend.New(backend.Config{Addresses: c.Addrs(), Secret: []byte(clustertest.Secret)})
 		noError(t, err)
 		_, err = app.DeleteConversation(t.Context(), "deleted-channel-0")
@@ -61,6 +62,8 @@ func TestReleasedImportsContinue(t *testing.T) {
 			expect(current, n.URL(), later, prefix, "New in this run: 10 messages")
 		}
 		expect(current, n.URL(), later, "deleted-", "1  conversations: deleted here")
+		expect(current, n.URL(), misdatedExport(t, 2), "future-", "New in this run: 1 message")
+		expect(current, n.URL(), misdatedExport(t, 2), "future-", "New in this run: no changes")
 		if info, err := app.Conversation(t.Context(), "late-channel-0"); err != nil || info.MsgNo != 1010 || info.MemberCount != 110 {
 			t.Errorf("the finished import has %d messages and %d members: %v", info.MsgNo, info.MemberCount, err)
 		}
@@ -76,6 +79,18 @@ func slackExport(t *testing.T, added int) string {
 	defer f.Close()
 	noError(t, exportgen.Config{Messages: 1000, PerChannel: 1000, Users: 110, Added: added}.Slack(f))
 	return f.Name()
+}
+
+// misdatedExport returns an export with a message from the year 2200, and the given number of others.
+func misdatedExport(t *testing.T, others int) string {
+	t.Helper()
+	messages := []string{`{"ts":"7258118400.000000","user":"U9","text":"from the future"}`}
+	for i := range others {
+		messages = append(messages, fmt.Sprintf(`{"ts":"%d.000000","user":"U9","text":"hello"}`, 1_600_000_000+i))
+	}
+	name := filepath.Join(t.TempDir(), "misdated.json")
+	noError(t, os.WriteFile(name, []byte("["+strings.Join(messages, ",")+"]"), 0o600))
+	return name
 }
 
 // twoBatchesOnly returns the address of a proxy that interrupts an import.

@@ -21,7 +21,7 @@ const (
 
 const opImportLog = "import log"
 
-// ImportLogQuery asks for an [imports.Log]. The response is already JSON, because an importer reads millions of records on each run.
+// ImportLogQuery asks for an [imports.Log] without its bans. The response is already JSON, because an importer reads millions of records on each run.
 type ImportLogQuery struct {
 	Conv  chat.ConvID
 	After chat.Seq
@@ -79,16 +79,7 @@ func answerImportLog(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, r
 		}
 		l.ExpiredMS = max(l.ExpiredMS, last.TimeMS)
 	}
-	if q.After == 0 && in.row.Moderated {
-		err = rows.Each(r, &in.prefix, rows.KindRestriction, func(user []byte, row rows.Restriction) bool {
-			if row.Banned {
-				l.Banned = append(l.Banned, chat.UserID(user))
-				l.limit -= len(user) + len(`"",`)
-			}
-			return true
-		})
-	}
-	if err == nil && q.After < in.head.Seq {
+	if q.After < in.head.Seq {
 		err = l.scan(q.After+1, min(q.After+importLogEntriesMax, in.head.Seq))
 	}
 	if err != nil {

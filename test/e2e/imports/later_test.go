@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
@@ -18,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/client/backend"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/wire/imports"
 )
@@ -237,6 +239,44 @@ func TestFailedDownloadsAreRetried(t *testing.T) {
 	c.change(t, "ann", http.MethodDelete, "skipped", "", "", nil)
 	contains(t, c.run(t, 0, export("skipped", "look")...), " 1  attachments\n", "New in this run: no changes")
 	c.check(t)
+}
+
+func TestEditsThatSplitAMessageKeepItsAttachments(t *testing.T) {
+	t.Parallel()
+	c := connect(t, clustertest.Start(t, clustertest.Config{Groups: 1}))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "a") }))
+	defer server.Close()
+	file := fmt.Sprintf(`,"files":[{"name":"x.txt","url_private":%q}]`, server.URL)
+	const short, long = 10, chat.TextRunesMax - 10
+	for id, lengths := range map[string][]int{"grows": {short, long, short + 1, long + 1}, "shrinks": {long, short, long + 1}} {
+		for _, length := range lengths {
+			export := room(t, id, "", "ann", said(1, "ann", strings.Repeat("z", length), file, edited))
+			export = append(export, "--latest", "--download-files", "--download-allow", "127.0.0.1")
+			contains(t, c.run(t, 0, export...), " 1  attachments\n")
+			contains(t, c.run(t, 0, export...), " 1  attachments\n", "New in this run: no changes")
+			shown, want := strings.Join(c.visible(t, id), "\n"), min(length, 400) // visible shows 200 letters of each part
+			if files, letters := strings.Count(shown, "x.txt"), strings.Count(shown, "z"); files != 1 || letters != want {
+				t.Errorf("%s has %d files and %d letters, want 1 and %d", id, files, letters, want)
+			}
+		}
+	}
+	c.check(t)
+}
+
+func TestLaterExportRespectsSeveralPagesOfBans(t *testing.T) {
+	t.Parallel()
+	c := connect(t, clustertest.Start(t, clustertest.Config{Groups: 1}))
+	c.run(t, 0, room(t, "a", "", "ann", said(1, "ann", "hello"))...)
+	for i := range reads.RestrictionsPageMax {
+		must(t, c.app.Ban(t.Context(), "a", chat.UserID(fmt.Sprint("banned", i)), ""))
+	}
+	must(t, c.app.Ban(t.Context(), "a", "dee", ""))
+	c.run(t, 0, room(t, "a", "", "ann bob dee", said(2, "ann", "welcome"))...)
+	c.shows(t, "a", `a "" public=true archived=false ann=owner bob=writer`, "1 ann: hello", "2 ann: welcome")
+	must(t, c.app.Restrict(t.Context(), "a", "bob", time.Hour, ""))
+	if log, err := c.app.ImportLog(t.Context(), "a", 0); err != nil || len(log.Banned) != reads.RestrictionsPageMax+1 {
+		t.Errorf("the log lists %d bans: %v", len(log.Banned), err)
+	}
 }
 
 func TestImportIsFinishedAfterItsUserIsDeleted(t *testing.T) {

@@ -172,5 +172,5 @@ func (w *writer) writePart(m *source.Message, root chat.Seq, p part, continues b
 	if !continues {
 		e.Mentions = m.Mentions
 	}
-	w.writeEntry(entry{Entry: e, files: p.files, continues: continues})
+	w.writeEntry(entry{Entry: e, files: p.files, attached: p.attached, continues: continues})
 }

@@ -80,7 +80,30 @@ func (st *stored) match(messages []source.Message) (found [][]*storedMessage) {
 		open = by.match(open, rest)
 		rest = slices.DeleteFunc(rest, func(m *storedMessage) bool { return m.matched })
 	}
+	st.matchMisdated(open, rest)
 	return found
+}
+
+// matchMisdated finds the messages with a time in the future that were imported without a ref. They were given the time of that export's
+// last message, which is different in a later export.
+func (st *stored) matchMisdated(open []candidate, rest []*storedMessage) {
+	var lastMS int64
+	for _, m := range st.messages {
+		if m.ref == 0 {
+			lastMS = m.timeMS
+		}
+	}
+	rest = slices.DeleteFunc(rest, func(m *storedMessage) bool { return m.identity() != identity{timeMS: lastMS} })
+	for _, c := range open {
+		if c.Ref <= refOf(c.TimeUS) {
+			continue
+		}
+		if i := slices.IndexFunc(rest, func(m *storedMessage) bool {
+			return !m.matched && m.sender == c.Author.Account && (m.erased || m.text.imported == c.text)
+		}); i >= 0 {
+			*c.found, rest[i].matched = rest[i], true
+		}
+	}
 }
 
 // criteria selects what must be equal besides the identity.

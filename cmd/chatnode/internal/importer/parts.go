@@ -11,8 +11,9 @@ import (
 
 // part is as much of a message as fits into one entry.
 type part struct {
-	text  string
-	files []source.File
+	text     string
+	files    []source.File
+	attached []int // see [entry]
 }
 
 // emptyText stands for a message without content, which is kept only for its replies.

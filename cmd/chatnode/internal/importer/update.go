@@ -38,13 +38,22 @@ func (w *writer) update(m *source.Message, root chat.Seq, first *storedMessage, 
 		return
 	}
 	w.clearTail(m, old[len(old)-1])
-	current := true // the preceding part has the export's text
+	current := true           // the preceding part has the export's text
+	var stranded []storedFile // they stay in their entry when an edit makes the text continue in another
 	for i, p := range partsOf(m) {
 		if old[i] == nil {
+			p.attached = attachedIndexes(p.files, stranded)
+			w.present.Attachments += len(p.attached)
 			if current || p.text == "" {
 				w.writePart(m, root, p, true)
 			}
+			if p.files != nil {
+				stranded = nil
+			}
 			continue
+		}
+		if stranded = append(stranded, old[i].files...); p.files != nil {
+			old[i].files, stranded = stranded, nil
 		}
 		edit := imports.Entry{Type: imports.Edit, Sender: old[i].sender, Target: old[i].seq, Text: p.text, ContentType: m.ContentType}
 		if i == 0 {
