@@ -52,7 +52,8 @@ func (w *writer) update(m *source.Message, root chat.Seq, first *storedMessage, 
 			}
 			continue
 		}
-		if stranded = append(stranded, old[i].files...); p.files != nil {
+		stranded = append(stranded, old[i].files...)
+		if p.files != nil {
 			old[i].files, stranded = stranded, nil
 		}
 		edit := imports.Entry{Type: imports.Edit, Sender: old[i].sender, Target: old[i].seq, Text: p.text, ContentType: m.ContentType}
