@@ -174,6 +174,7 @@ func TestClock(t *testing.T) {
 	t.Run("idle is no standstill", func(t *testing.T) {
 		d := sessiontest.Login(t, config(), c.Deps(), "bob", "e")
 		for i := range 10 {
+			d.AwaitIdle()
 			d.S.Tick(now.Add(time.Duration(i) * time.Minute))
 		}
 		if end := d.S.Ended(); end != nil {

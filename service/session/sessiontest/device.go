@@ -52,6 +52,7 @@ type Device struct {
 	awake bool
 	stuck bool
 	busy  bool // a frame is being read from the session
+	empty bool // the session has reported the end of its output since the device last woke up
 	got   []wire.Reply
 	end   *session.Ending
 	gone  bool
@@ -122,7 +123,7 @@ func (d *Device) pump() {
 			d.mu.Unlock()
 			return
 		}
-		d.awake = false
+		d.awake, d.empty = false, false
 		d.mu.Unlock()
 		for d.take() {
 		}
@@ -140,7 +141,7 @@ func (d *Device) take() bool {
 	d.mu.Unlock()
 	frame, end := d.S.NextFrame()
 	d.mu.Lock()
-	d.busy = false
+	d.busy, d.empty = false, frame == nil
 	defer d.mu.Unlock()
 	defer d.cond.Broadcast()
 	if frame == nil {
@@ -183,6 +184,12 @@ func (d *Device) Await(what string, ok func(got []wire.Reply) bool) {
 		}
 		d.cond.Wait()
 	}
+}
+
+// AwaitIdle waits until the session knows that all its output has been read. Until then, advancing the clock makes the device look stalled.
+func (d *Device) AwaitIdle() {
+	d.T.Helper()
+	d.Await("the end of the output", func([]wire.Reply) bool { return d.empty && !d.awake })
 }
 
 // Find waits for the first frame for which want returns true.
