@@ -267,15 +267,19 @@ func TestLaterExportRespectsSeveralPagesOfBans(t *testing.T) {
 	t.Parallel()
 	c := connect(t, clustertest.Start(t, clustertest.Config{Groups: 1}))
 	c.run(t, 0, room(t, "a", "", "ann", said(1, "ann", "hello"))...)
+	var banned []chat.UserID
 	for i := range reads.RestrictionsPageMax {
-		must(t, c.app.Ban(t.Context(), "a", chat.UserID(fmt.Sprint("banned", i)), ""))
+		banned = append(banned, chat.UserID(fmt.Sprintf("banned%03d", i)))
 	}
-	must(t, c.app.Ban(t.Context(), "a", "dee", ""))
+	banned = append(banned, "dee")
+	for _, user := range banned {
+		must(t, c.app.Ban(t.Context(), "a", user, ""))
+	}
 	c.run(t, 0, room(t, "a", "", "ann bob dee", said(2, "ann", "welcome"))...)
 	c.shows(t, "a", `a "" public=true archived=false ann=owner bob=writer`, "1 ann: hello", "2 ann: welcome")
 	must(t, c.app.Restrict(t.Context(), "a", "bob", time.Hour, ""))
-	if log, err := c.app.ImportLog(t.Context(), "a", 0); err != nil || len(log.Banned) != reads.RestrictionsPageMax+1 {
-		t.Errorf("the log lists %d bans: %v", len(log.Banned), err)
+	if log, err := c.app.ImportLog(t.Context(), "a", 0); err != nil || !cmp.Equal(banned, log.Banned) {
+		t.Errorf("the log's bans, with error %v (-want +got):\n%s", err, cmp.Diff(banned, log.Banned))
 	}
 }
 
