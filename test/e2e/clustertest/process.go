@@ -187,6 +187,6 @@ func RunBinary(tb testing.TB, bin string, args ...string) (stdout, stderr string
 func environ() []string {
 	return slices.DeleteFunc(append(os.Environ(), "CHATNODE_PREVIEWS_ENABLED=false"), func(line string) bool {
 		name, _, _ := strings.Cut(line, "=")
-		return slices.Contains([]string{BinEnv, KeepEnv, require.Env, "CHATNODE_SLOW"}, name)
+		return slices.Contains([]string{BinEnv, KeepEnv, require.Env, require.ExtendedEnv, "CHATNODE_SLOW"}, name)
 	})
 }
