@@ -1,9 +1,13 @@
 package cli
 
 import (
+	"fmt"
 	"runtime"
 	"runtime/debug"
 )
+
+// DevelopmentVersion is the version of the source tree: the next release, marked as unfinished. The npm packages have the same version.
+const DevelopmentVersion = "0.6.0-devel"
 
 // Build describes this binary. The Go toolchain records the values from version control.
 type Build struct {
@@ -14,30 +18,37 @@ type Build struct {
 	Platform string `json:"platform"`
 }
 
-// scripts/dist.sh sets these with linker flags, because a release may be built before its commit is tagged.
+// scripts/dist.sh sets these with linker flags. It also builds earlier releases, so they must keep their names and their package.
 var releaseVersion, releaseCommit string
 
 // CurrentBuild describes the running binary.
 func CurrentBuild() Build {
-	b := Build{Version: "devel", Commit: "unknown", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+	info, _ := debug.ReadBuildInfo()
+	b := developmentBuild(info)
 	if releaseVersion != "" {
 		b.Version, b.Commit = releaseVersion, releaseCommit
-		return b
 	}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
+	return b
+}
+
+// developmentBuild ignores info.Main.Version, which Go derives from git tags: it names a release for any build of a tagged commit, even
+// with modified files. The version includes the commit, so that the cluster's status shows nodes that run different builds.
+func developmentBuild(info *debug.BuildInfo) Build {
+	b := Build{Version: "v" + DevelopmentVersion, Commit: "unknown", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+	if info == nil {
 		return b
-	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
-		b.Version = v
 	}
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "vcs.revision":
 			b.Commit = s.Value
+			b.Version += fmt.Sprintf("+%.12s", s.Value)
 		case "vcs.modified":
 			b.Modified = s.Value == "true"
 		}
+	}
+	if b.Modified {
+		b.Version += ".dirty"
 	}
 	return b
 }
