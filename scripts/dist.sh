@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Builds the release files from the checked-out commit.
+# Builds the packages, archives and container images of a release or of a development version.
 #
-#   scripts/dist.sh VERSION ARCH...      VERSION is like 1.2.3 or 1.2.3-rc.1; ARCH is amd64 or arm64
+#   scripts/dist.sh VERSION ARCH...      builds the commit that test/compat/released.txt records for VERSION; ARCH is amd64 or arm64
+#   scripts/dist.sh '' ARCH...           builds the checked-out commit as a development version
 #
 # Environment: OUT (output directory, default dist), MAINTAINER (Debian package maintainer, default the commit's author).
 # The build is reproducible, given the same versions of Go and of the programs in `needs`.
@@ -15,27 +16,29 @@ fail() {
 }
 
 cd "$(dirname "$0")/.."
-version=${1:-}
-version=${version#v}
-[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ && $# -ge 2 ]] || fail "specify a version and an architecture, for example: make dist VERSION=1.2.3"
+[[ $# -ge 2 ]] || fail "specify an architecture, for example: make dist ARCHS=amd64"
+resolved=$(scripts/release.sh resolve "$1")
+read -r version commit <<<"$resolved"
 shift
+cli=cmd/chatnode/internal/cli
+git grep -q releaseVersion "$commit" -- $cli ||
+	fail "$version is older than this packaging, which cannot label its binary: run 'git checkout $commit', and follow that commit's README"
 for arch; do
 	[[ $arch == amd64 || $arch == arm64 ]] || fail "unsupported architecture $arch: use amd64 or arm64"
 done
-needs=(go git tar gzip dpkg-deb umoci skopeo)
+needs=(go tar gzip dpkg-deb umoci skopeo)
 for program in "${needs[@]}"; do
 	command -v "$program" >/dev/null || fail "$program is missing (Debian: apt-get install git dpkg umoci skopeo ca-certificates)"
 done
 # The system's CA bundle is not used, because it also contains certificate authorities that were added on this machine.
 authorities=(/usr/share/ca-certificates/mozilla/*.crt)
 [[ -e ${authorities[0]} ]] || fail "the container image needs the CA certificates from the Debian package ca-certificates"
-[[ -z $(git status --porcelain) ]] || fail "the working tree has uncommitted changes: commit them first, because a release records its commit"
 
-commit=$(git rev-parse HEAD)
-SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
+echo "dist: building $version from commit $commit" >&2
+SOURCE_DATE_EPOCH=$(git log -1 --format=%ct "$commit")
 export SOURCE_DATE_EPOCH
 created=$(date -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)
-maintainer=${MAINTAINER:-$(git log -1 --format='%an <%ae>')}
+maintainer=${MAINTAINER:-$(git log -1 --format='%an <%ae>' "$commit")}
 out=$(realpath -m "${OUT:-dist}/$version")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -45,14 +48,14 @@ mkdir "$made"
 # Build from a git export, so that ignored files, local file modes and concurrent edits cannot affect the release.
 source=$work/source
 mkdir "$source"
-git -c tar.umask=022 archive HEAD | tar -x -C "$source"
+git -c tar.umask=022 archive "$commit" | tar -x -C "$source"
 cd "$source"
 
 # Override the Go flags and CPU level of the environment, which would change the binary.
 build() { # OS ARCH FILE
-	local cli=github.com/chatnode/chatnode/cmd/chatnode/internal/cli
+	local package=github.com/chatnode/chatnode/$cli
 	GOFLAGS=-mod=readonly GOWORK=off CGO_ENABLED=0 GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false -tags grpcnotrace \
-		-ldflags "-s -w -X $cli.releaseVersion=v$version -X $cli.releaseCommit=$commit" -o "$3" ./cmd/chatnode
+		-ldflags "-s -w -X $package.releaseVersion=v$version -X $package.releaseCommit=$commit" -o "$3" ./cmd/chatnode
 }
 
 pack() { # OWNER DIR NAME...: writes a tar stream with a fixed owner and fixed timestamps
@@ -159,6 +162,15 @@ image() { # ARCH USR
 	skopeo --insecure-policy copy --quiet "oci:$layout:image" "docker-archive:$archive:chatnode:$version" # only skips the signature policy
 }
 
+# sdk packs the same files as `npm pack`, without needing Node.js. It replaces the version in package.json, which never names a release.
+sdk() {
+	mkdir "$work/package"
+	cp -r "$source"/client/ts/{README.md,dist} "$work/package"
+	sed "s/^  \"version\": .*/  \"version\": \"$version\",/" "$source/client/ts/package.json" >"$work/package/package.json"
+	pack 0 "$work" package | gzip -n >"$made/chatnode_${version}_sdk.tgz"
+}
+
+sdk
 shared "$work/shared"
 for arch; do
 	echo "dist: $arch" >&2

@@ -1,9 +1,12 @@
-.PHONY: dist kubernetes-check
+.PHONY: dist tags kubernetes-check
 
 ARCHS ?= amd64 arm64
 
-dist: ## build the packages, archives and container images of VERSION for ARCHS into dist/
+dist: ## build the packages and images for ARCHS into dist/: the release VERSION, or else a development version
 	@scripts/dist.sh '$(VERSION)' $(ARCHS)
+
+tags: ## create the git tags of the releases in test/compat/released.txt
+	@scripts/release.sh tags
 
 kubernetes-check: ## validate the Kubernetes manifests with a real API server
 	@scripts/kubernetes-check.sh
