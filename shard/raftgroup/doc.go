@@ -4,6 +4,9 @@
 // A [Host] proposes commands, confirms that a local read is linearizable, transfers leadership and changes group
 // membership. It makes no placement decisions.
 //
+// The package changes some behavior of hashicorp/raft and relies on its internals. docs/internals/raft.md lists each
+// departure with its reason, safety argument and test, and explains how to upgrade the library.
+//
 // Invariants:
 //
 //	R1  A proposal is acknowledged only after its log entry is durable on the leader and on a quorum,
