@@ -1,5 +1,5 @@
-// Package rows defines the storage format of conversations: the key and the encoding of every row. It contains no rules
-// about what commands may do. docs/internals/key-layout.md lists the keys.
+// Package rows defines the storage format of conversations: the key and the encoding of every row. It also holds the
+// permission table ([Allowed]), which commands and reads share. docs/internals/key-layout.md lists the keys.
 //
 // A row format can be extended only by appending fields. The new fields are written only at the feature level that
 // introduces them, or later.
