@@ -20,10 +20,8 @@ const statusHelp = `Show the health of the cluster. The node that you connect to
 of all other nodes. The exit status reports the result:
 
   0  Healthy. Every Raft group has a leader and all its replicas.
-  1  Degraded. Replicas are missing, a disk is full, the nodes have
-     different auth secrets, only some nodes have a before-send webhook,
-     deleted messages are close to or past their purge deadline, or
-     a Raft group depends on one zone although the nodes allow better.
+  1  Degraded. Something needs attention, such as a missing replica or a full
+     disk. The output gives each reason.
   2  Down. A Raft group has no leader, or the status could not be read, for
      example because the address, secret or token is wrong.`
 
