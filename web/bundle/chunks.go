@@ -35,7 +35,7 @@ var chunks = map[string][]string{
 	"js/lazy/attach.js":        {"composer/attach-url-dialog.js"},
 	"js/lazy/files/index.js":   {"attachments/index.js"},
 	"js/lazy/files/later.js":   {"attachments/gallery.js", "attachments/picture-editor.js", "attachments/prepare.js", "attachments/viewer.js"},
-	"js/lazy/install.js":       {"pwa/install-prompt.js"},
+	"js/lazy/install.js":       {"pwa/install-prompt.js", "pwa/keep-page.js"},
 	"js/lazy/moderation.js":    {"moderation/dialogs.js"},
 	"js/lazy/notifier.js":      {"notifications/notifier.js"},
 	"js/lazy/person.js":        {"people/profile-card.js"},

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/browser"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/client/backend"
@@ -42,10 +40,6 @@ func TestLaterImport(t *testing.T) {
 	}
 	members := []imports.Member{{User: "ann", Role: "writer"}, {User: "bob", Role: "owner"}}
 	add(imports.Entry{Type: imports.Create, TimeMS: inMarch(1, 0), Sender: "bob", Kind: "group", Title: "Orders", Members: members}, message(1, 0, "Lunch?"))
-	ann.permit(browser.PermissionSettingGranted)
-	call[string](w.person, "says", "label.rowb", "Desktop notifications") // so the code that notifies is running
-	ann.holds(`Notification.permission === "granted"`)
-	ann.holds(`navigator.serviceWorker.getRegistration().then((worker) => worker?.active)`)
 	run[any](w.person, `history.pushState(null, "", "/c/old"), dispatchEvent(new PopStateEvent("popstate")), document.hasFocus = () => false, true`)
 	call[string](w.person, "says", ".msg", "Lunch?")
 	call[string](w.person, "says", ".talk > [aria-live=polite]", "")

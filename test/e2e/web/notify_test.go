@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/browser"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 )
@@ -61,14 +59,10 @@ func (s *subscriber) rowMenu(conv string, entries ...string) {
 
 // choices: the rule for groups, a group's own choice and a mute decide what a tab in the background shows, and what its title counts.
 func choices(ann *subscriber, say func(client.Message) chat.Seq) {
-	ann.permit(browser.PermissionSettingGranted)
 	call[bool](ann.person, "press", `[aria-label="Group notifications"] button`, "Mentions")
 	call[string](ann.person, "says", `[aria-label="Group notifications"] [aria-pressed=true]`, "Mentions")
 	accessible(ann.person)
 	ann.shot("notify-settings")
-	call[string](ann.person, "says", "label.rowb", "Desktop notifications") // so the code that notifies is running
-	ann.holds(`Notification.permission === "granted"`)
-	ann.holds(`navigator.serviceWorker.getRegistration().then((worker) => worker?.active)`)
 	run[any](ann.person, `history.pushState(null, "", "/"), dispatchEvent(new PopStateEvent("popstate")), document.hasFocus = () => false, true`)
 
 	first := say(client.Message{Text: "nothing for ann"})

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/browser"
-
 	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -175,7 +173,6 @@ func TestPrivateNotice(t *testing.T) {
 	s := newSubscriber(t, "--private-allow", "yes")
 	run[any](s.person, filesJS+privateJS+";0")
 	call[bool](s.person, "prepared")
-	s.permit(browser.PermissionSettingGranted)
 	call[bool](s.person, "press", "label.rowb", "Push notifications")
 	s.holds(switchIsOn)
 	plainWorker := s.worker("/sw.js")

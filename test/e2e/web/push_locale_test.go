@@ -8,7 +8,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/page"
 
@@ -54,7 +53,6 @@ func (s *subscriber) hasLocale(device, want string) {
 func TestNotificationsFollowTheLanguage(t *testing.T) {
 	t.Parallel()
 	ann := newSubscriber(t)
-	ann.permit(browser.PermissionSettingGranted)
 	call[bool](ann.person, "press", "label.rowb", "Push notifications")
 	ann.holds(switchIsOn)
 	run[any](ann.person, appJS)

@@ -25,7 +25,7 @@ import (
 //go:embed testdata/subscription.js
 var subscriptionJS string
 
-// subscriber is ann with the settings of notifications open, in a group and a channel with bob.
+// subscriber is ann, in a group and a channel with bob.
 type subscriber struct {
 	*person
 	c       *clustertest.Cluster
@@ -35,7 +35,19 @@ type subscriber struct {
 	posts   int
 }
 
+// newSubscriber allows notifications, opens their settings, and waits until the page can show them.
 func newSubscriber(t *testing.T, args ...string) *subscriber {
+	t.Helper()
+	s := newSubscriberWithoutPermission(t, args...)
+	s.permit(browser.PermissionSettingGranted)
+	call[bool](s.person, "press", ".meb", "")
+	call[bool](s.person, "press", ".rowb", "Notifications")
+	call[string](s.person, "says", "label.rowb", "Desktop notifications") // so the code that notifies is running
+	s.holds(workerIsActive)
+	return s
+}
+
+func newSubscriberWithoutPermission(t *testing.T, args ...string) *subscriber {
 	t.Helper()
 	s := &subscriber{service: pushtest.New(t), events: make(chan string, 100)}
 	s.c = clustertest.New(t, clustertest.Config{Groups: 1, Args: append(args, "--auth-registration", "open", "--push-allow", "127.0.0.1")})
@@ -49,8 +61,6 @@ func newSubscriber(t *testing.T, args ...string) *subscriber {
 	s.create("ops", "channel")
 	run[any](s.person, s.subscription("page"))
 	s.record()
-	call[bool](s.person, "press", ".meb", "")
-	call[bool](s.person, "press", ".rowb", "Notifications")
 	return s
 }
 
@@ -68,12 +78,15 @@ func (s *subscriber) subscription(name string) string {
 	return subscriptionJS + "(" + string(given) + "), true"
 }
 
+// permit changes the permission in the browser, and waits until the change has reached the page.
 func (s *subscriber) permit(setting browser.PermissionSetting) {
+	s.t.Helper()
 	tab := ask(s.person, target.GetTargetInfo, target.GetTargetInfoParams{})
 	s.must(chromedp.CallBrowser(s.ctx, browser.SetPermission, browser.SetPermissionParams{
 		Permission: &browser.PermissionDescriptor{Name: "notifications"}, Setting: setting, Origin: s.n.URL(),
 		BrowserContextID: tab.TargetInfo.BrowserContextID,
 	}))
+	s.holds(fmt.Sprintf("Notification.permission === %q", setting))
 }
 
 // record follows the browser's notifications. To ask the page would not do: when Chromium is asked for them, it
@@ -130,10 +143,10 @@ func (s *subscriber) readElsewhere(conv string, seq int) {
 }
 
 // holds waits for a condition in the page.
-func (s *subscriber) holds(condition string) {
-	s.t.Helper()
-	clustertest.Until(s.t, condition, func() error {
-		if !run[bool](s.person, "Promise.resolve("+condition+").then(Boolean)") {
+func (p *person) holds(condition string) {
+	p.t.Helper()
+	clustertest.Until(p.t, condition, func() error {
+		if !run[bool](p, "Promise.resolve("+condition+").then(Boolean)") {
 			return errors.New("it does not hold")
 		}
 		return nil
@@ -165,7 +178,6 @@ const switchIsOn = `document.querySelector("input.switch").checked`
 func TestPushedNotifications(t *testing.T) {
 	t.Parallel()
 	ann := newSubscriber(t)
-	ann.permit(browser.PermissionSettingGranted)
 	call[bool](ann.person, "press", "label.rowb", "Push notifications")
 	ann.holds(switchIsOn)
 	ann.shot("notifications")
@@ -217,7 +229,6 @@ func TestNotificationsWithoutPush(t *testing.T) {
 	ann.permit(browser.PermissionSettingDenied)
 	fails("0", "Notifications are blocked")
 	ann.permit(browser.PermissionSettingGranted)
-	ann.holds(`Notification.permission === "granted"`)
 	fails(`subscription.failure = "Registration failed - permission denied"`, "Private windows")
 	fails(`subscription.failure = "Registration failed - push service error"`, "reach the push service")
 	ann.shot("notifications-unreachable")

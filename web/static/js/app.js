@@ -17,7 +17,7 @@ import { FirstSteps, ConversationList } from "./list/conversation-list.js";
 import { SystemText } from "./messages/system-messages.js";
 import { endPush, followPush } from "./notifications/push.js";
 import { ProfileCards } from "./people/profile-cards.js";
-import { showBadge } from "./pwa/installable.js";
+import { keepPageSoon, showBadge } from "./pwa/installable.js";
 import "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
 import { addressOf, isEmailedReset, resumeLink, takeLink } from "./shell/links.js";
@@ -198,6 +198,7 @@ function App({ taken }) {
       nodes.discover();
     });
   }, []);
+  useEffect(() => model && keepPageSoon(), [model?.status.now]); // each new connection makes up for a failed attempt
   const ended = model?.status.now === "unauthenticated";
   useEffect(() => {
     if (!ended) return;

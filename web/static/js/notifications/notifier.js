@@ -2,6 +2,7 @@
 import { Observable } from "../lib/observable.js";
 import { startWorker } from "../pwa/register-worker.js";
 import { InPageNotifications } from "./in-page.js";
+import { watchPermission } from "./permission.js";
 import { workers } from "./push.js";
 import { exclusively, loadChoices, pushOf, saveChoices, usualChoices } from "./shared.js";
 
@@ -52,7 +53,7 @@ export class Notifier extends Observable {
     // An installed page stays open for weeks, and Safari does not say when it ends a subscription.
     document.addEventListener("visibilitychange", () => document.hidden || this.check(), { signal });
     addEventListener("online", () => this.check(), { signal });
-    this.check();
+    watchPermission(() => this.check(), signal);
   }
 
   close() {

@@ -14,6 +14,11 @@ export async function notifierOf(model) {
   return (notifier ??= new Notifier(model, open));
 }
 
+/** @param {import("../state/model.js").Model} model */
+export function notifyIfAllowed(model) {
+  if (globalThis.Notification?.permission === "granted") notifierOf(model).catch(() => {});
+}
+
 /**
  * Notifies the user, and tells the service when nobody looks at the page. Returns the function that ends it.
  * @param {import("../state/model.js").Model} model @param {(path: string) => void} go
@@ -21,8 +26,7 @@ export async function notifierOf(model) {
 export function followPush(model, go) {
   let timer;
   const look = (event) => {
-    // Each time: it may have been allowed in another tab, or have failed to load.
-    if (globalThis.Notification?.permission === "granted") notifierOf(model).catch(() => {});
+    notifyIfAllowed(model); // each time: it may have been allowed in another tab, or have failed to load
     clearTimeout(timer);
     if (document.visibilityState !== "visible") timer = setTimeout(() => model.client.setPresence("idle"), idleAfter);
     else if (event) model.client.setPresence("online");

@@ -1,29 +1,12 @@
-// The page as an app: it is kept for times without a network, and from the second day on a card offers to install it.
+// From the second day on, a card offers to install the page as an app.
 import { html, useEffect, useState } from "../ui/view.js";
 import { rich, t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
-import { workers } from "../notifications/push.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { installOffer } from "./installable.js";
-import { startWorker } from "./register-worker.js";
 
 const key = "chatnode install"; // the day of the first visit, or "closed"
-const updateEvery = 3_600_000; // ms; an installed page is not loaded again for weeks
-
-let keeping = false;
-
-/** Has the worker fetch the files of the page, and those of each later version. */
-function keepPage() {
-  const container = workers();
-  if (keeping || !container) return;
-  keeping = true;
-  const keep = () => startWorker().then(({ active }) => active?.postMessage({ keep: true })).catch(() => {}); // the next load tries again
-  const update = () => container.getRegistration().then((registration) => registration?.update()).catch(() => {});
-  container.addEventListener("controllerchange", keep);
-  setInterval(update, updateEvery);
-  keep().then(update); // browsers look for a newer worker only some time after a load
-}
 
 function isDue() {
   try {
@@ -45,7 +28,6 @@ export function InstallPrompt() {
     setDue(false);
     localStorage[key] = "closed";
   };
-  useEffect(keepPage, []);
   useEffect(() => {
     addEventListener("appinstalled", close);
     return () => removeEventListener("appinstalled", close);

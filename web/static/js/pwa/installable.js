@@ -1,10 +1,16 @@
-// The part of being an app that cannot wait until install-prompt.js is loaded.
+// The part of being an app that cannot wait until install-prompt.js and keep-page.js are loaded.
 import { html, useEffect, useState } from "../ui/view.js";
 import { Observable } from "../lib/observable.js";
 import { lazy } from "../ui/lazy.js";
 
 const loadAfter = 2000; // ms; the conversations come first
 const InstallPrompt = lazy(() => import("./install-prompt.js"), "InstallPrompt");
+
+/** Starts the service worker after a short delay, and returns a function that cancels the start. */
+export function keepPageSoon() {
+  const timer = setTimeout(() => import("./keep-page.js").then(({ keepPage }) => keepPage(), () => {}), loadAfter);
+  return () => clearTimeout(timer);
+}
 
 export function Install() {
   const [due, setDue] = useState(false);

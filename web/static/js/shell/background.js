@@ -2,6 +2,8 @@
 import { useEffect, useLayoutEffect } from "../ui/view.js";
 import { locale } from "../i18n/translate.js";
 import { day } from "../lib/format.js";
+import { watchPermission } from "../notifications/permission.js";
+import { notifyIfAllowed } from "../notifications/push.js";
 import { listenForShortcuts } from "./shortcuts.js";
 
 const tickEvery = 1000; // ms; a timer set for midnight would be late after the device has slept
@@ -31,6 +33,11 @@ async function storeLanguage(session) {
 export function Background(props) {
   useLayoutEffect(() => listenForShortcuts(props), [props.room, props.place]);
   useEffect(() => watchClock(props.model), [props.model]);
+  useEffect(() => {
+    const ended = new AbortController();
+    watchPermission(() => notifyIfAllowed(props.model), ended.signal);
+    return () => ended.abort();
+  }, [props.model]);
   const mails = props.model.has("email");
   useEffect(() => void (mails && storeLanguage(props.model.session).catch(() => {})), [props.model, mails]); // the next page load retries
   return null;
