@@ -12,6 +12,10 @@ globalThis.checks = (() => {
     const { x, y, width, height } = box(element);
     return { x: Math.round(x + width / 2), y: Math.round(y + height / 2) };
   };
+  const exposedCentre = (element) => {
+    const point = element && centre(element);
+    return point && element.contains(document.elementFromPoint(point.x, point.y)) ? point : undefined;
+  };
   const scrolls = (element) => getComputedStyle(element).overflowY === "auto";
   // Whether a finger can get at it. Unlike scrollIntoView, a finger cannot scroll what hides its overflow.
   const reachable = (element) => {
@@ -20,8 +24,7 @@ globalThis.checks = (() => {
       e.scrollTop += centre(element).y - centre(e).y;
       break;
     }
-    const { x, y } = centre(element);
-    return element.contains(document.elementFromPoint(x, y));
+    return !!exposedCentre(element);
   };
   // What has content-visibility takes no touch until a frame has found it on the screen.
   const rendered = (element) => element.checkVisibility?.({ contentVisibilityAuto: true }) ?? true;
@@ -31,11 +34,13 @@ globalThis.checks = (() => {
   return {
     unreachable,
     errors: () => thrown,
-    async centre(selector, text) {
-      await until(() => find(selector, text));
+    // Waits until the element stands still and nothing covers it, because the pointer goes to a position and not to an element.
+    centre: (selector, text) => until(async () => {
+      const before = exposedCentre(find(selector, text));
       await painted();
-      return centre(find(selector, text));
-    },
+      const now = exposedCentre(find(selector, text));
+      return before && now?.x === before.x && now.y === before.y && now;
+    }),
     colours() {
       const themes = { dark: "rgb(62, 113, 215)", light: "rgb(29, 79, 176)" };
       return Object.entries(themes).flatMap(([theme, want]) => {
