@@ -12,10 +12,11 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(browsertest.Suite{M: m}) }
 
 // within bounds a wait.
 func within(t *testing.T) context.Context {

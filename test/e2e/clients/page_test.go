@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -25,7 +26,7 @@ var pageJS string
 // one gets nothing.
 func TestPagesOfOtherSites(t *testing.T) {
 	t.Parallel()
-	browser := chromium(t)
+	browser, _ := browsertest.NewTab(browsertest.Chromium(t), t, chromedp.WithNewBrowserContext())
 	allowed, other := site(t), site(t)
 	c := clustertest.Start(t, clustertest.Config{Args: []string{"--origins", strings.ToUpper(allowed) + "/"}})
 	args, err := json.Marshal([]string{c.Nodes[0].URL(), c.Token(t, "ann")})

@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -37,7 +38,7 @@ const (
 // once and see the same conversation.
 func TestThreeClientsSeeOneOrder(t *testing.T) {
 	t.Parallel()
-	browser := chromium(t)
+	browser, _ := browsertest.NewTab(browsertest.Chromium(t), t, chromedp.WithNewBrowserContext())
 	ws := nodeWS(t)
 	c := clustertest.Start(t, clustertest.Config{Nodes: 3})
 	sdk := dial(t, c, "ann", c.Nodes[2].URL())
@@ -141,42 +142,6 @@ func talkSDK(ctx context.Context, c *client.Client) ([]string, error) {
 		}
 	}
 	return seen, ctx.Err()
-}
-
-// chromium starts the browser, once it is there.
-func chromium(t *testing.T) context.Context {
-	t.Helper()
-	path := ""
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if p, err := exec.LookPath(name); err == nil {
-			path = p
-			break
-		}
-	}
-	if path == "" {
-		require.Missing(t, "Chromium")
-	}
-	options := []chromedp.ExecAllocatorOption{
-		chromedp.ExecPath(path), // no profile in t.TempDir: children of the browser still write there after its end, which fails the test
-		chromedp.WSURLReadTimeout(clustertest.Patience),
-	}
-	for _, f := range []string{
-		"headless", "no-sandbox", "disable-gpu", "no-first-run",
-		"disable-background-networking", "disable-component-update", "disable-sync", "disable-dev-shm-usage",
-	} {
-		options = append(options, chromedp.Flag(f, true))
-	}
-	alloc, stop := chromedp.NewExecAllocator(context.Background(), options...)
-	ctx, cancel := chromedp.NewContext(alloc)
-	t.Cleanup(func() {
-		_ = chromedp.Cancel(ctx) // waits for the browser's end
-		cancel()
-		stop()
-	})
-	if err := chromedp.Do(ctx, chromedp.Navigate("about:blank")); err != nil {
-		t.Fatalf("Chromium does not start: %v", err)
-	}
-	return ctx
 }
 
 // browse opens a page of the node, so that its Origin is the node's, and talks

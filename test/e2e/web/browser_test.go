@@ -6,21 +6,17 @@ import (
 	"context"
 	_ "embed"
 	"encoding/json"
-	"errors"
-	"os/exec"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 	"go.uber.org/goleak"
 
-	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -29,66 +25,12 @@ import (
 //go:embed testdata/person.js
 var personJS string
 
-// stopChromium is set once the browser runs.
-var stopChromium = func() {}
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(suite{m}) }
-
-// suite ends the shared browser before goleak looks for what still runs.
-type suite struct{ *testing.M }
-
-func (s suite) Run() int {
-	defer func() { stopChromium() }()
-	return s.M.Run()
-}
-
-// installed returns the path of the first of these programs that this machine has, or "".
-func installed(names ...string) string {
-	for _, name := range names {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
-		}
-	}
-	return ""
-}
-
-var startChromium = sync.OnceValues(func() (context.Context, error) {
-	path := installed("chromium", "chromium-browser", "google-chrome")
-	if path == "" {
-		return nil, exec.ErrNotFound
-	}
-	options := []chromedp.ExecAllocatorOption{
-		chromedp.ExecPath(path), chromedp.WSURLReadTimeout(clustertest.Patience),
-		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.*, EXCLUDE localhost"),
-		// Each of these starts another process for every window.
-		chromedp.Flag("disable-features", "SpareRendererForSitePerProcess,PreloadTopChromeWebUI,InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup"),
-	}
-	for flag := range strings.FieldsSeq(`headless no-sandbox disable-gpu no-first-run disable-dev-shm-usage disable-extensions
-		disable-background-networking disable-component-update disable-sync no-proxy-server
-		disable-background-timer-throttling disable-backgrounding-occluded-windows disable-renderer-backgrounding`) {
-		options = append(options, chromedp.Flag(flag, true))
-	}
-	alloc, stop := chromedp.NewExecAllocator(context.Background(), options...)
-	ctx, cancel := chromedp.NewContext(alloc)
-	stopChromium = func() {
-		_ = chromedp.Cancel(ctx) // waits for the browser's end
-		cancel()
-		stop()
-	}
-	return ctx, chromedp.Do(ctx, chromedp.Navigate("about:blank"))
-})
+func TestMain(m *testing.M) { goleak.VerifyTestMain(browsertest.Suite{M: m}) }
 
 // chromium returns the browser that all tests share. Each person gets a profile of their own in it.
 func chromium(t *testing.T) context.Context {
 	t.Helper()
-	ctx, err := startChromium()
-	if errors.Is(err, exec.ErrNotFound) {
-		require.Missing(t, "Chromium")
-	}
-	if err != nil {
-		t.Fatalf("Chromium does not start: %v", err)
-	}
-	return ctx
+	return browsertest.Chromium(t)
 }
 
 // withAnn starts a node where everybody may register, and has ann do so on a laptop.
@@ -131,9 +73,7 @@ func (p *person) tab(url string) *person {
 
 func openTab(parent context.Context, t *testing.T, url string, w window, options ...chromedp.ContextOption) *person {
 	t.Helper()
-	ctx, cancel := chromedp.NewContext(parent, options...)
-	t.Cleanup(cancel)
-	failOnExceptions(ctx, t)
+	ctx, cancel := browsertest.NewTab(parent, t, options...)
 	p := &person{t, ctx, cancel, w}
 	p.resize(w)
 	// Without it a page that is not in front reads nothing.
@@ -142,37 +82,10 @@ func openTab(parent context.Context, t *testing.T, url string, w window, options
 	return p
 }
 
-// failOnExceptions has the test fail when the page throws something that nobody catches.
-func failOnExceptions(ctx context.Context, t *testing.T) {
-	t.Helper()
-	var mu sync.Mutex
-	var thrown []string
-	err := chromedp.Listen(ctx, func(ev any) {
-		if e, ok := ev.(*runtime.EventExceptionThrown); ok {
-			text := e.ExceptionDetails.Text
-			if e.ExceptionDetails.Exception != nil {
-				text += " " + e.ExceptionDetails.Exception.Description
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			thrown = append(thrown, text)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		mu.Lock()
-		defer mu.Unlock()
-		for _, text := range thrown {
-			t.Errorf("the page threw: %s", text)
-		}
-	})
-}
-
 // within is the same person in a part of the test.
 func within(t *testing.T, p *person) *person {
 	t.Helper()
+	browsertest.ShowOnFailure(p.ctx, t) // the next part changes the page
 	return &person{t, p.ctx, p.close, p.window}
 }
 

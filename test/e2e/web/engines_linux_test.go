@@ -3,7 +3,6 @@
 package web
 
 import (
-	"encoding/json"
 	"fmt"
 	"testing"
 
@@ -18,23 +17,22 @@ type visitor struct {
 
 func drive[T any](v visitor, c driverCommand, params object) T {
 	v.t.Helper()
-	var answer struct{ Value T }
-	text, err := v.driver(c, params)
-	if err == nil {
-		err = json.Unmarshal(text, &answer)
-	}
-	if err != nil {
+	var value T
+	if err := v.driver.call(c, params, &value); err != nil {
 		v.t.Fatalf("%s %.200v: %v", c.name, params, err)
 	}
-	return answer.Value
+	return value
 }
 
 // evaluate runs a script in a task of the page. WebKit leaves the microtasks of a WebDriver script pending until the page's next callback.
 // If that belongs to a ResizeObserver, the page redraws in the middle of a frame, which real input does not cause.
 func evaluate[T any](v visitor, body string) T {
 	v.t.Helper()
-	body = "return new Promise((start) => setTimeout(start)).then(() => {" + body + "\n})"
-	return drive[T](v, executeScript, object{"script": body, "args": []any{}, "sandbox": nil, "newSandbox": false})
+	var value T
+	if err := v.driver.script("return new Promise((start) => setTimeout(start)).then(() => {"+body+"\n})", &value); err != nil {
+		v.t.Fatalf("%.200s: %v", body, err)
+	}
+	return value
 }
 
 func (v visitor) await(expression string) {

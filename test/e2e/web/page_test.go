@@ -15,6 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -133,7 +134,7 @@ var readAxe = sync.OnceValues(func() ([]byte, error) {
 // axe gives the script of axe-core, which npm brings.
 func axe(t *testing.T) string {
 	t.Helper()
-	if installed("npm") == "" || installed("make") == "" {
+	if browsertest.Installed("npm") == "" || browsertest.Installed("make") == "" {
 		require.Missing(t, "npm or make")
 	}
 	script, err := readAxe()
