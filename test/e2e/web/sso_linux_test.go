@@ -4,35 +4,44 @@ package web
 
 import (
 	"fmt"
-	"os"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 // TestSSOInOtherEngines: they have rules of their own for the cookie that has to come back from the provider's site.
 func TestSSOInOtherEngines(t *testing.T) {
-	if os.Getenv("CHATNODE_SLOW") == "" {
-		t.Skip("SKIPPED: too slow for CI, which has TestSSO; set CHATNODE_SLOW=1")
-	}
+	require.Extended(t)
 	f := newSSOCluster(t, 2, true)
 	for name, start := range map[string]func(*testing.T) webDriver{"Firefox": firefox, "WebKit": webKit} {
 		t.Run(name, func(t *testing.T) {
 			v := visitor{t, start(t)}
-			// Scripts fail while one document replaces another.
-			once := func(selector, then string) {
-				script := fmt.Sprintf("const found = document.querySelector(%q); if (!found) throw new Error(document.body.innerText); %s", selector, then)
-				clustertest.Until(t, selector, func() error {
-					_, err := v.driver(executeScript, object{"script": script, "args": []any{}, "sandbox": nil, "newSandbox": false})
-					return err
-				})
-			}
 			v.visit(f.url + "/")
 			v.await(`person.says(".providers", "Continue with Kettle & Leaf")`)
 			saveShot(t, "company in "+name, func() []byte { return drive[[]byte](v, takeScreenshot, object{"full": false}) })
 			v.click(".providers a", "")
-			once("#username", `found.value = "ann"; setTimeout(() => found.form.submit());`)
-			once(".list", "")
+			v.arrivesAt("#username")
+			// The answer is not awaited, since the document may be gone before it. The next step fails if the form was not sent.
+			_ = v.driver.script(`document.querySelector("#username").value = "ann"; document.forms[0].submit();`, new(any))
+			v.arrivesAt(".list")
 		})
 	}
+}
+
+// arrivesAt waits until redirects have led to a loaded page with this element. If the document is replaced while a script is
+// on its way, WebKit reports an error, but Firefox reports success with the value null. So only the value true counts.
+func (v visitor) arrivesAt(selector string) {
+	v.t.Helper()
+	script := fmt.Sprintf(`return (document.readyState === "complete" && !!document.querySelector(%q)) || location.href`, selector)
+	clustertest.Until(v.t, selector, func() error {
+		var answer any
+		if err := v.driver.script(script, &answer); err != nil {
+			return err
+		}
+		if arrived, _ := answer.(bool); !arrived {
+			return fmt.Errorf("the page is %v", answer)
+		}
+		return nil
+	})
 }
