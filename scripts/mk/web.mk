@@ -7,11 +7,12 @@ web/node_modules: web/package-lock.json
 	cd web && npm ci --prefer-offline --no-audit --no-fund
 	@touch $@
 
-web-check: web/node_modules ## lint and type-check the JavaScript, and check its browser compatibility
+web-check: web/node_modules site/node_modules ## lint and type-check the JavaScript, and check its browser compatibility
 	@PATH=web/node_modules/.bin:$$PATH failed=0; \
-	oxlint --format unix web client/ts test/e2e/web || failed=1; \
+	oxlint --format unix web client/ts site test/e2e/web test/e2e/site || failed=1; \
 	tsc -p web || failed=1; \
 	tsc -p web/tsconfig.worker.json || failed=1; \
+	tsc -p site || failed=1; \
 	node web/test/compat.js || failed=1; \
 	exit $$failed
 

@@ -1,0 +1,4 @@
+// The manual's menu is taller than most windows, so show the part that has the current page.
+const menu = /** @type {HTMLElement} */ (document.getElementById("menu"));
+const current = /** @type {HTMLElement | null} */ (menu.querySelector("[aria-current]"));
+if (current) menu.scrollTop = current.offsetTop - menu.clientHeight / 2;

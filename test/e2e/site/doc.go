@@ -1,0 +1,2 @@
+// Package site tests the documentation site that `make site` builds. It contains only tests.
+package site
