@@ -105,7 +105,7 @@ function operationSection(api, { route, summary, description, security = api.sec
     `## ${summary}`,
     `\`\`\`\n${route}\n\`\`\``,
     prose(description),
-    `**[Authentication](README.md#authentication):** ${schemes || "none"}`,
+    `**[Credentials](README.md#credentials):** ${schemes || "none"}`,
     table(["Parameter", "Type", "Description"], parameters.map((/** @type {Json} */ reference) => {
       const parameter = follow(api, reference);
       const [name, type, text] = row(parameter.name, parameter.required, parameter.schema, parameter.description);
@@ -135,18 +135,18 @@ export function openAPIPages(api) {
     "# OpenAPI description",
     prose(api.info.description),
     "Download [openapi.json](/api/openapi.json?raw), or look up a [schema](schemas.md).",
-    "## Authentication",
+    "## Credentials",
     ...Object.entries(api.components.securitySchemes).map(([name, scheme]) => `${code(name)}: ${prose(scheme.description)}`),
   ];
   /** @type {Record<string, string>} */
   const pages = { "schemas.md": schemasPage("HTTP API schemas", Object.entries(api.components.schemas)) };
-  for (const name of new Set(operations.map((operation) => operation.tags[0]))) {
-    const description = prose(api.tags.find((/** @type {Json} */ tag) => tag.name === name)?.description);
-    const tagged = operations.filter((operation) => operation.tags[0] === name);
+  for (const tag of api.tags) {
+    const [name, description] = [tag.name, prose(tag.description)];
+    const tagged = operations.filter((operation) => operation.tags.includes(name));
     const file = `${slug(name)}.md`;
     pages[file] = join([`# ${name} (HTTP API)`, description, ...tagged.map((operation) => operationSection(api, operation))]);
     const rows = tagged.map(({ summary, route }) => [`[${summary}](${file}#${slug(summary)})`, code(route)]);
-    overview.push(`## ${name} routes`, description, table(["Operation", "Route"], rows));
+    overview.push(`## ${name}`, description, table(["Operation", "Route"], rows));
   }
   return { ...pages, "README.md": join(overview) };
 }

@@ -57,6 +57,7 @@ func read(t *testing.T, path ...string) string {
 // TestSearch looks up what a new user would, and expects the right page among the first three results.
 func TestSearch(t *testing.T) {
 	b := open(t)
+	b.visit(t, "guides/messages.html")
 	for query, want := range map[string]string{
 		"backup":             "operations/backup-and-restore.html",
 		"install":            "operations/install.html",
@@ -80,7 +81,6 @@ func TestSearch(t *testing.T) {
 		"e2ee":                  "guides/end-to-end-encryption.html",
 		"getting started":       "quickstart.html",
 	} {
-		b.visit(t, "guides/messages.html")
 		got := evaluate[[]string](t, b, fmt.Sprintf("reader.search(%q)", query))
 		rank := slices.Index(got, b.base+want) + 1
 		if rank == 0 {

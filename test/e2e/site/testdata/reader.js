@@ -16,16 +16,20 @@ async function until(find) {
 
 const reader = {
   /**
-   * Types into the search dialog of a freshly loaded page, and returns the URLs of the first three pages that it lists.
+   * Types into the search dialog, and returns the URLs of the first three pages that it lists.
    * @param {string} query
    */
   async search(query) {
-    (await until(() => /** @type {HTMLElement | null} */ (document.querySelector("pagefind-modal-trigger button")))).click();
-    (await until(() => /** @type {HTMLElement | null} */ (document.querySelector("dialog[open] input")))).focus();
+    if (!document.querySelector("dialog[open]")) /** @type {HTMLElement} */ (document.querySelector("pagefind-modal-trigger button")).click();
+    const input = await until(() => /** @type {HTMLInputElement | null} */ (document.querySelector("dialog[open] input")));
+    const summary = () => document.querySelector("pagefind-summary")?.textContent?.trim() ?? "";
+    input.focus();
+    input.select();
     document.execCommand("insertText", false, query);
+    await until(() => new RegExp(`results? for ${query}$`).test(summary()));
+    if (summary().startsWith("No results")) return [];
     return until(() => {
       const links = [...document.querySelectorAll(".pf-result")].slice(0, 3).map((result) => result.querySelector("a")?.href);
-      if (document.querySelector("pagefind-summary")?.textContent?.startsWith("No results")) return [];
       return links.length > 0 && links.every(Boolean) && links;
     });
   },
