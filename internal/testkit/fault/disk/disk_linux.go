@@ -77,35 +77,20 @@ func (d *Disk) Cut() error {
 
 // Restore brings back what survived. The process must be gone.
 //
-// The file system without power lives on while anything holds it: a process
-// that entered a mount namespace of its own for a moment, as "ip netns exec"
-// does, holds a copy of every mount. A new mount would then show it again, so
-// this mounts until files can be made.
+// It mounts a copy of the image, because the file system without power lives on while anything holds it. Any process
+// on the machine that has created a mount namespace does so, and a new mount of the same file would show it again.
 func (d *Disk) Restore() error {
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for deadline := time.Now().Add(unmountWait); ; <-tick.C {
-		if err := errors.Join(d.unmount(), d.mount()); err != nil {
-			return err
-		}
-		err := d.probe()
-		if err == nil || errors.Is(err, unix.ENOSPC) {
-			return nil
-		}
-		if time.Now().After(deadline) {
-			return fmt.Errorf("%s stays without power: %w", d.Dir, err)
-		}
-	}
-}
-
-// probe makes a file and takes it away.
-func (d *Disk) probe() error {
-	name := filepath.Join(d.Dir, ".probe")
-	f, err := os.Create(name)
-	if err != nil {
+	if err := d.unmount(); err != nil {
 		return err
 	}
-	return errors.Join(f.Close(), os.Remove(name))
+	next := d.image + ".next"
+	if err := run("cp", "--sparse=always", d.image, next); err != nil {
+		return err
+	}
+	if err := os.Rename(next, d.image); err != nil {
+		return err
+	}
+	return d.mount()
 }
 
 func (d *Disk) unmount() error {

@@ -118,18 +118,14 @@ func TestRestoreOutlastsCopiesOfTheMount(t *testing.T) {
 	if err := errors.Join(d.unmount(), d.mount()); err != nil {
 		t.Fatal(err)
 	}
-	if err := d.probe(); !errors.Is(err, unix.EIO) {
+	probe := filepath.Join(d.Dir, "probe")
+	if err := os.WriteFile(probe, nil, 0o644); !errors.Is(err, unix.EIO) {
 		t.Fatalf("a new mount beside the copy: %v, want EIO", err)
 	}
-	restored := make(chan error)
-	go func() { restored <- d.Restore() }()
-	if err := in.Close(); err != nil {
+	if err := d.Restore(); err != nil {
 		t.Fatal(err)
 	}
-	if err := <-restored; err != nil {
-		t.Fatal(err)
-	}
-	if err := d.probe(); err != nil {
+	if err := os.WriteFile(probe, nil, 0o644); err != nil {
 		t.Error(err)
 	}
 }

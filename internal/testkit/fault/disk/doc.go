@@ -4,6 +4,6 @@
 //	    kernel's file system code is unmodified, so the result matches a real power failure.
 //	D2  The journal does not commit automatically (commit=600, no lazy initialization), so a missing fsync is
 //	    detected.
-//	D3  Restore first unmounts the file system completely. A busy mount would bring back the old superblock, and a
+//	D3  Restore mounts a copy of the image. Another mount of the same image could bring back the old superblock, and a
 //	    negative control would pass for the wrong reason.
 package disk
