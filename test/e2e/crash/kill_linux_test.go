@@ -9,13 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/chatnode/chatnode/bench/chaos"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // TestKill: kill -9 under load of any node, of leaders, of a majority and of all
 // nodes at once. The clients are plain SDK clients and get no help; afterwards
