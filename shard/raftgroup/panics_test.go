@@ -40,6 +40,16 @@ var errBrokenLog = errors.New("the disk is broken")
 
 func (brokenLog) Set(_, _ []byte) error { return errBrokenLog }
 
+func TestLowerTermStopsTheNode(t *testing.T) {
+	t.Parallel()
+	var fatal error
+	s := newLogStore(brokenLog{}, "n1", func(err error) { fatal = err })
+	s.term.Store(3)
+	if err := s.SetUint64(termKey, 2); !errors.Is(err, store.ErrOrder) || !errors.Is(fatal, store.ErrOrder) {
+		t.Errorf("the write returned %v and the node was told %v, want %v for both", err, fatal, store.ErrOrder)
+	}
+}
+
 // The goroutine that fails to store a term never ends, so the test runs in a process of its own.
 func TestFailedTermWriteNeverReturns(t *testing.T) {
 	const child, passed = "CHATNODE_TEST_TERM_WRITE", "the goroutine is blocked"

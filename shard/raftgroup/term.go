@@ -38,14 +38,16 @@ func (s *logStore) readTerm() error {
 
 // setTerm writes Raft's term. The one that is durable needs no write; Raft asks for that
 // when a candidate hears of the leader of its term, on a heartbeat's goroutine, too. A
-// lower one is never right, and Raft ends the process over the error.
+// lower one is never right. It stops the node, because [raftStable] then blocks Raft forever.
 func (s *logStore) setTerm(val []byte) error {
 	term, now := binary.BigEndian.Uint64(val), s.term.Load()
 	switch {
 	case term == now:
 		return nil
 	case term < now:
-		return fmt.Errorf("the Raft term %d is older than the current term %d: %w", term, now, store.ErrOrder)
+		err := fmt.Errorf("the Raft term %d is older than the current term %d: %w", term, now, store.ErrOrder)
+		s.fatal(err)
+		return err
 	}
 	s.raising.Lock()
 	defer s.raising.Unlock()
