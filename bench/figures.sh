@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the benchmarks in the first table of docs/reference/performance.md and prints that table. Requires jq.
+# Measures throughput, latency and failover, and prints them as a table. Requires jq.
 #
 #   bench/figures.sh [DIR]      if DIR is given, the results are saved there as JSON lines for chatbench report
 #

@@ -1,6 +1,6 @@
 .PHONY: figures regressions calibrate
 
-figures: build ## measure the first table of docs/reference/performance.md
+figures: build ## measure throughput, latency and failover
 	@bench/figures.sh
 
 calibrate: build ## measure the figures of chatbench plan, check its predictions, and update docs/operations/scaling.md
