@@ -10,7 +10,7 @@ SHELL := /bin/bash
 GO ?= go
 BIN := bin
 
-.PHONY: help build test test-integration test-web test-system slow check vet lint fmt fuzz bench deps generate sdk demo clean
+.PHONY: help build test test-integration test-web test-system slow check check-extended vet lint fmt fuzz bench deps generate sdk demo clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "%-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -19,7 +19,7 @@ build: ## build the server and the load generator into bin/
 	$(GO) build -o $(BIN)/ ./cmd/...
 
 test: ## run the fast tests, which need only Go
-	$(GO) test -short -vet=off ./...
+	@scripts/test.sh fast
 
 test-integration: ## run the linter, the race detector, clusters of real processes and the compatibility tests
 	@scripts/test.sh integration
@@ -31,9 +31,12 @@ test-system: ## test with Firefox, WebKit, nginx and injected network, disk and 
 	@scripts/test.sh system
 
 slow: build ## run all Go tests, including the long ones that CI omits
-	CHATNODE_SLOW=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -tags e2e -count=1 -p 1 -timeout 60m ./...
+	CHATNODE_SLOW=1 CHATNODE_EXTENDED=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -tags e2e -count=1 -p 1 -timeout 60m ./...
 
 check: test test-integration test-web test-system ## run all test tiers that CI runs
+
+check-extended: ## run what CI omits: the older releases' own tests, further seeds and further browsers
+	@scripts/test.sh extended
 
 vet: ## run go vet and check the formatting
 	$(GO) vet -tags e2e ./...
@@ -67,8 +70,8 @@ sdk: ## compile the TypeScript SDK into client/ts/dist, and bundle the web clien
 demo: build ## kill the leader of a three-node cluster under load, and verify that no message is lost
 	scripts/demo.sh
 
-clean: ## delete the binaries
-	rm -rf $(BIN)
+clean: ## delete the binaries and the test results
+	rm -rf $(BIN) test-results
 
 # The tiers must not run concurrently, because the nodes under test keep their real timeouts.
 .NOTPARALLEL:

@@ -38,6 +38,8 @@ need npm npm
 need mkfs.ext4 e2fsprogs
 need fusermount3 fuse3
 need curl curl
+need umoci umoci # with skopeo, for the container image of `make dist`
+need skopeo skopeo
 [[ -x /usr/sbin/nginx ]] || need nginx nginx-light
 
 failed=0

@@ -1,43 +1,33 @@
 #!/usr/bin/env bash
-# Runs one of the test tiers that follow `make test`. See docs/internals/testing.md.
+# Runs test tiers. See docs/internals/testing.md.
 #
-#   scripts/test.sh integration|web|system
+#   scripts/test.sh fast|integration|web|system|extended
 #
 # The steps run one after another, because the nodes under test keep their real timeouts and miss
 # them on an overloaded machine. All steps run even if one fails; the last line lists the failures.
 set -uo pipefail
 cd "$(dirname "$0")/.."
+source scripts/steps.sh
 
-export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
 export GORACE=atexit_sleep_ms=0
 
 # Every package that is in none of these three lists belongs to the integration tier, so a new
 # package cannot be left out.
-web_packages=(./test/e2e/web ./test/e2e/typescript ./test/e2e/clients ./test/e2e/sso ./test/e2e/smtp)
+web_packages=(./test/e2e/{web,typescript,clients,sso,smtp,site})
 system_packages=(./test/e2e/filetools ./test/e2e/newcomer)
 fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in the system tier
 # The tests of ./test/e2e/web that use Firefox or WebKit belong to the system tier.
 system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 
-# The race detector finds nothing in these packages. They inspect the source tree, start no
-# goroutines (test/arch enforces that for the state machines), or test separate processes.
-no_race_packages=(./test/... ./bench/... ./fsm/... ./chat ./merkle ./wire ./sealed ./web/bundle ./internal/{wiregen,flat} ./internal/testkit/check)
+# The fast tier leaves these packages to the integration tier: the project's own tools, and suites
+# that consist almost entirely of long tests. Building them would take much longer than their short tests.
+later_packages=(./bench/... ./cmd/chatbench ./internal/testkit/... ./web/bundle ./test/{access,described,platforms,private})
+# The race detector runs on the concurrent packages except these, which inspect the source tree,
+# start no goroutines (test/arch enforces that for the state machines), or test separate processes.
+no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/check)
 # The randomized tests of these packages are slow with the race detector, so they run with it on
 # few seeds (-short), and without it on all seeds.
 seeded_packages=(./shard/{store,mover,placement} ./service/{search,feedcache})
-
-failed=()
-
-step() {
-	local name=$1 begin=$SECONDS result=ok
-	shift
-	echo "=== $name"
-	if ! "$@" </dev/null; then
-		result=FAILED
-		failed+=("$name")
-	fi
-	echo "--- $name: $result ($((SECONDS - begin)) s)"
-}
 
 # missing reports a tool that is not installed. That is a failure only with CHATNODE_REQUIRE_TOOLS=1.
 missing() {
@@ -45,12 +35,14 @@ missing() {
 	[[ ${CHATNODE_REQUIRE_TOOLS:-} != 1 ]]
 }
 
-# list prints the sorted import paths of the packages that match the arguments and have tests.
+tags=e2e
+
+# list prints the sorted directories of the packages that match the arguments and have tests.
 list() {
-	go list -tags e2e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@" | sort
+	go list -tags "$tags" -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@" | sed 's|^github.com/chatnode/chatnode|.|' | sort
 }
 
-# except copies the import paths on standard input, except those that match the arguments.
+# except copies the directories on standard input, except those that match the arguments.
 except() {
 	grep -vxFf <(list "$@")
 }
@@ -67,9 +59,27 @@ race_test() {
 	fi
 }
 
-# beyond_short prints the packages that have tests which `make test` does not run in full.
-beyond_short() {
-	list $(git grep -lE --untracked '^//go:build e2e|testing\.Short\(\)|require\.Long\(' -- '*_test.go' | sed 's|^|./|; s|/[^/]*$||' | sort -u)
+# concurrent copies the directories on standard input whose code or tests show any sign of concurrency.
+concurrent() {
+	grep -lE '^\s*go |\.Go\(|\bchan\b|AfterFunc|"(sync|sync/atomic|testing/synctest|net|net/http/httptest)"|/shard/store"' $(sed 's|$|/*.go|') |
+		sed 's|/[^/]*$||' | sort -u
+}
+
+# tests_with PATTERN DIRECTORY... prints the directory and the name of each test whose source matches the pattern. A match in a
+# build constraint selects all tests of the file. Any other match outside a test, in a helper for example, selects the whole package.
+tests_with() {
+	PATTERN=$1 awk '
+		FNR == 1 { dir = FILENAME; sub(/\/[^\/]*$/, "", dir); whole_file = /^\/\/go:build/ && $0 ~ ENVIRON["PATTERN"]; next }
+		/^func (Test|Fuzz|Example)/ && !/^func TestMain\(/ { test = $2; sub(/\(.*/, "", test); tests[dir " " test] = dir }
+		$0 ~ ENVIRON["PATTERN"] || whole_file && test { selected[test ? dir " " test : dir] = 1 }
+		/^}|^func .*}$/ { test = "" }
+		END { for (t in tests) if (t in selected || tests[t] in selected) print t }
+	' $(printf '%s/*_test.go\n' "${@:2}")
+}
+
+# run_selected runs the tests that tests_with has printed into its argument.
+run_selected() {
+	go_test -run "^($(cut -d' ' -f2 <<<"$1" | sort -u | paste -sd'|' -))\$" $(cut -d' ' -f1 <<<"$1" | sort -u)
 }
 
 # The variant is the second binary of test/e2e/clustertest. Tests that waited for its build would time out.
@@ -93,15 +103,26 @@ web_check() {
 	fi
 }
 
+fast() {
+	local tags=''
+	step fast go test -short -vet=off $(list ./... | except "${later_packages[@]}")
+}
+
 integration() {
-	local all with_race
+	local all with_race without_race unfinished
 	all=$(list ./... | except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}")
-	with_race=$(except "${no_race_packages[@]}" <<<"$all")
+	with_race=$(except "${no_race_packages[@]}" <<<"$all" | concurrent)
+	without_race="$(except $with_race <<<"$all") ${seeded_packages[*]}"
+	# Of the packages that the fast tier has run, only the tests that it omitted or shortened run again.
+	unfinished=$(
+		tests_with '^//go:build .*e2e|testing[.]Short[(]|require[.]Long[(]' $without_race
+		tests_with . $(list "${later_packages[@]}" | grep -xFf <(list $without_race))
+	)
 	step lint lint
 	step peerbench go build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
 	step race race_test $(except "${seeded_packages[@]}" <<<"$with_race")
 	step race-seeded race_test -short "${seeded_packages[@]}"
-	step processes go_test $(except $with_race <<<"$all" | grep -xFf <(beyond_short)) "${seeded_packages[@]}"
+	step processes run_selected "$unfinished"
 	step chaos-processes make --no-print-directory chaos-processes
 }
 
@@ -117,18 +138,26 @@ system() {
 	step chaos-partitions make --no-print-directory chaos-partitions
 }
 
+extended() {
+	export CHATNODE_EXTENDED=1
+	step extended run_selected "$(tests_with 'require[.](Is)?Extended[(]' $(list ./...))"
+}
+
 case ${1:-} in
-integration | web | system) ;;
+fast) ;;
+integration | web | system | extended)
+	list "${later_packages[@]}" "${no_race_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
+	export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
+	step "build-$1" build
+	;;
 *)
-	echo "usage: scripts/test.sh integration|web|system" >&2
+	echo "usage: scripts/test.sh fast|integration|web|system|extended" >&2
 	exit 2
 	;;
 esac
-list "${no_race_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
-step build build
 ((${#failed[@]})) || "$1"
 if ((${#failed[@]})); then
-	echo "FAILED: ${failed[*]}"
+	echo "FAILED: ${failed[*]}. The output is in $results."
 	exit 1
 fi
 echo "The $1 tier passed in $SECONDS s."
