@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -17,6 +18,7 @@ import (
 // TestCheckJudgesAsAStart destroys directories of a stopped node in several ways:
 // check refuses what a start refuses, for the same reason, and makes nothing anew.
 func TestCheckJudgesAsAStart(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	const emptier, missing = "missing data that the node had acknowledged", "entries are missing"
 	tests := []struct {

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
@@ -36,6 +37,7 @@ func hasMoved(n *Node, key string, to shard.GroupID) bool {
 // TestSlotMovesThereAndBack writes and deletes in a conversation while its slot moves. Nothing fails, a retry gets its first
 // answer, and what was deleted before, during and after a move leaves all files.
 func TestSlotMovesThereAndBack(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas, c.Storage.EraseWithin = 2, 1, 2*time.Second

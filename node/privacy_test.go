@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 )
 
@@ -97,6 +98,7 @@ func (v *visitor) keepTyping(conv string) {
 }
 
 func TestPrivacy(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1

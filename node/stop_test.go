@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/datadir"
 )
 
@@ -121,6 +122,7 @@ func TestStopAnswersLongPolls(t *testing.T) {
 // TestServingComesWithTheQuorum: a node that went on without one says when it is
 // there.
 func TestServingComesWithTheQuorum(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1

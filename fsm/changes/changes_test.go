@@ -130,7 +130,11 @@ func (g *group) trim(beforeMS int64) {
 // TestStreamHasEveryEntry applies random batches, and reads them with random limits. A second replica forgets its caches after random
 // batches, and must still write the same rows.
 func TestStreamHasEveryEntry(t *testing.T) {
-	for seed := range uint64(3) {
+	seeds := uint64(3)
+	if testing.Short() {
+		seeds = 1
+	}
+	for seed := range seeds {
 		g, replica, gen := newGroup(t, allSlots()), newGroup(t, allSlots()), fsmtest.NewGenerator(seed)
 		got := make(map[chat.ConvID][]chat.Hash)
 		for i := range 300 {

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/move"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -70,6 +71,7 @@ func (s *scene) authorship(user chat.UserID) (found []chat.ConvID, read int) {
 }
 
 func TestErasureSkipsTheMessagesOfOthers(t *testing.T) {
+	require.Long(t)
 	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
 		t.Run(fmt.Sprint("written at level ", level), func(t *testing.T) {
 			s := newScene(t, level)

@@ -9,11 +9,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 // TestChannelEqualsModel concentrates on the settings and members of one channel, which TestMachineEqualsModel changes too rarely
 // to combine every setting with every way of joining.
 func TestChannelEqualsModel(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	succeeded := map[string]int{}
 	for seed := uint64(1); seed <= 10; seed++ {

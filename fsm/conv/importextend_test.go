@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 // lateMessage returns an imported message. A reply is thread-only.
@@ -118,6 +119,7 @@ func TestExtensionChangesNothingUnread(t *testing.T) {
 }
 
 func TestExtensionOfALargeChannel(t *testing.T) {
+	require.Long(t)
 	s := newImportedScene(t)
 	s.extend(chat.OK, conv.ImportEntry{Op: conv.ImportSettings, MembersMax: chat.LargeChannelMembersMax})
 	member := s.crowd(chat.Writer, 11_100)[0]

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 func TestWhatHaltsTheGroup(t *testing.T) {
@@ -324,6 +325,7 @@ func TestMoreConversationsThanMemory(t *testing.T) {
 // TestBatchesOverMoreConversationsThanMemory applies batches whose conversations
 // displace each other within the batch, and the same commands one by one.
 func TestBatchesOverMoreConversationsThanMemory(t *testing.T) {
+	require.Long(t)
 	const n = conv.HotConversationsMax + 200
 	name := func(i int) chat.ConvID { return chat.ConvID(fmt.Sprintf("c%d", i)) }
 	together := fsmtest.Log{Machine: fsm.New(group, conv.New()), Store: fsmtest.NewStore()}

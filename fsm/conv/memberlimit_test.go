@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 var largest = conv.Options{MembersMax: chat.LargeChannelMembersMax}
@@ -138,6 +139,7 @@ func TestLargeChannelDoesNotScanItsMembers(t *testing.T) {
 }
 
 func TestThreadFollowersAreLimited(t *testing.T) {
+	require.Long(t)
 	s := newScene(t, fsm.Level5)
 	s.publicChannel("town")
 	s.ok(s.setOptions(largest))

@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/merkle"
 )
 
@@ -54,6 +55,9 @@ func (r *replica) print(t *testing.T) chat.Hash {
 func TestMachineEqualsModel(t *testing.T) {
 	for seed := uint64(1); seed <= 17; seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
+			if seed != 8 && seed != 16 { // together, these two pass through levels 1 to 5
+				require.Long(t)
+			}
 			t.Parallel()
 			g := fsmtest.NewGenerator(seed)
 			model := fsmtest.NewModel()

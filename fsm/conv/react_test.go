@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 func (s *scene) addReaction(user chat.UserID, target chat.Seq, text string) conv.React {
@@ -85,6 +86,7 @@ func TestReactionLimitsAndRemoval(t *testing.T) {
 }
 
 func TestManyReactionsShortenAPage(t *testing.T) {
+	require.Long(t)
 	s := newScene(t, fsm.Level5)
 	var all []chat.Seq
 	for range 34 {

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/s3"
 	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 func open(t *testing.T, address string, getenv func(string) string, stallTimeout time.Duration) *s3.Bucket {
@@ -104,6 +105,7 @@ func TestObjects(t *testing.T) {
 }
 
 func TestStoreFails(t *testing.T) {
+	require.Long(t)
 	for _, tt := range []struct {
 		name         string
 		fault        s3test.Fault

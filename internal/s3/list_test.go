@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/s3"
 	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 var allKeys = []string{"a", "b", "c", "d", "e"}
@@ -57,6 +58,7 @@ func listingServer(t *testing.T, respond func(q url.Values) string) *s3.Bucket {
 }
 
 func TestListingIsCompleteOrFails(t *testing.T) {
+	require.Long(t)
 	for name, tt := range map[string]struct {
 		respond func(q url.Values) string
 		wantErr string

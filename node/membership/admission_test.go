@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
@@ -148,6 +149,7 @@ func TestOneOfSeveralCopiesIsAdmitted(t *testing.T) {
 }
 
 func TestMove(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	paused, cutOff := func(net.Conn) {}, func(c net.Conn) { _ = c.Close() }
 	for _, tt := range []struct {

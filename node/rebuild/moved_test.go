@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/service/backup/backuptest"
 	"github.com/chatnode/chatnode/service/backup/tail"
@@ -208,6 +209,7 @@ func TestDeletionBeforeAReleaseThatEndsTheBackup(t *testing.T) {
 
 // TestSnapshotOfAGroupThatHasGivenASlotAway: the backup is restored after each of its increments, as if that were its last.
 func TestSnapshotOfAGroupThatHasGivenASlotAway(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	for _, target := range []string{"is asked before", "is copied before", "does not answer"} {
 		t.Run(target, func(t *testing.T) {

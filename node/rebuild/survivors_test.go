@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/service/files"
@@ -105,6 +106,7 @@ func (b backupUntil) Origin() Origin {
 }
 
 func TestSurvivors(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	w, then := teaWorld(t), time.UnixMilli(fsmtest.Epoch)
 	rotten := bytes.ToUpper(photo)

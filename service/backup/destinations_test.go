@@ -241,6 +241,7 @@ func TestTar(t *testing.T) {
 
 // TestBucketFails: errors that pass are outlasted, and those that stay leave the backups as they were.
 func TestBucketFails(t *testing.T) {
+	require.Long(t)
 	faults := map[string]s3test.Fault{"500": s3test.InternalError, "503": s3test.SlowDown, "hang": s3test.Hang, "half": s3test.HangInBody}
 	for name, fault := range faults {
 		t.Run(name, func(t *testing.T) {

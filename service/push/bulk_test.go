@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 // town creates the channel "town", in which every step-th member has a subscription. It returns those members.
@@ -116,6 +117,7 @@ func TestBulkKeepsItsShare(t *testing.T) {
 }
 
 func TestSweepLosesNobody(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	for _, event := range []string{"election", "group without leader", "continuous messages", "level 4"} {
 		t.Run(event, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 func (w *testCluster) hook(u chat.UserID) {
@@ -17,6 +18,7 @@ func (w *testCluster) hook(u chat.UserID) {
 
 // TestQuietHook: a hook that had nothing to take for days is not given up at its first failure.
 func TestQuietHook(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestCluster(t)

@@ -10,10 +10,14 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 )
 
 var zoneSeeds = flag.Uint64("zone-seeds", 50, "number of random topologies that the zone tests try")
+
+// shortSeeds is the number of those topologies that they try under -short.
+const shortSeeds = 10
 
 // zonedSim returns a settled cluster with one node for each letter, which names its zone.
 func zonedSim(t *testing.T, seed uint64, groups, replicas int, letters string) *sim {
@@ -174,6 +178,9 @@ func TestZonesOverRandomChanges(t *testing.T) {
 	t.Parallel()
 	for seed := range *zoneSeeds {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
+			if seed >= shortSeeds {
+				require.Long(t)
+			}
 			t.Parallel()
 			s := newSim(t, seed, 1+int(seed%7))
 			s.rules.Replicas = []int{3, 5, 3, 7, 1}[seed%5]
@@ -212,6 +219,9 @@ func TestNoZoneGainsAMajorityDuringAChange(t *testing.T) {
 	t.Parallel()
 	for seed := range *zoneSeeds {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
+			if seed >= shortSeeds {
+				require.Long(t)
+			}
 			t.Parallel()
 			s := zonedSim(t, seed, 3, []int{3, 5}[seed%2], "abcab")
 			for i := 5; i < 20; i += 3 {

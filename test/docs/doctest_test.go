@@ -3,7 +3,6 @@ package docs
 import (
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -174,27 +173,6 @@ func TestReadmeNamesWhatCIRuns(t *testing.T) {
 	for _, want := range []string{"```sh\nmake test\n```", ".ci/run"} {
 		if !strings.Contains(readme, want) {
 			t.Errorf("README.md does not contain %q", want)
-		}
-	}
-}
-
-// TestDocumentedProgramsCompile verifies that the complete Go programs in the guides can be pasted.
-func TestDocumentedProgramsCompile(t *testing.T) {
-	for _, page := range []string{"docs/guides/go-sdk.md", "docs/guides/webhooks-and-bots.md"} {
-		programs := regexp.MustCompile("(?s)```go\n(package main\n.*?)```").FindAllStringSubmatch(read(t, page), -1)
-		if programs == nil {
-			t.Errorf("%s has no Go program", page)
-		}
-		for _, program := range programs {
-			file := filepath.Join(t.TempDir(), "main.go")
-			if err := os.WriteFile(file, []byte(program[1]), 0o600); err != nil {
-				t.Fatal(err)
-			}
-			vet := exec.CommandContext(t.Context(), "go", "vet", file)
-			vet.Dir = root
-			if out, err := vet.CombinedOutput(); err != nil {
-				t.Errorf("%s: go vet: %v\n%s", page, err, out)
-			}
 		}
 	}
 }

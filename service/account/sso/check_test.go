@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/account/sso/ssotest"
 )
@@ -107,6 +108,7 @@ func TestACheckEndsWithItsUser(t *testing.T) {
 }
 
 func TestAProviderThatAsksForAPauseGetsIt(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	var full atomic.Bool
 	o, _ := withProvider(t, func(p *sso.Provider) {

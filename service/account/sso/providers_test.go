@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/account/sso/ssotest"
@@ -14,6 +15,7 @@ import (
 
 // TestRemovedUsersAreSignedOut signs a user in on several devices, and then removes the user at the provider.
 func TestRemovedUsersAreSignedOut(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	behaviors := ssotest.Behaviors()
 	for _, r := range []ssotest.Response{
@@ -52,6 +54,7 @@ func TestRemovedUsersAreSignedOut(t *testing.T) {
 
 // TestErrorsForAllUsers checks which errors end a session when no other user shows that the provider works.
 func TestErrorsForAllUsers(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	for r, ends := range map[ssotest.Response]bool{
 		{Status: 400, Code: "invalid_request", Description: "Errors.User.NotActive"}:        true,

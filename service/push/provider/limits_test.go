@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/push/pushtest"
 )
@@ -132,6 +133,7 @@ func (c *lossy) Write(b []byte) (int, error) {
 }
 
 func TestDeadConnectionIsReplaced(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	s := pushtest.New(t)
 	g := &safedial.Dialer{Allow: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}

@@ -12,11 +12,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/shard/store/storetest"
 )
 
 func TestLogConforms(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	storetest.RunLog(t, func(tb testing.TB) storetest.Opener {
 		tb.Helper()

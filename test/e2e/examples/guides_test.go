@@ -63,6 +63,7 @@ func TestGoInGuides(t *testing.T) {
 	}
 	buildModule(t, dir, "./...")
 	run(t, dir, "go", "build", "-o", "bin/", "./...") // with -o, only the programs are built
+	run(t, dir, "go", "vet", "./docs-guides-go-sdk-1", "./docs-guides-webhooks-and-bots-1")
 
 	cli := startDev(t, dir, address)
 	t.Setenv("TOKEN", cli("token", "ann"))
