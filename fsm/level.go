@@ -22,8 +22,9 @@ const (
 	Level2      Level = 2 // released in 0.2.0
 	Level3      Level = 3 // released in 0.3.0
 	Level4      Level = 4 // released in 0.4.0
-	Level5      Level = 5 // not released yet
-	levelNewest       = Level5
+	Level5      Level = 5 // released in 0.5.0
+	Level6      Level = 6 // not released yet
+	levelNewest       = Level6
 
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead
@@ -37,6 +38,8 @@ func (l Level) Brings() string {
 		return ""
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
+	case l == Level6:
+		return "no new features yet"
 	case l == Level5:
 		return "email; several reactions per user; archived channels; the list of followed threads; channels of 100,000 members; " +
 			"protection against late requests; recovery from timestamps in the future; search operators and word forms; extending an import; " +

@@ -3,6 +3,7 @@ package peer
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -47,6 +48,27 @@ func TestWireIsTheSmaller(t *testing.T) {
 		}
 		if said := fmt.Sprint(g.answer.Get(headerWire)); said != fmt.Sprintf("[%d]", max(tt.own, 1)) {
 			t.Errorf("a node of version %d answers %s", tt.own, said)
+		}
+	}
+}
+
+// TestReleasedWireVersionsAreFrozen fails if a kind of stream message is added to, removed from or moved between the wire versions of
+// releases. Add a row when a version is released, and never edit an existing row.
+func TestReleasedWireVersionsAreFrozen(t *testing.T) {
+	t.Parallel()
+	current := map[uint8][]int{}
+	for kind, version := range since {
+		current[version] = append(current[version], kind)
+	}
+	for version, want := range map[uint8][]int{
+		1: {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13},
+		2: {14, 15, 16, 19, 21, 22, 23, 24, 25, 26, 27, 28, 29},
+		3: {30},
+		4: {31},
+		5: {},
+	} {
+		if got := current[version]; !slices.Equal(got, want) {
+			t.Errorf("wire version %d is released, so its kinds must not change; new kinds belong to the newest version\n got: %v\nwant: %v", version, got, want)
 		}
 	}
 }
