@@ -4,6 +4,7 @@ package frozen
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/gob"
 	"encoding/hex"
 	"errors"
@@ -35,7 +36,11 @@ type recording struct {
 	Batches [][]byte
 	Results []uint32 // a checksum for each batch
 	State   chat.Hash
+	Rows    int // in that state; 0 in the recording of 0.4.0, whose logs are all small
 }
+
+// shortRowsMax is the size of the largest state that a run with -short builds. The few larger ones take most of the time.
+const shortRowsMax = 10_000
 
 // apply applies batches to an empty Raft group, up to the first one that the state machine cannot apply.
 func apply(t *testing.T, batches [][]byte) (out recording, results [][]fsm.Result, err error) {
@@ -54,6 +59,7 @@ func apply(t *testing.T, batches [][]byte) (out recording, results [][]fsm.Resul
 	}
 	out.State, err = fsm.Fingerprint(store, group)
 	must(t, err)
+	out.Rows = store.Len()
 	return out, results, nil
 }
 
@@ -64,6 +70,9 @@ func TestReleasedLogsHaveTheSameOutcome(t *testing.T) {
 	}
 	for _, path := range paths {
 		for n, want := range load(t, path) {
+			if testing.Short() && want.Rows > shortRowsMax {
+				continue
+			}
 			got, results, err := apply(t, want.Batches)
 			same := 0
 			for same < len(got.Results) && got.Results[same] == want.Results[same] {
@@ -92,7 +101,10 @@ func load(t *testing.T, path string) (logs []recording) {
 	return logs
 }
 
-// TestRecord runs in the source tree of a release.
+// identity distinguishes logs by their batches.
+func (r recording) identity() [sha256.Size]byte { return sha256.Sum256(bytes.Join(r.Batches, nil)) }
+
+// TestRecord runs at the root of a release's source tree. It omits the logs that the recordings of earlier releases have.
 func TestRecord(t *testing.T) {
 	if *captured == "" {
 		t.Skip("only testdata/record.sh runs this")
@@ -106,6 +118,14 @@ func TestRecord(t *testing.T) {
 		texts = append(texts, string(content))
 	}
 	slices.Sort(texts)
+	earlier, err := filepath.Glob("test/frozen/testdata/*.zst")
+	must(t, err)
+	known := map[[sha256.Size]byte]bool{}
+	for _, path := range earlier {
+		for _, log := range load(t, path) {
+			known[log.identity()] = true
+		}
+	}
 	var logs []recording
 	for i, text := range texts {
 		if i+1 < len(texts) && strings.HasPrefix(texts[i+1], text) {
@@ -119,8 +139,8 @@ func TestRecord(t *testing.T) {
 		}
 		// Some tests apply malformed batches, or begin with rows that no batch wrote.
 		valid, _, _ := apply(t, batches)
-		if log, _, err := apply(t, valid.Batches); err == nil && len(log.Batches) > 0 {
-			logs = append(logs, log)
+		if log, _, err := apply(t, valid.Batches); err == nil && len(log.Batches) > 0 && !known[log.identity()] {
+			logs, known[log.identity()] = append(logs, log), true
 		}
 	}
 	var out bytes.Buffer

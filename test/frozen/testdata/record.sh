@@ -17,6 +17,8 @@ go test -c -o record ./test/frozen
 
 cp "$here/capture.go" fsm
 sed -i -E 's/^func \((\w+) \*\w+\) Apply\(.*\{$/&\n\tcapture(\1, payload)/' fsm/group.go
-go test -count=1 -vet=off -skip Alloc ./fsm/conv/... ./fsm/user ./fsm/changes ./fsm/webhook
+go test -count=1 -vet=off -timeout 1h -skip Alloc ./fsm/...
+# Some commands, such as those for email, are applied only by the tests of services.
+go test -count=1 -vet=off -run 'Email|Verif|Reset|Import|Forget' ./service/account ./service/push ./node/jobs
 ./record -test.run TestRecord -test.v -captured "$CAPTURED"
 install -m 644 "$CAPTURED/logs.zst" "$here/$version.zst"
