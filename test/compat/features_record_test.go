@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/account/sso/ssotest"
+	"github.com/chatnode/chatnode/service/email/emailtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -40,10 +41,14 @@ func writeFeatures(t *testing.T, old release) {
 	if host, _ := os.Hostname(); host != "example" {
 		t.Fatalf("the host name %q would be stored in the test data; record on a host named \"example\"", host)
 	}
-	provider := ssotest.Start(t)
+	provider, smtp := ssotest.Start(t), emailtest.Start(t, emailtest.Options{})
 	r := recorder{t: t, dir: t.TempDir()}
 	r.c, r.n = featureProcess(t, old.binary, provider)
-	r.n.Start(t, "--push-allow", "127.0.0.1")
+	flags := []string{"--push-allow", "127.0.0.1"}
+	if old.level >= fsm.Level5 {
+		flags = append(flags, emailFlags(smtp)...)
+	}
+	r.n.Start(t, flags...)
 	r.c.WaitHealthy(t)
 
 	var recorded features
@@ -59,6 +64,9 @@ func writeFeatures(t *testing.T, old release) {
 	r.run("ann", "send", string(movedConv), "after the move")
 	r.writeThreadAndDrafts()
 	recorded.Recovery = r.writeEncrypted()
+	if old.level >= fsm.Level5 {
+		r.writeLevel5(smtp)
+	}
 	if old.level >= fsm.Level4 {
 		recorded.IncomingWebhook = r.writeLevel4()
 	}
@@ -67,7 +75,11 @@ func writeFeatures(t *testing.T, old release) {
 	recorded.Responses = readFeatures(t, r.c, r.n, old.level)
 	r.n.Stop(t)
 
-	recorded.Directory = contentOf(check(t, r.n))
+	if old.level == fsm.Level5 { // the check of 0.5.0 takes the key log of any user for damage, and then omits the hash
+		recorded.Directory = contentOf((&localNode{Node: r.n}).check(t))
+	} else {
+		recorded.Directory = contentOf(check(t, r.n))
+	}
 	noError(t, os.Rename(r.n.Dir, filepath.Join(r.dir, "data")))
 	if t.Failed() {
 		return
@@ -199,6 +211,10 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 		sources["channel"], sources["imported"] = source{operator, "conversation", "news"}, source{operator, "conversation", "lobby"}
 		sources["moderator"] = source{operator, "user", "ida"}
 	}
+	if level >= fsm.Level5 {
+		sources["large"], sources["extended"] = source{operator, "conversation", "town"}, source{operator, "conversation", "forum"}
+		sources["author"] = source{operator, "user", "yan"}
+	}
 	summaries := map[string]any{}
 	for name, e := range sources {
 		file := filepath.Join(r.dir, "exports", name+".jsonl")
@@ -214,7 +230,7 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 // downgraded, and keeps its data when the upgrade is finalized.
 func TestReleasedFeatures(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	sample{fsm.Level3}.eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < fsm.Level3 {
 			return

@@ -32,7 +32,7 @@ import (
 )
 
 // The archive features.tgz of a release holds what its binary wrote while using the features of
-// levels 3 and 4, as far as it has them (see features_record_test.go):
+// level 3 and later, as far as it has them (see features_record_test.go):
 //
 //	data/          the data directory of a single node
 //	backup/        a full backup and an increment
@@ -93,17 +93,20 @@ var featureReads = []featureRead{
 	{"ann", "/v1/account/files", "bytes"},
 	{"ann", "/v1/users/" + string(ssoUser), "Sam Stone"},
 	{"ann", "/v1/users/corp:1001", "Kim Berg"},
-	{operator, "/v1/admin/users", `"disabled":true`},
+	{operator, "/v1/admin/users", `"disabled":true`}, // ordered by Raft group, so name users whose order a restore keeps
 	{scimClient, "/scim/v2/Users", "kim@example.org"},
 	{scimClient, "/scim/v2/Users?filter=externalId+eq+%221002%22", `"active":false`},
 }
 
-// readFeatures returns the responses to featureReads, and from level 4 on to level4Reads.
+// readFeatures returns the responses to featureReads, and to the reads of each later level up to the given one.
 func readFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) map[string]any {
 	t.Helper()
 	all, reads := map[string]any{}, featureReads
 	if level >= fsm.Level4 {
 		reads = slices.Concat(reads, level4Reads)
+	}
+	if level >= fsm.Level5 {
+		reads = slices.Concat(reads, level5Reads)
 	}
 	for _, r := range reads {
 		text := strings.ReplaceAll(request{r.user, "GET", r.path, ""}.must(t, c, n), n.Client, "chat.example.org")
@@ -323,5 +326,8 @@ func continueFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node,
 	noError(t, errors.Join(ann.Close(), bob.Close()))
 	if want.level >= fsm.Level4 {
 		continueLevel4(t, c, n, want)
+	}
+	if want.level >= fsm.Level5 {
+		continueLevel5(t, c, n)
 	}
 }

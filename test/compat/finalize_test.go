@@ -65,10 +65,17 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 // enable the feature, and the older nodes must keep running.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
-	if level >= fsm.Level4 {
-		return // level 5 adds nothing that a client can ask for
+	if level >= fsm.Level5 {
+		return // level 6 adds nothing that a client can ask for
 	}
-	status, answer, err := ask(t, c, n, today, "PATCH", "/v1/conversations/tea", `{"post":"admins"}`)
+	status, answer, err := ask(t, c, n, today, "PATCH", "/v1/conversations/tea", `{"members_max":200}`)
+	if status != http.StatusBadRequest || !strings.Contains(answer, "level 5") {
+		t.Errorf("changing members_max on %s at level %d returned %d %s %v, want 400 and the required level", n.ID, level, status, answer, err)
+	}
+	if level >= fsm.Level4 {
+		return
+	}
+	status, answer, err = ask(t, c, n, today, "PATCH", "/v1/conversations/tea", `{"post":"admins"}`)
 	if status != http.StatusBadRequest || !strings.Contains(answer, "level 4") {
 		t.Errorf("setting post on %s at level %d returned %d %s %v, want 400 and the required level", n.ID, level, status, answer, err)
 	}

@@ -108,23 +108,29 @@ func recorded(t *testing.T, old release, name string) record {
 // ask sends an HTTP request as user, or without a token if user is empty.
 func ask(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, user chat.UserID, method, path, body string) (int, string, error) {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, n.URL()+path, strings.NewReader(body))
+	return request{user, method, path, body}.send(t, c, n, uuid.NewString())
+}
+
+// send is like [ask], with a given idempotency key.
+func (r request) send(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, key string) (int, string, error) {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), r.method, n.URL()+r.path, strings.NewReader(r.body))
 	if err != nil {
 		t.Fatal(err)
 	}
 	req.Close = true
 	req.Header.Set("Content-Type", "application/json")
-	if method != http.MethodGet {
-		req.Header.Set("Idempotency-Key", uuid.NewString())
+	if r.method != http.MethodGet {
+		req.Header.Set("Idempotency-Key", key)
 	}
-	switch user {
+	switch r.user {
 	case "":
 	case operator:
 		req.Header.Set("Authorization", "Bearer "+c.AdminToken(t))
 	case scimClient:
 		req.Header.Set("Authorization", "Bearer "+scimToken)
 	default:
-		req.Header.Set("Authorization", "Bearer "+c.Token(t, string(user)))
+		req.Header.Set("Authorization", "Bearer "+c.Token(t, string(r.user)))
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
@@ -173,8 +179,16 @@ func readJSON(t *testing.T, path string, into any) {
 	noError(t, json.Unmarshal(text, into))
 }
 
-// unpack extracts a .tgz archive of testdata into dir.
+// unpack extracts an archive of testdata into dir, without the node's saved time. With it, a node would take the age of the archive
+// for a jump of its clock, and be degraded once that exceeds 30 days.
 func unpack(t *testing.T, archive, dir string) {
+	t.Helper()
+	extract(t, archive, dir)
+	noError(t, errors.Join(os.RemoveAll(filepath.Join(dir, "clock")), os.RemoveAll(filepath.Join(dir, "data", "clock"))))
+}
+
+// extract extracts a .tgz archive into dir.
+func extract(t *testing.T, archive, dir string) {
 	t.Helper()
 	compressed, err := os.ReadFile(archive)
 	noError(t, err)

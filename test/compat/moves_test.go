@@ -3,7 +3,6 @@
 package compat
 
 import (
-	"os"
 	"testing"
 
 	"github.com/chatnode/chatnode/fsm"
@@ -13,11 +12,8 @@ import (
 // TestOldProgramsOverMoves: the commands of a release write and follow while their conversation moves to a new group.
 func TestOldProgramsOverMoves(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	sample{fsm.Level2}.eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if old.level == fsm.Level1 && os.Getenv("CHATNODE_SLOW") == "" {
-			t.Skip("SKIPPED: later releases use the same frames; set CHATNODE_SLOW=1")
-		}
 		c := clustertest.Start(t, clustertest.Config{Groups: 1, Replicas: 1})
 		n := c.Nodes[0]
 		talk := startTalk(t, c, old, "tea")

@@ -60,6 +60,9 @@ func writeDirectories(t *testing.T, old release) {
 			n.Start(t, "--push-enabled", "--push-allow", "127.0.0.1", "--storage-erase-within", "1m")
 			writeLevel1(t, c, n)
 			writeLevel2(t, c, n, service)
+			if old.level >= fsm.Level5 {
+				writeLevel5(t, c, n)
+			}
 			if old.level >= fsm.Level4 {
 				writeLevel4(t, c, n)
 			}
@@ -95,7 +98,7 @@ func writeSnapshot(t *testing.T, old release) {
 	}
 	dump := "dump"
 	if old.level >= fsm.Level3 {
-		dump = fmt.Sprint("dump", old.level) // packages moved in 0.3.0 and in 0.4.0
+		dump = fmt.Sprint("dump", min(old.level, fsm.Level4)) // packages moved in 0.3.0 and in 0.4.0
 	}
 	if err := run("", "sh", "-c", `"$0" "$1" > "$2"`, program(t, old, dump), filepath.Join(dir, "state"), to); err != nil {
 		t.Fatal(err)

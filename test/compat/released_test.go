@@ -9,9 +9,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
@@ -21,6 +23,23 @@ func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
 	eachStoredRelease(t, func(t *testing.T, r release) {
 		t.Helper()
+		r.prepare(t)
+		test(t, r)
+	})
+}
+
+// sample selects older releases by their feature levels, for a slow test that does much the same with each release.
+type sample []fsm.Level
+
+// eachRelease is like the function [eachRelease] in make check-extended. Otherwise it runs the test only with the newest release and those in s.
+func (s sample) eachRelease(t *testing.T, test func(*testing.T, release)) {
+	t.Helper()
+	all := releases(t)
+	eachStoredRelease(t, func(t *testing.T, r release) {
+		t.Helper()
+		if r != all[len(all)-1] && !slices.Contains(s, r.level) {
+			require.Extended(t)
+		}
 		r.prepare(t)
 		test(t, r)
 	})

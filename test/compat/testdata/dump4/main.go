@@ -1,5 +1,5 @@
 // Command dump4 writes the snapshot stream of Raft group 1 to standard output. It is built in the
-// source tree of release 0.4.0, so it uses the import paths of that release.
+// source tree of release 0.4.0 or later, so it uses the import paths of those releases.
 //
 // Usage: dump4 STATE-DIRECTORY > FILE
 package main
