@@ -197,6 +197,7 @@ func TestPrivateNotice(t *testing.T) {
 	s.sees("Tea at four: cy: Any oolong?")
 
 	s.switchLanguage(s.n.URL()+"/", "zh")
+	s.cachesCatalogs("zh.json") // so the page has stored the language for the worker
 	s.visit(s.n.URL() + "/console")
 	decryptingWorker(push)
 	s.sees("Tea at four: cy：Any oolong?")
