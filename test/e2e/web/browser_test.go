@@ -11,7 +11,10 @@ import (
 	"time"
 
 	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/css"
+	"github.com/chromedp/cdproto/dom"
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 	"go.uber.org/goleak"
@@ -75,6 +78,10 @@ func openTab(parent context.Context, t *testing.T, url string, w window, options
 	t.Helper()
 	ctx, cancel := browsertest.NewTab(parent, t, options...)
 	p := &person{t, ctx, cancel, w}
+	// chromedp turns these on, so the browser would report every stylesheet, request and WebSocket frame.
+	command(p, css.Disable, cdp.Empty{})
+	command(p, dom.Disable, cdp.Empty{})
+	command(p, network.Disable, cdp.Empty{})
 	p.resize(w)
 	// Without it a page that is not in front reads nothing.
 	command(p, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})

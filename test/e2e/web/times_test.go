@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/heapprofiler"
+	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/performance"
 	"github.com/chromedp/cdproto/runtime"
@@ -36,6 +37,12 @@ func ask[P, R any](p *person, c cdp.Command[P, R], params P) R {
 
 // slowNetwork is known to browsers by this name, and to cdproto by a newer one.
 var slowNetwork = cdp.Command[map[string]any, cdp.Empty]{Method: "Network.emulateNetworkConditions"}
+
+func (p *person) slowDownNetwork() {
+	p.t.Helper()
+	command(p, network.Enable, network.EnableParams{})
+	command(p, slowNetwork, map[string]any{"offline": false, "latency": 50, "downloadThroughput": 1 << 20, "uploadThroughput": 1 << 19})
+}
 
 // script is how long scripts of the page have run, in ms.
 func script(p *person) float64 {
@@ -82,7 +89,7 @@ func TestTimesOfPrivate(t *testing.T) {
 	ann.do("says", ".conv:has([aria-label=Encrypted])", "Order 119")
 	p.resize(phone())
 	command(p, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: 4})
-	command(p, slowNetwork, map[string]any{"offline": false, "latency": 50, "downloadThroughput": 1 << 20, "uploadThroughput": 1 << 19})
+	p.slowDownNetwork()
 	ask(p, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: arrivalJS})
 	const turns = 21 // single times differ by more than the goal
 	anew := func(path string) {
@@ -139,7 +146,7 @@ func measure(t *testing.T, ann *person, url string) {
 	call[bool](ann, "newest")
 	ann.resize(phone())
 	command(ann, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: 4})
-	command(ann, slowNetwork, map[string]any{"offline": false, "latency": 50, "downloadThroughput": 1 << 20, "uploadThroughput": 1 << 19})
+	ann.slowDownNetwork()
 	ask(ann, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: arrivalJS})
 	ann.visit(url + "/c/orders")
 	arrival := run[map[string]float64](ann, `person.until(() => "live" in arrival && arrival)`)
