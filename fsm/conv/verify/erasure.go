@@ -76,6 +76,7 @@ func (v *verifier) checkAuthors() error {
 		}
 		return true, nil
 	})
+	delete(unlisted, chat.KeyLogUser(v.row.ID)) // a key log has neither messages to erase nor a read state row
 	for user, seq := range unlisted {
 		if mark, ok, err := rows.ReadMark(v.r, v.group, user, v.row.ID); !ok || mark.OfDeleted() {
 			return cmp.Or(err, v.broken("the sender of an entry is missing from the list of authors", "seq", seq))
