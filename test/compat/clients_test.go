@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -13,7 +14,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -33,6 +33,9 @@ var notForToday = []string{
 	"v0.4.0/TestUpgrade",
 	"v0.4.0/TestNewClustersBeginAtTheNewestLevel",
 	"v0.4.0/TestKeptTextIsNoticed",
+	"v0.5.0/TestUpgrade",
+	"v0.5.0/TestNewClustersBeginAtTheNewestLevel",
+	"v0.5.0/TestKeptTextIsNoticed",
 }
 
 // reworded lists pairs of an old and a new wording. Messages for people may change between releases,
@@ -77,23 +80,39 @@ func testBinary(t *testing.T, old release, pkg string) string {
 	return old.build(t, fmt.Sprintf("%s-%08x.test", filepath.Base(pkg), sum.Sum32()), "test", "-c", "-tags=e2e", "-vet=off", "-overlay", overlay, pkg)
 }
 
+// unchanged reports whether the file that defines a test of the release is still the same in this tree.
+func unchanged(t *testing.T, old release, pkg, test string) bool {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
+	noError(t, err)
+	return slices.ContainsFunc(files, func(file string) bool {
+		released, err := os.ReadFile(file)
+		noError(t, err)
+		current, _ := os.ReadFile(filepath.Join("../..", pkg, filepath.Base(file))) // a deleted file counts as changed
+		return bytes.Contains(released, []byte("func "+test+"(")) && bytes.Equal(released, current)
+	})
+}
+
 // TestOldClients runs the released version's own tests of real processes against today's
 // binary: its SDK, its pages and programs, and what it expects of commands and nodes.
+//
+// Most of these tests are the same in every release. CI therefore runs only those of the newest
+// release, and omits its tests of nodes while this tree has them unchanged.
 func TestOldClients(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	const clients, nodes = "./test/e2e/clients", "./test/e2e/node"
+	sample{}.eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if old.level == fsm.Level1 && os.Getenv("CHATNODE_SLOW") == "" {
-			t.Skip("SKIPPED: later releases have most of these tests too; set CHATNODE_SLOW=1")
-		}
-		for _, pkg := range []string{"./test/e2e/clients", "./test/e2e/node"} {
+		for _, pkg := range []string{clients, nodes} {
 			binary := testBinary(t, old, pkg)
 			tests := func(t *testing.T, flag string) string {
 				t.Helper()
 				cmd := exec.CommandContext(t.Context(), binary, flag)
 				cmd.Dir = filepath.Join(old.tree, pkg)
 				// The old tests pass their environment on to nodes, which warn about unknown CHATNODE_ variables.
-				cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, require.Env+"=") })
+				cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
+					return strings.HasPrefix(v, require.Env+"=") || strings.HasPrefix(v, require.ExtendedEnv+"=")
+				})
 				cmd.Env = append(cmd.Env, clustertest.BinEnv+"="+clustertest.Binary(t))
 				out, err := cmd.CombinedOutput()
 				if err != nil {
@@ -106,6 +125,9 @@ func TestOldClients(t *testing.T) {
 					continue
 				}
 				t.Run(name, func(t *testing.T) { // a process for each: in one they would wait in turn
+					if pkg == nodes && unchanged(t, old, pkg, name) {
+						require.Extended(t)
+					}
 					t.Parallel()
 					tests(t, "-test.run=^"+name+"$")
 				})
