@@ -35,7 +35,7 @@ slow: build ## run all Go tests, including the long ones that CI omits
 
 check: test test-integration test-web test-system ## run all test tiers that CI runs
 
-check-extended: ## run what CI omits: the older releases' own tests, further seeds and further browsers
+check-extended: ## run what CI omits: more tests with older releases, more browsers and the packages of the latest release
 	@scripts/test.sh extended
 
 vet: ## run go vet and check the formatting

@@ -10,6 +10,8 @@ cd "$(dirname "$0")/.."
 source scripts/steps.sh
 
 export GORACE=atexit_sleep_ms=0
+# The compiler and the linker need a quarter less CPU time if they rarely collect garbage. Their output is the same.
+quick_tools='-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
 
 # Every package that is in none of these three lists belongs to the integration tier, so a new
 # package cannot be left out.
@@ -48,7 +50,7 @@ except() {
 }
 
 go_test() {
-	go test -tags e2e -vet=off -count=1 -p 2 -parallel 4 -timeout 30m "$@" # the linter runs go vet
+	go test "$quick_tools" -tags e2e -vet=off -count=1 -p 2 -parallel 4 -timeout 30m "$@" # the linter runs go vet
 }
 
 race_test() {
@@ -84,7 +86,7 @@ run_selected() {
 
 # The variant is the second binary of test/e2e/clustertest. Tests that waited for its build would time out.
 build() {
-	go build -o bin/ ./cmd/... && go build -tags nextlevel,chaoscontrol -o bin/chatnode-variant ./cmd/chatnode
+	go build "$quick_tools" -o bin/ ./cmd/... && go build "$quick_tools" -tags nextlevel,chaoscontrol -o bin/chatnode-variant ./cmd/chatnode
 }
 
 lint() {
@@ -105,7 +107,7 @@ web_check() {
 
 fast() {
 	local tags=''
-	step fast go test -short -vet=off $(list ./... | except "${later_packages[@]}")
+	step fast go test "$quick_tools" -short -vet=off $(list ./... | except "${later_packages[@]}")
 }
 
 integration() {
@@ -140,7 +142,7 @@ system() {
 
 extended() {
 	export CHATNODE_EXTENDED=1
-	step extended run_selected "$(tests_with 'require[.](Is)?Extended[(]' $(list ./...))"
+	step extended run_selected "$(tests_with 'require[.]Extended[(]' $(list ./...))"
 }
 
 case ${1:-} in

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -39,6 +40,9 @@ func TestStoredDirectories(t *testing.T) {
 		t.Helper()
 		eachDirectory(t, func(t *testing.T, logKind, name string) {
 			t.Helper()
+			if logKind != "segment" { // not the default
+				require.Long(t)
+			}
 			n := newLocalNode(t, logKind)
 			unpack(t, stored(old, name+".tgz"), n.Dir)
 			got, want := contentOf(n.check(t)), recorded(t, old, name)

@@ -44,16 +44,11 @@ func Long(tb testing.TB) {
 // ExtendedEnv is the environment variable that enables the tests which CI omits. `make check-extended` sets it to 1.
 const ExtendedEnv = "CHATNODE_EXTENDED"
 
-// IsExtended reports whether this is a run of `make check-extended`, in which a randomized test tries more seeds.
-func IsExtended() bool {
-	return os.Getenv(ExtendedEnv) == "1"
-}
-
 // Extended skips the test except in `make check-extended`. Call it in tests that repeat what CI already tests,
 // with an older release, another browser or further seeds.
 func Extended(tb testing.TB) {
 	tb.Helper()
-	if !IsExtended() {
+	if os.Getenv(ExtendedEnv) != "1" {
 		tb.Skip("make check-extended runs this test")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/shard/store/seglog"
 	"github.com/chatnode/chatnode/shard/store/storetest"
@@ -26,6 +27,9 @@ func TestLog(t *testing.T) {
 		{"one segment", seglog.Options{SegmentBytes: 8 << 20}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			if tt.opts.FilesMax == 0 {
+				require.Long(t)
+			}
 			storetest.RunLog(t, func(tb testing.TB) storetest.Opener {
 				tb.Helper()
 				dir := tb.TempDir()

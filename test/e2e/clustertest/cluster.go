@@ -273,7 +273,7 @@ func (c *Cluster) end(tb testing.TB) {
 		tb.Logf("last lines of %s:\n%s", n.ID, n.Tail(30))
 	}
 	if keep := os.Getenv(KeepEnv); keep != "" {
-		to := filepath.Join(keep, filepath.Base(tb.Name())+time.Now().Format("-150405"))
+		to := filepath.Join(keep, tb.Name(), "nodes"+time.Now().Format("-150405.000"))
 		if err := os.CopyFS(to, os.DirFS(c.dir)); err != nil {
 			tb.Logf("keep: %v", err)
 			return

@@ -7,7 +7,6 @@ import (
 	_ "embed"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,13 +20,15 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
-	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 )
+
+func TestMain(m *testing.M) { os.Exit(browsertest.Suite{M: m}.Run()) }
 
 //go:embed testdata/reader.js
 var readerJS string
 
-// patience limits the browser's whole life, so that a page that never shows its results fails the test.
+// patience limits the tab's whole life, so that a page that never shows its results fails the test.
 const patience = 5 * time.Minute
 
 // browser is a Chromium tab that shows the site at base.
@@ -36,26 +37,12 @@ type browser struct {
 	base string
 }
 
-// startBrowser starts Chromium. The test fails if a page logs an error or requests anything outside base.
+// startBrowser opens a tab. The test fails if a page logs an error or requests anything outside base.
 func startBrowser(t *testing.T, base string) browser {
 	t.Helper()
-	options := []chromedp.ExecAllocatorOption{
-		chromedp.ExecPath(chromiumPath(t)), chromedp.WSURLReadTimeout(patience),
-		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.*"),
-	}
-	for flag := range strings.FieldsSeq(`headless no-sandbox disable-gpu no-first-run disable-dev-shm-usage hide-scrollbars
-		disable-background-networking disable-component-update disable-sync no-proxy-server`) {
-		options = append(options, chromedp.Flag(flag, true))
-	}
-	limit, release := context.WithTimeout(context.Background(), patience)
-	alloc, stop := chromedp.NewExecAllocator(limit, options...)
-	ctx, cancel := chromedp.NewContext(alloc)
-	t.Cleanup(func() {
-		_ = chromedp.Cancel(ctx) // waits for the browser's end
-		cancel()
-		stop()
-		release()
-	})
+	tab, _ := browsertest.NewTab(browsertest.Chromium(t), t)
+	ctx, cancel := context.WithTimeout(tab, patience)
+	t.Cleanup(cancel)
 	err := chromedp.Listen(ctx, func(event any) {
 		switch e := event.(type) {
 		case *network.EventRequestWillBeSent:
@@ -75,16 +62,6 @@ func startBrowser(t *testing.T, base string) browser {
 		t.Fatal(err)
 	}
 	return browser{ctx, base}
-}
-
-func chromiumPath(t *testing.T) string {
-	t.Helper()
-	for _, name := range []string{"chromium-browser", "google-chrome"} {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
-		}
-	}
-	return require.Program(t, "chromium")
 }
 
 func (b browser) visit(t *testing.T, path string) {
