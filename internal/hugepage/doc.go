@@ -5,5 +5,5 @@
 // Invariants:
 //
 //	P1  Huge pages are best effort. If they are unavailable, everything works as it would without them.
-//	P2  Enabling them commits no memory.
+//	P2  Enabling them commits only a few MiB.
 package hugepage

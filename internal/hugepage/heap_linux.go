@@ -20,7 +20,7 @@ const overcommitPath = "/proc/sys/vm/overcommit_memory"
 // called. That is best done before there is much in the heap.
 //
 // The runtime cannot be asked for it, but it never gives addresses back. So the heap
-// is made to grow to its future size by an allocation that nobody touches, which is
+// is made to grow to its future size by allocations that nobody touches, which are
 // advised and then collected: the advice stays with the addresses.
 func Heap() error { return advised() }
 
@@ -28,10 +28,27 @@ var advised = sync.OnceValue(func() error {
 	if err := reservable(heapBytes); err != nil {
 		return err
 	}
-	err := unix.Madvise(make([]byte, heapBytes), unix.MADV_HUGEPAGE)
+	err := advise()
 	debug.FreeOSMemory() // or the runtime would return by and by what it thinks is in use
 	return err
 })
+
+// pieceBytes limits the memory that [advise] commits. The runtime clears all of an allocation if any of its pages was used before.
+const pieceBytes = 4 << 20
+
+func advise() error {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // a collection would allocate between the pieces, which leaves gaps
+	pieces := make([][]byte, heapBytes/pieceBytes)
+	for i := range pieces {
+		pieces[i] = make([]byte, pieceBytes)
+	}
+	for _, piece := range pieces {
+		if err := unix.Madvise(piece, unix.MADV_HUGEPAGE); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 var errCounted = errors.New("strict overcommit is enabled (vm.overcommit_memory), so address space reserved for huge pages would count as used memory")
 

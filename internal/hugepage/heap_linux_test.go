@@ -2,6 +2,7 @@ package hugepage
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
 // TestHeap looks at what the kernel says of the addresses that are given out after
@@ -18,10 +21,17 @@ func TestHeap(t *testing.T) {
 	if _, err := os.Stat("/sys/kernel/mm/transparent_hugepage"); err != nil {
 		t.Skip("SKIPPED: this kernel has no transparent huge pages")
 	}
+	// Leave the free pages at the end of the heap dirty. The runtime clears all of an allocation that begins in them.
+	runtime.KeepAlive(bytes.Repeat([]byte{1}, 1<<20))
+	runtime.GC()
+	before := peakKiB(t)
 	if err := Heap(); errors.Is(err, errCounted) {
 		t.Skip("SKIPPED:", err)
 	} else if err != nil {
 		t.Fatal(err)
+	}
+	if grown := peakKiB(t) - before; grown > 128<<10 {
+		t.Errorf("the peak resident size has grown by %d KiB", grown)
 	}
 	if m := mappingOf(t, &make([]byte, 8<<20)[4<<20]); m.residentKiB > 64<<10 {
 		t.Errorf("%d KiB of the heap are in memory before anything is in it", m.residentKiB)
@@ -36,6 +46,15 @@ func TestHeap(t *testing.T) {
 		}
 	}
 	runtime.KeepAlive(kept)
+}
+
+func peakKiB(t *testing.T) int64 {
+	t.Helper()
+	var usage unix.Rusage
+	if err := unix.Getrusage(unix.RUSAGE_SELF, &usage); err != nil {
+		t.Fatal(err)
+	}
+	return int64(usage.Maxrss) //nolint:unconvert // it has 32 bits on some processors
 }
 
 func TestReservable(t *testing.T) {
