@@ -50,7 +50,7 @@ except() {
 }
 
 go_test() {
-	go test "$quick_tools" -tags e2e -vet=off -count=1 -p 2 -parallel 4 -timeout 30m "$@" # the linter runs go vet
+	go test "$quick_tools" -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout 30m "$@" # the linter runs go vet
 }
 
 race_test() {
@@ -130,7 +130,7 @@ integration() {
 
 web() {
 	step web-check web_check
-	step chromium go_test -parallel 3 -skip "$system_browser_tests" "${web_packages[@]}"
+	step chromium go_test -p 2 -parallel 3 -skip "$system_browser_tests" "${web_packages[@]}"
 }
 
 system() {

@@ -90,13 +90,14 @@ func TestReleasedNamesResolve(t *testing.T) {
 		}
 		list = append(list, commands...)
 	}
+	root := rootCommand(new(cli.App))
 	for line := range strings.Lines(string(list)) {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
 		path, _, _ := strings.Cut(line, " -")
 		names := strings.Fields(path)
-		cmd, rest, err := rootCommand(new(cli.App)).Find(names)
+		cmd, rest, err := root.Find(names)
 		if err != nil || len(rest) > 0 {
 			t.Errorf("chatnode %s no longer resolves: %v", path, err)
 			continue

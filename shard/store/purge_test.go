@@ -155,7 +155,7 @@ func TestPurgeCost(t *testing.T) {
 // Purges are mixed with flushes, compactions over several levels, interruptions and restarts.
 func TestPurgeRandomized(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(2) {
+	for seed := range seeds(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			const rows = 1500
 			h, rng := newPurgeModel(t), rand.New(rand.NewPCG(seed, 1))

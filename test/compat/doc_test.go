@@ -12,9 +12,14 @@
 package compat
 
 import (
+	"os"
 	"testing"
 
 	"go.uber.org/goleak"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	// With huge pages, releases up to 0.5.0 clear 1 GiB of memory at most starts, and these tests start them hundreds of times.
+	os.Setenv("CHATNODE_MEMORY_HUGE_PAGES", "false")
+	goleak.VerifyTestMain(m)
+}
