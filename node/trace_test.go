@@ -144,6 +144,7 @@ func TestTraces(t *testing.T) {
 
 // A port that answers, and is no collector.
 func TestTracesWithoutCollector(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	other, _ := served(t)
 	c := valid(t)

@@ -22,8 +22,11 @@ fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in 
 system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 
 # The fast tier leaves these packages to the integration tier: the project's own tools, and suites
-# that consist almost entirely of long tests. Building them would take much longer than their short tests.
-later_packages=(./bench/... ./cmd/chatbench ./internal/testkit/... ./web/bundle ./test/{access,described,platforms,private})
+# that take much longer to build than their short tests take to run.
+later_packages=(
+	./bench/... ./cmd/chatbench ./internal/{testkit/...,wiregen} ./service/push/pushtest ./web/bundle
+	./service/account/sso ./test/{access,described,platforms,private,sdk}
+)
 # The race detector runs on the concurrent packages except these, which inspect the source tree,
 # start no goroutines (test/arch enforces that for the state machines), or test separate processes.
 no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/check)
@@ -107,7 +110,8 @@ web_check() {
 
 fast() {
 	local tags=''
-	step fast go test "$quick_tools" -short -vet=off $(list ./... | except "${later_packages[@]}")
+	local packages_at_once=$(($(getconf _NPROCESSORS_ONLN) + 1)) # some tests mostly wait
+	step fast go test "$quick_tools" -short -vet=off -p "$packages_at_once" $(list ./... | except "${later_packages[@]}")
 }
 
 integration() {

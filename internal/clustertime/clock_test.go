@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 const (
@@ -156,6 +158,7 @@ func TestMinorityNeverChangesTheTime(t *testing.T) {
 }
 
 func TestTwoClocksKeepTheEarlierAgreement(t *testing.T) {
+	require.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		all := startCluster(t, 2)
 		all[0].set(years)

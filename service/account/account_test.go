@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
 )
@@ -145,6 +146,7 @@ func TestStrangersLearnNothing(t *testing.T) {
 }
 
 func TestGuessingTakesTime(t *testing.T) {
+	require.Long(t)
 	h := open(t, account.Open)
 	h.register("ann")
 	device := account.Device{Address: "b"}
@@ -464,6 +466,7 @@ func (s *sockets) SignOut(id user.SessionID, _ time.Time) {
 
 // TestSocketsOfEndedSessionsAreClosed, and no others.
 func TestSocketsOfEndedSessionsAreClosed(t *testing.T) {
+	require.Long(t)
 	h := open(t, account.Open)
 	s := &sockets{live: map[user.SessionID]bool{}, out: make(chan user.SessionID, 9)}
 	for _, name := range []string{"ann", "bob"} {
@@ -487,6 +490,7 @@ func TestSocketsOfEndedSessionsAreClosed(t *testing.T) {
 
 // TestTokensOfOthersAreCheckedTogether: one read tells of all idle connections, where a read for each would keep a node busy.
 func TestTokensOfOthersAreCheckedTogether(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	h := open(t, account.Open)
 	s := &sockets{live: map[user.SessionID]bool{}, out: make(chan user.SessionID, 9)}

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
@@ -281,6 +282,7 @@ func TestResetRequestsRevealAndChangeNothing(t *testing.T) {
 }
 
 func TestMailFailures(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	m := openMailing(t)
 	m.smtp.Refuse("typo@example.org", "550 5.1.1 No such user")

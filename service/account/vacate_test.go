@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -102,6 +103,7 @@ func TestInvitedMembersAreShown(t *testing.T) {
 
 // TestVacateKeepsTheRowsRight draws histories in which a name is added, mentioned in threads, removed and vacated again and again.
 func TestVacateKeepsTheRowsRight(t *testing.T) {
+	require.Long(t)
 	for seed := range uint64(20) {
 		rng, h := rand.New(rand.NewPCG(seed, 0)), open(t, account.Open)
 		h.addsDan()

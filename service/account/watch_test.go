@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
 	"github.com/chatnode/chatnode/shard"
@@ -343,6 +344,7 @@ func (c *cluster) disturb(t *testing.T) {
 // A connection must be closed within five seconds after reads can see its revocation. As with any read from a leader, an outdated response
 // from a deposed leader restarts that time, but must not hide the revocation for good.
 func TestRevocationBoundUnderFaults(t *testing.T) {
+	require.Long(t)
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { revokeUnderFaults(t, rand.New(rand.NewPCG(seed, 0))) })

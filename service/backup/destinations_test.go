@@ -28,6 +28,7 @@ import (
 
 // TestAllDestinations backs up to each kind of destination, with and without encryption, and restores from it.
 func TestAllDestinations(t *testing.T) {
+	require.Long(t)
 	server := s3test.Start(t)
 	for _, encrypted := range []bool{false, true} {
 		for kind, dest := range map[string]string{

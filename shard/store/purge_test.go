@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -117,6 +118,7 @@ func (h *purgeModel) purge() int64 {
 }
 
 func TestPurgeCost(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	const rows, layers = 9000, 3
 	h := newPurgeModel(t)
