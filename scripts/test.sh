@@ -25,6 +25,7 @@ system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 # that take much longer to build than their short tests take to run.
 later_packages=(
 	./bench/... ./cmd/chatbench ./internal/{testkit/...,wiregen} ./service/push/pushtest ./web/bundle
+	./cmd/chatnode/internal/{admin,cli,server,user} ./shard/store/{boltlog,pebblelog}
 	./service/account/sso ./test/{access,described,platforms,private,sdk}
 )
 # The race detector runs on the concurrent packages except these, which inspect the source tree,
