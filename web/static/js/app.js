@@ -198,7 +198,7 @@ function App({ taken }) {
       nodes.discover();
     });
   }, []);
-  useEffect(() => model && keepPageSoon(), [model?.status.now]); // each new connection makes up for a failed attempt
+  useEffect(() => model && keepPageSoon(model), [model]);
   const ended = model?.status.now === "unauthenticated";
   useEffect(() => {
     if (!ended) return;

@@ -6,10 +6,23 @@ import { lazy } from "../ui/lazy.js";
 const loadAfter = 2000; // ms; the conversations come first
 const InstallPrompt = lazy(() => import("./install-prompt.js"), "InstallPrompt");
 
-/** Starts the service worker after a short delay, and returns a function that cancels the start. */
-export function keepPageSoon() {
-  const timer = setTimeout(() => import("./keep-page.js").then(({ keepPage }) => keepPage(), () => {}), loadAfter);
-  return () => clearTimeout(timer);
+/**
+ * Starts the service worker after a short delay, and again after each new connection, which makes up for a failed attempt.
+ * Returns a function that stops this.
+ * @param {import("../state/model.js").Model} model
+ */
+export function keepPageSoon({ client }) {
+  let timer;
+  const soon = () => {
+    clearTimeout(timer);
+    timer = setTimeout(() => import("./keep-page.js").then(({ keepPage }) => keepPage(), () => {}), loadAfter);
+  };
+  const stop = client.on("state", soon);
+  soon();
+  return () => {
+    stop();
+    clearTimeout(timer);
+  };
 }
 
 export function Install() {
