@@ -100,7 +100,7 @@ func (w Grow) Run(ctx context.Context, r *Run) error {
 	defer closeClients()
 	if w.Changes {
 		var err error
-		if g.consumer, err = consumer.Start(ctx, r.Target.Backend(), r.Seed); err != nil {
+		if g.consumer, err = consumer.Start(ctx, r.Target.Backend(), r.Seed, 1); err != nil {
 			return err
 		}
 		defer g.consumer.Stop()

@@ -8,9 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 
-	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/internal/testkit/fault"
 	"github.com/chatnode/chatnode/internal/testkit/fault/disk"
 	"github.com/chatnode/chatnode/internal/testkit/fault/faultfs"
@@ -34,9 +33,6 @@ type cluster struct {
 	keys    launch.Keys
 	nextID  int
 	groups  int // of conversations, as of the heal
-
-	mu         sync.Mutex // guards rejections
-	rejections []check.Rejection
 }
 
 // newCluster prepares the places. Close takes them back, also after an error.
@@ -119,7 +115,7 @@ func (c *cluster) start(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := c.awaitReplicas(ctx, c.replicas()); err != nil {
+	if err := c.AwaitReplicas(ctx, c.replicas()); err != nil {
 		return err
 	}
 	return c.startFrontends(ctx)
@@ -128,31 +124,23 @@ func (c *cluster) start(ctx context.Context) error {
 // replicas is how many of each group there are when all is well.
 func (c *cluster) replicas() int { return min(3, len(c.nodes)) }
 
-// addresses are the client ports of the front-ends, or of the nodes where there are none.
-func (c *cluster) addresses() []string {
-	var res []string
-	at := c.nodes
-	if len(c.fronts) > 0 {
-		at = c.fronts
-	}
-	for _, n := range at {
-		res = append(res, n.client)
+// running are the nodes that can be asked.
+func (c *cluster) running() []launch.Address { return workload.Running(places(c.nodes)) }
+
+func places(nodes []*node) (res []workload.Place) {
+	for _, n := range nodes {
+		res = append(res, workload.Place{Node: n.ID(), Client: n.client, Running: n.process() != nil, Data: os.DirFS(n.data())})
 	}
 	return res
 }
 
-// running are the nodes that can be asked.
-func (c *cluster) running() []launch.Address { return addresses(c.nodes) }
-
-// addresses gives those of processes that run.
-func addresses(of []*node) []launch.Address {
-	var res []launch.Address
-	for _, n := range of {
-		if n.process() != nil {
-			res = append(res, launch.Address{Node: n.ID(), URL: "http://" + n.client})
-		}
+// forWorkload describes the cluster to its clients.
+func (c *cluster) forWorkload() workload.Cluster {
+	return workload.Cluster{
+		Dial: c.dial, Secret: c.keys.Secret, Replicas: c.replicas(),
+		Nodes:     func() []workload.Place { return places(c.nodes) },
+		Frontends: func() []workload.Place { return places(c.fronts) },
 	}
-	return res
 }
 
 // heal takes back every fault that is not a process: networks, files, disks.
@@ -216,34 +204,12 @@ func missing(cfg Config) string {
 	return strings.Join(lacks, "; ")
 }
 
-// awaitReplicas waits until every group has a leader and so many voters.
-func (c *cluster) awaitReplicas(ctx context.Context, voters int) error {
-	return launch.Until(ctx, fmt.Sprintf("every group with %d voters and a leader", voters), func() error {
-		s, err := c.Status(ctx)
-		if err != nil {
-			return err
-		}
-		for _, g := range s.Groups {
-			if n := runningVoters(g); g.Leader == "" || n < voters {
-				return fmt.Errorf("group %d has leader %q and %d voters", g.Group, g.Leader, n)
-			}
-		}
-		if len(s.Groups) == 0 {
-			return errors.New("no groups")
-		}
-		return nil
-	})
-}
-
 // leader gives the node that leads the group numbered pick (taken modulo their
 // number), or nil when nobody knows.
 func (c *cluster) leader(ctx context.Context, pick int) *node {
-	s, err := c.Status(ctx)
-	if err != nil || len(s.Groups) == 0 {
-		return nil
-	}
+	id := c.Leader(ctx, pick)
 	for _, n := range c.nodes {
-		if n.ID() == s.Groups[pick%len(s.Groups)].Leader {
+		if n.ID() == id {
 			return n
 		}
 	}

@@ -2,9 +2,11 @@ package chaos
 
 import (
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/internal/valid"
+	"github.com/chatnode/chatnode/bench/workload"
 )
 
 // Config describes one run. Start from [DefaultConfig].
@@ -101,4 +103,22 @@ func (c Config) needs() needs {
 		n.moves = n.moves || f.needs.moves
 	}
 	return n
+}
+
+// workload returns the configuration of the clients.
+func (c Config) workload() workload.Config {
+	w := workload.DefaultConfig()
+	w.Seed, w.Load, w.Liveness, w.EraseWithin, w.Logger = c.Seed, c.Load, c.Liveness, eraseWithin, c.Logger
+	w.Clients, w.Conversations, w.Guests, w.Rate, w.TextBytesMax = c.Clients, c.Conversations, c.Guests, c.Rate, c.TextBytesMax
+	w.SlotMoves, w.Keyless = c.needs().moves, onlyBetweenNodes(c.Faults)
+	if !c.Changes {
+		w.Features = without(w.Features, workload.Changes)
+	}
+	return w
+}
+
+// onlyBetweenNodes reports whether the faults can delay a request only after a node has received it. Only then does a client need no
+// idempotency keys.
+func onlyBetweenNodes(faults []string) bool {
+	return !slices.ContainsFunc(faults, func(f string) bool { return f != "one-way" && f != "bridge" && f != "split" })
 }

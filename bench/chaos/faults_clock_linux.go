@@ -1,26 +1,14 @@
 package chaos
 
 import (
-	"bytes"
-	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
-	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
-	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-const (
-	year      = 365 * 24 * time.Hour
-	retention = 90 * 24 * time.Hour
-)
+const year = 365 * 24 * time.Hour
 
 // clockOffset returns the error of the next wrong clock. A run takes the offsets in turn, and its seed selects the first one.
 func (x *env) clockOffset() time.Duration {
@@ -69,43 +57,4 @@ func (x *env) correctClock(n *node) error {
 	}
 	x.note("clock of %s is right again", n.ID())
 	return clock.Jump(p.PID(), 0)
-}
-
-// retain gives a conversation a retention period that can end during the run only by a wrong clock.
-func (l *load) retain(ctx context.Context, conv string) error {
-	id, ms := client.NewID().String(), retention.Milliseconds()
-	op := &check.Op{Kind: check.Amend, Conv: conv, User: owner, MsgID: id, Sum: amendSum(chat.Edit, owner, id, 1, fmt.Sprintf(`{"retention_ms":%d}`, ms))}
-	l.insist(ctx, op, 0, http.MethodPatch, "/v1/conversations/"+conv, launch.Token(l.c.keys.Secret, owner, ""), map[string]int64{"retention_ms": ms})
-	if op.Outcome != check.OK {
-		return fmt.Errorf("set the retention period of %s: the outcome is %s", conv, op.Outcome)
-	}
-	l.retained = append(l.retained, conv)
-	return nil
-}
-
-func (l *load) clockRun() check.ClockRun {
-	l.c.mu.Lock()
-	defer l.c.mu.Unlock()
-	return check.ClockRun{Start: l.start, Retained: l.retained, Reader: auditor, Rejections: slices.Clone(l.c.rejections)}
-}
-
-// revokedKey marks the context of requests whose session may have been revoked. All other requests have valid credentials.
-type revokedKey struct{}
-
-// tokenWatch records the responses that reject a token. It reads them from the connection, because the SDKs hide some by retrying.
-type tokenWatch struct {
-	net.Conn
-	c *cluster
-}
-
-func (w tokenWatch) Read(b []byte) (int, error) {
-	n, err := w.Conn.Read(b)
-	if i := bytes.Index(b[:n], []byte(`"code":"unauthenticated"`)); i >= 0 {
-		w.c.mu.Lock()
-		defer w.c.mu.Unlock()
-		if len(w.c.rejections) < check.ViolationsMax {
-			w.c.rejections = append(w.c.rejections, check.Rejection{At: time.Now(), Address: w.RemoteAddr().String(), Response: string(b[i:min(n, i+160)])})
-		}
-	}
-	return n, err
 }

@@ -79,7 +79,7 @@ func (x *env) replace(n *node) error {
 		return err
 	}
 	x.note("%s has taken its place", n.ID())
-	return x.c.awaitReplicas(ctx, x.c.replicas())
+	return x.c.AwaitReplicas(ctx, x.c.replicas())
 }
 
 // wipe: an empty directory under an old identity must not take part.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/testkit/fault/faultfs"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // cut takes the power from one node and brings its disk back as it survived.
@@ -32,7 +33,7 @@ func powerAll(x *env) error {
 		return errIdle
 	}
 	x.note("power cut of all nodes")
-	if err := errors.Join(together(nodes, x.cut)...); err != nil {
+	if err := errors.Join(launch.Together(nodes, x.cut)...); err != nil {
 		return err
 	}
 	return x.restartAll()

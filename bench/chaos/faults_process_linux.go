@@ -3,9 +3,10 @@ package chaos
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 const stopGrace = 60 * time.Second
@@ -46,18 +47,7 @@ func killAll(x *env) error {
 
 // restartAll starts the reserved nodes at once: none of them can serve without
 // the others.
-func (x *env) restartAll() error { return errors.Join(together(x.taken, x.restart)...) }
-
-// together calls fn for all items at once, and gives the errors of those that failed.
-func together[T any](items []T, fn func(T) error) []error {
-	var wg sync.WaitGroup
-	errs := make([]error, len(items))
-	for i, item := range items {
-		wg.Go(func() { errs[i] = fn(item) })
-	}
-	wg.Wait()
-	return slices.DeleteFunc(errs, func(err error) bool { return err == nil })
-}
+func (x *env) restartAll() error { return errors.Join(launch.Together(x.taken, x.restart)...) }
 
 func restart(x *env, n *node) error {
 	x.note("stop %s", n.ID())
@@ -73,7 +63,7 @@ func stopAll(x *env) error {
 	if len(x.all()) == 0 {
 		return errIdle
 	}
-	errs := together(x.taken, func(n *node) error {
+	errs := launch.Together(x.taken, func(n *node) error {
 		x.note("stop %s", n.ID())
 		return n.stop()
 	})

@@ -81,7 +81,7 @@ func (x *env) awaitRepair(n *node, file string, table bool) error {
 		return err
 	}
 	n.mayEnd("")
-	if err := x.c.awaitReplicas(ctx, x.c.replicas()); err != nil {
+	if err := x.c.AwaitReplicas(ctx, x.c.replicas()); err != nil {
 		return err
 	}
 	x.note("%s is whole again", n.ID())

@@ -2,10 +2,10 @@ package chaos
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
@@ -16,7 +16,7 @@ const (
 )
 
 // room draws a conversation of the load.
-func (x *env) room() string { return fmt.Sprintf("room-%d", x.rnd.IntN(x.cfg.Conversations)) }
+func (x *env) room() string { return workload.Room(x.rnd.IntN(x.cfg.Conversations)) }
 
 // moved is a move that has begun.
 type moved struct {
@@ -51,17 +51,7 @@ func (x *env) beginMove() (m moved, ok bool) {
 func (x *env) awaitRest(epoch uint64) {
 	ctx, cancel := context.WithTimeout(x.ctx, moveMax)
 	defer cancel()
-	_ = x.c.awaitRest(ctx, epoch)
-}
-
-func (c *cluster) awaitRest(ctx context.Context, epoch uint64) error {
-	return launch.Until(ctx, "the end of all moves", func() error {
-		s, err := c.Status(ctx)
-		if err != nil {
-			return err
-		}
-		return s.AtRest(epoch)
-	})
+	_ = x.c.AwaitRest(ctx, epoch)
 }
 
 func moveSlots(x *env) error {
@@ -172,18 +162,4 @@ func addGroups(x *env) error {
 	}
 	x.note("%s: there are %d groups now", x.name, begun.Groups)
 	return nil
-}
-
-// settleSlots checks that every slot move finishes after the faults are removed. It records the final number of Raft groups.
-func (c *cluster) settleSlots(ctx context.Context) error {
-	var resumed launch.GroupsAnswer
-	err := launch.Until(ctx, "resume moves", func() (err error) {
-		resumed, err = c.Groups(ctx, "resume", nil)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	c.groups = resumed.Groups
-	return c.awaitRest(ctx, resumed.Epoch)
 }

@@ -37,8 +37,8 @@ func killZone(x *env) error {
 	err := launch.Until(ctx, "a leader and a quorum for every Raft group", func() error {
 		s, err := x.c.Status(ctx)
 		for _, g := range s.Groups {
-			if g.Leader == "" || runningVoters(g) <= len(g.Replicas)/2 {
-				return fmt.Errorf("group %d has leader %q and %d of %d voters", g.Group, g.Leader, runningVoters(g), len(g.Replicas))
+			if g.Leader == "" || g.RunningVoters() <= len(g.Replicas)/2 {
+				return fmt.Errorf("group %d has leader %q and %d of %d voters", g.Group, g.Leader, g.RunningVoters(), len(g.Replicas))
 			}
 		}
 		return err
@@ -56,7 +56,7 @@ func (x *env) awaitPlacement() bool {
 	var epoch uint64
 	for {
 		s, err := x.c.Status(x.ctx)
-		if err == nil && s.Epoch == epoch && !slices.ContainsFunc(s.Groups, func(g launch.Group) bool { return runningVoters(g) < len(g.Replicas) }) {
+		if err == nil && s.Epoch == epoch && !slices.ContainsFunc(s.Groups, func(g launch.Group) bool { return g.RunningVoters() < len(g.Replicas) }) {
 			return true
 		}
 		epoch = s.Epoch
@@ -64,13 +64,4 @@ func (x *env) awaitPlacement() bool {
 			return false
 		}
 	}
-}
-
-func runningVoters(g launch.Group) (n int) {
-	for _, r := range g.Replicas {
-		if r.Voter && r.Role != "unreachable" {
-			n++
-		}
-	}
-	return n
 }

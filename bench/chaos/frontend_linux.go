@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
-	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // frontendsLeast is the minimum number of front-ends in a run with front-end faults, so that clients can fail over.
@@ -63,9 +62,6 @@ func (n *node) frontendArgs() []string {
 	}
 	return append([]string{"frontend"}, n.c.keys.FrontendFlags(n.ID(), n.client, peers...)...)
 }
-
-// serving returns the nodes and front-ends that can accept requests.
-func (c *cluster) serving() []launch.Address { return append(c.running(), addresses(c.fronts)...) }
 
 // front reserves the front-end selected by a random number. It returns nil if all front-ends are reserved.
 func (x *env) front() *node { return x.anyOf(x.c.fronts) }

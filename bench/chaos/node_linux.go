@@ -22,6 +22,10 @@ import (
 // startMax bounds the time from the start of a process to its ready line.
 const startMax = 90 * time.Second
 
+// Nodes purge deleted text from their files within eraseWithin, which is a day in production. In a chaos run, purging overlaps
+// with node failures.
+const eraseWithin = 6 * time.Second
+
 // node is one place for a process: its host, its disk, and at most one process
 // at a time. A place keeps its number for the run; the id within the cluster
 // changes when the data was lost for good.
@@ -206,9 +210,6 @@ func (c *cluster) dial(ctx context.Context, network, addr string) (net.Conn, err
 	conn, err := dial(ctx, network, addr)
 	if err != nil {
 		return nil, err
-	}
-	if ctx.Value(revokedKey{}) == nil {
-		conn = tokenWatch{conn, c}
 	}
 	return c.lines.add(conn, addr)
 }

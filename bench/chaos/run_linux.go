@@ -15,14 +15,15 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/chatnode/chatnode/bench/internal/consumer"
+	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // phases beside the load have bounds of their own.
 const (
 	setupMax     = 3 * time.Minute
 	finalMax     = 5 * time.Minute
-	brokenMax    = time.Minute
 	porcupineMax = 60 * time.Second
 )
 
@@ -105,13 +106,13 @@ func judged(ctx context.Context, cfg Config, res *Result) error {
 	}
 	err = r.run(ctx)
 	if r.l != nil {
-		r.l.close() // again, after an error; a client takes that
+		r.l.Close() // again, after an error; a client takes that
 	}
 	err = errors.Join(err, r.c.close(), r.rec.Flush())
 	if err != nil && len(res.Failures) == 0 {
 		return err
 	}
-	return errors.Join(err, r.judge(err == nil))
+	return errors.Join(err, r.judge())
 }
 
 // running is the state of one run.
@@ -119,15 +120,10 @@ type running struct {
 	cfg    Config
 	c      *cluster
 	rec    *check.Recorder
-	l      *load
+	l      *workload.Workload
 	m      *nemesis
 	res    *Result
-	finals []check.Final
-	files  []*check.File
-	bans   check.BanRun
 	hashes []check.Hashes
-
-	consumer *consumer.Consumer // nil unless the change stream is enabled
 }
 
 func (r *running) run(ctx context.Context) error {
@@ -136,20 +132,12 @@ func (r *running) run(ctx context.Context) error {
 	if err := r.c.start(setup); err != nil {
 		return fmt.Errorf("start: %w", err)
 	}
-	if r.cfg.Changes {
-		if err := r.startConsumer(setup); err != nil {
-			return err
-		}
-		defer r.consumer.Stop()
-	}
 	var err error
-	if r.l, err = newLoad(setup, r.cfg, r.c, r.rec); err != nil {
+	if r.l, err = workload.Start(setup, r.cfg.workload(), r.c.forWorkload(), r.rec); err != nil {
 		return fmt.Errorf("set up the load: %w", err)
 	}
-	if err := r.l.follow(); err != nil {
-		return err
-	}
-	r.m = newNemesis(r.cfg, r.c, r.rec, r.l.now)
+	r.c.HTTP = r.l.Operator.HTTP // so that a rejected admin token is a violation, too
+	r.m = newNemesis(r.cfg, r.c, r.rec, r.l.Now)
 	watching, unwatch := context.WithCancel(ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() { r.m.watch(watching) })
@@ -160,7 +148,7 @@ func (r *running) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.l.close() // clients of nodes that stop would only dial and dial
+	r.l.Close() // clients of nodes that stop would only dial and dial
 	stop, cancel2 := context.WithTimeout(ctx, finalMax)
 	defer cancel2()
 	if r.hashes, err = r.c.hashes(stop); err != nil {
@@ -174,33 +162,7 @@ func (r *running) phases(ctx context.Context) error {
 	begin := time.Now()
 	loading, stop := context.WithTimeout(ctx, r.cfg.Load)
 	var wg sync.WaitGroup
-	for _, w := range r.l.workers {
-		wg.Go(func() { w.run(loading) })
-	}
-	for _, g := range r.l.guests {
-		wg.Go(func() { g.run(loading) })
-	}
-	reading, quiet := context.WithCancel(ctx)
-	defer quiet()
-	var readers sync.WaitGroup
-	for _, d := range r.l.readers {
-		readers.Go(func() { d.run(reading) })
-	}
-	for _, w := range r.l.workers[:min(readersMax, len(r.l.workers))] {
-		readers.Go(func() { r.l.watchFeed(reading, w.cl, w.user) })
-	}
-	for _, g := range r.l.guests {
-		readers.Go(func() { r.l.watchFeed(reading, g.cl, g.user) })
-	}
-	for _, p := range r.l.pairs {
-		wg.Go(func() { p.run(loading) })
-	}
-	wg.Go(func() { r.l.bans.run(loading) })
-	for _, s := range r.l.sharers {
-		wg.Go(func() { s.run(loading) })
-	}
-	wg.Go(func() { r.l.new.run(loading) })
-	wg.Go(func() { r.l.addJoiners(loading) })
+	wg.Go(func() { r.l.Run(loading) })
 	r.m.run(loading)
 	wg.Wait()
 	stop()
@@ -210,62 +172,35 @@ func (r *running) phases(ctx context.Context) error {
 	}
 	r.m.note("heal")
 	if err := r.heal(ctx); err != nil { // the final reads need every node, and all that follows would only wait for its time limit
-		r.check(err)
-		quiet()
-		readers.Wait()
+		r.m.fail("%v", err)
 		return errors.New("no final reads: the cluster cannot be made whole")
 	}
 	healed := time.Now()
-	r.check(r.l.awaitLiveness(ctx))
+	r.report(r.l.Settle(ctx))
 	r.res.SettledS = time.Since(healed).Seconds()
-	quiet() // what changed last has to be in their feeds, too
-	readers.Wait()
-	r.check(r.l.drain(ctx))
-	if len(r.m.failures()) == 0 { // or nodes may be down
-		r.check(r.l.oneByOne(ctx))
-	}
-	for _, w := range r.l.workers {
-		for _, s := range w.streams {
-			r.rec.Live(s.id)
-			s.sub.Close()
-		}
+	if s, err := r.c.Status(ctx); err == nil && r.cfg.needs().moves {
+		r.c.groups = len(s.Groups) - 1
 	}
 	r.m.note("final reads")
-	bound := finalMax
-	if len(r.m.failures()) > 0 { // it is broken already; what can be read is read soon
-		bound = brokenMax
-	}
-	final, cancel := context.WithTimeout(ctx, bound)
-	defer cancel()
-	var err error
-	if r.finals, err = r.l.final(final); err != nil {
-		r.check(err)
-		return fmt.Errorf("no final reads: %w", err)
-	}
-	r.bans, err = r.l.bans.final(final)
-	r.check(err)
-	if r.consumer != nil {
-		r.check(r.verifyConsumer(final))
-	}
-	if len(r.m.failures()) == 0 {
-		r.check(r.l.awaitErased(final))
-		r.files, err = r.l.finalFiles(final)
-		r.check(err)
+	r.report(r.l.FinalReads(ctx, len(r.m.failures()) == 0))
+	r.res.Changes = r.l.ChangeStats()
+	if !r.l.HasFinalReads() {
+		return errors.New("no final reads")
 	}
 	return nil
 }
 
-// check fails the run if there is an error.
-func (r *running) check(err error) {
-	if err != nil {
-		r.m.fail("%v", err)
+// report fails the run if there are violations.
+func (r *running) report(violations []check.Violation) {
+	for _, v := range violations {
+		r.m.fail("%s", v.Text)
 	}
 }
 
 // heal makes everything whole and brings every node up, all at once: none may be able to serve without the others.
 func (r *running) heal(ctx context.Context) error {
 	healed := r.c.heal()
-	errs := together(slices.Concat(r.c.nodes, r.c.fronts), func(n *node) error {
+	errs := launch.Together(slices.Concat(r.c.nodes, r.c.fronts), func(n *node) error {
 		if n.process() != nil {
 			return nil
 		}
@@ -276,7 +211,7 @@ func (r *running) heal(ctx context.Context) error {
 }
 
 // judge reads the history back from its file and checks it. For an unfinished run, it checks only the rules that need no final logs.
-func (r *running) judge(finished bool) error {
+func (r *running) judge() error {
 	f, err := os.Open(filepath.Join(r.cfg.Dir, "history.jsonl"))
 	if err != nil {
 		return err
@@ -291,25 +226,15 @@ func (r *running) judge(finished bool) error {
 			r.res.ReadMaxS = max(r.res.ReadMaxS, time.Duration(op.Return-op.Call).Seconds())
 		}
 	}
-	if !finished {
-		rep := new(check.Report)
-		check.Clocks(rep, h, r.l.clockRun())
-		if !rep.OK() {
-			r.res.Check = rep
-		}
-		return nil
-	}
-	rep := check.Sweep(h, r.finals, r.hashes)
-	check.Clocks(rep, h, r.l.clockRun())
-	check.Files(rep, r.files, r.c.replicas())
-	check.Bans(rep, r.bans)
 	pages := 0
-	check.Porcupine(h, r.finals, porcupineMax, rep, func(conv string, info porcupine.LinearizationInfo) {
+	rep := r.l.Judge(h, r.hashes, porcupineMax, func(conv string, info porcupine.LinearizationInfo) {
 		if pages++; pages <= 3 {
 			_ = check.Visualize(info, filepath.Join(r.cfg.Dir, "porcupine-"+conv+".html")) // a page is a help, not a result
 		}
 	})
-	r.res.Check = rep
+	if r.l.HasFinalReads() || !rep.OK() {
+		r.res.Check = rep
+	}
 	return nil
 }
 

@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -17,7 +16,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
@@ -99,29 +97,6 @@ func TestValidate(t *testing.T) {
 		tt.edit(&c)
 		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("want a fault of %s, got %v", tt.want, err)
-		}
-	}
-}
-
-// TestOutcome: only what the log holds every later attempt to is taken as without
-// effect.
-func TestOutcome(t *testing.T) {
-	tests := []struct {
-		err  error
-		want check.Outcome
-	}{
-		{nil, check.OK},
-		{chat.E("send", chat.TooLarge, "", nil), check.Refused},
-		{chat.E("send", chat.NotFound, "", nil), check.Refused},
-		{chat.E("change members", chat.AlreadyMember, "", nil), check.Refused},
-		{chat.E("send", chat.Unavailable, "", nil), check.Unknown},
-		{chat.E("send", chat.Timeout, "", nil), check.Unknown},
-		{chat.E("send", chat.Busy, "", nil), check.Unknown},
-		{errors.New("connection reset"), check.Unknown},
-	}
-	for _, tt := range tests {
-		if got := outcome(tt.err); got != tt.want {
-			t.Errorf("outcome(%v) = %s, want %s", tt.err, got, tt.want)
 		}
 	}
 }

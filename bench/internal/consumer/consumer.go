@@ -29,6 +29,7 @@ const (
 type Consumer struct {
 	cfg     backend.Config
 	cancel  context.CancelFunc
+	hurry   context.CancelFunc // ends the additional downtime of a slow pace
 	running sync.WaitGroup
 
 	mu     sync.Mutex // guards the committed state below
@@ -46,8 +47,8 @@ type Stats struct {
 }
 
 // Start enables the change stream and follows it until [Consumer.Stop]. Call it before the first conversation is created. The
-// configuration must have the auth secret.
-func Start(ctx context.Context, cfg backend.Config, seed uint64) (*Consumer, error) {
+// configuration must have the auth secret. The downtime after a kill is multiplied by pace until [Consumer.Verify] is called.
+func Start(ctx context.Context, cfg backend.Config, seed uint64, pace float64) (*Consumer, error) {
 	client, err := backend.New(cfg)
 	if err == nil {
 		err = client.EnableChanges(ctx)
@@ -61,8 +62,15 @@ func Start(ctx context.Context, cfg backend.Config, seed uint64) (*Consumer, err
 	}
 	c := &Consumer{cfg: cfg, cursor: first.Cursor, trees: make(map[chat.ConvID]*merkle.Range)}
 	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	paced, hurry := context.WithCancel(ctx)
+	c.hurry = hurry
 	c.running.Go(func() {
-		for rnd := rand.New(rand.NewPCG(seed, 47)); mono.Sleep(ctx, time.Duration(rnd.Int64N(int64(downtimeMax)))); {
+		for rnd := rand.New(rand.NewPCG(seed, 47)); ; {
+			downtime := time.Duration(rnd.Int64N(int64(downtimeMax)))
+			mono.Sleep(paced, time.Duration(float64(downtime)*(pace-1)))
+			if !mono.Sleep(ctx, downtime) {
+				return
+			}
 			err := c.live(ctx, rnd)
 			c.mu.Lock()
 			c.err = err
@@ -131,6 +139,7 @@ func (c *Consumer) commit(page backend.ChangePage) error {
 
 // Verify waits until the consumer has the latest entry of a conversation, and then compares the Merkle roots.
 func (c *Consumer) Verify(ctx context.Context, conv chat.ConvID, head chat.Seq, root chat.Hash) error {
+	c.hurry()
 	var violation error
 	err := launch.Until(ctx, "the consumer catches up", func() error {
 		c.mu.Lock()

@@ -4,7 +4,6 @@ package filescan
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -13,20 +12,28 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
-	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // Find lists the files under dir for whose content the function `has` returns true. It searches raw bytes and table
 // rows, including compressed and overwritten rows. Files that are removed during the search are ignored.
-func Find(dir string, has func([]byte) bool) (found []string, err error) {
-	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+func Find(dir string, has func([]byte) bool) ([]string, error) {
+	found, err := FindFS(os.DirFS(dir), has)
+	for i, path := range found {
+		found[i] = filepath.Join(dir, path)
+	}
+	return found, err
+}
+
+// FindFS is like [Find], but searches a file system.
+func FindFS(dir fs.FS, has func([]byte) bool) (found []string, err error) {
+	err = fs.WalkDir(dir, ".", func(path string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) || err == nil && entry.IsDir() {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		hit, err := fileHas(path, has)
+		hit, err := fileHas(dir, path, has)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
@@ -45,22 +52,14 @@ func FilesWith(dir string, texts ...[]byte) ([]string, error) {
 	})
 }
 
-func fileHas(path string, has func([]byte) bool) (bool, error) {
-	content, err := os.ReadFile(path)
+func fileHas(dir fs.FS, path string, has func([]byte) bool) (bool, error) {
+	content, err := fs.ReadFile(dir, path)
 	if err != nil || has(content) || filepath.Ext(path) != ".sst" {
 		return has(content), err
 	}
-	f, err := vfs.Default.Open(path)
-	if err != nil {
-		return false, err
-	}
-	readable, err := sstable.NewSimpleReadable(f)
-	if err != nil {
-		return false, errors.Join(err, f.Close())
-	}
 	o := new(pebble.Options)
 	o.EnsureDefaults()
-	r, err := sstable.NewReader(context.Background(), readable, o.MakeReaderOptions())
+	r, err := sstable.NewMemReader(content, o.MakeReaderOptions())
 	if err != nil {
 		return false, nil // the file is still being written, so the next search will cover it
 	}

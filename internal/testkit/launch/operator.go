@@ -184,27 +184,3 @@ func (o *Operator) Remove(ctx context.Context, id string) error {
 		return errors.Join(errors.New("the node is still in the placement map"), asked)
 	})
 }
-
-// pollInterval is the time between two checks of a condition.
-const pollInterval = 20 * time.Millisecond
-
-// Until polls a condition until it returns nil. On failure, the error includes the condition's last error.
-func Until(ctx context.Context, what string, ok func() error) error {
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
-	var last error
-	for {
-		err := ok()
-		if err == nil {
-			return nil
-		}
-		if last == nil || ctx.Err() == nil { // keep the condition's error rather than the timeout error
-			last = err
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%s: %w: %w", what, ctx.Err(), last)
-		case <-tick.C:
-		}
-	}
-}

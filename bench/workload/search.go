@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -31,7 +31,7 @@ func mentions(log []chat.Entry) (at []place) {
 
 // finalSearches searches every node for mentions of the auditor, and for messages by their unique word. Existing messages must
 // be found, and deleted messages must not.
-func (l *load) finalSearches(ctx context.Context, mentioned []place) error {
+func (l *Workload) finalSearches(ctx context.Context, mentioned []place) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Liveness)
 	defer cancel()
 	l.mu.Lock()
@@ -43,7 +43,7 @@ func (l *load) finalSearches(ctx context.Context, mentioned []place) error {
 			}
 		}
 	}
-	for mark := range l.gone {
+	for _, mark := range slices.Sorted(maps.Keys(l.gone)) {
 		if len(words) == 2*searched*len(l.convs) {
 			break
 		}
@@ -51,7 +51,7 @@ func (l *load) finalSearches(ctx context.Context, mentioned []place) error {
 	}
 	l.mu.Unlock()
 	for i, cl := range l.byNode {
-		at := l.c.nodes[i].ID()
+		at := l.c.Nodes()[i].Node
 		err := found(ctx, fmt.Sprintf("%s finds what mentions a user", at), mentioned, func(before string) (wire.Found, error) {
 			return cl.Mentions(ctx, before, wire.HitsMax)
 		})

@@ -1,34 +1,33 @@
-package chaos
+package workload
 
 import (
 	"context"
 	"time"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/wire"
 )
 
 // watchFeed records the updates to a user's conversation list until ctx is canceled. The updates are weak: they may lag behind
 // the log, but are never ahead of it.
-func (l *load) watchFeed(ctx context.Context, cl *client.Client, user string) {
+func (l *Workload) watchFeed(ctx context.Context, cl *client.Client, user string) {
 	for ctx.Err() == nil {
 		for f, err := range cl.WatchFeed(ctx, client.FeedQuery{Limit: wire.FeedRowsMax}) {
 			if err == nil {
 				l.told(user, f.Rows)
 			}
 		}
-		mono.Sleep(ctx, 200*time.Millisecond) // the node may be down
+		l.pause(ctx, 200*time.Millisecond) // the node may be down
 	}
 }
 
-func (l *load) told(user string, rows []wire.FeedRow) {
+func (l *Workload) told(user string, rows []wire.FeedRow) {
 	op := l.invoke(&check.Op{Kind: check.Feed, User: user, Device: device, Weak: true})
 	for i := range rows {
 		r := &rows[i]
 		op.Rows = append(op.Rows, check.Row{Conv: string(r.Conv), Head: uint64(r.Head), MsgNo: uint64(r.MsgNo), Read: uint64(r.Read), ReadNo: uint64(r.ReadNo)})
 	}
-	op.Return, op.Outcome = l.now(), check.OK
+	op.Return, op.Outcome = l.Now(), check.OK
 	l.rec.Return(op)
 }

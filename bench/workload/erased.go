@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"bytes"
@@ -6,20 +6,15 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
 )
 
-// Nodes purge deleted text from their files within eraseWithin, which is a day in production. In a chaos run, purging overlaps
-// with node failures.
-const eraseWithin = 6 * time.Second
-
 // awaitErased waits until no node has deleted text in any file.
-func (l *load) awaitErased(ctx context.Context) error {
-	end := time.Now().Add(eraseWithin + l.cfg.Liveness) // for a busy machine, and for tables that a reader holds
-	for _, n := range l.c.nodes {
+func (l *Workload) awaitErased(ctx context.Context) error {
+	end := time.Now().Add(l.cfg.EraseWithin + l.cfg.Liveness) // for a busy machine, and for tables that a reader holds
+	for _, n := range l.c.Nodes() {
 		for {
-			files, err := filescan.Find(n.data(), l.hasErased)
+			files, err := filescan.FindFS(n.Data, l.hasErased)
 			if err != nil {
 				return err
 			}
@@ -27,16 +22,16 @@ func (l *load) awaitErased(ctx context.Context) error {
 				break
 			}
 			if time.Now().After(end) || ctx.Err() != nil {
-				return fmt.Errorf("an erased text is in %q", files)
+				return fmt.Errorf("an erased text is in %q of %s", files, n.Node)
 			}
-			mono.Sleep(ctx, time.Second)
+			l.backOff(ctx, time.Second)
 		}
 	}
 	return nil
 }
 
 // hasErased reports whether the data contains the marker of a deleted message.
-func (l *load) hasErased(b []byte) bool {
+func (l *Workload) hasErased(b []byte) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	const length = len(markPrefix) + markDigits

@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -37,7 +37,7 @@ func markOf(text string) string {
 	return mark
 }
 
-func (l *load) wrote(conv string, m *written) {
+func (l *Workload) wrote(conv string, m *written) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	all := append(l.written[conv], m)
@@ -46,7 +46,7 @@ func (l *load) wrote(conv string, m *written) {
 
 // message picks a recent message of a conversation that is not being deleted. If a name is given, it picks one of that user's
 // messages. It returns nil if there is none.
-func (l *load) message(conv, user string, pick uint64, erase bool) *written {
+func (l *Workload) message(conv, user string, pick uint64, erase bool) *written {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var fit []*written
@@ -100,20 +100,20 @@ func (w *worker) amend(ctx context.Context, conv string, pick uint64) {
 	go func() {
 		defer w.end()
 		path := fmt.Sprintf("/v1/conversations/%s/messages/%d%s", conv, m.seq, path)
-		w.l.insist(ctx, op, int(pick>>20%1024), method, path, launch.Token(w.l.c.keys.Secret, user, ""), in)
+		w.l.insist(ctx, op, int(pick>>20%1024), method, path, launch.Token(w.l.c.Secret, user, ""), in)
 		if op.Outcome == check.OK {
 			w.l.amended(m, typ, about, body)
 		}
 		if op.Outcome == check.OK && in["action"] != "" && kind == 1 {
 			undo := &check.Op{Kind: check.Amend, Conv: conv, User: user, MsgID: client.NewID().String()}
 			undo.Sum, in["action"] = amendSum(typ, user, undo.MsgID, about, ""), "remove"
-			w.l.insist(ctx, undo, int(pick>>30%1024), method, path, launch.Token(w.l.c.keys.Secret, user, ""), in)
+			w.l.insist(ctx, undo, int(pick>>30%1024), method, path, launch.Token(w.l.c.Secret, user, ""), in)
 		}
 	}()
 }
 
 // amended records every body that a message has had, and which of them must be purged.
-func (l *load) amended(m *written, typ chat.EntryType, about uint64, text string) {
+func (l *Workload) amended(m *written, typ chat.EntryType, about uint64, text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {

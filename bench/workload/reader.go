@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/wire"
@@ -25,7 +24,7 @@ const tokensKept = 12
 // reader is a device that syncs its user's conversation list over HTTP, with tokens of any age and on any node. It also updates
 // read positions.
 type reader struct {
-	l      *load
+	l      *Workload
 	user   string
 	device string
 	marks  bool // only of users who stay
@@ -41,11 +40,11 @@ type synced struct {
 }
 
 // newReaders creates two reader devices for some workers and for every guest.
-func (l *load) newReaders() {
+func (l *Workload) newReaders() {
 	add := func(user string, marks bool) {
 		for _, device := range []string{"tablet", "laptop"} {
-			r := &reader{l: l, user: user, device: device, marks: marks, as: l.c.Operator, rnd: rand.New(rand.NewPCG(l.cfg.Seed, uint64(2000+len(l.readers))))}
-			r.as.Token = launch.Token(l.c.keys.Secret, user, "")
+			r := &reader{l: l, user: user, device: device, marks: marks, as: l.Operator, rnd: rand.New(rand.NewPCG(l.cfg.Seed, uint64(2000+len(l.readers))))}
+			r.as.Token = launch.Token(l.c.Secret, user, "")
 			l.readers = append(l.readers, r)
 		}
 	}
@@ -73,7 +72,7 @@ func (r *reader) run(ctx context.Context) {
 				_, _ = r.sync(ctx, at, since, true) // what has no answer proves nothing
 			}
 		}
-		mono.Sleep(ctx, time.Duration(r.rnd.IntN(300))*time.Millisecond)
+		r.l.pause(ctx, time.Duration(r.rnd.IntN(300))*time.Millisecond)
 	}
 }
 
@@ -83,7 +82,7 @@ var errPartial = errors.New("some conversations are missing")
 // sync requests the changes since an earlier response, if there is one. The response may come from deposed leaders, so it is
 // recorded as weak unless the cluster is idle.
 func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (rows []check.Row, err error) {
-	op := &check.Op{Kind: check.Feed, User: r.user, Device: r.device, Node: at, After: since.op, Weak: weak, Call: r.l.now()}
+	op := &check.Op{Kind: check.Feed, User: r.user, Device: r.device, Node: at, After: since.op, Weak: weak, Call: r.l.Now()}
 	query := url.Values{"limit": {"200"}}
 	if since.token != "" {
 		query.Set("token", since.token)
@@ -101,7 +100,7 @@ func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (
 		}
 	}
 	err = r.as.Call(context.WithoutCancel(ctx), http.MethodGet, at+"/v1/feed?"+query.Encode(), nil, &answer)
-	op.Return, op.Outcome = r.l.now(), check.Unknown
+	op.Return, op.Outcome = r.l.Now(), check.Unknown
 	if err == nil {
 		op.Outcome, op.Partial = check.OK, answer.Partial
 		for _, row := range answer.Rows {
@@ -119,7 +118,7 @@ func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (
 
 // mark sets the user's read position in a conversation.
 func (r *reader) mark(ctx context.Context, at string) {
-	op := &check.Op{Kind: check.Mark, Conv: r.l.convs[r.rnd.IntN(len(r.l.convs))], User: r.user, Device: r.device, Call: r.l.now()}
+	op := &check.Op{Kind: check.Mark, Conv: r.l.convs[r.rnd.IntN(len(r.l.convs))], User: r.user, Device: r.device, Call: r.l.Now()}
 	head := r.l.head(op.Conv)
 	if head == 0 {
 		return
@@ -128,7 +127,7 @@ func (r *reader) mark(ctx context.Context, at string) {
 	r.l.rec.Invoke(op)
 	body := map[string]any{"marks": []any{map[string]any{"conv": op.Conv, "read": op.Upto}}}
 	err := r.as.Call(context.WithoutCancel(ctx), http.MethodPost, at+"/v1/marks", body, nil)
-	op.Return, op.Outcome = r.l.now(), check.Unknown
+	op.Return, op.Outcome = r.l.Now(), check.Unknown
 	if err == nil {
 		op.Outcome = check.OK
 	}
@@ -136,7 +135,7 @@ func (r *reader) mark(ctx context.Context, at string) {
 }
 
 // finalFeeds syncs every device on the idle cluster: once with each of its tokens, and once on every node without a token.
-func (l *load) finalFeeds(ctx context.Context) error {
+func (l *Workload) finalFeeds(ctx context.Context) error {
 	for _, conv := range l.convs { // from here on the checker knows how far each has to reach
 		l.read(ctx, l.owner, &check.Op{Kind: check.Read, Conv: conv, User: owner, Device: "desk", Limit: 1}, wire.Linearizable)
 	}

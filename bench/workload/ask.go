@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"bytes"
@@ -8,12 +8,11 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 )
 
 // ask sends an HTTP request to one of the running nodes or front-ends.
-func (l *load) ask(ctx context.Context, at int, method, path, token, request string, in, out any) (status int, err error) {
+func (l *Workload) ask(ctx context.Context, at int, method, path, token, request string, in, out any) (status int, err error) {
 	nodes := l.c.serving()
 	if len(nodes) == 0 {
 		return 0, errors.New("no node runs")
@@ -36,7 +35,7 @@ func (l *load) ask(ctx context.Context, at int, method, path, token, request str
 	if request != "" {
 		r.Header.Set("Idempotency-Key", request)
 	}
-	resp, err := l.c.HTTP.Do(r)
+	resp, err := l.Operator.HTTP.Do(r)
 	if err != nil {
 		return 0, err
 	}
@@ -55,7 +54,7 @@ type appended struct {
 }
 
 // insist retries an append on one node after another until it gets a definitive response, and records the result.
-func (l *load) insist(ctx context.Context, op *check.Op, at int, method, path, token string, in any) {
+func (l *Workload) insist(ctx context.Context, op *check.Op, at int, method, path, token string, in any) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patient)
 	defer cancel()
 	l.invoke(op)
@@ -64,13 +63,13 @@ func (l *load) insist(ctx context.Context, op *check.Op, at int, method, path, t
 		status, err := l.ask(ctx, at, method, path, token, op.MsgID, in, &a)
 		switch {
 		case err != nil:
-			mono.Sleep(ctx, 100*time.Millisecond)
+			l.backOff(ctx, 100*time.Millisecond)
 		case status/100 == 2:
 			op.Outcome, op.Seq, op.MsgNo, op.TimeMS = check.OK, a.Seq, a.MsgNo, a.TimeMS
 		case status == http.StatusBadRequest, status == http.StatusForbidden, status == http.StatusNotFound:
 			op.Outcome = check.Refused
 		default:
-			mono.Sleep(ctx, 300*time.Millisecond)
+			l.backOff(ctx, 300*time.Millisecond)
 		}
 	}
 	l.returned(op)

@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -14,11 +14,11 @@ const joiners = 24
 
 // addJoiners adds new users to conversations until ctx ends. Each user first reads an empty conversation list, for which the Raft groups
 // skip the read. The final lists then show whether every group has noticed its new members, whatever faults occurred.
-func (l *load) addJoiners(ctx context.Context) {
+func (l *Workload) addJoiners(ctx context.Context) {
 	random := rand.New(rand.NewPCG(l.cfg.Seed, 3000))
 	for i := 0; i < joiners && mono.Sleep(ctx, l.cfg.Load/(joiners+1)); i++ {
-		r := &reader{l: l, user: fmt.Sprint("joiner", i), device: device, as: l.c.Operator}
-		r.as.Token = launch.Token(l.c.keys.Secret, r.user, "")
+		r := &reader{l: l, user: fmt.Sprint("joiner", i), device: device, as: l.Operator}
+		r.as.Token = launch.Token(l.c.Secret, r.user, "")
 		if nodes := l.c.serving(); len(nodes) > 0 {
 			_, _ = r.sync(ctx, nodes[random.IntN(len(nodes))].URL, synced{}, true) // a read without a response proves nothing
 		}

@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -15,7 +14,7 @@ import (
 // guest is a user whom the owner adds and removes, and who tries to read, write
 // and follow all the time, allowed or not.
 type guest struct {
-	l    *load
+	l    *Workload
 	user string
 	conv string
 	cl   *client.Client
@@ -49,7 +48,7 @@ func (g *guest) run(ctx context.Context) {
 			op := &check.Op{Kind: check.Read, Conv: g.conv, User: g.user, Device: device, Limit: 10}
 			g.l.read(context.WithoutCancel(ctx), g.cl, op, wire.Linearizable)
 		}
-		mono.Sleep(ctx, time.Duration(g.rnd.IntN(200))*time.Millisecond)
+		g.l.pause(ctx, time.Duration(g.rnd.IntN(200))*time.Millisecond)
 	}
 	if s != nil {
 		s.sub.Close()

@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -15,7 +15,7 @@ import (
 
 // worker is one device that writes and reads.
 type worker struct {
-	l       *load
+	l       *Workload
 	user    string
 	cl      *client.Client
 	rnd     *rand.Rand
@@ -44,9 +44,9 @@ func (w *worker) run(ctx context.Context) {
 		switch {
 		case kind < 57:
 			w.send(context.WithoutCancel(ctx), conv, pick, nil)
-		case kind < 65:
+		case kind < 65 && w.l.has(Amend):
 			w.amend(ctx, conv, pick)
-		case kind < 88:
+		case kind < 88 || !w.l.has(StaleReads):
 			w.read(ctx, conv, pick)
 		default:
 			w.stale(ctx, conv, pick)
@@ -131,7 +131,7 @@ func (w *worker) stale(ctx context.Context, conv string, pick uint64) {
 
 // stream is a subscription whose deliveries are recorded.
 type stream struct {
-	l    *load
+	l    *Workload
 	conv string
 	id   int64
 	sub  *client.Subscription
@@ -140,7 +140,7 @@ type stream struct {
 }
 
 // subscribe follows conv from the given seq on. With live the node may skip entries.
-func (l *load) subscribe(cl *client.Client, user, conv string, from uint64, live bool) (s *stream, err error) {
+func (l *Workload) subscribe(cl *client.Client, user, conv string, from uint64, live bool) (s *stream, err error) {
 	rec := &check.Stream{Conv: conv, User: user, From: from, MaySkip: live}
 	l.rec.Open(rec)
 	s = &stream{l: l, conv: conv, id: rec.ID}
@@ -158,7 +158,7 @@ func (s *stream) skip(from, to chat.Seq) {
 }
 
 func (s *stream) take(entries []chat.Entry) {
-	now := s.l.now()
+	now := s.l.Now()
 	for i := range entries {
 		s.l.rec.Deliver(s.id, check.Delivery{Seen: seen(&entries[i]), At: now})
 	}
@@ -170,7 +170,7 @@ func (s *stream) take(entries []chat.Entry) {
 func (s *stream) reached() uint64 { return s.last.Load() }
 
 // follow lets each worker subscribe to some conversations from the start, and to half as many with live.
-func (l *load) follow() error {
+func (l *Workload) follow(context.Context) error {
 	for i, w := range l.workers {
 		for k, conv := range l.convs {
 			live := (i+k)%8 == 1

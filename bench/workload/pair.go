@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -6,13 +6,11 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
@@ -25,24 +23,29 @@ const pairs = 2
 type pair struct {
 	guest   // who writes
 	blocker string
-	token   string           // the blocker's, for plain HTTP
-	keyless bool             // the blocker sends no idempotency keys
-	byNode  []*client.Client // the blocker, one bound to each node, for the last reads
+	token   string // the blocker's, for plain HTTP
+	keyless bool   // the blocker sends no idempotency keys
 }
 
-func (l *load) newPair(ctx context.Context, i int) error {
+func (l *Workload) newPairs(ctx context.Context) error {
+	for i := range pairs {
+		if err := l.newPair(ctx, i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *Workload) newPair(ctx context.Context, i int) error {
 	p := &pair{
 		guest:   guest{l: l, user: fmt.Sprintf("w%d", i), rnd: rand.New(rand.NewPCG(l.cfg.Seed, uint64(3000+i)))},
-		blocker: fmt.Sprintf("b%d", i), keyless: i == 0 && onlyBetweenNodes(l.cfg.Faults),
+		blocker: fmt.Sprintf("b%d", i), keyless: i == 0 && l.cfg.Keyless,
 	}
 	p.conv = string(chat.DirectID(chat.UserID(p.user), chat.UserID(p.blocker)))
-	p.token = launch.Token(l.c.keys.Secret, p.blocker, "")
+	p.token = launch.Token(l.c.Secret, p.blocker, "")
 	l.pairs = append(l.pairs, p)
 	var err error
 	if p.cl, err = l.connect(ctx, p.user, device, from(i, l.c.addresses()), patient); err != nil {
-		return err
-	}
-	if p.byNode, err = l.onEachNode(ctx, p.blocker); err != nil {
 		return err
 	}
 	return l.create(ctx, p.cl, client.Conversation{Conv: chat.ConvID(p.conv), Kind: chat.Direct, To: chat.UserID(p.blocker)}, p.user)
@@ -55,25 +58,19 @@ func (p *pair) run(ctx context.Context) {
 	wg.Go(func() {
 		for ctx.Err() == nil {
 			p.send(ctx)
-			mono.Sleep(ctx, 50*time.Millisecond)
+			p.l.pause(ctx, 50*time.Millisecond)
 		}
 	})
 	rnd := rand.New(rand.NewPCG(p.l.cfg.Seed, 4000))
 	previous := ""
 	for block := true; ctx.Err() == nil; block = !block {
-		mono.Sleep(ctx, time.Duration(rnd.IntN(1500))*time.Millisecond)
+		p.l.pause(ctx, time.Duration(rnd.IntN(1500))*time.Millisecond)
 		key := p.set(ctx, block)
 		if previous != "" { // a proxy delivers an attempt of the previous request only now
 			p.attempt(ctx, rnd.IntN(100), !block, previous)
 		}
 		previous = key
 	}
-}
-
-// onlyBetweenNodes reports whether the faults can delay a request only after a node has received it. Only then does a client need no
-// idempotency keys.
-func onlyBetweenNodes(faults []string) bool {
-	return !slices.ContainsFunc(faults, func(f string) bool { return f != "one-way" && f != "bridge" && f != "split" })
 }
 
 // attempt sends a block or unblock request to one node or front-end, and reports whether it was acknowledged.
@@ -92,7 +89,7 @@ func (p *pair) set(ctx context.Context, block bool) (key string) {
 		if p.attempt(ctx, at, block, key) {
 			op.Outcome = check.OK
 		}
-		mono.Sleep(ctx, 50*time.Millisecond)
+		p.l.backOff(ctx, 50*time.Millisecond)
 	}
 	p.l.returned(op)
 	return key

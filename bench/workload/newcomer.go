@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -25,7 +25,7 @@ const (
 
 // newcomers compete to register the same user names, and then sign out.
 type newcomers struct {
-	l    *load
+	l    *Workload
 	rnd  *rand.Rand
 	gone []signedOut
 	last time.Time // when the newest session has ended
@@ -54,7 +54,7 @@ func (n *newcomers) run(ctx context.Context) {
 		for g := range got {
 			n.signOut(ctx, g)
 		}
-		mono.Sleep(ctx, newcomerWait)
+		n.l.pause(ctx, newcomerWait)
 	}
 }
 
@@ -66,13 +66,13 @@ func (n *newcomers) register(ctx context.Context, name string, at int) (g client
 		status, err := n.l.ask(ctx, at, http.MethodPost, "/v1/register", "", op.MsgID, body, &g)
 		switch {
 		case err != nil:
-			mono.Sleep(ctx, 100*time.Millisecond)
+			n.l.backOff(ctx, 100*time.Millisecond)
 		case status == http.StatusCreated:
 			op.Outcome = check.OK
 		case status == http.StatusConflict:
 			op.Outcome = check.Refused
 		default:
-			mono.Sleep(ctx, time.Second)
+			n.l.backOff(ctx, time.Second)
 		}
 	}
 	n.l.returned(op)
@@ -89,7 +89,7 @@ func (n *newcomers) signOut(ctx context.Context, g client.Grant) {
 			op.Outcome = check.OK
 			n.gone, n.last = append(n.gone, one), time.Now()
 		} else {
-			mono.Sleep(ctx, 100*time.Millisecond)
+			n.l.backOff(ctx, 100*time.Millisecond)
 		}
 	}
 	n.l.returned(op)

@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -19,7 +19,7 @@ const (
 
 // oneByOne runs operations sequentially on the idle cluster. Under load, operations overlap, so the checker must accept results
 // that it can reject here. A slow machine also reaches few of the important cases under load.
-func (l *load) oneByOne(ctx context.Context) error {
+func (l *Workload) oneByOne(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Liveness)
 	defer cancel()
 	for _, g := range l.guests { // what comes later is not for them
@@ -32,8 +32,10 @@ func (l *load) oneByOne(ctx context.Context) error {
 		p.set(ctx, false)
 		p.send(ctx)
 	}
-	if err := l.syncEach(ctx); err != nil {
-		return err
+	if l.has(Feeds) {
+		if err := l.syncEach(ctx); err != nil {
+			return err
+		}
 	}
 	for _, g := range l.guests {
 		if err := l.workers[0].sendOne(ctx, g.conv); err != nil {
@@ -46,7 +48,7 @@ func (l *load) oneByOne(ctx context.Context) error {
 
 // syncEach writes messages to one conversation and syncs a device after each message, because a later change would hide one
 // that the feed missed. It occasionally marks an entry as read.
-func (l *load) syncEach(ctx context.Context) error {
+func (l *Workload) syncEach(ctx context.Context) error {
 	w, r, conv := l.workers[len(l.workers)-1], l.readers[0], l.convs[0]
 	nodes := l.c.serving()
 	err := launch.Until(ctx, "a feed when all is quiet", func() error {

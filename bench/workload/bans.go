@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -10,7 +10,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/wire"
@@ -25,7 +24,7 @@ const (
 // bans is a public channel whose moderator repeatedly bans and unbans a few users. Meanwhile those users try to join it in every way, and
 // to write and read. [check.Bans] checks the result.
 type bans struct {
-	l         *load
+	l         *Workload
 	moderator *client.Client
 	suspects  []*client.Client
 
@@ -33,7 +32,7 @@ type bans struct {
 	result check.BanRun
 }
 
-func (l *load) newBans(ctx context.Context) (err error) {
+func (l *Workload) newBans(ctx context.Context) (err error) {
 	b := &bans{l: l, result: check.BanRun{Conv: bansConv}}
 	l.bans = b
 	if b.moderator, err = l.connect(ctx, moderator, device, l.c.addresses(), patient); err != nil {
@@ -67,7 +66,7 @@ func (b *bans) run(ctx context.Context) {
 		} {
 			rnd := rand.New(rand.NewPCG(b.l.cfg.Seed, uint64(5000+10*i+k)))
 			wg.Go(func() {
-				for mono.Sleep(ctx, time.Duration(rnd.IntN(300))*time.Millisecond) {
+				for b.l.pause(ctx, time.Duration(rnd.IntN(300))*time.Millisecond) {
 					attempt, cancel := context.WithTimeout(ctx, readTimeout)
 					step(attempt, rnd)
 					cancel()
@@ -79,7 +78,7 @@ func (b *bans) run(ctx context.Context) {
 
 // toggle bans a user, and lifts the ban a moment later. A request that fails may still take effect, which the final log shows.
 func (b *bans) toggle(ctx context.Context, rnd *rand.Rand, user chat.UserID) {
-	token, path := launch.Token(b.l.c.keys.Secret, moderator, ""), "/v1/conversations/"+bansConv+"/bans/"+string(user)
+	token, path := launch.Token(b.l.c.Secret, moderator, ""), "/v1/conversations/"+bansConv+"/bans/"+string(user)
 	for _, method := range []string{http.MethodPut, http.MethodDelete} {
 		var ack appended
 		if status, err := b.l.ask(ctx, rnd.IntN(1<<20), method, path, token, client.NewID().String(), nil, &ack); err == nil && status == http.StatusOK {
@@ -87,7 +86,7 @@ func (b *bans) toggle(ctx context.Context, rnd *rand.Rand, user chat.UserID) {
 			b.result.Acks = append(b.result.Acks, check.BanAck{User: string(user), Lift: method == http.MethodDelete, Seq: ack.Seq})
 			b.mu.Unlock()
 		}
-		mono.Sleep(ctx, time.Duration(rnd.IntN(800))*time.Millisecond)
+		b.l.pause(ctx, time.Duration(rnd.IntN(800))*time.Millisecond)
 	}
 }
 

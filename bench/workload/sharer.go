@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"bytes"
@@ -11,7 +11,6 @@ import (
 	"io"
 	"io/fs"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -28,13 +27,13 @@ const (
 	sharers      = 2
 	keptFilesMax = 12 // of one sharer, so that a long run does not fill the disks
 	smallFileMax = 40 << 10
-	largeFileMax = 1200 << 10 // several pieces
-	sharePauseMS = 300        // at most
+	sharePauseMS = 300 // at most
 )
 
 // sharer uploads, downloads and deletes attachments in its own conversation, while a visitor joins, leaves and tries to
 // download them. It works sequentially, so it always knows who may read each file.
 type sharer struct {
+	l           *Workload
 	conv        chat.ConvID
 	cl, visitor *client.Client
 	rnd         *rand.Rand
@@ -53,9 +52,9 @@ type sharedFile struct {
 	forVisitor bool // it was sent while the visitor was a member
 }
 
-func (l *load) newSharers(ctx context.Context) (err error) {
+func (l *Workload) newSharers(ctx context.Context) (err error) {
 	for i := range sharers {
-		s := &sharer{conv: chat.ConvID(fmt.Sprintf("files-%d", i)), rnd: rand.New(rand.NewPCG(l.cfg.Seed, uint64(4000+i)))}
+		s := &sharer{l: l, conv: chat.ConvID(fmt.Sprintf("files-%d", i)), rnd: rand.New(rand.NewPCG(l.cfg.Seed, uint64(4000+i)))}
 		if s.cl, err = l.connect(ctx, fmt.Sprintf("s%d", i), device, from(i, l.c.addresses()), patient); err != nil {
 			return err
 		}
@@ -75,7 +74,7 @@ func (l *load) newSharers(ctx context.Context) (err error) {
 
 // run lives until ctx ends.
 func (s *sharer) run(ctx context.Context) {
-	for step := 0; mono.Sleep(ctx, time.Duration(s.rnd.IntN(sharePauseMS))*time.Millisecond); step++ {
+	for step := 0; s.l.pause(ctx, time.Duration(s.rnd.IntN(sharePauseMS))*time.Millisecond); step++ {
 		if step%4 == 0 && !s.turnVisitor(ctx) {
 			return
 		}
@@ -106,16 +105,16 @@ func (s *sharer) turnVisitor(ctx context.Context) bool {
 			}
 			return true
 		}
-		if !mono.Sleep(ctx, sharePauseMS*time.Millisecond) {
+		if !s.l.backOff(ctx, sharePauseMS*time.Millisecond) {
 			return false
 		}
 	}
 }
 
 func (s *sharer) send(ctx context.Context) {
-	id, most := client.NewID(), smallFileMax
+	id, most := client.NewID(), min(smallFileMax, s.l.cfg.FileBytesMax)
 	if s.rnd.IntN(3) == 0 {
-		most = largeFileMax
+		most = s.l.cfg.FileBytesMax
 	}
 	data := []byte(id.String())
 	for range s.rnd.IntN(most / 8) {
@@ -166,7 +165,7 @@ func (s *sharer) download(ctx context.Context, cl *client.Client, f *sharedFile,
 
 // finalFiles downloads every remaining file again, and waits until the disks contain the expected files. The checker reports
 // any difference that remains after the timeout.
-func (l *load) finalFiles(ctx context.Context) (all []*check.File, err error) {
+func (l *Workload) finalFiles(ctx context.Context) (all []*check.File, err error) {
 	byID := map[string]*sharedFile{}
 	for _, s := range l.sharers {
 		for _, f := range s.kept {
@@ -179,7 +178,7 @@ func (l *load) finalFiles(ctx context.Context) (all []*check.File, err error) {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Liveness)
 	defer cancel()
 	_ = launch.Until(ctx, "files settle", func() error {
-		if err = l.findFiles(byID); err == nil && slices.ContainsFunc(all, func(f *check.File) bool { return !f.Settled(l.c.replicas()) }) {
+		if err = l.findFiles(byID); err == nil && slices.ContainsFunc(all, func(f *check.File) bool { return !f.Settled(l.c.Replicas) }) {
 			mono.Sleep(ctx, time.Second) // a look reads all files
 			return errors.New("not yet")
 		}
@@ -189,25 +188,25 @@ func (l *load) finalFiles(ctx context.Context) (all []*check.File, err error) {
 }
 
 // findFiles records which disks contain each file, under any file name.
-func (l *load) findFiles(byID map[string]*sharedFile) error {
+func (l *Workload) findFiles(byID map[string]*sharedFile) error {
 	for _, f := range byID {
 		f.Whole, f.Trace = nil, nil
 	}
 	const idBytes = len("00000000-0000-0000-0000-000000000000")
-	for _, n := range l.c.nodes {
-		paths, _ := filepath.Glob(filepath.Join(n.data(), "files", "*", "*"))
+	for _, n := range l.c.Nodes() {
+		paths, _ := fs.Glob(n.Data, "files/*/*")
 		for _, path := range paths {
-			data, err := os.ReadFile(path)
+			data, err := fs.ReadFile(n.Data, path)
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return err
 			}
 			f := byID[string(data[:min(len(data), idBytes)])]
-			if f == nil || f.uploadedAgain(path) {
+			if f == nil || f.uploadedAgain(n.Data, path) {
 				continue
 			}
-			f.Trace = append(f.Trace, n.ID()+": "+filepath.Base(path))
-			if sum := sha256.Sum256(data); hex.EncodeToString(sum[:]) == f.attachment.SHA256 && !slices.Contains(f.Whole, n.ID()) {
-				f.Whole = append(f.Whole, n.ID())
+			f.Trace = append(f.Trace, n.Node+": "+filepath.Base(path))
+			if sum := sha256.Sum256(data); hex.EncodeToString(sum[:]) == f.attachment.SHA256 && !slices.Contains(f.Whole, n.Node) {
+				f.Whole = append(f.Whole, n.Node)
 			}
 		}
 	}
@@ -216,10 +215,10 @@ func (l *load) findFiles(byID map[string]*sharedFile) error {
 
 // uploadedAgain reports whether path is an upload that was written after the deletion was requested. A request that the client
 // abandoned can arrive that late, and starts a new upload that belongs to no message.
-func (f *sharedFile) uploadedAgain(path string) bool {
+func (f *sharedFile) uploadedAgain(dir fs.FS, path string) bool {
 	if !f.Erasing || filepath.Ext(path) != ".part" {
 		return false
 	}
-	info, err := os.Stat(path)
+	info, err := fs.Stat(dir, path)
 	return err == nil && info.ModTime().After(f.erasingAt)
 }

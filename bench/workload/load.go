@@ -1,4 +1,4 @@
-package chaos
+package workload
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/bench/internal/consumer"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/check"
@@ -26,10 +27,13 @@ const (
 // auditor is a member of everything from the start to the end.
 const auditor, owner = "auditor", "owner"
 
-// load is the clients of a run and what they record.
-type load struct {
+// Workload is the clients of a run and what they record.
+type Workload struct {
+	// Operator sends admin requests. A response that rejects its token is a violation, as for every other client.
+	Operator launch.Operator
+
 	cfg   Config
-	c     *cluster
+	c     Cluster
 	rec   *check.Recorder
 	start time.Time
 	convs []string
@@ -48,25 +52,37 @@ type load struct {
 	new     newcomers
 	wg      sync.WaitGroup // operations and loops under way
 
+	consumer *consumer.Consumer // nil unless the change stream is enabled
+
+	reading   sync.WaitGroup // readers and watchers, which outlive Run
+	stopFeeds context.CancelFunc
+
+	// The results of FinalReads.
+	finals []check.Final
+	files  []*check.File
+	banRun check.BanRun
+
 	mu    sync.Mutex
 	heads map[string]uint64 // highest seq acknowledged, per conversation
 
 	written map[string][]*written // the newest messages, per conversation
 	gone    map[string]bool       // marks of texts that were erased
+
+	rejections []check.Rejection
 }
 
-// now is the time of the history.
-func (l *load) now() int64 { return int64(time.Since(l.start)) }
+// Now returns the time on the history's clock.
+func (l *Workload) Now() int64 { return int64(time.Since(l.start)) }
 
 // invoke records that an operation begins now.
-func (l *load) invoke(op *check.Op) *check.Op {
-	op.Call = l.now()
+func (l *Workload) invoke(op *check.Op) *check.Op {
+	op.Call = l.Now()
 	l.rec.Invoke(op)
 	return op
 }
 
-func (l *load) returned(op *check.Op) {
-	op.Return = l.now()
+func (l *Workload) returned(op *check.Op) {
+	op.Return = l.Now()
 	l.rec.Return(op)
 }
 
@@ -75,17 +91,17 @@ func (l *load) returned(op *check.Op) {
 const patient, impatient = time.Minute, 1500 * time.Millisecond
 
 // connect makes a client of the user on the given addresses.
-func (l *load) connect(ctx context.Context, user, device string, addresses []string, patience time.Duration) (*client.Client, error) {
+func (l *Workload) connect(ctx context.Context, user, device string, addresses []string, patience time.Duration) (*client.Client, error) {
 	cfg := client.DefaultConfig()
 	cfg.SendTimeout = patience
 	cfg.Device = chat.DeviceID(device)
-	cfg.NetDial = l.c.dial
+	cfg.NetDial = l.dial
 	cfg.InOrder = true // who is where does not depend on chance
-	cfg.PingInterval, cfg.PongTimeout = 2*time.Second, 2*time.Second
+	cfg.PingInterval, cfg.PongTimeout = min(l.paced(2*time.Second), 10*time.Second), 2*time.Second
 	cfg.DialTimeout = 4 * time.Second
 	cfg.BackoffMax = time.Second
 	cfg.Logger = l.cfg.Logger.With("user", user)
-	cl, err := client.Dial(ctx, addresses, client.StaticToken(launch.Token(l.c.keys.Secret, user, "")), cfg)
+	cl, err := client.Dial(ctx, addresses, client.StaticToken(launch.Token(l.c.Secret, user, "")), cfg)
 	if err != nil {
 		return nil, fmt.Errorf("connect %s: %w", user, err)
 	}
@@ -100,16 +116,12 @@ func from(i int, all []string) []string {
 	return append(slices.Clip(all[at:]), all[:at]...)
 }
 
-// newLoad connects the clients and creates the conversations.
-func newLoad(ctx context.Context, cfg Config, c *cluster, rec *check.Recorder) (*load, error) {
-	l := &load{cfg: cfg, c: c, rec: rec, start: time.Now(), heads: map[string]uint64{}, written: map[string][]*written{}, gone: map[string]bool{}}
-	all := c.addresses()
+// setUp connects the clients and creates the conversations.
+func (l *Workload) setUp(ctx context.Context) error {
+	cfg, all := l.cfg, l.c.addresses()
 	var err error
 	if l.owner, err = l.connect(ctx, owner, "desk", all, patient); err != nil {
-		return l, err
-	}
-	if l.byNode, err = l.onEachNode(ctx, auditor); err != nil {
-		return l, err
+		return err
 	}
 	for i := range cfg.Clients {
 		w := &worker{l: l, user: fmt.Sprintf("u%d", i), rnd: rand.New(rand.NewPCG(cfg.Seed, uint64(100+i))), sent: map[string]int64{}}
@@ -118,48 +130,48 @@ func newLoad(ctx context.Context, cfg Config, c *cluster, rec *check.Recorder) (
 			patience = impatient
 		}
 		if w.cl, err = l.connect(ctx, w.user, device, from(i, all), patience); err != nil {
-			return l, err
+			return err
 		}
 		l.workers = append(l.workers, w)
 	}
 	for i := range cfg.Conversations {
-		if err := l.createRoom(ctx, fmt.Sprintf("room-%d", i), i%2 == 0); err != nil {
-			return l, err
+		if err := l.createRoom(ctx, Room(i), i%2 == 0); err != nil {
+			return err
 		}
-		if i%3 != 1 {
+		if i%3 != 1 && l.has(Retention) {
 			if err := l.retain(ctx, l.convs[i]); err != nil {
-				return l, err
+				return err
 			}
 		}
 	}
+	return nil
+}
+
+func (l *Workload) newGuests(ctx context.Context) (err error) {
+	cfg, all := l.cfg, l.c.addresses()
 	for i := range cfg.Guests {
 		g := &guest{l: l, user: fmt.Sprintf("g%d", i), conv: l.convs[i%len(l.convs)], live: i%3 == 2, rnd: rand.New(rand.NewPCG(cfg.Seed, uint64(1000+i)))}
 		if g.cl, err = l.connect(ctx, g.user, device, from(i, all), patient); err != nil {
-			return l, err
+			return err
 		}
 		l.guests = append(l.guests, g)
 	}
-	for i := range pairs {
-		if err := l.newPair(ctx, i); err != nil {
-			return l, err
-		}
+	return nil
+}
+
+// connectAuditor connects the auditor to every node, unless it is connected already.
+func (l *Workload) connectAuditor(ctx context.Context) (err error) {
+	if l.byNode == nil {
+		l.byNode, err = l.onEachNode(ctx, auditor)
 	}
-	if err := l.newBans(ctx); err != nil {
-		return l, err
-	}
-	if err := l.newSharers(ctx); err != nil {
-		return l, err
-	}
-	l.newReaders()
-	l.new = newcomers{l: l, rnd: rand.New(rand.NewPCG(cfg.Seed, 3000))}
-	return l, nil
+	return err
 }
 
 // onEachNode connects a user to every node, by a client for each.
-func (l *load) onEachNode(ctx context.Context, user string) ([]*client.Client, error) {
+func (l *Workload) onEachNode(ctx context.Context, user string) ([]*client.Client, error) {
 	var all []*client.Client
-	for _, n := range l.c.nodes {
-		cl, err := l.connect(ctx, user, fmt.Sprintf("at-%d", n.place), []string{n.client}, patient)
+	for i, n := range l.c.Nodes() {
+		cl, err := l.connect(ctx, user, fmt.Sprintf("at-%d", i+1), []string{n.Client}, patient)
 		if err != nil {
 			return all, err
 		}
@@ -171,7 +183,7 @@ func (l *load) onEachNode(ctx context.Context, user string) ([]*client.Client, e
 const device = "phone"
 
 // createRoom makes one conversation with every worker and the auditor in it.
-func (l *load) createRoom(ctx context.Context, conv string, all bool) error {
+func (l *Workload) createRoom(ctx context.Context, conv string, all bool) error {
 	members := []chat.Change{{User: auditor, Role: chat.Reader}}
 	for _, w := range l.workers {
 		members = append(members, chat.Change{User: chat.UserID(w.user), Role: chat.Writer})
@@ -185,7 +197,7 @@ func (l *load) createRoom(ctx context.Context, conv string, all bool) error {
 }
 
 // create makes a conversation as its user.
-func (l *load) create(ctx context.Context, cl *client.Client, c client.Conversation, user string) error {
+func (l *Workload) create(ctx context.Context, cl *client.Client, c client.Conversation, user string) error {
 	c.ID = client.NewID()
 	op := l.invoke(&check.Op{Kind: check.Create, Conv: string(c.Conv), User: user, Device: "desk", MsgID: c.ID.String(),
 		Sum: check.SumOf("created", user, c.ID.String(), c.Title)})
@@ -203,8 +215,8 @@ func (l *load) create(ctx context.Context, cl *client.Client, c client.Conversat
 }
 
 // answered records what became of a write.
-func (l *load) answered(op *check.Op, ack chat.Ack, err error) {
-	op.Return, op.Code = l.now(), string(chat.CodeOf(err))
+func (l *Workload) answered(op *check.Op, ack chat.Ack, err error) {
+	op.Return, op.Code = l.Now(), string(chat.CodeOf(err))
 	op.Outcome = outcome(err)
 	if err == nil {
 		op.Seq, op.MsgNo, op.TimeMS = uint64(ack.Seq), uint64(ack.MsgNo), ack.TimeMS
@@ -233,7 +245,7 @@ func outcome(err error) check.Outcome {
 	}
 }
 
-func (l *load) head(conv string) uint64 {
+func (l *Workload) head(conv string) uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.heads[conv]
@@ -255,7 +267,7 @@ func messageSum(user, device, id, text string, answers uint64) check.Sum {
 }
 
 // read does one recorded read with the given client.
-func (l *load) read(ctx context.Context, cl *client.Client, op *check.Op, level wire.Level) {
+func (l *Workload) read(ctx context.Context, cl *client.Client, op *check.Op, level wire.Level) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	q := client.Query{Conv: chat.ConvID(op.Conv), Limit: int(op.Limit), Level: level, MinSeq: chat.Seq(op.MinSeq)}
@@ -264,7 +276,7 @@ func (l *load) read(ctx context.Context, cl *client.Client, op *check.Op, level 
 	}
 	l.invoke(op)
 	page, err := cl.History(ctx, q)
-	op.Return, op.Code, op.Outcome = l.now(), string(chat.CodeOf(err)), outcome(err)
+	op.Return, op.Code, op.Outcome = l.Now(), string(chat.CodeOf(err)), outcome(err)
 	if err == nil {
 		op.Head, op.More = uint64(page.Head), page.More
 		for i := range page.Entries {
@@ -297,11 +309,4 @@ func entrySum(e *chat.Entry) check.Sum {
 
 func changeSum(user, id string, changes []chat.Change) check.Sum {
 	return check.SumOf("change", user, id, fmt.Sprint(changes))
-}
-
-// close ends the clients.
-func (l *load) close() {
-	for _, cl := range l.clients {
-		_ = cl.Close()
-	}
 }
