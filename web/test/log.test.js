@@ -41,6 +41,31 @@ test("a page for a run that is not shown any more still tells, so that the new r
   assert.ok(log.version > version);
 });
 
+test("a page is requested and added once, in whichever microtask it is requested again", async () => {
+  for (let microtasks = 0; microtasks < 10; microtasks++) {
+    const requested = [];
+    const log = new MessageLog(async ({ before }) => {
+      requested.push(before);
+      return { entries: [message(before - 1)], more: true };
+    }, "ann");
+    log.begin({ entries: [message(5)], head: 5, more: true });
+    const first = log.loadOlder();
+    for (let i = 0; i < microtasks; i++) await Promise.resolve();
+    await Promise.all([first, log.loadOlder()]);
+    assert.deepEqual(log.entries.map(({ seq }) => seq), requested.length === 1 ? [4, 5] : [3, 4, 5]);
+  }
+});
+
+test("an older page leaves no gap if live entries have pushed out the start of the log meanwhile", async () => {
+  const log = new MessageLog(async ({ before }) => ({ entries: [message(before - 1)], more: true }), "ann");
+  log.begin({ entries: [message(5)], head: 5, more: true });
+  const loading = log.loadOlder();
+  log.append(Array.from({ length: 400 }, (_, i) => message(6 + i)));
+  await loading;
+  await log.loadOlder();
+  assert.deepEqual(log.entries.map(({ seq }) => seq), Array.from({ length: 301 }, (_, i) => 105 + i));
+});
+
 test("thread-only answers are counted and not kept, also when they come erased", () => {
   const log = new MessageLog(null, "ann", ({ only }) => !only);
   const answer = { type: "message", sender: "bob", target: 1, only: "thread" };

@@ -65,3 +65,17 @@ func TestLateAnswers(t *testing.T) {
 	call[string](ann, "says", ".hero", "Tea at four")
 	call[string](ann, "says", ".hero", "Which one?")
 }
+
+// TestBatchedResponses delivers a page of history in the same frame as the conversation's info. The info causes a render, which requests
+// older messages while the page is still being added.
+func TestBatchedResponses(t *testing.T) {
+	t.Parallel()
+	c, n, ann := withAnn(t)
+	fill(t, c, 320)
+	post(t, c, n, "mei", "/v1/conversations/orders/messages", id(1), map[string]any{"text": "That is all"})
+	call[string](ann, "says", ".conv", "That is all") // the list has loaded too few messages for the timeline
+	call[bool](ann, "batchResponses", `"info"`, `"before"`)
+	call[bool](ann, "open", "Every order")
+	call[[]string](ann, "sees", 30, "order")
+	ann.check("history", "history()")
+}

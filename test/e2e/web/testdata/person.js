@@ -90,6 +90,35 @@ globalThis.person = (() => {
       await painted();
       return true;
     },
+    /**
+     * Delivers the responses to the next requests that contain these texts in one WebSocket frame, as a busy server does.
+     * @param {...string} wanted
+     */
+    async batchResponses(...wanted) {
+      const objectsOf = (frame) => [JSON.parse(frame)].flat();
+      const refs = [];
+      const batch = [];
+      let deliver;
+      WebSocket.prototype.send = function (frame) {
+        for (const request of objectsOf(frame)) {
+          const index = wanted.findIndex((text) => JSON.stringify(request).includes(text));
+          if (index >= 0) refs[index] ??= request.ref;
+        }
+        deliver ??= this.onmessage;
+        this.onmessage = ({ data }) => {
+          for (const object of objectsOf(data)) {
+            if (refs.includes(object.ref ?? 0)) batch.push(object);
+            else deliver({ data: JSON.stringify(object) });
+          }
+          if (batch.length < wanted.length) return;
+          Object.assign(WebSocket.prototype, { send });
+          this.onmessage = deliver;
+          deliver({ data: JSON.stringify(batch) });
+        };
+        send.call(this, frame);
+      };
+      return true;
+    },
     async register(user) {
       (await until(() => find("form a", "Create account"))).click();
       await until(() => find("h1", "Create account"));

@@ -174,10 +174,15 @@ export class MessageLog extends Observable {
 
   async #extend(side, seq, add) {
     const run = this.shown;
-    if (this.#loading[side]) return;
+    if (!run || this.#loading[side]) return;
     this.#loading[side] = true;
-    const page = await this.read({ [side]: seq, limit: pageEntries }).finally(() => (this.#loading[side] = false));
-    if (run === this.shown) add(run, page);
+    try {
+      const page = await this.read({ [side]: seq, limit: pageEntries });
+      // The page does not adjoin a run that was cut during the request.
+      if (run === this.shown && seq === (side === "before" ? run.low : run.high)) add(run, page);
+    } finally {
+      this.#loading[side] = false; // in the same microtask as `add`, or a render in between would request the page again
+    }
     this.#tell(); // also for another run, whose request was left out meanwhile
   }
 
