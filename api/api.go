@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/trace"
@@ -52,7 +53,8 @@ type Deps struct {
 	Logger    *slog.Logger
 	Routes    []Route // served beside the API: sockets, health, metrics, control
 
-	EmailNotices bool // the server is configured to send them
+	EmailNotices bool               // the server is configured to send them
+	Clock        *clustertime.Clock // nil means the system clock
 }
 
 // Route hands a path to a handler as it is, for its methods. Every answer has
@@ -93,6 +95,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s := &Server{
 		cfg: cfg, deps: deps, echo: echo.New(), eventsConfig: session.DefaultConfig(),
 		eventsDeps: session.Deps{
+			Clock:   deps.Clock,
 			Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Tails: deps.Tails, Registry: deps.Registry, Logger: deps.Logger,
 		},
 		changes: session.Changes{Backend: deps.Backend, Presence: deps.Presence, Wait: cfg.ProposeWait},
@@ -105,7 +108,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s.echo.HideBanner, s.echo.HidePort = true, true
 	s.echo.HTTPErrorHandler = s.fail
-	s.echo.Use(addRequestID, s.measure, allowOrigins(deps.Origins), s.limitWriting, s.admit, s.limitGuesses, s.recover, s.nameCluster)
+	s.echo.Use(s.addRequestID, s.measure, allowOrigins(deps.Origins), s.limitWriting, s.admit, s.limitGuesses, s.recover, s.nameCluster)
 	s.routes()
 	return s, nil
 }
@@ -169,7 +172,7 @@ func (s *Server) routes() {
 	s.draftRoutes()
 	s.channelRoutes()
 	for _, r := range s.deps.Routes {
-		s.echo.Match(r.Methods, r.Path, direct(r.Handler))
+		s.echo.Match(r.Methods, r.Path, s.direct(r.Handler))
 	}
 }
 
@@ -177,9 +180,9 @@ func (s *Server) get(path string, h echo.HandlerFunc) { s.echo.Match(ReadMethods
 
 // direct serves h with the connection's own writer: echo's wrapper does not
 // let a WebSocket take the connection over.
-func direct(h http.Handler) echo.HandlerFunc {
+func (s *Server) direct(h http.Handler) echo.HandlerFunc {
 	return func(c echo.Context) error {
-		setDate(c.Response().Header())
+		s.setDate(c.Response().Header())
 		h.ServeHTTP(c.Response().Writer, c.Request())
 		return nil
 	}

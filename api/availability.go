@@ -4,13 +4,12 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 // setStatus replaces the caller's custom status.
 func (s *Server) setStatus(c *call, status chat.CustomStatus) error {
 	status.Emoji, status.Text = strings.TrimSpace(status.Emoji), strings.TrimSpace(status.Text)
-	return c.ok(status.At(clustertime.Now()), s.deps.Accounts.SetStatus(c.ctx(), c.who.User, status))
+	return c.ok(status.At(s.deps.Clock.Now()), s.deps.Accounts.SetStatus(c.ctx(), c.who.User, status))
 }
 
 // doNotDisturb is a user's do-not-disturb settings. Clients read Active instead of evaluating the schedule themselves. It is ignored in
@@ -22,7 +21,7 @@ type doNotDisturb struct {
 
 func (s *Server) doNotDisturb(c *call) error {
 	pause, err := s.deps.Accounts.DoNotDisturb(c.ctx(), c.who.User)
-	return c.ok(doNotDisturb{pause, pause.Active(clustertime.Now())}, err)
+	return c.ok(doNotDisturb{pause, pause.Active(s.deps.Clock.Now())}, err)
 }
 
 func (s *Server) setDoNotDisturb(c *call, body doNotDisturb) error {
@@ -30,5 +29,5 @@ func (s *Server) setDoNotDisturb(c *call, body doNotDisturb) error {
 		return err
 	}
 	s.deps.Presence.Refresh(c.who.User)
-	return c.ok(doNotDisturb{body.DoNotDisturb, body.DoNotDisturb.Active(clustertime.Now())}, nil)
+	return c.ok(doNotDisturb{body.DoNotDisturb, body.DoNotDisturb.Active(s.deps.Clock.Now())}, nil)
 }

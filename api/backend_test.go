@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/session"
@@ -222,3 +223,5 @@ func newServer(t *testing.T, edit func(*Config)) (*Server, *log, func(user strin
 }
 
 func (*log) RoundTrip() *rtt.Estimate { return nil }
+
+func (*log) Clock() *clustertime.Clock { return nil }

@@ -17,7 +17,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/late"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/httpgzip"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
@@ -58,20 +57,22 @@ func (c *call) gone() error {
 }
 
 // addRequestID gives every answer an id that the log repeats.
-func addRequestID(next echo.HandlerFunc) echo.HandlerFunc {
+func (s *Server) addRequestID(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		var b [8]byte
 		_, _ = rand.Read(b[:]) // never fails
 		h := c.Response().Header()
 		h.Set(echo.HeaderXRequestID, hex.EncodeToString(b[:]))
 		h.Set("X-Content-Type-Options", "nosniff")
-		c.Response().Before(func() { setDate(h) })
+		c.Response().Before(func() { s.setDate(h) })
 		return next(c)
 	}
 }
 
 // setDate keeps net/http from using the system clock, because clients derive the times in message IDs and tokens from this header.
-func setDate(h http.Header) { h.Set("Date", clustertime.Now().UTC().Format(http.TimeFormat)) }
+func (s *Server) setDate(h http.Header) {
+	h.Set("Date", s.deps.Clock.Now().UTC().Format(http.TimeFormat))
+}
 
 // headerCluster tells clients that keep seqs when the history may have gone back.
 const headerCluster = "Chatnode-Cluster"

@@ -13,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/service/session"
@@ -146,7 +145,7 @@ func (f *fileAPI) link(c *call) error {
 	if err != nil {
 		return err
 	}
-	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, clustertime.At(f.deps.Now()).Add(linkLife).UnixMilli(), c.who.Roles & auth.RoleApp}
+	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, f.deps.Clock.At(f.deps.Now()).Add(linkLife).UnixMilli(), c.who.Roles & auth.RoleApp}
 	body, err := json.Marshal(l)
 	sealed := f.files.Secret().SignValue(linkKind, f.files.Cluster+filePath(ref), body)
 	return c.ok(map[string]any{"url": filePath(ref) + "?link=" + sealed, "expires": l.ExpiresMS}, err)
@@ -168,7 +167,7 @@ func (f *fileAPI) openLink(c *call) error {
 	ref, err := c.ref()
 	var l link
 	body, ok := f.files.Secret().VerifyValue(linkKind, f.files.Cluster+filePath(ref), c.query.Get("link"))
-	if !ok || json.Unmarshal(body, &l) != nil || clustertime.At(f.deps.Now()).UnixMilli() >= l.ExpiresMS {
+	if !ok || json.Unmarshal(body, &l) != nil || f.deps.Clock.At(f.deps.Now()).UnixMilli() >= l.ExpiresMS {
 		return cmp.Or[error](err, chat.E("http", chat.Unauthenticated, "this download link has expired or is not valid for this file; request a new link", nil))
 	}
 	c.who = auth.Principal{User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key, Roles: l.Roles}

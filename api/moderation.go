@@ -13,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -92,13 +91,13 @@ type restrictionPage struct {
 }
 
 func (s *Server) restrictions(c *call) error {
-	q := reads.RestrictionsQuery{Conv: c.conv, User: c.reader(), Of: c.query.user("user"), After: c.query.user("after"), NowMS: clustertime.Now().UnixMilli()}
+	q := reads.RestrictionsQuery{Conv: c.conv, User: c.reader(), Of: c.query.user("user"), After: c.query.user("after"), NowMS: s.deps.Clock.Now().UnixMilli()}
 	page, err := timed(c, func(ctx context.Context) (reads.Restrictions, error) { return router.Ask(ctx, s.deps.Backend, q) })
 	return c.ok(restrictionPage{Restrictions: append([]chat.Restriction{}, page.List...), Next: page.Next}, err)
 }
 
 func (s *Server) inviteLinks(c *call) error {
-	q := reads.InviteLinksQuery{Conv: c.conv, User: c.reader(), Admitted: c.query.user("user"), NowMS: clustertime.Now().UnixMilli()}
+	q := reads.InviteLinksQuery{Conv: c.conv, User: c.reader(), Admitted: c.query.user("user"), NowMS: s.deps.Clock.Now().UnixMilli()}
 	links, err := timed(c, func(ctx context.Context) ([]chat.InviteLink, error) { return router.Ask(ctx, s.deps.Backend, q) })
 	return c.ok(map[string]any{"invitations": append([]chat.InviteLink{}, links...)}, err)
 }

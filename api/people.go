@@ -11,7 +11,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 )
@@ -61,7 +60,7 @@ func personOf(u chat.UserID, stored []byte) (person, error) {
 // personFor adds to a user's card what depends on the viewer or on the time, and therefore cannot be cached.
 func (s *Server) personFor(viewer, u chat.UserID, card account.Card) (person, error) {
 	p, err := personOf(u, card.Profile)
-	p.Address, p.Disabled, p.Data, p.Status = card.Address, card.Disabled, card.Data, card.Status.At(clustertime.Now())
+	p.Address, p.Disabled, p.Data, p.Status = card.Address, card.Disabled, card.Data, card.Status.At(s.deps.Clock.Now())
 	p.Unknown = !card.Known && p.Name == "" && u != viewer && s.deps.Accounts.MayTellUnknown(viewer, u)
 	return p, err
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
@@ -134,7 +133,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 // tokenLife is how long the caller's token holds. One that has ended and is taken
 // for what clocks may differ has that time left, so that its polls still wait.
 func (s *Server) tokenLife(c *call) time.Duration {
-	now, end := clustertime.At(s.deps.Now()), c.who.Expires
+	now, end := s.deps.Clock.At(s.deps.Now()), c.who.Expires
 	if !now.Before(end) {
 		end = end.Add(auth.Leeway)
 	}

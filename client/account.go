@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/wake"
 )
 
 // Limits for sign-in requests.
@@ -50,7 +50,7 @@ type Account struct {
 	Keep func(Grant) error
 	HTTP *http.Client // nil means http.DefaultClient
 
-	mu     sync.Mutex // guards Grant and unkept
+	mu     wake.Mutex // guards Grant and unkept
 	unkept bool       // Keep has not stored Grant yet
 }
 

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
 // KeyStore persists a device's state for private (end-to-end encrypted) conversations: its private keys, and the
@@ -51,7 +52,7 @@ func (d keyDir) Put(name string, value []byte) error {
 	if err := os.MkdirAll(string(d), 0o700); err != nil {
 		return err
 	}
-	return atomicfile.WriteFile(filepath.Join(string(d), name), value, 0o600)
+	return atomicfile.WriteFile(disk.OS, filepath.Join(string(d), name), value, 0o600)
 }
 
 func (d keyDir) Delete(name string) error {

@@ -20,7 +20,7 @@ func (c Config) Startable() error {
 	_, err = reload.ReadFiles(c.Auth.AcceptSecretFiles)
 	errs = append(errs, err)
 	if c.Push.Enabled {
-		_, err = provider.New(c.Push, nil)
+		_, err = provider.New(c.Push, nil, nil, nil)
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)

@@ -107,14 +107,17 @@ type view interface {
 }
 
 func newBase(cfg Config, how Options, log *slog.Logger) base {
-	events, registry := admin.RememberEvents(log.Handler()), obs.NewRegistry(how.Version)
+	how.Machine = how.Machine.withDefaults()
+	clock := clustertime.New(how.Machine.WallClock)
+	events, registry := admin.RememberEvents(log.Handler(), clock), obs.NewRegistry(how.Version)
 	log = slog.New(events)
-	verifier := auth.NewVerifier(&auth.Schemes{}, clustertime.Stamp, log)
+	verifier := auth.NewVerifier(&auth.Schemes{}, clock.Stamp, log)
 	return base{
 		cfg: cfg, how: how, log: log, self: shard.NodeID(cfg.NodeID), started: time.Now(), failed: make(chan error, 1), serving: make(chan struct{}),
-		verifier: verifier, secrets: credentials.NewSecrets(cfg.Auth.Audience, verifier), certs: credentials.NewCertificates(cfg.TLS),
+		verifier: verifier, secrets: credentials.NewSecrets(cfg.Auth.Audience, verifier),
+		certs:    credentials.NewCertificates(cfg.TLS, how.Machine.Network, clock),
 		reloader: reload.NewWatcher(log), metrics: metrics.Registry{Registry: registry}, files: fdbudget.Share(fdbudget.Limit()),
-		past: admin.History{Events: events, Samples: admin.NewSamples(registry, log), Settings: cfg.shareable}, clock: clustertime.New(),
+		past: admin.History{Events: events, Samples: admin.NewSamples(registry, log, clock), Settings: cfg.shareable}, clock: clock,
 	}
 }
 

@@ -19,7 +19,7 @@ func (n *base) openBucket() (gateway.Bucket, error) {
 	if n.cfg.Files.S3 == "" {
 		return nil, nil
 	}
-	store, err := offload.Open(n.cfg.Files.S3, os.Getenv)
+	store, err := offload.Open(n.cfg.Files.S3, os.Getenv, n.how.Machine.Network)
 	if err != nil {
 		return nil, permanent.Error(fmt.Errorf("files.s3: %w", err))
 	}

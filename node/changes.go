@@ -37,7 +37,8 @@ func (n *Node) startChangeJobs() error {
 	}
 	jobs := n.leaderJobs()
 	deps := webhooks.Deps{
-		Cluster: n.cluster, Stream: n.changes.stream, Router: n.router, Client: webhooks.NewClient(dialer),
+		Clock:   n.clock,
+		Cluster: n.cluster, Stream: n.changes.stream, Router: n.router, Client: webhooks.NewClient(dialer.Via(n.how.Machine.Network)),
 		Led: jobs.Led, Read: jobs.Read, WaitApplied: n.host.WaitApplied, Metrics: n.metrics, Logger: n.log, Paused: n.deliveryPaused(),
 	}
 	n.changes.webhooks = webhooks.NewSender(deps)

@@ -58,7 +58,7 @@ func TestCheckJudgesAsAStart(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			report, err := datadir.Check(t.Context(), c.DataDir, "", "")
+			report, err := datadir.Check(t.Context(), store.LocalDisk(), c.DataDir, "", "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -95,11 +95,12 @@ func TestCheckTakesAKindOfLog(t *testing.T) {
 	if err := start(t, c).Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := datadir.Check(t.Context(), c.DataDir, "paper", ""); err == nil || !strings.Contains(err.Error(), `unknown Raft log storage engine "paper"`) {
+	if _, err := datadir.Check(t.Context(), store.LocalDisk(), c.DataDir, "paper", ""); err == nil ||
+		!strings.Contains(err.Error(), `unknown Raft log storage engine "paper"`) {
 		t.Errorf("an unknown one: %v", err)
 	}
 	for kind, sound := range map[string]bool{"segment": true, "pebble": false} {
-		if r, err := datadir.Check(t.Context(), c.DataDir, kind, ""); err != nil || r.Sound != sound {
+		if r, err := datadir.Check(t.Context(), store.LocalDisk(), c.DataDir, kind, ""); err != nil || r.Sound != sound {
 			t.Errorf("%s: %+v, %v", kind, r, err)
 		}
 	}
@@ -108,7 +109,7 @@ func TestCheckTakesAKindOfLog(t *testing.T) {
 // cutLogs removes the first entry of every group's log. The state has more.
 func cutLogs(t *testing.T, c Config) {
 	t.Helper()
-	dir, err := store.OpenDir(c.DataDir)
+	dir, err := store.OpenDir(store.LocalDisk(), c.DataDir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -80,6 +80,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
+		Clock:   n.clock,
 		Email:   n.mailer != nil,
 		Backend: b, Marks: marks, Follow: n.follows.Open, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: session.NewRegistry(), Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
@@ -195,6 +196,7 @@ func (n *base) handler(
 	}
 	routes = append(routes, n.scimRoute())
 	return api.New(api.DefaultConfig(), api.Deps{
+		Clock:   n.clock,
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Registry: deps.Registry,
 		Sender: deps.Sender, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,

@@ -24,10 +24,7 @@ func (n *base) openClock() {
 		return nil
 	}
 	n.metrics.RegisterClock(n.clock.Status)
-	if n.how.OwnsProcess {
-		clustertime.Use(n.clock)
-		n.onStop("cluster time", func() { clustertime.Use(nil) })
-	}
+	n.clock.Use()
 }
 
 // startClock starts comparing clocks with the replicas of the meta group. They are few however large the cluster is, and spread over its zones.
@@ -60,3 +57,6 @@ func (n *Node) restoreClock() {
 }
 
 func (n *Node) saveClock(saved clustertime.Saved) error { return datadir.WriteClock(n.dir, saved) }
+
+// Now returns the cluster time.
+func (n *base) Now() time.Time { return n.clock.Now() }

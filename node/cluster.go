@@ -15,8 +15,9 @@ import (
 // memberDeps returns this node's dependencies for package membership.
 func (n *Node) memberDeps() membership.Deps {
 	return membership.Deps{
-		Dir: n.dir, Peers: slices.Concat(n.how.JoinPeers, n.how.Peers), Dial: n.certs.Dialer(peer.ALPN), TLS: n.certs.PeerTLS() != nil,
-		Secret: n.secrets.KeyID, Wakeup: n.agentWake, Logger: n.log, MovedFrom: n.how.MovedFrom,
+		Clock: n.clock,
+		Dir:   n.dir, Peers: slices.Concat(n.how.JoinPeers, n.how.Peers), Dial: n.certs.Dialer(peer.ALPN), TLS: n.certs.PeerTLS() != nil,
+		Secret: n.secrets.KeyID, Wakeup: n.agentWake, Logger: n.log, MovedFrom: n.how.MovedFrom, Network: n.how.Machine.Network,
 		Node: shard.Node{ID: n.self, Client: n.addrs.Client, Peer: n.addrs.Peer, Zone: n.cfg.Zone, State: shard.Active, Level: uint32(fsm.LevelMax)},
 		Keys: n.certs.Keyring, CertificateLife: n.cfg.TLS.PeerLife, Prover: n.secrets.Prover, JoinTokens: n.cfg.Cluster.joinToken,
 	}
@@ -76,4 +77,4 @@ func (n *Node) found(ctx context.Context, p *datadir.Plan) error {
 
 // TokenShown records that the operator has received the token from [Node.JoinToken]. Until TokenShown is called,
 // JoinToken returns the token again after every start.
-func (n *Node) TokenShown() error { return datadir.RemovePlan(n.dir.Path()) }
+func (n *Node) TokenShown() error { return datadir.RemovePlan(n.dir.Disk(), n.dir.Path()) }

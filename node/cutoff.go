@@ -70,7 +70,8 @@ func (n *base) verifySocket(token string) (auth.Principal, error) {
 // node's address changes.
 func (n *Node) startAddressAnnouncer() {
 	h := &frontends.AddressAnnouncer{
-		Dir: n.dir.Path(), Frontends: n.frontends, Every: cmp.Or(n.how.patience, frontends.Every), Logger: n.log,
+		Disk: n.dir.Disk(), Dir: n.dir.Path(), Network: n.how.Machine.Network,
+		Frontends: n.frontends, Every: cmp.Or(n.how.patience, frontends.Every), Logger: n.log,
 		Moved: func() frontends.Moved {
 			return frontends.Moved{Peer: n.addrs.Peer, Proof: n.secrets.Prover().Prove(frontends.MovedText(n.cluster, n.addrs.Peer))}
 		},

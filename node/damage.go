@@ -61,14 +61,14 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 
 // discardStores prepares the repair of corruption that has aborted the start. While it waits for the other nodes, the client port reports why.
 func (n *Node) discardStores(ctx context.Context, damage error) error {
-	if client, err := listen(ctx, "listen.client", n.cfg.Listen.Client); err == nil { // otherwise the next start reports the error
+	if client, err := listen(ctx, n.how.Machine.Network, "listen.client", n.cfg.Listen.Client); err == nil { // otherwise the next start reports the error
 		defer client.Close()
 		n.answerWhileStarting(ctx, client, "", "this node's data is corrupt, and it is waiting for the other nodes to drop its replicas")
 		defer n.endWait()
 	}
 	deps := n.memberDeps()
 	deps.Logger = n.log.With("damage", damage)
-	return membership.DiscardStores(ctx, n.cfg.DataDir, deps, n.certs.Guard(), n.cfg.Cluster.JoinTimeout)
+	return membership.DiscardStores(ctx, n.how.Machine.Disk, n.cfg.DataDir, deps, n.certs.Guard(), n.cfg.Cluster.JoinTimeout)
 }
 
 const restartAdvice = "restart the node to rebuild its data from the other nodes"
@@ -77,7 +77,7 @@ const restartAdvice = "restart the node to rebuild its data from the other nodes
 // repair the data.
 func (n *Node) fatal(err error) {
 	if errors.Is(err, store.ErrCorrupt) {
-		m, _ := datadir.ReadMap(n.cfg.DataDir) // without a map, no other replica is known
+		m, _ := datadir.ReadMap(n.how.Machine.Disk, n.cfg.DataDir) // without a map, no other replica is known
 		if membership.Replaceable(m, n.self) && !permanent.Marked(err) {
 			n.noteDamage(err)
 			err = permanent.Transient(damageError(err, restartAdvice))

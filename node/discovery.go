@@ -3,11 +3,11 @@ package node
 import (
 	"context"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/frontends"
 )
 
@@ -45,7 +45,7 @@ func (f *Frontend) report() { f.reported.Notify() }
 
 // others caches the list of front-ends obtained from a store node.
 type others struct {
-	mu   sync.Mutex // guards the fields below; held while a node is queried
+	mu   wake.Mutex // guards the fields below; held while a node is queried
 	list []frontends.Frontend
 	at   int64 // time of the last query, from mono.Now; 0 if never
 }

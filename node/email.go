@@ -18,8 +18,8 @@ import (
 type Email = email.Config
 
 // loadMailer returns the mailer, or nil if email is disabled. It reloads the secrets when their files change.
-func loadMailer(c Email, paused func() error, cluster email.ReadFunc, watcher *reload.Watcher) (*email.Mailer, error) {
-	m, err := email.New(c, paused, cluster)
+func loadMailer(c Email, deps email.Deps, watcher *reload.Watcher) (*email.Mailer, error) {
+	m, err := email.New(c, deps)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func loadMailer(c Email, paused func() error, cluster email.ReadFunc, watcher *r
 // checkEmailPassword returns an error if the settings are valid, but the file of a secret cannot be used.
 func (c Config) checkEmailPassword() (err error) {
 	if c.Email.Validate() == nil {
-		_, err = loadMailer(c.Email, nil, nil, reload.NewWatcher(slog.Default()))
+		_, err = loadMailer(c.Email, email.Deps{}, reload.NewWatcher(slog.Default()))
 	}
 	return err
 }
@@ -44,7 +44,8 @@ func (c Config) checkEmailPassword() (err error) {
 // openEmail creates the only mailer of the process, so no feature can send email from a restore test.
 func (n *base) openEmail() (err error) {
 	cluster := func(ctx context.Context, req []byte) ([]byte, error) { return n.router.Read(ctx, req) } // the router does not exist yet
-	n.mailer, err = loadMailer(n.cfg.Email, n.deliveryPaused, cluster, n.reloader)
+	deps := email.Deps{Paused: n.deliveryPaused, Cluster: cluster, Network: n.how.Machine.Network, Clock: n.clock}
+	n.mailer, err = loadMailer(n.cfg.Email, deps, n.reloader)
 	n.mailer.RegisterMetrics(n.metrics)
 	return err
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/admin"
@@ -222,7 +223,7 @@ func removeMember(t *testing.T, n1, gone *Node) {
 	})
 	own := shard.Node{ID: gone.self}
 	renewal := peer.Enrolment{Purpose: peer.ToRenew, Node: own}
-	if got, err := peer.EnrolAt(t.Context(), gone.certs.Keyring, n1.addrs.Peer, renewal, gone.secrets.Prover()); err == nil {
+	if got, err := peer.EnrolAt(t.Context(), nil, gone.certs.Keyring, n1.addrs.Peer, renewal, gone.secrets.Prover()); err == nil {
 		t.Errorf("the removed node got a certificate under map %d", got.Map.Epoch)
 	}
 	halt(t, gone)
@@ -288,7 +289,7 @@ func TestCertificatesComeBack(t *testing.T) {
 		for i, file := range files {
 			c := nodes[i].cfg
 			c.Cluster.JoinToken = token
-			if errs[i] = datadir.WriteCertificate(c.DataDir, file); errs[i] == nil {
+			if errs[i] = datadir.WriteCertificate(disk.OS, c.DataDir, file); errs[i] == nil {
 				wg.Go(func() { nodes[i], errs[i] = enrolled(t, c, Options{}) })
 			}
 		}
@@ -317,7 +318,7 @@ func TestCertificatesComeBack(t *testing.T) {
 	own, _ := outsider.router.Map().Node(outsider.self)
 	for keys, prover := range map[*certs.Keyring]peer.Prover{{}: outsider.secrets.Prover(), &stale: other} {
 		wait.Until(t, "the refusal of a renewal", func() error {
-			_, err := peer.EnrolAt(t.Context(), keys, nodes[(without+1)%len(nodes)].addrs.Peer, peer.Enrolment{Purpose: peer.ToRenew, Node: *own}, prover)
+			_, err := peer.EnrolAt(t.Context(), nil, keys, nodes[(without+1)%len(nodes)].addrs.Peer, peer.Enrolment{Purpose: peer.ToRenew, Node: *own}, prover)
 			if err == nil {
 				t.Fatal("the certificate was renewed")
 			}

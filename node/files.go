@@ -37,9 +37,10 @@ type uploads struct {
 // openFiles opens the attachment directory. Call it before any replica starts.
 func (n *Node) openFiles() (err error) {
 	n.uploads.dir, n.uploads.reconciler, err = attachments.OpenStorage(n.cfg.Files, attachments.StorageDeps{
-		Cluster: n.cluster, DataDir: n.dir.Path(), ReserveBytes: n.cfg.Storage.ReserveBytes, FreeBytes: n.free, Nodes: n.fileLocator(),
+		Cluster: n.cluster, Disk: n.dir.Disk(), DataDir: n.dir.Path(), ReserveBytes: n.cfg.Storage.ReserveBytes, FreeBytes: n.free, Nodes: n.fileLocator(),
 		Reconcile: reconcile.Deps{
-			Map: n.agent.Map, Holds: n.agent.Holds, CatchUp: n.agent.CatchUp, Logger: n.log, Fates: n.fileFates,
+			Clock: n.clock,
+			Map:   n.agent.Map, Holds: n.agent.Holds, CatchUp: n.agent.CatchUp, Logger: n.log, Fates: n.fileFates,
 			View: func(g shard.GroupID) (fsm.View, error) {
 				v, err := n.host.View(g)
 				if err == nil {
@@ -89,7 +90,7 @@ func (n *base) connectFiles(id peer.Identity) error {
 	if !n.frontend {
 		cfg.CacheBytes = 0 // a node reads from its own disk or from a nearby node
 	}
-	n.uploads.service = attachments.NewGateway(cfg, n.router, n.fileLocator(), large, n.router.RoundTrip())
+	n.uploads.service = attachments.NewGateway(cfg, n.clock, n.router, n.fileLocator(), large, n.router.RoundTrip())
 	n.onStop("file connections", func() { n.uploads.client.Close(); n.uploads.service.Close() })
 	n.manageCache("attachments", n.uploads.service.ContentCache())
 	return nil

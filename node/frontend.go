@@ -70,7 +70,7 @@ func (f *Frontend) start(ctx context.Context) error {
 	if err != nil {
 		return permanent.Error(err)
 	}
-	bound, err := bind(ctx, f.cfg.Listen)
+	bound, err := bind(ctx, f.how.Machine.Network, f.cfg.Listen)
 	if err != nil {
 		return err
 	}
@@ -92,6 +92,7 @@ func (f *Frontend) start(ctx context.Context) error {
 	}
 	f.routes = append(f.routes, api.Route{Methods: []string{http.MethodPost}, Path: frontends.MovedPath, Handler: http.HandlerFunc(f.serveMoved), Always: true})
 	if err := f.startClientServer(ctx, bound.client, f.pool.Feed, admin.Deps{
+		Clock:   f.clock,
 		Cluster: f.attached.Cluster(), Frontends: f.frontends, Drain: f.Drain, Resume: f.Resume,
 	}); err != nil {
 		return err
@@ -119,7 +120,7 @@ func (f *Frontend) openDir() (err error) {
 	if f.cfg.DataDir == "" {
 		return nil
 	}
-	if f.dir, err = store.OpenDir(f.cfg.DataDir); err != nil {
+	if f.dir, err = store.OpenDir(f.how.Machine.Disk, f.cfg.DataDir); err != nil {
 		return err
 	}
 	f.run("directory", func(context.Context) error { return f.dir.Close() })
@@ -133,11 +134,14 @@ func (f *Frontend) openDir() (err error) {
 // attach connects to the cluster and sets up request routing.
 func (f *Frontend) attach(ctx context.Context) (err error) {
 	id := peer.Identity{
-		Self: f.self, Wire: uint32(fsm.LevelMax), Frontend: true, Prover: f.secrets.Prover,
+		Clock: f.clock,
+		Self:  f.self, Wire: uint32(fsm.LevelMax), Frontend: true, Prover: f.secrets.Prover,
 		Cluster: func() string { return f.cluster }, Epoch: func() uint64 { return f.attached.Epoch() },
 	}
 	f.attached, err = membership.Attach(ctx, membership.Deps{
-		Dir: f.dir, Peers: f.how.Peers, Dial: f.certs.Dialer(peer.ALPN), TLS: f.certs.PeerTLS() != nil, Keys: f.certs.Keyring, Logger: f.log,
+		Clock: f.clock,
+		Dir:   f.dir, Peers: f.how.Peers, Dial: f.certs.Dialer(peer.ALPN), TLS: f.certs.PeerTLS() != nil, Keys: f.certs.Keyring, Logger: f.log,
+		Network: f.how.Machine.Network,
 		Node:    shard.Node{ID: f.self, Client: f.addrs.Client, Zone: f.cfg.Zone, Level: uint32(fsm.LevelMax)},
 		Waiting: func(cause error) { f.waitFor(attaching, cause) },
 	}, &id, f.cfg.Cluster.JoinTimeout, f.fatal)

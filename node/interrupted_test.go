@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -80,7 +81,7 @@ func TestStartsWithoutItsMap(t *testing.T) {
 			}
 			forgetMap(t, c)
 			startsReady(t, c, Options{Bootstrap: true})
-			if m, err := datadir.ReadMap(c.DataDir); m == nil || err != nil {
+			if m, err := datadir.ReadMap(disk.OS, c.DataDir); m == nil || err != nil {
 				t.Errorf("the map was not kept again (%v)", err)
 			}
 		})
@@ -127,16 +128,16 @@ func TestBootstrapEndsWithTheMap(t *testing.T) {
 	c := valid(t)
 	n := opened(t, c)
 	plan := datadir.Plan{Cluster: n.cluster, Groups: 2, Token: strings.Repeat("t", 32)}
-	if err := plan.Write(c.DataDir); err != nil {
+	if err := plan.Write(disk.OS, c.DataDir); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.found(t.Context(), &plan); err != nil {
 		t.Fatal(err)
 	}
-	if _, unfinished, err := datadir.ReadPlan(c.DataDir); unfinished || err != nil {
+	if _, unfinished, err := datadir.ReadPlan(disk.OS, c.DataDir); unfinished || err != nil {
 		t.Errorf("the plan is still there (%v)", err)
 	}
-	if m, err := datadir.ReadMap(c.DataDir); m == nil || err != nil {
+	if m, err := datadir.ReadMap(disk.OS, c.DataDir); m == nil || err != nil {
 		t.Errorf("the plan is gone and there is no map (%v)", err)
 	}
 }

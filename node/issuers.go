@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/safedial"
 	"github.com/chatnode/chatnode/node/reload"
@@ -142,8 +141,10 @@ func (n *base) openIssuers() (err error) {
 // startSSO starts single sign-on.
 func (n *base) startSSO() {
 	n.sso = sso.New(sso.Deps{
-		Accounts: n.accounts, Secret: n.secrets.Signer, Cluster: n.cluster, Now: clustertime.Now, Log: n.log, Count: n.metrics.SSOEvents(),
-		Internet: &http.Transport{DialContext: safedial.PublicOnly().DialContext, DisableKeepAlives: true, MaxResponseHeaderBytes: headerBytesMax},
+		Accounts: n.accounts, Secret: n.secrets.Signer, Cluster: n.cluster, Now: n.clock.Now, Log: n.log, Count: n.metrics.SSOEvents(),
+		Internet: &http.Transport{
+			DialContext: safedial.PublicOnly().Via(n.how.Machine.Network).DialContext, DisableKeepAlives: true, MaxResponseHeaderBytes: headerBytesMax,
+		},
 	}, n.issuers.sso)
 	n.onStop("connections to identity providers", n.sso.Close)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // TestRepeatedRequestUndoesNothing repeats requests with their idempotency keys after a later change, as a proxy that held them would.
@@ -65,7 +66,7 @@ func TestRepeatedRequestUndoesNothing(t *testing.T) {
 	if err := n.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if report, err := datadir.Check(t.Context(), c.DataDir, "", ""); err != nil || !report.Sound {
+	if report, err := datadir.Check(t.Context(), store.LocalDisk(), c.DataDir, "", ""); err != nil || !report.Sound {
 		t.Errorf("check: %+v, %v", report, err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 // leaderJobs returns what a background job needs to work on the Raft groups that this node leads.
 func (n *Node) leaderJobs() leaderjob.Host {
 	return leaderjob.Host{
+		Clock: n.clock,
 		Level: n.agent.Level, Led: n.host.Led, Propose: n.host.Propose, Failed: n.metrics.JobFailures(), Logger: n.log,
 		View: func(g shard.GroupID) (fsm.View, error) { return n.host.View(g) },
 	}

@@ -12,39 +12,39 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/fdbudget"
 )
 
 // ports are the bound listeners of a node, before TLS.
 type ports struct {
-	client, peer, debug net.Listener // a front-end has no peer port
+	client, peer, debug network.Listener // a front-end has no peer port
 }
 
 // bind takes every port before anything is written, so that a busy one costs
 // nothing.
-func bind(ctx context.Context, l Listen) (*ports, error) {
+func bind(ctx context.Context, on network.Network, l Listen) (*ports, error) {
 	p := &ports{}
 	var err error
-	if p.client, err = listen(ctx, "listen.client", l.Client); err != nil {
+	if p.client, err = listen(ctx, on, "listen.client", l.Client); err != nil {
 		return nil, err
 	}
 	if l.Peer != "" {
-		if p.peer, err = listen(ctx, "listen.peer", l.Peer); err != nil {
+		if p.peer, err = listen(ctx, on, "listen.peer", l.Peer); err != nil {
 			return nil, errors.Join(err, p.close())
 		}
 	}
 	if l.Debug != "" {
-		if p.debug, err = listen(ctx, "listen.debug", l.Debug); err != nil {
+		if p.debug, err = listen(ctx, on, "listen.debug", l.Debug); err != nil {
 			return nil, errors.Join(err, p.close())
 		}
 	}
 	return p, nil
 }
 
-func listen(ctx context.Context, key, addr string) (net.Listener, error) {
-	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", addr)
+func listen(ctx context.Context, on network.Network, key, addr string) (network.Listener, error) {
+	l, err := on.Listen(ctx, addr)
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return nil, permanent.Error(fmt.Errorf("%s: %s is in use by another process: stop that process or choose another port", key, addr))
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // beginMoveOf begins to move the slot of a key to the other one of two groups.
@@ -93,7 +94,7 @@ func TestSlotMovesThereAndBack(t *testing.T) {
 	if len(filesWith(kept)) == 0 {
 		t.Error("the text that was kept is in no file either")
 	}
-	if report, err := datadir.Check(t.Context(), c.DataDir, "", ""); err != nil || !report.Sound {
+	if report, err := datadir.Check(t.Context(), store.LocalDisk(), c.DataDir, "", ""); err != nil || !report.Sound {
 		t.Errorf("check: %+v, %v", report, err)
 	}
 }

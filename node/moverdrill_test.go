@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // TestMoveOutlivesItsLeaders stops the leader of the source in the middle of a copy, deletes a text that is copied already while
@@ -114,7 +115,7 @@ func TestMoveOutlivesItsLeaders(t *testing.T) {
 		if err := n.Stop(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if report, err := datadir.Check(t.Context(), n.DataDir(), "", ""); err != nil || !report.Sound || report.Groups[to].Entries != 206 {
+		if report, err := datadir.Check(t.Context(), store.LocalDisk(), n.DataDir(), "", ""); err != nil || !report.Sound || report.Groups[to].Entries != 206 {
 			t.Errorf("check: %+v, %v", report, err)
 		}
 	}

@@ -39,10 +39,8 @@ type Options struct {
 	Dev       bool     // make a secret where there is none
 	AnyID     bool     // nobody has chosen the node id: that of the directory goes before it
 	Version   string
-	MovedFrom string // a previous peer address at which, as the operator confirms, this node no longer runs
-
-	// OwnsProcess makes this node's cluster time that of the whole process. Tests that run several nodes in one process leave it unset.
-	OwnsProcess bool
+	Machine   Machine // the zero value means the real machine
+	MovedFrom string  // a previous peer address at which, as the operator confirms, this node no longer runs
 
 	patience time.Duration // in tests: the waits of cutoff.go
 
@@ -119,10 +117,12 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 }
 
 func newNode(cfg Config, how Options, log *slog.Logger) *Node {
-	return &Node{
-		base: newBase(cfg, how, log), free: store.FreeBytes, frontends: frontends.New(),
+	n := &Node{
+		base: newBase(cfg, how, log), free: how.Machine.Disk.OrLocal().FreeBytes, frontends: frontends.New(),
 		drains: wake.New(), lists: feedcache.New(), agentWake: wake.New(),
 	}
+	n.emailLimiter.Clock = n.clock
+	return n
 }
 
 // start is the order in which the parts come to life. Each may use what stands
@@ -138,7 +138,7 @@ func (n *Node) start(ctx context.Context) error {
 
 	// Ports and the directory's lock come first: what is wrong with them is
 	// found before anything is written.
-	bound, err := bind(ctx, n.cfg.Listen)
+	bound, err := bind(ctx, n.how.Machine.Network, n.cfg.Listen)
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.certs.VerifyPeer(n.addrs.Peer); err != nil {
 		return permanent.Error(err)
 	}
-	if n.dir, err = datadir.Open(n.cfg.DataDir, n.log); err != nil {
+	if n.dir, err = datadir.Open(n.how.Machine.Disk, n.cfg.DataDir, n.log); err != nil {
 		return err
 	}
 	n.run("directory", func(context.Context) error { return n.dir.Close() })
@@ -193,6 +193,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.background("leadership transfer for drain", n.giveLeadershipsAway)
 	n.registerStoreMetrics()
 	if err := n.startClientServer(ctx, bound.client, n.feed, admin.Deps{
+		Clock:   n.clock,
 		Cluster: n.agent.Cluster(), Copies: n.copies, Frontends: func(context.Context) []frontends.Frontend { return n.frontends.List() },
 		Archives: n.archives, Drain: n.Drain, Resume: n.Resume,
 	}); err != nil {
@@ -220,6 +221,9 @@ func (n *Node) start(ctx context.Context) error {
 
 // DataDir is where the node keeps everything.
 func (n *Node) DataDir() string { return n.dir.Path() }
+
+// Stores returns the Raft log and the state, for read-only inspection while the node runs.
+func (n *Node) Stores() datadir.Stores { return n.stores }
 
 // Groups is the number of the cluster's conversation groups, 0 while the node does not know it.
 func (n *Node) Groups() int {

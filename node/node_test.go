@@ -16,10 +16,12 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -134,7 +136,7 @@ func TestStartsAndStops(t *testing.T) {
 					t.Error("the run file is left")
 				}
 			}
-			report, err := datadir.Check(t.Context(), c.DataDir, "", "")
+			report, err := datadir.Check(t.Context(), store.LocalDisk(), c.DataDir, "", "")
 			if err != nil || !report.Sound || len(report.Groups) != 3 {
 				t.Errorf("check: %+v, %v", report, err)
 			}
@@ -181,7 +183,7 @@ func TestUnfinishedBootstrapGoesOn(t *testing.T) {
 	if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := plan.Write(c.DataDir); err != nil {
+	if err := plan.Write(disk.OS, c.DataDir); err != nil {
 		t.Fatal(err)
 	}
 	n := start(t, c)
@@ -193,7 +195,7 @@ func TestUnfinishedBootstrapGoesOn(t *testing.T) {
 	if n.cluster != plan.Cluster || n.JoinToken() != plan.Token || len(n.router.Map().Groups) != 4 {
 		t.Errorf("cluster %s with %d groups, want what was planned", n.cluster, len(n.router.Map().Groups))
 	}
-	if _, unfinished, err := datadir.ReadPlan(c.DataDir); unfinished || err != nil {
+	if _, unfinished, err := datadir.ReadPlan(disk.OS, c.DataDir); unfinished || err != nil {
 		t.Errorf("the plan is still there (%v)", err)
 	}
 }

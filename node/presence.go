@@ -5,7 +5,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -36,6 +35,7 @@ func (n *base) startPresence() {
 func (n *Node) openPresence() {
 	storage := presence.Storage{Level: n.agent.Level, View: n.leaderJobs().View, Propose: n.router.Propose, Logger: n.log}
 	n.presenceOwners = presence.NewOwners(n.cfg.Presence.Config(), presence.OwnersDeps{
+		Clock: n.clock,
 		Leads: n.host.IsLeader, Facts: storage.Facts, Save: storage.Save, Arrived: n.arrivals.Of,
 	})
 	n.background("presence of users", n.presenceOwners.Run)
@@ -63,7 +63,7 @@ func (n *Node) tellTyping(c chat.ConvID, u chat.UserID) {
 		return
 	}
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
-	if may, err := reads.MayType(v, uint32(g), c, u, clustertime.Now().UnixMilli()); err == nil && may {
+	if may, err := reads.MayType(v, uint32(g), c, u, n.clock.Now().UnixMilli()); err == nil && may {
 		n.bus.Typing(c, u)
 	}
 }

@@ -19,7 +19,7 @@ func (n *base) startPreviews(ctx context.Context) (session.Previews, error) {
 	if err != nil {
 		return nil, err
 	}
-	service := linkpreview.New(ctx, dialer, n.cfg.Previews.PerMinute)
+	service := linkpreview.New(ctx, dialer.Via(n.how.Machine.Network), n.cfg.Previews.PerMinute)
 	n.onStop("previews", service.Close)
 	return service, nil
 }

@@ -36,7 +36,7 @@ func (n *Node) startPush() error {
 	if !n.cfg.Push.Enabled {
 		return nil
 	}
-	senders, err := provider.New(n.cfg.Push, n.vapidKeys)
+	senders, err := provider.New(n.cfg.Push, n.vapidKeys, n.how.Machine.Network, n.clock)
 	if err != nil {
 		return permanent.Error(err)
 	}
@@ -70,6 +70,7 @@ func (n *Node) startEmailNotices() {
 
 func (n *Node) pushDeps() push.Deps {
 	return push.Deps{
+		Clock: n.clock,
 		Level: n.agent.Level, Led: n.host.Led, View: n.ledView, Propose: n.leaderJobs().Apply, Router: n.router, Active: n.presenceOwners.Active, Logger: n.log,
 		Follow: func(u chat.UserID, moved func()) func() { return n.follows.Open(u, func(shard.GroupID) { moved() }) },
 	}

@@ -23,7 +23,7 @@ func TestRefusedDevLeavesNoSecret(t *testing.T) {
 	startsReady(t, owner, Options{Bootstrap: true})
 	stopped := valid(t)
 	stopped.NodeID = "somebody-else"
-	dir, err := store.OpenDir(stopped.DataDir)
+	dir, err := store.OpenDir(store.LocalDisk(), stopped.DataDir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -253,7 +253,7 @@ func TestWhatIsNoCertificate(t *testing.T) {
 	} {
 		a.write("given.pem", tt.cert)
 		a.write("given.key", tt.key)
-		certs := credentials.NewCertificates(TLS{ClientCert: a.path("given.pem"), ClientKey: a.path("given.key")})
+		certs := credentials.NewCertificates(TLS{ClientCert: a.path("given.pem"), ClientKey: a.path("given.key")}, nil, nil)
 		if err := certs.Load(reload.NewWatcher(slog.New(slog.DiscardHandler)), prometheus.NewRegistry()); err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s: %v, want %q", name, err, tt.want)
 		}

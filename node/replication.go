@@ -69,9 +69,9 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer, n.irrelevant); err != nil {
 		return nil, nil, err
 	}
-	n.copies = admin.NewCopies(admin.CopiesDeps{Self: n.self, Host: n.host, Router: n.router, Pool: n.pool, Reserve: n.reserve, Logger: n.log})
+	n.copies = admin.NewCopies(admin.CopiesDeps{Clock: n.clock, Self: n.self, Host: n.host, Router: n.router, Pool: n.pool, Reserve: n.reserve, Logger: n.log})
 	n.onStop("copies", n.copies.Stop)
-	n.archives = admin.OpenArchives(n.dir.Path(), n.copies)
+	n.archives = admin.OpenArchives(n.dir, n.copies)
 	n.metrics.RegisterBackups(n.archives)
 	n.agent.Connect(membership.Parts{
 		Host: n.host, Router: n.router, Pool: n.pool, State: n.stores.State, Status: n.status, Files: n.fileStatus, FrontendsFollowed: n.frontends.Followed,
@@ -107,7 +107,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 		return nil, nil, err
 	}
 	n.background("backfill", (&jobs.Backfill{Host: n.leaderJobs(), ReserveName: n.keepName}).Run)
-	purge := jobs.Purge{Within: n.cfg.Storage.EraseWithin, Level: n.agent.Level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
+	purge := jobs.Purge{Clock: n.clock, Within: n.cfg.Storage.EraseWithin, Level: n.agent.Level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
 	n.background("purge", purge.Run)
 	n.background("retention", jobs.Retention{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
 	n.background("forget requests", jobs.ForgetRequests{Host: n.leaderJobs()}.Run)
@@ -132,7 +132,8 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 	n.onStop("peer connections", n.pool.Close)
 	n.metrics.RegisterRoundTrip(n.pool.RoundTrip())
 	n.router, err = router.New(router.DefaultConfig(), router.Deps{
-		Self: n.self, Local: local, Remote: n.pool, Answer: answer, Irrelevant: irrelevant, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
+		Clock: n.clock,
+		Self:  n.self, Local: local, Remote: n.pool, Answer: answer, Irrelevant: irrelevant, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
 		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer, RoundTrip: n.pool.RoundTrip(),
 	})
 	if err == nil {
@@ -151,7 +152,8 @@ func (n *base) startFollows(local *fanout.Moves) {
 
 func (n *Node) identity() peer.Identity {
 	return peer.Identity{
-		Self: n.self, Cluster: func() string { return n.cluster }, Epoch: n.agent.Epoch, Wire: uint32(fsm.LevelMax),
+		Clock: n.clock,
+		Self:  n.self, Cluster: func() string { return n.cluster }, Epoch: n.agent.Epoch, Wire: uint32(fsm.LevelMax),
 		Secret: n.secrets.KeyID, Prover: n.secrets.Prover,
 	}
 }
@@ -162,6 +164,7 @@ func (n *Node) openHost(listener net.Listener) error {
 	cfg.Heartbeat = n.cfg.Raft.ElectionTimeout
 	var err error
 	n.host, err = raftgroup.Open(cfg, raftgroup.Deps{
+		Clock:   n.clock,
 		Cluster: n.cluster, NodeID: n.self, Logs: n.stores.Logs, State: n.stores.State, Machine: n.machine,
 		Listener: listener, Dial: n.certs.Dialer(peer.ALPNRaft), Addresses: n.agent.Address, Placed: n.agent.Placed, VerifyPeer: n.certs.Guard().Verify,
 		Gate: n.admission.Gate, Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.Raft(), Tracer: n.tracer,
@@ -308,7 +311,7 @@ func (n *Node) leaderChanged(c raftgroup.Change) {
 
 // status is what the node says of itself besides its groups.
 func (n *Node) status() shard.NodeStatus {
-	erasures, oldest := jobs.Waiting(n.host)
+	erasures, oldest := jobs.Waiting(n.host, n.clock)
 	return shard.NodeStatus{
 		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(), EraseWithinMS: n.cfg.Storage.EraseWithin.Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(), IndexAtRisk: n.search.PurgeAtRisk(),

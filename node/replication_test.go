@@ -6,6 +6,7 @@ import (
 	"net"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -19,7 +20,7 @@ func bare(t *testing.T, c Config) *Node {
 		}
 	})
 	var err error
-	if n.dir, err = store.OpenDir(c.DataDir); err != nil {
+	if n.dir, err = store.OpenDir(store.LocalDisk(), c.DataDir); err != nil {
 		t.Fatal(err)
 	}
 	n.run("directory", func(context.Context) error { return n.dir.Close() })
@@ -52,7 +53,7 @@ func opened(t *testing.T, c Config) *Node {
 
 func peerPort(t *testing.T, n *Node) net.Listener {
 	t.Helper()
-	l, err := listen(t.Context(), "listen.peer", "127.0.0.1:0")
+	l, err := listen(t.Context(), network.OS, "listen.peer", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/shard/store"
 )
 
 // The names of files that the node itself keeps in its data directory.
@@ -41,11 +40,11 @@ func (n *base) writeRunFile() error {
 		return err
 	}
 	file := filepath.Join(n.dir.Path(), RunFile)
-	if err := store.ReplaceFile(n.dir.Path(), RunFile, append(b, '\n')); err != nil {
+	if err := n.dir.ReplaceFile(RunFile, append(b, '\n')); err != nil {
 		return err
 	}
 	n.run("run file", func(context.Context) error {
-		if err := os.Remove(file); !errors.Is(err, fs.ErrNotExist) {
+		if err := n.dir.Disk().Remove(file); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil // somebody has tidied up; the node stopped as it should

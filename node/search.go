@@ -14,8 +14,9 @@ type Search = search.Config
 // openSearch opens the search index of the local replicas. Indexing starts once the replicas are running.
 func (n *Node) openSearch() {
 	n.search = search.New(n.cfg.Search, search.Deps{
-		Dir: n.dir.Join(datadir.SearchDir), Groups: n.agent.ConversationGroups, Reserve: n.reserve, Within: n.cfg.Storage.EraseWithin, Logger: n.log,
-		Tables:   n.files.Tables / 2,
+		Clock: n.clock,
+		Dir:   n.dir.Join(datadir.SearchDir), Groups: n.agent.ConversationGroups, Reserve: n.reserve, Within: n.cfg.Storage.EraseWithin, Logger: n.log,
+		Disk: n.dir.Disk(), Tables: n.files.Tables / 2,
 		View:     func(g shard.GroupID) (search.View, error) { return n.host.View(g) },
 		Proposed: func() (commands, entries uint64) { return n.host.Proposed() }, // the host does not exist yet
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -33,7 +34,7 @@ func (n *base) waitFor(summary string, cause error) {
 }
 
 // answerWhileStarting serves the client port from [slowStart] until n.endWait is called.
-func (n *base) answerWhileStarting(ctx context.Context, client net.Listener, secret, summary string) {
+func (n *base) answerWhileStarting(ctx context.Context, client network.Listener, secret, summary string) {
 	n.waitFor(summary, nil)
 	own, _ := auth.NewHS256([]byte(secret), n.cfg.Auth.Audience) // nil for a dev node that has yet to generate its secret
 	why := func() waitReason { return *n.waiting.Load() }
@@ -58,7 +59,7 @@ func (n *base) waitingRoutes(own *auth.HS256, why func() waitReason) *http.Serve
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		reason, token := why(), auth.Bearer(r.Header.Get("Authorization"))
 		if own != nil && reason.detail != "" {
-			if p, err := auth.NewVerifier(own, time.Now, n.log).Verify(token); err == nil && p.Admin {
+			if p, err := auth.NewVerifier(own, n.clock.Now, n.log).Verify(token); err == nil && p.Admin {
 				reason.summary += ": " + reason.detail
 			}
 		}
@@ -77,8 +78,8 @@ func answerProblem(w http.ResponseWriter, token string, err error) {
 }
 
 // serveWaiting serves the client port until ctx ends, and leaves the listener open for the next server.
-func (n *base) serveWaiting(ctx context.Context, client net.Listener, h http.Handler) {
-	shared := sharedListener{client.(*net.TCPListener)}
+func (n *base) serveWaiting(ctx context.Context, client network.Listener, h http.Handler) {
+	shared := sharedListener{client}
 	defer shared.giveBack()
 	conf := n.certs.ClientTLS()
 	server := newHTTPServer(h, conf, n.log)

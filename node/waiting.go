@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/credentials"
 	"github.com/chatnode/chatnode/node/membership"
@@ -98,7 +99,7 @@ func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 	mux.HandleFunc("POST "+InitPath, w.serveInit)
 	w.running.Go(func() { w.n.serveWaiting(ctx, bound.client, mux) })
 
-	peers := sharedListener{bound.peer.(*net.TCPListener)}
+	peers := sharedListener{bound.peer}
 	others := w.n.seats(peers, "peer", waitingSeats, waitingSeats)
 	w.running.Go(func() { w.answerPeers(ctx, others) })
 
@@ -161,14 +162,14 @@ func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, er
 
 // sharedListener is a listener whose Close method leaves the socket open, so that another server can use the socket
 // next. Connections that arrive before that server starts wait in the kernel's backlog.
-type sharedListener struct{ *net.TCPListener }
+type sharedListener struct{ network.Listener }
 
 // Close unblocks Accept without closing the socket.
 func (l sharedListener) Close() error { return l.SetDeadline(time.Unix(1, 0)) }
 
 // Accept implements [net.Listener].
 func (l sharedListener) Accept() (net.Conn, error) {
-	c, err := l.TCPListener.Accept()
+	c, err := l.Listener.Accept()
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
 		err = net.ErrClosed
 	}

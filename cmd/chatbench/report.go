@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/report"
 	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -31,7 +32,7 @@ func (a *app) reportCommand() *cobra.Command {
 			}
 			all = append(all, results...)
 		}
-		return atomicfile.Write(out, 0o644, func(w io.Writer) error { return report.Write(w, title, all, plots) })
+		return atomicfile.Write(disk.OS, out, 0o644, func(w io.Writer) error { return report.Write(w, title, all, plots) })
 	}
 	cmd.Flags().StringVarP(&out, "out", "o", "report.html", "path of the HTML report")
 	cmd.Flags().StringVar(&title, "title", "chatnode, measured", "title of the report")

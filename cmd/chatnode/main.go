@@ -23,6 +23,5 @@ func main() {
 	// process immediately.
 	context.AfterFunc(ctx, stop)
 	a := &cli.App{Name: os.Args[0], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ(), Nohup: signal.Ignored(syscall.SIGHUP)}
-	a.OwnsProcess = true
 	os.Exit(run(ctx, a, os.Args[1:]))
 }

@@ -5,18 +5,17 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"runtime"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/shortage"
 )
 
 const tempPattern = ".tmp-*"
 
 // WriteFile atomically replaces the file at path with content. The content is on disk when WriteFile returns.
-func WriteFile(path string, content []byte, perm fs.FileMode) error {
-	return Write(path, perm, func(w io.Writer) error {
+func WriteFile(fsys disk.FS, path string, content []byte, perm fs.FileMode) error {
+	return Write(fsys, path, perm, func(w io.Writer) error {
 		_, err := w.Write(content)
 		return err
 	})
@@ -24,15 +23,15 @@ func WriteFile(path string, content []byte, perm fs.FileMode) error {
 
 // Write is like [WriteFile], but calls fill to produce the content. If fill fails, the old file is left unchanged. Concurrent calls for
 // one path do not corrupt the file, because each call writes its own temporary file in the same directory.
-func Write(path string, perm fs.FileMode, fill func(io.Writer) error) (err error) {
+func Write(fsys disk.FS, path string, perm fs.FileMode, fill func(io.Writer) error) (err error) {
 	dir := filepath.Dir(path)
-	temp, err := shortage.Retry(func() (*os.File, error) { return os.CreateTemp(dir, tempPattern) })
+	temp, err := shortage.Retry(func() (disk.File, error) { return disk.CreateTemp(fsys, dir, tempPattern) })
 	if err != nil {
 		return err
 	}
 	defer func() {
 		if err != nil {
-			os.Remove(temp.Name()) //nolint:errcheck // the error that caused the cleanup matters more
+			fsys.Remove(temp.Name()) //nolint:errcheck // the error that caused the cleanup matters more
 		}
 	}()
 	if err := fill(temp); err != nil {
@@ -41,29 +40,19 @@ func Write(path string, perm fs.FileMode, fill func(io.Writer) error) (err error
 	if err := errors.Join(temp.Chmod(perm), temp.Sync(), temp.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(temp.Name(), path); err != nil {
+	if err := fsys.Rename(temp.Name(), path); err != nil {
 		return err
 	}
-	return SyncDir(dir)
+	return disk.SyncDir(fsys, dir)
 }
 
 // RemoveTemporary deletes, as far as possible, the temporary files that a crash has left in a directory. No process may be writing to
 // the directory.
-func RemoveTemporary(dir string) {
-	names, _ := fs.Glob(os.DirFS(dir), tempPattern) // fails only for a malformed pattern
-	for _, name := range names {
-		os.Remove(filepath.Join(dir, name)) //nolint:errcheck // a leftover file only wastes space
+func RemoveTemporary(fsys disk.FS, dir string) {
+	entries, _ := disk.ReadDir(fsys, dir) // a leftover file only wastes space
+	for _, e := range entries {
+		if ok, _ := filepath.Match(tempPattern, e.Name()); ok { // fails only for a malformed pattern
+			fsys.Remove(filepath.Join(dir, e.Name())) //nolint:errcheck // as above
+		}
 	}
-}
-
-// SyncDir makes the creation, renaming and removal of the files in a directory durable.
-func SyncDir(path string) error {
-	if runtime.GOOS == "windows" { // Windows cannot sync a directory
-		return nil
-	}
-	dir, err := shortage.Retry(func() (*os.File, error) { return os.Open(path) })
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }

@@ -6,18 +6,20 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
 func TestFailedWriteKeepsTheOldFile(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "session")
 	for _, content := range []string{"first", "second"} {
-		if err := WriteFile(path, []byte(content), 0o600); err != nil {
+		if err := WriteFile(disk.OS, path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	failure := errors.New("the source is unreadable")
-	err := Write(path, 0o600, func(w io.Writer) error {
+	err := Write(disk.OS, path, 0o600, func(w io.Writer) error {
 		_, err := io.WriteString(w, "partial")
 		return errors.Join(err, failure)
 	})
@@ -35,11 +37,11 @@ func TestFailedWriteKeepsTheOldFile(t *testing.T) {
 func TestRemoveTemporaryDeletesOnlyUnfinishedFiles(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")
-	if err := WriteFile(path, []byte("old"), 0o600); err != nil {
+	if err := WriteFile(disk.OS, path, []byte("old"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_ = Write(path, 0o600, func(io.Writer) error { // the directory is now as a crash would leave it
-		RemoveTemporary(dir)
+	_ = Write(disk.OS, path, 0o600, func(io.Writer) error { // the directory is now as a crash would leave it
+		RemoveTemporary(disk.OS, dir)
 		if left, err := os.ReadDir(dir); err != nil || len(left) != 1 || left[0].Name() != "file" {
 			t.Errorf("the directory contains %v, %v, want only the finished file", left, err)
 		}

@@ -11,7 +11,8 @@ import (
 
 // Clock keeps the cluster time of one node or front-end. Its methods are safe for concurrent use.
 type Clock struct {
-	system   func(time.Time) offset // tests replace the system clock
+	system   func(time.Time) offset // the machine's wall clock
+	inUse    atomic.Bool            // see [Clock.Use]
 	state    atomic.Pointer[state]
 	wake     wake.Signal
 	compared atomic.Pointer[chan struct{}] // closed after the next comparison that has not begun yet
@@ -29,9 +30,12 @@ func monoMS(t time.Time) int64 { return mono.Of(t) / int64(time.Millisecond) }
 
 func systemAt(t time.Time) offset { return offset(t.UnixMilli() - monoMS(t)) }
 
-// New returns a clock that knows only the system time.
-func New() *Clock {
+// New returns a clock that knows only the system time. wall maps a result of [time.Now] to the machine's wall clock, and may be nil.
+func New(wall func(time.Time) time.Time) *Clock {
 	c := &Clock{system: systemAt, wake: wake.New()}
+	if wall != nil {
+		c.system = func(t time.Time) offset { return offset(wall(t).UnixMilli() - monoMS(t)) }
+	}
 	c.compared.Store(new(make(chan struct{})))
 	c.state.Store(&state{trusted: never})
 	return c
@@ -70,11 +74,8 @@ func (c *Clock) look(t time.Time) (s *state, system offset) {
 	return s, system
 }
 
-// read converts t to the clock that choose selects. A nil Clock is the system clock.
+// read converts t to the clock that choose selects.
 func (c *Clock) read(t time.Time, choose func(s *state, system offset) offset) time.Time {
-	if c == nil {
-		return t.Round(0)
-	}
 	return time.UnixMilli(monoMS(t) + int64(choose(c.look(t))))
 }
 

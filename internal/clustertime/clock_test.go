@@ -70,8 +70,7 @@ func (m *machine) respond(ctx context.Context) (Reading, error) {
 }
 
 func (m *machine) start() {
-	c := New()
-	c.system = func(t time.Time) offset { return systemAt(t) + offset(m.wrong.Load()) }
+	c := New(func(t time.Time) time.Time { return t.Add(time.Duration(m.wrong.Load()) * time.Millisecond) })
 	if m.saved != nil {
 		c.Restore(*m.saved)
 	}

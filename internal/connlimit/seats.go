@@ -1,6 +1,7 @@
 package connlimit
 
 import (
+	"errors"
 	"log/slog"
 	"net"
 	"sync"
@@ -70,14 +71,14 @@ func (l *Listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Conn{TCPConn: raw, l: l}
+	c := &Conn{Conn: raw, l: l}
 	for {
 		wait, old := l.enter(c)
 		if old != nil {
-			_ = old.TCPConn.Close() // Close returns once the file descriptor is free
+			_ = old.Conn.Close() // Close returns once the file descriptor is free
 		}
 		if wait == 0 {
-			return c, nil
+			return c.exposed(), nil
 		}
 		if !l.pause(wait) {
 			_ = raw.Close() // the listener is closed
@@ -88,7 +89,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 
 // next waits until the limit on new connections allows another one, and then accepts a connection. It skips connections
 // that the client has already closed.
-func (l *Listener) next() (*net.TCPConn, error) {
+func (l *Listener) next() (net.Conn, error) {
 	for {
 		l.mu.Lock()
 		wait := l.begin.wait(l.cfg.BeginMax, l.cfg.BeginFor)
@@ -99,12 +100,11 @@ func (l *Listener) next() (*net.TCPConn, error) {
 			}
 			continue
 		}
-		raw, err := l.Listener.Accept()
+		c, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
-		c := raw.(*net.TCPConn)
-		if !deserted(c) {
+		if tcp, ok := c.(*net.TCPConn); !ok || !deserted(tcp) {
 			return c, nil
 		}
 		_ = c.Close() // the client has already disconnected
@@ -215,13 +215,37 @@ const (
 
 // Conn is a connection that counts toward the connection limit of a [Listener].
 type Conn struct {
-	*net.TCPConn
+	net.Conn
 	l *Listener
 
 	prev, next *Conn // links in the ring of idle connections
 	since      int64 // when the connection became idle, from mono.Now
 	state      state
 	begins     bool // true while the connection is counted in Listener.begin
+}
+
+// socket is a [Conn] with all methods of a TCP socket, on which sendfile, writev and raw I/O depend.
+type socket struct {
+	*net.TCPConn
+	counted *Conn
+}
+
+func (s *socket) Close() error { return s.counted.Close() }
+
+// exposed returns the form of c that the listener's user gets.
+func (c *Conn) exposed() net.Conn {
+	if tcp, ok := c.Conn.(*net.TCPConn); ok {
+		return &socket{tcp, c}
+	}
+	return c
+}
+
+// CloseWrite closes the sending side of the connection.
+func (c *Conn) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return errors.ErrUnsupported
 }
 
 // Hold protects a connection from eviction until it is closed. It returns false if the connection has already been evicted. The
@@ -237,6 +261,8 @@ func below(c net.Conn) *Conn {
 		switch on := c.(type) {
 		case *Conn:
 			return on
+		case *socket:
+			return on.counted
 		case interface{ NetConn() net.Conn }:
 			c = on.NetConn()
 		default:
@@ -282,7 +308,7 @@ func (c *Conn) release() {
 
 // Close implements [net.Conn].
 func (c *Conn) Close() error {
-	err := c.TCPConn.Close()
+	err := c.Conn.Close()
 	c.l.mu.Lock()
 	defer c.l.mu.Unlock()
 	c.l.leave(c)

@@ -50,7 +50,7 @@ func accept(t *testing.T, l *Listener) *Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	return c.(*Conn)
+	return below(c)
 }
 
 // ended reports that the other side has closed c.
@@ -267,10 +267,10 @@ func TestWhoHasGivenUp(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if deserted(served.TCPConn) && time.Since(spoke) < time.Second/2 {
+	if deserted(served.Conn.(*net.TCPConn)) && time.Since(spoke) < time.Second/2 {
 		t.Error("who has just closed his side counts as gone: he may want an answer")
 	}
-	wait.True(t, "the closed connections count as deserted", func() bool { return deserted(served.TCPConn) })
+	wait.True(t, "the closed connections count as deserted", func() bool { return deserted(served.Conn.(*net.TCPConn)) })
 	there := dial(t, l)
 	if c := accept(t, l); c.RemoteAddr().String() != there.LocalAddr().String() {
 		t.Error("a client that has gone was served")

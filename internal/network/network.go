@@ -3,6 +3,7 @@
 package network
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"time"
@@ -18,4 +19,18 @@ type Network interface {
 type Listener interface {
 	net.Listener
 	SetDeadline(t time.Time) error
+}
+
+// Dial opens a TCP connection through n, or through [OS] if n is nil.
+func Dial(ctx context.Context, n Network, addr string) (net.Conn, error) {
+	return cmp.Or(n, OS).DialContext(ctx, "tcp", addr)
+}
+
+// Dialer returns a dial function that uses n, or [OS] if n is nil, and fails after the timeout.
+func Dialer(n Network, timeout time.Duration) func(ctx context.Context, network, addr string) (net.Conn, error) {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		return cmp.Or(n, OS).DialContext(ctx, network, addr)
+	}
 }

@@ -21,6 +21,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/chatnode/chatnode/internal/network"
 )
 
 const (
@@ -33,7 +35,8 @@ const (
 type Config struct {
 	Address      Address
 	Getenv       func(string) string
-	StallTimeout time.Duration // idle timeout for sending or receiving data; 0 means 20 seconds
+	StallTimeout time.Duration   // idle timeout for sending or receiving data; 0 means 20 seconds
+	Network      network.Network // nil means the real network
 }
 
 // Bucket gives access to the objects under one prefix. Its errors have the code not_found for a missing object, and unavailable otherwise.
@@ -60,7 +63,8 @@ func Open(cfg Config) (*Bucket, error) {
 	}
 	at := cfg.Address
 	b := &Bucket{at: at, keys: keys, stallTimeout: cmp.Or(cfg.StallTimeout, defaultStallTimeout), transport: &http.Transport{
-		Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: idleConnsMax, IdleConnTimeout: time.Minute, DisableCompression: true,
+		DialContext: cmp.Or(cfg.Network, network.OS).DialContext,
+		Proxy:       http.ProxyFromEnvironment, MaxIdleConnsPerHost: idleConnsMax, IdleConnTimeout: time.Minute, DisableCompression: true,
 	}}
 	b.client, err = minio.NewCore(at.Endpoint.Host, &minio.Options{
 		Creds: keys, Secure: at.Endpoint.Scheme == "https", Region: at.Region, BucketLookup: at.lookup(),

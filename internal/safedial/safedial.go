@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"slices"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/network"
 )
 
 const (
@@ -46,8 +48,15 @@ func PublicOnly() *Dialer {
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
-		Dial: (&net.Dialer{Timeout: dialTimeout}).DialContext,
+		Dial: network.Dialer(network.OS, dialTimeout),
 	}
+}
+
+// Via returns a copy of d that connects through n. It checks addresses as d does.
+func (d *Dialer) Via(n network.Network) *Dialer {
+	via := *d
+	via.Dial = network.Dialer(n, dialTimeout)
+	return &via
 }
 
 // ParseNetworks parses CIDR networks and single IP addresses.

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -34,7 +33,7 @@ type AppTokenAnswer struct {
 // token never has that role, because the web client uses it for chatting. A full administrator can export every conversation anyway, so
 // the role reveals nothing new (ADR 0100).
 func (a *admin) appToken(r *http.Request) (any, error) {
-	p, now := callerOf(r), clustertime.Now()
+	p, now := callerOf(r), a.Clock.Now()
 	app := auth.Principal{User: p.User, Device: p.Device, Epoch: p.Epoch, Roles: auth.RoleApp, Restricted: p.Restricted, Scopes: p.Scopes}
 	if err := session.CheckCaller(a.Router.Level(), &app); err != nil {
 		return nil, err

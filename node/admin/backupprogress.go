@@ -7,14 +7,11 @@ import (
 	"io/fs"
 	"maps"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
@@ -46,7 +43,7 @@ type Backups struct {
 // through Raft, so that tracking also works before the cluster enables newer data formats (ADR 0064).
 type Archives struct {
 	copies *Copies
-	dir    string
+	dir    *store.Dir
 	reads  chan struct{} // semaphore that limits the segments being served
 
 	writing sync.Mutex // serializes writes of the file; acquire this lock before mu
@@ -57,9 +54,9 @@ type Archives struct {
 var _ peer.Archives = (*Archives)(nil)
 
 // OpenArchives loads the backup progress stored in the data directory dir. Call it before the node's replicas start.
-func OpenArchives(dir string, copies *Copies) *Archives {
+func OpenArchives(dir *store.Dir, copies *Copies) *Archives {
 	a := &Archives{copies: copies, dir: dir, reads: make(chan struct{}, logReadsMax)}
-	text, err := os.ReadFile(filepath.Join(dir, archivesFile))
+	text, err := dir.ReadFile(archivesFile)
 	if err == nil {
 		err = json.Unmarshal(text, &a.known)
 	}
@@ -93,7 +90,7 @@ func (a *Archives) Progressed(text []byte) error {
 	}
 	a.writing.Lock()
 	defer a.writing.Unlock()
-	known := a.Backups().with(p, clustertime.Now())
+	known := a.Backups().with(p, a.copies.Clock.Now(), a.copies.Clock.Expiry())
 	a.mu.Lock()
 	a.known = known
 	a.mu.Unlock()
@@ -101,11 +98,11 @@ func (a *Archives) Progressed(text []byte) error {
 	if text, err = json.Marshal(known); err != nil {
 		return err
 	}
-	return store.ReplaceFile(a.dir, archivesFile, text)
+	return a.dir.ReplaceFile(archivesFile, text)
 }
 
 // with returns a copy of b that includes the progress report p.
-func (b Backups) with(p tail.Progress, now time.Time) Backups {
+func (b Backups) with(p tail.Progress, now, expiry time.Time) Backups {
 	advance := func(known *time.Time) {
 		// Keep the later of the stored and the reported time, because a long full backup can finish after newer incremental backups. A
 		// stored time in the future came from a wrong clock, so replace that time.
@@ -126,7 +123,7 @@ func (b Backups) with(p tail.Progress, now time.Time) Backups {
 	}
 	newest := slices.SortedFunc(maps.Keys(following), func(x, y string) int { return following[y].Heard.Compare(following[x].Heard) })
 	for i, name := range newest {
-		if i >= archivesMax || following[name].Gone() {
+		if i >= archivesMax || following[name].Gone(expiry) {
 			delete(following, name)
 		}
 	}

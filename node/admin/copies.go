@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -31,6 +32,7 @@ type CopiesDeps struct {
 	Pool    *peer.Pool
 	Reserve *store.Reserve
 	Logger  *slog.Logger
+	Clock   *clustertime.Clock // nil means the system clock
 }
 
 // Copies streams snapshots of Raft groups for backups. An open snapshot prevents its table files from being deleted. A

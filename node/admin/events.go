@@ -32,6 +32,7 @@ type Events struct {
 	log    slog.Handler
 	prefix []slog.Attr
 	kept   *eventRing
+	clock  *clustertime.Clock
 }
 
 type eventRing struct {
@@ -41,7 +42,9 @@ type eventRing struct {
 }
 
 // RememberEvents returns an [Events] handler that forwards records to log.
-func RememberEvents(log slog.Handler) *Events { return &Events{log: log, kept: &eventRing{}} }
+func RememberEvents(log slog.Handler, clock *clustertime.Clock) *Events {
+	return &Events{log: log, kept: &eventRing{}, clock: clock}
+}
 
 // Enabled implements [slog.Handler].
 func (e *Events) Enabled(ctx context.Context, l slog.Level) bool {
@@ -61,12 +64,12 @@ func (e *Events) Handle(ctx context.Context, r slog.Record) error {
 
 // WithAttrs implements [slog.Handler].
 func (e *Events) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &Events{log: e.log.WithAttrs(attrs), prefix: slices.Concat(e.prefix, attrs), kept: e.kept}
+	return &Events{log: e.log.WithAttrs(attrs), prefix: slices.Concat(e.prefix, attrs), kept: e.kept, clock: e.clock}
 }
 
 // WithGroup implements [slog.Handler]. The stored events ignore attribute groups.
 func (e *Events) WithGroup(name string) slog.Handler {
-	return &Events{log: e.log.WithGroup(name), prefix: e.prefix, kept: e.kept}
+	return &Events{log: e.log.WithGroup(name), prefix: e.prefix, kept: e.kept, clock: e.clock}
 }
 
 // Log attribute keys for the operator and the request that caused an action.
@@ -76,7 +79,7 @@ const (
 )
 
 func (e *Events) event(r slog.Record) Event {
-	out := Event{Time: clustertime.At(r.Time).UnixMilli(), Level: r.Level.String(), Text: r.Message, Facts: [][]string{}}
+	out := Event{Time: e.clock.At(r.Time).UnixMilli(), Level: r.Level.String(), Text: r.Message, Facts: [][]string{}}
 	add := func(a slog.Attr) bool {
 		switch a.Key {
 		case byKey:

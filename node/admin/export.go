@@ -6,7 +6,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/export"
-	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 // ExportPath is the endpoint for data exports. The query parameter conv or user selects what to export.
@@ -30,7 +29,7 @@ func (a *admin) export(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := bufio.NewWriterSize(stream, exportBufferBytes)
-	from := export.Cluster{ID: m.Cluster, Reader: a.Router, Accounts: a.Accounts, Now: clustertime.Now}
+	from := export.Cluster{ID: m.Cluster, Reader: a.Router, Accounts: a.Accounts, Now: a.Clock.Now}
 	var s export.Summary
 	if conv != "" {
 		s, err = from.Conversation(r.Context(), out, conv)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire/imports"
 )
@@ -48,7 +47,7 @@ func (a *admin) importLog(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), importTimeout)
 	defer cancel()
-	page, err := router.Ask(ctx, a.Router, reads.ImportLogQuery{Conv: id, After: chat.Seq(after), NowMS: clustertime.Now().UnixMilli()})
+	page, err := router.Ask(ctx, a.Router, reads.ImportLogQuery{Conv: id, After: chat.Seq(after), NowMS: a.Clock.Now().UnixMilli()})
 	if err != nil {
 		return err
 	}
@@ -70,7 +69,7 @@ func (a *admin) importLog(w http.ResponseWriter, r *http.Request) error {
 // addBans adds [imports.Log.Banned] to an encoded page. The bans are read separately, because they may not fit into one message between nodes.
 func (a *admin) addBans(ctx context.Context, id chat.ConvID, page []byte) ([]byte, error) {
 	var banned []chat.UserID
-	q := reads.RestrictionsQuery{Conv: id, User: reads.App, NowMS: clustertime.Now().UnixMilli()}
+	q := reads.RestrictionsQuery{Conv: id, User: reads.App, NowMS: a.Clock.Now().UnixMilli()}
 	for {
 		restrictions, err := router.Ask(ctx, a.Router, q)
 		if err != nil {

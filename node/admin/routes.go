@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/httpgzip"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/service/account"
@@ -65,6 +66,7 @@ type Deps struct {
 	Frontends func(ctx context.Context) []frontends.Frontend
 	Drain     func(over time.Duration) // drains this process; 0 derives the duration from the settings
 	Resume    func()                   // cancels the drain
+	Clock     *clustertime.Clock       // nil means the system clock
 }
 
 type admin struct{ Deps }

@@ -38,6 +38,7 @@ type Sample struct {
 type Samples struct {
 	metrics prometheus.Gatherer
 	log     *slog.Logger
+	clock   *clustertime.Clock
 
 	mu     sync.Mutex // guards the fields below
 	kept   [][]Sample // indexed like spans
@@ -45,15 +46,15 @@ type Samples struct {
 }
 
 // NewSamples returns an empty [Samples]. Call [Samples.Run] to start sampling.
-func NewSamples(metrics prometheus.Gatherer, log *slog.Logger) *Samples {
-	return &Samples{metrics: metrics, log: log, kept: make([][]Sample, len(spans))}
+func NewSamples(metrics prometheus.Gatherer, log *slog.Logger, clock *clustertime.Clock) *Samples {
+	return &Samples{metrics: metrics, log: log, clock: clock, kept: make([][]Sample, len(spans))}
 }
 
 // Run takes samples until ctx is canceled.
 func (s *Samples) Run(ctx context.Context) {
 	for {
-		s.take(clustertime.Now())
-		next := SampleEvery - clustertime.Since(clustertime.Now().Truncate(SampleEvery))
+		s.take(s.clock.Now())
+		next := SampleEvery - s.clock.Since(s.clock.Now().Truncate(SampleEvery))
 		if !mono.Sleep(ctx, next) {
 			return
 		}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -163,7 +162,7 @@ func (a *admin) series(r *http.Request) (any, error) {
 		return nil, err
 	}
 	answers := recall[Recent](r.Context(), a, m, recallSeries, hours)
-	return seriesOf(answers, hours, clustertime.Now()), nil
+	return seriesOf(answers, hours, a.Clock.Now()), nil
 }
 
 func seriesOf(answers []recalled[Recent], every int64, now time.Time) SeriesReport {

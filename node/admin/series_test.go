@@ -57,7 +57,7 @@ func TestSamplesAreKeptForEachSpan(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	clients := prometheus.NewGauge(prometheus.GaugeOpts{Name: "chatnode_connections"})
 	reg.MustRegister(clients)
-	s := NewSamples(reg, slog.New(slog.DiscardHandler))
+	s := NewSamples(reg, slog.New(slog.DiscardHandler), nil)
 	at := time.Unix(1_760_400_000, 0) // a whole number of the longest steps
 	for i := range 1000 {
 		clients.Set(float64(i))
@@ -74,7 +74,7 @@ func TestSamplesAreKeptForEachSpan(t *testing.T) {
 
 func TestEventsKeepTheNewest(t *testing.T) {
 	var shown int
-	e := RememberEvents(counting{&shown})
+	e := RememberEvents(counting{&shown}, nil)
 	log := slog.New(e).With("node", "n1")
 	begin := time.Now().Add(-time.Second)
 	for i := range EventsMax + 5 {

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/peer/certs"
@@ -52,6 +53,8 @@ type Certificates struct {
 	Keyring *certs.Keyring // the certificates that the cluster issues; nil if the operator supplies a peer certificate
 
 	cfg      TLSConfig
+	clock    *clustertime.Clock
+	network  network.Network
 	client   atomic.Pointer[tls.Certificate] // nil if it is not configured
 	peer     atomic.Pointer[peerTrust]       // nil if it is not configured
 	peerAddr *string                         // nil until VerifyPeer is called
@@ -64,10 +67,10 @@ type peerTrust struct {
 }
 
 // NewCertificates returns the certificates of a process. Call [Certificates.Load] before using them.
-func NewCertificates(cfg TLSConfig) *Certificates {
-	c := &Certificates{cfg: cfg}
+func NewCertificates(cfg TLSConfig, via network.Network, clock *clustertime.Clock) *Certificates {
+	c := &Certificates{cfg: cfg, network: via, clock: clock}
 	if cfg.PeerCert == "" {
-		c.Keyring = &certs.Keyring{}
+		c.Keyring = &certs.Keyring{Clock: clock}
 	}
 	return c
 }
@@ -101,7 +104,9 @@ func (c *Certificates) VerifyPeer(addr string) error {
 }
 
 // Guard returns the TLS policy for peer connections.
-func (c *Certificates) Guard() peer.Guard { return peer.Guard{Own: c.PeerTLS, Keys: c.Keyring} }
+func (c *Certificates) Guard() peer.Guard {
+	return peer.Guard{Own: c.PeerTLS, Keys: c.Keyring, Network: c.network}
+}
 
 // Dialer returns a dialer for one protocol of other nodes' peer ports.
 func (c *Certificates) Dialer(protocol string) peer.Dialer { return c.Guard().Dialer(protocol) }
@@ -113,7 +118,7 @@ func (c *Certificates) useClient(files [][]byte) error {
 		return err
 	}
 	valid := func(cert *tls.Certificate) bool {
-		now := clustertime.Now()
+		now := c.clock.Now()
 		return !now.Before(cert.Leaf.NotBefore) && !now.After(cert.Leaf.NotAfter)
 	}
 	if old := c.client.Load(); old != nil && valid(old) && !valid(cert) {
@@ -126,7 +131,7 @@ func (c *Certificates) useClient(files [][]byte) error {
 
 // usePeer replaces the peer certificate and the trusted CAs.
 func (c *Certificates) usePeer(files [][]byte) error {
-	trust, err := parsePeerTrust(files[0], files[1], files[2])
+	trust, err := parsePeerTrust(files[0], files[1], files[2], c.clock.Now)
 	if err != nil {
 		return err
 	}
@@ -159,7 +164,7 @@ func (c *Certificates) PeerTLS() *tls.Config {
 }
 
 // parsePeerTrust builds the mutual TLS configuration from the contents of the peer certificate, key and CA files.
-func parsePeerTrust(cert, key, ca []byte) (*peerTrust, error) {
+func parsePeerTrust(cert, key, ca []byte, now func() time.Time) (*peerTrust, error) {
 	own, err := keyPair("tls.peer_cert", cert, key)
 	if err != nil {
 		return nil, err
@@ -184,7 +189,7 @@ func parsePeerTrust(cert, key, ca []byte) (*peerTrust, error) {
 	}
 	trust.conf = &tls.Config{
 		Certificates:           []tls.Certificate{*own},
-		Time:                   clustertime.Now,
+		Time:                   now,
 		RootCAs:                pool,
 		ClientCAs:              pool,
 		ClientAuth:             tls.RequireAndVerifyClientCert,

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -144,5 +145,5 @@ func DevSecret(file string) (string, error) {
 		return "", fmt.Errorf("read the dev node's auth secret: %w", err)
 	}
 	secret := datadir.RandomHex(32) + "\n"
-	return secret, store.ReplaceFile(filepath.Dir(file), filepath.Base(file), []byte(secret))
+	return secret, store.ReplaceFile(disk.OS, filepath.Dir(file), filepath.Base(file), []byte(secret))
 }

@@ -18,26 +18,26 @@ const ballastFile = "ballast"
 // just freed.
 func KeepBallast(dir *store.Dir, size, spare int64) error {
 	path := dir.Join(ballastFile)
-	info, err := os.Stat(path)
+	info, err := dir.Disk().Stat(path)
 	switch {
 	case err == nil && info.Size() == size:
 		return nil
 	case err == nil:
 		spare += info.Size()
-		err = os.Remove(path)
+		err = dir.Disk().Remove(path)
 	case errors.Is(err, fs.ErrNotExist):
 		err = nil
 	}
 	if err != nil || size == 0 || spare/2 < size {
 		return err
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	f, err := dir.Disk().OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
 	_, err = io.CopyN(f, rand.NewChaCha8([32]byte{}), size) // random data, because zeros would use no space on a compressing file system
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(path))
+		return errors.Join(err, dir.Disk().Remove(path))
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 
 func TestBallast(t *testing.T) {
 	t.Parallel()
-	dir, err := store.OpenDir(t.TempDir())
+	dir, err := store.OpenDir(store.LocalDisk(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,9 +3,9 @@ package datadir
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -14,8 +14,8 @@ import (
 const CertificateFile = "peer.pem"
 
 // ReadCertificate returns the content of [CertificateFile], or nil if the file does not exist.
-func ReadCertificate(dir string) ([]byte, error) {
-	b, err := os.ReadFile(filepath.Join(dir, CertificateFile))
+func ReadCertificate(fsys disk.FS, dir string) ([]byte, error) {
+	b, err := disk.ReadFile(fsys, filepath.Join(dir, CertificateFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -23,6 +23,6 @@ func ReadCertificate(dir string) ([]byte, error) {
 }
 
 // WriteCertificate atomically replaces [CertificateFile].
-func WriteCertificate(dir string, content []byte) error {
-	return store.ReplaceFile(dir, CertificateFile, content)
+func WriteCertificate(fsys disk.FS, dir string, content []byte) error {
+	return store.ReplaceFile(fsys, dir, CertificateFile, content)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -56,11 +57,11 @@ type GroupReport struct {
 // Check verifies the data directory of a stopped node without changing the directory's content. It applies the same
 // rules as a starting node. The files must be writable, because they are opened as the node would open them. Missing
 // stores are treated as empty and are not created.
-func Check(ctx context.Context, path, storage, filesDir string) (r Report, err error) {
-	if _, err := os.Stat(path); err != nil {
+func Check(ctx context.Context, on store.Disk, path, storage, filesDir string) (r Report, err error) {
+	if _, err := on.Stat(path); err != nil {
 		return r, err
 	}
-	dir, err := store.OpenDir(path)
+	dir, err := store.OpenDir(on, path)
 	if err != nil {
 		return r, err
 	}
@@ -70,17 +71,17 @@ func Check(ctx context.Context, path, storage, filesDir string) (r Report, err e
 		return r, chat.E("check", chat.Invalid, path+" is not the data directory of a node that has joined a cluster", nil)
 	}
 	r.Node, r.Cluster, r.Groups = id.Node, id.Cluster, []GroupReport{}
-	scratch, err := os.MkdirTemp("", "chatnode-check-")
+	scratch, err := disk.MkdirTemp(on, "chatnode-check-")
 	if err != nil {
 		return r, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	defer func() { err = errors.Join(err, on.RemoveAll(scratch)) }()
 	c := checker{self: id.Node, dir: dir, scratch: scratch, filesDir: cmp.Or(filesDir, dir.Join("files"))}
 	kind, err := kindOf(dir, storage)
 	if err != nil {
 		return r, err
 	}
-	if c.Stores, err = openAt(c.place, Options{Kind: kind, Files: fdbudget.Share(fdbudget.Limit())}); err != nil {
+	if c.Stores, err = openAt(on, c.place, Options{Kind: kind, Files: fdbudget.Share(fdbudget.Limit())}); err != nil {
 		return r, err
 	}
 	return r, errors.Join(c.check(ctx, &r), c.Close())
@@ -111,18 +112,18 @@ type checker struct {
 // place returns the path of a subdirectory, or a path in the scratch directory if the subdirectory is missing.
 func (c *checker) place(name string) string {
 	path := c.dir.Join(name)
-	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+	if _, err := c.dir.Disk().Stat(path); errors.Is(err, os.ErrNotExist) {
 		return filepath.Join(c.scratch, name)
 	}
 	return path
 }
 
 func (c *checker) check(ctx context.Context, r *Report) error {
-	m, err := ReadMap(c.dir.Path())
+	m, err := ReadMap(c.dir.Disk(), c.dir.Path())
 	if err != nil {
 		return err
 	}
-	_, unfinished, err := ReadPlan(c.dir.Path())
+	_, unfinished, err := ReadPlan(c.dir.Disk(), c.dir.Path())
 	if err != nil {
 		return err
 	}

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -37,7 +37,7 @@ func (c *checker) lookFiles(ctx context.Context, g shard.GroupID, r *FileReport)
 	err = rows.ScanFiles(v, uint32(g), rows.FileKey{}, func(f rows.File) bool {
 		for _, want := range files.Wanted(&f) {
 			path := filepath.Join(c.filesDir, want.Name().Path())
-			switch sound, err := matches(path, want); {
+			switch sound, err := matches(c.dir.Disk(), path, want); {
 			case errors.Is(err, fs.ErrNotExist):
 				r.Missing++
 			case sound:
@@ -52,8 +52,8 @@ func (c *checker) lookFiles(ctx context.Context, g shard.GroupID, r *FileReport)
 }
 
 // matches reports whether a file has the expected size and hash. For a preview, only the size is checked.
-func matches(path string, want files.Copy) (bool, error) {
-	f, err := os.Open(path)
+func matches(fsys disk.FS, path string, want files.Copy) (bool, error) {
+	f, err := disk.Open(fsys, path)
 	if err != nil {
 		return false, err
 	}

@@ -5,15 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
 // ReadClock returns the time that the node trusted when it last ran.
 func ReadClock(dir *store.Dir) (saved clustertime.Saved, found bool, err error) {
-	b, err := os.ReadFile(dir.Join(clockFile))
+	b, err := dir.ReadFile(clockFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return saved, false, nil
 	}
@@ -29,7 +29,7 @@ func ReadClock(dir *store.Dir) (saved clustertime.Saved, found bool, err error) 
 // EarliestClock is a cautious substitute for an unreadable saved time. It returns the oldest modification time in the directory, which is
 // the least likely to come from a clock that has jumped ahead.
 func EarliestClock(dir *store.Dir) (saved clustertime.Saved) {
-	entries, _ := os.ReadDir(dir.Path()) // without entries the result is 1970, which is safe too
+	entries, _ := disk.ReadDir(dir.Disk(), dir.Path()) // without entries the result is 1970, which is safe too
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil && (saved.TrustedMS == 0 || info.ModTime().UnixMilli() < saved.TrustedMS) {
 			saved.TrustedMS = info.ModTime().UnixMilli()
@@ -44,5 +44,5 @@ func WriteClock(dir *store.Dir, saved clustertime.Saved) error {
 	if err != nil {
 		return err
 	}
-	return store.ReplaceFile(dir.Path(), clockFile, appendSummed(nil, b))
+	return dir.ReplaceFile(clockFile, appendSummed(nil, b))
 }

@@ -85,10 +85,10 @@ type Difference struct {
 }
 
 // Compare checks each of the directories as [Check] does, and compares their replicas with each other.
-func Compare(ctx context.Context, paths []string, storage string) (c Comparison, err error) {
+func Compare(ctx context.Context, disks store.Disks, paths []string, storage string) (c Comparison, err error) {
 	c = Comparison{Outdated: []string{}, Differences: []Difference{}}
 	for _, path := range paths {
-		r, err := Check(ctx, path, storage, "")
+		r, err := Check(ctx, disks.Of(path), path, storage, "")
 		if err != nil {
 			return c, fmt.Errorf("%s: %w", path, err)
 		}
@@ -103,7 +103,7 @@ func Compare(ctx context.Context, paths []string, storage string) (c Comparison,
 		}
 	}()
 	for _, path := range paths {
-		d, err := OpenStopped(path, len(paths))
+		d, err := OpenStopped(disks.Of(path), path, len(paths))
 		if errors.Is(err, store.ErrLocked) { // Check has just had the lock
 			return c, chat.Plain("check", chat.Invalid, path+" is listed twice: list each directory once", nil)
 		} else if err != nil {

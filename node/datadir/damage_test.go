@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -36,12 +37,12 @@ func eachFlip(t *testing.T, file string, check func(at int)) {
 // begin opens a directory as a start does, and gives who it is.
 func begin(t *testing.T, path string) (store.Identity, [16]byte) {
 	t.Helper()
-	dir, err := Open(path, slog.New(slog.DiscardHandler))
+	dir, err := Open(store.LocalDisk(), path, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
 	id, _ := dir.Identity()
-	incarnation, err := Incarnation(path)
+	incarnation, err := Incarnation(disk.OS, path)
 	if err := errors.Join(err, CopyIdentity(dir), dir.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -67,13 +68,13 @@ func TestIdentityIsRestored(t *testing.T) {
 	if err := errors.Join(os.Remove(dir.Join(identityFile)), os.Remove(dir.Join(incarnationFile))); err != nil {
 		t.Fatal(err)
 	}
-	emptied, err := Open(dir.Path(), slog.New(slog.DiscardHandler))
+	emptied, err := Open(store.LocalDisk(), dir.Path(), slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer emptied.Close()
 	_, known := emptied.Identity()
-	if got, err := Incarnation(dir.Path()); known || got == want || err != nil {
+	if got, err := Incarnation(disk.OS, dir.Path()); known || got == want || err != nil {
 		t.Errorf("the emptied directory has an identity (%v) or its old incarnation %x (%v)", known, got, err)
 	}
 }
@@ -94,17 +95,17 @@ func TestDamagedMapIsNotBelieved(t *testing.T) {
 	file := filepath.Join(dir, mapFile)
 	for _, write := range []func() error{
 		func() error { return os.WriteFile(file, want.Append(nil), 0o600) }, // as released versions do
-		func() error { return WriteMap(dir, want) },
+		func() error { return WriteMap(disk.OS, dir, want) },
 	} {
 		err := write()
 		b, _ := os.ReadFile(file)
 		theirs, _ := shard.Decode(b)
-		if got, _ := ReadMap(dir); err != nil || !reflect.DeepEqual(got, want) || !reflect.DeepEqual(theirs, want) {
+		if got, _ := ReadMap(disk.OS, dir); err != nil || !reflect.DeepEqual(got, want) || !reflect.DeepEqual(theirs, want) {
 			t.Fatalf("read back %+v, and as released versions do %+v (%v)", got, theirs, err)
 		}
 	}
 	eachFlip(t, file, func(at int) {
-		if got, err := ReadMap(dir); err != nil || got != nil && !reflect.DeepEqual(got, want) {
+		if got, err := ReadMap(disk.OS, dir); err != nil || got != nil && !reflect.DeepEqual(got, want) {
 			t.Errorf("with byte %d damaged the map is %+v (%v)", at, got, err)
 		}
 	})

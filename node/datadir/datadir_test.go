@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
 func open(t *testing.T) *store.Dir {
 	t.Helper()
-	dir, err := store.OpenDir(t.TempDir())
+	dir, err := store.OpenDir(store.LocalDisk(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,22 +57,22 @@ func TestLogKind(t *testing.T) {
 
 func TestIncarnationStays(t *testing.T) {
 	dir := t.TempDir()
-	one, err := Incarnation(dir)
+	one, err := Incarnation(disk.OS, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	two, err := Incarnation(dir)
+	two, err := Incarnation(disk.OS, dir)
 	if err != nil || one != two {
 		t.Errorf("second call: %x, %v, want %x", two, err, one)
 	}
-	other, err := Incarnation(t.TempDir())
+	other, err := Incarnation(disk.OS, t.TempDir())
 	if err != nil || other == one {
 		t.Errorf("another directory has the same incarnation (%v)", err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, incarnationFile), []byte("zz"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Incarnation(dir); chat.CodeOf(err) != chat.Corrupt {
+	if _, err := Incarnation(disk.OS, dir); chat.CodeOf(err) != chat.Corrupt {
 		t.Errorf("a damaged file: %v, want corrupt", err)
 	}
 }
@@ -89,12 +90,12 @@ func TestCheckAsksTheMap(t *testing.T) {
 	}
 	whole, err := shard.New(m, shard.Spread(2))
 	if err == nil {
-		err = errors.Join(dir.Claim("c", "n1"), WriteMap(dir.Path(), whole), dir.Close())
+		err = errors.Join(dir.Claim("c", "n1"), WriteMap(disk.OS, dir.Path(), whole), dir.Close())
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := Check(t.Context(), dir.Path(), "", "")
+	report, err := Check(t.Context(), store.LocalDisk(), dir.Path(), "", "")
 	if err != nil || !report.Sound {
 		t.Errorf("check: %+v, %v", report, err)
 	}

@@ -3,9 +3,8 @@ package datadir
 import (
 	"errors"
 	"io/fs"
-	"os"
 
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -29,34 +28,34 @@ func DiscardStores(dir *store.Dir) error {
 		if err := removeDiscarded(dir); err != nil {
 			return err
 		}
-		if err := os.Rename(dir.Join(name), dir.Join(discardedDir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := dir.Disk().Rename(dir.Join(name), dir.Join(discardedDir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		if err := atomicfile.SyncDir(dir.Path()); err != nil {
+		if err := disk.SyncDir(dir.Disk(), dir.Path()); err != nil {
 			return err
 		}
 	}
 	return removeDiscarded(dir)
 }
 
-func removeDiscarded(dir *store.Dir) error { return os.RemoveAll(dir.Join(discardedDir)) }
+func removeDiscarded(dir *store.Dir) error { return dir.Disk().RemoveAll(dir.Join(discardedDir)) }
 
 // NoteDamage records that the node stopped because of corruption at the given location, so that the next start repairs
 // the data. Without the record, the next start might not read the corrupt location, and the node would crash
 // repeatedly.
 func NoteDamage(dir *store.Dir, place string) error {
-	return store.ReplaceFile(dir.Path(), damageFile, []byte(place))
+	return dir.ReplaceFile(damageFile, []byte(place))
 }
 
 // TakeDamage returns the corruption recorded by [NoteDamage] as a [store.ErrCorrupt], and deletes the record. Because
 // the record is deleted, a node that cannot repair the corruption during this start serves whatever data is intact
 // after its next start.
 func TakeDamage(dir *store.Dir) error {
-	place, err := os.ReadFile(dir.Join(damageFile))
+	place, err := dir.ReadFile(damageFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if err := errors.Join(err, os.Remove(dir.Join(damageFile))); err != nil {
+	if err := errors.Join(err, dir.Disk().Remove(dir.Join(damageFile))); err != nil {
 		return err
 	}
 	return store.Corrupt(string(place), nil)

@@ -8,13 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -28,12 +27,12 @@ func RandomHex(n int) string {
 
 // Incarnation returns the random ID of this data directory, and creates the ID if necessary. The ID lets the cluster
 // distinguish a retried join from a new join that reuses the node ID after the disk was wiped.
-func Incarnation(dir string) (id [16]byte, err error) {
+func Incarnation(fsys disk.FS, dir string) (id [16]byte, err error) {
 	file := filepath.Join(dir, incarnationFile)
-	b, err := os.ReadFile(file)
+	b, err := disk.ReadFile(fsys, file)
 	if errors.Is(err, fs.ErrNotExist) {
 		b = []byte(RandomHex(len(id)))
-		err = store.ReplaceFile(dir, incarnationFile, append(b, '\n'))
+		err = store.ReplaceFile(fsys, dir, incarnationFile, append(b, '\n'))
 	}
 	if err != nil {
 		return id, fmt.Errorf("read the data directory's random ID (incarnation ID): %w", err)
@@ -51,13 +50,13 @@ const mapSumField = "\xfa\x7f\x04"
 
 // WriteMap saves the placement map, so that a node can find the others after a restart even without a replica of the
 // meta group.
-func WriteMap(dir string, m *shard.Map) error {
-	return store.ReplaceFile(dir, mapFile, appendSummed([]byte(mapSumField), m.Append(nil)))
+func WriteMap(fsys disk.FS, dir string, m *shard.Map) error {
+	return store.ReplaceFile(fsys, dir, mapFile, appendSummed([]byte(mapSumField), m.Append(nil)))
 }
 
 // ReadMap returns the saved placement map, or nil if it is missing or corrupt.
-func ReadMap(dir string) (*shard.Map, error) {
-	b, err := os.ReadFile(filepath.Join(dir, mapFile))
+func ReadMap(fsys disk.FS, dir string) (*shard.Map, error) {
+	b, err := disk.ReadFile(fsys, filepath.Join(dir, mapFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -100,8 +99,8 @@ func NewPlan(groups int) Plan {
 }
 
 // ReadPlan returns the stored plan of an unfinished bootstrap. If there is none, ok is false.
-func ReadPlan(dir string) (p Plan, ok bool, err error) {
-	b, err := os.ReadFile(filepath.Join(dir, planFile))
+func ReadPlan(fsys disk.FS, dir string) (p Plan, ok bool, err error) {
+	b, err := disk.ReadFile(fsys, filepath.Join(dir, planFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return p, false, nil
 	}
@@ -115,21 +114,21 @@ func ReadPlan(dir string) (p Plan, ok bool, err error) {
 }
 
 // Write atomically saves the bootstrap plan, which holds a new cluster's ID and join token, in the data directory.
-func (p Plan) Write(dir string) error {
+func (p Plan) Write(fsys disk.FS, dir string) error {
 	b, err := json.Marshal(p)
 	if err != nil {
 		return err
 	}
-	return store.ReplaceFile(dir, planFile, b)
+	return store.ReplaceFile(fsys, dir, planFile, b)
 }
 
 // RemovePlan deletes the bootstrap plan, which holds a new cluster's ID and join token, and syncs the directory, so
 // that the plan cannot reappear after a power failure.
-func RemovePlan(dir string) error {
-	if err := os.Remove(filepath.Join(dir, planFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+func RemovePlan(fsys disk.FS, dir string) error {
+	if err := fsys.Remove(filepath.Join(dir, planFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return atomicfile.SyncDir(dir)
+	return disk.SyncDir(fsys, dir)
 }
 
 // restoredSuffix is the suffix of the ID of a restored cluster. This information is part of the cluster ID because
@@ -151,5 +150,5 @@ func PlanRestored(dir *store.Dir, node shard.NodeID, backup string, groups int, 
 	if err := dir.Raise(level); err != nil { // prevents older versions from opening the directory
 		return "", err
 	}
-	return p.Cluster, p.Write(dir.Path())
+	return p.Cluster, p.Write(dir.Disk(), dir.Path())
 }

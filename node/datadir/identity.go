@@ -7,9 +7,9 @@ import (
 	"errors"
 	"hash/crc32"
 	"log/slog"
-	"os"
 	"path/filepath"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -27,24 +27,24 @@ type identityCopy struct {
 
 // Open restores a corrupt identity file (the node and cluster IDs) or incarnation file (the data directory's random ID)
 // from its copy, and then calls [store.OpenDir].
-func Open(path string, log *slog.Logger) (*store.Dir, error) {
-	if c, ok := readIdentityCopy(path); ok {
-		if err := c.restore(path, log); err != nil {
+func Open(on store.Disk, path string, log *slog.Logger) (*store.Dir, error) {
+	if c, ok := readIdentityCopy(on, path); ok {
+		if err := c.restore(on, path, log); err != nil {
 			return nil, err
 		}
 	}
-	return store.OpenDir(path)
+	return store.OpenDir(on, path)
 }
 
-func (c *identityCopy) restore(path string, log *slog.Logger) error {
+func (c *identityCopy) restore(on store.Disk, path string, log *slog.Logger) error {
 	replace := func(name string, content []byte) error {
 		log.Warn("a corrupt file is being restored from its copy", "file", filepath.Join(path, name))
-		return store.ReplaceFile(path, name, content)
+		return store.ReplaceFile(on, path, name, content)
 	}
-	dir, err := store.OpenDamagedDir(path)
+	dir, err := store.OpenDamagedDir(on, path)
 	if errors.Is(err, store.ErrCorrupt) { // OpenDamagedDir reads only the identity file
 		if err = replace(identityFile, c.Identity); err == nil {
-			dir, err = store.OpenDamagedDir(path)
+			dir, err = store.OpenDamagedDir(on, path)
 		}
 	}
 	if err != nil {
@@ -56,7 +56,7 @@ func (c *identityCopy) restore(path string, log *slog.Logger) error {
 	}
 	// The incarnation ID (the data directory's random ID) never changes, so compare it with the copy. The incarnation file
 	// has no checksum, so a corrupt file can look valid.
-	if b, err := os.ReadFile(dir.Join(incarnationFile)); err != nil || !bytes.Equal(b, c.Incarnation) {
+	if b, err := dir.ReadFile(incarnationFile); err != nil || !bytes.Equal(b, c.Incarnation) {
 		return replace(incarnationFile, c.Incarnation)
 	}
 	return nil
@@ -65,27 +65,27 @@ func (c *identityCopy) restore(path string, log *slog.Logger) error {
 // CopyIdentity updates the copy of the directory's identity and incarnation ID. The feature level in the copy can be
 // outdated until the next start, which raises the level again to the one in the placement map.
 func CopyIdentity(dir *store.Dir) error {
-	if _, err := Incarnation(dir.Path()); err != nil {
+	if _, err := Incarnation(dir.Disk(), dir.Path()); err != nil {
 		return err
 	}
 	id, _ := dir.Identity()
-	identity, err1 := os.ReadFile(dir.Join(identityFile))
-	incarnation, err2 := os.ReadFile(dir.Join(incarnationFile))
+	identity, err1 := dir.ReadFile(identityFile)
+	incarnation, err2 := dir.ReadFile(incarnationFile)
 	b, err3 := json.Marshal(identityCopy{Cluster: id.Cluster, Node: id.Node, Identity: identity, Incarnation: incarnation})
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
 	b = appendSummed(nil, b)
-	if old, err := os.ReadFile(dir.Join(identityCopyFile)); err == nil && bytes.Equal(old, b) {
+	if old, err := dir.ReadFile(identityCopyFile); err == nil && bytes.Equal(old, b) {
 		return nil
 	}
-	return store.ReplaceFile(dir.Path(), identityCopyFile, b)
+	return dir.ReplaceFile(identityCopyFile, b)
 }
 
 // readIdentityCopy reads the copy of the identity, and returns false if the copy is missing or corrupt. [CopyIdentity]
 // then rewrites the copy.
-func readIdentityCopy(path string) (c identityCopy, ok bool) {
-	b, err := os.ReadFile(filepath.Join(path, identityCopyFile))
+func readIdentityCopy(on store.Disk, path string) (c identityCopy, ok bool) {
+	b, err := disk.ReadFile(on, filepath.Join(path, identityCopyFile))
 	if err != nil {
 		return c, false
 	}

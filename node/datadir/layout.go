@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -56,7 +56,7 @@ func CheckLogKind(dir *store.Dir, kind string) error {
 // KeptID returns the node ID stored in the directory at path, or "" if there is none. The node uses the stored ID if no
 // node ID is configured.
 func KeptID(path string) string {
-	id, _ := store.IdentityAt(path)
+	id, _ := store.IdentityAt(disk.OS, path)
 	return string(id.Node)
 }
 
@@ -77,7 +77,7 @@ func CheckNoLogs(dir *store.Dir) error {
 // log. It checks for the engine "bolt" first, because an empty log of the engine "segment" can exist next to bolt logs.
 func logKind(dir *store.Dir) (string, error) {
 	for _, kind := range []string{"bolt", "pebble", "segment"} {
-		_, err := os.Stat(dir.Join(logDir(kind)))
+		_, err := dir.Disk().Stat(dir.Join(logDir(kind)))
 		if !errors.Is(err, fs.ErrNotExist) {
 			return kind, err
 		}
@@ -100,7 +100,7 @@ func CheckRoom(dir *store.Dir, freeBytes func(dir string) (uint64, error)) error
 		return nil
 	}
 	text := fmt.Sprintf("disk full: %d bytes free in %s; the node needs %d to start", free, dir.Path(), BytesMin)
-	if _, err := os.Stat(dir.Join(ballastFile)); err == nil {
+	if _, err := dir.Disk().Stat(dir.Join(ballastFile)); err == nil {
 		text += ": delete " + dir.Join(ballastFile) + ", a placeholder file that reserves space for this situation"
 	}
 	return chat.E("start", chat.DiskFull, text, nil)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
-	"os"
 
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
@@ -21,7 +20,7 @@ type storedLedger struct {
 // release 0.4.0 or earlier has used has an empty ledger.
 func ReadLedger(dir *store.Dir, log *slog.Logger) (transport.Ledger, error) {
 	var l storedLedger
-	b, err := os.ReadFile(dir.Join(lineageFile))
+	b, err := dir.ReadFile(lineageFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return transport.Ledger{}, nil
 	}
@@ -46,5 +45,5 @@ func WriteLedger(dir *store.Dir, l transport.Ledger) error {
 	if err != nil {
 		return err
 	}
-	return store.ReplaceFile(dir.Path(), lineageFile, appendSummed(nil, b))
+	return dir.ReplaceFile(lineageFile, appendSummed(nil, b))
 }

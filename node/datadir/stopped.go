@@ -3,11 +3,11 @@ package datadir
 import (
 	"cmp"
 	"errors"
-	"os"
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -25,23 +25,23 @@ type Stopped struct {
 
 // OpenStopped opens the data directory of a stopped node. The argument `among` is the number of directories that share
 // the open file limit. OpenStopped returns [store.ErrLocked] if the node is running.
-func OpenStopped(path string, among int) (_ *Stopped, err error) {
-	if _, err := os.Stat(filepath.Join(path, identityFile)); err != nil {
+func OpenStopped(on store.Disk, path string, among int) (_ *Stopped, err error) {
+	if _, err := on.Stat(filepath.Join(path, identityFile)); err != nil {
 		return nil, chat.Plain("open", chat.Invalid, path+" is not the data directory of a node that has joined a cluster: "+err.Error(), err)
 	}
 	s := new(Stopped)
-	if s.Dir, err = store.OpenDir(path); errors.Is(err, store.ErrCorrupt) {
+	if s.Dir, err = store.OpenDir(on, path); errors.Is(err, store.ErrCorrupt) {
 		s.Damage = err
-		s.Dir, err = store.OpenDamagedDir(path)
+		s.Dir, err = store.OpenDamagedDir(on, path)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if s.scratch, err = os.MkdirTemp("", "chatnode-stopped-"); err == nil {
+	if s.scratch, err = disk.MkdirTemp(on, "chatnode-stopped-"); err == nil {
 		err = s.openStores(fdbudget.Share(fdbudget.Limit() / (among + 1)))
 	}
 	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(s.scratch), s.Dir.Close())
+		return nil, errors.Join(err, on.RemoveAll(s.scratch), s.Dir.Close())
 	}
 	return s, nil
 }
@@ -53,11 +53,11 @@ func (s *Stopped) openStores(shares fdbudget.Shares) error {
 	}
 	c := checker{dir: s.Dir, scratch: s.scratch}
 	o := Options{Kind: kind, Files: shares, OnDamage: func() {}} // a corrupt table is found when read, and fails only its group
-	if s.Stores, err = openAt(c.place, o); !errors.Is(err, store.ErrCorrupt) {
+	if s.Stores, err = openAt(s.Dir.Disk(), c.place, o); !errors.Is(err, store.ErrCorrupt) {
 		return err
 	}
 	s.Damage = cmp.Or(s.Damage, err)
-	s.Stores, err = openAt(func(name string) string { // retry without the log; the state may be intact
+	s.Stores, err = openAt(s.Dir.Disk(), func(name string) string { // retry without the log; the state may be intact
 		if name == stateDir {
 			return c.place(name)
 		}
@@ -68,7 +68,7 @@ func (s *Stopped) openStores(shares fdbudget.Shares) error {
 
 // Map returns the latest placement map in the directory, or nil if there is none.
 func (s *Stopped) Map() (*shard.Map, error) {
-	if m, err := ReadMap(s.Dir.Path()); m != nil || err != nil {
+	if m, err := ReadMap(s.Dir.Disk(), s.Dir.Path()); m != nil || err != nil {
 		return m, err
 	}
 	state, err := s.State.Group(shard.Meta)
@@ -85,5 +85,5 @@ func (s *Stopped) Map() (*shard.Map, error) {
 
 // Close closes the stores and unlocks the directory.
 func (s *Stopped) Close() error {
-	return errors.Join(s.Stores.Close(), os.RemoveAll(s.scratch), s.Dir.Close())
+	return errors.Join(s.Stores.Close(), s.Dir.Disk().RemoveAll(s.scratch), s.Dir.Close())
 }

@@ -3,13 +3,11 @@ package datadir
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard/store"
@@ -43,52 +41,53 @@ func OpenStores(dir *store.Dir, o Options) (Stores, error) {
 		return Stores{}, err
 	}
 	for _, name := range []string{logDir(o.Kind), stateDir} {
-		if err := os.Mkdir(dir.Join(name), 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		if err := dir.Disk().MkdirAll(dir.Join(name), 0o700); err != nil {
 			return Stores{}, err
 		}
-		if err := removeOptions(dir.Join(name)); err != nil {
+		if err := removeOptions(dir.Disk(), dir.Join(name)); err != nil {
 			return Stores{}, err
 		}
 	}
-	if err := atomicfile.SyncDir(dir.Path()); err != nil {
+	if err := disk.SyncDir(dir.Disk(), dir.Path()); err != nil {
 		return Stores{}, err
 	}
-	return openAt(dir.Join, o)
+	return openAt(dir.Disk(), dir.Join, o)
 }
 
 // removeOptions deletes the OPTIONS files that Pebble writes at each start. These files have no checksum and nothing
 // depends on them, but Pebble fails to open if it cannot parse one of them.
-func removeOptions(dir string) error {
-	files, err := os.ReadDir(dir)
+func removeOptions(fsys disk.FS, dir string) error {
+	files, err := disk.ReadDir(fsys, dir)
 	for _, f := range files {
 		if strings.HasPrefix(f.Name(), "OPTIONS-") {
-			err = errors.Join(err, os.Remove(filepath.Join(dir, f.Name())))
+			err = errors.Join(err, fsys.Remove(filepath.Join(dir, f.Name())))
 		}
 	}
 	return err
 }
 
 // openAt opens the stores. The function `path` maps the name of a subdirectory to its location.
-func openAt(path func(name string) string, o Options) (s Stores, err error) {
+func openAt(on store.Disk, path func(name string) string, o Options) (s Stores, err error) {
 	at := path(logDir(o.Kind))
 	switch o.Kind {
 	case "pebble":
 		s.Logs, err = pebblelog.Open(at, pebblelog.Options{
-			LogOptions: o.LogOptions, TablesMax: o.Files.Segments,
+			LogOptions: o.LogOptions, TablesMax: o.Files.Segments, FS: on.Pebble,
 			CacheBytes: memlimit.Scale[int64](pebblelog.DefaultCacheBytes), MemtableBytes: memlimit.Scale[uint64](pebblelog.DefaultMemtableBytes),
 		})
-	case "bolt":
+	case "bolt": // needs mmap, and therefore always uses the real file system
 		s.Logs, err = boltlog.Open(at, o.LogOptions)
 	default:
 		s.Logs, err = seglog.Open(at, seglog.Options{
-			LogOptions: o.LogOptions, FilesMax: o.Files.Segments, CacheBytes: memlimit.Scale[int64](seglog.DefaultCacheBytes), IOUring: o.IOUring,
+			LogOptions: o.LogOptions, FilesMax: o.Files.Segments, CacheBytes: memlimit.Scale[int64](seglog.DefaultCacheBytes),
+			FS: seglog.On(on.FS), IOUring: o.IOUring && on.FS == disk.OS,
 		})
 	}
 	if err != nil {
 		return s, fmt.Errorf("open the Raft log: %w", err)
 	}
 	s.State, err = store.OpenState(path(stateDir), store.StateOptions{
-		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Reserve: o.Reserve,
+		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Reserve: o.Reserve, FS: on.Pebble,
 		CacheBytes: o.CacheBytes, BufferBytes: memlimit.Scale[int64](store.DefaultBufferBytes), TablesMax: o.Files.Tables, Number: rows.EntryNumber,
 	})
 	if err != nil {

@@ -10,14 +10,15 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -52,7 +53,9 @@ const (
 // different address. Without these notifications, a front-end could not find the cluster after all nodes changed their
 // addresses at the same time.
 type AddressAnnouncer struct {
+	Disk      disk.FS
 	Dir       string
+	Network   network.Network // nil means the real network
 	Frontends *Directory
 	Moved     func() Moved // returns the node's current address
 	Every     time.Duration
@@ -99,7 +102,7 @@ func (h *AddressAnnouncer) Run(ctx context.Context) {
 }
 
 func (h *AddressAnnouncer) read() (k kept) {
-	b, err := os.ReadFile(filepath.Join(h.Dir, KeptFile))
+	b, err := disk.ReadFile(h.Disk, filepath.Join(h.Dir, KeptFile))
 	if err == nil {
 		err = json.Unmarshal(b, &k)
 	}
@@ -112,7 +115,7 @@ func (h *AddressAnnouncer) read() (k kept) {
 
 func (h *AddressAnnouncer) write(k kept) {
 	b, _ := json.Marshal(k) // cannot fail for this type
-	if err := store.ReplaceFile(h.Dir, KeptFile, b); err != nil {
+	if err := store.ReplaceFile(h.Disk, h.Dir, KeptFile, b); err != nil {
 		h.Logger.Warn("cannot save the list of front-ends; they may not be notified if this node restarts at a new address", "err", err)
 	}
 }
@@ -120,7 +123,9 @@ func (h *AddressAnnouncer) write(k kept) {
 func (h *AddressAnnouncer) tellAll(ctx context.Context, sockets []string) {
 	body, _ := json.Marshal(h.Moved()) // cannot fail for this type
 	// The receiver need not be verified: the request contains no secret, and the response is ignored.
-	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+	transport := &http.Transport{
+		DialContext: network.Dialer(h.Network, callTimeout), DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
+	}
 	places := make(chan struct{}, callsMax)
 	var wg sync.WaitGroup
 	for _, socket := range sockets {

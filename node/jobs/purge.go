@@ -30,6 +30,7 @@ type Purge struct {
 	Replicas Replicas
 	Logs     interface{ Purge() error }
 	Logger   *slog.Logger
+	Clock    *clustertime.Clock // nil means the system clock
 }
 
 // The number of checks for pending deletions in each period of [Purge.Within], and the maximum interval between two
@@ -97,7 +98,7 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 	}
 	for _, c := range cut {
 		// A purge that is on time may use a sixteenth of the period at the usual rate of compactions.
-		_, oldest := Waiting(p.Replicas)
+		_, oldest := Waiting(p.Replicas, p.Clock)
 		paced := min(p.Within/2+p.Within/16-oldest, p.Within/16)
 		errs = append(errs, p.Replicas.Purge(ctx, c.group, c.index, max(paced, 0)))
 	}
@@ -106,18 +107,18 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 
 // waiting reports whether a deletion has been pending for at least the duration `age`.
 func (p *Purge) waiting(age time.Duration) bool {
-	n, oldest := Waiting(p.Replicas)
+	n, oldest := Waiting(p.Replicas, p.Clock)
 	return n > 0 && oldest >= age
 }
 
 // Waiting returns the number of deleted messages that have not been purged from the node's files, and the age of the
 // oldest deletion.
-func Waiting(r Replicas) (n uint64, oldest time.Duration) {
+func Waiting(r Replicas, clock *clustertime.Clock) (n uint64, oldest time.Duration) {
 	for _, g := range r.Groups() {
 		e := r.Erasures(g)
 		n += e.Waiting
 		if e.Waiting > 0 && !e.Oldest.IsZero() {
-			oldest = max(oldest, clustertime.Since(e.Oldest).Abs()) // a future time must not delay the purge
+			oldest = max(oldest, clock.Since(e.Oldest).Abs()) // a future time must not delay the purge
 		}
 	}
 	return n, oldest

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -24,7 +23,7 @@ func (j ForgetRequests) Run(ctx context.Context) {
 	step := func(ctx context.Context, g shard.GroupID) (more bool, err error) {
 		var due fsm.ForgetRequests
 		err = j.Host.Read(g, func(r fsm.Reader) (err error) {
-			due, next[g], err = fsm.ExpiredRequests(r, uint32(g), next[g], clustertime.Expiry().UnixMilli(), clustertime.Now().UnixMilli())
+			due, next[g], err = fsm.ExpiredRequests(r, uint32(g), next[g], j.Host.Clock.Expiry().UnixMilli(), j.Host.Clock.Now().UnixMilli())
 			return err
 		})
 		if err == nil && len(due.Buckets) > 0 {

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -55,7 +54,7 @@ func (t Retention) step(ctx context.Context, g shard.GroupID, agenda *leaderjob.
 		err := t.Host.Read(g, func(r fsm.Reader) (err error) {
 			ids, err = list(r)
 			for _, id := range ids {
-				c, ok, err := nextTrim(r, g, id, agenda)
+				c, ok, err := t.nextTrim(r, g, id, agenda)
 				record(id, err)
 				if ok || err != nil {
 					agenda.Again(reads.PlaceOf(id))
@@ -98,7 +97,7 @@ func (t Retention) step(ctx context.Context, g shard.GroupID, agenda *leaderjob.
 func (t Retention) candidates(g shard.GroupID, agenda *leaderjob.Agenda) (ids []chat.ConvID, all bool) {
 	err := t.Host.Read(g, func(r fsm.Reader) error {
 		var places [][16]byte
-		places, all = agenda.Take(r, g)
+		places, all = agenda.Take(r, g, t.Host.Clock)
 		for _, place := range places {
 			var row rows.Conv
 			if _, err := rows.Get(r, rows.PrefixAt(uint32(g), place[:]).Numbered(rows.KindConv), &row); err != nil {
@@ -117,9 +116,9 @@ func (t Retention) candidates(g shard.GroupID, agenda *leaderjob.Agenda) (ids []
 }
 
 // nextTrim returns the command that a conversation needs now. If it needs none, the expiry of its oldest entry is put on the agenda.
-func nextTrim(r fsm.Reader, g shard.GroupID, id chat.ConvID, agenda *leaderjob.Agenda) (c conv.Trim, ok bool, err error) {
-	nowMS := clustertime.Now().UnixMilli()
-	if c, ok, err = conv.DueBy(r, uint32(g), id, clustertime.Expiry().UnixMilli(), nowMS); ok || err != nil {
+func (t Retention) nextTrim(r fsm.Reader, g shard.GroupID, id chat.ConvID, agenda *leaderjob.Agenda) (c conv.Trim, ok bool, err error) {
+	nowMS := t.Host.Clock.Now().UnixMilli()
+	if c, ok, err = conv.DueBy(r, uint32(g), id, t.Host.Clock.Expiry().UnixMilli(), nowMS); ok || err != nil {
 		return c, ok, err
 	}
 	p := rows.PrefixOf(uint32(g), id)

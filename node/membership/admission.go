@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"net"
 	"slices"
 	"sync"
 	"syscall"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -36,6 +36,7 @@ type Admission struct {
 	own       shard.Node
 	movedFrom string
 	current   func() *shard.Map
+	network   network.Network
 	log       *slog.Logger
 	waiting   func(cause error)
 	vacated   string // the address in the placement map that this process is known to replace, or ""
@@ -52,7 +53,7 @@ func NewAdmission(d Deps, guard peer.Guard, current func() *shard.Map, fatal fun
 		return nil, permanent.Error(ledger.Outdated)
 	}
 	id, _ := d.Dir.Identity()
-	a := &Admission{own: d.Node, movedFrom: d.MovedFrom, current: current, log: d.Logger, waiting: d.waiting}
+	a := &Admission{own: d.Node, movedFrom: d.MovedFrom, current: current, network: d.Network, log: d.Logger, waiting: d.waiting}
 	a.Gate = transport.NewGate(transport.GateConfig{
 		Cluster: id.Cluster, NodeID: d.Node.ID, Peer: d.Node.Peer, Dial: guard.Dialer(peer.ALPNRaft), VerifyPeer: guard.Verify,
 		Address: a.address, Ledger: ledger, Logger: d.Logger,
@@ -171,7 +172,7 @@ func (a *Admission) checkPrevious(ctx context.Context, addr string) (unsure bool
 	defer cancel()
 	accepts := make(chan bool, 1)
 	go func() {
-		conn, err := new(net.Dialer).DialContext(short, "tcp", addr)
+		conn, err := network.Dial(short, a.network, addr)
 		accepts <- err == nil && conn.Close() == nil
 	}()
 	err = a.Gate.Check(short, a.own.ID, addr)

@@ -65,7 +65,7 @@ func (c *trio) must(err error) {
 // launch starts a process at a new address.
 func (c *trio) launch(id shard.NodeID, path string) *applicant {
 	c.t.Helper()
-	dir, err := store.OpenDir(path)
+	dir, err := store.OpenDir(store.LocalDisk(), path)
 	c.must(err)
 	c.must(dir.Claim("c", id))
 	port, err := net.Listen("tcp", "127.0.0.1:0")
@@ -206,7 +206,7 @@ func TestCorruptLedgerWithAWrongClock(t *testing.T) {
 	for _, years := range []int{100, 0} { // after 2000
 		n.stop()
 		c.must(os.WriteFile(filepath.Join(n.dir, "lineage"), []byte("garbage"), 0o600))
-		dir, err := store.OpenDir(n.dir)
+		dir, err := store.OpenDir(store.LocalDisk(), n.dir)
 		c.must(err)
 		var ledger transport.Ledger
 		synctest.Test(t, func(*testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
@@ -52,7 +53,7 @@ type Agent struct {
 	mapWatcher
 	metaIdx atomic.Uint64 // latest log index applied by the local meta group replica
 
-	adopting sync.Mutex // serializes adopt, which bootstrap also calls
+	adopting wake.Mutex // serializes adopt, which bootstrap also calls
 
 	mu   sync.Mutex // guards the field told
 	told func()     // called after each new map; must not block
@@ -191,7 +192,7 @@ func (a *Agent) adopt(m *shard.Map) error {
 		if err := a.Dir.Raise(fsm.Level(m.Level)); err != nil { // raise the level before saving the map, because the Raft groups act on the map
 			return err
 		}
-		return datadir.WriteMap(a.Dir.Path(), m)
+		return datadir.WriteMap(a.Dir.Disk(), a.Dir.Path(), m)
 	})
 	if err == nil {
 		err = a.holder.follow(m)

@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/fdbudget"
@@ -47,7 +48,7 @@ func run(t *testing.T, path string) *running {
 		}
 	}
 	log := slog.New(slog.DiscardHandler)
-	dir, err := store.OpenDir(path)
+	dir, err := store.OpenDir(store.LocalDisk(), path)
 	must(err)
 	must(dir.Claim("c", "n1"))
 	reserve, err := store.NewReserve(store.ReserveConfig{Dir: path, Logger: log})
@@ -298,7 +299,7 @@ func TestRemovedReplicaGoesAfterACrash(t *testing.T) {
 			}
 
 			n = run(t, path)
-			m, err := datadir.ReadMap(path)
+			m, err := datadir.ReadMap(disk.OS, path)
 			if err == nil {
 				err = n.Resume(m)
 			}

@@ -3,12 +3,12 @@ package membership
 import (
 	"context"
 	"errors"
-	"net"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -72,7 +72,7 @@ func (a *Agent) vacateFor(ctx context.Context, joins shard.Node) bool {
 	}
 	short, cancel := context.WithTimeout(ctx, 2*askTimeout)
 	defer cancel()
-	conn, err := (&net.Dialer{}).DialContext(short, "tcp", joins.Peer)
+	conn, err := network.Dial(short, a.Network, joins.Peer)
 	if err != nil {
 		return false
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/peer/certs"
@@ -39,7 +40,7 @@ type Attached struct {
 	holder  *holder
 	offered atomic.Pointer[certs.Credentials] // the certificate from the latest response
 
-	adopting sync.Mutex // serializes adopt, which certificate renewal also calls
+	adopting wake.Mutex // serializes adopt, which certificate renewal also calls
 
 	mu   sync.Mutex // guards the field told
 	told []string   // new addresses that nodes have announced, latest last
@@ -53,7 +54,7 @@ func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration,
 	var kept *shard.Map
 	if d.Dir != nil {
 		var err error
-		if kept, err = datadir.ReadMap(d.Dir.Path()); err != nil {
+		if kept, err = datadir.ReadMap(d.Dir.Disk(), d.Dir.Path()); err != nil {
 			return nil, err
 		}
 	}
@@ -230,7 +231,7 @@ func (a *Attached) adoptLocked(m *shard.Map) error {
 		a.pool.SetMap(m)
 	}
 	if a.Dir != nil {
-		if err := datadir.WriteMap(a.Dir.Path(), m); err != nil {
+		if err := datadir.WriteMap(a.Dir.Disk(), a.Dir.Path(), m); err != nil {
 			a.Logger.Warn("failed to save the node addresses to disk; the front-end continues to serve clients", "err", err)
 		}
 	}

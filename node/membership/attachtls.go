@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -14,7 +13,7 @@ import (
 // certificate. Once a front-end knows that its cluster requires TLS, the front-end never falls back to plaintext.
 func (a *Attached) attachAt(ctx context.Context, addr string) (*shard.Map, error) {
 	if a.Keys != nil {
-		got, err := peer.EnrolAt(ctx, a.Keys, addr, peer.Enrolment{Purpose: peer.ToAttach, Node: a.Node}, a.id.Prover())
+		got, err := peer.EnrolAt(ctx, a.Network, a.Keys, addr, peer.Enrolment{Purpose: peer.ToAttach, Node: a.Node}, a.id.Prover())
 		if err == nil {
 			a.offered.Store(&got.Credentials)
 		}
@@ -36,7 +35,7 @@ func (a *Attached) followTrust() error {
 	if err := a.holder.follow(a.Map()); err != nil {
 		return err
 	}
-	if c := a.offered.Swap(nil); c != nil && !clustertime.Now().Before(a.Keys.RenewAt()) {
+	if c := a.offered.Swap(nil); c != nil && !a.Clock.Now().Before(a.Keys.RenewAt()) {
 		_ = a.Keys.Use(*c) // an invalid certificate is requested again later
 	}
 	return nil

@@ -11,6 +11,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -32,6 +34,8 @@ type Deps struct {
 	Logger *slog.Logger
 	Wakeup wake.Signal // makes the [Agent] reconcile, as [Agent.Wake] does; may be nil
 
+	Network network.Network // for probes and certificate requests, which do not use Dial; nil means the real network
+
 	Waiting func(cause error) // told why an attempt to join, attach or be admitted failed; may be nil
 
 	MovedFrom string // a previous peer address at which, as the operator confirms, this node no longer runs
@@ -40,6 +44,7 @@ type Deps struct {
 	CertificateLife time.Duration            // validity of the certificates that this node signs
 	Prover          func() peer.Prover       // proves knowledge of the auth secret
 	JoinTokens      func() ([]string, error) // see [Config.Tokens]
+	Clock           *clustertime.Clock       // nil means the system clock
 }
 
 func (d *Deps) waiting(cause error) {
@@ -52,7 +57,7 @@ func (d *Deps) waiting(cause error) {
 // directory).
 func (d *Deps) record() (own shard.Node, err error) {
 	own = d.Node
-	own.Incarnation, err = datadir.Incarnation(d.Dir.Path())
+	own.Incarnation, err = datadir.Incarnation(d.Dir.Disk(), d.Dir.Path())
 	return own, err
 }
 
@@ -104,7 +109,7 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 				"or use another directory",
 			d.Dir.Path(), id.Node, m.Node, id.Node), nil)
 	}
-	plan, unfinished, err := datadir.ReadPlan(d.Dir.Path())
+	plan, unfinished, err := datadir.ReadPlan(d.Dir.Disk(), d.Dir.Path())
 	if err == nil && !known && !unfinished {
 		err = datadir.CheckNoLogs(d.Dir)
 	}
@@ -119,7 +124,7 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		m.Plan, err = r.resumePlan(plan)
 	case known:
 		r.unusedToken("this node has already joined a cluster")
-		if m.Map, err = datadir.ReadMap(d.Dir.Path()); err == nil {
+		if m.Map, err = datadir.ReadMap(d.Dir.Disk(), d.Dir.Path()); err == nil {
 			err = r.sameCluster(ctx, id.Cluster)
 		}
 	case len(c.JoinPeers) > 0:
@@ -151,7 +156,7 @@ func (r *resolver) secure(p *datadir.Plan) error {
 	if r.Keys == nil {
 		return nil
 	}
-	m, err := datadir.ReadMap(r.Dir.Path())
+	m, err := datadir.ReadMap(r.Dir.Disk(), r.Dir.Path())
 	if err == nil {
 		err = LoadCertificate(r.Dir, r.Keys, m, r.Logger)
 	}
@@ -179,7 +184,7 @@ func (r *resolver) newPlan() (*datadir.Plan, error) {
 	if err := r.useToken(&p); err != nil {
 		return nil, err
 	}
-	return &p, p.Write(r.Dir.Path())
+	return &p, p.Write(r.Dir.Disk(), r.Dir.Path())
 }
 
 // resumePlan continues an unfinished bootstrap. A cluster restored from a backup uses the configured join token, like
@@ -194,7 +199,7 @@ func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 	}
 	err := r.useToken(&p)
 	if err == nil && p.Given {
-		err = p.Write(r.Dir.Path())
+		err = p.Write(r.Dir.Disk(), r.Dir.Path())
 	}
 	return &p, err
 }

@@ -157,7 +157,7 @@ func (r *resolver) planFor(answer chan<- founded) (*datadir.Plan, error) {
 	}
 	answer <- founded{plan: *p}
 	p.Given = true // prevents printing the token, which would end up in the system journal
-	return p, p.Write(r.Dir.Path())
+	return p, p.Write(r.Dir.Disk(), r.Dir.Path())
 }
 
 // sighting is the result of probing one peer address.
@@ -182,7 +182,7 @@ func (r *resolver) sightPeers(ctx context.Context, p peer.Prover) []sighting {
 	for i, addr := range addrs {
 		wg.Go(func() {
 			all[i].addr = addr
-			all[i].Waiter, all[i].err = peer.AskWaiter(ctx, addr, p)
+			all[i].Waiter, all[i].err = peer.AskWaiter(ctx, r.Network, addr, p)
 		})
 	}
 	wg.Wait()

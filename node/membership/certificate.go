@@ -14,7 +14,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -64,7 +63,7 @@ func (h *holder) keep(ctx context.Context, look func(context.Context) (done bool
 		} else {
 			failures = 0
 			if h.keys.Own() != nil {
-				wait = min(wait, max(h.keys.RenewAt().Sub(clustertime.Now()), agentBackoff.Min))
+				wait = min(wait, max(h.keys.RenewAt().Sub(h.keys.Clock.Now()), agentBackoff.Min))
 			}
 		}
 		select {
@@ -86,8 +85,8 @@ func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.C
 	}
 	h.keys.Sweep(ctx)
 	var err error
-	if !clustertime.Now().Before(h.keys.RenewAt()) {
-		if err = renew(ctx); err == nil && !clustertime.Now().Before(h.keys.RenewAt()) {
+	if !h.keys.Clock.Now().Before(h.keys.RenewAt()) {
+		if err = renew(ctx); err == nil && !h.keys.Clock.Now().Before(h.keys.RenewAt()) {
 			err = errors.New("the new certificate is already due for renewal: check that the clocks of the nodes are synchronized")
 		} else if err == nil {
 			h.log.Info("certificate renewed", "ends", h.keys.Own().Leaf.NotAfter.UTC().Format(time.RFC3339))
@@ -115,7 +114,7 @@ func LoadCertificate(dir *store.Dir, keys *certs.Keyring, m *shard.Map, log *slo
 	if keys == nil || !known {
 		return nil
 	}
-	file, err := datadir.ReadCertificate(dir.Path())
+	file, err := datadir.ReadCertificate(dir.Disk(), dir.Path())
 	if file != nil {
 		err = keys.Load(file, id.Cluster, id.Node)
 	}
@@ -134,10 +133,10 @@ func (d *Deps) saveCertificate() error {
 	if err != nil || file == nil {
 		return err
 	}
-	if kept, _ := datadir.ReadCertificate(d.Dir.Path()); bytes.Equal(kept, file) { // an unreadable file is replaced
+	if kept, _ := datadir.ReadCertificate(d.Dir.Disk(), d.Dir.Path()); bytes.Equal(kept, file) { // an unreadable file is replaced
 		return nil
 	}
-	return datadir.WriteCertificate(d.Dir.Path(), file)
+	return datadir.WriteCertificate(d.Dir.Disk(), d.Dir.Path(), file)
 }
 
 // KeepCertificate renews the node's certificate until ctx is canceled. On the leader of the meta group, it also carries
@@ -228,7 +227,7 @@ func (a *Agent) signOwn(m *shard.Map) error {
 // renewAt requests a certificate from the node at addr. A node that has lost its certificate authenticates with a join
 // token instead, and keeps its data.
 func (a *Agent) renewAt(ctx context.Context, addr string) (peer.Enrolled, error) {
-	got, err := peer.EnrolAt(ctx, a.Keys, addr, peer.Enrolment{Purpose: peer.ToRenew, Node: a.own}, a.Prover())
+	got, err := peer.EnrolAt(ctx, a.Network, a.Keys, addr, peer.Enrolment{Purpose: peer.ToRenew, Node: a.own}, a.Prover())
 	if chat.CodeOf(err) != chat.Unauthenticated {
 		return got, err
 	}

@@ -62,7 +62,7 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 			return nil, fmt.Errorf("save the peer certificate: %w", err)
 		}
 	}
-	if err := datadir.WriteMap(r.Dir.Path(), m); err != nil {
+	if err := datadir.WriteMap(r.Dir.Disk(), r.Dir.Path(), m); err != nil {
 		return nil, err
 	}
 	return m, r.Dir.Claim(m.Cluster, own.ID)
@@ -87,7 +87,8 @@ func (r *resolver) joinAt(ctx context.Context, addr string, own shard.Node, toke
 
 func (d *Deps) enrolByToken(ctx context.Context, addr string, own shard.Node, token string) (peer.Enrolled, error) {
 	hash := meta.HashToken(token)
-	return peer.EnrolAt(ctx, d.Keys, addr, peer.Enrolment{Purpose: peer.ToJoin, Node: own, Token: hash.ID(), Secret: d.Secret()}, peer.TokenProver(hash))
+	request := peer.Enrolment{Purpose: peer.ToJoin, Node: own, Token: hash.ID(), Secret: d.Secret()}
+	return peer.EnrolAt(ctx, d.Network, d.Keys, addr, request, peer.TokenProver(hash))
 }
 
 // sameCluster returns an error if a configured peer belongs to a different cluster than the data directory. Unreachable
@@ -128,7 +129,7 @@ func (r *resolver) otherCluster(ctx context.Context, cluster string) string {
 			_, err := peer.MeetAt(ctx, r.Dial, addr, cluster, own, 0)
 			other[i] = chat.CodeOf(err) == chat.WrongClust
 			if errors.Is(err, peer.ErrUnanswered) {
-				theirs, enrols := peer.ClusterAt(ctx, addr)
+				theirs, enrols := peer.ClusterAt(ctx, r.Network, addr)
 				other[i] = enrols && theirs != cluster
 			}
 		})
@@ -197,7 +198,7 @@ func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx
 		return m, nil
 	}
 	if errors.Is(err, peer.ErrUnanswered) {
-		why := peer.Diagnose(stopped, d.Dial, d.TLS, addr)
+		why := peer.Diagnose(stopped, d.Network, d.Dial, d.TLS, addr)
 		why.Op = op
 		if why.Code == chat.Invalid {
 			return nil, permanent.Mark(why, errNoPeer)

@@ -116,15 +116,15 @@ func LeaveAll(ctx context.Context, pool *peer.Pool, m *shard.Map, self shard.Nod
 // DiscardStores deletes all replicas of a stopped node, after every Raft group has removed the node. If a Raft group
 // cannot remove the node, the data directory is left unchanged. The same holds if the directory is a copy, which would
 // otherwise remove the original from its groups. d provides the process's address and the logger.
-func DiscardStores(ctx context.Context, dataDir string, d Deps, guard peer.Guard, timeout time.Duration) error {
+func DiscardStores(ctx context.Context, on store.Disk, dataDir string, d Deps, guard peer.Guard, timeout time.Duration) error {
 	log := d.Logger
-	dir, err := store.OpenDamagedDir(dataDir)
+	dir, err := store.OpenDamagedDir(on, dataDir)
 	if err != nil {
 		return err
 	}
 	defer dir.Close() //nolint:errcheck // Close only releases a lock
 	id, _ := dir.Identity()
-	m, err := datadir.ReadMap(dir.Path())
+	m, err := datadir.ReadMap(dir.Disk(), dir.Path())
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func DiscardStores(ctx context.Context, dataDir string, d Deps, guard peer.Guard
 	}
 	pool := peer.NewPool(peer.DefaultConfig(), peer.PoolDeps{
 		Identity: peer.Identity{
-			Self: id.Node, Cluster: func() string { return id.Cluster }, Epoch: func() uint64 { return m.Epoch }, Wire: uint32(fsm.LevelMax),
+			Clock: d.Clock, Self: id.Node, Cluster: func() string { return id.Cluster }, Epoch: func() uint64 { return m.Epoch }, Wire: uint32(fsm.LevelMax),
 		},
 		Dial: guard.Dialer(peer.ALPN), Guard: guard, Logger: log,
 	})

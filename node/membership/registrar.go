@@ -7,7 +7,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
@@ -80,7 +79,7 @@ func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 	if who.Shown != nil {
 		name, err := a.Keys.Signed(who.Shown)
 		signed = err == nil && !name.Frontend && name.ID == who.Node.ID
-		valid = signed && !clustertime.Now().After(who.Shown.NotAfter)
+		valid = signed && !a.Clock.Now().After(who.Shown.NotAfter)
 	}
 	if who.Knows(a.Prover()) {
 		g.Prover = a.Prover()
@@ -97,7 +96,7 @@ func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 
 func (a *Agent) grantAttach(ctx context.Context, who *peer.Applicant) (g peer.Grant, err error) {
 	g.Prover = a.Prover()
-	if err := peer.CheckFrontend(who.Knows(g.Prover), who.Minute); err != nil {
+	if err := peer.CheckFrontend(who.Knows(g.Prover), who.Minute, a.Clock.Now()); err != nil {
 		return g, err
 	}
 	g.Map, err = a.Control().Attach(ctx, who.Node)
@@ -119,7 +118,7 @@ func (a *Agent) sign(m *shard.Map, name certs.Name, public []byte) ([]byte, erro
 		return nil, errNoAuthority
 	}
 	name.Cluster, name.Epoch = m.Cluster, m.Epoch
-	return certs.Issue(authority, name, public, clustertime.Now(), a.CertificateLife)
+	return certs.Issue(authority, name, public, a.Clock.Now(), a.CertificateLife)
 }
 
 // viewMeta calls the function `read` with a view of the local meta group replica.

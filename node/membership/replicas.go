@@ -128,7 +128,7 @@ func (a *Agent) Resume(m *shard.Map) error {
 	if _, ok := a.Dir.Watermark(shard.Meta); !ok {
 		return nil
 	}
-	if _, unfinished, err := datadir.ReadPlan(a.Dir.Path()); unfinished || err != nil {
+	if _, unfinished, err := datadir.ReadPlan(a.Dir.Disk(), a.Dir.Path()); unfinished || err != nil {
 		return err // [Agent.Found] resumes the interrupted bootstrap
 	}
 	a.Logger.Warn("the placement map (cluster metadata) file is missing; restoring it from this node's replica of the meta group")

@@ -65,10 +65,12 @@ func newFinder(a *Agent) *peerResolver {
 			id, _ := a.Dir.Identity()
 			return peer.MeetAt(ctx, a.Dial, addr, id.Cluster, a.own, have)
 		},
-		diagnose: func(ctx context.Context, addr string) *chat.Error { return peer.Diagnose(ctx, a.Dial, a.TLS, addr) },
-		newer:    func(m *shard.Map) { _ = a.adopt(m); a.Wake() }, // what it cannot do is fatal
-		apply:    func(m *shard.Map) { a.present.Store(m); a.Pool.SetMap(m) },
-		log:      a.Logger, wake: wake.New(), secret: a.Secret,
+		diagnose: func(ctx context.Context, addr string) *chat.Error {
+			return peer.Diagnose(ctx, a.Network, a.Dial, a.TLS, addr)
+		},
+		newer: func(m *shard.Map) { _ = a.adopt(m); a.Wake() }, // what it cannot do is fatal
+		apply: func(m *shard.Map) { a.present.Store(m); a.Pool.SetMap(m) },
+		log:   a.Logger, wake: wake.New(), secret: a.Secret,
 		found: make(map[shard.NodeID]finding), told: make(map[shard.NodeID]string), others: make(map[shard.NodeID]string),
 	}
 }

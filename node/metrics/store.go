@@ -3,6 +3,7 @@ package metrics
 import (
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/service/fanout"
@@ -27,6 +28,7 @@ type Store struct {
 	Replicas     int
 	ReserveBytes int64
 	EraseWithin  time.Duration
+	Clock        *clustertime.Clock // nil means the system clock
 }
 
 // RegisterStore registers the metrics of a store node.
@@ -41,11 +43,11 @@ func (m Registry) RegisterStore(n Store) {
 	m.Gauge("chatnode_disk_free_bytes",
 		"Free space in bytes on the file system that contains the data directory.", func() float64 { return float64(n.Reserve.Free()) })
 	m.Gauge("chatnode_erasures_waiting", "Number of deleted messages whose content may not have been purged from this node's disk yet.", func() float64 {
-		waiting, _ := jobs.Waiting(n.Host)
+		waiting, _ := jobs.Waiting(n.Host, n.Clock)
 		return float64(waiting)
 	})
 	m.Gauge("chatnode_erasures_oldest_seconds", "Time since the deletion of the oldest message that has not been purged from this node's disk.", func() float64 {
-		_, oldest := jobs.Waiting(n.Host)
+		_, oldest := jobs.Waiting(n.Host, n.Clock)
 		return oldest.Seconds()
 	})
 	m.Gauge("chatnode_log_bytes", "Size in bytes of the Raft logs on this node's disk.", func() float64 { return float64(n.Stores.Logs.Stats().Bytes) })

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -110,8 +111,9 @@ type Identity struct {
 	Wire    uint32        // the newest wire version that it speaks, fsm.LevelMax; 0 means the first
 	Secret  func() string // tells whether two nodes verify tokens by the same secret, and nothing else of it; nil for nobody who does
 
-	Frontend bool          // no member of the cluster
-	Prover   func() Prover // by which front-ends are known; nil for nobody who is one, or lets them in
+	Frontend bool               // no member of the cluster
+	Prover   func() Prover      // by which front-ends are known; nil for nobody who is one, or lets them in
+	Clock    *clustertime.Clock // nil means the system clock
 }
 
 // Dialer opens connections to peer ports; with TLS, speaking [ALPN]. nil dials

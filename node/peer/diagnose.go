@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -28,20 +29,19 @@ const probeTimeout = time.Second
 //
 // The error code is "unavailable" if nothing is listening, "timeout" if the listener does not respond, and "invalid" if
 // the address or the certificates must be changed. Diagnose sends no secrets and does not trust the data that it reads.
-func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.Error {
+func Diagnose(ctx context.Context, via network.Network, dial Dialer, secure bool, addr string) *chat.Error {
 	wrong := func(format string, args ...any) *chat.Error {
 		return chat.E("connect", chat.Invalid, fmt.Sprintf(format, args...), nil)
 	}
 	if _, _, err := net.SplitHostPort(addr); err != nil {
 		return wrong("%q is not a valid peer address: use HOST:PORT with the node's peer port (7401 by default)", addr)
 	}
-	plain := net.Dialer{Timeout: probeTimeout}
-	c, err := plain.DialContext(ctx, "tcp", addr)
+	c, err := network.Dialer(via, probeTimeout)(ctx, "tcp", addr)
 	if err != nil {
 		return chat.E("connect", chat.Unavailable, unreached(addr, err), nil)
 	}
 	c.Close() // the dial only checks that something is listening
-	protocol, hasTLS := tlsAt(ctx, addr)
+	protocol, hasTLS := tlsAt(ctx, via, addr)
 	if protocol == ALPNEnrol {
 		return amongEnrolled(ctx, dial, secure, addr)
 	}
@@ -52,11 +52,11 @@ func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.
 	}
 	const port = "%s is a port for clients: use that node's peer port (7401 by default), which it prints in its \"ready client=… peer=…\" line"
 	switch {
-	case hasTLS && protocol != ALPN, !hasTLS && speaksHTTP(ctx, addr):
+	case hasTLS && protocol != ALPN, !hasTLS && speaksHTTP(ctx, via, addr):
 		return wrong(port, addr)
 	case hasTLS && !secure:
 		return wrong("the node at %s uses TLS between nodes, but this node does not: give --tls-peer-cert, --tls-peer-key and --tls-peer-ca", addr)
-	case !hasTLS && secure && speaksPlainly(ctx, addr):
+	case !hasTLS && secure && speaksPlainly(ctx, via, addr):
 		return wrong("this node uses TLS between nodes, but the node at %s does not: set --tls-peer-cert, "+
 			"--tls-peer-key and --tls-peer-ca on all nodes or on none", addr)
 	}
@@ -138,25 +138,30 @@ func refusedTLS(ctx context.Context, dial Dialer, addr string) string {
 }
 
 // tlsAt returns the ALPN protocol that the port negotiates. If the port does not accept TLS, the result `ok` is false.
-func tlsAt(ctx context.Context, addr string) (protocol string, ok bool) {
+func tlsAt(ctx context.Context, via network.Network, addr string) (protocol string, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	d := tls.Dialer{Config: &tls.Config{
-		InsecureSkipVerify: true, // no data is sent on this connection
-		MinVersion:         tls.VersionTLS12, NextProtos: []string{ALPNEnrol, ALPN, "http/1.1"},
-	}}
-	c, err := d.DialContext(ctx, "tcp", addr)
+	raw, err := network.Dial(ctx, via, addr)
 	if err != nil {
 		return "", false
 	}
+	host, _, _ := net.SplitHostPort(addr) // already validated
+	c := tls.Client(raw, &tls.Config{
+		ServerName:         host,
+		InsecureSkipVerify: true, // no data is sent on this connection
+		MinVersion:         tls.VersionTLS12, NextProtos: []string{ALPNEnrol, ALPN, "http/1.1"},
+	})
 	defer c.Close() // no data was sent
-	return c.(*tls.Conn).ConnectionState().NegotiatedProtocol, true
+	if c.HandshakeContext(ctx) != nil {
+		return "", false
+	}
+	return c.ConnectionState().NegotiatedProtocol, true
 }
 
 // speaksHTTP reports whether the port responds to a plaintext HTTP/1.1 request. This is also true of an HTTPS port,
 // which sends an error response.
-func speaksHTTP(ctx context.Context, addr string) bool {
-	c, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", addr)
+func speaksHTTP(ctx context.Context, via network.Network, addr string) bool {
+	c, err := network.Dialer(via, probeTimeout)(ctx, "tcp", addr)
 	if err != nil {
 		return false
 	}
@@ -170,9 +175,9 @@ func speaksHTTP(ctx context.Context, addr string) bool {
 }
 
 // speaksPlainly reports whether a node of any cluster responds in plaintext.
-func speaksPlainly(ctx context.Context, addr string) bool {
+func speaksPlainly(ctx context.Context, via network.Network, addr string) bool {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	_, err := MeetAt(ctx, nil, addr, "", shard.Node{}, 0)
+	_, err := MeetAt(ctx, plainDialer(via), addr, "", shard.Node{}, 0)
 	return chat.CodeOf(err) == chat.WrongClust
 }

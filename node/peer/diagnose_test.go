@@ -82,11 +82,11 @@ func TestDiagnose(t *testing.T) {
 				return (&net.Dialer{}).DialContext(ctx, "tcp", addr)
 			})
 			if tt.tls {
-				dial = TLSDialer(func() *tls.Config { return client }, ALPN)
+				dial = TLSDialer(nil, func() *tls.Config { return client }, ALPN)
 			}
 			var err *chat.Error
 			wait.True(t, "a probe that is answered in time", func() bool { // who joins asks again, too
-				err = Diagnose(t.Context(), dial, tt.tls, tt.addr)
+				err = Diagnose(t.Context(), nil, dial, tt.tls, tt.addr)
 				return err.Code == tt.code && strings.Contains(err.Msg, tt.want) ||
 					err.Code != chat.Timeout && !strings.Contains(err.Msg, "timed out: check that the machine")
 			})

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net"
 	"sync"
+
+	"github.com/chatnode/chatnode/internal/network"
 )
 
 // wireHolder dials for one gRPC connection and can break the TCP connection
@@ -20,8 +22,7 @@ type wireHolder struct {
 
 func newWireHolder(dial Dialer) *wireHolder {
 	if dial == nil {
-		plain := net.Dialer{Timeout: dialTime}
-		dial = func(ctx context.Context, addr string) (net.Conn, error) { return plain.DialContext(ctx, "tcp", addr) }
+		dial = plainDialer(network.OS)
 	}
 	return &wireHolder{dial: dial}
 }
@@ -50,4 +51,10 @@ func (w *wireHolder) snap() {
 	if c != nil {
 		_ = c.Close() // gRPC learns of it by its own read
 	}
+}
+
+// plainDialer dials peer ports without TLS.
+func plainDialer(via network.Network) Dialer {
+	dial := network.Dialer(via, dialTime)
+	return func(ctx context.Context, addr string) (net.Conn, error) { return dial(ctx, "tcp", addr) }
 }

@@ -17,7 +17,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
-	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -249,9 +249,9 @@ var ErrPlain = errors.New("the node does not use TLS")
 // EnrolAt requests a certificate from the node at addr, and follows redirects to other nodes. It trusts a response in
 // two cases: the response proves that its sender knows the shared secret that p holds, or the response comes from a
 // cluster node that the keyring `keys` can verify.
-func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment, p Prover) (Enrolled, error) {
-	got, elsewhere, err := enrolOnce(ctx, keys, addr, e, p)
-	if errors.Is(err, errNoHandshake) && answersPlainly(ctx, addr) {
+func EnrolAt(ctx context.Context, via network.Network, keys *certs.Keyring, addr string, e Enrolment, p Prover) (Enrolled, error) {
+	got, elsewhere, err := enrolOnce(ctx, via, keys, addr, e, p)
+	if errors.Is(err, errNoHandshake) && answersPlainly(ctx, via, addr) {
 		return got, ErrPlain
 	}
 	for _, other := range elsewhere[:min(len(elsewhere), shard.ReplicasMax)] {
@@ -259,7 +259,7 @@ func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment,
 			continue // the requesting process reuses a dead node's address
 		}
 		var again []string
-		if got, again, err = enrolOnce(ctx, keys, other, e, p); len(again) == 0 && !errors.Is(err, ErrUnanswered) {
+		if got, again, err = enrolOnce(ctx, via, keys, other, e, p); len(again) == 0 && !errors.Is(err, ErrUnanswered) {
 			return got, err
 		}
 		err = chat.E("enrol", chat.Unavailable, "the certificate-issuing node at "+other+" did not complete a TLS handshake for the certificate request", nil)
@@ -270,18 +270,20 @@ func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment,
 // errNoHandshake marks a connection that was accepted but failed during the TLS handshake.
 var errNoHandshake = errors.New("TLS handshake failed")
 
-func enrolOnce(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment, p Prover) (got Enrolled, elsewhere []string, err error) {
+func enrolOnce(
+	ctx context.Context, via network.Network, keys *certs.Keyring, addr string, e Enrolment, p Prover,
+) (got Enrolled, elsewhere []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, enrolTime)
 	defer cancel()
 	silent := func(cause error) error {
 		return chat.E("enrol", chat.Unavailable, "the other node did not respond", unanswered{cause})
 	}
-	c, err := dialEnrolment(ctx, addr, keys.Own())
+	c, err := dialEnrolment(ctx, via, addr, keys.Own())
 	if err != nil {
 		return got, nil, silent(err)
 	}
 	context.AfterFunc(ctx, func() { _ = c.Close() })
-	q := question{Purpose: e.Purpose, Node: e.Node.Append(nil), Token: e.Token, Secret: e.Secret, Minute: clustertime.Now().Unix() / 60}
+	q := question{Purpose: e.Purpose, Node: e.Node.Append(nil), Token: e.Token, Secret: e.Secret, Minute: keys.Clock.Now().Unix() / 60}
 	if got.Key, q.Key, err = certs.NewKey(); err != nil {
 		return got, nil, err
 	}
@@ -314,10 +316,10 @@ func ofMember(keys *certs.Keyring, c secured) bool {
 	return Guard{Keys: keys}.verifyServer(c.ConnectionState()) == nil
 }
 
-func dialEnrolment(ctx context.Context, addr string, own *tls.Certificate) (secured, error) {
+func dialEnrolment(ctx context.Context, via network.Network, addr string, own *tls.Certificate) (secured, error) {
 	ctx, cancel := context.WithTimeout(ctx, enrolHandshake)
 	defer cancel()
-	raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
+	raw, err := network.Dial(ctx, via, addr)
 	if err != nil {
 		return secured{}, err
 	}
@@ -338,8 +340,8 @@ func dialEnrolment(ctx context.Context, addr string, own *tls.Certificate) (secu
 
 // ClusterAt returns the cluster ID in the certificate of the node at addr, if that node serves certificate requests.
 // The result is not authenticated.
-func ClusterAt(ctx context.Context, addr string) (cluster string, ok bool) {
-	c, err := dialEnrolment(ctx, addr, nil)
+func ClusterAt(ctx context.Context, via network.Network, addr string) (cluster string, ok bool) {
+	c, err := dialEnrolment(ctx, via, addr, nil)
 	if err != nil {
 		return "", false
 	}
@@ -349,7 +351,7 @@ func ClusterAt(ctx context.Context, addr string) (cluster string, ok bool) {
 }
 
 // answersPlainly reports whether a node at addr responds in plaintext. A rejection counts as a response.
-func answersPlainly(ctx context.Context, addr string) bool {
-	_, err := MeetAt(ctx, nil, addr, "", shard.Node{}, 0)
+func answersPlainly(ctx context.Context, via network.Network, addr string) bool {
+	_, err := MeetAt(ctx, plainDialer(via), addr, "", shard.Node{}, 0)
 	return chat.CodeOf(err) == chat.WrongClust
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -60,7 +59,7 @@ func (id *Identity) outgoing(ctx context.Context, cluster string, to shard.NodeI
 	if !id.Frontend {
 		return ctx
 	}
-	return metadata.AppendToOutgoingContext(ctx, headerRole, roleFrontend, headerProof, id.proofAt(cluster, to, clustertime.Now()))
+	return metadata.AppendToOutgoingContext(ctx, headerRole, roleFrontend, headerProof, id.proofAt(cluster, to, id.Clock.Now()))
 }
 
 func (id *Identity) proofAt(cluster string, to shard.NodeID, now time.Time) string {
@@ -98,12 +97,12 @@ func (s *Server) proven(md metadata.MD) error {
 	proof, err := hex.DecodeString(mac)
 	text := proofText(one(md, headerCluster), one(md, headerTo), one(md, headerFrom), minute)
 	at, _ := strconv.ParseInt(minute, 10, 64) // on error, 0 fails the clock check
-	return CheckFrontend(err == nil && s.deps.Identity.Prover != nil && s.deps.Identity.Prover().Proves(text, proof), at)
+	return CheckFrontend(err == nil && s.deps.Identity.Prover != nil && s.deps.Identity.Prover().Proves(text, proof), at, s.deps.Identity.Clock.Now())
 }
 
 // CheckFrontend returns an error if a front-end has not proved that it knows the auth secret, or if the front-end's
 // clock differs too much from the local clock. The front-end's time is given in minutes since the Unix epoch.
-func CheckFrontend(proven bool, minute int64) error {
+func CheckFrontend(proven bool, minute int64, now time.Time) error {
 	refuse := func(format string, args ...any) error {
 		return chat.E("attach", chat.Forbidden, fmt.Sprintf(format, args...), nil)
 	}
@@ -111,7 +110,7 @@ func CheckFrontend(proven bool, minute int64) error {
 		return refuse("the front-end has a different auth.secret or auth.audience than the cluster: " +
 			"use the same values as the store nodes (--auth-secret-file, --auth-audience)")
 	}
-	if apart := minute - clustertime.Now().Unix()/60; apart < -proofMinutes || apart > proofMinutes {
+	if apart := minute - now.Unix()/60; apart < -proofMinutes || apart > proofMinutes {
 		return refuse(clocksDiffer+" by %d minutes: synchronize them with NTP", max(apart, -apart))
 	}
 	return nil

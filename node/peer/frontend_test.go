@@ -144,7 +144,7 @@ func TestFrontendCertificate(t *testing.T) {
 	b := &backend{}
 	serveOn(t, rpc, ServerDeps{Identity: id, Backend: b, Feed: noFeed{}, Control: b})
 	conf := func() *tls.Config { return own }
-	dial := TLSDialer(conf, ALPN)
+	dial := TLSDialer(nil, conf, ALPN)
 
 	front := connect(t, calm(), l.Addr().String(), PoolDeps{Identity: frontend("right"), Dial: dial})
 	wait.True(t, "up", func() bool { return front.Up("s") })
@@ -157,7 +157,7 @@ func TestFrontendCertificate(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	c, err := TLSDialer(conf, ALPNRaft)(ctx, l.Addr().String())
+	c, err := TLSDialer(nil, conf, ALPNRaft)(ctx, l.Addr().String())
 	if err == nil {
 		_, err = c.Read(make([]byte, 1))
 		c.Close() // the test is over

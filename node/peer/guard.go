@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -20,6 +20,8 @@ import (
 type Guard struct {
 	Own  func() *tls.Config // returns the operator-supplied TLS settings for each connection; may be nil or return nil
 	Keys *certs.Keyring     // cluster-issued certificates; nil with operator-supplied ones
+
+	Network network.Network // nil means the real network
 }
 
 func (g Guard) own() *tls.Config {
@@ -46,7 +48,7 @@ func (g Guard) track(c net.Conn, other *x509.Certificate) {
 // for TLS when the connection is opened.
 func (g Guard) Dialer(protocol string) Dialer {
 	if g.own() != nil {
-		return TLSDialer(g.Own, protocol)
+		return TLSDialer(g.Network, g.Own, protocol)
 	}
 	return func(ctx context.Context, addr string) (net.Conn, error) {
 		var own *tls.Certificate
@@ -57,7 +59,7 @@ func (g Guard) Dialer(protocol string) Dialer {
 		}
 		ctx, cancel := context.WithTimeout(ctx, connectTime)
 		defer cancel()
-		raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
+		raw, err := network.Dial(ctx, g.Network, addr)
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +84,7 @@ const connectTime = 3 * time.Second
 
 // verifyServer uses the time that has certainly been reached, so that a node whose clock is far ahead can connect and find that out.
 func (g Guard) verifyServer(s tls.ConnectionState) error {
-	name, err := g.Keys.Valid(s.PeerCertificates[0], clustertime.Expiry())
+	name, err := g.Keys.Valid(s.PeerCertificates[0], g.Keys.Clock.Expiry())
 	if err == nil {
 		err = g.Keys.Member(name)
 	}
@@ -92,7 +94,7 @@ func (g Guard) verifyServer(s tls.ConnectionState) error {
 // verifyClient verifies the certificate of a connecting process. It accepts a removed node, so that the node can fetch
 // the placement map and learn that it was removed.
 func (g Guard) verifyClient(s tls.ConnectionState) error {
-	_, err := g.Keys.Valid(s.PeerCertificates[0], clustertime.Expiry())
+	_, err := g.Keys.Valid(s.PeerCertificates[0], g.Keys.Clock.Expiry())
 	return err
 }
 

@@ -132,7 +132,7 @@ func TestEnrolmentBelievesNoImpostor(t *testing.T) {
 		})
 		var err error
 		wait.True(t, "an answer", func() bool {
-			_, err = EnrolAt(t.Context(), &certs.Keyring{}, addr, Enrolment{Purpose: ToJoin, Node: shard.Node{ID: "c"}}, token)
+			_, err = EnrolAt(t.Context(), nil, &certs.Keyring{}, addr, Enrolment{Purpose: ToJoin, Node: shard.Node{ID: "c"}}, token)
 			return !errors.Is(err, ErrUnanswered)
 		})
 		if chat.CodeOf(err) != want {

@@ -428,7 +428,7 @@ func TestSplit(t *testing.T) {
 			if secure {
 				conf = func() *tls.Config { return server }
 				ours := func() *tls.Config { return client }
-				rpcDial, raftDial = TLSDialer(ours, ALPN), TLSDialer(ours, ALPNRaft)
+				rpcDial, raftDial = TLSDialer(nil, ours, ALPN), TLSDialer(nil, ours, ALPNRaft)
 			}
 			rpc, raft, files, enrol := Split(l, DefaultConfig(), Guard{Own: conf})
 			enrol.Close()

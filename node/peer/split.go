@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/rawio"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -33,11 +34,11 @@ func Split(l net.Listener, cfg Config, g Guard) (rpc, raft, files, enrol net.Lis
 
 // TLSDialer dials peer ports with TLS for one protocol of the port. conf is asked for
 // each connection.
-func TLSDialer(conf func() *tls.Config, protocol string) Dialer {
+func TLSDialer(via network.Network, conf func() *tls.Config, protocol string) Dialer {
 	return func(ctx context.Context, addr string) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, dialTime)
 		defer cancel()
-		raw, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+		raw, err := network.Dial(ctx, via, addr)
 		if err != nil {
 			return nil, err
 		}

@@ -10,6 +10,8 @@ import (
 	"net"
 	"slices"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/network"
 )
 
 // Nodes that have not joined or created a cluster have no certificates yet. They probe each other over plain TCP with
@@ -42,10 +44,10 @@ var (
 )
 
 // AskWaiter checks whether the node at addr is running but has not joined or created a cluster yet.
-func AskWaiter(ctx context.Context, addr string, p Prover) (Waiter, error) {
+func AskWaiter(ctx context.Context, via network.Network, addr string, p Prover) (Waiter, error) {
 	limited, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	c, err := new(net.Dialer).DialContext(limited, "tcp", addr)
+	c, err := network.Dial(limited, via, addr)
 	if err != nil {
 		return Waiter{}, errors.New(unreached(addr, err))
 	}

@@ -36,7 +36,7 @@ func askOnce(t *testing.T, p Prover, serve func(net.Conn)) (Waiter, error) {
 		}
 	}()
 	defer func() { l.Close(); <-done }()
-	return AskWaiter(t.Context(), l.Addr().String(), p)
+	return AskWaiter(t.Context(), nil, l.Addr().String(), p)
 }
 
 type recordedConn struct {

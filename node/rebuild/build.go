@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"time"
 
@@ -33,6 +32,7 @@ const scratchDir = "old-groups"
 
 // Options configure the data directory that [Build] creates.
 type Options struct {
+	Disk    store.Disk // contains DataDir and FilesDir; the zero value means the local disk
 	DataDir string
 	Node    shard.NodeID // ID of the new cluster's first node
 	Groups  int          // number of Raft groups; 0 keeps the old cluster's number
@@ -45,7 +45,7 @@ type Options struct {
 
 	// amend is an optional function that modifies the new Raft groups after they are loaded. It may store temporary files in the directory
 	// `scratch`.
-	amend func(ctx context.Context, groups []*store.GroupState, scratch string) error
+	amend func(ctx context.Context, groups []*store.GroupState, on store.Disk, scratch string) error
 }
 
 // Report describes the result of [Build].
@@ -68,8 +68,9 @@ type Report struct {
 // other nodes can join.
 func Build(ctx context.Context, src Source, o Options) (Report, error) {
 	from := src.Origin()
+	o.Disk = o.Disk.OrLocal()
 	if o.Free == nil {
-		o.Free = store.FreeBytes
+		o.Free = o.Disk.FreeBytes
 	}
 	if o.Groups = cmp.Or(o.Groups, from.Groups); o.Groups < 1 || o.Groups > shard.GroupsMax {
 		return Report{}, chat.Plain(op, chat.Invalid, fmt.Sprintf("a cluster cannot have %d Raft groups: "+
@@ -78,25 +79,25 @@ func Build(ctx context.Context, src Source, o Options) (Report, error) {
 	if from.Level > fsm.LevelMax {
 		return Report{}, store.TooNew(from.Level)
 	}
-	if err := cmp.Or(vacant(o.DataDir), vacant(o.FilesDir)); err != nil {
+	if err := cmp.Or(vacant(o.Disk, o.DataDir), vacant(o.Disk, o.FilesDir)); err != nil {
 		return Report{}, err
 	}
-	made, err := backup.MakeDir(o.DataDir)
+	made, err := backup.MakeDir(o.Disk, o.DataDir)
 	if err != nil {
-		remove(made)
+		remove(o.Disk, made)
 		return Report{}, unusable(err)
 	}
-	dir, err := open(o.DataDir)
+	dir, err := open(o.Disk, o.DataDir)
 	if err != nil {
-		remove(made)
+		remove(o.Disk, made)
 		return Report{}, err
 	}
 	r := building{src: src, from: from, o: o, dir: dir, level: from.Level, report: Report{
 		Backup: from.Name, Started: from.Until, Of: from.Cluster, Node: o.Node, DataDir: o.DataDir, Groups: o.Groups, Bytes: from.Bytes,
 	}}
 	if err = errors.Join(r.run(ctx), dir.Close()); err != nil {
-		err = errors.Join(explain(err, o.DataDir), clean(o.DataDir), clean(o.FilesDir))
-		remove(made)
+		err = errors.Join(explain(err, o.DataDir), clean(o.Disk, o.DataDir), clean(o.Disk, o.FilesDir))
+		remove(o.Disk, made)
 		return Report{}, err
 	}
 	return r.report, nil
@@ -119,7 +120,7 @@ func (r *building) run(ctx context.Context) (err error) {
 	if err := r.checkRoom(); err != nil {
 		return err
 	}
-	if r.files, err = files.Open(cmp.Or(r.o.FilesDir, r.dir.Join("files")), files.Options{}); err != nil {
+	if r.files, err = files.Open(cmp.Or(r.o.FilesDir, r.dir.Join("files")), files.Options{Disk: r.o.Disk}); err != nil {
 		return err
 	}
 	if r.reserve, err = store.NewReserve(store.ReserveConfig{Dir: r.dir.Path(), Logger: r.o.Logger, Free: r.o.Free}); err != nil {
@@ -171,7 +172,7 @@ func (r *building) fill(ctx context.Context, s *datadir.Stores) (admin chat.User
 	var formerAdmin chat.UserID // if amend removed every administrator, the next user to register must not become the first one
 	if err == nil && r.o.amend != nil {
 		if formerAdmin, err = reconcile(groups); err == nil {
-			err = r.o.amend(ctx, groups, r.dir.Path())
+			err = r.o.amend(ctx, groups, r.o.Disk, r.dir.Path())
 		}
 	}
 	if err == nil {
@@ -242,16 +243,16 @@ func (r *building) load(groups []*store.GroupState, one func(*store.GroupState) 
 
 func (r *building) loadAndRegroup(ctx context.Context, groups []*store.GroupState) (err error) {
 	path := r.dir.Join(scratchDir)
-	if err := os.Mkdir(path, 0o700); err != nil {
+	if err := r.o.Disk.MkdirAll(path, 0o700); err != nil {
 		return err
 	}
 	scratch, err := store.OpenState(path, store.StateOptions{
-		Reserve: r.reserve, TablesMax: fdbudget.Share(fdbudget.Limit()).Tables, Number: rows.EntryNumber,
+		Reserve: r.reserve, TablesMax: fdbudget.Share(fdbudget.Limit()).Tables, Number: rows.EntryNumber, FS: r.o.Disk.Pebble,
 	})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, scratch.Close(), os.RemoveAll(path)) }()
+	defer func() { err = errors.Join(err, scratch.Close(), r.o.Disk.RemoveAll(path)) }()
 	old, err := groupsOf(scratch, r.from.Groups)
 	newest := new(claims)
 	if err == nil {

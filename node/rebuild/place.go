@@ -4,18 +4,18 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
 // vacant returns an error unless path is an empty directory or does not exist.
-func vacant(path string) error {
-	empty, err := backup.Empty(path)
+func vacant(on store.Disk, path string) error {
+	empty, err := backup.Empty(on, path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
@@ -32,12 +32,12 @@ func unusable(err error) error {
 }
 
 // open locks a data directory that [vacant] accepted, and checks that the directory is still empty.
-func open(path string) (*store.Dir, error) {
-	dir, err := store.OpenDir(path)
+func open(on store.Disk, path string) (*store.Dir, error) {
+	dir, err := store.OpenDir(on, path)
 	if err != nil {
 		return nil, err
 	}
-	names, err := os.ReadDir(path) // another process may have written to it since
+	names, err := disk.ReadDir(on, path) // another process may have written to it since
 	if err == nil && slices.ContainsFunc(names, func(e fs.DirEntry) bool { return ours(e.Name()) && e.Name() != lockFile }) {
 		err = notEmpty(path)
 	}
@@ -58,21 +58,21 @@ const lockFile = "LOCK"
 func ours(name string) bool { return name != "lost+found" }
 
 // remove deletes the directories that [Build] created, if they are empty.
-func remove(made []string) {
+func remove(on store.Disk, made []string) {
 	for _, dir := range made {
-		_ = os.Remove(dir) // a directory that is not empty is kept
+		_ = on.Remove(dir) // a directory that is not empty is kept
 	}
 }
 
 // clean deletes everything that was written to a previously empty directory.
-func clean(path string) error {
-	names, err := os.ReadDir(path)
+func clean(on store.Disk, path string) error {
+	names, err := disk.ReadDir(on, path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	for _, e := range names {
 		if ours(e.Name()) {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(path, e.Name())))
+			err = errors.Join(err, on.RemoveAll(filepath.Join(path, e.Name())))
 		}
 	}
 	return err

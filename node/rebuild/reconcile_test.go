@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -48,7 +49,7 @@ func TestGroupsOfDifferentMoments(t *testing.T) {
 	r, groups := built(t, w, 0)
 	of := func(id string) *store.GroupState { return groups[w.groupOf(id)-1] }
 
-	if plan, _, err := datadir.ReadPlan(r.DataDir); plan.Admin != "zoe" || err != nil {
+	if plan, _, err := datadir.ReadPlan(disk.OS, r.DataDir); plan.Admin != "zoe" || err != nil {
 		t.Errorf("the first administrator is %q, %v, want zoe", plan.Admin, err)
 	}
 	cursors, err := user.ReadHookCursors(view(t, of("ann")), uint32(w.groupOf("ann")), "ann", "hook")
@@ -81,7 +82,7 @@ func TestLostGroup(t *testing.T) {
 	w.lost = []shard.GroupID{w.groupOf(string(u))}
 	r, groups := built(t, w, 0)
 	dump(t, groups)
-	if plan, _, err := datadir.ReadPlan(r.DataDir); plan.Admin != "" || err != nil {
+	if plan, _, err := datadir.ReadPlan(disk.OS, r.DataDir); plan.Admin != "" || err != nil {
 		t.Errorf("the first administrator is %q, %v, and his group is lost", plan.Admin, err)
 	}
 	home := newReplayer(groups[w.lost[0]-1])

@@ -57,7 +57,7 @@ func TestRestore(t *testing.T) {
 			if r.Of != "c-1" || r.Cluster == r.Of || !strings.HasPrefix(r.Cluster, "c-") || r.Groups != 3 || r.Backup != b.Base.Name {
 				t.Errorf("report %+v", r)
 			}
-			dir, err := store.OpenDir(o.DataDir)
+			dir, err := store.OpenDir(store.LocalDisk(), o.DataDir)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -101,7 +101,7 @@ func TestRefusals(t *testing.T) {
 		}, chat.Conflict, "is not empty: specify an empty or nonexistent directory"},
 		{"in use", func(t *testing.T, _ *backup.Point, o *Options) context.Context {
 			t.Helper()
-			dir, err := store.OpenDir(o.DataDir)
+			dir, err := store.OpenDir(store.LocalDisk(), o.DataDir)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -198,7 +198,7 @@ func TestCheck(t *testing.T) {
 	if _, err := Restore(t.Context(), b, nil, o); err != nil {
 		t.Fatal(err)
 	}
-	r, err := datadir.Check(t.Context(), o.DataDir, "", "")
+	r, err := datadir.Check(t.Context(), store.LocalDisk(), o.DataDir, "", "")
 	if err != nil || r.Fault != "" || len(r.Groups) != 3 {
 		t.Errorf("Check = %+v, %v", r, err)
 	}

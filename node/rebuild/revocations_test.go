@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -43,7 +44,7 @@ func TestRevocationsAcrossASlotMove(t *testing.T) {
 			if all, err := webhook.All(view(t, g), uint32(g.ID())); err != nil || (len(all) == 0) != deleted || later.Revocations != 2-len(all) {
 				t.Errorf("deleted: %v, but %d webhooks are restored after %d revocations: %v", deleted, len(all), later.Revocations, err)
 			}
-			if plan, _, err := datadir.ReadPlan(r.DataDir); err != nil || plan.Admin == "" {
+			if plan, _, err := datadir.ReadPlan(disk.OS, r.DataDir); err != nil || plan.Admin == "" {
 				t.Errorf("the next user to register would become an administrator: %v", err)
 			}
 		})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/files"
@@ -28,9 +29,10 @@ const backupLead = time.Minute
 
 // Left lists the remaining data of a cluster to recover.
 type Left struct {
-	Dirs      []string // data directories of the surviving nodes
-	FilesDirs []string // attachment directories (files.dir) that are outside Dirs
-	Backup    Source   // optional; supplies data that is missing or older in Dirs
+	Dirs      []string    // data directories of the surviving nodes
+	FilesDirs []string    // attachment directories (files.dir) that are outside Dirs
+	Disks     store.Disks // is given elements of Dirs and FilesDirs; nil means the local disk
+	Backup    Source      // optional; supplies data that is missing or older in Dirs
 
 	// RolledBack indicates that the directories are older copies, such as disk snapshots, which may be missing
 	// acknowledged writes.
@@ -77,7 +79,7 @@ func refusal(code chat.Code, format string, args ...any) error {
 
 func (s *Survivors) open() error {
 	for _, path := range s.left.FilesDirs {
-		if _, err := os.ReadDir(path); err != nil {
+		if _, err := disk.ReadDir(s.left.Disks.Of(path), path); err != nil {
 			return refusal(chat.Invalid, "cannot read the attachment directory (check its path and permissions): %v", err)
 		}
 	}
@@ -114,12 +116,12 @@ func (s *Survivors) open() error {
 
 func (s *Survivors) add(path string) error {
 	for _, d := range s.dirs {
-		a, errA := os.Stat(d.Dir.Path())
-		if b, errB := os.Stat(path); errA == nil && errB == nil && os.SameFile(a, b) {
+		a, errA := d.Dir.Disk().Stat(d.Dir.Path())
+		if b, errB := s.left.Disks.Of(path).Stat(path); errA == nil && errB == nil && os.SameFile(a, b) {
 			return nil
 		}
 	}
-	stopped, err := datadir.OpenStopped(path, len(s.left.Dirs))
+	stopped, err := datadir.OpenStopped(s.left.Disks.Of(path), path, len(s.left.Dirs))
 	switch {
 	case errors.Is(err, store.ErrLocked):
 		return refusal(chat.Conflict, "a running node is using %s: stop it first", path)
@@ -226,12 +228,13 @@ func (s *Survivors) Tail(ctx context.Context, g shard.GroupID, after uint64, app
 // OpenFile implements [Source]. It searches all data directories, not only the directory whose replica was chosen for
 // the Raft group.
 func (s *Survivors) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
-	roots := slices.Clone(s.left.FilesDirs)
-	for _, d := range s.dirs {
-		roots = append(roots, d.Dir.Join("files"))
+	for _, root := range s.left.FilesDirs {
+		if f, err := files.Salvage(s.left.Disks.Of(root), root, c); !errors.Is(err, fs.ErrNotExist) {
+			return f, err
+		}
 	}
-	for _, root := range roots {
-		if f, err := files.Salvage(root, c); !errors.Is(err, fs.ErrNotExist) {
+	for _, d := range s.dirs {
+		if f, err := files.Salvage(d.Dir.Disk(), d.Dir.Join("files"), c); !errors.Is(err, fs.ErrNotExist) {
 			return f, err
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/fdbudget"
@@ -57,7 +58,7 @@ func teaWorld(t *testing.T) *world {
 
 func (r remnant) write(t *testing.T, w *world) string {
 	t.Helper()
-	dir, err := store.OpenDir(t.TempDir())
+	dir, err := store.OpenDir(store.LocalDisk(), t.TempDir())
 	check(t, err)
 	defer dir.Close()
 	if r.cluster == "" {
@@ -70,7 +71,7 @@ func (r remnant) write(t *testing.T, w *world) string {
 	}
 	placed, err := shard.New(m, shard.Spread(2))
 	check(t, err)
-	check(t, errors.Join(dir.Claim(r.cluster, r.node), datadir.WriteMap(dir.Path(), placed)))
+	check(t, errors.Join(dir.Claim(r.cluster, r.node), datadir.WriteMap(disk.OS, dir.Path(), placed)))
 	s, err := datadir.OpenStores(dir, datadir.Options{Kind: "segment", Files: fdbudget.Share(fdbudget.Limit())})
 	check(t, err)
 	defer func() { check(t, s.Close()) }()
@@ -170,7 +171,7 @@ func TestSurvivorsRefuse(t *testing.T) {
 	t.Parallel()
 	w := teaWorld(t)
 	sound, other, busy := remnant{node: "n1"}.write(t, w), remnant{node: "n2", cluster: "c-2"}.write(t, w), remnant{node: "n3"}.write(t, w)
-	running, err := store.OpenDir(busy)
+	running, err := store.OpenDir(store.LocalDisk(), busy)
 	check(t, err)
 	defer running.Close()
 	empty := t.TempDir()
@@ -259,7 +260,7 @@ func TestForkInTheState(t *testing.T) {
 		return remnant{node: node}.write(t, w)
 	}
 	ahead, behind, other := write("n1", "a", "b"), write("n2", "a"), write("n3", "x")
-	c, err := datadir.Compare(t.Context(), []string{ahead, behind, other}, "")
+	c, err := datadir.Compare(t.Context(), nil, []string{ahead, behind, other}, "")
 	check(t, err)
 	if len(c.Differences) != 2 || c.Differences[0].Dirs != [2]string{ahead, other} || !strings.Contains(c.Differences[0].Reason, "conversation tea") {
 		t.Errorf("differences = %+v", c.Differences)

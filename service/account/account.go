@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/email"
@@ -45,8 +46,9 @@ type Deps struct {
 	Now       func() time.Time
 	Log       *slog.Logger
 
-	RoundTrip     *rtt.Estimate // to the nodes
-	CacheProfiles bool          // serve other users' cards and avatar images from memory for a short time
+	RoundTrip     *rtt.Estimate      // to the nodes
+	CacheProfiles bool               // serve other users' cards and avatar images from memory for a short time
+	Clock         *clustertime.Clock // nil means the system clock
 }
 
 // Service bundles the parts of this package, so that a node can create and pass them together. It has no behavior of its own.

@@ -7,7 +7,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 const opAvailability = "availability"
@@ -16,7 +15,7 @@ const opAvailability = "availability"
 func (s *Directory) Statuses(ctx context.Context, users ...chat.UserID) (map[chat.UserID]chat.CustomStatus, error) {
 	all, err := readAvailability[chat.CustomStatus](ctx, s, user.StatusRow, users)
 	for u, status := range all {
-		all[u] = status.At(clustertime.Now())
+		all[u] = status.At(s.deps.Clock.Now())
 	}
 	return all, err
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -33,7 +32,7 @@ type backend struct {
 }
 
 // clusterNow returns the time for expiry dates, which other nodes check.
-func (s backend) clusterNow() time.Time { return clustertime.At(s.deps.Now()) }
+func (s backend) clusterNow() time.Time { return s.deps.Clock.At(s.deps.Now()) }
 
 // do proposes a command to the Raft group that owns `key`, and waits for the result. A rejection is returned as an error.
 func (s backend) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.Result, error) {

@@ -10,7 +10,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/backoff"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -128,7 +127,7 @@ func (s *Provisioning) lockAdmins(ctx context.Context) (owner chat.UserID, claim
 	defer cancel()
 	for failures := 1; ; failures++ {
 		claimed = s.deps.Now()
-		owner = chat.UserID(fmt.Sprintf("%d.%s", clustertime.At(claimed).Add(adminLockLease).UnixMilli(), randomHex(8)))
+		owner = chat.UserID(fmt.Sprintf("%d.%s", s.deps.Clock.At(claimed).Add(adminLockLease).UnixMilli(), randomHex(8)))
 		if err := s.noteHandle(ctx, opRemoveAdmin, adminLock, owner); chat.CodeOf(err) != chat.Exists {
 			return owner, claimed, err
 		}

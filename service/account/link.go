@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -59,7 +58,7 @@ func (s *SignIn) checkExpiryMS() int64 {
 	if s.deps.Store.Level() < fsm.Level5 {
 		return 0
 	}
-	return clustertime.Expiry().UnixMilli()
+	return s.deps.Clock.Expiry().UnixMilli()
 }
 
 // BeginCheck claims a user's SSO session that is due for revalidation. ok is false if none is due, or if another node has

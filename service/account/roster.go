@@ -28,6 +28,9 @@ type Roster struct {
 // Roster returns the set of SCIM-provisioned users of one identity provider. The provider is identified by the prefix of its user IDs.
 func (s *Provisioning) Roster(prefix string) *Roster { return &Roster{s, user.RosterName(prefix)} }
 
+// Now returns the cluster time.
+func (r *Roster) Now() time.Time { return r.s.deps.Clock.Now() }
+
 // Read returns a page of the users that the identity provider has provisioned through SCIM.
 func (r *Roster) Read(ctx context.Context, q user.RosterQuery) (user.RosterPage, error) {
 	q.Roster = r.name

@@ -10,7 +10,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -194,7 +193,7 @@ func (s *SignIn) Refresh(ctx context.Context, token string) (Grant, error) {
 // checkSuspended rejects the token of a session that is [user.Session.Suspended], because renewing would delete that session. The error is
 // retryable, so that the client keeps its token.
 func (s *SignIn) checkSuspended(ctx context.Context, t auth.SessionToken) error {
-	nowMS, expiryMS := clustertime.Now().UnixMilli(), clustertime.Expiry().UnixMilli()
+	nowMS, expiryMS := s.deps.Clock.Now().UnixMilli(), s.deps.Clock.Expiry().UnixMilli()
 	if expiryMS >= nowMS {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/google/uuid"
@@ -78,7 +78,7 @@ func newMachine(g shard.GroupID) fsm.Machine {
 // Repeat applies the deletions to the restored Raft groups. The slice must hold all groups, starting at group 1, with slots assigned as by
 // [shard.Spread]. Repeat builds the latest state of each backed-up group, one at a time, in a temporary directory under the directory
 // `scratch`.
-func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, scratch string) error {
+func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, on store.Disk, scratch string) error {
 	if d.newest == nil {
 		return nil
 	}
@@ -95,7 +95,7 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 		if !d.newest.Has(g + 1) {
 			continue
 		}
-		if err := d.repeatFrom(ctx, g+1, scratch, all); err != nil {
+		if err := d.repeatFrom(ctx, g+1, on, scratch, all); err != nil {
 			return err
 		}
 	}
@@ -105,13 +105,13 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 // repeatFrom reapplies the deletions found in the latest backed-up state of Raft group g. In the restored cluster, the slots (hash ranges
 // of IDs) of g may belong to any group. For a slot that moved from g to another group, repeatFrom examines the data that g had when the
 // move began to block writes. The backed-up log of the receiving group may end too early to contain that data.
-func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch string, restored []*repeating) (err error) {
-	dir, err := os.MkdirTemp(scratch, "newest-")
-	if err != nil {
+func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, on store.Disk, scratch string, restored []*repeating) (err error) {
+	dir := filepath.Join(scratch, "newest-groups")
+	if err := on.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	state, err := store.OpenState(dir, store.StateOptions{Number: rows.EntryNumber})
+	defer func() { err = errors.Join(err, on.RemoveAll(dir)) }()
+	state, err := store.OpenState(dir, store.StateOptions{Number: rows.EntryNumber, FS: on.Pebble})
 	if err != nil {
 		return err
 	}

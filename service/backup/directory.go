@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
 const (
@@ -40,11 +40,11 @@ func (d *directory) close() {}
 func (d *directory) create(name string) (draft, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	made, err := MakeDir(d.root)
+	made, err := MakeDir(disk.OS, d.root)
 	d.made = append(made, d.made...)
 	target := d.locate(name)
 	if err == nil {
-		_, err = MakeDir(filepath.Dir(target))
+		_, err = MakeDir(disk.OS, filepath.Dir(target))
 	}
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (f *fileDraft) commit(ctx context.Context) error {
 		return err
 	}
 	f.committed = true
-	return atomicfile.SyncDir(filepath.Dir(f.file.Name()))
+	return disk.SyncDir(disk.OS, filepath.Dir(f.file.Name()))
 }
 
 func (f *fileDraft) discard() {
@@ -188,29 +188,29 @@ func (d *directory) remove(_ context.Context, name string) error {
 }
 
 // Empty reports whether a directory is empty, ignoring lost+found.
-func Empty(dir string) (bool, error) {
-	names, err := os.ReadDir(dir)
+func Empty(fsys disk.FS, dir string) (bool, error) {
+	names, err := disk.ReadDir(fsys, dir)
 	return !slices.ContainsFunc(names, func(e fs.DirEntry) bool { return e.Name() != lostFound }), err
 }
 
 // MakeDir creates a directory and any missing parents, and syncs them to disk. It returns the new directories innermost first,
 // which is the order in which to remove them.
-func MakeDir(path string) (made []string, err error) {
+func MakeDir(fsys disk.FS, path string) (made []string, err error) {
 	path, err = filepath.Abs(path)
 	if err != nil {
 		return nil, err
 	}
 	for dir := path; ; dir = filepath.Dir(dir) {
-		if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
+		if _, err := fsys.Stat(dir); !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
 			break
 		}
 		made = append(made, dir)
 	}
-	if err := os.MkdirAll(path, 0o700); err != nil {
+	if err := fsys.MkdirAll(path, 0o700); err != nil {
 		return made, err
 	}
 	for _, dir := range made {
-		if err := atomicfile.SyncDir(filepath.Dir(dir)); err != nil {
+		if err := disk.SyncDir(fsys, filepath.Dir(dir)); err != nil {
 			return made, err
 		}
 	}

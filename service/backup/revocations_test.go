@@ -151,7 +151,8 @@ func TestLaterRevocations(t *testing.T) {
 	s.increment()
 
 	pt, state := s.restore(moment)
-	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), []*store.GroupState{must(state.Group(1)), must(state.Group(2))}, t.TempDir()); err != nil {
+	restored := []*store.GroupState{must(state.Group(1)), must(state.Group(2))}
+	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), restored, store.LocalDisk(), t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
 	_, latest := s.restore(time.Time{})
@@ -189,7 +190,7 @@ func TestRestoreKeepsPersonalDataErased(t *testing.T) {
 
 	pt, state := s.restore(moment)
 	group := must(state.Group(1))
-	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), []*store.GroupState{group}, t.TempDir()); err != nil {
+	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), []*store.GroupState{group}, store.LocalDisk(), t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
 	v := must(group.View())

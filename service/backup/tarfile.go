@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
 const (
@@ -113,7 +113,7 @@ func (t *tarFile) check() error {
 
 // begin opens and locks the file for one backup.
 func (t *tarFile) begin() error {
-	if _, err := MakeDir(filepath.Dir(t.path)); err != nil {
+	if _, err := MakeDir(disk.OS, filepath.Dir(t.path)); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(t.path, os.O_RDWR|os.O_CREATE, 0o600)
@@ -127,7 +127,7 @@ func (t *tarFile) begin() error {
 	if err := t.index(f); err != nil {
 		return err
 	}
-	if err := atomicfile.SyncDir(filepath.Dir(t.path)); err != nil {
+	if err := disk.SyncDir(disk.OS, filepath.Dir(t.path)); err != nil {
 		return err
 	}
 	t.began = t.end

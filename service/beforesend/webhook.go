@@ -4,6 +4,7 @@ package beforesend
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -24,6 +25,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/endpoint"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/webhooksig"
@@ -41,6 +43,7 @@ const (
 type Webhook struct {
 	cfg    Config
 	log    *slog.Logger
+	clock  *clustertime.Clock
 	client *http.Client
 	slots  chan struct{} // one element for each call in progress
 	keys   atomic.Pointer[keys]
@@ -58,11 +61,12 @@ type keys struct {
 }
 
 // New returns a Webhook. The function `level` returns the cluster's feature level. Call [Webhook.SetSecrets] before the first check.
-func New(cfg Config, level func() fsm.Level, log *slog.Logger) *Webhook {
+func New(cfg Config, level func() fsm.Level, via network.Network, clock *clustertime.Clock, log *slog.Logger) *Webhook {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.DialContext = cmp.Or(via, network.OS).DialContext // the request's deadline limits the dial
 	transport.MaxIdleConns, transport.MaxIdleConnsPerHost = cfg.MaxCalls, cfg.MaxCalls
 	return &Webhook{
-		cfg: cfg, level: level, log: log, slots: make(chan struct{}, max(cfg.MaxCalls, 0)),
+		cfg: cfg, level: level, log: log, clock: clock, slots: make(chan struct{}, max(cfg.MaxCalls, 0)),
 		client: &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
 		results: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "chatnode_before_send_checks_total",
@@ -232,7 +236,7 @@ func (w *Webhook) post(ctx context.Context, m *session.Candidate) ([]byte, error
 	req.Header["Idempotency-Key"] = nil // not sent, but lets net/http retry if the endpoint has just closed an idle connection
 	// Receivers may cache their decision by this ID. It covers the content, because a sender can reuse a message ID for another text.
 	sum := sha256.Sum256(body)
-	w.keys.Load().signer.Sign(req.Header, "msg_"+hex.EncodeToString(sum[:16]), clustertime.Now(), body)
+	w.keys.Load().signer.Sign(req.Header, "msg_"+hex.EncodeToString(sum[:16]), w.clock.Now(), body)
 	resp, err := w.client.Do(req)
 	if err != nil {
 		return nil, endpoint.WithoutURL(err)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/changes"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -48,7 +47,7 @@ func (t Trimmer) Run(ctx context.Context) {
 func (t Trimmer) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	var due changes.Trim
 	err = t.Host.Read(g, func(r fsm.Reader) (err error) {
-		due, more, err = changes.Due(r, uint32(g), clustertime.Expiry().Add(-t.Keep).UnixMilli(), clustertime.Now().UnixMilli())
+		due, more, err = changes.Due(r, uint32(g), t.Host.Clock.Expiry().Add(-t.Keep).UnixMilli(), t.Host.Clock.Now().UnixMilli())
 		return err
 	})
 	if err == nil && len(due.UpTo) > 0 {

@@ -20,7 +20,7 @@ func complete(c email.Config) email.Config {
 
 func newMailer(tb testing.TB, c email.Config) *email.Mailer {
 	tb.Helper()
-	m, err := email.New(complete(c), nil, nil)
+	m, err := email.New(complete(c), email.Deps{})
 	if err != nil {
 		tb.Fatal(err)
 	}

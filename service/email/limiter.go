@@ -41,6 +41,8 @@ var quotaPercent = [...]int{Test: 100, Reset: 100, Account: 90, Normal: 80, Anno
 // Limiter decides when an email may be submitted. The one on the leader of [user.EmailUsageKey] serves the whole cluster (ADR 0125). Only
 // its counts for the daily quota outlast a leader. The zero value is ready to use.
 type Limiter struct {
+	Clock *clustertime.Clock // nil means the system clock
+
 	mu      sync.Mutex           // guards the fields below
 	queue   []waiter             // by priority, and then by arrival
 	leases  map[uint64]time.Time // the emails that are being submitted, and when each lease expires
@@ -68,7 +70,7 @@ func (l *Limiter) handle(r request, stored []user.EmailHour) verdict {
 	for _, h := range stored {
 		l.hours[h.Hour] = max(l.hours[h.Hour], h.Count)
 	}
-	now, hour := time.Now(), clustertime.Now().Unix()/3600
+	now, hour := time.Now(), l.Clock.Now().Unix()/3600
 	// Providers count over a rolling 24 hours, which touch 25 full hours. A later hour stems from a wrong clock.
 	maps.DeleteFunc(l.hours, func(h int64, _ int) bool { return h < hour-24 || h > hour+1 })
 	maps.DeleteFunc(l.leases, func(_ uint64, expires time.Time) bool { return now.After(expires) })

@@ -32,12 +32,12 @@ func newCluster(t *testing.T, cfg email.Config, server emailtest.Options) *clust
 	c := &cluster{T: t, smtp: emailtest.InMemory(t, server), rows: fsmtest.NewStore()}
 	c.leader.Store(new(email.Limiter))
 	for range 3 {
-		m, err := email.New(complete(cfg), nil, func(_ context.Context, req []byte) ([]byte, error) {
+		m, err := email.New(complete(cfg), email.Deps{Cluster: func(_ context.Context, req []byte) ([]byte, error) {
 			if l := c.leader.Load(); l != nil && email.IsRead(req) {
 				return l.Answer(nil, c.rows.Clone(), 1, req) // a store is for one goroutine
 			}
 			return nil, errors.New("the leader runs an older version")
-		})
+		}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"net/textproto"
 	"os"
 	"strings"
@@ -26,6 +27,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -48,10 +51,17 @@ type Mailer struct {
 	token                  atomic.Pointer[accessToken]
 }
 
-// New returns a mailer, or nil if email is not configured. While paused returns an error, the mailer sends nothing; paused may be nil.
-// If cluster is nil, the limits apply to this mailer alone. The caller passes the contents of the files to [Mailer.SetPassword] and
+// Deps are the dependencies of a [Mailer]. All are optional.
+type Deps struct {
+	Paused  func() error // returns an error while no email may be sent
+	Cluster ReadFunc     // reaches the cluster's limiter; without it, the limits apply to this mailer alone
+	Network network.Network
+	Clock   *clustertime.Clock
+}
+
+// New returns a Mailer, or nil if email is disabled. The caller passes the contents of the files to [Mailer.SetPassword] and
 // [Mailer.SetRefreshToken].
-func New(cfg Config, paused func() error, cluster ReadFunc) (*Mailer, error) {
+func New(cfg Config, deps Deps) (*Mailer, error) {
 	if cfg.disabled() {
 		return nil, nil
 	}
@@ -59,11 +69,14 @@ func New(cfg Config, paused func() error, cluster ReadFunc) (*Mailer, error) {
 	if err != nil {
 		return nil, err
 	}
-	if paused == nil {
-		paused = func() error { return nil }
+	if deps.Paused == nil {
+		deps.Paused = func() error { return nil }
 	}
-	s.server.dial = new(net.Dialer).DialContext
-	m := &Mailer{settings: s, config: cfg, paused: paused, cluster: cluster, attempts: newAttempts()}
+	s.server.dial = cmp.Or(deps.Network, network.OS).DialContext
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.DialContext = s.server.dial
+	s.server.transport = transport
+	m := &Mailer{settings: s, config: cfg, paused: deps.Paused, cluster: deps.Cluster, limiter: Limiter{Clock: deps.Clock}, attempts: newAttempts()}
 	m.password.Store(new(""))
 	m.refreshToken.Store(new(""))
 	return m, nil

@@ -11,7 +11,6 @@ import (
 
 	"github.com/wneessen/go-mail"
 
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/web/locales"
 )
 
@@ -64,7 +63,7 @@ func (m *Mailer) compose(to string, msg Message) ([]byte, error) {
 	out := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	out.FromMailAddress(m.from)
 	out.ToMailAddress(&netmail.Address{Address: to})
-	out.SetDateWithValue(clustertime.Now().UTC())
+	out.SetDateWithValue(m.limiter.Clock.Now().UTC())
 	out.SetMessageIDWithValue(rand.Text() + "@" + domain)
 	out.SetGenHeaderPreformatted(mail.HeaderSubject, encodeSubject(title(msg.Subject)))
 	out.SetGenHeader(mail.HeaderContentLang, printer.Language())

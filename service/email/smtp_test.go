@@ -153,7 +153,7 @@ func TestEnvelope(t *testing.T) {
 
 func TestPausedMailerSendsNothing(t *testing.T) {
 	s := emailtest.Start(t, emailtest.Options{})
-	m, err := email.New(s.Config(), func() error { return errors.New("restored") }, nil)
+	m, err := email.New(s.Config(), email.Deps{Paused: func() error { return errors.New("restored") }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 	"github.com/chatnode/chatnode/shard/router"
@@ -119,7 +118,7 @@ func (j Users) advance(ctx context.Context, e user.PendingErasure, p progress) (
 
 // finish makes the final pass once the grace period has ended, and records the erasure as complete if that pass finds nothing to do.
 func (j Users) finish(ctx context.Context, e user.PendingErasure) error {
-	if fsm.Future(e.RequestedMS, clustertime.Now().UnixMilli()) && j.Host.Level() >= fsm.Level5 {
+	if fsm.Future(e.RequestedMS, j.Host.Clock.Now().UnixMilli()) && j.Host.Level() >= fsm.Level5 {
 		// The clock was wrong. Restart the jobs, which would seem to have begun after the grace period, and then the period itself.
 		if _, err := j.pass(ctx, reads.ErasureQuery{User: e.User, SinceMS: math.MaxInt64, Authors: true}); err != nil {
 			return err
@@ -127,7 +126,7 @@ func (j Users) finish(ctx context.Context, e user.PendingErasure) error {
 		return j.propose(ctx, string(e.User), user.EraseAccount{User: e.User})
 	}
 	graceEndMS := e.RequestedMS + j.Grace.Milliseconds()
-	if e.Leaving || clustertime.Now().UnixMilli() < graceEndMS {
+	if e.Leaving || j.Host.Clock.Now().UnixMilli() < graceEndMS {
 		return nil
 	}
 	for _, authors := range []bool{false, true} { // wait with the cheap query, and only then search everywhere

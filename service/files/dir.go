@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -16,8 +15,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/atomicfile"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
 // Options configures a [Dir]. The zero value sets no limits.
@@ -26,6 +25,8 @@ type Options struct {
 	UnsentBytes int64                 // limit on the total declared size of one user's unsent uploads; 0 means unlimited
 	FreeBytes   func() (int64, error) // returns the free disk space that may be used, in bytes
 	Buffered    bool                  // never use O_DIRECT
+	Disk        disk.FS               // nil means the real file system
+	Clock       *clustertime.Clock    // nil means the system clock
 }
 
 // UnsentMax is the maximum number of unsent uploads, including previews, that one user may have on a node.
@@ -38,6 +39,7 @@ const UnsentTTL = 24 * time.Hour
 // Dir is a node's attachment directory. It is created on disk by the first write, so that a node without attachments can still be
 // downgraded.
 type Dir struct {
+	disk     disk.FS
 	root     string
 	opts     Options
 	buffered atomic.Bool // also set once the file system has rejected O_DIRECT
@@ -65,7 +67,7 @@ type upload struct {
 
 // Open opens the attachment directory at root and removes files that a crash left incomplete.
 func Open(root string, opts Options) (*Dir, error) {
-	d := &Dir{root: root, opts: opts, uploads: map[Key]*upload{}, unsent: map[chat.UserID]unsent{}, slots: map[uint16]bool{}}
+	d := &Dir{disk: cmp.Or(opts.Disk, disk.OS), root: root, opts: opts, uploads: map[Key]*upload{}, unsent: map[chat.UserID]unsent{}, slots: map[uint16]bool{}}
 	d.buffered.Store(opts.Buffered)
 	slots, err := d.Slots()
 	for _, slot := range slots {
@@ -79,7 +81,7 @@ func Open(root string, opts Options) (*Dir, error) {
 
 // Slots lists the hash slots that have a subdirectory in the attachment directory.
 func (d *Dir) Slots() (slots []uint16, err error) {
-	names, err := list(d.root)
+	names, err := d.list(d.root)
 	for _, name := range names {
 		if n, err := strconv.ParseUint(name, 16, 12); err == nil && name == slotName(uint16(n)) {
 			slots = append(slots, uint16(n))
@@ -88,13 +90,12 @@ func (d *Dir) Slots() (slots []uint16, err error) {
 	return slots, err
 }
 
-func list(dir string) ([]string, error) {
-	f, err := os.Open(dir)
-	if err != nil {
-		return nil, ignoreAbsent(err)
+func (d *Dir) list(dir string) (names []string, err error) {
+	entries, err := disk.ReadDir(d.disk, dir)
+	for _, e := range entries {
+		names = append(names, e.Name())
 	}
-	defer f.Close()
-	return f.Readdirnames(0)
+	return names, ignoreAbsent(err)
 }
 
 func ignoreAbsent(err error) error {
@@ -106,11 +107,11 @@ func ignoreAbsent(err error) error {
 
 func (d *Dir) load(slot uint16) error {
 	dir := filepath.Join(d.root, slotName(slot))
-	names, err := list(dir)
+	names, err := d.list(dir)
 	for _, name := range names {
 		switch filepath.Ext(name) {
 		case tempSuffix:
-			err = cmp.Or(err, os.Remove(filepath.Join(dir, name)))
+			err = cmp.Or(err, d.disk.Remove(filepath.Join(dir, name)))
 		case partSuffix, stateSuffix:
 			if n, stored, ok := parseName(strings.TrimSuffix(name, filepath.Ext(name))); ok && !stored && d.uploads[n.Key] == nil {
 				err = cmp.Or(err, d.loadUpload(n.Key))
@@ -122,8 +123,8 @@ func (d *Dir) load(slot uint16) error {
 
 // loadUpload loads an upload from disk. It removes the upload if its data file (.part) or metadata file (.state) is missing or corrupt.
 func (d *Dir) loadUpload(key Key) error {
-	b, errState := os.ReadFile(d.uploadPath(key, stateSuffix))
-	info, errPart := os.Stat(d.uploadPath(key, partSuffix))
+	b, errState := disk.ReadFile(d.disk, d.uploadPath(key, stateSuffix))
+	info, errPart := d.disk.Stat(d.uploadPath(key, partSuffix))
 	if err := cmp.Or(ignoreAbsent(errState), ignoreAbsent(errPart)); err != nil {
 		return err
 	}
@@ -134,8 +135,8 @@ func (d *Dir) loadUpload(key Key) error {
 	if !r.Done && r.Length >= directBytesMin {
 		// Release the space that was preallocated before a crash or by an earlier version. On failure, it is released with the upload.
 		path := d.uploadPath(key, partSuffix)
-		_ = os.Truncate(path, r.Checkpoint.Offset)
-		_ = os.Chtimes(path, info.ModTime(), info.ModTime())
+		_ = disk.Truncate(d.disk, path, r.Checkpoint.Offset)
+		_ = d.disk.Chtimes(path, info.ModTime(), info.ModTime())
 	}
 	// A claim, which reserves an upload for a message, is not persisted, so after a restart every finished upload is treated as claimed.
 	d.uploads[key] = &upload{State: r, touched: info.ModTime(), claimed: r.Done}
@@ -149,7 +150,7 @@ func (d *Dir) uploadPath(key Key, suffix string) string {
 
 func (d *Dir) removeUploadFiles(key Key) (err error) {
 	for _, suffix := range [...]string{partSuffix, stateSuffix} {
-		err = cmp.Or(err, ignoreAbsent(os.Remove(d.uploadPath(key, suffix))))
+		err = cmp.Or(err, ignoreAbsent(d.disk.Remove(d.uploadPath(key, suffix))))
 	}
 	return err
 }
@@ -201,8 +202,8 @@ func (d *Dir) Stat(_ context.Context, key Key, by chat.UserID, claim bool) (Stat
 	}
 	defer u.mu.Unlock()
 	if claim && u.Done && u.By == by {
-		u.claimed, u.touched = true, clustertime.Now()
-		_ = os.Chtimes(d.uploadPath(key, partSuffix), u.touched, u.touched) // the file's timestamp is only read after a restart
+		u.claimed, u.touched = true, d.opts.Clock.Now()
+		_ = d.disk.Chtimes(d.uploadPath(key, partSuffix), u.touched, u.touched) // the file's timestamp is only read after a restart
 	}
 	return u.State, nil
 }
@@ -252,7 +253,7 @@ func (d *Dir) Finished(since time.Time) map[Key]State {
 // DropIdle removes an upload if it has been neither written nor reserved for a message since the given time.
 func (d *Dir) DropIdle(key Key, since time.Time) error {
 	return d.dropIf(key, func(u *upload) bool {
-		if now := clustertime.Now(); u.touched.After(now) { // written under a wrong clock
+		if now := d.opts.Clock.Now(); u.touched.After(now) { // written under a wrong clock
 			u.touched = now
 		}
 		return u.touched.Before(since)
@@ -280,10 +281,10 @@ func (d *Dir) makeSlot(slot uint16) (string, error) {
 	d.mu.Lock()
 	known := d.slots[slot]
 	d.mu.Unlock()
-	if err := os.MkdirAll(dir, 0o700); err != nil || known {
+	if err := d.disk.MkdirAll(dir, 0o700); err != nil || known {
 		return dir, err
 	}
-	if err := cmp.Or(atomicfile.SyncDir(d.root), atomicfile.SyncDir(filepath.Dir(d.root))); err != nil {
+	if err := cmp.Or(disk.SyncDir(d.disk, d.root), disk.SyncDir(d.disk, filepath.Dir(d.root))); err != nil {
 		return dir, err
 	}
 	d.mu.Lock()

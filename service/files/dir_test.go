@@ -90,7 +90,7 @@ func TestUploadGoesOnAfterARestart(t *testing.T) {
 		}
 		d = must(Open(root, opts))
 		s.check(t, d)
-		if !must(d.Adopt(s.copy())) || len(must(list(filepath.Join(root, slotName(s.Slot()))))) != 1 {
+		if !must(d.Adopt(s.copy())) || len(must(d.list(filepath.Join(root, slotName(s.Slot()))))) != 1 {
 			t.Fatal("the upload has not become one stored copy")
 		}
 		s.check(t, d)
@@ -129,7 +129,7 @@ func TestDamagedUploadsAreForgotten(t *testing.T) {
 		d, s := must(Open(t.TempDir(), Options{})), newSample(1, 100)
 		s.write(t, d, 0, 40)
 		wantCode(t, name, damage(d.uploadPath(s.Key, partSuffix), d.uploadPath(s.Key, stateSuffix)), chat.OK)
-		if d = must(Open(d.root, Options{})); len(d.Unsent()) > 0 || len(must(list(filepath.Join(d.root, slotName(s.Slot()))))) > 0 {
+		if d = must(Open(d.root, Options{})); len(d.Unsent()) > 0 || len(must(d.list(filepath.Join(d.root, slotName(s.Slot()))))) > 0 {
 			t.Errorf("%s: something of the upload is left", name)
 		}
 	}

@@ -4,14 +4,24 @@ import (
 	"errors"
 	"os"
 	"syscall"
+
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
-func openDirect(path string) (*os.File, error) {
-	return os.OpenFile(path, os.O_WRONLY|syscall.O_DIRECT, 0)
+func openDirect(file disk.File) (disk.File, error) {
+	f, ok := file.(*os.File)
+	if !ok {
+		return nil, errors.ErrUnsupported
+	}
+	return disk.OS.OpenFile(f.Name(), os.O_WRONLY|syscall.O_DIRECT, 0)
 }
 
 // allocate preallocates disk space without changing the file's size, if the file system supports that.
-func allocate(f *os.File, offset, bytes int64) error {
+func allocate(file disk.File, offset, bytes int64) error {
+	f, ok := file.(*os.File)
+	if !ok {
+		return nil
+	}
 	const keepSize = 1 // FALLOC_FL_KEEP_SIZE
 	err := syscall.Fallocate(int(f.Fd()), keepSize, offset, bytes)
 	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINTR) {
@@ -20,7 +30,11 @@ func allocate(f *os.File, offset, bytes int64) error {
 	return err
 }
 
-func syncData(f *os.File) error {
+func syncData(file disk.File) error {
+	f, ok := file.(*os.File)
+	if !ok {
+		return file.Sync()
+	}
 	for {
 		if err := syscall.Fdatasync(int(f.Fd())); !errors.Is(err, syscall.EINTR) {
 			return err

@@ -4,11 +4,12 @@ package files
 
 import (
 	"errors"
-	"os"
+
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
-func openDirect(string) (*os.File, error) { return nil, errors.ErrUnsupported }
+func openDirect(disk.File) (disk.File, error) { return nil, errors.ErrUnsupported }
 
-func allocate(*os.File, int64, int64) error { return nil }
+func allocate(disk.File, int64, int64) error { return nil }
 
-func syncData(f *os.File) error { return f.Sync() }
+func syncData(f disk.File) error { return f.Sync() }

@@ -12,8 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/atomicfile"
-	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/sniff"
 )
 
@@ -78,7 +77,7 @@ func (d *Dir) Begin(_ context.Context, want Upload, from Checkpoint) (Writer, er
 		}
 		return nil, diskError(err)
 	}
-	u.writer, u.touched = p, clustertime.Now()
+	u.writer, u.touched = p, d.opts.Clock.Now()
 	return p, nil
 }
 
@@ -139,8 +138,8 @@ func (d *Dir) add(u *upload) (bool, error) {
 type part struct {
 	dir       *Dir
 	u         *upload
-	file      *os.File
-	direct    *os.File // the same file opened with O_DIRECT, or nil
+	file      disk.File
+	direct    disk.File // the same file opened with O_DIRECT, or nil
 	offset    int64
 	allocated int64 // disk space is preallocated up to this offset
 }
@@ -150,7 +149,7 @@ func (p *part) open(from Checkpoint, isNew bool) (err error) {
 		return err
 	}
 	path := p.dir.uploadPath(p.u.Key, partSuffix)
-	if p.file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600); err != nil {
+	if p.file, err = p.dir.disk.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600); err != nil {
 		return err
 	}
 	if isNew || from != p.u.Checkpoint {
@@ -160,7 +159,7 @@ func (p *part) open(from Checkpoint, isNew bool) (err error) {
 		}
 	}
 	if p.u.Length >= directBytesMin && !p.dir.buffered.Load() {
-		if p.direct, err = openDirect(path); err != nil {
+		if p.direct, err = openDirect(p.file); err != nil {
 			p.disableDirect(err)
 		}
 	}
@@ -180,7 +179,7 @@ func (p *part) disableDirect(err error) {
 }
 
 func (p *part) setState(s State, durable bool) error {
-	f, err := os.OpenFile(p.dir.uploadPath(s.Key, stateSuffix), os.O_WRONLY|os.O_CREATE, 0o600)
+	f, err := p.dir.disk.OpenFile(p.dir.uploadPath(s.Key, stateSuffix), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
@@ -188,7 +187,7 @@ func (p *part) setState(s State, durable bool) error {
 		err = f.Sync()
 	}
 	if err = cmp.Or(err, f.Close()); err == nil && s.Done {
-		err = atomicfile.SyncDir(filepath.Dir(f.Name()))
+		err = disk.SyncDir(p.dir.disk, filepath.Dir(f.Name()))
 	}
 	if err == nil {
 		p.u.State = s
@@ -204,7 +203,7 @@ func (p *part) step(fn func() error) error {
 	if p.u.writer != p {
 		return errSuperseded()
 	}
-	p.u.touched = clustertime.Now()
+	p.u.touched = p.dir.opts.Clock.Now()
 	err := fn()
 	if err != nil || p.u.Done {
 		p.u.writer = nil
@@ -283,14 +282,14 @@ func (p *part) Close() {
 		_ = p.file.Truncate(p.u.Checkpoint.Offset) // releases preallocated space; on failure, it is released when the upload is removed
 	}
 	if !p.u.gone { // the kernel has stamped the file with the system clock
-		_ = os.Chtimes(p.file.Name(), p.u.touched, p.u.touched)
+		_ = p.dir.disk.Chtimes(p.file.Name(), p.u.touched, p.u.touched)
 	}
 	p.closeFiles()
 }
 
 // closeFiles ignores errors, because only synced data is relied on.
 func (p *part) closeFiles() {
-	for _, f := range [...]*os.File{p.file, p.direct} {
+	for _, f := range [...]disk.File{p.file, p.direct} {
 		if f != nil {
 			f.Close()
 		}

@@ -4,22 +4,22 @@ import (
 	"crypto/sha256"
 	"io"
 	"io/fs"
-	"os"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
 // Salvage opens an intact copy in the attachment directory of a stopped node, without modifying the directory. The copy may still
 // be stored as an upload. A preview is checked only by its size. Salvage returns [fs.ErrNotExist] if there is no intact copy.
-func Salvage(root string, c Copy) (*os.File, error) {
+func Salvage(fsys disk.FS, root string, c Copy) (disk.File, error) {
 	d := Dir{root: root}
 	paths := []string{d.storedPath(c.Name())}
-	state, _ := os.ReadFile(d.uploadPath(c.Key, stateSuffix)) // an unreadable state file means that there is no upload
+	state, _ := disk.ReadFile(fsys, d.uploadPath(c.Key, stateSuffix)) // an unreadable state file means that there is no upload
 	if s, ok := decodeState(state); ok && (&upload{State: s}).is(c) {
 		paths = append(paths, d.uploadPath(c.Key, partSuffix))
 	}
 	for _, path := range paths {
-		f, err := os.Open(path)
+		f, err := disk.Open(fsys, path)
 		if ignoreAbsent(err) != nil {
 			return nil, err
 		}

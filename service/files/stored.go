@@ -7,11 +7,10 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 )
 
 const opRead = "read file"
@@ -48,16 +47,16 @@ func (d *Dir) Open(_ context.Context, c Copy, offset, length int64) (io.ReadClos
 	return f, nil
 }
 
-func (d *Dir) open(c Copy, end int64) (*os.File, error) {
+func (d *Dir) open(c Copy, end int64) (disk.File, error) {
 	// Check the upload first, because an upload can become the final attachment file at any moment (by a rename), whereas the final file
 	// never becomes an upload.
 	if u := d.lock(c.Key); u != nil {
 		defer u.mu.Unlock()
 		if u.is(c) || c.Sum == (chat.Hash{}) && end <= u.Checkpoint.Offset {
-			return os.Open(d.uploadPath(c.Key, partSuffix))
+			return disk.Open(d.disk, d.uploadPath(c.Key, partSuffix))
 		}
 	}
-	f, err := os.Open(d.storedPath(c.Name()))
+	f, err := disk.Open(d.disk, d.storedPath(c.Name()))
 	if err != nil {
 		return nil, err
 	}
@@ -75,11 +74,11 @@ func (d *Dir) Adopt(c Copy) (has bool, err error) {
 		defer u.mu.Unlock()
 		if u.is(c) {
 			path := d.storedPath(c.Name())
-			if err := os.Rename(d.uploadPath(c.Key, partSuffix), path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := d.disk.Rename(d.uploadPath(c.Key, partSuffix), path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return false, err
 			}
 			// Sync the rename before removing the upload's .state file, because a .part file without a .state file is deleted at the next start.
-			if err := atomicfile.SyncDir(filepath.Dir(path)); err != nil {
+			if err := disk.SyncDir(d.disk, filepath.Dir(path)); err != nil {
 				return false, err
 			}
 			if err := d.remove(u); err != nil {
@@ -87,7 +86,7 @@ func (d *Dir) Adopt(c Copy) (has bool, err error) {
 			}
 		}
 	}
-	info, err := os.Stat(d.storedPath(c.Name()))
+	info, err := d.disk.Stat(d.storedPath(c.Name()))
 	return err == nil && info.Size() == c.Size, ignoreAbsent(err)
 }
 
@@ -100,7 +99,7 @@ func (d *Dir) Put(c Copy, r io.Reader) (err error) {
 	if err = cmp.Or(err, d.checkFreeSpace(c.Size)); err != nil {
 		return diskError(err)
 	}
-	f, err := os.CreateTemp(dir, "*"+tempSuffix)
+	f, err := disk.CreateTemp(d.disk, dir, "*"+tempSuffix)
 	if err != nil {
 		return diskError(err)
 	}
@@ -114,12 +113,12 @@ func (d *Dir) Put(c Copy, r io.Reader) (err error) {
 		err = errCorrupt()
 	}
 	if err == nil {
-		err = os.Rename(f.Name(), d.storedPath(c.Name()))
+		err = d.disk.Rename(f.Name(), d.storedPath(c.Name()))
 	}
 	if err != nil {
-		return diskError(errors.Join(err, os.Remove(f.Name())))
+		return diskError(errors.Join(err, d.disk.Remove(f.Name())))
 	}
-	if err := atomicfile.SyncDir(dir); err != nil { // keep the upload until the copy that replaces it is durable
+	if err := disk.SyncDir(d.disk, dir); err != nil { // keep the upload until the copy that replaces it is durable
 		return diskError(err)
 	}
 	return diskError(d.Drop(c.Key))
@@ -127,7 +126,7 @@ func (d *Dir) Put(c Copy, r io.Reader) (err error) {
 
 // Verify checks the size and hash of a stored copy. It reads the copy through the wrapper `pace`, which may limit the rate.
 func (d *Dir) Verify(c Copy, pace func(io.Reader) io.Reader) error {
-	f, err := os.Open(d.storedPath(c.Name()))
+	f, err := disk.Open(d.disk, d.storedPath(c.Name()))
 	if errors.Is(err, fs.ErrNotExist) {
 		return ErrAbsent()
 	}
@@ -145,7 +144,7 @@ func (d *Dir) Verify(c Copy, pace func(io.Reader) io.Reader) error {
 
 // Stored lists the attachment files that this node stores for a hash slot, excluding uploads.
 func (d *Dir) Stored(slot uint16) (stored []Name, err error) {
-	names, err := list(filepath.Join(d.root, slotName(slot)))
+	names, err := d.list(filepath.Join(d.root, slotName(slot)))
 	for _, name := range names {
 		if n, isStored, ok := parseName(name); ok && isStored {
 			stored = append(stored, n)
@@ -155,4 +154,4 @@ func (d *Dir) Stored(slot uint16) (stored []Name, err error) {
 }
 
 // Remove deletes a stored copy. It succeeds if the copy does not exist.
-func (d *Dir) Remove(n Name) error { return ignoreAbsent(os.Remove(d.storedPath(n))) }
+func (d *Dir) Remove(n Name) error { return ignoreAbsent(d.disk.Remove(d.storedPath(n))) }

@@ -21,7 +21,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/slackmsg"
 	"github.com/chatnode/chatnode/service/session"
@@ -210,7 +209,7 @@ func (s *Service) restrictedAtEdge(ctx context.Context, id chat.ConvID, w *rows.
 	if s.deps.Backend.Level() >= fsm.Level5 {
 		return false
 	}
-	active, err := read(ctx, s.deps.Backend, reads.RestrictionsQuery{Conv: id, User: reads.App, Of: w.Sender(), NowMS: clustertime.Now().UnixMilli()})
+	active, err := read(ctx, s.deps.Backend, reads.RestrictionsQuery{Conv: id, User: reads.App, Of: w.Sender(), NowMS: s.deps.Backend.Clock().Now().UnixMilli()})
 	return err == nil && !rows.Allowed(fsm.Level5, rows.Actor{Kind: rows.ByWebhook, Restricted: len(active.List) > 0}, rows.Post, &rows.Conv{ID: id})
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -31,6 +32,7 @@ type OwnersDeps struct {
 	// Arrived returns when the hash slot of a user's ID moved to the Raft group, on the clock of Config.Now. The function may be nil. It is
 	// called while the lock of a presence table is held.
 	Arrived func(g shard.GroupID, user chat.UserID) int64
+	Clock   *clustertime.Clock // nil means the system clock
 }
 
 // Facts is the stored presence data of a user.

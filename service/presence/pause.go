@@ -41,11 +41,11 @@ func readPause(r fsm.Reader, g shard.GroupID, u chat.UserID) (p Pause, err error
 }
 
 // stepPause is like [person.step] for do not disturb. It schedules nothing for a user whom nobody watches.
-func (rec *record) stepPause(now int64) (changed bool, next int64) {
+func (rec *record) stepPause(now int64, cluster *clustertime.Clock) (changed bool, next int64) {
 	if len(rec.watchers) == 0 || !rec.paused && rec.pause == (Pause{}) {
 		return false, 0
 	}
-	clock, was := clustertime.Now(), rec.paused
+	clock, was := cluster.Now(), rec.paused
 	left, scheduled := time.UnixMilli(rec.pause.UntilMS).Sub(clock), rec.pause.zone != nil
 	rec.paused = left > 0 || scheduled && rec.pause.Schedule.IncludesLocal(clock.In(rec.pause.zone))
 	wait := time.Minute - clock.Sub(clock.Truncate(time.Minute)) // quiet hours start and end on the minute

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -184,7 +183,7 @@ func (h *table) end(r *reporter, session uint64, rec *record, until int64, minut
 
 // minute returns the current time minus the duration `ago`, in minutes since the Unix epoch.
 func (h *table) minute(ago time.Duration) uint64 {
-	return uint64(max(clustertime.Now().Add(-ago).Unix()/60, 0))
+	return uint64(max(h.deps.Clock.Now().Add(-ago).Unix()/60, 0))
 }
 
 // watch records that a tracker watches a user. The tracker also sends the state that it currently shows for the user. A new Raft leader
@@ -256,7 +255,7 @@ func (h *table) step(rec *record, now int64) (told bool) {
 		}
 	}
 	told, next := rec.step(now)
-	toggled, pauseDue := rec.stepPause(now)
+	toggled, pauseDue := rec.stepPause(now, h.deps.Clock)
 	// A new owner must not replace the state that watchers show with "unknown". Its first state follows soon.
 	told, next = told || toggled && rec.shown != wire.StateUnknown, earlier(next, pauseDue)
 	if told {

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/backoff"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/shard"
@@ -73,7 +72,7 @@ func (e emailer) readState(t *task) (s emailState, err error) {
 		return s, err
 	}
 	s.index, s.items = v.Index(), slices.DeleteFunc(s.items, func(i user.DueItem) bool { return !i.Waits() })
-	err = s.readPreferences(v, t.group, t.user)
+	err = s.readPreferences(v, t.group, t.user, e.deps.Clock)
 	return s, err
 }
 
@@ -110,7 +109,7 @@ func (e emailer) mail(ctx context.Context, t *task) time.Duration {
 	if incomplete != nil && t.retries < failuresMax { // an election should not split the notice, but a lost Raft group must not block it
 		return e.retry(t, incomplete)
 	}
-	if wait := e.Delay - clustertime.Since(time.UnixMilli(d.oldestMS)); len(d.convs) > 0 && wait > 0 && wait <= e.Delay {
+	if wait := e.Delay - e.deps.Clock.Since(time.UnixMilli(d.oldestMS)); len(d.convs) > 0 && wait > 0 && wait <= e.Delay {
 		e.postponed(t, nil)
 		return wait
 	}

@@ -185,7 +185,7 @@ func TestEmailReflectsLaterChanges(t *testing.T) {
 func TestEmailReflectsChangesWhileItWaitsForConnection(t *testing.T) {
 	withEmail(t, func(w *mailCluster) {
 		connected := make(chan struct{})
-		slow, err := email.New(w.smtp.Config(), func() error { <-connected; return nil }, nil)
+		slow, err := email.New(w.smtp.Config(), email.Deps{Paused: func() error { <-connected; return nil }})
 		if err != nil {
 			w.Fatal(err)
 		}

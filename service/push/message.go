@@ -8,7 +8,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/markdown"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
@@ -72,7 +71,7 @@ func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []me
 		if e == nil || i < addressed && e.Seq != seq { // the message has been deleted, or its sender is blocked
 			continue
 		}
-		if e.TimeMS >= n.MutedUntilMS && clustertime.Since(time.UnixMilli(e.TimeMS)) < MaxAge {
+		if e.TimeMS >= n.MutedUntilMS && w.deps.Clock.Since(time.UnixMilli(e.TimeMS)) < MaxAge {
 			all = append(all, w.newMessage(ctx, u, &n.FeedRow, e))
 		}
 	}

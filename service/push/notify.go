@@ -24,8 +24,8 @@ type target struct {
 }
 
 // sinceMS returns the time of the earliest messages that the subscription receives.
-func (t *target) sinceMS() int64 {
-	if nowMS := clustertime.Now().UnixMilli(); fsm.Future(t.setMS, nowMS) { // registered while the clock was wrong
+func (t *target) sinceMS(clock *clustertime.Clock) int64 {
+	if nowMS := clock.Now().UnixMilli(); fsm.Future(t.setMS, nowMS) { // registered while the clock was wrong
 		return nowMS - MaxAge.Milliseconds()
 	}
 	return t.setMS
@@ -38,10 +38,11 @@ type state struct {
 	told    map[chat.ConvID]chat.MsgNo // for each conversation, the last message that the user was notified of
 	targets []target
 	hooks   []chat.DeviceID
-	revoked []user.Target // subscriptions and webhooks that must be deleted
-	groups  chat.Notify   // default preference for group conversations
-	paused  bool          // do not disturb is active
-	later   time.Duration // delay before checking for messages sent since the subscription was registered; 0 for no check
+	revoked []user.Target      // subscriptions and webhooks that must be deleted
+	groups  chat.Notify        // default preference for group conversations
+	paused  bool               // do not disturb is active
+	later   time.Duration      // delay before checking for messages sent since the subscription was registered; 0 for no check
+	clock   *clustertime.Clock // set by readPreferences
 }
 
 // isUrgent reports whether an urgent notification is pending for a conversation.
@@ -156,7 +157,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			s.targets = append(s.targets, target{parsed, one.Device, one.JSON, one.SetMS})
 		}
 	}
-	if err := s.readPreferences(v, g, u); err != nil {
+	if err := s.readPreferences(v, g, u, w.deps.Clock); err != nil {
 		return s, err
 	}
 	items, err := user.ReadDue(v, uint32(g), u)
@@ -170,7 +171,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			if i.Pushed+1 == i.No { // this pending record only marks that the user has a webhook; see the method choose
 				continue
 			}
-			s.later = 2*subscribedTTL - clustertime.Since(time.UnixMilli(i.TimeMS))
+			s.later = 2*subscribedTTL - w.deps.Clock.Since(time.UnixMilli(i.TimeMS))
 			if s.later > 0 && s.later <= 2*subscribedTTL+fsm.FutureMS*time.Millisecond {
 				continue
 			}

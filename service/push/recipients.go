@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -69,7 +68,7 @@ func (r *recipients) add(id chat.ConvID, a *reads.Absent, users []chat.UserID) e
 		has, known := r.subscribed[u]
 		return known && !has
 	})
-	unread, err := r.medium.unread(a, users, clustertime.Now().UnixMilli())
+	unread, err := r.medium.unread(a, users, r.deps.Clock.Now().UnixMilli())
 	for _, u := range unread {
 		g := r.deps.Router.Map().GroupOfKey(string(u.User))
 		b := r.batches[g]

@@ -11,7 +11,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -104,7 +103,7 @@ func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s 
 	maps.DeleteFunc(s.shown, func(at sent, old shown) bool {
 		i := slices.IndexFunc(state.targets, func(to target) bool { return to.device == at.device && to.retracts() })
 		switch {
-		case i < 0, clustertime.Since(time.UnixMilli(old.timeMS)) > MaxAge:
+		case i < 0, w.deps.Clock.Since(time.UnixMilli(old.timeMS)) > MaxAge:
 			return true
 		case !whole, slices.ContainsFunc(all.rows, func(r reads.FeedRow) bool { return r.Conv == at.conv && state.isUnread(&r, old) }):
 			return false

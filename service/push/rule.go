@@ -24,13 +24,14 @@ func GroupRule(value []byte) chat.Notify {
 }
 
 // readPreferences loads the preferences that apply to all of a user's conversations.
-func (s *state) readPreferences(r fsm.Reader, g shard.GroupID, u chat.UserID) error {
+func (s *state) readPreferences(r fsm.Reader, g shard.GroupID, u chat.UserID, clock *clustertime.Clock) error {
+	s.clock = clock
 	rule, err := user.ReadSetting(r, uint32(g), u, chat.NotifySetting)
 	if err != nil {
 		return err
 	}
 	s.groups = GroupRule(rule)
-	s.paused, err = isPaused(r, g, u)
+	s.paused, err = isPaused(r, g, u, clock.Now())
 	return err
 }
 
@@ -46,7 +47,7 @@ func (s *state) choice(r *reads.FeedRow) chat.Notify {
 // wanted returns how many of a conversation's unread messages may trigger a notification for the user. A thread counts once. The web client
 // counts in the same way.
 func (s *state) wanted(r *reads.FeedRow) uint64 {
-	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > clustertime.Now().UnixMilli() {
+	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > s.clock.Now().UnixMilli() {
 		return 0
 	}
 	switch s.choice(r) {
@@ -59,20 +60,20 @@ func (s *state) wanted(r *reads.FeedRow) uint64 {
 }
 
 // isPaused reports whether a user's do-not-disturb settings apply now.
-func isPaused(r fsm.Reader, g shard.GroupID, u chat.UserID) (bool, error) {
+func isPaused(r fsm.Reader, g shard.GroupID, u chat.UserID, now time.Time) (bool, error) {
 	stored, err := user.ReadDoNotDisturb(r, uint32(g), u)
 	if err != nil || stored == nil {
 		return false, err
 	}
 	var pause chat.DoNotDisturb
 	err = json.Unmarshal(stored, &pause)
-	return pause.Active(clustertime.Now()), err
+	return pause.Active(now), err
 }
 
 // isNews reports whether the user should be notified about a conversation. If not, the pending notification is marked as handled, so the
 // end of a pause causes no burst of notifications.
 func (s *state) isNews(r *reads.FeedRow) bool {
-	return !s.paused && s.wanted(r) > 0 && clustertime.Since(time.UnixMilli(r.TimeMS)) < MaxAge
+	return !s.paused && s.wanted(r) > 0 && s.clock.Since(time.UnixMilli(r.TimeMS)) < MaxAge
 }
 
 // badge returns the number to show on the app's icon.

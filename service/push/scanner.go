@@ -13,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
@@ -286,7 +285,7 @@ func (s *Scanner) examine(v View, g shard.GroupID, p *progress, id chat.ConvID) 
 	if err != nil {
 		return head, err
 	}
-	users, audience, err := a.Addressed(p.seen[id], clustertime.Now().Add(-MaxAge).UnixMilli())
+	users, audience, err := a.Addressed(p.seen[id], s.deps.Clock.Now().Add(-MaxAge).UnixMilli())
 	if err != nil {
 		return head, err
 	}
@@ -339,7 +338,7 @@ func (s *Scanner) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint
 	cursor, err := s.medium.readCursor(v, uint32(g))
 	if err == nil {
 		var before []chat.ConvID
-		before, p.place, err = reads.ReadMoved(v, uint32(g), p.place, cursor, clustertime.Now().Add(-MaxAge).UnixMilli(), headsMax)
+		before, p.place, err = reads.ReadMoved(v, uint32(g), p.place, cursor, s.deps.Clock.Now().Add(-MaxAge).UnixMilli(), headsMax)
 		for _, id := range before {
 			convs[id] = max(convs[id], 1)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 // news is a conversation that a user must be notified about.
@@ -40,8 +41,8 @@ func (t *task) lateOf(to *target) late {
 }
 
 // wants reports whether a subscription still has to be notified about a conversation.
-func (t *task) wants(to *target, n *news) bool {
-	return !n.over && n.TimeMS >= to.sinceMS() && t.sent[sent{to.device, n.Conv}] < n.MsgNo
+func (t *task) wants(to *target, n *news, clock *clustertime.Clock) bool {
+	return !n.over && n.TimeMS >= to.sinceMS(clock) && t.sent[sent{to.device, n.Conv}] < n.MsgNo
 }
 
 // send notifies all of a user's subscriptions concurrently, so that none waits for another. Each subscription gets its notifications in
@@ -51,7 +52,7 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 	rests := func(to *target) bool { return began.Before(t.lateOf(to).until) }
 	for i := range all {
 		n := &all[i]
-		if !slices.ContainsFunc(targets, func(to target) bool { return t.wants(&to, n) && !rests(&to) }) {
+		if !slices.ContainsFunc(targets, func(to target) bool { return t.wants(&to, n, w.deps.Clock) && !rests(&to) }) {
 			continue
 		}
 		var err error
@@ -89,7 +90,7 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 		}
 		l := t.postpone(to, last[i])
 		for j := range all {
-			if n := &all[j]; t.wants(to, n) {
+			if n := &all[j]; t.wants(to, n, w.deps.Clock) {
 				n.waits = true
 				l.sinceMS = min(cmp.Or(l.sinceMS, n.TimeMS), n.TimeMS)
 			}
@@ -109,7 +110,9 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (taken []*news, o Outcome) {
 	for i := range all {
 		n := &all[i]
-		at := slices.IndexFunc(n.messages, func(m message) bool { return m.TimeMS >= to.sinceMS() && m.no > t.sent[sent{to.device, n.Conv}] })
+		at := slices.IndexFunc(n.messages, func(m message) bool {
+			return m.TimeMS >= to.sinceMS(w.deps.Clock) && m.no > t.sent[sent{to.device, n.Conv}]
+		})
 		if at < 0 {
 			continue
 		}

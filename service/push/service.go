@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -26,6 +27,7 @@ type Deps struct {
 	Sender  Sender
 	Post    func(ctx context.Context, t *Target, body []byte) Outcome // sends a webhook request
 	Logger  *slog.Logger
+	Clock   *clustertime.Clock // nil means the system clock
 }
 
 // View is a snapshot of a Raft group's rows that also reports its applied log index.

@@ -218,7 +218,7 @@ func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
 func (w *Worker) deliverConv(ctx context.Context, h *hook, r *reads.FeedRow) (o Outcome, err error) {
 	after, known := h.cursors[r.Conv]
 	if !known {
-		after, err = w.begin(ctx, h.id.user, r.Conv, h.sinceMS()-clockSkew.Milliseconds())
+		after, err = w.begin(ctx, h.id.user, r.Conv, h.sinceMS(w.deps.Clock)-clockSkew.Milliseconds())
 	}
 	for err == nil && o.Result == Accepted && after < r.Head {
 		select {

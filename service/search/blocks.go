@@ -9,7 +9,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -151,7 +150,7 @@ func (u *update) writeOlder() error {
 // rewriteBlock replaces the index rows for a block of entries whose messages have changed. The old rows may contain words from deleted
 // text, so they are purged from disk. So are the temporary (tail) rows that indexed the same entries before the block was full.
 func (u *update) rewriteBlock(block uint64) error {
-	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), clustertime.Now().UnixMilli())
+	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), u.Clock.Now().UnixMilli())
 	for part := range byte(partCount) {
 		if err := u.batch.Delete(partKey(u.group, u.place, part, block)); err != nil {
 			return err
@@ -203,7 +202,7 @@ func (u *update) collect(in rows.Interval) error {
 func (u *update) dropTail(high chat.Seq, erased bool) error {
 	key := tailKey(u.group, u.place, high)
 	if erased {
-		u.batch.Erase(key, key, clustertime.Now().UnixMilli())
+		u.batch.Erase(key, key, u.Clock.Now().UnixMilli())
 	}
 	return u.batch.Delete(key)
 }

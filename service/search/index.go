@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,6 +28,7 @@ func DefaultConfig() Config { return Config{Index: true} }
 
 // Deps holds the dependencies of an [Index].
 type Deps struct {
+	Disk    store.Disk // the zero value means the local disk
 	Dir     string
 	Groups  func() (local, others []shard.GroupID) // the Raft groups with and without a replica on this node
 	View    func(g shard.GroupID) (View, error)
@@ -40,6 +40,7 @@ type Deps struct {
 
 	// Proposed returns how many commands this node has proposed as a leader, and in how many Raft log entries. It is not used if Hurry is set.
 	Proposed func() (commands, entries uint64)
+	Clock    *clustertime.Clock // nil means the system clock
 }
 
 // View is a read-only snapshot of a Raft group's state.
@@ -74,7 +75,7 @@ func New(cfg Config, d Deps) *Index {
 	if cfg.Index {
 		return Open(d)
 	}
-	if err := os.RemoveAll(d.Dir); err != nil {
+	if err := d.Disk.OrLocal().RemoveAll(d.Dir); err != nil {
 		d.Logger.Warn("failed to delete the disabled search index, which may still contain deleted messages; delete the directory manually",
 			"dir", d.Dir, "err", err)
 	}
@@ -86,6 +87,7 @@ func (x *Index) Enabled() bool { return x != nil && x.summaries != nil }
 
 // Open opens the index. If it is missing or unreadable, Open starts a new one.
 func Open(d Deps) *Index {
+	d.Disk = d.Disk.OrLocal()
 	x := &Index{Deps: d, summaries: lru.New[reads.Place, summary](memlimit.Scale(summariesBytesMax)), late: lru.New[reads.Place, lateRange](lateBytesMax)}
 	x.whole, x.kept = make(map[shard.GroupID]bool), make(map[shard.GroupID]holding)
 	x.pace.proposed, x.pace.lagMax = d.Proposed, d.Within/4
@@ -104,12 +106,12 @@ const (
 
 func (x *Index) open() {
 	try := func() (err error) {
-		if err = os.MkdirAll(x.Dir, 0o700); err != nil {
+		if err = x.Disk.MkdirAll(x.Dir, 0o700); err != nil {
 			return err
 		}
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
 			Logger: x.Logger, OnFatal: x.failed, CacheBytes: memlimit.Scale[int64](cacheBytes), BufferBytes: memlimit.Scale[int64](bufferBytes),
-			Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin),
+			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin),
 			OnDamage: func() {}, // keep writing despite a corrupt table; the next pass detects it
 		})
 		return err
@@ -117,7 +119,7 @@ func (x *Index) open() {
 	err := try()
 	if err != nil {
 		x.Logger.Warn("cannot open the search index; rebuilding it", "dir", x.Dir, "err", err)
-		if err = os.RemoveAll(x.Dir); err == nil {
+		if err = x.Disk.RemoveAll(x.Dir); err == nil {
 			err = try()
 		}
 	}
@@ -218,7 +220,7 @@ func (x *Index) purge(ctx context.Context, g shard.GroupID) error {
 		return err
 	}
 	e := s.Erasures()
-	if e.Waiting == 0 || clustertime.Since(e.Oldest).Abs() < x.Within/2 {
+	if e.Waiting == 0 || x.Clock.Since(e.Oldest).Abs() < x.Within/2 {
 		return nil
 	}
 	return s.Purge(ctx, e.Index)
@@ -235,7 +237,7 @@ func (x *Index) renew() {
 	if err := x.state.Close(); err != nil {
 		x.Logger.Warn("cannot close the corrupt search index", "err", err)
 	}
-	if err := os.RemoveAll(x.Dir); err != nil {
+	if err := x.Disk.RemoveAll(x.Dir); err != nil {
 		x.Logger.Warn("cannot remove the corrupt search index", "err", err)
 	}
 	clear(x.whole)

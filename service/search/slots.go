@@ -7,7 +7,6 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -63,7 +62,7 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 	// Delete the rows that record indexing progress first. If a crash then leaves some index data behind, that data is never read.
 	for _, area := range [...]byte{fsm.AreaFeed, fsm.AreaConv} {
 		for first, last := range left.Runs() {
-			if err := erase(s, slotKey(g, area, first), slotKey(g, area, last+1)); err != nil {
+			if err := x.erase(s, slotKey(g, area, first), slotKey(g, area, last+1)); err != nil {
 				return err
 			}
 		}
@@ -88,7 +87,7 @@ func slotKey(g shard.GroupID, area byte, slot shard.Slot) []byte {
 	return binary.BigEndian.AppendUint16(fsm.AppendPrefix(nil, uint32(g), area), uint16(slot)<<4)
 }
 
-func erase(s *store.GroupState, lower, upper []byte) error {
+func (x *Index) erase(s *store.GroupState, lower, upper []byte) error {
 	for {
 		b := s.Begin()
 		var keys [][]byte
@@ -104,7 +103,7 @@ func erase(s *store.GroupState, lower, upper []byte) error {
 			return err
 		}
 		lower = keys[len(keys)-1]
-		b.Erase(keys[0], lower, clustertime.Now().UnixMilli())
+		b.Erase(keys[0], lower, x.Clock.Now().UnixMilli())
 		index, _ := s.Applied() // keep the stored log index unchanged
 		if err := b.Commit(index, format); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -30,6 +31,8 @@ type Backend interface {
 	Level() fsm.Level
 	// RoundTrip returns the round-trip time to the nodes.
 	RoundTrip() *rtt.Estimate
+	// Clock returns the cluster time of this node or front-end.
+	Clock() *clustertime.Clock
 }
 
 // Tail is an in-memory buffer of a conversation's latest entries, shared by all of its subscribers on a node. Its methods never

@@ -13,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/late"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -267,7 +266,7 @@ const invitationLife = 7 * 24 * time.Hour
 // inviteCommand builds the command for an invite request, and the invitation to return to the caller. It generates a random
 // code if the request has none.
 func (c Changes) inviteCommand(req *wire.InviteRequest, user chat.UserID, now time.Time) (conv.Invite, wire.Invitation) {
-	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, clustertime.At(now).Add(invitationLife).UnixMilli())
+	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, c.Backend.Clock().At(now).Add(invitationLife).UnixMilli())
 	cmd := conv.Invite{Conv: req.Conv, Actor: user, Hash: sha256.Sum256([]byte(code)), Role: req.Role, ExpiresMS: ends, Uses: uint32(*req.Uses)}
 	if c.Backend.Level() >= fsm.Level6 {
 		cmd.Session = c.Session

@@ -6,6 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/presence"
@@ -67,6 +68,7 @@ type Deps struct {
 	Writes   *ratelimit.Rate // the rate limit for each user's writes; nil means unlimited
 	Node     string
 	Logger   *slog.Logger
+	Clock    *clustertime.Clock // nil means the system clock
 }
 
 // Transport carries a session's frames.

@@ -11,7 +11,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -61,13 +60,14 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 			delete(known, g)
 			delete(left.unread, g)
 		}
-		out := answers.merge(known, q.Limit, left.unread)
+		nowMS := b.Clock().Now().UnixMilli()
+		out := answers.merge(known, q.Limit, left.unread, nowMS)
 		listed := out.Rows // blocks change only the mention counts, so the pages need not wait for them
 		var mentions sync.WaitGroup
 		if slices.ContainsFunc(listed, func(r wire.FeedRow) bool { return r.Mentioned || r.Here != 0 }) {
 			mentions.Go(func() {
 				answers.hideBlockedMentions(ctx, b, user, len(groups) == 0 && b.RoundTrip().Far())
-				out.Rows = answers.merge(known, q.Limit, left.unread).Rows
+				out.Rows = answers.merge(known, q.Limit, left.unread, nowMS).Rows
 			})
 		}
 		out.Pages = firstPages(ctx, b, user, listed, req)
@@ -84,7 +84,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 }
 
 // feedRow converts a row of the conversation list to its protocol form.
-func feedRow(r *reads.FeedRow) wire.FeedRow {
+func feedRow(r *reads.FeedRow, nowMS int64) wire.FeedRow {
 	row := wire.FeedRow{
 		Conv: r.Conv, Version: r.Version, Head: r.Head, MsgNo: r.MsgNo, TimeMS: r.TimeMS, Role: r.Role,
 		Read: r.Read, ReadNo: r.ReadNo, Delivered: r.Delivered, Unread: r.Unread(), MutedUntilMS: r.MutedUntilMS,
@@ -93,7 +93,7 @@ func feedRow(r *reads.FeedRow) wire.FeedRow {
 		Mentioned: r.Mentions > 0, Mentions: uint64(r.Mentions), Deleted: r.Deleted, ChannelArchived: r.ChannelArchived,
 		Notify: r.Notify, Threads: uint64(r.Threads), Answer: r.Answer, Here: r.Here,
 	}
-	if row.MutedUntilMS != 0 && row.MutedUntilMS <= clustertime.Now().UnixMilli() {
+	if row.MutedUntilMS != 0 && row.MutedUntilMS <= nowMS {
 		row.MutedUntilMS = 0
 	}
 	if r.Card != nil {

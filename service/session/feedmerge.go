@@ -103,7 +103,7 @@ func (a groupFeeds) countUpTo(end reads.FeedPlace) (n int) {
 
 // merge combines the most recent rows of all Raft groups into one page of the conversation list. It advances the positions in `known` to
 // the log indexes of the responses.
-func (a groupFeeds) merge(known feedPosition, limit int, left unread) (out wire.Feed) {
+func (a groupFeeds) merge(known feedPosition, limit int, left unread, nowMS int64) (out wire.Feed) {
 	// End the page at the earliest point where a group has more rows. Otherwise the next page would skip those rows.
 	end, more := reads.FeedPlace{TimeMS: math.MinInt64}, false
 	for g, f := range a {
@@ -130,7 +130,7 @@ func (a groupFeeds) merge(known feedPosition, limit int, left unread) (out wire.
 	}
 	out.Rows = make([]wire.FeedRow, len(listed))
 	for i, r := range listed {
-		out.Rows[i] = feedRow(r)
+		out.Rows[i] = feedRow(r, nowMS)
 	}
 	return out
 }

@@ -23,7 +23,7 @@ func TestUnreadOfAllGroups(t *testing.T) {
 	known, left := feedPosition{}, unread{}
 	read := func(g shard.GroupID, n, want uint64) {
 		t.Helper()
-		if f := (groupFeeds{g: {Index: 9, Unread: n}}).merge(known, 1, left); f.TotalUnread != want {
+		if f := (groupFeeds{g: {Index: 9, Unread: n}}).merge(known, 1, left, 0); f.TotalUnread != want {
 			t.Errorf("%d are unread, want %d", f.TotalUnread, want)
 		}
 	}
@@ -35,7 +35,7 @@ func TestUnreadOfAllGroups(t *testing.T) {
 func TestPageEndsWithAShortAnswer(t *testing.T) {
 	short := reads.Feed{More: true, Rows: []reads.FeedRow{{Conv: "b", TimeMS: 8}}}
 	whole := reads.Feed{Rows: []reads.FeedRow{{Conv: "a", TimeMS: 9}, {Conv: "z", TimeMS: 1}}}
-	f := groupFeeds{1: short, 2: whole}.merge(feedPosition{}, 10, unread{})
+	f := groupFeeds{1: short, 2: whole}.merge(feedPosition{}, 10, unread{}, 0)
 	if len(f.Rows) != 2 || f.Before != placeText(short.Rows[0].Place()) {
 		t.Errorf("got %+v, want a and b, and the next page after b", f)
 	}
@@ -85,7 +85,7 @@ func TestPageIsFullHoweverGroupsShareIt(t *testing.T) {
 		}
 		slices.Reverse(want)
 		answers, _, err := gatherFeed(t.Context(), b, groups, nil, reads.FeedQuery{User: "ann", Limit: limit})
-		f := answers.merge(feedPosition{}, limit, unread{})
+		f := answers.merge(feedPosition{}, limit, unread{}, 0)
 		same := slices.EqualFunc(f.Rows, want[:limit], func(r wire.FeedRow, id chat.ConvID) bool { return r.Conv == id })
 		if err != nil || !same || f.Before == "" || b.rounds != rounds {
 			t.Errorf("runs of %d: got %d rows in %d rounds, %v; want the newest %d in %d", run, len(f.Rows), b.rounds, err, limit, rounds)
@@ -96,7 +96,7 @@ func TestPageIsFullHoweverGroupsShareIt(t *testing.T) {
 func TestMuteThatHasEndedIsLeftOut(t *testing.T) {
 	past, future := time.Now().Add(-time.Hour).UnixMilli(), time.Now().Add(time.Hour).UnixMilli()
 	for until, want := range map[int64]int64{past: 0, future: future} {
-		if got := feedRow(&reads.FeedRow{MutedUntilMS: until}).MutedUntilMS; got != want {
+		if got := feedRow(&reads.FeedRow{MutedUntilMS: until}, time.Now().UnixMilli()).MutedUntilMS; got != want {
 			t.Errorf("muted until %d shows as %d, want %d", until, got, want)
 		}
 	}

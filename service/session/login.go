@@ -7,7 +7,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -55,7 +54,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 	case who.Epoch != 0 && (who.IsApp() || who.Restricted): // ends with the session or with the token, whichever is first
 		s.login = user.NewLogin(id)
 	case who.Epoch != 0: // lasts until [Registry.SignOut], regardless of the token's expiry
-		s.login, who.Expires = user.NewLogin(id), clustertime.At(now).Add(sessionMax)
+		s.login, who.Expires = user.NewLogin(id), s.deps.Clock.At(now).Add(sessionMax)
 	case !who.Admin || !who.Secret:
 		s.login = user.NewLogin(user.SessionID{User: who.User})
 	}
@@ -108,7 +107,7 @@ func (s *Session) welcome(ref uint64, now time.Time) *wire.Reply {
 	limits.Unacked, limits.Subscriptions = uint64(s.cfg.UnackedMax), uint64(s.cfg.SubscriptionsMax)
 	return &wire.Reply{Type: wire.Welcome, Ref: ref, ReturnMS: s.deps.Registry.returnMS(), Hello: wire.WelcomeBody{
 		User: s.who.User, Device: s.device, Session: s.id, Node: s.deps.Node, Cluster: ClusterOf(s.deps.Backend), Version: wire.Version,
-		TimeMS: clustertime.At(now).UnixMilli(), ExpiresMS: s.expiresMS(),
+		TimeMS: s.deps.Clock.At(now).UnixMilli(), ExpiresMS: s.expiresMS(),
 		Limits: limits, Features: s.features(), PrivateMember: s.deps.Sender.privacy.Member,
 	}}
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -142,7 +141,7 @@ func checkLogin(b Backend, who *auth.Principal, req *wire.KeyRequest, now time.T
 	defer cancel()
 	known, err := router.Ask(ctx, b, user.AccountQuery{User: who.User, Level: wire.Leader})
 	fresh := slices.ContainsFunc(known.Sessions, func(s user.Session) bool {
-		return s.Device == who.Device && s.Epoch == who.Epoch && clustertime.At(now).Sub(time.UnixMilli(s.OpenedMS)).Abs() <= freshLogin
+		return s.Device == who.Device && s.Epoch == who.Epoch && b.Clock().At(now).Sub(time.UnixMilli(s.OpenedMS)).Abs() <= freshLogin
 	})
 	if err != nil || fresh {
 		return err

@@ -7,7 +7,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -118,7 +117,7 @@ func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (
 	case *wire.InfoRequest:
 		fresh := reads.Freshness{Level: req.Level, MinSeq: req.MinSeq}
 		rep.Info, err = router.Ask(ctx, b, reads.InfoQuery{Conv: req.Conv, User: user, Freshness: fresh})
-		if rep.Info.RestrictedUntilMS <= clustertime.Now().UnixMilli() {
+		if rep.Info.RestrictedUntilMS <= b.Clock().Now().UnixMilli() {
 			rep.Info.RestrictedUntilMS = 0
 		}
 	case *wire.ProofRequest:

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/wire"
@@ -169,7 +168,7 @@ func (s *Session) Tick(now time.Time) {
 	switch {
 	case s.state == fresh && now.Sub(s.in.began) > s.cfg.HelloWait:
 		code, msg = chat.Timeout, "the client did not send a hello frame within "+s.cfg.HelloWait.String()
-	case s.state == live && !s.who.Holds(clustertime.At(now)):
+	case s.state == live && !s.who.Holds(s.deps.Clock.At(now)):
 		code, msg = chat.Unauthenticated, "the token has expired; reconnect with a new token"
 	case s.state == live && now.Sub(s.out.seenAt) > s.cfg.StallMax:
 		code, msg = chat.SlowReader, "the client has not read from the connection for "+s.cfg.StallMax.String()
@@ -316,7 +315,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	case *wire.DraftsRequest:
 		s.drafts(req)
 	case *wire.PingRequest:
-		s.reply(&wire.Reply{Type: wire.Pong, Ref: req.Ref, TimeMS: clustertime.At(now).UnixMilli(), ReturnMS: s.deps.Registry.returnMS()})
+		s.reply(&wire.Reply{Type: wire.Pong, Ref: req.Ref, TimeMS: s.deps.Clock.At(now).UnixMilli(), ReturnMS: s.deps.Registry.returnMS()})
 	case *wire.HistoryRequest:
 		s.read(req, req.Level)
 	case *wire.InfoRequest:

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -131,7 +130,7 @@ func (e edge) checkLink(ctx context.Context, code string) fsm.Result {
 		return fsm.Result{}
 	}
 	creator, row := e.info(ctx, link.By)
-	if creator.RestrictedUntilMS > clustertime.Now().UnixMilli() {
+	if creator.RestrictedUntilMS > e.backend.Clock().Now().UnixMilli() {
 		return fsm.Refuse(chat.NotFound, "") // as for a revoked link
 	}
 	if left := e.leftAsReader(ctx, e.caller); left != 0 && rows.ReturningRole(fsm.Level5, link.Sponsor(creator.Role, left), link.Role, row) != link.Role {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/webhook"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/changestream"
@@ -111,7 +110,7 @@ func (d *delivery) failed(lane int, err error, stopped bool) {
 	defer d.mu.Unlock()
 	before, failing := d.failures[lane]
 	text := strings.ToValidUTF8(err.Error()[:min(len(err.Error()), webhook.ErrorBytesMax)], "")
-	now := webhook.Failure{Lane: lane, Stopped: stopped, SinceMS: cmp.Or(before.SinceMS, clustertime.Now().UnixMilli()), Error: text}
+	now := webhook.Failure{Lane: lane, Stopped: stopped, SinceMS: cmp.Or(before.SinceMS, d.deps.Clock.Now().UnixMilli()), Error: text}
 	if now == before {
 		return
 	}
@@ -172,7 +171,7 @@ func (d *delivery) keepMeasuring(ctx context.Context) {
 			}
 		}
 		d.mu.Unlock()
-		d.metrics.set(d.hook.Name, backlogOf(ctx, d.deps.Stream, cursor), stopped)
+		d.metrics.set(d.hook.Name, backlogOf(ctx, d.deps.Stream, cursor, d.deps.Clock), stopped)
 		if !mono.Sleep(ctx, measureInterval) {
 			return
 		}

@@ -156,7 +156,7 @@ func (l *lane) split(page changestream.Page, limit int) error {
 // send posts one request, and adapts the lane's pace to the response.
 func (l *lane) send(ctx context.Context, req request) error {
 	began := time.Now()
-	err := post(ctx, l.deps.Client, &l.hook, req)
+	err := post(ctx, l.deps.Client, &l.hook, req, l.deps.Clock.Now())
 	if err != nil && ctx.Err() != nil {
 		return ctx.Err()
 	}

@@ -74,6 +74,7 @@ func (s Settings) parse() (webhook.Settings, error) {
 type Manager struct {
 	Router Router
 	Stream *changestream.Stream
+	Clock  *clustertime.Clock // nil means the system clock
 }
 
 func (m Manager) check(name string) error {
@@ -212,15 +213,15 @@ func (m Manager) List(ctx context.Context) ([]Status, error) {
 	var wg sync.WaitGroup
 	for i := range all {
 		wg.Go(func() {
-			list[i] = statusOf(&all[i])
-			list[i].Backlog = backlogOf(ctx, m.Stream, changestream.Cursor{Offsets: all[i].Offsets})
+			list[i] = statusOf(&all[i], m.Clock.Now())
+			list[i].Backlog = backlogOf(ctx, m.Stream, changestream.Cursor{Offsets: all[i].Offsets}, m.Clock)
 		})
 	}
 	wg.Wait()
 	return list, nil
 }
 
-func statusOf(w *webhook.Webhook) Status {
+func statusOf(w *webhook.Webhook, now time.Time) Status {
 	s := Status{
 		Name: w.Name, Settings: Settings{URL: w.Settings.URL, Lanes: w.Settings.Lanes, MaxBatch: w.Settings.MaxBatch}, State: Active, Failures: []Failure{},
 	}
@@ -230,7 +231,7 @@ func statusOf(w *webhook.Webhook) Status {
 	if w.Settings.Types != 0 {
 		s.Types = changestream.TypeNames(w.Settings.Types)
 	}
-	if w.OldSecretEndMS > clustertime.Now().UnixMilli() {
+	if w.OldSecretEndMS > now.UnixMilli() {
 		s.OldSecretEndMS = w.OldSecretEndMS
 	}
 	for _, f := range w.Failures {
@@ -245,7 +246,7 @@ func statusOf(w *webhook.Webhook) Status {
 }
 
 // backlogOf returns the backlog of a cursor, or nil if it cannot be read.
-func backlogOf(ctx context.Context, stream *changestream.Stream, c changestream.Cursor) *Backlog {
+func backlogOf(ctx context.Context, stream *changestream.Stream, c changestream.Cursor, clock *clustertime.Clock) *Backlog {
 	b, err := stream.Backlog(ctx, c)
 	switch {
 	case err != nil:
@@ -253,5 +254,5 @@ func backlogOf(ctx context.Context, stream *changestream.Stream, c changestream.
 	case b.Entries == 0:
 		return &Backlog{}
 	}
-	return &Backlog{Entries: b.Entries, LagMS: max(clustertime.Now().UnixMilli()-b.OldestMS, 0)}
+	return &Backlog{Entries: b.Entries, LagMS: max(clock.Now().UnixMilli()-b.OldestMS, 0)}
 }

@@ -18,7 +18,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/webhook"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/safedial"
 	"github.com/chatnode/chatnode/internal/webhooksig"
@@ -128,8 +127,8 @@ func requestID(cluster string, w *webhook.Webhook, entries []chat.Entry) string 
 }
 
 // post sends one request. Its errors do not contain the URL, which may have a secret.
-func post(ctx context.Context, client *http.Client, w *webhook.Webhook, r request) error {
-	now, secrets := clustertime.Now(), []string{w.Secret}
+func post(ctx context.Context, client *http.Client, w *webhook.Webhook, r request, now time.Time) error {
+	secrets := []string{w.Secret}
 	if now.UnixMilli() < w.OldSecretEndMS {
 		secrets = append(secrets, w.OldSecret)
 	}

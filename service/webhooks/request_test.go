@@ -24,7 +24,7 @@ func postTo(t *testing.T, dialer *safedial.Dialer, url string) error {
 	client := NewClient(dialer)
 	defer client.CloseIdleConnections()
 	w := &webhook.Webhook{Settings: webhook.Settings{URL: url}, Secret: webhooksig.NewSecret()}
-	return post(t.Context(), client, w, newRequest("c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}, false))
+	return post(t.Context(), client, w, newRequest("c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}, false), time.Now())
 }
 
 func TestConnectionThatTheEndpointClosesIsNotAFailure(t *testing.T) {
@@ -43,7 +43,7 @@ func TestConnectionThatTheEndpointClosesIsNotAFailure(t *testing.T) {
 	defer client.CloseIdleConnections()
 	w := &webhook.Webhook{Settings: webhook.Settings{URL: server.URL}, Secret: webhooksig.NewSecret()}
 	for range 2 {
-		if err := post(t.Context(), client, w, newRequest("c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}, false)); err != nil {
+		if err := post(t.Context(), client, w, newRequest("c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}, false), time.Now()); err != nil {
 			t.Error(err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/shard"
@@ -30,6 +31,7 @@ type Deps struct {
 	WaitApplied func(ctx context.Context, g shard.GroupID, index uint64) error // blocks until Read shows a Raft log entry
 	Metrics     prometheus.Registerer
 	Logger      *slog.Logger
+	Clock       *clustertime.Clock // nil means the system clock
 }
 
 // Sender delivers the webhooks of the Raft groups that this node leads. It does nothing until it is told of a change.

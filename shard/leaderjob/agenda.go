@@ -32,7 +32,7 @@ type activeView interface {
 
 // Take begins a round. It returns the conversations to visit in key order, some of which may not exist, or reports that the job must
 // visit all. It then forgets them, so a job that does not finish the round must call [Agenda.Reset].
-func (a *Agenda) Take(r fsm.Reader, g shard.GroupID) (places [][16]byte, all bool) {
+func (a *Agenda) Take(r fsm.Reader, g shard.GroupID, clock *clustertime.Clock) (places [][16]byte, all bool) {
 	var index uint64
 	var known bool
 	if v, ok := r.(activeView); ok {
@@ -40,8 +40,8 @@ func (a *Agenda) Take(r fsm.Reader, g shard.GroupID) (places [][16]byte, all boo
 		places, known = v.ActiveSince(a.index)
 	}
 	level, err := fsm.ReadLevel(r, uint32(g))
-	expiryMS := clustertime.Expiry().UnixMilli()
-	if a.due == nil || !known || err != nil || level != a.level || expiryMS > a.untilMS || fsm.Future(a.latestMS, clustertime.Now().UnixMilli()) {
+	expiryMS := clock.Expiry().UnixMilli()
+	if a.due == nil || !known || err != nil || level != a.level || expiryMS > a.untilMS || fsm.Future(a.latestMS, clock.Now().UnixMilli()) {
 		*a = Agenda{due: map[[16]byte]int64{}, untilMS: expiryMS + agendaSpan.Milliseconds(), index: index, level: level}
 		return nil, true
 	}

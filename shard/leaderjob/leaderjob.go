@@ -12,6 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
@@ -31,6 +32,7 @@ type Host struct {
 	Propose func(g shard.GroupID, cmd []byte, done func(fsm.Result, error)) // proposes a command to a Raft group that this node leads
 	Failed  func(job string)                                                // counts a failed step; may be nil
 	Logger  *slog.Logger
+	Clock   *clustertime.Clock // nil means the system clock
 }
 
 // Job describes a background job.

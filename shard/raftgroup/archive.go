@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -28,7 +27,7 @@ type Archive struct {
 }
 
 // Gone reports whether the backup has been offline so long that logs are no longer kept for it.
-func (a Archive) Gone() bool { return clustertime.Expiry().Sub(a.Heard) > archiveGone }
+func (a Archive) Gone(expiry time.Time) bool { return expiry.Sub(a.Heard) > archiveGone }
 
 // KeepLogsFor sets the backups for which Raft logs are kept. The caller must not modify the slice afterward.
 func (h *Host) KeepLogsFor(archives []Archive) { h.archives.Store(&archives) }
@@ -40,8 +39,9 @@ func (g *group) archives(yield func(has uint64, follows bool) bool) {
 	if all == nil || g.id == shard.Meta {
 		return
 	}
+	clock := g.host.deps.Clock
 	for _, a := range *all {
-		if int(g.id) <= len(a.Indexes) && !a.Gone() && !yield(a.Indexes[g.id-1], clustertime.Since(a.Heard).Abs() < archiveAway) {
+		if int(g.id) <= len(a.Indexes) && !a.Gone(clock.Expiry()) && !yield(a.Indexes[g.id-1], clock.Since(a.Heard).Abs() < archiveAway) {
 			return
 		}
 	}

@@ -292,7 +292,7 @@ func (m *member) start(groups ...shard.GroupID) {
 func (m *member) tryStart(groups ...shard.GroupID) (err error) {
 	c := m.c
 	m.fatal = make(chan error, 1)
-	if m.place, err = store.OpenDir(filepath.Join(m.dir, "node")); err != nil {
+	if m.place, err = store.OpenDir(store.LocalDisk(), filepath.Join(m.dir, "node")); err != nil {
 		return err
 	}
 	log := logger(c.t).With("node", string(m.id))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
@@ -110,7 +111,8 @@ type Deps struct {
 	Fatal      func(error)                                // the node has to end; called at most once
 	Logger     *slog.Logger
 	Metrics    Metrics
-	Tracer     *trace.Tracer // nil for none
+	Tracer     *trace.Tracer      // nil for none
+	Clock      *clustertime.Clock // nil means the system clock
 }
 
 // Metrics are called on hot paths and must be cheap. Each may be nil.

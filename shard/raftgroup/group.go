@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -54,7 +53,7 @@ type group struct {
 	compacting chan struct{} // the turn of a compaction, or of a snapshot on its way through Raft
 	look       wake.Signal   // asks the tenure to look
 
-	life    sync.Mutex // one start, stop or rebuild at a time; guards what follows
+	life    wake.Mutex // one start, stop or rebuild at a time; guards what follows
 	stopped bool
 	run     *tenure
 }

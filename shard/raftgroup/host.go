@@ -15,6 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
@@ -47,7 +48,7 @@ type Host struct {
 
 	proposedCommands, proposedEntries atomic.Uint64
 
-	mu     sync.Mutex // one start or stop of a group at a time; guards closed
+	mu     wake.Mutex // one start or stop of a group at a time; guards closed
 	closed bool
 
 	watch    sync.Mutex // guards what follows; the groups' goroutines take it

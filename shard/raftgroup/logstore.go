@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -47,7 +48,7 @@ type logStore struct {
 	leaving sync.Once
 	left    chan struct{} // closed when a goroutine of Raft will never end
 
-	write   sync.Mutex // one Append or DeleteRange at a time; guards scratch
+	write   wake.Mutex // one Append or DeleteRange at a time; guards scratch
 	scratch []store.LogEntry
 
 	size  logSize

@@ -12,6 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -34,7 +35,7 @@ type machine struct {
 	applied atomic.Uint64
 	level   atomic.Uint32 // fsm.Level that holds after what is applied
 
-	mu      sync.Mutex // one transaction at a time; guards m, batch and halted
+	mu      wake.Mutex // one transaction at a time; guards m, batch and halted
 	m       fsm.Machine
 	batch   digestingBatch
 	halted  error

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -17,12 +18,12 @@ import (
 
 // heldFS is a file system whose writes can be held before they reach it.
 type heldFS struct {
-	seglog.OSFS
+	seglog.FS
 	mu sync.Mutex // held to hold the writes
 }
 
-func (f *heldFS) Create(path string) (seglog.File, error) { return f.file(f.OSFS.Create(path)) }
-func (f *heldFS) Open(path string) (seglog.File, error)   { return f.file(f.OSFS.Open(path)) }
+func (f *heldFS) Create(path string) (seglog.File, error) { return f.file(f.FS.Create(path)) }
+func (f *heldFS) Open(path string) (seglog.File, error)   { return f.file(f.FS.Open(path)) }
 
 func (f *heldFS) file(inner seglog.File, err error) (seglog.File, error) {
 	return heldFile{inner, f}, err
@@ -44,7 +45,7 @@ func (f heldFile) WriteAt(b []byte, off int64) (int, error) {
 func TestTermIsPromisedWhenDurable(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, testConfig())
-	fs := new(heldFS)
+	fs := &heldFS{FS: seglog.On(disk.OS)}
 	c.wrap = func(_ shard.NodeID, l store.Log) store.Log {
 		held, err := seglog.Open(filepath.Join(c.nodes[0].dir, "log"), seglog.Options{FS: fs})
 		if err = errors.Join(err, l.Close()); err != nil {

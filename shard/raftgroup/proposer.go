@@ -12,7 +12,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/trace"
 )
 
@@ -252,7 +251,7 @@ func (w *worker) seal() []byte {
 		_, _ = w.salts.Read(salt[:]) // never fails
 		w.write.Add(salt, w.batch[i].cmd)
 	}
-	return w.write.Detach(fsm.Stamp{TimeMS: clustertime.Stamp().UnixMilli()})
+	return w.write.Detach(fsm.Stamp{TimeMS: w.p.g.host.deps.Clock.Stamp().UnixMilli()})
 }
 
 // deliver waits for Raft and hands out the results, behind those of the entries before.

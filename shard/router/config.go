@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/shard"
@@ -125,7 +126,8 @@ type Deps struct {
 	Metrics  Metrics
 	Tracer   *trace.Tracer // nil if tracing is disabled
 
-	RoundTrip *rtt.Estimate // to the other nodes
+	RoundTrip *rtt.Estimate      // to the other nodes
+	Clock     *clustertime.Clock // nil means the system clock
 }
 
 // Metrics are called on the paths of requests and must be cheap. Each may be

@@ -131,4 +131,4 @@ func (p *protected) clock() *logClock {
 	return &p.r.groups[to.group].clock
 }
 
-func (p *protected) arrivedMS() int64 { return p.clock().at(p.arrived) }
+func (p *protected) arrivedMS() int64 { return p.clock().at(p.arrived, p.r.deps.Clock) }

@@ -19,11 +19,11 @@ type logClock struct {
 func monoMS(t int64) int64 { return t / int64(time.Millisecond) }
 
 // at returns the log's timestamp for a time of [mono.Now].
-func (c *logClock) at(t int64) int64 {
+func (c *logClock) at(t int64, cluster *clustertime.Clock) int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.known {
-		c.known, c.offsetMS = true, clustertime.Now().UnixMilli()-monoMS(mono.Now())
+		c.known, c.offsetMS = true, cluster.Now().UnixMilli()-monoMS(mono.Now())
 	}
 	return max(monoMS(t)+c.offsetMS, 0)
 }
@@ -38,3 +38,6 @@ func (c *logClock) observe(timeMS, sent, answered int64) {
 		c.known, c.offsetMS = true, least
 	}
 }
+
+// Clock returns the cluster time of this node or front-end.
+func (r *Router) Clock() *clustertime.Clock { return r.deps.Clock }

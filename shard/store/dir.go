@@ -3,12 +3,15 @@ package store
 import (
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"sync"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -32,7 +35,8 @@ var ErrIdentity = chat.E("open data directory", chat.WrongClust,
 // node lies in subdirectories.
 type Dir struct {
 	path string
-	lock *os.File
+	disk Disk
+	lock io.Closer
 
 	mu       sync.Mutex // guards the rest
 	identity Identity
@@ -41,8 +45,8 @@ type Dir struct {
 
 // OpenDir makes the directory if there is none, takes its lock and reads what
 // it holds. The lock ends with the process, however that ends.
-func OpenDir(path string) (*Dir, error) {
-	d, err := OpenDamagedDir(path)
+func OpenDir(on Disk, path string) (*Dir, error) {
+	d, err := OpenDamagedDir(on, path)
 	if err != nil {
 		return nil, err
 	}
@@ -53,21 +57,17 @@ func OpenDir(path string) (*Dir, error) {
 }
 
 // OpenDamagedDir is [OpenDir] without reading the promises, for a repair. No replica may run on it.
-func OpenDamagedDir(path string) (*Dir, error) {
+func OpenDamagedDir(on Disk, path string) (*Dir, error) {
 	const op = "open data directory"
-	if err := os.MkdirAll(path, 0o700); err != nil {
+	if err := on.MkdirAll(path, 0o700); err != nil {
 		return nil, chat.E(op, chat.Invalid, "cannot create the data directory: check the path and its permissions", err)
 	}
-	lock, err := os.OpenFile(filepath.Join(path, lockFile), os.O_RDWR|os.O_CREATE, 0o600)
+	lock, err := lockDir(on, path)
 	if err != nil {
-		return nil, chat.E(op, chat.Invalid, "cannot write to the data directory: check its owner and permissions", err)
+		return nil, err
 	}
-	if err := lockExclusive(lock); err != nil {
-		_ = lock.Close() // nothing was written
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	atomicfile.RemoveTemporary(path)
-	d := &Dir{path: path, lock: lock}
+	atomicfile.RemoveTemporary(on, path)
+	d := &Dir{path: path, disk: on, lock: lock}
 	if err := d.loadIdentity(); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
@@ -76,10 +76,10 @@ func OpenDamagedDir(path string) (*Dir, error) {
 
 func (d *Dir) loadIdentity() error {
 	// A process that was killed may have given a file its name that the disk does not know yet.
-	if err := atomicfile.SyncDir(d.path); err != nil {
+	if err := disk.SyncDir(d.disk, d.path); err != nil {
 		return chat.E("open data directory", chat.Internal, "cannot sync the data directory to disk", err)
 	}
-	b, err := os.ReadFile(filepath.Join(d.path, identityFile))
+	b, err := d.ReadFile(identityFile)
 	switch {
 	case err == nil:
 		if d.identity, err = readIdentity(b); err != nil {
@@ -93,7 +93,7 @@ func (d *Dir) loadIdentity() error {
 
 func (d *Dir) loadPromises() error {
 	d.promises = make(map[shard.GroupID]Watermark)
-	b, err := os.ReadFile(filepath.Join(d.path, promiseFile))
+	b, err := d.ReadFile(promiseFile)
 	switch {
 	case err == nil:
 		d.promises, err = readPromises(b)
@@ -107,13 +107,42 @@ func (d *Dir) loadPromises() error {
 // Path is the directory; Join a path below it.
 func (d *Dir) Path() string { return d.path }
 
+// Disk returns the file system that contains the directory.
+func (d *Dir) Disk() Disk { return d.disk }
+
+// ReadFile returns the content of a file in the directory.
+func (d *Dir) ReadFile(name string) ([]byte, error) { return disk.ReadFile(d.disk, d.Join(name)) }
+
+// ReplaceFile atomically and durably replaces a file in the directory.
+func (d *Dir) ReplaceFile(name string, content []byte) error {
+	return ReplaceFile(d.disk, d.path, name, content)
+}
+
 // Join gives the path of a name within the directory.
 func (d *Dir) Join(name string) string { return filepath.Join(d.path, name) }
 
 // Close releases the lock.
-func (d *Dir) Close() error { return errors.Join(unlock(d.lock), d.lock.Close()) }
+func (d *Dir) Close() error { return d.lock.Close() }
 
 // ReplaceFile atomically replaces a file in a data directory. Only the owner can read the new file.
-func ReplaceFile(dir, name string, content []byte) error {
-	return atomicfile.WriteFile(filepath.Join(dir, name), content, 0o600)
+func ReplaceFile(fsys disk.FS, dir, name string, content []byte) error {
+	return atomicfile.WriteFile(fsys, filepath.Join(dir, name), content, 0o600)
+}
+
+func lockDir(on Disk, path string) (io.Closer, error) {
+	const op = "open data directory"
+	lock, err := on.Lock(filepath.Join(path, lockFile))
+	switch _, unopened := errors.AsType[*fs.PathError](err); {
+	case err == nil:
+		return lock, nil
+	case errors.Is(err, disk.ErrLocked):
+		err = ErrLocked
+	case unopened:
+		return nil, chat.E(op, chat.Invalid, "cannot write to the data directory: check its owner and permissions", err)
+	case errors.Is(err, disk.ErrNoLocks):
+		err = chat.E(op, chat.Invalid, "a node cannot run on this operating system: run it on Linux (on Windows, use WSL); client commands do work here", nil)
+	default:
+		err = chat.E(op, chat.Internal, "cannot lock the data directory", err)
+	}
+	return nil, fmt.Errorf("%s: %w", path, err)
 }

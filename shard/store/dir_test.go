@@ -17,7 +17,7 @@ import (
 
 func openDir(t *testing.T, path string) *store.Dir {
 	t.Helper()
-	d, err := store.OpenDir(path)
+	d, err := store.OpenDir(store.LocalDisk(), path)
 	if err != nil {
 		t.Fatalf("OpenDir = %v", err)
 	}
@@ -28,7 +28,7 @@ func TestDirLock(t *testing.T) {
 	t.Parallel()
 	path := t.TempDir()
 	d := openDir(t, path)
-	if _, err := store.OpenDir(path); !errors.Is(err, store.ErrLocked) {
+	if _, err := store.OpenDir(store.LocalDisk(), path); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("second OpenDir = %v, want ErrLocked", err)
 	}
 	if err := d.Close(); err != nil {
@@ -41,7 +41,7 @@ func TestDirLock(t *testing.T) {
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := store.OpenDir(file); chat.CodeOf(err) != chat.Invalid {
+	if _, err := store.OpenDir(store.LocalDisk(), file); chat.CodeOf(err) != chat.Invalid {
 		t.Errorf("OpenDir of a file = %v, want code invalid", err)
 	}
 }
@@ -125,7 +125,7 @@ func TestIdentityAndPromises(t *testing.T) {
 			if err := os.WriteFile(file, b, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := store.OpenDir(path); !errors.Is(err, store.ErrCorrupt) {
+			if _, err := store.OpenDir(store.LocalDisk(), path); !errors.Is(err, store.ErrCorrupt) {
 				t.Fatalf("%s with byte %d damaged: OpenDir = %v, want ErrCorrupt", name, i, err)
 			}
 			b[i] ^= 1
@@ -158,7 +158,7 @@ func TestOlderBinariesAreRefused(t *testing.T) {
 	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := store.OpenDir(path); chat.CodeOf(err) != chat.UnsupportedVer {
+	if _, err := store.OpenDir(store.LocalDisk(), path); chat.CodeOf(err) != chat.UnsupportedVer {
 		t.Errorf("OpenDir above the level of this binary = %v, want code unsupported_version", err)
 	}
 }
@@ -192,7 +192,7 @@ func TestReserve(t *testing.T) {
 		cancel()
 		<-done
 	})
-	if n, err := store.FreeBytes(t.TempDir()); err != nil || n == 0 {
+	if n, err := store.LocalDisk().FreeBytes(t.TempDir()); err != nil || n == 0 {
 		t.Errorf("FreeBytes = %d, %v", n, err)
 	}
 }

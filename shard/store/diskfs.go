@@ -3,11 +3,43 @@ package store
 import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/shortage"
 )
 
-// DiskFS returns the real file system for Pebble. Opening a file waits for a brief shortage of file descriptors to end.
-func DiskFS() vfs.FS { return diskFS{vfs.Default} }
+// Disk is one file system in two forms: for Pebble, and for all other code.
+type Disk struct {
+	disk.FS
+	Pebble vfs.FS
+}
+
+// LocalDisk returns the real file system. Pebble's attempts to open a file wait for a brief shortage of file descriptors to end.
+func LocalDisk() Disk { return Disk{FS: disk.OS, Pebble: diskFS{vfs.Default}} }
+
+// OrLocal returns d, or [LocalDisk] if d is the zero value.
+func (d Disk) OrLocal() Disk {
+	if d.FS == nil {
+		return LocalDisk()
+	}
+	return d
+}
+
+// FreeBytes returns the space that this process may still use on the file system that contains dir.
+func (d Disk) FreeBytes(dir string) (uint64, error) {
+	usage, err := d.Pebble.GetDiskUsage(dir)
+	return usage.AvailBytes, err
+}
+
+// Disks returns the Disk of each directory that an offline tool reads.
+type Disks func(path string) Disk
+
+// Of returns the Disk that contains path. If d is nil, that is [LocalDisk].
+func (d Disks) Of(path string) Disk {
+	if d == nil {
+		return LocalDisk()
+	}
+	return d(path)
+}
 
 type diskFS struct{ vfs.FS }
 

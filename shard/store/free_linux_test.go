@@ -21,8 +21,8 @@ func TestFreeBytesOfLargeTransfers(t *testing.T) {
 		t.Fatal(err)
 	}
 	fs.SetTransferBytes(1 << 20)
-	want, err1 := store.FreeBytes(below)
-	got, err2 := store.FreeBytes(dir)
+	want, err1 := store.LocalDisk().FreeBytes(below)
+	got, err2 := store.LocalDisk().FreeBytes(dir)
 	if err := errors.Join(err1, err2, fs.Close()); err != nil {
 		t.Fatal(err)
 	}

@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
@@ -50,7 +48,7 @@ func NewReserve(cfg ReserveConfig) (*Reserve, error) {
 		cfg.Interval = DefaultReserveInterval
 	}
 	if cfg.Free == nil {
-		cfg.Free = FreeBytes
+		cfg.Free = LocalDisk().FreeBytes
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -101,10 +99,4 @@ func (r *Reserve) Poll() error {
 			"full", full, "free_bytes", free, "reserve_bytes", r.cfg.BytesMin)
 	}
 	return nil
-}
-
-// FreeBytes is the space that this process may still take on dir's file system.
-func FreeBytes(dir string) (uint64, error) {
-	usage, err := vfs.Default.GetDiskUsage(dir)
-	return usage.AvailBytes, err
 }

@@ -50,9 +50,9 @@ type State struct {
 	groups map[shard.GroupID]*GroupState
 	closed bool
 
-	flushMu sync.Mutex // one layer is written at a time, and none while a range is replaced
+	flushMu wake.Mutex // one layer is written at a time, and none while a range is replaced
 
-	purgeMu     sync.Mutex               // one purge runs at a time; taken before flushMu
+	purgeMu     wake.Mutex               // one purge runs at a time; taken before flushMu
 	purgeSplits atomic.Pointer[[][]byte] // the sorted bounds of its spans, nil if there is none
 }
 
@@ -77,7 +77,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	}
 	s.mem.init(o.BufferBytes)
 	if s.fs == nil {
-		s.fs = DiskFS()
+		s.fs = LocalDisk().Pebble
 	}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)

@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/rebuild"
@@ -179,7 +180,7 @@ func TestStoredFeatures(t *testing.T) {
 		if d := cmp.Diff(want.Directory, contentOf(report)); d != "" {
 			t.Errorf("the content differs (-released +current):\n%s", d)
 		}
-		slots, err := datadir.ReadMap(n.Dir)
+		slots, err := datadir.ReadMap(disk.OS, n.Dir)
 		noError(t, err)
 		if got := slots.GroupOfKey(string(movedConv)); got != addedGroup {
 			t.Errorf("conversation %s is in Raft group %d, want %d", movedConv, got, addedGroup)

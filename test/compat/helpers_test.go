@@ -27,6 +27,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -258,7 +259,7 @@ func (n *localNode) start(t *testing.T) (stop func()) {
 // check verifies the data directory of the stopped node, as "chatnode check" does.
 func (n *localNode) check(t *testing.T) datadir.Report {
 	t.Helper()
-	r, err := datadir.Check(t.Context(), n.Dir, "", "")
+	r, err := datadir.Check(t.Context(), store.LocalDisk(), n.Dir, "", "")
 	if err != nil || !r.Sound {
 		t.Fatalf("the data directory is damaged: %v\n%+v", err, r)
 	}

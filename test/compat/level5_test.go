@@ -123,7 +123,7 @@ func TestStoredClock(t *testing.T) {
 		extract(t, stored(old, "features.tgz"), path)
 		var want features
 		readJSON(t, stored(old, "features.json"), &want)
-		dir, err := store.OpenDir(filepath.Join(path, "data"))
+		dir, err := store.OpenDir(store.LocalDisk(), filepath.Join(path, "data"))
 		noError(t, err)
 		saved, _, err := datadir.ReadClock(dir)
 		noError(t, errors.Join(err, dir.Close()))

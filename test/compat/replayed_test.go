@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -26,7 +27,7 @@ func (r withoutKeys) Scan(lower, upper []byte, reverse bool, fn func(k, v []byte
 // replayed is the hash that `chatnode check` gives for group 1 of a stopped node, but for those handles.
 func replayed(t *testing.T, n *clustertest.Node) string {
 	t.Helper()
-	dir, err := datadir.OpenStopped(n.Dir, 1)
+	dir, err := datadir.OpenStopped(store.LocalDisk(), n.Dir, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // rowKind is the area and the kind of a [fsm.RowKind].
@@ -27,7 +28,7 @@ func TestStoredRowKinds(t *testing.T) {
 	eachLevel5Release(t, func(t *testing.T, old release) {
 		t.Helper()
 		dir, want := unpackFeatures(t, old)
-		stopped, err := datadir.OpenStopped(filepath.Join(dir, "data"), 1)
+		stopped, err := datadir.OpenStopped(store.LocalDisk(), filepath.Join(dir, "data"), 1)
 		noError(t, err)
 		defer stopped.Close()
 		found := map[rowKind]bool{}

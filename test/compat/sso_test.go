@@ -20,11 +20,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -94,10 +96,10 @@ type memoryGroup struct {
 // loadGroup copies the Raft group that stores a user from a data directory.
 func loadGroup(t *testing.T, dataDir string, u chat.UserID) *memoryGroup {
 	t.Helper()
-	slots, err := datadir.ReadMap(dataDir)
+	slots, err := datadir.ReadMap(disk.OS, dataDir)
 	noError(t, err)
 	id := slots.GroupOfKey(string(u))
-	dir, err := datadir.OpenStopped(dataDir, 1)
+	dir, err := datadir.OpenStopped(store.LocalDisk(), dataDir, 1)
 	noError(t, err)
 	defer dir.Close()
 	state, err := dir.State.Group(id)

@@ -1,20 +1,19 @@
-// Package clockstep simulates a step of the cluster time. That time belongs to the whole process, so parallel tests must not use it.
+// Package clockstep simulates a step of the cluster time.
 package clockstep
 
 import (
-	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
-// Ahead advances [clustertime.Now] by d, but not [clustertime.Expiry], until the result is called or the test ends.
-func Ahead(tb testing.TB, d time.Duration) (correct func()) {
-	tb.Helper()
-	c := clustertime.New()
-	c.Restore(clustertime.Saved{TrustedMS: time.Now().Add(d).UnixMilli()}) // the two times are the same as after a step forward
-	clustertime.Use(c)
-	correct = func() { clustertime.Use(nil) }
-	tb.Cleanup(correct)
-	return correct
+// New returns a clock that shows the system time until it is passed to [Ahead].
+func New() *clustertime.Clock { return clustertime.New(nil) }
+
+// Ahead advances [clustertime.Clock.Now] by d, but not [clustertime.Clock.Expiry], until the result is called.
+func Ahead(c *clustertime.Clock, d time.Duration) (correct func()) {
+	set := func(d time.Duration) { c.Restore(clustertime.Saved{TrustedMS: time.Now().Add(d).UnixMilli()}) }
+	set(d) // the two times are the same as after a step forward
+	c.Use()
+	return func() { set(0) }
 }

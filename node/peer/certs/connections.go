@@ -3,6 +3,7 @@ package certs
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"net"
 	"slices"
 	"sync"
@@ -22,27 +23,23 @@ type connections struct {
 }
 
 type connection struct {
-	socket socket
+	socket net.Conn
 	other  *x509.Certificate // the remote certificate; nil without TLS
 }
 
-type socket interface {
-	net.Conn
-	syscall.Conn
-}
-
 func (c connection) closed() bool {
-	raw, err := c.socket.SyscallConn()
+	s, ok := c.socket.(syscall.Conn)
+	if !ok {
+		_, err := c.socket.Write(nil)
+		return errors.Is(err, net.ErrClosed)
+	}
+	raw, err := s.SyscallConn()
 	return err != nil || raw.Control(func(uintptr) {}) != nil
 }
 
 // Track registers a TCP connection so that [Keyring.Sweep] can close it. Track also records the remote certificate,
 // which is nil if the connection has no TLS.
 func (k *Keyring) Track(c net.Conn, other *x509.Certificate) {
-	s, ok := c.(socket)
-	if !ok {
-		return
-	}
 	o := &k.open
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -50,7 +47,7 @@ func (k *Keyring) Track(c net.Conn, other *x509.Certificate) {
 		o.all = slices.DeleteFunc(o.all, connection.closed)
 		o.prune = 2*len(o.all) + 64
 	}
-	o.all = append(o.all, connection{s, other})
+	o.all = append(o.all, connection{c, other})
 }
 
 // Sweep closes connections one at a time, so that the other connections carry the traffic while a closed connection is

@@ -18,6 +18,8 @@ import (
 // Keyring holds a process's own certificate and the CAs that it trusts. The zero value is empty and allows plaintext
 // connections.
 type Keyring struct {
+	Clock *clustertime.Clock // nil means the system clock
+
 	now atomic.Pointer[ring]
 	mu  sync.Mutex // serializes changes
 
@@ -124,7 +126,7 @@ func (k *Keyring) RenewAt() time.Time {
 	if r.m != nil && r.m.Trust.Mode != shard.TLSOff && !issuedBy(leaf, r.authorities[r.m.Trust.Signer]) {
 		return time.Time{}
 	}
-	if clustertime.Since(leaf.NotBefore) < -2*clustertime.LargeStep { // issued under a wrong clock, and therefore valid for too long
+	if k.Clock.Since(leaf.NotBefore) < -2*clustertime.LargeStep { // issued under a wrong clock, and therefore valid for too long
 		return time.Time{}
 	}
 	return leaf.NotAfter.Add(-leaf.NotAfter.Sub(leaf.NotBefore) / 3)

@@ -15,7 +15,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
@@ -119,7 +118,7 @@ func (s *Store) Propose(_ string, cmd []byte, _ time.Time, done func(fsm.Result,
 		done(fsm.Result{}, errDown())
 		return
 	}
-	res, err := s.log.Apply(clustertime.Now().UnixMilli(), c)
+	res, err := s.log.Apply(time.Now().UnixMilli(), c)
 	if err != nil {
 		done(fsm.Result{}, err)
 		return
@@ -222,7 +221,7 @@ func (s *Store) Finalize(tb testing.TB) {
 	tb.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.log.Must(tb, clustertime.Now().UnixMilli(), fsm.RaiseLevel{To: fsm.LevelMax})
+	s.log.Must(tb, time.Now().UnixMilli(), fsm.RaiseLevel{To: fsm.LevelMax})
 	m := *s.Map()
 	m.Level = uint32(fsm.LevelMax)
 	s.m.Store(&m)

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/account"
 )
 
@@ -52,15 +52,15 @@ func (c *call) limited(serve func() (object, error)) func() (object, error) {
 }
 
 // newGroupID returns a version 7 UUID. Groups are listed by ID, so a new group does not shift the pages that a provider is reading.
-func newGroupID() (id chat.ClientID) {
-	binary.BigEndian.PutUint64(id[:], uint64(clustertime.Now().UnixMilli())<<16)
+func newGroupID(now time.Time) (id chat.ClientID) {
+	binary.BigEndian.PutUint64(id[:], uint64(now.UnixMilli())<<16)
 	_, _ = rand.Read(id[6:]) // never fails
 	id[6], id[8] = id[6]&0x0f|0x70, id[8]&0x3f|0x80
 	return id
 }
 
 func (c *call) createGroup() (object, error) {
-	g := &group{call: c, id: newGroupID()}
+	g := &group{call: c, id: newGroupID(c.roster.Now())}
 	edit, err := g.readResource()
 	if err != nil {
 		return nil, err

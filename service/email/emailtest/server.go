@@ -94,7 +94,7 @@ func (s *Server) Config() email.Config {
 // Mailer returns a mailer with the settings of [Server.Config].
 func (s *Server) Mailer(tb testing.TB) *email.Mailer {
 	tb.Helper()
-	m, err := email.New(s.Config(), nil, nil)
+	m, err := email.New(s.Config(), email.Deps{})
 	if err != nil {
 		tb.Fatal(err)
 	}

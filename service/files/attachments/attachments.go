@@ -6,11 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/files"
@@ -54,14 +55,15 @@ func (c Config) Validate() error {
 func (c Config) unsentBytes() int64 { return max(16*c.MaxBytes, 1<<30) }
 
 // NewGateway returns the service that handles users' uploads and downloads. The bucket is nil if files.s3 is not set.
-func NewGateway(cfg Config, backend gateway.Backend, nodes Locator, bucket gateway.Bucket, trip *rtt.Estimate) *gateway.Service {
+func NewGateway(cfg Config, clock *clustertime.Clock, backend gateway.Backend, nodes Locator, bucket gateway.Bucket, trip *rtt.Estimate) *gateway.Service {
 	return gateway.New(gateway.Config{MaxBytes: cfg.MaxBytes, UserBytes: cfg.UserBytes, Keep: cfg.Keep, CacheBytes: int(cfg.CacheBytes)},
-		gateway.Deps{Backend: backend, Replicas: nodes.Replicas, Others: nodes.Others, Bucket: bucket, RoundTrip: trip})
+		gateway.Deps{Backend: backend, Replicas: nodes.Replicas, Others: nodes.Others, Bucket: bucket, RoundTrip: trip, Clock: clock})
 }
 
 // StorageDeps holds the dependencies of [OpenStorage].
 type StorageDeps struct {
 	Cluster      string // the cluster's ID
+	Disk         disk.FS
 	DataDir      string
 	ReserveBytes int64 // the setting storage.reserve_bytes
 	FreeBytes    func(dir string) (uint64, error)
@@ -71,17 +73,20 @@ type StorageDeps struct {
 
 // OpenStorage opens a node's attachment directory. The caller must run the returned reconciler.
 func OpenStorage(cfg Config, deps StorageDeps) (*files.Dir, *reconcile.Reconciler, error) {
-	root, disk := filepath.Join(deps.DataDir, "files"), deps.DataDir
+	root, volume := filepath.Join(deps.DataDir, "files"), deps.DataDir
 	if cfg.Dir != "" {
-		root, disk = cfg.Dir, cfg.Dir
-		if err := claimDir(root, deps.Cluster+" "+string(deps.Nodes.Self)+"\n"); err != nil {
+		root, volume = cfg.Dir, cfg.Dir
+		if err := claimDir(deps.Disk, root, deps.Cluster+" "+string(deps.Nodes.Self)+"\n"); err != nil {
 			return nil, nil, permanent.Error(fmt.Errorf("files.dir: %w", err))
 		}
 	}
-	dir, err := files.Open(root, files.Options{UserBytes: cfg.UserBytes, UnsentBytes: cfg.unsentBytes(), FreeBytes: func() (int64, error) {
-		free, err := deps.FreeBytes(disk)
+	freeBytes := func() (int64, error) {
+		free, err := deps.FreeBytes(volume)
 		return int64(free) - deps.ReserveBytes*5/4, err // leave a margin, so that attachments never cause messages to be rejected
-	}})
+	}
+	dir, err := files.Open(root, files.Options{
+		Disk: deps.Disk, Clock: deps.Reconcile.Clock, UserBytes: cfg.UserBytes, UnsentBytes: cfg.unsentBytes(), FreeBytes: freeBytes,
+	})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -96,14 +101,14 @@ func OpenStorage(cfg Config, deps StorageDeps) (*files.Dir, *reconcile.Reconcile
 
 // claimDir prevents two nodes from sharing an attachment directory, because each node would delete the other's
 // files.
-func claimDir(root, owner string) error {
+func claimDir(fsys disk.FS, root, owner string) error {
 	path := filepath.Join(root, "OWNER")
-	switch was, err := os.ReadFile(path); {
+	switch was, err := disk.ReadFile(fsys, path); {
 	case errors.Is(err, fs.ErrNotExist) || err == nil && len(was) == 0:
-		if err := os.MkdirAll(root, 0o700); err != nil {
+		if err := fsys.MkdirAll(root, 0o700); err != nil {
 			return err
 		}
-		return os.WriteFile(path, []byte(owner), 0o600)
+		return disk.WriteFile(fsys, path, []byte(owner), 0o600)
 	case err == nil && string(was) != owner:
 		return fmt.Errorf("%s belongs to another node or cluster: give this node its own directory, or delete %s to take this one over", root, path)
 	default:

@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/readcache"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/sabotage"
@@ -57,7 +58,8 @@ type Deps struct {
 	Others   func(g shard.GroupID) []quorum.Replica // other nodes, which may have files of slots that moved to g; may be nil
 	Bucket   Bucket                                 // nil if S3 is not configured
 
-	RoundTrip *rtt.Estimate // to the nodes
+	RoundTrip *rtt.Estimate      // to the nodes
+	Clock     *clustertime.Clock // nil means the system clock
 }
 
 // Service gives users access to the cluster's attachments. It is safe for concurrent use.

@@ -13,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -148,7 +147,7 @@ func (s *Service) checkRestriction(ctx context.Context, ref Ref) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, accessTimeout)
 	defer cancel()
-	own, err := router.Ask(ctx, s.deps.Backend, reads.RestrictionsQuery{Conv: ref.Conv, User: ref.User, Of: ref.User, NowMS: clustertime.Now().UnixMilli()})
+	own, err := router.Ask(ctx, s.deps.Backend, reads.RestrictionsQuery{Conv: ref.Conv, User: ref.User, Of: ref.User, NowMS: s.deps.Clock.Now().UnixMilli()})
 	if err != nil || len(own.List) == 0 {
 		return err
 	}
@@ -215,7 +214,7 @@ func (s *Service) append(ctx context.Context, u *quorum.Upload, body Body) (Prog
 		return Progress{}, err
 	}
 	p := progressOf(&u.State)
-	p.Expires = clustertime.Now().Add(files.UnsentTTL)
+	p.Expires = s.deps.Clock.Now().Add(files.UnsentTTL)
 	return p, nil
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -39,11 +38,11 @@ func (e expiry) step(ctx context.Context, g shard.GroupID) (more bool, err error
 	}
 	w := e.walks[g]
 	var due []fsm.Command
-	left, cutoffMS, nowMS := expireBatchRows, clustertime.Expiry().Add(-e.keep).UnixMilli(), clustertime.Now().UnixMilli()
+	left, cutoffMS, nowMS := expireBatchRows, e.host.Clock.Expiry().Add(-e.keep).UnixMilli(), e.host.Clock.Now().UnixMilli()
 	dates := e.host.Level() >= fsm.Level5
 	err = e.host.Read(g, func(r fsm.Reader) (err error) {
 		var candidates []rows.File
-		errScan := w.resume(r, g, func(f rows.File) bool {
+		errScan := w.resume(r, g, e.host.Clock, func(f rows.File) bool {
 			if f.Where != rows.Expired {
 				w.Expires(f.Key.Place, f.TimeMS, e.keep.Milliseconds(), nowMS)
 			}

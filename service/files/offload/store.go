@@ -25,6 +25,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/s3"
 )
 
@@ -48,12 +49,12 @@ type Store struct {
 }
 
 // Open returns a Store for a files.s3 setting. It sends no request, so that a node can start while S3 is down.
-func Open(setting string, getenv func(string) string) (*Store, error) {
+func Open(setting string, getenv func(string) string, via network.Network) (*Store, error) {
 	s, err := ParseSetting(setting)
 	if err != nil {
 		return nil, err
 	}
-	objects, err := s3.Open(s3.Config{Address: s.Address, Getenv: getenv})
+	objects, err := s3.Open(s3.Config{Address: s.Address, Getenv: getenv, Network: via})
 	if err != nil {
 		return nil, err
 	}

@@ -98,7 +98,7 @@ func (j *Job) endScan(g shard.GroupID, s *scan, err error) error {
 func (j *Job) next(g shard.GroupID, s *scan) (due rows.File, found, more bool, err error) {
 	start, seen := time.Now(), 0
 	err = j.Read(g, func(r fsm.Reader) error {
-		err := s.walk.resume(r, g, func(f rows.File) bool {
+		err := s.walk.resume(r, g, j.Clock, func(f rows.File) bool {
 			seen++
 			due, found = f, f.Where == rows.OnNodes && j.Store.Takes(f.Size)
 			if found {

@@ -3,6 +3,7 @@ package offload
 import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 )
@@ -16,9 +17,9 @@ type walk struct {
 }
 
 // resume calls fn for the next attachments until it returns false. If fn never does, the round is complete and the next call begins another.
-func (w *walk) resume(r fsm.Reader, g shard.GroupID, fn func(rows.File) bool) (failed error) {
+func (w *walk) resume(r fsm.Reader, g shard.GroupID, clock *clustertime.Clock, fn func(rows.File) bool) (failed error) {
 	if !w.all && len(w.places) == 0 {
-		w.places, w.all = w.Take(r, g)
+		w.places, w.all = w.Take(r, g, clock)
 		w.cursor = rows.FileKey{}
 	}
 	more := true

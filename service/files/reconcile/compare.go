@@ -6,7 +6,6 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/service/files"
@@ -120,7 +119,7 @@ func (rc *Reconciler) settle(id shard.GroupID, key rows.FileKey, f *rows.File, e
 		if erased || f != nil {
 			rc.report(rc.dir.Drop(upload))
 		} else {
-			rc.report(rc.dir.DropIdle(upload, clustertime.Expiry().Add(-files.UnsentTTL)))
+			rc.report(rc.dir.DropIdle(upload, rc.deps.Clock.Expiry().Add(-files.UnsentTTL)))
 		}
 	}
 }

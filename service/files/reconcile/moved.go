@@ -9,7 +9,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -29,7 +28,7 @@ func (rc *Reconciler) dropMoved(ctx context.Context) {
 		if m == nil {
 			continue
 		}
-		uploads := rc.dir.Finished(clustertime.Now().Add(-movedTimeout))
+		uploads := rc.dir.Finished(rc.deps.Clock.Now().Add(-movedTimeout))
 		for key, u := range uploads {
 			slot := shard.Slot(key.Slot())
 			g := m.GroupOf(slot)

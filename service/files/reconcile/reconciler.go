@@ -26,6 +26,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/files"
@@ -46,6 +47,7 @@ type Deps struct {
 
 	// Fates asks a Raft group's leader for the status of at most [reads.FatesMax] files.
 	Fates func(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error)
+	Clock *clustertime.Clock // nil means the system clock
 }
 
 const (

@@ -8,7 +8,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/service/files"
@@ -26,7 +25,7 @@ const (
 // scrubAll verifies the stored attachments against their hashes, one hash slot at a time. The current slot is derived from the wall clock,
 // so a restart does not start over.
 func (rc *Reconciler) scrubAll(ctx context.Context) {
-	turn := func() int64 { return clustertime.Now().UnixMilli() / scrubTurn.Milliseconds() }
+	turn := func() int64 { return rc.deps.Clock.Now().UnixMilli() / scrubTurn.Milliseconds() }
 	for done := turn(); mono.Sleep(ctx, scrubTurn); {
 		for done = min(max(done, turn()-shard.Slots), turn()); done < turn() && ctx.Err() == nil; done++ {
 			if err := rc.scrub(ctx, uint16(done%shard.Slots)); err != nil && ctx.Err() == nil {

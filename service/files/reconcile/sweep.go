@@ -1,7 +1,6 @@
 package reconcile
 
 import (
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -13,7 +12,7 @@ func (rc *Reconciler) sweep(m *shard.Map) {
 		if g := m.GroupOf(shard.Slot(key.Slot())); rc.deps.Holds(g) {
 			rc.schedule(g, key.FileKey)
 		} else {
-			rc.report(rc.dir.DropIdle(key, clustertime.Expiry().Add(-files.UnsentTTL)))
+			rc.report(rc.dir.DropIdle(key, rc.deps.Clock.Expiry().Add(-files.UnsentTTL)))
 		}
 	}
 }

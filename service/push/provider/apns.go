@@ -40,6 +40,7 @@ type APNSKey struct {
 type APNS struct {
 	Service string // base URL; tests override it
 	client  *http.Client
+	clock   *clustertime.Clock
 	key     APNSKey
 	private *ecdsa.PrivateKey
 	works   atomic.Bool // APNs has accepted a notification, so the settings are correct
@@ -50,12 +51,12 @@ type APNS struct {
 }
 
 // NewAPNS returns an APNs sender.
-func NewAPNS(key APNSKey, sandbox bool, client *http.Client) (*APNS, error) {
+func NewAPNS(key APNSKey, sandbox bool, client *http.Client, clock *clustertime.Clock) (*APNS, error) {
 	private, err := jwt.ParseECPrivateKeyFromPEM(key.File)
 	if err != nil {
 		return nil, fmt.Errorf("invalid APNs key: expected a .p8 file from Apple: %w", err)
 	}
-	a := &APNS{Service: apnsService, client: client, key: key, private: private}
+	a := &APNS{Service: apnsService, client: client, clock: clock, key: key, private: private}
 	if sandbox {
 		a.Service = apnsSandbox
 	}
@@ -78,7 +79,7 @@ func (a *APNS) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Ou
 	}
 	o := post(ctx, a.client, a.Service+"/3/device/"+url.PathEscape(t.Token), http.Header{
 		"Authorization": {"bearer " + token}, "Apns-Topic": {a.key.Topic}, "Apns-Push-Type": {kind}, "Apns-Priority": {priority},
-		"Apns-Collapse-Id": {collapseID(n)}, "Apns-Expiration": {fmt.Sprint(clustertime.Now().Add(apnsLife).Unix())},
+		"Apns-Collapse-Id": {collapseID(n)}, "Apns-Expiration": {fmt.Sprint(a.clock.Now().Add(apnsLife).Unix())},
 	}, body)
 	if o.Result == push.Accepted {
 		a.works.Store(true)

@@ -15,7 +15,7 @@ func senders(t *testing.T, s *pushtest.Server, client *http.Client) Senders {
 	if err != nil {
 		t.Fatal(err)
 	}
-	apns, err := NewAPNS(APNSKey{File: s.AppleKey(t), ID: "K1", Team: "T1", Topic: "org.example.chat"}, false, client)
+	apns, err := NewAPNS(APNSKey{File: s.AppleKey(t), ID: "K1", Team: "T1", Topic: "org.example.chat"}, false, client, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

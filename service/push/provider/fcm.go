@@ -9,12 +9,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/push"
 )
 
@@ -38,7 +38,7 @@ type FCM struct {
 	key     *rsa.PrivateKey
 	works   atomic.Bool // FCM has accepted a notification, so the settings are correct
 
-	mu      sync.Mutex // guards the fields below; held while fetching a token
+	mu      wake.Mutex // guards the fields below; held while fetching a token
 	token   string
 	ends    time.Time
 	failure error // error of the last authentication attempt

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/service/push"
 )
@@ -17,13 +19,13 @@ type Senders map[string]push.Sender
 
 // New returns the senders for Web Push and webhooks, and for FCM and APNs if their credentials are configured. The function vapid returns
 // the cluster's current keys for Web Push.
-func New(cfg push.Config, vapid func() []VAPID) (Senders, error) {
+func New(cfg push.Config, vapid func() []VAPID, via network.Network, clock *clustertime.Clock) (Senders, error) {
 	dialer, err := cfg.Dialer()
 	if err != nil {
 		return nil, err
 	}
-	client := NewClient(dialer)
-	all := Senders{push.Web: &Web{Keys: vapid, Client: client}, push.Hook: &Hook{Client: client}}
+	client := NewClient(dialer.Via(via))
+	all := Senders{push.Web: &Web{Keys: vapid, Client: client}, push.Hook: &Hook{Client: client, Clock: clock}}
 	if cfg.FCM.KeyFile != "" {
 		key, err := readKeyFile(cfg.FCM.KeyFile)
 		if err == nil {
@@ -37,7 +39,7 @@ func New(cfg push.Config, vapid func() []VAPID) (Senders, error) {
 		key, err := readKeyFile(cfg.APNS.KeyFile)
 		if err == nil {
 			apns := APNSKey{File: key, ID: cfg.APNS.KeyID, Team: cfg.APNS.TeamID, Topic: cfg.APNS.Topic}
-			all[push.APNS], err = NewAPNS(apns, cfg.APNS.Sandbox, client)
+			all[push.APNS], err = NewAPNS(apns, cfg.APNS.Sandbox, client, clock)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("push.apns.key_file: %w", err)

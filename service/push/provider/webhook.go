@@ -20,7 +20,10 @@ import (
 const SignatureHeader = "Chatnode-Signature"
 
 // Hook sends webhook requests.
-type Hook struct{ Client *http.Client }
+type Hook struct {
+	Client *http.Client
+	Clock  *clustertime.Clock // nil means the system clock
+}
 
 // Sign returns the value of [SignatureHeader] for a request body.
 func Sign(secret string, at time.Time, body []byte) string {
@@ -33,7 +36,7 @@ func Sign(secret string, at time.Time, body []byte) string {
 
 // Post sends a signed webhook request. Status 410 removes the webhook. After any other status except 2xx, the delivery is retried.
 func (h *Hook) Post(ctx context.Context, t *push.Target, body []byte) push.Outcome {
-	header := http.Header{"Content-Type": {"application/json"}, SignatureHeader: {Sign(t.Secret, clustertime.Now(), body)}}
+	header := http.Header{"Content-Type": {"application/json"}, SignatureHeader: {Sign(t.Secret, h.Clock.Now(), body)}}
 	o := post(ctx, h.Client, t.Endpoint, header, body)
 	if o.Result != push.Accepted && o.Status != 0 && endpoint.Classify(o.Status) != endpoint.Gone {
 		o.Result = push.Rejected

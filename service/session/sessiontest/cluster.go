@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
@@ -403,3 +404,6 @@ func withRole(role chat.Role, users []chat.UserID) (changes []chat.Change) {
 	}
 	return changes
 }
+
+// Clock returns the system clock.
+func (*Cluster) Clock() *clustertime.Clock { return nil }

@@ -52,7 +52,7 @@ type Gate struct {
 	written atomic.Bool // a Raft log has grown since the last step
 	changed wake.Signal // there is something to save
 
-	saving sync.Mutex // one save at a time; taken before mu
+	saving wake.Mutex // one save at a time; taken before mu
 	stored Lineage    // as it is on disk; guarded by saving
 
 	mu         sync.Mutex // guards what follows

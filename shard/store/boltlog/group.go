@@ -20,7 +20,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -85,7 +85,7 @@ func rewriteFile(path string) error {
 	if err := errors.Join(rewriteMeta(f), f.Close()); err != nil {
 		return err
 	}
-	return atomicfile.SyncDir(filepath.Dir(path))
+	return disk.SyncDir(disk.OS, filepath.Dir(path))
 }
 
 // rewriteMeta rewrites Bolt's two meta pages, which identify the last transaction. After a failed fsync, Linux keeps

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -94,7 +94,7 @@ func (l *Log) Drop(id shard.GroupID) error {
 	case err != nil:
 		return err
 	}
-	return atomicfile.SyncDir(l.dir)
+	return disk.SyncDir(disk.OS, l.dir)
 }
 
 // Stats implements [store.Log]. Bytes is the size of the open files.

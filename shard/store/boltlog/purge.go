@@ -12,7 +12,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -76,7 +76,7 @@ func rewrite(path string) error {
 	if err := os.Rename(fresh, path); err != nil {
 		return err
 	}
-	return atomicfile.SyncDir(filepath.Dir(path))
+	return disk.SyncDir(disk.OS, filepath.Dir(path))
 }
 
 // copyBuckets copies all buckets, none of which is nested. It syncs the new file once, at the end.

@@ -86,7 +86,7 @@ func Open(dir string, o Options) (store.Log, error) {
 		l.log = slog.New(slog.DiscardHandler)
 	}
 	if o.FS == nil {
-		o.FS = store.DiskFS()
+		o.FS = store.LocalDisk().Pebble
 	}
 	o.MemtableBytes = cmp.Or(o.MemtableBytes, DefaultMemtableBytes)
 	l.fs = freshFS{o.FS, new(atomic.Bool)}

@@ -4,7 +4,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/shortage"
 )
 
@@ -32,15 +32,17 @@ type File interface {
 	Close() error
 }
 
-// OSFS is the real file system.
-type OSFS struct{}
+// On adapts a file system for the log.
+func On(fsys disk.FS) FS { return diskFS{fsys} }
+
+type diskFS struct{ fsys disk.FS }
 
 // MkdirAll implements [FS].
-func (OSFS) MkdirAll(dir string) error { return os.MkdirAll(dir, 0o700) }
+func (d diskFS) MkdirAll(dir string) error { return d.fsys.MkdirAll(dir, 0o700) }
 
 // List implements [FS].
-func (OSFS) List(dir string) ([]string, error) {
-	entries, err := shortage.Retry(func() ([]os.DirEntry, error) { return os.ReadDir(dir) })
+func (d diskFS) List(dir string) ([]string, error) {
+	entries, err := shortage.Retry(func() ([]os.DirEntry, error) { return disk.ReadDir(d.fsys, dir) })
 	if err != nil {
 		return nil, err
 	}
@@ -52,32 +54,42 @@ func (OSFS) List(dir string) ([]string, error) {
 }
 
 // Create implements [FS].
-func (OSFS) Create(path string) (File, error) { return openFile(path, os.O_CREATE|os.O_TRUNC) }
+func (d diskFS) Create(path string) (File, error) { return d.openFile(path, os.O_CREATE|os.O_TRUNC) }
 
 // Open implements [FS].
-func (OSFS) Open(path string) (File, error) { return openFile(path, 0) }
+func (d diskFS) Open(path string) (File, error) { return d.openFile(path, 0) }
 
-func openFile(path string, flags int) (File, error) {
-	f, err := shortage.Retry(func() (*os.File, error) { return os.OpenFile(path, os.O_RDWR|flags, 0o600) })
+func (d diskFS) openFile(path string, flags int) (File, error) {
+	f, err := shortage.Retry(func() (disk.File, error) { return d.fsys.OpenFile(path, os.O_RDWR|flags, 0o600) })
 	if err != nil {
 		return nil, err
 	}
-	return osFile{f}, nil
+	if local, ok := f.(*os.File); ok {
+		return osFile{local}, nil
+	}
+	return plainFile{f}, nil
 }
 
 // Rename implements [FS].
-func (OSFS) Rename(from, to string) error { return os.Rename(from, to) }
+func (d diskFS) Rename(from, to string) error { return d.fsys.Rename(from, to) }
 
 // Remove implements [FS].
-func (OSFS) Remove(path string) error { return os.Remove(path) }
+func (d diskFS) Remove(path string) error { return d.fsys.Remove(path) }
 
 // SyncDir implements [FS].
-func (OSFS) SyncDir(dir string) error { return atomicfile.SyncDir(dir) }
+func (d diskFS) SyncDir(dir string) error { return disk.SyncDir(d.fsys, dir) }
 
 // osFile syncs and writes back as its system can.
 type osFile struct{ *os.File }
 
-func (f osFile) Size() (int64, error) {
+func (f osFile) Size() (int64, error) { return plainFile{f.File}.Size() }
+
+// plainFile is a file without a descriptor.
+type plainFile struct{ disk.File }
+
+func (plainFile) WriteBack(int64, int64) {}
+
+func (f plainFile) Size() (int64, error) {
 	st, err := f.Stat()
 	if err != nil {
 		return 0, err

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/uring"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
@@ -57,7 +58,7 @@ type segLog struct {
 	clean       wake.Signal // wakes the cleaner
 	growing     *spareFile  // the cleaner's own
 	lacking     bool        // the cleaner's own: it could prepare no segment
-	purging     sync.Mutex  // one Purge at a time
+	purging     wake.Mutex  // one Purge at a time
 
 	mu      sync.Mutex // guards the rest, and the fields of groups, segments and chunks
 	work    sync.Cond  // the writer waits on it
@@ -109,7 +110,7 @@ func Open(dir string, o Options) (store.Log, error) {
 	}
 	l.work.L, l.synced.L = &l.mu, &l.mu
 	if l.fs == nil {
-		l.fs = OSFS{}
+		l.fs = On(disk.OS)
 	}
 	if l.log == nil {
 		l.log = slog.New(slog.DiscardHandler)

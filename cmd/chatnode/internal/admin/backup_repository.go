@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 func identityFlag(fs *pflag.FlagSet) {
@@ -177,7 +178,7 @@ func testRestore(ctx context.Context, repo *backup.Repository, v *verifiedBackup
 	if err != nil {
 		return err
 	}
-	report, err := datadir.Check(ctx, o.DataDir, "", "")
+	report, err := datadir.Check(ctx, store.LocalDisk(), o.DataDir, "", "")
 	v.Restored, v.Uploads, v.Sound = &report, &built.Files, v.Sound && report.Sound
 	return err
 }

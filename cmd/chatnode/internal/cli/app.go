@@ -18,8 +18,6 @@ type App struct {
 	Stderr  io.Writer // logs and errors
 	Environ []string
 	Nohup   bool // SIGHUP was ignored at startup, as under nohup
-
-	OwnsProcess bool // no other App runs in this process, as several do in tests
 }
 
 // Env returns the value of an environment variable, or "" if it is not set.

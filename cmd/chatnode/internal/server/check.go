@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 func (a *app) checkCommand() *cobra.Command {
@@ -42,7 +43,7 @@ evidence, check a copy of it.`,
 				}
 				return a.compare(cmd.Context(), args, storage, asJSON)
 			}
-			report, err := datadir.Check(cmd.Context(), args[0], storage, filesDir)
+			report, err := datadir.Check(cmd.Context(), store.LocalDisk(), args[0], storage, filesDir)
 			if err != nil {
 				return err
 			}
@@ -64,7 +65,7 @@ evidence, check a copy of it.`,
 }
 
 func (a *app) compare(ctx context.Context, paths []string, storage string, asJSON bool) error {
-	c, err := datadir.Compare(ctx, paths, storage)
+	c, err := datadir.Compare(ctx, nil, paths, storage)
 	switch {
 	case err != nil:
 	case asJSON:

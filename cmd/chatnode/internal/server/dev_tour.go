@@ -14,7 +14,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/clustertime"
 )
 
 const (
@@ -31,8 +30,8 @@ const (
 // greet creates and fills the sample conversation of a dev node if it does not exist yet. The sample user who posts the
 // introduction then leaves the conversation, because a member who never reads would prevent every message from being
 // shown as read.
-func greet(ctx context.Context, base string, scheme *auth.HS256, sampleMessages bool) error {
-	guide, err := dialAs(ctx, base, scheme, devHost)
+func greet(ctx context.Context, base string, scheme *auth.HS256, now time.Time, sampleMessages bool) error {
+	guide, err := dialAs(ctx, base, scheme, now, devHost)
 	if err != nil {
 		return err
 	}
@@ -42,7 +41,7 @@ func greet(ctx context.Context, base string, scheme *auth.HS256, sampleMessages 
 		Members: []chat.Change{{User: devUser, Role: chat.Owner}, {User: devGuest, Role: chat.Writer}},
 	})
 	if err == nil && !made.Dup && sampleMessages {
-		err = tour(ctx, base, scheme, guide)
+		err = tour(ctx, base, scheme, now, guide)
 	}
 	_, left := guide.Leave(ctx, devConv)
 	switch err = cmp.Or(err, left); chat.CodeOf(err) {
@@ -52,8 +51,8 @@ func greet(ctx context.Context, base string, scheme *auth.HS256, sampleMessages 
 	return err
 }
 
-func dialAs(ctx context.Context, base string, scheme *auth.HS256, user chat.UserID) (*client.Client, error) {
-	token, err := scheme.Mint(auth.Principal{User: user}, clustertime.Now(), time.Hour)
+func dialAs(ctx context.Context, base string, scheme *auth.HS256, now time.Time, user chat.UserID) (*client.Client, error) {
+	token, err := scheme.Mint(auth.Principal{User: user}, now, time.Hour)
 	if err != nil {
 		return nil, err
 	}
@@ -61,8 +60,8 @@ func dialAs(ctx context.Context, base string, scheme *auth.HS256, user chat.User
 }
 
 // tour shows a mention, formatted text, an image, a reaction, a thread and a pinned message.
-func tour(ctx context.Context, base string, scheme *auth.HS256, guide *client.Client) error {
-	bob, err := dialAs(ctx, base, scheme, devGuest)
+func tour(ctx context.Context, base string, scheme *auth.HS256, now time.Time, guide *client.Client) error {
+	bob, err := dialAs(ctx, base, scheme, now, devGuest)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 )
@@ -30,7 +29,7 @@ func welcome(ctx context.Context, n *node.Node, sampleMessages bool) (lines stri
 	ctx, cancel := context.WithTimeout(ctx, devWait)
 	defer cancel()
 	base, scheme := n.Addresses().ClientURL(), n.Secret()
-	c := &adminclient.Client{Base: base, Token: cli.OperatorTokens(scheme, clustertime.Now)}
+	c := &adminclient.Client{Base: base, Token: cli.OperatorTokens(scheme, n.Now)}
 	for _, who := range []struct {
 		user chat.UserID
 		word string
@@ -53,5 +52,5 @@ func welcome(ctx context.Context, n *node.Node, sampleMessages bool) (lines stri
 		lines += fmt.Sprintf("  %s   %s\n", who.word, link)
 	}
 	lines += "           Open each link in a separate browser profile or private window. A link works only once.\n"
-	return lines, greet(ctx, base, scheme, sampleMessages)
+	return lines, greet(ctx, base, scheme, n.Now(), sampleMessages)
 }

@@ -31,7 +31,7 @@ the nodes.`,
 				return cli.UsageError("--peer is required: specify the peer address (HOST:PORT) of at least one node")
 			}
 			return a.serve(cmd.Context(), cfg, loaded, func(ctx context.Context, log *slog.Logger) (service, error) {
-				f, err := node.NewFrontend(ctx, cfg, node.Options{Peers: cfg.Cluster.Peers, Version: cli.CurrentBuild().Version, OwnsProcess: a.OwnsProcess}, log)
+				f, err := node.NewFrontend(ctx, cfg, node.Options{Peers: cfg.Cluster.Peers, Version: cli.CurrentBuild().Version}, log)
 				if err != nil {
 					return nil, err
 				}

@@ -107,7 +107,6 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Opt
 	how.AnyID = loaded.From("node_id") == "default"
 	how.MovedFrom, _ = cmd.Flags().GetString("moved-from") // dev has no such flag
 	how.Version = cli.CurrentBuild().Version
-	how.OwnsProcess = a.OwnsProcess
 	var waits sync.Once
 	how.Waiting = func(at node.Addresses, why string) {
 		waits.Do(func() {

@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/internal/atomicfile"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 )
@@ -189,5 +190,5 @@ func createNew(path string, fill func(io.Writer) error) error {
 	if _, err := os.Lstat(path); err == nil {
 		return humanize.New("export", chat.Exists, path+" already exists: choose another file name", nil)
 	}
-	return atomicfile.Write(path, 0o600, fill)
+	return atomicfile.Write(disk.OS, path, 0o600, fill)
 }

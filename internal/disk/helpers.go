@@ -1,0 +1,84 @@
+package disk
+
+import (
+	"bytes"
+	"crypto/rand"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/internal/shortage"
+)
+
+// Open opens a file or directory for reading.
+func Open(fsys FS, name string) (File, error) { return fsys.OpenFile(name, os.O_RDONLY, 0) }
+
+// ReadFile returns the content of a file.
+func ReadFile(fsys FS, name string) ([]byte, error) {
+	f, err := Open(fsys, name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close() //nolint:errcheck // nothing was written
+	var content bytes.Buffer
+	_, err = content.ReadFrom(f)
+	return content.Bytes(), err
+}
+
+// WriteFile creates or overwrites a file. It does not sync the file.
+func WriteFile(fsys FS, name string, content []byte, perm fs.FileMode) error {
+	f, err := fsys.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, perm)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(content)
+	return errors.Join(err, f.Close())
+}
+
+// Truncate changes the size of a file.
+func Truncate(fsys FS, name string, size int64) error {
+	f, err := fsys.OpenFile(name, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Truncate(size), f.Close())
+}
+
+// ReadDir returns the entries of a directory, sorted by name.
+func ReadDir(fsys FS, name string) ([]fs.DirEntry, error) {
+	dir, err := Open(fsys, name)
+	if err != nil {
+		return nil, err
+	}
+	defer dir.Close() //nolint:errcheck // nothing was written
+	entries, err := dir.ReadDir(-1)
+	slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
+	return entries, err
+}
+
+// CreateTemp creates a file in dir that only its owner can access. A random string replaces the "*" in pattern.
+func CreateTemp(fsys FS, dir, pattern string) (File, error) {
+	return fsys.OpenFile(filepath.Join(dir, strings.Replace(pattern, "*", rand.Text(), 1)), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+}
+
+// MkdirTemp creates a directory in [os.TempDir] that only its owner can access, and returns its path.
+func MkdirTemp(fsys FS, prefix string) (string, error) {
+	path := filepath.Join(os.TempDir(), prefix+rand.Text())
+	return path, fsys.MkdirAll(path, 0o700)
+}
+
+// SyncDir syncs a directory, so that the files created, renamed or removed in it survive a power failure.
+func SyncDir(fsys FS, name string) error {
+	if runtime.GOOS == "windows" { // Windows cannot sync a directory
+		return nil
+	}
+	dir, err := shortage.Retry(func() (File, error) { return Open(fsys, name) })
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}
