@@ -51,7 +51,7 @@ func TestJoinDoesNotFound(t *testing.T) {
 	c := valid(t)
 	c.Cluster.Replicas, c.Cluster.JoinToken = 1, strings.Repeat("j", datadir.JoinTokenMin)
 	p := datadir.Plan{Cluster: "c-0123", Groups: 1, Token: strings.Repeat("t", datadir.JoinTokenMin)}
-	if err := errors.Join(os.Mkdir(c.DataDir, 0o700), p.Write(c.DataDir)); err != nil {
+	if err := errors.Join(os.Mkdir(c.DataDir, 0o700), p.Write(disk.OS, c.DataDir)); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

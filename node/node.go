@@ -193,9 +193,8 @@ func (n *Node) start(ctx context.Context) error {
 	n.background("leadership transfer for drain", n.giveLeadershipsAway)
 	n.registerStoreMetrics()
 	if err := n.startClientServer(ctx, bound.client, n.feed, admin.Deps{
-		Clock:   n.clock,
 		Cluster: n.agent.Cluster(), Copies: n.copies, Frontends: func(context.Context) []frontends.Frontend { return n.frontends.List() },
-		Archives: n.archives, Drain: n.Drain, Resume: n.Resume,
+		Archives: n.archives, Drain: n.Drain, Resume: n.Resume, Clock: n.clock,
 	}); err != nil {
 		return err
 	}

@@ -217,7 +217,7 @@ func TestCutBootstrapGoesOn(t *testing.T) {
 				err = log.DeleteRange(1, 1)
 			}
 			if err == nil {
-				err = datadir.Plan{Cluster: n.cluster, Groups: 1, Token: strings.Repeat("t", 32)}.Write(c.DataDir)
+				err = datadir.Plan{Cluster: n.cluster, Groups: 1, Token: strings.Repeat("t", 32)}.Write(disk.OS, c.DataDir)
 			}
 			if err = errors.Join(err, n.stopParts(t.Context())); err != nil {
 				t.Fatal(err)

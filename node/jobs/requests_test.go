@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/testkit/clockstep"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -29,6 +28,7 @@ func TestForgetRequests(t *testing.T) {
 		}
 		remembered, failed := store.Len(), false
 		host := hostOf(t, map[shard.GroupID]*fsmtest.Log{1: l}, nil)
+		host.Clock = clockstep.New()
 		host.Level = func() fsm.Level { return fsm.Level5 }
 		host.Propose = func(_ shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
 			if !failed {
@@ -38,14 +38,14 @@ func TestForgetRequests(t *testing.T) {
 			}
 			_, body, _ := fsm.Split(cmd)
 			c, _ := fsm.Read[fsm.ForgetRequests](body)
-			res, err := l.Apply(clustertime.Now().UnixMilli(), c)
+			res, err := l.Apply(host.Clock.Now().UnixMilli(), c)
 			done(res[0], err)
 		}
 		for _, step := range []struct {
 			runFor, ahead time.Duration
 			want          int
 		}{{30 * time.Minute, 48 * time.Hour, remembered}, {29 * time.Minute, 0, remembered}, {25 * time.Minute, 0, before}} {
-			clockstep.Ahead(t, step.ahead)
+			clockstep.Ahead(host.Clock, step.ahead)
 			ctx, cancel := context.WithTimeout(t.Context(), step.runFor)
 			ForgetRequests{Host: host}.Run(ctx)
 			cancel()

@@ -28,16 +28,17 @@ const oneRound = retentionIntervalMax + time.Second
 type retaining struct {
 	*storetest.Replica
 	t                *testing.T
+	clock            *clustertime.Clock
 	ids              uint64
 	follows, rejects atomic.Bool
 }
 
 func newRetaining(t *testing.T) *retaining {
 	t.Helper()
-	r := &retaining{Replica: storetest.NewReplica(t, 1, conv.New()), t: t}
+	r := &retaining{Replica: storetest.NewReplica(t, 1, conv.New()), t: t, clock: clockstep.New()}
 	r.do(fsm.RaiseLevel{To: fsm.Level5})
 	host := leaderjob.Host{
-		Level: func() fsm.Level { return fsm.Level5 }, Logger: slog.New(slog.DiscardHandler),
+		Level: func() fsm.Level { return fsm.Level5 }, Logger: slog.New(slog.DiscardHandler), Clock: r.clock,
 		View: func(shard.GroupID) (fsm.View, error) { return r.View(), nil },
 		Led: func() []shard.GroupID {
 			if r.follows.Load() {
@@ -47,7 +48,7 @@ func newRetaining(t *testing.T) *retaining {
 		},
 		Propose: func(_ shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
 			if c, err := conv.Decode(cmd); err == nil && !r.rejects.Load() {
-				done(r.Apply(clustertime.Now().UnixMilli(), c))
+				done(r.Apply(r.clock.Now().UnixMilli(), c))
 				return
 			}
 			done(fsm.Result{}, errors.New("rejected"))
@@ -59,7 +60,7 @@ func newRetaining(t *testing.T) *retaining {
 	return r
 }
 
-func (r *retaining) do(c fsm.Command) { r.Must(clustertime.Now().UnixMilli(), c) }
+func (r *retaining) do(c fsm.Command) { r.Must(r.clock.Now().UnixMilli(), c) }
 
 func (r *retaining) id() chat.ClientID {
 	r.ids++
@@ -140,7 +141,7 @@ func TestRetentionIsPunctual(t *testing.T) {
 			r.wantAfter(oneRound, 2)
 		},
 		"after a clock correction": func(r *retaining) {
-			correct := clockstep.Ahead(r.t, 1000*time.Hour)
+			correct := clockstep.Ahead(r.clock, 1000*time.Hour)
 			r.create("g", time.Hour)
 			r.wantAfter(oneRound, 0)
 			correct()

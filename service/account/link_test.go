@@ -6,7 +6,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/testkit/clockstep"
 	"github.com/chatnode/chatnode/service/account"
 )
@@ -36,7 +35,9 @@ func TestCheckScheduledByAWrongClockIsDue(t *testing.T) {
 }
 
 func TestUntrustedStepSuspendsIdleSessions(t *testing.T) {
-	h := open(t, account.Open)
+	clock := clockstep.New()
+	h := open(t, account.Open, func(d *account.Deps) { d.Clock = clock })
+	h.store.SetClusterClock(clock)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -63,11 +64,11 @@ func TestUntrustedStepSuspendsIdleSessions(t *testing.T) {
 		}
 	}
 
-	correct := clockstep.Ahead(t, 730*24*time.Hour)
+	correct := clockstep.Ahead(clock, 730*24*time.Hour)
 	for u := range grants {
 		l, due, err := h.BeginCheck(t.Context(), u, time.Hour)
 		must(err)
-		if age := clustertime.Since(time.UnixMilli(l.ConfirmedMS)); due && age > time.Hour {
+		if age := clock.Since(time.UnixMilli(l.ConfirmedMS)); due && age > time.Hour {
 			t.Errorf("%s counts as unconfirmed for %v", u, age)
 		}
 		must(h.EndCheck(t.Context(), user.EndCheck{User: u, Device: l.Device, AskedMS: l.AskedMS, Refused: u == "removed"}))
@@ -75,6 +76,6 @@ func TestUntrustedStepSuspendsIdleSessions(t *testing.T) {
 	refreshAll(chat.Unavailable)
 	correct()
 	refreshAll(chat.OK)
-	clockstep.Ahead(t, 12*time.Hour) // a laptop has slept
+	clockstep.Ahead(clock, 12*time.Hour) // a laptop has slept
 	refreshAll(chat.OK)
 }

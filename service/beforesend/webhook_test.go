@@ -23,7 +23,8 @@ func newWebhook(t *testing.T, onFailure string, level fsm.Level, handler http.Ha
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	w := New(Config{URL: server.URL, Timeout: time.Minute, OnFailure: onFailure, MaxCalls: 1}, func() fsm.Level { return level }, slog.New(slog.DiscardHandler))
+	w := New(Config{URL: server.URL, Timeout: time.Minute, OnFailure: onFailure, MaxCalls: 1}, func() fsm.Level { return level }, nil, nil,
+		slog.New(slog.DiscardHandler))
 	t.Cleanup(w.Close)
 	if err := w.SetSecrets([]byte("\ufeff" + webhooksig.NewSecret() + "\r\n" + webhooksig.NewSecret())); err != nil {
 		t.Fatal(err)

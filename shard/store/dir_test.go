@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/exec"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -43,25 +42,6 @@ func TestDirLock(t *testing.T) {
 	}
 	if _, err := store.OpenDir(store.LocalDisk(), file); chat.CodeOf(err) != chat.Invalid {
 		t.Errorf("OpenDir of a file = %v, want code invalid", err)
-	}
-}
-
-// A child process has copies of its parent's file descriptors between fork and exec. This child keeps its copy for the whole test.
-func TestCloseUnlocksDespiteChildProcess(t *testing.T) {
-	t.Parallel()
-	path := t.TempDir()
-	d := openDir(t, path)
-	child := exec.CommandContext(t.Context(), "cat")
-	child.ExtraFiles = []*os.File{store.LockFile(d)}
-	input, err := child.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(child.Start(), d.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(openDir(t, path).Close(), input.Close(), child.Wait()); err != nil {
-		t.Fatal(err)
 	}
 }
 

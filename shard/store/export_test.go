@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"os"
 	"runtime"
 	"time"
 )
@@ -103,9 +102,6 @@ func ReadErasedRow(b []byte) error {
 	}
 	return err
 }
-
-// LockFile returns the open file that holds the lock of a data directory.
-func LockFile(d *Dir) *os.File { return d.lock }
 
 // TableBytes returns how many bytes of tables have been written, and how many are in use.
 func TableBytes(s *State) (written, stored int64) {

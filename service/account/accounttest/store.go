@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
@@ -29,6 +30,7 @@ const group = 1
 type Store struct {
 	m       atomic.Pointer[shard.Map]
 	now     func() time.Time
+	clock   *clustertime.Clock // stamps log entries
 	guesses account.LoginThrottle
 	people  usersearch.Directory
 	revoked account.Revocations
@@ -118,7 +120,7 @@ func (s *Store) Propose(_ string, cmd []byte, _ time.Time, done func(fsm.Result,
 		done(fsm.Result{}, errDown())
 		return
 	}
-	res, err := s.log.Apply(time.Now().UnixMilli(), c)
+	res, err := s.log.Apply(s.clock.Now().UnixMilli(), c)
 	if err != nil {
 		done(fsm.Result{}, err)
 		return
@@ -221,8 +223,11 @@ func (s *Store) Finalize(tb testing.TB) {
 	tb.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.log.Must(tb, time.Now().UnixMilli(), fsm.RaiseLevel{To: fsm.LevelMax})
+	s.log.Must(tb, s.clock.Now().UnixMilli(), fsm.RaiseLevel{To: fsm.LevelMax})
 	m := *s.Map()
 	m.Level = uint32(fsm.LevelMax)
 	s.m.Store(&m)
 }
+
+// SetClusterClock replaces the system clock as the source of the timestamps of log entries.
+func (s *Store) SetClusterClock(c *clustertime.Clock) { s.clock = c }

@@ -132,13 +132,13 @@ func TestFilesWithFutureTimestampsExpire(t *testing.T) {
 		fx, _ := withFiles(t, 3)
 		fx.must(1, fsm.RaiseLevel{To: fsm.Level5})
 		host := fx.host(1)
-		host.Level = func() fsm.Level { return fsm.Level5 }
+		host.Level, host.Clock = func() fsm.Level { return fsm.Level5 }, clockstep.New()
 		fx.background(func(ctx context.Context) { Expire(ctx, host, 3*time.Hour) })
 		for _, step := range []struct {
 			ahead time.Duration
 			want  int
 		}{{0, 0}, {48 * time.Hour, 0}, {0, 3}} {
-			clockstep.Ahead(t, step.ahead)
+			clockstep.Ahead(host.Clock, step.ahead)
 			time.Sleep(85 * time.Minute)
 			if got := fx.filesIn(rows.Expired); len(got) != step.want {
 				t.Errorf("%+v: %d files have expired", step, len(got))

@@ -76,8 +76,9 @@ func withSerialRig(t *testing.T, test func(*rig)) {
 			Cluster: "c", Epoch: 1, Level: uint32(fsm.Level3), Nodes: []shard.Node{{ID: "n", Client: "n:1", Peer: "n:2", State: shard.Active, Level: 3}},
 			Groups: []shard.Group{{ID: 0, Epoch: 1, Replicas: []shard.NodeID{"n"}}, {ID: 1, Epoch: 1, Replicas: []shard.NodeID{"n"}}},
 		}, shard.Spread(1))))
-		r.Reconciler = New(must(files.Open(r.root, files.Options{})), Deps{
-			Map: r.m.Load, Logger: slog.New(slog.DiscardHandler),
+		clock := clockstep.New()
+		r.Reconciler = New(must(files.Open(r.root, files.Options{Clock: clock})), Deps{
+			Clock: clock, Map: r.m.Load, Logger: slog.New(slog.DiscardHandler),
 			Holds: func(g shard.GroupID) bool { return g == 1 && !r.is(&r.gone) },
 			CatchUp: func(context.Context, shard.GroupID) error {
 				if r.is(&r.behind) {
@@ -284,7 +285,7 @@ func TestUnsentUploadsUnderAWrongClock(t *testing.T) {
 		withSerialRig(t, func(r *rig) {
 			r.set(&r.gone, gone)
 			r.upload("before", r.dir)
-			correct := clockstep.Ahead(r, 730*24*time.Hour)
+			correct := clockstep.Ahead(r.deps.Clock, 730*24*time.Hour)
 			r.upload("during", r.dir)
 			r.pass(2 * time.Hour)
 			correct()

@@ -143,7 +143,7 @@ func TestDeadConnectionIsReplaced(t *testing.T) {
 		newest.Store(&lossy{Conn: c})
 		return newest.Load(), err
 	}
-	hook, to := Hook{trust(t, g, s.Server)}, s.Hook("bot", "0123456789abcdef")
+	hook, to := Hook{Client: trust(t, g, s.Server)}, s.Hook("bot", "0123456789abcdef")
 	hook.Client.Transport.(*transport).direct.HTTP2.SendPingTimeout /= 10
 	hook.Post(t.Context(), &to, nil)
 	newest.Load().dead.Store(true)
