@@ -142,7 +142,7 @@ func (w *waitingRoom) serveInit(rw http.ResponseWriter, r *http.Request) {
 }
 
 func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, error) {
-	p, err := auth.NewVerifier(w.own, time.Now, w.n.log).Verify(token)
+	p, err := auth.NewVerifier(w.own, w.n.clock.Now, w.n.log).Verify(token)
 	switch {
 	case err != nil:
 		return Initialized{}, err
