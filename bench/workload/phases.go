@@ -203,12 +203,14 @@ func (l *Workload) Close() {
 // Judge checks the history. Without final reads, it checks only the rules that need no final logs. hashes may be nil. budget and page
 // are passed to [check.Porcupine].
 func (l *Workload) Judge(h *check.History, hashes []check.Hashes, budget time.Duration, page func(string, porcupine.LinearizationInfo)) *check.Report {
-	rep := new(check.Report)
+	var rep *check.Report
 	if l.HasFinalReads() {
 		rep = check.Sweep(h, l.finals, hashes)
 		check.Files(rep, l.files, l.c.Replicas)
 		check.Bans(rep, l.banRun)
 		check.Porcupine(h, l.finals, budget, rep, page)
+	} else {
+		rep = check.Observed(h)
 	}
 	check.Clocks(rep, h, l.clockRun())
 	return rep

@@ -34,7 +34,8 @@
 //	    entry expires before its retention period ends, and no valid token is rejected. [Clocks] checks it.
 //
 // [Sweep] runs these checks. [Porcupine] cross-checks a bounded sample with a general linearizability checker, using
-// only sequence numbers that appeared in responses.
+// only sequence numbers that appeared in responses. If the final logs cannot be read, [Observed] compares the responses
+// with each other, and reports two different entries with one sequence number under the name fork.
 //
 // An operation with an unknown outcome may have taken effect at any time after its call, or not at all. If its entry is
 // in the log, the entry must satisfy the same rules as any other.

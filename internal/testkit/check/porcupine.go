@@ -23,6 +23,10 @@ type in struct {
 	from     uint64
 	limit    uint64
 	repeated bool // more than one call used this id, so the log is searched for it
+
+	// The search order, which [order] sets. A read has turn n if it is the n-th of the reads of one head, and 0 if it shows no head. An
+	// append comes after all reads of the previous head.
+	turn, after int
 }
 
 type out struct {
@@ -31,7 +35,13 @@ type out struct {
 	entries []Seen
 }
 
-// node is a log as an immutable list, newest first: a state of the model.
+// state is a state of the model.
+type state struct {
+	log   *node
+	turns int // reads of the log's head that have had their turn
+}
+
+// node is a log as an immutable list, newest first.
 type node struct {
 	id   string
 	sum  Sum
@@ -47,45 +57,76 @@ func (n *node) head() uint64 {
 	return n.seq
 }
 
+func (n *node) digest() uint64 {
+	if n == nil {
+		return 0
+	}
+	return n.hash
+}
+
 func push(n *node, id string, sum Sum) *node {
 	seq := n.head() + 1
-	var before uint64
-	if n != nil {
-		before = n.hash
-	}
-	return &node{id, sum, seq, uint64(SumOf(fmt.Sprint(before, seq, id, uint64(sum)))), n}
+	return &node{id, sum, seq, uint64(SumOf(fmt.Sprint(n.digest(), seq, id, uint64(sum)))), n}
 }
 
 // model is a sequential conversation log. An append returns the next sequence number, or the original number for a duplicate
 // ID. A read returns a range of the current log.
 func model() porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return (*node)(nil) },
-		Step: func(st, i, o any) (bool, any) {
-			s, i2, o2 := st.(*node), i.(in), o.(out)
-			if !i2.write {
-				return readFits(s, i2, o2), s
-			}
-			if i2.repeated {
-				for p := s; p != nil; p = p.prev {
-					if p.id == i2.id {
-						return o2.seq == 0 || o2.seq == p.seq, s
-					}
-				}
-			}
-			return o2.seq == 0 || o2.seq == s.head()+1, push(s, i2.id, i2.sum)
-		},
+		Init: func() any { return state{} },
+		Step: func(s, i, o any) (bool, any) { return s.(state).step(i.(in), o.(out)) },
 		Equal: func(a, b any) bool {
-			x, y := a.(*node), b.(*node)
-			return x == y || x != nil && y != nil && x.hash == y.hash && x.seq == y.seq
+			x, y := a.(state), b.(state)
+			return x.turns == y.turns && x.log.head() == y.log.head() && x.log.digest() == y.log.digest()
 		},
-		Hash: func(a any) uint64 {
-			if n := a.(*node); n != nil {
-				return n.hash
-			}
-			return 0
-		},
+		Hash:              func(s any) uint64 { return s.(state).log.digest() },
 		DescribeOperation: describe,
+	}
+}
+
+func (s state) step(i in, o out) (ok bool, next state) {
+	switch {
+	case !i.write && i.turn == 0:
+		return readFits(s.log, i, o), s
+	case !i.write:
+		return i.turn == s.turns+1 && readFits(s.log, i, o), state{s.log, i.turn}
+	case i.repeated:
+		for p := s.log; p != nil; p = p.prev {
+			if p.id == i.id {
+				return o.seq == 0 || o.seq == p.seq, s
+			}
+		}
+	}
+	if s.turns < i.after || o.seq != 0 && o.seq != s.log.head()+1 {
+		return false, s
+	}
+	return true, state{log: push(s.log, i.id, i.sum)}
+}
+
+// order restricts the search to one order of the reads that show the same head. ops must be sorted by their calls.
+//
+// Every linearization has these reads between the append of that head and the next append. They do not change the log, so sorting that
+// stretch by call times gives another linearization, and the restriction changes no verdict. Without it, the search tries every subset of
+// the reads that an outage keeps open.
+func order(ops []porcupine.Operation) {
+	reads := map[uint64]int{} // by head
+	for k := range ops {
+		i, o := ops[k].Input.(in), ops[k].Output.(out)
+		head := o.head
+		if n := uint64(len(o.entries)); head == 0 && n > 0 && (i.from == 0 || n < i.limit) { // the page reaches the head
+			head = o.entries[n-1].Seq
+		}
+		if head > 0 {
+			reads[head]++
+			i.turn = reads[head]
+			ops[k].Input = i
+		}
+	}
+	for k := range ops {
+		if i := ops[k].Input.(in); i.write {
+			i.after = reads[ops[k].Output.(out).seq-1]
+			ops[k].Input = i
+		}
 	}
 }
 
@@ -174,6 +215,7 @@ func sample(h *History, f Final, most int) []porcupine.Operation {
 		res = append(res, porcupine.Operation{ClientId: n, Call: op.Call, Return: ret,
 			Input: in{write: true, conv: op.Conv, id: k, sum: c.sumOf(c.byID[k], op.Sum), repeated: uses[k] > 1}, Output: o})
 	}
+	order(res)
 	return res
 }
 
@@ -211,8 +253,7 @@ func rising(facts []fact, cut int64) []fact {
 }
 
 // narrow shortens an operation to the time when seq was confirmed, if it can have taken effect by then. An append has taken
-// effect once its seq is seen, and a read of a head before the next seq is seen. This excludes no valid order. Without it, the
-// search would try every subset of the operations that stay open during an outage.
+// effect once its seq is seen, and a read of a head before the next seq is seen. This excludes no valid order.
 func narrow(steps []fact, op *Op, seq uint64) int64 {
 	if seen, ok := firstSight(steps, seq); ok && seen > op.Call {
 		return min(op.Return, seen)
@@ -243,13 +284,13 @@ func Porcupine(h *History, finals []Final, budget time.Duration, rep *Report, pa
 		}
 		ops := sample(h, f, SampleOpsMax)
 		res, info := porcupine.CheckOperationsVerbose(model(), ops, left)
-		switch res {
-		case porcupine.Ok:
-			rep.Sampled += len(ops)
-		case porcupine.Unknown:
+		if res == porcupine.Unknown {
 			rep.Undecided++
-		case porcupine.Illegal:
-			rep.Sampled += len(ops)
+			continue
+		}
+		rep.Decided++
+		rep.Sampled += len(ops)
+		if res == porcupine.Illegal {
 			rep.add(NonLin, f.Conv, "the conversation's %d operations are not linearizable", len(ops))
 			if page != nil {
 				page(f.Conv, info)

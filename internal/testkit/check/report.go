@@ -79,6 +79,7 @@ type Report struct {
 	Logs       int `json:"replica_logs"`
 	Hashes     int `json:"state_hashes"`
 	Sampled    int `json:"porcupine_ops"`
+	Decided    int `json:"porcupine_decided"`   // conversations that the search accepted or rejected
 	Undecided  int `json:"porcupine_undecided"` // conversations that the search did not finish
 }
 
@@ -103,9 +104,10 @@ func (r *Report) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d conversations, %d entries on %d replica logs, %d operations "+
 		"(%d acknowledged, %d unknown, %d refused, %d reads, %d stale reads, %d feeds, %d marks, %d accounts), %d bans, "+
-		"%d erased texts, %d files, %d downloads, %d deliveries, %d skips, %d state hashes, %d operations by porcupine (%d conversations undecided)",
+		"%d erased texts, %d files, %d downloads, %d deliveries, %d skips, %d state hashes, %d operations by porcupine "+
+		"(%d conversations decided, %d undecided)",
 		r.Convs, r.Entries, r.Logs, r.Ops, r.Acked, r.Unknown, r.Refused, r.Reads, r.StaleReads, r.Feeds,
-		r.Marks, r.Accounts, r.Bans, r.Erased, r.Files, r.Downloads, r.Deliveries, r.Skips, r.Hashes, r.Sampled, r.Undecided)
+		r.Marks, r.Accounts, r.Bans, r.Erased, r.Files, r.Downloads, r.Deliveries, r.Skips, r.Hashes, r.Sampled, r.Decided, r.Undecided)
 	rules := make([]string, 0, len(r.Counts))
 	for rule, n := range r.Counts {
 		rules = append(rules, fmt.Sprintf("%s ×%d", rule, n))
