@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/internal/testkit/fault"
@@ -33,6 +34,8 @@ type cluster struct {
 	keys    launch.Keys
 	nextID  int
 	groups  int // of conversations, as of the heal
+
+	finalized atomic.Bool // the feature level may have been raised, so the old binary must not return
 }
 
 // newCluster prepares the places. Close takes them back, also after an error.
@@ -92,7 +95,13 @@ func (c *cluster) equip(n *node, want needs) error {
 			return err
 		}
 	}
+	n.old.Store(c.cfg.OldBinary != "" && n != c.spare)
 	var err error
+	if c.cfg.MemoryMiB > 0 {
+		if n.cgroup, err = launch.NewMemoryCgroup(c.cfg.MemoryMiB); err != nil {
+			return err
+		}
+	}
 	switch {
 	case want.disks:
 		n.disk, err = disk.New(filepath.Join(c.cfg.Dir, fmt.Sprintf("disk%d", n.place)), n.base, diskBytes)
@@ -174,6 +183,9 @@ func (c *cluster) close() error {
 		if n.files != nil {
 			errs = append(errs, n.files.Close())
 		}
+		if n.cgroup != "" {
+			errs = append(errs, os.Remove(n.cgroup))
+		}
 		if n.disk != nil {
 			errs = append(errs, n.disk.Close())
 		}
@@ -191,7 +203,10 @@ func missing(cfg Config) string {
 	for _, m := range []struct {
 		wanted bool
 		means  fault.Means
-	}{{want.network, fault.Network}, {want.delays, fault.Delays}, {want.disks, fault.Disks}, {want.files, fault.Files}, {want.clock, fault.Clocks}} {
+	}{
+		{want.network, fault.Network}, {want.delays, fault.Delays}, {want.disks, fault.Disks}, {want.files, fault.Files}, {want.clock, fault.Clocks},
+		{cfg.MemoryMiB > 0, fault.Means{Root: true}},
+	} {
 		if m.wanted {
 			if l := fault.Need(m.means); l != "" {
 				lacks = append(lacks, l)

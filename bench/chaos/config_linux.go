@@ -15,6 +15,11 @@ type Config struct {
 	Dir    string // takes history, logs and data; made by the run, must not be there
 	Seed   uint64
 
+	OldBinary string // if set, the release that the cluster starts with
+
+	MemoryMiB   int // limit of each node and front-end; 0 for none
+	Descriptors int // their limit on open files; 0 for the inherited limit
+
 	Nodes     int
 	Groups    int
 	Frontends int      // that clients connect to; with 0 they connect to the nodes, unless a fault needs front-ends
@@ -63,6 +68,8 @@ func (c Config) Validate() error {
 	errs.Within("conversations", c.Conversations, 1, 200)
 	errs.Within("guests", c.Guests, 0, 20)
 	errs.Within("text_bytes_max", c.TextBytesMax, 1, 64<<10)
+	errs.Within("memory_mib", c.MemoryMiB, 0, 1<<20)
+	errs.Within("descriptors", c.Descriptors, 0, 1<<20)
 	if c.Binary == "" || c.Dir == "" {
 		errs.Addf("binary and dir are both required")
 	}
@@ -77,6 +84,10 @@ func (c Config) Validate() error {
 		switch {
 		case !ok:
 			errs.Addf("faults: %q is not one of %v", name, Names())
+		case f.needs.releases && c.OldBinary == "":
+			errs.Addf("faults: %s needs two releases; pass the older one as --old-binary", name)
+		case name == "clock-restart" && c.limited(): // the shell that applies them would get the wrong clock instead of the node
+			errs.Addf("faults: %s cannot be combined with memory or descriptor limits; use the fault clock", name)
 		case f.needs.zones && c.Nodes < 3:
 			errs.Addf("faults: %s needs three zones; use at least 3 nodes", name)
 		case f.needs.clock && c.Nodes < 3:
@@ -100,21 +111,27 @@ func (c Config) needs() needs {
 		n.clock = n.clock || f.needs.clock
 		n.frontends = n.frontends || f.needs.frontends
 		n.zones = n.zones || f.needs.zones
+		n.scrub = n.scrub || f.needs.scrub
 		n.moves = n.moves || f.needs.moves
 	}
 	return n
 }
 
-// workload returns the configuration of the clients.
-func (c Config) workload() workload.Config {
-	w := workload.DefaultConfig()
+// workload returns the configuration of the clients, and the features that it omits because the cluster's feature level is too low.
+func (c Config) workload(level int) (w workload.Config, omitted []workload.Feature) {
+	w = workload.DefaultConfig()
 	w.Seed, w.Load, w.Liveness, w.EraseWithin, w.Logger = c.Seed, c.Load, c.Liveness, eraseWithin, c.Logger
 	w.Clients, w.Conversations, w.Guests, w.Rate, w.TextBytesMax = c.Clients, c.Conversations, c.Guests, c.Rate, c.TextBytesMax
 	w.SlotMoves, w.Keyless = c.needs().moves, onlyBetweenNodes(c.Faults)
 	if !c.Changes {
 		w.Features = without(w.Features, workload.Changes)
 	}
-	return w
+	for _, f := range w.Features {
+		if f.Level() > level {
+			w.Features, omitted = without(w.Features, f), append(omitted, f)
+		}
+	}
+	return w, omitted
 }
 
 // onlyBetweenNodes reports whether the faults can delay a request only after a node has received it. Only then does a client need no

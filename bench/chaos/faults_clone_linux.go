@@ -62,6 +62,8 @@ func (x *env) withImage(n, at *node, fn func(copied *node) error) error {
 	}
 	base := filepath.Join(x.cfg.Dir, fmt.Sprintf("image-%d-%x", n.place, x.rnd.Uint32()))
 	copied := &node{place: at.place, c: x.c, host: at.host, base: base, log: base + ".log", client: at.client, peer: at.peer, id: n.ID()}
+	copied.cgroup = at.cgroup
+	copied.old.Store(n.old.Load())
 	defer os.RemoveAll(base) //nolint:errcheck // the run's directory is removed as a whole
 	x.note("copy the data of %s", n.ID())
 	if err := p.Pause(); err != nil {

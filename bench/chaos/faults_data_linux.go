@@ -102,41 +102,6 @@ func wipe(x *env, n *node) error {
 	return x.replace(n)
 }
 
-// corrupt: a node whose files are damaged serves what is right, or nothing.
-func corrupt(x *env, n *node) error {
-	x.note("stop %s to damage its files", n.ID())
-	n.kill()
-	files, err := atrest.Files(n.data(), 512, "*.sst", "*.seg", "*.log", "*.db", "*.wal")
-	if err != nil {
-		return err
-	}
-	flips := 0
-	for range min(1+x.rnd.IntN(3), len(files)) {
-		said, err := atrest.Flip(x.rnd, files[x.rnd.IntN(len(files))], 0, 1)
-		if err != nil {
-			continue // an empty file
-		}
-		flips++
-		x.note("%s: %s", n.ID(), said)
-	}
-	if flips == 0 {
-		if err := x.restart(n); err != nil {
-			return err
-		}
-		return errIdle
-	}
-	n.mayEnd("corrupt files")
-	err = n.start(x.ctx, false, "")
-	x.note("%s with corrupt files: %v", n.ID(), err)
-	if err == nil {
-		x.hold(2*time.Second, 5*time.Second)
-	}
-	// Damaged data is given up, whether it was met yet or not: what was not
-	// read would be found by the last check of the run.
-	n.kill()
-	return x.replace(n)
-}
-
 // refuseMax is how long a node may run before it finds that a log of its is
 // older than its promises.
 const refuseMax = 15 * time.Second

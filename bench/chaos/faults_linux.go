@@ -10,6 +10,8 @@ type needs struct {
 	frontends bool // that clients connect to
 	moves     bool // of slots, which have to end after the heal
 	zones     bool // the nodes are in three zones, and no other fault is active
+	scrub     bool // the nodes verify their tables every few seconds
+	releases  bool // an old and a new binary
 	whole     bool // all other nodes keep their data: two that lose theirs are a lost majority
 	alone     bool // no other fault at the same time, which could hide the original of a copy from its peers
 }
@@ -44,6 +46,7 @@ func find(name string) (Fault, bool) {
 func Faults() []Fault {
 	network, delays, disks, files := needs{network: true}, needs{network: true, delays: true}, needs{disks: true}, needs{files: true}
 	whole, frontends, moves, alone := needs{whole: true}, needs{frontends: true}, needs{moves: true}, needs{whole: true, alone: true}
+	repair, releases := needs{whole: true, scrub: true}, needs{releases: true}
 	onNode, onLeader, onFront, onClock := on((*env).any), on((*env).leader), on((*env).front), on((*env).timekeeper)
 	return []Fault{
 		{"kill", "kill one node (SIGKILL) and restart it within 3 s", needs{}, onNode(kill)},
@@ -57,14 +60,18 @@ func Faults() []Fault {
 		{"pause-leader", "suspend the leader of a Raft group", needs{}, onLeader(pause)},
 		{"transfer", "transfer the leadership of Raft groups between nodes", needs{}, transfer},
 		{"membership", "add a fourth node under load, then remove it", needs{}, membership},
+		{"upgrade", "restart one or two nodes or front-ends with the new release", releases, upgrade},
+		{"downgrade", "restart one node or front-end with the old release, unless the upgrade is finalized", releases, downgrade},
+		{"finalize", "in the second half of the load, upgrade all remaining processes and raise the feature level", releases, finalize},
+		{"descriptors", "lower one node's limit on open files for 1 to 5 s, below the number that it has open", needs{}, onNode(lackDescriptors)},
 		{"move", "move the slots of conversations to other Raft groups", moves, moveSlots},
 		{"move-kill", "kill the leader of the source, target or meta group during a slot move", moves, moveKill},
 		{"move-cancel", "pause or cancel a slot move at a random step", moves, moveCancel},
 		{"hot-slot", "isolate a conversation's slot in its own Raft group, then rebalance", moves, hotSlot},
 		{"add-groups", "add Raft groups, which receive their slots during the next faults", moves, addGroups},
 		{"wipe", "delete a node's data directory, check that it cannot rejoin, and replace it", whole, onNode(wipe)},
-		{"corrupt", "flip bits in the files of a stopped node", whole, onNode(corrupt)},
-		{"rot", "flip a bit in a file of a running node, which must repair itself", whole, onNode(rot)},
+		{"corrupt", "flip bits in the files of a killed node, which must repair itself", repair, onNode(corrupt)},
+		{"rot", "flip a bit in a file of a running node, which must repair itself", repair, onNode(rot)},
 		{"rollback", "replace a node's log with an older copy", whole, onNode(rollback)},
 		{"clone", "start a copy of a running node at another address, which must stop", alone, onNode(clone)},
 		{"old-image", "start a node from an earlier image of its disk, which must stop", alone, onNode(oldImage)},

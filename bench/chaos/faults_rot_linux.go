@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/testkit/fault/atrest"
@@ -14,8 +16,7 @@ import (
 )
 
 const (
-	scrubEvery = 2 * time.Second // of the nodes in runs with rot
-	startsMax  = 3               // that a node may need: one finds the damage, one discards it, one serves
+	scrubEvery = 2 * time.Second // of the nodes in runs with rot or corrupt
 	tables     = "state/*.sst"
 )
 
@@ -28,10 +29,8 @@ func storedKinds() []string {
 	}
 }
 
-// rot flips a bit in a file of a running node. Unlike in the corrupt fault, the node is not replaced. It is only restarted, as
-// a supervisor would, and must be intact by the final check.
-func rot(x *env, n *node) error {
-	kinds := storedKinds()
+// flip flips a bit in a random file of one of the kinds, and returns its path. It returns "" if no such file contains data.
+func (x *env) flip(n *node, kinds []string) string {
 	x.rnd.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
 	for _, kind := range kinds {
 		files, _ := filepath.Glob(filepath.Join(n.data(), kind)) // the patterns are valid
@@ -39,29 +38,63 @@ func rot(x *env, n *node) error {
 			continue
 		}
 		file := files[x.rnd.IntN(len(files))]
-		n.mayEnd("rot")
 		// Avoid the end of the file: corruption of a log's last record is indistinguishable from a write torn by a crash.
 		said, err := atrest.Flip(x.rnd, file, 0, 0.9)
 		if err != nil {
 			continue // empty, or removed meanwhile
 		}
-		x.note("%s runs: %s", n.ID(), said)
-		return x.awaitRepair(n, file, kind == tables)
+		x.note("%s: %s: %s", x.name, n.ID(), said)
+		return file
 	}
-	n.mayEnd("")
-	return errIdle
+	return ""
 }
 
-// awaitRepair waits until a corrupt table is gone. Other files are read only at startup, so for those it restarts the node.
-func (x *env) awaitRepair(n *node, file string, table bool) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(x.ctx), repairMax)
-	defer cancel()
-	if !table {
+func (n *node) isTable(file string) bool {
+	match, _ := filepath.Match(tables, strings.TrimPrefix(file, n.data()+"/")) // the pattern is valid
+	return match
+}
+
+// rot flips a bit in a file of a running node.
+func rot(x *env, n *node) error {
+	n.mayEnd("rot")
+	file := x.flip(n, storedKinds())
+	if file == "" {
+		n.mayEnd("")
+		return errIdle
+	}
+	if !n.isTable(file) { // other files are read only at startup
 		x.hold(time.Second, 2*time.Second)
 		n.kill()
 	}
-	starts := 0
-	err := launch.Until(ctx, "repair of "+file, func() error {
+	return x.awaitRepair(n, file)
+}
+
+// corrupt flips bits in up to three files of a killed node. It spares the files that the repair of the others depends on: the
+// copy of the identity, and the placement map and the certificate with which the node reaches its peers. Only rot corrupts those.
+func corrupt(x *env, n *node) error {
+	x.note("kill -9 %s to damage its files", n.ID())
+	n.kill()
+	kinds := slices.DeleteFunc(storedKinds(), func(kind string) bool { return kind == "identity.copy" || kind == "map" || kind == "peer.pem" })
+	var files []string
+	for range 1 + x.rnd.IntN(3) {
+		if file := x.flip(n, kinds); file != "" {
+			files = append(files, file)
+		}
+	}
+	if len(files) == 0 {
+		return fmt.Errorf("%s has no stored data", n.ID())
+	}
+	n.mayEnd("corrupt files")
+	return x.awaitRepair(n, files...)
+}
+
+// awaitRepair waits until the node runs, the corrupt tables are gone, and every Raft group has all its voters. The node is not
+// replaced. It is only restarted, as a supervisor would, and must be intact by the final check.
+func (x *env) awaitRepair(n *node, files ...string) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(x.ctx), repairMax)
+	defer cancel()
+	starts, startsMax := 0, 2*len(files)+1 // for each file, one start finds the damage and one discards it
+	err := launch.Until(ctx, "repair of "+strings.Join(files, ", "), func() error {
 		if n.process() == nil {
 			if starts++; starts > startsMax {
 				cancel()
@@ -72,8 +105,10 @@ func (x *env) awaitRepair(n *node, file string, table bool) error {
 				return err
 			}
 		}
-		if _, err := os.Stat(file); table && !errors.Is(err, fs.ErrNotExist) {
-			return errors.New("the table is still there")
+		for _, file := range files {
+			if _, err := os.Stat(file); n.isTable(file) && !errors.Is(err, fs.ErrNotExist) {
+				return fmt.Errorf("the table %s is still there", file)
+			}
 		}
 		return nil
 	})

@@ -51,7 +51,7 @@ func (s *schedule) draw(others []string) (name string, ok bool) {
 func clash(a, b string) bool {
 	one, _ := find(a)
 	other, _ := find(b)
-	return one.needs.whole && other.needs.whole || one.needs.clock && other.needs.clock ||
+	return one.needs.whole && other.needs.whole || one.needs.clock && other.needs.clock || one.needs.releases && other.needs.releases ||
 		one.needs.zones || other.needs.zones || one.needs.alone || other.needs.alone
 }
 

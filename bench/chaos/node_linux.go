@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/testkit/fault/disk"
@@ -39,6 +40,9 @@ type node struct {
 	log    string
 	client string
 	peer   string
+	cgroup string // empty without a memory limit
+
+	old atomic.Bool // the next start uses the old binary
 
 	frontend    bool
 	clockOffset time.Duration // of the next start; belongs to the fault that has reserved the node
@@ -109,7 +113,11 @@ func (n *node) start(ctx context.Context, bootstrap bool, join string) error {
 			"CHATNODE_STORAGE_RESERVE_BYTES=8388608", "CHATNODE_AUTH_REGISTRATION=open", "CHATNODE_STORAGE_ERASE_WITHIN=" + eraseWithin.String(),
 		}, n.c.cfg.NodeEnv),
 	}
-	if slices.Contains(n.c.cfg.Faults, "rot") {
+	if n.old.Load() {
+		p.Path = n.c.cfg.OldBinary
+	}
+	n.limit(p)
+	if n.c.cfg.needs().scrub {
 		p.Env = append(p.Env, "CHATNODE_STORAGE_SCRUB_EVERY="+scrubEvery.String())
 	}
 	if err := p.Start(); err != nil {

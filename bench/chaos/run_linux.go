@@ -47,6 +47,11 @@ type Result struct {
 	Unfinished string         `json:"unfinished,omitempty"` // why the run could not be judged
 
 	Changes *consumer.Stats `json:"changes,omitempty"`
+
+	// The cluster's feature level at the start and at the end, and the parts of the workload that the first does not support.
+	Level      int                `json:"level,omitempty"`
+	FinalLevel int                `json:"final_level,omitempty"`
+	Omitted    []workload.Feature `json:"omitted,omitempty"`
 }
 
 // ErrMeans says that the machine lacks what a chosen fault needs.
@@ -132,8 +137,13 @@ func (r *running) run(ctx context.Context) error {
 	if err := r.c.start(setup); err != nil {
 		return fmt.Errorf("start: %w", err)
 	}
-	var err error
-	if r.l, err = workload.Start(setup, r.cfg.workload(), r.c.forWorkload(), r.rec); err != nil {
+	status, err := r.c.Status(setup)
+	if err != nil {
+		return fmt.Errorf("read the feature level: %w", err)
+	}
+	load, omitted := r.cfg.workload(status.Level)
+	r.res.Level, r.res.Omitted = status.Level, omitted
+	if r.l, err = workload.Start(setup, load, r.c.forWorkload(), r.rec); err != nil {
 		return fmt.Errorf("set up the load: %w", err)
 	}
 	r.c.HTTP = r.l.Operator.HTTP // so that a rejected admin token is a violation, too
@@ -178,8 +188,11 @@ func (r *running) phases(ctx context.Context) error {
 	healed := time.Now()
 	r.report(r.l.Settle(ctx))
 	r.res.SettledS = time.Since(healed).Seconds()
-	if s, err := r.c.Status(ctx); err == nil && r.cfg.needs().moves {
-		r.c.groups = len(s.Groups) - 1
+	if s, err := r.c.Status(ctx); err == nil {
+		r.res.FinalLevel = s.Level
+		if r.cfg.needs().moves {
+			r.c.groups = len(s.Groups) - 1
+		}
 	}
 	r.m.note("final reads")
 	r.report(r.l.FinalReads(ctx, len(r.m.failures()) == 0))
@@ -250,6 +263,15 @@ func replay(cfg Config) string {
 		quoted(cfg.Binary), cfg.Seed, faults, cfg.Load, cfg.Calm, cfg.Liveness, cfg.Clients, cfg.Guests, cfg.Conversations, cfg.Nodes, cfg.Groups, cfg.Rate)}
 	if cfg.Frontends > 0 {
 		words = append(words, fmt.Sprintf("--frontends %d", cfg.Frontends))
+	}
+	if cfg.OldBinary != "" {
+		words = append(words, "--old-binary", quoted(cfg.OldBinary))
+	}
+	if cfg.MemoryMiB > 0 {
+		words = append(words, fmt.Sprintf("--memory-mib %d", cfg.MemoryMiB))
+	}
+	if cfg.Descriptors > 0 {
+		words = append(words, fmt.Sprintf("--descriptors %d", cfg.Descriptors))
 	}
 	if !cfg.Changes {
 		words = append(words, "--changes=false")

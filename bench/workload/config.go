@@ -36,6 +36,22 @@ func Features() []Feature {
 	return []Feature{Accounts, Amend, Bans, Changes, Erasure, Feeds, Files, Guests, Joiners, Pairs, Retention, Search, StaleReads, Subscriptions}
 }
 
+// Level returns the lowest feature level at which a cluster supports every request of the feature.
+func (f Feature) Level() int {
+	switch f {
+	case Amend, Erasure, Pairs: // several reactions per user, and protection against late requests
+		return 5
+	case Bans, Changes:
+		return 4
+	case Files:
+		return 3
+	case Accounts, Feeds, Joiners, Retention, Search:
+		return 2
+	default:
+		return 1
+	}
+}
+
 // Config describes a workload. Start from [DefaultConfig].
 type Config struct {
 	Seed     uint64

@@ -58,9 +58,6 @@ func (l *Workload) newSharers(ctx context.Context) (err error) {
 		if s.cl, err = l.connect(ctx, fmt.Sprintf("s%d", i), device, from(i, l.c.addresses()), patient); err != nil {
 			return err
 		}
-		if !s.cl.KeepsFiles() { // a released binary
-			return nil
-		}
 		if s.visitor, err = l.connect(ctx, fmt.Sprintf("v%d", i), device, from(i+1, l.c.addresses()), patient); err != nil {
 			return err
 		}

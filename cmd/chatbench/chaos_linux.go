@@ -44,8 +44,9 @@ interrupted or could not start. For a failed or inconclusive run, chaos keeps th
 data, and prints the command that replays the run.
 
 --faults accepts a comma-separated list of fault names (see --list) and fault groups. The groups are
-process, network, delay, front, disk, file, data, zone, slots, clock and all. Disk faults and file faults
-need separate runs, so all omits the group file. Network and disk faults require root.`,
+process, network, delay, front, disk, file, data, zone, slots, clock, release and all. The group all
+omits the group file, which cannot be combined with disk faults, and the group release, which needs
+--old-binary. Network and disk faults and --memory-mib require root.`,
 		Example: "  chatbench chaos --faults kill-leader,pause --runs 3",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -74,6 +75,9 @@ need separate runs, so all omits the group file. Network and disk faults require
 	}
 	fl := cmd.Flags()
 	fl.StringVar(&cfg.Binary, "binary", "", "path of the chatnode binary (default: next to chatbench, or in PATH)")
+	fl.StringVar(&cfg.OldBinary, "old-binary", "", "path of an older chatnode release to start the cluster with, for the fault group release")
+	flag(fl, &cfg.MemoryMiB, "memory-mib", "memory limit of each node and front-end in MiB, enforced by a cgroup (default: none)")
+	flag(fl, &cfg.Descriptors, "descriptors", "limit on the open files of each node and front-end (default: inherited)")
 	fl.StringVar(&f.dir, "dir", "", "directory for the data of the runs (default: a temporary directory)")
 	fl.Uint64Var(&cfg.Seed, "seed", 1, "random seed of the first run; each later run adds 1")
 	fl.IntVar(&f.runs, "runs", 1, "number of runs")
@@ -119,6 +123,7 @@ var faultGroups = map[string][]string{
 	"data":    {"membership", "wipe", "corrupt", "rollback", "clone", "old-image"},
 	"slots":   {"move", "move-kill", "move-cancel", "hot-slot", "add-groups"},
 	"clock":   {"clock"},
+	"release": {"upgrade", "downgrade", "finalize"},
 }
 
 func chaosFaults(list string) []string {
@@ -127,7 +132,8 @@ func chaosFaults(list string) []string {
 		switch group, ok := faultGroups[name]; {
 		case name == "none" || name == "":
 		case name == "all":
-			res = append(res, slices.DeleteFunc(chaos.Names(), func(f string) bool { return slices.Contains(faultGroups["file"], f) })...)
+			omitted := slices.Concat(faultGroups["file"], faultGroups["release"])
+			res = append(res, slices.DeleteFunc(chaos.Names(), func(f string) bool { return slices.Contains(omitted, f) })...)
 		case ok:
 			res = append(res, group...)
 		default:
@@ -233,6 +239,14 @@ func tellRun(w io.Writer, res chaos.Result) error {
 		res.Seed, verdict, faults, res.LoadS, res.SettledS, res.ReadMaxS)
 	for _, text := range res.Failures {
 		_, err2 := fmt.Fprintf(w, "  %s\n", text)
+		err = errors.Join(err, err2)
+	}
+	if res.FinalLevel > res.Level {
+		_, err2 := fmt.Fprintf(w, "  the feature level was raised from %d to %d\n", res.Level, res.FinalLevel)
+		err = errors.Join(err, err2)
+	}
+	if len(res.Omitted) > 0 {
+		_, err2 := fmt.Fprintf(w, "  not tested, because the cluster started at feature level %d: %v\n", res.Level, res.Omitted)
 		err = errors.Join(err, err2)
 	}
 	if c := res.Changes; c != nil {

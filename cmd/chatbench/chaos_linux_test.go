@@ -19,7 +19,7 @@ import (
 )
 
 func TestAllFaultsCanRunTogether(t *testing.T) {
-	if all := chaosFaults("all"); !slices.Contains(all, "power") || slices.Contains(all, "fsync") {
+	if all := chaosFaults("all"); !slices.Contains(all, "power") || slices.Contains(all, "fsync") || slices.Contains(all, "upgrade") {
 		t.Errorf("a run can have disk faults or file faults, but all is %q", all)
 	}
 }
@@ -29,7 +29,8 @@ func TestAllFaultsCanRunTogether(t *testing.T) {
 func TestReplayIsWhole(t *testing.T) {
 	for _, given := range []string{
 		"--binary /a/chatnode --seed 7 --faults kill,pause --load 42s --calm 750ms --liveness 33s" +
-			" --clients 5 --guests 2 --conversations 3 --nodes 5 --groups 4 --rate 12.5 --frontends 3 --pairs --node-env A=b",
+			" --clients 5 --guests 2 --conversations 3 --nodes 5 --groups 4 --rate 12.5 --frontends 3 --pairs --node-env A=b" +
+			" --old-binary /b/chatnode --memory-mib 256 --descriptors 512",
 		"--binary bin/chatnode --faults none",
 	} {
 		set := func(line string) map[string]string {
@@ -38,7 +39,8 @@ func TestReplayIsWhole(t *testing.T) {
 				t.Fatalf("%s: %v", line, err)
 			}
 			all := map[string]string{}
-			for name := range strings.FieldsSeq("binary seed faults load calm liveness clients guests conversations nodes groups rate frontends pairs node-env") {
+			for name := range strings.FieldsSeq("binary seed faults load calm liveness clients guests conversations nodes groups rate frontends pairs node-env" +
+				" old-binary memory-mib descriptors") {
 				all[name] = cmd.Flags().Lookup(name).Value.String()
 			}
 			return all
@@ -50,6 +52,7 @@ func TestReplayIsWhole(t *testing.T) {
 			cfg.Seed, cfg.Load, cfg.Calm, cfg.Liveness = 7, 42*time.Second, 750*time.Millisecond, 33*time.Second
 			cfg.Clients, cfg.Guests, cfg.Conversations, cfg.Nodes, cfg.Groups, cfg.Rate = 5, 2, 3, 5, 4, 12.5
 			cfg.Frontends, cfg.Pairs, cfg.NodeEnv = 3, true, []string{"A=b"}
+			cfg.OldBinary, cfg.MemoryMiB, cfg.Descriptors = "/b/chatnode", 256, 512
 		}
 		res, err := chaos.Run(t.Context(), cfg) // refused: it names no directory
 		if err == nil || res.Unfinished == "" {
@@ -72,6 +75,9 @@ func TestChaosRefuses(t *testing.T) {
 		{"--clients 100", "clients: 100"},
 		{"--faults earthquake", `"earthquake" is not one of`},
 		{"--faults wipe --nodes 1", "wipe destroys a node's data"},
+		{"--faults release", "pass the older one as --old-binary"},
+		{"--faults clock-restart --descriptors 512", "cannot be combined with memory or descriptor limits"},
+		{"--memory-mib -1", "memory_mib: -1"},
 		{"--runs 0", "--runs: 0"},
 		{"--results no/such/file", "--results: open no/such/file"},
 	} {

@@ -22,7 +22,7 @@ chaos-partitions: build
 
 chaos: build ## inject every fault, alone and in pairs, with CHAOS_RUNS seeds each (needs root)
 	mkdir -p $(dir $(CHAOS_RESULTS))
-	for f in process network,delay front disk file data slots process,clock,clock-restart; do \
+	for f in process network,delay front disk file data slots descriptors process,clock,clock-restart; do \
 	  bin/chatbench chaos --seed $(CHAOS_SEED) --runs $(CHAOS_RUNS) --load $(CHAOS_LOAD) --faults $$f --results $(CHAOS_RESULTS) || exit 1; \
 	done
 	bin/chatbench chaos --seed $(CHAOS_SEED) --runs $(CHAOS_RUNS) --load $(CHAOS_LOAD) --faults zone,membership --nodes 5 --results $(CHAOS_RESULTS)

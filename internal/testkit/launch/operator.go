@@ -88,6 +88,8 @@ func (o *Operator) ask(ctx context.Context, limit time.Duration, method, path st
 // Status contains the fields of a node's cluster status that tests and benchmarks need.
 type Status struct {
 	Epoch   uint64
+	Level   int // the feature level
+	Upgrade struct{ To int }
 	Health  string
 	Reasons []string
 	Nodes   []struct {
@@ -160,6 +162,17 @@ func (o *Operator) Groups(ctx context.Context, verb string, req map[string]any) 
 	var begun GroupsAnswer
 	err := o.ask(ctx, callMax, http.MethodPost, "/v1/admin/groups/"+verb, req, &begun, "")
 	return begun, err
+}
+
+// Finalize raises the feature level to the highest that a node supports, and retries until the cluster accepts that.
+func (o *Operator) Finalize(ctx context.Context) error {
+	return Until(ctx, "finalize the upgrade", func() error {
+		s, err := o.Status(ctx)
+		if err != nil || s.Upgrade.To == 0 {
+			return err
+		}
+		return o.ask(ctx, callMax, http.MethodPost, "/v1/admin/upgrade", map[string]any{"level": s.Upgrade.To}, nil, "")
+	})
 }
 
 // Remove removes a node from the cluster and waits until it is gone from the placement map. It retries the request, because

@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -20,6 +18,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -31,19 +30,12 @@ const smallMemoryMiB = 256
 func smallMachine(t *testing.T) clustertest.Config {
 	t.Helper()
 	cfg := clustertest.Config{Args: []string{"--auth-registration", "open"}}
-	mount, file := "/sys/fs/cgroup/memory", "memory.limit_in_bytes"
-	if _, err := os.Stat("/sys/fs/cgroup/cgroup.controllers"); err == nil {
-		mount, file = "/sys/fs/cgroup", "memory.max"
-	}
-	group, err := os.MkdirTemp(mount, "chatnode-test-") //nolint:usetesting // the directory is a cgroup
-	if err == nil {
-		t.Cleanup(func() { os.Remove(group) })
-		err = os.WriteFile(filepath.Join(group, file), []byte(strconv.Itoa(smallMemoryMiB<<20)), 0o600)
-	}
+	group, err := launch.NewMemoryCgroup(smallMemoryMiB)
 	if err != nil {
 		t.Log("the limit is not enforced:", err)
 		return cfg
 	}
+	t.Cleanup(func() { os.Remove(group) })
 	cfg.Under = []string{"sh", "-c", `echo $$ > "$0/cgroup.procs" && GOMAXPROCS=32 exec "$@"`, group}
 	return cfg
 }
