@@ -2,9 +2,7 @@ package chaos
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -93,6 +91,12 @@ func corrupt(x *env, n *node) error {
 func (x *env) awaitRepair(n *node, files ...string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(x.ctx), repairMax)
 	defer cancel()
+	flipped := map[string]time.Time{} // a rebuilt store reuses the names of tables, but not their modification times
+	for _, file := range files {
+		if info, err := os.Stat(file); err == nil && n.isTable(file) {
+			flipped[file] = info.ModTime()
+		}
+	}
 	starts, startsMax := 0, 2*len(files)+1 // for each file, one start finds the damage and one discards it
 	err := launch.Until(ctx, "repair of "+strings.Join(files, ", "), func() error {
 		if n.process() == nil {
@@ -105,8 +109,8 @@ func (x *env) awaitRepair(n *node, files ...string) error {
 				return err
 			}
 		}
-		for _, file := range files {
-			if _, err := os.Stat(file); n.isTable(file) && !errors.Is(err, fs.ErrNotExist) {
+		for file, at := range flipped {
+			if info, err := os.Stat(file); err == nil && info.ModTime().Equal(at) {
 				return fmt.Errorf("the table %s is still there", file)
 			}
 		}
