@@ -49,8 +49,11 @@ func (d keyDir) Names() (names []string, err error) {
 func (d keyDir) Get(name string) ([]byte, error) { return os.ReadFile(filepath.Join(string(d), name)) }
 
 func (d keyDir) Put(name string, value []byte) error {
-	if err := os.MkdirAll(string(d), 0o700); err != nil {
-		return err
+	if entries, _ := os.ReadDir(string(d)); len(entries) == 0 { // MkdirAll reports any error
+		if err := os.MkdirAll(string(d), 0o700); err != nil {
+			return err
+		}
+		disk.SyncParents(disk.OS, string(d))
 	}
 	return atomicfile.WriteFile(disk.OS, filepath.Join(string(d), name), value, 0o600)
 }

@@ -82,3 +82,12 @@ func SyncDir(fsys FS, name string) error {
 	}
 	return errors.Join(dir.Sync(), dir.Close())
 }
+
+// SyncParents makes a new directory durable, and the directories that were created with it, possibly by a process that was then killed.
+// It skips the parents that it cannot sync: this process did not create one that it may not read, or that is on a read-only file system.
+func SyncParents(fsys FS, name string) {
+	name, _ = filepath.Abs(name) // fails only without a working directory, in which name cannot exist
+	for parent := filepath.Dir(name); parent != name; name, parent = parent, filepath.Dir(parent) {
+		_ = SyncDir(fsys, parent)
+	}
+}

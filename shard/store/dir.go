@@ -87,6 +87,8 @@ func (d *Dir) loadIdentity() error {
 		}
 	case !errors.Is(err, os.ErrNotExist):
 		return chat.E("open data directory", chat.Invalid, "cannot read the identity file, which holds the cluster ID and the node ID", err)
+	default:
+		disk.SyncParents(d.disk, d.path)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/atomicfile"
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/rtt"
@@ -108,7 +109,8 @@ func claimDir(fsys disk.FS, root, owner string) error {
 		if err := fsys.MkdirAll(root, 0o700); err != nil {
 			return err
 		}
-		return disk.WriteFile(fsys, path, []byte(owner), 0o600)
+		disk.SyncParents(fsys, root)
+		return atomicfile.WriteFile(fsys, path, []byte(owner), 0o600)
 	case err == nil && string(was) != owner:
 		return fmt.Errorf("%s belongs to another node or cluster: give this node its own directory, or delete %s to take this one over", root, path)
 	default:
