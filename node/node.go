@@ -224,6 +224,9 @@ func (n *Node) DataDir() string { return n.dir.Path() }
 // Stores returns the Raft log and the state, for read-only inspection while the node runs.
 func (n *Node) Stores() datadir.Stores { return n.stores }
 
+// Leads reports whether this node is the leader of a Raft group.
+func (n *Node) Leads(g shard.GroupID) bool { return n.host.IsLeader(g) }
+
 // Groups is the number of the cluster's conversation groups, 0 while the node does not know it.
 func (n *Node) Groups() int {
 	if m := n.agent.Map(); m != nil {

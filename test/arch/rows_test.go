@@ -107,7 +107,9 @@ var rows = []row{
 	{path: "node", rank: 52},
 	{path: "bench/plan", rank: 50, only: []string{}},
 	{path: "bench", rank: 51, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
-	{path: "test", rank: 60},
+	{path: "internal/testkit/sim", rank: 60},
+	{path: "bench/simulate", rank: 61},
+	{path: "test", rank: 62},
 	{path: "cmd", rank: 60},
 	{path: "examples", rank: 60, only: []string{"client", "chat", "wire"}}, // they must compile outside this module
 }
@@ -197,7 +199,7 @@ var owners = []struct {
 }{
 	{"github.com/hashicorp/raft", []string{"shard/raftgroup", "shard/store/boltlog"}}, // raft-boltdb takes its entries
 	{"github.com/hashicorp/raft-boltdb", []string{"shard/store/boltlog"}},
-	{"github.com/cockroachdb/pebble", []string{"shard/store", "internal/testkit/filescan"}},
+	{"github.com/cockroachdb/pebble", []string{"shard/store", "internal/testkit/filescan", "internal/testkit/sim/simdisk"}},
 	{"github.com/labstack/echo", []string{"api"}},
 	{"github.com/rs/cors", []string{"api"}},
 	{"github.com/wneessen/go-mail", []string{"service/email"}},

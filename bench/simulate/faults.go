@@ -1,0 +1,113 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+)
+
+// needs is a set of conditions for a fault.
+type needs uint
+
+const (
+	frontends   needs = 1 << iota // the cluster has front-ends
+	segmentLog                    // the default Raft log store, the only one whose syncs may take virtual time
+	slotMoves                     // the run waits for slot moves at its end
+	scrubbing                     // the nodes scan their tables often
+	intactPeers                   // no other node has lost data, until this one is repaired
+	rightClocks                   // no other clock is wrong
+	alone                         // the cluster is healthy, and no other fault is active
+	beyondModel                   // see [plan.beyondModel]
+)
+
+// fault is one kind of fault. Those that chatbench chaos has too have the same name there.
+type fault struct {
+	name  string
+	about string
+	needs needs
+
+	// inject applies the fault, and returns once it is removed and repaired. It returns errIdle if there was nothing to act on, and any other
+	// error for a violation.
+	inject func(*injection) error
+}
+
+func (f fault) String() string { return f.name }
+
+func faults() []fault {
+	onNode, onLeader, onFront := on((*injection).anyNode), on((*injection).leader), on((*injection).frontend)
+	return []fault{
+		{"kill", "kill one node", 0, onNode(kill)},
+		{"kill-leader", "kill the leader of a Raft group", 0, onLeader(kill)},
+		{"kill-two", "kill two nodes at the same time", 0, onSeveral(2, kill)},
+		{"kill-all", "kill all nodes at the same time", 0, onSeveral(nodesMax, kill)},
+		{"restart", "restart one node gracefully", 0, onNode(restart)},
+		{"restart-all", "restart all nodes gracefully", 0, onSeveral(nodesMax, restart)},
+		{"power", "cut the power of one node", 0, onNode(power)},
+		{"power-all", "cut the power of all nodes at the same time", 0, onSeveral(nodesMax, power)},
+		{"crash-point", "kill a node or cut its power between two file operations", 0, onNode(crashPoint)},
+		{"crash-start", "the same while the node starts or stops", 0, onNode(crashDuringRestart)},
+
+		{"isolate", "partition one node from all others", 0, onNode(isolate)},
+		{"isolate-leader", "partition the leader of a Raft group from all others", 0, onLeader(isolate)},
+		{"split", "partition all nodes from each other, but not from clients", 0, split},
+		{"bridge", "partition two nodes from each other, while both reach the rest", 0, onLeader(bridge)},
+		{"one-way", "drop the traffic between two nodes in one direction", 0, onLeader(oneWay)},
+		{"loss", "drop a fraction of all packets", 0, loss},
+		{"rate", "limit the connections of one node to 256 kbit/s", 0, onNode(rate)},
+		{"delay", "delay all packets", 0, delay},
+		{"reset", "reset the connections of one node", 0, onNode(reset)},
+		{"late", "deliver requests to one node after their clients have moved to another", 0, late},
+
+		{"kill-front", "kill one front-end", frontends, onFront(kill)},
+		{"restart-front", "restart one front-end gracefully", frontends, onFront(restart)},
+		{"cut-front", "partition one front-end from one node or from all nodes", frontends, onFront(cutFrontend)},
+		{"delay-front", "delay the packets of one front-end by 50 to 300 ms", frontends, onFront(delayFrontend)},
+
+		{"fsync", "fail one sync", 0, onNode(failSync)},
+		{"torn", "tear one write", 0, onNode(tearWrite)},
+		{"enospc", "fail the writes of one node with ENOSPC", 0, onNode(noSpace)},
+		{"full", "fill the disk of one node", 0, onNode(full)},
+		{"slow-disk", "delay the log syncs of one node by 50 to 500 ms", segmentLog, onNode(slowDisk)},
+		{"stall-disk", "delay one log sync by up to 10 s", segmentLog, onLeader(stallDisk)},
+
+		{"wipe", "delete a node's data directory, check that it cannot rejoin, and replace it", intactPeers, onNode(wipe)},
+		{"corrupt", "flip a bit in a file of a stopped node, and require its repair", intactPeers | scrubbing, onNode(corrupt)},
+		{"rot", "flip a bit in a file of a running node, and require its repair", intactPeers | scrubbing, onNode(rot)},
+		{"rollback", "replace a node's log and state with older copies, and require its repair", intactPeers, onNode(rollback)},
+		{"clone", "start a copy of a running node on another machine, which must exit", alone, onNode(clone)},
+		{"old-image", "start a node from an earlier image of its disk, which must exit", alone, onNode(oldImage)},
+		{"restore-image", "restore earlier disk images of one, two or all nodes, and keep them", beyondModel, restoreImages},
+
+		{"clock", "shift the wall clock of a leader by minutes or years", rightClocks, onLeader(jumpClock)},
+		{"clock-front", "shift the wall clock of a front-end", rightClocks | frontends, onFront(jumpClock)},
+		{"clock-restart", "restart a leader with a wrong wall clock", rightClocks, onLeader(restartWithWrongClock)},
+		{"clock-stale", "boot a node with the time of its shutdown", rightClocks, onNode(bootWithStaleClock)},
+
+		{"transfer", "transfer the leadership of a Raft group", 0, onNode(transfer)},
+		{"drain", "drain a node, and cancel the drain", 0, onNode(drain)},
+		{"membership", "add a node, and remove it again", 0, membership},
+		{"move", "move the slots of a conversation to another Raft group", slotMoves, moveSlots},
+		{"move-kill", "kill the leader of the source, target or meta group during a slot move", slotMoves, moveKill},
+		{"move-cancel", "pause or cancel a slot move", slotMoves, moveCancel},
+		{"add-groups", "add a Raft group", slotMoves, addGroup},
+		{"finalize", "finalize the upgrade to the latest feature level", 0, finalize},
+		{"rotate-ca", "replace the certificate authority of the nodes", 0, rotateAuthority},
+	}
+}
+
+// findFaults returns the faults with the given names.
+func findFaults(names ...string) (found []fault, err error) {
+	all := faults()
+	for _, name := range names {
+		i := slices.IndexFunc(all, func(f fault) bool { return f.name == name })
+		if i < 0 {
+			return nil, fmt.Errorf("there is no fault %q: choose from %v", name, all)
+		}
+		found = append(found, all[i])
+	}
+	return found, nil
+}
+
+// named is findFaults for names that are known to exist.
+func named(names ...string) []fault {
+	return slices.DeleteFunc(faults(), func(f fault) bool { return !slices.Contains(names, f.name) })
+}

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"time"
+
+	"github.com/chatnode/chatnode/internal/mono"
+)
+
+const year = 365 * 24 * time.Hour
+
+func (x *injection) clockError() time.Duration {
+	return pick(x.rnd, time.Minute, time.Hour, 2*year, 20*year) * pick[time.Duration](x.rnd, -1, 1)
+}
+
+// keepClockWrong sets a clock, calls then, and corrects the clock after a while.
+func (x *injection) keepClockWrong(p *place, offset time.Duration, then func()) error {
+	x.note("the clock of %s is off by %v", p.ID(), offset)
+	p.SetClock(offset)
+	then()
+	mono.Sleep(x.active, x.between(2*time.Second, 15*time.Second))
+	x.note("the clock of %s is right again", p.ID())
+	p.SetClock(0)
+	mono.Sleep(x.repair, 6*time.Second) // until the others have compared it, one more wrong clock would be a majority
+	return nil
+}
+
+func jumpClock(x *injection, p *place) error { return x.keepClockWrong(p, x.clockError(), func() {}) }
+
+// restartWithWrongClock differs from jumpClock in that the process cannot notice a step against its monotonic clock.
+func restartWithWrongClock(x *injection, p *place) error {
+	boot := x.cutPower(p)
+	x.last(downtimeMax)
+	return x.keepClockWrong(p, x.clockError(), boot)
+}
+
+// bootWithStaleClock acts like a machine without a clock battery.
+func bootWithStaleClock(x *injection, p *place) error {
+	boot, off := x.cutPower(p), time.Now()
+	mono.Sleep(x.active, x.between(7*time.Second, 20*time.Second))
+	return x.keepClockWrong(p, -time.Since(off), boot)
+}

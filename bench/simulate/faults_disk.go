@@ -1,0 +1,125 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
+)
+
+const (
+	diskFaultMax = 6 * time.Second
+	failStopMax  = 30 * time.Second // from a failed write of the Raft log or the state to the exit
+)
+
+// harm allows the running process to exit, because its disk has failed. The next process must start normally.
+func (p *place) harm() *sim.Process {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.harmed = p.Process()
+	return p.harmed
+}
+
+func failSync(x *injection, p *place) error  { return x.failOnce(p, simdisk.Sync) }
+func tearWrite(x *injection, p *place) error { return x.failOnce(p, simdisk.Write) }
+
+// failOnce fails one operation with EIO. If that was in the Raft log or the state, the process must exit (G10).
+func (x *injection) failOnce(p *place, kind simdisk.Op) error {
+	var left atomic.Int64
+	left.Store(x.rnd.Int64N(20))
+	var doomed atomic.Pointer[sim.Process]
+	remove := p.Intercept(func(op simdisk.Op, path string) error {
+		if op != kind || left.Add(-1) != -1 {
+			return nil
+		}
+		x.note("%s: %s %s fails", p.ID(), op, path)
+		if process := p.harm(); strings.HasPrefix(path, sim.DataDir+"/log-") || strings.HasPrefix(path, sim.DataDir+"/state") {
+			doomed.Store(process)
+		}
+		return syscall.EIO
+	})
+	mono.Sleep(x.active, diskFaultMax)
+	if remove(); left.Load() >= 0 {
+		return errIdle
+	}
+	if process := doomed.Load(); process != nil {
+		select {
+		case <-process.Exited():
+		case <-time.After(failStopMax):
+			return fmt.Errorf("%s still runs %v after a failed %s", p.ID(), failStopMax, kind)
+		}
+	}
+	return nil
+}
+
+// during intercepts the disk operations of a place for a while. The fault is idle unless the hook reports that it has acted.
+func (x *injection) during(p *place, hook func(op simdisk.Op, path string) (acted bool, err error)) error {
+	var injected atomic.Bool
+	remove := p.Intercept(func(op simdisk.Op, path string) error {
+		acted, err := hook(op, path)
+		injected.CompareAndSwap(false, acted)
+		return err
+	})
+	x.last(diskFaultMax)
+	remove()
+	if x.note("the disk of %s works again", p.ID()); !injected.Load() {
+		return errIdle
+	}
+	return nil
+}
+
+// noSpace acts like an exhausted quota, which the free space does not show.
+func noSpace(x *injection, p *place) error {
+	x.note("the writes of %s fail with ENOSPC", p.ID())
+	return x.during(p, func(op simdisk.Op, _ string) (bool, error) {
+		if op != simdisk.Write {
+			return false, nil
+		}
+		p.harm()
+		return true, syscall.ENOSPC
+	})
+}
+
+func full(x *injection, p *place) error {
+	free := pick[int64](x.rnd, 0, 4<<10, 1<<20, 100<<20)
+	x.note("the disk of %s has %d bytes free", p.ID(), free)
+	p.change(func() { p.fillers++ })
+	p.Disk().SetFree(free)
+	x.last(diskFaultMax)
+	x.note("the disk of %s has space again", p.ID())
+	p.Disk().SetFree(simdisk.Capacity)
+	p.harm()
+	p.change(func() { p.fillers-- })
+	return nil
+}
+
+func slowDisk(x *injection, p *place) error {
+	d := x.between(50*time.Millisecond, 500*time.Millisecond).Round(time.Millisecond)
+	x.note("a log sync of %s takes %v", p.ID(), d)
+	return x.during(p, func(op simdisk.Op, path string) (bool, error) {
+		return op == simdisk.Sync && sim.IsLog(path) && mono.Sleep(context.Background(), d), nil
+	})
+}
+
+func stallDisk(x *injection, p *place) error {
+	d := x.between(time.Second, 10*time.Second).Round(time.Millisecond)
+	x.note("the next log sync of %s takes %v", p.ID(), d)
+	var stalled atomic.Bool
+	err := x.during(p, func(op simdisk.Op, path string) (bool, error) {
+		if op == simdisk.Sync && sim.IsLog(path) && !stalled.Swap(true) {
+			p.harm() // several stalls together can exceed what the node tolerates
+			mono.Sleep(x.active, d)
+		}
+		return false, nil
+	})
+	if stalled.Load() {
+		return nil
+	}
+	return err
+}

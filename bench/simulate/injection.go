@@ -1,0 +1,180 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/shard"
+)
+
+const (
+	nodesMax  = 5
+	askMax    = 4 * time.Second // for a request of the operator, which other faults may block
+	repairMax = 3 * time.Minute // after the end of the schedule
+)
+
+// errIdle means that a fault had no effect, and does not count as injected.
+var errIdle = errors.New("nothing to act on")
+
+// injection is one occurrence of a fault.
+type injection struct {
+	*run
+	name   string
+	rnd    *rand.Rand
+	active context.Context // canceled at the end of the schedule, when all faults must be removed
+	repair context.Context // canceled when all damage must have been repaired
+}
+
+// injectAll runs the schedule, and returns when every fault is removed. Faults overlap freely, except as their needs say.
+func (r *run) injectAll(ctx, active context.Context, remove context.CancelFunc) {
+	repair, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	var injections sync.WaitGroup
+	began := time.Now()
+	for _, s := range r.plan.schedule() {
+		if mono.Sleep(ctx, time.Until(began.Add(s.at))); r.failed() { // more faults would hide the cause
+			break
+		}
+		x := &injection{run: r, name: s.fault.name, rnd: rand.New(rand.NewPCG(s.seed, 3)), active: active, repair: repair}
+		injections.Go(func() { x.inject(s.fault) })
+	}
+	mono.Sleep(ctx, r.plan.gap)
+	r.cluster.Note("PHASE", "remove all faults")
+	remove()
+	defer time.AfterFunc(repairMax, giveUp).Stop()
+	injections.Wait()
+}
+
+func (x *injection) inject(f fault) {
+	exclusive := f.needs & (intactPeers | rightClocks | alone)
+	x.mu.Lock()
+	blocked := x.taken&(exclusive|alone) != 0 || f.needs&alone != 0 && x.activeFaults > 0
+	if !blocked {
+		x.taken |= exclusive
+		x.activeFaults++
+	}
+	x.mu.Unlock()
+	if blocked {
+		return
+	}
+	err := f.inject(x)
+	if err != nil && !errors.Is(err, errIdle) {
+		x.violate(ruleFault, "%s: %v", f.name, err)
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.taken &^= exclusive
+	x.activeFaults--
+	if !errors.Is(err, errIdle) {
+		x.result.Injected[f.name]++
+	}
+}
+
+func (x *injection) note(format string, args ...any) {
+	x.cluster.Note("FAULT", "%s: %s", x.name, fmt.Sprintf(format, args...))
+}
+
+// between draws a duration.
+func (x *injection) between(least, most time.Duration) time.Duration {
+	return least + time.Duration(x.rnd.Int64N(int64(most-least)))
+}
+
+// last waits while a fault is meant to last: up to most, scaled by the plan.
+func (x *injection) last(most time.Duration) {
+	mono.Sleep(x.active, time.Duration(float64(x.between(0, most))*x.plan.patience))
+}
+
+// ask runs a request of the operator. It returns errIdle if the request fails, because other faults can explain that.
+func (x *injection) ask(request func(ctx context.Context) error) error {
+	ctx, cancel := context.WithTimeout(x.active, askMax)
+	defer cancel()
+	if err := request(ctx); err != nil {
+		return errIdle
+	}
+	return nil
+}
+
+// on applies a fault to the place that choose returns, if it returns one.
+func on(choose func(*injection) *place) func(func(*injection, *place) error) func(*injection) error {
+	return func(inject func(*injection, *place) error) func(*injection) error {
+		return func(x *injection) error {
+			if p := choose(x); p != nil {
+				return inject(x, p)
+			}
+			return errIdle
+		}
+	}
+}
+
+// onSeveral applies a fault to up to count nodes at the same time.
+func onSeveral(count int, inject func(*injection, *place) error) func(*injection) error {
+	return func(x *injection) error {
+		var each []func() error
+		for _, p := range x.shuffled(x.nodes) {
+			if own := x.fork(); len(each) < count && p.available() {
+				each = append(each, func() error { return inject(own, p) })
+			}
+		}
+		failures := launch.Together(each, func(do func() error) error { return do() })
+		if len(failures) == len(each) {
+			return errIdle
+		}
+		return nil
+	}
+}
+
+// fork returns a copy with its own random numbers, for use in another goroutine.
+func (x *injection) fork() *injection {
+	own := *x
+	own.rnd = rand.New(rand.NewPCG(x.rnd.Uint64(), 4))
+	return &own
+}
+
+func (x *injection) shuffled(places []*place) []*place {
+	places = slices.Clone(places)
+	x.rnd.Shuffle(len(places), func(i, j int) { places[i], places[j] = places[j], places[i] })
+	return places
+}
+
+func (x *injection) anyOf(places []*place) *place {
+	places = x.shuffled(places)
+	if i := slices.IndexFunc(places, (*place).available); i >= 0 {
+		return places[i]
+	}
+	return nil
+}
+
+func (x *injection) anyNode() *place  { return x.anyOf(append(slices.Clip(x.nodes), x.spare)) }
+func (x *injection) frontend() *place { return x.anyOf(x.frontends) }
+
+func (x *injection) otherNode(than *place) *place {
+	return pick(x.rnd, slices.DeleteFunc(slices.Clone(x.nodes), func(p *place) bool { return p == than })...)
+}
+
+// leader returns the leader of a random Raft group, or any node if that group has none.
+func (x *injection) leader() *place { return x.leaderOf(x.rnd.IntN(x.plan.groups + 1)) }
+
+func (x *injection) leaderOf(group int) *place {
+	fallback := x.anyNode()
+	if p := x.findLeader(group); p != nil && p.available() {
+		return p
+	}
+	return fallback
+}
+
+func (r *run) findLeader(group int) (leader *place) {
+	r.eachNode(func(p *place, n *node.Node) {
+		if n.Leads(shard.GroupID(group)) {
+			leader = p
+		}
+	})
+	return leader
+}

@@ -1,0 +1,152 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/bench/workload"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/node"
+)
+
+const (
+	eraseWithin = 20 * time.Second
+	scrubEvery  = 5 * time.Second
+)
+
+// plan is everything that a seed determines before the run begins. Each seed enables a different subset of faults and features (swarm
+// testing), because some bugs need the absence of a fault that would hide them.
+type plan struct {
+	seed uint64
+
+	// beyondModel selects a run that restores old disk images of any nodes at any time. Messages may then be lost, so it has its own
+	// workload and rules.
+	beyondModel bool
+
+	nodes, frontends, groups int
+	zones, tls               bool
+	logStore                 string
+	level                    fsm.Level
+	electionTimeouts         []time.Duration // the machines take them in turn
+
+	features []workload.Feature
+	faults   []fault
+	duration time.Duration
+	gap      time.Duration // the mean time between the starts of two faults
+	patience float64       // scales how long faults last
+}
+
+func pick[T any](rnd *rand.Rand, from ...T) T { return from[rnd.IntN(len(from))] }
+
+func subset[T any](rnd *rand.Rand, from []T, fraction float64) []T {
+	return slices.DeleteFunc(slices.Clone(from), func(T) bool { return rnd.Float64() >= fraction })
+}
+
+// newPlan draws a plan. If only is not empty, it replaces the drawn subset of faults.
+func newPlan(seed uint64, only []fault) plan {
+	rnd := rand.New(rand.NewPCG(seed, 1))
+	p := plan{
+		seed: seed, nodes: pick(rnd, 3, 3, 3, 3, 4, 5), frontends: pick(rnd, 0, 0, 0, 1, 2), groups: pick(rnd, 1, 2, 2, 3),
+		zones: rnd.IntN(2) == 0, tls: rnd.IntN(6) == 0, logStore: "segment", level: pick(rnd, fsm.Level5, fsm.LevelMax, fsm.LevelMax),
+		electionTimeouts: []time.Duration{time.Second},
+		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
+		faults:           subset(rnd, faults(), pick(rnd, 0.15, 0.3, 0.6)),
+		duration:         90 * time.Second, gap: pick(rnd, 500*time.Millisecond, time.Second, 2*time.Second), patience: pick(rnd, 0.3, 0.6, 1),
+		beyondModel: rnd.IntN(4) == 0,
+	}
+	if rnd.IntN(8) == 0 {
+		p.logStore = "pebble"
+	}
+	if rnd.IntN(3) == 0 { // a leader then outlasts the election of its successor, as after a pause of its process
+		p.electionTimeouts = []time.Duration{1600 * time.Millisecond, 700 * time.Millisecond, 700 * time.Millisecond}
+	}
+	outages := named("kill", "kill-two", "kill-all", "restart", "power", "isolate", "isolate-leader", "bridge")
+	if len(only) > 0 {
+		p.faults, p.beyondModel = slices.Clone(only), slices.ContainsFunc(only, func(f fault) bool { return f.needs&beyondModel != 0 })
+		if slices.ContainsFunc(only, func(f fault) bool { return f.needs&frontends != 0 }) {
+			p.frontends = max(p.frontends, 1)
+		}
+		p.logStore = "segment"
+	} else if p.beyondModel {
+		p.faults = append(subset(rnd, outages, 0.4), named("kill", "restore-image")...)
+	} else { // many faults are rare, and need company
+		p.faults = append(p.faults, pick(rnd, outages...), pick(rnd, outages...))
+	}
+	if p.beyondModel {
+		p.nodes, p.frontends, p.groups, p.features = 3, 0, pick(rnd, 1, 1, 2), nil
+		p.duration, p.gap, p.patience = 30*time.Second, pick(rnd, time.Second, 2*time.Second), pick(rnd, 1.0, 3, 5)
+	}
+	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return !p.allows(f) })
+	return p
+}
+
+func (p *plan) allows(f fault) bool {
+	return (f.needs&frontends == 0 || p.frontends > 0) && (f.needs&beyondModel == 0 || p.beyondModel) &&
+		(f.needs&segmentLog == 0 || p.logStore == "segment")
+}
+
+func (p *plan) needs(n needs) bool {
+	return slices.ContainsFunc(p.faults, func(f fault) bool { return f.needs&n != 0 })
+}
+
+func (p *plan) String() string {
+	return fmt.Sprintf("seed %d: %d nodes, %d front-ends, %d Raft groups, level %d, %s log, zones %t, TLS %t, election timeouts %v, features %v, faults %v",
+		p.seed, p.nodes, p.frontends, p.groups, p.level, p.logStore, p.zones, p.tls, p.electionTimeouts, p.features, p.faults)
+}
+
+func (p *plan) zone(m *sim.Machine) string {
+	if !p.zones {
+		return ""
+	}
+	return string(rune('a' + m.Index%3))
+}
+
+func (p *plan) configure(m *sim.Machine, cfg *node.Config) {
+	cfg.Zone, cfg.TLS.PeerAuto, cfg.Auth.Registration = p.zone(m), p.tls, "open"
+	cfg.Raft.ElectionTimeout = p.electionTimeouts[m.Index%len(p.electionTimeouts)]
+	cfg.Storage.Log, cfg.Storage.EraseWithin = p.logStore, eraseWithin
+	if p.needs(scrubbing) {
+		cfg.Storage.ScrubEvery = scrubEvery
+	}
+}
+
+func (p *plan) workload() workload.Config {
+	cfg := workload.DefaultConfig()
+	cfg.Seed, cfg.Features, cfg.Load, cfg.EraseWithin, cfg.SlotMoves = p.seed, p.features, p.duration, eraseWithin, p.needs(slotMoves)
+	cfg.Clients, cfg.Conversations, cfg.Guests, cfg.Rate, cfg.Pace, cfg.FileBytesMax = 3, 3, 1, 2, 40, 16<<10
+	return cfg
+}
+
+// step is one entry of the schedule. Its time does not depend on how the cluster reacts, which keeps replays close to the original.
+type step struct {
+	at    time.Duration
+	fault fault
+	seed  uint64
+}
+
+// The time before and after the start of a fault that must be the only one, during which no other fault starts.
+const (
+	quietBefore = 20 * time.Second
+	quietAfter  = 10 * time.Second
+)
+
+func (p *plan) schedule() (steps []step) {
+	rnd := rand.New(rand.NewPCG(p.seed, 2))
+	for at, end := time.Duration(0), p.duration; ; {
+		if at += time.Duration(rnd.ExpFloat64() * float64(p.gap)); at > end {
+			return steps
+		}
+		next := step{at: at, fault: pick(rnd, p.faults...), seed: rnd.Uint64()}
+		if next.fault.needs&alone != 0 {
+			if end > p.duration { // one per run, because the quiet time finds little
+				continue
+			}
+			next.at += quietBefore
+			at, end = next.at+quietAfter, end+quietBefore+quietAfter
+		}
+		steps = append(steps, next)
+	}
+}

@@ -1,0 +1,266 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/bench/workload"
+	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// The rules that the simulator checks in addition to those of the packages check and workload.
+const (
+	ruleSetup       check.Rule = "setup"       // the cluster or the workload does not start
+	ruleExit        check.Rule = "exit"        // a process exits although no fault explains it
+	ruleFault       check.Rule = "fault"       // the cluster does not react to a fault as documented
+	ruleOverwritten check.Rule = "overwritten" // an applied log entry changes
+	ruleState       check.Rule = "state"       // replicas with the same applied index have different rows
+	ruleHealth      check.Rule = "health"      // the status is not healthy after the faults, or is healthy although messages are missing
+	ruleCheck       check.Rule = "check"       // chatnode check rejects the data directories
+	ruleHistories   check.Rule = "histories"   // running nodes serve two histories
+	ruleRecover     check.Rule = "recover"     // chatnode recover fails, or omits a message that a data directory contains
+	ruleCrash       check.Rule = "crash"       // a goroutine panics, or virtual time stops
+)
+
+const (
+	violationsMax = 10
+	settleMax     = 3 * time.Minute
+	porcupineMax  = 20 * time.Second // of real time
+)
+
+// result is what one seed found.
+type result struct {
+	Injected   map[string]int
+	Violations []check.Violation
+	Simulated  time.Duration
+
+	Operations, Acknowledged int
+	Decided, Undecided       int // conversations, by Porcupine
+}
+
+// run is the state of one seed.
+type run struct {
+	plan             plan
+	cluster          *sim.Cluster
+	nodes, frontends []*place
+	spare            *place // joins and leaves
+	stopSupervisors  func()
+
+	load    *workload.Workload // nil beyond the fault model
+	history bytes.Buffer
+
+	inspecting sync.Mutex
+	checked    map[replica]uint64 // the last index that checkLogs has read
+
+	mu           sync.Mutex // guards what follows
+	result       result
+	taken        needs // the exclusive needs of the active faults
+	activeFaults int
+	addedGroups  int
+}
+
+func (r *run) violate(rule check.Rule, format string, args ...any) {
+	r.report(check.Violation{Rule: rule, Text: fmt.Sprintf(format, args...)})
+}
+
+func (r *run) report(violations ...check.Violation) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, v := range violations[:min(len(violations), violationsMax-len(r.result.Violations))] {
+		r.result.Violations = append(r.result.Violations, v)
+		r.cluster.Note("VIOLATION", "%s", describe(v))
+	}
+}
+
+func describe(v check.Violation) string {
+	return strings.ReplaceAll(fmt.Sprintf("%s: %s", v.Rule, strings.TrimPrefix(v.Conv+": "+v.Text, ": ")), "\n", "; ")
+}
+
+func (r *run) failed() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.result.Violations) > 0
+}
+
+func (r *run) injected(fault string) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.result.Injected[fault]
+}
+
+// simulate runs a plan. Call it in a bubble, and then call [run.judge] outside.
+func simulate(ctx context.Context, p plan, timeline io.Writer, level slog.Level) *run {
+	r := &run{plan: p, result: result{Injected: map[string]int{}}}
+	r.cluster = sim.New(sim.Config{
+		Seed: p.seed, Nodes: p.nodes, Frontends: p.frontends, Groups: p.groups, Level: p.level, Configure: p.configure, Timeline: timeline, LogLevel: level,
+	})
+	began := time.Now()
+	r.cluster.Note("PLAN", "%s", &p)
+	if err := r.cluster.Start(ctx); err != nil {
+		r.violate(ruleSetup, "%v", err)
+		return r
+	}
+	r.startSupervisors(ctx)
+	if p.beyondModel {
+		r.runBeyondModel(ctx)
+	} else {
+		r.runWithinModel(ctx)
+	}
+	r.stopSupervisors()
+	r.result.Simulated = time.Since(began)
+	return r
+}
+
+func (r *run) startSupervisors(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	r.stopSupervisors = func() { cancel(); running.Wait() }
+	shared := newMemory()
+	newPlace := func(m *sim.Machine) *place {
+		if r.plan.beyondModel {
+			return &place{Machine: m, changed: wake.New(), memory: newMemory()}
+		}
+		return &place{Machine: m, changed: wake.New(), memory: shared}
+	}
+	for _, m := range r.cluster.Nodes {
+		r.nodes = append(r.nodes, newPlace(m))
+	}
+	for _, m := range r.cluster.Frontends {
+		r.frontends = append(r.frontends, newPlace(m))
+	}
+	r.spare = newPlace(r.cluster.AddMachine())
+	r.spare.keepDown()
+	for _, p := range slices.Concat(r.nodes, r.frontends, []*place{r.spare}) {
+		running.Go(func() { r.supervise(ctx, p) })
+	}
+	running.Go(func() { r.inspect(ctx) })
+}
+
+// underFaults runs a load until the schedule has ended and its faults are removed.
+func (r *run) underFaults(ctx context.Context, load func(context.Context)) {
+	r.cluster.Note("PHASE", "start the load and the faults")
+	active, remove := context.WithCancel(ctx)
+	var loading sync.WaitGroup
+	loading.Go(func() { load(active) })
+	r.injectAll(ctx, active, remove)
+	loading.Wait()
+}
+
+func (r *run) runWithinModel(ctx context.Context) {
+	recorder := check.NewRecorder(&r.history)
+	defer recorder.Flush() //nolint:errcheck // writing to a buffer cannot fail
+	var err error
+	r.load, err = workload.Start(ctx, r.plan.workload(), workload.Cluster{
+		Dial: r.cluster.Dial, Secret: []byte(sim.Secret), Replicas: r.cluster.Replicas(), Nodes: locate(r.nodes), Frontends: locate(r.frontends),
+	}, recorder)
+	if err != nil {
+		r.violate(ruleSetup, "%v", err)
+		return
+	}
+	r.cluster.Note("PHASE", "the times in the history count from %.4f s before this line", time.Duration(r.load.Now()).Seconds())
+	r.underFaults(ctx, r.load.Run)
+	r.cluster.Note("PHASE", "require progress")
+	if !r.failed() {
+		r.awaitHealth(ctx)
+	}
+	r.report(r.load.Settle(ctx)...)
+	r.cluster.Note("PHASE", "final reads")
+	r.report(r.load.FinalReads(ctx, !r.failed())...)
+	r.load.Close()
+	r.checkLogs()
+	r.compareStates()
+	if !r.failed() {
+		r.checkDirectories(ctx)
+	}
+}
+
+func locate(places []*place) func() []workload.Place {
+	return func() (all []workload.Place) {
+		for _, p := range places {
+			data, _ := fs.Sub(p.Disk(), strings.TrimPrefix(sim.DataDir, "/")) // the path is valid
+			all = append(all, workload.Place{Node: p.ID(), Client: p.Client(), Running: p.Serving(), Data: data})
+		}
+		return all
+	}
+}
+
+func (r *run) awaitHealth(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, settleMax)
+	defer cancel()
+	var errs []error
+	for _, p := range slices.Concat(r.nodes, r.frontends) {
+		errs = append(errs, launch.Until(ctx, "the start of "+p.ID(), func() error {
+			if process := p.Process(); process != nil {
+				return process.AwaitReady(ctx)
+			}
+			return errors.New("it is not running")
+		}))
+	}
+	if err := errors.Join(append(errs, r.cluster.AwaitHealthy(ctx))...); err != nil {
+		r.violate(ruleHealth, "%v", err)
+	}
+}
+
+// stopNodes kills all processes. It returns the paths and disks under which the offline commands find the nodes' data directories.
+func (r *run) stopNodes() (paths []string, disks store.Disks, err error) {
+	r.stopSupervisors()
+	for _, p := range r.frontends {
+		p.Kill()
+	}
+	all := r.spare.Disk()
+	for _, p := range r.nodes {
+		p.Kill()
+		paths = append(paths, "/"+p.ID())
+		err = errors.Join(err, all.Copy("/"+p.ID(), p.Disk(), sim.DataDir))
+	}
+	return paths, func(string) store.Disk { return all.Store() }, err
+}
+
+func (r *run) checkDirectories(ctx context.Context) {
+	r.cluster.Note("PHASE", "check the data directories")
+	paths, disks, err := r.stopNodes()
+	var c datadir.Comparison
+	if err == nil {
+		c, err = datadir.Compare(ctx, disks, paths, "")
+	}
+	if err != nil {
+		r.violate(ruleCheck, "%v", err)
+	} else if !c.Sound {
+		r.violate(ruleCheck, "%+v", c)
+	}
+}
+
+// judge checks the recorded history, and returns the result of the run.
+func (r *run) judge(timeline io.Writer) result {
+	if r.load == nil {
+		return r.result
+	}
+	history, err := check.ReadHistory(bytes.NewReader(r.history.Bytes()))
+	report := &check.Report{}
+	if err != nil {
+		report.Violations = []check.Violation{{Rule: ruleSetup, Text: err.Error()}}
+	} else {
+		report = r.load.Judge(history, nil, porcupineMax, nil)
+	}
+	for _, v := range report.Violations[:min(len(report.Violations), violationsMax)] {
+		r.result.Violations = append(r.result.Violations, v)
+		fmt.Fprintf(timeline, "%9s VIOLATION %s\n", "history", describe(v))
+	}
+	r.result.Operations, r.result.Acknowledged = report.Ops, report.Acked
+	r.result.Decided, r.result.Undecided = report.Decided, report.Undecided
+	return r.result
+}

@@ -1,0 +1,12 @@
+# The simulator runs whole clusters in virtual time. See docs/internals/simulation.md.
+
+SEEDS  ?= 20
+FIRST  ?= 1
+REPEAT ?= 1
+FAULTS ?=
+
+.PHONY: simulate
+
+simulate: ## run SEEDS clusters under random faults in virtual time, beginning with the seed FIRST
+	$(GO) build -o $(BIN)/ ./bench/simulate
+	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS))
