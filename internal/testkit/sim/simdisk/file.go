@@ -22,6 +22,8 @@ type file struct {
 	closed bool
 }
 
+func writable(flag int) bool { return flag&(os.O_WRONLY|os.O_RDWR) != 0 }
+
 // use runs fn with the disk locked, unless the file is closed.
 func (f *file) use(op Op, fn func() error) error {
 	f.disk.mu.Lock()
@@ -68,7 +70,10 @@ func (f *file) Read(b []byte) (int, error) {
 
 func (f *file) ReadAt(b []byte, offset int64) (n int, err error) {
 	err = f.use("read", func() error {
-		if f.inode.mode.IsDir() {
+		switch {
+		case f.flag&os.O_WRONLY != 0:
+			return syscall.EBADF
+		case f.inode.mode.IsDir():
 			return syscall.EISDIR
 		}
 		n = f.inode.readAt(b, offset)
@@ -99,7 +104,7 @@ func (f *file) WriteAt(b []byte, offset int64) (n int, err error) {
 	err = f.use(Write, func() error {
 		growth := max(0, offset+int64(len(b))-f.inode.size)
 		switch {
-		case f.flag&(os.O_WRONLY|os.O_RDWR) == 0:
+		case !writable(f.flag):
 			return syscall.EBADF
 		case growth > f.disk.free:
 			return syscall.ENOSPC
@@ -113,7 +118,13 @@ func (f *file) WriteAt(b []byte, offset int64) (n int, err error) {
 }
 
 func (f *file) Truncate(size int64) error {
-	return f.use("truncate", func() error { f.inode.resize(size); return nil })
+	return f.use("truncate", func() error {
+		if !writable(f.flag) {
+			return syscall.EINVAL
+		}
+		f.inode.resize(size)
+		return nil
+	})
 }
 
 func (f *file) Sync() error {

@@ -73,7 +73,7 @@ func content(p page) page {
 }
 
 func (n *inode) writeAt(b []byte, offset int64) {
-	if end := offset + int64(len(b)); end > n.size {
+	if end := offset + int64(len(b)); len(b) > 0 && end > n.size {
 		n.resize(end)
 	}
 	for len(b) > 0 {
@@ -100,6 +100,13 @@ func (n *inode) setPage(i int, p page) {
 
 func pageCount(size int64) int { return int((size + pageBytes - 1) / pageBytes) }
 
+// prefix returns a page with the first bytes of p, followed by zeros.
+func prefix(p page, bytes int64) page {
+	var first [pageBytes]byte
+	copy(first[:bytes], content(p)[:])
+	return &first
+}
+
 // resize extends a file with zeros, or truncates it. A truncation is durable at once.
 func (n *inode) resize(size int64) {
 	count := pageCount(size)
@@ -109,9 +116,12 @@ func (n *inode) resize(size int64) {
 		maps.DeleteFunc(n.dropped, beyond)
 		n.pages = n.pages[:count]
 		if rest := size % pageBytes; rest > 0 {
-			last := *content(n.pages[count-1])
-			clear(last[rest:])
-			n.pages[count-1] = &last
+			n.pages[count-1] = prefix(n.pages[count-1], rest)
+			for _, durable := range []map[int]page{n.unsynced, n.dropped} {
+				if p, ok := durable[count-1]; ok {
+					durable[count-1] = prefix(p, rest)
+				}
+			}
 		}
 	}
 	n.pages = append(n.pages, make([]page, count-len(n.pages))...)

@@ -65,7 +65,7 @@ func (d *Disk) LosePower(rnd *rand.Rand, survival float64) {
 	d.root.losePower(rnd, survival)
 }
 
-// SetFree sets the free space. A write that needs more fails with ENOSPC.
+// SetFree sets the free space. A write that needs more fails with ENOSPC. Removing or truncating a file does not add to it.
 func (d *Disk) SetFree(bytes int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -114,6 +114,9 @@ func elements(name string) []string {
 func (d *Disk) find(op, name string) (*inode, error) {
 	n := d.root
 	for _, element := range elements(name) {
+		if !n.mode.IsDir() {
+			return nil, &fs.PathError{Op: op, Path: name, Err: syscall.ENOTDIR}
+		}
 		if n = n.entries[element]; n == nil {
 			return nil, &fs.PathError{Op: op, Path: name, Err: syscall.ENOENT}
 		}
@@ -178,6 +181,9 @@ func (d *Disk) OpenFile(name string, flag int, perm fs.FileMode) (disk.File, err
 	if err != nil {
 		return nil, err
 	}
+	if n.mode.IsDir() && (writable(flag) || flag&os.O_CREATE != 0) {
+		return nil, pathError("open", name, syscall.EISDIR)
+	}
 	if flag&os.O_TRUNC != 0 {
 		n.resize(0)
 	}
@@ -225,9 +231,13 @@ func (d *Disk) Rename(from, to string) error {
 		}
 		n := source.entries[old]
 		switch existing := dir.entries[base]; {
+		case existing != nil && existing.mode.IsDir(): // os.Rename does not replace even an empty directory
+			return syscall.EEXIST
 		case existing == n:
-		case existing != nil && len(existing.entries) > 0:
-			return syscall.ENOTEMPTY
+		case strings.HasPrefix(filepath.Clean(to), filepath.Clean(from)+string(filepath.Separator)):
+			return syscall.EINVAL
+		case existing != nil && n.mode.IsDir():
+			return syscall.ENOTDIR
 		case source == dir:
 			dir.link(change{old: nil, base: n})
 		default:

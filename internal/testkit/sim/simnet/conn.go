@@ -41,6 +41,11 @@ func (c *conn) Read(b []byte) (n int, err error) {
 	mu := &c.owner.net.mu
 	mu.Lock()
 	defer mu.Unlock()
+	defer func() {
+		if c.alarm.waiters > 0 {
+			c.setAlarm()
+		}
+	}()
 	for {
 		switch {
 		case c.err != nil:

@@ -138,6 +138,11 @@ func (l *listener) Accept() (net.Conn, error) {
 	mu := &l.owner.net.mu
 	mu.Lock()
 	defer mu.Unlock()
+	defer func() {
+		if l.alarm.waiters > 0 {
+			l.alarm.set(time.Now())
+		}
+	}()
 	for {
 		switch {
 		case l.closed:

@@ -115,6 +115,7 @@ func scale(d time.Duration, factor float64) time.Duration { return time.Duration
 type alarm struct {
 	timer    *time.Timer
 	deadline time.Time
+	waiters  int // the timer wakes only one, which must set the alarm for the next before it returns
 }
 
 func newAlarm() alarm {
@@ -139,7 +140,9 @@ func (a *alarm) set(at time.Time) {
 
 // wait releases mu until the alarm rings.
 func (a *alarm) wait(mu *sync.Mutex) {
+	a.waiters++
 	mu.Unlock()
-	defer mu.Lock()
 	<-a.timer.C
+	mu.Lock()
+	a.waiters--
 }
