@@ -163,6 +163,7 @@ func (e *Engine) Close() error {
 func (e *Engine) backgroundError(err error) {
 	if e.leaveToRepair(err) {
 		e.merging.pause(repairRetry)
+		pauseTableStats()
 		return
 	}
 	if !IsNoSpace(err) || !e.open.Load() {
