@@ -13,6 +13,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
@@ -166,6 +167,7 @@ func (c *Cluster) Close() {
 	}
 	c.clients.Kill()
 	c.running.Wait()
+	synctest.Wait() // for the readers of closed connections, whose timers would not fire once the bubble has ended
 }
 
 // Note adds a line to the timeline. The source is a node ID or a word in capitals.

@@ -42,7 +42,8 @@ func newInode(mode fs.FileMode) *inode {
 func (n *inode) update(c change) (undo change) {
 	undo = change{}
 	for name, to := range c {
-		if undo[name] = n.entries[name]; to == nil {
+		undo[name] = n.entries[name]
+		if to == nil {
 			delete(n.entries, name)
 		} else {
 			n.entries[name] = to

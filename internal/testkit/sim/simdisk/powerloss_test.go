@@ -34,7 +34,8 @@ func describe(t *testing.T, fsys disk.FS, dir string) string {
 	check(t, err)
 	var all []string
 	for _, e := range entries {
-		if path := filepath.Join(dir, e.Name()); e.IsDir() {
+		path := filepath.Join(dir, e.Name())
+		if e.IsDir() {
 			all = append(all, e.Name()+"/"+describe(t, fsys, path))
 		} else {
 			content, err := disk.ReadFile(fsys, path)
