@@ -131,26 +131,3 @@ func TestRetriesInOtherWords(t *testing.T) {
 		t.Errorf("the log has %s", page)
 	}
 }
-
-// TestOldChangeInAnotherOrder repeats a change of members that is pages back.
-func TestOldChangeInAnotherOrder(t *testing.T) {
-	t.Parallel()
-	_, ann := served(t)
-	post := func(path, key, body string) string {
-		t.Helper()
-		resp, answer := ann.do("POST", "/v1/conversations"+path, body, "Idempotency-Key", key)
-		if resp.StatusCode/100 != 2 {
-			t.Fatalf("%s: %d %s", body, resp.StatusCode, answer)
-		}
-		return answer
-	}
-	post("", uuid.NewString(), `{"conv":"room","kind":"group"}`)
-	key := uuid.NewString()
-	post("/room/members", key, `{"changes":[{"user":"bob","role":"writer"},{"user":"cas","role":"reader"}]}`)
-	for range chat.PageEntriesMax + 1 {
-		post("/room/messages", uuid.NewString(), `{"text":"x"}`)
-	}
-	if got := post("/room/members", key, `{"changes":[{"user":"cas","role":"reader"},{"user":"bob","role":"writer"}]}`); !strings.Contains(got, `"seq":2,`) {
-		t.Errorf("the change again is %s, want seq 2", got)
-	}
-}

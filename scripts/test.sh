@@ -26,7 +26,7 @@ system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 later_packages=(
 	./bench/... ./cmd/chatbench ./internal/{testkit/...,wiregen} ./service/push/pushtest ./web/bundle
 	./cmd/chatnode/internal/{admin,cli,server,user} ./shard/store/{boltlog,pebblelog}
-	./service/account/sso ./test/{access,described,platforms,private,sdk}
+	./service/account/sso ./test/{access,described,platforms,private,sdk,simulated}
 )
 # The race detector runs on the concurrent packages except these, which inspect the source tree,
 # start no goroutines (test/arch enforces that for the state machines), or test separate processes.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -80,24 +81,38 @@ func testBinary(t *testing.T, old release, pkg string) string {
 	return old.build(t, fmt.Sprintf("%s-%08x.test", filepath.Base(pkg), sum.Sum32()), "test", "-c", "-tags=e2e", "-vet=off", "-overlay", overlay, pkg)
 }
 
-// unchanged reports whether the file that defines a test of the release is still the same in this tree.
-func unchanged(t *testing.T, old release, pkg, test string) bool {
+// declaration matches a top-level declaration other than an import.
+var declaration = regexp.MustCompile(`(?m)^(func|const|var|type) .*\n((\t.*)?\n)*([})]\n)?`)
+
+// repeated reports whether this tree also has a test of the release: either in test/simulated, or in a file whose declarations
+// are all as released.
+func repeated(t *testing.T, old release, pkg, test string) bool {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
-	noError(t, err)
-	return slices.ContainsFunc(files, func(file string) bool {
-		released, err := os.ReadFile(file)
+	find := func(dir string) (source []byte) {
+		files, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
 		noError(t, err)
-		current, _ := os.ReadFile(filepath.Join("../..", pkg, filepath.Base(file))) // a deleted file counts as changed
-		return bytes.Contains(released, []byte("func "+test+"(")) && bytes.Equal(released, current)
-	})
+		for _, file := range files {
+			source, err = os.ReadFile(file)
+			noError(t, err)
+			if bytes.Contains(source, []byte("func "+test+"(")) {
+				return source
+			}
+		}
+		return nil
+	}
+	current := find(filepath.Join("../..", pkg))
+	if current == nil {
+		return find("../simulated") != nil
+	}
+	released := find(filepath.Join(old.tree, pkg))
+	return !slices.ContainsFunc(declaration.FindAll(current, -1), func(d []byte) bool { return !bytes.Contains(released, bytes.TrimSpace(d)) })
 }
 
 // TestOldClients runs the released version's own tests of real processes against today's
 // binary: its SDK, its pages and programs, and what it expects of commands and nodes.
 //
 // Most of these tests are the same in every release. CI therefore runs only those of the newest
-// release, and omits its tests of nodes while this tree has them unchanged.
+// release, and omits its tests of nodes while this tree has them unchanged or simulated.
 func TestOldClients(t *testing.T) {
 	t.Parallel()
 	const clients, nodes = "./test/e2e/clients", "./test/e2e/node"
@@ -125,7 +140,7 @@ func TestOldClients(t *testing.T) {
 					continue
 				}
 				t.Run(name, func(t *testing.T) { // a process for each: in one they would wait in turn
-					if pkg == nodes && unchanged(t, old, pkg, name) {
+					if pkg == nodes && repeated(t, old, pkg, name) {
 						require.Extended(t)
 					}
 					t.Parallel()

@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
+	"github.com/chatnode/chatnode/test/receiver"
 )
 
 const accepted = http.StatusNoContent
@@ -115,29 +116,29 @@ func (c *cluster) testSignatures(t *testing.T) {
 	first := c.run(t, "cluster-webhook", "set", "single", r.URL, "--types", "message")
 	c.create(t, "order:17")
 	c.send(t, "order:17", "one")
-	req := r.await(t, accepted, `"one"`)
-	check(t, req.verify(first))
-	e := req.events[0]
-	if len(r.all()) != 1 || e.ID() != "2" || e.Type() != "chatnode.entry.message" || !strings.HasSuffix(e.Source(), "/conversations/order:17") {
-		t.Errorf("got %d requests, and the event %s", len(r.all()), e)
+	req := r.Await(t, accepted, `"one"`)
+	check(t, req.Verify(first))
+	e := req.Events[0]
+	if len(r.All()) != 1 || e.ID() != "2" || e.Type() != "chatnode.entry.message" || !strings.HasSuffix(e.Source(), "/conversations/order:17") {
+		t.Errorf("got %d requests, and the event %s", len(r.All()), e)
 	}
-	parsed := must(http.NewRequestWithContext(t.Context(), http.MethodPost, r.URL, bytes.NewReader(req.body)))
-	parsed.Header = req.header
+	parsed := must(http.NewRequestWithContext(t.Context(), http.MethodPost, r.URL, bytes.NewReader(req.Body)))
+	parsed.Header = req.Header
 	if events := must(backend.ReadEvents(parsed, first)); events[0].Entry.Conv != "order:17" || events[0].Entry.Body.Text != "one" {
 		t.Errorf("ReadEvents returned %+v", events)
 	}
 
 	// signedWith sends messages until the node that delivers the webhook signs with a new secret.
-	signedWith := func(secret string) (req request) {
+	signedWith := func(secret string) (req receiver.Request) {
 		clustertest.Until(t, "the new secret signs", func() error {
-			req = r.await(t, accepted, fmt.Sprintf(`"id":"%d"`, c.send(t, "order:17", "more").Seq))
-			return req.verify(secret)
+			req = r.Await(t, accepted, fmt.Sprintf(`"id":"%d"`, c.send(t, "order:17", "more").Seq))
+			return req.Verify(secret)
 		})
 		return req
 	}
 	second := c.run(t, "cluster-webhook", "rotate-secret", "single")
-	check(t, signedWith(second).verify(first))
-	if req := signedWith(must(c.app.RotateWebhookSecret(t.Context(), "single", 0))); req.verify(second) == nil {
+	check(t, signedWith(second).Verify(first))
+	if req := signedWith(must(c.app.RotateWebhookSecret(t.Context(), "single", 0))); req.Verify(second) == nil {
 		t.Error("the previous secret still signs after a rotation without overlap")
 	}
 	c.run(t, "cluster-webhook", "delete", "single")
@@ -150,32 +151,32 @@ func (c *cluster) testRetries(t *testing.T) {
 	r := newReceiver(t)
 	c.create(t, "retries")
 	secret := must(c.app.PutWebhook(t.Context(), "retries", backend.WebhookSettings{URL: r.URL, MaxBatch: 100}))
-	r.respond(http.StatusInternalServerError, 2)
+	r.Respond(http.StatusInternalServerError, 2)
 	regret := c.send(t, "retries", "regret")
-	failed := r.await(t, http.StatusInternalServerError, "regret")
+	failed := r.Await(t, http.StatusInternalServerError, "regret")
 	must(c.ann.Erase(t.Context(), "retries", regret.Seq))
 	for range 8 {
 		c.send(t, "retries", "backlog")
 	}
-	retry := r.await(t, http.StatusInternalServerError, `"type":"erased"`)
-	check(t, retry.verify(secret))
-	if id := retry.header.Get("Webhook-Id"); id != failed.header.Get("Webhook-Id") || len(retry.events) != 1 {
-		t.Errorf("the retry has another ID, or other events: %s %s", id, retry.body)
+	retry := r.Await(t, http.StatusInternalServerError, `"type":"erased"`)
+	check(t, retry.Verify(secret))
+	if id := retry.Header.Get("Webhook-Id"); id != failed.Header.Get("Webhook-Id") || len(retry.Events) != 1 {
+		t.Errorf("the retry has another ID, or other events: %s %s", id, retry.Body)
 	}
 	c.awaitWebhook(t, "retries", "failing", "500 Internal Server Error")
 	if w := must(c.app.Webhooks(t.Context()))[0]; w.Backlog.Entries != 10 || w.Backlog.LagMS == 0 {
 		t.Errorf("the backlog is %+v", w.Backlog)
 	}
 
-	r.respond(http.StatusGone, 1000)
+	r.Respond(http.StatusGone, 1000)
 	c.awaitWebhook(t, "retries", "stopped", "410 Gone")
 	if status, _, _ := c.try(t, "status"); !strings.Contains(status, "cluster webhook retries has stopped") || !strings.Contains(status, "STOPPED") {
 		t.Errorf("the status is:\n%s", status)
 	}
-	r.respond(accepted, 2)
+	r.Respond(accepted, 2)
 	c.run(t, "cluster-webhook", "resume", "retries")
-	r.await(t, accepted, `"id":"11"`)
-	if got := r.accepted("retries"); !slices.Equal(got, []chat.Seq{2, 3, 4, 5, 6, 7, 8, 9, 10, 11}) {
+	r.Await(t, accepted, `"id":"11"`)
+	if got := r.Accepted("retries"); !slices.Equal(got, []chat.Seq{2, 3, 4, 5, 6, 7, 8, 9, 10, 11}) {
 		t.Errorf("the receiver accepted %v", got)
 	}
 	check(t, c.app.DeleteWebhook(t.Context(), "retries"))
@@ -201,11 +202,11 @@ func (c *cluster) testFailover(t *testing.T) {
 		})
 	}
 	c.send(t, "moving", "after the moves")
-	r.await(t, accepted, "after the moves")
+	r.Await(t, accepted, "after the moves")
 	c.Leader(t, 3-c.groupOf("failover")).Kill(t)
 	last := c.send(t, "moving", "after the failover")
-	r.await(t, accepted, "after the failover")
-	if got := r.accepted("moving"); !slices.Equal(got, []chat.Seq{1, 2, 3, 4, 5}) {
+	r.Await(t, accepted, "after the failover")
+	if got := r.Accepted("moving"); !slices.Equal(got, []chat.Seq{1, 2, 3, 4, 5}) {
 		t.Errorf("the receiver accepted %v", got)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -224,7 +225,7 @@ func (c *cluster) testFailover(t *testing.T) {
 	}
 	check(t, tree.Check(client.RootOf(last)))
 
-	r.respond(http.StatusGone, 1000) // leaves a stopped lane for the next subtest
+	r.Respond(http.StatusGone, 1000) // leaves a stopped lane for the next subtest
 	c.send(t, "moving", "gone")
 	c.awaitWebhook(t, "failover", "stopped", "410")
 }
@@ -244,7 +245,7 @@ func (c *cluster) testDisabling(t *testing.T) {
 	c.awaitWebhook(t, "failover", "stopped", "skip its backlog")
 	c.run(t, "cluster-webhook", "resume", "failover", "--skip-backlog")
 	c.send(t, "moving", "resumed")
-	r.await(t, accepted, "resumed")
+	r.Await(t, accepted, "resumed")
 }
 
 // TestWebhookAfterRestore restores a backup, with a backlog, into a different number of Raft groups.
@@ -256,10 +257,10 @@ func TestWebhookAfterRestore(t *testing.T) {
 	check(t, c.app.EnableChanges(t.Context()))
 	cursor := must(c.app.ReadChanges(t.Context(), backend.ChangesOptions{})).Cursor
 	secret := must(c.app.PutWebhook(t.Context(), "archive", backend.WebhookSettings{URL: r.URL, MaxBatch: 10}))
-	r.respond(http.StatusServiceUnavailable, 10)
+	r.Respond(http.StatusServiceUnavailable, 10)
 	c.create(t, "tea")
 	c.send(t, "tea", "undelivered")
-	n.Restore(t, c.Backup(t), func() { r.respond(accepted, 10) })
+	n.Restore(t, c.Backup(t), func() { r.Respond(accepted, 10) })
 
 	_, err := c.app.ReadChanges(t.Context(), backend.ChangesOptions{Cursor: cursor})
 	wantError(t, err, chat.WrongClust, "request a new cursor")
@@ -273,31 +274,16 @@ func TestWebhookAfterRestore(t *testing.T) {
 		}
 		return nil
 	})
-	if got := r.accepted("tea"); len(got) > 0 {
+	if got := r.Accepted("tea"); len(got) > 0 {
 		t.Errorf("the restored cluster sent %v without push.resume", got)
 	}
 	id := must(c.Report(t, n)).Cluster
 	n.Stop(t)
 	n.Start(t, "--push-resume", id)
-	req := r.await(t, accepted, "undelivered")
-	check(t, req.verify(secret))
-	if source := req.events[0].Source(); source != "chatnode://"+id+"/conversations/tea" {
+	req := r.Await(t, accepted, "undelivered")
+	check(t, req.Verify(secret))
+	if source := req.Events[0].Source(); source != "chatnode://"+id+"/conversations/tea" {
 		t.Errorf("the source is %s", source)
 	}
 	c.awaitWebhook(t, "archive", "active", "")
-}
-
-func TestOldChangesExpire(t *testing.T) {
-	t.Parallel()
-	nodes := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--changes-keep", "1s"}})
-	c := connect(t, nodes, nodes.Nodes[0])
-	check(t, c.app.EnableChanges(t.Context()))
-	o := backend.ChangesOptions{Cursor: must(c.app.ReadChanges(t.Context(), backend.ChangesOptions{})).Cursor}
-	c.create(t, "tea")
-	clustertest.Until(t, "the cursor expires", func() error {
-		if _, err := c.app.ReadChanges(t.Context(), o); chat.CodeOf(err) != chat.Expired {
-			return fmt.Errorf("the read ended with: %w", err)
-		}
-		return nil
-	})
 }

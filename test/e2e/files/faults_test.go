@@ -3,12 +3,8 @@
 package files
 
 import (
-	"fmt"
 	"io"
-	"net/http"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
@@ -72,59 +68,4 @@ func killsAtEveryStep(c caller) {
 	for _, n := range nodes {
 		c.on(n).reads(f)
 	}
-}
-
-// cutOffFromTheLeader checks that a node does not authorize a download alone. It cannot tell stopped peers from peers that it cannot reach,
-// which may have removed the member. The same holds for a front-end that reaches only this node and has the file in its cache.
-func cutOffFromTheLeader(c caller) {
-	f, nodes := newFile("", 1000), c.c.Nodes
-	c = c.on(nodes[0])
-	c.post(201, f)
-	c.send(200, f)
-	c.awaitCopies(f, 1, nodes...)
-	front := c.on(c.c.Frontends[0])
-	front.reads(f)
-	nodes[1].Kill(c)
-	nodes[2].Kill(c)
-	var downloads sync.WaitGroup
-	for _, via := range []caller{c, front} {
-		downloads.Go(func() {
-			if _, err := try(via.request("GET", c.path(f), nil)); err == nil || !strings.Contains(err.Error(), "status 50") {
-				c.Errorf("a download from %s without the leader returned %v, want a retryable error", via.node.ID, err)
-			}
-		})
-	}
-	downloads.Wait()
-	nodes[1].Launch(c)
-	nodes[2].Launch(c)
-	c.c.WaitHealthy(c)
-	c.reads(f)
-}
-
-// replacement takes a node out, and the one that takes its place gets the files.
-func replacement(c caller) {
-	f, leaving := newFile("", 100_000), c.c.Nodes[2]
-	c.post(201, f)
-	c.send(200, f)
-	newcomer := c.c.Add(c)
-	newcomer.Start(c)
-	clustertest.Until(c, "the removal", func() error { // it is refused while a node seems to be away
-		body := strings.NewReader(`{"node":"` + leaving.ID + `"}`)
-		a, err := try(c.as("").request("POST", "/v1/admin/remove", body, "Authorization: Bearer "+c.c.AdminToken(c)))
-		if err == nil && a.status != http.StatusAccepted && a.status != http.StatusNotFound {
-			err = fmt.Errorf("status %d: %s", a.status, a.body)
-		}
-		return err
-	})
-	clustertest.Until(c, "a cluster without "+leaving.ID, func() error {
-		report, err := c.c.Report(c, newcomer)
-		for _, n := range report.Nodes {
-			if string(n.Node) == leaving.ID {
-				return fmt.Errorf("it has %d replicas", n.Replicas)
-			}
-		}
-		return err
-	})
-	c.awaitCopies(f, 1, slices.DeleteFunc(slices.Clone(c.c.Nodes), func(n *clustertest.Node) bool { return n == leaving })...)
-	c.on(newcomer).reads(f)
 }

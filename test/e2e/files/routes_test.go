@@ -201,7 +201,7 @@ func TestFiles(t *testing.T) {
 		run  func(caller)
 	}{
 		{"same-bytes", sameBytes}, {"members-only", membersOnly}, {"harmless", harmless}, {"refusals", refusals}, {"gone", goneWithTheMessage},
-		{"tus", tusHeaders}, {"kills", killsAtEveryStep}, {"cut-off", cutOffFromTheLeader}, {"replacement", replacement},
+		{"tus", tusHeaders}, {"kills", killsAtEveryStep},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.run(caller{T: t, c: cluster, node: cluster.Nodes[1], user: "ann"}.create(tt.name))

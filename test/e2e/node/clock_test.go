@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/internal/testkit/fault"
 	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
 	"github.com/chatnode/chatnode/internal/testkit/require"
@@ -105,31 +104,6 @@ func TestWrongClockIsIgnored(t *testing.T) {
 	}
 }
 
-func TestTokensWhileTheTimeIsInDoubt(t *testing.T) {
-	t.Parallel()
-	c, r := withRetention(t, 2)
-	signer, err := auth.NewHS256([]byte(clustertest.Secret), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if r.token["expired"], err = signer.Mint(auth.Principal{User: "ann"}, time.Now().Add(-time.Hour), time.Minute); err != nil {
-		t.Fatal(err)
-	}
-	r.token["forged"] = r.token["expired"] + "AAAA"
-	c.Nodes[0].SetClock(t, twoYears)
-	r.wantRightTime(c.Nodes[0])
-	awaitOutput(t, commandAt(t, c, c.Nodes[1], "status"), "degraded", "no majority decides")
-	for _, tt := range []struct {
-		node  int
-		token string
-		want  int
-	}{{0, "expired", http.StatusServiceUnavailable}, {1, "expired", http.StatusUnauthorized}, {0, "forged", http.StatusUnauthorized}} {
-		if status, body, err := r.try(http.MethodGet, c.Nodes[tt.node], "/v1/conversations/tea", tt.token, "", nil); status != tt.want {
-			t.Errorf("%+v: got %d %s, %v", tt, status, body, err)
-		}
-	}
-}
-
 func TestSingleNodePostponesDeletions(t *testing.T) {
 	t.Parallel()
 	c, r := withRetention(t, 1)
@@ -155,31 +129,6 @@ func TestSingleNodePostponesDeletions(t *testing.T) {
 	if texts := r.texts(n, "tea", "ann"); !slices.Equal(texts, []string{"keep me", "from the future", "usable again"}) {
 		t.Errorf("the messages are %q", texts)
 	}
-}
-
-func TestOnlyADeletedClockFileEndsTheWait(t *testing.T) {
-	t.Parallel()
-	c, _ := withRetention(t, 3)
-	for _, n := range c.Nodes {
-		n.SetClock(t, twoYears)
-	}
-	n := c.Nodes[0]
-	status, file := commandAt(t, c, n, "status"), filepath.Join(n.Dir, "clock")
-	awaitOutput(t, status, "the time jumped 730 days ahead")
-	n.Kill(t)
-	if err := os.WriteFile(file, []byte("damaged"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	before := len(n.Log())
-	n.Start(t)
-	awaitOutput(t, func() (string, int) { return n.Log()[before:], 0 }, "cannot read the time", "the clock jumped")
-	awaitOutput(t, commandAt(t, c, n, "history", "tea", "--user", "ann"), "keep me")
-	n.Kill(t)
-	if err := os.Remove(file); err != nil {
-		t.Fatal(err)
-	}
-	n.Start(t)
-	awaitSaid(t, status, 0, "healthy")
 }
 
 // startCommand runs the CLI until the test ends. The returned function reads its output.
@@ -225,19 +174,4 @@ func TestFollowingCommandsSurviveAClockJump(t *testing.T) {
 			return nil
 		})
 	}
-}
-
-func TestFrontendWaitsForItsClock(t *testing.T) {
-	t.Parallel()
-	c, r := withRetention(t, 1)
-	frontend := c.AddFrontend(t)
-	frontend.SetClock(t, -time.Hour)
-	frontend.Launch(t)
-	awaitOutput(t, func() (string, int) {
-		_, body, _ := r.try(http.MethodGet, frontend, "/readyz", "ann", "", nil)
-		return string(body), 0
-	}, "connecting to the cluster")
-	frontend.SetClock(t, 0)
-	frontend.WaitReady(t)
-	r.wantRightTime(frontend)
 }

@@ -68,27 +68,3 @@ func TestCopyWaitsForAPausedMajority(t *testing.T) {
 	wantRejected(t, copied, "Nothing was deleted")
 	c.WaitHealthy(t)
 }
-
-// TestOriginalAfterAMove: once a copy has taken the place of a stopped node, the original is an older image, even for restarted peers.
-func TestOriginalAfterAMove(t *testing.T) {
-	t.Parallel()
-	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1})
-	r, original := newRoom(t, c), c.Nodes[2]
-	r.create("tea", "ann")
-	original.Kill(t)
-	moved := original.Clone(t)
-	c.Nodes[2] = moved
-	moved.Start(t)
-	c.Nodes[1].Kill(t)
-	r.send(on(moved), "tea", "ann", "acknowledged")
-	c.Nodes[0].Kill(t)
-	moved.Kill(t)
-
-	c.Nodes[1].Launch(t) // lacks the message, and would form a quorum with the original
-	original.Launch(t)
-	wantRejected(t, original, "is an outdated copy of node n3")
-	moved.Start(t)
-	if got := r.texts(c.Nodes[1], "tea", "ann"); !slices.Equal(got, []string{"acknowledged"}) {
-		t.Errorf("the messages are %q", got)
-	}
-}

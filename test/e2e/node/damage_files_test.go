@@ -6,43 +6,10 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
-
-// TestDamagedSmallFiles: what says who a node is comes back without a copy from others, so also on a node that is alone.
-func TestDamagedSmallFiles(t *testing.T) {
-	t.Parallel()
-	c := clustertest.Start(t, clustertest.Config{Groups: 1})
-	r, n := newRoom(t, c), c.Nodes[0]
-	r.create("tea", "ann")
-	r.send(on(n), "tea", "ann", "before")
-	n.Stop(t)
-	for _, pattern := range []string{"identity", "incarnation", "map", "peer.pem", "state/OPTIONS-*"} {
-		flip(t, n, pattern, 0.5)
-	}
-	n.Start(t)
-	r.send(on(n), "tea", "ann", "after")
-	if got := r.texts(n, "tea", "ann"); !slices.Equal(got, []string{"before", "after"}) {
-		t.Errorf("the messages are %q", got)
-	}
-	if got := strings.Count(n.Log(), "restored from its copy"); got != 2 {
-		t.Errorf("the log names %d restored files, want 2:\n%s", got, n.Tail(20))
-	}
-}
-
-func TestDamagedPebbleLog(t *testing.T) {
-	t.Parallel()
-	c, r, texts := withHistory(t, 3, "--storage-log=pebble")
-	n := c.Nodes[1]
-	n.Stop(t)
-	flip(t, n, "log-pebble/*.log", 0.5)
-	n.Start(t)
-	awaitRepair(t, r, n, texts)
-}
 
 // TestDamagedWhileRunning: a leader finds an entry of its log damaged that a follower needs. It ends, and its next start
 // repairs it, although that has no reason to read the entry.

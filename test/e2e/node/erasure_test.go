@@ -144,42 +144,6 @@ func TestErasedTextIsInNoFile(t *testing.T) {
 	}
 }
 
-// TestKillDuringPurge kills a node that has replaced its log files and is compacting its tables. The large messages make that take a while.
-func TestKillDuringPurge(t *testing.T) {
-	t.Parallel()
-	c := clustertest.Start(t, clustertest.Config{Nodes: 1, Groups: 1, Args: []string{"--storage-erase-within", "8s"}})
-	n, r := c.Nodes[0], newRoom(t, c)
-	r.create("tea", "ann", "bob")
-	gone, kept := rand.Text(), rand.Text()
-	sent := r.send(r.running, "tea", "ann", gone)
-	for range 40 {
-		noise := make([]byte, 30_000)
-		_, _ = rand.Read(noise)
-		r.send(r.running, "tea", "bob", fmt.Sprintf("%s %x", kept, noise))
-	}
-	n.Stop(t) // the text is now in a table
-	n.Start(t)
-	c.WaitHealthy(t)
-	r.must(http.MethodDelete, r.running, fmt.Sprintf("/v1/conversations/tea/messages/%d", sent.Seq), "ann", struct{}{}, nil)
-	awaitGone := func(dir string) {
-		clustertest.Until(t, "the text has left "+dir, func() error {
-			files, err := filescan.FilesWith(dir, []byte(gone))
-			if len(files) > 0 {
-				return fmt.Errorf("it is in %q", files)
-			}
-			return err
-		})
-	}
-	awaitGone(filepath.Join(n.Dir, "log-segments"))
-	n.Kill(t)
-	t.Logf("after the kill, the text is in %q", filesWith(t, c, gone))
-	n.Start(t)
-	awaitGone(n.Dir)
-	if len(filesWith(t, c, kept)) == 0 {
-		t.Error("the other messages are in no file")
-	}
-}
-
 // TestKeptTextIsNoticed: the test before has to fail with a binary that keeps the texts.
 func TestKeptTextIsNoticed(t *testing.T) {
 	t.Parallel()

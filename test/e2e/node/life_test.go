@@ -18,47 +18,6 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// TestGrowth takes a cluster from one node to three and to four while messages
-// come in, and reads all of them from every node.
-func TestGrowth(t *testing.T) {
-	t.Parallel()
-	c := clustertest.New(t, clustertest.Config{})
-	first := c.Add(t)
-	first.Start(t)
-	r := newRoom(t, c)
-	r.create("growing", "ann")
-	var want []string
-	say := func(n int) {
-		for range n {
-			text := fmt.Sprintf("message %d", len(want)+1)
-			r.send(r.running, "growing", "ann", text)
-			want = append(want, text)
-		}
-	}
-	say(5)
-	for _, nodes := range []int{2, 3, 4} {
-		c.Add(t).Launch(t)
-		say(20)
-		c.Nodes[nodes-1].WaitReady(t)
-		c.WaitHealthy(t)
-		say(5)
-	}
-	for _, n := range c.Nodes {
-		if diff := cmp.Diff(want, r.texts(n, "growing", "ann")); diff != "" {
-			t.Errorf("%s has other messages (-sent +read):\n%s", n.ID, diff)
-		}
-	}
-	report, err := c.Report(t, c.Nodes[3])
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, g := range report.Groups {
-		if g.Group != 0 && len(g.Replicas) < 3 {
-			t.Errorf("group %d has %d replicas, want 3", g.Group, len(g.Replicas))
-		}
-	}
-}
-
 // TestStopCrashAndReturn stops, kills and brings back nodes under a stream of
 // messages. Nothing acknowledged is lost, and replicas end with the same
 // content.

@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"strings"
 	"sync"
@@ -162,5 +163,31 @@ func TestBriefShortageOfDescriptors(t *testing.T) {
 	send()
 	if code := n.Stop(t); code != 0 {
 		t.Errorf("the exit status is %d\n%s", code, n.Tail(10))
+	}
+}
+
+// find returns the sequence numbers of the messages that a user finds.
+func (r *room) find(text, user string) (seqs []uint64) {
+	r.t.Helper()
+	for page := ""; ; {
+		var answer struct {
+			Before  string
+			Partial bool
+			Hits    []struct{ Seq uint64 }
+		}
+		clustertest.Until(r.t, "all groups answer a search", func() error {
+			answer.Before, answer.Partial, answer.Hits = "", false, nil
+			r.must(http.MethodGet, r.running, "/v1/search?"+url.Values{"q": {text}, "page": {page}}.Encode(), user, nil, &answer)
+			if answer.Partial {
+				return fmt.Errorf("a search for %q is partial", text)
+			}
+			return nil
+		})
+		for _, h := range answer.Hits {
+			seqs = append(seqs, h.Seq)
+		}
+		if page = answer.Before; page == "" {
+			return seqs
+		}
 	}
 }
