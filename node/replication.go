@@ -193,6 +193,7 @@ func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener,
 		Control: n.agent.Control(), Copies: n.copies, Archives: n.archives, Frontends: n.frontends, Meet: n.agent.Meet, Recall: n.past.Recall,
 		Clock: n.clock.Reading, Logger: n.log, Tracer: n.tracer,
 	})
+	n.metrics.RegisterPeerRequests(server.Requests())
 	served := make(chan struct{})
 	go func() {
 		defer close(served)

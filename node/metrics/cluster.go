@@ -58,6 +58,17 @@ func (m Registry) RegisterRoundTrip(trip *rtt.Estimate) {
 		func() float64 { return trip.Get().Seconds() })
 }
 
+// RegisterPeerRequests registers the number of requests that the peer port has received, with one counter for each kind.
+func (m Registry) RegisterPeerRequests(counts map[string]func() uint64) {
+	for kind, count := range counts {
+		m.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "chatnode_peer_requests_total", ConstLabels: prometheus.Labels{"kind": kind},
+			Help: "Number of requests that this node received from other nodes and front-ends, without Raft messages and attachments. " +
+				"The kind is propose, read, subscribe, follow, presence, ping, control or copy.",
+		}, func() float64 { return float64(count()) }))
+	}
+}
+
 // clusterCollector exports this node's view of the other nodes and the Raft groups, because a dead node cannot report
 // its own failure. The collector uses only local state, so that metrics can still be scraped when the cluster is
 // unavailable.

@@ -64,6 +64,9 @@ func (m Registry) RegisterStore(n Store) {
 	m.Sampled("chatnode_state_held_seconds_total",
 		"Total time that applying Raft log entries stalled while state was flushed to disk. A rising value indicates that the disk is the bottleneck.",
 		func() float64 { return n.Stores.State.Stats().Held.Seconds() })
+	m.Sampled("chatnode_state_rows_read_total",
+		"Number of rows that queries and background jobs looked up or scanned in the state store. Reads that apply commands are not included.",
+		func() float64 { return float64(n.Stores.State.RowsRead()) })
 	if n.Search.Enabled() {
 		m.Gauge("chatnode_search_index_behind_seconds",
 			"Time since the search index was last up to date. A few seconds is normal, and more is normal after an import.",

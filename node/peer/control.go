@@ -58,6 +58,7 @@ const (
 )
 
 func (s *Server) control(ctx context.Context, in []byte) (*frame, error) {
+	s.requests[requestControl].Add(1)
 	var out controlAnswer
 	select {
 	case s.controls <- struct{}{}:
@@ -220,7 +221,7 @@ func newConn(dial Dialer, addr string, pool *bytePool, pauseMax time.Duration) (
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(rawCodec{pool}),
 			grpc.MaxCallRecvMsgSize(frameBytesMax), grpc.MaxCallSendMsgSize(frameBytesMax)),
 		grpc.WithInitialWindowSize(windowBytes), grpc.WithInitialConnWindowSize(windowBytes),
-		grpc.WithWriteBufferSize(socketBytes), grpc.WithReadBufferSize(socketBytes),
+		grpc.WithWriteBufferSize(socketBytes), grpc.WithReadBufferSize(readBytes),
 		grpc.WithConnectParams(connectParams(pauseMax)),
 		grpc.WithDisableServiceConfig(), grpc.WithDisableRetry(), grpc.WithNoProxy(),
 		grpc.WithContextDialer(wire.open),

@@ -66,6 +66,7 @@ func (s *Server) serveBytes(st grpc.ServerStream, answer func(ctx context.Contex
 	if err := st.RecvMsg(&in); err != nil {
 		return err
 	}
+	s.requests[requestCopy].Add(1)
 	ctx, watchdog := stall.Watch(st.Context(), copyStall, status.Error(codes.DeadlineExceeded, "the transfer stalled because the receiver stopped reading"))
 	defer watchdog.Stop()
 	ended := make(chan error, 1)

@@ -82,6 +82,7 @@ func (s *Server) receiveFeed(f *feedStream, b []byte) error {
 		f.silent.Reset(trackerIdleTimeout)
 	}
 	return eachItem(b, func(it item) error {
+		s.requests.countItem(it.kind)
 		switch {
 		case it.kind == kindPing:
 			f.widen(it.id == pingWide)

@@ -62,7 +62,7 @@ func TestBulkTakesFewSystemCalls(t *testing.T) {
 func TestIdleConnectionsReadWithoutBuffer(t *testing.T) {
 	sender, receiver, _, _ := securedPipe(t)
 	sender.Close()
-	if _, err := receiver.Read(make([]byte, socketBytes)); err == nil || receiver.below.readAhead.Load() {
+	if _, err := receiver.Read(make([]byte, readBytes)); err == nil || receiver.below.readAhead.Load() {
 		t.Errorf("gRPC would hold a buffer while it waits; the read gave %v", err)
 	}
 }

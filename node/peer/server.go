@@ -73,6 +73,7 @@ type Server struct {
 	calls    sync.Pool // of *served
 	grpc     *grpc.Server
 	controls chan struct{} // tokens of running unary calls
+	requests requestCounts
 }
 
 // NewServer makes a server; Serve starts it.
@@ -90,7 +91,7 @@ func NewServer(cfg Config, deps ServerDeps) *Server {
 		grpc.InitialWindowSize(windowBytes),
 		grpc.InitialConnWindowSize(windowBytes),
 		grpc.WriteBufferSize(socketBytes),
-		grpc.ReadBufferSize(socketBytes),
+		grpc.ReadBufferSize(readBytes),
 		grpc.MaxConcurrentStreams(streamsMax),
 		grpc.ConnectionTimeout(cfg.HandshakeTime),
 		grpc.WaitForHandlers(true),
@@ -102,6 +103,7 @@ func NewServer(cfg Config, deps ServerDeps) *Server {
 const (
 	windowBytes = 8 << 20
 	socketBytes = 64 << 10
+	readBytes   = recordBytes // a TLS read returns at most one record, and a node has six such buffers for every other node
 	streamsMax  = 64
 )
 
@@ -201,6 +203,7 @@ func (s *Server) serveCalls(st grpc.ServerStream) error {
 func (c *serverStream) receive(b []byte) error {
 	c.received(b)
 	return eachItem(b, func(it item) error {
+		c.s.requests.countItem(it.kind)
 		switch it.kind {
 		case kindPropose:
 			return c.propose(it)

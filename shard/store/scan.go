@@ -20,6 +20,7 @@ type rowsOver interface {
 type merge struct {
 	over    []rowsOver // newest first
 	cursors [2]rowbuf.Cursor
+	visited uint64 // rows passed to the callback of the scan
 }
 
 // addMemory puts the rows of mem in a range below those that were added before.
@@ -40,7 +41,7 @@ func (m *merge) addMemory(mem *memory, lower, upper []byte, reverse bool) {
 // forget drops what points to rows and keeps the memory for the next scan.
 func (m *merge) forget() {
 	clear(m.over)
-	m.over = m.over[:0]
+	m.over, m.visited = m.over[:0], 0
 	for i := range m.cursors {
 		m.cursors[i].Release()
 	}
@@ -83,6 +84,7 @@ func (m *merge) scan(it *pebble.Iterator, reverse bool, fn func(k, v []byte) (bo
 			v, deleted = top.Val()
 		}
 		if !deleted {
+			m.visited++
 			if more, err := fn(k, v); err != nil || !more {
 				return err
 			}

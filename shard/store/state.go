@@ -40,6 +40,7 @@ type State struct {
 	merges   sync.Pool     // of *merge
 	overlays sync.Pool     // of *overlay
 	tables   atomic.Uint64 // names of tables
+	rowsRead atomic.Uint64 // by views that are closed
 	loaded   atomic.Int64  // when a large table was last flushed, as mono.Now; 0 before the first
 
 	stop      chan struct{} // closed by Close

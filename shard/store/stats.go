@@ -13,3 +13,6 @@ type StateStats struct {
 func (s *State) Stats() StateStats {
 	return StateStats{BufferedBytes: s.mem.used.Load(), Layers: s.layers(), Held: time.Duration(s.mem.held.Load())}
 }
+
+// RowsRead returns how many rows the closed views have looked up or scanned. A lookup of a missing row counts as well.
+func (s *State) RowsRead() uint64 { return s.rowsRead.Load() }

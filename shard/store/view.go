@@ -25,6 +25,7 @@ type View struct {
 	turn   uint32             // see readers
 	hides  *fsm.SlotOwnership // nil when it shows all rows
 	until  uint64             // see Extend
+	read   uint64             // rows looked up or scanned; added to the state's total by Close
 }
 
 // View takes a snapshot for reading.
@@ -85,6 +86,7 @@ func (v *View) Get(key []byte) (val []byte, ok bool, err error) {
 	if bytes.Compare(key, v.g.lower) < 0 || bytes.Compare(key, v.g.upper) >= 0 || v.hides.Hides(key) {
 		return nil, false, nil
 	}
+	v.read++
 	if val, state := v.mem.get(key); state != rowbuf.Absent {
 		return val, state == rowbuf.Present, nil
 	}
@@ -149,6 +151,7 @@ func (v *View) Scan(lower, upper []byte, reverse bool, fn func(k, v []byte) (boo
 func (v *View) scanOver(it *pebble.Iterator, lower, upper []byte, reverse bool, fn func(k, v []byte) (bool, error)) error {
 	m := v.g.s.merges.Get().(*merge)
 	defer func() {
+		v.read += m.visited
 		m.forget()
 		v.g.s.merges.Put(m)
 	}()
@@ -175,5 +178,8 @@ func (v *View) Close() error {
 	}
 	err = errors.Join(err, v.tables.Close())
 	v.g.readers.leave(v.turn)
+	if v.read > 0 {
+		v.g.s.rowsRead.Add(v.read)
+	}
 	return readError("view", err)
 }
