@@ -1,5 +1,7 @@
-// Command simulate searches for bugs by running whole clusters in virtual time under random faults. Run it with make simulate. See
-// docs/internals/simulation.md.
+//go:debug x509usefallbackroots=1
+
+// Command simulate searches for bugs by running whole clusters in virtual time under random faults. Run it with make simulate.
+// "simulate costs" counts the cost of operations instead. See docs/internals/simulation.md.
 package main
 
 import (
@@ -12,6 +14,8 @@ import (
 	"runtime"
 
 	"github.com/spf13/pflag"
+
+	"github.com/chatnode/chatnode/bench/simulate/costs"
 )
 
 // The exit statuses other than 0.
@@ -26,6 +30,8 @@ func command(args []string, stdout, stderr io.Writer) (status int) {
 	var err error
 	if encoded := os.Getenv(jobVariable); encoded != "" {
 		err = runJob(encoded, stdout)
+	} else if len(args) > 0 && args[0] == "costs" {
+		err = costs.Command(args[1:], stdout, stderr, func(fn func(context.Context)) error { return inBubble(1, costsStoppedMax, fn) })
 	} else {
 		err = searchCommand(args, stdout)
 	}

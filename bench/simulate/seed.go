@@ -23,8 +23,9 @@ import (
 
 // Each seed runs in a child process, so that a panic fails only that seed, and so that seeds share no random numbers or goroutines.
 const (
-	jobVariable = "CHATNODE_SIMULATE_JOB"
-	stoppedMax  = 60 * time.Second // of real time without progress of virtual time
+	jobVariable     = "CHATNODE_SIMULATE_JOB"
+	stoppedMax      = 60 * time.Second // of real time without progress of virtual time
+	costsStoppedMax = 10 * time.Minute // the same for the large clusters of the counting mode
 )
 
 // job is what a child process is asked to do.
@@ -67,7 +68,7 @@ func runJob(encoded string, out io.Writer) error {
 		level = slog.LevelDebug
 	}
 	var r *run
-	if err := inBubble(j.Seed, func(ctx context.Context) { r = simulate(ctx, newPlan(j.Seed, only), timeline, level) }); err != nil {
+	if err := inBubble(j.Seed, stoppedMax, func(ctx context.Context) { r = simulate(ctx, newPlan(j.Seed, only), timeline, level) }); err != nil {
 		return err
 	}
 	res := r.judge(timeline)
@@ -79,7 +80,7 @@ func runJob(encoded string, out io.Writer) error {
 
 // inBubble runs fn in virtual time, with all random numbers seeded that can be. When fn returns, virtual time stops, and the goroutines
 // that fn has left behind stay blocked. A process can call inBubble only once.
-func inBubble(seed uint64, fn func(context.Context)) error {
+func inBubble(seed uint64, patience time.Duration, fn func(context.Context)) error {
 	done, never := make(chan struct{}), make(chan struct{})
 	var seconds atomic.Int64 // of virtual time
 	bubble := func(*testing.T) {
@@ -107,7 +108,7 @@ func inBubble(seed uint64, fn func(context.Context)) error {
 		select {
 		case <-done:
 			return nil
-		case <-time.After(stoppedMax):
+		case <-time.After(patience):
 		}
 	}
 	return errors.Join(errors.New("virtual time has stopped: a goroutine spins, or waits for a mutex whose holder waits for the network or the disk"),

@@ -4,9 +4,14 @@ SEEDS  ?= 20
 FIRST  ?= 1
 REPEAT ?= 1
 FAULTS ?=
+NODES  ?= 8,32,128
 
-.PHONY: simulate
+.PHONY: simulate simulate-costs
 
 simulate: ## run SEEDS clusters under random faults in virtual time, beginning with the seed FIRST
 	$(GO) build -o $(BIN)/ ./bench/simulate
 	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS))
+
+simulate-costs: ## count the cost of each operation in simulated clusters of NODES nodes
+	$(GO) build -o $(BIN)/ ./bench/simulate
+	$(BIN)/simulate costs --nodes $(NODES)

@@ -18,6 +18,9 @@ import (
 // DataDir is the data directory on every machine's disk.
 const DataDir = "/data"
 
+// PeerPort is the peer port of every machine.
+const PeerPort = 7401
+
 // logSyncTime is how long a sync of the Raft log takes. Other operations take no time, because their callers may hold a mutex.
 const logSyncTime = 700 * time.Microsecond
 
@@ -41,7 +44,7 @@ type Machine struct {
 func (m *Machine) Client() string { return m.Host.String() + ":7400" }
 
 // Peer returns the address of the peer port.
-func (m *Machine) Peer() string { return m.Host.String() + ":7401" }
+func (m *Machine) Peer() string { return netip.AddrPortFrom(m.Host, PeerPort).String() }
 
 // ID returns the node ID with which the machine starts its processes.
 func (m *Machine) ID() string {

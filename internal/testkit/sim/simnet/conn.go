@@ -24,6 +24,7 @@ type conn struct {
 	owner         *Process
 	peer          *conn
 	local, remote netip.AddrPort
+	port          uint16 // of the listener
 
 	incoming []segment
 	alarm    alarm // of the reader
@@ -101,7 +102,7 @@ func (c *conn) Write(b []byte) (int, error) {
 	case !c.writeDeadline.IsZero() && !now.Before(c.writeDeadline):
 		return 0, opError("write", c.remote, os.ErrDeadlineExceeded)
 	case len(b) > 0:
-		c.owner.sent += int64(len(b))
+		c.owner.net.written[c.port] += int64(len(b))
 		c.send(segment{data: bytes.Clone(b)})
 	}
 	return len(b), nil

@@ -23,7 +23,6 @@ type Process struct {
 	host netip.Addr
 
 	killed bool
-	sent   int64
 }
 
 // Process adds a process on the host with the given IPv4 address.
@@ -46,13 +45,6 @@ func (p *Process) Kill() {
 			c.send(segment{last: true})
 		}
 	}
-}
-
-// SentBytes returns how much the process has written to all of its connections.
-func (p *Process) SentBytes() int64 {
-	p.net.mu.Lock()
-	defer p.net.mu.Unlock()
-	return p.sent
 }
 
 // Listen implements [network.Network]. The address needs a port other than 0.
@@ -113,8 +105,8 @@ func (p *Process) connect(to netip.AddrPort) (net.Conn, error) {
 	}
 	n.nextPort = max(n.nextPort+1, firstPort)
 	from := netip.AddrPortFrom(p.host, n.nextPort)
-	ours := &conn{owner: p, local: from, remote: to, alarm: newAlarm()}
-	theirs := &conn{owner: l.owner, local: to, remote: from, alarm: newAlarm(), peer: ours}
+	ours := &conn{owner: p, local: from, remote: to, port: to.Port(), alarm: newAlarm()}
+	theirs := &conn{owner: l.owner, local: to, remote: from, port: to.Port(), alarm: newAlarm(), peer: ours}
 	ours.peer, n.conns[ours], n.conns[theirs] = theirs, true, true
 	l.backlog = append(l.backlog, theirs)
 	l.alarm.set(time.Now())

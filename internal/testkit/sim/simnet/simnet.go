@@ -20,19 +20,31 @@ const (
 
 // Network connects hosts, which are identified by their IP addresses.
 type Network struct {
+	// Tick, if not 0, delays every arrival until the next multiple of it. That saves CPU time in large clusters, because the Go runtime may
+	// scan all timers whenever virtual time advances. Set it while no process uses the network.
+	Tick time.Duration
+
 	seed    uint64
 	created time.Time
 
 	mu        sync.Mutex // guards the network and all of its processes, listeners and connections
 	rules     []*Rule
 	listeners map[netip.AddrPort]*listener
-	conns     map[*conn]bool // ends that are open, or that have stalled data
+	conns     map[*conn]bool   // ends that are open, or that have stalled data
+	written   map[uint16]int64 // bytes, by the port of the listener
 	nextPort  uint16
 }
 
 // New returns a network without faults.
 func New(seed uint64) *Network {
-	return &Network{seed: seed, created: time.Now(), listeners: map[netip.AddrPort]*listener{}, conns: map[*conn]bool{}}
+	return &Network{seed: seed, created: time.Now(), listeners: map[netip.AddrPort]*listener{}, conns: map[*conn]bool{}, written: map[uint16]int64{}}
+}
+
+// Bytes returns how much has been written, in both directions, to the connections that were accepted on a port of any host.
+func (n *Network) Bytes(port uint16) int64 {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.written[port]
 }
 
 // Rule impairs the packets that it matches. The effects of several rules add up.
@@ -95,6 +107,9 @@ func (n *Network) transit(from, to netip.Addr, bytes int) (delay, sending time.D
 		if r.BytesPerSecond > 0 {
 			sending += time.Duration(bytes) * time.Second / time.Duration(r.BytesPerSecond)
 		}
+	}
+	if n.Tick > 0 {
+		delay += n.Tick - (time.Since(n.created)+delay)%n.Tick
 	}
 	return delay, sending, true
 }

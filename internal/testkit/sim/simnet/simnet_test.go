@@ -96,7 +96,7 @@ func TestOrderSurvivesJitterAndLoss(t *testing.T) {
 		}
 		p.dialed.Close()
 		wantRest(t, p.accepted, sent.String())
-		if got := p.client.SentBytes(); got != int64(sent.Len()) {
+		if got := p.Bytes(80); got != int64(sent.Len()) {
 			t.Errorf("%d bytes were counted, want %d", got, sent.Len())
 		}
 	})
@@ -230,5 +230,17 @@ func TestEveryBlockedCallReturns(t *testing.T) {
 		synctest.Wait()
 		wantError(t, errors.Join(write(p.dialed, "123"), p.dialed.Close(), p.listener.Close()), nil)
 		calls.Wait()
+	})
+}
+
+func TestTick(t *testing.T) {
+	inBubble(t, func(p pair) {
+		p.Tick = 10 * time.Millisecond
+		p.dialed.Write([]byte("a"))
+		p.dialed.Close()
+		wantRest(t, p.accepted, "a")
+		if late := time.Since(time.Now().Truncate(time.Second)); late != p.Tick {
+			t.Errorf("the data arrived %v after the network was created, want %v", late, p.Tick)
+		}
 	})
 }

@@ -1,0 +1,134 @@
+// Package costs is the simulator's counting mode. It runs whole clusters without faults, and counts what each operation costs in peer
+// requests, bytes, rows and memory. See docs/internals/simulation.md.
+package costs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"time"
+	"weak"
+
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
+	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/node/datadir"
+)
+
+// operationMax is how much virtual time an operation may take.
+const operationMax = time.Minute
+
+// Result is what one cluster size costs.
+type Result struct {
+	Nodes         int `json:"nodes"`
+	Groups        int `json:"groups"`
+	Frontends     int `json:"frontends"`
+	Users         int `json:"connected_users"`
+	Conversations int `json:"conversations_per_user"`
+
+	Operations map[string]Cost `json:"operations"` // in the whole cluster, without the idle cost
+	Idle       Cost            `json:"idle"`       // per node and second
+
+	HeapPerNode   float64 `json:"heap_bytes_per_node"`  // before users connect
+	StacksPerNode float64 `json:"stack_bytes_per_node"` // likewise
+	HeapPerUser   float64 `json:"heap_bytes_per_user"`  // on all servers together
+}
+
+// measure starts the cluster, and runs every operation. It reports each step to progress.
+func (w *world) measure(ctx context.Context, progress func(step string)) (Result, error) {
+	nodes := len(w.cluster.Nodes)
+	r := Result{Nodes: nodes, Groups: w.groups, Frontends: frontends, Users: len(w.online), Conversations: w.conversations, Operations: map[string]Cost{}}
+	progress("start")
+	if err := w.start(ctx); err != nil {
+		return r, fmt.Errorf("start the cluster: %w", err)
+	}
+	heap, stacks, err := w.retained(ctx)
+	if err != nil {
+		return r, err
+	}
+	r.HeapPerNode, r.StacksPerNode = heap/float64(nodes), stacks/float64(nodes)
+
+	m, err := newMeter(ctx, w.cluster)
+	if err != nil {
+		return r, err
+	}
+	windows := map[string]window{}
+	for i, op := range operations() {
+		progress(op.name)
+		if windows[op.name], err = m.observe(ctx, op.tail, func(ctx context.Context) (int, error) { return op.run(w, ctx) }); err != nil {
+			return r, fmt.Errorf("%s: %w", op.name, err)
+		}
+		if i == 0 { // the users are connected
+			progress("idle")
+			if err := m.observeIdle(ctx); err != nil {
+				return r, err
+			}
+		}
+	}
+	for name, window := range windows {
+		r.Operations[name] = m.cost(window)
+	}
+	r.Idle = m.idleCost()
+	progress("memory")
+	if r.HeapPerUser, err = w.heapPerUser(ctx); err != nil {
+		return r, fmt.Errorf("measure the memory per user: %w", err)
+	}
+	return r, nil
+}
+
+// heapPerUser connects the offline users, and returns how much the heap grows for each. The clients share the heap with the servers, so it
+// closes them behind a partition, where the servers do not notice.
+func (w *world) heapPerUser(ctx context.Context) (float64, error) {
+	ctx, cancel := context.WithTimeout(ctx, operationMax)
+	defer cancel()
+	before, _, err := w.retained(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if _, err := forEach(ctx, w.offline, w.connect); err != nil {
+		return 0, err
+	}
+	mono.Sleep(ctx, presenceDelay)
+	defer w.cluster.Net.Impair(simnet.Rule{Match: simnet.Between(w.offline[0].host), Drop: true})()
+	last := weak.Make(w.offline[len(w.offline)-1].client)
+	disconnect(w.offline)
+	after, _, err := w.retained(ctx)
+	if last.Value() != nil {
+		return 0, errors.New("a closed client is still in the heap, and would count as the memory of the servers")
+	}
+	return (after - before) / float64(len(w.offline)), err
+}
+
+// retained returns the bytes of reachable objects and of goroutine stacks. It first flushes the buffered rows, which the nodes would
+// otherwise do at unpredictable times.
+func (w *world) retained(ctx context.Context) (heap, stacks float64, err error) {
+	for _, m := range w.cluster.Nodes {
+		p := m.Process()
+		if p == nil {
+			return 0, 0, fmt.Errorf("%s has exited: run with --verbose to see why", m.ID())
+		}
+		p.Inspect(func(n *node.Node) { err = errors.Join(err, flush(n.Stores())) })
+	}
+	// The runtime keeps stopped timers, and all that they refer to, until it has to reorder a timer that was reset.
+	time.AfterFunc(time.Hour, func() {}).Reset(time.Nanosecond)
+	mono.Sleep(ctx, time.Millisecond)
+	runtime.GC()
+	runtime.GC() // a sync.Pool keeps its contents for one more cycle
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return float64(stats.HeapAlloc), float64(stats.StackInuse), err
+}
+
+func flush(stores datadir.Stores) error {
+	for _, g := range stores.Logs.Groups() {
+		state, err := stores.State.Group(g)
+		if err == nil {
+			err = state.Barrier()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
