@@ -30,7 +30,7 @@ later_packages=(
 )
 # The race detector runs on the concurrent packages except these, which inspect the source tree,
 # start no goroutines (test/arch enforces that for the state machines), or test separate processes.
-no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/check)
+no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/{check,sim/simdisk})
 # The randomized tests of these packages are slow with the race detector, so they run with it on
 # few seeds (-short), and without it on all seeds.
 seeded_packages=(./shard/{store,mover,placement} ./service/{search,feedcache})
