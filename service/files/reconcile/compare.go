@@ -97,6 +97,16 @@ func (rc *Reconciler) follow(id shard.GroupID, events fileSet, resets int) error
 			return keep[n] || !concerned
 		})
 		rc.report(err)
+		if err == nil {
+			continue
+		}
+		rc.with(id, func(g *group) { // the directory could not be listed, for example for lack of descriptors, so the next round retries
+			for key := range events {
+				if key.Slot() == slot {
+					g.add(key)
+				}
+			}
+		})
 	}
 	return nil
 }

@@ -195,6 +195,21 @@ func TestFilesFollowTheirRows(t *testing.T) {
 	})
 }
 
+func TestDeletionIsRetriedWhenItsDirectoryCannotBeListed(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.upload("a canary", r.dir)
+		r.write("a canary", rows.OnNodes, true)
+		r.pass(time.Minute)
+		slot := filepath.Dir(must(filescan.FilesWith(r.root, []byte("a canary")))[0])
+		must(0, errors.Join(os.Rename(slot, slot+"-away"), os.WriteFile(slot, nil, 0o600)))
+		r.write("a canary", 0, true)
+		r.pass(time.Minute)
+		must(0, errors.Join(os.Remove(slot), os.Rename(slot+"-away", slot)))
+		r.pass(time.Minute)
+		r.want("after the directory is readable again,", "a canary", "")
+	})
+}
+
 // A slow replica may get an upload only after the others have sent and erased it.
 func TestUploadAfterItsErasure(t *testing.T) {
 	withRig(t, func(r *rig) {
