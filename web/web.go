@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 )
 
 //go:embed dist
@@ -65,22 +66,11 @@ type Pages struct {
 
 // New loads the embedded files and returns the handler.
 func New(site Site) (*Pages, error) {
-	p := &Pages{site: site, files: make(map[string]*file)}
-	sum := sha256.New()
-	err := fs.WalkDir(dist, "dist", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		body, err := dist.ReadFile(name)
-		f := newFile(name, body)
-		p.files[strings.TrimPrefix(name, "dist/")] = f
-		fmt.Fprintln(sum, name, f.tag)
-		return err
-	})
+	shared, err := embedded()
 	if err != nil {
-		return nil, fmt.Errorf("web: %w", err)
+		return nil, err
 	}
-	p.version = hex.EncodeToString(sum.Sum(nil))[:versionLen]
+	p := &Pages{site: site, version: shared.version, files: maps.Clone(shared.files)}
 	p.chat, p.console = p.page(chatPage, site), p.page(consolePage, site)
 	parts := strings.ReplaceAll(privateParts, assets, assets+p.version+"/")
 	p.private = newFile(chatPage, []byte(strings.Replace(string(p.chat.plain), "</head>", parts+"</head>", 1)))
@@ -143,3 +133,24 @@ func (p *Pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	f.serve(w, r)
 }
+
+// embedded returns the version and the files before they are filled in. All nodes of a simulated cluster share them.
+var embedded = sync.OnceValues(func() (*Pages, error) {
+	p := &Pages{files: make(map[string]*file)}
+	sum := sha256.New()
+	err := fs.WalkDir(dist, "dist", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		body, err := dist.ReadFile(name)
+		f := newFile(name, body)
+		p.files[strings.TrimPrefix(name, "dist/")] = f
+		fmt.Fprintln(sum, name, f.tag)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("web: %w", err)
+	}
+	p.version = hex.EncodeToString(sum.Sum(nil))[:versionLen]
+	return p, nil
+})

@@ -10,7 +10,7 @@ type needs uint
 
 const (
 	frontends   needs = 1 << iota // the cluster has front-ends
-	segmentLog                    // the default Raft log store, the only one whose syncs may take virtual time
+	segmentLog                    // the default Raft log store, because Pebble holds a mutex while its log waits or has failed
 	slotMoves                     // the run waits for slot moves at its end
 	scrubbing                     // the nodes scan their tables often
 	intactPeers                   // no other node has lost data, until this one is repaired
@@ -62,10 +62,10 @@ func faults() []fault {
 		{"cut-front", "partition one front-end from one node or from all nodes", frontends, onFront(cutFrontend)},
 		{"delay-front", "delay the packets of one front-end by 50 to 300 ms", frontends, onFront(delayFrontend)},
 
-		{"fsync", "fail one sync", 0, onNode(failSync)},
-		{"torn", "tear one write", 0, onNode(tearWrite)},
-		{"enospc", "fail the writes of one node with ENOSPC", 0, onNode(noSpace)},
-		{"full", "fill the disk of one node", 0, onNode(full)},
+		{"fsync", "fail one sync", segmentLog, onNode(failSync)},
+		{"torn", "tear one write", segmentLog, onNode(tearWrite)},
+		{"enospc", "fail the writes of one node with ENOSPC", segmentLog, onNode(noSpace)},
+		{"full", "fill the disk of one node", segmentLog, onNode(full)},
 		{"slow-disk", "delay the log syncs of one node by 50 to 500 ms", segmentLog, onNode(slowDisk)},
 		{"stall-disk", "delay one log sync by up to 10 s", segmentLog, onLeader(stallDisk)},
 

@@ -14,6 +14,8 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // membership lets the spare machine join as a new node, and removes it again.
@@ -28,10 +30,10 @@ func membership(x *injection) error {
 	x.note("%s joins", p.ID())
 	p.change(func() { p.downs, p.refusal = p.downs-1, nil })
 	err := launch.Until(x.repair, "the join of "+p.ID(), func() error {
-		if p.Serving() || p.refused() != nil {
+		if p.refused() != nil {
 			return nil
 		}
-		return errors.New("it is still starting")
+		return x.knownToAll(p)
 	})
 	if err = errors.Join(err, p.refused()); err == nil {
 		x.last(10 * time.Second)
@@ -43,8 +45,25 @@ func membership(x *injection) error {
 	return err
 }
 
+// knownToAll returns nil if a node has joined, and no running node would respond that it is not a member.
+func (x *injection) knownToAll(p *place) error {
+	if !p.Serving() {
+		return errors.New("it is still starting")
+	}
+	for _, other := range x.nodes {
+		if m, _ := datadir.ReadMap(other.Disk(), sim.DataDir); m != nil { // a node without a readable map is not serving
+			if _, ok := m.Node(shard.NodeID(p.ID())); !ok && other.Serving() {
+				return fmt.Errorf("%s does not know it", other.ID())
+			}
+		}
+	}
+	return nil
+}
+
 // replace removes a node from the cluster, and lets its machine join as a new one.
 func (x *injection) replace(p *place) error {
+	for !x.take(rightClocks) && mono.Sleep(x.repair, time.Second) { // one wrong clock of two is not a minority
+	}
 	x.note("%s is removed", p.ID())
 	release := p.keepDown()
 	p.Kill()

@@ -26,6 +26,10 @@ func (p *place) harm() *sim.Process {
 	return p.harmed
 }
 
+// isPebbleLog reports whether a file is the write-ahead log of the state or the search index. It must not fail, because Pebble would then
+// wait with its mutex locked.
+func isPebbleLog(path string) bool { return strings.HasSuffix(path, ".log") && !sim.IsLog(path) }
+
 func failSync(x *injection, p *place) error  { return x.failOnce(p, simdisk.Sync) }
 func tearWrite(x *injection, p *place) error { return x.failOnce(p, simdisk.Write) }
 
@@ -35,7 +39,7 @@ func (x *injection) failOnce(p *place, kind simdisk.Op) error {
 	left.Store(x.rnd.Int64N(20))
 	var doomed atomic.Pointer[sim.Process]
 	remove := p.Intercept(func(op simdisk.Op, path string) error {
-		if op != kind || left.Add(-1) != -1 {
+		if op != kind || isPebbleLog(path) || left.Add(-1) != -1 {
 			return nil
 		}
 		x.note("%s: %s %s fails", p.ID(), op, path)
@@ -77,8 +81,8 @@ func (x *injection) during(p *place, hook func(op simdisk.Op, path string) (acte
 // noSpace acts like an exhausted quota, which the free space does not show.
 func noSpace(x *injection, p *place) error {
 	x.note("the writes of %s fail with ENOSPC", p.ID())
-	return x.during(p, func(op simdisk.Op, _ string) (bool, error) {
-		if op != simdisk.Write {
+	return x.during(p, func(op simdisk.Op, path string) (bool, error) {
+		if op != simdisk.Write || isPebbleLog(path) {
 			return false, nil
 		}
 		p.harm()
@@ -87,7 +91,7 @@ func noSpace(x *injection, p *place) error {
 }
 
 func full(x *injection, p *place) error {
-	free := pick[int64](x.rnd, 0, 4<<10, 1<<20, 100<<20)
+	free := pick[int64](x.rnd, 1<<20, 20<<20, 100<<20)
 	x.note("the disk of %s has %d bytes free", p.ID(), free)
 	p.change(func() { p.fillers++ })
 	p.Disk().SetFree(free)

@@ -54,15 +54,7 @@ func (r *run) injectAll(ctx, active context.Context, remove context.CancelFunc) 
 }
 
 func (x *injection) inject(f fault) {
-	exclusive := f.needs & (intactPeers | rightClocks | alone)
-	x.mu.Lock()
-	blocked := x.taken&(exclusive|alone) != 0 || f.needs&alone != 0 && x.activeFaults > 0
-	if !blocked {
-		x.taken |= exclusive
-		x.activeFaults++
-	}
-	x.mu.Unlock()
-	if blocked {
+	if !x.take(f.needs & (intactPeers | rightClocks | alone)) {
 		return
 	}
 	err := f.inject(x)
@@ -71,11 +63,23 @@ func (x *injection) inject(f fault) {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.taken &^= exclusive
-	x.activeFaults--
+	delete(x.exclusive, x)
 	if !errors.Is(err, errIdle) {
 		x.result.Injected[f.name]++
 	}
+}
+
+// take registers the injection as active, with conditions that no other may have at the same time. It reports whether that was possible.
+func (x *injection) take(conditions needs) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for other, taken := range x.exclusive {
+		if other != x && (taken&conditions != 0 || (taken|conditions)&alone != 0) {
+			return false
+		}
+	}
+	x.exclusive[x] |= conditions
+	return true
 }
 
 func (x *injection) note(format string, args ...any) {

@@ -66,11 +66,10 @@ type run struct {
 	inspecting sync.Mutex
 	checked    map[replica]uint64 // the last index that checkLogs has read
 
-	mu           sync.Mutex // guards what follows
-	result       result
-	taken        needs // the exclusive needs of the active faults
-	activeFaults int
-	addedGroups  int
+	mu          sync.Mutex // guards what follows
+	result      result
+	exclusive   map[*injection]needs // of the active faults; see [injection.take]
+	addedGroups int
 }
 
 func (r *run) violate(rule check.Rule, format string, args ...any) {
@@ -104,7 +103,7 @@ func (r *run) injected(fault string) int {
 
 // simulate runs a plan. Call it in a bubble, and then call [run.judge] outside.
 func simulate(ctx context.Context, p plan, timeline io.Writer, level slog.Level) *run {
-	r := &run{plan: p, result: result{Injected: map[string]int{}}}
+	r := &run{plan: p, result: result{Injected: map[string]int{}}, exclusive: map[*injection]needs{}}
 	r.cluster = sim.New(sim.Config{
 		Seed: p.seed, Nodes: p.nodes, Frontends: p.frontends, Groups: p.groups, Level: p.level, Configure: p.configure, Timeline: timeline, LogLevel: level,
 	})

@@ -89,9 +89,11 @@ func runChild(ctx context.Context, j job) (res result, cpu time.Duration, err er
 	var stdout, stderr bytes.Buffer
 	child := exec.CommandContext(ctx, self)
 	child.Stdout, child.Stderr = &stdout, &stderr
-	// One processor without preemption by signals makes the order of goroutines as repeatable as the runtime allows.
-	child.Env = append(os.Environ(), jobVariable+"="+string(encoded), "GOMAXPROCS=1", "GOGC=off", "GOMEMLIMIT=600MiB",
-		"GODEBUG=asyncpreemptoff=1,randseednop=0", "GORACE=halt_on_error=1")
+
+	// The caller's variables come later, and take precedence.
+	child.Env = append([]string{"GOGC=400", "GOTRACEBACK=all", "GORACE=halt_on_error=1"}, os.Environ()...)
+	// One processor without preemption by signals keeps the order of goroutines as repeatable as the runtime allows.
+	child.Env = append(child.Env, jobVariable+"="+string(encoded), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,randseednop=0")
 	err = child.Run()
 	switch {
 	case ctx.Err() != nil:

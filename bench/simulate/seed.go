@@ -24,7 +24,7 @@ import (
 // Each seed runs in a child process, so that a panic fails only that seed, and so that seeds share no random numbers or goroutines.
 const (
 	jobVariable     = "CHATNODE_SIMULATE_JOB"
-	stoppedMax      = 60 * time.Second // of real time without progress of virtual time
+	stoppedMax      = 20 * time.Second // of real time without progress of virtual time
 	costsStoppedMax = 10 * time.Minute // the same for the large clusters of the counting mode
 )
 

@@ -51,6 +51,7 @@ type EngineOptions struct {
 type Engine struct {
 	EngineOptions
 	db        *pebble.DB
+	closeDB   func() error // runs once: Pebble panics otherwise, and an owner that finds the disk full calls Close again
 	merging   *scheduler
 	damages   damages
 	badBlocks badBlocks
@@ -65,7 +66,9 @@ type Engine struct {
 
 // NewEngine gives one that is not open yet.
 func NewEngine(o EngineOptions) *Engine {
-	return &Engine{EngineOptions: o, merging: newScheduler(), damages: damages{tell: o.OnDamage}, stuck: make(chan struct{})}
+	e := &Engine{EngineOptions: o, merging: newScheduler(), damages: damages{tell: o.OnDamage}, stuck: make(chan struct{})}
+	e.closeDB = sync.OnceValue(func() error { return e.db.Close() })
+	return e
 }
 
 // Configure sets all options that have to do with failures and with merging.
@@ -149,7 +152,7 @@ func (e *Engine) Close() error {
 		return err
 	}
 	closed := make(chan error, 1)
-	go func() { closed <- e.db.Close() }()
+	go func() { closed <- e.closeDB() }()
 	select {
 	case err := <-closed:
 		return err

@@ -57,8 +57,24 @@ func (f engineFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory)
 
 // OpenDir implements [vfs.FS]. Pebble syncs directories, too.
 func (f engineFS) OpenDir(name string) (vfs.File, error) {
-	file, err := f.FS.OpenDir(name)
-	return f.file(name, file, err)
+	dir, err := f.FS.OpenDir(name)
+	if err != nil {
+		return nil, err
+	}
+	return engineDir{dir, f.e}, nil
+}
+
+type engineDir struct {
+	vfs.File
+	e *Engine
+}
+
+// Sync implements [vfs.File]. Pebble panics if it fails, even while the database is being opened.
+func (d engineDir) Sync() error {
+	if err := d.File.Sync(); err != nil {
+		d.e.end(err)
+	}
+	return nil
 }
 
 func (f engineFS) file(name string, file vfs.File, err error) (vfs.File, error) {
