@@ -341,3 +341,24 @@ func TestSmallStepsAddUp(t *testing.T) {
 		}
 	}
 }
+
+func TestOutvotedClockDoesNotWinALaterTie(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := startCluster(t, 3)
+		for _, m := range all {
+			m.stop()
+		}
+		all[0].set(time.Minute)
+		for _, m := range all {
+			m.start()
+		}
+		settle()
+		all[1].stop()
+		settle()
+		all[0].want(0, 0)
+		all[2].want(0, 0)
+		all[2].stop()
+		all[2].start()
+		all[2].want(0, 0)
+	})
+}

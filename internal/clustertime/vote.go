@@ -121,13 +121,22 @@ func (s *state) withoutStale(all []opinion, silent int) []opinion {
 // expected returns the time that decides between clocks that disagree. It is the latest verified one, because a paused virtual machine
 // loses time on its monotonic clock too.
 func (s *state) expected(peers []opinion) offset {
-	expected := s.trusted
+	expected := opinion{agreed: s.agreed, trusted: s.trusted, verified: s.verified}.expected()
 	for _, p := range peers {
 		if p.verified || s.trusted == never {
-			expected = max(expected, p.trusted)
+			expected = max(expected, p.expected())
 		}
 	}
 	return expected
+}
+
+// expected returns the agreed time, unless it is unverified or has taken a large step. The trusted time follows a small step only slowly,
+// so it may still be that of the wrong clock with which the process started.
+func (o opinion) expected() offset {
+	if o.verified && o.agreed.within(LargeStep, o.trusted) {
+		return o.agreed
+	}
+	return o.trusted
 }
 
 // nearest returns the clock that differs least from o.
