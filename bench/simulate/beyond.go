@@ -31,44 +31,71 @@ import (
 
 const (
 	beyondRooms  = 2
-	divergingMax = 20 * time.Second // for diverged replicas to stop
+	beyondRounds = 6
+	divergingMax = 12 * time.Second // for diverged replicas to stop
 )
 
-// restoreImages takes images of some disks, and later restores them. Other nodes may be down meanwhile, so that they cannot object.
-func restoreImages(x *injection) error {
-	places := x.shuffled(x.nodes)
-	restored := places[:pick(x.rnd, 1, 1, 2, 3)]
-	var images []func()
-	for _, p := range restored {
-		x.note("take an image of %s", p.ID())
-		x.checkLogs()
-		x.inspecting.Lock()
-		disk, memory := p.Disk().Clone(), p.memory.clone()
-		x.inspecting.Unlock()
-		images = append(images, func() {
-			x.note("restore the image of %s", p.ID())
-			p.Install(p.ID(), disk)
-			x.inspecting.Lock()
-			p.memory = memory
-			x.inspecting.Unlock()
-			p.change(func() { p.refusal = nil })
-		})
+// image is an earlier state of a disk.
+type image struct {
+	disk   *simdisk.Disk
+	memory *memory
+}
+
+func (r *run) takeImage(p *place) {
+	r.cluster.Note("FAULT", "take an image of %s", p.ID())
+	r.checkLogs()
+	r.inspecting.Lock()
+	defer r.inspecting.Unlock()
+	p.image = &image{p.Disk().Clone(), p.memory.clone()}
+}
+
+// restoreImage returns a random node to the latest image of its disk.
+func restoreImage(x *injection) error {
+	p := pick(x.rnd, x.nodes...)
+	if p.image == nil {
+		return errIdle
 	}
-	x.last(2 * time.Second)
-	var down sync.WaitGroup
-	defer down.Wait()
-	for i, p := range places[:len(restored)+x.rnd.IntN(len(places)-len(restored)+1)] {
-		own := x.fork()
-		boot := own.cutPower(p)
-		if i < len(images) {
-			images[i]()
-		}
-		down.Go(func() {
-			own.last(downtimeMax)
-			boot()
-		})
-	}
+	defer x.cutPower(p)()
+	x.note("restore the image of %s", p.ID())
+	p.Install(p.ID(), p.image.disk)
+	p.change(func() { p.refusal = nil })
+	x.inspecting.Lock()
+	defer x.inspecting.Unlock()
+	p.memory, p.image = p.image.memory, nil
 	return nil
+}
+
+// runRounds replaces the usual schedule, under which a rollback would nearly always meet a node that notices it. In most rounds another node
+// is out of service, and some nodes return to their images. The rest get time for an election, and may then receive messages.
+func (r *run) runRounds(ctx context.Context) {
+	rnd := rand.New(rand.NewPCG(r.plan.seed, 5))
+	var outages sync.WaitGroup
+	defer outages.Wait()
+	endOutage := func() {}
+	for round := range beyondRounds {
+		active, cancel := context.WithCancel(ctx)
+		defer cancel()
+		if rnd.IntN(6) > 0 {
+			outage := pick(rnd, r.plan.faults...)
+			x := r.newInjection(active, ctx, outage, rnd.Uint64())
+			outages.Go(func() { x.inject(outage) })
+			mono.Sleep(ctx, 50*time.Millisecond)
+		}
+		for range pick(rnd, 0, 1, 2, 3) {
+			restore := named("restore-image")[0]
+			r.newInjection(active, ctx, restore, rnd.Uint64()).inject(restore)
+		}
+		endOutage()
+		endOutage = cancel
+		mono.Sleep(ctx, 3*time.Second)
+		for _, p := range subset(rnd, r.nodes, 0.6) {
+			r.takeImage(p)
+		}
+		for i := range pick(rnd, 0, 1, 4, 8) {
+			r.send(ctx, pick(rnd, r.nodes...), rnd.IntN(beyondRooms), fmt.Sprintf("simulated %03d%02d", round, i))
+		}
+		mono.Sleep(ctx, pick(rnd, 0, 1500*time.Millisecond))
+	}
 }
 
 // user calls the HTTP API as the only user of a run beyond the fault model.
@@ -101,7 +128,7 @@ func (r *run) runBeyondModel(ctx context.Context) {
 	for _, p := range r.nodes {
 		p.allowFailure(true)
 	}
-	r.underFaults(ctx, r.writeInBursts)
+	r.runRounds(ctx)
 	mono.Sleep(ctx, divergingMax)
 	r.cluster.Note("PHASE", "compare what the nodes serve")
 	r.compareHistories(ctx)
@@ -109,21 +136,11 @@ func (r *run) runBeyondModel(ctx context.Context) {
 	r.checkRecovery(ctx)
 }
 
-// writeInBursts pauses often, because a fork without writes on one side has a right answer for recovery.
-func (r *run) writeInBursts(ctx context.Context) {
-	rnd := rand.New(rand.NewPCG(r.plan.seed, 5))
-	pauses := pick(rnd, []time.Duration{100, 200, 500}, []time.Duration{100, 100, 200, 300, 8000})
-	var sending sync.WaitGroup
-	defer sending.Wait()
-	for n := 0; mono.Sleep(ctx, pick(rnd, pauses...)*time.Millisecond); n++ {
-		url, text := roomURL(pick(rnd, r.nodes...).Machine, rnd.IntN(beyondRooms))+"/messages", fmt.Sprintf("simulated %05d", n)
-		sending.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, time.Second)
-			defer cancel()
-			if r.user().Call(ctx, http.MethodPost, url, map[string]any{"text": text}, nil) == nil {
-				r.cluster.Note("CLIENT", "%q is acknowledged", text)
-			}
-		})
+func (r *run) send(ctx context.Context, via *place, room int, text string) {
+	ctx, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+	defer cancel()
+	if r.user().Call(ctx, http.MethodPost, roomURL(via.Machine, room)+"/messages", map[string]any{"text": text}, nil) == nil {
+		r.cluster.Note("CLIENT", "%q is acknowledged", text)
 	}
 }
 
@@ -204,7 +221,7 @@ func (r *run) checkRecovery(ctx context.Context) {
 	survivors, err := rebuild.OpenSurvivors(ctx, left)
 	if chat.CodeOf(err) == chat.Conflict {
 		r.cluster.Note("RECOVER", "%v", err)
-		kept = (&injection{rnd: rand.New(rand.NewPCG(r.plan.seed, 6))}).shuffled(r.nodes)
+		kept = shuffled(rand.New(rand.NewPCG(r.plan.seed, 6)), r.nodes)
 		for _, p := range kept {
 			left.Prefer = append(left.Prefer, shard.NodeID(p.ID()))
 		}

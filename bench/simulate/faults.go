@@ -75,7 +75,7 @@ func faults() []fault {
 		{"rollback", "replace a node's log and state with older copies, and require its repair", intactPeers, onNode(rollback)},
 		{"clone", "start a copy of a running node on another machine, which must exit", alone, onNode(clone)},
 		{"old-image", "start a node from an earlier image of its disk, which must exit", alone, onNode(oldImage)},
-		{"restore-image", "restore earlier disk images of one, two or all nodes, and keep them", beyondModel, restoreImages},
+		{"restore-image", "return a node to an earlier image of its disk while others are down, which may lose messages", beyondModel, restoreImage},
 
 		{"clock", "shift the wall clock of a leader by minutes or years", rightClocks, onLeader(jumpClock)},
 		{"clock-front", "shift the wall clock of a front-end", rightClocks | frontends, onFront(jumpClock)},

@@ -53,7 +53,7 @@ func bridge(x *injection, p *place) error {
 }
 
 func oneWay(x *injection, p *place) error {
-	ends := x.shuffled([]*place{p, x.otherNode(p)})
+	ends := shuffled(x.rnd, []*place{p, x.otherNode(p)})
 	match := func(from, to netip.Addr) bool { return from == ends[0].Host && to == ends[1].Host }
 	return x.impair(simnet.Rule{Match: match, Drop: true}, "packets from %s to %s are dropped", ends[0].ID(), ends[1].ID())
 }

@@ -33,17 +33,23 @@ type injection struct {
 	repair context.Context // canceled when all damage must have been repaired
 }
 
-// injectAll runs the schedule, and returns when every fault is removed. Faults overlap freely, except as their needs say.
-func (r *run) injectAll(ctx, active context.Context, remove context.CancelFunc) {
+func (r *run) newInjection(active, repair context.Context, f fault, seed uint64) *injection {
+	return &injection{run: r, name: f.name, rnd: rand.New(rand.NewPCG(seed, 3)), active: active, repair: repair}
+}
+
+// runSchedule injects the faults of the schedule under load, and returns when all are removed. They overlap unless their needs forbid it.
+func (r *run) runSchedule(ctx context.Context) {
+	active, remove := context.WithCancel(ctx)
 	repair, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	var injections sync.WaitGroup
+	injections.Go(func() { r.load.Run(active) })
 	began := time.Now()
 	for _, s := range r.plan.schedule() {
 		if mono.Sleep(ctx, time.Until(began.Add(s.at))); r.failed() { // more faults would hide the cause
 			break
 		}
-		x := &injection{run: r, name: s.fault.name, rnd: rand.New(rand.NewPCG(s.seed, 3)), active: active, repair: repair}
+		x := r.newInjection(active, repair, s.fault, s.seed)
 		injections.Go(func() { x.inject(s.fault) })
 	}
 	mono.Sleep(ctx, r.plan.gap)
@@ -122,7 +128,7 @@ func on(choose func(*injection) *place) func(func(*injection, *place) error) fun
 func onSeveral(count int, inject func(*injection, *place) error) func(*injection) error {
 	return func(x *injection) error {
 		var each []func() error
-		for _, p := range x.shuffled(x.nodes) {
+		for _, p := range shuffled(x.rnd, x.nodes) {
 			if own := x.fork(); len(each) < count && p.available() {
 				each = append(each, func() error { return inject(own, p) })
 			}
@@ -142,14 +148,14 @@ func (x *injection) fork() *injection {
 	return &own
 }
 
-func (x *injection) shuffled(places []*place) []*place {
+func shuffled(rnd *rand.Rand, places []*place) []*place {
 	places = slices.Clone(places)
-	x.rnd.Shuffle(len(places), func(i, j int) { places[i], places[j] = places[j], places[i] })
+	rnd.Shuffle(len(places), func(i, j int) { places[i], places[j] = places[j], places[i] })
 	return places
 }
 
 func (x *injection) anyOf(places []*place) *place {
-	places = x.shuffled(places)
+	places = shuffled(x.rnd, places)
 	if i := slices.IndexFunc(places, (*place).available); i >= 0 {
 		return places[i]
 	}

@@ -27,6 +27,7 @@ type place struct {
 	fillers  int          // the number of faults that have filled the disk
 	harmed   *sim.Process // the latest process to which the disk has returned an error
 	memory   *memory      // what the current disk is known to contain
+	image    *image       // only beyond the fault model
 	refusal  error        // the permanent error with which the process has exited; it is not restarted until this is cleared
 }
 

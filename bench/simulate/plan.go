@@ -64,29 +64,25 @@ func newPlan(seed uint64, only []fault) plan {
 	if rnd.IntN(3) == 0 { // a leader then outlasts the election of its successor, as after a pause of its process
 		p.electionTimeouts = []time.Duration{1600 * time.Millisecond, 700 * time.Millisecond, 700 * time.Millisecond}
 	}
-	outages := named("kill", "kill-two", "kill-all", "restart", "power", "isolate", "isolate-leader", "bridge")
 	if len(only) > 0 {
-		p.faults, p.beyondModel = slices.Clone(only), slices.ContainsFunc(only, func(f fault) bool { return f.needs&beyondModel != 0 })
-		if slices.ContainsFunc(only, func(f fault) bool { return f.needs&frontends != 0 }) {
+		p.faults, p.logStore = slices.Clone(only), "segment"
+		if p.beyondModel = p.needs(beyondModel); p.needs(frontends) {
 			p.frontends = max(p.frontends, 1)
 		}
-		p.logStore = "segment"
-	} else if p.beyondModel {
-		p.faults = append(subset(rnd, outages, 0.4), named("kill", "restore-image")...)
 	} else { // many faults are rare, and need company
+		outages := named("kill", "kill-two", "kill-all", "restart", "power", "isolate", "isolate-leader", "bridge")
 		p.faults = append(p.faults, pick(rnd, outages...), pick(rnd, outages...))
 	}
+	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return !p.allows(f) })
 	if p.beyondModel {
 		p.nodes, p.frontends, p.groups, p.features = 3, 0, pick(rnd, 1, 1, 2), nil
-		p.duration, p.gap, p.patience = 30*time.Second, pick(rnd, time.Second, 2*time.Second), pick(rnd, 1.0, 3, 5)
+		p.faults, p.patience = named("kill", "restart", "power", "isolate"), 1e6 // each lasts until the end of its round
 	}
-	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return !p.allows(f) })
 	return p
 }
 
 func (p *plan) allows(f fault) bool {
-	return (f.needs&frontends == 0 || p.frontends > 0) && (f.needs&beyondModel == 0 || p.beyondModel) &&
-		(f.needs&segmentLog == 0 || p.logStore == "segment")
+	return (f.needs&frontends == 0 || p.frontends > 0) && f.needs&beyondModel == 0 && (f.needs&segmentLog == 0 || p.logStore == "segment")
 }
 
 func (p *plan) needs(n needs) bool {

@@ -149,16 +149,6 @@ func (r *run) startSupervisors(ctx context.Context) {
 	running.Go(func() { r.inspect(ctx) })
 }
 
-// underFaults runs a load until the schedule has ended and its faults are removed.
-func (r *run) underFaults(ctx context.Context, load func(context.Context)) {
-	r.cluster.Note("PHASE", "start the load and the faults")
-	active, remove := context.WithCancel(ctx)
-	var loading sync.WaitGroup
-	loading.Go(func() { load(active) })
-	r.injectAll(ctx, active, remove)
-	loading.Wait()
-}
-
 func (r *run) runWithinModel(ctx context.Context) {
 	recorder := check.NewRecorder(&r.history)
 	defer recorder.Flush() //nolint:errcheck // writing to a buffer cannot fail
@@ -170,8 +160,8 @@ func (r *run) runWithinModel(ctx context.Context) {
 		r.violate(ruleSetup, "%v", err)
 		return
 	}
-	r.cluster.Note("PHASE", "the times in the history count from %.4f s before this line", time.Duration(r.load.Now()).Seconds())
-	r.underFaults(ctx, r.load.Run)
+	r.cluster.Note("PHASE", "start the load and the faults; the history counts from %.4f s before this line", time.Duration(r.load.Now()).Seconds())
+	r.runSchedule(ctx)
 	r.cluster.Note("PHASE", "require progress")
 	if !r.failed() {
 		r.awaitHealth(ctx)

@@ -6,7 +6,7 @@ REPEAT ?= 1
 FAULTS ?=
 NODES  ?= 8,32,128
 
-.PHONY: simulate simulate-costs
+.PHONY: simulate simulate-costs simulate-controls
 
 simulate: ## run SEEDS clusters under random faults in virtual time, beginning with the seed FIRST
 	$(GO) build -o $(BIN)/ ./bench/simulate
@@ -15,3 +15,6 @@ simulate: ## run SEEDS clusters under random faults in virtual time, beginning w
 simulate-costs: ## count the cost of each operation in simulated clusters of NODES nodes
 	$(GO) build -o $(BIN)/ ./bench/simulate
 	$(BIN)/simulate costs --nodes $(NODES)
+
+simulate-controls: ## verify that the simulator catches deliberately broken builds
+	scripts/simulate-controls.sh

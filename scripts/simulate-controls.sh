@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# Negative controls for the simulator: checks that it detects builds that deliberately violate one guarantee each.
+# To run only some controls, pass their names as arguments. See docs/internals/simulation.md.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+only=" $* "
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+simulate=${SIMULATE:-$dir/simulate}
+[[ -x $simulate ]] || go build -tags chaoscontrol -o "$simulate" ./bench/simulate
+
+# control NAME FAULTS PATTERN: runs seeds until one fails, which must be with a violation that matches the pattern.
+control() {
+	[[ $only == "  " || $only == *" $1 "* ]] || return 0
+	CHATNODE_SABOTAGE=$1 "$simulate" --seeds 60 --faults "$2" --fail-fast --dir "$dir/$1" >"$dir/out" || true
+	if ! grep -Eq "^  ($3)" "$dir/out"; then
+		cat "$dir/out"
+		echo "$1: NOT CAUGHT" >&2
+		exit 1
+	fi
+	echo "$1: $(grep -m1 FAILED "$dir/out") after $(grep -Eo '[0-9ms]+ of CPU time,' "$dir/out") with$(grep -Em1 "^  ($3)" "$dir/out" | cut -c2-120)"
+}
+
+control nofsync power,power-all 'lost|ack|overwritten|exit: .*(corrupt|missing data)'
+control nodedup kill-leader,isolate-leader,reset 'doubled'
+control noorder late,reset,isolate-leader 'order'
+control staleread isolate-leader 'stale'
+control nogate clone 'fault: clone: a copy of n[0-9]+ was admitted'
+control nogate old-image 'fault: old-image: a copy of n[0-9]+ was admitted'
+control ownclock clock 'timestamp|expired|token'
+control earlyactivate move 'lost|ack|phantom|doubled|fork|final_read'
+echo "Every control was caught."
