@@ -24,7 +24,7 @@ system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 # The fast tier leaves these packages to the integration tier: the project's own tools, and suites
 # that take much longer to build than their short tests take to run.
 later_packages=(
-	./bench/... ./cmd/chatbench ./internal/{testkit/...,wiregen} ./service/push/pushtest ./web/bundle
+	./bench ./bench/{chaos,compare,plan,report,simulate/costs,target,workload} ./cmd/chatbench ./internal/{testkit/...,wiregen} ./service/push/pushtest ./web/bundle
 	./cmd/chatnode/internal/{admin,cli,server,user} ./shard/store/{boltlog,pebblelog}
 	./service/account/sso ./test/{access,described,platforms,private,sdk,simulated}
 )

@@ -68,11 +68,11 @@ func rot(x *env, n *node) error {
 }
 
 // corrupt flips bits in up to three files of a killed node. It spares the files that the repair of the others depends on: the
-// copy of the identity, and the placement map and the certificate with which the node reaches its peers. Only rot corrupts those.
+// copy of the identity, and the placement map with which the node reaches its peers. Only rot corrupts those.
 func corrupt(x *env, n *node) error {
 	x.note("kill -9 %s to damage its files", n.ID())
 	n.kill()
-	kinds := slices.DeleteFunc(storedKinds(), func(kind string) bool { return kind == "identity.copy" || kind == "map" || kind == "peer.pem" })
+	kinds := slices.DeleteFunc(storedKinds(), func(kind string) bool { return kind == "identity.copy" || kind == "map" })
 	var files []string
 	for range 1 + x.rnd.IntN(3) {
 		if file := x.flip(n, kinds); file != "" {

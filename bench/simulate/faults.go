@@ -85,6 +85,7 @@ func faults() []fault {
 		{"transfer", "transfer the leadership of a Raft group", 0, onNode(transfer)},
 		{"drain", "drain a node, and cancel the drain", 0, onNode(drain)},
 		{"membership", "add a node, and remove it again", 0, membership},
+		{"remove", "remove a running leader from the cluster, and let its machine join as a new node", intactPeers, onLeader(removeNode)},
 		{"move", "move the slots of a conversation to another Raft group", slotMoves, moveSlots},
 		{"move-kill", "kill the leader of the source, target or meta group during a slot move", slotMoves, moveKill},
 		{"move-cancel", "pause or cancel a slot move", slotMoves, moveCancel},

@@ -65,10 +65,9 @@ func (x *injection) replace(p *place) error {
 	for !x.take(rightClocks) && mono.Sleep(x.repair, time.Second) { // one wrong clock of two is not a minority
 	}
 	x.note("%s is removed", p.ID())
-	release := p.keepDown()
-	p.Kill()
 	err := x.cluster.Remove(x.repair, p.ID())
-	if err == nil {
+	release := p.keepDown()
+	if p.Kill(); err == nil {
 		p.Install(x.cluster.NewID(), simdisk.New())
 		x.note("%s takes its place", p.ID())
 		p.change(func() { p.refusal = nil })
@@ -91,7 +90,7 @@ func (x *injection) awaitRepair(p *place, mayRefuse func(error) bool) error {
 			if err := x.replace(p); err != nil {
 				return err
 			}
-			mayRefuse = func(error) bool { return false }
+			mayRefuse = noError
 		}
 		switch process := p.Process(); {
 		case process == nil || !p.Serving():
@@ -113,6 +112,18 @@ func (x *injection) isHealthy() bool {
 }
 
 func anyError(error) bool { return true }
+func noError(error) bool  { return false }
+
+func removeNode(x *injection, p *place) error {
+	if p == x.spare {
+		return errIdle
+	}
+	p.allowFailure(true)
+	if err := x.replace(p); err != nil {
+		return err
+	}
+	return x.awaitRepair(p, noError)
+}
 
 func wipe(x *injection, p *place) error {
 	if p == x.spare {
@@ -127,10 +138,7 @@ func wipe(x *injection, p *place) error {
 	if x.last(10 * time.Second); p.Serving() {
 		return fmt.Errorf("%s joined again under its old ID with an empty data directory", p.ID())
 	}
-	if err := x.replace(p); err != nil {
-		return err
-	}
-	return x.awaitRepair(p, func(error) bool { return false })
+	return removeNode(x, p)
 }
 
 // flipBit corrupts a random file that the node reads back.

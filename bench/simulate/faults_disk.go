@@ -43,7 +43,8 @@ func (x *injection) failOnce(p *place, kind simdisk.Op) error {
 			return nil
 		}
 		x.note("%s: %s %s fails", p.ID(), op, path)
-		if process := p.harm(); strings.HasPrefix(path, sim.DataDir+"/log-") || strings.HasPrefix(path, sim.DataDir+"/state") {
+		process, spare := p.harm(), strings.Contains(path, "/spare-") // a spare segment has no entries yet
+		if sim.IsLog(path) && !spare || strings.HasPrefix(path, sim.DataDir+"/state") {
 			doomed.Store(process)
 		}
 		return syscall.EIO

@@ -55,7 +55,7 @@ func newPlan(seed uint64, only []fault) plan {
 		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
 		faults:           subset(rnd, faults(), pick(rnd, 0.15, 0.3, 0.6)),
 		duration:         60 * time.Second, gap: pick(rnd, 250*time.Millisecond, 400*time.Millisecond, 800*time.Millisecond),
-		beyondModel: rnd.IntN(4) == 0,
+		beyondModel: seed%4 == 0,
 	}
 	p.patience = p.gap.Seconds() * pick(rnd, 0.5, 0.75, 1.25) // about two faults are active at a time, so the cluster also makes progress
 	if rnd.IntN(8) == 0 {
@@ -74,6 +74,12 @@ func newPlan(seed uint64, only []fault) plan {
 		p.faults = append(p.faults, pick(rnd, outages...), pick(rnd, outages...))
 	}
 	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return !p.allows(f) })
+	if seed%10 == 5 && len(only) == 0 { // no other replica can hide what a single node loses
+		p.nodes, p.frontends = 1, 0
+		p.faults = append(named("power", "crash-point"), subset(rnd, named("kill", "restart", "crash-start", "reset", "late", "fsync", "torn", "enospc",
+			"full", "slow-disk", "stall-disk", "move", "move-kill", "move-cancel", "add-groups", "finalize"), 0.5)...)
+		p.logStore = "segment"
+	}
 	if p.beyondModel {
 		p.nodes, p.frontends, p.groups, p.features = 3, 0, pick(rnd, 1, 1, 2), nil
 		p.faults, p.patience = named("kill", "restart", "power", "isolate"), 1e6 // each lasts until the end of its round

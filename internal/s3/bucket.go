@@ -63,8 +63,8 @@ func Open(cfg Config) (*Bucket, error) {
 	}
 	at := cfg.Address
 	b := &Bucket{at: at, keys: keys, stallTimeout: cmp.Or(cfg.StallTimeout, defaultStallTimeout), transport: &http.Transport{
-		DialContext: cmp.Or(cfg.Network, network.OS).DialContext,
-		Proxy:       http.ProxyFromEnvironment, MaxIdleConnsPerHost: idleConnsMax, IdleConnTimeout: time.Minute, DisableCompression: true,
+		DialContext: cmp.Or(cfg.Network, network.OS).DialContext, ForceAttemptHTTP2: true,
+		Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: idleConnsMax, IdleConnTimeout: time.Minute, DisableCompression: true,
 	}}
 	b.client, err = minio.NewCore(at.Endpoint.Host, &minio.Options{
 		Creds: keys, Secure: at.Endpoint.Scheme == "https", Region: at.Region, BucketLookup: at.lookup(),

@@ -204,7 +204,7 @@ func (a *Agent) renew(ctx context.Context) error {
 	peers := slices.DeleteFunc(append(a.signers(), a.Peers...), func(addr string) bool { return addr == a.own.Peer })
 	for _, addr := range peers {
 		var got peer.Enrolled
-		if got, err = a.renewAt(ctx, addr); err == nil {
+		if got, err = a.renewAt(ctx, addr, a.own); err == nil {
 			return a.useRenewed(got)
 		}
 		err = fmt.Errorf("request a new peer certificate from %s: %w", addr, err)
@@ -226,18 +226,39 @@ func (a *Agent) signOwn(m *shard.Map) error {
 
 // renewAt requests a certificate from the node at addr. A node that has lost its certificate authenticates with a join
 // token instead, and keeps its data.
-func (a *Agent) renewAt(ctx context.Context, addr string) (peer.Enrolled, error) {
-	got, err := peer.EnrolAt(ctx, a.Network, a.Keys, addr, peer.Enrolment{Purpose: peer.ToRenew, Node: a.own}, a.Prover())
+func (d *Deps) renewAt(ctx context.Context, addr string, own shard.Node) (peer.Enrolled, error) {
+	got, err := peer.EnrolAt(ctx, d.Network, d.Keys, addr, peer.Enrolment{Purpose: peer.ToRenew, Node: own}, d.Prover())
 	if chat.CodeOf(err) != chat.Unauthenticated {
 		return got, err
 	}
-	tokens, unread := a.JoinTokens()
+	tokens, unread := d.JoinTokens()
 	for _, token := range tokens {
-		if got, err = a.enrolByToken(ctx, addr, a.own, token); chat.CodeOf(err) != chat.BadToken {
+		if got, err = d.enrolByToken(ctx, addr, own, token); chat.CodeOf(err) != chat.BadToken {
 			break
 		}
 	}
 	return got, cmp.Or(unread, err)
+}
+
+// renewForRepair replaces a corrupt or expired certificate of a node that cannot start. If that fails, the old one may still work.
+func (d *Deps) renewForRepair(ctx context.Context, m *shard.Map) {
+	if d.Keys == nil || d.Keys.Mode() == shard.TLSOff || d.Keys.Clock.Now().Before(d.Keys.RenewAt()) {
+		return
+	}
+	own, _ := m.Node(d.Node.ID) // as the cluster knows it, so that the request changes no address
+	var err error
+	for _, id := range m.Groups[shard.Meta].Replicas {
+		if id == own.ID {
+			continue
+		}
+		var got peer.Enrolled
+		if got, err = d.renewAt(ctx, m.Peer(id), *own); err == nil && got.Map.Cluster == m.Cluster {
+			if err = errors.Join(d.Keys.Follow(got.Map), d.Keys.Use(got.Credentials)); err == nil {
+				return
+			}
+		}
+	}
+	d.Logger.Warn("failed to renew the peer certificate before repairing corrupt data", "err", err)
 }
 
 func (a *Agent) useRenewed(got peer.Enrolled) error {

@@ -138,6 +138,7 @@ func DiscardStores(ctx context.Context, on store.Disk, dataDir string, d Deps, g
 		return err
 	}
 	d.Dir, d.Node.ID = dir, id.Node
+	d.renewForRepair(ctx, m)
 	admission, err := NewAdmission(d, guard, func() *shard.Map { return m }, func(error) {}) // check returns a rejection
 	if err != nil {
 		return err

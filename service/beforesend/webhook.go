@@ -4,7 +4,6 @@ package beforesend
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -63,7 +62,7 @@ type keys struct {
 // New returns a Webhook. The function `level` returns the cluster's feature level. Call [Webhook.SetSecrets] before the first check.
 func New(cfg Config, level func() fsm.Level, via network.Network, clock *clustertime.Clock, log *slog.Logger) *Webhook {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.DialContext = cmp.Or(via, network.OS).DialContext // the request's deadline limits the dial
+	transport.DialContext = network.Dialer(via, cfg.Timeout) // a dial outlives its request
 	transport.MaxIdleConns, transport.MaxIdleConnsPerHost = cfg.MaxCalls, cfg.MaxCalls
 	return &Webhook{
 		cfg: cfg, level: level, log: log, clock: clock, slots: make(chan struct{}, max(cfg.MaxCalls, 0)),

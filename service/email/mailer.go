@@ -74,7 +74,7 @@ func New(cfg Config, deps Deps) (*Mailer, error) {
 	}
 	s.server.dial = cmp.Or(deps.Network, network.OS).DialContext
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.DialContext = s.server.dial
+	transport.DialContext = network.Dialer(deps.Network, 30*time.Second)
 	s.server.transport = transport
 	m := &Mailer{settings: s, config: cfg, paused: deps.Paused, cluster: deps.Cluster, limiter: Limiter{Clock: deps.Clock}, attempts: newAttempts()}
 	m.password.Store(new(""))

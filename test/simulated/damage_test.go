@@ -71,6 +71,17 @@ func TestDamagedFileIsRepaired(t *testing.T) {
 	}
 }
 
+func TestRepairNeedsNoIntactCertificate(t *testing.T) {
+	simulate(t, sim.Config{Nodes: 3, Groups: 1}, func(_ *testing.T, c *cluster) {
+		texts, m := c.writeHistory(), c.Nodes[1]
+		c.stop(m)
+		c.flip(m, "state/MANIFEST-*", 0.1)
+		c.flip(m, "peer.pem", 0)
+		c.start(m)
+		c.awaitRepair(m, texts)
+	})
+}
+
 func TestDamagedPebbleLog(t *testing.T) {
 	configure := func(_ *sim.Machine, cfg *node.Config) { cfg.Storage.Log = "pebble" }
 	simulate(t, sim.Config{Nodes: 3, Groups: 1, Configure: configure}, func(_ *testing.T, c *cluster) {
