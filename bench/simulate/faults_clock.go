@@ -3,6 +3,7 @@ package main
 import (
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
@@ -16,12 +17,26 @@ func (x *injection) clockError() time.Duration {
 func (x *injection) keepClockWrong(p *place, offset time.Duration, then func()) error {
 	x.note("the clock of %s is off by %v", p.ID(), offset)
 	p.SetClock(offset)
+	recently := time.Now().Add(-5 * time.Second)
 	then()
 	mono.Sleep(x.active, x.between(2*time.Second, 15*time.Second))
 	x.note("the clock of %s is right again", p.ID())
 	p.SetClock(0)
 	mono.Sleep(x.repair, 6*time.Second) // until the others have compared it, one more wrong clock would be a majority
+	// Restarted nodes cannot tell one clock that is ahead from others that stood still during an outage, so they choose the later one (T1).
+	if offset > 0 && offset <= clustertime.OutageMax && 2*x.restartedSince(recently) > len(x.nodes) {
+		x.load.AllowLateTimestamps(offset)
+	}
 	return nil
+}
+
+func (x *injection) restartedSince(t time.Time) (nodes int) {
+	for _, p := range x.nodes {
+		if process := p.Process(); process == nil || process.Began.After(t) {
+			nodes++
+		}
+	}
+	return nodes
 }
 
 func jumpClock(x *injection, p *place) error { return x.keepClockWrong(p, x.clockError(), func() {}) }

@@ -32,7 +32,14 @@ func (l *Workload) retain(ctx context.Context, conv string) error {
 func (l *Workload) clockRun() check.ClockRun {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return check.ClockRun{Start: l.start, Retained: l.retained, Reader: auditor, Rejections: slices.Clone(l.rejections)}
+	return check.ClockRun{Start: l.start, Retained: l.retained, Reader: auditor, Rejections: slices.Clone(l.rejections), LateMax: l.lateMax}
+}
+
+// AllowLateTimestamps sets [check.ClockRun.LateMax], unless it is larger already.
+func (l *Workload) AllowLateTimestamps(by time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lateMax = max(l.lateMax, by)
 }
 
 // revokedKey marks the context of requests whose session may have been revoked. All other requests have valid credentials.

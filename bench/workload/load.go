@@ -69,6 +69,7 @@ type Workload struct {
 	gone    map[string]bool       // marks of texts that were erased
 
 	rejections []check.Rejection
+	lateMax    time.Duration
 }
 
 // Now returns the time on the history's clock.

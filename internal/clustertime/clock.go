@@ -83,13 +83,16 @@ func (c *Clock) read(t time.Time, choose func(s *state, system offset) offset) t
 func (c *Clock) Wake() { c.wake.Notify() }
 
 // Await waits until the time is known. If no majority responds within a few seconds, the clocks that do respond decide.
-// While all peers refuse connections, each call asks them again, because one that has just started may know better.
+// While all peers refuse connections, or the process has only its own evidence for a large step, each call asks them again.
 // A nil Clock does not wait.
 func (c *Clock) Await() {
-	if c != nil && c.state.Load().isolated {
+	if c == nil {
+		return
+	}
+	if s := c.state.Load(); s.isolated || s.jumpedAlone() {
 		c.awaitComparison()
 	}
-	for c != nil && !c.state.Load().known {
+	for !c.state.Load().known {
 		c.neededAt.CompareAndSwap(0, mono.Now())
 		if !c.awaitComparison() {
 			return

@@ -362,3 +362,23 @@ func TestOutvotedClockDoesNotWinALaterTie(t *testing.T) {
 		all[2].want(0, 0)
 	})
 }
+
+func TestJumpWithoutWitnessesIsInDoubt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := startCluster(t, 3)
+		all[0].stop()
+		all[0].set(years)
+		all[1].silent, all[2].silent = true, true
+		all[0].start()
+		all[0].clock.Load().Await()
+		if !all[0].clock.Load().InDoubt() {
+			t.Error("the node would reject valid tokens as expired")
+		}
+		all[0].stop()
+		all[0].start()
+		all[0].clock.Load().Await()
+		synctest.Wait()
+		all[1].silent, all[2].silent = false, false
+		all[0].want(0, 0) // without waiting for the next periodic comparison
+	})
+}

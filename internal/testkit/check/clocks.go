@@ -21,6 +21,9 @@ type ClockRun struct {
 	Retained   []string  // conversations with a retention period, which is longer than the run
 	Reader     string    // a user who may read all of their entries
 	Rejections []Rejection
+
+	// LateMax is how much later than the real time a timestamp may be, because of the exception in guarantee T1.
+	LateMax time.Duration
 }
 
 // Rejection is a response with the code "unauthenticated" to a client whose token was valid.
@@ -56,7 +59,7 @@ func Clocks(rep *Report, h *History, run ClockRun) {
 // timestamp checks an entry that was appended between the time `after` and the return of op.
 func (run ClockRun) timestamp(rep *Report, op *Op, e Seen, after int64) {
 	at := time.UnixMilli(e.TimeMS).Sub(run.Start)
-	if at < time.Duration(after)-timestampSlack || at > time.Duration(op.Return)+timestampSlack {
+	if at < time.Duration(after)-timestampSlack || at > time.Duration(op.Return)+timestampSlack+run.LateMax {
 		rep.add(Timestamp, op.Conv, "op %d (%s) returned at %s and shows seq %d with the time %s", op.ID, op.Kind,
 			run.Start.Add(time.Duration(op.Return)).Format(time.RFC3339), e.Seq, time.UnixMilli(e.TimeMS).Format(time.RFC3339))
 	}

@@ -27,7 +27,8 @@ const (
 // Goroutines cannot be killed. An exited process therefore loses its network, and its machine continues with a copy of the disk. The
 // process then shuts down without any effect on the cluster.
 type Process struct {
-	Net *simnet.Process
+	Net   *simnet.Process
+	Began time.Time
 
 	machine   *Machine
 	interrupt context.CancelFunc // SIGTERM
@@ -55,7 +56,9 @@ func (m *Machine) Start() *Process {
 		return m.process
 	}
 	ctx, interrupt := context.WithCancel(context.Background())
-	p := &Process{Net: m.c.Net.Process(m.Host), machine: m, interrupt: interrupt, started: make(chan struct{}), exited: make(chan struct{})}
+	p := &Process{
+		Net: m.c.Net.Process(m.Host), Began: time.Now(), machine: m, interrupt: interrupt, started: make(chan struct{}), exited: make(chan struct{}),
+	}
 	m.process, m.disk.Hook = p, p.intercept
 	cfg, how := m.settings()
 	how.Machine = node.Machine{Network: p.Net, Disk: m.disk.Store(), WallClock: m.wallClock}
