@@ -182,6 +182,11 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.startPlacement(); err != nil {
 		return err
 	}
+	if cluster.Map == nil && cluster.Plan == nil {
+		if err := n.awaitMap(ctx); err != nil {
+			return err
+		}
+	}
 	if cluster.Plan != nil {
 		n.agent.AwaitLevel(ctx) // what is written earlier would be without what the level brings
 	}

@@ -55,6 +55,22 @@ func (n *base) awaitService(ctx context.Context) error {
 	}
 }
 
+// awaitMap waits until a node that has lost its placement map has one that is recent enough. With none, or with an early one from the
+// replay of the meta group, it would apply the rules of an old feature level to clients.
+func (n *Node) awaitMap(ctx context.Context) error {
+	n.waitFor("this node has lost its placement map, and is waiting for the meta group to restore it", nil)
+	for id, _ := n.dir.Identity(); n.agent.Map() == nil || n.router.Level() < id.Level; {
+		select {
+		case err := <-n.failed:
+			return err
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(servicePoll):
+		}
+	}
+	return nil
+}
+
 // awaitQuorum makes the process ready in the background, if some Raft groups had no quorum during startup. One Raft group with a
 // leader is enough by now. Otherwise a single lost Raft group would keep every restarted node out of the load balancer.
 func (n *base) awaitQuorum(ctx context.Context) {

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/workload"
@@ -49,21 +50,24 @@ func drain(x *injection, p *place) error {
 	return err
 }
 
+// beginMove keeps asking for a while, because the cluster starts a move only while all replicas of both groups are up.
 func (x *injection) beginMove() (move launch.GroupsAnswer, err error) {
-	room := workload.Room(x.rnd.IntN(x.plan.workload().Conversations))
-	x.mu.Lock()
-	groups := x.plan.groups + x.addedGroups
-	x.mu.Unlock()
-	request := map[string]any{"conv": room, "to": 1 + x.rnd.IntN(groups), "count": pick(x.rnd, 1, 1, 8, 64)}
-	err = x.ask(func(ctx context.Context) (err error) {
-		move, err = x.cluster.Groups(ctx, "move", request)
-		return err
-	})
-	if err != nil || move.From == move.Group {
-		return move, errIdle
+	for range 8 {
+		x.mu.Lock()
+		groups := x.plan.groups + x.addedGroups
+		x.mu.Unlock()
+		room := workload.Room(x.rnd.IntN(x.plan.workload().Conversations))
+		request := map[string]any{"conv": room, "to": 1 + x.rnd.IntN(groups), "count": pick(x.rnd, 1, 1, 8, 64)}
+		if !slices.ContainsFunc(x.nodes, func(p *place) bool { return !p.Serving() }) && x.ask(func(ctx context.Context) (err error) {
+			move, err = x.cluster.Groups(ctx, "move", request)
+			return err
+		}) == nil {
+			x.note("slot %d with %s moves from group %d to group %d", move.Slot, room, move.From, move.Group)
+			return move, nil
+		}
+		mono.Sleep(x.active, 300*time.Millisecond)
 	}
-	x.note("slot %d with %s moves from group %d to group %d", move.Slot, room, move.From, move.Group)
-	return move, nil
+	return move, errIdle
 }
 
 func moveSlots(x *injection) error {

@@ -74,11 +74,17 @@ func newPlan(seed uint64, only []fault) plan {
 		p.faults = append(p.faults, pick(rnd, outages...), pick(rnd, outages...))
 	}
 	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return !p.allows(f) })
+	if seed%10 == 3 && len(only) == 0 { // under many outages, hardly a move would begin
+		p.faults = append(subset(rnd, p.faults, 3/float64(len(p.faults))), named("move", "move-kill", "move-cancel", "transfer")...)
+	}
 	if seed%10 == 5 && len(only) == 0 { // no other replica can hide what a single node loses
 		p.nodes, p.frontends = 1, 0
 		p.faults = append(named("power", "crash-point"), subset(rnd, named("kill", "restart", "crash-start", "reset", "late", "fsync", "torn", "enospc",
 			"full", "slow-disk", "stall-disk", "move", "move-kill", "move-cancel", "add-groups", "finalize"), 0.5)...)
 		p.logStore = "segment"
+	}
+	if p.needs(slotMoves) {
+		p.groups = max(p.groups, 2)
 	}
 	if p.beyondModel {
 		p.nodes, p.frontends, p.groups, p.features = 3, 0, pick(rnd, 1, 1, 2), nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -72,8 +73,10 @@ func runJob(encoded string, out io.Writer) error {
 		return err
 	}
 	res := r.judge(timeline)
-	if len(res.Violations) > 0 && r.load != nil {
-		err = os.WriteFile(filepath.Join(j.Dir, "history.jsonl"), r.history.Bytes(), 0o644)
+	if len(res.Violations) > 0 {
+		var stacks bytes.Buffer // show where a node is stuck
+		err = errors.Join(pprof.Lookup("goroutine").WriteTo(&stacks, 1), os.WriteFile(filepath.Join(j.Dir, "goroutines.txt"), stacks.Bytes(), 0o644),
+			os.WriteFile(filepath.Join(j.Dir, "history.jsonl"), r.history.Bytes(), 0o644))
 	}
 	return errors.Join(err, json.NewEncoder(out).Encode(res))
 }

@@ -82,6 +82,27 @@ func TestRepairNeedsNoIntactCertificate(t *testing.T) {
 	})
 }
 
+// Without its map, a node does not know the feature level, and would reject requests permanently or skip checks.
+func TestNodeWithoutAMapServesNoClients(t *testing.T) {
+	withoutTLS := func(_ *sim.Machine, cfg *node.Config) { cfg.TLS.PeerAuto = false } // which would flush the meta group's state
+	simulate(t, sim.Config{Nodes: 3, Groups: 1, Configure: withoutTLS}, func(t *testing.T, c *cluster) {
+		texts, m := c.writeHistory(), c.Nodes[1]
+		for _, each := range c.Nodes {
+			each.Kill()
+		}
+		c.flip(m, "map", 0.5)
+		process := m.Start()
+		c.until("the reason", func() error {
+			_, err := c.report(m)
+			return contains(fmt.Sprint(err), "has lost its placement map")
+		})
+		c.Nodes[0].Start()
+		c.start(c.Nodes[2])
+		check(t, process.AwaitReady(c.ctx))
+		c.wantTexts(m, "tea", texts...)
+	})
+}
+
 func TestDamagedPebbleLog(t *testing.T) {
 	configure := func(_ *sim.Machine, cfg *node.Config) { cfg.Storage.Log = "pebble" }
 	simulate(t, sim.Config{Nodes: 3, Groups: 1, Configure: configure}, func(_ *testing.T, c *cluster) {
