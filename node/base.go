@@ -146,11 +146,21 @@ func (n *base) onStop(name string, stop func()) {
 	n.run(name, func(context.Context) error { stop(); return nil })
 }
 
-// abort stops the components that a failed start left running.
+// abortGrace is how long after its deadline a component may take to stop.
+const abortGrace = 2 * time.Second
+
+// abort stops the components that a failed start left running. It abandons those that are stuck, because the process must exit (N3).
 func (n *base) abort(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), n.cfg.StopAfter)
 	defer cancel()
-	return errors.Join(cause, n.stopParts(ctx))
+	stopped := make(chan error, 1)
+	go func() { stopped <- n.stopParts(ctx) }()
+	select {
+	case err := <-stopped:
+		return errors.Join(cause, err)
+	case <-time.After(n.cfg.StopAfter + abortGrace):
+		return errors.Join(cause, fmt.Errorf("the node did not stop within %v", n.cfg.StopAfter+abortGrace))
+	}
 }
 
 func (n *base) stopParts(ctx context.Context) error {

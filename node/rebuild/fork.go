@@ -32,7 +32,7 @@ func (s *Survivors) pick(f *Finding, all []*replica) (best *replica, forked bool
 		case how == continuous && r.Compare(&best.OfflineState) > 0, how == secondWrote:
 			best = r
 		case how != conflicting, f.Group == shard.Meta: // the new cluster creates its own meta group
-		case toPreferred == conflicting && slices.Contains(s.left.Prefer, all[0].node):
+		case slices.Contains(s.left.Prefer, best.node), toPreferred == conflicting && slices.Contains(s.left.Prefer, all[0].node):
 			f.Discarded = append(f.Discarded, r.node)
 		default:
 			return nil, false, refusal(chat.Conflict, "nodes %s and %s have different histories of Raft group %d, and each may have writes that the other "+

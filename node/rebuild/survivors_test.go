@@ -246,6 +246,13 @@ func TestPreferringABystanderDecidesNothing(t *testing.T) {
 	if _, err := OpenSurvivors(t.Context(), left); chat.CodeOf(err) != chat.Conflict {
 		t.Errorf("OpenSurvivors = %v, want a conflict", err)
 	}
+	left.Prefer = append(left.Prefer, "n3")
+	s, err := OpenSurvivors(t.Context(), left)
+	check(t, err)
+	defer s.Close()
+	if f := s.Findings[1]; f.From != "n3" || len(f.Discarded) != 1 {
+		t.Errorf("the second choice does not decide: %+v", f)
+	}
 }
 
 // TestForkInTheState has equal logs and different conversations, as release 0.5.0 left them after a rollback.

@@ -3,14 +3,17 @@ package simulated
 import (
 	"errors"
 	"log/slog"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/seglog"
 )
 
 func TestFailedDirectorySyncWhileOpeningIsAnError(t *testing.T) {
@@ -45,4 +48,26 @@ func TestEngineClosesTwice(t *testing.T) {
 	engine.Configure(&options)
 	must(engine.Open("/state", &options))
 	check(t, errors.Join(engine.Close(), engine.Close()))
+}
+
+func TestPurgeReturnsWhenTheLogFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var purging atomic.Bool
+		disk := simdisk.New()
+		disk.Hook = func(op simdisk.Op, path string) error {
+			if purging.Load() && op == simdisk.Sync && strings.HasSuffix(path, ".log") {
+				return syscall.EIO
+			}
+			return nil
+		}
+		log := must(seglog.Open("/log", seglog.Options{FS: seglog.On(disk)}))
+		defer log.Close()
+		group := must(log.Group(1))
+		check(t, errors.Join(group.Append([]store.LogEntry{{Index: 1, Term: 1}}), group.WaitDurable(1)))
+		synctest.Wait()
+		purging.Store(true)
+		if err := log.Purge(); !errors.Is(err, syscall.EIO) {
+			t.Errorf("the purge returns %v", err)
+		}
+	})
 }

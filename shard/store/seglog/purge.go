@@ -36,6 +36,8 @@ func (l *segLog) Purge() error {
 		return p.err
 	case <-l.cleanerDone:
 		return errors.Join(l.fatal.Err(), store.ErrClosed)
+	case <-l.fatal.Failed():
+		return l.fatal.Err()
 	}
 }
 
@@ -63,7 +65,7 @@ func (l *segLog) renew() error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.usable() == nil { // otherwise Purge returns when the cleaner exits
+	if l.usable() == nil { // otherwise Purge returns the failure, or returns when the cleaner exits
 		l.purge, p.err = nil, err
 		close(p.done)
 	}
