@@ -182,13 +182,8 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.startPlacement(); err != nil {
 		return err
 	}
-	if cluster.Map == nil && cluster.Plan == nil {
-		if err := n.awaitMap(ctx); err != nil {
-			return err
-		}
-	}
-	if cluster.Plan != nil {
-		n.agent.AwaitLevel(ctx) // what is written earlier would be without what the level brings
+	if err := n.awaitLevel(ctx, cluster); err != nil {
+		return err
 	}
 	if cluster.Drawn && cluster.Map != nil {
 		n.background("succession", func(ctx context.Context) { n.agent.Succeed(ctx, cluster.Map) })

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/node/membership"
 )
 
 const (
@@ -55,9 +56,15 @@ func (n *base) awaitService(ctx context.Context) error {
 	}
 }
 
-// awaitMap waits until a node that has lost its placement map has one that is recent enough. With none, or with an early one from the
-// replay of the meta group, it would apply the rules of an old feature level to clients.
-func (n *Node) awaitMap(ctx context.Context) error {
+// awaitLevel keeps a node from applying the rules of an old feature level to clients. That could happen in a new cluster, and after the
+// loss of the placement map, because the replay of the meta group passes through early maps.
+func (n *Node) awaitLevel(ctx context.Context, cluster membership.Membership) error {
+	if cluster.Plan != nil {
+		n.agent.AwaitLevel(ctx)
+	}
+	if cluster.Plan != nil || cluster.Map != nil {
+		return nil
+	}
 	n.waitFor("this node has lost its placement map, and is waiting for the meta group to restore it", nil)
 	for id, _ := n.dir.Identity(); n.agent.Map() == nil || n.router.Level() < id.Level; {
 		select {

@@ -67,7 +67,8 @@ func (x *injection) replace(p *place) error {
 	x.note("%s is removed", p.ID())
 	err := x.cluster.Remove(x.repair, p.ID())
 	release := p.keepDown()
-	if p.Kill(); err == nil {
+	p.Kill()
+	if err == nil {
 		p.Install(x.cluster.NewID(), simdisk.New())
 		x.note("%s takes its place", p.ID())
 		p.change(func() { p.refusal = nil })
@@ -135,7 +136,8 @@ func wipe(x *injection, p *place) error {
 	x.note("%s loses its disk", p.ID())
 	p.Install(p.ID(), simdisk.New())
 	release()
-	if x.last(10 * time.Second); p.Serving() {
+	x.last(10 * time.Second)
+	if p.Serving() {
 		return fmt.Errorf("%s joined again under its old ID with an empty data directory", p.ID())
 	}
 	return removeNode(x, p)
@@ -172,7 +174,8 @@ func corrupt(x *injection, p *place) error {
 	p.Kill()
 	x.note("kill -9 %s", p.ID())
 	flipped := x.flipBit(p)
-	if release(); !flipped {
+	release()
+	if !flipped {
 		return errIdle
 	}
 	return x.awaitRepair(p, anyError)

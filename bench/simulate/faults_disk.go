@@ -50,7 +50,8 @@ func (x *injection) failOnce(p *place, kind simdisk.Op) error {
 		return syscall.EIO
 	})
 	mono.Sleep(x.active, diskFaultMax)
-	if remove(); left.Load() >= 0 {
+	remove()
+	if left.Load() >= 0 {
 		return errIdle
 	}
 	if process := doomed.Load(); process != nil {
@@ -73,7 +74,8 @@ func (x *injection) during(p *place, hook func(op simdisk.Op, path string) (acte
 	})
 	x.last(diskFaultMax)
 	remove()
-	if x.note("the disk of %s works again", p.ID()); !injected.Load() {
+	x.note("the disk of %s works again", p.ID())
+	if !injected.Load() {
 		return errIdle
 	}
 	return nil

@@ -61,7 +61,8 @@ func crashDuringRestart(x *injection, p *place) error {
 		return errIdle
 	}
 	return x.crashAfter(p, x.rnd.IntN(100), func(simdisk.Op) bool { return true }, func() {
-		if x.note("restart %s", p.ID()); graceful {
+		x.note("restart %s", p.ID())
+		if graceful {
 			_ = process.Stop() // the supervisor judges the error
 		} else {
 			p.Kill()

@@ -46,7 +46,8 @@ func (r *run) runSchedule(ctx context.Context) {
 	injections.Go(func() { r.load.Run(active) })
 	began := time.Now()
 	for _, s := range r.plan.schedule() {
-		if mono.Sleep(ctx, time.Until(began.Add(s.at))); r.failed() { // more faults would hide the cause
+		mono.Sleep(ctx, time.Until(began.Add(s.at)))
+		if r.failed() { // more faults would hide the cause
 			break
 		}
 		x := r.newInjection(active, repair, s.fault, s.seed)
@@ -129,7 +130,8 @@ func onSeveral(count int, inject func(*injection, *place) error) func(*injection
 	return func(x *injection) error {
 		var each []func() error
 		for _, p := range shuffled(x.rnd, x.nodes) {
-			if own := x.fork(); len(each) < count && p.available() {
+			own := x.fork()
+			if len(each) < count && p.available() {
 				each = append(each, func() error { return inject(own, p) })
 			}
 		}

@@ -83,7 +83,8 @@ func searchCommand(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if sum.print(out); sum.failed > 0 {
+	sum.print(out)
+	if sum.failed > 0 {
 		return errViolation
 	}
 	return ctx.Err()

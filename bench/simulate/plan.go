@@ -54,7 +54,7 @@ func newPlan(seed uint64, only []fault) plan {
 		electionTimeouts: []time.Duration{time.Second},
 		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
 		faults:           subset(rnd, faults(), pick(rnd, 0.15, 0.3, 0.6)),
-		duration:         60 * time.Second, gap: pick(rnd, 250*time.Millisecond, 400*time.Millisecond, 800*time.Millisecond),
+		duration:         60 * time.Second, gap: pick(rnd, 200*time.Millisecond, 300*time.Millisecond, 600*time.Millisecond),
 		beyondModel: seed%4 == 0,
 	}
 	p.patience = p.gap.Seconds() * pick(rnd, 0.5, 0.75, 1.25) // about two faults are active at a time, so the cluster also makes progress
@@ -66,7 +66,8 @@ func newPlan(seed uint64, only []fault) plan {
 	}
 	if len(only) > 0 {
 		p.faults, p.logStore = slices.Clone(only), "segment"
-		if p.beyondModel = p.needs(beyondModel); p.needs(frontends) {
+		p.beyondModel = p.needs(beyondModel)
+		if p.needs(frontends) {
 			p.frontends = max(p.frontends, 1)
 		}
 	} else { // many faults are rare, and need company

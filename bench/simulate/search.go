@@ -52,7 +52,8 @@ func (s *search) run(ctx context.Context, out io.Writer) (totals, error) {
 	all := int(s.seeds) * s.repeat
 	for i := 0; i < all && ctx.Err() == nil; i++ {
 		j := job{Seed: s.first + uint64(i/s.repeat), Faults: s.faults, Debug: s.debug, Profile: s.profile}
-		if j.Dir = filepath.Join(s.dir, fmt.Sprint(j.Seed)); s.repeat > 1 {
+		j.Dir = filepath.Join(s.dir, fmt.Sprint(j.Seed))
+		if s.repeat > 1 {
 			j.Dir += fmt.Sprint("-", i%s.repeat+1)
 		}
 		group.Go(func() error {
@@ -68,7 +69,8 @@ func (s *search) run(ctx context.Context, out io.Writer) (totals, error) {
 			sum.add(res, cpu)
 			fmt.Fprintf(out, "[%d/%d] seed %d: %d faults in %.0f simulated seconds, %.1f s of CPU time\n",
 				sum.runs, all, j.Seed, res.faults(), res.Simulated.Seconds(), cpu.Seconds())
-			if s.printViolations(out, j, res); len(res.Violations) > 0 && s.failFast {
+			s.printViolations(out, j, res)
+			if len(res.Violations) > 0 && s.failFast {
 				return errViolation
 			}
 			return nil
@@ -93,7 +95,7 @@ func runChild(ctx context.Context, j job) (res result, cpu time.Duration, err er
 	// The caller's variables come later, and take precedence.
 	child.Env = append([]string{"GOGC=400", "GOTRACEBACK=all", "GORACE=halt_on_error=1"}, os.Environ()...)
 	// One processor without preemption by signals keeps the order of goroutines as repeatable as the runtime allows.
-	child.Env = append(child.Env, jobVariable+"="+string(encoded), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,randseednop=0")
+	child.Env = append(child.Env, jobVariable+"="+string(encoded), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,gcshrinkstackoff=1,randseednop=0")
 	err = child.Run()
 	switch {
 	case ctx.Err() != nil:

@@ -85,7 +85,8 @@ func TestCrashIsReportedWithItsSeed(t *testing.T) {
 }
 
 func TestBadArguments(t *testing.T) {
-	for args, want := range map[string]string{"--seeds 0": "--seeds must be", "--faults kil": `no fault "kil"`, "--first x": "--first", "5": "unexpected argument"} {
+	errors := map[string]string{"--seeds 0": "--seeds must be", "--faults kil": `no fault "kil"`, "--first x": "--first", "5": "unexpected argument"}
+	for args, want := range errors {
 		var out bytes.Buffer
 		if status := command(strings.Fields(args), &out, &out); status != exitError || !strings.Contains(out.String(), want) {
 			t.Errorf("simulate %s exits with %d and prints %q", args, status, &out)

@@ -52,7 +52,8 @@ func Command(args []string, stdout, stderr io.Writer, bubble Bubble) error {
 	results := make([]Result, len(*sizes))
 	for i, nodes := range *sizes {
 		var err error
-		if j := (job{nodes, *conversations, *verbose, stderr}); len(*sizes) == 1 {
+		j := job{nodes, *conversations, *verbose, stderr}
+		if len(*sizes) == 1 {
 			results[i], err = j.runHere(bubble)
 		} else {
 			results[i], err = j.runInChild()

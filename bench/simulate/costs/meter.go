@@ -45,7 +45,8 @@ func (c counts) add(other counts, factor float64) {
 func (c counts) per(units int) Cost {
 	cost := Cost{ByKind: map[string]float64{}}
 	for key, n := range c {
-		switch n /= float64(units); key {
+		n /= float64(units)
+		switch key {
 		case keyBytes:
 			cost.Bytes = n
 		case keyRows:

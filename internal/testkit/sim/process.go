@@ -96,7 +96,8 @@ func (p *Process) run(ctx context.Context, cfg node.Config, how node.Options) (e
 	defer overdue.Stop()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 	defer cancel()
-	if failed := p.server.Stop(ctx); err == nil {
+	failed := p.server.Stop(ctx)
+	if err == nil {
 		return failed
 	}
 	return err

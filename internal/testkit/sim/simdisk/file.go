@@ -17,6 +17,8 @@ type file struct {
 	name  string
 	flag  int
 
+	renamedTo string // as in the inode when the file was opened
+
 	offset int64
 	listed string // the last name that ReadDir has returned
 	closed bool
@@ -32,6 +34,17 @@ func (f *file) use(op Op, fn func() error) error {
 		return pathError(op, f.name, fs.ErrClosed)
 	}
 	return pathError(op, f.name, fn())
+}
+
+// hook reports an operation under the name that the file has now.
+func (f *file) hook(op Op) error {
+	f.disk.mu.Lock()
+	name := f.name
+	if f.inode.renamedTo != f.renamedTo {
+		name = f.inode.renamedTo
+	}
+	f.disk.mu.Unlock()
+	return f.disk.hook(op, name)
 }
 
 func (f *file) Name() string { return f.name }
@@ -98,7 +111,7 @@ func (f *file) Write(b []byte) (int, error) {
 }
 
 func (f *file) WriteAt(b []byte, offset int64) (n int, err error) {
-	failure := f.disk.hook(Write, f.name)
+	failure := f.hook(Write)
 	if failure != nil {
 		b = b[:len(b)/2]
 	}
@@ -129,7 +142,7 @@ func (f *file) Truncate(size int64) error {
 }
 
 func (f *file) Sync() error {
-	failure := f.disk.hook(Sync, f.name)
+	failure := f.hook(Sync)
 	return f.use(Sync, func() error {
 		if failure != nil {
 			f.inode.failSync()

@@ -18,8 +18,9 @@ type page = *[pageBytes]byte
 
 // inode is a file or a directory, together with what is needed to undo its unsynced changes.
 type inode struct {
-	mode     fs.FileMode
-	modified time.Time
+	mode      fs.FileMode
+	modified  time.Time
+	renamedTo string // the target of the latest rename
 
 	pages      []page
 	size       int64

@@ -116,7 +116,8 @@ func TestSyncedDataSurvives(t *testing.T) {
 		var synced, current []byte
 		resize := func(size int) { current = append(current, make([]byte, max(0, size-len(current)))...)[:size] }
 		for step := range 40 {
-			switch at, size := rnd.IntN(3*page), 1+rnd.IntN(page); rnd.IntN(6) {
+			at, size := rnd.IntN(3*page), 1+rnd.IntN(page)
+			switch rnd.IntN(6) {
 			case 0:
 				check(t, f.Sync())
 				synced = slices.Clone(current)

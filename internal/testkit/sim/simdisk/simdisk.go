@@ -187,7 +187,7 @@ func (d *Disk) OpenFile(name string, flag int, perm fs.FileMode) (disk.File, err
 	if flag&os.O_TRUNC != 0 {
 		n.resize(0)
 	}
-	return &file{disk: d, inode: n, name: name, flag: flag}, nil
+	return &file{disk: d, inode: n, name: name, flag: flag, renamedTo: n.renamedTo}, nil
 }
 
 // Open implements [fs.FS].
@@ -246,6 +246,7 @@ func (d *Disk) Rename(from, to string) error {
 			source.sync()
 			dir.sync()
 		}
+		n.renamedTo = to
 		return nil
 	})
 }

@@ -122,7 +122,8 @@ func (c *conn) send(s segment) {
 		s.due = c.lastDue
 	}
 	s.due = s.due.Add(sending)
-	if c.lastDue = s.due; c.peer.err == nil {
+	c.lastDue = s.due
+	if c.peer.err == nil {
 		c.peer.incoming = append(c.peer.incoming, s)
 		c.peer.setAlarm()
 	}
