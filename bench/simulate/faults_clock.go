@@ -10,7 +10,8 @@ import (
 const year = 365 * 24 * time.Hour
 
 func (x *injection) clockError() time.Duration {
-	return pick(x.rnd, time.Minute, time.Hour, 2*year, 20*year) * pick[time.Duration](x.rnd, -1, 1)
+	size := pick(x.rnd, time.Minute, time.Hour, 2*year, 20*year)
+	return pick(x.rnd, size, -size)
 }
 
 // keepClockWrong sets a clock, calls then, and corrects the clock after a while.

@@ -29,12 +29,7 @@ func membership(x *injection) error {
 	p.Install(x.cluster.NewID(), simdisk.New())
 	x.note("%s joins", p.ID())
 	p.change(func() { p.downs, p.refusal = p.downs-1, nil })
-	err := launch.Until(x.repair, "the join of "+p.ID(), func() error {
-		if p.refused() != nil {
-			return nil
-		}
-		return x.knownToAll(p)
-	})
+	err := launch.Until(x.repair, "the join of "+p.ID(), func() error { return x.knownToAll(p) })
 	if err = errors.Join(err, p.refused()); err == nil {
 		x.last(10 * time.Second)
 		x.note("%s is removed", p.ID())

@@ -108,7 +108,9 @@ func (s *state) inDoubt(system offset) bool {
 }
 
 // jumpedAlone reports whether the process has started far from its saved time, and uses its own clock because too few others responded.
-func (s *state) jumpedAlone() bool { return s.known && !s.verified && s.vote != disputed && s.step != (step{}) }
+func (s *state) jumpedAlone() bool {
+	return s.known && !s.verified && s.vote != disputed && s.step != (step{})
+}
 
 // mayBeStale reports whether the system clock may have been stopped while the machine was off. A machine without a clock battery boots with
 // the time of its shutdown or an earlier one, which looks like a quick restart until a peer shows otherwise or the clock is set.

@@ -151,7 +151,7 @@ func tlsAt(ctx context.Context, via network.Network, addr string) (protocol stri
 		InsecureSkipVerify: true, // no data is sent on this connection
 		MinVersion:         tls.VersionTLS12, NextProtos: []string{ALPNEnrol, ALPN, "http/1.1"},
 	})
-	defer c.Close() // no data was sent
+	defer c.Close() //nolint:errcheck // no data was sent
 	if c.HandshakeContext(ctx) != nil {
 		return "", false
 	}

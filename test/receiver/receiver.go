@@ -41,7 +41,10 @@ func (r Request) Verify(secret string) error {
 }
 
 // Statuses with which a receiver sends no response.
-const Closes, Hangs = -1, -2
+const (
+	Closes = -1
+	Hangs  = -2
+)
 
 // Receiver is a webhook endpoint that records its requests.
 type Receiver struct {

@@ -125,7 +125,7 @@ func (w *world) connect(ctx context.Context, u *user) (err error) {
 func disconnect(users []*user) {
 	launch.Together(users, func(u *user) error {
 		if s := u.session; s != nil {
-			s.client.Close()
+			_ = s.client.Close() // the client has nothing left to send
 			s.cancel()
 			s.watching.Wait()
 			u.session = nil

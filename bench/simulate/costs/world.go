@@ -147,7 +147,7 @@ func (w *world) createConversations(ctx context.Context, u *user) error {
 	if err != nil {
 		return err
 	}
-	defer owner.Close()
+	defer owner.Close() //nolint:errcheck // every request has been answered
 	var team []chat.Change
 	var all []client.Conversation
 	for range teamSize {

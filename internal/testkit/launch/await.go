@@ -13,8 +13,8 @@ import (
 
 // Bounds of the time between two checks of a condition.
 const (
-	pollIntervalMin = 20 * time.Millisecond
-	pollIntervalMax = 500 * time.Millisecond
+	pollIntervalFirst = 20 * time.Millisecond
+	pollIntervalMax   = 500 * time.Millisecond
 )
 
 // Until polls a condition until it returns nil. On failure, the error includes the condition's last error.
@@ -31,7 +31,7 @@ func Until(ctx context.Context, what string, ok func() error) error {
 		if last == nil || ctx.Err() == nil { // keep the condition's error rather than the timeout error
 			last = err
 		}
-		if !mono.Sleep(ctx, min(max(time.Since(begun)/16, pollIntervalMin), pollIntervalMax)) {
+		if !mono.Sleep(ctx, min(max(time.Since(begun)/16, pollIntervalFirst), pollIntervalMax)) {
 			return fmt.Errorf("%s: %w: %w", what, ctx.Err(), last)
 		}
 	}

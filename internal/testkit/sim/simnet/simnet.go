@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	latency       = 200 * time.Microsecond // the least time in one direction; jitter adds up to the same again
-	retransmitMin = 200 * time.Millisecond // the minimum retransmission timeout of Linux
-	retransmitMax = 3 * time.Second
+	latency         = 200 * time.Microsecond // the least time in one direction; jitter adds up to the same again
+	retransmitLeast = 200 * time.Millisecond // the minimum retransmission timeout of Linux
+	retransmitMax   = 3 * time.Second
 )
 
 // Network connects hosts, which are identified by their IP addresses.
@@ -102,7 +102,7 @@ func (n *Network) transit(from, to netip.Addr, bytes int) (delay, sending time.D
 		}
 		delay += r.Delay + scale(r.Delay/2, chance)
 		if chance < r.Loss {
-			delay += retransmitMin
+			delay += retransmitLeast
 		}
 		if r.BytesPerSecond > 0 {
 			sending += time.Duration(bytes) * time.Second / time.Duration(r.BytesPerSecond)
