@@ -80,6 +80,7 @@ type base struct {
 	changes  changeStream
 
 	frontend bool
+	founding bool                // this start creates the cluster
 	caches   []readcache.Control // empty on a node
 
 	beforeSend *beforesend.Webhook
@@ -149,6 +150,8 @@ func (n *base) onStop(name string, stop func()) {
 // abortGrace is how long after its deadline a component may take to stop.
 const abortGrace = 2 * time.Second
 
+var errStuck = errors.New("a component did not stop within stop_after; exiting anyway")
+
 // abort stops the components that a failed start left running. It abandons those that are stuck, because the process must exit (N3).
 func (n *base) abort(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), n.cfg.StopAfter)
@@ -159,7 +162,7 @@ func (n *base) abort(ctx context.Context, cause error) error {
 	case err := <-stopped:
 		return errors.Join(cause, err)
 	case <-time.After(n.cfg.StopAfter + abortGrace):
-		return errors.Join(cause, fmt.Errorf("the node did not stop within %v", n.cfg.StopAfter+abortGrace))
+		return errors.Join(cause, errStuck)
 	}
 }
 

@@ -31,8 +31,11 @@ func (n *base) openClock() {
 func (n *base) startClock(save func(clustertime.Saved) error, changed func()) {
 	voters := func() (others []clustertime.Peer, self bool) {
 		m := n.view.Map()
-		if m == nil {
+		switch {
+		case m == nil && n.founding:
 			return nil, true
+		case m == nil: // the map is lost, so there may be voters that this node cannot ask
+			return []clustertime.Peer{func(context.Context) (clustertime.Reading, error) { return clustertime.Reading{}, errTimeInDoubt }}, true
 		}
 		for _, id := range m.Groups[shard.Meta].Replicas {
 			if id != n.self {

@@ -56,7 +56,7 @@ func (n *Node) resolveCluster(ctx context.Context, bootstrapper *membership.Boot
 		// port.
 		OnlyTLS: len(n.how.JoinPeers) == 0 && n.cfg.TLS.PeerAuto && !loopback(n.cfg.Listen.Peer),
 	})
-	n.self = m.Node
+	n.self, n.founding = m.Node, m.Plan != nil
 	id, _ := n.dir.Identity()
 	n.cluster = id.Cluster
 	if m.Plan != nil && !m.Plan.Given { // never print an operator-supplied token, because output is often logged

@@ -98,6 +98,9 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 	if !errors.Is(failed, store.ErrCorrupt) {
 		return nil, errors.Join(failed, unclosed)
 	}
+	if errors.Is(unclosed, errStuck) { // the data directory is still locked
+		return nil, permanent.Transient(damageError(failed, restartAdvice))
+	}
 	if err := n.discardStores(ctx, failed); permanent.Marked(err) {
 		return nil, err // the directory is a copy
 	} else if err != nil {

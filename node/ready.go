@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/node/membership"
 )
@@ -61,12 +62,15 @@ func (n *base) awaitService(ctx context.Context) error {
 func (n *Node) awaitLevel(ctx context.Context, cluster membership.Membership) error {
 	if cluster.Plan != nil {
 		n.agent.AwaitLevel(ctx)
-	}
-	if cluster.Plan != nil || cluster.Map != nil {
 		return nil
 	}
-	n.waitFor("this node has lost its placement map, and is waiting for the meta group to restore it", nil)
-	for id, _ := n.dir.Identity(); n.agent.Map() == nil || n.router.Level() < id.Level; {
+	id, _ := n.dir.Identity()
+	outdated := func() bool { return n.agent.Map() == nil || max(n.router.Level(), fsm.Level1) < id.Level }
+	if outdated() {
+		n.waitFor("this node has lost its placement map, and is waiting for the meta group to restore it", nil)
+		n.log.Warn("waiting for a current placement map before serving clients", "advice", "start the other nodes, and pass their addresses with --peer")
+	}
+	for outdated() {
 		select {
 		case err := <-n.failed:
 			return err

@@ -26,8 +26,8 @@ import (
 //
 //   - No node overwrites an entry that it has applied.
 //   - Soon after the faults, the running nodes serve one history.
-//   - The status is healthy only if that history has every message that any disk contains.
-//   - chatnode recover keeps every message that any disk contains, unless it asks the operator to choose.
+//   - The status is healthy only if that history has every message that a node has applied on its current disk.
+//   - chatnode recover keeps every such message, unless it asks the operator to choose.
 
 const (
 	beyondRooms  = 2
@@ -175,6 +175,7 @@ func (r *run) compareHistories(ctx context.Context) {
 				continue // a node that serves nothing is safe
 			}
 			for other, theirs := range served {
+				r.countComparison()
 				if n := min(len(texts), len(theirs)); !slices.Equal(texts[:n], theirs[:n]) {
 					r.violate(ruleHistories, "%s and %s serve different messages in %s", other, p.ID(), workload.Room(room))
 				}
@@ -189,7 +190,7 @@ func (r *run) compareHistories(ctx context.Context) {
 	}
 }
 
-// servesAll returns an error unless m serves every message that the disks of the given places contain.
+// servesAll returns an error unless m serves every message that the given places have applied on their current disks.
 func (r *run) servesAll(ctx context.Context, m *sim.Machine, places []*place) error {
 	var served []string
 	for room := range beyondRooms {

@@ -72,7 +72,7 @@ func faults() []fault {
 		{"wipe", "delete a node's data directory, check that it cannot rejoin, and replace it", intactPeers, onNode(wipe)},
 		{"corrupt", "flip a bit in a file of a stopped node, and require its repair", intactPeers | scrubbing, onNode(corrupt)},
 		{"rot", "flip a bit in a file of a running node, and require its repair", intactPeers | scrubbing, onNode(rot)},
-		{"rollback", "replace a node's log and state with older copies, and require its repair", intactPeers, onNode(rollback)},
+		{"rollback", "replace a node's log and state with older copies, which it must notice", intactPeers, onNode(rollback)},
 		{"clone", "start a copy of a running node on another machine, which must exit", alone, onNode(clone)},
 		{"old-image", "start a node from an earlier image of its disk, which must exit", alone, onNode(oldImage)},
 		{"restore-image", "return a node to an earlier image of its disk while others are down, which may lose messages", beyondModel, restoreImage},

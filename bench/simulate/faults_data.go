@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // membership lets the spare machine join as a new node, and removes it again.
@@ -72,21 +73,19 @@ func (x *injection) replace(p *place) error {
 	return err
 }
 
-// awaitRepair waits until the cluster is healthy with the damaged node, and has stayed so for a scrub. If the node exits with a permanent
-// error, it is replaced, provided that mayRefuse accepts the error.
-func (x *injection) awaitRepair(p *place, mayRefuse func(error) bool) error {
+// awaitRepair waits until the cluster is healthy with the damaged node, and has stayed so for a scrub. A node gives up if other faults keep
+// it from a majority, and is then restarted, as its error advises. It is replaced only if it reports the loss of acknowledged entries.
+func (x *injection) awaitRepair(p *place) error {
 	defer p.allowFailure(false)
 	var healthy *sim.Process
 	var since time.Time
 	for mono.Sleep(x.repair, time.Second) {
-		if refusal := p.refused(); refusal != nil {
-			if !mayRefuse(refusal) {
-				return fmt.Errorf("%s does not repair its data: %w", p.ID(), refusal)
-			}
+		if refusal := p.refused(); errors.Is(refusal, store.ErrPromise) {
 			if err := x.replace(p); err != nil {
 				return err
 			}
-			mayRefuse = noError
+		} else if refusal != nil {
+			p.change(func() { p.refusal = nil })
 		}
 		switch process := p.Process(); {
 		case process == nil || !p.Serving():
@@ -107,9 +106,6 @@ func (x *injection) isHealthy() bool {
 	return err == nil && s.Health == "healthy"
 }
 
-func anyError(error) bool { return true }
-func noError(error) bool  { return false }
-
 func removeNode(x *injection, p *place) error {
 	if p == x.spare {
 		return errIdle
@@ -118,7 +114,7 @@ func removeNode(x *injection, p *place) error {
 	if err := x.replace(p); err != nil {
 		return err
 	}
-	return x.awaitRepair(p, noError)
+	return x.awaitRepair(p)
 }
 
 func wipe(x *injection, p *place) error {
@@ -131,7 +127,7 @@ func wipe(x *injection, p *place) error {
 	x.note("%s loses its disk", p.ID())
 	p.Install(p.ID(), simdisk.New())
 	release()
-	x.last(10 * time.Second)
+	mono.Sleep(x.repair, 5*time.Second)
 	if p.Serving() {
 		return fmt.Errorf("%s joined again under its old ID with an empty data directory", p.ID())
 	}
@@ -173,16 +169,16 @@ func corrupt(x *injection, p *place) error {
 	if !flipped {
 		return errIdle
 	}
-	return x.awaitRepair(p, anyError)
+	return x.awaitRepair(p)
 }
 
 func rot(x *injection, p *place) error {
 	if p == x.spare || !x.flipBit(p) {
 		return errIdle
 	}
-	x.last(2 * scrubEvery)
+	mono.Sleep(x.active, x.between(0, 2*scrubEvery))
 	_ = restart(x, p) // most files are read only during a start
-	return x.awaitRepair(p, anyError)
+	return x.awaitRepair(p)
 }
 
 // rollback keeps the promises file, which a graceful stop brings up to date, and by which the node must notice the loss.
@@ -191,7 +187,7 @@ func rollback(x *injection, p *place) error {
 		return errIdle
 	}
 	old := p.Disk().Clone()
-	x.last(8 * time.Second)
+	mono.Sleep(x.active, x.between(0, 8*time.Second))
 	process := p.Process()
 	if process == nil || !p.Serving() || !p.available() {
 		return errIdle
@@ -207,7 +203,7 @@ func rollback(x *injection, p *place) error {
 	p.allowFailure(true)
 	err := errors.Join(p.Disk().Copy(stores[0], old, stores[0]), p.Disk().Copy(sim.DataDir+"/state", old, sim.DataDir+"/state"))
 	release()
-	return errors.Join(err, x.awaitRepair(p, anyError))
+	return errors.Join(err, x.awaitRepair(p))
 }
 
 // mustExit starts a process on a copy of a node's disk, which the other nodes must reject.

@@ -18,11 +18,11 @@ const (
 	failStopMax  = 30 * time.Second // from a failed write of the Raft log or the state to the exit
 )
 
-// harm allows the running process to exit, because its disk has failed. The next process must start normally.
+// harm allows the running process to exit soon, because its disk has failed. The next process must start normally.
 func (p *place) harm() *sim.Process {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.harmed = p.Process()
+	p.harmed, p.harmedAt = p.Process(), time.Now()
 	return p.harmed
 }
 
@@ -98,6 +98,7 @@ func full(x *injection, p *place) error {
 	x.note("the disk of %s has %d bytes free", p.ID(), free)
 	p.change(func() { p.fillers++ })
 	p.Disk().SetFree(free)
+	mono.Sleep(x.repair, time.Second) // until the node has looked
 	x.last(diskFaultMax)
 	x.note("the disk of %s has space again", p.ID())
 	p.Disk().SetFree(simdisk.Capacity)

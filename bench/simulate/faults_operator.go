@@ -53,9 +53,7 @@ func drain(x *injection, p *place) error {
 // beginMove keeps asking for a while, because the cluster starts a move only while all replicas of both groups are up.
 func (x *injection) beginMove() (move launch.GroupsAnswer, err error) {
 	for range 8 {
-		x.mu.Lock()
-		groups := x.plan.groups + x.addedGroups
-		x.mu.Unlock()
+		groups := x.plan.groups + x.injected("add-groups")
 		room := workload.Room(x.rnd.IntN(x.plan.workload().Conversations))
 		request := map[string]any{"conv": room, "to": 1 + x.rnd.IntN(groups), "count": pick(x.rnd, 1, 1, 8, 64)}
 		if !slices.ContainsFunc(x.nodes, func(p *place) bool { return !p.Serving() }) && x.ask(func(ctx context.Context) (err error) {
@@ -111,11 +109,7 @@ func moveCancel(x *injection) error {
 }
 
 func addGroup(x *injection) error {
-	x.mu.Lock()
-	allowed := x.addedGroups < addedGroupsMax
-	x.addedGroups = min(x.addedGroups+1, addedGroupsMax)
-	x.mu.Unlock()
-	if !allowed {
+	if x.injected(x.name) >= addedGroupsMax {
 		return errIdle
 	}
 	x.note("add a Raft group")

@@ -127,9 +127,13 @@ func (r *run) compareStates() {
 			return err
 		}
 		key := position{at.group, index}
-		if other, ok := first[key]; !ok {
+		other, ok := first[key]
+		if !ok {
 			first[key] = observed{p.ID(), hash}
-		} else if other.hash != hash {
+			return nil
+		}
+		r.countComparison()
+		if other.hash != hash {
 			r.violate(ruleState, "%s and %s have different rows in group %d after entry %d", other.node, p.ID(), at.group, index)
 		}
 		return nil

@@ -26,9 +26,10 @@ type place struct {
 	mayFail  bool         // the node's data is damaged, or it is joining or leaving
 	fillers  int          // the number of faults that have filled the disk
 	harmed   *sim.Process // the latest process to which the disk has returned an error
-	memory   *memory      // what the current disk is known to contain
-	image    *image       // only beyond the fault model
-	refusal  error        // the permanent error with which the process has exited; it is not restarted until this is cleared
+	harmedAt time.Time
+	memory   *memory // what the current disk is known to contain
+	image    *image  // only beyond the fault model
+	refusal  error   // the permanent error with which the process has exited; it is not restarted until this is cleared
 }
 
 // change runs fn with the place locked, and lets the supervisor react.
@@ -97,7 +98,7 @@ func (r *run) judgeExit(p *place, process *sim.Process, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
-	case p.harmed == process, p.fillers > 0, p.reserved:
+	case p.harmed == process && time.Since(p.harmedAt) <= failStopMax, p.fillers > 0, p.reserved:
 	case p.mayFail && permanent.Is(err):
 		p.refusal = err
 	case p.mayFail, p.Frontend && !permanent.Is(err): // a front-end exits if it cannot reach the cluster

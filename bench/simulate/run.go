@@ -49,6 +49,7 @@ type result struct {
 	Simulated  time.Duration
 
 	Operations, Acknowledged int
+	Compared                 int // pairs of replicas whose states or histories were compared
 	Decided, Undecided       int // conversations, by Porcupine
 }
 
@@ -66,10 +67,9 @@ type run struct {
 	inspecting sync.Mutex
 	checked    map[replica]uint64 // the last index that checkLogs has read
 
-	mu          sync.Mutex // guards what follows
-	result      result
-	exclusive   map[*injection]needs // of the active faults; see [injection.take]
-	addedGroups int
+	mu        sync.Mutex // guards what follows
+	result    result
+	exclusive map[*injection]needs // of the active faults; see [injection.take]
 }
 
 func (r *run) violate(rule check.Rule, format string, args ...any) {
@@ -93,6 +93,12 @@ func (r *run) failed() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.result.Violations) > 0
+}
+
+func (r *run) countComparison() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.result.Compared++
 }
 
 func (r *run) injected(fault string) int {

@@ -144,7 +144,7 @@ func (t *totals) add(r result, cpu time.Duration) {
 	}
 	t.Violations, t.Simulated, t.cpu = append(t.Violations, r.Violations...), t.Simulated+r.Simulated, t.cpu+cpu
 	t.Operations, t.Acknowledged = t.Operations+r.Operations, t.Acknowledged+r.Acknowledged
-	t.Decided, t.Undecided = t.Decided+r.Decided, t.Undecided+r.Undecided
+	t.Compared, t.Decided, t.Undecided = t.Compared+r.Compared, t.Decided+r.Decided, t.Undecided+r.Undecided
 }
 
 func (t *totals) print(out io.Writer) {

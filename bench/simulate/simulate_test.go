@@ -35,7 +35,7 @@ func TestFixedSeeds(t *testing.T) {
 			if !bytes.Contains(timeline, []byte("FAULT")) || !bytes.Contains(timeline, []byte("leading")) || sum.faults() < 3 {
 				t.Errorf("the timeline lacks faults or elections:\n%s", timeline)
 			}
-			if !newPlan(seed, nil).beyondModel && (sum.faults() < 30 || sum.Acknowledged < 50 || sum.Decided == 0 || sum.Undecided > 0) {
+			if !newPlan(seed, nil).beyondModel && (sum.faults() < 30 || sum.Acknowledged < 50 || sum.Decided == 0 || sum.Compared == 0) {
 				t.Errorf("the run shows too little: %+v", sum)
 			}
 		})

@@ -279,7 +279,7 @@ func (h *Host) View(g shard.GroupID) (*store.View, error) {
 	}
 	lead := gr.lead.Load() // before the view, which then has all commands up to the barrier
 	v, err := gr.machine.state.View()
-	if err == nil && lead != nil {
+	if err == nil && lead != nil && !lead.halted {
 		v.Extend(lead.barrier)
 	}
 	return v, err

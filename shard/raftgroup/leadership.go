@@ -13,6 +13,7 @@ import (
 type leadership struct {
 	term    uint64
 	barrier uint64 // index of the own term's first applied entry
+	halted  bool   // the state machine had halted, and Raft completes a barrier regardless, so the state is outdated
 }
 
 // tenure follows the leadership of one Raft object, in one goroutine.
@@ -126,6 +127,7 @@ func (t *tenure) begin(r *raft.Raft, l leadership) {
 		return
 	}
 	g := t.g
+	l.halted = g.machine.hasHalted()
 	g.machine.attach(g.host.sinkOf(g.id))
 	g.lead.Store(&l)
 	g.proposer.begin()

@@ -162,6 +162,12 @@ func (f *machine) halt(logs []*raft.Log, err error) {
 	f.fatal(f.halted)
 }
 
+func (f *machine) hasHalted() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.halted != nil
+}
+
 func (f *machine) free() *outcome {
 	select {
 	case o := <-f.results:

@@ -77,7 +77,7 @@ func (r *readers) takeLocked() *round {
 func (rd *round) ask() {
 	g := rd.r.g
 	lead, rf, trans := g.lead.Load(), g.raft.Load(), g.trans.Load()
-	if lead == nil || rf == nil || trans == nil || rf.State() != raft.Leader || rf.CurrentTerm() != lead.term {
+	if lead == nil || lead.halted || rf == nil || trans == nil || rf.State() != raft.Leader || rf.CurrentTerm() != lead.term {
 		rd.finish(errReadLost)
 		return
 	}
