@@ -70,20 +70,10 @@ func newPlan(seed uint64, only []fault) plan {
 		if p.needs(frontends) {
 			p.frontends = max(p.frontends, 1)
 		}
-	} else { // many faults are rare, and need company
-		outages := named("kill", "kill-two", "kill-all", "restart", "power", "isolate", "isolate-leader", "bridge")
-		p.faults = append(p.faults, pick(rnd, outages...), pick(rnd, outages...))
+	} else {
+		p.addFocus(rnd)
 	}
 	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return !p.allows(f) })
-	if seed%10 == 3 && len(only) == 0 { // under many outages, hardly a move would begin
-		p.faults = append(subset(rnd, p.faults, 3/float64(len(p.faults))), named("move", "move-kill", "move-cancel", "transfer")...)
-	}
-	if seed%10 == 5 && len(only) == 0 { // no other replica can hide what a single node loses
-		p.nodes, p.frontends = 1, 0
-		p.faults = append(named("power", "crash-point"), subset(rnd, named("kill", "restart", "crash-start", "reset", "late", "fsync", "torn", "enospc",
-			"full", "slow-disk", "stall-disk", "move", "move-kill", "move-cancel", "add-groups", "finalize"), 0.5)...)
-		p.logStore = "segment"
-	}
 	if p.needs(slotMoves) {
 		p.groups = max(p.groups, 2)
 	}
@@ -92,6 +82,22 @@ func newPlan(seed uint64, only []fault) plan {
 		p.faults, p.patience = named("kill", "restart", "power", "isolate"), 1e6 // each lasts until the end of its round
 	}
 	return p
+}
+
+// addFocus gives some seeds a subject that random subsets seldom reach.
+func (p *plan) addFocus(rnd *rand.Rand) {
+	outages := named("kill", "kill-two", "kill-all", "restart", "power", "isolate", "isolate-leader", "bridge")
+	p.faults = append(p.faults, pick(rnd, outages...), pick(rnd, outages...)) // many other faults are rare, and need company
+	switch p.seed % 10 {
+	case 3: // under many outages, hardly a slot move would begin
+		p.faults = append(subset(rnd, p.faults, 3/float64(len(p.faults))), named("move", "move-kill", "move-cancel", "transfer")...)
+	case 5: // no other replica can hide what a single node loses
+		p.nodes, p.frontends, p.logStore = 1, 0, "segment"
+		p.faults = append(named("power", "crash-point"), subset(rnd, named("kill", "restart", "crash-start", "reset", "late", "fsync", "torn", "enospc",
+			"full", "slow-disk", "stall-disk", "move", "move-kill", "move-cancel", "add-groups", "finalize"), 0.5)...)
+	case 7: // purges create the tables that can be corrupted
+		p.faults, p.features = append(p.faults, named("corrupt", "rot", "transfer")...), append(p.features, workload.Amend)
+	}
 }
 
 func (p *plan) allows(f fault) bool {
