@@ -211,7 +211,7 @@ func (r *run) servesAll(ctx context.Context, m *sim.Machine, places []*place) er
 	return nil
 }
 
-// checkRecovery does what the manual tells an operator to do after a rollback.
+// checkRecovery follows the manual's procedure for a rollback.
 func (r *run) checkRecovery(ctx context.Context) {
 	paths, disks, err := r.stopNodes()
 	if err != nil {

@@ -24,7 +24,7 @@ func (x *injection) keepClockWrong(p *place, offset time.Duration, then func()) 
 	x.note("the clock of %s is right again", p.ID())
 	p.SetClock(0)
 	mono.Sleep(x.repair, 6*time.Second) // until the others have compared it, one more wrong clock would be a majority
-	// Restarted nodes cannot tell one clock that is ahead from others that stood still during an outage, so they choose the later one (T1).
+	// To restarted nodes, one clock that is ahead looks like others that were stopped during an outage, so they choose the later one (T1).
 	if offset > 0 && offset <= clustertime.OutageMax && 2*x.restartedSince(recently) > len(x.nodes) {
 		x.load.AllowLateTimestamps(offset)
 	}

@@ -17,7 +17,9 @@ func TestHaltedLeaderConfirmsNoReads(t *testing.T) {
 	halted.bad.Store(true)
 	c.put(1, "missed")
 	<-halted.fatal
-	wait.True(t, "the transfer", func() bool { return halted.host.IsLeader(1) || first.host.TransferLeadership(t.Context(), 1, halted.id) == nil })
+	wait.True(t, "the transfer", func() bool {
+		return halted.host.IsLeader(1) || first.host.TransferLeadership(t.Context(), 1, halted.id) == nil
+	})
 	wait.True(t, "the new leader", func() bool { return halted.host.IsLeader(1) })
 
 	if err := halted.host.ReadIndex(t.Context(), 1); err == nil {
