@@ -53,7 +53,9 @@ func (d keyDir) Put(name string, value []byte) error {
 		if err := os.MkdirAll(string(d), 0o700); err != nil {
 			return err
 		}
-		disk.SyncParents(disk.OS, string(d))
+		if err := disk.SyncParents(disk.OS, string(d)); err != nil {
+			return err
+		}
 	}
 	return atomicfile.WriteFile(disk.OS, filepath.Join(string(d), name), value, 0o600)
 }

@@ -85,12 +85,12 @@ func runJob(encoded string, out io.Writer) error {
 // that fn has left behind stay blocked. A process can call inBubble only once.
 func inBubble(seed uint64, patience time.Duration, fn func(context.Context)) error {
 	done, never := make(chan struct{}), make(chan struct{})
-	var seconds atomic.Int64 // of virtual time
+	var ticks atomic.Int64 // of virtual time; short, so that a busy machine does not look like a standstill
 	bubble := func(*testing.T) {
 		ctx := context.Background()
 		go func() {
-			for mono.Sleep(ctx, time.Until(sim.Epoch())); ; mono.Sleep(ctx, time.Second) {
-				seconds.Add(1)
+			for mono.Sleep(ctx, time.Until(sim.Epoch())); ; mono.Sleep(ctx, 20*time.Millisecond) {
+				ticks.Add(1)
 			}
 		}()
 		fn(ctx)
@@ -106,8 +106,8 @@ func inBubble(seed uint64, patience time.Duration, fn func(context.Context)) err
 		rand.Seed(int64(seed)) //nolint:staticcheck // hashicorp/raft draws its timeouts from the global source
 		synctest.Test(t, bubble)
 	}}}, nil, nil)
-	for last := int64(-1); last != seconds.Load(); {
-		last = seconds.Load()
+	for last := int64(-1); last != ticks.Load(); {
+		last = ticks.Load()
 		select {
 		case <-done:
 			return nil

@@ -23,8 +23,8 @@ const (
 type machine struct {
 	t      *testing.T
 	voters []*machine
-	old    bool // its release does not compare clocks
-	silent bool // requests to it time out
+	old    bool        // its release does not compare clocks
+	silent atomic.Bool // requests to it time out
 	wrong  atomic.Int64
 	cut    atomic.Bool           // no other machine can reach it
 	clock  atomic.Pointer[Clock] // nil while it is stopped
@@ -56,7 +56,7 @@ func settle() { synctest.Wait(); time.Sleep(2 * compareInterval) }
 func (m *machine) set(wrong time.Duration) { m.wrong.Store(wrong.Milliseconds()) }
 
 func (m *machine) respond(ctx context.Context) (Reading, error) {
-	if m.silent {
+	if m.silent.Load() {
 		<-ctx.Done()
 		return Reading{}, ctx.Err()
 	}
@@ -368,7 +368,8 @@ func TestJumpWithoutWitnessesIsInDoubt(t *testing.T) {
 		all := startCluster(t, 3)
 		all[0].stop()
 		all[0].set(years)
-		all[1].silent, all[2].silent = true, true
+		all[1].silent.Store(true)
+		all[2].silent.Store(true)
 		all[0].start()
 		all[0].clock.Load().Await()
 		if !all[0].clock.Load().InDoubt() {
@@ -378,7 +379,8 @@ func TestJumpWithoutWitnessesIsInDoubt(t *testing.T) {
 		all[0].start()
 		all[0].clock.Load().Await()
 		synctest.Wait()
-		all[1].silent, all[2].silent = false, false
+		all[1].silent.Store(false)
+		all[2].silent.Store(false)
 		all[0].want(0, 0) // without waiting for the next periodic comparison
 	})
 }

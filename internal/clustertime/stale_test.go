@@ -120,7 +120,8 @@ func TestPausedMachineFollowsOnePeer(t *testing.T) {
 func TestSilentPeersDelayOnlyTheFirstTimestamp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		all := newCluster(t, 3)
-		all[1].silent, all[2].silent = true, true
+		all[1].silent.Store(true)
+		all[2].silent.Store(true)
 		all[0].start()
 		all[0].want(0, 0)
 		before := time.Now()

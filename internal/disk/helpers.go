@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/chatnode/chatnode/internal/shortage"
 )
@@ -84,10 +85,13 @@ func SyncDir(fsys FS, name string) error {
 }
 
 // SyncParents makes a new directory durable, and the directories that were created with it, possibly by a process that was then killed.
-// It skips the parents that it cannot sync: this process did not create one that it may not read, or that is on a read-only file system.
-func SyncParents(fsys FS, name string) {
+// It returns only I/O errors: this process did not create a parent that it may not read, or whose file system does not support a sync.
+func SyncParents(fsys FS, name string) error {
 	name, _ = filepath.Abs(name) // fails only without a working directory, in which name cannot exist
 	for parent := filepath.Dir(name); parent != name; name, parent = parent, filepath.Dir(parent) {
-		_ = SyncDir(fsys, parent)
+		if err := SyncDir(fsys, parent); errors.Is(err, syscall.EIO) {
+			return err
+		}
 	}
+	return nil
 }

@@ -88,7 +88,9 @@ func (d *Dir) loadIdentity() error {
 	case !errors.Is(err, os.ErrNotExist):
 		return chat.E("open data directory", chat.Invalid, "cannot read the identity file, which holds the cluster ID and the node ID", err)
 	default:
-		disk.SyncParents(d.disk, d.path)
+		if err := disk.SyncParents(d.disk, d.path); err != nil {
+			return chat.E("open data directory", chat.Internal, "cannot sync the new data directory to disk", err)
+		}
 	}
 	return nil
 }

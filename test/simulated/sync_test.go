@@ -71,3 +71,16 @@ func TestPurgeReturnsWhenTheLogFails(t *testing.T) {
 		}
 	})
 }
+
+func TestFailedSyncOfANewDirectoryIsAnError(t *testing.T) {
+	disk := simdisk.New()
+	disk.Hook = func(op simdisk.Op, path string) error {
+		if op == simdisk.Sync && path == "/var" {
+			return syscall.EIO
+		}
+		return nil
+	}
+	if _, err := store.OpenDir(disk.Store(), "/var/lib/chatnode"); !errors.Is(err, syscall.EIO) {
+		t.Errorf("opening returns %v", err)
+	}
+}

@@ -109,7 +109,9 @@ func claimDir(fsys disk.FS, root, owner string) error {
 		if err := fsys.MkdirAll(root, 0o700); err != nil {
 			return err
 		}
-		disk.SyncParents(fsys, root)
+		if err := disk.SyncParents(fsys, root); err != nil {
+			return err
+		}
 		return atomicfile.WriteFile(fsys, path, []byte(owner), 0o600)
 	case err == nil && string(was) != owner:
 		return fmt.Errorf("%s belongs to another node or cluster: give this node its own directory, or delete %s to take this one over", root, path)
