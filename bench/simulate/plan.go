@@ -49,12 +49,12 @@ func subset[T any](rnd *rand.Rand, from []T, fraction float64) []T {
 func newPlan(seed uint64, only []fault) plan {
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	p := plan{
-		seed: seed, nodes: pick(rnd, 3, 3, 3, 3, 4, 5), frontends: pick(rnd, 0, 0, 0, 1, 2), groups: pick(rnd, 1, 2, 2, 3),
+		seed: seed, nodes: pick(rnd, 3, 3, 3, 3, 3, 3, 4, 5), frontends: pick(rnd, 0, 0, 0, 1, 2), groups: pick(rnd, 1, 2, 2, 3),
 		zones: rnd.IntN(2) == 0, tls: rnd.IntN(10) == 0, logStore: "segment", level: pick(rnd, fsm.Level5, fsm.LevelMax, fsm.LevelMax),
 		electionTimeouts: []time.Duration{time.Second},
 		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
 		faults:           subset(rnd, faults(), pick(rnd, 0.15, 0.3, 0.6)),
-		duration:         60 * time.Second, gap: pick(rnd, 200*time.Millisecond, 300*time.Millisecond, 600*time.Millisecond),
+		duration:         60 * time.Second, gap: pick(rnd, 150*time.Millisecond, 250*time.Millisecond, 600*time.Millisecond),
 		beyondModel: seed%4 == 0,
 	}
 	p.patience = p.gap.Seconds() * pick(rnd, 0.5, 0.75, 1.25) // about two faults are active at a time, so the cluster also makes progress
