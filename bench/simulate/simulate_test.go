@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestFixedSeeds(t *testing.T) {
-	for _, seed := range []uint64{1, 2, 4, 8} {
+	for _, seed := range []uint64{4, 5, 19, 26} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
