@@ -1,6 +1,7 @@
 package raftgroup
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -15,6 +16,7 @@ var divergedKey = []byte("chatnode/diverged")
 const (
 	memoHistory = 'h' // from the leader, before it sends entries or a snapshot
 	memoSpans   = 's' // from every replica that has applied entries
+	memoAppend  = 'a' // from a follower that must purge its last entry, with that entry's index
 )
 
 // tieAuditsMax is how many audits a follower waits for a majority to settle a difference between its digest and the leader's.
@@ -86,6 +88,8 @@ func (g *group) hear(from shard.NodeID, memo []byte) {
 		if spans, ok := decodeList[span](memo[1:], spansMax); ok {
 			g.machine.digests.hear(from, spans)
 		}
+	case memo[0] == memoAppend && len(memo) == 1+8:
+		g.appendAfter(binary.BigEndian.Uint64(memo[1:]))
 	case memo[0] == memoHistory:
 		own := g.logs.history.get()
 		if leaders, ok := decodeHistory(memo[1:]); ok && own.conflict(&leaders) != "" {

@@ -2,6 +2,7 @@ package raftgroup
 
 import (
 	"context"
+	"encoding/binary"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -52,6 +53,10 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 			return proposeError(err)
 		}
 	default:
+		// The leader may have nothing left to purge: a deletion has the last index of its batch, and replicas apply different batches.
+		if leader, trans := gr.leader(), gr.trans.Load(); leader != "" && trans != nil {
+			trans.Tell(leader, binary.BigEndian.AppendUint64([]byte{memoAppend}, index))
+		}
 		return chat.E("truncate log", chat.Busy, "the Raft log cannot be truncated until the leader appends a newer entry", nil)
 	}
 	if err := gr.compact(index + 1); err != nil {
@@ -61,6 +66,13 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 		return nil
 	}
 	return gr.cutResting(index)
+}
+
+// appendAfter appends an empty entry if this replica leads, and its log ends at the given index. It does not block.
+func (g *group) appendAfter(index uint64) {
+	if r := g.raft.Load(); r != nil && g.leads() && g.logs.log.LastIndex() == index {
+		g.host.wg.Go(func() { r.Barrier(g.host.cfg.Heartbeat) }) // the follower asks again if this fails
+	}
 }
 
 // cutResting truncates the log up to the given index, for a group that has applied no entries since the node started.

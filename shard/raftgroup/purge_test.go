@@ -83,3 +83,15 @@ func TestCutWaitsForWhoLags(t *testing.T) {
 	c.put(1, "c")
 	c.same(1, 3)
 }
+
+func TestFollowerCutsTheLastEntryOfAnIdleGroup(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, steadyConfig())
+	follower := c.others(c.bootLed(1))[0]
+	c.put(1, "deleted")
+	c.same(1, 1)
+	index := follower.host.Applied(1)
+	wait.True(t, "the truncation", func() bool {
+		return follower.host.CutBehind(1, index, false) == nil && follower.host.group(1).logs.log.FirstIndex() > index
+	})
+}
