@@ -14,6 +14,7 @@ type Clock struct {
 	system   func(time.Time) offset // the machine's wall clock
 	inUse    atomic.Bool            // see [Clock.Use]
 	state    atomic.Pointer[state]
+	recheck  atomic.Bool // see [Clock.Recheck]
 	wake     wake.Signal
 	compared atomic.Pointer[chan struct{}] // closed after the next comparison that has not begun yet
 	neededAt atomic.Int64                  // the monotonic time of the first wait for an unknown time, or 0
@@ -82,6 +83,14 @@ func (c *Clock) read(t time.Time, choose func(s *state, system offset) offset) t
 // Wake starts a comparison, because the voters may have changed.
 func (c *Clock) Wake() { c.wake.Notify() }
 
+// Recheck reports that peers have become reachable. If the time rests on this process's clock alone, [Clock.Await] then waits for a new
+// comparison. A nil Clock does nothing.
+func (c *Clock) Recheck() {
+	if c != nil && c.state.Load().unheard {
+		c.recheck.Store(true)
+	}
+}
+
 // Await waits until the time is known. If no majority responds within a few seconds, the clocks that do respond decide.
 // While all peers refuse connections, or the process has only its own evidence for a large step, each call asks them again.
 // A nil Clock does not wait.
@@ -89,8 +98,9 @@ func (c *Clock) Await() {
 	if c == nil {
 		return
 	}
-	if s := c.state.Load(); s.isolated || s.jumpedAlone() {
+	if s := c.state.Load(); s.isolated || s.jumpedAlone() || c.recheck.Load() {
 		c.awaitComparison()
+		c.recheck.Store(false)
 	}
 	for !c.state.Load().known {
 		c.neededAt.CompareAndSwap(0, mono.Now())

@@ -384,3 +384,18 @@ func TestJumpWithoutWitnessesIsInDoubt(t *testing.T) {
 		all[0].want(0, 0) // without waiting for the next periodic comparison
 	})
 }
+
+func TestNewLeaderComparesAClockThatDecidedAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := startCluster(t, 3)
+		all[0].stop()
+		all[0].set(-time.Minute)
+		all[1].silent.Store(true)
+		all[2].silent.Store(true)
+		all[0].start()
+		all[0].want(-time.Minute, -time.Minute)
+		all[1].silent.Store(false)
+		all[0].clock.Load().Recheck()
+		all[0].want(0, 0)
+	})
+}

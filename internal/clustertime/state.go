@@ -49,7 +49,8 @@ const (
 type state struct {
 	known    bool // agreed rests on more than the system clock at startup, or nothing more is available
 	verified bool // a majority has confirmed the time, to this process or to a peer that passed it on
-	isolated bool // the time is not verified, and all peers refused the latest comparison at once
+	unheard  bool // the time is not verified, and no peer responded to the latest comparison
+	isolated bool // they all refused it at once
 
 	staleUntilMS int64 // monotonic; see [state.mayBeStale]
 

@@ -33,7 +33,8 @@ func (s *state) next(c comparison, system offset, nowMS int64) *state {
 	if !n.count(c) {
 		return &n
 	}
-	n.known, n.isolated = true, !n.verified && len(c.peers) == 0 && c.silent > 0 && !c.timedOut
+	n.known, n.unheard = true, !n.verified && len(c.peers) == 0 && c.silent > 0
+	n.isolated = n.unheard && !c.timedOut
 
 	// A peer that trusts the majority's time saw no step, so it was this process that was wrong. An operator who deletes the saved time of
 	// one node therefore ends the wait of all. A peer whose clock may be stale cannot vouch for an earlier time.

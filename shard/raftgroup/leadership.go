@@ -90,6 +90,7 @@ func (t *tenure) look(r *raft.Raft) {
 // won starts the leader's work once an entry of the current term has been applied.
 func (t *tenure) won(r *raft.Raft, term uint64) {
 	t.term = term
+	t.g.host.deps.Clock.Recheck() // before the first timestamp
 	t.g.trans.Load().ResetProgress()
 	t.g.proposer.admit()
 	t.wg.Go(func() { t.barrier(r, term) })

@@ -86,10 +86,11 @@ func TestCutWaitsForWhoLags(t *testing.T) {
 
 func TestFollowerCutsTheLastEntryOfAnIdleGroup(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, steadyConfig())
-	follower := c.others(c.bootLed(1))[0]
+	c := newCluster(t, 3, testConfig())
+	c.boot(1)
 	c.put(1, "deleted")
 	c.same(1, 1)
+	follower := c.others(c.leader(1))[0]
 	index := follower.host.Applied(1)
 	wait.True(t, "the truncation", func() bool {
 		return follower.host.CutBehind(1, index, false) == nil && follower.host.group(1).logs.log.FirstIndex() > index
