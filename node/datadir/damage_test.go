@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/disk"
@@ -109,4 +110,22 @@ func TestDamagedMapIsNotBelieved(t *testing.T) {
 			t.Errorf("with byte %d damaged the map is %+v (%v)", at, got, err)
 		}
 	})
+}
+
+func TestCorruptionDuringAStartSparesTheCopy(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{identityFile, incarnationFile} {
+		dir := open(t)
+		if err := errors.Join(dir.Claim("c", "n1"), CopyIdentity(dir)); err != nil {
+			t.Fatal(err)
+		}
+		want, _ := dir.ReadFile(name)
+		if err := errors.Join(dir.ReplaceFile(name, []byte(strings.Repeat("0", 32)+"\n")), CopyIdentity(dir), dir.Close()); err != nil {
+			t.Fatal(err)
+		}
+		begin(t, dir.Path())
+		if got, _ := dir.ReadFile(name); string(got) != string(want) {
+			t.Errorf("%s is restored as %q, want %q", name, got, want)
+		}
+	}
 }

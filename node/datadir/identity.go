@@ -75,6 +75,11 @@ func CopyIdentity(dir *store.Dir) error {
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
+	kept, _ := readIdentityCopy(dir.Disk(), dir.Path())
+	_, intact := store.IdentityAt(dir.Disk(), dir.Path())
+	if kept.Cluster == id.Cluster && kept.Node == id.Node && (!intact || !bytes.Equal(kept.Incarnation, incarnation)) {
+		return nil // a file has become corrupt since the directory was opened, and the next start needs the copy
+	}
 	b = appendSummed(nil, b)
 	if old, err := dir.ReadFile(identityCopyFile); err == nil && bytes.Equal(old, b) {
 		return nil
