@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/changes"
@@ -14,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/membership"
+	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/email"
@@ -67,6 +69,14 @@ func (n *Node) discardStores(ctx context.Context, damage error) error {
 		defer n.endWait()
 	}
 	deps := n.memberDeps()
+	if n.secrets.Signer() == nil { // the start failed before it loaded the secret, which renewing a certificate needs
+		secret, errSecret := givenSecret(n.cfg, n.how.Dev)
+		own, errOwn := auth.NewHS256([]byte(secret), n.cfg.Auth.Audience)
+		if err := errors.Join(errSecret, errOwn); err != nil {
+			return err
+		}
+		deps.Prover = func() peer.Prover { return own }
+	}
 	deps.Logger = n.log.With("damage", damage)
 	return membership.DiscardStores(ctx, n.how.Machine.Disk, n.cfg.DataDir, deps, n.certs.Guard(), n.cfg.Cluster.JoinTimeout)
 }

@@ -72,14 +72,16 @@ func TestDamagedFileIsRepaired(t *testing.T) {
 }
 
 func TestRepairNeedsNoIntactCertificate(t *testing.T) {
-	simulate(t, sim.Config{Nodes: 3, Groups: 1}, func(_ *testing.T, c *cluster) {
-		texts, m := c.writeHistory(), c.Nodes[1]
-		c.stop(m)
-		c.flip(m, "state/MANIFEST-*", 0.1)
-		c.flip(m, "peer.pem", 0)
-		c.start(m)
-		c.awaitRepair(m, texts)
-	})
+	for _, pattern := range []string{"promises", "state/MANIFEST-*"} { // a start reads one before the auth secret, and one after it
+		simulate(t, sim.Config{Nodes: 3, Groups: 1}, func(_ *testing.T, c *cluster) {
+			texts, m := c.writeHistory(), c.Nodes[1]
+			c.stop(m)
+			c.flip(m, pattern, 0.1)
+			c.flip(m, "peer.pem", 0)
+			c.start(m)
+			c.awaitRepair(m, texts)
+		})
+	}
 }
 
 // Without its map, a node does not know the feature level, and would reject requests permanently or skip checks.
