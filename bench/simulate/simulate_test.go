@@ -35,7 +35,8 @@ func TestFixedSeeds(t *testing.T) {
 			if !bytes.Contains(timeline, []byte("FAULT")) || !bytes.Contains(timeline, []byte("leading")) || sum.faults() < 3 {
 				t.Errorf("the timeline lacks faults or elections:\n%s", timeline)
 			}
-			if !newPlan(seed, nil).beyondModel && (sum.faults() < 30 || sum.Acknowledged < 50 || sum.Decided == 0 || sum.Compared == 0) {
+			p := newPlan(seed, nil)
+			if !p.beyondModel && (sum.faults() < 30 || sum.Acknowledged < 50 || sum.Decided == 0 || p.nodes > 1 && sum.Compared == 0) {
 				t.Errorf("the run shows too little: %+v", sum)
 			}
 		})
