@@ -107,6 +107,7 @@ var rows = []row{
 	{path: "node", rank: 52},
 	{path: "bench/plan", rank: 50, only: []string{}},
 	{path: "bench", rank: 51, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
+	{path: "bench/datagen", rank: 53},
 	{path: "internal/testkit/sim", rank: 60},
 	{path: "bench/simulate", rank: 61},
 	{path: "test", rank: 62},
