@@ -29,3 +29,10 @@ func (c *Cache[K, V]) Put(key K, v V) {
 	defer c.mu.Unlock()
 	c.values.Put(key, v)
 }
+
+// Resize changes the limit. Values beyond a lower limit are dropped as new ones arrive.
+func (c *Cache[K, V]) Resize(bytesMax int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.values.half = bytesMax / 2
+}

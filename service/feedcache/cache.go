@@ -1,22 +1,20 @@
-// Package feedcache caches users' long conversation lists (feeds) on a node, so that pagination, incremental sync and search do
-// not have to read all of a user's conversations again.
+// Package feedcache caches users' conversation lists (feeds) on a node, so that incremental sync, pagination, badge counts and search
+// read only the rows of the conversations that have changed.
 //
 // Invariants:
 //
-//	L1  A cached list equals what [reads.ReadList] returns for the caller's view. The list is updated from the keys that the store has
-//	    written since the list was cached. If the store cannot report those keys, the list is read again. This holds whether or not the node
-//	    is the Raft leader.
-//	L2  All lists together use at most about bytesMax.
+//	L1  A cached list equals what [reads.ReadList] returns for the caller's view, whether or not the node is the Raft leader. The store
+//	    reports which conversations, read states and mentions have been written since the list was cached, and those are read again.
+//	L2  The lists and the store's record of writes use at most 64 MiB, or 5/16 of the block cache's size if that is more.
 //
-// The cache must never add work to the write path. Readers do all the work.
-//
-// A list is cached if the user has 64 or more conversations in a Raft group. A refresh looks for changes in only three kinds of rows: the
-// conversation's head row, the user's read state and the user's mentions. Any other row that affects the list must therefore change
-// together with one of these three kinds of rows, or the cached list becomes stale. After the write buffer has been flushed to disk, the
-// next read loads the whole list again.
+// The whole list is read if the store cannot report the writes: after a restart, a snapshot installation or a step of a slot move, and
+// when the record of writes has expired. A write only adds to that record, and only in a Raft group whose lists this node serves.
 package feedcache
 
 import (
+	"math"
+	"sync"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -26,28 +24,50 @@ import (
 )
 
 const (
-	bytesMax = 64 << 20
-
-	// Scanning this many bytes of written rows costs about as much as reading one conversation again.
-	changedBytesPerItem = 8 << 10
+	bytesLeast = 64 << 20
+	entryBytes = 160 // a list's map entry and user ID
 )
 
 // Cache holds the cached conversation lists of one node.
-type Cache struct{ lists *lru.Cache[owner, kept] }
+type Cache struct {
+	lists      *lru.Cache[owner, kept]
+	bytesLeast int64
+	backfilled sync.Map // by Raft group, a store.Revision at which the backfill of list rows was complete
+}
 
 type owner struct {
 	group uint32
 	user  chat.UserID
 }
 
+// kept is a cached list. Most lists are short, and are packed to save memory. A long one would take too long to unpack for each read.
 type kept struct {
-	*reads.List
-	at      store.Revision
-	holding *fsm.SlotOwnership
+	at     store.Revision
+	long   *reads.List
+	packed []byte
+}
+
+func (k kept) Bytes() int {
+	if k.long != nil {
+		return entryBytes + k.long.Bytes()
+	}
+	return entryBytes + cap(k.packed)
+}
+
+// list returns the cached list, or nil if there is none.
+func (k kept) list(key owner) *reads.List {
+	if k.packed != nil {
+		if l, ok := reads.UnpackList(k.packed, key.group, key.user); ok {
+			return l
+		}
+	}
+	return k.long
 }
 
 // New returns an empty cache.
-func New() *Cache { return &Cache{lru.New[owner, kept](memlimit.Scale(bytesMax))} }
+func New() *Cache {
+	return &Cache{lists: lru.New[owner, kept](0), bytesLeast: memlimit.Scale[int64](bytesLeast)}
+}
 
 // Over returns a reader of the same rows as r that serves conversation lists from the cache. If r is not a store view, Over returns r.
 func (c *Cache) Over(r fsm.Reader) fsm.Reader {
@@ -65,28 +85,52 @@ type view struct {
 var _ reads.ListCache = view{}
 
 func (v view) List(group uint32, user chat.UserID) (*reads.List, error) {
-	key := owner{group, user}
-	old, ok := v.cache.lists.Get(key)
-	if ok && old.at == v.Revision() {
-		return old.List, nil
-	}
-	l, err := v.read(key, old)
+	bytes := min(max(v.cache.bytesLeast, v.CacheBytes()/16*5), math.MaxInt)
+	v.TrackChanges(bytes / 5)
+	l, err := v.list(owner{group, user}, int(bytes-bytes/5))
 	if err != nil {
 		return nil, err
-	}
-	if l.Long() {
-		v.cache.lists.Put(key, kept{l, v.Revision(), v.Holding()})
 	}
 	v.BuildUserFilter() // only after a successful read, so that the filter hides no error about an unfinished backfill
 	return l, nil
 }
 
-func (v view) read(key owner, old kept) (*reads.List, error) {
-	if old.List != nil && old.holding == v.Holding() { // a slot move hides or reveals rows without writing them
-		u := old.Update()
-		if v.Changes(old.at, changedBytesPerItem*old.Len(), u.Written) {
-			return u.Finish(v.View)
+func (v view) list(key owner, bytesMax int) (*reads.List, error) {
+	k, cached := v.cache.lists.Get(key)
+	old, now := k.list(key), v.Revision()
+	if old != nil && k.at == now {
+		return old, nil
+	}
+	l, err := v.read(key, old, k.at)
+	switch {
+	case err != nil:
+		return nil, err
+	case k.at.After(now), l.Len() == 0 && !cached: // the user filter spares most reads of empty lists
+		return l, nil
+	case l == old:
+		k.at = now
+	case l.Long():
+		k = kept{at: now, long: l}
+	default:
+		k = kept{at: now, packed: l.Pack()}
+	}
+	v.cache.lists.Resize(bytesMax)
+	v.cache.lists.Put(key, k)
+	return l, nil
+}
+
+func (v view) read(key owner, old *reads.List, at store.Revision) (*reads.List, error) {
+	if changes, ok := v.ChangesSince(at); ok && old != nil {
+		return old.Update(v.View, changes)
+	}
+	if at, ok := v.cache.backfilled.Load(key.group); ok {
+		if _, ok := v.ChangesSince(at.(store.Revision)); ok { // the view continues that revision, and a backfill never starts again
+			return reads.ScanList(v.View, key.group, key.user)
 		}
 	}
-	return reads.ReadList(v.View, key.group, key.user)
+	l, err := reads.ReadList(v.View, key.group, key.user)
+	if err == nil {
+		v.cache.backfilled.Store(key.group, v.Revision())
+	}
+	return l, err
 }

@@ -7,7 +7,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -22,26 +24,27 @@ const group = 1
 
 type replica struct {
 	*store.GroupState
-	t     *testing.T
+	state *store.State
+	t     testing.TB
 	log   fsmtest.Log
 	cache *feedcache.Cache
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
+func check(tb testing.TB, err error) {
+	tb.Helper()
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 }
 
-func newReplica(t *testing.T) *replica {
-	t.Helper()
-	s, err := store.OpenState(t.TempDir(), store.StateOptions{CacheBytes: 1 << 20})
-	check(t, err)
-	t.Cleanup(func() { s.Close() })
+func newReplica(tb testing.TB) *replica {
+	tb.Helper()
+	s, err := store.OpenState("state", store.StateOptions{FS: vfs.NewMem(), CacheBytes: 1 << 20})
+	check(tb, err)
+	tb.Cleanup(func() { s.Close() })
 	g, err := s.Group(group)
-	check(t, err)
-	return &replica{g, t, fsmtest.Log{Machine: fsm.New(group, conv.New())}, feedcache.New()}
+	check(tb, err)
+	return &replica{g, s, tb, fsmtest.Log{Machine: fsm.New(group, conv.New())}, feedcache.New()}
 }
 
 func (r *replica) apply(ms int64, c fsm.Command) fsm.Result {
@@ -54,8 +57,8 @@ func (r *replica) apply(ms int64, c fsm.Command) fsm.Result {
 }
 
 // fill makes the lists of some users long.
-func (r *replica) fill(users ...chat.UserID) {
-	r.apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level3})
+func (r *replica) fill(level fsm.Level, users ...chat.UserID) {
+	r.apply(fsmtest.Epoch, fsm.RaiseLevel{To: level})
 	var members []chat.Change
 	for _, u := range users {
 		members = append(members, chat.Change{User: u, Role: chat.Writer})
@@ -96,9 +99,20 @@ func (r *replica) compare(v *store.View, q reads.FeedQuery) {
 	if chat.CodeOf(err) != chat.CodeOf(wantErr) || !reflect.DeepEqual(got, want) {
 		r.t.Errorf("%+v at index %d: got %v, want %v (-plain +cached):\n%s", q, v.Index(), err, wantErr, cmp.Diff(want, got))
 	}
+	if err != nil {
+		return
+	}
+	plain, _ := reads.ReadList(v, group, q.User)
+	cached, _ := reads.ListOf(r.cache.Over(v), group, q.User)
+	if !reflect.DeepEqual(plain, cached) {
+		if diff := cmp.Diff(plain, cached, cmp.AllowUnexported(reads.List{}, reads.Listed{}), cmpopts.EquateEmpty()); diff != "" {
+			r.t.Errorf("the list of %s at index %d (-plain +cached):\n%s", q.User, v.Index(), diff)
+		}
+	}
 }
 
-// Two replicas take turns at being read, as leaders do. They flush, fall behind, lose their rows and install snapshots.
+// Two replicas take turns at being read, as leaders do. They flush, fall behind, lose their rows and install snapshots. Some
+// users have long lists, and the others short ones.
 func TestCachedEqualsPlain(t *testing.T) {
 	seeds := uint64(4)
 	if testing.Short() { // as with the race detector
@@ -109,8 +123,9 @@ func TestCachedEqualsPlain(t *testing.T) {
 			t.Parallel()
 			g, model := fsmtest.NewGenerator(seed), fsmtest.NewModel()
 			leader, follower, behind := newReplica(t), newReplica(t), true
-			leader.fill(g.Users...)
-			check(t, model.Check(fsmtest.Epoch, fsmtest.Salt(0), fsm.RaiseLevel{To: fsm.Level3}, fsm.Result{}))
+			level := []fsm.Level{fsm.Level5, fsm.Level3}[seed%4/3]
+			leader.fill(level, g.Users[:2]...)
+			check(t, model.Check(fsmtest.Epoch, fsmtest.Salt(0), fsm.RaiseLevel{To: level}, fsm.Result{}))
 			apply := func(ms int64, c fsm.Command) fsm.Result {
 				if !behind {
 					follower.apply(ms, c)
@@ -119,8 +134,13 @@ func TestCachedEqualsPlain(t *testing.T) {
 			}
 			for n := uint64(1); n < 1000 && !t.Failed(); n++ {
 				ms, c, old := g.Tick(), g.NextWithMarks(), leader.view()
-				if g.Intn(3) == 0 {
-					c = g.NextAbout(model)
+				switch k := g.Intn(6); {
+				case k < 2:
+					c = g.Vary(model, g.NextAbout(model))
+				case k == 2 && level >= fsm.Level4:
+					c = g.NextInChannel(model)
+				default:
+					c = g.Vary(model, c)
 				}
 				res := apply(ms, c)
 				check(t, model.Check(ms, fsmtest.Salt(leader.log.Salts), c, res))
@@ -165,7 +185,7 @@ func TestCachedEqualsPlain(t *testing.T) {
 func TestReadersBesideTheWriter(t *testing.T) {
 	t.Parallel()
 	r := newReplica(t)
-	r.fill("ann")
+	r.fill(fsm.Level3, "ann")
 	var wg sync.WaitGroup
 	for n := range 200 {
 		v := r.view()
@@ -178,7 +198,7 @@ func TestReadersBesideTheWriter(t *testing.T) {
 func TestOnlyWhatChangedIsReadAgain(t *testing.T) {
 	t.Parallel()
 	r := newReplica(t)
-	r.fill("ann")
+	r.fill(fsm.Level3, "ann")
 	read := make(map[*reads.Listed]bool)
 	for n := range 3 {
 		r.apply(fsmtest.Epoch+1, fsmtest.Send(room(n), "host", fsmtest.ID(fsmtest.Epoch, 1), "hello"))

@@ -188,9 +188,13 @@ func (g *GroupState) committed(index, term uint64, b *Batch, end rowbuf.Mark) {
 	}
 	if b.held != nil {
 		g.holding, g.activity = b.held, newActivity(index)
+		g.dropChanges()
 	}
 	if end != 0 {
 		g.end = end
+	}
+	if len(b.own.rows) > 0 {
+		g.recordChanges(b.own)
 	}
 	if g.users != nil {
 		g.users.record(b.own)

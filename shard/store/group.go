@@ -34,6 +34,8 @@ type GroupState struct {
 	holding   *fsm.SlotOwnership // as the rows have it
 	activity  *activity          // set with writeMu held as well
 	users     *userFilter        // nil until a reader needs it
+	changes   *changeLog         // nil unless readers use it
+	revision  uint64             // rises whenever the visible rows change
 	gen       uint64             // rises when the byte count of pos begins anew
 	doubt     bool               // a snapshot was larger than the byte count of pos
 	erased    []erased
@@ -92,6 +94,8 @@ func (g *GroupState) load() error {
 	g.mu.Lock()
 	g.pos, g.cfg, g.holding, g.erased, g.noted = pos, cfg, holding, all, len(all) > 0
 	g.gen++
+	g.revision++
+	g.dropChanges()
 	g.activity, g.users = newActivity(pos.index), nil
 	g.mu.Unlock()
 	return nil

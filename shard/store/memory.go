@@ -30,6 +30,7 @@ type memory struct {
 	seq   uint64 // number of the last layer that was frozen
 	index uint64 // applied
 
+	revision uint64
 	holding  *fsm.SlotOwnership
 	activity *activity
 	users    *userFilter
@@ -39,7 +40,7 @@ type memory struct {
 func (g *GroupState) memory() memory {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	m := memory{seq: g.frozenSeq, index: g.pos.index, holding: g.holding, activity: g.activity, users: g.users}
+	m := memory{seq: g.frozenSeq, index: g.pos.index, revision: g.revision, holding: g.holding, activity: g.activity, users: g.users}
 	if g.active != nil {
 		m.snaps[0] = g.active.buf.At(g.end)
 	}

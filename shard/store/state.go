@@ -43,6 +43,8 @@ type State struct {
 	rowsRead atomic.Uint64 // by views that are closed
 	loaded   atomic.Int64  // when a large table was last flushed, as mono.Now; 0 before the first
 
+	changeBudget changeBudget
+
 	stop      chan struct{} // closed by Close
 	compacted wake.Signal   // holds one; sent to after a compaction
 	wg        sync.WaitGroup

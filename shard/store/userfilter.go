@@ -7,7 +7,7 @@ import (
 
 const (
 	filterWordsMin = 64
-	filterWordsMax = 1 << 20 // 8 MiB, for four million users. With more users, only the rate of false positives grows.
+	filterWordsMax = 1 << 22 // 32 MiB, for 16 million users. With more users, only the rate of false positives grows.
 	usersPerWord   = 4       // for at most 0.5% false positives
 	filterStepRows = 256     // the rows that one call of [View.BuildUserFilter] reads
 )
@@ -30,7 +30,7 @@ func newUserFilter(g *GroupState, words int) *userFilter {
 
 // locate returns a user's word and four bits in it. All of them come from the SHA-256 part of the key.
 func (f *userFilter) locate(u fsm.UserKey) (word *uint64, bits uint64) {
-	return &f.words[int(u)&(len(f.words)-1)], 1<<(u>>20&63) | 1<<(u>>26&63) | 1<<(u>>32&63) | 1<<(u>>38&63)
+	return &f.words[int(u)&(len(f.words)-1)], 1<<(u>>22&63) | 1<<(u>>28&63) | 1<<(u>>34&63) | 1<<(u>>40&63)
 }
 
 func (f *userFilter) add(u fsm.UserKey) {

@@ -22,7 +22,6 @@ type List struct {
 	version   uint64                     // the highest version of any item
 	textBytes int                        // total size of the IDs and titles
 	mentions  map[chat.ConvID][]chat.Seq // nil if no read state has the Mentioned flag
-	byPlace   map[Place]chat.ConvID      // nil until an update needs it
 }
 
 // Listed is one conversation in a [List]. The fields Card and Mentions of its FeedRow stay empty until a page of the list is
@@ -67,8 +66,13 @@ func ReadList(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	if !has {
 		return nil, errNoFeeds(r, group)
 	}
-	l := &List{group: group, user: user, items: make([]*Listed, 0, 32)}
-	err = eachMark(r, group, user, func(conv []byte, k rows.Mark) { l.items = append(l.items, listedOf(chat.ConvID(conv), &k)) })
+	return ScanList(r, group, user)
+}
+
+// ScanList is like [ReadList] for a caller that knows that [rows.HasFeeds] is true.
+func ScanList(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
+	l := &List{group: group, user: user}
+	err := eachMark(r, group, user, func(conv []byte, k rows.Mark) { l.items = append(l.items, listedOf(chat.ConvID(conv), &k)) })
 	if err != nil {
 		return nil, err
 	}
@@ -95,6 +99,9 @@ func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 // readHeads completes the items of a conversation list with each conversation's shared data ([rows.Head]), and sorts them into
 // list order.
 func readHeads(r fsm.Reader, group uint32, user chat.UserID, items []*Listed) error {
+	if len(items) == 0 {
+		return nil
+	}
 	// Read in key order, so that each conversation's [rows.Head] row is in or near the block that the store has just loaded.
 	slices.SortFunc(items, func(a, b *Listed) int { return bytes.Compare(a.At[:], b.At[:]) })
 	p, key := rows.PrefixAt(group, new(Place)[:]), make([]byte, 0, rows.PrefixBytes+1)
@@ -154,10 +161,8 @@ func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h 
 	return err
 }
 
-// summarize computes the totals of a user's conversation list, and reads the user's mentions if they are needed and not loaded
-// yet.
-func (l *List) summarize(r fsm.Reader) error {
-	mentioned := false
+// total computes the totals of a user's conversation list, and reports whether the list needs the user's mentions.
+func (l *List) total() (mentioned bool) {
 	for _, c := range l.items {
 		if c.Flags&rows.Hidden == 0 {
 			l.unread += c.Unread()
@@ -169,10 +174,16 @@ func (l *List) summarize(r fsm.Reader) error {
 		l.textBytes += len(c.Conv) + len(c.card.Title)
 		mentioned = mentioned || c.mentioned
 	}
-	if !mentioned {
+	return mentioned
+}
+
+// summarize computes the totals, and reads the user's mentions if they are needed and not loaded yet.
+func (l *List) summarize(r fsm.Reader) error {
+	if !l.total() {
 		l.mentions = nil
+		return nil
 	}
-	if !mentioned || l.mentions != nil {
+	if l.mentions != nil {
 		return nil
 	}
 	newest, err := rows.ReadCountedMentions(r, l.group, l.user, MentionsCounted)
@@ -205,11 +216,11 @@ func (l *List) Items() []*Listed {
 	return items
 }
 
-// longList is the minimum number of conversations for which a [List] is cached. In a cluster with eight Raft groups, this
-// length corresponds to a user with about 500 conversations in total.
+// longList is the minimum number of conversations in a long [List]. In a cluster with eight Raft groups, this length
+// corresponds to a user with about 500 conversations in total.
 const longList = 64
 
-// Long reports whether the list is long enough to be worth caching.
+// Long reports whether the list is long enough to justify more memory for faster access.
 func (l *List) Long() bool { return len(l.items) >= longList }
 
 // NewAfter reports whether the conversation must be sent to a client that has synchronized this Raft group up to the

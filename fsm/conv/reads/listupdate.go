@@ -1,113 +1,144 @@
 package reads
 
 import (
-	"bytes"
+	"maps"
+	"math"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// ListUpdate incrementally builds a new [List] from an old one and the keys that have been written since. It relies on a
-// property of the state machine: a list item changes only if the conversation's [rows.Head] row, or one of the user's read
-// state or mention rows, is written.
-type ListUpdate struct {
-	old             List
-	marks, mentions []byte // the key prefixes of the user's read state and mention rows
-
-	stale         map[Place]bool
-	convs         []chat.ConvID // the IDs of the conversations in the field `stale`
-	staleMentions bool
+// Changes reports which rows may have been written since a [List] was read. Conversations and users are identified by their key prefixes.
+// The three methods together must cover every row that [ScanList] reads.
+type Changes interface {
+	// Conversation covers the head row and all other rows that have the conversation's prefix.
+	Conversation(place [16]byte) bool
+	// ReadStates returns the conversations in which the user's read state row was written. It may fail if there are more than `most`.
+	ReadStates(user [16]byte, most int) (convs []string, ok bool)
+	Mentions(user [16]byte) bool
 }
 
-// Update starts an incremental update of the list.
-func (l *List) Update() *ListUpdate {
-	return &ListUpdate{
-		old: *l, marks: rows.MarkKey(nil, l.group, l.user, ""), mentions: rows.MentionKey(l.group, l.user, rows.Mention{}),
-		stale: make(map[Place]bool),
+// Update returns the list that [ReadList] would return for r, but reads only the rows that have changed. It returns l itself if there
+// are none.
+func (l *List) Update(r fsm.Reader, changes Changes) (*List, error) {
+	user := PlaceOf(chat.ConvID(l.user)) // user IDs are hashed like conversation IDs
+	marks, ok := changes.ReadStates(user, len(l.items)+longList)
+	if !ok {
+		return ScanList(r, l.group, l.user)
 	}
-}
-
-// Written records that a storage key in the Raft group was set or deleted.
-func (u *ListUpdate) Written(key []byte) {
-	switch key[fsm.GroupBytes] {
-	case fsm.AreaFeed:
-		at := Place(key[fsm.GroupBytes+1:])
-		if conv, ok := u.byPlace()[at]; ok {
-			u.note(at, conv)
-		}
-	case fsm.AreaMark:
-		if id, ok := bytes.CutPrefix(key, u.marks); ok {
-			conv := chat.ConvID(id)
-			u.note(PlaceOf(conv), conv)
-		}
-	case fsm.AreaMention:
-		u.staleMentions = u.staleMentions || bytes.HasPrefix(key, u.mentions)
+	stale := make(map[chat.ConvID]bool)
+	for _, conv := range marks {
+		stale[chat.ConvID(conv)] = true
 	}
-}
-
-func (u *ListUpdate) note(at Place, conv chat.ConvID) {
-	if !u.stale[at] {
-		u.stale[at] = true
-		u.convs = append(u.convs, conv)
-	}
-}
-
-func (u *ListUpdate) byPlace() map[Place]chat.ConvID {
-	l := &u.old
-	if l.byPlace == nil {
-		l.byPlace = make(map[Place]chat.ConvID, len(l.items))
-		for _, c := range l.items {
-			l.byPlace[c.At] = c.Conv
+	for _, c := range l.items {
+		if changes.Conversation(c.At) {
+			stale[c.Conv] = true
 		}
 	}
-	return l.byPlace
+	next := &List{group: l.group, user: l.user}
+	if !changes.Mentions(user) {
+		if len(stale) == 0 {
+			return l, nil
+		}
+		next.mentions = l.mentions
+	}
+	fresh, err := l.reread(r, slices.Sorted(maps.Keys(stale)))
+	if err != nil {
+		return nil, err
+	}
+	kept := slices.DeleteFunc(slices.Clone(l.items), func(c *Listed) bool { return stale[c.Conv] })
+	next.items = make([]*Listed, 0, len(kept)+len(fresh))
+	for _, c := range fresh {
+		n := seek(kept, c.Place())
+		next.items, kept = append(append(next.items, kept[:n]...), c), kept[n:]
+	}
+	next.items = append(next.items, kept...)
+	return next, next.summarize(r)
 }
 
-// Finish completes the incremental update of a user's conversation list. It rereads only the changed rows from r, and returns
-// the same list that a full read with [ReadList] would return.
-func (u *ListUpdate) Finish(r fsm.Reader) (*List, error) {
-	old := u.old
-	if len(u.convs) == 0 && !u.staleMentions {
-		return &old, nil
-	}
-	l := &List{group: old.group, user: old.user, byPlace: old.byPlace}
-	if !u.staleMentions {
-		l.mentions = old.mentions
-	}
-	var fresh []*Listed
-	for _, conv := range u.convs {
+// reread returns the current items, in list order, of those conversations in which the user has a read state row.
+func (l *List) reread(r fsm.Reader, convs []chat.ConvID) ([]*Listed, error) {
+	items := make([]*Listed, 0, len(convs))
+	for _, conv := range convs {
 		k, ok, err := rows.ReadMark(r, l.group, l.user, conv)
 		if err != nil {
 			return nil, err
 		}
 		if ok {
-			fresh = append(fresh, listedOf(conv, &k))
+			items = append(items, listedOf(conv, &k))
 		}
 	}
-	if err := readHeads(r, l.group, l.user, fresh); err != nil {
-		return nil, err
-	}
-	kept := slices.DeleteFunc(slices.Clone(old.items), func(c *Listed) bool { return u.stale[c.At] })
-	l.items = make([]*Listed, 0, len(kept)+len(fresh))
-	for _, c := range fresh {
-		n := seek(kept, c.Place())
-		l.items, kept = append(append(l.items, kept[:n]...), c), kept[n:]
-		if l.byPlace[c.At] == "" { // a new conversation; older lists share the map, so discard the map instead of modifying it
-			l.byPlace = nil
-		}
-	}
-	l.items = append(l.items, kept...)
-	return l, l.summarize(r)
+	return items, readHeads(r, l.group, l.user, items)
 }
 
 // Bytes returns the approximate memory used by the list.
 func (l *List) Bytes() int {
-	const itemBytes, mentionsBytes = 370, 200 // both per conversation; mentionsBytes excludes the sequence numbers
+	const itemBytes, mentionsBytes = 320, 200 // both per conversation; mentionsBytes excludes the sequence numbers
 	n := itemBytes*len(l.items) + l.textBytes
 	if l.mentions != nil {
 		n += mentionsBytes*len(l.mentions) + 16*MentionsCounted
 	}
 	return n
+}
+
+// Pack encodes the list in about a quarter of its memory, without pointers. The format is never stored or sent.
+func (l *List) Pack() []byte {
+	var room [1024]byte
+	c := flat.Writer(room[:0])
+	flat.List(c, &l.items, math.MaxInt)
+	for _, item := range l.items {
+		item.walk(c)
+	}
+	if l.mentions != nil {
+		convs := slices.Sorted(maps.Keys(l.mentions))
+		flat.Str8s(c, &convs, MentionsCounted)
+		for _, conv := range convs {
+			flat.Uints(c, new(l.mentions[conv]), MentionsCounted)
+		}
+	}
+	return slices.Clone(c.Bytes())
+}
+
+// UnpackList decodes the result of [List.Pack].
+func UnpackList(packed []byte, group uint32, user chat.UserID) (l *List, ok bool) {
+	l = &List{group: group, user: user}
+	ok = flat.Decode(packed, func(c *flat.Codec) {
+		items := make([]Listed, flat.List(c, &l.items, math.MaxInt))
+		for i := range items {
+			l.items[i] = &items[i]
+			items[i].walk(c)
+		}
+		if !c.More(false) {
+			return
+		}
+		var convs []chat.ConvID
+		flat.Str8s(c, &convs, MentionsCounted)
+		l.mentions = make(map[chat.ConvID][]chat.Seq, len(convs))
+		for _, conv := range convs {
+			var seqs []chat.Seq
+			flat.Uints(c, &seqs, MentionsCounted)
+			l.mentions[conv] = seqs
+		}
+	})
+	l.total()
+	return l, ok
+}
+
+func (c *Listed) walk(f *flat.Codec) {
+	c.FeedRow.walk(f)
+	f.Fixed(c.At[:])
+	c.card.Walk(f)
+	flat.Str(f, &c.card.Picture, chat.PictureVersionBytes)
+	flat.Uint(f, &c.cardIndex)
+	f.Flags(&c.mentioned, &c.behind, &c.called)
+	flat.Uint(f, &c.liftedMS)
+	flat.Uint(f, &c.answerMS)
+	for i := range flat.List(f, &c.calls, rows.CallsCounted) {
+		flat.Uint(f, &c.calls[i].TimeMS)
+		flat.Str8(f, &c.calls[i].Conv)
+		flat.Uint(f, &c.calls[i].Seq)
+	}
 }
