@@ -44,7 +44,7 @@ type owner struct {
 type kept struct {
 	at     store.Revision
 	long   *reads.List
-	packed []byte
+	packed reads.PackedList
 }
 
 func (k kept) Bytes() int {
@@ -57,7 +57,7 @@ func (k kept) Bytes() int {
 // list returns the cached list, or nil if there is none.
 func (k kept) list(key owner) *reads.List {
 	if k.packed != nil {
-		if l, ok := reads.UnpackList(k.packed, key.group, key.user); ok {
+		if l, ok := k.packed.Unpack(key.group, key.user); ok {
 			return l
 		}
 	}
@@ -84,45 +84,55 @@ type view struct {
 
 var _ reads.ListCache = view{}
 
-func (v view) List(group uint32, user chat.UserID) (*reads.List, error) {
+func (v view) List(group uint32, user chat.UserID, after uint64) (*reads.List, error) {
 	bytes := min(max(v.cache.bytesLeast, v.CacheBytes()/16*5), math.MaxInt)
 	v.TrackChanges(bytes / 5)
-	l, err := v.list(owner{group, user}, int(bytes-bytes/5))
+	key := owner{group, user}
+	old, cached := v.cache.lists.Get(key)
+	l, next, err := v.update(key, old, after)
 	if err != nil {
 		return nil, err
+	}
+	next.at = v.Revision()
+	if next.at != old.at && !old.at.After(next.at) && (cached || l.Len() > 0) { // the user filter spares most reads of empty lists
+		v.cache.lists.Resize(int(bytes - bytes/5))
+		v.cache.lists.Put(key, next)
 	}
 	v.BuildUserFilter() // only after a successful read, so that the filter hides no error about an unfinished backfill
 	return l, nil
 }
 
-func (v view) list(key owner, bytesMax int) (*reads.List, error) {
-	k, cached := v.cache.lists.Get(key)
-	old, now := k.list(key), v.Revision()
-	if old != nil && k.at == now {
-		return old, nil
+// update returns the list for this view, and the form in which to cache it.
+func (v view) update(key owner, k kept, after uint64) (l *reads.List, _ kept, err error) {
+	if k.long != nil && k.at == v.Revision() {
+		return k.long, k, nil
 	}
-	l, err := v.read(key, old, k.at)
+	var old *reads.List
+	changes, known := v.ChangesSince(k.at)
+	if known && k.packed != nil {
+		if totals, ok := k.packed.Unchanged(key.user, after, changes); ok {
+			return totals, k, nil
+		}
+	}
+	if known {
+		old = k.list(key)
+	}
+	if old != nil {
+		l, err = old.Update(v.View, changes)
+	} else {
+		l, err = v.read(key)
+	}
 	switch {
-	case err != nil:
-		return nil, err
-	case k.at.After(now), l.Len() == 0 && !cached: // the user filter spares most reads of empty lists
-		return l, nil
-	case l == old:
-		k.at = now
+	case err != nil, l == old:
+		return l, k, err
 	case l.Long():
-		k = kept{at: now, long: l}
-	default:
-		k = kept{at: now, packed: l.Pack()}
+		return l, kept{long: l}, nil
 	}
-	v.cache.lists.Resize(bytesMax)
-	v.cache.lists.Put(key, k)
-	return l, nil
+	return l, kept{packed: l.Pack()}, nil
 }
 
-func (v view) read(key owner, old *reads.List, at store.Revision) (*reads.List, error) {
-	if changes, ok := v.ChangesSince(at); ok && old != nil {
-		return old.Update(v.View, changes)
-	}
+// read reads all rows of a list.
+func (v view) read(key owner) (*reads.List, error) {
 	if at, ok := v.cache.backfilled.Load(key.group); ok {
 		if _, ok := v.ChangesSince(at.(store.Revision)); ok { // the view continues that revision, and a backfill never starts again
 			return reads.ScanList(v.View, key.group, key.user)

@@ -132,6 +132,7 @@ func TestCachedEqualsPlain(t *testing.T) {
 				}
 				return leader.apply(ms, c)
 			}
+			tokens := make(map[chat.UserID]uint64)
 			for n := uint64(1); n < 1000 && !t.Failed(); n++ {
 				ms, c, old := g.Tick(), g.NextWithMarks(), leader.view()
 				switch k := g.Intn(6); {
@@ -156,6 +157,10 @@ func TestCachedEqualsPlain(t *testing.T) {
 					})
 				}
 				q := reads.FeedQuery{User: g.User(), After: uint64(g.Intn(2) * g.Intn(int(old.Index())))}
+				if g.Intn(2) == 0 {
+					q.After = tokens[q.User]
+				}
+				tokens[q.User] = leader.log.Index
 				leader.compare(leader.view(), q)
 				if g.Intn(20) == 0 {
 					leader.compare(old, q) // a reader that was overtaken

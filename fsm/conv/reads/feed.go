@@ -214,7 +214,7 @@ type covering interface {
 // ReadFeed returns the rows of a user's conversation list that have changed in this Raft group. It fails with the error code
 // `busy` until the upgrade to feature level 2 and its backfill are complete.
 func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
-	l, err := ListOf(v, group, q.User)
+	l, err := listAfter(v, group, q.User, q.After)
 	if err != nil {
 		return Feed{}, err
 	}
@@ -251,9 +251,13 @@ func errNoFeeds(r fsm.Reader, group uint32) error {
 func eachMark(r fsm.Reader, group uint32, user chat.UserID, fn func(conv []byte, mark rows.Mark)) error {
 	lower := rows.MarkKey(nil, group, user, "")
 	upper := append(slices.Clone(lower), 0xff) // sorts after every ID, because IDs are ASCII
-	return rows.Scan(r, lower, upper, func(k []byte, mark rows.Mark) bool {
+	return r.Scan(lower, upper, false, func(k, val []byte) (bool, error) {
+		var mark rows.Mark // rows.Scan would allocate it on the heap
+		if err := rows.Decode(k, val, &mark); err != nil {
+			return false, err
+		}
 		fn(k[len(lower):], mark)
-		return true
+		return true, nil
 	})
 }
 

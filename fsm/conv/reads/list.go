@@ -45,13 +45,18 @@ func (c *Listed) Title() string { return c.card.Title }
 
 // ListCache is a view of the store that can return a user's conversation list from a cache, without reading all its rows.
 type ListCache interface {
-	List(group uint32, user chat.UserID) (*List, error)
+	// List may return only the totals if the log index `after` is not 0 and no item is newer.
+	List(group uint32, user chat.UserID, after uint64) (*List, error)
 }
 
 // ListOf returns a user's conversation list from the cache if r is a [ListCache], and otherwise calls [ReadList].
 func ListOf(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
+	return listAfter(r, group, user, 0)
+}
+
+func listAfter(r fsm.Reader, group uint32, user chat.UserID, after uint64) (*List, error) {
 	if c, ok := r.(ListCache); ok {
-		return c.List(group, user)
+		return c.List(group, user, after)
 	}
 	return ReadList(r, group, user)
 }
@@ -161,8 +166,10 @@ func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h 
 	return err
 }
 
-// total computes the totals of a user's conversation list, and reports whether the list needs the user's mentions.
-func (l *List) total() (mentioned bool) {
+// summarize computes the totals of a user's conversation list, and reads the user's mentions if they are needed and not loaded
+// yet.
+func (l *List) summarize(r fsm.Reader) error {
+	mentioned := false
 	for _, c := range l.items {
 		if c.Flags&rows.Hidden == 0 {
 			l.unread += c.Unread()
@@ -174,16 +181,10 @@ func (l *List) total() (mentioned bool) {
 		l.textBytes += len(c.Conv) + len(c.card.Title)
 		mentioned = mentioned || c.mentioned
 	}
-	return mentioned
-}
-
-// summarize computes the totals, and reads the user's mentions if they are needed and not loaded yet.
-func (l *List) summarize(r fsm.Reader) error {
-	if !l.total() {
+	if !mentioned {
 		l.mentions = nil
-		return nil
 	}
-	if l.mentions != nil {
+	if !mentioned || l.mentions != nil {
 		return nil
 	}
 	newest, err := rows.ReadCountedMentions(r, l.group, l.user, MentionsCounted)

@@ -2,13 +2,11 @@ package reads
 
 import (
 	"maps"
-	"math"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/flat"
 )
 
 // Changes reports which rows may have been written since a [List] was read. Conversations and users are identified by their key prefixes.
@@ -21,10 +19,12 @@ type Changes interface {
 	Mentions(user [16]byte) bool
 }
 
+func placeOfUser(u chat.UserID) Place { return PlaceOf(chat.ConvID(u)) } // user IDs are hashed like conversation IDs
+
 // Update returns the list that [ReadList] would return for r, but reads only the rows that have changed. It returns l itself if there
 // are none.
 func (l *List) Update(r fsm.Reader, changes Changes) (*List, error) {
-	user := PlaceOf(chat.ConvID(l.user)) // user IDs are hashed like conversation IDs
+	user := placeOfUser(l.user)
 	marks, ok := changes.ReadStates(user, len(l.items)+longList)
 	if !ok {
 		return ScanList(r, l.group, l.user)
@@ -82,63 +82,4 @@ func (l *List) Bytes() int {
 		n += mentionsBytes*len(l.mentions) + 16*MentionsCounted
 	}
 	return n
-}
-
-// Pack encodes the list in about a quarter of its memory, without pointers. The format is never stored or sent.
-func (l *List) Pack() []byte {
-	var room [1024]byte
-	c := flat.Writer(room[:0])
-	flat.List(c, &l.items, math.MaxInt)
-	for _, item := range l.items {
-		item.walk(c)
-	}
-	if l.mentions != nil {
-		convs := slices.Sorted(maps.Keys(l.mentions))
-		flat.Str8s(c, &convs, MentionsCounted)
-		for _, conv := range convs {
-			flat.Uints(c, new(l.mentions[conv]), MentionsCounted)
-		}
-	}
-	return slices.Clone(c.Bytes())
-}
-
-// UnpackList decodes the result of [List.Pack].
-func UnpackList(packed []byte, group uint32, user chat.UserID) (l *List, ok bool) {
-	l = &List{group: group, user: user}
-	ok = flat.Decode(packed, func(c *flat.Codec) {
-		items := make([]Listed, flat.List(c, &l.items, math.MaxInt))
-		for i := range items {
-			l.items[i] = &items[i]
-			items[i].walk(c)
-		}
-		if !c.More(false) {
-			return
-		}
-		var convs []chat.ConvID
-		flat.Str8s(c, &convs, MentionsCounted)
-		l.mentions = make(map[chat.ConvID][]chat.Seq, len(convs))
-		for _, conv := range convs {
-			var seqs []chat.Seq
-			flat.Uints(c, &seqs, MentionsCounted)
-			l.mentions[conv] = seqs
-		}
-	})
-	l.total()
-	return l, ok
-}
-
-func (c *Listed) walk(f *flat.Codec) {
-	c.FeedRow.walk(f)
-	f.Fixed(c.At[:])
-	c.card.Walk(f)
-	flat.Str(f, &c.card.Picture, chat.PictureVersionBytes)
-	flat.Uint(f, &c.cardIndex)
-	f.Flags(&c.mentioned, &c.behind, &c.called)
-	flat.Uint(f, &c.liftedMS)
-	flat.Uint(f, &c.answerMS)
-	for i := range flat.List(f, &c.calls, rows.CallsCounted) {
-		flat.Uint(f, &c.calls[i].TimeMS)
-		flat.Str8(f, &c.calls[i].Conv)
-		flat.Uint(f, &c.calls[i].Seq)
-	}
 }

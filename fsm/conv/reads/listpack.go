@@ -1,0 +1,109 @@
+package reads
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/flat"
+)
+
+// PackedList is a [List] in about a third of its memory, without pointers. The totals and the conversations' key prefixes come first, so
+// that an unchanged list need not be unpacked. The format is never stored or sent.
+type PackedList []byte
+
+// Pack encodes the list.
+func (l *List) Pack() PackedList {
+	var room [1024]byte
+	c := flat.Writer(room[:0])
+	l.walkTotals(c)
+	flat.List(c, &l.items, math.MaxInt)
+	for _, item := range l.items {
+		c.Fixed(item.At[:])
+	}
+	for _, item := range l.items {
+		item.walk(c)
+	}
+	if l.mentions != nil {
+		convs := slices.Sorted(maps.Keys(l.mentions))
+		flat.Str8s(c, &convs, MentionsCounted)
+		for _, conv := range convs {
+			flat.Uints(c, new(l.mentions[conv]), MentionsCounted)
+		}
+	}
+	return slices.Clone(c.Bytes())
+}
+
+// Unpack decodes the list.
+func (p PackedList) Unpack(group uint32, user chat.UserID) (l *List, ok bool) {
+	l = &List{group: group, user: user}
+	ok = flat.Decode(p, func(c *flat.Codec) {
+		l.walkTotals(c)
+		items := make([]Listed, flat.List(c, &l.items, math.MaxInt))
+		for i := range items {
+			l.items[i] = &items[i]
+			c.Fixed(items[i].At[:])
+		}
+		for _, item := range l.items {
+			item.walk(c)
+		}
+		if !c.More(false) {
+			return
+		}
+		var convs []chat.ConvID
+		flat.Str8s(c, &convs, MentionsCounted)
+		l.mentions = make(map[chat.ConvID][]chat.Seq, len(convs))
+		for _, conv := range convs {
+			var seqs []chat.Seq
+			flat.Uints(c, &seqs, MentionsCounted)
+			l.mentions[conv] = seqs
+		}
+	})
+	return l, ok
+}
+
+// Unchanged returns a list with only the totals, provided that no item is newer than the log index `after`, and none has changed since the
+// list was packed.
+func (p PackedList) Unchanged(user chat.UserID, after uint64, changes Changes) (l *List, ok bool) {
+	c, n := flat.Reader(p), 0
+	l = new(List)
+	l.walkTotals(c)
+	if after == 0 || l.version > after {
+		return nil, false
+	}
+	flat.Count(c, &n, len(p))
+	for range n {
+		var at Place
+		c.Fixed(at[:])
+		if changes.Conversation(at) {
+			return nil, false
+		}
+	}
+	at := placeOfUser(user)
+	_, ok = changes.ReadStates(at, 0)
+	return l, ok && !changes.Mentions(at)
+}
+
+func (l *List) walkTotals(c *flat.Codec) {
+	flat.Uint(c, &l.version)
+	flat.Uint(c, &l.unread)
+	flat.Uint(c, &l.sealed)
+	flat.Count(c, &l.textBytes, math.MaxInt)
+}
+
+func (c *Listed) walk(f *flat.Codec) {
+	c.FeedRow.walk(f)
+	c.card.Walk(f)
+	flat.Str(f, &c.card.Picture, chat.PictureVersionBytes)
+	flat.Uint(f, &c.cardIndex)
+	f.Flags(&c.mentioned, &c.behind, &c.called)
+	flat.Uint(f, &c.liftedMS)
+	flat.Uint(f, &c.answerMS)
+	for i := range flat.List(f, &c.calls, rows.CallsCounted) {
+		flat.Uint(f, &c.calls[i].TimeMS)
+		flat.Str8(f, &c.calls[i].Conv)
+		flat.Uint(f, &c.calls[i].Seq)
+	}
+}
