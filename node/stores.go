@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/uring"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/metrics"
@@ -28,12 +29,14 @@ func (n *Node) openStores() (err error) {
 	n.stores, err = datadir.OpenStores(n.dir, datadir.Options{
 		LogOptions: store.LogOptions{Logger: n.log, OnFatal: n.fatal, Reserve: n.reserve},
 		Kind:       n.cfg.Storage.Log, CacheBytes: n.cfg.Storage.CacheBytes, Files: n.files, OnDamage: n.agentWake.Notify, IOUring: n.triesIOUring(),
+		CacheBytesMax: n.cfg.Storage.cacheBytesMax(),
 	})
 	if err != nil {
 		return err
 	}
 	n.run("stores", func(context.Context) error { return n.stores.Close() })
 	n.background("scrub", n.scrub)
+	n.background("repack", n.repack)
 	return nil
 }
 
@@ -61,4 +64,30 @@ func (n *Node) registerStoreMetrics() {
 		Host:    n.host, Stores: n.stores, Reserve: n.reserve, Search: n.search, Bus: n.bus, Rejections: n.admission.Gate.Rejections,
 		Replicas: n.cfg.Cluster.Replicas, ReserveBytes: n.cfg.Storage.ReserveBytes, EraseWithin: n.cfg.Storage.EraseWithin,
 	})
+}
+
+const (
+	defaultCacheBytes = 64 << 20
+	cacheMemoryShare  = 8
+)
+
+// cacheBytesMax returns the size up to which the block cache grows with the stored data. A size that the operator has chosen is fixed.
+func (s Storage) cacheBytesMax() int64 {
+	if s.CacheBytes != defaultCacheBytes {
+		return 0
+	}
+	return memlimit.Bytes() / cacheMemoryShare
+}
+
+// repack converts the tables of earlier releases, one Raft group after another. After a failure, the next start continues.
+func (n *Node) repack(ctx context.Context) {
+	for _, g := range n.stores.Logs.Groups() {
+		state, err := n.stores.State.Group(g)
+		if err == nil {
+			err = state.Repack(ctx)
+		}
+		if err != nil && ctx.Err() == nil {
+			n.log.Warn("failed to convert the table files of an earlier release; reads stay slower until the next start", "group", g, "err", err)
+		}
+	}
 }

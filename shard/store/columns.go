@@ -22,8 +22,9 @@ const (
 // tableSpan is the position of a table in the LSM tree.
 type tableSpan struct {
 	keySpan
-	level int
-	bytes uint64
+	level  int
+	bytes  uint64
+	number uint64 // of its file
 }
 
 // keySpan is a range of full keys that includes both ends.
@@ -37,7 +38,8 @@ func (s *State) tablesIn(lower, upper []byte) (all []tableSpan, _ error) {
 	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(lower, upper))
 	for level, list := range levels {
 		for i := range list {
-			all = append(all, tableSpan{keySpan{list[i].Smallest.UserKey, list[i].Largest.UserKey}, level, list[i].Size})
+			t := &list[i]
+			all = append(all, tableSpan{keySpan{t.Smallest.UserKey, t.Largest.UserKey}, level, t.Size, uint64(t.BackingSSTNum)})
 		}
 	}
 	slices.SortFunc(all, func(a, b tableSpan) int { return bytes.Compare(a.first, b.first) })
@@ -73,10 +75,11 @@ func columnSplits(g shard.GroupID, all []tableSpan, flushBytes uint64) (splits [
 	return splits
 }
 
-// fixedSplits returns keys that no compacted table spans. Summaries are small and are purged with almost every message, so they have
-// tables of their own. Tables also end with their group, so that an install or a drop deletes whole files.
+// fixedSplits returns keys that no compacted table spans. Current rows have their own compression. Summaries are small and are purged
+// with many messages, so they have tables of their own. Tables also end with their group, so that an install or a drop deletes whole files.
 func fixedSplits(g shard.GroupID) [][]byte {
-	return [][]byte{fsm.AppendPrefix(nil, uint32(g), fsm.AreaSummary), fsm.AppendPrefix(nil, uint32(g), fsm.AreaSummary+1), groupKey(g + 1)}
+	lower, upper := currentRows(g)
+	return [][]byte{lower, fsm.AppendPrefix(nil, uint32(g), fsm.AreaSummary), upper, groupKey(g + 1)}
 }
 
 // splitsAfter returns the part of a sorted list that is greater than key.
@@ -87,14 +90,13 @@ func splitsAfter(splits [][]byte, key []byte) [][]byte {
 	return splits
 }
 
-// spanPolicy tells a compaction where the table that begins with `start` must end at the latest. A purge gives its spans tables of their
-// own, so that they take no other rows with them to the next level.
+// spanPolicy tells a compaction where the table that begins with `start` must end at the latest, and how to compress it.
 func (s *State) spanPolicy(start []byte) (pebble.SpanPolicy, []byte, error) {
 	end := splitsAfter(fixedSplits(shard.GroupID(binary.BigEndian.Uint32(start))), start)[0]
-	if splits := s.purgeSplits.Load(); splits != nil && s.engine.mergeLevel.Load() != int32(lastLevel) {
+	if splits := s.purgeSplits.Load(); splits != nil {
 		if next := splitsAfter(*splits, start); len(next) > 0 && bytes.Compare(next[0], end) < 0 {
 			end = next[0]
 		}
 	}
-	return pebble.SpanPolicy{}, end, nil
+	return pebble.SpanPolicy{PreferFastCompression: isCurrentRow(start)}, end, nil
 }

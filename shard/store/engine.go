@@ -38,6 +38,8 @@ type EngineOptions struct {
 
 	// OnDamage is as in [StateOptions].
 	OnDamage func()
+
+	Compactions int // that may run at once; at least 1
 }
 
 // Engine is a Pebble that fails as a store has to. Pebble tries a merge again that found no
@@ -58,15 +60,15 @@ type Engine struct {
 	ending    sync.Once
 	stuck     chan struct{} // closed when a call of Pebble's will never return
 	open      atomic.Bool   // until then nothing waits: a start that finds no space fails
-	merge     atomic.Int64  // bytes that the merge under way has still to write, at most
+	merge     atomic.Int64  // bytes that the merges under way have still to write, at most
+	inputs    map[int]int64 // the size of each running compaction's input, by job; guarded by Pebble's mutex
 
-	mergeLevel atomic.Int32 // the level that the latest compaction writes to
-	manualOnly atomic.Bool  // only [Engine.Compact] starts compactions; a change takes effect at the next ingestion or compaction
+	manualOnly atomic.Bool // only manual compactions start; a change takes effect at the next ingestion or compaction
 }
 
 // NewEngine gives one that is not open yet.
 func NewEngine(o EngineOptions) *Engine {
-	e := &Engine{EngineOptions: o, merging: newScheduler(), damages: damages{tell: o.OnDamage}, stuck: make(chan struct{})}
+	e := &Engine{EngineOptions: o, merging: newScheduler(o.Compactions), damages: damages{tell: o.OnDamage}, stuck: make(chan struct{}), inputs: map[int]int64{}}
 	e.closeDB = sync.OnceValue(func() error { return e.db.Close() })
 	return e
 }
@@ -82,6 +84,7 @@ func (e *Engine) Configure(o *pebble.Options) {
 		BackgroundError: e.backgroundError,
 		DataCorruption:  func(i pebble.DataCorruptionInfo) { e.found(i.Path, i.Details) },
 		CompactionBegin: e.mergeBegins,
+		CompactionEnd:   e.mergeEnds,
 	}
 }
 
@@ -101,12 +104,12 @@ func (e *Engine) beforePick() (downloads int) {
 }
 
 // concurrency keeps Pebble from adding neighboring tables to a purge's compactions: it divides the disk space that they may take by the
-// upper value. The scheduler runs one compaction at a time regardless.
+// upper value. The scheduler limits the number of compactions regardless.
 func (e *Engine) concurrency() (lower, upper int) {
 	if e.manualOnly.Load() {
 		return 1, math.MaxInt32
 	}
-	return 1, 1
+	return 1, e.merging.slots
 }
 
 func (e *Engine) liveOptions() *pebble.Options {
@@ -185,8 +188,18 @@ func (e *Engine) mergeBegins(i pebble.CompactionInfo) {
 			bytes += int64(t.Size)
 		}
 	}
+	e.inputs[i.JobID] = bytes
+	e.merge.Add(bytes)
+}
+
+// mergeEnds assumes that the remaining compactions have written nothing yet, because writes are not counted by compaction.
+func (e *Engine) mergeEnds(i pebble.CompactionInfo) {
+	delete(e.inputs, i.JobID)
+	var bytes int64
+	for _, n := range e.inputs {
+		bytes += n
+	}
 	e.merge.Store(bytes)
-	e.mergeLevel.Store(int32(i.Output.Level))
 }
 
 // room refuses a merge that would leave too little, before it writes its first byte, and

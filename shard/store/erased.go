@@ -19,50 +19,75 @@ type erased struct {
 	sinceMS     int64  // time of the first call
 	index       uint64 // log index of the last call; entries up to it may contain the erased data
 	first, last []byte // keys without the group's prefix
+
+	contains func(key, val []byte) bool // see [Batch.EraseWhere]; nil after a merge or a restart
 }
 
-// erasedMax limits the number of separate key ranges that await purging from disk. Beyond this limit, ranges are
-// merged, which makes Purge do more work.
-const erasedMax = 512
+// erasedMax limits the number of separate key ranges that await purging from disk. It is enough for half a day's deletions in a Raft group
+// of 500,000 daily users. Beyond this limit, ranges are merged, which makes Purge do more work.
+const erasedMax = 1 << 15
 
 // Erase implements [fsm.Eraser].
-func (b *Batch) Erase(first, last []byte, timeMS int64) {
+func (b *Batch) Erase(first, last []byte, timeMS int64) { b.EraseWhere(first, last, timeMS, nil) }
+
+// EraseWhere is [Batch.Erase] for rows that accumulate data, whose oldest versions predate what is erased. The purge may keep a version for
+// which `contains` returns false, and so avoid the deep levels. It calls the function later, from another goroutine.
+func (b *Batch) EraseWhere(first, last []byte, timeMS int64, contains func(key, val []byte) bool) {
 	count := uint64(1)
 	if first[fsm.GroupBytes] == fsm.AreaSummary && len(b.erased) > 0 { // a summary is erased along with a message, which is already counted
 		count = 0
 	}
 	b.erased = append(b.erased, erased{
-		count: count, sinceMS: timeMS, first: slices.Clone(first[fsm.GroupBytes:]), last: slices.Clone(last[fsm.GroupBytes:]),
+		count: count, sinceMS: timeMS, first: slices.Clone(first[fsm.GroupBytes:]), last: slices.Clone(last[fsm.GroupBytes:]), contains: contains,
 	})
 }
 
 // addErased adds the key ranges that a batch has erased to the slice `all`, which lists the ranges that await purging
 // from disk. The argument `index` is the batch's last Raft log index.
 func addErased(all, more []erased, index uint64) []erased {
-	all = slices.Clone(all) // a flush may still be reading the old slice
-	for _, e := range more {
+	for _, e := range more { // a flush may still be reading the old elements, but not beyond them
 		e.index = index
 		all = append(all, e)
 	}
-	if len(all) <= erasedMax {
-		return all
-	}
 	// A merged range can be purged only when its most recently erased part can be purged. Merge only the newer half of
 	// the ranges, so that the older ranges are still purged even if the group erases data continuously.
-	joined, later := all[:erasedMax/2], all[erasedMax/2:]
-	slices.SortFunc(later, func(a, b erased) int { return bytes.Compare(a.first, b.first) })
-	for pair := range slices.Chunk(later, 2) {
-		e := pair[0]
-		for _, o := range pair[1:] {
-			e.count += o.count
-			e.sinceMS, e.index = min(e.sinceMS, o.sinceMS), max(e.index, o.index)
-			if bytes.Compare(o.last, e.last) > 0 {
-				e.last = o.last
-			}
-		}
-		joined = append(joined, e)
+	if len(all) > erasedMax {
+		all = slices.Concat(all[:erasedMax/2], mergeNearest(slices.Clone(all[erasedMax/2:]), erasedMax/4))
 	}
-	return joined
+	return all
+}
+
+// mergeNearest reduces the number of ranges to n. It merges the neighbors whose keys have the longest common prefix, such as two messages
+// of one conversation, because the fewest other rows lie between them.
+func mergeNearest(all []erased, n int) []erased {
+	slices.SortFunc(all, func(a, b erased) int { return bytes.Compare(a.first, b.first) })
+	common, order := make([]int, len(all)), make([]int, 0, len(all))
+	for i := 1; i < len(all); i++ {
+		a, b := all[i-1].first, all[i].first
+		for common[i] < min(len(a), len(b)) && a[common[i]] == b[common[i]] {
+			common[i]++
+		}
+		order = append(order, i)
+	}
+	slices.SortStableFunc(order, func(i, j int) int { return common[j] - common[i] })
+	joins := make([]bool, len(all))
+	for _, i := range order[:len(all)-n] {
+		joins[i] = true
+	}
+	merged := all[:0]
+	for i, next := range all {
+		if !joins[i] {
+			merged = append(merged, next)
+			continue
+		}
+		e := &merged[len(merged)-1]
+		e.count, e.contains = e.count+next.count, nil
+		e.sinceMS, e.index = min(e.sinceMS, next.sinceMS), max(e.index, next.index)
+		if bytes.Compare(next.last, e.last) > 0 {
+			e.last = next.last
+		}
+	}
+	return merged
 }
 
 // Erasures describes the erased data that a replica's files may still contain.

@@ -119,12 +119,13 @@ func TestSummariesAreNotCounted(t *testing.T) {
 func TestPurgeWaitsForReaders(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	g := group(t, openState(t, dir, store.StateOptions{}), 1)
+	s := openState(t, dir, store.StateOptions{})
+	g := group(t, s, 1)
 	put(t, g, 1, map[int]string{1: "old-text"})
 	if err := g.Barrier(); err != nil {
 		t.Fatal(err)
 	}
-	view, err := g.View()
+	view, err := group(t, s, 2).View() // a view of any group keeps all tables on disk
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +180,7 @@ func TestManyErasures(t *testing.T) {
 	dir := t.TempDir()
 	s := openState(t, dir, store.StateOptions{})
 	g := group(t, s, 1)
-	const n = 900
+	const n = store.ErasedMax + 900
 	all := make(map[int]string, n)
 	for i := range n {
 		all[i] = fmt.Sprint("old-text ", i, strings.Repeat("x", i%7))

@@ -4,7 +4,12 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"slices"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/chatnode/chatnode/fsm"
 )
 
 // AwaitFull returns when batches have used up the budget. The test's own time
@@ -128,4 +133,27 @@ func StartMerges(s *State) {
 func (v *View) ClaimFilterStep() bool {
 	_, from := v.filterStep()
 	return from != nil
+}
+
+// LastLevel returns the file numbers of the last level's tables of conversation rows in group 1, in key order.
+func LastLevel(s *State) (numbers []uint64) {
+	all, _ := s.tablesIn(fsm.AppendPrefix(nil, 1, fsm.AreaConv), fsm.AppendPrefix(nil, 1, fsm.AreaConv+1))
+	for _, t := range byLevel(all)[lastLevel] {
+		numbers = append(numbers, t.number)
+	}
+	return numbers
+}
+
+// UseOldLayout makes compactions write tables as release 0.5.0 did. The store must be idle.
+func UseOldLayout(s *State) {
+	s.engine.liveOptions().Experimental.SpanPolicyFunc = func([]byte) (pebble.SpanPolicy, []byte, error) { return pebble.SpanPolicy{}, nil, nil }
+}
+
+// Compression describes the compression of the tables that have rows of an area in group 1.
+func Compression(s *State, area byte) (all string) {
+	levels, _ := s.db.SSTables(pebble.WithKeyRangeFilter(fsm.AppendPrefix(nil, 1, area), fsm.AppendPrefix(nil, 1, area+1)), pebble.WithProperties())
+	for _, t := range slices.Concat(levels...) {
+		all += t.Properties.CompressionStats + " "
+	}
+	return all
 }

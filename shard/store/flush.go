@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store/rowbuf"
 )
 
@@ -89,7 +90,7 @@ func (g *GroupState) flush() error {
 		if err != nil {
 			return err
 		}
-		t := g.flushTables(l.bytes())
+		t := g.s.flushTables(g.id, l.bytes())
 		t.splits = columnSplits(g.id, all, l.bytes())
 		if len(t.splits) > len(fixedSplits(g.id)) { // there are columns, so split further only where rows are concentrated
 			t.limit *= 3
@@ -113,13 +114,13 @@ func (g *GroupState) flush() error {
 	g.frozen = nil
 	g.mu.Unlock()
 	g.s.release(l)
+	g.s.cache.fit(g.s.tableBytes())
 	return nil
 }
 
 // flushTables returns a writer for rows that take `size` bytes of memory. They take about a third of that on disk.
-func (g *GroupState) flushTables(size uint64) *tables {
-	s := g.s
-	t := &tables{s: s, fs: patientFS{s.fs, s.engine}, prefix: flushPrefix, group: g.id, level: 0, limit: max(columnBytesMin, size/(2*columnsMax))}
+func (s *State) flushTables(g shard.GroupID, size uint64) *tables {
+	t := &tables{s: s, fs: patientFS{s.fs, s.engine}, prefix: flushPrefix, group: g, level: 0, limit: max(columnBytesMin, size/(2*columnsMax))}
 	t.room = func() error {
 		t.room = nil // one check covers all the tables
 		return s.engine.await(func() error { return s.reserve.Room(size, ShareOfFlushes) })

@@ -43,7 +43,7 @@ func (d *fakeDB) Schedule(pebble.CompactionGrantHandle) bool {
 func TestGrantAsksAgain(t *testing.T) {
 	t.Parallel()
 	db := &fakeDB{}
-	s := newScheduler()
+	s := newScheduler(1)
 	s.Register(1, db)
 	asked := false
 	db.looking = func() {
@@ -72,7 +72,7 @@ func TestNothingBeginsOutsideOfService(t *testing.T) {
 	t.Parallel()
 	db := &fakeDB{}
 	db.waiting.Store(2)
-	s := newScheduler()
+	s := newScheduler(1)
 	s.Register(1, db)
 	if ok, _ := s.TrySchedule(); ok {
 		t.Error("a compaction was let in before the state was open")
@@ -90,7 +90,7 @@ func TestNothingBeginsOutsideOfService(t *testing.T) {
 func TestUnregisterWaitsForGrants(t *testing.T) {
 	t.Parallel()
 	db := &fakeDB{}
-	s := newScheduler()
+	s := newScheduler(1)
 	s.Register(1, db)
 	inside, proceed := make(chan struct{}), make(chan struct{})
 	db.looking = func() { close(inside); <-proceed }
@@ -117,7 +117,7 @@ func TestLoadPutsMergingOff(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		db := &fakeDB{}
-		s := newScheduler()
+		s := newScheduler(1)
 		s.Register(1, db)
 		s.begin()
 		for range 5 {
@@ -159,7 +159,7 @@ func TestWhatDoesNotPayWaits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		db := &fakeDB{}
-		s := newScheduler()
+		s := newScheduler(1)
 		s.Register(1, db)
 		s.begin()
 		s.flushing(notYet)
@@ -214,4 +214,20 @@ func TestLoadIsPackedLightly(t *testing.T) {
 			t.Error("merged tables are not packed tightly after the load")
 		}
 	})
+}
+
+func TestCompactionsRunInParallel(t *testing.T) {
+	t.Parallel()
+	db := &fakeDB{}
+	db.waiting.Store(5)
+	s := newScheduler(3)
+	s.Register(1, db)
+	s.begin()
+	if ok, _ := s.TrySchedule(); ok || db.scheduled.Load() != 3 {
+		t.Errorf("%d compactions began in 3 slots, and another was admitted: %v", db.scheduled.Load(), ok)
+	}
+	s.Done()
+	if n := db.scheduled.Load(); n != 4 {
+		t.Errorf("%d compactions began after one had ended, want 4", n)
+	}
 }

@@ -22,8 +22,6 @@ type GroupState struct {
 	upper []byte
 	batch Batch // re-used: there is one at a time
 
-	readers readers
-
 	// Locks are taken in this order, behind State.flushMu.
 	swapMu  sync.RWMutex // held alone while the whole range is replaced, shared while a view is taken
 	writeMu sync.Mutex   // held while rows are added and while a layer is frozen
@@ -177,5 +175,6 @@ func (g *GroupState) swap(op string, fn func(pebble.KeyRange) error) error {
 	g.ingestSeq = g.frozenSeq
 	g.mu.Unlock()
 	g.s.release(gone)
+	g.s.cache.fit(g.s.tableBytes())
 	return g.load()
 }

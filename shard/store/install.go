@@ -27,7 +27,7 @@ func (g *GroupState) NewInstall() (*Install, error) {
 		return nil, err
 	}
 	// Use the table options of Pebble's lowest LSM level, because that is where these tables are ingested.
-	in := &Install{g: g, tables: tables{s: g.s, fs: g.s.fs, prefix: installPrefix, group: g.id, level: lastLevel}}
+	in := &Install{g: g, tables: tables{s: g.s, fs: g.s.fs, prefix: installPrefix, group: g.id, level: lastLevel, splits: fixedSplits(g.id)}}
 	in.tables.room = in.room
 	in.stream = reading{begin: in.begin, row: in.put, end: in.tables.close}
 	return in, nil

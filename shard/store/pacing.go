@@ -24,6 +24,7 @@ const (
 // pacer spreads writes over time.
 type pacer struct {
 	layers func() int // how many tables lie over each other
+	slots  int        // the number of compactions that may run at once, each at the usual rate
 	quit   <-chan struct{}
 	fatal  *Fatal
 
@@ -63,7 +64,7 @@ func (p *pacer) book(n int, now int64) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if time.Duration(now-p.looked) >= paceLook {
-		p.looked, p.pace = now, paceOf(p.layers())
+		p.looked, p.pace = now, paceOf(p.layers())*float64(max(p.slots, 1))
 	}
 	if p.pace == 0 || p.lifted != 0 && now >= p.lifted {
 		p.free = now

@@ -19,6 +19,7 @@ import (
 type purgeModel struct {
 	t     *testing.T
 	dir   string
+	o     store.StateOptions
 	s     *store.State
 	g     *store.GroupState
 	noise *rand.ChaCha8
@@ -31,15 +32,15 @@ const (
 	textBytes = len(textMark) + 16
 )
 
-func newPurgeModel(t *testing.T) *purgeModel {
+func newPurgeModel(t *testing.T, o store.StateOptions) *purgeModel {
 	t.Helper()
-	h := &purgeModel{t: t, dir: t.TempDir(), noise: rand.NewChaCha8([32]byte{}), texts: map[int][]string{}, gone: map[string]bool{}}
+	h := &purgeModel{t: t, o: o, dir: t.TempDir(), noise: rand.NewChaCha8([32]byte{}), texts: map[int][]string{}, gone: map[string]bool{}}
 	h.open()
 	return h
 }
 
 func (h *purgeModel) open() {
-	h.s = openState(h.t, h.dir, store.StateOptions{})
+	h.s = openState(h.t, h.dir, h.o)
 	h.g = group(h.t, h.s, 1)
 }
 
@@ -84,6 +85,23 @@ func (h *purgeModel) erase(first, last int) {
 	h.commit(b)
 }
 
+// redact overwrites a row. It erases the latest version only, or all of them.
+func (h *purgeModel) redact(row int, onlyLatest bool) {
+	secrets := h.texts[row]
+	var contains func(key, val []byte) bool
+	if onlyLatest && len(secrets) > 0 {
+		secrets = secrets[len(secrets)-1:]
+		contains = func(_, val []byte) bool { return bytes.HasPrefix(val, []byte(secrets[0])) }
+	}
+	for _, text := range secrets {
+		h.gone[text] = true
+	}
+	h.write(row, row+1, 1)
+	b := h.g.Begin()
+	b.EraseWhere(h.key(row), h.key(row), 1, contains)
+	h.commit(b)
+}
+
 // purge returns the bytes of tables that the purge wrote, and checks the files and the remaining rows.
 func (h *purgeModel) purge() int64 {
 	before, _ := store.TableBytes(h.s)
@@ -121,7 +139,7 @@ func TestPurgeCost(t *testing.T) {
 	require.Long(t)
 	t.Parallel()
 	const rows, layers = 9000, 3
-	h := newPurgeModel(t)
+	h := newPurgeModel(t, store.StateOptions{})
 	store.HoldMerges(h.s)
 	for layer := range layers {
 		h.write(layer, rows, layers)
@@ -154,13 +172,45 @@ func TestPurgeCost(t *testing.T) {
 	atMost("left after most rows were erased", left, size/50)
 }
 
+// Scattered deletions of recent rows leave the old history alone, also if the rows have older versions there.
+func TestPurgeSparesOldHistory(t *testing.T) {
+	t.Parallel()
+	const rows, recent = 4000, 100
+	h := newPurgeModel(t, store.StateOptions{Compactions: 2})
+	store.Deepen(h.s)
+	h.write(0, rows, 2)
+	h.ok(h.g.Barrier())
+	h.ok(store.Merge(h.s))
+	store.HoldMerges(h.s)
+	old := store.LastLevel(h.s)
+	for step := range 2 {
+		h.write(step, rows, 2*rows/recent) // the even rows overwrite old ones
+	}
+	h.ok(h.g.Barrier())
+	for row := 0; row < rows; row += 2 * rows / recent {
+		h.redact(row, true)
+		h.redact(row+1, false)
+	}
+	if written := h.purge(); written > 4*recent<<12 {
+		t.Errorf("purging %d recent rows of 4 KiB wrote %d bytes", recent, written)
+	}
+	if now := store.LastLevel(h.s); len(old) < 2 || !slices.Equal(now, old) {
+		t.Errorf("the last level had the tables %v, and has %v", old, now)
+	}
+	h.redact(0, false)
+	h.purge()
+	if now := store.LastLevel(h.s); now[0] == old[0] || now[len(now)-1] != old[len(old)-1] {
+		t.Errorf("purging an old row must replace only its own table, but %v became %v", old, now)
+	}
+}
+
 // Purges are mixed with flushes, compactions over several levels, interruptions and restarts.
 func TestPurgeRandomized(t *testing.T) {
 	t.Parallel()
 	for seed := range seeds(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			const rows = 1500
-			h, rng := newPurgeModel(t), rand.New(rand.NewPCG(seed, 1))
+			h, rng := newPurgeModel(t, store.StateOptions{Compactions: 1 + 3*int(seed%2)}), rand.New(rand.NewPCG(seed, 1))
 			store.Deepen(h.s)
 			h.write(0, rows, 1)
 			for range 80 {
@@ -169,8 +219,12 @@ func TestPurgeRandomized(t *testing.T) {
 				case 0, 1, 2, 3:
 					h.write(row, row+rng.IntN(rows-row), 5+rng.IntN(50))
 					h.ok(h.g.Barrier())
-				case 4, 5, 6:
+				case 4:
 					h.erase(row, row+rng.IntN(2)*rng.IntN(40))
+				case 5, 6:
+					for range 1 + rng.IntN(5) {
+						h.redact(rng.IntN(rows), rng.IntN(2) == 0)
+					}
 				case 7:
 					h.write(row, row+3, 1)
 				case 8:

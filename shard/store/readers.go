@@ -15,9 +15,9 @@ const (
 	readersWait = time.Minute
 )
 
-// readers counts the open views and snapshots of a group in two counters, called generations. A purge of deleted data
-// directs new readers to the other counter, and then waits for the readers that were opened before the purge, because
-// those readers keep old tables on disk.
+// readers counts the open views and snapshots in two counters, called generations. A purge of deleted data directs new
+// readers to the other counter, and then waits for the readers that were opened before the purge, because each of them
+// keeps the old tables of every Raft group on disk.
 type readers struct {
 	turn atomic.Uint32
 	open [2]atomic.Int64

@@ -8,8 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// scheduler lets one compaction run at a time: two cores serve everything, and one
-// stays with the log. None runs before [scheduler.begin], since Pebble's Open
+// scheduler limits how many compactions run at once, so that most cores remain for requests
+// and the log. None runs before [scheduler.begin], since Pebble's Open
 // waits for all that have begun, and with paced merging a node would not be there
 // for that long. (Raising the format of the tables inside Open may wait for a
 // compaction, too; that of formats before pebble.FormatPrePebblev1MarkedCompacted,
@@ -23,13 +23,14 @@ import (
 // run, which would be most of what this database costs an idle node. Here the
 // number never changes, so the end of a compaction is all there is to notice.
 type scheduler struct {
-	db pebble.DBForCompaction // set by Register, before everything else
+	db    pebble.DBForCompaction // set by Register, before everything else
+	slots int                    // the number of compactions that may run at once
 
 	mu       sync.Mutex // never held while db is called; db calls with its own locks held
 	granted  sync.Cond  // granting has ended
 	begun    bool
 	ended    bool
-	running  bool // or may be, while granting
+	running  int // compactions; includes the one that is being granted
 	granting bool
 	refused  bool        // somebody asked meanwhile, and counts on being granted later
 	hurried  int         // how many want merges now, whatever the load
@@ -61,8 +62,8 @@ func putOff(layers int, top, below int64) time.Duration {
 
 var _ pebble.CompactionScheduler = (*scheduler)(nil)
 
-func newScheduler() *scheduler {
-	s := &scheduler{}
+func newScheduler(slots int) *scheduler {
+	s := &scheduler{slots: max(slots, 1)}
 	s.granted.L = &s.mu
 	return s
 }
@@ -119,10 +120,10 @@ func (s *scheduler) pause(wait time.Duration) {
 // free reports whether a compaction may begin; mu is held.
 func (s *scheduler) free() bool {
 	now := time.Now()
-	return s.begun && !s.ended && !s.running && (s.hurried > 0 || !now.Before(s.calm)) && !now.Before(s.lacking)
+	return s.begun && !s.ended && s.running < s.slots && (s.hurried > 0 || !now.Before(s.calm)) && !now.Before(s.lacking)
 }
 
-// grant lets the next compaction run, if one waits and none runs.
+// grant starts the waiting compactions for which there is a slot.
 func (s *scheduler) grant() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,7 +131,7 @@ func (s *scheduler) grant() {
 		s.granted.Wait()
 	}
 	for s.free() {
-		s.running, s.granting, s.refused = true, true, false
+		s.running, s.granting, s.refused = s.running+1, true, false
 		s.mu.Unlock()
 		waiting, _ := s.db.GetWaitingCompaction()
 		taken := waiting && s.db.Schedule(s)
@@ -138,9 +139,9 @@ func (s *scheduler) grant() {
 		s.granting = false
 		s.granted.Broadcast()
 		if taken {
-			return
+			continue
 		}
-		s.running = false
+		s.running--
 		if !s.refused {
 			return
 		}
@@ -173,7 +174,7 @@ func (s *scheduler) TrySchedule() (bool, pebble.CompactionGrantHandle) {
 		s.refused = true
 		return false, nil
 	}
-	s.running = true
+	s.running++
 	return true, s
 }
 
@@ -183,7 +184,7 @@ func (s *scheduler) UpdateGetAllowedWithoutPermission() {}
 // Done implements [pebble.CompactionGrantHandle].
 func (s *scheduler) Done() {
 	s.mu.Lock()
-	s.running = false
+	s.running--
 	s.mu.Unlock()
 	s.grant()
 }

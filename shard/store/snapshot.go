@@ -59,10 +59,10 @@ func (g *GroupState) Snapshot() (*Snapshot, error) {
 		return nil, err
 	}
 	lower, upper := groupSpan(g.id)
-	turn := g.readers.enter()
+	turn := g.s.readers.enter()
 	it, err := g.s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
-		g.readers.leave(turn)
+		g.s.readers.leave(turn)
 		return nil, readError("snapshot", err)
 	}
 	s := &Snapshot{g: g, it: it, turn: turn, gen: gen}
@@ -235,7 +235,7 @@ func (s *Snapshot) fillRows() error {
 
 // Close frees the snapshot.
 func (s *Snapshot) Close() error {
-	defer s.g.readers.leave(s.turn)
+	defer s.g.s.readers.leave(s.turn)
 	return readError("snapshot", s.it.Close())
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,6 +34,7 @@ type State struct {
 	log      *slog.Logger
 	fatal    *Fatal
 	numbers  numbers
+	cache    *blockCache
 	reserve  *Reserve
 	engine   *Engine
 	pacer    *pacer
@@ -43,7 +45,9 @@ type State struct {
 	rowsRead atomic.Uint64 // by views that are closed
 	loaded   atomic.Int64  // when a large table was last flushed, as mono.Now; 0 before the first
 
+	readers      readers
 	changeBudget changeBudget
+	opaqueKeys   func(first, last []byte) bool // see [StateOptions]
 
 	stop      chan struct{} // closed by Close
 	compacted wake.Signal   // holds one; sent to after a compaction
@@ -56,23 +60,24 @@ type State struct {
 	flushMu wake.Mutex // one layer is written at a time, and none while a range is replaced
 
 	purgeMu     wake.Mutex               // one purge runs at a time; taken before flushMu
-	purgeSplits atomic.Pointer[[][]byte] // the sorted bounds of its spans, nil if there is none
+	purgeSplits atomic.Pointer[[][]byte] // the sorted keys at which its compactions start a new table, nil if there is none
 }
 
 // OpenState opens or makes the state in dir.
 func OpenState(dir string, o StateOptions) (*State, error) {
 	s := &State{
-		dir:       dir,
-		fs:        o.FS,
-		numbers:   numbers{o.Number},
-		reserve:   o.Reserve,
-		log:       o.Logger,
-		fatal:     NewFatal(o.OnFatal),
-		merges:    sync.Pool{New: func() any { return new(merge) }},
-		overlays:  sync.Pool{New: func() any { return new(overlay) }},
-		stop:      make(chan struct{}),
-		compacted: wake.New(),
-		groups:    make(map[shard.GroupID]*GroupState),
+		dir:        dir,
+		fs:         o.FS,
+		numbers:    numbers{o.Number},
+		opaqueKeys: o.OpaqueKeys,
+		reserve:    o.Reserve,
+		log:        o.Logger,
+		fatal:      NewFatal(o.OnFatal),
+		merges:     sync.Pool{New: func() any { return new(merge) }},
+		overlays:   sync.Pool{New: func() any { return new(overlay) }},
+		stop:       make(chan struct{}),
+		compacted:  wake.New(),
+		groups:     make(map[shard.GroupID]*GroupState),
 	}
 	o.BufferBytes = cmp.Or(o.BufferBytes, DefaultBufferBytes)
 	if o.BufferBytes < 0 || o.BufferBytes > bufferBytesMax {
@@ -87,13 +92,14 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	}
 	s.engine = NewEngine(EngineOptions{
 		Name: "state", FS: s.fs, Logger: s.log, Fatal: s.fatal, Reserve: s.reserve, Quit: s.stop, OnDamage: o.OnDamage,
+		Compactions: cmp.Or(o.Compactions, runtime.GOMAXPROCS(0)/coresPerCompaction),
 	})
 	opts := s.pebbleOptions()
-	cache := pebble.NewCache(max(cmp.Or(o.CacheBytes, DefaultCacheBytes), 0))
-	opts.Cache = cache
+	s.cache = newBlockCache(max(cmp.Or(o.CacheBytes, DefaultCacheBytes), 0), o.CacheBytesMax)
+	opts.Cache = s.cache.Cache
 	opts.FileCache = OpenTables(o.TablesMax)
 	opts.EnsureDefaults()
-	defer cache.Unref() // the database holds its own reference
+	defer s.cache.Unref() // the database holds its own reference
 	defer opts.FileCache.Unref()
 	db, err := s.engine.Open(dir, opts)
 	if err != nil {
@@ -103,6 +109,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	if err := s.removeOrphans(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open state: %w", err), db.Close())
 	}
+	s.cache.fit(s.tableBytes())
 	s.engine.Begin()
 	s.wg.Go(s.flusher)
 	return s, nil

@@ -15,6 +15,16 @@ type StateOptions struct {
 	BufferBytes int64       // of rows in memory that are in no table yet; 0 means DefaultBufferBytes
 	FS          vfs.FS      // nil means the real file system
 
+	// CacheBytesMax, if it exceeds CacheBytes, is the size up to which the block cache grows with the tables.
+	CacheBytesMax int64
+
+	// Compactions is the number of compactions that may run at once. 0 derives it from the number of cores.
+	Compactions int
+
+	// OpaqueKeys reports whether the keys of an erased range reveal nothing that was erased. A purge may then leave their deletion markers
+	// above the old history. It may be nil.
+	OpaqueKeys func(first, last []byte) bool
+
 	// OnDamage is told when [State.Damaged] has news, and must not block. The owner then drops
 	// those groups. With nil, damage that a merge meets is fatal.
 	OnDamage func()
@@ -37,4 +47,7 @@ const (
 	DefaultBufferBytes = 128 << 20
 )
 
-const bufferBytesMax = 1 << 30
+const (
+	bufferBytesMax     = 1 << 30
+	coresPerCompaction = 4
+)

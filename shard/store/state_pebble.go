@@ -72,9 +72,10 @@ func (s *State) pebbleOptions() *pebble.Options {
 	}
 	opts.TargetFileSizes[1] = baseTableBytes
 	s.engine.Configure(opts)
-	s.pacer = &pacer{layers: s.layers, quit: s.stop, fatal: s.fatal}
+	s.pacer = &pacer{layers: s.layers, slots: s.engine.merging.slots, quit: s.stop, fatal: s.fatal}
 	opts.FS = pacedFS{opts.FS, s.pacer}
-	opts.EventListener.CompactionEnd = func(pebble.CompactionInfo) {
+	opts.EventListener.CompactionEnd = func(i pebble.CompactionInfo) {
+		s.engine.mergeEnds(i)
 		s.compacted.Notify()
 	}
 	for i := range opts.Levels {

@@ -2,8 +2,12 @@ package store
 
 import (
 	"bufio"
+	"context"
+	"errors"
+	"fmt"
 
 	"github.com/cockroachdb/pebble/v2/objstorage"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
@@ -44,3 +48,24 @@ func (t *tableFile) Finish() error {
 
 // Abort implements [objstorage.Writable].
 func (t *tableFile) Abort() { _ = t.f.Close() }
+
+func (s *State) tablePath(number uint64) string {
+	return s.fs.PathJoin(s.dir, fmt.Sprintf("%06d.sst", number))
+}
+
+// readTable calls fn with a reader of a table file that bypasses the block cache.
+func (s *State) readTable(ctx context.Context, path string, fn func(*sstable.Reader) error) error {
+	f, err := s.fs.Open(path)
+	if err != nil {
+		return err
+	}
+	readable, err := sstable.NewSimpleReadable(f)
+	if err != nil {
+		return errors.Join(err, f.Close())
+	}
+	r, err := sstable.NewReader(ctx, readable, s.opts.MakeReaderOptions())
+	if err != nil {
+		return errors.Join(err, readable.Close())
+	}
+	return errors.Join(fn(r), r.Close())
+}

@@ -49,7 +49,7 @@ func (t *tables) put(key, val []byte, deleted bool) error {
 	}
 	t.added += len(key) + len(val)
 	if t.table == nil {
-		if err := t.open(); err != nil {
+		if err := t.open(key); err != nil {
 			return err
 		}
 	}
@@ -90,7 +90,8 @@ func (t *tables) fail(op string, err error) error {
 	return t.s.fatal.Fail(op, err)
 }
 
-func (t *tables) open() error {
+// open starts the table that begins with the given key.
+func (t *tables) open(key []byte) error {
 	s := t.s
 	if err := s.fatal.Err(); err != nil {
 		return err
@@ -108,7 +109,10 @@ func (t *tables) open() error {
 	f = vfs.NewSyncingFile(f, vfs.SyncingFileOptions{BytesPerSync: bytesPerSync})
 	t.paths = append(t.paths, path)
 	o := s.opts.MakeWriterOptions(t.level, s.db.TableFormat())
-	if o.Compression == forGood { // a replica waits for its snapshot
+	switch {
+	case isCurrentRow(key):
+		o.Compression = sstable.FastestCompression
+	case o.Compression == forGood: // a replica waits for its snapshot
 		o.Compression = tightly
 	}
 	t.table = sstable.NewWriter(newTableFile(f), o)

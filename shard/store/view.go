@@ -46,14 +46,14 @@ func (g *GroupState) View() (*View, error) {
 // viewOver adds the tables of this moment to mem, which was taken before: what
 // left memory since then is in them. It gives nil when they have more than that.
 func (g *GroupState) viewOver(mem memory) (*View, error) {
-	turn := g.readers.enter()
+	turn := g.s.readers.enter()
 	it, err := g.s.db.NewIter(&pebble.IterOptions{LowerBound: g.lower, UpperBound: g.upper})
 	if err != nil {
-		g.readers.leave(turn)
+		g.s.readers.leave(turn)
 		return nil, readError("view", err)
 	}
 	if g.outdated(&mem) {
-		g.readers.leave(turn)
+		g.s.readers.leave(turn)
 		return nil, readError("view", it.Close())
 	}
 	v := &View{g: g, mem: mem, tables: it, turn: turn}
@@ -177,7 +177,7 @@ func (v *View) Close() error {
 		err = v.inner.Close()
 	}
 	err = errors.Join(err, v.tables.Close())
-	v.g.readers.leave(v.turn)
+	v.g.s.readers.leave(v.turn)
 	if v.read > 0 {
 		v.g.s.rowsRead.Add(v.read)
 	}

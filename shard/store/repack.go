@@ -1,0 +1,64 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"slices"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
+)
+
+// currentRows returns the key range of a group's head rows, read states, accounts and summaries. Almost every request reads a few of these
+// rows at random, so their tables use the fastest compression. They consist largely of hashes, which zstd would not shrink either.
+func currentRows(g shard.GroupID) (lower, upper []byte) {
+	return fsm.AppendPrefix(nil, uint32(g), fsm.AreaConv+1), fsm.AppendPrefix(nil, uint32(g), fsm.AreaSummary+1)
+}
+
+func isCurrentRow(key []byte) bool {
+	lower, upper := currentRows(shard.GroupID(binary.BigEndian.Uint32(key)))
+	return bytes.Compare(key, lower) >= 0 && bytes.Compare(key, upper) < 0
+}
+
+// Repack rewrites the tables in which releases up to 0.5.0 have compressed a group's current rows with zstd. It runs at the paced rate of
+// compactions, and lets purges go first after every table. A store that fits into the cache is left alone.
+func (g *GroupState) Repack(ctx context.Context) error {
+	s := g.s
+	if err := s.usable(); err != nil || s.tableBytes() <= s.CacheBytes() {
+		return err
+	}
+	lower, upper := currentRows(g.id)
+	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(lower, upper), pebble.WithProperties())
+	if err != nil {
+		return readError("repack", err)
+	}
+	for level, tables := range slices.Backward(levels) { // rewriting a table also replaces the rows above it
+		for i := range tables {
+			t := &tables[i]
+			if !strings.Contains(t.Properties.CompressionStats, "ZSTD") {
+				continue
+			}
+			r := rewrite{keySpan{clampLower(t.Smallest.UserKey, lower), clampUpper(t.Largest.UserKey, upper)}, level}
+			if err := s.repack(ctx, r, uint64(t.BackingSSTNum)); err != nil {
+				return readError("repack", err)
+			}
+		}
+	}
+	return nil
+}
+
+// repack runs a rewrite, unless a compaction has already replaced the table with the given number.
+func (s *State) repack(ctx context.Context, r rewrite, table uint64) error {
+	s.purgeMu.Lock()
+	defer s.purgeMu.Unlock()
+	all, err := s.tablesIn(r.first, r.end())
+	if err != nil || !slices.ContainsFunc(all, func(t tableSpan) bool { return t.number == table }) {
+		return err
+	}
+	r.level = lastLevel // only these rewrites replace every table of their span
+	return s.rewrite(ctx, []rewrite{r})
+}
