@@ -2,6 +2,7 @@ package store
 
 import (
 	"sync"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -14,10 +15,10 @@ const cacheShare = 32
 type blockCache struct {
 	*pebble.Cache
 	least int64
+	size  atomic.Int64 // the present capacity
 
-	mu      sync.Mutex
-	size    int64
-	release func() // cancels the reservation
+	mu      sync.Mutex // held while the size changes
+	release func()     // cancels the reservation
 }
 
 func newBlockCache(least, most int64) *blockCache {
@@ -30,17 +31,11 @@ func newBlockCache(least, most int64) *blockCache {
 func (c *blockCache) fit(tableBytes int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if size := min(max(tableBytes/cacheShare, c.least), c.MaxSize()); size != c.size {
+	if size := min(max(tableBytes/cacheShare, c.least), c.MaxSize()); size != c.size.Load() {
 		c.release() // first, because two reservations together would evict everything
-		c.size, c.release = size, c.Reserve(int(c.MaxSize()-size))
+		c.release = c.Reserve(int(c.MaxSize() - size))
+		c.size.Store(size)
 	}
-}
-
-// CacheBytes returns the present capacity of the block cache.
-func (s *State) CacheBytes() int64 {
-	s.cache.mu.Lock()
-	defer s.cache.mu.Unlock()
-	return s.cache.size
 }
 
 // tableBytes returns the size of all tables.

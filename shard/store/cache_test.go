@@ -11,8 +11,8 @@ func TestCacheGrowsWithTheStore(t *testing.T) {
 	for _, step := range [][2]int64{{1 << 30, least}, {8 << 30, 256 << 20}, {1 << 40, most}, {0, least}} {
 		growing.fit(step[0])
 		fixed.fit(step[0])
-		if growing.size != step[1] || fixed.size != least {
-			t.Errorf("with tables of %d bytes, the caches have %d and %d bytes, want %d and %d", step[0], growing.size, fixed.size, step[1], least)
+		if growing.size.Load() != step[1] || fixed.size.Load() != least {
+			t.Errorf("with tables of %d bytes, the caches have %d and %d bytes", step[0], growing.size.Load(), fixed.size.Load())
 		}
 	}
 }

@@ -28,7 +28,7 @@ func isCurrentRow(key []byte) bool {
 // compactions, and lets purges go first after every table. A store that fits into the cache is left alone.
 func (g *GroupState) Repack(ctx context.Context) error {
 	s := g.s
-	if err := s.usable(); err != nil || s.tableBytes() <= s.CacheBytes() {
+	if err := s.usable(); err != nil || s.tableBytes() <= s.cache.size.Load() {
 		return err
 	}
 	lower, upper := currentRows(g.id)

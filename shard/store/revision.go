@@ -134,7 +134,7 @@ func (g *GroupState) dropChanges() {
 }
 
 // CacheBytes returns the size of the block cache.
-func (v *View) CacheBytes() int64 { return v.g.s.opts.Cache.MaxSize() }
+func (v *View) CacheBytes() int64 { return v.g.s.cache.size.Load() }
 
 // TrackChanges makes the group record its writes for [View.ChangesSince], until the record expires unused. All groups together use
 // about bytesMax for that.
