@@ -54,6 +54,7 @@ const (
 	QueryWebhooks        = 73
 	QueryGrants          = 83
 	QueryAccounts        = 84 // service/account/usersearch
+	QueryNamesakes       = 86 // service/account/usersearch
 	QueryRoster          = 90
 	QueryRoles           = 91
 	QueryMemberKeys      = 92

@@ -132,6 +132,7 @@ var RowKinds = []RowKind{
 	{AreaGroup, 'E', Level2, Nobody, none, none, repeated("messages")},                     // deleted conversation
 	{AreaGroup, 'F', Level3, Nobody, none, none, derived},                                  // file to delete from the bucket
 	{AreaGroup, 'G', Level5, Nobody, none, none, derived},                                  // deleted conversation whose entries are to be removed
+	{AreaGroup, 'H', Level6, UserInKey, derived, derived, derived},                         // enabled administrator
 	{AreaGroup, 'I', Level3, UserInKey, derived, deleted("sso"), derived},                  // index of SSO sign-ins
 	{AreaGroup, 'J', Level4, UserInKey, bookkeeping, transient, reverts},                   // account that awaits the default channels
 	{AreaGroup, 'K', Level4, Nobody, none, none, reverts},                                  // state of a slot's change index

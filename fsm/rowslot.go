@@ -48,6 +48,7 @@ var letters = [256]slotRule{
 	'D': {slot: byID},     // a deleted user
 	'E': {slot: byID},     // a deleted conversation
 	'G': {slot: byID},     // a deleted conversation whose entries are to be removed
+	'H': {slot: byID},     // an enabled administrator
 	'O': {slot: byID},     // a disabled user
 	'R': {slot: byID},     // a conversation with limited retention
 	'F': {slot: byPlace},  // a file to be deleted from the bucket

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // startAccounts starts the account service, which signs users in and closes the connections of revoked sessions.
@@ -44,6 +45,10 @@ func (n *Node) startAccountDuties() {
 	n.background("user erasure", erasure.Users{Host: n.leaderJobs(), Store: n.router, Grace: n.cfg.Storage.ErasureGrace, Clean: n.accounts.CleanDeleted}.Run)
 	n.background("message erasure", erasure.Conversations{Host: n.leaderJobs()}.Run)
 	n.background("sender index", erasure.Index{Host: n.leaderJobs()}.Run)
+	n.background("user search", func(ctx context.Context) {
+		n.people.Run(ctx, func(g shard.GroupID) (usersearch.View, error) { return n.host.View(g) })
+	})
+	n.background("channel directory", n.channels.Run)
 	n.background("API key maintenance", n.accounts.KeepKeys)
 	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })
 	n.startEmailDuties()

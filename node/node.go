@@ -75,8 +75,8 @@ type Node struct {
 	overload       *overload.Limiter
 	search         *search.Index // nil when the operator wants none
 	lists          *feedcache.Cache
-	people         usersearch.Directory
-	channels       channels.Index
+	people         *usersearch.Directory
+	channels       *channels.Index
 	revocations    account.Revocations
 	frontends      *frontends.Directory
 	drains         wake.Signal // it may have a reason to give its leaderships away
@@ -122,7 +122,7 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 func newNode(cfg Config, how Options, log *slog.Logger) *Node {
 	n := &Node{
 		base: newBase(cfg, how, log), free: how.Machine.Disk.OrLocal().FreeBytes, frontends: frontends.New(),
-		drains: wake.New(), lists: feedcache.New(), agentWake: wake.New(),
+		drains: wake.New(), lists: feedcache.New(), agentWake: wake.New(), people: usersearch.NewDirectory(), channels: channels.NewIndex(),
 	}
 	n.emailLimiter.Clock = n.clock
 	return n

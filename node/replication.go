@@ -182,8 +182,9 @@ func (n *Node) machine(g shard.GroupID) fsm.Machine {
 		return n.agent.WatchMeta(fsm.New(uint32(shard.Meta), meta.New()))
 	}
 	files := n.uploads.reconciler.Watcher(g)
+	convs := conv.New().WatchFiles(files).WatchDirectory(n.channels.Watcher(g))
 	users := user.New().Watch(n.people.Watcher(g)).Track(n.revocations.Record(g))
-	return fsm.New(uint32(g), conv.New().WatchFiles(files), users, move.New().Watch(n.slotsChanged).WatchFiles(files.FileChanged), webhook.New())
+	return fsm.New(uint32(g), convs, users, move.New().Watch(n.slotsChanged).WatchFiles(files.FileChanged), webhook.New())
 }
 
 // serveAndFollow lets other nodes in and begins to follow the map.

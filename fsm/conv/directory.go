@@ -103,7 +103,7 @@ func (m *Machine) setDefault(c *SetDefault) (fsm.Result, error) {
 			WithReason(chat.ReasonChannelNotPublic), nil
 	}
 	listing.Default = c.Default
-	return fsm.Result{}, cmp.Or(m.put(prefix.ListingKey(), &listing), m.directoryChanged())
+	return fsm.Result{}, cmp.Or(m.put(prefix.ListingKey(), &listing), m.directoryChanged(prefix))
 }
 
 // updateListing writes or deletes the conversation's [rows.Listing]. Call it after a change to the settings of a channel
@@ -115,31 +115,44 @@ func (m *Machine) updateListing(h *hot) error {
 	case err != nil:
 	case h.Listed:
 		listing.Conv = h.ID
-		err = cmp.Or(m.put(key, &listing), m.directoryChanged())
+		err = cmp.Or(m.put(key, &listing), m.directoryChanged(h.Prefix))
 	case exists:
-		err = cmp.Or(m.tx.W.Delete(key), m.directoryChanged())
+		err = cmp.Or(m.tx.W.Delete(key), m.directoryChanged(h.Prefix))
 	}
 	return err
 }
 
-// directoryChanged invalidates the in-memory indexes of this Raft group's part of the channel directory.
-func (m *Machine) directoryChanged() error {
+// DirectoryWatcher is called on every replica with each new [rows.DirectoryVersion] and the channels that it changes, before the change
+// is visible in a view. It must not block.
+type DirectoryWatcher func(version rows.Number, channels []rows.Prefix)
+
+// WatchDirectory sets the watcher of the channel directory. It must be called before the first command is applied.
+func (m *Machine) WatchDirectory(w DirectoryWatcher) *Machine {
+	m.directory = w
+	return m
+}
+
+// directoryChanged outdates channels in the in-memory indexes of this Raft group's part of the channel directory.
+func (m *Machine) directoryChanged(channels ...rows.Prefix) error {
 	version, err := rows.DirectoryVersion(m.tx.W, m.tx.Group)
 	if err != nil {
 		return err
+	}
+	if m.directory != nil {
+		m.directory(version+1, channels)
 	}
 	return m.put(rows.DirectoryVersionKey(m.tx.Group), new(version+1))
 }
 
 // listingsMoved is called when slots arrive at or leave this Raft group.
 func (m *Machine) listingsMoved(slots *shard.SlotSet) error {
-	moved := false
-	err := fsm.ScanSlots(m.tx.W, m.tx.Group, fsm.AreaListing, slots, func(_, _ []byte) error {
-		moved = true
+	var moved []rows.Prefix
+	err := fsm.ScanSlots(m.tx.W, m.tx.Group, fsm.AreaListing, slots, func(key, _ []byte) error {
+		moved = append(moved, *rows.PrefixAt(m.tx.Group, key[fsm.GroupBytes+1:]))
 		return nil
 	})
-	if err != nil || !moved {
+	if err != nil || len(moved) == 0 {
 		return err
 	}
-	return m.directoryChanged()
+	return m.directoryChanged(moved...)
 }

@@ -17,7 +17,8 @@ type Machine struct {
 
 	changeIndex changes.Index
 
-	files FileWatcher // may be nil
+	files     FileWatcher      // may be nil
+	directory DirectoryWatcher // may be nil
 
 	importedMS int64 // the original time of the entry that is being imported; 0 for other commands
 	extending  bool  // that entry is added to a completed import

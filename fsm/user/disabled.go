@@ -33,20 +33,12 @@ func setDisabled(tx *fsm.Tx, user chat.UserID) error {
 
 // indexAllDisabled builds the index of disabled accounts when a Raft group is raised to feature level 4.
 func indexAllDisabled(tx *fsm.Tx) error {
-	places, err := Places(tx.W, tx.Group)
-	if err != nil {
-		return err
-	}
-	for _, at := range places {
-		account, _, err := find[Account](tx.W, append(append(fsm.AppendPrefix(nil, tx.Group, fsm.AreaUser), at[:]...), kindAccount))
-		if err == nil && account.Flags&Disabled != 0 {
-			err = setDisabled(tx, account.User)
+	return eachAccount(tx.W, tx.Group, func(a *Account) error {
+		if a.Flags&Disabled == 0 {
+			return nil
 		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+		return setDisabled(tx, a.User)
+	})
 }
 
 // DisabledQuery asks a Raft group for up to [ListMax] disabled accounts, sorted by user ID and starting after the user in the field After.

@@ -28,7 +28,7 @@ type Listing struct {
 // ReadListing reads the user search data ([Listing]) of the user whose rows have the given key prefix. ok is false if there is
 // no such user.
 func ReadListing(r fsm.Reader, group uint32, at Place) (l Listing, ok bool, err error) {
-	l.Account, ok, err = find[Account](r, append(append(fsm.AppendPrefix(nil, group, fsm.AreaUser), at[:]...), kindAccount))
+	l.Account, ok, err = accountAt(r, group, at)
 	if !ok || err != nil {
 		return l, false, err
 	}
@@ -62,6 +62,22 @@ func Places(r fsm.Reader, group uint32) (all []Place, err error) {
 		}
 	}
 	return all, err
+}
+
+// eachAccount calls fn for every account in a Raft group. fn may write rows.
+func eachAccount(r fsm.Reader, group uint32, fn func(*Account) error) error {
+	places, err := Places(r, group)
+	for i := 0; i < len(places) && err == nil; i++ {
+		var a Account
+		if a, _, err = accountAt(r, group, places[i]); err == nil {
+			err = fn(&a)
+		}
+	}
+	return err
+}
+
+func accountAt(r fsm.Reader, group uint32, at Place) (Account, bool, error) {
+	return find[Account](r, append(append(fsm.AppendPrefix(nil, group, fsm.AreaUser), at[:]...), kindAccount))
 }
 
 // Watcher is notified when the data that user search needs ([Listing]) changes. The notification comes while a batch of

@@ -123,7 +123,7 @@ func ofAnyUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Resul
 		if account.User != c.user() {
 			return fsm.Refuse(chat.Exists, "this name is not available: choose another").WithReason(chat.ReasonUsernameTaken), nil
 		}
-		return apply(&change{tx, account, known}, c)
+		return apply(&change{tx, account, known, account.IsEnabledAdmin()}, c)
 	})
 }
 

@@ -201,6 +201,9 @@ func (c *checker) look(g *GroupReport) error {
 		if err := user.VerifyGroups(v, uint32(g.Group)); err != nil {
 			return err
 		}
+		if err := user.VerifyAdmins(v, uint32(g.Group)); err != nil {
+			return err
+		}
 		g.Conversations, g.Entries = verified.Conversations, int(verified.Entries)
 		hash, err = fsm.Fingerprint(v, uint32(g.Group))
 	}

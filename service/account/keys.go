@@ -21,6 +21,9 @@ const (
 	releasedDeviceLen = len(keyDevice) + 2*4
 
 	keepKeysEvery = 2 * time.Second
+
+	// allKeysKept is the handle that records a complete scan for keys of release 0.2.0, after no node could issue such a key any more.
+	allKeysKept = "key-kept:all"
 )
 
 // keyHandle returns the name of the row that records an issued API key. These rows are called handles. Like bots, they require feature
@@ -76,8 +79,13 @@ func (s *Provisioning) KeepKeys(ctx context.Context) {
 	}
 }
 
-// KeepReleasedKeys performs one scan for [Provisioning.KeepKeys], for keys signed with any of the given secrets.
+// KeepReleasedKeys performs one scan for [Provisioning.KeepKeys], for keys signed with any of the given secrets. The scan reads all
+// accounts, so a large cluster records that it is complete, and never repeats it.
 func (s *Provisioning) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS256) error {
+	final := s.deps.Store.Level() >= fsm.Level3
+	if done, err := ask(ctx, s.backend, user.HandleQuery{Handle: allKeysKept}); err != nil || done != "" {
+		return err
+	}
 	all, failed := s.directory.Accounts(ctx)
 	for _, a := range all {
 		if a.Flags&user.Bot == 0 {
@@ -91,7 +99,10 @@ func (s *Provisioning) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS
 		}
 		failed = cmp.Or(failed, err)
 	}
-	return failed
+	if failed != nil || !final || len(all) < user.ListMax {
+		return failed
+	}
+	return s.noteHandle(ctx, "record a key", allKeysKept, "all")
 }
 
 // keepReleased records in the cluster the API key that a node of version 0.2.0 issued for one bot session, so that the key stays valid when

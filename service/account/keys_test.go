@@ -174,3 +174,23 @@ func (s releasedLeader) Read(ctx context.Context, req []byte) ([]byte, error) {
 	}
 	return s.Store.Read(ctx, req)
 }
+
+func TestLargeClusterScansForReleasedKeysOnce(t *testing.T) {
+	h := openRotating(t)
+	key, _ := h.releasedKey("bot")
+	for i := range user.ListMax {
+		h.propose(user.Register{User: chat.UserID(fmt.Sprint("u", i))})
+	}
+	scan := func() (rows int) {
+		before := h.store.RowsRead()
+		if err := h.KeepReleasedKeys(t.Context(), h.secret); err != nil {
+			t.Fatal(err)
+		}
+		return h.store.RowsRead() - before
+	}
+	if first, second := scan(), scan(); second != 1 {
+		t.Errorf("the first scan read %d rows and the second %d, want 1", first, second)
+	}
+	h.replace("b")
+	h.holds("after the secret was replaced", key, chat.OK)
+}

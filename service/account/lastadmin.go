@@ -3,11 +3,15 @@ package account
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -22,17 +26,14 @@ import (
 const (
 	opRemoveAdmin = "remove an administrator"
 
+	adminGroupsAtOnce = 16 // Raft groups that are asked for their administrators concurrently
+
 	adminLock      = "lock:administrators"
 	adminLockWork  = 10 * time.Second                            // the time in which the owner must propose its removal
 	adminLockLease = adminLockWork + proposeWait + 5*time.Second // also covers the last retry of that proposal, and clock skew
 )
 
 var adminLockRetry = backoff.Policy{Min: 20 * time.Millisecond, Max: time.Second, Jitter: true}
-
-// isEnabledAdmin reports whether an account can sign in as a full administrator. The API key of a bot never has administrative rights.
-func isEnabledAdmin(a *user.Account) bool {
-	return a.Flags&(user.Admin|user.Disabled|user.Bot) == user.Admin
-}
 
 // ForOperator returns a variant of s that can also remove the last administrator. It is for callers who have the auth secret, because
 // they cannot lock themselves out.
@@ -57,10 +58,10 @@ func (s *Provisioning) unlessLastAdmin(ctx context.Context, u chat.UserID, remov
 	if err != nil {
 		return err
 	}
-	if !isEnabledAdmin(&known.Account) {
+	if !known.IsEnabledAdmin() {
 		return remove(ctx)
 	}
-	candidates, incomplete := s.otherAdmins(ctx, u) // before locking, because listing all accounts can be slow
+	candidates, incomplete := s.otherAdmins(ctx, u) // before locking, because it can be slow
 	if len(candidates) == 0 {
 		return lastAdminError(u, incomplete)
 	}
@@ -79,23 +80,37 @@ func (s *Provisioning) unlessLastAdmin(ctx context.Context, u chat.UserID, remov
 	return err
 }
 
-// otherAdmins lists the enabled administrators other than u. If some Raft groups do not respond, it returns an error together with the
-// administrators of the other groups.
+// otherAdmins lists enabled administrators other than u, at least one from each Raft group that has any. If some Raft groups do not
+// respond, it returns an error together with the administrators of the other groups.
 func (s *Provisioning) otherAdmins(ctx context.Context, u chat.UserID) ([]chat.UserID, error) {
-	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (admins []chat.UserID, incomplete error) {
-		for _, g := range m.Holders() {
-			accounts, err := s.directory.accountsIn(ctx, []shard.GroupID{g})
-			if err != nil {
-				incomplete = err
-			}
-			for i := range accounts {
-				if a := &accounts[i]; a.User != u && isEnabledAdmin(a) {
-					admins = append(admins, a.User)
-				}
-			}
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]chat.UserID, error) {
+		groups := m.Holders()
+		found := make([][]chat.UserID, len(groups))
+		var reading errgroup.Group
+		reading.SetLimit(adminGroupsAtOnce)
+		for i, g := range groups {
+			reading.Go(func() (err error) {
+				found[i], err = s.adminsIn(ctx, g)
+				return err
+			})
 		}
-		return admins, incomplete
+		incomplete := reading.Wait()
+		return slices.DeleteFunc(slices.Concat(found...), func(other chat.UserID) bool { return other == u }), incomplete
 	})
+}
+
+// adminsIn lists enabled administrators of a Raft group. Below feature level 6 there is no index of them, so it reads all accounts.
+func (s *Provisioning) adminsIn(ctx context.Context, g shard.GroupID) (admins []chat.UserID, err error) {
+	if s.deps.Store.Level() >= fsm.Level6 {
+		return router.AskGroup(ctx, s.deps.Store, g, user.AdminsQuery{}, proposeWait)
+	}
+	accounts, err := s.directory.accountsIn(ctx, []shard.GroupID{g})
+	for i := range accounts {
+		if accounts[i].IsEnabledAdmin() {
+			admins = append(admins, accounts[i].User)
+		}
+	}
+	return admins, err
 }
 
 // confirmAdmin returns nil if one of the candidates is still an enabled administrator.
@@ -104,7 +119,7 @@ func (s *Provisioning) confirmAdmin(ctx context.Context, u chat.UserID, candidat
 		switch known, err := s.account(ctx, other); {
 		case err != nil:
 			incomplete = err
-		case isEnabledAdmin(&known.Account):
+		case known.IsEnabledAdmin():
 			return nil
 		}
 	}

@@ -1,6 +1,7 @@
 package account_test
 
 import (
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,5 +43,32 @@ func TestIdentityProviderDemotesLastAdministrator(t *testing.T) {
 		if known, err := h.Known(t.Context(), "corp:ann"); err != nil || (known.Flags&user.Admin != 0) != admin {
 			t.Errorf("after the provider set admin to %v: flags %b, %v", admin, known.Flags, err)
 		}
+	}
+}
+
+func TestRemovingAnAdministratorReadsNoOtherAccounts(t *testing.T) {
+	rowsRead := func(level fsm.Level, accounts int) int {
+		h := openAt(t, fsm.Level5, account.Open)
+		for i := range accounts {
+			h.propose(user.Register{User: chat.UserID(fmt.Sprint("u", i))})
+		}
+		h.propose(user.Register{User: "ann", Flags: user.Admin})
+		h.propose(user.Register{User: "bob", Flags: user.Admin})
+		if level > fsm.Level5 {
+			h.store.Finalize(t)
+		}
+		before := h.store.RowsRead()
+		if err := h.Disable(t.Context(), "ann", true); err != nil {
+			t.Fatal(err)
+		}
+		if err := h.Disable(t.Context(), "bob", true); chat.CodeOf(err) != chat.LastOwner {
+			t.Fatalf("disabling the last administrator at feature level %d: %v", level, err)
+		}
+		return h.store.RowsRead() - before
+	}
+	few, many, unindexed := rowsRead(fsm.LevelMax, 10), rowsRead(fsm.LevelMax, 1000), rowsRead(fsm.Level5, 1000)
+	t.Logf("%d rows with the index, %d without", many, unindexed)
+	if many != few {
+		t.Errorf("two removals read %d rows among 10 accounts, and %d among 1000", few, many)
 	}
 }

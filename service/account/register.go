@@ -327,7 +327,7 @@ func (s *Provisioning) checkInviter(ctx context.Context, i auth.Invitation) erro
 	if err == nil && i.Session != 0 {
 		revoked, err = s.sessionRevoked(ctx, &known.Account, i.Session)
 	}
-	if err != nil || by != "" && isEnabledAdmin(&known.Account) && !known.Rejected && !revoked {
+	if err != nil || by != "" && known.IsEnabledAdmin() && !known.Rejected && !revoked {
 		return err
 	}
 	return chat.E("register", chat.Forbidden, "this invitation was revoked, or its creator is no longer an administrator; ask for a new one", nil).

@@ -25,7 +25,7 @@ import (
 // testStore adds the channel directory to an in-memory cluster, and can reject commands as an overloaded leader does.
 type testStore struct {
 	*accounttest.Store
-	index Index
+	index *Index
 	busy  atomic.Int32 // the number of joins to reject in the channel "general"
 }
 
@@ -48,7 +48,7 @@ func TestAccountsWaitForRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const accounts = 2*onboardAtOnce + 10
 		var log strings.Builder
-		s := &testStore{Store: accounttest.New(t)}
+		s := &testStore{Store: accounttest.New(t), index: NewIndex()}
 		o := Onboarding{Store: s, Logger: slog.New(slog.NewTextHandler(&log, nil))}
 		must := func(err error) {
 			t.Helper()

@@ -43,7 +43,7 @@ type testCluster struct {
 	mail      *EmailDeps
 	hideText  bool
 	log       strings.Builder // warnings
-	users     usersearch.Directory
+	users     *usersearch.Directory
 	stop      func()
 	level     fsm.Level
 	perSecond int
@@ -74,7 +74,7 @@ func newTestCluster(t *testing.T) *testCluster {
 	}
 	w := &testCluster{
 		answers: func(*Target, chat.ConvID) Outcome { return Outcome{} },
-		level:   fsm.LevelMax, perSecond: 100,
+		level:   fsm.LevelMax, perSecond: 100, users: usersearch.NewDirectory(),
 		T: t, m: m, logs: map[shard.GroupID]*fsmtest.Log{}, active: map[chat.UserID][]chat.DeviceID{}, failing: map[shard.GroupID]bool{},
 		told: map[string][]chat.Seq{}, badges: map[chat.UserID]uint64{}, followers: map[*func()]struct{}{}, posted: map[chat.ConvID][]chat.Seq{},
 	}

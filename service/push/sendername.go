@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/searchtext"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -22,15 +21,14 @@ const (
 	namesakesBytesMax = 4 << 20
 )
 
-// namesakes lists the users who had one display name at some time.
+// namesakes summarizes the users who had one display name at some time.
 type namesakes struct {
-	name    string
-	users   []chat.UserID // at most two, which is enough to tell that the name is not unique
+	usersearch.Namesakes
 	expires time.Time
 }
 
 // Bytes implements [lru.Sized].
-func (n namesakes) Bytes() int { return 256 + len(n.name) }
+func (namesakes) Bytes() int { return 128 }
 
 // senderName returns the name under which a notification shows its sender. Users choose their display names freely, and a notification
 // offers no profile to check, so the user ID is appended whenever the name could be mistaken for someone else's.
@@ -61,26 +59,39 @@ func looksForged(name string) bool {
 }
 
 // isUnique reports whether no user other than u is known to have the given name. A user who takes someone else's name is detected even
-// from the cache, because the cache lists that other user.
+// from the cache, because the cache includes that other user.
 func (w *Worker) isUnique(ctx context.Context, u chat.UserID, name string) bool {
-	level, folded := w.deps.Level(), searchtext.Fold(name)
-	if level < fsm.Level3 { // older nodes cannot search users
+	if w.deps.Level() < fsm.Level3 { // older nodes cannot search users
 		return true
 	}
-	known, ok := w.namesakes.Get(folded)
+	hash := usersearch.HashName(name)
+	known, ok := w.namesakes.Get(hash)
 	if !ok || time.Now().After(known.expires) {
-		query := usersearch.Query{Text: name, Limit: usersearch.FoundMax, IncludeHidden: level >= fsm.Level4}
-		matches, err := router.AskAll(ctx, w.deps.Router, query, feedWait)
+		found, err := w.findNamesakes(ctx, name)
 		if err != nil {
 			return false
 		}
-		known = namesakes{name: folded, expires: time.Now().Add(namesakesTTL)}
-		for _, match := range slices.Concat(matches...) {
-			if len(known.users) < 2 && searchtext.Fold(cmp.Or(match.Name, string(match.User))) == folded {
-				known.users = append(known.users, match.User)
-			}
-		}
-		w.namesakes.Put(folded, known)
+		known = namesakes{found, time.Now().Add(namesakesTTL)}
+		w.namesakes.Put(hash, known)
 	}
-	return !slices.ContainsFunc(known.users, func(other chat.UserID) bool { return other != u })
+	return !known.HasOtherThan(u)
+}
+
+func (w *Worker) findNamesakes(ctx context.Context, name string) (found usersearch.Namesakes, err error) {
+	level, hash := w.deps.Level(), usersearch.HashName(name)
+	if level >= fsm.Level6 {
+		parts, err := router.AskAll(ctx, w.deps.Router, usersearch.NamesakesQuery{Name: hash}, feedWait)
+		for _, part := range parts {
+			found.Merge(part)
+		}
+		return found, err
+	}
+	query := usersearch.Query{Text: name, Limit: usersearch.FoundMax, IncludeHidden: level >= fsm.Level4}
+	matches, err := router.AskAll(ctx, w.deps.Router, query, feedWait)
+	for _, match := range slices.Concat(matches...) {
+		if match.NameHash() == hash {
+			found.Add(match.User)
+		}
+	}
+	return found, err
 }

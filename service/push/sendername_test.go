@@ -6,12 +6,23 @@ import (
 	"testing/synctest"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
 func TestAmbiguousSenderNameShowsTheUserID(t *testing.T) {
+	for _, level := range []fsm.Level{fsm.Level5, fsm.LevelMax} {
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) { testSenderNames(t, level) })
+	}
+}
+
+func testSenderNames(t *testing.T, level fsm.Level) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestCluster(t)
+		w.stop()
+		w.level = level
+		w.start()
 		rename := func(u chat.UserID, name string) {
 			w.must(string(u), user.SetProfile{User: u, Profile: fmt.Appendf(nil, `{"name":%q}`, name)})
 		}

@@ -3,6 +3,7 @@ package accounttest
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -32,14 +33,15 @@ type Store struct {
 	now     func() time.Time
 	clock   *clustertime.Clock // stamps log entries
 	guesses account.LoginThrottle
-	people  usersearch.Directory
+	people  *usersearch.Directory
 	revoked account.Revocations
 
-	mu   sync.Mutex // guards the following fields
-	log  fsmtest.Log
-	rows *fsmtest.Store
-	down bool
-	lost fsm.Tag // commands with this tag are dropped
+	mu    sync.Mutex // guards the following fields
+	log   fsmtest.Log
+	rows  *fsmtest.Store
+	down  bool
+	reads int
+	lost  fsm.Tag // commands with this tag are dropped
 }
 
 var _ account.Store = (*Store)(nil)
@@ -54,7 +56,7 @@ func New(tb testing.TB) *Store {
 func NewAt(tb testing.TB, level fsm.Level) *Store {
 	tb.Helper()
 	rows := fsmtest.NewStore()
-	s := &Store{rows: rows}
+	s := &Store{rows: rows, people: usersearch.NewDirectory()}
 	s.log = fsmtest.Log{Machine: fsm.New(group, conv.New(), user.New().Watch(s.people.Watcher(group)).Track(s.revoked.Record(group))), Store: rows}
 	s.log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: level})
 	m, err := shard.New(shard.Map{
@@ -91,7 +93,7 @@ func (s *Store) Verify() error {
 	if _, err := verify.Group(s.rows, group); err != nil {
 		return err
 	}
-	return user.VerifyGroups(s.rows, group)
+	return errors.Join(user.VerifyGroups(s.rows, group), user.VerifyAdmins(s.rows, group))
 }
 
 func errDown() error { return chat.E("store", chat.Unavailable, "no quorum", nil) }
@@ -178,23 +180,31 @@ func (s *Store) Index() uint64 {
 	return s.log.Index
 }
 
+// RowsRead returns the number of rows that all queries have read.
+func (s *Store) RowsRead() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.reads
+}
+
 // SetClock sets the clock for throttling failed sign-ins. By default, that clock does not advance.
 func (s *Store) SetClock(now func() time.Time) { s.now = now }
 
 func (s *Store) answer(req []byte) ([]byte, error) {
+	rows := view{fsmtest.Counting{Reader: s.rows, Rows: &s.reads}, s.log.Index}
 	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == fsm.QueryFailedSignIns {
 		return s.guesses.Answer(nil, req, s.now())
 	}
 	if user.IsRevocationsRead(req) {
-		return s.revoked.Answer(nil, view{s.rows, s.log.Index}, group, req)
+		return s.revoked.Answer(nil, rows, group, req)
 	}
 	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == fsm.QueryUser {
-		return user.Answer(nil, view{s.rows, s.log.Index}, group, req)
+		return user.Answer(nil, rows, group, req)
 	}
 	if usersearch.IsRead(req) {
-		return s.people.Answer(nil, view{s.rows, s.log.Index}, group, req)
+		return s.people.Answer(nil, rows, group, req)
 	}
-	return reads.Answer(nil, view{s.rows, s.log.Index}, group, req)
+	return reads.Answer(nil, rows, group, req)
 }
 
 // ReadEach implements [account.Store].

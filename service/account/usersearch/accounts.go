@@ -196,34 +196,25 @@ func truncate(text string) string {
 
 // listAccounts executes a query on the administrators' index.
 func (x *index) listAccounts(q *AccountsQuery) AccountsPage {
-	found, needles := AccountsPage{Total: len(x.current)}, q.needles()
-	add := func(e *entry) {
-		a, text := Account{User: e.User, Name: e.Name, State: e.state}, e.text[:e.wordsEnd]
+	needles, exact := q.needles(), x.entries.Get(fsm.KeyOfUser(q.exact()))
+	matches := func(e *entry) bool {
 		if q.Addresses {
-			a.Address, text = e.Address, e.text
+			return textindex.ContainsAll(e.text, needles)
 		}
-		if x.current[e.key] == e && textindex.ContainsAll(text, needles) {
-			found.Accounts = append(found.Accounts, a)
-		}
+		return textindex.ContainsAll(e.text[:e.wordsEnd], needles)
 	}
-	exact := x.current[fsm.KeyOfUser(q.exact())]
-	from, _ := slices.BinarySearchFunc(x.sorted, q.After+"\x00", func(e *entry, u chat.UserID) int { return cmp.Compare(e.User, u) })
-	candidates, _ := x.trigrams.Candidates(needles, from)
-	for i := range candidates {
-		if len(found.Accounts) > q.Limit {
-			break
-		}
-		if x.sorted[i] != exact {
-			add(x.sorted[i])
-		}
+	entries := x.entries.Find(textindex.Search[entry]{
+		Needles: needles, Matches: func(e *entry) bool { return e != exact && matches(e) }, After: &entry{Person: Person{User: q.After}}, Limit: q.Limit + 1,
+	})
+	if exact != nil && !q.Continues && matches(exact) {
+		entries = append(entries, exact)
 	}
-	for _, e := range x.recent {
-		if e.User > q.After && e != exact {
-			add(e)
+	found := AccountsPage{Total: x.entries.Len(), Accounts: make([]Account, len(entries))}
+	for i, e := range entries {
+		found.Accounts[i] = Account{User: e.User, Name: e.Name, State: e.state}
+		if q.Addresses {
+			found.Accounts[i].Address = e.Address
 		}
-	}
-	if exact != nil && !q.Continues {
-		add(exact)
 	}
 	page, _ := q.Merge(found)
 	return page

@@ -63,15 +63,16 @@ func TestWhatAnAdministratorFinds(t *testing.T) {
 	}
 }
 
-// TestAccountPagesFollowChanges compares all pages with a plain map, before and after the index is rebuilt.
+// TestAccountPagesFollowChanges compares all pages with a plain map, before and after the index is merged.
 func TestAccountPagesFollowChanges(t *testing.T) {
 	o, r, names := newOffice(t), rand.New(rand.NewPCG(1, 2)), map[string]string{}
 	for range 12 {
-		for range recentMax / 2 {
+		for range 64 {
 			u := fmt.Sprint("u", r.IntN(400))
 			names[u] = []string{"Lind", "Berg"}[r.IntN(2)]
 			o.name(chat.UserID(u), names[u])
 		}
+		o.merge()
 		var want []string
 		for u, name := range names {
 			if name == "Lind" {

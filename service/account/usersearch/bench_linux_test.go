@@ -3,10 +3,12 @@ package usersearch
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -16,18 +18,57 @@ import (
 // measure also reports processor time, which other work on the machine changes far less than the time on the clock.
 func measure(b *testing.B, op func()) {
 	b.Helper()
-	used := func() int64 {
-		var u syscall.Rusage
-		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-			b.Fatal(err)
-		}
-		return u.Utime.Nano() + u.Stime.Nano()
-	}
-	before := used()
+	before := cpuTime(b, unix.CLOCK_PROCESS_CPUTIME_ID)
 	for b.Loop() {
 		op()
 	}
-	b.ReportMetric(float64(used()-before)/float64(b.N), "cpu-ns/op")
+	b.ReportMetric(float64(cpuTime(b, unix.CLOCK_PROCESS_CPUTIME_ID)-before)/float64(b.N), "cpu-ns/op")
+}
+
+func cpuTime(b *testing.B, clock int32) int64 {
+	b.Helper()
+	var t unix.Timespec
+	if err := unix.ClockGettime(clock, &t); err != nil {
+		b.Fatal(err)
+	}
+	return t.Nano()
+}
+
+// BenchmarkFindAfterChanges compares the first search after 200 renames with the usual search. It also reports the background work for
+// each rename.
+func BenchmarkFindAfterChanges(b *testing.B) {
+	const accounts, changes = 500_000, 200
+	rng, o := rand.New(rand.NewPCG(1, 1)), newOffice(b)
+	for i := range accounts {
+		o.name(chat.UserID(fmt.Sprint("u", i)), drawName(rng))
+	}
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	timed := func(op func()) float64 {
+		before := cpuTime(b, unix.CLOCK_THREAD_CPUTIME_ID)
+		op()
+		return float64(cpuTime(b, unix.CLOCK_THREAD_CPUTIME_ID) - before)
+	}
+	search := func() {
+		name := []rune(drawName(rng))
+		o.find(Query{Text: string(name[:1+rng.IntN(len(name))]), Limit: 8})
+	}
+	build := timed(search)
+	var usual, after, upkeep float64
+	for range 1000 {
+		usual += timed(search) / 1000
+	}
+	for b.Loop() {
+		for range changes {
+			o.name(chat.UserID(fmt.Sprint("u", rng.IntN(accounts))), drawName(rng))
+		}
+		upkeep += timed(o.maintain)
+		after += timed(search)
+	}
+	b.ReportMetric(build/accounts, "build-ns/account")
+	b.ReportMetric(usual, "usual-ns")
+	b.ReportMetric(after/float64(b.N), "after-ns")
+	b.ReportMetric(upkeep/float64(b.N)/changes, "upkeep-ns/change")
 }
 
 // BenchmarkFind types a colleague's name letter by letter, with all people in one Raft group and 30 of them in the asker's circle.

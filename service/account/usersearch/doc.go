@@ -1,7 +1,8 @@
 // Package usersearch finds users by parts of their display names, user IDs and email addresses.
 //
 // It defines the matching and visibility rules, and keeps an in-memory directory of each Raft group's users on the node
-// that serves the search. The directory is built from the stored rows at the first search, and is not persisted.
+// that serves the search. The directory is built from the stored rows at the first search, and is not persisted. [Directory.Run]
+// then applies changes and merges the index in the background, so that searches do not pay for them.
 //
 // Administrators search a second index, which has every account ([AccountsQuery]). P2 and P3 do not apply to that index.
 //

@@ -2,53 +2,35 @@ package usersearch
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/textindex"
 )
 
-// recentMax is the number of user changes after which the index is rebuilt. Until then, every search scans the changed entries.
-const recentMax = 128
-
 // index is a trigram index of one Raft group's users. Its posting lists are in result order, so a search can stop as soon as it
 // has enough matches.
 type index struct {
-	current  map[fsm.UserKey]*entry
-	sorted   []*entry        // may include outdated entries
-	trigrams textindex.Index // the texts of the `sorted` field
-	recent   []*entry        // the entries that are not in the `sorted` field yet
-	changes  int             // the number of changes since `sorted` was built
+	entries *textindex.Table[fsm.UserKey, entry]
+	names   map[NameHash]Namesakes // nil in the administrators' index
+}
+
+func newIndex() *index {
+	return &index{entries: textindex.NewTable[fsm.UserKey](compareEntries, func(e *entry) string { return e.text })}
+}
+
+func compareEntries(a, b *entry) int {
+	if c := cmp.Compare(a.order, b.order); c != 0 {
+		return c
+	}
+	return cmp.Compare(a.User, b.User)
 }
 
 // put replaces the entry of a user, or removes it if e is nil.
 func (x *index) put(key fsm.UserKey, e *entry) {
-	old := x.current[key]
-	if old == e || old != nil && e != nil && *old == *e {
-		return
-	}
-	x.changes++
-	if e == nil {
-		delete(x.current, key)
-		return
-	}
-	x.current[key] = e
-	x.recent = append(x.recent, e)
-}
-
-// settle rebuilds the user search index if there have been more than recentMax changes to users since the index was built.
-func (x *index) settle() {
-	if x.changes <= recentMax {
-		return
-	}
-	x.sorted = slices.SortedFunc(maps.Values(x.current), func(a, b *entry) int {
-		return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(a.User, b.User))
-	})
-	x.trigrams, x.recent, x.changes = textindex.Index{}, nil, 0
-	for _, e := range x.sorted {
-		x.trigrams.Add(e.text)
-	}
+	x.countName(x.entries.Get(key), -1)
+	x.countName(e, 1)
+	x.entries.Put(key, e)
 }
 
 func (x *index) find(q *Query) []Person {
@@ -73,35 +55,26 @@ type finder struct {
 // share a conversation with the caller. Otherwise it considers only the other users.
 func (s *finder) add(p *pattern, shared bool) {
 	room := s.q.Limit - len(s.found)
-	if room == 0 {
+	if room == 0 || shared && len(s.q.Circle) == 0 {
 		return
 	}
-	var more []Person
-	try := func(e *entry) {
-		if e != nil && p.matches(e) && s.current[e.key] == e && s.shows(e, shared) {
-			person := e.Person
-			person.rank, person.Shared = p.rank, shared
-			more = append(more, person)
-		}
-	}
-	candidates, most := s.trigrams.Candidates(p.needles, 0)
-	if shared && len(s.q.Circle) < most+len(s.recent) {
+	var more []*entry
+	matches := func(e *entry) bool { return p.matches(e) && s.shows(e, shared) }
+	if shared && len(s.q.Circle) < s.entries.Candidates(p.needles) {
 		for _, key := range s.q.Circle {
-			try(s.current[key])
-		}
-	} else {
-		for i := range candidates {
-			try(s.sorted[i])
-			if len(more) == room {
-				break
+			if e := s.entries.Get(key); e != nil && matches(e) {
+				more = append(more, e)
 			}
 		}
-		for _, e := range s.recent {
-			try(e)
-		}
+		slices.SortFunc(more, compareEntries)
+	} else {
+		more = s.entries.Find(textindex.Search[entry]{Needles: p.needles, Matches: matches, Limit: room})
 	}
-	slices.SortFunc(more, Compare)
-	s.found = append(s.found, more[:min(len(more), room)]...)
+	for _, e := range more[:min(len(more), room)] {
+		person := e.Person
+		person.rank, person.Shared = p.rank, shared
+		s.found = append(s.found, person)
+	}
 }
 
 // shows reports whether a user may appear in the caller's search results, given the visibility settings and blocks (invariant P2). It also

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
 )
 
 const testGroup = 1
@@ -18,7 +19,7 @@ const testGroup = 1
 // office is a group with its directory.
 type office struct {
 	testing.TB
-	Directory
+	*Directory
 	log fsmtest.Log
 }
 
@@ -29,9 +30,17 @@ type view struct {
 
 func (v view) Index() uint64 { return v.index }
 
+func (view) Close() error { return nil }
+
+// maintain does the work of [Directory.Run].
+func (o *office) maintain() {
+	o.refresh(func(shard.GroupID) (View, error) { return view{o.log.Store, o.log.Index}, nil })
+	o.merge()
+}
+
 func newOffice(tb testing.TB) *office {
 	tb.Helper()
-	o := &office{TB: tb}
+	o := &office{TB: tb, Directory: NewDirectory()}
 	o.log = fsmtest.Log{Machine: fsm.New(testGroup, user.New().Watch(o.Watcher(testGroup))), Store: fsmtest.NewStore()}
 	o.apply(fsm.RaiseLevel{To: fsm.LevelMax})
 	return o
@@ -141,6 +150,9 @@ func TestIndexAgreesWithAPlainSearch(t *testing.T) {
 			o.name(u, drawName(rng))
 			o.apply(user.ChangeAccount{User: u, Mask: user.Disabled, Flags: user.Disabled * user.Flags(rng.IntN(8)/7)})
 		}
+		if rng.IntN(2) == 0 {
+			o.maintain()
+		}
 		name := []rune(drawName(rng))
 		q := Query{Text: string(name[rng.IntN(2):][:rng.IntN(6)]), Limit: 1 + rng.IntN(12), Reach: Reach(rng.IntN(2))}
 		for range rng.IntN(200) {
@@ -159,13 +171,18 @@ func TestViewsLagBehindTheMachine(t *testing.T) {
 	for name, meanwhile := range map[string]func(*office){
 		"one change": func(*office) {},
 		"too many": func(o *office) {
-			for i := range changedMax {
+			for i := range changedMax + 2 {
 				o.groups[testGroup].Changed(user.Place{byte(i), byte(i >> 8)}, o.log.Index)
 			}
 		},
 		"a snapshot": func(o *office) {
 			clear(o.groups[testGroup].people.changed)
 			o.log.Machine.Reset()
+		},
+		"a snapshot and upkeep": func(o *office) {
+			clear(o.groups[testGroup].people.changed)
+			o.log.Machine.Reset()
+			o.maintain()
 		},
 	} {
 		o, earlier := newOffice(t), newOffice(t)

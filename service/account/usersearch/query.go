@@ -137,5 +137,5 @@ func (Query) Decode(b []byte) (found []Person, err error) {
 
 // IsRead reports whether an encoded request should be passed to [Directory.Answer].
 func IsRead(req []byte) bool {
-	return len(req) > 1 && (req[1] == fsm.QueryUserSearch || req[1] == fsm.QueryAccounts)
+	return len(req) > 1 && (req[1] == fsm.QueryUserSearch || req[1] == fsm.QueryAccounts || req[1] == fsm.QueryNamesakes)
 }
