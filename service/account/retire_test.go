@@ -1,10 +1,12 @@
 package account_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 )
 
@@ -32,5 +34,25 @@ func TestRetirementJobRevokesLinksOfDisabledUsers(t *testing.T) {
 				t.Errorf("job has run: %v; Offer for the link of %s = %+v, %v", stepped, by, offer, err)
 			}
 		}
+	}
+}
+
+func TestRetirementJobListsDisabledUsersOncePerRound(t *testing.T) {
+	const disabled = 400
+	h := open(t, account.Open)
+	for i := range disabled {
+		u := chat.UserID(fmt.Sprint("u", i))
+		h.propose(user.Register{User: u})
+		h.propose(user.ChangeAccount{User: u, Mask: user.Disabled, Flags: user.Disabled})
+	}
+	job, before, steps := h.RetirementJob(), h.store.RowsRead(), 0
+	for more := true; more; steps++ {
+		var err error
+		if more, err = job.Step(t.Context(), 1); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if rows := h.store.RowsRead() - before; steps < 10 || rows > 4*disabled {
+		t.Errorf("checking %d disabled users took %d steps and read %d rows", disabled, steps, rows)
 	}
 }

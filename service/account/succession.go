@@ -108,44 +108,61 @@ func (s *Provisioning) firstEnabledAdmin(ctx context.Context, id chat.ConvID) (c
 
 // RetirementJob returns the job that calls [Provisioning.Retire] for every disabled user, however the user was disabled.
 func (s *Provisioning) RetirementJob() leaderjob.Job {
-	j := &retirementJob{accounts: s, next: make(map[shard.GroupID]map[user.DisabledUser]time.Time)}
+	j := &retirementJob{accounts: s, groups: make(map[shard.GroupID]retirements)}
 	return leaderjob.Job{Name: "disabled users", Interval: retireEvery, MinLevel: fsm.LevelOf(fsm.TagRetire), Step: j.step}
 }
 
 // retirementJob remembers when each disabled user is due for the next check. A new leader checks all of them once.
 type retirementJob struct {
 	accounts *Provisioning
-	next     map[shard.GroupID]map[user.DisabledUser]time.Time
+	groups   map[shard.GroupID]retirements
+}
+
+// retirements is the schedule of one Raft group.
+type retirements struct {
+	listed time.Time
+	next   map[user.DisabledUser]time.Time
+	due    []user.DisabledUser // the most urgent first
 }
 
 func (j *retirementJob) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
-	s := j.accounts
-	var all []user.DisabledUser
-	for q := (user.DisabledQuery{}); ; q.After = all[len(all)-1].User {
-		page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
-		if err != nil {
+	r, now := j.groups[g], j.accounts.deps.Now
+	if len(r.due) == 0 || now().Sub(r.listed) >= retireEvery { // not for every step, which would be quadratic after a leader change
+		if r, err = j.list(ctx, g); err != nil {
 			return false, err
 		}
-		all = append(all, page...)
+	}
+	n := min(len(r.due), retirePerStep)
+	for _, d := range r.due[:n] {
+		wait, failed := j.check(ctx, d.User)
+		r.next[d], err = now().Add(wait), errors.Join(err, failed)
+	}
+	r.due = r.due[n:]
+	j.groups[g] = r
+	return len(r.due) > 0, err
+}
+
+// list reads the disabled users of a Raft group, and returns the group's updated schedule.
+func (j *retirementJob) list(ctx context.Context, g shard.GroupID) (retirements, error) {
+	s, before := j.accounts, j.groups[g].next
+	r := retirements{listed: s.deps.Now(), next: make(map[user.DisabledUser]time.Time, len(before))}
+	for q := (user.DisabledQuery{}); ; {
+		page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
+		if err != nil {
+			return r, err
+		}
+		for _, d := range page {
+			r.next[d], q.After = before[d], d.User
+			if !r.listed.Before(before[d]) {
+				r.due = append(r.due, d)
+			}
+		}
 		if len(page) < user.ListMax {
 			break
 		}
 	}
-	slices.SortFunc(all, func(a, b user.DisabledUser) int { return cmp.Compare(b.SinceMS, a.SinceMS) }) // the most urgent first
-	next, checked := make(map[user.DisabledUser]time.Time, len(all)), 0
-	for _, d := range all {
-		switch next[d] = j.next[g][d]; {
-		case s.deps.Now().Before(next[d]):
-		case checked == retirePerStep:
-			more = true
-		default:
-			checked++
-			wait, failed := j.check(ctx, d.User)
-			next[d], err = s.deps.Now().Add(wait), errors.Join(err, failed)
-		}
-	}
-	j.next[g] = next
-	return more, err
+	slices.SortFunc(r.due, func(a, b user.DisabledUser) int { return cmp.Compare(b.SinceMS, a.SinceMS) })
+	return r, nil
 }
 
 // check retires one user, and returns how long to wait before the next check.
