@@ -55,6 +55,7 @@ const (
 	QueryGrants          = 83
 	QueryAccounts        = 84 // service/account/usersearch
 	QueryNamesakes       = 86 // service/account/usersearch
+	QueryPushSummary     = 87 // service/push
 	QueryRoster          = 90
 	QueryRoles           = 91
 	QueryMemberKeys      = 92

@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/email"
+	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -47,6 +48,8 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 		answer = n.people.Answer
 	} else if channels.IsRead(req) {
 		answer = n.channels.Answer
+	} else if push.IsRead(req) {
+		answer = push.Answer
 	} else if changes.IsRead(req) {
 		answer = n.changes.ends.Answer
 	} else if email.IsRead(req) {

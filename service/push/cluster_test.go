@@ -56,6 +56,8 @@ type testCluster struct {
 	answers    func(t *Target, id chat.ConvID) Outcome // where it depends
 	receiver   func(body []byte) Outcome               // if set, it can fail a webhook request
 	closed     chat.ConvID                             // nobody can read it
+	silent     shard.GroupID                           // if set, this Raft group does not respond to ReadEach
+	traffic    traffic
 	tries      int
 	told       map[string][]chat.Seq // by user and conversation
 	badges     map[chat.UserID]uint64
@@ -352,6 +354,9 @@ func (w *testCluster) answer(g shard.GroupID, kind uint8, req []byte) ([]byte, e
 	if usersearch.IsRead(req) {
 		return w.users.Answer(nil, w.view(g), g, req)
 	}
+	if IsRead(req) {
+		return Answer(nil, w.view(g), g, req)
+	}
 	if kind == fsm.QueryUser {
 		return user.Answer(nil, w.view(g), uint32(g), req)
 	}
@@ -361,11 +366,16 @@ func (w *testCluster) answer(g shard.GroupID, kind uint8, req []byte) ([]byte, e
 // ReadEach implements [Reader].
 func (w *testCluster) ReadEach(_ context.Context, parts []router.GroupRead, _ time.Duration) (err error) {
 	for i := range parts {
-		r := &parts[i]
+		r, silent := &parts[i], false
+		w.set(func() { silent = r.Group == w.silent })
+		if silent {
+			continue
+		}
 		if r.Answer, err = w.answer(r.Group, r.Request[1], r.Request); err != nil {
 			return err
 		}
 		r.Answered = true
+		w.set(func() { w.traffic = traffic{w.traffic.requests + 1, w.traffic.responseBytes + len(r.Answer)} })
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (d *digest) includes(earlier []missed) bool {
 func (e emailer) collect(ctx context.Context, u chat.UserID, s *emailState) (d digest, failure error) {
 	var all feed // without an address it stays empty, which settles every record
 	if s.mailbox.To() != "" {
-		if all, failure = e.feedOf(ctx, u); failure != nil {
+		if all, failure = e.feedOf(ctx, s.summaryOf(u)); failure != nil {
 			return d, failure
 		}
 	}
@@ -94,7 +94,7 @@ func (e emailer) missedIn(ctx context.Context, u chat.UserID, s *emailState, all
 	if at < 0 && all.partial {
 		return m, errPartialFeed
 	}
-	if at < 0 || s.wanted(&all.rows[at]) == 0 {
+	if at < 0 || s.rule().wanted(&all.rows[at]) == 0 {
 		return m, nil
 	}
 	m.row = all.rows[at]

@@ -50,6 +50,19 @@ func (s *state) isUrgent(id chat.ConvID) bool {
 	return slices.ContainsFunc(s.items, func(i user.DueItem) bool { return i.Conv == id && i.Urgent() })
 }
 
+// summaryOf returns the query for the conversations of the pending notifications.
+func (s *state) summaryOf(u chat.UserID) summaryQuery {
+	q := summaryQuery{rule: s.rule(), user: u}
+	for _, i := range s.items {
+		if i.Conv == "" {
+			q.recent, q.sinceMS = true, i.TimeMS
+		} else {
+			q.convs = append(q.convs, i.Conv)
+		}
+	}
+	return q
+}
+
 // notify sends a user's pending notifications. It returns the delay until the user must be processed again, or 0 if nothing is left to do.
 func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 	s, err := w.read(t.group, t.user)
@@ -80,13 +93,13 @@ func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 		return activeTime
 	}
 	t.waited = false
-	all, err := w.feedOf(ctx, t.user)
+	all, err := w.feedOf(ctx, s.summaryOf(t.user))
 	if err != nil {
 		return w.retry(t, err)
 	}
 	listed, told, missing := choose(&all, t.user, &s)
 	s.targets = slices.DeleteFunc(s.targets, func(t target) bool { return slices.Contains(active, t.device) })
-	again, err := w.send(ctx, t, s.targets, listed, s.badge(all.rows))
+	again, err := w.send(ctx, t, s.targets, listed, s.badge(&all))
 	for i := range listed {
 		if !listed[i].waits {
 			told = append(told, user.News{User: t.user, Conv: listed[i].Conv, No: listed[i].MsgNo})
@@ -213,7 +226,7 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 		if i.Conv == "" {
 			for _, r := range all.rows {
 				if r.TimeMS >= i.TimeMS && r.MsgNo > s.told[r.Conv] && s.isNews(&r) {
-					listed = append(listed, news{FeedRow: r, told: s.told[r.Conv], choice: s.choice(&r)})
+					listed = append(listed, news{FeedRow: r, told: s.told[r.Conv], choice: s.rule().choice(&r)})
 				}
 			}
 			if all.partial {
@@ -234,7 +247,7 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 		case at < 0 || all.rows[at].ReadNo >= i.No && all.rows[at].Threads == 0 || !s.isNews(&all.rows[at]):
 			over = append(over, user.News{User: u, Conv: i.Conv, No: i.No})
 		default:
-			listed = append(listed, news{FeedRow: all.rows[at], told: i.Pushed, choice: s.choice(&all.rows[at])})
+			listed = append(listed, news{FeedRow: all.rows[at], told: i.Pushed, choice: s.rule().choice(&all.rows[at])})
 		}
 	}
 	slices.SortFunc(listed, func(a, b news) int {

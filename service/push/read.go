@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/blocking"
@@ -21,10 +22,11 @@ type Reader interface {
 	router.GroupReader
 }
 
-// feed is a user's conversation list.
+// feed is a user's conversation list, or the part of it that a [summaryQuery] selects.
 type feed struct {
 	rows    []reads.FeedRow
-	partial bool // some Raft groups did not respond
+	omitted uint64 // what the other conversations add to the badge
+	partial bool   // some Raft groups did not respond
 }
 
 // blocksOf returns the filter that hides the users whom a user has blocked.
@@ -32,11 +34,15 @@ func (w *Worker) blocksOf(u chat.UserID) blocking.Filter {
 	return blocking.Filter{Reader: w.deps.Router, Level: w.deps.Level(), User: u, Wait: feedWait}
 }
 
-// feedOf reads all of a user's conversations. The rows do not count mentions by blocked users.
-func (w *Worker) feedOf(ctx context.Context, u chat.UserID) (feed, error) {
-	all, err := readFeed(ctx, w.deps.Router, u, nil)
+// feedOf reads at least the conversations that a query selects. The rows do not count mentions by blocked users.
+func (w *Worker) feedOf(ctx context.Context, q summaryQuery) (all feed, err error) {
+	if w.deps.Level() >= fsm.Level6 && len(q.convs) <= summaryConvsMax {
+		all, err = readSummary(ctx, w.deps.Router, q)
+	} else {
+		all, err = readFeed(ctx, w.deps.Router, q.user, nil)
+	}
 	if err == nil {
-		w.blocksOf(u).Rows(ctx, all.rows)
+		w.blocksOf(q.user).Rows(ctx, all.rows)
 	}
 	return all, err
 }

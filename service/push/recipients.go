@@ -156,11 +156,21 @@ func (b *batch) propose(ctx context.Context, deps *Deps, m *medium, all []user.N
 	return nil
 }
 
-// countTargets returns the number of push subscriptions of all users.
-func countTargets(ctx context.Context, cluster Reader) (sum uint64, err error) {
-	counts, err := router.AskAll(ctx, cluster, user.TargetCountQuery{}, feedWait)
-	for _, count := range counts {
-		sum += count
+// anyTarget reports whether any user has a push subscription. It needs responses from all Raft groups only to report that there is none.
+func anyTarget(ctx context.Context, cluster Reader) (bool, error) {
+	var q user.TargetCountQuery
+	req, err := q.Request()
+	if err != nil {
+		return false, err
 	}
-	return sum, err
+	return router.WithStableMap(cluster, func(m *shard.Map) (bool, error) {
+		parts := router.ToEach(m.Holders(), req)
+		failure := router.ReadAll(ctx, cluster, parts, feedWait)
+		for _, part := range parts {
+			if count, err := q.Decode(part.Answer); err != nil || count > 0 {
+				return count > 0, err
+			}
+		}
+		return false, failure
+	})
 }

@@ -96,9 +96,13 @@ func (w *Worker) screensOf(ctx context.Context, g shard.GroupID, u chat.UserID) 
 func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s *screens) bool {
 	s.mu.Lock() // lock before reading the feed, which must be newer than the notifications
 	defer s.mu.Unlock()
-	all, err := w.feedOf(ctx, u)
-	whole := err == nil && !all.partial
 	state, _ := w.read(g, u) // the state has no subscriptions if another node now leads the group
+	q := summaryQuery{rule: state.rule(), user: u}
+	for at := range s.shown {
+		q.convs = append(q.convs, at.conv)
+	}
+	all, err := w.feedOf(ctx, q)
+	whole := err == nil && !all.partial
 	active := w.deps.Active(g, u)
 	maps.DeleteFunc(s.shown, func(at sent, old shown) bool {
 		i := slices.IndexFunc(state.targets, func(to target) bool { return to.device == at.device && to.retracts() })
@@ -110,7 +114,7 @@ func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s 
 		case slices.Contains(active, at.device): // an active device dismisses the notification itself
 			return true
 		}
-		n := Notice{User: u, Conv: at.conv, Seq: old.seq, Title: old.title, TimeMS: old.timeMS, Badge: state.badge(all.rows), Read: true}
+		n := Notice{User: u, Conv: at.conv, Seq: old.seq, Title: old.title, TimeMS: old.timeMS, Badge: state.badge(&all), Read: true}
 		return !errors.Is(w.sendOne(ctx, old.lane, &state.targets[i], &n, true).Err, errFull) // a retraction is attempted only once
 	})
 	if s.ended = len(s.shown) == 0; s.ended {

@@ -80,8 +80,8 @@ func TestRevokedWebhookStopsWithinBacklog(t *testing.T) {
 		if after := posts.Load(); before == 0 || after != before {
 			t.Errorf("the webhook received %d requests before the revocation and %d afterwards", before, after-before)
 		}
-		if left, err := countTargets(t.Context(), w); err != nil || left != 0 {
-			t.Errorf("%d webhooks are still stored, %v", left, err)
+		if left, err := anyTarget(t.Context(), w); err != nil || left {
+			t.Errorf("a webhook is still stored: %v, %v", left, err)
 		}
 	})
 }

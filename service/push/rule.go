@@ -35,22 +35,30 @@ func (s *state) readPreferences(r fsm.Reader, g shard.GroupID, u chat.UserID, cl
 	return err
 }
 
+// rule decides which unread messages count for a user at one moment.
+type rule struct {
+	groups chat.Notify // the default preference for group conversations
+	nowMS  int64
+}
+
+func (s *state) rule() rule { return rule{s.groups, s.clock.Now().UnixMilli()} }
+
 // choice returns the user's notification preference for a conversation, ignoring whether it is muted.
-func (s *state) choice(r *reads.FeedRow) chat.Notify {
+func (p rule) choice(r *reads.FeedRow) chat.Notify {
 	kind := chat.Group
 	if r.Card != nil {
 		kind = r.Card.Kind
 	}
-	return r.Notify.In(kind, s.groups)
+	return r.Notify.In(kind, p.groups)
 }
 
 // wanted returns how many of a conversation's unread messages may trigger a notification for the user. A thread counts once. The web client
 // counts in the same way.
-func (s *state) wanted(r *reads.FeedRow) uint64 {
-	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > s.clock.Now().UnixMilli() {
+func (p rule) wanted(r *reads.FeedRow) uint64 {
+	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > p.nowMS {
 		return 0
 	}
-	switch s.choice(r) {
+	switch p.choice(r) {
 	case chat.NotifyAll:
 		return r.Unread() + uint64(r.Threads)
 	case chat.NotifyMentions:
@@ -73,13 +81,14 @@ func isPaused(r fsm.Reader, g shard.GroupID, u chat.UserID, now time.Time) (bool
 // isNews reports whether the user should be notified about a conversation. If not, the pending notification is marked as handled, so the
 // end of a pause causes no burst of notifications.
 func (s *state) isNews(r *reads.FeedRow) bool {
-	return !s.paused && s.wanted(r) > 0 && s.clock.Since(time.UnixMilli(r.TimeMS)) < MaxAge
+	return !s.paused && s.rule().wanted(r) > 0 && s.clock.Since(time.UnixMilli(r.TimeMS)) < MaxAge
 }
 
 // badge returns the number to show on the app's icon.
-func (s *state) badge(listed []reads.FeedRow) (n uint64) {
-	for i := range listed {
-		n += s.wanted(&listed[i])
+func (s *state) badge(f *feed) uint64 {
+	n, p := f.omitted, s.rule()
+	for i := range f.rows {
+		n += p.wanted(&f.rows[i])
 	}
 	return min(n, badgeMax)
 }
@@ -89,6 +98,6 @@ func (s *state) isUnread(r *reads.FeedRow, old shown) bool {
 	if old.inThread {
 		return r.Threads > 0 && r.Answer >= old.seq
 	}
-	addressed := s.choice(r) == chat.NotifyAll || r.Mentions > 0 || r.Answer != 0
+	addressed := s.rule().choice(r) == chat.NotifyAll || r.Mentions > 0 || r.Answer != 0
 	return r.Role != chat.NoRole && r.Read < old.seq && r.Unread() > 0 && addressed
 }

@@ -22,7 +22,8 @@ const (
 	scanPause          = time.Second      // pause between two passes over the changes, so that changes are batched
 	scanShare          = 10               // passes use at most 1/scanShare of a CPU core, to leave CPU time for writes
 	scanRetryDelay     = 5 * time.Second  // delay after a pass fails
-	countInterval      = 5 * time.Second  // interval for checking whether any push subscription exists
+	countInterval      = 5 * time.Second  // how long changes are ignored after finding that no push subscription exists
+	recountInterval    = time.Hour        // how long a push subscription is assumed to exist after finding one
 	cursorInterval     = 10 * time.Second // interval for saving the cursor after notifications; limits repeated notifications
 	cursorIdleInterval = 10 * time.Minute
 
@@ -39,7 +40,7 @@ type Scanner struct {
 	deps    Deps
 	medium  *medium
 	wake    wake.Signal
-	wanted  atomic.Bool // at least one push subscription exists
+	wanted  atomic.Bool // a push subscription may exist, so changes are recorded
 
 	mu    sync.Mutex // guards the field moved
 	moved map[shard.GroupID]*moved
@@ -47,7 +48,7 @@ type Scanner struct {
 	// These fields are used only by the goroutine of run.
 	recipients *recipients
 	took       time.Duration // time that the last pass spent reading, excluding waits
-	counted    bool          // the field wanted is up to date
+	counted    time.Time     // when the subscriptions were last counted; zero if they must be counted before the next pass
 	progress   map[shard.GroupID]*progress
 }
 
@@ -124,7 +125,9 @@ func (s *Scanner) run(ctx context.Context) {
 			return
 		case <-s.wake:
 		case <-count.C:
-			s.counted = false
+			if s.awaitsChange() {
+				continue
+			}
 		}
 		pause := s.medium.pause
 		if s.anySubscribed(ctx) && !s.pass(ctx) {
@@ -136,6 +139,18 @@ func (s *Scanner) run(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// awaitsChange expires the finding that no push subscription exists, and reports whether the next count can wait until a conversation
+// changes. An idle node therefore does not poll the Raft groups.
+func (s *Scanner) awaitsChange() bool {
+	if s.medium.email || s.deps.Level() < fsm.Level2 {
+		return false
+	}
+	if !s.wanted.Swap(true) {
+		s.counted = time.Time{}
+	}
+	return s.counted.IsZero()
 }
 
 // rescanning reports whether the rescan of a Raft group is unfinished.
@@ -157,24 +172,25 @@ func (s *Scanner) anySubscribed(ctx context.Context) bool {
 	if s.deps.Level() < fsm.Level2 {
 		return false
 	}
-	if s.counted {
+	if !s.counted.IsZero() && time.Since(s.counted) < recountInterval {
 		return s.wanted.Load()
 	}
-	targets, err := countTargets(ctx, s.deps.Router)
-	if err != nil {
+	found, err := anyTarget(ctx, s.deps.Router)
+	if err != nil && s.counted.IsZero() {
 		s.wake.Notify()
 		return false // pending changes are kept for the retry
 	}
-	s.counted = true
-	s.wanted.Store(targets > 0)
-	if targets == 0 { // when a first user subscribes, the leader of that user's Raft group finds their unread messages
+	found = found || err != nil // a failed recount keeps the previous result
+	s.counted = time.Now()
+	s.wanted.Store(found)
+	if !found { // when a first user subscribes, the leader of that user's Raft group finds their unread messages
 		s.mu.Lock()
 		clear(s.moved)
 		s.mu.Unlock()
 		clear(s.progress)
 		s.sweeper.retain(nil)
 	}
-	return targets > 0
+	return found
 }
 
 // pass processes the changes in all Raft groups that this node leads, and reports whether all succeeded.

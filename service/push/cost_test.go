@@ -1,0 +1,115 @@
+package push
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+)
+
+// traffic counts the reads that go to all Raft groups.
+type traffic struct{ requests, responseBytes int }
+
+// trafficOf returns the traffic that an action causes within a minute.
+func (w *testCluster) trafficOf(action func()) (got traffic) {
+	w.set(func() { w.traffic = traffic{} })
+	action()
+	w.wait(time.Minute)
+	w.set(func() { got = w.traffic })
+	return got
+}
+
+func TestNotificationCostIsIndependentOfAccountsAndConversations(t *testing.T) {
+	t.Parallel()
+	cost := func(level fsm.Level, others int) (got traffic) {
+		synctest.Test(t, func(t *testing.T) {
+			w := newTestCluster(t)
+			w.stop()
+			w.level = level
+			w.start()
+			w.must("ann", user.SetProfile{User: "ann", Profile: []byte(`{"name":"Ann Smith"}`)})
+			for i := range others {
+				id, u := chat.ConvID(fmt.Sprint("c", i)), chat.UserID(fmt.Sprint("u", i))
+				w.must(string(u), user.SetProfile{User: u, Profile: []byte(`{"name":"Ann Smithers"}`)})
+				w.create(id, "cas", "bob")
+				w.say(id, "cas")
+			}
+			w.create("tea", "ann", "bob")
+			w.wait(time.Minute)
+			w.subscribe("bob", "phone")
+			w.wait(time.Minute)
+			got = w.trafficOf(func() { w.say("tea", "ann") })
+			w.heard(map[string][]chat.Seq{"bob tea": {2}})
+			if want := uint64(others + 1); w.badges["bob"] != want {
+				t.Errorf("the badge is %d, want %d", w.badges["bob"], want)
+			}
+		})
+		return got
+	}
+	few, many := cost(fsm.LevelMax, 50), cost(fsm.LevelMax, 500)
+	t.Logf("50: %+v, 500: %+v, 500 at feature level 5: %+v", few, many, cost(fsm.Level5, 500))
+	if many.requests != few.requests || many.responseBytes > few.responseBytes*5/4 { // larger numbers take more bytes
+		t.Errorf("a notification costs %+v with 50 other accounts and unread conversations, and %+v with 500", few, many)
+	}
+}
+
+func TestSummaryTooLargeForOneResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const convs = 2200 // more than reads.FeedRowsMax in a Raft group
+		w := newTestCluster(t)
+		w.stop()
+		for i := range convs {
+			id := chat.ConvID(fmt.Sprint("c", i))
+			w.create(id, "ann", "bob")
+			w.say(id, "ann")
+		}
+		for recent, rows := range map[bool]int{false: 0, true: convs} {
+			f, err := readSummary(t.Context(), w, summaryQuery{user: "bob", recent: recent})
+			if err != nil || len(f.rows) != rows || f.omitted != uint64(convs-rows) {
+				t.Errorf("recent=%v: %d rows and %d other unread messages, %v; want %d rows", recent, len(f.rows), f.omitted, err, rows)
+			}
+		}
+	})
+}
+
+func TestIdleNodeDoesNotCountSubscriptions(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.create("tea", "ann", "bob")
+		w.wait(time.Minute)
+		if got := w.trafficOf(func() {}); got.requests != 0 {
+			t.Errorf("without subscriptions, an idle minute costs %+v", got)
+		}
+		w.subscribe("bob", "phone")
+		w.wait(time.Hour)
+		w.say("tea", "ann")
+		w.wait(time.Minute)
+		w.heard(map[string][]chat.Seq{"bob tea": {2}})
+		if got := w.trafficOf(func() {}); got.requests != 0 {
+			t.Errorf("with a subscription, an idle minute costs %+v", got)
+		}
+	})
+}
+
+func TestUnavailableGroupDelaysNoOtherNotifications(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		home, id := w.m.GroupOfKey("bob"), chat.ConvID("tea")
+		for w.m.GroupOfKey(string(id)) != home {
+			id += "a"
+		}
+		w.set(func() { w.silent = 3 - home })
+		w.create(id, "ann", "bob")
+		w.subscribe("bob", "phone")
+		w.wait(time.Minute)
+		w.say(id, "ann")
+		w.wait(time.Minute)
+		w.heard(map[string][]chat.Seq{"bob " + string(id): {2}})
+	})
+}
