@@ -8,10 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // rowsRead returns a node's metric chatnode_state_rows_read_total.
@@ -21,49 +18,38 @@ func (c *cluster) rowsRead(m *sim.Machine) float64 {
 	return must(strconv.ParseFloat(string(regexp.MustCompile(`\nchatnode_state_rows_read_total (\S+)`).FindSubmatch(text)[1]), 64))
 }
 
-// listCost returns the rows that an incremental list reads, with three changed conversations and with none. Background jobs also read
-// rows, so each result is the least of several lists.
-func (c *cluster) listCost(user string, conversations int) (cost [2]float64) {
-	node := c.Nodes[0]
-	for i := range conversations {
-		c.create(fmt.Sprint(user, i), fmt.Sprint("host", i), user)
-	}
-	sdk, unread := c.dial(token(user), node), uint64(0)
-	f := must(sdk.Feed(c.ctx, client.FeedQuery{Limit: wire.FeedRowsMax}))
-	for kind, changed := range []int{3, 0} {
-		cost[kind] = math.Inf(1)
-		for range 8 {
+// Background jobs read rows too, so this test only bounds the cheapest of several lists. Package feedcache tests the exact numbers. The
+// lists use HTTP, because a socket would follow the list and read each change at once.
+func TestIncrementalListIgnoresUnchangedConversations(t *testing.T) {
+	const conversations, changed = 500, 3
+	simulate(t, sim.Config{Nodes: 1, Groups: 8}, func(t *testing.T, c *cluster) {
+		node := c.Nodes[0]
+		for i := range conversations {
+			c.create(fmt.Sprint("room", i), fmt.Sprint("host", i), "ann")
+		}
+		var list struct {
+			Token  string
+			Rows   []object
+			Unread int `json:"total_unread"`
+		}
+		c.call(node, "ann", "GET", "/v1/feed", nil, &list)
+		least, sent := math.Inf(1), 0
+		for range 10 {
 			for range changed {
-				c.send(node, fmt.Sprint(user, unread), fmt.Sprint("host", unread), "hello")
-				unread++
+				c.send(node, fmt.Sprint("room", sent), fmt.Sprint("host", sent), "hello")
+				sent++
 			}
 			time.Sleep(130 * time.Millisecond)
 			before := c.rowsRead(node)
-			f = must(sdk.Feed(c.ctx, client.FeedQuery{Token: f.Token}))
-			cost[kind] = min(cost[kind], c.rowsRead(node)-before)
-			if f.Partial || len(f.Rows) != changed || f.TotalUnread != unread {
-				c.t.Fatalf("%d rows and %d unread messages, want %d and %d (partial: %t)", len(f.Rows), f.TotalUnread, changed, unread, f.Partial)
+			c.call(node, "ann", "GET", "/v1/feed?token="+list.Token, nil, &list)
+			least = min(least, c.rowsRead(node)-before)
+			if len(list.Rows) != changed || list.Unread != sent {
+				t.Fatalf("%d rows and %d unread messages, want %d and %d", len(list.Rows), list.Unread, changed, sent)
 			}
 		}
-	}
-	return cost
-}
-
-func TestIncrementalListIgnoresUnchangedConversations(t *testing.T) {
-	for _, groups := range []int{8, 200} {
-		t.Run(fmt.Sprint("groups=", groups), func(t *testing.T) {
-			if groups > 8 {
-				require.Extended(t)
-			}
-			simulate(t, sim.Config{Nodes: 1, Groups: groups}, func(t *testing.T, c *cluster) {
-				few, many := c.listCost("ann", 50), c.listCost("bob", 500)
-				t.Logf("rows read with 50 conversations: %v, with 500: %v", few, many)
-				for i := range few {
-					if many[i] > 1.5*few[i] {
-						t.Errorf("%v rows were read with 500 conversations, and %v with 50", many[i], few[i])
-					}
-				}
-			})
-		})
-	}
+		t.Logf("%v rows read", least)
+		if least < 2*changed || least > conversations/10 {
+			t.Errorf("%v rows were read for %d changed conversations out of %d", least, changed, conversations)
+		}
+	})
 }

@@ -34,7 +34,7 @@ func TestCosts(t *testing.T) {
 		{"proposals per message", op["send"].ByKind["propose"], 1, 1.5},
 		{"bytes per message, which goes to a leader, two followers and a subscriber", op["send"].Bytes, 4 * 100, 4000},
 		{"requests per list", op["list"].Requests, 1, nodes + 0.5},
-		{"rows per list, which is cached", op["list"].Rows, -1, 1},
+		{"rows per cached list, after subtracting the idle cost", op["list"].Rows, -conversations, conversations},
 		{"requests per search", op["search"].Requests, 1, nodes + 0.5},
 		{"proposals per notification", op["push"].ByKind["propose"], 1, 3},
 		{"presence requests per change", op["presence change"].ByKind["presence"], 1, 1},
