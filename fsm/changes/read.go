@@ -205,7 +205,11 @@ func (p *pager) addRun(s shard.Slot, r *run, from, to Offset) (next Offset, err 
 	prefix := rows.PrefixOf(p.group, r.Conv)
 	first := r.First + chat.Seq(from-r.start())
 	added := len(p.Items)
-	var packed []int
+	type packedItem struct {
+		index   int
+		seedSeq chat.Seq
+	}
+	var packed []packedItem
 	next = from
 	err = rows.ScanEntries(p.r, &prefix, first, first+chat.Seq(to-from)-1, false, func(e *rows.Stored) (bool, error) {
 		if e.Seq != first+chat.Seq(next-from) {
@@ -213,7 +217,7 @@ func (p *pager) addRun(s shard.Slot, r *run, from, to Offset) (next Offset, err 
 		}
 		if p.q.Types.Has(e.Type) {
 			if e.Packed {
-				packed = append(packed, len(p.Items))
+				packed = append(packed, packedItem{len(p.Items), e.SeedSeq()})
 			}
 			item := Item{Position{s, next}, chat.Entry{Conv: r.Conv, Seq: e.Seq}}
 			rows.Fill(&item.Entry, &e.View)
@@ -229,8 +233,8 @@ func (p *pager) addRun(s shard.Slot, r *run, from, to Offset) (next Offset, err 
 	}
 	var unpacker rows.Unpacker
 	for i := 0; i < len(packed) && err == nil; i++ {
-		e := &p.Items[packed[i]].Entry
-		e.Salt, err = unpacker.Salt(p.r, &prefix, e.Seq)
+		e := &p.Items[packed[i].index].Entry
+		e.Salt, err = unpacker.Salt(p.r, &prefix, e.Seq, packed[i].seedSeq)
 	}
 	if err != nil || len(p.Items) == added {
 		return next, err

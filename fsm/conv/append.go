@@ -22,7 +22,7 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 	if len(v.Direct) > 0 && !isDirectOf(v.Conv, v.Sender, v.Direct) {
 		return fsm.Refuse(chat.Invalid, "the conversation ID does not match the direct conversation between the sender and the recipient"), nil
 	}
-	h, _, err := m.find(v.Conv)
+	h, _, err := m.findAbridged(v.Conv)
 	if err != nil {
 		return fsm.Result{}, err
 	}

@@ -51,11 +51,11 @@ func (m *Machine) indexAuthor(h *hot, sender chat.UserID, v *rows.View) (err err
 // listAuthor writes a user's [rows.KindAuthor] row. It never rewrites the row, because the cache differs between replicas, and a slot move
 // records every write.
 func (m *Machine) listAuthor(p *rows.Prefix, id chat.ConvID, user chat.UserID) error {
-	m.key = append(p.Key(m.key[:0], rows.KindAuthor), user...)
-	if _, listed, err := m.tx.W.Get(m.key); err != nil || listed || user == "" {
+	key := rows.AuthorKey(m.tx.Group, user, id) // cheaper to read than its counterpart, which is stored among the messages
+	if _, listed, err := m.tx.W.Get(key); err != nil || listed || user == "" {
 		return err
 	}
-	return cmp.Or(m.put(m.key, nil), m.put(rows.AuthorKey(m.tx.Group, user, id), nil))
+	return cmp.Or(m.put(rows.Named(p, rows.KindAuthor, user), nil), m.put(key, nil))
 }
 
 // skipAuthorBackfill records that a Raft group needs no [BackfillAuthors] if it reaches feature level 5 without conversations.

@@ -93,6 +93,7 @@ func BenchmarkApply(b *testing.B) {
 	b.Run("conversations=64", func(b *testing.B) { benchApply(b, 1, 64, false, nil) })
 	b.Run("conversations=64/feeds", func(b *testing.B) { benchApply(b, 2, 64, false, nil) })
 	b.Run("conversations=64/summaries", func(b *testing.B) { benchApply(b, 3, 64, false, nil) })
+	b.Run("conversations=64/level6", func(b *testing.B) { benchApply(b, 6, 64, false, nil) })
 	b.Run("conversations=64/sink", func(b *testing.B) { benchApply(b, 1, 64, false, &lastEntry{}) })
 	b.Run("conversations=64/replay", func(b *testing.B) { benchApply(b, 1, 64, true, nil) })
 }

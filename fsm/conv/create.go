@@ -199,6 +199,9 @@ func (m *Machine) beginDirect(user, peer chat.UserID, device chat.DeviceID) (*ho
 }
 
 func (m *Machine) setConv(h *hot) error {
+	if err := m.unabridge(h); err != nil {
+		return err
+	}
 	return cmp.Or(m.put(h.Prefix.Numbered(rows.KindConv), &h.Conv), m.writeSummary(h))
 }
 

@@ -86,7 +86,7 @@ func (m *Machine) appendBatch(h *hot, c *Import, row rows.Import) (fsm.Result, e
 // eraseUnapplied purges a batch from the Raft log, because it may repeat the text of a message that has been deleted.
 func (m *Machine) eraseUnapplied(h *hot, c *Import) {
 	if h != nil && len(c.Entries) > 0 && m.tx.Level >= fsm.Level5 {
-		m.eraseCommand(h)
+		m.tx.EraseCommand()
 	}
 }
 

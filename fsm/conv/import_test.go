@@ -152,7 +152,7 @@ func TestImportEqualsModel(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		check(fsm.RaiseLevel{To: fsm.Level4})
+		check(fsm.RaiseLevel{To: fsm.Level4 + fsm.Level(seed/4*2)})
 		for at := 0; at < len(history); {
 			end := min(at+4+g.Intn(12), len(history))
 			batch := conv.Import{Conv: "old", Source: "a", After: chat.Seq(at), Entries: history[at:end], Last: end == len(history)}
@@ -168,7 +168,7 @@ func TestImportEqualsModel(t *testing.T) {
 			}
 		}
 		checkFeeds()
-		check(fsm.RaiseLevel{To: fsm.Level5})
+		check(fsm.RaiseLevel{To: fsm.Level5 + fsm.Level(seed/3)})
 		extendAtRandom(g, model, chat.Seq(len(history)), func(c fsm.Command) {
 			check(c)
 			checkFeeds()

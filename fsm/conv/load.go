@@ -36,6 +36,18 @@ func (m *Machine) load(conv []byte) (h *hot, taken bool, err error) {
 	return h, false, err
 }
 
+// unabridge reads the fields that an abridged copy of the conversation's main row lacks.
+func (m *Machine) unabridge(h *hot) error {
+	if !h.Abridged {
+		return nil
+	}
+	row, err := rows.ConvAt(m.tx.W, &h.Prefix)
+	if err == nil {
+		h.Topic, h.Avatar, h.Data, h.Abridged = row.Topic, row.Avatar, row.Data, false
+	}
+	return err
+}
+
 // roleByMark is like [hot.role], but takes the role from the user's read state. For callers that need the read state
 // anyway, this avoids reading the member row.
 func (m *Machine) roleByMark(h *hot, user []byte) (cachedRole, error) {
@@ -71,7 +83,7 @@ func (m *Machine) writeSummary(h *hot) error {
 	if m.tx.Level < fsm.Level3 {
 		return nil
 	}
-	s := rows.Summarize(&h.Conv, &h.Tail)
+	s := rows.Summarize(&h.Conv, &h.Tail, m.tx.Level >= fsm.Level6)
 	m.key = h.Prefix.SummaryKey(m.key[:0])
 	return m.put(m.key, &s)
 }

@@ -2,6 +2,7 @@ package conv_test
 
 import (
 	"bytes"
+	"encoding/hex"
 	"slices"
 	"testing"
 
@@ -17,9 +18,11 @@ import (
 type tally struct {
 	fsm.Writer
 	reads, summaries int
+	areas            map[byte]int // all reads, by key area
 }
 
 func (t *tally) read(key []byte) {
+	t.areas[key[fsm.GroupBytes]]++
 	if key[fsm.GroupBytes] == fsm.AreaConv {
 		t.reads++
 	}
@@ -44,7 +47,7 @@ func (t *tally) Set(key, val []byte) error {
 
 func (s *scene) tally(c fsm.Command) (*tally, chat.Ack) {
 	s.Helper()
-	t := &tally{Writer: s.log.Store}
+	t := &tally{Writer: s.log.Store, areas: map[byte]int{}}
 	s.log.Store = t
 	defer func() { s.log.Store = t.Writer }()
 	return t, s.want(chat.OK, c).Ack
@@ -73,6 +76,69 @@ func TestColdMessageReadsNoHistory(t *testing.T) {
 			s.equal("the seq of a retry", s.ok(c), first+chat.Seq(i))
 		}
 	}
+}
+
+func TestColdCommandsReadOnlyCurrentRows(t *testing.T) {
+	message := func(s *scene) fsm.Command { return s.messageAfter(hourMS) }
+	readTo := func(seq chat.Seq) func(*scene) fsm.Command {
+		return func(s *scene) fsm.Command {
+			return conv.Marks{Conv: s.in, Items: []conv.MarkItem{{Conv: s.in, User: "ann", Read: seq}}}
+		}
+	}
+	byApplication := func(s *scene) fsm.Command { return conv.AsApp(s.in, s.messageAfter(hourMS)) }
+	decorate := func(s *scene) {
+		s.ok(s.alter(chat.AlterTopic, chat.Settings{Topic: "tea"}))
+		s.ok(conv.SetPicture{Conv: s.in, Actor: "ann", Device: "phone", ClientID: s.id(), Picture: []byte("picture")})
+	}
+	for name, c := range map[string]struct {
+		in      chat.ConvID
+		written fsm.Level
+		prepare func(*scene)
+		command func(*scene) fsm.Command
+		marks   int
+		authors int
+		history int
+	}{
+		"group message":       {"g", fsm.Level5, nil, message, 1, 0, 0},
+		"direct message":      {chat.DirectID("ann", "bob"), fsm.Level5, nil, message, 2, 0, 0},
+		"application message": {"g", fsm.Level5, func(s *scene) { s.ok(byApplication(s)) }, byApplication, 1, 1, 0},
+		"read all":            {"g", fsm.Level5, nil, readTo(20), 1, 0, 0},
+		"read some":           {"g", fsm.Level5, func(s *scene) { s.say("ann", 0) }, readTo(18), 1, 0, 0},
+		"after a pause":       {"g", fsm.Level6, nil, message, 1, 0, 0},
+		"with a topic":        {"g", fsm.Level6, decorate, message, 1, 0, 0},
+		"read with a topic":   {"g", fsm.Level6, decorate, readTo(20), 1, 0, 0},
+		"in a burst":          {"g", fsm.Level6, nil, func(s *scene) fsm.Command { return s.messageAfter(1000) }, 1, 0, 2}, // for the seed
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t, c.written)
+			s.in = c.in
+			if c.prepare != nil {
+				c.prepare(s)
+			}
+			s.fill(20, 1000)
+			s.ok(fsm.RaiseLevel{To: fsm.Level6})
+			cost, _ := s.tally(c.command(s))
+			got := []int{cost.areas[fsm.AreaFeed], cost.areas[fsm.AreaSummary], cost.areas[fsm.AreaMark], cost.areas[fsm.AreaAuthor], cost.areas[fsm.AreaConv]}
+			s.equal("reads of heads, summaries, read states, authors and history", got, []int{1, 1, c.marks, c.authors, c.history})
+		})
+	}
+}
+
+// A stored rejection rewrites the main row, although a message loads only an abridged copy of it.
+func TestAbridgedSummaryLosesNoText(t *testing.T) {
+	s := newScene(t, fsm.Level6)
+	s.ok(s.alter(chat.AlterTopic|chat.AlterAvatar, chat.Settings{Topic: "secret", Avatar: "secret"}))
+	s.ok(s.messageAfter(1000))
+	s.want(chat.NotFound, fsmtest.Send(s.in, "eve", s.id(), "hello"))
+	p := rows.PrefixOf(group, s.in)
+	row, err := rows.ConvAt(s.log.Store, &p)
+	s.equal("the main row", []any{row.Topic, row.Avatar, row.Refusers, err}, []any{"secret", "secret", 1, nil})
+	val, _, _ := s.log.Store.Get(p.SummaryKey(nil))
+	s.equal("the summary", hex.EncodeToString(val),
+		"04015310616ac677f868283909f4783346468ced5b7226909153c138fb87cb4be4d5eba7f1c2b1340181a0f1c2b134000002016702016404010001488f0892")
+	s.ok(conv.Delete{Conv: s.in, Actor: "ann", Device: "phone", ClientID: s.id()})
+	row, err = rows.ConvAt(s.log.Store, &p)
+	s.equal("the main row after the deletion", []any{row.Settings, err}, []any{chat.Settings{}, nil})
 }
 
 func TestBusyConversationWritesNoSummary(t *testing.T) {

@@ -213,21 +213,31 @@ func (m *Machine) put(key []byte, row rows.Row) error {
 // find returns a conversation, from memory or from its rows; nil when there is
 // none. taken tells that its place is taken by another one, or by one that was deleted.
 func (m *Machine) find(conv []byte) (h *hot, taken bool, err error) {
-	if h, taken, err = m.findAny(conv); h != nil && h.Deleted {
-		m.eraseCommand(h)
+	if h, taken, err = m.findAbridged(conv); h != nil && err == nil {
+		err = m.unabridge(h)
+	}
+	return h, taken, err
+}
+
+// findAbridged is find for a command that neither uses nor changes the conversation's topic, avatar and custom data.
+func (m *Machine) findAbridged(conv []byte) (h *hot, taken bool, err error) {
+	if h, taken, err = m.lookUp(conv); h != nil && h.Deleted {
+		m.tx.EraseCommand()
 		return nil, true, err
 	}
 	return h, taken, err
 }
 
-// eraseCommand says that the present command may have a text that was deleted, and now is in the log once more.
-func (m *Machine) eraseCommand(h *hot) {
-	key := h.Prefix.Key(nil, rows.KindConv)
-	m.tx.Erase(key, key)
-}
-
 // findAny is find for deleted ones, too.
 func (m *Machine) findAny(conv []byte) (h *hot, taken bool, err error) {
+	if h, taken, err = m.lookUp(conv); h != nil && err == nil {
+		err = m.unabridge(h)
+	}
+	return h, taken, err
+}
+
+// lookUp returns a conversation from the cache, or loads it. It may be abridged or deleted.
+func (m *Machine) lookUp(conv []byte) (h *hot, taken bool, err error) {
 	if h := m.hot.get(conv); h != nil {
 		return h, false, nil
 	}

@@ -23,11 +23,11 @@ func (m *Machine) readMarks(c *Marks) (fsm.Result, error) {
 }
 
 func (m *Machine) readItem(i *MarkItem) error {
-	h, _, err := m.find([]byte(i.Conv))
+	h, _, err := m.findAbridged([]byte(i.Conv))
 	if err != nil || h == nil {
 		return err
 	}
-	who, err := h.role(m.tx.W, []byte(i.User))
+	who, err := m.roleByMark(h, []byte(i.User))
 	if err != nil || who.role == chat.NoRole {
 		return err
 	}
@@ -48,13 +48,9 @@ func (m *Machine) readItem(i *MarkItem) error {
 		k.Flags &^= rows.Private
 	}
 	if moves || again {
-		no := h.MsgNo
-		if read < h.Seq && !sabotage.Miscount() {
-			e, err := rows.ReadEntry(m.tx.W, &h.Prefix, read)
-			if err != nil {
-				return err
-			}
-			no = e.MsgNo
+		no, err := m.msgNoAt(h, k, read)
+		if err != nil {
+			return err
 		}
 		if no >= k.ReadNo { // a stale position from a lagging device does not clear the Unread flag
 			k.Flags &^= rows.Unread
@@ -76,6 +72,18 @@ func (m *Machine) readItem(i *MarkItem) error {
 	m.markChanged(h, user, k)
 	m.tellMark(h, user, k)
 	return nil
+}
+
+// msgNoAt returns the message number of the entry seq. It needs no read if all entries after the read position k are messages.
+func (m *Machine) msgNoAt(h *hot, k *rows.Mark, seq chat.Seq) (chat.MsgNo, error) {
+	switch {
+	case seq == h.Seq || sabotage.Miscount():
+		return h.MsgNo, nil
+	case seq >= k.Read && uint64(h.Seq-k.Read) == uint64(h.MsgNo-k.ReadNo):
+		return h.MsgNo - chat.MsgNo(h.Seq-seq), nil
+	}
+	e, err := rows.ReadEntry(m.tx.W, &h.Prefix, seq)
+	return e.MsgNo, err
 }
 
 // tellMark publishes a change of a member's read position or personal settings.

@@ -96,7 +96,7 @@ func (m *Machine) replacePreview(c *ReplacePreview) (fsm.Result, error) {
 		return res, err
 	}
 	if msg == nil || msg.Erased != 0 {
-		m.eraseCommand(a.h) // the command contains a link from a message that may have been deleted
+		m.tx.EraseCommand() // the command contains a link from a message that may have been deleted
 	}
 	res, err = m.mayWrite(a.h, []byte(a.user), a.role)
 	switch {

@@ -38,7 +38,7 @@ func (m *Machine) checkNewID(h *hot, user []byte, id *chat.ClientID) (fsm.Result
 		return res, err
 	}
 	if m.tx.Level >= fsm.Level2 { // it may be an edit of a deleted message
-		m.eraseCommand(h)
+		m.tx.EraseCommand()
 	}
 	if list[i].Code == chat.NotFound { // in the words of a conversation that does not exist
 		return notFound, nil

@@ -148,7 +148,7 @@ func (m *Machine) writesAsOutsider(h *hot, sender []byte) (bool, error) {
 	if m.device == "" {
 		return false, nil
 	}
-	who, err := h.role(m.tx.W, sender)
+	who, err := m.roleByMark(h, sender)
 	return who.role == chat.NoRole, err
 }
 

@@ -9,17 +9,47 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// salt returns the salt for the next entry, whose sequence number is seq. The consecutive entries between two checkpoints form
-// a run. The first entry of a run determines whether the run is stored in compact (packed) form, in which all its salts are
-// derived from one seed (ADR 0078).
-func (m *Machine) salt(h *hot, seq chat.Seq, typ chat.EntryType) chat.Salt {
-	if seq > 1 && seq == rows.RunStart(seq) && m.tx.Level >= fsm.Level3 && writtenAlone(typ) {
-		h.Seed = rows.Seed(m.tx.Salt)
+// seedPauseMS is the longest pause after which an entry uses the seed of the previous entry. It limits the age of the rows that the deletion
+// of a recent message rewrites and purges. The stored state depends on this value.
+const seedPauseMS = 15 * 60 * 1000
+
+// salt returns the salt for the next entry, and sets the conversation's seed to that of the entry (ADR 0078).
+func (m *Machine) salt(h *hot, typ chat.EntryType) (chat.Salt, error) {
+	seq := h.Seq + 1
+	if m.tx.Level >= fsm.Level6 {
+		if err := m.renewSeed(h, typ); err != nil {
+			return chat.Salt{}, err
+		}
+	} else if seq > 1 && seq == rows.RunStart(seq) && m.tx.Level >= fsm.Level3 && writtenAlone(typ) {
+		h.Seed = rows.Seed{Secret: m.tx.Salt}
 	}
 	if h.Seed.IsZero() {
-		return m.tx.Salt
+		return m.tx.Salt, nil
 	}
-	return h.Seed.Salt(seq)
+	return h.Seed.Salt(seq), nil
+}
+
+// renewSeed replaces the conversation's seed unless the next entry can share it with the latest entry. The entries of the first run get no
+// seed, and imported entries share one regardless of their timestamps.
+func (m *Machine) renewSeed(h *hot, typ chat.EntryType) (err error) {
+	seq := h.Seq + 1
+	seeded := seq > rows.CheckpointEvery
+	soon := m.kind == rows.ByImporter || max(m.tx.TimeMS-h.TimeMS, h.TimeMS-m.tx.TimeMS) <= seedPauseMS
+	if seeded && soon && seq != rows.RunStart(seq) {
+		if h.Seed == (rows.Seed{}) { // the conversation was loaded from its summary
+			if h.Seed, err = rows.ReadSeed(m.tx.W, &h.Prefix, h.Seq); err != nil {
+				return err
+			}
+		}
+		if !h.Seed.IsZero() && !h.Seed.InSummary() {
+			return nil
+		}
+	}
+	h.Seed = rows.Seed{Origin: seq}
+	if seeded && writtenAlone(typ) {
+		h.Seed.Secret = m.tx.Salt
+	}
+	return nil
 }
 
 // withOwnSalt calls write, which appends the i-th of several entries of the current command, with a salt that is derived from the command's
@@ -39,19 +69,20 @@ func writtenAlone(typ chat.EntryType) bool {
 	return typ == chat.Message || typ == chat.Edit || typ == chat.Redact || typ == chat.React
 }
 
-// unpackRun converts the run (the consecutive entries between two checkpoints) that contains the entry seq from compact form to
-// ordinary rows. It rewrites each row with an explicit salt, and discards the seed from which the salts were derived. Entries
-// that are later added to the run use the salts of their commands.
-func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
+// unpack rewrites the rows that share the seed of a packed entry with explicit salts, and discards that seed.
+func (m *Machine) unpack(h *hot, packed *rows.Stored) error {
 	var seed rows.Seed
 	var unpacked [][]byte
-	first := rows.RunStart(seq)
-	err := rows.ScanEntries(m.tx.W, &h.Prefix, first, first+rows.CheckpointEvery-1, false, func(e *rows.Stored) (bool, error) {
+	first := packed.SeedSeq()
+	err := rows.ScanEntries(m.tx.W, &h.Prefix, first, rows.RunStart(first)+rows.CheckpointEvery-1, false, func(e *rows.Stored) (bool, error) {
 		if e.Seq != first+chat.Seq(len(unpacked)) {
 			return false, rows.Corrupt("unpack entries", "a stored entry is missing")
 		}
+		if e.Seq > packed.Seq && e.SeedSeq() != first {
+			return false, nil
+		}
 		err := seed.Follow(e)
-		unpacked = append(unpacked, append(rows.AppendStored([]byte{e.Form}, &e.View), e.Rest...))
+		unpacked = append(unpacked, rows.AppendUnpacked(nil, e))
 		return true, err
 	})
 	if err != nil {
@@ -63,18 +94,26 @@ func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 			return err
 		}
 	}
-	if first == rows.RunStart(h.Seq) {
-		h.Seed = rows.Seed{}
+	if first == h.Seed.First(h.Seq) {
+		h.Seed.Secret = chat.Salt{}
 	}
-	return m.writeSummary(h) // the stored summary may contain this run's seed, however old the run is
+	if !packed.Seed.InSummary() {
+		return nil
+	}
+	return m.writeSummary(h) // the stored summary may contain this seed, however old it is
 }
 
-// eraseFromFiles schedules a purge from disk for the entries `first` to `last`. The purge removes their erased bodies and the
-// seeds from which the salts of their hashes were derived.
-func (m *Machine) eraseFromFiles(h *hot, first, last chat.Seq) {
-	m.tx.Erase(h.Prefix.EntryKey(nil, rows.RunStart(first)), h.Prefix.EntryKey(nil, last))
-	if last > rows.CheckpointEvery && m.tx.Level >= fsm.Level3 {
+// eraseFromFiles schedules a purge from disk for the entries `first` to `last`. The purge removes their erased bodies and the seeds from
+// which their salts were derived. It includes no older row than necessary, because the age of the rows determines its cost.
+func (m *Machine) eraseFromFiles(h *hot, first, last chat.Seq) error {
+	e, err := rows.ReadEntry(m.tx.W, &h.Prefix, first)
+	if err != nil {
+		return err
+	}
+	m.tx.Erase(h.Prefix.EntryKey(nil, e.SeedSeq()), h.Prefix.EntryKey(nil, last))
+	if e.Seed.InSummary() && last > rows.CheckpointEvery && m.tx.Level >= fsm.Level3 {
 		key := h.Prefix.SummaryKey(nil)
 		m.tx.Erase(key, key)
 	}
+	return nil
 }

@@ -215,7 +215,8 @@ func checkSeeds(t *testing.T, model *fsmtest.Model) (seeds int) {
 // FuzzPackedRow: what a row of an entry is taken for is a well-formed entry.
 func FuzzPackedRow(f *testing.F) {
 	v := rows.View{Type: chat.Edit, TimeMS: now, Target: 3, Sender: []byte("ann"), ClientID: fsmtest.IDv4(1), Capitals: 5, Title: []byte("{}")}
-	f.Add(rows.AppendRow(nil, rows.FormPlain, 17, &v, &rows.Seed{1}))
+	f.Add(rows.AppendRow(nil, rows.FormPlain, 17, &v, &rows.Seed{Secret: chat.Salt{1}}))
+	f.Add(rows.AppendRow(nil, rows.FormPlain, 17, &v, &rows.Seed{Secret: chat.Salt{1}, Origin: 17}))
 	p := rows.PrefixOf(group, "g")
 	key := p.EntryKey(nil, 17)
 	f.Fuzz(func(t *testing.T, content []byte) {

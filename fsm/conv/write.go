@@ -20,7 +20,11 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 		m.fillRoots() // who is removed by it gets no root that reaches further
 	}
 	seq := h.Seq + 1
-	v.TimeMS, v.MsgNo, v.Salt = m.stamp(h), h.MsgNo, m.salt(h, seq, v.Type)
+	salt, err := m.salt(h, v.Type)
+	if err != nil {
+		return fsm.Result{}, err
+	}
+	v.TimeMS, v.MsgNo, v.Salt = m.stamp(h), h.MsgNo, salt
 	if v.Type == chat.Message {
 		v.MsgNo++
 	}
@@ -59,7 +63,6 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 	}
 	if form == rows.FormCheckpoint {
 		h.Seed = rows.Seed{} // the run is complete
-		var err error
 		if val, err = m.appendCheckpoint(val, h, seq, v.TimeMS); err != nil {
 			return fsm.Result{}, err
 		}
@@ -206,7 +209,7 @@ func (m *Machine) ackAgain(h *hot, seq, size chat.Seq, same sameEntry) (fsm.Resu
 		return fsm.Refuse(chat.Conflict, "this client ID was already used for a different request: use a new client ID"), nil
 	}
 	if e.Erased() {
-		m.eraseCommand(h)
+		m.tx.EraseCommand()
 	}
 	res := fsm.Result{Ack: chat.Ack{Seq: seq, MsgNo: e.MsgNo, TimeMS: e.TimeMS, Dup: true, RootSize: size}}
 	if m.tx.Want {

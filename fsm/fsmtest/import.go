@@ -24,6 +24,8 @@ func (m *Model) importBatch(ms int64, salt chat.Salt, c conv.Import) fsm.Result 
 	case in == nil, !in.importing && !c.Extend, in.source != c.Source, c.After != in.imported:
 		return fsm.Result{}
 	}
+	in.inBatch = true
+	defer func() { in.inBatch = false }()
 	head := chat.Seq(len(in.Entries))
 	if !in.importing {
 		defer in.catchUp(in.Entries[head-1].MsgNo)

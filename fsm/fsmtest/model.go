@@ -49,9 +49,8 @@ type Conversation struct {
 	importing bool
 	imported  chat.Seq // the last imported entry
 
-	Seeds []chat.Salt // all that runs of entries have had
-	seed  chat.Salt   // of the newest run
-	level fsm.Level   // of the present command
+	salting
+	level fsm.Level // of the present command
 
 	webhooks map[string]*webhook
 	synced   synced
@@ -296,7 +295,7 @@ func (c *Conversation) ack(seq chat.Seq, dup bool) fsm.Result {
 }
 
 func (c *Conversation) add(ms int64, salt chat.Salt, e chat.Entry) fsm.Result {
-	e.Seq, e.TimeMS, e.Salt = chat.Seq(len(c.Entries)+1), ms, c.salt(e.Type, salt)
+	e.Seq, e.TimeMS, e.Salt = chat.Seq(len(c.Entries)+1), ms, c.salt(ms, e.Type, salt)
 	if n := len(c.Entries); n > 0 {
 		e.TimeMS, e.MsgNo = c.stamp(ms), c.Entries[n-1].MsgNo
 	}

@@ -9,15 +9,33 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// runEntries is the number of entries whose salts are derived from one seed.
-const runEntries = 16
+// A seed serves at most one run of entries. From feature level 6, it also ends with a pause.
+const (
+	runEntries  = 16
+	seedPauseMS = 15 * 60 * 1000
+)
 
-// salt returns the salt of the next entry, given the salt that was stamped on its command.
-func (c *Conversation) salt(typ chat.EntryType, stamped chat.Salt) chat.Salt {
-	place := len(c.Entries) % runEntries
-	if place == 0 {
-		c.seed = chat.Salt{}
-		if len(c.Entries) > 0 && c.level >= fsm.Level3 && slices.Contains([]chat.EntryType{chat.Message, chat.Edit, chat.Redact, chat.React}, typ) {
+// salting is the state from which a conversation's salts are derived.
+type salting struct {
+	Seeds     []chat.Salt // all that the conversation has had
+	seed      chat.Salt   // of the latest entry
+	seedSeq   chat.Seq    // the first entry that used it
+	seedLevel fsm.Level   // the feature level of that entry
+	inBatch   bool        // the present command is an import
+}
+
+// salt returns the salt of the next entry, given the time and the salt that were stamped on its command.
+func (c *Conversation) salt(ms int64, typ chat.EntryType, stamped chat.Salt) chat.Salt {
+	n := len(c.Entries)
+	place := n % runEntries
+	renews := place == 0
+	if c.level >= fsm.Level6 && !renews {
+		pause := ms - c.Entries[n-1].TimeMS
+		renews = c.seed == chat.Salt{} || c.seedLevel < fsm.Level6 || !c.inBatch && max(pause, -pause) > seedPauseMS
+	}
+	if renews {
+		c.seed, c.seedSeq, c.seedLevel = chat.Salt{}, chat.Seq(n+1), c.level
+		if n >= runEntries && c.level >= fsm.Level3 && slices.Contains([]chat.EntryType{chat.Message, chat.Edit, chat.Redact, chat.React}, typ) {
 			c.seed = stamped
 			c.Seeds = append(c.Seeds, stamped)
 		}
@@ -31,7 +49,7 @@ func (c *Conversation) salt(typ chat.EntryType, stamped chat.Salt) chat.Salt {
 
 // dropSeed discards the seed from which new salts are being derived, if the erased entry's salt was derived from that seed too.
 func (c *Conversation) dropSeed(erased chat.Seq) {
-	if int(erased-1)/runEntries == (len(c.Entries)-1)/runEntries {
+	if erased >= c.seedSeq {
 		c.seed = chat.Salt{}
 	}
 }

@@ -106,7 +106,7 @@ func (in *reading) keyEntries(q *KeysQuery, k *Keys) (entries []byte, err error)
 		}
 		rows.Fill(&e, &stored.View)
 		if stored.Packed {
-			if e.Salt, err = in.unpacker.Salt(in.r, &in.prefix, e.Seq); err != nil {
+			if e.Salt, err = in.unpacker.Salt(in.r, &in.prefix, e.Seq, stored.SeedSeq()); err != nil {
 				break
 			}
 		}

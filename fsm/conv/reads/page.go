@@ -99,7 +99,7 @@ type run struct {
 type item struct {
 	seq        chat.Seq
 	start, end int
-	saltAt     int // from start on, where the salt has yet to be computed; else 0
+	salt       rows.MissingSalt
 }
 
 // room makes room for a page of usual entries at once.
@@ -114,7 +114,7 @@ func (n *run) room(limit, bytes int) {
 
 // take adds the entry of a row, unless it is over the budget and not the first.
 func (in *reading) take(n *run, k, val []byte, limit, bytes int) (more bool, err error) {
-	seq, entry, saltAt, err := in.unpacker.Entry(k, val)
+	seq, entry, salt, err := in.unpacker.Entry(k, val)
 	if err != nil {
 		return false, err
 	}
@@ -128,7 +128,7 @@ func (in *reading) take(n *run, k, val []byte, limit, bytes int) (more bool, err
 	in.look(seq)
 	start := len(n.raw)
 	n.raw = append(n.raw, entry...)
-	n.items = append(n.items, item{seq, start, len(n.raw), saltAt})
+	n.items = append(n.items, item{seq, start, len(n.raw), salt})
 	n.size += len(entry)
 	return len(n.items) < limit && n.size < bytes, nil
 }
@@ -136,14 +136,14 @@ func (in *reading) take(n *run, k, val []byte, limit, bytes int) (more bool, err
 // addSalts completes the entries of packed rows.
 func (in *reading) addSalts(n *run) error {
 	for _, it := range n.items {
-		if it.saltAt == 0 {
+		if it.salt.At == 0 {
 			continue
 		}
-		salt, err := in.unpacker.Salt(in.r, &in.prefix, it.seq)
+		salt, err := in.unpacker.Salt(in.r, &in.prefix, it.seq, it.salt.SeedSeq)
 		if err != nil {
 			return err
 		}
-		copy(n.raw[it.start+it.saltAt:], salt[:])
+		copy(n.raw[it.start+it.salt.At:], salt[:])
 	}
 	return nil
 }

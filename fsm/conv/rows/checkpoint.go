@@ -12,7 +12,7 @@ import (
 )
 
 // The values of the form byte, which identifies the format of an entry row. The row's layout is form u8 ‖ entry ‖ [checkpoint]
-// ‖ checksum. An entry in compact (packed) form also has the bit [formPacked] set in its form.
+// ‖ checksum. The bits above [formMask] describe the entry's salt.
 const (
 	FormPlain      byte = 0
 	FormSpanless   byte = 1 // a checkpoint in the old format, from before ID blocks
@@ -74,7 +74,7 @@ type Stored struct {
 	Size int    // size of the row in bytes
 
 	Packed bool // if set, Salt is zero until [Seed.Follow] or an [Unpacker] has computed it
-	Seed   Seed // set only in the first of the consecutive packed entries that share the seed
+	Seed   Seed // has the secret only in the first of the packed entries that share it
 }
 
 func (e *Stored) decode(key, val []byte) error {
@@ -82,14 +82,15 @@ func (e *Stored) decode(key, val []byte) error {
 	if err != nil {
 		return err
 	}
-	*e = Stored{Seq: seq, Form: form &^ formPacked, Size: len(val), Packed: form&formPacked != 0}
+	origin, ok := originOf(form, seq)
+	*e = Stored{Seq: seq, Form: form & formMask, Size: len(val), Packed: form&formPacked != 0, Seed: Seed{Origin: origin}}
 	if e.Packed {
 		e.parsePacked(&c)
 	} else {
 		e.View = ParseEntry(&c)
 	}
 	e.Rest = c.Rest
-	if c.Bad || e.Form == FormPlain && len(c.Rest) != 0 {
+	if !ok || c.Bad || e.Form == FormPlain && len(c.Rest) != 0 {
 		return malformed(key)
 	}
 	return nil
@@ -119,8 +120,8 @@ func OpenEntry(key, val []byte) (seq chat.Seq, form byte, c flat.Cursor[[]byte],
 	if err != nil {
 		return seq, 0, c, err
 	}
-	if !ok || len(body) == 0 || body[0]&^formPacked > FormCheckpoint ||
-		(body[0]&^formPacked != FormPlain) != (seq%CheckpointEvery == 0) {
+	if !ok || len(body) == 0 || body[0]&formMask > FormCheckpoint ||
+		(body[0]&formMask != FormPlain) != (seq%CheckpointEvery == 0) {
 		return seq, 0, c, malformed(key)
 	}
 	return seq, body[0], flat.Cursor[[]byte]{Rest: body[1:]}, nil

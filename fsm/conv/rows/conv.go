@@ -42,6 +42,10 @@ type Conv struct {
 	// These fields require feature level 5.
 	Indexing Indexing
 	Archived bool // see [Conv.Frozen]
+
+	// Abridged is true if this copy comes from a [Summary], and lacks the conversation's topic, avatar and custom data. It is not part of
+	// the main row.
+	Abridged bool
 }
 
 func (v *Conv) walk(c *flat.Codec) {
@@ -59,7 +63,7 @@ func (v *Conv) walk(c *flat.Codec) {
 	hasOptions := v.Large() || v.Archived || !v.Permissions.IsZero() || v.Listed || len(v.Sharing) > 0 || v.Data != ""
 	hasKeys := hasOptions || v.Keys.Seen != 0
 	trims := hasKeys || v.RetentionMS != 0 || v.Trimmed.Seq != 0
-	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || v.Importing || len(v.Pins) > 0 || trims) { // level 2
+	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || v.Importing || len(v.Pins) > 0 || trims || v.Picture != "") { // level 2
 		flat.Str(c, &v.Topic, utf8.UTFMax*chat.TopicRunesMax)
 		flat.Str(c, &v.Avatar, utf8.UTFMax*chat.AvatarRunesMax)
 		c.Flags(&v.Open, &v.Deleted, &v.Moderated, &v.Importing)

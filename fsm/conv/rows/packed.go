@@ -1,6 +1,7 @@
 package rows
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 
@@ -9,9 +10,10 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// A run consists of the entries after one checkpoint, up to and including the next checkpoint. At feature level 3 or later, a run
-// may be packed (stored in compact form): its first row stores a [Seed], and no row stores a salt. A run is packed either completely or not at
-// all, and a packed run never contains an erased entry (ADR 0078). A packed entry has this layout:
+// A run consists of the entries after one checkpoint, up to and including the next checkpoint. From feature level 3, consecutive entries
+// of a run may be packed (stored in compact form): the first of their rows stores a [Seed], and none stores a salt. The entries that share a
+// seed are either all packed or all unpacked, and an erased entry is never packed (ADR 0078). Below feature level 6, only the first entry of
+// a run can store a seed. A packed entry has this layout:
 //
 //	type u8 ‖ flags u8 ‖ (seq − msg_no) uvarint ‖ sender str8 ‖ device str8 ‖ content_type str8 ‖ time_ms u48 ‖
 //	(time_ms − first 6 bytes of client_id) varint ‖ rest of client_id 10 ‖ [target uvarint] ‖ [capitals uvarint] ‖
@@ -21,11 +23,18 @@ import (
 // them well.
 //
 // From feature level 5, an erased entry may have the same layout, with an empty content type, the hash of its body in place of the text,
-// and no seed. It needs no salt, so it does not count as packed, and its run is not packed.
+// and no seed. It needs no salt, so it does not count as packed.
 
-// formPacked is the bit in a row's form byte that marks an entry as packed, which means stored in compact form without its
-// salt.
-const formPacked byte = 4
+// The bits of a row's form byte, in addition to the form itself.
+const (
+	formMask   byte = 3
+	formPacked byte = 4 // the entry is stored in compact form
+
+	// formOrigin marks every entry that was written at feature level 6 or later. The upper four bits then encode [Seed.Origin] as its
+	// position in the run, counted from 1. Zero stands for the entry itself.
+	formOrigin  byte = 8
+	originShift      = 4
+)
 
 // timeBytes is the length of the timestamp at the start of a UUIDv7. Entry timestamps fit into the same length.
 const timeBytes = 6
@@ -34,18 +43,30 @@ const timeBytes = 6
 // after one checkpoint, up to and including the next checkpoint.
 func RunStart(seq chat.Seq) chat.Seq { return seq - chat.Seq(PlaceInBlock(seq)) }
 
-// Seed is the secret from which the hash salts of a block of consecutive entries are derived, so that the entries can be stored
-// in compact form, without their salts. The seed is zero for a block that is not stored in compact form. The seed is never sent
-// to readers, and must be purged from disk as soon as any message in the block is erased.
-type Seed chat.Salt
+// Seed is the source of the salts of consecutive entries, which can therefore be stored without their salts.
+type Seed struct {
+	// Secret is zero if the entries store their own salts. It is never sent to readers, and must be purged from disk as soon as any of the
+	// entries is erased.
+	Secret chat.Salt
 
-// IsZero reports whether there is no seed.
-func (s *Seed) IsZero() bool { return *s == Seed{} }
+	// Origin is the entry whose row stores the secret, or stored it until the entries were unpacked. An entry that never had a derived
+	// salt is its own origin. Origin is zero for entries that were written below feature level 6.
+	Origin chat.Seq
+}
+
+// IsZero reports whether there is no secret.
+func (s *Seed) IsZero() bool { return s.Secret == chat.Salt{} }
+
+// First returns the first of the entries that share the seed. seq is any of them.
+func (s *Seed) First(seq chat.Seq) chat.Seq { return cmp.Or(s.Origin, RunStart(seq)) }
+
+// InSummary reports whether the conversation's [Summary] may have a copy of the secret, or may have had one.
+func (s *Seed) InSummary() bool { return s.Origin == 0 }
 
 // Salt derives the salt of an entry. Knowing one salt reveals nothing about the others.
 func (s *Seed) Salt(seq chat.Seq) chat.Salt {
-	var in [len(s) + 1]byte
-	in[copy(in[:], s[:])] = byte(PlaceInBlock(seq))
+	var in [len(s.Secret) + 1]byte
+	in[copy(in[:], s.Secret[:])] = byte(PlaceInBlock(seq))
 	sum := sha256.Sum256(in[:])
 	return chat.Salt(sum[:len(chat.Salt{})])
 }
@@ -53,10 +74,10 @@ func (s *Seed) Salt(seq chat.Seq) chat.Salt {
 // Follow computes and sets the salt of an entry that is stored in compact (packed) form. Call it in order for the consecutive
 // entries that share a seed, because it takes the seed from the first of those entries.
 func (s *Seed) Follow(e *Stored) error {
-	if e.Seq == RunStart(e.Seq) {
+	if e.Seq == e.SeedSeq() {
 		*s = e.Seed
 	}
-	if e.Packed == s.IsZero() {
+	if e.Packed == s.IsZero() || e.Seed.Origin != s.Origin {
 		return errRun()
 	}
 	if e.Packed {
@@ -65,31 +86,84 @@ func (s *Seed) Follow(e *Stored) error {
 	return nil
 }
 
+// SeedSeq returns the entry whose row stores, or may have stored, the seed of e's salt.
+func (e *Stored) SeedSeq() chat.Seq { return e.Seed.First(e.Seq) }
+
+// ReadSeed returns the seed of the entry seq.
+func ReadSeed(r fsm.Reader, p *Prefix, seq chat.Seq) (Seed, error) {
+	e, err := ReadEntry(r, p, seq)
+	if err != nil || !e.Packed || e.SeedSeq() == seq {
+		return e.Seed, err
+	}
+	return readSecret(r, p, e.SeedSeq())
+}
+
+// readSecret reads the seed that the row of the entry seq must store.
+func readSecret(r fsm.Reader, p *Prefix, seq chat.Seq) (Seed, error) {
+	e, err := ReadEntry(r, p, seq)
+	if err == nil && e.Seed.IsZero() {
+		err = errRun()
+	}
+	return e.Seed, err
+}
+
 func errRun() error {
 	return Corrupt(opRow, "a block of consecutive stored entries mixes compressed and uncompressed entries")
 }
 
-// AppendRow appends an entry's row without its checkpoint and checksum. Unless seed is zero, the entry is written in compact
+// formByte returns the first byte of the row of the entry seq, without [formPacked].
+func (s *Seed) formByte(form byte, seq chat.Seq) byte {
+	switch {
+	case s.Origin == 0:
+		return form
+	case s.Origin == seq && s.IsZero():
+		return form | formOrigin
+	}
+	return form | formOrigin | byte(s.Origin%CheckpointEvery)<<originShift
+}
+
+// originOf returns the [Seed.Origin] in the form byte of the entry seq. ok is false if the byte is invalid.
+func originOf(form byte, seq chat.Seq) (origin chat.Seq, ok bool) {
+	position := chat.Seq(form >> originShift)
+	switch {
+	case form&formOrigin == 0:
+		return 0, position == 0
+	case position == 0:
+		return seq, true
+	}
+	origin = RunStart(seq) + position - 1
+	return origin, origin <= seq
+}
+
+// AppendRow appends an entry's row without its checkpoint and checksum. If the seed has a secret, the entry is written in compact
 // (packed) form, without its salt.
 func AppendRow(dst []byte, form byte, seq chat.Seq, v *View, seed *Seed) []byte {
+	form = seed.formByte(form, seq)
 	if seed.IsZero() {
 		return AppendStored(append(dst, form), v)
 	}
 	flags := v.flags()
 	dst = v.appendText(appendPackedHead(dst, form, flags, seq, v), flags)
-	if seq == RunStart(seq) {
-		dst = append(dst, seed[:]...)
+	if seq == seed.First(seq) {
+		dst = append(dst, seed.Secret[:]...)
 	}
 	return dst
 }
 
-// AppendErased appends the row of an erased entry without its checkpoint and checksum.
-func AppendErased(dst []byte, form byte, seq chat.Seq, v View, level fsm.Level) []byte {
-	if _, timed := v.ClientID.TimeMS(); !timed || level < fsm.Level5 { // the packed layout is smaller only for a UUIDv7
-		return AppendStored(append(dst, form), &v)
+// AppendUnpacked appends the row of a stored entry with its own salt, and without the checksum.
+func AppendUnpacked(dst []byte, e *Stored) []byte {
+	return append(AppendRow(dst, e.Form, e.Seq, &e.View, &Seed{Origin: e.Seed.Origin}), e.Rest...)
+}
+
+// AppendErased appends the row of an erased entry without its checksum.
+func AppendErased(dst []byte, e *Stored, level fsm.Level) []byte {
+	if _, timed := e.ClientID.TimeMS(); !timed || level < fsm.Level5 { // the packed layout is smaller only for a UUIDv7
+		return AppendUnpacked(dst, e)
 	}
+	v := e.View
 	v.ContentType = nil
-	return append(appendPackedHead(dst, form, v.flags(), seq, &v), v.BodyHash...)
+	dst = appendPackedHead(dst, e.Seed.formByte(e.Form, e.Seq), v.flags(), e.Seq, &v)
+	return append(append(dst, v.BodyHash...), e.Rest...)
 }
 
 // appendPackedHead appends the form and the fields before the text.
@@ -107,8 +181,7 @@ func appendPackedHead(dst []byte, form, flags byte, seq chat.Seq, v *View) []byt
 	return dst
 }
 
-// parsePacked decodes an entry in compact (packed) form from the front of c. e.Seq must already be set to the entry's sequence
-// number.
+// parsePacked decodes an entry in compact (packed) form from the front of c. e.Seq and e.Seed.Origin must already be set.
 func (e *Stored) parsePacked(c *flat.Cursor[[]byte]) {
 	v := &e.View
 	flags := v.parseType(c)
@@ -131,9 +204,9 @@ func (e *Stored) parsePacked(c *flat.Cursor[[]byte]) {
 		return
 	}
 	v.parseText(c, flags)
-	first := e.Seq == RunStart(e.Seq)
+	first := e.Seq == e.SeedSeq()
 	if first {
-		copy(e.Seed[:], c.Take(len(e.Seed)))
+		copy(e.Seed.Secret[:], c.Take(len(e.Seed.Secret)))
 	}
 	c.Bad = c.Bad || first && e.Seed.IsZero()
 }
@@ -157,49 +230,49 @@ type Unpacker struct {
 	seeds map[chat.Seq]Seed // keyed by the sequence number of the entry that stores the seed
 }
 
-// Entry returns the stored form of the entry in a row. The result is valid until the next call or read. If saltAt is not 0, the
-// result has zeros in place of the salt at that offset, and the caller must fill in the salt with [Unpacker.Salt].
-func (u *Unpacker) Entry(key, val []byte) (seq chat.Seq, entry []byte, saltAt int, err error) {
+// MissingSalt describes a salt that has yet to be derived with [Unpacker.Salt].
+type MissingSalt struct {
+	At      int // the salt's offset in the stored form, or 0 if the salt is not missing
+	SeedSeq chat.Seq
+}
+
+// Entry returns the stored form of the entry in a row. The result is valid until the next call or read. It has zeros in place of a
+// missing salt.
+func (u *Unpacker) Entry(key, val []byte) (seq chat.Seq, entry []byte, salt MissingSalt, err error) {
 	var e Stored
 	if err := e.decode(key, val); err != nil {
-		return 0, nil, 0, err
+		return 0, nil, salt, err
 	}
 	if val[0]&formPacked == 0 {
-		return e.Seq, val[1 : len(val)-fsm.SumBytes-len(e.Rest)], 0, nil
+		return e.Seq, val[1 : len(val)-fsm.SumBytes-len(e.Rest)], salt, nil
 	}
-	u.keep(&e)
+	if !e.Seed.IsZero() {
+		u.keep(e.Seq, e.Seed)
+	}
 	flags := e.flags()
 	u.entry = e.appendHead(u.entry[:0], flags)
 	if e.Packed {
-		saltAt = len(u.entry)
+		salt = MissingSalt{At: len(u.entry), SeedSeq: e.SeedSeq()}
 	}
 	u.entry = e.appendBody(u.entry, flags)
-	return e.Seq, u.entry, saltAt, nil
+	return e.Seq, u.entry, salt, nil
 }
 
-func (u *Unpacker) keep(e *Stored) {
-	if e.Seed.IsZero() {
-		return
-	}
+func (u *Unpacker) keep(seq chat.Seq, seed Seed) {
 	if u.seeds == nil {
 		u.seeds = make(map[chat.Seq]Seed)
 	}
-	u.seeds[e.Seq] = e.Seed
+	u.seeds[seq] = seed
 }
 
-// Salt returns the salt of an entry that is stored in compact (packed) form. Such a salt is derived from a [Seed]. Unless the
-// Unpacker already has that seed, Salt reads the row that stores the seed.
-func (u *Unpacker) Salt(r fsm.Reader, p *Prefix, seq chat.Seq) (chat.Salt, error) {
-	seed, ok := u.seeds[RunStart(seq)]
+// Salt returns the salt of the packed entry seq. Unless the Unpacker already has the entry's seed, Salt reads it from the entry seedSeq.
+func (u *Unpacker) Salt(r fsm.Reader, p *Prefix, seq, seedSeq chat.Seq) (salt chat.Salt, err error) {
+	seed, ok := u.seeds[seedSeq]
 	if !ok {
-		first, err := ReadEntry(r, p, RunStart(seq))
-		if err != nil {
-			return chat.Salt{}, err
+		if seed, err = readSecret(r, p, seedSeq); err != nil {
+			return salt, err
 		}
-		if seed = first.Seed; seed.IsZero() {
-			return chat.Salt{}, errRun()
-		}
-		u.keep(&first)
+		u.keep(seedSeq, seed)
 	}
 	return seed.Salt(seq), nil
 }

@@ -11,14 +11,14 @@ import (
 
 // Summary is a row with a copy of the state that is needed to append an entry, apart from the state in the conversation's
 // [Head]. The original rows are scattered among the messages, across several blocks and tables of the storage engine, whereas
-// hundreds of summaries fit into one block. Summaries exist at feature level 3 or later. They contain no text, so the salt
-// [Seed] is the only field that must be purged when a message is deleted.
+// hundreds of summaries fit into one block. Summaries exist at feature level 3 or later. They contain no text, and no
+// [Seed] of feature level 6 or later, because old versions of a summary exist in every level of the store and are expensive to purge.
 type Summary struct {
 	Seq   chat.Seq // the entry that Peaks, Seed and IDState refer to, which may not be the latest
 	Peaks []merkle.Hash
 	Seed  Seed
 	IDState
-	Conv Conv // always current, but without the title; zero if the main row must be read instead
+	Conv Conv // always current, but without text fields; zero if the main row must be read instead
 }
 
 func (s *Summary) walk(c *flat.Codec) {
@@ -26,22 +26,26 @@ func (s *Summary) walk(c *flat.Codec) {
 	flat.Hashes(c, &s.Peaks, merkle.LevelsMax)
 	s.IDState.walk(c, FormCheckpoint)
 	seeded := !s.Seed.IsZero()
-	c.Flags(&seeded)
+	c.Flags(&seeded, &s.Conv.Abridged)
 	if seeded {
-		c.Fixed(s.Seed[:])
+		c.Fixed(s.Seed.Secret[:])
 	}
 	if c.More(s.Conv.ID != "") {
 		s.Conv.walk(c)
 	}
 }
 
-// Summarize returns a conversation's [Summary], the row that speeds up loading the conversation. The result shares memory with
-// the arguments.
-func Summarize(conv *Conv, t *Tail) Summary {
-	s := Summary{Seq: t.Seq, Peaks: t.Tree.Peaks(), Seed: t.Seed, IDState: t.IDState}
-	if conv.Topic == "" && conv.Avatar == "" && conv.Data == "" && !conv.Deleted {
+// Summarize returns a conversation's [Summary], which shares memory with the arguments. Unless abridge is true, which requires feature
+// level 6, the summary of a conversation with a topic, an avatar or custom data has no copy of the main row.
+func Summarize(conv *Conv, t *Tail, abridge bool) Summary {
+	s := Summary{Seq: t.Seq, Peaks: t.Tree.Peaks(), IDState: t.IDState}
+	if t.Seed.InSummary() {
+		s.Seed = t.Seed
+	}
+	hasText := conv.Abridged || conv.Topic != "" || conv.Avatar != "" || conv.Data != ""
+	if !conv.Deleted && (abridge || !hasText) {
 		s.Conv = *conv
-		s.Conv.Title = ""
+		s.Conv.Title, s.Conv.Topic, s.Conv.Avatar, s.Conv.Data, s.Conv.Abridged = "", "", "", "", hasText
 	}
 	return s
 }
@@ -63,7 +67,7 @@ func ReadSummary(r fsm.Reader, p *Prefix) (s Summary, err error) {
 	return s, err
 }
 
-// ReadConv is like the function [ReadConv], but avoids the read if the [Summary] and [Head] rows contain all the data.
+// ReadConv is like the function [ReadConv], but avoids the read if the summary has a copy of the main row. That copy may be abridged.
 func (s *Summary) ReadConv(r fsm.Reader, p *Prefix, conv []byte, head *Head) (row Conv, ok, taken bool, err error) {
 	if s.Conv.ID == "" || string(s.Conv.ID) != string(conv) {
 		return ReadConv(r, p, conv)

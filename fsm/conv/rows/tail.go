@@ -16,7 +16,7 @@ type Tail struct {
 	ConvID chat.ConvID
 	HeadInfo
 	Tree merkle.Range
-	Seed Seed // the seed from which the next entry's salt is derived, if any
+	Seed Seed // of the latest entry, unless that ends a run; a [Summary] provides it only if [Seed.InSummary]
 
 	IDState
 	SavedMax int64      // the latest timestamp among the client IDs that are not in Recent

@@ -28,7 +28,7 @@ func (v *verifier) followSummary(e *rows.Stored) error {
 	if e.Form == rows.FormPlain {
 		tail.Seed = v.seed
 	}
-	want := rows.Summarize(&v.row, &tail)
+	want := rows.Summarize(&v.row, &tail, v.summary.Conv.Abridged)
 	if !bytes.Equal(rows.Append(nil, &v.summary), rows.Append(nil, &want)) {
 		return v.broken("the summary row does not match the conversation's entries", "seq", e.Seq)
 	}
