@@ -133,11 +133,11 @@ func (h *longHistory) catchUp(ctx context.Context) error {
 	return err
 }
 
-func (h *longHistory) replicasCurrent(ctx context.Context) (bool, error) {
-	s, err := h.Target.Status(ctx)
+func (r *Run) replicasCurrent(ctx context.Context) (bool, error) {
+	s, err := r.Target.Status(ctx)
 	for _, g := range s.Groups {
-		for _, r := range g.Replicas {
-			if r.Lag > 0 {
+		for _, replica := range g.Replicas {
+			if replica.Lag > 0 {
 				return false, nil
 			}
 		}

@@ -17,7 +17,10 @@ func NewText(w io.Writer) *Text { return &Text{w: w} }
 // Add writes one result.
 func (t *Text) Add(r Result) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s, %s: %.0f/s over %.1f s", r.Workload, r.Label, r.Rate, r.Seconds)
+	fmt.Fprintf(&b, "%s, %s", r.Workload, r.Label)
+	if r.Seconds > 0 {
+		fmt.Fprintf(&b, ": %.0f/s over %.1f s", r.Rate, r.Seconds)
+	}
 	u := r.Resources
 	if u.NodeCPUSeconds > 0 {
 		fmt.Fprintf(&b, "; per operation %.1f us CPU of nodes, %.1f of load, %.0f B to disk", u.NodeCPUPerOpUS, u.LoadCPUPerOpUS, u.DiskBytesPerOp)

@@ -16,6 +16,9 @@ type Traffic struct {
 	Deliveries  float64
 	Heartbeats  float64
 	Online      float64 // connected users; not a rate
+
+	UncachedAppends float64 // commands and read position updates that have to load their conversation
+	UncachedRows    float64 // rows of conversation lists that are not cached
 }
 
 // Cost is the CPU time that a [Traffic] needs, in cores.
@@ -59,9 +62,10 @@ func (f Figures) scatterMicros(t Traffic) float64 {
 func (f Figures) Cost(t Traffic, entries float64) Cost {
 	writes := (entries*f.EntryMicros + t.Commands*f.AppendCPUMicros + t.Marks*f.MarkMicros) * t.Replicas / 3 // measured with three replicas
 	reads := (t.Lists+t.Pushes+t.servers()/pollSeconds)*f.scatterMicros(t) + t.Lists*f.ListMicros + t.ListUpdates*f.ListUpdateMicros
+	uncached := t.UncachedAppends*t.Replicas*f.UncachedAppendMicros + t.UncachedRows*f.UncachedRowMicros
 	idle := t.Nodes*f.IdleNodeMicros + t.Groups*t.Replicas*f.IdleReplicaMicros
 	return Cost{
-		Store:   (writes + reads + idle + t.Pushes*f.PushMicros + t.Online*f.PresenceStoreMicros) / 1e6,
+		Store:   (writes + reads + uncached + idle + t.Pushes*f.PushMicros + t.Online*f.PresenceStoreMicros) / 1e6,
 		Front:   (t.Deliveries*f.DeliveryCPUMicros + t.Heartbeats*f.HeartbeatMicros + t.Online*f.PresenceFrontMicros) / 1e6,
 		Entries: entries,
 	}

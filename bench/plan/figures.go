@@ -42,6 +42,21 @@ type Figures struct {
 	ListUpdateMicros  float64 `json:"list_update_cpu_us,omitempty"`   // one changed row for a client that watches its list
 	IdleNodeMicros    float64 `json:"idle_node_cpu_us,omitempty"`     // each second
 	IdleReplicaMicros float64 `json:"idle_replica_cpu_us,omitempty"`  // each second, for one replica of a Raft group
+
+	// Files of release 0.5.0 lack the following figures. The model then omits their costs, and assumes that text is not compressed.
+	TextDiskRatio  float64 `json:"text_disk_ratio,omitempty"`  // stored bytes per byte of text, after compression
+	IndexDiskRatio float64 `json:"index_disk_ratio,omitempty"` // bytes of the search index per byte of text
+
+	// chatbench scale measures the following figures. Each is for one replica, and the bytes are stored bytes without the search index.
+	UncachedAppendMicros float64 `json:"uncached_append_cpu_us,omitempty"`   // loading a conversation for a command
+	UncachedRowMicros    float64 `json:"uncached_row_cpu_us,omitempty"`      // loading one row of a conversation list
+	IndexMicros          float64 `json:"index_cpu_us,omitempty"`             // adding one message to a search index that is being rebuilt
+	RewriteRate          float64 `json:"rewrite_bytes_per_core_s,omitempty"` // compacting the last level
+	ScrubRate            float64 `json:"scrub_bytes_per_core_s,omitempty"`
+	BackupRate           float64 `json:"backup_bytes_per_core_s,omitempty"`         // on the node that sends the data
+	BackupProcessRate    float64 `json:"backup_process_bytes_per_core_s,omitempty"` // in chatnode backup
+	MoveRate             float64 `json:"move_bytes_per_core_s,omitempty"`           // source and target together
+	SnapshotRate         float64 `json:"snapshot_bytes_per_core_s,omitempty"`       // sender and receiver together
 }
 
 // Measured are the figures of the project's own machine.
@@ -62,28 +77,37 @@ func ParseFigures(b []byte) (Figures, error) {
 // figure is one number of [Figures], with its name in the file.
 type figure struct {
 	name     string
-	value    float64
+	value    *float64
 	optional bool
 }
 
-func (f Figures) all() (all []figure) {
-	for field, v := range reflect.ValueOf(f).Fields() {
+func (f *Figures) all() (all []figure) {
+	for field, v := range reflect.ValueOf(f).Elem().Fields() {
 		if v.CanFloat() {
 			name, _, optional := strings.Cut(field.Tag.Get("json"), ",")
-			all = append(all, figure{name, v.Float(), optional})
+			all = append(all, figure{name, v.Addr().Interface().(*float64), optional})
 		}
 	}
 	return all
+}
+
+// ByName returns the address of each number, by its name in the file.
+func (f *Figures) ByName() map[string]*float64 {
+	named := map[string]*float64{}
+	for _, v := range f.all() {
+		named[v.name] = v.value
+	}
+	return named
 }
 
 func (f Figures) validate() error {
 	var errs []error
 	for _, v := range f.all() {
 		switch {
-		case !v.optional && !(v.value > 0):
-			errs = append(errs, fmt.Errorf("figures: %s: %v must be positive", v.name, v.value))
-		case !(v.value >= 0):
-			errs = append(errs, fmt.Errorf("figures: %s: %v must not be negative", v.name, v.value))
+		case !v.optional && !(*v.value > 0):
+			errs = append(errs, fmt.Errorf("figures: %s: %v must be positive", v.name, *v.value))
+		case !(*v.value >= 0):
+			errs = append(errs, fmt.Errorf("figures: %s: %v must not be negative", v.name, *v.value))
 		}
 	}
 	return errors.Join(errs...)

@@ -19,7 +19,7 @@ func Print(w io.Writer, rows []Row, f Figures) error {
 	fmt.Fprintf(&b, "\nFormulas\n  %s\n\nFigures (%s; %s)\n", strings.Join(Formulas(), "\n  "), f.Machine, f.Command)
 	for line := range slices.Chunk(f.all(), 4) {
 		for _, v := range line {
-			fmt.Fprintf(&b, "  %s %g", v.name, v.value)
+			fmt.Fprintf(&b, "  %s %g", v.name, *v.value)
 		}
 		b.WriteString("\n")
 	}

@@ -46,11 +46,20 @@ func (t *Target) AddGroups(ctx context.Context, count int) error {
 
 // MoveSlot moves a conversation's slot to another Raft group, and returns when the move has finished.
 func (t *Target) MoveSlot(ctx context.Context, conv chat.ConvID, to int) error {
+	return t.move(ctx, map[string]any{"conv": conv, "to": to}, to)
+}
+
+// MoveSlots is like [Target.MoveSlot], for adjacent slots.
+func (t *Target) MoveSlots(ctx context.Context, first, count, to int) error {
+	return t.move(ctx, map[string]any{"slot": first, "count": count, "to": to}, to)
+}
+
+func (t *Target) move(ctx context.Context, request map[string]any, to int) error {
 	before, err := t.Status(ctx)
 	if err != nil {
 		return err
 	}
-	begun, err := t.Groups(ctx, "move", map[string]any{"conv": conv, "to": to})
+	begun, err := t.Groups(ctx, "move", request)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,6 +22,7 @@ type Config struct {
 	Groups   int // 0 for the default
 	Replicas int // 0 for the default
 	Dir      string
+	Dataset  string   // a directory from chatbench dataset, of which the first node gets a copy
 	Keep     bool     // leave the directory
 	Args     []string // more flags for every node
 	Debug    bool     // open the port for profiles
@@ -101,6 +103,11 @@ func (t *Target) prepare() (err error) {
 			return err
 		}
 	}
+	if t.spawned.Dataset != "" {
+		if t.datasetFlags, err = t.copyDataset(); err != nil {
+			return err
+		}
+	}
 	t.secret = t.keys.Secret
 	t.operate()
 	for place := range t.spawned.Nodes {
@@ -153,7 +160,7 @@ func (t *Target) newNode(place int, verb ...string) (*Node, error) {
 		p.Args = append(p.Args, "--push-allow", "127.0.0.1/32")
 		p.Env = append(os.Environ(), "SSL_CERT_FILE="+t.pushCertificateFile())
 	}
-	p.Args = append(p.Args, t.spawned.Args...)
+	p.Args = slices.Concat(p.Args, t.datasetFlags, t.spawned.Args)
 	return n, nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/chatnode/chatnode/bench/dataset"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
@@ -21,9 +22,10 @@ import (
 type Target struct {
 	launch.Operator
 	Nodes     []*Node
-	Frontends []*Node     // of a spawned cluster
-	Dir       string      // of a spawned cluster
-	PushTLS   *tls.Config // for a push receiver on loopback that the nodes trust; nil without [Config.Push]
+	Frontends []*Node      // of a spawned cluster
+	Dir       string       // of a spawned cluster
+	PushTLS   *tls.Config  // for a push receiver on loopback that the nodes trust; nil without [Config.Push]
+	Dataset   *dataset.Set // nil without [Config.Dataset]
 	secret    []byte
 	token     string // instead of the secret: one user for everything
 
@@ -35,6 +37,8 @@ type Target struct {
 	network *network // nil on loopback
 	named   int      // nodes that were given an id
 	leaving *Node    // not among Nodes any more, and still running
+
+	datasetFlags []string
 }
 
 // Attach is a cluster that runs already. Give the secret that signs its

@@ -56,6 +56,7 @@ func commonFlags(cmd *cobra.Command) *common {
 	fs.IntVar(&c.spawn.Nodes, "spawn", 0, "start a temporary cluster with this many nodes")
 	fs.StringVar(&c.spawn.Binary, "binary", "", "with --spawn: path of the chatnode binary (default: next to chatbench, or in PATH)")
 	fs.StringVar(&c.spawn.Dir, "dir", "", "with --spawn: data directory, which must be unused and is kept after the run (default: a temporary directory)")
+	fs.StringVar(&c.spawn.Dataset, "dataset", "", "with --spawn: start on a copy of this directory from chatbench dataset, with a small cache and no search index")
 	fs.BoolVar(&c.spawn.Keep, "keep", false, "with --spawn: keep the temporary data directory after the run")
 	fs.IntVar(&c.spawn.Groups, "groups", 0, "with --spawn: number of Raft groups for conversations (default: the server's default)")
 	fs.IntVar(&c.spawn.Replicas, "replicas", 0, "with --spawn: number of replicas per Raft group (default: the server's default)")

@@ -59,19 +59,42 @@ on it and pass the result to --figures.`,
 	return cmd
 }
 
-func (a *app) plan(users []float64, l plan.Load, file string, asJSON bool) error {
-	fig, err := plan.Measured()
-	if file != "" {
-		var b []byte
-		if b, err = textfile.ReadFile(file); err == nil {
-			b, err = textfile.Plain(b)
-		}
-		if err == nil {
-			fig, err = plan.ParseFigures(b)
-		}
+// readFigures returns the figures in a file, or the built-in ones if its name is empty.
+func readFigures(file string) (fig plan.Figures, err error) {
+	if file == "" {
+		return plan.Measured()
+	}
+	b, err := textfile.ReadFile(file)
+	if err == nil {
+		b, err = textfile.Plain(b)
+	}
+	if err == nil {
+		fig, err = plan.ParseFigures(b)
 	}
 	if err != nil {
-		return fmt.Errorf("--figures: %w", err)
+		return fig, fmt.Errorf("--figures: %w", err)
+	}
+	return fig, nil
+}
+
+// writeFigures writes figures to the file that a flag names, or to standard output if the name is empty.
+func (a *app) writeFigures(fig plan.Figures, flag, file string) error {
+	text, err := json.MarshalIndent(fig, "", "  ")
+	if err != nil {
+		return err
+	}
+	if file == "" {
+		fmt.Fprintf(a.stdout, "%s\n", text)
+	} else if err := os.WriteFile(file, append(text, '\n'), 0o644); err != nil {
+		return fmt.Errorf("--%s: %w", flag, err)
+	}
+	return nil
+}
+
+func (a *app) plan(users []float64, l plan.Load, file string, asJSON bool) error {
+	fig, err := readFigures(file)
+	if err != nil {
+		return err
 	}
 	var rows []plan.Row
 	for _, u := range users {
@@ -119,14 +142,8 @@ Run it on an idle machine. It takes about four minutes.`,
 		if err != nil {
 			return err
 		}
-		text, err := json.MarshalIndent(fig, "", "  ")
-		if err != nil {
+		if err := a.writeFigures(fig, "out", out); err != nil {
 			return err
-		}
-		if out == "" {
-			fmt.Fprintf(a.stdout, "%s\n", text)
-		} else if err := os.WriteFile(out, append(text, '\n'), 0o644); err != nil {
-			return fmt.Errorf("--out: %w", err)
 		}
 		return c.Check(cmd.Context(), fig, a.stderr)
 	}

@@ -87,7 +87,7 @@ Add --text for readable output, or use chatbench report to plot the results.`,
 		a.throughputCommand(), a.latencyCommand(), a.fanoutCommand(), a.connectionsCommand(), a.failoverCommand(),
 		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.maintenanceCommand(),
 		a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
-		a.changesCommand(), a.importCommand(), a.mixedCommand(), a.audienceCommand(), a.datasetCommand(),
+		a.changesCommand(), a.importCommand(), a.mixedCommand(), a.audienceCommand(), a.datasetCommand(), a.scaleCommand(),
 		a.filesCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.calibrateCommand(), a.compareCommand(),
 	)
 	for _, cmd := range root.Commands() {

@@ -165,14 +165,22 @@ func parseDisk(line string, major, minor uint64) (written int64, ok bool) {
 // CountWrites returns a function that reports how many bytes the processes have written since the call. It takes the larger of two
 // counters, because one omits writes through io_uring, and the other omits file systems in memory.
 func CountWrites(pids []int) (written func() int64) {
-	total := func(name string) (sum int64) {
+	passed, stored := countIO(pids, "wchar:"), countIO(pids, "write_bytes:")
+	return func() int64 { return max(passed(), stored()) }
+}
+
+// CountReads returns a function that reports how many bytes the processes have read since the call, from the page cache or a device.
+func CountReads(pids []int) (read func() int64) { return countIO(pids, "rchar:") }
+
+func countIO(pids []int, label string) (since func() int64) {
+	total := func() (sum int64) {
 		for _, pid := range pids {
-			sum += counter(fmt.Sprintf("/proc/%d/io", pid), name)
+			sum += counter(fmt.Sprintf("/proc/%d/io", pid), label)
 		}
 		return sum
 	}
-	passed, stored := total("wchar:"), total("write_bytes:")
-	return func() int64 { return max(total("wchar:")-passed, total("write_bytes:")-stored) }
+	before := total()
+	return func() int64 { return total() - before }
 }
 
 // LoopbackBytes returns how many bytes all processes have sent over the loopback interface.

@@ -1,0 +1,220 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/chatnode/chatnode/bench/dataset"
+	"github.com/chatnode/chatnode/bench/internal/valid"
+	"github.com/chatnode/chatnode/bench/plan"
+)
+
+// Scale measures a node whose data is much larger than its cache, on a copy of a data set.
+type Scale struct {
+	Steps       []string
+	Against     string        // another chatnode binary, which runs on its own copy
+	Requests    int           // per turn of the steps append and list, and deletions in the step purge
+	Users       int           // active users in the step mixed
+	Window      time.Duration // of the steps scrub, index and mixed
+	EraseWithin time.Duration // storage.erase_within in the steps that wait for a purge
+	Wait        time.Duration // the time limit of each step
+
+	Figures *plan.Figures // the source of the predictions; Run replaces the figures that it has measured
+}
+
+// DefaultScale returns the workload used for the published performance figures. Its Figures must be set.
+func DefaultScale() Scale {
+	return Scale{
+		Steps:    []string{"append", "list", "incremental", "purge"},
+		Requests: 1000, Users: 300, Window: 10 * time.Second, EraseWithin: 10 * time.Second, Wait: time.Hour,
+	}
+}
+
+// scaleStep is one measurement. The binaries take turns, so that the machine's state affects them equally.
+type scaleStep struct {
+	name  string
+	turns int
+	run   func(*scaled, context.Context) error
+}
+
+var scaleSteps = []scaleStep{
+	{"append", 5, (*scaled).appends},
+	{"list", 5, (*scaled).lists},
+	{"incremental", 1, (*scaled).incrementalLists},
+	{"purge", 1, (*scaled).purgeRecent},
+	{"rewrite", 1, (*scaled).purgeOld},
+	{"scrub", 1, (*scaled).scrub},
+	{"backup", 1, (*scaled).backup},
+	{"index", 1, (*scaled).index},
+	{"move", 1, (*scaled).move},
+	{"mixed", 1, (*scaled).mixed},
+	{"replace", 1, (*scaled).replace}, // last, because it adds a node
+}
+
+// Validate reports every fault at once.
+func (w Scale) Validate() error {
+	var errs valid.Errors
+	errs.Within("requests", w.Requests, 10, 10_000)
+	errs.Within("users", w.Users, mixedUsersMin, connectionsMax)
+	if min(w.Window, w.EraseWithin, w.Wait) < time.Second {
+		errs.Addf("window, erase-within and wait must each be at least 1s")
+	}
+	var known []string
+	for _, step := range scaleSteps {
+		known = append(known, step.name)
+	}
+	for _, step := range w.Steps {
+		if !slices.Contains(known, step) {
+			errs.Addf("steps: %q is not one of %s", step, strings.Join(known, ", "))
+		}
+	}
+	return errs.Err()
+}
+
+// Run reports one result per binary. The last is that of the main binary. It also has the planner's predictions, with the suffix
+// _predicted, and its values relative to the other binary's, with the suffix _ratio.
+func (w Scale) Run(ctx context.Context, r *Run) (err error) {
+	if r.Target.Dataset == nil || len(r.Target.Nodes) != 1 {
+		return errors.New("scale requires --dataset and --spawn 1; generate a data set with chatbench dataset")
+	}
+	main := w.on(ctx, r, "binary")
+	all := []*scaled{main}
+	if w.Against != "" {
+		twin, failed := r.twin(ctx, w.Against)
+		if failed != nil {
+			return failed
+		}
+		defer func() { err = errors.Join(err, twin.Target.Close()) }()
+		all = []*scaled{w.on(ctx, twin, "against"), main}
+	}
+	err = w.runStep(ctx, scaleStep{"upgrade", 1, (*scaled).upgrade}, all)
+	for _, step := range scaleSteps {
+		if err == nil && slices.Contains(w.Steps, step.name) {
+			r.say("%s", step.name)
+			err = w.runStep(ctx, step, all)
+		}
+	}
+	main.compareWithPlan(w.Figures)
+	if other := all[0]; other != main { // also after an error, because the earlier steps may have taken a long time
+		for name, value := range other.res.Values {
+			if own, ok := main.res.Values[name]; ok && value > 0 {
+				main.res.Values[name+"_ratio"] = own / value
+			}
+		}
+		err = errors.Join(err, r.Sink.Add(other.res))
+	}
+	return errors.Join(err, r.Sink.Add(main.res))
+}
+
+func (w Scale) runStep(ctx context.Context, step scaleStep, all []*scaled) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, w.Wait, fmt.Errorf("not finished after %v: increase --wait", w.Wait))
+	defer cancel()
+	for range step.turns {
+		for _, s := range all {
+			err := step.run(s, ctx)
+			if err == nil && s.reconfigured {
+				err = s.restart(ctx) // ends the step's background work before the other binary's turn
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", step.name, errors.Join(context.Cause(ctx), err))
+			}
+		}
+	}
+	return nil
+}
+
+// scaled is the node of one binary.
+type scaled struct {
+	*Run
+	w            Scale
+	set          dataset.Set
+	rnd          *rand.Rand // has the same seed for both binaries
+	texts        []string
+	stored       float64 // bytes in the state store before the first measurement
+	reconfigured bool    // the node runs with the flags of a step
+	sums         map[string][2]float64
+	res          Result
+}
+
+func (w Scale) on(ctx context.Context, r *Run, label string) *scaled {
+	s := &scaled{Run: r, w: w, set: *r.Target.Dataset, rnd: rand.New(rand.NewPCG(r.Seed, 11)), sums: map[string][2]float64{}}
+	s.texts = texts(s.rnd, s.set.Characters)
+	s.res = r.result(ctx, "scale", label, map[string]any{"dataset": s.set, "requests": w.Requests})
+	return s
+}
+
+// add adds a sample to a value that is a quotient of sums, such as CPU time per request.
+func (s *scaled) add(name string, dividend, divisor float64) {
+	sum := [2]float64{s.sums[name][0] + dividend, s.sums[name][1] + divisor}
+	if s.sums[name] = sum; sum[1] > 0 {
+		s.res.Values[name] = sum[0] / sum[1]
+	}
+}
+
+// cpu returns the CPU seconds that the nodes use during a call.
+func (s *scaled) cpu(work func() error) (float64, error) {
+	before := s.Target.Usage()
+	err := work()
+	return s.Target.Usage().Sub(before).CPU.Seconds(), errors.Join(err, s.Target.Alive())
+}
+
+// metric returns the sum of a metric over the nodes. ok is false if they lack it.
+func (s *scaled) metric(ctx context.Context, name string) (sum float64, ok bool, err error) {
+	values, err := s.Target.Metric(ctx, name)
+	for _, v := range values {
+		sum += v
+	}
+	return sum, len(values) > 0, err
+}
+
+// restart restarts the node with the given flags, and without those of the previous restart.
+func (s *scaled) restart(ctx context.Context, flags ...string) error {
+	s.reconfigured = len(flags) > 0
+	return s.Target.Restart(ctx, append([]string{"--search-index=false", "--storage-erase-within=24h", "--storage-scrub-every=24h"}, flags...)...)
+}
+
+// upgrade raises the feature level, waits until the node has converted what it converts in the background, and records the size of the data.
+func (s *scaled) upgrade(ctx context.Context) error {
+	if err := s.Target.Finalize(ctx); err != nil {
+		return err
+	}
+	size, err := s.awaitStableFiles(ctx)
+	s.stored = float64(size.state)
+	s.add("state_bytes_per_message", s.stored, float64(s.set.Messages))
+	return err
+}
+
+// compareWithPlan adds the predictions for the values that were measured, and then replaces the figures with the measurements.
+func (s *scaled) compareWithPlan(f *plan.Figures) {
+	v := s.res.Values
+	micros := func(t plan.Traffic) float64 {
+		t.Nodes, t.Groups, t.Replicas = 1, float64(s.set.Groups), 1
+		return (f.Cost(t, 0).Store - f.Cost(plan.Traffic{Nodes: 1, Groups: t.Groups, Replicas: 1}, 0).Store) * 1e6
+	}
+	predictions := map[string]float64{
+		"state_bytes_per_message": f.EntryDiskBytes + f.TextDiskRatio*float64(s.set.Characters),
+		"append_uncached_cpu_us":  micros(plan.Traffic{Commands: 1, UncachedAppends: 1}),
+		"list_uncached_cpu_us":    micros(plan.Traffic{Lists: 1, UncachedRows: v["list_rows"]}),
+	}
+	if _, ok := v["append_uncached_cpu_us"]; ok {
+		v["uncached_append_cpu_us"] = max(1, v["append_uncached_cpu_us"]-v["append_cached_cpu_us"])
+	}
+	if rows, ok := v["list_rows"]; ok {
+		v["uncached_row_cpu_us"] = max(1, (v["list_uncached_cpu_us"]-v["list_cached_cpu_us"])/rows)
+	}
+	for name, figure := range f.ByName() {
+		if measured := v[name]; measured > 0 {
+			predictions[name], *figure = *figure, rounded(measured)
+		}
+	}
+	for name, predicted := range predictions {
+		if _, ok := v[name]; ok && predicted > 0 {
+			v[name+"_predicted"] = predicted
+		}
+	}
+}
