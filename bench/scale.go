@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -197,9 +198,10 @@ func (s *scaled) compareWithPlan(f *plan.Figures) {
 		return (f.Cost(t, 0).Store - f.Cost(plan.Traffic{Nodes: 1, Groups: t.Groups, Replicas: 1}, 0).Store) * 1e6
 	}
 	predictions := map[string]float64{
-		"state_bytes_per_message": f.EntryDiskBytes + f.TextDiskRatio*float64(s.set.Characters),
-		"append_uncached_cpu_us":  micros(plan.Traffic{Commands: 1, UncachedAppends: 1}),
-		"list_uncached_cpu_us":    micros(plan.Traffic{Lists: 1, UncachedRows: v["list_rows"]}),
+		"state_bytes_per_message":     f.EntryDiskBytes + cmp.Or(f.TextDiskRatio, 1)*float64(s.set.Characters),
+		"append_uncached_cpu_us":      micros(plan.Traffic{Commands: 1, UncachedAppends: 1}),
+		"list_uncached_cpu_us":        micros(plan.Traffic{Lists: 1, UncachedRows: v["list_rows"]}),
+		"purge_old_bytes_per_message": plan.PurgeBytes(s.stored, 0, 0, oldDeletions) / oldDeletions,
 	}
 	if _, ok := v["append_uncached_cpu_us"]; ok {
 		v["uncached_append_cpu_us"] = max(1, v["append_uncached_cpu_us"]-v["append_cached_cpu_us"])

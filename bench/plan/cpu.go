@@ -17,7 +17,7 @@ type Traffic struct {
 	Heartbeats  float64
 	Online      float64 // connected users; not a rate
 
-	UncachedAppends float64 // commands and read position updates that have to load their conversation
+	UncachedAppends float64 // commands that have to load their conversation
 	UncachedRows    float64 // rows of conversation lists that are not cached
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"time"
 )
 
 // Load is what the users do and what the nodes are.
@@ -23,6 +24,16 @@ type Load struct {
 	UpdatesPerSend  float64 // conversation lists that each message updates on connected clients
 	ListsPerUser    float64 // conversation list requests of each user a day
 	PushesPerUser   float64 // push notifications to each user a day
+	Conversations   float64 // of each user
+	UncachedShare   float64 // of the commands, lists and push notifications: those that find none of their rows in memory
+
+	DeletedShare  float64       // of the messages: those that are deleted within a day
+	ErasedShare   float64       // of the users: those who are erased on a day
+	ExpiringShare float64       // of the messages: those in conversations with a retention period
+	EraseWithin   time.Duration // storage.erase_within
+	ScrubEvery    time.Duration // storage.scrub_every
+	BackupEvery   time.Duration // between full backups
+	BackupCores   float64       // of the machine that runs chatnode backup
 
 	NodeCores       float64
 	NodeMemoryBytes float64
@@ -35,7 +46,8 @@ func DefaultLoad() Load {
 	return Load{
 		DailyUsers: 50e6, MessagesPerUser: 40, MessageBytes: 256, MembersOnline: 2, OnlineShare: 0.2,
 		DevicesPerUser: 1.2, PeakFactor: 3, CommandsPerSend: 1, Replicas: 3, RetentionDays: 365, HeartbeatSecs: 30,
-		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 10,
+		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 10, Conversations: 50, UncachedShare: 1,
+		DeletedShare: 0.001, ErasedShare: 0.0001, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, BackupEvery: 24 * time.Hour, BackupCores: 32,
 		NodeCores: 32, NodeMemoryBytes: 128 << 30, NodeDiskBytes: 16e12, UtilisationMax: 0.6,
 	}
 }
@@ -59,6 +71,18 @@ func (l Load) Validate() error {
 	positive("node-cores", l.NodeCores)
 	positive("node-memory", l.NodeMemoryBytes)
 	positive("node-disk", l.NodeDiskBytes)
+	positive("conversations", l.Conversations)
+	positive("backup-cores", l.BackupCores)
+	for key, v := range map[string]time.Duration{"erase-within": l.EraseWithin, "scrub-every": l.ScrubEvery, "backup-every": l.BackupEvery} {
+		if v < time.Second {
+			errs = append(errs, fmt.Errorf("--%s: %v must be at least 1s", key, v))
+		}
+	}
+	for key, v := range map[string]float64{"uncached": l.UncachedShare, "deletions": l.DeletedShare, "erasures": l.ErasedShare, "expiring": l.ExpiringShare} {
+		if !(v >= 0 && v <= 1) {
+			errs = append(errs, fmt.Errorf("--%s: %v must be between 0 and 1", key, v))
+		}
+	}
 	for key, v := range map[string]float64{
 		"read-positions": l.MarksPerSend, "list-updates": l.UpdatesPerSend, "lists": l.ListsPerUser, "pushes": l.PushesPerUser,
 	} {
@@ -118,19 +142,28 @@ type Row struct {
 	NodeDiskBytesMin float64 `json:"one_cluster_node_disk_bytes_min"`      // with the given retention
 	ListCores        float64 `json:"one_cluster_list_cores_per_node"`      // used on every node, however many nodes there are
 	ListUsersMax     float64 `json:"one_cluster_list_users_max,omitempty"` // daily users at which ListCores are all the usable cores
+
+	Jobs              // of each cluster, where front-ends serve all clients
+	Settings []string `json:"settings,omitempty"` // the changes without which those jobs miss their deadlines
+
+	// The limits that one cluster reaches as its users and nodes grow. They do not depend on DailyUsers, and are accurate to 2%.
+	FirstLimit      string  `json:"first_limit,omitempty"` // with the given settings
+	FirstLimitUsers float64 `json:"first_limit_users,omitempty"`
+	LastLimit       string  `json:"last_limit,omitempty"` // no setting lifts it
+	LastLimitUsers  float64 `json:"last_limit_users,omitempty"`
 }
 
 const (
 	secondsPerDay      = 86_400
 	groupsMin          = 8
 	groupHeadroomShare = 0.5  // of a group's measured maximum that is planned for
-	groupDiskShare     = 0.25 // of a node's usable disk that one group may have, so that its replicas can still move
+	groupDiskShare     = 0.25 // of a node's disk that one group may have, so that its replicas can still move
 )
 
 // The limits of the product.
 const (
 	groupsPerCluster      = 256
-	nodesPerCluster       = 128
+	nodesPerCluster       = 512
 	connectionsPerProcess = 100_000
 )
 
@@ -145,44 +178,76 @@ func Compute(l Load, f Figures) (Row, error) {
 	if err := errors.Join(l.Validate(), f.validate()); err != nil {
 		return Row{}, err
 	}
-	cores, disk, memory := l.NodeCores*l.UtilisationMax, l.NodeDiskBytes*l.UtilisationMax, l.NodeMemoryBytes*l.UtilisationMax-f.NodeBaseBytes
-	if memory <= 0 {
+	if l.NodeMemoryBytes*l.UtilisationMax <= f.NodeBaseBytes {
 		return Row{}, fmt.Errorf("--node-memory: %v is less than an idle node uses", l.NodeMemoryBytes)
 	}
+	r, needs := l.withFrontends(f)
+	r.Nodes, r.Bound = l.fewestNodes(func(nodes float64) float64 {
+		r.ClustersOfNodes = max(r.Clusters, math.Ceil(nodes/nodesPerCluster))
+		t := l.traffic(r, nodes, r.ClustersOfNodes)
+		jobs := l.jobs(f, l.DailyUsers/r.ClustersOfNodes, t.Nodes, t.Groups)
+		return math.Ceil((f.Predict(t).Store+jobs.MaintenanceCores)*r.ClustersOfNodes) + r.FrontCores
+	}, needs...)
+	if !(r.Nodes+r.StoreNodes < nodesMax) {
+		return Row{}, fmt.Errorf("no number of nodes can serve %v users: check --users and --node-cores", l.DailyUsers)
+	}
+	r.Extrapolated = r.Nodes > measuredNodes || r.Connections > measuredConnections || r.CommandsPerSec > f.GroupAppendsMax
+	for _, o := range l.overloads(r.Jobs) {
+		r.Settings = append(r.Settings, o.limit+": "+o.setting)
+	}
+
+	disks := min(nodesPerCluster*l.UtilisationMax, groupsPerCluster*groupDiskShare*l.Replicas) // that one cluster can fill completely
+	r.RetentionDaysMax, r.NodeDiskBytesMin = math.Floor(disks*l.NodeDiskBytes/r.DiskPerDay), r.DiskBytes/disks
+	if r.ListCores = (r.ListsPerSec + r.PushesPerSec) * f.ListNodeMicros / 1e6; r.ListCores > 0 {
+		r.ListUsersMax = math.Floor(r.DailyUsers * l.NodeCores * l.UtilisationMax / r.ListCores)
+	}
+	l.findLimits(f, &r)
+	return r, nil
+}
+
+// withFrontends returns the part of a plan in which front-ends serve all clients, and what the nodes would need without them.
+func (l Load) withFrontends(f Figures) (Row, []need) {
 	r := l.demand(f)
-	byDisk, byMemory := need{"disk", r.DiskBytes / disk}, need{"memory", r.MemoryBytes / memory}
+	byDisk := need{"disk", r.DiskBytes / (l.NodeDiskBytes * l.UtilisationMax)}
+	byMemory := need{"memory", r.MemoryBytes / (l.NodeMemoryBytes*l.UtilisationMax - f.NodeBaseBytes)}
 	byConnections := need{"connections", r.Connections / (connectionsPerProcess * l.UtilisationMax)}
 	r.FrontCores = math.Ceil(f.Cost(l.traffic(r, 1, 1), 0).Front)
-	r.Frontends = math.Ceil(max(r.FrontCores/cores, byMemory.nodes, byConnections.nodes))
+	r.Frontends = math.Ceil(max(r.FrontCores/(l.NodeCores*l.UtilisationMax), byMemory.nodes, byConnections.nodes))
 
-	groups := math.Ceil(max(groupsMin, r.CommandsPerSec/(f.GroupAppendsMax*groupHeadroomShare), byDisk.nodes/l.Replicas/groupDiskShare))
+	// Smaller groups are spread more evenly and are copied sooner, but that does not justify another cluster.
+	copying := f.snapshotSeconds(r.SendsPerDay * l.RetentionDays * l.stateBytes(f))
+	preferred := math.Ceil(max(byDisk.nodes/l.Replicas/groupDiskShare, copying/(l.EraseWithin.Seconds()/2)))
+	groups := math.Ceil(max(groupsMin, r.CommandsPerSec/(f.GroupAppendsMax*groupHeadroomShare), byDisk.nodes/l.Replicas/groupDiskShare*l.UtilisationMax))
 	r.StoreNodes, r.StoreBound = l.fewestNodes(func(nodes float64) float64 {
 		r.Groups = max(groups, math.Ceil(nodes/l.Replicas)) // so that every node has a replica
 		r.Clusters, r.ClustersBound = math.Ceil(nodes/nodesPerCluster), "nodes"
 		if n := math.Ceil(r.Groups / groupsPerCluster); n > r.Clusters {
 			r.Clusters, r.ClustersBound = n, "groups"
 		}
+		r.Groups = max(r.Groups, min(preferred, r.Clusters*groupsPerCluster))
 		t := l.traffic(r, nodes, r.Clusters)
 		t.Frontends = r.Frontends / r.Clusters
 		c := f.Predict(t)
-		r.StoreCores, r.EntriesPerSec, r.Batch = math.Ceil(c.Store*r.Clusters), c.Entries*r.Clusters, t.proposed()/c.Entries
+		r.Jobs = l.jobs(f, l.DailyUsers/r.Clusters, t.Nodes, t.Groups)
+		r.StoreCores, r.EntriesPerSec, r.Batch = math.Ceil((c.Store+r.MaintenanceCores)*r.Clusters), c.Entries*r.Clusters, t.proposed()/c.Entries
 		return r.StoreCores
 	}, byDisk)
-	r.Nodes, r.Bound = l.fewestNodes(func(nodes float64) float64 {
-		r.ClustersOfNodes = max(r.Clusters, math.Ceil(nodes/nodesPerCluster))
-		return math.Ceil(f.Predict(l.traffic(r, nodes, r.ClustersOfNodes)).Store*r.ClustersOfNodes) + r.FrontCores
-	}, byDisk, byMemory, byConnections)
-	if !(r.Nodes+r.StoreNodes < nodesMax) {
-		return Row{}, fmt.Errorf("no number of nodes can serve %v users: check --users and --node-cores", l.DailyUsers)
-	}
-	r.Extrapolated = r.Nodes > measuredNodes || r.Connections > measuredConnections || r.CommandsPerSec > f.GroupAppendsMax
+	return r, []need{byDisk, byMemory, byConnections}
+}
 
-	disks := min(nodesPerCluster, groupsPerCluster*groupDiskShare*l.Replicas)
-	r.RetentionDaysMax, r.NodeDiskBytesMin = math.Floor(disks*disk/r.DiskPerDay), r.DiskBytes/disks/l.UtilisationMax
-	if r.ListCores = (r.ListsPerSec + r.PushesPerSec) * f.ListNodeMicros / 1e6; r.ListCores > 0 {
-		r.ListUsersMax = math.Floor(r.DailyUsers * cores / r.ListCores)
+// findLimits lets the number of users grow until one cluster is not enough, and records the limits in r.
+func (l Load) findLimits(f Figures, r *Row) {
+	for l.DailyUsers = 100; l.DailyUsers < 1e12 && r.LastLimit == ""; l.DailyUsers = math.Round(l.DailyUsers * 1.02) {
+		grown, _ := l.withFrontends(f)
+		exceeded := l.overloads(grown.Jobs)
+		if grown.Clusters > 1 {
+			r.LastLimit, r.LastLimitUsers = grown.ClustersBound, l.DailyUsers
+			exceeded = []overload{{limit: r.LastLimit}}
+		}
+		if r.FirstLimit == "" && len(exceeded) > 0 {
+			r.FirstLimit, r.FirstLimitUsers = exceeded[0].limit, l.DailyUsers
+		}
 	}
-	return r, nil
 }
 
 // demand returns the part of a plan that does not depend on the nodes.
@@ -197,7 +262,7 @@ func (l Load) demand(f Figures) Row {
 	r.UsersOnline = l.DailyUsers * l.OnlineShare
 	r.Connections = r.UsersOnline * l.DevicesPerUser
 	r.Heartbeats = r.Connections / l.HeartbeatSecs
-	r.DiskPerDay = r.SendsPerDay * (l.MessageBytes + f.EntryDiskBytes) * l.Replicas
+	r.DiskPerDay = r.SendsPerDay * (l.stateBytes(f) + l.MessageBytes*f.IndexDiskRatio) * l.Replicas
 	r.DiskBytes = r.DiskPerDay * l.RetentionDays
 	r.MemoryBytes = r.Connections * f.ConnectionBytes
 	return r
@@ -210,6 +275,8 @@ func (l Load) traffic(r Row, nodes, clusters float64) Traffic {
 		Commands: r.CommandsPerSec / clusters, Marks: r.MarksPerSec / clusters, Pushes: r.PushesPerSec / clusters,
 		Lists: r.ListsPerSec / clusters, ListUpdates: r.SendsPerSec * l.UpdatesPerSend / clusters,
 		Deliveries: r.Deliveries / clusters, Heartbeats: r.Heartbeats / clusters, Online: r.UsersOnline / clusters,
+		UncachedAppends: r.CommandsPerSec * l.UncachedShare / clusters,
+		UncachedRows:    (r.ListsPerSec + r.PushesPerSec) * l.Conversations * l.UncachedShare / clusters,
 	}
 }
 
@@ -263,9 +330,10 @@ func Formulas() []string {
 		"push          = pushes/s × (push_cpu_us + scatter)",
 		"sessions      = servers ÷ 2 s × scatter: polls for revoked sessions",
 		"idle          = store nodes × idle_node_cpu_us + groups × replicas × idle_replica_cpu_us",
-		"store cores   = (writes + reads + push + sessions + idle + users online × presence_store_cpu_us) ÷ 1e6",
+		"loads         = uncached × (commands/s × replicas × uncached_append_cpu_us + (lists/s + pushes/s) × conversations × uncached_row_cpu_us)",
+		"store cores   = (writes + reads + push + sessions + idle + loads + users online × presence_store_cpu_us) ÷ 1e6 + maintenance",
 		"front cores   = (deliveries/s × delivery_cpu_us + heartbeats/s × heartbeat_cpu_us + users online × presence_front_cpu_us) ÷ 1e6",
-		"disk/day      = sends/day × (bytes + entry_disk_bytes) × replicas",
+		"disk/day      = sends/day × (entry_disk_bytes + bytes × (text_disk_ratio + index_disk_ratio)) × replicas",
 		"disk          = disk/day × retention-days",
 		"memory        = connections × connection_bytes",
 		"u             = utilisation",
@@ -273,7 +341,23 @@ func Formulas() []string {
 		"nodes         = max(replicas, cores ÷ (node-cores × u), disk ÷ (node-disk × u), holders)",
 		"store nodes   = max(replicas, store cores ÷ (node-cores × u), disk ÷ (node-disk × u)), where front-ends serve all clients",
 		"front-ends    = max(front cores ÷ (node-cores × u), holders)",
-		"groups        = max(8, commands/s ÷ (group_appends_per_s_max ÷ 2), store nodes ÷ replicas, disk ÷ replicas ÷ (node-disk × u ÷ 4))",
-		"clusters      = max(groups ÷ 256, store nodes ÷ 128); without front-ends also nodes ÷ 128",
+		"groups        = max(8, commands/s ÷ (group_appends_per_s_max ÷ 2), store nodes ÷ replicas, disk ÷ replicas ÷ (node-disk ÷ 4))",
+		"                and up to 256 per cluster, until a group fills at most node-disk × u ÷ 4 and its snapshot is on time",
+		"clusters      = max(groups ÷ 256, store nodes ÷ 512); without front-ends also nodes ÷ 512",
+		"state         = one cluster's disk ÷ replicas, without the search index; node state = state × replicas ÷ store nodes",
+		"old           = erasures × users × conversations + expiring × sends/day: deletions in the last level, for a node and half of erase-within",
+		"hits(level)   = old + deletions × sends/day × min(1, a day's bytes ÷ bytes of the level above), for the same node and time",
+		"purge bytes   = sum of level × (1 − exp(−hits × table ÷ level)) over the levels of the state and the index, with tables of 2 to 64 MiB",
+		"purge         = purge bytes ÷ rewrite_bytes_per_core_s ÷ (node-cores ÷ 4); must fit in half of erase-within",
+		"scrub         = node state ÷ scrub_bytes_per_core_s; must fit in scrub-every",
+		"stream        = min(backup_bytes_per_core_s, 2 × backup_process_bytes_per_core_s)",
+		"full backup   = state ÷ stream ÷ min(backup-cores ÷ 2, store nodes, groups); must fit in backup-every",
+		"install       = min(snapshot_bytes_per_core_s, 128 MiB/s); replacing a node = node state ÷ install",
+		"snapshot      = state ÷ groups ÷ min(install, stream); delays purges, so it must fit in half of erase-within",
+		"reindexing    = a node's messages × index_cpu_us ÷ (node-cores ÷ 2)",
+		"move a tenth  = state ÷ 10 ÷ min(move_bytes_per_core_s, max(node-cores, 4) × 256 KiB/s) ÷ min(groups ÷ 2, store nodes)",
+		"erasing       = erasures × sends/day × retention-days ÷ 2 messages a day, each at append_cpu_us",
+		"maintenance   = the average cores of purges, scrubs, full backups, erasing and indexing new messages",
+		"memberships   = users online × conversations ÷ groups; at most max(4 million, node-memory ÷ 2,560)",
 	}
 }

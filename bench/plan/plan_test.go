@@ -4,8 +4,10 @@ import (
 	"flag"
 	"math"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
 )
@@ -29,6 +31,7 @@ func TestComputeByHand(t *testing.T) {
 	l := Load{
 		DailyUsers: 86.4e6, MessagesPerUser: 10, MessageBytes: 200, MembersOnline: 3, OnlineShare: 0.5, DevicesPerUser: 2, PeakFactor: 2,
 		CommandsPerSend: 1.5, Replicas: 3, RetentionDays: 10, HeartbeatSecs: 10, NodeCores: 10, NodeMemoryBytes: 101e9, NodeDiskBytes: 1e12, UtilisationMax: 1,
+		Conversations: 1, EraseWithin: time.Hour, ScrubEvery: time.Hour, BackupEvery: time.Hour, BackupCores: 1,
 	}
 	got, err := Compute(l, f)
 	if err != nil {
@@ -38,10 +41,11 @@ func TestComputeByHand(t *testing.T) {
 		DailyUsers: 86.4e6, SendsPerDay: 864e6, SendsPerSec: 20_000, CommandsPerSec: 30_000, Deliveries: 60_000,
 		UsersOnline: 43.2e6, Connections: 86.4e6, Heartbeats: 8.64e6, Groups: 11, Clusters: 1, StoreCores: 23, FrontCores: 87,
 		DiskPerDay: 864e6 * 900, DiskBytes: 864e6 * 9000, MemoryBytes: 864e9, Nodes: 864, Bound: "connections", StoreNodes: 8, Frontends: 864,
-		ClustersBound: "nodes", ClustersOfNodes: 7,
-		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 164, NodeDiskBytesMin: 864e6 * 9000 / 128,
+		ClustersBound: "nodes", ClustersOfNodes: 2,
+		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 246, NodeDiskBytesMin: 864e6 * 9000 / 192,
+		Jobs: Jobs{Memberships: 43.2e6 / 11}, FirstLimit: "groups", LastLimit: "groups", FirstLimitUsers: got.LastLimitUsers, LastLimitUsers: got.LastLimitUsers,
 	}
-	if got != want {
+	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/(86.4e6*24.6)-1) > 0.03 {
 		t.Errorf("Compute =\n%+v, want\n%+v", got, want)
 	}
 }
@@ -92,7 +96,7 @@ func TestLimitsOfOneCluster(t *testing.T) {
 		return r
 	}
 	r := compute(func(*Load) {})
-	if text := several([]Row{r}); !strings.Contains(text, "larger disks (102 TB per node) or shorter retention (57 days fit)") {
+	if text := several([]Row{r}); !strings.Contains(text, "larger disks (40.9 TB per node) or shorter retention (142 days fit)") {
 		t.Errorf("the advice for 500 million users is %q", text)
 	}
 	for name, change := range map[string]func(l *Load, factor float64){
@@ -110,10 +114,11 @@ func TestLimitsOfOneCluster(t *testing.T) {
 var update = flag.Bool("update", false, "rewrite the plan in docs/operations/scaling.md")
 
 func TestScalingPageQuotesThePlan(t *testing.T) {
-	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 1000,100000,50e6,500e6\n"
+	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 1000,100000,50e6 --bytes 100 --retention-days 1825\n"
 	var rows []Row
 	l := DefaultLoad()
-	for _, l.DailyUsers = range []float64{1000, 100_000, 50e6, 500e6} {
+	l.MessageBytes, l.RetentionDays = 100, 1825
+	for _, l.DailyUsers = range []float64{1000, 100_000, 50e6} {
 		r, err := Compute(l, figures(t))
 		if err != nil {
 			t.Fatal(err)
@@ -164,7 +169,7 @@ func TestClustersKeepTheLimits(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.StoreNodes/r.Clusters > 128 || r.Nodes/r.ClustersOfNodes > 128 || r.Groups/r.Clusters > 256 || r.Connections/r.Frontends > 100_000 {
+		if r.StoreNodes/r.Clusters > 512 || r.Nodes/r.ClustersOfNodes > 512 || r.Groups/r.Clusters > 256 || r.Connections/r.Frontends > 100_000 {
 			t.Errorf("%v users: %+v", users, r)
 		}
 		if text := several([]Row{r}); (text == "") != one {
@@ -185,6 +190,8 @@ func TestComputeRefuses(t *testing.T) {
 		{"peak without end", func(l *Load) { l.PeakFactor = math.Inf(1) }, "--peak"},
 		{"half a replica", func(l *Load) { l.Replicas = 2.5 }, "--replicas"},
 		{"peak below the average", func(l *Load) { l.PeakFactor = 0.5 }, "--peak"},
+		{"more deletions than messages", func(l *Load) { l.DeletedShare = 2 }, "--deletions"},
+		{"no deadline", func(l *Load) { l.EraseWithin = 0 }, "--erase-within"},
 		{"negative lists", func(l *Load) { l.ListsPerUser = -1 }, "--lists"},
 		{"cores too few for an idle node", func(l *Load) { l.NodeCores = 1e-9 }, "--node-cores"},
 		{"node too small", func(l *Load) { l.NodeMemoryBytes = 1 << 20 }, "--node-memory"},

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -15,6 +16,9 @@ func Print(w io.Writer, rows []Row, f Figures) error {
 	b.WriteString(summary(rows))
 	if f.EntryMicros == 0 {
 		b.WriteString("\nThe figures lack raft_entry_cpu_us, so the CPU estimate can be 20 times too low. Measure new ones with chatbench calibrate.\n")
+	}
+	if f.RewriteRate == 0 {
+		b.WriteString("\nThe figures lack the costs of uncached data and maintenance. Add them with chatbench scale --figures FILE --write-figures FILE.\n")
 	}
 	fmt.Fprintf(&b, "\nFormulas\n  %s\n\nFigures (%s; %s)\n", strings.Join(Formulas(), "\n  "), f.Machine, f.Command)
 	for line := range slices.Chunk(f.all(), 4) {
@@ -61,24 +65,57 @@ func summary(rows []Row) string {
 	line("or store nodes", func(r Row) string { return Count(r.StoreNodes) + " (" + r.StoreBound + ")" })
 	line("and front-ends", func(r Row) string { return Count(r.Frontends) })
 	line("in clusters", func(r Row) string { return Count(r.Clusters) })
+	hours := func(name string, value func(Row) float64) {
+		line(name, func(r Row) string { return fmt.Sprintf("%.1f h", value(r)) })
+	}
+	line("cores, maintenance", func(r Row) string { return Count(r.MaintenanceCores * r.Clusters) })
+	line("connected memberships/group", func(r Row) string { return Count(r.Memberships) })
+	hours("purge", func(r Row) float64 { return r.PurgeHours })
+	hours("scrub", func(r Row) float64 { return r.ScrubHours })
+	hours("full backup", func(r Row) float64 { return r.BackupHours })
+	hours("snapshot of a group", func(r Row) float64 { return r.SnapshotHours })
+	hours("replace a node", func(r Row) float64 { return r.ReplaceHours })
+	hours("reindex a node", func(r Row) float64 { return r.ReindexHours })
+	hours("move a tenth of the slots", func(r Row) float64 { return r.MoveHours })
 	line("extrapolated", func(r Row) string { return map[bool]string{false: "no", true: "yes"}[r.Extrapolated] })
 	_ = tw.Flush()                                 // a strings.Builder cannot fail
 	if len(rows) > 0 && rows[0].ListUsersMax > 0 { // it is the same in every row
 		fmt.Fprintf(&b, "\nEvery node sees every list request and push notification, which limits a cluster of these nodes to fewer than %s users\n"+
 			"(extrapolated). More nodes do not raise that limit, but more cores per node do.\n", Count(rows[0].ListUsersMax))
 	}
-	return b.String() + several(rows)
+	return b.String() + limits(rows) + several(rows)
+}
+
+// clusterLimits describes the values of [Row.ClustersBound].
+var clusterLimits = map[string]string{"nodes": fmt.Sprint(nodesPerCluster, " nodes"), "groups": fmt.Sprint(groupsPerCluster, " groups")}
+
+// limits names the limits of a growing cluster, and the settings that each row needs.
+func limits(rows []Row) string {
+	if len(rows) == 0 || rows[0].LastLimit == "" {
+		return ""
+	}
+	var b strings.Builder
+	r := rows[0] // the limits are the same in every row
+	fmt.Fprintf(&b, "\nFirst limit: %s, at %s users.\n", cmp.Or(clusterLimits[r.FirstLimit], r.FirstLimit), Count(r.FirstLimitUsers))
+	if r.FirstLimit != r.LastLimit {
+		fmt.Fprintf(&b, "With other settings, one cluster grows until it reaches %s, at %s users.\n", clusterLimits[r.LastLimit], Count(r.LastLimitUsers))
+	}
+	for _, r := range rows {
+		if len(r.Settings) > 0 {
+			fmt.Fprintf(&b, "Settings for %s users:\n  %s\n", Count(r.DailyUsers), strings.Join(r.Settings, "\n  "))
+		}
+	}
+	return b.String()
 }
 
 // several says for which rows one cluster is not enough, and what each of theirs has.
 func several(rows []Row) string {
 	var b strings.Builder
-	limits := map[string]int{"nodes": nodesPerCluster, "groups": groupsPerCluster}
 	for _, r := range rows {
 		if n := r.Clusters; n > 1 {
-			fmt.Fprintf(&b, "  %s users: %s clusters, because a cluster has at most %d %s.\n"+
+			fmt.Fprintf(&b, "  %s users: %s clusters, because a cluster has at most %s.\n"+
 				"    Each has %s users, %s store nodes, %s front-ends and %s groups.\n",
-				Count(r.DailyUsers), Count(n), limits[r.ClustersBound], r.ClustersBound,
+				Count(r.DailyUsers), Count(n), clusterLimits[r.ClustersBound],
 				Count(r.DailyUsers/n), Count(r.StoreNodes/n), Count(r.Frontends/n), Count(r.Groups/n))
 			if r.RetentionDaysMax < math.Floor(r.DiskBytes/r.DiskPerDay) {
 				fmt.Fprintf(&b, "    One cluster needs larger disks (%s per node) or shorter retention (%.0f days fit).\n",

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// The cache of a node with a data set is a tenth of the data, within these bounds. The upper one is the default of 0.5.0.
+// The cache of a node with a data set is a tenth of the data, within these bounds. The upper one is the server's default.
 const (
 	datasetCacheMin = 1 << 20
 	datasetCacheMax = 64 << 20

@@ -26,10 +26,13 @@ func (a *app) planCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan",
 		Short: "Estimate the Raft groups, nodes, disk and memory needed for a number of users",
-		Long: `plan estimates the resources that a number of daily users needs, and prints the formulas that it uses.
-The flags describe how the users behave. The performance figures were measured on one small machine,
-and the table says which sizes are extrapolated. To plan for your own hardware, run chatbench calibrate
-on it and pass the result to --figures.`,
+		Long: `plan estimates the resources that a number of daily users needs, and how long maintenance takes.
+It names the first limit that a growing cluster reaches and the settings that each size needs, and
+prints its formulas. The flags describe how the users behave.
+
+The performance figures were measured on one small machine, and the table says which sizes are
+extrapolated. To plan for your own hardware, run chatbench calibrate and chatbench scale on it, and
+pass the result to --figures.`,
 		Example: "  chatbench plan --users 100000,1000000",
 		Args:    cobra.NoArgs,
 	}
@@ -46,6 +49,15 @@ on it and pass the result to --figures.`,
 	flag(f, &l.UpdatesPerSend, "list-updates", "number of connected clients whose conversation list each message updates")
 	flag(f, &l.ListsPerUser, "lists", "conversation list requests per user per day")
 	flag(f, &l.PushesPerUser, "pushes", "push notifications per user per day")
+	flag(f, &l.Conversations, "conversations", "conversations per user")
+	flag(f, &l.UncachedShare, "uncached", "fraction of messages, lists and push notifications whose data is not cached")
+	flag(f, &l.DeletedShare, "deletions", "fraction of messages that are deleted within a day")
+	flag(f, &l.ErasedShare, "erasures", "fraction of users who are erased per day")
+	flag(f, &l.ExpiringShare, "expiring", "fraction of messages in conversations that have a retention period")
+	flag(f, &l.EraseWithin, "erase-within", "the nodes' storage.erase_within")
+	flag(f, &l.ScrubEvery, "scrub-every", "the nodes' storage.scrub_every")
+	flag(f, &l.BackupEvery, "backup-every", "interval between full backups")
+	flag(f, &l.BackupCores, "backup-cores", "CPU cores of the machine that runs chatnode backup")
 	flag(f, &l.Replicas, "replicas", "number of replicas per Raft group")
 	flag(f, &l.RetentionDays, "retention-days", "number of days of history stored on the nodes")
 	flag(f, &l.HeartbeatSecs, "heartbeat", "seconds between pings on each connection")
@@ -124,7 +136,8 @@ func (a *app) calibrateCommand() *cobra.Command {
 		Use:   "calibrate",
 		Short: "Measure the CPU figures of chatbench plan, and check its predictions",
 		Long: `calibrate measures the CPU time of each kind of work on temporary clusters, and writes a file for
-chatbench plan --figures. The figures for disk space, memory and presence keep their built-in values.
+chatbench plan --figures. The figures for disk space, memory and presence keep their built-in values,
+as do those that chatbench scale measures.
 
 It then compares the model with separate runs: light load, full load and conversation lists with 8 and
 64 Raft groups, and the mixed workload. It fails if a prediction is wrong by more than a factor of 2.
