@@ -93,7 +93,7 @@ func (w Scale) Run(ctx context.Context, r *Run) (err error) {
 		defer func() { err = errors.Join(err, twin.Target.Close()) }()
 		all = []*scaled{w.on(ctx, twin, "against"), main}
 	}
-	err = w.runStep(ctx, scaleStep{"upgrade", 1, (*scaled).upgrade}, all)
+	err = w.runStep(ctx, scaleStep{"prepare", 1, (*scaled).prepare}, all)
 	for _, step := range scaleSteps {
 		if err == nil && slices.Contains(w.Steps, step.name) {
 			r.say("%s", step.name)
@@ -179,15 +179,18 @@ func (s *scaled) restart(ctx context.Context, flags ...string) error {
 	return s.Target.Restart(ctx, append([]string{"--search-index=false", "--storage-erase-within=24h", "--storage-scrub-every=24h"}, flags...)...)
 }
 
-// upgrade raises the feature level, waits until the node has converted what it converts in the background, and records the size of the data.
-func (s *scaled) upgrade(ctx context.Context) error {
+// prepare raises the feature level, waits until the node has converted its tables, and records their size.
+func (s *scaled) prepare(ctx context.Context) error {
 	if err := s.Target.Finalize(ctx); err != nil {
 		return err
 	}
 	size, err := s.awaitStableFiles(ctx)
 	s.stored = float64(size.state)
 	s.add("state_bytes_per_message", s.stored, float64(s.set.Messages))
-	return err
+	if err != nil {
+		return err
+	}
+	return s.buildUserFilters(ctx)
 }
 
 // compareWithPlan adds the predictions for the values that were measured, and then replaces the figures with the measurements.

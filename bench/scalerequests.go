@@ -61,6 +61,18 @@ func (s *scaled) appends(ctx context.Context) error {
 	return err
 }
 
+// buildUserFilters requests lists until the node has built each Raft group's filter of its users. Until then, every list also scans 256 of the
+// group's memberships.
+func (s *scaled) buildUserFilters(ctx context.Context) error {
+	const membersMax, scanned = 5, 256 // the first is an upper bound of the average per conversation
+	clients, err := s.connect(ctx, []chat.UserID{loadUser})
+	defer closeAll(clients)
+	for i := 0; i <= s.set.Conversations*membersMax/s.set.Groups/scanned && err == nil; i++ {
+		_, err = clients[0].Feed(ctx, client.FeedQuery{})
+	}
+	return err
+}
+
 // lists loads the conversation lists of random users, and then equally many lists of a few of these users, which stay in the cache. The
 // users are in about 15 conversations each, and share almost none.
 func (s *scaled) lists(ctx context.Context) error {
