@@ -20,8 +20,8 @@ type NodeID string
 const (
 	Slots          = 4096
 	GroupsMax      = 256 // conversation groups
-	NodesMax       = 128
-	ReplicasMax    = 9 // per group, moves in progress included
+	NodesMax       = 512 // from feature level 6
+	ReplicasMax    = 9   // per group, moves in progress included
 	NodeIDBytesMax = 64
 	AddrBytesMax   = 255
 	ZoneBytesMax   = 64

@@ -25,8 +25,8 @@ func addNode(w fsm.Writer, level fsm.Level, n shard.Node) (fsm.Result, bool, err
 	}
 	if ok {
 		n.State = old.State
-	} else if full, err := nodesFull(w); err != nil || full {
-		return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d nodes", shard.NodesMax)), false, err
+	} else if res, err := checkRoom(w, level); err != nil || res.Refused() {
+		return res, false, err
 	}
 	if taken, err := addressTaken(w, &n); err != nil || taken {
 		return fsm.Refuse(chat.Conflict, "another node already uses this peer address"), false, err
@@ -109,10 +109,20 @@ func applyRemove(w fsm.Writer, d RemoveNode) (fsm.Result, bool, error) {
 	return fsm.Result{}, true, set(w, key(rowRemoved, string(d.ID)), nil)
 }
 
-func nodesFull(w fsm.Writer) (bool, error) {
+// nodesBeforeLevel6 is the most nodes that the releases before feature level 6 accept in a placement map.
+const nodesBeforeLevel6 = 128
+
+// checkRoom returns a rejection if the cluster cannot have another node.
+func checkRoom(w fsm.Writer, level fsm.Level) (res fsm.Result, err error) {
 	n := 0
-	err := rows(w, rowNode, func([]byte) error { n++; return nil })
-	return n >= shard.NodesMax, err
+	err = rows(w, rowNode, func([]byte) error { n++; return nil })
+	switch {
+	case n >= shard.NodesMax:
+		res = fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d nodes", shard.NodesMax))
+	case n >= nodesBeforeLevel6 && level < fsm.Level6:
+		res = fsm.Refuse(chat.MemberLimit, fsm.Level6.RequiredBy(fmt.Sprintf("a cluster of more than %d nodes", nodesBeforeLevel6)))
+	}
+	return res, err
 }
 
 func addressTaken(w fsm.Writer, n *shard.Node) (taken bool, err error) {

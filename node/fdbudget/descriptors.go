@@ -26,6 +26,7 @@ const (
 	keptMost     = 4096
 	perNode      = 8 // descriptors for the connections to and from one other node
 	nodesUsual   = 3
+	peersMost    = perNode*shard.NodesMax + 4*1000 // the largest cluster, with a thousand front-ends
 	unprovenMost = 64
 	clientsLeast = 8
 )
@@ -43,13 +44,14 @@ func Share(limit int) Shares {
 // request in progress. The remaining connections are reserved for health checks and for responding that the server is
 // busy.
 func (s Shares) Clients(m *shard.Map, bolt bool) (connections, requests int) {
-	kept := s.kept + perNode*nodesUsual
+	// The map lists neither front-ends nor the nodes that will join, so a high limit leaves room for them in advance.
+	kept, peers := s.kept, max(perNode*nodesUsual, min((s.Limit-4*keptMost)/16, peersMost))
 	if m != nil {
-		kept += perNode * max(0, len(m.Nodes)-nodesUsual)
+		peers = max(peers, perNode*len(m.Nodes))
 		if bolt { // bolt uses one file per Raft group
 			kept += len(m.Groups)
 		}
 	}
-	connections = max(s.Limit-kept, clientsLeast)
+	connections = max(s.Limit-kept-peers, clientsLeast)
 	return connections, connections - min(max(connections/8, 2), 32)
 }
