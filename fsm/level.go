@@ -39,7 +39,8 @@ func (l Level) Brings() string {
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
 	case l == Level6:
-		return "password reset emails and the daily email quota that survive restarts; " +
+		return "more than 128 nodes and more than four concurrent slot moves; " +
+			"password reset emails and the daily email quota that survive restarts; " +
 			"revoking email addresses, invite links and incoming webhooks after a password change or removal at an identity provider"
 	case l == Level5:
 		return "email; several reactions per user; archived channels; the list of followed threads; channels of 100,000 members; " +

@@ -109,6 +109,8 @@ type Storage struct {
 	ScrubEvery  time.Duration `json:"scrub_every" help:"interval between background scans of stored data for corruption"`
 
 	ErasureGrace time.Duration `json:"erasure_grace" help:"how long the erasure of a user waits for delayed messages before its final pass"`
+
+	MoveBytesPerSecond int64 `json:"move_bytes_per_second" help:"rate at which a node copies slots to other Raft groups (0 = 2 MiB per CPU core, at least 8 MiB)"`
 }
 
 // Raft holds the timeouts of consensus.
@@ -238,6 +240,9 @@ func (c Config) Validate() error {
 	}
 	errs.atLeast("storage.reserve_bytes", c.Storage.ReserveBytes, 0)
 	errs.atLeast("storage.ballast_bytes", c.Storage.BallastBytes, 0)
+	if rate := c.Storage.MoveBytesPerSecond; rate != 0 {
+		errs.atLeast("storage.move_bytes_per_second", rate, 1<<20)
+	}
 	if c.Storage.CacheBytes < 1<<20 {
 		errs.add("storage.cache_bytes: %d is too small: must be at least 1048576 (1 MiB)", c.Storage.CacheBytes)
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/chatnode/chatnode/fsm"
@@ -13,7 +14,9 @@ import (
 // openMover creates the component that moves slots (hash ranges of IDs) out of the Raft groups that this node leads.
 func (n *Node) openMover() {
 	attachments := mover.Attachments{Map: n.agent.Map, Status: n.agent.Cluster().Status}
-	n.mover = mover.New(mover.DefaultConfig(), mover.Deps{
+	cfg := mover.DefaultConfig()
+	cfg.BytesPerSecond = cmp.Or(n.cfg.Storage.MoveBytesPerSecond, cfg.BytesPerSecond)
+	n.mover = mover.New(cfg, mover.Deps{
 		Map: n.agent.Map, Leads: n.host.IsLeader, View: n.wholeView, Local: n.proposeLed, Propose: n.router.ProposeTo, Logger: n.log,
 		MayFreeze: attachments.MayFreeze, MayEnd: attachments.MayEnd,
 		CurrentMap: func(ctx context.Context) (*shard.Map, error) { return router.Ask(ctx, n.router, meta.MapQuery{}) },

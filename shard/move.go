@@ -7,8 +7,16 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// MovesMax limits the number of concurrent slot moves in a cluster. Each Raft group is involved in at most one.
-const MovesMax = 4
+// movesMax is the most slot moves that a map can list, because each Raft group is involved in at most one.
+const movesMax = GroupsMax / 2
+
+// MovesMax returns how many slot moves may run concurrently. Releases before feature level 6 cannot decode a map with more than four.
+func (m *Map) MovesMax() int {
+	if m.Level < 6 {
+		return 4
+	}
+	return movesMax
+}
 
 // MoveState is the state of a slot move as recorded by the meta group. The source and target Raft groups may already be
 // one step ahead of the recorded state.
@@ -41,6 +49,9 @@ type MoveStatus struct {
 	BytesTotal int64   `json:"bytes_total,omitempty"` // size of all rows of the slots; 0 until they have been counted
 	PauseMS    int64   `json:"pause_ms,omitempty"`    // how long writes to the slots were paused for the change of owner
 	Waits      string  `json:"waits,omitempty"`       // why the move is blocked, if it is
+
+	Rate    int64 `json:"rate,omitempty"`    // bytes copied per second, on average since the copy began or resumed
+	Backlog int   `json:"backlog,omitempty"` // changed rows that wait in the journal; 0 while the target keeps up
 }
 
 // MoveOf returns the slot move in which a group is the source or the target, if there is one.
@@ -71,7 +82,7 @@ func (m *Map) checkMoves() error {
 		from, _ := m.MoveOf(mv.From)
 		to, _ := m.MoveOf(mv.To)
 		switch {
-		case i >= MovesMax || mv.ID == 0 || mv.State < MoveCopying || mv.State > MoveAborting:
+		case i >= movesMax || mv.ID == 0 || mv.State < MoveCopying || mv.State > MoveAborting:
 			return fmt.Errorf("%w: the slot move with ID %d is invalid", errMap, mv.ID)
 		case mv.From == mv.To || min(mv.From, mv.To) == Meta || int64(max(mv.From, mv.To)) >= int64(len(m.Groups)) || from != mv || to != mv:
 			return fmt.Errorf("%w: invalid source or target group in slot move %d", errMap, mv.ID)
@@ -101,7 +112,7 @@ func AppendMoves(dst []byte, moves []Move, paused bool) []byte {
 func DecodeMoves(b []byte) (moves []Move, paused bool, err error) {
 	err = EachField(b, func(num protowire.Number, v uint64, data []byte) error {
 		switch {
-		case num == 1 && len(moves) == MovesMax:
+		case num == 1 && len(moves) == movesMax:
 			return fmt.Errorf("%w: too many slot moves", errMap)
 		case num == 1:
 			mv, err := decodeMove(data)

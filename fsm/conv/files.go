@@ -108,14 +108,14 @@ func (m *Machine) fileChanged(key rows.FileKey) {
 
 func (m *Machine) countFile(f *rows.File, sign int64) error {
 	keys := f.UsageKeys(m.tx.Group)
-	return m.countIn(f, sign, keys[:]...)
+	return m.countIn(f.Usage(), sign, keys[:]...)
 }
 
-func (m *Machine) countIn(f *rows.File, sign int64, keys ...[]byte) error {
+func (m *Machine) countIn(usage rows.Usage, sign int64, keys ...[]byte) error {
 	for _, key := range keys {
 		var u rows.Usage
 		_, err := rows.Get(m.tx.W, key, &u)
-		u.Add(f.Usage(), sign)
+		u.Add(usage, sign)
 		if u.Files == 0 {
 			err = cmp.Or(err, m.tx.W.Delete(key))
 		} else {

@@ -2,7 +2,10 @@ package conv
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/shard"
@@ -28,16 +31,24 @@ func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 // or subtracts them if sign is negative. It does not change the per-conversation counters, because those counters move together
 // with their slots.
 func (m *Machine) countFilesOf(slots *shard.SlotSet, sign int64) error {
-	var files []rows.File
+	byUser := make(map[chat.UserID]rows.Usage) // a slot can have millions of files, but far fewer uploaders; "" is the group's total
 	err := fsm.ScanSlots(m.tx.W, m.tx.Group, fsm.AreaFile, slots, func(key, val []byte) error {
 		f, err := rows.DecodeFile(key, val)
-		files = append(files, f)
-		return err
-	})
-	for i := 0; i < len(files) && err == nil; i++ {
-		f := &files[i]
+		if err != nil {
+			return err
+		}
 		m.fileChanged(f.Key)
-		err = m.countIn(f, sign, rows.UsageKey(m.tx.Group, rows.UsageOfUser, ""), rows.UsageKey(m.tx.Group, rows.UsageOfUser, f.By))
+		for _, user := range [...]chat.UserID{"", f.By} {
+			sum := byUser[user]
+			sum.Add(f.Usage(), +1)
+			byUser[user] = sum
+		}
+		return nil
+	})
+	for _, user := range slices.Sorted(maps.Keys(byUser)) {
+		if err == nil {
+			err = m.countIn(byUser[user], sign, rows.UsageKey(m.tx.Group, rows.UsageOfUser, user))
+		}
 	}
 	return err
 }

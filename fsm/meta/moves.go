@@ -144,8 +144,8 @@ func beginMove(m *shard.Map, d *BeginMove) fsm.Result {
 		return fsm.Refuse(chat.Busy, "slot moves are paused")
 	case sourceMoves || targetMoves:
 		return fsm.Refuse(chat.Busy, "the source or target Raft group is already involved in another slot move")
-	case len(m.Moves) == shard.MovesMax:
-		return fsm.Refuse(chat.Busy, fmt.Sprintf("the limit of %d concurrent slot moves has been reached: wait until one finishes", shard.MovesMax))
+	case len(m.Moves) == m.MovesMax():
+		return fsm.Refuse(chat.Busy, fmt.Sprintf("the limit of %d concurrent slot moves has been reached: wait until one finishes", m.MovesMax()))
 	}
 	m.Moves = append(m.Moves, shard.Move{ID: m.Epoch + 1, From: d.From, To: d.To, Slots: d.Slots, State: shard.MoveCopying})
 	return fsm.Result{}

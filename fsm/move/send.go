@@ -110,14 +110,13 @@ func (s Source) journal(from []byte, most int) (notes []string, err error) {
 	return notes, err
 }
 
-// JournalOver reports whether the number of journal records (the list of rows changed during the slot move) exceeds the limit
-// `most`.
-func (s Source) JournalOver(most int) (over bool, err error) {
+// JournalRows returns the number of journal records (the list of rows changed during the slot move). It stops counting at `most`.
+func (s Source) JournalRows(most int) (n int, err error) {
 	err = s.View.Scan(fsm.JournalKey(nil, s.Group, 0), fsm.JournalKey(nil, s.Group, math.MaxUint64), false, func(_, _ []byte) (bool, error) {
-		most--
-		return most >= 0, nil
+		n++
+		return n < most, nil
 	})
-	return most < 0, err
+	return n, err
 }
 
 func (s Source) moves(key []byte) (bool, error) {
@@ -156,10 +155,13 @@ func (s Source) scan(ranges []fsm.Range, from []byte, take func(key, val []byte)
 	return []byte{fsm.AreaEnd}, nil
 }
 
-// Count adds the next batch of rows of the moving slots to the running checksum `sum`. It starts at the key `from`, and returns
-// the key at which to resume. It verifies the checksum of each row.
-func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
+// Count adds the next batch of rows of the moving slots to the running checksum `sum`. It reads at most `most` rows, starting at the
+// key `from`, and returns the key at which to resume. It verifies the checksum of each row.
+func (s Source) Count(sum *Sum, from []byte, most int) (next []byte, err error) {
 	return s.scan(fsm.RangesOf(s.Group, &s.Holding.Slots), from, func(key, val []byte) (bool, error) {
+		if most--; most < 0 {
+			return false, nil
+		}
 		moves, err := s.moves(key)
 		if moves {
 			val, err = fsm.VerifyChecksum(key, val)
@@ -169,9 +171,9 @@ func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
 	})
 }
 
-// Recount updates `sum`, a checksum of the moving rows in an older snapshot, to match the current snapshot. It rereads only the
-// rows that the slot move's journal lists as changed.
-func (s Source) Recount(sum *Sum, older View) error {
+// Recount updates `sum`, a checksum of the moving rows before the key `end` in an older snapshot, to match the current snapshot. It
+// rereads only the rows that the slot move's journal lists as changed.
+func (s Source) Recount(sum *Sum, older View, end []byte) error {
 	notes, err := s.journal(fsm.JournalKey(nil, s.Group, older.Index()+1), math.MaxInt)
 	if err != nil {
 		return err
@@ -179,7 +181,7 @@ func (s Source) Recount(sum *Sum, older View) error {
 	counted := make(map[string]bool)
 	for _, note := range notes {
 		name := note[fsm.JournalKeyBytes:]
-		if counted[name] {
+		if counted[name] || name >= string(end) {
 			continue
 		}
 		counted[name] = true

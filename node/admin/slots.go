@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/mover"
 	"github.com/chatnode/chatnode/shard/placement"
 )
 
@@ -38,6 +39,9 @@ type MoveReport struct {
 	Bytes      int64         `json:"bytes"`       // bytes copied so far
 	BytesTotal int64         `json:"bytes_total"` // estimated total; 0 if unknown
 	Waits      string        `json:"waits,omitempty"`
+
+	Rate    int64 `json:"bytes_per_second,omitempty"`
+	Backlog int   `json:"backlog,omitempty"` // changed rows that the target has yet to receive
 }
 
 // HotSlot describes a single slot (a hash range of IDs) that receives more commands than a whole Raft group would
@@ -86,6 +90,13 @@ func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers ma
 	for i := range m.Moves {
 		out.Moves = append(out.Moves, moveReport(&m.Moves[i], r.Groups[m.Moves[i].From].Leader, answers, w))
 	}
+	for _, mv := range out.Moves {
+		if mv.Backlog >= mover.JournalRowsMax/10 {
+			r.Hints = append(r.Hints, fmt.Sprintf(
+				"the slot move from Raft group %d to %d is %d changes behind, and will be aborted at %d: check the nodes of group %[2]d",
+				mv.From, mv.To, mv.Backlog, mover.JournalRowsMax))
+		}
+	}
 	if out.Paused {
 		r.Hints = append(r.Hints, "slot moves are paused: run chatnode groups resume to continue them")
 	}
@@ -114,6 +125,7 @@ func moveReport(move *shard.Move, leader shard.NodeID, answers map[shard.NodeID]
 	for _, s := range answers[leader].status.Moves {
 		if s.ID == move.ID {
 			out.Step, out.Bytes, out.BytesTotal, out.Waits = s.Step, s.Bytes, s.BytesTotal, s.Waits
+			out.Rate, out.Backlog = s.Rate, s.Backlog
 		}
 	}
 	if out.BytesTotal == 0 { // the mover has not counted the rows yet

@@ -91,8 +91,9 @@ func (j *job) checkJournal() error {
 	if err != nil {
 		return err
 	}
-	over, err := s.JournalOver(j.cfg.JournalRowsMax)
-	if err = errors.Join(err, v.Close()); err == nil && over {
+	rows, err := s.JournalRows(j.cfg.JournalRowsMax + 1)
+	j.tell(func(s *shard.MoveStatus) { s.Backlog = rows })
+	if err = errors.Join(err, v.Close()); err == nil && rows > j.cfg.JournalRowsMax {
 		return errJournalFull
 	}
 	return err

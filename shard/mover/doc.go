@@ -16,8 +16,8 @@
 //	O3  The mover freezes the slots only when the copy has caught up and the meta group has just
 //	    responded. After that, any failure to activate the target aborts the move. Frozen slots
 //	    therefore wait for nothing except leader elections.
-//	O4  The mover holds a view of the state only while it reads one page of rows or computes the
-//	    checksum. It never holds a view while the move is paused or between attempts.
+//	O4  The mover holds a view of the state only while it sends one page of rows and extends the
+//	    checksum by one batch. It never holds a view while the move is paused or between attempts.
 //	O5  Journal records are deleted once the target has the corresponding changes. A move is aborted if
 //	    too many records accumulate.
 //	O6  Rows are copied only between groups at the same feature level. Otherwise the move is aborted.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -19,18 +20,25 @@ import (
 
 // Config holds the rate limits and intervals of a [Mover]. Start from [DefaultConfig].
 type Config struct {
-	BytesPerSecond int           // rate limit for copying and deleting, shared by all moves on a node; 0 = unlimited
+	BytesPerSecond int64         // rate limit for copying and deleting, shared by all moves on a node; 0 = unlimited
 	PageBytes      int           // bytes copied per Raft log entry of the target; replayed changes come on top
 	DropRows       int           // rows deleted per Raft log entry
 	JournalRowsMax int           // journal records that may accumulate before the move is aborted; 0 = unlimited
+	CountRows      int           // rows added to the source's checksum per page; 0 = as many as one scan allows
+	FrozenRowsMax  int           // rows that may be added to it while the slots are frozen; 0 = unlimited
 	Look           time.Duration // polling interval while a move is waiting
 	RetryMax       time.Duration // maximum delay between attempts
 }
 
-// DefaultConfig returns settings with which a slot move adds only a few milliseconds to the latency of messages.
+// JournalRowsMax is the default backlog at which a slot move is aborted.
+const JournalRowsMax = 500_000
+
+// DefaultConfig returns settings with which a slot move adds only a few milliseconds to the latency of messages. The rate grows
+// with the number of CPU cores beyond four.
 func DefaultConfig() Config {
 	return Config{
-		BytesPerSecond: 8 << 20, PageBytes: 128 << 10, DropRows: 1024, JournalRowsMax: 500_000, Look: 50 * time.Millisecond, RetryMax: 2 * time.Second,
+		BytesPerSecond: max(int64(runtime.GOMAXPROCS(0)), 4) * (2 << 20), PageBytes: 128 << 10, DropRows: 1024,
+		JournalRowsMax: JournalRowsMax, CountRows: 64 << 10, FrozenRowsMax: 4 << 20, Look: 50 * time.Millisecond, RetryMax: 2 * time.Second,
 	}
 }
 
@@ -89,7 +97,7 @@ type job struct {
 
 // New returns a Mover. Call [Mover.Run] to start it.
 func New(cfg Config, deps Deps) *Mover {
-	return &Mover{cfg: cfg, deps: deps, wake: wake.New(), rate: ratelimit.NewBytes(int64(cfg.BytesPerSecond)), jobs: make(map[jobKey]*job)}
+	return &Mover{cfg: cfg, deps: deps, wake: wake.New(), rate: ratelimit.NewBytes(cfg.BytesPerSecond), jobs: make(map[jobKey]*job)}
 }
 
 // Wake notifies the mover that the placement map has changed. It does not block.
@@ -205,7 +213,7 @@ func (j *job) tell(change func(*shard.MoveStatus)) {
 func (j *job) enter(step string) {
 	j.tell(func(s *shard.MoveStatus) {
 		if s.Step != step {
-			s.Step, s.Waits = step, ""
+			s.Step, s.Waits, s.Rate, s.Backlog = step, "", 0, 0
 		}
 	})
 }

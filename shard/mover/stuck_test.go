@@ -42,14 +42,19 @@ func TestDeadTargetEndsTheJournal(t *testing.T) {
 		return w.deliver(ctx, g, c)
 	}
 	j := w.mover(Config{DropRows: 200, JournalRowsMax: 50}).newJob(mv, mv.From)
+	backlog := 0
 	for range 4 {
 		if err := j.carry(t.Context()); !errors.Is(err, errKilled) {
 			t.Fatalf("carry = %v", err)
 		}
+		backlog = max(backlog, j.status.Backlog)
 		w.write(mv, 20)
 	}
 	if n := w.journalRows(mv.From); n > 0 || !isAborting(w.current(), mv) {
 		t.Fatalf("the journal has %d rows, and the map %+v", n, w.current().Moves[0].State)
+	}
+	if backlog == 0 {
+		t.Error("the status showed no backlog")
 	}
 	w.onPropose = w.deliver
 	w.finish(mv)

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -29,12 +31,17 @@ type transfer struct {
 	target move.State
 
 	view     View     // the view that the last page was read from; nil if sum must be recomputed from all rows
-	sum      move.Sum // checksum of the moving slots' rows in the field `view`
+	sum      move.Sum // checksum of the moving slots' rows before the key `counted`, in the field `view`
+	counted  []byte   // the key at which the checksum continues
 	clock    uint64   // the value for the Clock field of [move.Activate]
 	cleared  bool     // mayFreeze succeeded before the latest page, so the slots are frozen if that page completes the copy
 	followed []string // keys of journal records that the target has applied and that can be deleted
 	behind   int      // number of pages that did not reach the end of the journal
 	frozenAt int64    // mono.Now time of the freeze; 0 unless this attempt froze the slots
+
+	frozenRows   int    // rows that were checksummed while the slots were frozen
+	resumedAt    int64  // mono.Now time at which the copy began or resumed
+	resumedBytes uint64 // what the target had then
 }
 
 // decide drives the move until its outcome is decided. It returns nil once the target group has either started serving
@@ -148,14 +155,15 @@ func (t *transfer) proceed(ctx context.Context) error {
 		t.waits(nil)
 		if !page.Current {
 			t.waits(errBehind)
-			if t.behind++; t.behind%journalLookEvery == 0 {
+			if t.behind%journalLookEvery == 0 {
 				err = t.checkJournal()
 			}
+			t.behind++
 		}
 		if err != nil {
 			return err
 		}
-		return t.rate.Wait(ctx, page.Copied)
+		return errors.Join(t.rate.Wait(ctx, page.Copied), ctx.Err())
 	case t.cleared:
 		return t.freeze(ctx)
 	}
@@ -209,9 +217,16 @@ func (t *transfer) freeze(ctx context.Context) error {
 	return err
 }
 
+var errCountFrozen = errors.New("the move was interrupted while writes to the slots were paused, and verifying it again would pause them for too long")
+
 // rest sends the remaining changes that were made before writes to the slots were paused. Once the target group has all
 // those changes, rest tells it to start serving the slots.
 func (t *transfer) rest(ctx context.Context) error {
+	if !move.AtEnd(t.counted) { // an earlier attempt froze the slots, and its checksum is lost
+		if t.frozenRows += t.cfg.CountRows; t.cfg.FrozenRowsMax > 0 && t.frozenRows > t.cfg.FrozenRowsMax {
+			return errCountFrozen
+		}
+	}
 	page, err := t.send(ctx)
 	if err != nil || !page.Complete {
 		return err
@@ -258,7 +273,7 @@ func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	if err != nil {
 		return page, err
 	}
-	err = t.count(ctx, s)
+	err = t.count(s)
 	t.forget()
 	t.view, t.clock = v, s.Holding.Base+v.Index()
 	if err == nil {
@@ -268,20 +283,33 @@ func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 		err = t.deliver(ctx, &page)
 	}
 	// The target may have accepted a delayed page from a former leader instead of the page that was just sent.
-	page.Complete = page.Complete && (page.Empty || t.target.At.Index == page.To.Index && move.AtEnd(t.target.At.Row))
-	t.tell(func(s *shard.MoveStatus) { s.Bytes, s.BytesTotal = int64(t.target.Sum.Bytes), int64(t.sum.Bytes) })
+	page.Complete = page.Complete && move.AtEnd(t.counted) && (page.Empty || t.target.At.Index == page.To.Index && move.AtEnd(t.target.At.Row))
+	t.tell(func(s *shard.MoveStatus) {
+		s.Bytes = int64(t.target.Sum.Bytes)
+		if move.AtEnd(t.counted) {
+			s.BytesTotal = int64(t.sum.Bytes)
+		}
+		if took := mono.Since(t.resumedAt); took >= time.Second {
+			s.Rate = int64(float64(max(s.Bytes-int64(t.resumedBytes), 0)) / took.Seconds())
+		}
+		if page.Current {
+			s.Backlog = 0
+		}
+	})
 	return page, err
 }
 
-func (t *transfer) count(ctx context.Context, s move.Source) (err error) {
-	if t.view != nil {
-		return s.Recount(&t.sum, t.view)
+// count brings the checksum up to date with the view of s, and extends it by one batch of rows. Reading a large slot in one go
+// would take many minutes, during which the journal would overflow and the view would block purges.
+func (t *transfer) count(s move.Source) (err error) {
+	if t.view == nil {
+		t.sum, t.counted = move.Sum{}, nil
+		t.resumedAt, t.resumedBytes = mono.Now(), t.target.Sum.Bytes
+	} else {
+		err = s.Recount(&t.sum, t.view, t.counted)
 	}
-	t.sum = move.Sum{}
-	for from := []byte(nil); !move.AtEnd(from) && err == nil; {
-		if from, err = s.Count(&t.sum, from); err == nil {
-			err = ctx.Err()
-		}
+	if err == nil && !move.AtEnd(t.counted) {
+		t.counted, err = s.Count(&t.sum, t.counted, cmp.Or(t.cfg.CountRows, math.MaxInt))
 	}
 	return err
 }

@@ -223,7 +223,7 @@ func (w *world) finish(mv shard.Move) {
 	w.t.Helper()
 	var err error
 	for range 10 {
-		m := w.mover(Config{PageBytes: 16 << 10, DropRows: 200})
+		m := w.mover(Config{PageBytes: 16 << 10, DropRows: 200, CountRows: 200})
 		err = m.newJob(mv, mv.From).carry(w.t.Context())
 		if len(w.current().Moves) == 0 {
 			return

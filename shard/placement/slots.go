@@ -70,15 +70,18 @@ type slotPlanner struct {
 	share  float64   // the target weight of each open group
 	due    bool      // at least one move is needed, even if it cannot start yet
 	plan   SlotPlan
+
+	moves map[shard.NodeID]int // the running and planned moves that involve each node
 }
 
 func newSlotPlanner(v *View, r Rules, w *Weights) *slotPlanner {
 	m := v.Map
 	p := &slotPlanner{planner: planner{v: v, r: r}, w: w, owner: m.SlotTable(), groups: make([]holder, len(m.Groups))}
 	p.measure()
+	p.moves = make(map[shard.NodeID]int)
 	for i := range m.Moves {
 		move := &m.Moves[i]
-		p.groups[move.From].busy, p.groups[move.To].busy = true, true
+		p.occupy(move.From, move.To)
 		if move.State == shard.MoveCopying {
 			p.plan.Left += move.Slots.Len()
 			for s := range move.Slots.All() {
@@ -207,27 +210,28 @@ func (p *slotPlanner) last(g *holder, n int) []shard.Slot {
 	return g.light[len(g.light)-n:]
 }
 
-// crowded reports whether any node with a replica of either group is already involved in the maximum number of slot
-// moves (nodeMovesMax).
-func (p *slotPlanner) crowded(from, to shard.GroupID) bool {
-	m := p.v.Map
-	return slices.ContainsFunc(slices.Concat(m.Groups[from].Replicas, m.Groups[to].Replicas), func(id shard.NodeID) bool {
-		moves := 0
-		for i := range m.Moves {
-			moves += btoi(m.Groups[m.Moves[i].From].Has(id) || m.Groups[m.Moves[i].To].Has(id))
-		}
-		for i := range p.plan.Begin {
-			moves += btoi(m.Groups[p.plan.Begin[i].From].Has(id) || m.Groups[p.plan.Begin[i].To].Has(id))
-		}
-		return moves >= nodeMovesMax
-	})
+// crowded reports whether a node with a replica of the group is already involved in the maximum number of slot moves.
+func (p *slotPlanner) crowded(g shard.GroupID) bool {
+	return slices.ContainsFunc(p.v.Map.Groups[g].Replicas, func(id shard.NodeID) bool { return p.moves[id] >= nodeMovesMax })
+}
+
+// occupy counts a slot move against its Raft groups and their nodes.
+func (p *slotPlanner) occupy(from, to shard.GroupID) {
+	p.groups[from].busy, p.groups[to].busy = true, true
+	source := &p.v.Map.Groups[from]
+	for _, id := range source.Replicas {
+		p.moves[id]++
+	}
+	for _, id := range p.v.Map.Groups[to].Replicas {
+		p.moves[id] += btoi(!source.Has(id))
+	}
 }
 
 // begin records that a slot move is needed, and adds it to the plan if it can start now. It reports whether the move
 // was added.
 func (p *slotPlanner) begin(from, to *holder, slots []shard.Slot) bool {
 	p.due = true
-	if from.busy || to.busy || p.v.Map.MovesPaused || len(p.v.Map.Moves)+len(p.plan.Begin) >= shard.MovesMax || p.crowded(from.id, to.id) {
+	if from.busy || to.busy || p.v.Map.MovesPaused || len(p.v.Map.Moves)+len(p.plan.Begin) >= p.v.Map.MovesMax() || p.crowded(from.id) || p.crowded(to.id) {
 		return false
 	}
 	var bytes int64
@@ -240,7 +244,7 @@ func (p *slotPlanner) begin(from, to *holder, slots []shard.Slot) bool {
 		}
 		return false
 	}
-	from.busy, to.busy = true, true
+	p.occupy(from.id, to.id)
 	p.plan.Begin = append(p.plan.Begin, meta.BeginMove{From: from.id, To: to.id, Slots: shard.SlotSetOf(slots...)})
 	return true
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -60,10 +61,10 @@ func (g *growing) finish(rnd *rand.Rand, w *Weights, balance bool) {
 		for i, b := range plan.Begin {
 			_, fromBusy := m.MoveOf(b.From)
 			_, toBusy := m.MoveOf(b.To)
-			if fromBusy || toBusy || len(m.Moves) == shard.MovesMax || b.Slots.Len() == 0 || b.Slots.Len() > moveSlotsMax {
+			if fromBusy || toBusy || len(m.Moves) == m.MovesMax() || b.Slots.Len() == 0 || b.Slots.Len() > moveSlotsMax {
 				g.t.Fatalf("%d slots from %d to %d beside %d moves", b.Slots.Len(), b.From, b.To, len(m.Moves))
 			}
-			m.Moves = append(m.Moves, shard.Move{ID: 1 + round*shard.MovesMax + uint64(i), From: b.From, To: b.To, Slots: b.Slots, State: shard.MoveCopying})
+			m.Moves = append(m.Moves, shard.Move{ID: 1 + round*shard.GroupsMax + uint64(i), From: b.From, To: b.To, Slots: b.Slots, State: shard.MoveCopying})
 		}
 		if len(m.Moves) == 0 {
 			g.t.Fatalf("nothing moves, and it is not done: %+v", plan)
@@ -245,5 +246,56 @@ func TestNodeTakesPartInTwoMoves(t *testing.T) {
 	g.set(m, g.Map.SlotTable())
 	if n := begun(); n <= 2 {
 		t.Errorf("%d moves begin on six nodes", n)
+	}
+}
+
+// TestLargeClusterDoublesItsGroups places the replicas with the real planner, and then counts the slot moves that begin at once.
+func TestLargeClusterDoublesItsGroups(t *testing.T) {
+	t.Parallel()
+	sizes := []int{140, shard.NodesMax}
+	if testing.Short() {
+		sizes = sizes[:1]
+	}
+	for _, nodes := range sizes {
+		s := newSim(t, 1, shard.GroupsMax)
+		for i := 1; i < nodes; i++ {
+			s.join(shard.NodeID(fmt.Sprintf("n%03d", i)), "")
+		}
+		for g := range s.conf { // a fresh cluster on all but the last nodes, because growing from one node takes thousands of rounds
+			var three []shard.NodeID
+			for i := range 3 {
+				three = append(three, s.m.Nodes[(3*g+i)%(nodes-4)].ID)
+				s.log[g][three[i]] = s.conf[g].Commit
+			}
+			s.m.Groups[g].Replicas, s.m.Groups[g].Epoch = three, 2
+			s.conf[g].Leader, s.conf[g].Voters, s.conf[g].Level = three[0], three, 6
+		}
+		s.m.Level = 6
+		s.run()
+		s.check()
+
+		g := &growing{View: s.view(), t: t}
+		begun := func(level uint32) []meta.BeginMove {
+			s.m.Level = level
+			g.set(s.m, shard.Spread(shard.GroupsMax/2))
+			return PlanSlots(g.View, DefaultRules(), Weigh(g.View), true).Begin
+		}
+		if n := len(begun(5)); n != 4 {
+			t.Errorf("%d nodes: %d moves begin at feature level 5, want 4", nodes, n)
+		}
+		moves := begun(6)
+		t.Logf("%d nodes: %d moves begin", nodes, len(moves))
+		if len(moves) < nodes/5 {
+			t.Errorf("%d nodes: only %d moves begin", nodes, len(moves))
+		}
+		for _, n := range s.m.Nodes {
+			involved := 0
+			for _, mv := range moves {
+				involved += btoi(s.m.Groups[mv.From].Has(n.ID) || s.m.Groups[mv.To].Has(n.ID))
+			}
+			if involved > nodeMovesMax {
+				t.Errorf("%d nodes: %s takes part in %d moves", nodes, n.ID, involved)
+			}
+		}
 	}
 }

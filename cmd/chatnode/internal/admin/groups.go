@@ -225,6 +225,9 @@ func writeSlots(w io.Writer, r admin.ClusterReport) {
 				text += " of about " + humanize.Bytes(m.BytesTotal)
 			}
 		}
+		if m.Rate > 0 {
+			text += ", " + humanize.Bytes(m.Rate) + "/s"
+		}
 		if m.Waits != "" {
 			text += "; waiting: " + m.Waits
 		}
