@@ -38,10 +38,9 @@ func TestLargeSlot(t *testing.T) {
 			return views[len(views)-1], err
 		}
 		w.onPropose = func(ctx context.Context, g shard.GroupID, c fsm.Command) (fsm.Result, error) {
-			if w.holding(mv.From).Serves(shard.SlotOf(canaryConv)) {
+			if w.holding(mv.From).ServesKey(canaryConv) {
 				w.write(mv, 1)
-			}
-			if dieFrozen && w.holding(mv.From).Step == fsm.Frozen {
+			} else if dieFrozen {
 				return fsm.Result{}, errKilled
 			}
 			return w.deliverAlone(ctx, g, c)
@@ -57,7 +56,7 @@ func TestLargeSlot(t *testing.T) {
 		t.Fatalf("carry = %v at step %d", err, w.holding(mv.From).Step)
 	}
 	_ = attempt(mv, false) // it fails until the target has deleted its copy
-	if !isAborting(w.current(), mv) || !w.holding(mv.From).Serves(shard.SlotOf(canaryConv)) {
+	if !isAborting(w.current(), mv) || !w.holding(mv.From).ServesKey(canaryConv) {
 		t.Fatalf("the source is at step %d, and the move in state %d", w.holding(mv.From).Step, w.current().Moves[0].State)
 	}
 	w.finish(mv)

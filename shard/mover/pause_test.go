@@ -11,11 +11,12 @@ import (
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/move"
+	"github.com/chatnode/chatnode/internal/cputime"
 	"github.com/chatnode/chatnode/shard"
 )
 
 // BenchmarkPause moves a group's slots there and back, and reports what the machines add to the pause: the time from the freeze
-// to the switch, without Raft.
+// to the switch, without Raft. It also reports the rate of the whole move, with one replica of each group.
 func BenchmarkPause(b *testing.B) {
 	for _, tt := range []struct{ convs, members, messages int }{{1, 1, 100_000}, {1000, 50, 0}, {10_000, 1, 0}} {
 		b.Run(fmt.Sprintf("conversations=%d,members=%d,messages=%d", tt.convs, tt.members+1, tt.messages), func(b *testing.B) {
@@ -48,12 +49,17 @@ func BenchmarkPause(b *testing.B) {
 			}
 			cfg, slots := DefaultConfig(), w.current().SlotsOf(from)
 			cfg.BytesPerSecond = 0
+			var moved int64
+			began := cputime.Used()
 			for b.Loop() {
 				w.operate(meta.BeginMove{From: from, To: to, Slots: slots})
-				w.check(w.mover(cfg).newJob(w.current().Moves[0], from).carry(b.Context()))
+				j := w.mover(cfg).newJob(w.current().Moves[0], from)
+				w.check(j.carry(b.Context()))
+				moved += j.status.Bytes
 				from, to = to, from
 			}
 			b.ReportMetric(paused.Seconds()*1000/float64(b.N), "pause-ms/op")
+			b.ReportMetric(float64(moved)/1e6/(cputime.Used()-began).Seconds(), "MB/CPU-s")
 		})
 	}
 }
