@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // FindableSetting is the name of the setting that controls who can find a user in user search.
@@ -103,6 +104,7 @@ type watched struct {
 	watcher   Watcher          // may be nil
 	record    RevocationRecord // may be nil
 	recording bool             // the record has been told from which index on it is complete
+	departed  shard.SlotSet    // the slots that have left the group since the record began
 }
 
 var _ fsm.Eraser = (*watched)(nil)

@@ -109,9 +109,20 @@ func (m Machine) Track(record RevocationRecord) Machine {
 
 // forgetRevocations starts a new record after the given index. While that index is unknown, the caller passes math.MaxUint64.
 func (w *watched) forgetRevocations(index uint64) {
-	w.recording = index != math.MaxUint64
+	w.recording, w.departed = index != math.MaxUint64, shard.SlotSet{}
 	if w.record != nil {
 		w.record.Forget(index)
+	}
+}
+
+// slotsChanged starts a new record if a process could not tell that users have arrived, who may have lost a credential elsewhere. A process
+// checks the users whose group differs between two of its placement maps, so it overlooks only slots that have left and returned.
+func (w *watched) slotsChanged(tx *fsm.Tx, c fsm.SlotChange) {
+	switch {
+	case tx.Level < fsm.Level5, c.Step == fsm.Activated && c.Slots.Minus(w.departed) != *c.Slots:
+		w.forgetRevocations(tx.Index)
+	case c.Step == fsm.Released:
+		w.departed = w.departed.Union(*c.Slots)
 	}
 }
 

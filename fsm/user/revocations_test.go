@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -15,9 +16,10 @@ import (
 type notedUsers struct {
 	user.RevocationRecord
 	sessions, accounts []uint64
+	forgotten          bool
 }
 
-func (n *notedUsers) Forget(uint64) {}
+func (n *notedUsers) Forget(uint64) { n.forgotten = true }
 
 func (n *notedUsers) Add(_, hash uint64, account bool) {
 	if account {
@@ -47,6 +49,29 @@ func (l *log) expectRevocations(c fsm.Command) (check func()) {
 		}
 		if after.Flags&^before.Flags&(user.Disabled|user.Deleted) != 0 && !slices.Contains(l.noted.accounts, shard.Hash(string(u))) {
 			l.t.Errorf("%T%+v disabled or deleted the account, but did not record it", c, c)
+		}
+	}
+}
+
+func TestOnlyAReturningSlotStartsANewRecord(t *testing.T) {
+	var record notedUsers
+	m := user.New().Track(&record)
+	for i, tt := range []struct {
+		level  fsm.Level
+		step   fsm.Step
+		slot   shard.Slot
+		forget bool
+	}{
+		{fsm.Level5, fsm.Released, 1, false},
+		{fsm.Level5, fsm.Activated, 2, false},
+		{fsm.Level5, fsm.Activated, 1, true},
+		{fsm.Level4, fsm.Activated, 3, true},
+	} {
+		record.forgotten = false
+		slots := shard.SlotSetOf(tt.slot)
+		err := m.SlotsChanged(&fsm.Tx{W: fsmtest.NewStore(), Group: group, Level: tt.level}, fsm.SlotChange{Step: tt.step, Slots: &slots})
+		if err != nil || record.forgotten != tt.forget {
+			t.Errorf("step %d: %v, new record: %v", i, err, record.forgotten)
 		}
 	}
 }

@@ -12,7 +12,7 @@ func (m Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	if c.Step != fsm.Activated && c.Step != fsm.Released {
 		return nil
 	}
-	m.watched.forgetRevocations(tx.Index) // a user who arrives may have lost a credential just before the move
+	m.watched.slotsChanged(tx, c)
 	targets := 0
 	err := fsm.ScanSlots(tx.W, tx.Group, fsm.AreaUser, c.Slots, func(key, _ []byte) error {
 		switch kind, _ := cutKind(key); {

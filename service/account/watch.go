@@ -52,6 +52,8 @@ type watcher struct {
 	sockets Sockets
 	all     []*user.Login
 	groups  []watchedGroup // indexed by shard.GroupID
+	sorted  *shard.Map     // the map by which the connections were last distributed among the groups
+	latest  *shard.Map     // the map after the reports were received
 }
 
 // watchedGroup holds the connections of one Raft group's users during a round, and what the group has reported.
@@ -59,7 +61,6 @@ type watchedGroup struct {
 	due     []*user.Login // checked whatever the group reports
 	waiting []*user.Login // checked only if the report requires it
 
-	slots  uint64       // the [shard.Map.SlotSum] for which the report holds
 	report user.Revoked // its users are sorted
 
 	// Below feature level 5, a group reports only the index of its last disabled or deleted account.
@@ -68,9 +69,10 @@ type watchedGroup struct {
 }
 
 // suspects reports whether the group's latest report requires another check of a connection.
-func (g *watchedGroup) suspects(l *user.Login) bool {
+func (w *watcher) suspects(g *watchedGroup, l *user.Login) bool {
 	_, named := slices.BinarySearch(g.report.Users, l.Hash)
-	return named || !g.report.Complete
+	left := w.latest.GroupOf(l.Slot) != w.sorted.GroupOf(l.Slot) // a report under a newer map omits the user
+	return named || left || !g.report.Complete
 }
 
 // Watch closes the connections of revoked sessions and API keys, and of disabled or deleted users, until ctx is canceled.
@@ -108,16 +110,17 @@ func (w *watcher) round(ctx context.Context, m *shard.Map, byUser bool) {
 		check(g.due, urgent.Done(), g.report.Index)
 	}
 	if byUser {
-		w.readRevoked(patience, m)
+		w.readRevoked(patience)
 	} else {
 		w.readRevocations(patience, m)
 	}
+	w.latest = w.deps.Store.Map()
 	lookups := 0
 	for i := range w.groups {
 		g := &w.groups[i]
 		g.waiting = slices.DeleteFunc(g.waiting, func(l *user.Login) bool {
 			if byUser {
-				l.Confirmed = !g.suspects(l)
+				l.Confirmed = !w.suspects(g, l)
 				return l.Confirmed
 			}
 			lookups++
@@ -133,7 +136,7 @@ func (w *watcher) round(ctx context.Context, m *shard.Map, byUser bool) {
 	for i := range w.groups {
 		g := &w.groups[i]
 		for _, l := range g.due {
-			l.Confirmed = l.Confirmed && !g.suspects(l) // the check may have preceded a revocation in this round's report
+			l.Confirmed = l.Confirmed && !w.suspects(g, l) // the check may have preceded a revocation in this round's report
 		}
 		g.due, g.waiting = emptied(g.due), emptied(g.waiting)
 	}
@@ -154,23 +157,24 @@ func (w *watcher) sort(m *shard.Map, byUser bool) {
 	w.all = w.sockets.SignedIn(w.all)
 	for _, l := range w.all {
 		g := &w.groups[m.GroupOf(l.Slot)]
+		if w.sorted != nil && w.sorted.GroupOf(l.Slot) != m.GroupOf(l.Slot) {
+			l.Confirmed = false // the position in the new group says nothing about a user who has arrived
+		}
 		if byUser && l.Confirmed || !byUser && l.Epoch == 0 {
 			g.waiting = append(g.waiting, l)
 		} else {
 			g.due = append(g.due, l)
 		}
 	}
+	w.sorted = m
 }
 
 // readRevoked updates the reports of the Raft groups that have connections, with one request per node. The report of a group that does
 // not respond in time is incomplete.
-func (w *watcher) readRevoked(ctx context.Context, m *shard.Map) {
+func (w *watcher) readRevoked(ctx context.Context) {
 	var reads []router.GroupRead
 	for i := range w.groups {
 		id, g := shard.GroupID(i), &w.groups[i]
-		if g.slots != m.SlotSum(id) { // the position says nothing about the users who have arrived
-			g.slots, g.report.Position = m.SlotSum(id), user.Position{}
-		}
 		g.report.Complete = false
 		if len(g.due)+len(g.waiting) == 0 {
 			continue
@@ -180,10 +184,9 @@ func (w *watcher) readRevoked(ctx context.Context, m *shard.Map) {
 		}
 	}
 	_ = w.deps.Store.ReadEach(ctx, reads, reportWait) // each read has its own outcome
-	latest := w.deps.Store.Map()                      // a report under a newer map omits the users who have left the group
 	for _, r := range reads {
 		g := &w.groups[r.Group]
-		if report, err := (user.RevokedQuery{}).Decode(r.Answer); r.Answered && err == nil && latest.SlotSum(r.Group) == g.slots {
+		if report, err := (user.RevokedQuery{}).Decode(r.Answer); r.Answered && err == nil {
 			slices.Sort(report.Users)
 			g.report = report
 		}

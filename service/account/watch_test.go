@@ -229,6 +229,7 @@ type cluster struct {
 	leader, deposed *replica
 	down, confused  bool      // no leader responds; the deposed leader receives half of the requests
 	misled          time.Time // when the deposed leader last gave an outdated response
+	moved           time.Time // when slots last moved
 }
 
 func (c *cluster) Level() fsm.Level { return fsm.Level5 }
@@ -310,6 +311,12 @@ func (c *cluster) moveSlots(t *testing.T) {
 	if c.m, err = shard.New(m, slots); err != nil {
 		t.Fatal(err)
 	}
+	// The state machine starts a new record whenever a slot returns. Do so only if the process may have missed the previous map.
+	if time.Since(c.moved) < 4*time.Second {
+		c.leader.Forget(c.leader.log.Index)
+		c.deposed.Forget(c.deposed.log.Index)
+	}
+	c.moved = time.Now()
 }
 
 // disturb causes one of the events after which a report may be incomplete or outdated.
