@@ -222,6 +222,8 @@ func newServer(t *testing.T, edit func(*Config)) (*Server, *log, func(user strin
 	}
 }
 
+func (*log) Handovers(_, _ uint64) ([]router.Handover, bool) { return nil, true }
+
 func (*log) RoundTrip() *rtt.Estimate { return nil }
 
 func (*log) Clock() *clustertime.Clock { return nil }

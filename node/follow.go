@@ -38,7 +38,6 @@ func (n *Node) slotsMoved(m *shard.Map) {
 	n.bus.Resign()
 	for g := range n.arrivals.Note(m) {
 		if n.host.IsLeader(g) {
-			n.moves.Gained(g)
 			n.push.Leads(g)
 			n.emailNotices.Leads(g)
 		}
@@ -48,6 +47,7 @@ func (n *Node) slotsMoved(m *shard.Map) {
 // slotsChanged is called while a local replica applies a step of a slot move.
 func (n *Node) slotsChanged(c fsm.SlotChange) {
 	if c.Step == fsm.Activated {
+		n.moves.Gained(shard.GroupID(c.Group), c.Index, c.Slots)
 		n.push.Gained(shard.GroupID(c.Group), c.Index)
 		n.emailNotices.Gained(shard.GroupID(c.Group), c.Index)
 	}

@@ -146,7 +146,9 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 func (n *base) startFollows(local *fanout.Moves) {
 	n.follows = fanout.NewFollows(local, n.pool.Follow)
 	n.background("follows", n.follows.Run)
-	n.onStop("follows of new leaders", n.router.WatchGroups(n.follows.LeaderChanged, n.follows.SlotsMoved))
+	slotsMoved := func() { n.follows.SlotsMoved(n.router.Map()) }
+	n.onStop("follows of new leaders", n.router.WatchGroups(n.follows.LeaderChanged, slotsMoved))
+	slotsMoved()
 	n.openChangeStream()
 }
 
@@ -184,7 +186,8 @@ func (n *Node) machine(g shard.GroupID) fsm.Machine {
 	files := n.uploads.reconciler.Watcher(g)
 	convs := conv.New().WatchFiles(files).WatchDirectory(n.channels.Watcher(g))
 	users := user.New().Watch(n.people.Watcher(g)).Track(n.revocations.Record(g))
-	return fsm.New(uint32(g), convs, users, move.New().Watch(n.slotsChanged).WatchFiles(files.FileChanged), webhook.New())
+	slots := move.New().Watch(n.slotsChanged).WatchFiles(files.FileChanged).WatchMembers(n.moves.Imported)
+	return fsm.New(uint32(g), convs, users, slots, webhook.New())
 }
 
 // serveAndFollow lets other nodes in and begins to follow the map.
@@ -278,6 +281,9 @@ func (h ledGroups) Conversations(g shard.GroupID, users []chat.UserID, fn func(u
 		return err
 	}
 	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	if holding := v.Holding(); holding != nil && holding.Step == fsm.Receiving {
+		v.ShowHidden()
+	}
 	for i, u := range users {
 		if err := reads.EachConversation(v, uint32(g), u, func(id []byte) { fn(i, id) }); err != nil {
 			return err

@@ -6,13 +6,18 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // Machine applies the commands of slot moves. It has no in-memory state.
 type Machine struct {
 	watcher func(fsm.SlotChange)
 	files   func(rows.FileKey)
+	members MemberWatcher
 }
+
+// MemberWatcher is told whether a user is a member of a conversation as of a Raft log index. It must not retain the IDs.
+type MemberWatcher func(group shard.GroupID, index uint64, user, conv []byte, member bool)
 
 // New returns a Machine without callbacks. Use [Machine.Watch] or [Machine.WatchFiles] to add them.
 func New() Machine { return Machine{} }
@@ -28,6 +33,12 @@ func (m Machine) Watch(fn func(fsm.SlotChange)) Machine {
 // rules of [Machine.Watch] apply.
 func (m Machine) WatchFiles(fn func(rows.FileKey)) Machine {
 	m.files = fn
+	return m
+}
+
+// WatchMembers returns a Machine that calls fn for each read state row that a slot move imports. The rules of [Machine.Watch] apply.
+func (m Machine) WatchMembers(fn MemberWatcher) Machine {
+	m.members = fn
 	return m
 }
 
@@ -207,6 +218,14 @@ func (s step) drop(c *Drop) (fsm.Result, error) {
 	}
 	gone.erase(s.Tx)
 	return fsm.Result{}, nil
+}
+
+// tellMember takes a key without the group prefix.
+func (s step) tellMember(key []byte, member bool) {
+	if s.members != nil && key[0] == fsm.AreaMark {
+		user, conv, _ := fsm.CutUser(key[1:])
+		s.members(shard.GroupID(s.Group), s.Index, user, conv, member)
+	}
 }
 
 func (m Machine) tellFile(key []byte) {

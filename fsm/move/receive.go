@@ -104,6 +104,7 @@ func (s step) put(r Row, state *State, replaced *spans) error {
 		}
 	}
 	if len(r.Value) == 0 {
+		s.tellMember(r.Key, false)
 		return s.W.Delete(key)
 	}
 	state.Sum.add(r.Key, r.Value[:len(r.Value)-fsm.SumBytes])
@@ -115,6 +116,7 @@ func (s step) put(r Row, state *State, replaced *spans) error {
 	// of current members. It must update the rows of former members, whose items do not depend on the head row. Those rows are
 	// sorted by user and not by slot, so their keys are recorded in a list here.
 	former, err := s.stampMark(key, r.Value)
+	s.tellMember(r.Key, !former)
 	if former && err == nil {
 		err = s.set(append(moveKey(s.Group, rowFormer), r.Key...), nil)
 	}

@@ -55,5 +55,5 @@
 // client has not received yet, as identified by the client's sync token, at most ten times per second. The leader sends at most 2,000
 // signals per second for a conversation, and if more than 500 members are subscribed, it signals each at most every five seconds
 // (sweep.go). Mentioned users are signaled immediately. After a leader change, the lists with conversations in that Raft group are read
-// again, at a rate of 1,000 lists per second.
+// again, at a rate of 1,000 lists per second. After a slot move, only the members of the moved conversations are signaled (arrivals.go).
 package fanout

@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// After a leader change or a slot move, the affected subscribers refresh their conversation lists, in batches of renewAtOnce users.
+// After a leader change, the affected subscribers refresh their conversation lists, in batches of renewAtOnce users.
 const (
 	renewAtOnce = 100
 	renewPause  = 100 * time.Millisecond
@@ -27,7 +27,8 @@ type Follows struct {
 
 	mu    sync.Mutex // guards the fields below; held while notifying nodes, so that they see changes in order
 	users map[chat.UserID]*subscribers
-	stale groupSet // the groups to refresh; [shard.Meta] stands for all groups of all users
+	stale groupSet // the groups to refresh
+	held  groupSet // the groups that have slots
 }
 
 // subscribers are the subscriptions to one user's conversation list.
@@ -100,19 +101,33 @@ func (f *Follows) Users() []chat.UserID {
 // LeaderChanged makes the users with conversations in a Raft group read that group again. The new leader notifies them too, but the
 // read that followed may have gone to the former leader.
 func (f *Follows) LeaderChanged(g shard.GroupID, leader shard.NodeID) {
-	if g != shard.Meta && leader != "" {
-		f.renew(g)
+	if g == shard.Meta || leader == "" {
+		return
 	}
-}
-
-// SlotsMoved makes all subscribers refresh their conversation lists.
-func (f *Follows) SlotsMoved() { f.renew(shard.Meta) }
-
-func (f *Follows) renew(g shard.GroupID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.stale.add(g)
 	signal(f.again)
+}
+
+// SlotsMoved must be called with each placement map that assigns slots differently. The leader of the target group notifies the affected
+// users. If that group had no slots before, a notification that preceded the map caused no read, and is therefore repeated.
+func (f *Follows) SlotsMoved(m *shard.Map) {
+	if m == nil {
+		return
+	}
+	f.mu.Lock()
+	var held groupSet
+	for _, g := range m.Holders() {
+		held.add(g)
+		if !f.held.has(g) {
+			f.stale.add(g)
+			signal(f.again)
+		}
+	}
+	f.held = held
+	f.mu.Unlock()
+	f.FeedMoved(ChangeStream, shard.Meta)
 }
 
 // takeStale returns the groups that each affected user has to read again.
@@ -127,10 +142,6 @@ func (f *Follows) takeStale() map[chat.UserID][]shard.GroupID {
 	}
 	due := make(map[chat.UserID][]shard.GroupID)
 	for u, subs := range f.users {
-		if f.stale.has(shard.Meta) {
-			due[u] = groups[:1]
-			continue
-		}
 		for _, g := range groups {
 			if subs.groups.has(g) {
 				due[u] = append(due[u], g)

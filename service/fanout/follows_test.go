@@ -51,7 +51,16 @@ func TestOnlyRelevantGroupsNotify(t *testing.T) {
 			defer moves.Lead(g)
 			return moves.Group(g)
 		}
-		lead(1)
+		spread := func(groups int) *shard.Map {
+			m, err := shard.New(shard.Map{Cluster: "c", Groups: []shard.Group{{ID: 0}, {ID: 1}, {ID: 2}, {ID: 3}}}, shard.Spread(groups))
+			if err != nil {
+				t.Fatal(err)
+			}
+			return m
+		}
+		follows.SlotsMoved(spread(2))
+		time.Sleep(time.Second)
+		first := lead(1)
 		lead(2)
 		third := lead(3)
 
@@ -91,8 +100,18 @@ func TestOnlyRelevantGroupsNotify(t *testing.T) {
 		follows.LeaderChanged(1, "")
 		follows.LeaderChanged(shard.Meta, "n2")
 		expect("when the router learns of it", groups{"bob": {2}, ChangeStream: {2}})
-		follows.SlotsMoved()
-		expect("after a slot move", groups{"ann": {shard.Meta}, "bob": {shard.Meta}, "cy": {shard.Meta}, ChangeStream: {shard.Meta}})
+		follows.SlotsMoved(spread(3))
+		expect("when a group gets its first slots", groups{"cy": {3}, ChangeStream: {shard.Meta, 3}})
+		slot := shard.SlotSetOf(shard.SlotOf("cake"))
+		moves.Imported(1, 1, []byte("bob"), []byte("cake"), true)
+		moves.Imported(1, 1, []byte("cy"), []byte("cake"), true)
+		moves.Imported(1, 2, []byte("cy"), []byte("cake"), false)
+		expect("during a slot move", groups{})
+		moves.Gained(1, 3, &slot)
+		follows.SlotsMoved(spread(3))
+		expect("after a slot move", groups{"bob": {1}, ChangeStream: {shard.Meta}})
+		first.Moved(4, "cake", 2)
+		expect("after a message in the moved conversation", groups{"bob": {1}})
 		open("ann")
 		expect("on a second device", groups{"ann": {shard.Meta}})
 	})

@@ -2,7 +2,6 @@ package fanout
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -30,8 +29,7 @@ type ledGroup struct {
 
 	pending bool // the group is in Moves.pending
 	begun   bool
-	gained  bool                // the group has received slots since the `unread` queue was filled
-	unread  []*followed         // users whose memberships still have to be loaded
+	unread  []*followed         // users whose memberships still have to be loaded; may contain nil
 	left    map[uint32]struct{} // users who left a conversation during the current load
 	rested  int64               // when loading may continue, from mono.Now
 }
@@ -63,25 +61,8 @@ func (m *Moves) Lead(id shard.GroupID) {
 		return
 	}
 	g.begun = true
-	m.readAll(g)
+	g.unread = slices.Clone(m.byNumber) // far faster than iterating over millions of map entries, while applying entries waits for the lock
 	m.schedule(g)
-}
-
-// readAll schedules loading the memberships of all subscribed users. The caller must hold m.mu.
-func (m *Moves) readAll(g *ledGroup) {
-	g.unread, g.gained = slices.Collect(maps.Values(m.users)), false
-}
-
-// Gained records that slots have moved to a Raft group, and with them conversations whose members this node has not loaded. The memberships
-// of all subscribed users are loaded again. That reload waits for the loads that are already queued, because slot moves often come in quick
-// succession.
-func (m *Moves) Gained(id shard.GroupID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if g := m.groups[id]; g != nil {
-		g.gained = true
-		m.schedule(g)
-	}
 }
 
 // Resign records that this node no longer leads a Raft group.
@@ -117,15 +98,20 @@ func (s GroupMoves) MembersChanged(index uint64, conv chat.ConvID, changes []cha
 		if u == nil {
 			continue
 		}
-		if c.Role != chat.NoRole {
-			s.g.members.add(u.number, s.g.members.hash([]byte(conv)))
-		} else {
-			s.g.members.remove(u.number, s.g.members.hash([]byte(conv)))
-			s.g.left[u.number] = struct{}{}
-		}
+		s.g.setMember(u, []byte(conv), c.Role != chat.NoRole)
 		s.g.told[u.number] = struct{}{}
 		s.m.schedule(s.g)
 	}
+}
+
+// setMember records that a user has joined or left a conversation. The caller must hold Moves.mu.
+func (g *ledGroup) setMember(u *followed, conv []byte, member bool) {
+	if member {
+		g.members.add(u.number, g.members.hash(conv))
+		return
+	}
+	g.members.remove(u.number, g.members.hash(conv))
+	g.left[u.number] = struct{}{}
 }
 
 // Marked implements [fsm.FeedSink]. It notifies the user, without pacing, of a new read position or mention.
@@ -181,18 +167,15 @@ func (m *Moves) tell(ctx context.Context, g *ledGroup) {
 func (m *Moves) read(ctx context.Context, g *ledGroup) {
 	began := mono.Now()
 	m.mu.Lock()
-	if g.gained && len(g.unread) == 0 {
-		m.readAll(g)
-	}
 	var users []*followed
 	for seen := 0; began >= g.rested && len(g.unread) > 0 && len(users) < readAtOnce && seen < skipAtOnce; seen++ {
-		if u := g.unread[0]; !m.lacks(g, u) {
+		if u := g.unread[0]; u != nil && !m.lacks(g, u) {
 			users = append(users, u)
 		}
 		g.unread = g.unread[1:]
 	}
 	n, index := len(users), g.index
-	if n == 0 && began >= g.rested && (len(g.unread) > 0 || g.gained) {
+	if n == 0 && began >= g.rested && len(g.unread) > 0 {
 		m.schedule(g)
 	}
 	clear(g.left)

@@ -2,12 +2,21 @@ package fanout
 
 import (
 	"hash/maphash"
+	"math"
 	"slices"
+
+	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/shard"
 )
 
-// membershipsMax limits the memberships tracked per Raft group. Each membership uses about 16 bytes. Beyond the limit, users are treated
-// as members of all conversations (anyConv).
-const membershipsMax = 4_000_000
+// membershipBytes bounds the memory of a membership, which is highest if it is the only one of both its user and its conversation.
+const membershipBytes = 200
+
+// membershipsMax returns how many memberships are tracked per Raft group: as many as fit into a sixteenth of the given memory, but at
+// least four million. Beyond the limit, users are treated as members of all conversations (anyConv).
+func membershipsMax(memory int64) int {
+	return int(min(max(memory/16/membershipBytes, 4_000_000), math.MaxInt32))
+}
 
 // anyConv is a special conversation number. A user recorded with it is treated as a member of every conversation.
 const anyConv = 0
@@ -34,11 +43,25 @@ type convUsers struct {
 
 func newMemberships() memberships {
 	return memberships{
-		seed: maphash.MakeSeed(), places: make(map[uint64]uint32), convs: make([]convUsers, anyConv+1), of: make(map[uint32][]membership), most: membershipsMax,
+		seed: maphash.MakeSeed(), places: make(map[uint64]uint32), convs: make([]convUsers, anyConv+1), of: make(map[uint32][]membership),
+		most: membershipsMax(memlimit.Bytes()),
 	}
 }
 
-func (m *memberships) hash(conv []byte) uint64 { return maphash.Bytes(m.seed, conv) }
+// hash identifies a conversation. Its remainder modulo [shard.Slots] is the conversation's slot.
+func (m *memberships) hash(conv []byte) uint64 {
+	return maphash.Bytes(m.seed, conv)&^(shard.Slots-1) | uint64(shard.SlotOfBytes(conv))
+}
+
+// inSlots returns the members of the conversations in the given slots, with duplicates.
+func (m *memberships) inSlots(slots *shard.SlotSet) (users []uint32) {
+	for place := range m.convs {
+		if c := &m.convs[place]; place == anyConv || slots.Has(shard.Slot(c.hash%shard.Slots)) {
+			users = append(users, c.users...)
+		}
+	}
+	return users
+}
 
 // add records that a user is a member of a conversation.
 func (m *memberships) add(user uint32, hash uint64) {

@@ -26,7 +26,7 @@ type Follower interface {
 // Source reads the Raft groups that this node leads.
 type Source interface {
 	// Conversations calls fn for each conversation in the Raft group that has one of the given users as a member. It passes that user's
-	// index in `users`. The callback must not retain conv.
+	// index in `users`. It includes the conversations that a slot move is copying to the group. The callback must not retain conv.
 	Conversations(g shard.GroupID, users []chat.UserID, fn func(user int, conv []byte)) error
 	// Lacks reports whether the group has applied the given log index, and certainly has no conversation of the user, not even
 	// one that the user has left. It must not block.

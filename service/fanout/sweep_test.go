@@ -3,6 +3,7 @@ package fanout
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -80,5 +81,32 @@ func TestMembershipsKeepTheirPositions(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestMembershipLimitFollowsMemory(t *testing.T) {
+	for memory, want := range map[int64]int{0: 4_000_000, 256 << 20: 4_000_000, 128 << 30: 42_949_672} {
+		if got := membershipsMax(memory); got != want {
+			t.Errorf("%d bytes allow %d memberships, want %d", memory, got, want)
+		}
+	}
+}
+
+// BenchmarkMemberships reports the memory of a membership that shares nothing, for comparison with membershipBytes.
+func BenchmarkMemberships(b *testing.B) {
+	const pairs = 1_000_000
+	heap := func() float64 {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return float64(stats.HeapAlloc)
+	}
+	for b.Loop() {
+		before, m := heap(), newMemberships()
+		for i := range uint32(pairs) {
+			m.add(i, uint64(i))
+		}
+		b.ReportMetric((heap()-before)/pairs, "bytes/membership")
+		runtime.KeepAlive(m)
 	}
 }

@@ -27,6 +27,8 @@ type Backend interface {
 	ReadEach(ctx context.Context, parts []router.GroupRead, wait time.Duration) error
 	// Map returns the placement map, or nil if this node has not loaded it yet.
 	Map() *shard.Map
+	// Handovers returns the slot moves between the maps of two epochs; see [router.Router.Handovers].
+	Handovers(from, to uint64) (all []router.Handover, complete bool)
 	// Level returns the cluster's feature level. Requests that need a higher level are rejected.
 	Level() fsm.Level
 	// RoundTrip returns the round-trip time to the nodes.

@@ -22,16 +22,6 @@ const (
 	feedEntries = 15                     // the default number of entries included per conversation
 )
 
-// unread is a user's number of unread messages in each Raft group.
-type unread map[shard.GroupID]uint64
-
-// unreadSums holds a user's unread counts for each Raft group, together with the placement map that was current when they were read. The
-// zero value is empty.
-type unreadSums struct {
-	by *shard.Map
-	unread
-}
-
 // readFeed reads a user's conversation list from the given Raft groups, or from all groups if none is given. It updates those groups'
 // unread counts in `left`, and returns the sum of all counts in `left`.
 func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRequest, groups []shard.GroupID, left *unreadSums) (wire.Feed, error) {
@@ -45,9 +35,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		scope = " sealed"
 	}
 	return router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
-		if !m.SameSlots(left.by) { // a conversation that has moved would be counted in both groups
-			*left, groups = unreadSums{m, make(unread)}, nil
-		}
+		groups = left.prepare(b, m, groups)
 		known, all := parseFeedToken(req.Token, m.Cluster+scope), m.Holders()
 		if len(groups) > 0 {
 			all = slices.DeleteFunc(all, func(g shard.GroupID) bool { return !slices.Contains(groups, g) })

@@ -32,6 +32,45 @@ func TestUnreadOfAllGroups(t *testing.T) {
 	read(1, 0, 2)
 }
 
+// movedSlots reports the same slot moves between any two maps.
+type movedSlots struct {
+	Backend
+	moves     []router.Handover
+	forgotten bool
+}
+
+func (b movedSlots) Handovers(_, _ uint64) ([]router.Handover, bool) { return b.moves, !b.forgotten }
+
+func TestMovedSlotsAreReadWithTheirOtherGroup(t *testing.T) {
+	type groups = []shard.GroupID
+	var all []shard.Group
+	for g := range shard.GroupID(8) {
+		all = append(all, shard.Group{ID: g})
+	}
+	m, err := shard.New(shard.Map{Cluster: "c", Groups: all}, shard.Spread(6))
+	if err != nil {
+		t.Fatal(err)
+	}
+	sums := unreadSums{unread: unread{7: 3}}
+	for i, tt := range []struct {
+		movedSlots
+		changed, want groups
+	}{
+		{movedSlots{moves: []router.Handover{{From: 1, To: 2}, {From: 2, To: 3}, {From: 7, To: 4}}}, groups{5}, groups{5}},
+		{movedSlots{}, groups{3}, groups{1, 2, 3}},
+		{movedSlots{}, groups{1}, groups{1}},
+		{movedSlots{}, groups{4}, groups{4, 7}},
+		{movedSlots{forgotten: true}, groups{5}, nil},
+		{movedSlots{moves: make([]router.Handover, handoversMax+1)}, groups{5}, nil},
+	} {
+		m.Epoch++
+		got := slices.Compact(slices.Sorted(slices.Values(sums.prepare(tt.movedSlots, m, tt.changed))))
+		if _, counted := sums.unread[7]; !slices.Equal(got, tt.want) || counted != (i < 3) {
+			t.Errorf("step %d: reads %v, want %v; the emptied group is counted: %v", i, got, tt.want, counted)
+		}
+	}
+}
+
 func TestPageEndsWithAShortAnswer(t *testing.T) {
 	short := reads.Feed{More: true, Rows: []reads.FeedRow{{Conv: "b", TimeMS: 8}}}
 	whole := reads.Feed{Rows: []reads.FeedRow{{Conv: "a", TimeMS: 9}, {Conv: "z", TimeMS: 1}}}

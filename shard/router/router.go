@@ -28,6 +28,8 @@ type Router struct {
 	mapMu  sync.Mutex                 // one new map at a time
 	doubt  mapRefresh
 
+	handovers atomic.Pointer[handoverLog] // extended before the map that it describes is published
+
 	flying *Room // for proposals in flight and waiting
 	bytes  *Room // for their commands
 	reads  *Room
@@ -69,6 +71,7 @@ func New(cfg Config, deps Deps) (*Router, error) {
 		wake: wake.New(), stop: make(chan struct{}), stopped: make(chan struct{}),
 		watchers: make(map[*watcher]struct{}),
 	}
+	r.handovers.Store(new(handoverLog))
 	r.life, r.end = context.WithCancel(context.Background())
 	for i := range r.groups {
 		r.groups[i].r, r.groups[i].id = r, shard.GroupID(i)
@@ -106,6 +109,8 @@ func (r *Router) SetMap(m *shard.Map) {
 		for s := range r.routes {
 			r.routes[s].Store(uint32(m.GroupOf(shard.Slot(s))))
 		}
+	} else if !m.SameSlots(old) {
+		r.handovers.Store(r.handovers.Load().with(old, m))
 	}
 	r.m.Store(m)
 	r.nudge()

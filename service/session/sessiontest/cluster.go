@@ -341,6 +341,9 @@ func (c *Cluster) WaitApplied(context.Context, shard.GroupID, uint64) error {
 // Map implements [session.Backend].
 func (c *Cluster) Map() *shard.Map { return c.shards }
 
+// Handovers implements [session.Backend].
+func (*Cluster) Handovers(_, _ uint64) ([]router.Handover, bool) { return nil, true }
+
 // ReadAfter implements [fanout.Log].
 func (c *Cluster) ReadAfter(_ context.Context, id chat.ConvID, after chat.Seq, limit int) ([]chat.Entry, chat.Seq, error) {
 	c.mu.Lock()
