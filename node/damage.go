@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/membership"
@@ -27,15 +25,6 @@ import (
 // A corrupt table file (SSTable) of the state store affects only one replica, and the membership agent replaces that
 // replica while the node runs. The Raft log and the other files are shared by all Raft groups, so corruption in those
 // files is repaired at the next start. See [membership.DiscardStores].
-
-const scrubFirst = time.Minute // maximum delay before the first scrub after a start
-
-func (n *Node) scrub(ctx context.Context) {
-	every := n.cfg.Storage.ScrubEvery
-	for wait := min(scrubFirst, every); mono.Sleep(ctx, wait); wait = every {
-		n.stores.State.Scrub(ctx)
-	}
-}
 
 // answer serves a read from a local replica. If the replica is corrupt and can be replaced, answer returns a retryable
 // error, so that the read is retried on the Raft group's next leader.

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/frontends"
+	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
@@ -56,6 +57,7 @@ type Node struct {
 
 	stores         datadir.Stores
 	reserve        *store.Reserve
+	scrub          *jobs.Scrub
 	host           *raftgroup.Host
 	copies         *admin.Copies
 	archives       *admin.Archives

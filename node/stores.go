@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/uring"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/metrics"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -35,8 +36,9 @@ func (n *Node) openStores() (err error) {
 		return err
 	}
 	n.run("stores", func(context.Context) error { return n.stores.Close() })
-	n.background("scrub", n.scrub)
 	n.background("repack", n.repack)
+	n.scrub = &jobs.Scrub{Every: n.cfg.Storage.ScrubEvery, State: n.stores.State, Dir: n.dir, Logger: n.log}
+	n.background("scrub", n.scrub.Run)
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // TestDamagedTable: the index is also made anew when its store has found the damage, and no search has.
@@ -32,7 +33,7 @@ func TestDamagedTable(t *testing.T) {
 	if err := os.WriteFile(files[0], b, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	x.state.Scrub(t.Context())
+	x.state.Scrub(t.Context(), store.ScrubOptions{})
 	x.pass(t.Context())
 	if _, err := os.Stat(files[0]); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the damaged table is still there (%v)", err)

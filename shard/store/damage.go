@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"runtime/debug"
 	"slices"
@@ -14,10 +12,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -106,9 +102,10 @@ func (s *State) Damaged() map[shard.GroupID]Damage {
 }
 
 type tableInUse struct {
-	file  string
-	group shard.GroupID
-	bytes uint64
+	file   string
+	number uint64 // of the file
+	group  shard.GroupID
+	bytes  uint64
 }
 
 func (s *State) tablesInUse() (all []tableInUse) {
@@ -118,48 +115,11 @@ func (s *State) tablesInUse() (all []tableInUse) {
 	levels, _ := s.db.SSTables() // fails only with options that read files
 	for _, t := range slices.Concat(levels...) {
 		all = append(all, tableInUse{
-			file:  s.fs.PathJoin(s.dir, fmt.Sprintf("%s.sst", t.BackingSSTNum)),
-			group: shard.GroupID(binary.BigEndian.Uint32(t.Smallest.UserKey)),
-			bytes: t.Size,
+			file:   s.fs.PathJoin(s.dir, fmt.Sprintf("%s.sst", t.BackingSSTNum)),
+			number: uint64(t.BackingSSTNum),
+			group:  shard.GroupID(binary.BigEndian.Uint32(t.Smallest.UserKey)),
+			bytes:  t.Size,
 		})
 	}
 	return all
-}
-
-// scrubBytesPerSec limits the read rate of [State.Scrub]. The limit leaves disk bandwidth for other work and still
-// covers 700 GB per day.
-const scrubBytesPerSec = 8 << 20
-
-// Scrub verifies the checksums of all tables, bypassing the block cache. Nothing else reads a follower's old history,
-// so corruption there would otherwise go unnoticed until that follower has the only remaining copy. [State.Damaged]
-// reports the findings.
-func (s *State) Scrub(ctx context.Context) {
-	rate := ratelimit.NewBytes(scrubBytesPerSec)
-	for _, t := range s.tablesInUse() {
-		switch err := s.verifyTable(ctx, t.file); {
-		case pebble.IsCorruptionError(err):
-			s.engine.found(t.file, err)
-		case err != nil && !errors.Is(err, fs.ErrNotExist): // a missing file has been compacted in the meantime
-			s.log.Warn("failed to verify the checksums of a table file in the state store", "file", t.file, "err", err)
-		}
-		if rate.Wait(ctx, int(t.bytes)) != nil || ctx.Err() != nil {
-			return
-		}
-	}
-}
-
-func (s *State) verifyTable(ctx context.Context, file string) error {
-	f, err := s.fs.Open(file)
-	if err != nil {
-		return err
-	}
-	readable, err := sstable.NewSimpleReadable(f)
-	if err != nil {
-		return errors.Join(err, f.Close())
-	}
-	r, err := sstable.NewReader(ctx, readable, s.opts.MakeReaderOptions())
-	if err != nil {
-		return errors.Join(err, readable.Close())
-	}
-	return errors.Join(r.ValidateBlockChecksums(), r.Close())
 }

@@ -20,7 +20,7 @@ func TestDamagedTable(t *testing.T) {
 	if err := g.Barrier(); err != nil {
 		t.Fatal(err)
 	}
-	s.Scrub(t.Context())
+	s.Scrub(t.Context(), store.ScrubOptions{})
 	if got := s.Damaged(); len(got) != 0 {
 		t.Fatalf("damage in a sound state: %v", got)
 	}
@@ -34,7 +34,7 @@ func TestDamagedTable(t *testing.T) {
 	if err := os.WriteFile(files[0], b, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.Scrub(t.Context())
+	s.Scrub(t.Context(), store.ScrubOptions{})
 	within(t, told, "the finding of the scrub")
 	if got, want := s.Damaged()[1], (store.Damage{File: files[0]}); got != want {
 		t.Fatalf("after a scrub: %+v, want %+v", got, want)
