@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"runtime"
 
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/search"
@@ -16,7 +17,7 @@ func (n *Node) openSearch() {
 	n.search = search.New(n.cfg.Search, search.Deps{
 		Clock: n.clock,
 		Dir:   n.dir.Join(datadir.SearchDir), Groups: n.agent.ConversationGroups, Reserve: n.reserve, Within: n.cfg.Storage.EraseWithin, Logger: n.log,
-		Disk: n.dir.Disk(), Tables: n.files.Tables / 2,
+		Disk: n.dir.Disk(), Tables: n.files.Tables / 2, Workers: runtime.GOMAXPROCS(0) / 2,
 		View:     func(g shard.GroupID) (search.View, error) { return n.host.View(g) },
 		Proposed: func() (commands, entries uint64) { return n.host.Proposed() }, // the host does not exist yet
 	})

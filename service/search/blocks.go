@@ -29,33 +29,30 @@ const (
 
 // update is one batch of changes to the index of a conversation.
 type update struct {
-	*Index
+	*worker
 	standing // the indexing progress after the batch
 	view     View
 	group    shard.GroupID
 	place    reads.Place
-	batch    *store.Batch
-	idle     bool  // there was nothing to write
-	startMS  int64 // the time of the first message that collect found
+	state    *store.GroupState // the index of the Raft group
+	idle     bool              // there was nothing to write
+	startMS  int64             // the time of the first message that collect found
 }
 
 // change runs fn with a read view and a write batch for the index. It then commits the batch together with the conversation's new indexing
 // progress.
-func (u *update) change(ctx context.Context, s *store.GroupState, fn func() error) error {
+func (u *update) change(ctx context.Context, fn func() error) error {
 	return u.work(ctx, u.group, func(v View) error {
 		if err := checkShown(v, u.group, u.place); err != nil {
 			return err
 		}
-		u.view, u.batch, u.idle = v, s.Begin(), false
-		defer u.batch.Close()
+		u.view, u.idle = v, false
+		u.batch.reset()
 		if err := fn(); err != nil || u.idle {
 			return err
 		}
-		if err := u.write(u.batch, u.group, u.place); err != nil {
-			return err
-		}
-		index, _ := s.Applied() // keep the stored log index unchanged
-		return u.batch.Commit(index, format)
+		u.write(&u.batch, u.group, u.place)
+		return u.commit(u.state)
 	})
 }
 
@@ -83,9 +80,7 @@ func (u *update) forget() (more bool, err error) {
 	if last <= u.high {
 		return more, nil
 	}
-	if err := u.dropTail(u.high, true); err != nil {
-		return false, err
-	}
+	u.dropTail(u.high, true)
 	return more, u.writeTail(u.high + 1)
 }
 
@@ -114,7 +109,7 @@ func (u *update) writeNewer(to chat.Seq) error {
 		return cmp.Or(err, u.writeTail(old.seen+1))
 	}
 	if old.high < old.seen {
-		err = cmp.Or(err, u.dropTail(old.high, tailStale))
+		u.dropTail(old.high, tailStale)
 	}
 	return cmp.Or(err, u.writeTail(u.high+1))
 }
@@ -150,11 +145,9 @@ func (u *update) writeOlder() error {
 // rewriteBlock replaces the index rows for a block of entries whose messages have changed. The old rows may contain words from deleted
 // text, so they are purged from disk. So are the temporary (tail) rows that indexed the same entries before the block was full.
 func (u *update) rewriteBlock(block uint64) error {
-	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), u.Clock.Now().UnixMilli())
+	u.batch.erased = append(u.batch.erased, erasure{partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block)})
 	for part := range byte(partCount) {
-		if err := u.batch.Delete(partKey(u.group, u.place, part, block)); err != nil {
-			return err
-		}
+		u.batch.delete(partKey(u.group, u.place, part, block))
 	}
 	return u.writeBlock(block)
 }
@@ -168,7 +161,8 @@ func (u *update) writeBlock(block uint64) error {
 		key := partKey(u.group, u.place, part, block)
 		u.value = binary.AppendUvarint(u.value[:0], uint64(u.startMS))
 		u.value = fsm.AppendChecksum(key, u.packer.appendRow(u.value, partScope(part), postings))
-		return u.batch.Set(key, u.value)
+		u.batch.set(key, u.value)
+		return nil
 	}
 	if len(u.postings) <= postingsMax {
 		return eachPart(u.postings, write)
@@ -199,12 +193,12 @@ func (u *update) collect(in rows.Interval) error {
 
 // dropTail deletes the index row for a conversation's most recent entries (the tail row), which covers the entries after the sequence
 // number `high`. If the row indexed deleted text, the row is also purged from disk.
-func (u *update) dropTail(high chat.Seq, erased bool) error {
+func (u *update) dropTail(high chat.Seq, erased bool) {
 	key := tailKey(u.group, u.place, high)
 	if erased {
-		u.batch.Erase(key, key, u.Clock.Now().UnixMilli())
+		u.batch.erased = append(u.batch.erased, erasure{key, key})
 	}
-	return u.batch.Delete(key)
+	u.batch.delete(key)
 }
 
 // writeTail adds the entries starting at the sequence number `from` to the conversation's tail row. That row indexes the most recent
@@ -218,7 +212,12 @@ func (u *update) writeTail(from chat.Seq) error {
 		return err
 	}
 	if from > u.high+1 {
-		old, ok, err := readTail(u.batch, key)
+		stored, err := u.state.View()
+		if err != nil {
+			return err
+		}
+		defer stored.Close() //nolint:errcheck // closing a read-only view cannot lose data
+		old, ok, err := readTail(stored, key)
 		if err != nil || ok && len(old) == 0 { // an empty tail already matches every word
 			return err
 		}
@@ -229,5 +228,6 @@ func (u *update) writeTail(from chat.Seq) error {
 		u.value = u.packer.appendRow(u.value, tailScope, sorted(u.postings))
 	}
 	u.value = fsm.AppendChecksum(key, u.value)
-	return u.batch.Set(key, u.value)
+	u.batch.set(key, u.value)
+	return nil
 }

@@ -91,3 +91,9 @@ func (x *Index) Relabel(g shard.GroupID, format uint64) error {
 	}
 	return s.Begin().Commit(index, format)
 }
+
+// ShortenSlices makes each call of Follow do as little of a backlog as possible.
+func (x *Index) ShortenSlices() { x.slice = 0 }
+
+// Collect collects the changes of a Raft group, as the background goroutine of a pass does.
+func (x *Index) Collect(g shard.GroupID) error { return x.collect(g) }

@@ -3,11 +3,16 @@ package search
 import (
 	"cmp"
 	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -16,18 +21,45 @@ import (
 // Limits on how much the indexer does with one read snapshot of a Raft group's state.
 const (
 	movedMax    = 256              // conversations that a scan returns
+	scannedMax  = 64 << 10         // conversations that a scan examines
 	partEntries = 4 * blockEntries // entries of one conversation
 )
 
-// follower holds the state of the index writer. It is used by one goroutine.
-type follower struct {
-	pace     pace
-	split    splitter
-	postings []posting
-	packer   packer
-	value    []byte
-	whole    map[shard.GroupID]bool    // the group's history is fully indexed
-	kept     map[shard.GroupID]holding // the group's slots at the last purge of slots that had moved away
+// backlogSlice is how long one pass works on a Raft group's backlog. Rebuilding a large index takes many hours, during which deletions
+// must still be indexed and purged.
+const backlogSlice = time.Minute
+
+// progress is the indexing state of a Raft group that is kept in memory. Losing it costs a scan of the group's conversations.
+type progress struct {
+	changes changes
+
+	// The changes in the log entries up to `covered`, and those in (since, taken], are indexed, except for the conversations in `retry`.
+	// A scan closes the gap between the two ranges.
+	covered, since, taken uint64
+	retry                 []reads.Place
+	scan                  *headScan // nil unless a scan is in progress
+	fresh                 bool      // the index was empty before the gap, so no deletion in the gap can affect it
+
+	unfinished atomic.Bool  // the next round through the unindexed history may find some
+	round      *reads.Place // the position of the current round; nil between rounds
+	rounds     int          // since the history was last fully indexed
+
+	kept holding // the group's slots at the last purge of slots that had moved away
+}
+
+// headScan is a search through all conversations for those that have changed up to a log index.
+type headScan struct {
+	from  reads.Place
+	index uint64
+}
+
+// progresses has the progress of each Raft group. Only [progress.changes] may be used outside the goroutine of the indexing pass.
+type progresses struct{ sync.Map }
+
+func (all *progresses) of(g shard.GroupID) *progress {
+	value, _ := all.Load(g)
+	p, _ := value.(*progress)
+	return p
 }
 
 // moved is a conversation with new entries.
@@ -36,154 +68,217 @@ type moved struct {
 	head  chat.Seq
 }
 
-// Follow indexes a Raft group's new entries, and then one more range of each conversation's history, most recent first. The result `more`
-// reports whether unindexed history remains.
+// Follow indexes a Raft group's new entries, and then a part of its backlog, most recent first. The result `more` reports whether a
+// backlog remains.
 func (x *Index) Follow(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	s, err := x.state.Group(g)
 	if err != nil {
 		return false, err
 	}
-	if !current(s) {
+	p, fresh := x.groups.of(g), !current(s)
+	if fresh {
 		if err := s.Drop(); err != nil {
 			return false, err
 		}
+		if err := s.Begin().Commit(0, format); err != nil {
+			return false, err
+		}
 	}
-	if err := x.forgetLeft(g, s); err != nil {
+	if p == nil || fresh {
+		index, _ := s.Applied()
+		p = &progress{changes: changes{from: index, to: index}, covered: index, since: index, taken: index, fresh: fresh}
+		p.unfinished.Store(true)
+		x.groups.Store(g, p)
+	}
+	f := following{Index: x, progress: p, group: g, state: s}
+	if err := f.forgetLeft(); err != nil {
 		return false, err
 	}
-	errNewer := x.newer(ctx, g, s)
-	more, errOlder := x.older(ctx, g, s)
-	return more, cmp.Or(errNewer, errOlder)
+	if err := f.newer(ctx); err != nil {
+		x.groups.Delete(g)
+		return false, cmp.Or(f.failed, err)
+	}
+	if p.covered < p.taken {
+		return true, f.failed
+	}
+	more, err = f.older(ctx)
+	return more, cmp.Or(f.failed, err)
+}
+
+// following is one call of [Index.Follow].
+type following struct {
+	*Index
+	*progress
+	group  shard.GroupID
+	state  *store.GroupState
+	failed error // the first error of a conversation
 }
 
 // newer indexes the changes to a Raft group's conversations since the previous indexing pass. A conversation that fails does
-// not hold up the others; it is retried in the next pass.
-func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState) error {
-	after, _ := s.Applied()
-	var index uint64
-	var list []moved
-	var failed error
-	for from, more := (reads.Place{}), true; more; {
-		list = list[:0]
-		more = false
-		err := x.work(ctx, g, func(v View) error {
-			if index == 0 { // later changes are left for the next pass
-				index = v.Index()
-				if places, ok := v.ActiveSince(after); ok {
-					list, failed = headsOf(v, g, places, after)
-					return nil
-				}
-			}
-			if index <= after {
-				return nil
-			}
-			return reads.ScanHeads(v, uint32(g), from, after, func(p reads.Place, head chat.Seq) bool {
-				if len(list) == movedMax {
-					from, more = p, true
-					return false
-				}
-				list = append(list, moved{p, head})
-				return true
-			})
-		})
-		if err != nil {
+// not hold up the others; it is retried in the next pass. After an error, the group's progress is invalid.
+func (f *following) newer(ctx context.Context) error {
+	if err := f.collect(f.group); err != nil {
+		return err
+	}
+	places, from, to := f.changes.take(f.retry)
+	if from > f.taken { // some changes are unknown
+		f.since, f.fresh = from, f.fresh && f.taken == 0
+	}
+	f.taken, f.retry = to, nil
+	for some := range slices.Chunk(places, movedMax) {
+		if err := f.followListed(ctx, func(v View) ([]moved, error) { return f.headsOf(v, some), nil }); err != nil {
 			return err
 		}
-		for _, c := range list {
-			err := unlessLeft(x.followConversation(ctx, g, s, c))
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			failed = cmp.Or(failed, err)
+	}
+	if f.covered < f.since {
+		if err := f.scanHeads(ctx); err != nil {
+			return err
 		}
 	}
-	if index <= after || failed != nil {
-		return failed
+	if f.covered >= f.since {
+		f.covered, f.fresh = f.taken, false
 	}
-	return s.Begin().Commit(index, format)
+	if stored, _ := f.state.Applied(); stored == f.covered || len(f.retry) > 0 {
+		return nil
+	}
+	return f.state.Begin().Commit(f.covered, format)
 }
 
-// headsOf returns those of the given conversations that have changed after a log index. It continues after one that it cannot read.
-func headsOf(v View, g shard.GroupID, places [][16]byte, after uint64) (list []moved, failed error) {
+// headsOf returns those of the given conversations that have changed since the stored log index.
+func (f *following) headsOf(v View, places []reads.Place) (list []moved) {
+	after, _ := f.state.Applied()
 	for _, p := range places {
-		h, ok, err := rows.ReadHead(v, rows.PrefixAt(uint32(g), p[:]))
+		h, ok, err := rows.ReadHead(v, rows.PrefixAt(uint32(f.group), p[:]))
 		if ok && err == nil && h.Index > after {
 			list = append(list, moved{p, h.Newest.Seq})
 		}
-		failed = cmp.Or(failed, err)
+		f.retryIf(p, err)
 	}
-	return list, failed
+	return list
 }
 
-// work runs fn with a view of a Raft group, and then pauses to limit the indexer's CPU use.
-func (x *Index) work(ctx context.Context, g shard.GroupID, fn func(v View) error) error {
-	begun := mono.Now()
-	if err := x.look(g, fn); err != nil || x.Hurry {
+func (f *following) retryIf(p reads.Place, err error) {
+	if err != nil {
+		f.retry, f.failed = append(f.retry, p), cmp.Or(f.failed, err)
+	}
+}
+
+// scanHeads starts or continues the scan for conversations whose changes were not collected.
+func (f *following) scanHeads(ctx context.Context) error {
+	if f.scan == nil {
+		f.scan = &headScan{index: f.taken}
+	}
+	for began := mono.Now(); ; {
+		more, scanned := false, 0
+		err := f.followListed(ctx, func(v View) (list []moved, err error) {
+			err = rows.ScanHeads(v, uint32(f.group), f.scan.from[:], func(p []byte, h rows.Head) bool {
+				scanned++
+				if more = len(list) == movedMax || scanned > scannedMax; more {
+					f.scan.from = reads.Place(p)
+				} else if h.Index > f.covered {
+					list = append(list, moved{reads.Place(p), h.Newest.Seq})
+				}
+				return !more
+			})
+			return list, err
+		})
+		if err == nil && !more {
+			f.covered, f.scan = f.scan.index, nil
+		}
+		if err != nil || !more || mono.Since(began) >= f.slice {
+			return err
+		}
+	}
+}
+
+// followListed indexes the conversations that the function `find` returns.
+func (f *following) followListed(ctx context.Context, find func(View) ([]moved, error)) error {
+	var list []moved
+	err := f.workers[0].work(ctx, f.group, func(v View) (err error) {
+		list, err = find(v)
 		return err
-	}
-	return x.pace.pause(ctx, mono.Since(begun), x.Behind)
-}
-
-func (x *Index) look(g shard.GroupID, fn func(v View) error) error {
-	v, err := x.View(g)
+	})
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
-	return fn(v)
+	errs := make([]error, len(list))
+	f.each(ctx, len(list), func(w *worker, i int) { errs[i] = unlessLeft(f.followConversation(ctx, w, list[i])) })
+	for i, err := range errs {
+		f.retryIf(list[i].place, err)
+	}
+	if len(f.retry) > memlimit.Scale(changesMax) {
+		return f.failed
+	}
+	return ctx.Err()
 }
 
 // followConversation indexes a conversation's new entries, and reindexes the blocks whose messages have changed.
-func (x *Index) followConversation(ctx context.Context, g shard.GroupID, s *store.GroupState, c moved) error {
-	st, err := readStanding(s, g, c.place)
-	if st.seen == 0 && c.head > partEntries { // index only the recent entries now; the method `older` indexes the history
-		st.seen = (c.head - partEntries) / blockEntries * blockEntries
-		st.low, st.high = st.seen, st.seen
-		x.whole[g] = false
+func (f *following) followConversation(ctx context.Context, w *worker, c moved) error {
+	u, err := f.beginUpdate(w, c.place)
+	if u.seen == 0 && c.head > partEntries { // index only the recent entries now; the method `older` indexes the history
+		u.seen = (c.head - partEntries) / blockEntries * blockEntries
+		u.low, u.high = u.seen, u.seen
+		f.unfinished.Store(true)
 	}
-	u := update{Index: x, standing: st, group: g, place: c.place}
 	for more := u.first != 0; more && err == nil; {
-		err = u.change(ctx, s, func() (err error) {
+		err = u.change(ctx, func() (err error) {
 			more, err = u.forget()
 			return err
 		})
 	}
 	for u.seen < c.head && err == nil {
-		err = u.change(ctx, s, func() error { return u.writeNewer(min(c.head, u.seen/blockEntries*blockEntries+partEntries)) })
+		err = u.change(ctx, func() error { return u.writeNewer(min(c.head, u.seen/blockEntries*blockEntries+partEntries)) })
 	}
 	return err
 }
 
-// older indexes one more range of each conversation whose history is not fully indexed.
-func (x *Index) older(ctx context.Context, g shard.GroupID, s *store.GroupState) (more bool, err error) {
-	if x.whole[g] {
-		return false, nil
-	}
-	var failed error
-	for from, next := (reads.Place{}), true; next; {
-		var list []reads.Place
-		if list, next, err = unfinished(s, g, from); err != nil {
-			return more, err
-		}
-		for _, p := range list {
-			from = p
-			u := update{Index: x, group: g, place: p}
-			if u.standing, err = readStanding(s, g, p); err == nil {
-				err = unlessLeft(u.change(ctx, s, u.writeOlder))
-			}
-			if ctx.Err() != nil {
-				return more, ctx.Err()
-			}
-			more, failed = more || err == nil && u.low > 0, cmp.Or(failed, err)
-		}
-	}
-	x.whole[g] = !more && failed == nil
-	return more, failed
+func (f *following) beginUpdate(w *worker, p reads.Place) (update, error) {
+	st, err := readStanding(f.state, f.group, p)
+	return update{worker: w, standing: st, group: f.group, state: f.state, place: p}, err
 }
 
-// unfinished lists the conversations whose history is not fully indexed. The list starts after the conversation with the key prefix
+// older starts or continues a round through the conversations whose history is not fully indexed. Each round reads the progress of all
+// conversations, so it indexes twice as much of each as the previous one.
+func (f *following) older(ctx context.Context) (more bool, failed error) {
+	if f.round == nil {
+		if !f.unfinished.Swap(false) {
+			f.rounds = 0
+			return false, nil
+		}
+		f.round = new(reads.Place)
+	}
+	for began := mono.Now(); f.round != nil; {
+		list, next, err := listUnfinished(f.state, f.group, *f.round)
+		if err != nil {
+			return false, err
+		}
+		errs, left := make([]error, len(list)), make([]bool, len(list))
+		f.each(ctx, len(list), func(w *worker, i int) {
+			u, err := f.beginUpdate(w, list[i])
+			for n := 0; err == nil && u.low > 0 && n < 1<<min(f.rounds, 20) && (n == 0 || mono.Since(began) < f.slice); n++ {
+				err = u.change(ctx, u.writeOlder)
+			}
+			errs[i], left[i] = unlessLeft(err), err == nil && u.low > 0
+		})
+		if ctx.Err() != nil {
+			return false, ctx.Err()
+		}
+		more, failed = more || slices.Contains(left, true), cmp.Or(failed, cmp.Or(errs...))
+		if more || failed != nil {
+			f.unfinished.Store(true)
+		}
+		if !next {
+			f.round, f.rounds = nil, f.rounds+1
+		} else if *f.round = list[len(list)-1]; mono.Since(began) >= f.slice {
+			return true, failed
+		}
+	}
+	return more || failed == nil && f.unfinished.Load(), failed
+}
+
+// listUnfinished lists the conversations whose history is not fully indexed. The list starts after the conversation with the key prefix
 // `behind`.
-func unfinished(s *store.GroupState, g shard.GroupID, behind reads.Place) (list []reads.Place, more bool, err error) {
+func listUnfinished(s *store.GroupState, g shard.GroupID, behind reads.Place) (list []reads.Place, more bool, err error) {
 	v, err := s.View()
 	if err != nil {
 		return nil, false, err

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -35,6 +36,7 @@ type Deps struct {
 	Reserve *store.Reserve // the disk's free-space reserve
 	Within  time.Duration  // deadline for purging deleted text from the index files
 	Tables  int            // table files to keep open
+	Workers int            // conversations that may be indexed at the same time; 0 means 1
 	Hurry   bool           // index at full speed, without pauses
 	Logger  *slog.Logger
 
@@ -53,7 +55,11 @@ type View interface {
 // Index is a node's search index. A nil Index behaves like an empty one.
 type Index struct {
 	Deps
-	follower
+	groups  progresses
+	workers []*worker
+	writing wake.Mutex    // held while a worker commits
+	slice   time.Duration // see backlogSlice
+
 	damaged atomic.Bool // the index must be rebuilt
 	anew    bool        // a rebuild is in progress, so a corruption error may come from a message, not from the index
 	stuck   atomic.Bool // a write has failed, so indexing has stopped
@@ -89,8 +95,10 @@ func (x *Index) Enabled() bool { return x != nil && x.summaries != nil }
 func Open(d Deps) *Index {
 	d.Disk = d.Disk.OrLocal()
 	x := &Index{Deps: d, summaries: lru.New[reads.Place, summary](memlimit.Scale(summariesBytesMax)), late: lru.New[reads.Place, lateRange](lateBytesMax)}
-	x.whole, x.kept = make(map[shard.GroupID]bool), make(map[shard.GroupID]holding)
-	x.pace.proposed, x.pace.lagMax = d.Proposed, d.Within/4
+	x.slice, x.workers = backlogSlice, make([]*worker, max(d.Workers, 1))
+	for i := range x.workers {
+		x.workers[i] = &worker{Index: x, pace: pace{proposed: d.Proposed, workers: len(x.workers), urgent: x.purgeUrgent}}
+	}
 	x.current.Store(mono.Now())
 	x.followed.Store(mono.Now())
 	x.open()
@@ -181,13 +189,15 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 		return false, false
 	}
 	local, others := x.Groups()
+	defer x.keepCollecting(ctx, local)()
 	begun, all := mono.Now(), len(local)+len(others) > 0
 	for _, g := range others {
 		x.note(g, x.drop(g))
 	}
 	for _, g := range local {
 		left, err := x.Follow(ctx, g)
-		all = x.note(g, err) && all
+		p := x.groups.of(g)
+		all = x.note(g, err) && (p.covered == p.taken || p.fresh) && all
 		more = more || left
 		all = x.note(g, x.purge(ctx, g)) && all
 	}
@@ -201,14 +211,22 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	return more, true
 }
 
-// Behind returns the index's lag: the time since it was last fully up to date with the replicas.
-func (x *Index) Behind() time.Duration { return mono.Since(x.current.Load()) }
+// Behind returns the index's lag: the time since it was last fully up to date with the replicas. It is 0 if the index is disabled.
+func (x *Index) Behind() time.Duration {
+	if !x.Enabled() {
+		return 0
+	}
+	return mono.Since(x.current.Load())
+}
 
 // PurgeAtRisk reports whether the index lags so much that deleted text may stay in its files beyond the deadline. A purge follows half a
 // period after the indexer has seen the deletion, so this is the same margin of an eighth that the state store has.
 func (x *Index) PurgeAtRisk() bool {
 	return x.Enabled() && mono.Since(x.followed.Load()) > max(3*x.Within/8, time.Minute)
 }
+
+// purgeUrgent reports whether deletions have waited so long that the indexer must not pause.
+func (x *Index) purgeUrgent() bool { return x.Within > 0 && mono.Since(x.followed.Load()) > x.Within/4 }
 
 // Entries returns the number of entries indexed since startup.
 func (x *Index) Entries() int64 { return x.entries.Load() }
@@ -240,7 +258,7 @@ func (x *Index) renew() {
 	if err := x.Disk.RemoveAll(x.Dir); err != nil {
 		x.Logger.Warn("cannot remove the corrupt search index", "err", err)
 	}
-	clear(x.whole)
+	x.groups.Clear()
 	x.open()
 }
 
@@ -270,6 +288,6 @@ func (x *Index) drop(g shard.GroupID) error {
 	if index, term := s.Applied(); index == 0 && term == 0 {
 		return nil
 	}
-	delete(x.whole, g)
+	x.groups.Delete(g)
 	return s.Drop()
 }

@@ -24,14 +24,15 @@ const (
 // mean that requests are already waiting. Writes then have priority, because searches return the same results with a late index.
 const (
 	lateAfter  = 3 * time.Second
-	spareCores = 0.2 // idle CPU capacity that the indexer leaves for bursts of requests
+	spareCores = 0.2 // idle CPU capacity that each worker leaves for bursts of requests
 	largeEntry = 8   // commands per log entry; a limit of 40 doubles the latency of requests at half of peak load
 )
 
-// pace limits the indexer's CPU use by pausing it.
+// pace limits a worker's CPU use by pausing it.
 type pace struct {
 	proposed func() (commands, entries uint64) // see Deps.Proposed
-	lagMax   time.Duration                     // beyond this lag the indexer does not pause, because it must remove deleted text in time; 0 for no limit
+	urgent   func() bool                       // the indexer must not pause, because it has to remove deleted text in time
+	workers  int                               // how many workers share the idle CPU time
 
 	parts     int           // the indexer may work for 1/parts of the time
 	lateParts int           // replaces parts while the index is late, if it is smaller
@@ -57,7 +58,7 @@ func (p *pace) pause(ctx context.Context, worked time.Duration, lag func() time.
 		if lag() > lateAfter {
 			parts = min(parts, p.lateParts)
 		}
-		if parts == 1 || p.lagMax > 0 && lag() > p.lagMax {
+		if parts == 1 || p.urgent() {
 			p.worked = 0
 		}
 		remaining := time.Duration(parts-1) * p.worked
@@ -88,7 +89,7 @@ func (p *pace) sample() {
 		spare = min(spare, (idle-p.idle).Seconds()/elapsed.Seconds())
 	}
 	commands, entries := p.proposed()
-	p.lateParts = adaptParts(p.lateParts, spare, commands-p.commands, entries-p.entries)
+	p.lateParts = adaptParts(p.lateParts, spare/float64(p.workers), commands-p.commands, entries-p.entries)
 	p.commands, p.entries = commands, entries
 	p.looked, p.used, p.idle, p.own = mono.Now(), used, idle, 0
 }

@@ -61,8 +61,9 @@ func TestPurgeDeadlineOverridesThePace(t *testing.T) {
 	}{{5 * time.Hour, true, false}, {7 * time.Hour, false, false}, {10 * time.Hour, false, true}} {
 		x.current.Store(mono.Now() - int64(c.lag))
 		x.followed.Store(x.current.Load())
-		x.pace.parts, x.pace.lateParts = busyParts, busyParts
-		if pauses := x.pace.pause(ctx, time.Second, x.Behind) != nil; pauses != c.pauses || x.PurgeAtRisk() != c.atRisk {
+		p := &x.workers[0].pace
+		p.parts, p.lateParts = busyParts, busyParts
+		if pauses := p.pause(ctx, time.Second, x.Behind) != nil; pauses != c.pauses || x.PurgeAtRisk() != c.atRisk {
 			t.Errorf("with a lag of %v: pauses = %v, at risk = %v", c.lag, pauses, x.PurgeAtRisk())
 		}
 	}

@@ -88,13 +88,13 @@ func (st *standing) rangeOf(block uint64) rows.Interval {
 	return rows.Interval{From: from + 1, To: min(from+blockEntries, st.high)}
 }
 
-func (st *standing) write(b *store.Batch, g shard.GroupID, p reads.Place) error {
+func (st *standing) write(b *rowBatch, g shard.GroupID, p reads.Place) {
 	key := standingKey(g, p)
 	var row []byte
 	for _, v := range [...]chat.Seq{st.seen, st.low, st.high, st.first} {
 		row = binary.AppendUvarint(row, uint64(v))
 	}
-	return b.Set(key, fsm.AppendChecksum(key, row))
+	b.set(key, fsm.AppendChecksum(key, row))
 }
 
 func readStanding(s *store.GroupState, g shard.GroupID, p reads.Place) (st standing, err error) {

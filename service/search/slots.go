@@ -40,9 +40,10 @@ func slotAt(place []byte) shard.Slot { return shard.Slot(binary.BigEndian.Uint16
 
 // forgetLeft purges the index rows of slots that have left a Raft group, because this index would not learn of later message
 // deletions in them.
-func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
+func (f *following) forgetLeft() error {
+	g := f.group
 	var h *fsm.SlotOwnership
-	err := x.look(g, func(v View) (err error) {
+	err := f.look(g, func(v View) (err error) {
 		h, err = fsm.ReadHolding(v, uint32(g))
 		return err
 	})
@@ -50,7 +51,7 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 		return err
 	}
 	now := holding{h.Shown(), h.Move}
-	if x.kept[g] == now {
+	if f.kept == now {
 		return nil
 	}
 	var left shard.SlotSet
@@ -62,12 +63,12 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 	// Delete the rows that record indexing progress first. If a crash then leaves some index data behind, that data is never read.
 	for _, area := range [...]byte{fsm.AreaFeed, fsm.AreaConv} {
 		for first, last := range left.Runs() {
-			if err := x.erase(s, slotKey(g, area, first), slotKey(g, area, last+1)); err != nil {
+			if err := f.erase(f.state, slotKey(g, area, first), slotKey(g, area, last+1)); err != nil {
 				return err
 			}
 		}
 	}
-	x.kept[g] = now
+	f.kept = now
 	return nil
 }
 
