@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -109,12 +110,15 @@ func uploadsOf(list []rows.File) (all []upload) {
 // fileCopier copies the attachments of one full backup, snapshot or incremental backup.
 type fileCopier struct {
 	*Repository
-	src        Source
-	salt       salt
-	pace       *pacer
+	src      Source
+	salt     salt
+	pace     *pacer
+	within   time.Duration // the time in which a snapshot should be copied, and then its attachments; 0 means no deadline
+	existing sync.Map      // sizes of the objects already in the repository, by name
+
+	mu         sync.Mutex // guards the fields below while attachments are being copied
 	count      FileCount
 	referenced map[string]bool // names of the objects that the backup references
-	existing   sync.Map        // sizes of the objects already in the repository, by name
 }
 
 func (p *Repository) newFileCopier(src Source, s salt) *fileCopier {
@@ -135,7 +139,14 @@ func (c *fileCopier) copyAll(ctx context.Context, dir string, list []rows.File) 
 	if c.o.WithoutFiles {
 		return nil
 	}
-	return inOrder(ctx, filesInFlight, uploadsOf(list), func(ctx context.Context, u upload) (struct{}, error) {
+	uploads, missing := uploadsOf(list), uint64(0)
+	for _, u := range uploads {
+		if !c.has(c.salt.nameOf(u.Copy), u) {
+			missing += uint64(u.Size)
+		}
+	}
+	defer c.pace.require(missing, c.within)()
+	return inOrder(ctx, filesInFlight, uploads, func(ctx context.Context, u upload) (struct{}, error) {
 		fetch := func() error { return c.retry(ctx, u.String(), func() error { return c.fetch(ctx, u) }) }
 		err := fetch()
 		if !c.mayAffectOneFile(err) || !c.acceptsWrites(ctx, dir) {
@@ -176,6 +187,8 @@ func (c *fileCopier) acceptsWrites(ctx context.Context, dir string) bool {
 // done records the result of copying an attachment. An attachment that the cluster has lost, or that the destination does not accept, does
 // not fail the backup, because otherwise no later backup could ever succeed.
 func (c *fileCopier) done(u upload, err error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	skipped, isSkipped := errors.AsType[skippedError](err)
 	switch code := chat.CodeOf(err); {
 	case err == nil:
@@ -206,10 +219,15 @@ func (c *fileCopier) skip(u upload, reason string) {
 	}
 }
 
+func (c *fileCopier) has(name string, u upload) bool {
+	size, ok := c.existing.Load(name)
+	return ok && size.(int64) >= u.Size
+}
+
 // fetch copies an attachment unless the repository already has it.
 func (c *fileCopier) fetch(ctx context.Context, u upload) (err error) {
 	name := c.salt.nameOf(u.Copy)
-	if size, ok := c.existing.Load(name); ok && size.(int64) >= u.Size {
+	if c.has(name, u) {
 		return nil
 	}
 	for range corruptTriesMax {

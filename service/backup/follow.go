@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/backup/tail"
@@ -25,11 +26,10 @@ const (
 
 // Schedule configures a continuous backup.
 type Schedule struct {
-	Every     time.Duration // interval between incremental backups
-	FullEvery time.Duration
-	Keep      time.Duration // retention period, applied after each full backup; 0 disables pruning
-	OnFull    func(*Full)   // called after each full backup
-	OnStart   func()        // called when incremental backups begin
+	Every   time.Duration // interval between incremental backups
+	Keep    time.Duration // retention period, applied after each full backup; 0 disables pruning
+	OnFull  func(*Full)   // called after each full backup
+	OnStart func()        // called when incremental backups begin
 }
 
 // follower adds incremental backups to a repository. Each incremental backup is taken in one round, and only one goroutine runs the rounds.
@@ -43,16 +43,17 @@ type follower struct {
 
 	continuous bool // false if the command exits after one incremental backup
 
-	level   uint32
 	written time.Time // timestamp in the name of the latest incremental backup
-	full    time.Time // start time of the latest full backup
 	pending []upload
 	held    map[shard.GroupID]held
 	retaken int          // number of snapshots that were held back and then had to be discarded
 	groups  atomic.Int64 // number of Raft groups that the cluster is known to have
 
-	mu sync.Mutex // guards all writes to the `at` field, and reads of it outside a round
-	at []section  // backed-up log position of each Raft group
+	mu    sync.Mutex // guards the fields below; a round may read `at` and `level` without it
+	at    []section  // backed-up log position of each Raft group
+	level uint32
+	full  *Full     // the latest full backup, without its parts; nil until there is one
+	due   time.Time // when the next incremental backup should be complete; zero unless a continuous backup is running
 }
 
 // Increment backs up all writes acknowledged since the last backup. It returns the time up to which the repository is now
@@ -80,11 +81,13 @@ func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 		background, stop := context.WithCancel(ctx)
 		defer stop()
 		f.continuous = true
+		f.expect(time.Now().Add(s.Every))
 		s.OnStart()
 		fulls.Go(func() { f.takeFulls(background, s) })
 		if err := f.runRounds(ctx, s.Every); err != nil {
 			return err
 		}
+		f.expect(time.Time{})
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastRoundLimit)
 		defer cancel()
 		if _, err := f.catchUp(last); err != nil {
@@ -160,7 +163,7 @@ func (f *follower) resume(ctx context.Context) (ok bool, err error) {
 		return false, nil
 	}
 	if err == nil {
-		f.full = full.Started
+		f.sawFull(full)
 		f.advance(h.Groups)
 	}
 	return true, err
@@ -171,8 +174,27 @@ func (f *follower) startAt(full *Full) {
 	for _, g := range full.Groups {
 		at = append(at, section{Group: g.Group, Last: g.Index, Term: g.Term})
 	}
-	f.full, f.level = full.Started, max(f.level, full.Level)
+	f.sawFull(full)
 	f.advance(at)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.level = max(f.level, full.Level)
+}
+
+func (f *follower) sawFull(full *Full) {
+	brief := &Full{Manifest: Manifest{Started: full.Started}}
+	for _, g := range full.Groups {
+		brief.Groups = append(brief.Groups, Group{Index: g.Index})
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.full = brief
+}
+
+func (f *follower) expect(due time.Time) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.due = due
 }
 
 func (f *follower) advance(to []section) {
@@ -187,6 +209,10 @@ func (f *follower) progress() tail.Progress {
 	p := tail.Progress{Cluster: f.config.Cluster, Archive: f.archive}
 	for _, s := range f.at {
 		p.Indexes = append(p.Indexes, s.Last)
+	}
+	if !f.due.IsZero() && fsm.Level(f.level) >= fsm.Level6 { // older nodes log a warning about an unknown field
+		full := f.now().Sub(f.full.Started) - 2*f.o.FullEvery // one interval until the next full backup starts, and one to take it
+		p.Overdue = &tail.Overdue{IncrementMS: max(time.Since(f.due), 0).Milliseconds(), FullMS: max(full, 0).Milliseconds()}
 	}
 	return p
 }
@@ -227,6 +253,9 @@ func (f *follower) runRounds(ctx context.Context, every time.Duration) error {
 	for {
 		began := time.Now()
 		_, err := f.catchUp(ctx)
+		if err == nil {
+			f.expect(time.Now().Add(every))
+		}
 		pause := every - time.Since(began)
 		switch {
 		case ctx.Err() != nil:
@@ -248,18 +277,29 @@ func (f *follower) runRounds(ctx context.Context, every time.Duration) error {
 	}
 }
 
-// takeFulls takes a full backup whenever the latest full backup is too old, regardless of which process took that backup. It then prunes
-// old backups.
+// takeFulls takes a full backup whenever the latest full backup is too old, regardless of which process took that backup, or leaves a gap
+// in a log. It then prunes old backups.
 func (f *follower) takeFulls(ctx context.Context, s Schedule) {
-	age := f.now().Sub(f.full).Abs() // after a clock correction, point-in-time recovery needs a new full backup
-	for due := f.now().Add(s.FullEvery - age); mono.Sleep(ctx, min(due.Sub(f.now()), s.FullEvery)); {
+	every, failed := f.o.FullEvery, false
+	age := f.now().Sub(f.full.Started).Abs() // after a clock correction, point-in-time recovery needs a new full backup
+	for due := f.now().Add(every - age); f.awaitFull(ctx, min(due.Sub(f.now()), every), !failed); {
 		newest, err := f.takeFull(ctx, s)
-		due = newest.Add(s.FullEvery)
-		if err != nil && ctx.Err() == nil {
-			due = f.now().Add(min(s.FullEvery, fullRetryMax))
+		due, failed = newest.Add(every), err != nil
+		if failed && ctx.Err() == nil {
+			due = f.now().Add(min(every, fullRetryMax))
 			f.o.Note("a full backup failed and will be retried later: " + humanize.Of(err))
 		}
 	}
+}
+
+// awaitFull waits for a duration or, if orGap is set, until a log has a gap. It reports false if ctx is canceled.
+func (f *follower) awaitFull(ctx context.Context, wait time.Duration, orGap bool) bool {
+	for end := time.Now().Add(wait); time.Now().Before(end) && (!orGap || !f.hasGap()); {
+		if !mono.Sleep(ctx, min(time.Until(end), reportInterval)) {
+			return false
+		}
+	}
+	return ctx.Err() == nil
 }
 
 func (f *follower) takeFull(ctx context.Context, s Schedule) (started time.Time, err error) {
@@ -268,10 +308,14 @@ func (f *follower) takeFull(ctx context.Context, s Schedule) (started time.Time,
 		return started, err
 	}
 	full := c.newest()
-	if full == nil || f.now().Sub(full.Started).Abs() >= s.FullEvery {
+	if full != nil {
+		f.sawFull(full)
+	}
+	if full == nil || f.now().Sub(full.Started).Abs() >= f.o.FullEvery || f.hasGap() {
 		if full, err = f.Take(ctx, f.src); err != nil {
 			return started, err
 		}
+		f.sawFull(full)
 		s.OnFull(full)
 	}
 	if s.Keep > 0 {

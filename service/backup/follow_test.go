@@ -224,7 +224,7 @@ func TestMissingIncrement(t *testing.T) {
 }
 
 func TestFollow(t *testing.T) {
-	s := newScene(t, 2, t.TempDir(), Options{})
+	s := newScene(t, 2, t.TempDir(), Options{FullEvery: 20 * time.Millisecond})
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	fulls, ended := make(chan *Full, 1), make(chan error, 1)
@@ -235,7 +235,7 @@ func TestFollow(t *testing.T) {
 		}
 	}
 	go func() {
-		ended <- s.Follow(ctx, s.Cluster, Schedule{Every: time.Hour, FullEvery: 20 * time.Millisecond, Keep: time.Hour, OnFull: onFull, OnStart: func() {}})
+		ended <- s.Follow(ctx, s.Cluster, Schedule{Every: time.Hour, Keep: time.Hour, OnFull: onFull, OnStart: func() {}})
 	}()
 	if first, second := <-fulls, <-fulls; first.Name >= second.Name {
 		t.Errorf("%s, then %s", first.Name, second.Name)
@@ -251,7 +251,8 @@ func TestFollow(t *testing.T) {
 	}
 
 	s.Fail(1, chat.E("backup", chat.Unauthenticated, "the token has expired", nil))
-	err := s.Follow(t.Context(), s.Cluster, Schedule{Every: time.Hour, FullEvery: time.Hour, OnFull: onFull, OnStart: func() {}})
+	s.reopen(Options{FullEvery: time.Hour})
+	err := s.Follow(t.Context(), s.Cluster, Schedule{Every: time.Hour, OnFull: onFull, OnStart: func() {}})
 	wantError(t, err, chat.Unauthenticated, "the token has expired")
 }
 

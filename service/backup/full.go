@@ -5,19 +5,16 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Source is the running cluster that is being backed up. Its errors have codes that indicate whether to retry. Its methods are
@@ -120,6 +117,9 @@ func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (
 	if err = cmp.Or(err, full.checkParts()); err != nil {
 		return nil, err
 	}
+	if len(text) > manifestBytesMax {
+		return nil, newError(opTake, chat.TooLarge, "the backup is too large: its manifest exceeds the limit of %s", humanize.Bytes(manifestBytesMax))
+	}
 	if err := t.put(ctx, t.dir+manifestFile, text); err != nil {
 		return nil, err
 	}
@@ -217,6 +217,7 @@ func (t *fullBackup) fill(ctx context.Context, m *shard.Map, out *Manifest) erro
 		return err
 	}
 	files := t.newFileCopier(t.src, salt)
+	files.within = t.timetable(m).each
 	if err := files.survey(ctx); err != nil {
 		return err
 	}
@@ -236,42 +237,4 @@ func (p *Repository) fetchMap(ctx context.Context, src Source) (m *shard.Map, er
 		return err
 	})
 	return m, err
-}
-
-// snapshot copies the state of a Raft group into dir, and copies the attachments that it references. It also returns the slot
-// ownership recorded in that state.
-func (p *Repository) snapshot(ctx context.Context, src Source, dir string, g shard.GroupID, files *fileCopier) (out Group, h *fsm.SlotOwnership, err error) {
-	var referenced []rows.File
-	err = p.retry(ctx, fmt.Sprintf("Raft group %d", g), func() error {
-		referenced, h = nil, nil
-		out, err = p.copyGroup(ctx, src, dir, g, surveyRows(g, func(f rows.File) { referenced = append(referenced, f) }, &h))
-		return err
-	})
-	if err != nil {
-		return Group{}, nil, err
-	}
-	return out, h, files.copyAll(ctx, dir, referenced)
-}
-
-// copyGroup makes one attempt to copy the snapshot stream of a Raft group.
-func (p *Repository) copyGroup(ctx context.Context, src Source, dir string, g shard.GroupID, survey *store.Survey) (Group, error) {
-	select {
-	case p.stream <- struct{}{}:
-		defer func() { <-p.stream }()
-	case <-ctx.Done():
-		return Group{}, context.Cause(ctx)
-	}
-	out := Group{Group: g, TimeMS: p.now().UnixMilli()}
-	w := &partWriter{ctx: ctx, repo: p, dir: dir, series: groupName(g), secret: true}
-	err := src.Copy(ctx, g, p.pace.writer(ctx, src, io.MultiWriter(survey, w)))
-	what, incomplete := survey.Result()
-	if err = cmp.Or(err, incomplete); err == nil && what.Group != g {
-		err = chat.E(opTake, chat.Corrupt, fmt.Sprintf("requested a snapshot of Raft group %d but received one of group %d", g, what.Group), nil)
-	}
-	if err != nil { // a retry overwrites these parts, and no manifest references any that are left over
-		return Group{}, cmp.Or(w.wait(), err)
-	}
-	out.Index, out.Term, out.Rows, out.Bytes = what.Index, what.Term, what.Rows, what.Bytes
-	out.Parts, err = w.finish()
-	return out, err
 }

@@ -45,7 +45,7 @@ func (r *round) release(ctx context.Context) error {
 	}
 	waits := func(s section) bool {
 		_, isHeld := r.held[s.Group]
-		return !isHeld && !s.Current
+		return !isHeld && (!s.Current || s.Gap > 0)
 	}
 	if len(r.held) == 0 || r.copied || slices.ContainsFunc(r.Groups, waits) {
 		return nil

@@ -22,12 +22,16 @@ const (
 
 // Limits of a backup.
 const (
-	// PartBytes is the uncompressed size of one part of a snapshot stream. The stream stalls while a part is being stored, and a node
+	// PartBytes is the uncompressed size of a part of most snapshot streams. The stream stalls while a part is being stored, and a node
 	// closes a stream that stalls for a minute. With a larger part size, backups would therefore fail on slow links.
 	PartBytes        = 16 << 20
 	storedBytesMax   = 128 << 20 // maximum size of a part, compressed or not; release 0.2.0 wrote 64 MiB parts
-	manifestBytesMax = 256 << 20
+	manifestBytesMax = 1<<31 - 1 // about 12 million parts
 	partsMax         = 1 << 20
+
+	// A stream of more than partsUsual parts has larger ones, because the manifest and every listing of the backup have an entry for each.
+	partsUsual     = 4096
+	largePartBytes = 120 << 20
 )
 
 // Manifest describes the contents of a full backup.

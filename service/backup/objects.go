@@ -95,7 +95,7 @@ func (p *Repository) get(ctx context.Context, name string, offset, length int64)
 	return b, err
 }
 
-// spoolBytesMax is how much of an object is buffered in memory. The limit is large enough for any part of a snapshot.
+// spoolBytesMax is how much of an object is buffered in memory. An object that is written all at once, such as a part, may be larger.
 const spoolBytesMax = PartBytes + PartBytes/8
 
 // spool buffers an object for backends that need its size in advance. Data beyond spoolBytesMax goes to an unlinked temporary file.
@@ -113,7 +113,7 @@ func newSpool(dir string) spool { return spool{dir: dir, sum: sha256.New()} }
 func (s *spool) Write(p []byte) (_ int, err error) {
 	s.size += int64(len(p))
 	s.sum.Write(p) // writing to a hash never fails
-	if s.size <= spoolBytesMax {
+	if s.size <= spoolBytesMax || s.size == int64(len(p)) {
 		s.memory = append(s.memory, p...)
 		return len(p), nil
 	}

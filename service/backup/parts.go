@@ -6,6 +6,8 @@ import (
 	"encoding/hex"
 	"io"
 	"slices"
+
+	"github.com/chatnode/chatnode/internal/memlimit"
 )
 
 func hexSum(b []byte) string {
@@ -89,6 +91,8 @@ type partWriter struct {
 	series string // prefix of the part names
 	secret bool
 
+	streamBytes uint64 // the length of the whole stream; 0 if it is unknown
+
 	filling *partBuffer // nil until the first byte of a part is written
 	parts   []Part
 	storing chan error // result of the part being stored; nil if there is none
@@ -114,16 +118,22 @@ func (p *Repository) recycle(b *partBuffer) {
 	}
 }
 
+// partBytes returns the uncompressed size of the parts of a stream.
+func partBytes(streamBytes uint64) int {
+	return int(max(min(streamBytes/partsUsual, memlimit.Scale[uint64](largePartBytes)), PartBytes))
+}
+
 // Write implements [io.Writer].
 func (w *partWriter) Write(p []byte) (int, error) {
+	size := partBytes(w.streamBytes)
 	for rest := p; len(rest) > 0; {
 		if w.filling == nil {
 			w.filling = w.repo.partBuffer()
 		}
 		b := w.filling
-		n := min(len(rest), PartBytes-len(b.plain))
+		n := min(len(rest), size-len(b.plain))
 		b.plain, rest = append(b.plain, rest[:n]...), rest[n:]
-		if len(b.plain) == PartBytes {
+		if len(b.plain) == size {
 			if err := w.flush(); err != nil {
 				return 0, err
 			}

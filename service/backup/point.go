@@ -216,6 +216,9 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 		switch {
 		case g.done:
 			continue
+		case s.Gap > g.index:
+			g.done = true
+			continue
 		case s.Last <= g.index:
 		case s.After > g.index && late: // the requested time falls into a gap in the log
 			g.done = true

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -43,7 +44,8 @@ type Options struct {
 	Recipients   Recipients          // public keys for encrypting backups
 	Identities   Identities          // secret keys for decrypting backups
 	Rate         int64               // rate limit for snapshots and their attachments, in bytes per second; 0 = unlimited
-	AdaptRate    bool                // exceed Rate while the cluster receives no writes
+	AdaptRate    bool                // exceed Rate while the cluster receives no writes, and as far as FullEvery requires
+	FullEvery    time.Duration       // interval between full backups
 	WithoutFiles bool
 	Note         func(string) // receives notes about retries and skipped data; never called concurrently
 
@@ -51,6 +53,8 @@ type Options struct {
 	now          func() time.Time
 	backoff      backoff.Policy // delays between retries
 	stallTimeout time.Duration  // timeout for an unresponsive S3 server
+	streams      int            // see [defaultStreams]
+	bridgeBytes  uint64         // see [bridgeBytesMax]
 }
 
 // Repository is a backup destination. It stores the backups of one cluster.
@@ -60,8 +64,10 @@ type Repository struct {
 	zip     *zstd.Encoder
 	unzip   *zstd.Decoder
 	pace    *pacer
-	stream  chan struct{}    // semaphore for taking a snapshot; a node serves only one at a time
-	spare   chan *partBuffer // reusable buffers: one is filled while the other is stored
+	stream  chan struct{}    // semaphore for taking a snapshot
+	spare   chan *partBuffer // reusable buffers: each stream fills one while the other is stored
+
+	streaming atomic.Int64 // snapshots that nodes are sending
 }
 
 // Open opens a repository in a directory, in a file whose name ends in .tar, or at an s3:// URL. The destination need not exist yet.
@@ -70,7 +76,8 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	if o.now == nil {
 		o.now = time.Now
 	}
-	p = &Repository{o: o, pace: newPacer(o.Rate, o.AdaptRate), stream: make(chan struct{}, 1), spare: make(chan *partBuffer, 2)}
+	o.streams, o.bridgeBytes = cmp.Or(o.streams, defaultStreams()), cmp.Or(o.bridgeBytes, bridgeBytesMax)
+	p = &Repository{o: o, pace: newPacer(o.Rate, o.AdaptRate), stream: make(chan struct{}, o.streams), spare: make(chan *partBuffer, 2*o.streams)}
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":
@@ -85,7 +92,7 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	if err != nil {
 		return nil, chat.Plain(opTake, chat.Invalid, err.Error(), err)
 	}
-	if p.zip, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(2)); err != nil {
+	if p.zip, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(o.streams+1)); err != nil {
 		return nil, err
 	}
 	p.unzip, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(partsInFlight), zstd.WithDecoderMaxMemory(storedBytesMax))

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -83,7 +84,9 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 		f.retaken = 0
 		clear(f.held)
 	}
+	f.mu.Lock()
 	f.level, f.pending = r.Level, pending
+	f.mu.Unlock()
 	return r, nil
 }
 
@@ -121,7 +124,7 @@ func (f *follower) fetchLog(ctx context.Context, ask tail.Ask) (s tail.Segment, 
 
 // add processes the response to a log request for one Raft group.
 func (r *round) add(ctx context.Context, ask tail.Ask, segment tail.Segment, err error) error {
-	s := section{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term}
+	s := section{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term, Gap: r.openGap(ask.Group)}
 	switch _, isHeld := r.held[ask.Group]; {
 	case isHeld:
 		err = nil
@@ -135,6 +138,9 @@ func (r *round) add(ctx context.Context, ask tail.Ask, segment tail.Segment, err
 	}
 	if err != nil {
 		r.failed = cmp.Or(r.failed, fmt.Errorf("cannot back up Raft group %d: %s", ask.Group, humanize.Reason(err)))
+	}
+	if s.Gap > 0 {
+		r.failed = cmp.Or(r.failed, errGap)
 	}
 	r.Groups, r.changed = append(r.Groups, s), r.changed || s.Last != ask.After
 	return nil
@@ -243,11 +249,21 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 		}
 	}()
 	files := r.newFileCopier(r.src, r.salt)
+	if r.o.AdaptRate {
+		files.within = snapshotTimeMax
+	}
+	copied, h, referenced, err := (&snapshotter{fileCopier: files, dir: snap.dir(), accept: r.skipIfLarge(s)}).snapshot(ctx, s.Group)
+	if errors.Is(err, errTooLarge) {
+		r.moves, r.behind = true, true // the skipped entries may have moved slots
+		return nil
+	}
+	if err != nil {
+		return err
+	}
 	if err := files.survey(ctx); err != nil {
 		return err
 	}
-	var h *fsm.SlotOwnership
-	if snap.Group, h, err = r.snapshot(ctx, r.src, snap.dir(), s.Group, files); err != nil {
+	if err := files.copyAll(ctx, snap.dir(), referenced); err != nil {
 		return err
 	}
 	if snap.Names, err = files.writeNames(ctx, snap.dir()); err != nil {
@@ -258,8 +274,8 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 		return err
 	}
 	r.saw(m)
-	snap.Files, r.Level = files.count, max(r.Level, m.Level)
-	taken := section{Group: s.Group, After: snap.Index, Last: snap.Index, Term: snap.Term, Current: h == nil, Snapshot: snap}
+	snap.Group, snap.Files, r.Level = copied, files.count, max(r.Level, m.Level)
+	taken := section{Group: s.Group, After: snap.Index, Last: snap.Index, Term: snap.Term, Current: h == nil, Gap: s.Gap, Snapshot: snap}
 	r.copied, r.behind = r.copied || h != nil, r.behind || h != nil
 	if h != nil && s.After > 0 {
 		r.holdBack(taken, h, m)

@@ -19,22 +19,24 @@ const copyRoundsMax = 8
 // snapshot (invariant B8).
 func (t *fullBackup) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, files *fileCopier) (*shard.Map, error) {
 	var shown []shard.SlotSet // the slots that each snapshot contains
-	due := m.ConvGroups()
+	due, s := m.ConvGroups(), snapshotter{fileCopier: files, dir: t.dir}
 	for range copyRoundsMax {
-		for _, g := range due {
-			one, h, err := t.snapshot(ctx, t.src, t.dir, g, files)
+		added := max(len(m.Groups)-1-len(shown), 0)
+		shown, out.Groups = append(shown, make([]shard.SlotSet, added)...), append(out.Groups, make([]Group, added)...)
+		err := t.timetable(m).run(ctx, due, func(ctx context.Context, g shard.GroupID) error {
+			one, h, referenced, err := s.snapshot(ctx, g)
 			if err != nil {
-				return nil, err
-			}
-			if int(g) > len(shown) {
-				shown, out.Groups = append(shown, shard.SlotSet{}), append(out.Groups, Group{})
+				return err
 			}
 			out.Groups[g-1], shown[g-1] = one, m.SlotsOf(g) // without an ownership record, the group's slots have never changed
 			if h != nil {
 				shown[g-1] = h.Shown()
 			}
+			return files.copyAll(ctx, t.dir, referenced)
+		})
+		if err != nil {
+			return nil, err
 		}
-		var err error
 		if m, err = t.fetchMap(ctx, t.src); err != nil {
 			return nil, err
 		}
@@ -76,6 +78,7 @@ func (r *round) addGroups(ctx context.Context) error {
 			return err
 		}
 		r.saw(m)
+		r.Level = max(r.Level, m.Level)
 	}
 	for g := len(r.Groups) + 1; g <= int(r.groups.Load()); g++ {
 		if err := r.add(ctx, tail.Ask{Group: shard.GroupID(g)}, tail.Segment{}, errNoSnapshot); err != nil {

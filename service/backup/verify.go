@@ -176,7 +176,7 @@ func (v *verifier) section(ctx context.Context, inc Increment, h *header, s *sec
 	switch {
 	case s.Snapshot != nil:
 		return v.snapshots(ctx, s.Snapshot.dir(), h.Key, s.Snapshot.Names, s.Snapshot.Group)
-	case reached > 0 && s.After > reached && !slices.ContainsFunc(v.Fulls, begins):
+	case reached > 0 && s.After > reached && s.After != s.Gap && !slices.ContainsFunc(v.Fulls, begins):
 		return corruptf("log entries %d to %d of Raft group %d are missing before %s", reached+1, s.After, s.Group, inc.name)
 	case s.Bytes == 0:
 	case v.out.Locked:

@@ -40,6 +40,9 @@ func (s *Survey) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// Header returns the stream's header, or the zero value until it has been written.
+func (s *Survey) Header() Header { return s.in.header }
+
 // Result describes the stream's content. It returns [ErrIncomplete] if the stream has not been written completely.
 func (s *Survey) Result() (Surveyed, error) {
 	if s.err == nil && !s.in.whole() {

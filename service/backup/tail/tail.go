@@ -121,4 +121,12 @@ type Progress struct {
 	Saved bool  `json:"saved,omitempty"`
 	Full  bool  `json:"full,omitempty"`
 	AgeMS int64 `json:"age_ms,omitempty"`
+
+	Overdue *Overdue `json:"overdue,omitempty"` // set while a continuous backup is running
+}
+
+// Overdue is how far a continuous backup is behind its schedule.
+type Overdue struct {
+	IncrementMS int64 `json:"increment_ms"`
+	FullMS      int64 `json:"full_ms"`
 }

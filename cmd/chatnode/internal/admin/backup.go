@@ -84,7 +84,8 @@ The following forms do not need a running cluster:
 	fs.DurationVar(&f.fullEvery, "full-every", f.fullEvery, "interval between full backups (requires --follow)")
 	fs.DurationVar(&f.keep, "keep", 0, "how far back restores must stay possible, such as 14d; backups not needed for that are deleted (default: keep all)")
 	fs.Var(&f.rate, "rate",
-		"fixed limit per second for reading snapshots and files, such as 50MiB (0 = unlimited); the default limit rises while the cluster is idle")
+		"fixed limit per second for reading snapshots and files, such as 50MiB (0 = unlimited); "+
+			"the default limit rises while the cluster is idle, and to finish in half of --full-every")
 	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt the backup to this age public key, or to the keys in this file (repeatable)")
 	fs.BoolVar(&f.deep, "deep", false, "with \"backup verify\", also run a test restore and check every restored conversation")
 	fs.BoolVar(&f.allowMissingIdentity, "allow-missing-identity", false,
@@ -120,7 +121,7 @@ func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 }
 
 func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error {
-	o := backup.Options{Rate: int64(f.rate), AdaptRate: !cmd.Flags().Changed("rate"), WithoutFiles: f.withoutFiles}
+	o := backup.Options{Rate: int64(f.rate), AdaptRate: !cmd.Flags().Changed("rate"), FullEvery: f.fullEvery, WithoutFiles: f.withoutFiles}
 	for _, key := range f.recipients {
 		if err := o.Recipients.Add(key); err != nil {
 			return cli.UsageError("--recipient: " + err.Error())
@@ -159,7 +160,7 @@ func (a *app) takeBackup(ctx context.Context, repo *backup.Repository, src backu
 	switch {
 	case f.follow:
 		return repo.Follow(ctx, src, backup.Schedule{
-			Every: f.every, FullEvery: f.fullEvery, Keep: f.keep, OnFull: onFull,
+			Every: f.every, Keep: f.keep, OnFull: onFull,
 			OnStart: func() {
 				a.noteBackup(fmt.Sprintf("writing incremental backups (increments) to %s every %s", repo, f.every))
 			},

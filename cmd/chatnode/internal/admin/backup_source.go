@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
@@ -20,12 +21,15 @@ import (
 // backupSource implements [backup.Source] over the admin API of a running cluster. It fails over to another node after
 // an error.
 type backupSource struct {
-	named adminclient.Client // the node given on the command line
+	named  adminclient.Client // the node given on the command line
+	copies atomic.Int64       // running calls of Copy
 
 	mu    sync.Mutex // guards the fields below
 	id    string
 	base  string   // base URL of the node currently in use
 	bases []string // base URLs of the named node and of all nodes in the placement map
+
+	replicas map[shard.GroupID][]string // base URLs of each Raft group's nodes
 }
 
 var _ backup.Source = (*backupSource)(nil)
@@ -64,14 +68,47 @@ func (s *backupSource) Map(ctx context.Context) (m *shard.Map, err error) {
 			s.bases = append(s.bases, other)
 		}
 	}
+	s.replicas = make(map[shard.GroupID][]string, len(m.Groups))
+	for _, g := range m.Groups {
+		for i := range m.Nodes {
+			if g.Has(m.Nodes[i].ID) {
+				s.replicas[g.ID] = append(s.replicas[g.ID], at.Scheme+"://"+m.Nodes[i].Client)
+			}
+		}
+	}
 	return m, nil
 }
 
-// Copy implements [backup.Source].
+// Copy implements [backup.Source]. A concurrent copy asks a node with a replica first, so that one node does not relay all streams.
 func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) error {
-	return s.ask(func(c *adminclient.Client, id string) error {
-		return c.Download(ctx, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, url.QueryEscape(id)), admin.BackupStill, to)
-	})
+	out := &watchedWriter{Writer: to}
+	download := func(c *adminclient.Client, id string) error {
+		return c.Download(ctx, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, url.QueryEscape(id)), admin.BackupStill, out)
+	}
+	s.mu.Lock()
+	id, replicas := s.id, s.replicas[g]
+	s.mu.Unlock()
+	defer s.copies.Add(-1)
+	if s.copies.Add(1) > 1 && len(replicas) > 0 {
+		c := s.named
+		c.Base = replicas[int(g)%len(replicas)]
+		if err := download(&c, id); err == nil || out.began { // otherwise the node may be unreachable from this machine
+			return err
+		}
+	}
+	return s.ask(download)
+}
+
+// watchedWriter records whether any data was written.
+type watchedWriter struct {
+	io.Writer
+	began bool
+}
+
+// Write implements [io.Writer].
+func (w *watchedWriter) Write(p []byte) (int, error) {
+	w.began = w.began || len(p) > 0
+	return w.Writer.Write(p)
 }
 
 // CopyFile implements [backup.Source].
