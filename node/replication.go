@@ -326,6 +326,7 @@ func (n *Node) status() shard.NodeStatus {
 		Ready: n.Ready(), Stopping: n.stopping.Load() || n.draining.Load(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
 		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()), Email: n.mailer.Status(),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
+		IndexBehindMS: n.search.Behind().Milliseconds(), ScrubOverdueMS: n.scrub.Overdue().Milliseconds(), Backup: n.archives.Continuous(),
 	}
 }
 

@@ -57,6 +57,10 @@ type NodeStatus struct {
 	EraseWithinMS int64 `json:"erase_within_ms,omitempty"` // storage.erase_within; 0 if the node is too old to report it
 	IndexAtRisk   bool  `json:"index_at_risk,omitempty"`   // the search index is too far behind to meet that deadline safely
 
+	IndexBehindMS  int64         `json:"index_behind_ms,omitempty"`  // since the search index was last up to date
+	ScrubOverdueMS int64         `json:"scrub_overdue_ms,omitempty"` // how far the running scan has exceeded storage.scrub_every
+	Backup         *BackupStatus `json:"backup,omitempty"`           // nil unless a continuous backup has reported since the node started
+
 	Bucket BucketStatus `json:"bucket,omitzero"`
 	Late   LateRequests `json:"late,omitzero"`
 	Clock  ClockStatus  `json:"clock,omitzero"`
@@ -64,6 +68,13 @@ type NodeStatus struct {
 	Rejections []Rejection `json:"rejections,omitempty"` // of the last minutes, and the latest one of each outdated peer
 
 	Diverged []Divergence `json:"diverged,omitempty"` // these replicas are not in Groups
+}
+
+// BackupStatus is the latest report of a continuous backup.
+type BackupStatus struct {
+	SilentMS      int64 `json:"silent_ms"`       // the age of the report
+	OverdueMS     int64 `json:"overdue_ms"`      // of the next incremental backup
+	FullOverdueMS int64 `json:"full_overdue_ms"` // of the next full backup
 }
 
 // Divergence is a replica that has stopped because it differs from the others of its Raft group.

@@ -47,8 +47,10 @@ type Archives struct {
 	reads  chan struct{} // semaphore that limits the segments being served
 
 	writing sync.Mutex // serializes writes of the file; acquire this lock before mu
-	mu      sync.Mutex // guards the field known; the map in that field is replaced but never modified
+	mu      sync.Mutex // guards the fields below; the map in `known` is replaced but never modified
 	known   Backups
+	latest  tail.Progress // the latest report of a continuous backup
+	heard   time.Time     // when it arrived
 }
 
 var _ peer.Archives = (*Archives)(nil)
@@ -75,6 +77,25 @@ func (a *Archives) Backups() Backups {
 	return a.known
 }
 
+func (a *Archives) heardFrom(p tail.Progress) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if p.Overdue != nil || p.Archive == a.latest.Archive { // the final report of a stopped backup has no Overdue
+		a.latest, a.heard = p, time.Now()
+	}
+}
+
+// Continuous returns the status of the continuous backup, or nil if none is running. It forgets a backup that has been silent for a day.
+func (a *Archives) Continuous() *shard.BackupStatus {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	overdue, silent := a.latest.Overdue, time.Since(a.heard)
+	if overdue == nil || silent > 24*time.Hour {
+		return nil
+	}
+	return &shard.BackupStatus{SilentMS: silent.Milliseconds(), OverdueMS: overdue.IncrementMS, FullOverdueMS: overdue.FullMS}
+}
+
 func decodeProgress(text []byte) (p tail.Progress, err error) {
 	if err := json.Unmarshal(text, &p); err != nil || len(p.Archive) > archiveNameBytesMax || len(p.Indexes) > shard.GroupsMax || p.AgeMS < 0 || p.AgeMS > 1<<40 {
 		return p, chat.E("backup", chat.Invalid, "invalid backup progress report: use chatnode backup to call this endpoint", err)
@@ -88,6 +109,7 @@ func (a *Archives) Progressed(text []byte) error {
 	if err != nil {
 		return err
 	}
+	a.heardFrom(p)
 	a.writing.Lock()
 	defer a.writing.Unlock()
 	known := a.Backups().with(p, a.copies.Clock.Now(), a.copies.Clock.Expiry())

@@ -28,3 +28,17 @@ func TestWhatANodeRemembersOfBackups(t *testing.T) {
 		t.Errorf("it follows %v", b.Following)
 	}
 }
+
+func TestContinuousBackupIsForgottenWhenItStops(t *testing.T) {
+	var a Archives
+	a.heardFrom(tail.Progress{Archive: "follow", Overdue: &tail.Overdue{IncrementMS: 7}})
+	a.heardFrom(tail.Progress{Archive: "cron", Saved: true})
+	a.heardFrom(tail.Progress{Saved: true, Full: true})
+	if got := a.Continuous(); got == nil || got.OverdueMS != 7 {
+		t.Errorf("after other backups, the status is %+v", got)
+	}
+	a.heardFrom(tail.Progress{Archive: "follow", Saved: true})
+	if got := a.Continuous(); got != nil {
+		t.Errorf("after the final report, the status is %+v", got)
+	}
+}

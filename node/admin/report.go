@@ -171,6 +171,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 			out.worsen(Degraded, "the search index of node %s is too far behind to purge deleted messages in time: check the node's log and load", n.Node)
 		}
 	}
+	out.addLateJobs(answers)
 	out.addClocks(answers)
 	out.compareSecrets()
 	out.compareBeforeSend()
