@@ -88,7 +88,10 @@ func (n *Node) repack(ctx context.Context) {
 		if err == nil {
 			err = state.Repack(ctx)
 		}
-		if err != nil && ctx.Err() == nil {
+		if ctx.Err() != nil {
+			return
+		}
+		if err != nil {
 			n.log.Warn("failed to convert the table files of an earlier release; reads stay slower until the next start", "group", g, "err", err)
 		}
 	}

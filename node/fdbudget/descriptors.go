@@ -29,14 +29,16 @@ const (
 	peersMost    = perNode*shard.NodesMax + 4*1000 // the largest cluster, with a thousand front-ends
 	unprovenMost = 64
 	clientsLeast = 8
+	limitAmple   = 1 << 18 // far more than the clients of one process can use
 )
 
 // Share divides the given open file limit.
 func Share(limit int) Shares {
 	kept := min(max(limit/4, keptLeast), keptMost)
+	spare := max(0, limit-limitAmple) / 16 // a store of several terabytes has over 100,000 tables
 	return Shares{
-		Limit: limit, kept: kept,
-		Tables: min(kept/4, store.DefaultTablesMax), Segments: kept / 8, Unproven: min(kept/4, unprovenMost),
+		Limit: limit, kept: kept + spare + spare/2,
+		Tables: min(kept/4, store.DefaultTablesMax) + spare, Segments: kept / 8, Unproven: min(kept/4, unprovenMost),
 	}
 }
 

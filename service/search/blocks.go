@@ -73,14 +73,14 @@ func (u *update) forget() (more bool, err error) {
 		u.first = last + 1
 	}
 	for block := blockOf(in.From); chat.Seq(block*blockEntries) < min(last, u.high); block++ {
-		if err := u.rewriteBlock(block); err != nil {
+		if err := u.rewriteBlock(chat.Seq(block*blockEntries + 1)); err != nil {
 			return false, err
 		}
 	}
 	if last <= u.high {
 		return more, nil
 	}
-	u.dropTail(u.high, true)
+	u.dropTail(u.high, u.high+1)
 	return more, u.writeTail(u.high + 1)
 }
 
@@ -97,15 +97,15 @@ func (u *update) writeNewer(to chat.Seq) error {
 	}
 	grown := u.high > old.high
 	for block := blockOf(old.high + 1); grown && block <= blockOf(u.high); block++ {
-		if !blocks[block] {
+		if blocks[block] == 0 {
 			err = cmp.Or(err, u.writeBlock(block))
 		}
 	}
-	for block := range blocks {
-		err = cmp.Or(err, u.rewriteBlock(block))
+	for _, changed := range blocks {
+		err = cmp.Or(err, u.rewriteBlock(changed))
 	}
 	u.entries.Add(int64(to - old.seen))
-	if !grown && !tailStale {
+	if !grown && tailStale == 0 {
 		return cmp.Or(err, u.writeTail(old.seen+1))
 	}
 	if old.high < old.seen {
@@ -114,16 +114,16 @@ func (u *update) writeNewer(to chat.Seq) error {
 	return cmp.Or(err, u.writeTail(u.high+1))
 }
 
-// stale returns the blocks that are invalidated by the new entries up to the given sequence number. It also reports whether those entries
-// invalidate the tail, the row for the most recent entries.
-func (u *update) stale(to chat.Seq) (blocks map[uint64]bool, tail bool, err error) {
-	blocks = make(map[uint64]bool)
+// stale returns the first message that the new entries up to the given sequence number change in each block, and in the tail, the row for
+// the most recent entries. The result for the tail is 0 if it stays valid.
+func (u *update) stale(to chat.Seq) (blocks map[uint64]chat.Seq, tail chat.Seq, err error) {
+	blocks = make(map[uint64]chat.Seq)
 	err = reads.ScanChanged(u.view, uint32(u.group), u.place, rows.Interval{From: u.seen + 1, To: to}, func(seq chat.Seq) {
 		switch {
 		case u.low < seq && seq <= u.high:
-			blocks[blockOf(seq)] = true
+			blocks[blockOf(seq)] = min(seq, cmp.Or(blocks[blockOf(seq)], seq))
 		case u.high < seq && seq <= u.seen:
-			tail = true
+			tail = min(seq, cmp.Or(tail, seq))
 		}
 	})
 	return blocks, tail, err
@@ -142,10 +142,11 @@ func (u *update) writeOlder() error {
 	return nil
 }
 
-// rewriteBlock replaces the index rows for a block of entries whose messages have changed. The old rows may contain words from deleted
+// rewriteBlock replaces the index rows for the block whose first changed message is given. The old rows may contain words from deleted
 // text, so they are purged from disk. So are the temporary (tail) rows that indexed the same entries before the block was full.
-func (u *update) rewriteBlock(block uint64) error {
-	u.batch.erased = append(u.batch.erased, erasure{partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block)})
+func (u *update) rewriteBlock(changed chat.Seq) error {
+	block := blockOf(changed)
+	u.batch.erased = append(u.batch.erased, erasure{partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), changed})
 	for part := range byte(partCount) {
 		u.batch.delete(partKey(u.group, u.place, part, block))
 	}
@@ -192,11 +193,11 @@ func (u *update) collect(in rows.Interval) error {
 }
 
 // dropTail deletes the index row for a conversation's most recent entries (the tail row), which covers the entries after the sequence
-// number `high`. If the row indexed deleted text, the row is also purged from disk.
-func (u *update) dropTail(high chat.Seq, erased bool) {
+// number `high`. If `changed` is not 0, the versions of the row that indexed this message are also purged from disk.
+func (u *update) dropTail(high, changed chat.Seq) {
 	key := tailKey(u.group, u.place, high)
-	if erased {
-		u.batch.erased = append(u.batch.erased, erasure{key, key})
+	if changed != 0 {
+		u.batch.erased = append(u.batch.erased, erasure{key, key, changed})
 	}
 	u.batch.delete(key)
 }

@@ -120,7 +120,8 @@ func (x *Index) open() {
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
 			Logger: x.Logger, OnFatal: x.failed, CacheBytes: memlimit.Scale[int64](cacheBytes), BufferBytes: memlimit.Scale[int64](bufferBytes),
 			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin),
-			OnDamage: func() {}, // keep writing despite a corrupt table; the next pass detects it
+			OpaqueKeys: func(_, _ []byte) bool { return true }, // words are only in the values
+			OnDamage:   func() {},                              // keep writing despite a corrupt table; the next pass detects it
 		})
 		return err
 	}

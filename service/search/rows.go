@@ -72,6 +72,27 @@ func readTail(r fsm.Reader, key []byte) (tail []byte, ok bool, err error) {
 	return tail, true, err
 }
 
+// indexesFrom returns a function that reports whether a partition or tail row has a posting of the given message, or of a later one in the
+// same block. A corrupt row might have one.
+func indexesFrom(seq chat.Seq) func(key, val []byte) bool {
+	return func(key, val []byte) (found bool) {
+		if uint64(rows.LastSeq(key)) != blockOf(seq) {
+			return false
+		}
+		in, row, err := tailScope, []byte(nil), error(nil)
+		if part := key[rows.PrefixBytes]; part == partCount {
+			row, err = fsm.VerifyChecksum(key, val)
+		} else {
+			in = partScope(part)
+			_, row, err = openPart(key, val)
+		}
+		for u := unpack(row, in); err == nil && !found && u.next(); {
+			u.postings(func(entry, _ int) { found = found || entry >= int((seq-1)%blockEntries) })
+		}
+		return found || err != nil
+	}
+}
+
 func blockOf(seq chat.Seq) uint64 { return uint64(seq-1) / blockEntries }
 
 // standing is the indexing progress of a conversation. Its fields are stored as uvarints.

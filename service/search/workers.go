@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -65,8 +66,11 @@ type rowBatch struct {
 
 type bufferedRow struct{ key, value []byte } // a nil value deletes the row
 
-// erasure is a range of keys whose earlier values must be purged from disk.
-type erasure struct{ first, last []byte }
+// erasure is a range of keys whose earlier values must be purged from disk if they index the message `changed` or a later one of its block.
+type erasure struct {
+	first, last []byte
+	changed     chat.Seq
+}
 
 // set keeps the key and copies the value, which must not be empty.
 func (b *rowBatch) set(key, value []byte) {
@@ -95,7 +99,7 @@ func (w *worker) commit(s *store.GroupState) (err error) {
 		}
 	}
 	for _, e := range w.batch.erased {
-		b.Erase(e.first, e.last, w.Clock.Now().UnixMilli())
+		b.EraseWhere(e.first, e.last, w.Clock.Now().UnixMilli(), indexesFrom(e.changed))
 	}
 	index, _ := s.Applied() // keep the stored log index unchanged
 	return b.Commit(index, format)

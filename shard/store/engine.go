@@ -63,7 +63,8 @@ type Engine struct {
 	merge     atomic.Int64  // bytes that the merges under way have still to write, at most
 	inputs    map[int]int64 // the size of each running compaction's input, by job; guarded by Pebble's mutex
 
-	manualOnly atomic.Bool // only manual compactions start; a change takes effect at the next ingestion or compaction
+	baseBytes  atomic.Int64 // replaces the option LBaseMaxBytes unless it is 0
+	manualOnly atomic.Bool  // only manual compactions start; a change takes effect at the next ingestion or compaction
 }
 
 // NewEngine gives one that is not open yet.
@@ -88,16 +89,19 @@ func (e *Engine) Configure(o *pebble.Options) {
 	}
 }
 
-// beforePick applies manualOnly. Pebble starts a manual compaction only when no automatic one is possible, so a purge would first
+// beforePick applies manualOnly and baseBytes. Pebble starts a manual compaction only when no automatic one is possible, so a purge would first
 // pay for all the compactions that the scheduler has put off, and under load it would never start.
 //
-// Pebble has no method to change the option, so it is set in Pebble's private copy. The callback MaxConcurrentDownloads is a safe place,
+// Pebble has no method to change these options, so they are set in Pebble's private copy. The callback MaxConcurrentDownloads is a safe place,
 // because Pebble calls it under its mutex before it picks a compaction. TestPurgeCost fails if a new version of Pebble breaks this.
 func (e *Engine) beforePick() (downloads int) {
 	if e.open.Load() {
 		opts := e.liveOptions()
 		if want := e.manualOnly.Load(); opts.DisableAutomaticCompactions != want {
 			opts.DisableAutomaticCompactions = want
+		}
+		if want := e.baseBytes.Load(); want != 0 {
+			opts.LBaseMaxBytes = want
 		}
 	}
 	return 1

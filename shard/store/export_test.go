@@ -118,7 +118,7 @@ func TableBytes(s *State) (written, stored int64) {
 }
 
 // Deepen makes a small store use several levels, as a large one does. The store must be idle.
-func Deepen(s *State) { s.engine.liveOptions().LBaseMaxBytes = 4 << 10 }
+func Deepen(s *State) { s.engine.baseBytes.Store(4 << 10) }
 
 // HoldMerges keeps ordinary compactions from starting until the end of the next purge.
 func HoldMerges(s *State) { s.engine.manualOnly.Store(true) }

@@ -177,7 +177,6 @@ func TestPurgeSparesOldHistory(t *testing.T) {
 	t.Parallel()
 	const rows, recent = 4000, 100
 	h := newPurgeModel(t, store.StateOptions{Compactions: 2})
-	store.Deepen(h.s)
 	h.write(0, rows, 2)
 	h.ok(h.g.Barrier())
 	h.ok(store.Merge(h.s))

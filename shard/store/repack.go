@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -36,15 +37,19 @@ func (g *GroupState) Repack(ctx context.Context) error {
 	if err != nil {
 		return readError("repack", err)
 	}
-	for level, tables := range slices.Backward(levels) { // rewriting a table also replaces the rows above it
+	for _, tables := range slices.Backward(levels) { // rewriting a table also replaces the rows above it
 		for i := range tables {
 			t := &tables[i]
 			if !strings.Contains(t.Properties.CompressionStats, "ZSTD") {
 				continue
 			}
-			r := rewrite{keySpan{clampLower(t.Smallest.UserKey, lower), clampUpper(t.Largest.UserKey, upper)}, level}
+			r := rewrite{keySpan{clampLower(t.Smallest.UserKey, lower), clampUpper(t.Largest.UserKey, upper)}, lastLevel}
+			began := mono.Now()
 			if err := s.repack(ctx, r, uint64(t.BackingSSTNum)); err != nil {
 				return readError("repack", err)
+			}
+			if s.layers() > mergeLayers { // ordinary compactions get half of the time
+				mono.Sleep(ctx, mono.Since(began))
 			}
 		}
 	}
@@ -59,6 +64,5 @@ func (s *State) repack(ctx context.Context, r rewrite, table uint64) error {
 	if err != nil || !slices.ContainsFunc(all, func(t tableSpan) bool { return t.number == table }) {
 		return err
 	}
-	r.level = lastLevel // only these rewrites replace every table of their span
 	return s.rewrite(ctx, []rewrite{r})
 }

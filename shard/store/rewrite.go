@@ -26,15 +26,22 @@ type rewrite struct {
 func (s *State) rewrite(ctx context.Context, all []rewrite) error {
 	defer s.purgeSplits.Store(nil)
 	defer s.engine.manualOnly.Store(false)
+	defer s.engine.baseBytes.Store(s.engine.baseBytes.Load())
 	var took time.Duration
 	for batch := range slices.Chunk(all, rewritesAtOnce) {
 		if s.layers() >= l0Slow { // writes are being delayed, so ordinary compactions get half of the time
 			s.engine.manualOnly.Store(false)
 			mono.Sleep(ctx, took)
 		}
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		began := mono.Now()
 		s.engine.manualOnly.Store(true)
-		base := s.baseLevel()
+		base, err := s.shieldLastLevel(batch)
+		if err != nil {
+			return err
+		}
 		for _, r := range batch {
 			if r.level <= base && r.level < lastLevel {
 				continue // the new version is in level 0, or there would be no old one
@@ -53,14 +60,26 @@ func (s *State) rewrite(ctx context.Context, all []rewrite) error {
 	return nil
 }
 
-// baseLevel returns the first level below level 0 that has tables.
-func (s *State) baseLevel() int {
+// shieldLastLevel returns the level into which level 0 is compacted. In a store of up to about lBaseMax, that would be the last level, and
+// purging recent rows would rewrite all history. Pebble is then made to start the level above, by lowering the size limit.
+func (s *State) shieldLastLevel(batch []rewrite) (base int, _ error) {
 	levels := s.db.Metrics().Levels
-	level := 1
-	for level < lastLevel && levels[level].TablesCount == 0 {
-		level++
+	base = 1
+	for base < lastLevel && levels[base].TablesCount == 0 {
+		base++
 	}
-	return level
+	recent := slices.ContainsFunc(batch, func(r rewrite) bool { return r.level == 0 })
+	if base < lastLevel || !recent || levels[lastLevel].TablesSize < 2*baseTableBytes {
+		return base, nil
+	}
+	s.engine.baseBytes.Store(s.tableBytes() / 2)
+	key := appliedKey(shard.GroupID(binary.BigEndian.Uint32(batch[0].first)))
+	for range 2 { // one ingestion applies the option, and the next one derives the levels from it
+		if err := s.touch(rewrite{keySpan{key, key}, 0}); err != nil {
+			return 0, err
+		}
+	}
+	return base - 1, nil
 }
 
 // descend compacts the spans from one level into the next. Those that must go deeper get tables of their own there, so that they take no

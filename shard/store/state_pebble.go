@@ -72,6 +72,7 @@ func (s *State) pebbleOptions() *pebble.Options {
 	}
 	opts.TargetFileSizes[1] = baseTableBytes
 	s.engine.Configure(opts)
+	s.engine.baseBytes.Store(lBaseMax)
 	s.pacer = &pacer{layers: s.layers, slots: s.engine.merging.slots, quit: s.stop, fatal: s.fatal}
 	opts.FS = pacedFS{opts.FS, s.pacer}
 	opts.EventListener.CompactionEnd = func(i pebble.CompactionInfo) {
