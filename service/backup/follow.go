@@ -20,6 +20,7 @@ import (
 const (
 	reportInterval   = 30 * time.Second // maximum interval between progress reports, even during a long snapshot
 	lastRoundLimit   = 20 * time.Second
+	lastReportLimit  = 5 * time.Second
 	fullRetryMax     = 10 * time.Minute
 	reminderInterval = time.Minute // interval between reminders to the operator about an ongoing failure
 )
@@ -92,9 +93,17 @@ func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 		defer cancel()
 		if _, err := f.catchUp(last); err != nil {
 			p.o.Note("the last incremental backup is incomplete: " + humanize.Of(err))
+			f.reportStop(ctx)
 		}
 		return nil
 	}))
+}
+
+// reportStop sends the final report in place of a failed last round, so that the nodes do not consider the stopped backup overdue.
+func (f *follower) reportStop(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReportLimit)
+	defer cancel()
+	_ = report(ctx, f.src, f.progress()) // the operator has already seen the error of the last round
 }
 
 // following determines the last backed-up log positions and calls the function `run`. While that function executes, the nodes retain their

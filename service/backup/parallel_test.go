@@ -128,6 +128,9 @@ func TestFullBackupClosesTheGapOfALargeGroup(t *testing.T) {
 		if _, err := f.catchUp(ctx); !errors.Is(err, errGap) || s.Reports()[len(s.Reports())-1].Saved {
 			t.Errorf("got %v, want a gap and no report of success", err)
 		}
+		if got := must(s.Verify(ctx)).OpenGaps; len(got) != 1 || got[0] != 1 {
+			t.Errorf("the open gaps are %v, want Raft group 1", got)
+		}
 		s.wantRestored(newest, before)
 		s.wantIntact()
 	})
@@ -147,6 +150,9 @@ func TestFullBackupClosesTheGapOfALargeGroup(t *testing.T) {
 	})
 	s.wantRestored(newest, s.content(s.State))
 	s.wantIntact()
+	if got := must(s.Verify(t.Context())).OpenGaps; len(got) > 0 {
+		t.Errorf("the gaps of %v are open after the full backup", got)
+	}
 	if got := tree(t, s.objects.locate(snapshotsDir)); len(got) > 0 {
 		t.Errorf("the increments have the snapshots %q", got)
 	}

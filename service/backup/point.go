@@ -26,6 +26,9 @@ type Point struct {
 	Files       FileCount
 	Interrupted []string // names of newer full backups that are incomplete
 
+	// OpenGaps lists the Raft groups whose restored state ends before a gap in their log, because no usable full backup closes it.
+	OpenGaps []shard.GroupID
+
 	repo    *Repository
 	catalog *Catalog
 	at      time.Time // requested time; zero for the latest
@@ -217,7 +220,7 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 		case g.done:
 			continue
 		case s.Gap > g.index:
-			g.done = true
+			g.done, pt.OpenGaps = true, append(pt.OpenGaps, s.Group)
 			continue
 		case s.Last <= g.index:
 		case s.After > g.index && late: // the requested time falls into a gap in the log

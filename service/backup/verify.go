@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -27,6 +28,9 @@ type Verified struct {
 
 	// MissingFiles is the number of attachments that the backups of the latest restore point skipped.
 	MissingFiles int64 `json:"missing_files"`
+
+	// OpenGaps is [Point.OpenGaps] of the latest restore point.
+	OpenGaps []shard.GroupID `json:"open_gaps,omitempty"`
 }
 
 type verifier struct {
@@ -216,7 +220,7 @@ func (v *verifier) newestPoint(ctx context.Context) error {
 	pt, err := v.plan(ctx, v.Catalog, time.Time{})
 	switch {
 	case err == nil:
-		v.out.Until, v.out.MissingFiles = pt.Until, pt.Files.Missing
+		v.out.Until, v.out.MissingFiles, v.out.OpenGaps = pt.Until, pt.Files.Missing, pt.OpenGaps
 	case len(v.out.Faults) > 0 && isCorruption(err): // the corruption has already been reported
 		return nil
 	case chat.CodeOf(err) == chat.NotFound:

@@ -194,6 +194,9 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 	if v.MissingFiles > 0 {
 		fmt.Fprintln(a.Stdout, "in the latest state, "+missingFilesText(v.MissingFiles))
 	}
+	if len(v.OpenGaps) > 0 {
+		fmt.Fprintln(a.Stdout, openGapsText(v.OpenGaps, v.Until))
+	}
 	if v.Restored != nil {
 		rows := [][]string{{"GROUP", "APPLIED", "CONVERSATIONS", "ENTRIES", "CONTENT HASH", "STATE"}}
 		for _, g := range v.Restored.Groups {

@@ -29,7 +29,7 @@ type backupSource struct {
 	base  string   // base URL of the node currently in use
 	bases []string // base URLs of the named node and of all nodes in the placement map
 
-	replicas map[shard.GroupID][]string // base URLs of each Raft group's nodes
+	replicas map[shard.GroupID][]string // base URLs of each Raft group's nodes; empty unless the named address is an advertised one
 }
 
 var _ backup.Source = (*backupSource)(nil)
@@ -69,6 +69,9 @@ func (s *backupSource) Map(ctx context.Context) (m *shard.Map, err error) {
 		}
 	}
 	s.replicas = make(map[shard.GroupID][]string, len(m.Groups))
+	if !slices.ContainsFunc(m.Nodes, func(n shard.Node) bool { return n.Client == at.Host }) {
+		return m, nil // the operator named a tunnel or a load balancer, which downloads must not bypass
+	}
 	for _, g := range m.Groups {
 		for i := range m.Nodes {
 			if g.Has(m.Nodes[i].ID) {
@@ -96,33 +99,37 @@ func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) 
 			return err
 		}
 	}
-	return s.ask(download)
+	// A node serves one snapshot at a time, so a healthy node can be busy.
+	return s.askUnless(download, func(err error) bool { return out.failed || chat.CodeOf(err) == chat.Busy })
 }
 
-// watchedWriter records whether any data was written.
+// watchedWriter records whether any data was written, and whether a write failed.
 type watchedWriter struct {
 	io.Writer
-	began bool
+	began, failed bool
 }
 
 // Write implements [io.Writer].
 func (w *watchedWriter) Write(p []byte) (int, error) {
-	w.began = w.began || len(p) > 0
-	return w.Writer.Write(p)
+	n, err := w.Writer.Write(p)
+	w.began, w.failed = w.began || len(p) > 0, w.failed || err != nil
+	return n, err
 }
 
 // CopyFile implements [backup.Source].
 func (s *backupSource) CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error {
-	return s.ask(func(c *adminclient.Client, _ string) error {
-		return c.Download(ctx, admin.BackupFilePath+"?"+admin.BackupFileQuery(f, preview).Encode(), admin.BackupStill, to)
-	})
+	out := &watchedWriter{Writer: to}
+	return s.askUnless(func(c *adminclient.Client, _ string) error {
+		return c.Download(ctx, admin.BackupFilePath+"?"+admin.BackupFileQuery(f, preview).Encode(), admin.BackupStill, out)
+	}, func(error) bool { return out.failed })
 }
 
 // Log implements [backup.Source].
 func (s *backupSource) Log(ctx context.Context, ask tail.Ask, to io.Writer) error {
-	return s.ask(func(c *adminclient.Client, id string) error {
-		return c.Download(ctx, admin.BackupLogURL(id, ask), admin.BackupStill, to)
-	})
+	out := &watchedWriter{Writer: to}
+	return s.askUnless(func(c *adminclient.Client, id string) error {
+		return c.Download(ctx, admin.BackupLogURL(id, ask), admin.BackupStill, out)
+	}, func(error) bool { return out.failed })
 }
 
 // Position implements [backup.Source]. It never fails over, because its timeout is so short that a busy node can exceed it, and the other
@@ -146,13 +153,18 @@ func (s *backupSource) Report(ctx context.Context, p tail.Progress) error {
 
 // ask calls the function `request` for the current node.
 // If the request fails, the next call uses the next node.
-func (s *backupSource) ask(request func(c *adminclient.Client, cluster string) error) (err error) {
+func (s *backupSource) ask(request func(c *adminclient.Client, cluster string) error) error {
+	return s.askUnless(request, func(error) bool { return false })
+}
+
+// askUnless is like ask, but keeps the current node if the function `healthy` reports that the error is not a failure of that node.
+func (s *backupSource) askUnless(request func(c *adminclient.Client, cluster string) error, healthy func(error) bool) (err error) {
 	c := s.named
 	s.mu.Lock()
 	id, alone := s.id, len(s.bases) == 1
 	c.Base = s.base
 	s.mu.Unlock()
-	if err = request(&c, id); err == nil || chat.CodeOf(err) == chat.Expired {
+	if err = request(&c, id); err == nil || chat.CodeOf(err) == chat.Expired || healthy(err) {
 		return err
 	}
 	s.mu.Lock()

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // restoreFlags holds the flags of chatnode restore, other than the settings of the new node.
@@ -90,6 +91,9 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
 	if len(point.Interrupted) > 0 {
 		a.noteBackup(point.Base.Name + " is used, because these newer backups are incomplete: " + strings.Join(point.Interrupted, ", "))
 	}
+	if len(point.OpenGaps) > 0 {
+		a.noteBackup(openGapsText(point.OpenGaps, point.Until))
+	}
 	if point.Until.Before(at) {
 		a.noteBackup("the backups do not cover the requested time; using the closest earlier time, " + backup.FormatTime(point.Until))
 	}
@@ -108,6 +112,12 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
 		return err
 	}
 	return a.writeRestored(cmd, restored{r, point.Increments, later}, f.asJSON)
+}
+
+// openGapsText returns the warning about Raft groups that can be restored only up to a gap in their log.
+func openGapsText(groups []shard.GroupID, until time.Time) string {
+	return fmt.Sprintf("WARNING: the logs of the Raft groups %v have a gap that no complete full backup closes, so a restore omits their writes "+
+		"after about %s, while other groups may be newer: if the cluster is still running, complete a full backup", groups, backup.FormatTime(until))
 }
 
 // restored is the JSON output of chatnode restore.
