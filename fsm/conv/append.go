@@ -206,7 +206,18 @@ func (m *Machine) openDirect(v *AppendView) (fsm.Result, error) {
 		return res, err
 	}
 	sender := chat.UserID(v.Sender)
-	h, res, err := m.beginDirect(sender, chat.UserID(v.Direct), chat.DeviceID(v.Device))
+	var h *hot
+	begin := func() (res fsm.Result, err error) {
+		h, res, err = m.beginDirect(sender, chat.UserID(v.Direct), chat.DeviceID(v.Device))
+		return res, err
+	}
+	var res fsm.Result
+	var err error
+	if m.tx.Level >= fsm.Level6 {
+		res, err = m.withOwnSalt(0, begin)
+	} else {
+		res, err = begin()
+	}
 	if err != nil || h == nil {
 		return res, err
 	}

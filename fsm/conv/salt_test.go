@@ -3,6 +3,7 @@ package conv_test
 import (
 	"bytes"
 	"encoding/hex"
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -99,6 +100,19 @@ func TestBanRevealsNoSeed(t *testing.T) {
 	s.equal("the ban's last entry", s.ok(s.ban("ann", "bob")), chat.Seq(17))
 	if s.entry(16).Salt == seed {
 		t.Error("readers receive the seed as the salt of the removal")
+	}
+}
+
+// The creation entry outlives the first message, so it must not reveal that message's salt. Lower levels must match the releases.
+func TestFirstDirectMessageHasItsOwnSalt(t *testing.T) {
+	for level, shared := range map[fsm.Level]bool{fsm.Level5: true, fsm.Level6: false} {
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
+			s := newScene(t, level)
+			s.in = chat.DirectID("ann", "zoe")
+			s.ok(conv.Append{Conv: s.in, Sender: "ann", Device: "phone", ClientID: s.id(), Text: "yes", Direct: "zoe"})
+			s.equal("the message's salt", s.entry(2).Salt, fsmtest.Salt(s.log.Salts))
+			s.equal("the creation entry has the same salt", s.entry(1).Salt == s.entry(2).Salt, shared)
+		})
 	}
 }
 

@@ -384,7 +384,7 @@ func (m *Model) first(ms int64, salt chat.Salt, c conv.Append, message chat.Entr
 	}
 	conv := &Conversation{}
 	m.Convs[c.Conv] = conv
-	conv.add(ms, salt, chat.Entry{
+	conv.add(ms, m.creationSalt(salt), chat.Entry{
 		Conv: c.Conv, Sender: c.Sender, Device: c.Device, Type: chat.Created,
 		Body: directBody(c.Sender, c.Direct),
 	})

@@ -59,3 +59,11 @@ func ownSalt(command chat.Salt, i int) chat.Salt {
 	sum := sha256.Sum256(binary.BigEndian.AppendUint32(command[:], uint32(i)))
 	return chat.Salt(sum[:])
 }
+
+// creationSalt returns the salt of the creation entry that precedes a direct conversation's first message.
+func (m *Model) creationSalt(command chat.Salt) chat.Salt {
+	if m.level >= fsm.Level6 {
+		return ownSalt(command, 0)
+	}
+	return command
+}
