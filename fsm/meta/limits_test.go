@@ -34,7 +34,7 @@ func TestLargestCluster(t *testing.T) {
 		}
 	}
 	log.Must(t, 0, fsm.RaiseLevel{To: fsm.Level5})
-	fill(128, "more than 128 nodes requires feature level 6")
+	fill(128, "a cluster can have at most 128 nodes")
 	log.Must(t, 0, fsm.RaiseLevel{To: fsm.Level6})
 	fill(shard.NodesMax, "at most 512 nodes")
 

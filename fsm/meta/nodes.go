@@ -116,11 +116,12 @@ const nodesBeforeLevel6 = 128
 func checkRoom(w fsm.Writer, level fsm.Level) (res fsm.Result, err error) {
 	n := 0
 	err = rows(w, rowNode, func([]byte) error { n++; return nil })
-	switch {
-	case n >= shard.NodesMax:
-		res = fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d nodes", shard.NodesMax))
-	case n >= nodesBeforeLevel6 && level < fsm.Level6:
-		res = fsm.Refuse(chat.MemberLimit, fsm.Level6.RequiredBy(fmt.Sprintf("a cluster of more than %d nodes", nodesBeforeLevel6)))
+	limit := shard.NodesMax
+	if level < fsm.Level6 {
+		limit = nodesBeforeLevel6
+	}
+	if n >= limit { // the text is part of the replicated result, so it must match that of earlier releases
+		res = fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d nodes", limit))
 	}
 	return res, err
 }

@@ -50,6 +50,9 @@ func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, s
 	if chat.CodeOf(err) == chat.Conflict && a.vacateFor(ctx, n) {
 		err = join()
 	}
+	if chat.CodeOf(err) == chat.MemberLimit && a.Router.Level() < fsm.Level6 {
+		return nil, chat.E("join", chat.MemberLimit, fsm.Level6.RequiredBy("a cluster of more than 128 nodes"), nil)
+	}
 	if err != nil {
 		return nil, err
 	}
