@@ -71,8 +71,12 @@ type watchedGroup struct {
 // suspects reports whether the group's latest report requires another check of a connection.
 func (w *watcher) suspects(g *watchedGroup, l *user.Login) bool {
 	_, named := slices.BinarySearch(g.report.Users, l.Hash)
-	left := w.latest.GroupOf(l.Slot) != w.sorted.GroupOf(l.Slot) // a report under a newer map omits the user
-	return named || left || !g.report.Complete
+	return named || w.left(l) || !g.report.Complete
+}
+
+// left reports whether a connection's user has moved to another Raft group during this round. The former group's reports omit that user.
+func (w *watcher) left(l *user.Login) bool {
+	return w.latest.GroupOf(l.Slot) != w.sorted.GroupOf(l.Slot)
 }
 
 // Watch closes the connections of revoked sessions and API keys, and of disabled or deleted users, until ctx is canceled.
@@ -137,6 +141,9 @@ func (w *watcher) round(ctx context.Context, m *shard.Map, byUser bool) {
 		g := &w.groups[i]
 		for _, l := range g.due {
 			l.Confirmed = l.Confirmed && !w.suspects(g, l) // the check may have preceded a revocation in this round's report
+		}
+		for _, l := range g.waiting {
+			l.Confirmed = l.Confirmed && !w.left(l) // the slot may return before the next round, which would then miss both moves
 		}
 		g.due, g.waiting = emptied(g.due), emptied(g.waiting)
 	}
