@@ -1,7 +1,6 @@
 package fanout
 
 import (
-	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -12,6 +11,7 @@ import (
 const (
 	arrivalSweep = 1                      // the key in ledGroup.sweeps for the members of moved conversations
 	arrivalDelay = 500 * time.Millisecond // gives the placement map time to spread, because reads of the group wait for it
+	scanAtOnce   = 4096                   // conversations examined per lock acquisition
 )
 
 // Imported records a membership that a slot move is copying to a Raft group, or its end. The conversation's changes are therefore
@@ -39,11 +39,40 @@ func (m *Moves) Gained(id shard.GroupID, index uint64, slots *shard.SlotSet) {
 		return
 	}
 	g.index = index
-	users := g.members.inSlots(slots)
+	g.gained = append(g.gained, *slots)
+	m.schedule(g)
+}
+
+// sweepGained adds the members of the conversations in g.gained to the end of the group's sweep of arrivals, so that repeated slot moves
+// starve nobody. Only [Moves.Run] may call it.
+func (m *Moves) sweepGained(g *ledGroup) {
+	m.mu.Lock()
+	gained, places := g.gained, len(g.members.convs)
+	g.gained = nil
+	var users []uint32
 	if earlier := g.sweeps[arrivalSweep]; earlier != nil {
-		users = append(users, earlier.users...)
+		users = earlier.users
 	}
-	slices.Sort(users)
-	g.sweeps[arrivalSweep] = &sweep{users: slices.Compact(users), batch: largeBatch, nextAt: mono.Now() + int64(arrivalDelay)}
+	m.mu.Unlock()
+	if len(gained) == 0 {
+		return
+	}
+	queued := make(map[uint32]bool, len(users))
+	for _, n := range users {
+		queued[n] = true
+	}
+	for first := 0; first < places; first += scanAtOnce {
+		m.mu.Lock()
+		found := g.members.inSlots(gained, first, min(first+scanAtOnce, places))
+		m.mu.Unlock()
+		for _, n := range found {
+			if !queued[n] {
+				queued[n], users = true, append(users, n)
+			}
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	g.sweeps[arrivalSweep] = &sweep{users: users, batch: largeBatch, nextAt: mono.Now() + int64(arrivalDelay)}
 	m.scheduleAfter(arrivalDelay, g)
 }

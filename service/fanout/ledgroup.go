@@ -26,6 +26,7 @@ type ledGroup struct {
 	moved   map[uint32]struct{} // indexes of the conversations that have changed
 	told    map[uint32]struct{} // numbers of the users to notify, besides the members of the conversations in `moved`
 	sweeps  map[uint64]*sweep   // by the hash of the conversation ID
+	gained  []shard.SlotSet     // slots that have arrived, and whose members are not in a sweep yet
 
 	pending bool // the group is in Moves.pending
 	begun   bool

@@ -53,11 +53,15 @@ func (m *memberships) hash(conv []byte) uint64 {
 	return maphash.Bytes(m.seed, conv)&^(shard.Slots-1) | uint64(shard.SlotOfBytes(conv))
 }
 
-// inSlots returns the members of the conversations in the given slots, with duplicates.
-func (m *memberships) inSlots(slots *shard.SlotSet) (users []uint32) {
-	for place := range m.convs {
-		if c := &m.convs[place]; place == anyConv || slots.Has(shard.Slot(c.hash%shard.Slots)) {
-			users = append(users, c.users...)
+// inSlots returns the members of the conversations in the given slots, with duplicates. It examines only m.convs[first:end].
+func (m *memberships) inSlots(sets []shard.SlotSet, first, end int) (users []uint32) {
+	for place := first; place < end; place++ {
+		c := &m.convs[place]
+		for i := range sets {
+			if place == anyConv || sets[i].Has(shard.Slot(c.hash%shard.Slots)) {
+				users = append(users, c.users...)
+				break
+			}
 		}
 	}
 	return users

@@ -187,6 +187,7 @@ func (m *Moves) Run(ctx context.Context) {
 		}
 		m.forget(mono.Now())
 		for _, g := range m.takePending() {
+			m.sweepGained(g)
 			m.tell(ctx, g)
 			m.read(ctx, g)
 		}

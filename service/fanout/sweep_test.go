@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // TestSignalsArePaced changes a conversation continuously, and then waits until every member has been told of the last change.
@@ -66,6 +67,37 @@ func TestSignalsArePaced(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRepeatedSlotMovesStarveNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = scanAtOnce + 1
+		m, e := NewMoves(&members{}), &ear{make(map[chat.UserID]bool)}
+		m.Group(1)
+		var slots []shard.Slot
+		for i := range size {
+			name := fmt.Sprint("u", i)
+			m.Follow(chat.UserID(name), e)
+			m.Imported(1, 1, []byte(name), []byte(name), true)
+			slots = append(slots, shard.SlotOfBytes([]byte(name)))
+		}
+		go m.Run(t.Context())
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		m.mu.Lock() // orders this with the next signals
+		clear(e.users)
+		m.mu.Unlock()
+		for range 6 {
+			m.Gained(1, 1, new(shard.SlotSetOf(slots...)))
+			time.Sleep(time.Second)
+		}
+		synctest.Wait()
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if len(e.users) != size {
+			t.Errorf("%d of %d members were signaled", len(e.users), size)
+		}
+	})
 }
 
 func TestMembershipsKeepTheirPositions(t *testing.T) {
