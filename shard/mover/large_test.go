@@ -55,7 +55,13 @@ func TestLargeSlot(t *testing.T) {
 	if err := attempt(mv, true); !errors.Is(err, errKilled) || w.holding(mv.From).Step != fsm.Frozen {
 		t.Fatalf("carry = %v at step %d", err, w.holding(mv.From).Step)
 	}
+	views = nil
 	_ = attempt(mv, false) // it fails until the target has deleted its copy
+	for _, v := range views {
+		if v.rows >= batchRows {
+			t.Fatalf("%d rows were read for a move that had to be aborted", v.rows)
+		}
+	}
 	if !isAborting(w.current(), mv) || !w.holding(mv.From).ServesKey(canaryConv) {
 		t.Fatalf("the source is at step %d, and the move in state %d", w.holding(mv.From).Step, w.current().Moves[0].State)
 	}

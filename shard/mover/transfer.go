@@ -223,7 +223,9 @@ var errCountFrozen = errors.New("the move was interrupted while writes to the sl
 // those changes, rest tells it to start serving the slots.
 func (t *transfer) rest(ctx context.Context) error {
 	if !move.AtEnd(t.counted) { // an earlier attempt froze the slots, and its checksum is lost
-		if t.frozenRows += t.cfg.CountRows; t.cfg.FrozenRowsMax > 0 && t.frozenRows > t.cfg.FrozenRowsMax {
+		t.frozenRows += t.cfg.CountRows
+		needed := max(uint64(t.frozenRows), t.target.Sum.Rows) // the scan must cover the rows that the target already has
+		if t.cfg.FrozenRowsMax > 0 && needed > uint64(t.cfg.FrozenRowsMax) {
 			return errCountFrozen
 		}
 	}
