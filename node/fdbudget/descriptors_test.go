@@ -12,7 +12,8 @@ func TestPeersAreReservedBeforeClients(t *testing.T) {
 		{16_384, 3, 4096 + 24},
 		{16_384, shard.NodesMax, 4096 + 4096},
 		{65_536, 3, 4096 + 3072},
-		{1 << 20, 3, 4096 + 4096 + 4000},
+		{1 << 18, 3, 4096 + 4096 + 4000},
+		{1 << 20, 3, 4096 + 4096 + 4000 + 73_728}, // more open tables
 	} {
 		connections, _ := Share(tt.limit).Clients(&shard.Map{Nodes: make([]shard.Node, tt.nodes)}, false)
 		if got := tt.limit - connections; got != tt.reserved {
