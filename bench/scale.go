@@ -152,7 +152,8 @@ func (w Scale) on(ctx context.Context, r *Run, label string) *scaled {
 // add adds a sample to a value that is a quotient of sums, such as CPU time per request.
 func (s *scaled) add(name string, dividend, divisor float64) {
 	sum := [2]float64{s.sums[name][0] + dividend, s.sums[name][1] + divisor}
-	if s.sums[name] = sum; sum[1] > 0 {
+	s.sums[name] = sum
+	if sum[1] > 0 {
 		s.res.Values[name] = sum[0] / sum[1]
 	}
 }

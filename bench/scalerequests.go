@@ -32,7 +32,8 @@ func (s *scaled) connect(ctx context.Context, users []chat.UserID) ([]*client.Cl
 func (s *scaled) pick(n int, groupsOnly bool) (convs []chat.ConvID, creators []chat.UserID) {
 	for _, i := range s.rnd.Perm(s.set.Conversations) {
 		if id, kind, members := s.set.Conversation(i); kind == chat.Group || !groupsOnly {
-			if convs, creators = append(convs, id), append(creators, members[0]); len(convs) == n {
+			convs, creators = append(convs, id), append(creators, members[0])
+			if len(convs) == n {
 				break
 			}
 		}

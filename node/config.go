@@ -103,7 +103,7 @@ type Storage struct {
 	IOUring      string `json:"io_uring" help:"when to write the Raft log through io_uring: auto (except under a seccomp filter), always or never"`
 	ReserveBytes int64  `json:"reserve_bytes" help:"reject new messages when free disk space falls below this many bytes"`
 	BallastBytes int64  `json:"ballast_bytes" help:"size in bytes of a placeholder file that you can delete when the disk is full"`
-	CacheBytes   int64  `json:"cache_bytes" help:"size in bytes of the in-memory cache for stored data; the default grows with the data, up to an eighth of the memory"`
+	CacheBytes   int64  `json:"cache_bytes" help:"size in bytes of the in-memory cache for stored data"`
 
 	EraseWithin time.Duration `json:"erase_within" help:"maximum time from the deletion of a message until its content is purged from disk"`
 	ScrubEvery  time.Duration `json:"scrub_every" help:"interval between background scans of stored data for corruption"`
@@ -177,8 +177,8 @@ func Default() Config {
 		Listen: Listen{Client: "127.0.0.1:7400", Peer: "127.0.0.1:7401"},
 		TLS:    TLS{PeerAuto: true, PeerLife: 90 * 24 * time.Hour},
 		Storage: Storage{
-			Log: "segment", ReserveBytes: 512 << 20, CacheBytes: defaultCacheBytes, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, ErasureGrace: 10 * time.Minute,
-			IOUring: "auto",
+			Log: "segment", ReserveBytes: 512 << 20, CacheBytes: defaultCacheBytes, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour,
+			ErasureGrace: 10 * time.Minute, IOUring: "auto",
 		},
 		Files:     attachments.DefaultConfig(),
 		Auth:      Auth{Registration: account.Invite, Inviters: account.Members, Passwords: true, Findable: usersearch.Shared.String()},

@@ -151,7 +151,8 @@ func (w *writer) indexSenders(id chat.ConvID) {
 		return
 	}
 	cmd, due, err := conv.NextIndexSenders(w.batch, uint32(w.group.ID()), id)
-	if w.err = err; due {
+	w.err = err
+	if due {
 		w.apply(cmd)
 	}
 }

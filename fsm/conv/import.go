@@ -313,7 +313,7 @@ func (m *Machine) rejectDuringImport(tag fsm.Tag, body []byte) (fsm.Result, erro
 	if m.tx.Level < fsm.Level4 || !tag.Keyed() || slices.Contains(allowedDuringImport, tag) || !f.Next() {
 		return fsm.Result{}, nil
 	}
-	h, _, err := m.findAny(f.Bytes())
+	h, err := m.findAny(f.Bytes())
 	if err != nil || h == nil || !h.Importing || h.Deleted {
 		return fsm.Result{}, err
 	}

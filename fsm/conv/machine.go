@@ -229,11 +229,11 @@ func (m *Machine) findAbridged(conv []byte) (h *hot, taken bool, err error) {
 }
 
 // findAny is find for deleted ones, too.
-func (m *Machine) findAny(conv []byte) (h *hot, taken bool, err error) {
-	if h, taken, err = m.lookUp(conv); h != nil && err == nil {
+func (m *Machine) findAny(conv []byte) (h *hot, err error) {
+	if h, _, err = m.lookUp(conv); h != nil && err == nil {
 		err = m.unabridge(h)
 	}
-	return h, taken, err
+	return h, err
 }
 
 // lookUp returns a conversation from the cache, or loads it. It may be abridged or deleted.

@@ -28,7 +28,7 @@ func (c *Reclaim) Walk(f *fsm.Codec) { fsm.Text(f, 1, &c.Conv) }
 
 // reclaim applies [Reclaim].
 func (m *Machine) reclaim(c *Reclaim) (res fsm.Result, err error) {
-	h, _, err := m.findAny([]byte(c.Conv))
+	h, err := m.findAny([]byte(c.Conv))
 	if err != nil || h == nil {
 		return res, err
 	}

@@ -39,7 +39,7 @@ func (m *Machine) pendingSegmentKey(id chat.ConvID) []byte {
 
 // indexSenders applies [IndexSenders].
 func (m *Machine) indexSenders(c *IndexSenders) (res fsm.Result, err error) {
-	h, _, err := m.findAny([]byte(c.Conv))
+	h, err := m.findAny([]byte(c.Conv))
 	if err != nil || h == nil || h.Deleted {
 		return res, err
 	}

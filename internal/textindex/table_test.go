@@ -25,7 +25,8 @@ func TestTableAgreesWithAMap(t *testing.T) {
 			t.Fatal("a merge holds the lock while it indexes")
 		}
 		defer mu.Unlock()
-		if key := rng.IntN(800); rng.IntN(5) == 0 {
+		key := rng.IntN(800)
+		if rng.IntN(5) == 0 {
 			delete(want, key)
 			table.Put(key, nil)
 		} else {

@@ -61,7 +61,8 @@ func (t timetable) run(ctx context.Context, groups []shard.GroupID, copyGroup fu
 		var turn <-chan time.Time
 		if next < len(groups) && running < t.streams {
 			wait := time.Duration(next)*t.spacing - time.Since(began)
-			if g := groups[next]; running == 0 || wait <= 0 {
+			g := groups[next]
+			if running == 0 || wait <= 0 {
 				copying.Go(func() { ended <- copyGroup(ctx, g) })
 				next, running = next+1, running+1
 				continue
@@ -71,7 +72,8 @@ func (t timetable) run(ctx context.Context, groups []shard.GroupID, copyGroup fu
 		select {
 		case <-turn:
 		case err := <-ended:
-			if running--; err != nil {
+			running--
+			if err != nil {
 				return cmp.Or(context.Cause(ctx), err)
 			}
 		}

@@ -76,7 +76,8 @@ func TestRowsReadDependOnlyOnChanges(t *testing.T) {
 	}
 	for _, size := range sizes {
 		f, read := r.feed(reads.FeedQuery{User: user(size)})
-		if token[size] = f.Index; read > 2*uint64(size)+1 {
+		token[size] = f.Index
+		if read > 2*uint64(size)+1 {
 			t.Errorf("the first list of %d conversations read %d rows", size, read)
 		}
 	}

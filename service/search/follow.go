@@ -247,7 +247,7 @@ func (f *following) older(ctx context.Context) (more bool, failed error) {
 		}
 		f.round = new(reads.Place)
 	}
-	for began := mono.Now(); f.round != nil; {
+	for began := mono.Now(); ; {
 		list, next, err := listUnfinished(f.state, f.group, *f.round)
 		if err != nil {
 			return false, err
@@ -269,7 +269,10 @@ func (f *following) older(ctx context.Context) (more bool, failed error) {
 		}
 		if !next {
 			f.round, f.rounds = nil, f.rounds+1
-		} else if *f.round = list[len(list)-1]; mono.Since(began) >= f.slice {
+			break
+		}
+		*f.round = list[len(list)-1]
+		if mono.Since(began) >= f.slice {
 			return true, failed
 		}
 	}

@@ -79,7 +79,9 @@ func indexesFrom(seq chat.Seq) func(key, val []byte) bool {
 		if uint64(rows.LastSeq(key)) != blockOf(seq) {
 			return false
 		}
-		in, row, err := tailScope, []byte(nil), error(nil)
+		var row []byte
+		var err error
+		in := tailScope
 		if part := key[rows.PrefixBytes]; part == partCount {
 			row, err = fsm.VerifyChecksum(key, val)
 		} else {

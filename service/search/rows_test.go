@@ -26,12 +26,13 @@ func TestPurgeRecognizesTheRowsOfAMessage(t *testing.T) {
 		return nil
 	})
 	for key, val := range stored {
-		for seq, want := range map[chat.Seq]bool{block*blockEntries + 1: true, block*blockEntries + indexed: true, block*blockEntries + indexed + 1: false, 1: false} {
+		const last = block*blockEntries + indexed
+		for seq, want := range map[chat.Seq]bool{block*blockEntries + 1: true, last: true, last + 1: false, 1: false} {
 			if got := indexesFrom(seq)([]byte(key), val); got != want {
 				t.Errorf("row %x indexes message %d: %v, want %v", key, seq, got, want)
 			}
 		}
-		if !indexesFrom(block*blockEntries+indexed+1)([]byte(key), val[1:]) {
+		if !indexesFrom(last+1)([]byte(key), val[1:]) {
 			t.Errorf("the corrupt row %x is spared", key)
 		}
 	}

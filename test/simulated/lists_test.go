@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 )
 
@@ -39,7 +40,7 @@ func TestIncrementalListIgnoresUnchangedConversations(t *testing.T) {
 				c.send(node, fmt.Sprint("room", sent), fmt.Sprint("host", sent), "hello")
 				sent++
 			}
-			time.Sleep(130 * time.Millisecond)
+			mono.Sleep(c.ctx, 130*time.Millisecond)
 			before := c.rowsRead(node)
 			c.call(node, "ann", "GET", "/v1/feed?token="+list.Token, nil, &list)
 			least = min(least, c.rowsRead(node)-before)

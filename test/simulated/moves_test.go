@@ -10,6 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
@@ -22,7 +23,8 @@ func (c *cluster) work() (requests, rows float64) {
 		_, text, err := c.try(m, token("ops"), "GET", "/metrics", "", nil)
 		check(c.t, err)
 		for _, match := range sample.FindAllStringSubmatch(string(text), -1) {
-			switch n := must(strconv.ParseFloat(match[3], 64)); match[2] {
+			n := must(strconv.ParseFloat(match[3], 64))
+			switch match[2] {
 			case "":
 				rows += n
 			case "ping", "control":
@@ -95,13 +97,13 @@ func TestSlotMoveSparesOtherUsers(t *testing.T) {
 		// cost returns the work of moving a slot to the other group, without the idle work.
 		cost := func(conv string) (requests, rows float64) {
 			const window = 20 * time.Second
-			time.Sleep(window)
+			mono.Sleep(c.ctx, window)
 			requests0, rows0 := c.work()
-			time.Sleep(window)
+			mono.Sleep(c.ctx, window)
 			requests1, rows1 := c.work()
 			end := time.Now().Add(window)
 			c.move(conv, 3-slots[shard.SlotOf(conv)])
-			time.Sleep(time.Until(end))
+			mono.Sleep(c.ctx, time.Until(end))
 			requests2, rows2 := c.work()
 			return requests2 - 2*requests1 + requests0, rows2 - 2*rows1 + rows0
 		}

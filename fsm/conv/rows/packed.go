@@ -32,9 +32,10 @@ const (
 
 	// formOrigin marks every entry that was written at feature level 6 or later. The upper four bits then encode [Seed.Origin] as its
 	// position in the run, counted from 1. Zero stands for the entry itself.
-	formOrigin  byte = 8
-	originShift      = 4
+	formOrigin byte = 8
 )
+
+const originShift = 4
 
 // timeBytes is the length of the timestamp at the start of a UUIDv7. Entry timestamps fit into the same length.
 const timeBytes = 6

@@ -45,7 +45,8 @@ func TestCopyChangesNodeOnlyIfTheNodeFails(t *testing.T) {
 		}
 	}
 	server.Close()
-	if err := source.Copy(t.Context(), 1, io.Discard); source.base == server.URL {
+	err := source.Copy(t.Context(), 1, io.Discard)
+	if source.base == server.URL {
 		t.Errorf("the backup keeps an unreachable node after %v", err)
 	}
 }
