@@ -45,7 +45,7 @@ func (s *Scrub) Run(ctx context.Context) {
 				s.Logger.Warn("failed to save the position of the scan for corruption, so a restart will repeat part of it", "err", err)
 			}
 		}})
-		s.Logger.Debug("scanned the stored data for corruption", "bytes", done.Bytes, "took", mono.Since(began), "direct_io", done.Direct)
+		s.Logger.Debug("scanned the stored data for corruption", "bytes", done.Bytes, "took_ms", mono.Since(began).Milliseconds(), "direct_io", done.Direct)
 		wait = s.Every - mono.Since(began)
 	}
 }
