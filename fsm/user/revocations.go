@@ -115,8 +115,8 @@ func (w *watched) forgetRevocations(index uint64) {
 	}
 }
 
-// slotsChanged starts a new record if a process could not tell that users have arrived, who may have lost a credential elsewhere. A process
-// checks the users whose group differs between two of its placement maps, so it overlooks only slots that have left and returned.
+// slotsChanged starts a new record when slots return to this group, because their users may have lost a credential elsewhere. A process
+// checks the users whose group differs between two of its placement maps, so it would overlook only those slots.
 func (w *watched) slotsChanged(tx *fsm.Tx, c fsm.SlotChange) {
 	switch {
 	case tx.Level < fsm.Level5, c.Step == fsm.Activated && c.Slots.Minus(w.departed) != *c.Slots:

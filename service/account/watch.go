@@ -165,7 +165,7 @@ func (w *watcher) sort(m *shard.Map, byUser bool) {
 	for _, l := range w.all {
 		g := &w.groups[m.GroupOf(l.Slot)]
 		if w.sorted != nil && w.sorted.GroupOf(l.Slot) != m.GroupOf(l.Slot) {
-			l.Confirmed = false // the position in the new group says nothing about a user who has arrived
+			l.Confirmed = false // the new group's reports omit revocations from before the user's arrival
 		}
 		if byUser && l.Confirmed || !byUser && l.Epoch == 0 {
 			g.waiting = append(g.waiting, l)

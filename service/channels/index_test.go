@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
 
-// TestIndexReadsOnlyChangedChannels compares an index that follows changes with one that is built anew.
+// TestIndexReadsOnlyChangedChannels compares an index that follows changes with one that is built from scratch.
 func TestIndexReadsOnlyChangedChannels(t *testing.T) {
 	const channels = 200
 	x, rng := NewIndex(), rand.New(rand.NewPCG(1, 2))

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store/storetest"
@@ -41,6 +42,7 @@ func (r *replica) countReads() *atomic.Int64 {
 
 // TestManyChangesNeedNoScan changes more conversations during a pass than a replica remembers.
 func TestManyChangesNeedNoScan(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	const changed, step = 7000, 1000
 	rowsRead := func(conversations int) int64 {
@@ -67,6 +69,7 @@ func TestManyChangesNeedNoScan(t *testing.T) {
 
 // TestDeletionIsIndexedDuringARebuild also checks that the workers together index every entry exactly once.
 func TestDeletionIsIndexedDuringARebuild(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	const conversations, long = 6500, 9000
 	r := newReplica(t)

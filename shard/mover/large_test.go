@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -24,6 +25,7 @@ func (v *countedView) Scan(lower, upper []byte, reverse bool, fn func(key, val [
 
 // TestLargeSlot moves a slot whose checksum takes several batches, while rows change on both sides of the checksum's position.
 func TestLargeSlot(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	w := newWorld(t, 8)
 	const batchRows = 200

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"fmt"
 	"maps"
 	"runtime/debug"
 	"slices"
@@ -115,7 +114,7 @@ func (s *State) tablesInUse() (all []tableInUse) {
 	levels, _ := s.db.SSTables() // fails only with options that read files
 	for _, t := range slices.Concat(levels...) {
 		all = append(all, tableInUse{
-			file:   s.fs.PathJoin(s.dir, fmt.Sprintf("%s.sst", t.BackingSSTNum)),
+			file:   s.tablePath(uint64(t.BackingSSTNum)),
 			number: uint64(t.BackingSSTNum),
 			group:  shard.GroupID(binary.BigEndian.Uint32(t.Smallest.UserKey)),
 			bytes:  t.Size,

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -208,6 +209,7 @@ func TestManyErasures(t *testing.T) {
 // TestPurgeWhileMoreIsErased: what waited when a purge began is done with after it, however much
 // comes meanwhile.
 func TestPurgeWhileMoreIsErased(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	g := group(t, openState(t, t.TempDir(), store.StateOptions{}), 1)
 	const n = store.ErasedMax / 2
