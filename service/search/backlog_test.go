@@ -102,3 +102,21 @@ func TestDeletionIsIndexedDuringARebuild(t *testing.T) {
 		t.Errorf("%d entries were indexed, want %d", got, 2*conversations+long+1)
 	}
 }
+
+// TestWorkersIndexTogether is small enough for the race detector.
+func TestWorkersIndexTogether(t *testing.T) {
+	t.Parallel()
+	const conversations = 200
+	r := newReplica(t)
+	r.create(conversations)
+	r.write(conversations, func(i int) fsm.Command { return fsmtest.Send(numbered(i), "ann", r.id(), "kettle") })
+	r.index.Close()
+	r.deps.Workers, r.deps.Hurry = 4, true
+	r.index = search.Open(r.deps)
+	r.follow()
+	for i := range conversations {
+		if !r.knows(numbered(i), "kettle") {
+			t.Fatalf("conversation %d is not indexed", i)
+		}
+	}
+}
