@@ -28,6 +28,19 @@ func (s *scaled) connect(ctx context.Context, users []chat.UserID) ([]*client.Cl
 	return clients, err
 }
 
+// connectWarm is like connect, but each user also sends a note to themselves. A connection's first request costs more than later ones,
+// whether or not its data is cached.
+func (s *scaled) connectWarm(ctx context.Context, users []chat.UserID) ([]*client.Client, error) {
+	clients, err := s.connect(ctx, users)
+	if err == nil {
+		err = sendAll(ctx, "warm-up", len(users), func(i int) (*client.Client, client.Message) {
+			return clients[i], client.Message{To: users[i], Text: s.texts[0]}
+		})
+		mono.Sleep(ctx, settleAfterSetup)
+	}
+	return clients, err
+}
+
 // pick returns up to n different random conversations and their creators. With groupsOnly, the creators may delete any message.
 func (s *scaled) pick(n int, groupsOnly bool) (convs []chat.ConvID, creators []chat.UserID) {
 	for _, i := range s.rnd.Perm(s.set.Conversations) {
@@ -45,7 +58,7 @@ func (s *scaled) pick(n int, groupsOnly bool) (convs []chat.ConvID, creators []c
 // are sent at once, so that they share Raft log entries.
 func (s *scaled) appends(ctx context.Context) error {
 	convs, senders := s.pick(s.w.Requests, false)
-	clients, err := s.connect(ctx, senders)
+	clients, err := s.connectWarm(ctx, senders)
 	defer closeAll(clients)
 	for _, name := range []string{"append_uncached_cpu_us", "append_cached_cpu_us"} {
 		if err != nil {

@@ -111,6 +111,8 @@ type Storage struct {
 	ErasureGrace time.Duration `json:"erasure_grace" help:"how long the erasure of a user waits for delayed messages before its final pass"`
 
 	MoveBytesPerSecond int64 `json:"move_bytes_per_second" help:"rate at which a node copies slots to other Raft groups (0 = 2 MiB per CPU core, at least 8 MiB)"`
+
+	FullDepthPurges bool `json:"full_depth_purges" help:"purge through all levels of the storage engine; a slower fallback if purges fail"`
 }
 
 // Raft holds the timeouts of consensus.

@@ -30,12 +30,15 @@ func (n *Node) openStores() (err error) {
 	n.stores, err = datadir.OpenStores(n.dir, datadir.Options{
 		LogOptions: store.LogOptions{Logger: n.log, OnFatal: n.fatal, Reserve: n.reserve},
 		Kind:       n.cfg.Storage.Log, CacheBytes: n.cfg.Storage.CacheBytes, Files: n.files, OnDamage: n.agentWake.Notify, IOUring: n.triesIOUring(),
-		CacheBytesMax: n.cfg.Storage.cacheBytesMax(),
+		CacheBytesMax: n.cfg.Storage.cacheBytesMax(), FullDepthPurges: n.cfg.Storage.FullDepthPurges,
 	})
 	if err != nil {
 		return err
 	}
 	n.run("stores", func(context.Context) error { return n.stores.Close() })
+	if n.cfg.Storage.FullDepthPurges {
+		n.log.Info("purges rewrite the old history around each deleted message", "reason", "storage.full_depth_purges is set")
+	}
 	n.background("repack", n.repack)
 	n.scrub = &jobs.Scrub{Every: n.cfg.Storage.ScrubEvery, State: n.stores.State, Dir: n.dir, Logger: n.log}
 	n.background("scrub", n.scrub.Run)

@@ -19,12 +19,13 @@ import (
 // Options configure how the stores of a data directory are opened.
 type Options struct {
 	store.LogOptions
-	Kind          string // Raft log storage engine; one of [LogKinds]
-	CacheBytes    int64  // size of the state's block cache; 0 selects the default
-	CacheBytesMax int64  // see [store.StateOptions]
-	IOUring       bool   // see [seglog.Options]
-	Files         fdbudget.Shares
-	OnDamage      func() // see [store.StateOptions]
+	Kind            string // Raft log storage engine; one of [LogKinds]
+	CacheBytes      int64  // size of the state's block cache; 0 selects the default
+	CacheBytesMax   int64  // see [store.StateOptions]
+	FullDepthPurges bool   // see [store.StateOptions]
+	IOUring         bool   // see [seglog.Options]
+	Files           fdbudget.Shares
+	OnDamage        func() // see [store.StateOptions]
 }
 
 // Stores are the Raft log and the state store, which all of a node's Raft groups share.
@@ -90,7 +91,7 @@ func openAt(on store.Disk, path func(name string) string, o Options) (s Stores, 
 	s.State, err = store.OpenState(path(stateDir), store.StateOptions{
 		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Reserve: o.Reserve, FS: on.Pebble,
 		CacheBytes: o.CacheBytes, BufferBytes: memlimit.Scale[int64](store.DefaultBufferBytes), TablesMax: o.Files.Tables, Number: rows.EntryNumber,
-		CacheBytesMax: o.CacheBytesMax, OpaqueKeys: rows.OpaqueKeys,
+		CacheBytesMax: o.CacheBytesMax, OpaqueKeys: rows.OpaqueKeys, FullDepthPurges: o.FullDepthPurges,
 	})
 	if err != nil {
 		return s, errors.Join(fmt.Errorf("open the state store: %w", err), s.Logs.Close())

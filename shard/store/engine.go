@@ -39,7 +39,8 @@ type EngineOptions struct {
 	// OnDamage is as in [StateOptions].
 	OnDamage func()
 
-	Compactions int // that may run at once; at least 1
+	Compactions     int  // that may run at once; at least 1
+	FullDepthPurges bool // see [StateOptions]
 }
 
 // Engine is a Pebble that fails as a store has to. Pebble tries a merge again that found no

@@ -206,10 +206,11 @@ func TestPurgeSparesOldHistory(t *testing.T) {
 // Purges are mixed with flushes, compactions over several levels, interruptions and restarts.
 func TestPurgeRandomized(t *testing.T) {
 	t.Parallel()
-	for seed := range seeds(2) {
+	for seed := range seeds(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			const rows = 1500
-			h, rng := newPurgeModel(t, store.StateOptions{Compactions: 1 + 3*int(seed%2)}), rand.New(rand.NewPCG(seed, 1))
+			options := store.StateOptions{Compactions: 1 + 3*int(seed%2), FullDepthPurges: seed%3 == 2}
+			h, rng := newPurgeModel(t, options), rand.New(rand.NewPCG(seed, 1))
 			store.Deepen(h.s)
 			h.write(0, rows, 1)
 			for range 80 {

@@ -92,7 +92,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	}
 	s.engine = NewEngine(EngineOptions{
 		Name: "state", FS: s.fs, Logger: s.log, Fatal: s.fatal, Reserve: s.reserve, Quit: s.stop, OnDamage: o.OnDamage,
-		Compactions: cmp.Or(o.Compactions, runtime.GOMAXPROCS(0)/coresPerCompaction),
+		Compactions: cmp.Or(o.Compactions, runtime.GOMAXPROCS(0)/coresPerCompaction), FullDepthPurges: o.FullDepthPurges,
 	})
 	opts := s.pebbleOptions()
 	s.cache = newBlockCache(max(cmp.Or(o.CacheBytes, DefaultCacheBytes), 0), o.CacheBytesMax)

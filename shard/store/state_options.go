@@ -21,6 +21,9 @@ type StateOptions struct {
 	// Compactions is the number of compactions that may run at once. 0 derives it from the number of cores.
 	Compactions int
 
+	// FullDepthPurges makes purges compact every level, which needs only Pebble's exported API but rewrites old history.
+	FullDepthPurges bool
+
 	// OpaqueKeys reports whether the keys of an erased range reveal nothing that was erased. A purge may then leave their deletion markers
 	// above the old history. It may be nil.
 	OpaqueKeys func(first, last []byte) bool
