@@ -83,6 +83,10 @@ func (w Scale) Run(ctx context.Context, r *Run) (err error) {
 	if r.Target.Dataset == nil || len(r.Target.Nodes) != 1 {
 		return errors.New("scale requires --dataset and --spawn 1; generate a data set with chatbench dataset")
 	}
+	movesSlots := slices.Contains(w.Steps, "move") || slices.Contains(w.Steps, "mixed")
+	if groups, most := r.Target.Dataset.Groups, allSlots/(2*movedSlots); movesSlots && (groups < 2 || groups > most) {
+		return fmt.Errorf("the steps move and mixed require a data set with 2 to %d Raft groups, but this one has %d", most, groups)
+	}
 	main := w.on(ctx, r, "binary")
 	all := []*scaled{main}
 	if w.Against != "" {

@@ -40,7 +40,12 @@ func (s *scaled) erase(ctx context.Context, convs []chat.ConvID, users []chat.Us
 	if err != nil {
 		return err
 	}
-	return each(len(convs), atOnce, func(i int) error { _, err := clients[i].Erase(ctx, convs[i], seq(i)); return err })
+	begin := time.Now()
+	err = each(len(convs), atOnce, func(i int) error { _, err := clients[i].Erase(ctx, convs[i], seq(i)); return err })
+	if err == nil && time.Since(begin) > s.w.EraseWithin/2 {
+		return errors.New("the purge may have begun before the last deletion: increase --erase-within")
+	}
+	return err
 }
 
 // eraseOld deletes the first message of random conversations.
@@ -149,9 +154,12 @@ func (s *scaled) takeBackup(ctx context.Context, flags ...string) (time.Duration
 func (s *scaled) backup(ctx context.Context) error {
 	var own time.Duration
 	seconds, err := s.cpu(func() (err error) { own, err = s.takeBackup(ctx, "--rate=0"); return err })
+	if err != nil {
+		return err
+	}
 	s.add("backup_bytes_per_core_s", s.stored, seconds)
 	s.add("backup_process_bytes_per_core_s", s.stored, own.Seconds())
-	return err
+	return nil
 }
 
 // move moves slots to another Raft group, and waits until their old copy is purged.
@@ -166,8 +174,11 @@ func (s *scaled) move(ctx context.Context) error {
 		_, _, err := s.awaitPurge(ctx)
 		return err
 	})
+	if err != nil {
+		return err
+	}
 	s.add("move_bytes_per_core_s", s.stored*movedSlots/allSlots, seconds)
-	return err
+	return nil
 }
 
 // replace adds an empty node, which receives a snapshot of every Raft group.
@@ -179,9 +190,12 @@ func (s *scaled) replace(ctx context.Context) error {
 		}
 		return poll(ctx, func() (bool, error) { return s.replicasCurrent(ctx) })
 	})
+	if err != nil {
+		return err
+	}
 	s.add("snapshot_bytes_per_core_s", s.stored, seconds)
 	s.add("replace_seconds", time.Since(begin).Seconds(), 1)
-	return err
+	return nil
 }
 
 // maintenanceStart is the time from a node's start to its first scrub.

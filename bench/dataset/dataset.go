@@ -45,7 +45,7 @@ func Default() Set {
 func (s Set) Validate() error {
 	var errs valid.Errors
 	errs.Within("accounts", s.Accounts, 200, 20_000_000)
-	errs.Within("conversations", s.Conversations, 2000, 50*min(max(s.Accounts, 200), 20_000_000))
+	errs.Within("conversations", s.Conversations, 2000, 50*min(max(s.Accounts, 200), 1_000_000))
 	errs.Within("messages", s.Messages, max(s.Conversations, 1), math.MaxInt32)
 	errs.Within("characters", s.Characters, 1, 1000)
 	errs.Within("years", s.Years, 1, 20)
@@ -111,6 +111,19 @@ func Read(dir string) (s Set, err error) {
 // are in one file system.
 func Copy(from, to string) error {
 	source := os.DirFS(from)
+	original, err := os.Stat(from)
+	if err != nil {
+		return err
+	}
+	dir, err := filepath.Abs(to)
+	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if parent, missing := os.Stat(dir); missing == nil && os.SameFile(parent, original) {
+			err = fmt.Errorf("cannot copy the data set %s into itself: choose a directory outside it", from)
+		}
+	}
+	if err != nil {
+		return err
+	}
 	return fs.WalkDir(source, ".", func(name string, entry fs.DirEntry, err error) error {
 		path := filepath.Join(to, name)
 		switch {

@@ -118,6 +118,17 @@ func (l Load) jobs(f Figures, users, nodes, groups float64) (j Jobs) {
 	return j
 }
 
+// purgeHoursWithDeadline returns how long a purge takes once the deadline is long enough for it. A longer deadline collects more deletions.
+func (l Load) purgeHoursWithDeadline(f Figures, hours float64) float64 {
+	const deadlineHoursMax = 365 * 24
+	for 2*hours > l.EraseWithin.Hours() && 2*hours < deadlineHoursMax {
+		l.EraseWithin = time.Duration(math.Ceil(2*hours)) * time.Hour
+		r, _ := l.withFrontends(f)
+		hours = max(hours, r.PurgeHours)
+	}
+	return hours
+}
+
 // overload is a limit that a cluster exceeds, and the setting that lifts it.
 type overload struct{ limit, setting string }
 

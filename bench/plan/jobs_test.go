@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -60,6 +61,23 @@ func TestPurgeBytes(t *testing.T) {
 }
 
 // Each limit is named as the first one if its setting is tight, and appears among the settings exactly from the reported number of users.
+func TestAdvisedPurgeDeadlineSuffices(t *testing.T) {
+	l, f := DefaultLoad(), figures(t)
+	l.DailyUsers, f.RewriteRate = 5e6, 3e5
+	advice := func() (hours int) {
+		for _, s := range mustCompute(t, l, f).Settings {
+			_, _ = fmt.Sscanf(s, "purging: storage.erase_within of at least %dh", &hours)
+		}
+		return hours
+	}
+	if l.EraseWithin = time.Duration(advice()) * time.Hour; l.EraseWithin == 0 {
+		t.Fatal("the plan has no advice on purging")
+	}
+	if again := advice(); again != 0 {
+		t.Errorf("with the advised %v, the plan advises %dh", l.EraseWithin, again)
+	}
+}
+
 func TestFirstLimit(t *testing.T) {
 	f := Figures{
 		AppendCPUMicros: 1, DeliveryCPUMicros: 1, HeartbeatMicros: 1, GroupAppendsMax: 1e6, EntryDiskBytes: 40, ConnectionBytes: 1, NodeBaseBytes: 1,

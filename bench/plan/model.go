@@ -192,7 +192,9 @@ func Compute(l Load, f Figures) (Row, error) {
 		return Row{}, fmt.Errorf("no number of nodes can serve %v users: check --users and --node-cores", l.DailyUsers)
 	}
 	r.Extrapolated = r.Nodes > measuredNodes || r.Connections > measuredConnections || r.CommandsPerSec > f.GroupAppendsMax
-	for _, o := range l.overloads(r.Jobs) {
+	advised := r.Jobs
+	advised.PurgeHours = l.purgeHoursWithDeadline(f, r.PurgeHours)
+	for _, o := range l.overloads(advised) {
 		r.Settings = append(r.Settings, o.limit+": "+o.setting)
 	}
 
