@@ -309,6 +309,10 @@ func (v *FeedRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"entries":`...)
 		dst = strconv.AppendUint(dst, uint64(v.Entries), 10)
 	}
+	if v.Last {
+		dst = append(dst, `,"last":`...)
+		dst = strconv.AppendBool(dst, v.Last)
+	}
 	return dst
 }
 
@@ -1666,6 +1670,14 @@ func appendFeedRow(dst []byte, v *FeedRow) []byte {
 		dst = append(dst, `,"avatar":`...)
 		dst = AppendString(dst, string(v.Avatar))
 	}
+	if v.Data != "" {
+		dst = append(dst, `,"data":`...)
+		dst = append(dst, v.Data...)
+	}
+	if v.Last != nil {
+		dst = append(dst, `,"last":`...)
+		dst = braces(appendLastMessage(dst, &*v.Last), len(dst))
+	}
 	return dst
 }
 
@@ -1766,6 +1778,40 @@ func appendReactor(dst []byte, v *chat.Reactor) []byte {
 	dst = AppendString(dst, string(v.User))
 	dst = append(dst, `,"text":`...)
 	dst = AppendString(dst, string(v.Text))
+	return dst
+}
+
+func appendLastMessage(dst []byte, v *LastMessage) []byte {
+	dst = append(dst, `,"seq":`...)
+	dst = strconv.AppendUint(dst, uint64(v.Seq), 10)
+	dst = append(dst, `,"time":`...)
+	dst = strconv.AppendUint(dst, uint64(v.TimeMS), 10)
+	dst = append(dst, `,"sender":`...)
+	dst = AppendString(dst, string(v.Sender))
+	if v.ID != "" {
+		dst = append(dst, `,"id":`...)
+		dst = AppendString(dst, string(v.ID))
+	}
+	if v.Text != "" {
+		dst = append(dst, `,"text":`...)
+		dst = AppendString(dst, string(v.Text))
+	}
+	if v.ContentType != "" {
+		dst = append(dst, `,"content_type":`...)
+		dst = AppendString(dst, string(v.ContentType))
+	}
+	if v.Attachments != 0 {
+		dst = append(dst, `,"attachments":`...)
+		dst = strconv.AppendUint(dst, uint64(v.Attachments), 10)
+	}
+	if v.AttachmentType != "" {
+		dst = append(dst, `,"attachment_type":`...)
+		dst = AppendString(dst, string(v.AttachmentType))
+	}
+	if v.ExpiresMS != 0 {
+		dst = append(dst, `,"expires":`...)
+		dst = strconv.AppendUint(dst, uint64(v.ExpiresMS), 10)
+	}
 	return dst
 }
 

@@ -570,6 +570,15 @@ func (d *Decoder) readFeedRow(name string, v *FeedRow) {
 			if o.once(d, fAvatar) {
 				v.Avatar = string(d.string(key))
 			}
+		case "data":
+			if o.once(d, fData) {
+				v.Data = d.data(key)
+			}
+		case "last":
+			if o.once(d, fLast) {
+				v.Last = new(LastMessage)
+				d.readLastMessage(key, &*v.Last)
+			}
 		default:
 			d.p.skip()
 		}
@@ -817,6 +826,52 @@ func (d *Decoder) readLinkPreview(name string, v *chat.LinkPreview) {
 		case "site":
 			if o.once(d, fSite) {
 				v.Site = string(d.string(key))
+			}
+		default:
+			d.p.skip()
+		}
+	}
+}
+
+func (d *Decoder) readLastMessage(name string, v *LastMessage) {
+	o := d.object(name)
+	for o.next(d) {
+		switch key := o.key; key {
+		case "seq":
+			if o.once(d, fSeq) {
+				v.Seq = chat.Seq(d.uint(key))
+			}
+		case "time":
+			if o.once(d, fTime) {
+				v.TimeMS = int64(d.uint(key))
+			}
+		case "sender":
+			if o.once(d, fSender) {
+				v.Sender = chat.UserID(d.string(key))
+			}
+		case "id":
+			if o.once(d, fID) {
+				v.ID = string(d.string(key))
+			}
+		case "text":
+			if o.once(d, fText) {
+				v.Text = string(d.string(key))
+			}
+		case "content_type":
+			if o.once(d, fContentType) {
+				v.ContentType = string(d.string(key))
+			}
+		case "attachments":
+			if o.once(d, fAttachments) {
+				v.Attachments = uint64(d.uint(key))
+			}
+		case "attachment_type":
+			if o.once(d, fAttachmentType) {
+				v.AttachmentType = string(d.string(key))
+			}
+		case "expires":
+			if o.once(d, fExpires) {
+				v.ExpiresMS = int64(d.uint(key))
 			}
 		default:
 			d.p.skip()
@@ -1944,6 +1999,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Entries = uint64(d.uint(key))
 				}
 				continue
+			case "last":
+				if o.given(d, fLast) {
+					v.Last = d.bool(key)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2804,6 +2864,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = string(d.string(key))
 			if v != "" {
 				h.stray.add(fLanguages)
+			}
+		}
+		return
+	case "last":
+		if o.given(d, fLast) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fLast)
 			}
 		}
 		return

@@ -502,6 +502,7 @@ type FeedRequest struct {
 	Limit   uint64
 	First   uint64 // The number of conversations for which to include the latest entries.
 	Entries uint64 // The number of entries to include for each conversation selected by first.
+	Last    bool   // If true, rows and later updates include last and data. Requires the feature last_message, and is ignored without it.
 	Sealed  bool   // Includes end-to-end encrypted conversations. Over WebSocket, the hello frame sets this.
 }
 
@@ -952,7 +953,9 @@ type FeedRow struct {
 	MutedUntilMS    int64
 	Kind            chat.Kind // The kind of conversation. Omitted if the title and members have not changed since the sync token.
 	Title           string
-	Avatar          string // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
+	Avatar          string       // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
+	Data            chat.Data    // The conversation's custom data, if the request set last. Sent only together with kind.
+	Last            *LastMessage // The last visible message, if the request set last. Omitted if there is none.
 }
 
 // FeedPage contains the latest entries of one conversation in the conversation list.
@@ -982,6 +985,19 @@ type SavedDraft struct {
 	TimeMS  int64
 }
 
+// LastMessage summarizes the latest message that the user can see in a conversation's main timeline.
+type LastMessage struct {
+	Seq            chat.Seq
+	TimeMS         int64 // When the message was sent, in Unix milliseconds.
+	Sender         chat.UserID
+	ID             string // The UUID as the sender wrote it.
+	Text           string // The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation.
+	ContentType    string // The current media type of the text.
+	Attachments    uint64 // The number of attachments.
+	AttachmentType string // The media type of the first attachment.
+	ExpiresMS      int64  // When retention removes the message, in Unix milliseconds. Omitted if the message does not expire.
+}
+
 const (
 	_ field = iota
 	fAction
@@ -991,6 +1007,7 @@ const (
 	fArchived
 	fArgs
 	fAround
+	fAttachmentType
 	fAttachments
 	fAvatar
 	fBase
@@ -1046,6 +1063,7 @@ const (
 	fInvite
 	fKind
 	fLanguages
+	fLast
 	fLeaf
 	fLevel
 	fLimit

@@ -166,6 +166,18 @@ var info = existing("chat.Info", "", slices.Concat([]row{conv, always("kind", co
 	always("members", list(nested(member), limit("MembersMax")).max(chat.InfoMembersMax)),
 })...)
 
+var lastMessage = declared("LastMessage", "summarizes the latest message that the user can see in a conversation's main timeline.",
+	always("seq", seqOf),
+	always("time", unixMS, "When the message was sent, in Unix milliseconds."),
+	always("sender", userID),
+	optional("id", text, "The UUID as the sender wrote it."),
+	optional("text", text, "The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation."),
+	optional("content_type", text, "The current media type of the text."),
+	optional("attachments", number, "The number of attachments."),
+	optional("attachment_type", text, "The media type of the first attachment."),
+	optional("expires", unixMS, "When retention removes the message, in Unix milliseconds. Omitted if the message does not expire."),
+)
+
 var feedRow = declared("FeedRow", "is one conversation in a user's conversation list.",
 	conv,
 	always("role", role, "The user's role, or none for a former member."),
@@ -196,6 +208,8 @@ var feedRow = declared("FeedRow", "is one conversation in a user's conversation 
 	optional("kind", convKind, "The kind of conversation. Omitted if the title and members have not changed since the sync token."),
 	optional("title", text),
 	optional("avatar", text, "The URL path of the conversation's uploaded avatar, if any. Sent only together with kind."),
+	optional("data", customData, "The conversation's custom data, if the request set last. Sent only together with kind."),
+	optional("last", pointer(nested(lastMessage)), "The last visible message, if the request set last. Omitted if there is none."),
 )
 
 var feedPage = declared("FeedPage", "contains the latest entries of one conversation in the conversation list.", conv, head, more, pageEntries)

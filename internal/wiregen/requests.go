@@ -106,6 +106,7 @@ var requests = []*object{
 		optional("limit", number.max(limit("FeedRowsMax"))),
 		optional("first", number.max(limit("FeedFirstMax")), "The number of conversations for which to include the latest entries."),
 		optional("entries", number.max(limit("FeedEntriesMax")), "The number of entries to include for each conversation selected by first."),
+		optional("last", boolean, "If true, rows and later updates include last and data. Requires the feature last_message, and is ignored without it."),
 	).withFields("Sealed bool // Includes end-to-end encrypted conversations. Over WebSocket, the hello frame sets this.\n"),
 	request("mark", "updates the user's read and delivery positions. The server responds with marked.",
 		always("marks", list(nested(mark), limit("MarksMax")).with("minItems", 1)),

@@ -98,6 +98,7 @@ export declare class Client<S extends Sealer = Sealer> {
         limit?: number;
         first?: number;
         entries?: number;
+        last?: boolean;
     }): Promise<FeedPage>;
     /**
      * Reads one page of a conversation's history: the latest entries, or those before, after or around a sequence number.

@@ -10,6 +10,8 @@ export interface FeedOptions {
     first?: number;
     /** The number of latest entries to prefetch for each of the `first` conversations. */
     entries?: number;
+    /** Whether rows include the last message and the custom data. The default is true. Servers without the feature `last_message` omit both. */
+    last?: boolean;
     /** Called with the complete rows that changed, and with any prefetched pages. */
     changed?(rows: FeedRow[], pages: Page[]): void;
     /** Called if the list cannot be read because of a permanent error. */

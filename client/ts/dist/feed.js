@@ -54,7 +54,7 @@ export class Feed {
     /** Reads the changes since the token, or the whole list if there is no token. The client calls this automatically. */
     async read() {
         const reading = ++this.reading;
-        const { first, entries } = this.options;
+        const { first, entries, last = true } = this.options;
         const since = this.token;
         let before;
         let partial = false;
@@ -65,7 +65,7 @@ export class Feed {
         try {
             do {
                 const firstPage = before === undefined;
-                const query = { token: since || undefined, before, limit: pageRows, ...(firstPage && { first, entries }) };
+                const query = { token: since || undefined, before, limit: pageRows, last, ...(firstPage && { first, entries }) };
                 const page = await this.ask(query);
                 if (reading !== this.reading)
                     return;
@@ -118,13 +118,17 @@ export class Feed {
                 this.named.set(row.conv, row.version);
             else if (newest === old)
                 continue;
-            const { kind, title, member_count, avatar } = names ? row : { ...old, ...row };
+            const { kind, title, member_count, avatar, data } = names ? row : { ...old, ...row };
             const zero = { msg_no: 0, read: 0, read_no: 0, delivered: 0, unread: 0 }; // frames omit zero values
             const whole = { ...zero, ...newest, ...(kind && { kind }), ...(title && { title }), ...(member_count && { member_count }) };
             if (avatar)
                 whole.avatar = avatar;
             else
                 delete whole.avatar;
+            if (data)
+                whole.data = data;
+            else
+                delete whole.data;
             this.rows.set(row.conv, whole);
             changed.push(whole);
         }

@@ -172,6 +172,10 @@ export interface FeedRow {
     title?: string;
     /** The URL path of the conversation's uploaded avatar, if any. Sent only together with kind. */
     avatar?: string;
+    /** The conversation's custom data, if the request set last. Sent only together with kind. */
+    data?: Data;
+    /** The last visible message, if the request set last. Omitted if there is none. */
+    last?: LastMessage;
 }
 /** Found lists the messages that match a search, most recent first. */
 export interface Found {
@@ -279,6 +283,25 @@ export interface KeyLog {
     entries: Entry[];
     /** The keys that were wrapped for the caller. */
     boxes?: Box[];
+}
+/** LastMessage summarizes the latest message that the user can see in a conversation's main timeline. */
+export interface LastMessage {
+    seq: number;
+    /** When the message was sent, in Unix milliseconds. */
+    time: number;
+    sender: string;
+    /** The UUID as the sender wrote it. */
+    id?: string;
+    /** The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation. */
+    text?: string;
+    /** The current media type of the text. */
+    content_type?: string;
+    /** The number of attachments. */
+    attachments?: number;
+    /** The media type of the first attachment. */
+    attachment_type?: string;
+    /** When retention removes the message, in Unix milliseconds. Omitted if the message does not expire. */
+    expires?: number;
 }
 /** LinkPreview is the title and description of a linked web page, as plain text. An empty object means no preview. */
 export interface LinkPreview {

@@ -221,7 +221,7 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   /** Reads one page of the user's conversation list, most recently active first. Use {@link follow} for live updates. */
-  async feed(query: { token?: string; before?: string; limit?: number; first?: number; entries?: number } = {}): Promise<FeedPage> {
+  async feed(query: { token?: string; before?: string; limit?: number; first?: number; entries?: number; last?: boolean } = {}): Promise<FeedPage> {
     const page = await this.request<FeedPage>({ type: "feed", ...query });
     page.pages &&= page.pages.filter(({ conv }) => !isPrivate(conv)); // do not delay the list to fetch decryption keys
     return page;

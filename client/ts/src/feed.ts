@@ -13,6 +13,8 @@ export interface FeedOptions {
   first?: number;
   /** The number of latest entries to prefetch for each of the `first` conversations. */
   entries?: number;
+  /** Whether rows include the last message and the custom data. The default is true. Servers without the feature `last_message` omit both. */
+  last?: boolean;
   /** Called with the complete rows that changed, and with any prefetched pages. */
   changed?(rows: FeedRow[], pages: Page[]): void;
   /** Called if the list cannot be read because of a permanent error. */
@@ -75,7 +77,7 @@ export class Feed {
   /** Reads the changes since the token, or the whole list if there is no token. The client calls this automatically. */
   async read(): Promise<void> {
     const reading = ++this.reading;
-    const { first, entries } = this.options;
+    const { first, entries, last = true } = this.options;
     const since = this.token;
     let before: string | undefined;
     let partial = false;
@@ -86,7 +88,7 @@ export class Feed {
     try {
       do {
         const firstPage = before === undefined;
-        const query = { token: since || undefined, before, limit: pageRows, ...(firstPage && { first, entries }) };
+        const query = { token: since || undefined, before, limit: pageRows, last, ...(firstPage && { first, entries }) };
         const page = await this.ask(query);
         if (reading !== this.reading) return;
         if (firstPage) token = page.token;
@@ -129,11 +131,13 @@ export class Feed {
       const newest = old && old.version > row.version ? old : row;
       if (names) this.named.set(row.conv, row.version);
       else if (newest === old) continue;
-      const { kind, title, member_count, avatar } = names ? row : { ...old, ...row };
+      const { kind, title, member_count, avatar, data } = names ? row : { ...old, ...row };
       const zero = { msg_no: 0, read: 0, read_no: 0, delivered: 0, unread: 0 }; // frames omit zero values
       const whole = { ...zero, ...newest, ...(kind && { kind }), ...(title && { title }), ...(member_count && { member_count }) };
       if (avatar) whole.avatar = avatar;
       else delete whole.avatar;
+      if (data) whole.data = data;
+      else delete whole.data;
       this.rows.set(row.conv, whole);
       changed.push(whole);
     }
