@@ -1,5 +1,5 @@
 import { Nodes } from "./nodes.js";
-const nodesOf = (node) => (node instanceof Nodes ? node : new Nodes(node));
+const nodesOf = (node) => (node instanceof Nodes ? node : new Nodes(node, { discover: false }));
 /** Returns the caller's addresses, and whether {@link verifyEmail} needs the password. */
 export function emailAddresses(session) {
     return session.http("GET", "/v1/email/addresses");

@@ -22,7 +22,7 @@ export declare class Files {
     private readonly bodySize;
     private bodies;
     private readonly queue;
-    /** Creates a file client for the given node addresses. Either `session` or `token` is required. */
+    /** Creates a file client that uses only the given addresses, unless they are a `Nodes` object. Either `session` or `token` is required. */
     constructor(nodes: string | string[] | Nodes, { session, token }: Pick<Options, "session" | "token">);
     /**
      * Uploads a file for a message to `conv`, resuming after connection and node failures. Add a `name` to the result and
@@ -35,7 +35,7 @@ export declare class Files {
      * Streams the contents of an attachment, resuming after connection and node failures. Throws `corrupt` at the end if the
      * contents do not match the attachment's checksum.
      */
-    read(conv: string, { file, size, sha256 }: Partial<Attachment>, options?: TransferOptions): AsyncGenerator<Uint8Array>;
+    read(conv: string, attachment: Partial<Attachment>, options?: TransferOptions): AsyncGenerator<Uint8Array>;
     /** Like {@link read}, but returns the whole file as a Blob. The file must fit in memory. */
     download(conv: string, attachment: Partial<Attachment>, options?: TransferOptions): Promise<Blob>;
     /**
@@ -53,7 +53,10 @@ export declare class Files {
      * path.
      */
     request(method: string, path: string, request?: Partial<Transfer>): Promise<Response>;
-    private readFrom;
+    private pieces;
+    private stream;
+    /** Downloads one range per request. Without streams, this is what reports progress, detects a stall and makes a download resumable. */
+    private ranges;
     /** Sends one request to the current node. If that node is down, later requests use the next one. */
     private send;
 }

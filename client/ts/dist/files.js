@@ -1,12 +1,14 @@
+import { bufferOf } from "./blob.js";
 import { asChatError, ChatError } from "./errors.js";
 import { hex, newID } from "./ids.js";
 import { isPrivate } from "./message.js";
 import { Nodes } from "./nodes.js";
 import { tell } from "./retry.js";
 import { Sha256 } from "./sha256.js";
-import { canceled, transfer, watchdog } from "./transfer.js";
+import { bounded, canStream, transfer } from "./transfer.js";
 import { BodySize, json, Patience, Upload } from "./upload.js";
 const bodiesMax = 3; // concurrent request bodies; the server accepts four per user
+const rangeBytes = 512 << 10; // arrives within the timeout at 100 kbit/s
 /** Returns the URL path of an uploaded file, which is valid on every node. Append `/preview` for its preview image. */
 export function filePath(conv, file) {
     return `${uploadPath(conv)}/${encodeURIComponent(file)}`;
@@ -30,11 +32,11 @@ export class Files {
     bodySize = new BodySize();
     bodies = 0;
     queue = [];
-    /** Creates a file client for the given node addresses. Either `session` or `token` is required. */
+    /** Creates a file client that uses only the given addresses, unless they are a `Nodes` object. Either `session` or `token` is required. */
     constructor(nodes, { session, token }) {
         if (!token && !session)
             throw new ChatError("invalid", "the token or session option is required");
-        this.nodes = nodes instanceof Nodes ? nodes : new Nodes(nodes);
+        this.nodes = nodes instanceof Nodes ? nodes : new Nodes(nodes, { discover: false });
         this.token = typeof token === "string" ? () => token : (token ?? ((refused) => session.token(refused)));
     }
     /**
@@ -55,34 +57,17 @@ export class Files {
      * Streams the contents of an attachment, resuming after connection and node failures. Throws `corrupt` at the end if the
      * contents do not match the attachment's checksum.
      */
-    async *read(conv, { file = "", size = 0, sha256 }, options = {}) {
-        const hash = new Sha256();
-        const patience = new Patience(options);
-        let received = 0;
-        do {
-            try {
-                for await (const chunk of this.readFrom(filePath(conv, file), received, options.signal)) {
-                    hash.update(chunk);
-                    patience.progressed();
-                    tell(options.progress, { sent: (received += chunk.length), size });
-                    yield chunk;
-                }
-                break;
-            }
-            catch (error) {
-                await patience.wait(error, received, size);
-            }
-        } while (!size || received < size);
-        if (sha256 && sha256 !== hex(hash.sum()))
-            throw new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
+    async *read(conv, attachment, options = {}) {
+        for await (const { bytes } of this.pieces(conv, attachment, options))
+            yield bytes;
     }
     /** Like {@link read}, but returns the whole file as a Blob. The file must fit in memory. */
     async download(conv, attachment, options) {
-        const chunks = [];
-        for await (const chunk of this.read(conv, attachment, options))
-            chunks.push(chunk);
+        const parts = [];
+        for await (const { bytes, blob } of this.pieces(conv, attachment, options))
+            parts.push(blob ?? bytes);
         // With any other type, or none, a browser might render the file as a page.
-        return new Blob(chunks, { type: "application/octet-stream" });
+        return new Blob(parts, { type: "application/octet-stream" });
     }
     /**
      * Returns a signed URL that downloads the file without a token. It is valid for an hour, or until the user leaves the
@@ -97,7 +82,7 @@ export class Files {
      * remove it.
      */
     async setPicture(picture, conv) {
-        const request = { headers: { "Idempotency-Key": newID() }, body: await picture?.arrayBuffer() };
+        const request = { headers: { "Idempotency-Key": newID() }, body: picture ? await bufferOf(picture) : undefined };
         const { avatar = "" } = await this.request(picture ? "PUT" : "DELETE", picturePath(conv), request).then(json);
         return avatar;
     }
@@ -118,28 +103,57 @@ export class Files {
             }
         }
     }
-    async *readFrom(path, offset, signal) {
+    async *pieces(conv, { file = "", size = 0, sha256 }, options = {}) {
+        const hash = new Sha256();
+        const patience = new Patience(options);
+        const path = filePath(conv, file);
+        let received = 0;
+        do {
+            try {
+                for await (const piece of canStream() ? this.stream(path, received, options.signal) : this.ranges(path, received, options.signal)) {
+                    hash.update(piece.bytes);
+                    patience.progressed();
+                    tell(options.progress, { sent: (received += piece.bytes.length), size });
+                    yield piece;
+                }
+                break;
+            }
+            catch (error) {
+                await patience.wait(error, received, size);
+            }
+        } while (!size || received < size);
+        if (sha256 && sha256 !== hex(hash.sum()))
+            throw new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
+    }
+    async *stream(path, offset, signal) {
         const response = await this.send(path, { method: "GET", headers: offset ? { Range: `bytes=${offset}-` } : {}, signal });
         let skip = response.status === 206 ? 0 : offset; // a proxy may ignore Range
         const reader = response.body.getReader();
         try {
             for (;;) {
-                const dog = watchdog(signal); // times only the wait for the network, not a slow consumer
-                dog.signal.onabort = () => void reader.cancel().catch(() => { });
-                const { done, value } = await reader.read().finally(dog.stop);
-                dog.signal.throwIfAborted();
+                const { done, value } = await reader.read();
                 if (done)
                     return;
                 if (value.length > skip)
-                    yield value.subarray(skip);
+                    yield { bytes: value.subarray(skip) };
                 skip = Math.max(0, skip - value.length);
             }
         }
-        catch (cause) {
-            throw signal?.aborted ? canceled(cause) : asChatError(cause, "unavailable", "the download was interrupted");
-        }
         finally {
             reader.cancel().catch(() => { });
+        }
+    }
+    /** Downloads one range per request. Without streams, this is what reports progress, detects a stall and makes a download resumable. */
+    async *ranges(path, offset, signal) {
+        for (let more = true; more;) {
+            const response = await this.send(path, { method: "GET", headers: { Range: `bytes=${offset}-${offset + rangeBytes - 1}` }, signal });
+            const partial = response.status === 206; // a proxy may ignore Range
+            const blob = (await response.blob()).slice(partial ? 0 : offset);
+            if (!blob.size)
+                return;
+            yield { bytes: new Uint8Array(await bufferOf(blob)), blob };
+            offset += blob.size;
+            more = partial && offset < Number(response.headers.get("Content-Range")?.split("/")[1]);
         }
     }
     /** Sends one request to the current node. If that node is down, later requests use the next one. */
@@ -147,7 +161,10 @@ export class Files {
         if (request.body && ++this.bodies > bodiesMax)
             await new Promise((turn) => this.queue.push(turn));
         const node = this.nodes.current;
-        const attempt = async (refused) => transfer(node + path, { ...request, headers: { ...request.headers, Authorization: `Bearer ${await this.token(refused)}` } });
+        const attempt = async (refused) => {
+            const token = await bounded(this.token(refused), "an access token", request.signal);
+            return transfer(node + path, { ...request, headers: { ...request.headers, Authorization: `Bearer ${token}` } });
+        };
         try {
             const response = await attempt(false).catch((error) => (error.code === "unauthenticated" ? attempt(true) : Promise.reject(error)));
             void this.nodes.discover();

@@ -1,6 +1,8 @@
 import { ChatError, errorOf } from "./errors.js";
 import { heardDate } from "./ids.js";
 const answerWithin = 30_000;
+/** Returns whether the server may delay its response until something changes. */
+export const isLongPoll = (path) => /[?&]wait=|^\/v1\/changes/.test(path);
 /** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
 export async function http(base, method, path, request = {}, within = answerWithin) {
     const headers = {};
@@ -8,10 +10,14 @@ export async function http(base, method, path, request = {}, within = answerWith
         headers["Authorization"] = `Bearer ${request.token}`;
     if (request.key)
         headers["Idempotency-Key"] = request.key;
-    const late = AbortSignal.timeout(within);
-    const init = { method, headers, signal: request.signal ?? late };
-    if (request.body !== undefined)
-        init.body = JSON.stringify(request.body);
+    const { signal, timeout = signal && isLongPoll(path) ? 0 : within } = request;
+    const controller = new AbortController();
+    const init = { method, headers, signal: controller.signal, body: JSON.stringify(request.body) };
+    const abort = () => controller.abort();
+    const timer = timeout ? setTimeout(abort, timeout) : undefined;
+    if (signal?.aborted)
+        abort();
+    signal?.addEventListener("abort", abort);
     let response;
     let text;
     try {
@@ -19,9 +25,13 @@ export async function http(base, method, path, request = {}, within = answerWith
         text = await response.text();
     }
     catch (cause) {
-        if (request.signal?.aborted)
+        if (signal?.aborted)
             throw new ChatError("canceled", "the request was canceled", 0, { cause });
         throw new ChatError("unavailable", `no response from ${base}`, 0, { cause });
+    }
+    finally {
+        clearTimeout(timer);
+        signal?.removeEventListener("abort", abort);
     }
     heardDate(response.headers.get("Date"));
     let answer;

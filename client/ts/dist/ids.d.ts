@@ -3,7 +3,12 @@ export declare function serviceTime(): number;
 export declare function setServiceTime(ms: number): void;
 /** Corrects the estimate from the Date header of an HTTP response. Its one-second precision is enough to fix a wrong clock. */
 export declare function heardDate(header: string | null): void;
-export declare function randomHex(bytes: number): string;
+/**
+ * Supplies random numbers on a platform without `crypto.getRandomValues`, such as React Native. Call it before creating a client.
+ * The function must fill its argument from a cryptographically secure generator, as `getRandomValues` of expo-crypto does.
+ */
+export declare function setRandomSource(getRandomValues: (bytes: Uint8Array<ArrayBuffer>) => unknown): void;
+export declare function randomHex(length: number): string;
 export declare function hex(bytes: Uint8Array): string;
 /**
  * Generates a version 7 UUID to use as a message ID. Successive IDs increase, because the 12 bits after the timestamp are

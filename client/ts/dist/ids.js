@@ -1,3 +1,4 @@
+import { ChatError } from "./errors.js";
 // The server's time is estimated from the last timestamp that a node reported and the time since then. The
 // device's clock can be wrong by days, and the server rejects IDs with such timestamps.
 let said = Date.now();
@@ -18,8 +19,23 @@ export function heardDate(header) {
     if (Math.abs(ms - serviceTime()) > 2000)
         setServiceTime(ms);
 }
-export function randomHex(bytes) {
-    return hex(crypto.getRandomValues(new Uint8Array(bytes)));
+let randomSource;
+/**
+ * Supplies random numbers on a platform without `crypto.getRandomValues`, such as React Native. Call it before creating a client.
+ * The function must fill its argument from a cryptographically secure generator, as `getRandomValues` of expo-crypto does.
+ */
+export function setRandomSource(getRandomValues) {
+    randomSource = getRandomValues;
+}
+export function randomHex(length) {
+    const bytes = new Uint8Array(length);
+    if (typeof globalThis.crypto?.getRandomValues === "function")
+        crypto.getRandomValues(bytes);
+    else if (randomSource)
+        randomSource(bytes);
+    else
+        throw new ChatError("invalid", "crypto.getRandomValues is missing: call setRandomSource first");
+    return hex(bytes);
 }
 const octets = Array.from({ length: 256 }, (_, b) => b.toString(16).padStart(2, "0"));
 export function hex(bytes) {
@@ -39,7 +55,7 @@ export function newID() {
     if (now > last || last - now > 43_200_000) {
         // The second condition means that the last ID used the time of a node with a wrong clock.
         last = now;
-        count = crypto.getRandomValues(new Uint8Array(1))[0]; // start low, to leave room for the counter to grow
+        count = parseInt(randomHex(1), 16); // start low, to leave room for the counter to grow
     }
     else if (++count > 0xfff) {
         last++;

@@ -6,6 +6,7 @@
 import { Client } from "./client.js";
 import { socketURL } from "./address.js";
 import { Nodes } from "./nodes.js";
+export { blobOf } from "./blob.js";
 export { findChannels, joinChannel } from "./channels.js";
 export { Client } from "./client.js";
 export { contentOf } from "./content.js";
@@ -14,7 +15,7 @@ export { readDrafts, saveDraft } from "./drafts.js";
 export { confirmEmail, emailAddresses, inviteByEmail, previewEmailLink, removeEmail, requestPasswordReset, verifyEmail } from "./email.js";
 export { Feed } from "./feed.js";
 export { filePath, Files } from "./files.js";
-export { isOtherCluster, newID } from "./ids.js";
+export { isOtherCluster, newID, setRandomSource } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook } from "./incoming.js";
 export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers } from "./mention.js";
 export { unmatchedMentions } from "./unmatched.js";

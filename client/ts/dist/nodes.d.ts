@@ -18,8 +18,13 @@ export declare class Nodes {
     private learned;
     private asked;
     private asking;
-    /** @param addresses One or more node addresses, each `host:port` or a URL. */
-    constructor(addresses: string | string[]);
+    /**
+     * @param addresses One or more node addresses, each `host:port` or a URL.
+     * @param options With `discover: false`, only the given addresses are used, for example those of a proxy.
+     */
+    constructor(addresses: string | string[], options?: {
+        discover?: boolean;
+    });
     /** The base URLs of all known nodes, starting with the given ones. */
     get all(): string[];
     /** Requests the list of nodes from the current node, at most once per minute. Never rejects. */

@@ -1,6 +1,6 @@
 import { baseURL } from "./address.js";
 import { ChatError } from "./errors.js";
-import { http } from "./http.js";
+import { http, isLongPoll } from "./http.js";
 import { newID } from "./ids.js";
 const learnedMax = 10;
 const discoverEvery = 60_000;
@@ -22,10 +22,15 @@ export class Nodes {
     current;
     given;
     learned = [];
-    asked = -discoverEvery;
+    asked = -discoverEvery; // when the nodes were last requested; Infinity disables discovery
     asking;
-    /** @param addresses One or more node addresses, each `host:port` or a URL. */
-    constructor(addresses) {
+    /**
+     * @param addresses One or more node addresses, each `host:port` or a URL.
+     * @param options With `discover: false`, only the given addresses are used, for example those of a proxy.
+     */
+    constructor(addresses, options) {
+        if (options?.discover === false)
+            this.asked = Infinity;
         this.given = [addresses].flat().map(baseURL);
         if (!this.given[0])
             throw new ChatError("invalid", "at least one server address is required");
@@ -60,7 +65,7 @@ export class Nodes {
         const repeatable = method !== "POST" || request.key || ["/v1/login", "/v1/refresh", "/v1/logout", "/v1/invitation"].includes(path);
         for (let left = this.all.length - 1;; left--) {
             const node = this.current;
-            const quick = left > 0 && method === "GET" && !/[?&]wait=/.test(path);
+            const quick = left > 0 && method === "GET" && !isLongPoll(path);
             try {
                 const answer = await http(node, method, path, request, quick ? readWithin : undefined);
                 void this.discover();

@@ -1,7 +1,7 @@
 import { Nodes } from "./nodes.js";
 /** Returns the preview of an invitation without signing in. `join` has the form CONVERSATION/CODE. */
 export function previewInvitation(node, join) {
-    return (node instanceof Nodes ? node : new Nodes(node)).http("POST", "/v1/invitation", { body: { join } });
+    return (node instanceof Nodes ? node : new Nodes(node, { discover: false })).http("POST", "/v1/invitation", { body: { join } });
 }
 /** Returns the profiles of up to 100 users in one request. */
 export async function profiles(caller, users) {

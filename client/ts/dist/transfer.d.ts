@@ -15,6 +15,10 @@ export declare function watchdog(outer?: AbortSignal): {
     stop(): void;
 };
 export declare const canceled: (cause?: unknown) => ChatError;
+/** Waits for `work`, but rejects after `silenceMax` ms or when `signal` aborts. */
+export declare function bounded<T>(work: T | Promise<T>, what: string, signal?: AbortSignal): Promise<T>;
+/** Returns whether a response can be read piece by piece. In React Native it cannot. */
+export declare const canStream: () => boolean;
 /** Sends one request and returns the response if it succeeded. An error has a `cause` if it did not come from a node. */
 export declare function transfer(url: string, request: Transfer): Promise<Response>;
 /** Waits for `ms`, or until the device comes back online or the caller aborts. */

@@ -1,4 +1,4 @@
-import { ChatError, errorOf } from "./errors.js";
+import { asChatError, ChatError, errorOf } from "./errors.js";
 const silenceMax = 45_000; // timeout in ms without data in either direction; the server's is 60 s
 const stepBytes = 64 << 10;
 /** Returns a signal that aborts when `outer` aborts, or when `alive` has not been called for `silenceMax` ms. */
@@ -22,6 +22,19 @@ export function watchdog(outer) {
     };
 }
 export const canceled = (cause) => new ChatError("canceled", "the transfer was canceled", 0, { cause });
+/** Waits for `work`, but rejects after `silenceMax` ms or when `signal` aborts. */
+export function bounded(work, what, signal) {
+    const dog = watchdog(signal);
+    return new Promise((resolve, reject) => {
+        const fail = () => reject(signal?.aborted ? canceled() : new ChatError("timeout", `timed out waiting for ${what}`));
+        if (dog.signal.aborted)
+            fail();
+        dog.signal.addEventListener("abort", fail);
+        Promise.resolve(work).then(resolve, reject);
+    }).finally(dog.stop);
+}
+/** Returns whether a response can be read piece by piece. In React Native it cannot. */
+export const canStream = () => !!new Response("-").body;
 /** Sends one request and returns the response if it succeeded. An error has a `cause` if it did not come from a node. */
 export async function transfer(url, request) {
     const dog = watchdog(request.signal);
@@ -37,7 +50,9 @@ export async function transfer(url, request) {
         const response = await send(url, { ...request, signal: dog.signal, progress });
         if (!response.ok)
             throw await refusal(response);
-        return response;
+        if (!canStream())
+            return new Response((await (request.method === "GET" ? response.blob() : response.text())) || null, response);
+        return response.body && response.status !== 204 ? new Response(boundedBody(response.body, request.signal), response) : response;
     }
     catch (cause) {
         if (request.signal?.aborted)
@@ -48,6 +63,25 @@ export async function transfer(url, request) {
         ended = true;
         dog.stop();
     }
+}
+/** Returns a stream that fails when the network stalls or `signal` aborts. The time that a slow consumer takes does not count. */
+function boundedBody(body, signal) {
+    const reader = body.getReader();
+    const cancel = () => void reader.cancel().catch(() => { });
+    const pull = async (stream) => {
+        try {
+            const { done, value } = await bounded(reader.read(), "the response", signal);
+            if (done)
+                stream.close();
+            else
+                stream.enqueue(value);
+        }
+        catch (cause) {
+            cancel();
+            throw asChatError(cause, "unavailable", "the response was interrupted");
+        }
+    };
+    return new ReadableStream({ pull, cancel }, { highWaterMark: 0 });
 }
 async function refusal(response) {
     const problem = await response.json().catch(() => null);
@@ -60,14 +94,19 @@ async function refusal(response) {
 /** Sends with XMLHttpRequest, the only browser API that reports upload progress. */
 function byXHR(url, { method, headers, body, signal, progress }) {
     return new Promise((resolve, reject) => {
-        signal?.throwIfAborted();
+        if (signal?.aborted)
+            throw canceled();
         const xhr = new XMLHttpRequest();
         xhr.open(method, url);
+        // React Native for Android rejects a body without a type.
+        const typed = Object.keys(headers).some((name) => /^content-type$/i.test(name));
+        if (!typed)
+            xhr.setRequestHeader("Content-Type", "application/octet-stream");
         for (const [name, value] of Object.entries(headers))
             xhr.setRequestHeader(name, value);
         xhr.upload.onprogress = ({ loaded }) => progress?.(loaded);
         xhr.onload = () => resolve(new Response(xhr.responseText || null, { status: xhr.status }));
-        xhr.onerror = xhr.onabort = reject;
+        xhr.onerror = xhr.onabort = xhr.ontimeout = reject;
         signal?.addEventListener("abort", () => xhr.abort());
         xhr.send(body);
     });

@@ -1,4 +1,5 @@
-import { ChatError } from "./errors.js";
+import { bufferOf } from "./blob.js";
+import { asChatError, ChatError } from "./errors.js";
 import { hex, timelessID } from "./ids.js";
 import { pauseAfter, tell } from "./retry.js";
 import { Sha256 } from "./sha256.js";
@@ -51,16 +52,9 @@ export class Patience {
         await pause(pauseAfter(error, Math.min(this.failures++, 3)), signal);
     }
 }
-async function read(blob, from, to) {
-    try {
-        return await blob.slice(from, to).arrayBuffer();
-    }
-    catch (cause) {
-        throw new ChatError("invalid", "cannot read the file: it was changed, moved or deleted", 0, { cause });
-    }
-}
+const read = (blob, from, to) => bufferOf(blob.slice(from, to));
 async function digestOf(blob, signal) {
-    if (globalThis.crypto.subtle && blob.size <= nativeHashMax) {
+    if (globalThis.crypto?.subtle && blob.size <= nativeHashMax) {
         return new Uint8Array(await crypto.subtle.digest("SHA-256", await read(blob, 0, blob.size)));
     }
     const hash = new Sha256();
@@ -171,6 +165,6 @@ export class Upload {
 }
 export function json(response) {
     return response.json().catch((cause) => {
-        throw new ChatError("unavailable", "the server's response is not valid JSON", 0, { cause });
+        throw asChatError(cause, "unavailable", "the server's response is not valid JSON");
     });
 }

@@ -34,7 +34,7 @@ export interface EmailLink {
   address: string;
 }
 
-const nodesOf = (node: string | Nodes) => (node instanceof Nodes ? node : new Nodes(node));
+const nodesOf = (node: string | Nodes) => (node instanceof Nodes ? node : new Nodes(node, { discover: false }));
 
 /** Returns the caller's addresses, and whether {@link verifyEmail} needs the password. */
 export function emailAddresses(session: Caller): Promise<{ addresses: EmailAddress[]; password_required: boolean }> {

@@ -9,6 +9,7 @@ import { Nodes } from "./nodes.js";
 import type { Options } from "./options.js";
 import type { Sealer } from "./sealer.js";
 
+export { blobOf, type FileSource } from "./blob.js";
 export { findChannels, joinChannel, type ChannelPage, type ListedChannel } from "./channels.js";
 export { Client } from "./client.js";
 export { contentOf, type Content } from "./content.js";
@@ -19,7 +20,7 @@ export type { EmailAddress, EmailLink, Recipient } from "./email.js";
 export { Feed, type FeedOptions } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export type { History, Root } from "./history.js";
-export { isOtherCluster, newID } from "./ids.js";
+export { isOtherCluster, newID, setRandomSource } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, type IncomingWebhook } from "./incoming.js";
 export type { State } from "./link.js";
 export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";

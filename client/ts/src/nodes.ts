@@ -1,6 +1,6 @@
 import { baseURL } from "./address.js";
 import { ChatError } from "./errors.js";
-import { http, type HttpRequest } from "./http.js";
+import { http, isLongPoll, type HttpRequest } from "./http.js";
 import { newID } from "./ids.js";
 
 const learnedMax = 10;
@@ -25,11 +25,15 @@ export class Nodes {
 
   private readonly given: string[];
   private learned: string[] = [];
-  private asked = -discoverEvery;
+  private asked = -discoverEvery; // when the nodes were last requested; Infinity disables discovery
   private asking: Promise<void> | undefined;
 
-  /** @param addresses One or more node addresses, each `host:port` or a URL. */
-  constructor(addresses: string | string[]) {
+  /**
+   * @param addresses One or more node addresses, each `host:port` or a URL.
+   * @param options With `discover: false`, only the given addresses are used, for example those of a proxy.
+   */
+  constructor(addresses: string | string[], options?: { discover?: boolean }) {
+    if (options?.discover === false) this.asked = Infinity;
     this.given = [addresses].flat().map(baseURL);
     if (!this.given[0]) throw new ChatError("invalid", "at least one server address is required");
     this.current = this.given[0];
@@ -65,7 +69,7 @@ export class Nodes {
     const repeatable = method !== "POST" || request.key || ["/v1/login", "/v1/refresh", "/v1/logout", "/v1/invitation"].includes(path);
     for (let left = this.all.length - 1; ; left--) {
       const node = this.current;
-      const quick = left > 0 && method === "GET" && !/[?&]wait=/.test(path);
+      const quick = left > 0 && method === "GET" && !isLongPoll(path);
       try {
         const answer = await http<T>(node, method, path, request, quick ? readWithin : undefined);
         void this.discover();

@@ -103,7 +103,7 @@ export interface Common {
 
 /** Returns the preview of an invitation without signing in. `join` has the form CONVERSATION/CODE. */
 export function previewInvitation(node: string | Nodes, join: string): Promise<Offer> {
-  return (node instanceof Nodes ? node : new Nodes(node)).http("POST", "/v1/invitation", { body: { join } });
+  return (node instanceof Nodes ? node : new Nodes(node, { discover: false })).http("POST", "/v1/invitation", { body: { join } });
 }
 
 /** Returns the profiles of up to 100 users in one request. */

@@ -1,4 +1,4 @@
-import { ChatError, errorOf } from "./errors.js";
+import { asChatError, ChatError, errorOf } from "./errors.js";
 
 /** An HTTP request with a binary body. */
 export interface Transfer {
@@ -35,6 +35,20 @@ export function watchdog(outer?: AbortSignal): { signal: AbortSignal; alive(): v
 
 export const canceled = (cause?: unknown): ChatError => new ChatError("canceled", "the transfer was canceled", 0, { cause });
 
+/** Waits for `work`, but rejects after `silenceMax` ms or when `signal` aborts. */
+export function bounded<T>(work: T | Promise<T>, what: string, signal?: AbortSignal): Promise<T> {
+  const dog = watchdog(signal);
+  return new Promise<T>((resolve, reject) => {
+    const fail = () => reject(signal?.aborted ? canceled() : new ChatError("timeout", `timed out waiting for ${what}`));
+    if (dog.signal.aborted) fail();
+    dog.signal.addEventListener("abort", fail);
+    Promise.resolve(work).then(resolve, reject);
+  }).finally(dog.stop);
+}
+
+/** Returns whether a response can be read piece by piece. In React Native it cannot. */
+export const canStream = (): boolean => !!new Response("-").body;
+
 /** Sends one request and returns the response if it succeeded. An error has a `cause` if it did not come from a node. */
 export async function transfer(url: string, request: Transfer): Promise<Response> {
   const dog = watchdog(request.signal);
@@ -48,7 +62,8 @@ export async function transfer(url: string, request: Transfer): Promise<Response
     const send = request.body && globalThis.XMLHttpRequest ? byXHR : byFetch;
     const response = await send(url, { ...request, signal: dog.signal, progress });
     if (!response.ok) throw await refusal(response);
-    return response;
+    if (!canStream()) return new Response((await (request.method === "GET" ? response.blob() : response.text())) || null, response);
+    return response.body && response.status !== 204 ? new Response(boundedBody(response.body, request.signal), response) : response;
   } catch (cause) {
     if (request.signal?.aborted) throw canceled(cause);
     throw cause instanceof ChatError ? cause : new ChatError("unavailable", `no response from ${new URL(url).origin}`, 0, { cause });
@@ -56,6 +71,23 @@ export async function transfer(url: string, request: Transfer): Promise<Response
     ended = true;
     dog.stop();
   }
+}
+
+/** Returns a stream that fails when the network stalls or `signal` aborts. The time that a slow consumer takes does not count. */
+function boundedBody(body: ReadableStream<Uint8Array>, signal?: AbortSignal): ReadableStream<Uint8Array> {
+  const reader = body.getReader();
+  const cancel = () => void reader.cancel().catch(() => {});
+  const pull = async (stream: ReadableStreamDefaultController) => {
+    try {
+      const { done, value } = await bounded(reader.read(), "the response", signal);
+      if (done) stream.close();
+      else stream.enqueue(value);
+    } catch (cause) {
+      cancel();
+      throw asChatError(cause, "unavailable", "the response was interrupted");
+    }
+  };
+  return new ReadableStream({ pull, cancel }, { highWaterMark: 0 });
 }
 
 async function refusal(response: Response): Promise<ChatError> {
@@ -69,13 +101,16 @@ async function refusal(response: Response): Promise<ChatError> {
 /** Sends with XMLHttpRequest, the only browser API that reports upload progress. */
 function byXHR(url: string, { method, headers, body, signal, progress }: Transfer): Promise<Response> {
   return new Promise((resolve, reject) => {
-    signal?.throwIfAborted();
+    if (signal?.aborted) throw canceled();
     const xhr = new XMLHttpRequest();
     xhr.open(method, url);
+    // React Native for Android rejects a body without a type.
+    const typed = Object.keys(headers).some((name) => /^content-type$/i.test(name));
+    if (!typed) xhr.setRequestHeader("Content-Type", "application/octet-stream");
     for (const [name, value] of Object.entries(headers)) xhr.setRequestHeader(name, value);
     xhr.upload.onprogress = ({ loaded }) => progress?.(loaded);
     xhr.onload = () => resolve(new Response(xhr.responseText || null, { status: xhr.status }));
-    xhr.onerror = xhr.onabort = reject;
+    xhr.onerror = xhr.onabort = xhr.ontimeout = reject;
     signal?.addEventListener("abort", () => xhr.abort());
     xhr.send(body);
   });

@@ -1,4 +1,5 @@
-import { ChatError } from "./errors.js";
+import { bufferOf } from "./blob.js";
+import { asChatError, ChatError } from "./errors.js";
 import { hex, timelessID } from "./ids.js";
 import { pauseAfter, tell } from "./retry.js";
 import { Sha256 } from "./sha256.js";
@@ -110,16 +111,10 @@ export class Patience {
   }
 }
 
-async function read(blob: Blob, from: number, to: number): Promise<ArrayBuffer> {
-  try {
-    return await blob.slice(from, to).arrayBuffer();
-  } catch (cause) {
-    throw new ChatError("invalid", "cannot read the file: it was changed, moved or deleted", 0, { cause });
-  }
-}
+const read = (blob: Blob, from: number, to: number): Promise<ArrayBuffer> => bufferOf(blob.slice(from, to));
 
 async function digestOf(blob: Blob, signal: AbortSignal): Promise<Uint8Array> {
-  if (globalThis.crypto.subtle && blob.size <= nativeHashMax) {
+  if (globalThis.crypto?.subtle && blob.size <= nativeHashMax) {
     return new Uint8Array(await crypto.subtle.digest("SHA-256", await read(blob, 0, blob.size)));
   }
   const hash = new Sha256();
@@ -221,6 +216,6 @@ export class Upload {
 
 export function json<T>(response: Response): Promise<T> {
   return response.json().catch((cause) => {
-    throw new ChatError("unavailable", "the server's response is not valid JSON", 0, { cause });
+    throw asChatError(cause, "unavailable", "the server's response is not valid JSON");
   });
 }

@@ -24,7 +24,6 @@ async function room(t) {
 /** A proxy before the first node. `meddle` may answer a request itself, or return a function that gets the node's response. */
 async function proxy(t, meddle) {
   const server = createServer((req, res) => {
-    if (req.url.startsWith("/v1/frontends")) return res.end('{"frontends":[]}');
     const relay = meddle(req, res) ?? ((answer) => answer.pipe(res));
     if (res.headersSent) return;
     const forward = request(urls[0] + req.url, { method: req.method, headers: req.headers }, (answer) => {

@@ -37,9 +37,10 @@ export class Refusal extends ChatError {
     }
 }
 const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+let decoder; // created on first use, so that the module loads in React Native, which may lack it
 export const utf8 = (text) => encoder.encode(text);
 export function fromUTF8(bytes) {
+    decoder ??= new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
     try {
         return decoder.decode(bytes);
     }

@@ -2,12 +2,15 @@
 // as in the age format.
 import { ChatError } from "../errors.js";
 import { allZero, decode, encode, join, parsed, random, u64, u8, zeros } from "./bytes.js";
-import { aesKey, gcmOpen, gcmSeal, hmac, hmacKey, sha256 } from "./primitives.js";
+import { aesKey, gcmOpen, gcmSeal, hmac, hmacKey, requireWebCrypto, sha256 } from "./primitives.js";
 const pieceBytes = 64 << 10;
 const tagBytes = 16;
 const stepBytes = 32 * pieceBytes; // bytes of a file held in memory at a time
 /** Generates a random file key, for resumable uploads with {@link uploadSealed}. */
-export const newFileKey = () => encode(random(32));
+export const newFileKey = () => {
+    requireWebCrypto();
+    return encode(random(32));
+};
 /** Returns the padded size. Padding hides all but the five most significant bits of a file's length. */
 function padded(size) {
     const step = 2 ** Math.max(0, size.toString(2).length - 5);
@@ -48,6 +51,7 @@ export async function sealFile(blob, key, signal) {
 }
 /** Decrypts a stream of ciphertext, which may be split at any positions. */
 export async function* openFile(chunks, { key, size = 0 }) {
+    requireWebCrypto();
     const aes = await aesKey(keyBytes(key));
     const corrupt = new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
     let held = zeros(0);
@@ -90,6 +94,7 @@ async function keyFor(blob, key, signal) {
  * ```
  */
 export async function uploadSealed(files, conv, blob, options = {}) {
+    requireWebCrypto();
     const { key: given, preview, progress, ...rest } = options;
     const key = given ? await keyFor(blob, given, rest.signal) : newFileKey();
     const sealed = await sealFile(blob, key, rest.signal);

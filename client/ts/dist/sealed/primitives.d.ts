@@ -34,6 +34,8 @@ export declare const isPortable: (seed: Bytes) => boolean;
 export declare function newSeed(): Bytes;
 /** Imports an Ed25519 seed or a raw X25519 private key. WebCrypto accepts them only in PKCS #8 format (RFC 8410). */
 export declare function fromSeed(curve: Curve, seed: Bytes): Promise<KeyPair>;
+/** Throws `unsupported_version` on a platform without WebCrypto, such as React Native or a page without HTTPS. */
+export declare function requireWebCrypto(): void;
 /**
  * Returns whether the runtime supports the required algorithms. Browsers provide WebCrypto only in secure contexts
  * (HTTPS).

@@ -1,6 +1,6 @@
 // Cryptographic primitives, all provided by WebCrypto.
 import { hex } from "../ids.js";
-import { decode, fromHex, join, random, zeros } from "./bytes.js";
+import { decode, fromHex, join, random, Refusal, zeros } from "./bytes.js";
 const bytesOf = async (buffer) => new Uint8Array(await buffer);
 export const sha256 = (...parts) => bytesOf(crypto.subtle.digest("SHA-256", join(...parts)));
 export const hmacKey = (key) => crypto.subtle.importKey("raw", key, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
@@ -94,6 +94,13 @@ export async function fromSeed(curve, seed) {
     const key = await crypto.subtle.importKey("pkcs8", wrapped, curve, signs, usages(curve));
     const basePoint = join(Uint8Array.of(9), zeros(31));
     return { private: key, public: signs ? decode((await crypto.subtle.exportKey("jwk", key)).x) : await agree(key, basePoint) };
+}
+/** Throws `unsupported_version` on a platform without WebCrypto, such as React Native or a page without HTTPS. */
+export function requireWebCrypto() {
+    if (globalThis.crypto?.subtle)
+        return;
+    const needs = globalThis.isSecureContext === false ? "HTTPS" : "WebCrypto (crypto.subtle), which this platform lacks: install an implementation";
+    throw new Refusal("unsupported_version", `end-to-end encryption requires ${needs}`);
 }
 /**
  * Returns whether the runtime supports the required algorithms. Browsers provide WebCrypto only in secure contexts

@@ -76,8 +76,8 @@ export declare class Sealed implements Sealer {
     private readonly listeners;
     private constructor();
     /**
-     * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS or in an
-     * outdated browser.
+     * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS, in an
+     * outdated browser, or on a platform without WebCrypto.
      */
     static open(client: Client, options: SealedOptions): Promise<Sealed>;
     /** The encryption state of this device. */

@@ -7,7 +7,7 @@ import { Account } from "./account.js";
 import { isUserID, Refusal } from "./bytes.js";
 import { personCode } from "./code.js";
 import { askToBeLetIn, awaitDevice } from "./pair.js";
-import { isSupported } from "./primitives.js";
+import { isSupported, requireWebCrypto } from "./primitives.js";
 import { Recent } from "./recent.js";
 import { Room } from "./room.js";
 import { search } from "./search.js";
@@ -43,14 +43,14 @@ export class Sealed {
         client.on("state", ({ phase }) => phase === "closed" && void this.reset());
     }
     /**
-     * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS or in an
-     * outdated browser.
+     * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS, in an
+     * outdated browser, or on a platform without WebCrypto.
      */
     static async open(client, options) {
         if (await isSupported())
             return new Sealed(client, options);
-        const why = globalThis.isSecureContext === false ? "end-to-end encryption requires HTTPS" : "this browser is too old for end-to-end encryption: update it";
-        throw new Refusal("unsupported_version", why);
+        requireWebCrypto();
+        throw new Refusal("unsupported_version", "this browser is too old for end-to-end encryption: update it");
     }
     /** The encryption state of this device. */
     get state() {

@@ -42,11 +42,12 @@ export class Refusal extends ChatError {
 }
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+let decoder: TextDecoder | undefined; // created on first use, so that the module loads in React Native, which may lack it
 
 export const utf8 = (text: string): Bytes => encoder.encode(text);
 
 export function fromUTF8(bytes: Bytes): string {
+  decoder ??= new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
   try {
     return decoder.decode(bytes);
   } catch {

@@ -5,7 +5,7 @@ import type { Files } from "../files.js";
 import type { TransferOptions, UploadOptions } from "../upload.js";
 import { allZero, decode, encode, join, parsed, random, u64, u8, zeros, type Bytes } from "./bytes.js";
 import type { SealedAttachment, SealedBlob } from "./content.js";
-import { aesKey, gcmOpen, gcmSeal, hmac, hmacKey, sha256 } from "./primitives.js";
+import { aesKey, gcmOpen, gcmSeal, hmac, hmacKey, requireWebCrypto, sha256 } from "./primitives.js";
 
 const pieceBytes = 64 << 10;
 const tagBytes = 16;
@@ -24,7 +24,10 @@ export interface SealedUploadOptions extends UploadOptions {
 export type SealedUpload = SealedBlob & Pick<SealedAttachment, "preview" | "sealed_preview">;
 
 /** Generates a random file key, for resumable uploads with {@link uploadSealed}. */
-export const newFileKey = (): string => encode(random(32));
+export const newFileKey = (): string => {
+  requireWebCrypto();
+  return encode(random(32));
+};
 
 /** Returns the padded size. Padding hides all but the five most significant bits of a file's length. */
 function padded(size: number): number {
@@ -70,6 +73,7 @@ export async function sealFile(blob: Blob, key: string, signal?: AbortSignal): P
 
 /** Decrypts a stream of ciphertext, which may be split at any positions. */
 export async function* openFile(chunks: AsyncIterable<Uint8Array>, { key, size = 0 }: Partial<SealedBlob>): AsyncGenerator<Uint8Array> {
+  requireWebCrypto();
   const aes = await aesKey(keyBytes(key));
   const corrupt = new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
   let held = zeros(0);
@@ -110,6 +114,7 @@ async function keyFor(blob: Blob, key: string, signal?: AbortSignal): Promise<st
  * ```
  */
 export async function uploadSealed(files: Files, conv: string, blob: Blob, options: SealedUploadOptions = {}): Promise<SealedUpload> {
+  requireWebCrypto();
   const { key: given, preview, progress, ...rest } = options;
   const key = given ? await keyFor(blob, given, rest.signal) : newFileKey();
   const sealed = await sealFile(blob, key, rest.signal);

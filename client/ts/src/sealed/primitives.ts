@@ -1,6 +1,6 @@
 // Cryptographic primitives, all provided by WebCrypto.
 import { hex } from "../ids.js";
-import { decode, fromHex, join, random, zeros, type Bytes, type Parts } from "./bytes.js";
+import { decode, fromHex, join, random, Refusal, zeros, type Bytes, type Parts } from "./bytes.js";
 
 type Curve = "Ed25519" | "X25519";
 
@@ -116,6 +116,13 @@ export async function fromSeed(curve: Curve, seed: Bytes): Promise<KeyPair> {
   const key = await crypto.subtle.importKey("pkcs8", wrapped, curve, signs, usages(curve));
   const basePoint = join(Uint8Array.of(9), zeros(31));
   return { private: key, public: signs ? decode((await crypto.subtle.exportKey("jwk", key)).x!) : await agree(key, basePoint) };
+}
+
+/** Throws `unsupported_version` on a platform without WebCrypto, such as React Native or a page without HTTPS. */
+export function requireWebCrypto(): void {
+  if (globalThis.crypto?.subtle) return;
+  const needs = globalThis.isSecureContext === false ? "HTTPS" : "WebCrypto (crypto.subtle), which this platform lacks: install an implementation";
+  throw new Refusal("unsupported_version", `end-to-end encryption requires ${needs}`);
 }
 
 /**

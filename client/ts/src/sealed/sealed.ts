@@ -12,7 +12,7 @@ import { Account, type DeviceState, type Listed, type News } from "./account.js"
 import { isUserID, Refusal } from "./bytes.js";
 import { personCode } from "./code.js";
 import { askToBeLetIn, awaitDevice, type Guest, type Http } from "./pair.js";
-import { isSupported } from "./primitives.js";
+import { isSupported, requireWebCrypto } from "./primitives.js";
 import type { EmojiTable } from "./reactions.js";
 import type { OpenedEntry, ReaderOptions } from "./reader.js";
 import { Recent } from "./recent.js";
@@ -108,13 +108,13 @@ export class Sealed implements Sealer {
   }
 
   /**
-   * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS or in an
-   * outdated browser.
+   * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS, in an
+   * outdated browser, or on a platform without WebCrypto.
    */
   static async open(client: Client, options: SealedOptions): Promise<Sealed> {
     if (await isSupported()) return new Sealed(client, options);
-    const why = globalThis.isSecureContext === false ? "end-to-end encryption requires HTTPS" : "this browser is too old for end-to-end encryption: update it";
-    throw new Refusal("unsupported_version", why);
+    requireWebCrypto();
+    throw new Refusal("unsupported_version", "this browser is too old for end-to-end encryption: update it");
   }
 
   /** The encryption state of this device. */

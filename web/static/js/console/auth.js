@@ -12,7 +12,7 @@ const renewSoon = 70_000; // ms before a token ends; the session renews it in th
 export const nodes = new Nodes(location.origin);
 // A test email waits for the SMTP server, which may take longer than the usual timeout.
 const request = (method, path, token, body) =>
-  nodes.http(method, `/v1/admin/${path}`, { token, body, signal: path === "email/test" ? AbortSignal.timeout(180_000) : undefined });
+  nodes.http(method, `/v1/admin/${path}`, { token, body, timeout: path === "email/test" ? 180_000 : undefined });
 
 // Where the browser stores nothing, a sign-in lasts until the page is reloaded.
 const tab = (() => {

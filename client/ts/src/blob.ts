@@ -1,0 +1,49 @@
+import { asChatError, ChatError } from "./errors.js";
+import { bounded } from "./transfer.js";
+
+/** A file to send: a Blob, or the URI of a file on a phone, as image and document pickers return it. */
+export type FileSource = Blob | { uri: string; name?: string; type?: string };
+
+/** Returns the contents of a file. A URI is read into memory. Rejects with `invalid` if the file is missing. */
+export async function blobOf(source: FileSource): Promise<Blob> {
+  if (!("uri" in source)) return source;
+  try {
+    // Expo replaces fetch, so only XMLHttpRequest reaches the URI handlers of React Native in every application.
+    const blob = await bounded((globalThis.XMLHttpRequest ? byXHR : byFetch)(source.uri), "the file");
+    return source.type ? blob.slice(0, blob.size, source.type) : blob;
+  } catch (cause) {
+    throw asChatError(cause, "invalid", `cannot read the file ${source.name ?? source.uri.slice(0, 200)}: it was moved or deleted`);
+  }
+}
+
+function byXHR(uri: string): Promise<Blob> {
+  return new Promise((resolve, reject) => {
+    const xhr = new XMLHttpRequest();
+    xhr.open("GET", uri);
+    xhr.responseType = "blob";
+    xhr.onload = () => (xhr.status < 300 ? resolve(xhr.response) : reject(new Error(`status ${xhr.status}`)));
+    xhr.onerror = xhr.onabort = xhr.ontimeout = reject;
+    xhr.send();
+  });
+}
+
+async function byFetch(uri: string): Promise<Blob> {
+  const response = await fetch(uri);
+  if (!response.ok) throw new Error(`status ${response.status}`);
+  return response.blob();
+}
+
+/** Returns the bytes of a Blob. React Native's Blob lacks `arrayBuffer`. */
+export async function bufferOf(blob: Blob): Promise<ArrayBuffer> {
+  try {
+    if (blob.arrayBuffer) return await blob.arrayBuffer();
+    return await new Promise((resolve, reject) => {
+      const reader = new FileReader();
+      reader.onload = () => resolve(reader.result as ArrayBuffer);
+      reader.onerror = () => reject(reader.error);
+      reader.readAsArrayBuffer(blob);
+    });
+  } catch (cause) {
+    throw new ChatError("invalid", "cannot read the file: it was changed, moved or deleted", 0, { cause });
+  }
+}
