@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MessageLog } from "../static/js/state/message-log.js";
+import { MessageLog } from "../static/sdk/state/log.js";
 
 const message = (seq, more) => ({ seq, msg_no: seq, type: "message", sender: "bob", ...more });
 

@@ -1,17 +1,27 @@
 import { Feed, type FeedOptions } from "./feed.js";
 import { History } from "./history.js";
+import type { HttpRequest } from "./http.js";
 import { Link, type State } from "./link.js";
 import { type Message, type Outgoing, type Revision } from "./message.js";
-import type { Nodes } from "./nodes.js";
+import { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
+import { type Upload } from "./outbox.js";
 import { type PresenceState } from "./presence.js";
 import type { Ack, Change, FeedPage, Found, Info, Invitation, Mark, Page, Proof, Role, Settings, Welcome } from "./protocol.js";
 import type { Sealer } from "./sealer.js";
+import { type Storage } from "./storage.js";
 import { Subscription, type SubscribeOptions } from "./subscription.js";
 export type { CreateOptions, Events, HistoryOptions, Options };
+/** What `createClient` adds to a client. A client with these waits for `start`. */
+export interface Extensions {
+    /** Uploads the files of a message. */
+    upload: Upload;
+    /** The outbox's storage, which can also keep those files. */
+    storage: Storage;
+}
 /**
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
- * with `connect`.
+ * with `connect` or `createClient`.
  *
  * Methods that return a promise reject it with a {@link ChatError}. Some methods require a server feature; `welcome.features` lists the features that the
  * cluster offers.
@@ -28,7 +38,9 @@ export declare class Client<S extends Sealer = Sealer> {
     cluster: string | undefined;
     /** Returns the end-to-end encryption module from the `sealed` option, and loads it on first use. */
     readonly sealed: () => Promise<S>;
-    private user;
+    /** The nodes that HTTP requests go to. */
+    readonly nodes: Nodes;
+    private userID;
     private readonly storage;
     private readonly listeners;
     private readonly subscriptions;
@@ -42,11 +54,19 @@ export declare class Client<S extends Sealer = Sealer> {
     readonly link: Link;
     private readonly acked;
     private adopting;
-    constructor(urls: string[] | Nodes, options: Options<S>);
+    constructor(urls: string[] | Nodes, options: Options<S>, extensions?: Extensions);
+    /** Starts connecting. A client from `connect` has already started. It has no effect on a running or closed client. */
+    start(): void;
+    /** Disconnects until {@link start}, for example while an application is in the background. Messages, requests and subscriptions wait. */
+    stop(): void;
     /** When this tab gets the focus, it takes over any unsent messages from tabs that have been closed. */
     private readonly focused;
     /** The handshake response of the current or most recent connection, with the user ID and the server's features and limits. */
     get welcome(): Welcome | undefined;
+    /** The user's ID. It is empty until the options or the server provide it. */
+    get user(): string;
+    /** This device's ID. It is empty until the client has connected. */
+    get device(): string;
     /** The current state of the connection. The `state` event reports changes. */
     get state(): State;
     /** Adds a listener for one of the {@link Events}, and returns a function that removes it. */
@@ -70,7 +90,8 @@ export declare class Client<S extends Sealer = Sealer> {
     /** Removes a message from the outbox. Returns false if it is not there, or if it was already transmitted and may still be stored. */
     discard(id: string): boolean;
     /**
-     * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation.
+     * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation,
+     * apart from those with the option `shared` and those of timelines.
      *
      * @example
      * ```ts
@@ -207,6 +228,13 @@ export declare class Client<S extends Sealer = Sealer> {
     ask<T>(request: {
         type: string;
     } & Record<string, unknown>): Promise<T>;
+    /**
+     * Calls a route of the HTTP API as this user, and returns the parsed JSON response. With this method, a client can take the place of a
+     * `Session` in functions such as `profiles` and `setStatus`.
+     */
+    http<T>(method: string, path: string, body?: unknown, request?: HttpRequest): Promise<T>;
+    /** Returns the client's access token. Set `refused` to get another one after a rejection. */
+    token(refused?: boolean): Promise<string>;
     /** Returns the current time according to the server's clock, in Unix milliseconds. */
     now(): number;
     /** Resolves when the client is connected. Rejects if the client is closed or has stopped after a permanent error. */
@@ -217,6 +245,7 @@ export declare class Client<S extends Sealer = Sealer> {
     close(): void;
     /** Runs a search and drops hits in other private conversations. The server cannot search those, so such hits must be forged. */
     private find;
+    private subscribedTo;
     private emit;
     private sent;
     private connected;

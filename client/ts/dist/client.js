@@ -1,14 +1,15 @@
 import { Calls } from "./calls.js";
-import { ChatError } from "./errors.js";
+import { asChatError, ChatError } from "./errors.js";
 import { Feed } from "./feed.js";
 import { History } from "./history.js";
 import { isOtherCluster, newID, randomHex, serviceTime } from "./ids.js";
-import { Link } from "./link.js";
+import { Link, tokenWithin } from "./link.js";
 import { Marks } from "./marks.js";
 import { conversationOf, isPrivate } from "./message.js";
+import { Nodes } from "./nodes.js";
 import { Outbox } from "./outbox.js";
 import { Presence } from "./presence.js";
-import { tell } from "./retry.js";
+import { tell, withTimeout } from "./retry.js";
 import { MemoryStorage } from "./storage.js";
 import { Subscription } from "./subscription.js";
 const subscriptionsMax = 1000; // the server's limit per connection
@@ -16,7 +17,7 @@ const ackedMax = 256; // acknowledged messages kept in case a restore loses them
 const tabEndsWithin = 1000;
 /**
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
- * with `connect`.
+ * with `connect` or `createClient`.
  *
  * Methods that return a promise reject it with a {@link ChatError}. Some methods require a server feature; `welcome.features` lists the features that the
  * cluster offers.
@@ -33,10 +34,12 @@ export class Client {
     cluster;
     /** Returns the end-to-end encryption module from the `sealed` option, and loads it on first use. */
     sealed;
-    user; // "" until the options or the server provide it
+    /** The nodes that HTTP requests go to. */
+    nodes;
+    userID;
     storage;
     listeners = new Map();
-    subscriptions = new Map();
+    subscriptions = new Set();
     feeds = new Set();
     histories = new Map();
     calls;
@@ -47,16 +50,15 @@ export class Client {
     link;
     acked = [];
     adopting;
-    constructor(urls, options) {
+    constructor(urls, options, extensions) {
         const { session, device, storage, sealed, requestWithin = 60_000, sendWithin = 24 * 3600_000 } = options;
-        this.user = options.user ?? session?.user ?? "";
+        this.userID = options.user ?? session?.user ?? "";
+        this.nodes = urls instanceof Nodes ? urls : new Nodes(urls.map((url) => url.replace(/\/v1\/ws$/, "")), { discover: false });
         this.storage = storage ?? new MemoryStorage();
         const token = options.token ?? ((refused) => session.token(refused));
         if (!options.token && !session)
             throw new ChatError("invalid", "the token or session option is required");
         const WebSocket = options.WebSocket ?? globalThis.WebSocket;
-        if (!WebSocket)
-            throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
         let sealer;
         this.sealed = async () => {
             if (!sealed)
@@ -82,13 +84,14 @@ export class Client {
             queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
         };
         this.calls = new Calls(write, requestWithin);
-        this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster);
+        const [sent, discarded] = [(message) => this.sent(message), (message) => this.emit("discarded", message)];
+        this.outgoing = new Outbox(write, sent, extensions?.storage ?? storage, sendWithin, this.sealed, () => this.cluster, discarded, extensions?.upload);
         this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
         const told = (users) => this.emit("presence", users);
         this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
         const hello = { device: device === null ? undefined : (device ?? `js-${randomHex(8)}`), sealed: sealed && true };
         const source = typeof token === "function" ? token : () => token;
-        this.link = new Link({ urls, hello, token: source, WebSocket, user: () => this.user, sending: () => this.outgoing.sending }, {
+        this.link = new Link({ urls, hello, token: source, WebSocket, user: () => this.userID, sending: () => this.outgoing.sending }, {
             connected: (welcome) => this.connected(welcome),
             disconnected: () => this.disconnected(),
             stopped: (error) => {
@@ -100,10 +103,28 @@ export class Client {
             frame: (frame) => this.take(frame),
             state: (state) => this.emit("state", state),
         });
+        if (!extensions)
+            this.start();
+    }
+    /** Starts connecting. A client from `connect` has already started. It has no effect on a running or closed client. */
+    start() {
+        if (!this.link.options.WebSocket)
+            throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
+        if (this.state.phase === "closed")
+            return;
+        this.outgoing.claim(true);
+        this.link.start();
         if (this.user)
             void this.outgoing.load(this.user);
-        if (storage)
-            globalThis.addEventListener?.("focus", this.focused);
+        globalThis.addEventListener?.("focus", this.focused);
+    }
+    /** Disconnects until {@link start}, for example while an application is in the background. Messages, requests and subscriptions wait. */
+    stop() {
+        globalThis.removeEventListener?.("focus", this.focused);
+        clearTimeout(this.adopting);
+        this.marks.flush();
+        this.link.stop();
+        this.outgoing.claim(false);
     }
     /** When this tab gets the focus, it takes over any unsent messages from tabs that have been closed. */
     focused = () => {
@@ -114,6 +135,14 @@ export class Client {
     get welcome() {
         return this.link.welcome;
     }
+    /** The user's ID. It is empty until the options or the server provide it. */
+    get user() {
+        return this.welcome?.user ?? this.userID;
+    }
+    /** This device's ID. It is empty until the client has connected. */
+    get device() {
+        return this.welcome?.device ?? "";
+    }
     /** The current state of the connection. The `state` event reports changes. */
     get state() {
         return this.link.state;
@@ -122,6 +151,8 @@ export class Client {
     on(event, listener) {
         const set = this.listeners.get(event) ?? new Set();
         this.listeners.set(event, set.add(listener));
+        if (event === "typing")
+            this.presence.hearTyping();
         return () => void set.delete(listener);
     }
     /**
@@ -137,6 +168,8 @@ export class Client {
      */
     send(message) {
         try {
+            if (this.state.phase === "stopped" && !this.outgoing.durable)
+                throw this.state.error;
             this.presence.sent(conversationOf(message, this.user));
             const sent = this.outgoing.send(message);
             this.link.leave(); // a waiting message ends the failover delay
@@ -160,7 +193,8 @@ export class Client {
         return this.outgoing.discard(id);
     }
     /**
-     * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation.
+     * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation,
+     * apart from those with the option `shared` and those of timelines.
      *
      * @example
      * ```ts
@@ -170,7 +204,8 @@ export class Client {
      * ```
      */
     subscribe(conv, options = {}) {
-        if (this.subscriptions.has(conv))
+        const taken = !options.shared && this.subscribedTo(conv).some((other) => !other.options.shared);
+        if (taken)
             throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
         if (this.subscriptions.size >= subscriptionsMax)
             throw new ChatError("busy", `too many subscriptions (limit: ${subscriptionsMax})`);
@@ -179,12 +214,26 @@ export class Client {
                 this.gaps++;
             this.look();
         };
+        const others = () => this.subscribedTo(conv).filter((other) => other !== subscription && other.listening);
         const left = () => {
-            this.subscriptions.delete(conv);
+            this.subscriptions.delete(subscription);
+            others()[0]?.open();
             this.look();
         };
-        const subscription = new Subscription(conv, options, (o, answer) => this.link.write(o, answer), changed, left, this.sealed);
-        this.subscriptions.set(conv, subscription);
+        // The server has one subscription per conversation. It must cover all that share it, each of which ignores the entries that it has seen.
+        const write = (object, answer) => {
+            for (const other of object.type === "history" ? [] : others()) {
+                if (object.type === "unsubscribe")
+                    return void (subscription.error || other.open());
+                if (other.next && !(Number(object["from"]) < other.next))
+                    object["from"] = other.next;
+                object["marks"] ||= other.options.marks && true;
+                object["live"] &&= other.options.live;
+            }
+            this.link.write(object, answer);
+        };
+        const subscription = new Subscription(conv, options, write, changed, left, this.sealed);
+        this.subscriptions.add(subscription);
         if (this.state.phase === "online")
             subscription.open();
         this.look();
@@ -365,6 +414,19 @@ export class Client {
             request = { id: newID(), ...request }; // the same for every retry
         return (await this.calls.ask(request));
     }
+    /**
+     * Calls a route of the HTTP API as this user, and returns the parsed JSON response. With this method, a client can take the place of a
+     * `Session` in functions such as `profiles` and `setStatus`.
+     */
+    http(method, path, body, request = {}) {
+        const call = async (refused) => this.nodes.http(method, path, { body, ...request, token: await this.token(refused) });
+        return call(false).catch((error) => (error.code === "unauthenticated" ? call(true) : Promise.reject(error)));
+    }
+    /** Returns the client's access token. Set `refused` to get another one after a rejection. */
+    token(refused = false) {
+        const token = this.link.tokens.get(refused).catch((cause) => Promise.reject(asChatError(cause, "unavailable", "cannot get an access token")));
+        return withTimeout(token, 2 * tokenWithin, "the token function");
+    }
     /** Returns the current time according to the server's clock, in Unix milliseconds. */
     now() {
         return serviceTime();
@@ -387,19 +449,19 @@ export class Client {
     }
     /** Reconnects immediately, even after a permanent error. If the client is connected, it pings the server instead. */
     reconnect() {
+        if (this.state.phase === "stopped")
+            this.link.tokens.due = 0;
         this.link.reconnect();
     }
     /** Closes the connection, and all subscriptions and feeds. Unsent messages remain in the storage. */
     close() {
-        const error = new ChatError("canceled", "the client is closed");
-        globalThis.removeEventListener?.("focus", this.focused);
-        clearTimeout(this.adopting);
         this.marks.flush();
         this.link.close();
-        this.calls.stop(error);
+        this.stop();
+        this.calls.stop(this.state.error);
         this.presence.disconnected();
         this.outgoing.close();
-        for (const subscription of [...this.subscriptions.values()])
+        for (const subscription of [...this.subscriptions])
             subscription.close();
         for (const feed of [...this.feeds])
             feed.close();
@@ -411,6 +473,9 @@ export class Client {
         const found = await this.request({ type: "search", ...query });
         found.hits &&= found.hits.filter(({ conv }) => !isPrivate(conv) || conv === query["conv"]);
         return found;
+    }
+    subscribedTo(conv) {
+        return [...this.subscriptions].filter((subscription) => subscription.conv === conv);
     }
     emit(event, value) {
         for (const listener of [...(this.listeners.get(event) ?? [])])
@@ -425,7 +490,7 @@ export class Client {
         this.emit("outbox", message);
     }
     connected(welcome) {
-        this.user = welcome.user;
+        this.userID = welcome.user;
         const was = this.cluster;
         const now = (this.cluster = welcome.cluster ?? was ?? "");
         if (isOtherCluster(was, now))
@@ -435,7 +500,7 @@ export class Client {
         this.calls.connected();
         this.outgoing.connected();
         void this.outgoing.load(welcome.user);
-        for (const subscription of this.subscriptions.values())
+        for (const subscription of this.subscriptions)
             subscription.open();
         for (const feed of this.feeds)
             void feed.read();
@@ -453,7 +518,7 @@ export class Client {
             feed.restored();
         for (const history of this.histories.values())
             void history.start();
-        const doubted = [...this.subscriptions.values()].filter((one) => one.seen && ++one.doubts);
+        const doubted = [...this.subscriptions].filter((one) => one.seen && ++one.doubts);
         const sent = this.acked.splice(0);
         import("./rewind.js").then(({ compare }) => compare(this, doubted, sent, (rewind) => this.emit("rewound", rewind)), () => doubted.forEach((one) => one.settle(0)));
         this.emit("restored", cluster);
@@ -462,7 +527,7 @@ export class Client {
         this.calls.disconnected();
         this.presence.disconnected();
         this.outgoing.disconnected();
-        for (const subscription of this.subscriptions.values())
+        for (const subscription of this.subscriptions)
             subscription.disconnected();
         for (const feed of this.feeds)
             feed.disconnected();
@@ -470,22 +535,26 @@ export class Client {
     }
     take(frame) {
         const conv = String(frame.conv);
-        const subscription = this.subscriptions.get(conv);
+        const subscriptions = this.subscribedTo(conv);
         if (frame.type === "entries") {
             const entries = frame["entries"];
             for (const { sender } of entries)
                 this.presence.wrote(conv, sender);
-            subscription?.take(entries, Number(frame["head"]) || 0);
+            for (const one of subscriptions)
+                one.take(entries, Number(frame["head"]) || 0);
             this.histories.get(conv)?.take(entries);
         }
         else if (frame.type === "skip") {
-            subscription?.skip(Number(frame["from"]), Number(frame["to"]));
+            for (const one of subscriptions)
+                one.skip(Number(frame["from"]), Number(frame["to"]));
         }
         else if (frame.type === "marks") {
-            subscription?.takeMarks(frame["marks"]);
+            for (const one of subscriptions)
+                one.takeMarks(frame["marks"]);
         }
         else if (frame.type === "unsubscribed") {
-            subscription?.unsubscribed(frame);
+            for (const one of subscriptions)
+                one.unsubscribed(frame);
         }
         else if (frame.type === "feed") {
             for (const feed of this.feeds)
@@ -499,7 +568,7 @@ export class Client {
         }
     }
     look() {
-        const parts = [...this.subscriptions.values(), ...this.feeds];
+        const parts = [...this.subscriptions, ...this.feeds];
         const current = this.state.phase === "online" && parts.every((part) => part.current);
         if (current === this.current)
             return;

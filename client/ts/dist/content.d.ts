@@ -20,5 +20,7 @@ export interface Content {
 }
 /** Returns the current content of a message. `note` is the message's note from a page of history, if it has one. */
 export declare function contentOf(message: Entry, note?: Note): Content;
+/** Returns the last three different users among the senders of a thread's replies. */
+export declare const latestRepliers: (senders: string[]) => string[];
 /** Returns a message's note after a later entry: an edit of the message, its deletion, a reaction to it, or a reply in its thread. */
 export declare function applyToNote(note: Note, entry: Entry, self: string): Note;

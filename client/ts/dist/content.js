@@ -18,11 +18,13 @@ export function contentOf(message, note) {
         deleted: false,
     };
 }
+/** Returns the last three different users among the senders of a thread's replies. */
+export const latestRepliers = (senders) => senders.filter((user, i) => !senders.includes(user, i + 1)).slice(-3);
 /** Returns a message's note after a later entry: an edit of the message, its deletion, a reaction to it, or a reply in its thread. */
 export function applyToNote(note, entry, self) {
     switch (entry.type) {
         case "message":
-            return { ...note, replies: (note.replies ?? 0) + 1 };
+            return { ...note, replies: (note.replies ?? 0) + 1, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
         case "edit": {
             const { preview = note.preview, as_sent, data, more, streamed } = structureOf(entry);
             if (as_sent)
@@ -31,7 +33,7 @@ export function applyToNote(note, entry, self) {
             return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed };
         }
         case "redact":
-            return { seq: note.seq, erased: true, replies: note.replies };
+            return { seq: note.seq, erased: true, replies: note.replies, repliers: note.repliers };
         case "react":
             return applyReaction(note, entry, self);
         default:

@@ -92,6 +92,8 @@ export class Feed {
         this.current = !partial;
         if (partial)
             this.readAgain();
+        else
+            tell(this.options.synchronized);
         this.told();
     }
     readAgain() {

@@ -1,5 +1,5 @@
 /**
- * The TypeScript SDK for chatnode, for browsers and Node.js. Start with {@link connect}. README.md is a tutorial.
+ * The TypeScript SDK for chatnode, for browsers and Node.js. Start with {@link connect} or `createClient`. README.md is a tutorial.
  *
  * @packageDocumentation
  */
@@ -10,6 +10,7 @@ export { blobOf } from "./blob.js";
 export { findChannels, joinChannel } from "./channels.js";
 export { Client } from "./client.js";
 export { contentOf } from "./content.js";
+export { createClient, filesOf, signOut } from "./create.js";
 export { ChatError, Rewound } from "./errors.js";
 export { readDrafts, saveDraft } from "./drafts.js";
 export { confirmEmail, emailAddresses, inviteByEmail, previewEmailLink, removeEmail, requestPasswordReset, verifyEmail } from "./email.js";
@@ -37,7 +38,9 @@ export { Session } from "./session.js";
 export { BrowserStorage, MemoryStorage } from "./storage.js";
 export { resumeStream, stream, streamTimeout } from "./stream.js";
 export { Subscription } from "./subscription.js";
-export { timelineOf } from "./timeline.js";
+export { inboxOf } from "./state/inbox.js";
+export { peopleOf } from "./state/people.js";
+export { repliesOf, timelineOf } from "./timeline.js";
 /**
  * Creates a {@link Client} and starts connecting to one of the given nodes. It returns immediately; messages and requests
  * are queued until the connection is ready. Every node serves every conversation, so additional addresses are used for

@@ -2,6 +2,7 @@ import { ChatError } from "./errors.js";
 import { Nodes } from "./nodes.js";
 import type { Frame, Welcome } from "./protocol.js";
 import { type SocketClass } from "./socket.js";
+import { Tokens } from "./tokens.js";
 /** The state of a client's connection. */
 export interface State {
     /**
@@ -34,6 +35,7 @@ export interface LinkEvents {
     frame(frame: Frame): void;
     state(state: State): void;
 }
+export declare const tokenWithin = 15000;
 /**
  * Maintains one connection to any of the nodes, and reconnects when it fails.
  *
@@ -47,6 +49,11 @@ export declare class Link {
     state: State;
     /** The handshake response of the current or most recent connection. */
     welcome: Welcome | undefined;
+    /** The access tokens of connections and HTTP requests. */
+    readonly tokens: Tokens;
+    private running;
+    private attempt;
+    private renewal;
     private connection;
     private turn;
     private node;
@@ -59,6 +66,10 @@ export declare class Link {
     private ref;
     private readonly answers;
     constructor(options: LinkOptions, events: LinkEvents);
+    /** Starts connecting, unless the link is running or closed. */
+    start(): void;
+    /** Disconnects until `start`. */
+    stop(): void;
     /** Sends an object on the current connection. While offline it does nothing; callers resend on the `connected` event. */
     write(object: Record<string, unknown>, answer: (frame: Frame) => void): void;
     /** Reconnects immediately, even after a permanent error. */
@@ -67,12 +78,15 @@ export declare class Link {
     leave(): void;
     private endStay;
     close(): void;
+    private halt;
     private followPage;
     /** Handles the device coming back online, and the page being shown or hidden. */
     private readonly look;
     /** Disconnects when the user leaves the page. Otherwise the back/forward cache could keep the user appearing online. */
     private readonly hide;
     private connect;
+    /** Replaces the token of a connection before it expires. If that fails, the server closes the connection at the expiry. */
+    private renewLater;
     /** Returns the WebSocket URL to try next. */
     private pick;
     private take;

@@ -1,11 +1,13 @@
 import { socketURL } from "./address.js";
 import { asChatError, ChatError } from "./errors.js";
-import { setServiceTime } from "./ids.js";
+import { serviceTime, setServiceTime } from "./ids.js";
 import { Nodes } from "./nodes.js";
 import { reconnectPause } from "./retry.js";
 import { Connection } from "./socket.js";
+import { Tokens } from "./tokens.js";
 const finalCodes = ["replaced", "unsupported_version", "wrong_cluster", "forbidden", "invalid"];
 const answerWithin = 60_000;
+export const tokenWithin = 15_000;
 const steadyAfter = 20_000; // a connection that fails sooner counts as a failed attempt
 const stayMax = 300_000; // caps the failover delay; nodes assign at most 30 seconds
 /**
@@ -21,12 +23,17 @@ export class Link {
     state = { phase: "connecting", since: Date.now() };
     /** The handshake response of the current or most recent connection. */
     welcome;
+    /** The access tokens of connections and HTTP requests. */
+    tokens;
+    running = false;
+    attempt = 0; // identifies the latest request for a token
+    renewal;
     connection;
     turn = Math.floor(Math.random() * 2 ** 30); // index into a fixed list of URLs
     node = ""; // the last node tried, if the addresses are a Nodes object
     tries = 0;
     refusals = 0; // consecutive token rejections
-    timer;
+    timer; // ends the backoff, or the wait for a token
     stayFor = 0; // the failover delay that the node last assigned, in ms
     stay; // set during the failover delay
     stayed = false; // the current connection was made during the failover delay
@@ -35,8 +42,23 @@ export class Link {
     constructor(options, events) {
         this.options = options;
         this.events = events;
+        this.tokens = new Tokens(options.token);
+    }
+    /** Starts connecting, unless the link is running or closed. */
+    start() {
+        if (this.running || this.state.phase === "closed")
+            return;
+        this.running = true;
+        this.tries = this.refusals = 0;
         this.followPage("addEventListener");
         void this.connect();
+    }
+    /** Disconnects until `start`. */
+    stop() {
+        if (!this.running)
+            return;
+        this.halt("connecting", new ChatError("canceled", "the client is stopped"));
+        this.events.disconnected();
     }
     /** Sends an object on the current connection. While offline it does nothing; callers resend on the `connected` event. */
     write(object, answer) {
@@ -48,7 +70,7 @@ export class Link {
     }
     /** Reconnects immediately, even after a permanent error. */
     reconnect() {
-        if (this.state.phase === "closed")
+        if (!this.running)
             return;
         if (this.state.phase === "online") {
             this.connection?.probe();
@@ -65,8 +87,6 @@ export class Link {
             return;
         this.endStay();
         const open = this.connection;
-        if (this.timer === undefined && !open)
-            return; // connect is waiting for a token, and will then pick the next node
         this.connection = undefined;
         open?.close(new ChatError("canceled", "switching to another node"));
         void this.connect();
@@ -76,13 +96,18 @@ export class Link {
         this.stay = undefined;
     }
     close() {
+        this.halt("closed", new ChatError("canceled", "the client is closed"));
+    }
+    halt(phase, error) {
+        this.running = false;
         this.followPage("removeEventListener");
         clearTimeout(this.timer);
+        clearTimeout(this.renewal);
+        this.answers.clear();
         this.endStay();
         const open = this.connection;
         this.connection = undefined;
-        const error = new ChatError("canceled", "the client is closed");
-        this.enter("closed", error);
+        this.enter(phase, error);
         open?.close(error);
     }
     followPage(method) {
@@ -107,22 +132,28 @@ export class Link {
     };
     async connect() {
         clearTimeout(this.timer);
-        this.timer = undefined;
+        this.timer = setTimeout(() => this.ended(new ChatError("timeout", "the token function did not return in time")), tokenWithin);
+        const attempt = ++this.attempt;
         if (this.state.phase === "stopped")
             this.enter("connecting");
         let token;
         try {
-            token = await this.options.token(this.refusals > 0);
+            token = await this.tokens.get(this.refusals > 0);
         }
         catch (cause) {
+            if (attempt !== this.attempt || this.connection)
+                return;
             const error = asChatError(cause, "unavailable", "cannot get an access token");
             if (error.code === "unauthenticated")
                 this.refusals++; // the token source itself was rejected
             this.ended(error);
             return;
         }
-        if (this.state.phase === "closed")
+        // The first token to arrive is used, even if its request has timed out.
+        if (!this.running || this.connection || this.state.phase === "stopped")
             return;
+        clearTimeout(this.timer);
+        this.timer = undefined;
         const { urls, hello, WebSocket } = this.options;
         this.stayed = this.stay !== undefined;
         const url = this.pick();
@@ -141,6 +172,8 @@ export class Link {
                     since = performance.now();
                     this.told(welcome.time, welcome.return_ms);
                     this.welcome = welcome;
+                    if (welcome.expires < this.tokens.due + 60_000)
+                        this.renewLater(connection, token); // a session outlasts its token
                     this.enter("online");
                     this.events.connected(welcome);
                 },
@@ -160,6 +193,18 @@ export class Link {
             const code = urls instanceof Nodes && urls.all.length > 1 ? "unavailable" : "invalid";
             this.ended(new ChatError(code, `cannot open a WebSocket to ${url}`, 0, { cause }));
         }
+    }
+    /** Replaces the token of a connection before it expires. If that fails, the server closes the connection at the expiry. */
+    renewLater(connection, used) {
+        const renew = async () => {
+            const token = await this.tokens.get(false).catch(() => used);
+            if (connection !== this.connection)
+                return;
+            if (token !== used)
+                this.write({ type: "hello", token }, ({ expires }) => expires && (this.welcome = { ...this.welcome, expires: Number(expires) }));
+            this.renewLater(connection, token);
+        };
+        this.renewal = setTimeout(renew, Math.min(Math.max(this.tokens.due - serviceTime(), 1000), 2 ** 30));
     }
     /** Returns the WebSocket URL to try next. */
     pick() {
@@ -203,9 +248,11 @@ export class Link {
         this.stay = setTimeout(() => this.leave(), this.stayFor);
     }
     ended(error) {
-        if (this.state.phase === "closed")
+        if (!this.running)
             return;
-        this.connection = undefined;
+        clearTimeout(this.timer);
+        clearTimeout(this.renewal);
+        this.connection = this.timer = undefined;
         this.answers.clear();
         if (error.code === "unauthenticated")
             this.refusals++;
@@ -220,8 +267,10 @@ export class Link {
             return;
         }
         this.events.disconnected();
+        if (!this.running)
+            return; // a listener has stopped the client
         const wait = Math.max(Math.min(error.retryAfter, 20_000), reconnectPause(this.tries++, this.options.sending()));
-        this.timer = setTimeout(() => void this.connect(), wait);
+        this.timer ??= setTimeout(() => void this.connect(), wait);
     }
     enter(phase, error) {
         const since = phase === this.state.phase ? this.state.since : Date.now();

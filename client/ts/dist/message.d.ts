@@ -1,5 +1,6 @@
 import { ChatError } from "./errors.js";
 import type { Ack, Attachment, Data, Entry, LinkPreview, Source } from "./protocol.js";
+import type { FileSource } from "./blob.js";
 /** A message to send with `Client.send`. Set exactly one of `conv` and `to`. */
 export interface Message {
     /** The conversation to send to. */
@@ -20,6 +21,8 @@ export interface Message {
     only?: "thread";
     /** Up to 10 attached files. `text` may be empty if there is an attachment. */
     attachments?: Attachment[];
+    /** Files to upload and attach. They wait in the outbox, and later messages wait behind them. Requires a client from `createClient`. */
+    files?: FileSource[];
     /**
      * A message to forward. The server copies it and records its author, and `text` must be empty. Forwarding to the user's
      * own ID saves the message. Requires the server feature `forward`.
@@ -80,10 +83,14 @@ export interface Outgoing extends Message {
     error?: ChatError;
     /** The server's acknowledgment, once the state is `sent`. */
     ack?: Ack;
+    /** The share of `files` that has been uploaded, from 0 to 1. */
+    progress?: number;
+    /** The attachments that `files` became. */
+    uploaded?: Attachment[];
 }
 export declare const textRunes = 99999;
 /** Throws for a message that any node would reject, before it is added to the outbox. */
-export declare function checkMessage({ conv, to, text, attachments, forward, data }: Message): void;
+export declare function checkMessage({ conv, to, text, attachments, files, forward, data }: Message): void;
 /** The metadata of a message, as returned by {@link structureOf}. */
 export interface Structure {
     /** The mentioned users. */

@@ -2,10 +2,11 @@ import { ChatError, errorOf } from "./errors.js";
 import { isOtherCluster, newID, serviceTime, timelessID } from "./ids.js";
 import { checkMessage, conversationOf, isPrivate } from "./message.js";
 import { closedOwners, holdOwner } from "./owner.js";
-import { jitter, mayBeDone, pauseAfter } from "./retry.js";
+import { jitter, mayBeDone, pauseAfter, withTimeout } from "./retry.js";
 const unackedMax = 32; // the server's limit per conversation
 const waitingMax = 10_000;
-const prefix = "outbox/";
+const storageWithin = 5000; // ms; a storage that hangs must not block sending
+export const prefix = "outbox/";
 /**
  * Sends messages in the order of the calls. A message keeps its ID across retries, so it is stored only once, and its
  * `after` field references the previous unacknowledged message. After a temporary error, a conversation waits for all
@@ -21,6 +22,8 @@ export class Outbox {
     within;
     sealer;
     cluster;
+    discarded;
+    upload;
     lanes = new Map();
     failed = [];
     online = false;
@@ -28,20 +31,36 @@ export class Outbox {
     user = "";
     owner = newID();
     release;
+    error; // why new messages are rejected
+    deadline;
     constructor(write, changed, storage, within, // send timeout in ms
-    sealer, cluster) {
+    sealer, cluster, discarded, upload) {
         this.write = write;
         this.changed = changed;
         this.storage = storage;
         this.within = within;
         this.sealer = sealer;
         this.cluster = cluster;
-        this.release = storage ? holdOwner(this.owner) : () => { };
+        this.discarded = discarded;
+        this.upload = upload;
+    }
+    /** Claims the stored messages of this outbox, or lets other tabs take them over. */
+    claim(on) {
+        if (on && this.storage)
+            this.release ??= holdOwner(this.owner);
+        if (on)
+            return;
+        this.release?.();
+        this.release = undefined;
     }
     /** Returns the unsent and failed messages in the order of the calls. */
     list(conv) {
         const items = [...this.waiting(), ...this.failed].sort((a, b) => (a.key < b.key ? -1 : 1));
         return items.map((i) => i.message).filter((m) => conv === undefined || this.lane(m) === conv);
+    }
+    /** Whether messages outlast a permanent connection error. */
+    get durable() {
+        return !!this.storage;
     }
     /** Whether any message is waiting to be acknowledged. */
     get sending() {
@@ -49,19 +68,25 @@ export class Outbox {
     }
     send(message) {
         checkMessage(message);
+        if (this.error)
+            throw this.error;
+        if (message.files?.length && !this.upload)
+            throw new ChatError("invalid", "sending files requires a client from createClient");
         if (this.waiting().length >= waitingMax)
             throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
-        const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview, cluster, data, more } = message;
+        const { conv, to, text, content_type, target, mentions, attachments, files, only, everyone, after, forward, preview, cluster, data, more } = message;
         const outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
         Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
         Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview }, data && { data }, more && { more });
-        Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments });
+        Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments }, files?.length && { files });
         const item = this.item(prefix + newID(), outgoing, message.id === undefined);
         const answer = new Promise((resolve, reject) => Object.assign(item, { resolve, reject }));
         answer.catch(() => { }); // avoid an unhandled rejection if the caller uses outbox events instead
         this.push(item);
         this.changed(outgoing);
         this.store(item);
+        if (!this.online)
+            this.expire();
         return answer;
     }
     /** Resends a failed message, after all messages that are already waiting. */
@@ -73,9 +98,12 @@ export class Outbox {
         // the rejection.
         const again = item.message.error?.code === "timeout" ? id : newID();
         const { error: _, ...message } = item.message;
+        if (again !== id)
+            delete message.uploaded; // the server may have deleted the uploads since
         const next = this.item(prefix + newID(), { ...message, id: again, time: serviceTime(), state: "waiting" }, true);
         next.doubt = again === id;
         this.push(next);
+        this.discarded(item.message);
         this.changed(next.message);
         this.store(next);
         this.unstore(item);
@@ -89,6 +117,8 @@ export class Outbox {
             this.remove(item);
         this.unstore(item);
         item.reject(new ChatError("canceled", "the message was discarded"));
+        this.discarded(item.message);
+        this.fill(this.lane(item.message)); // later messages may have waited for its files
         return true;
     }
     /** Assigns the outbox to a user, and takes over that user's stored messages from closed tabs. */
@@ -97,9 +127,11 @@ export class Outbox {
         this.user = user;
         if (first)
             this.regroup(this.waiting());
-        const rows = ((await this.storage?.list(prefix).catch(() => [])) ?? []);
+        const rows = (this.storage ? await withTimeout(this.storage.list(prefix), storageWithin, "reading").catch(() => []) : []);
         const others = rows.filter(([, row]) => row.user === user && row.owner !== this.owner);
         const closed = await closedOwners(new Set(others.map(([, row]) => row.owner)));
+        if (this.error)
+            return;
         const known = new Set([...this.waiting(), ...this.failed].map((i) => i.key));
         for (const [key, row] of others)
             if (closed.has(row.owner) && !known.has(key))
@@ -114,7 +146,7 @@ export class Outbox {
     }
     adopt(key, message) {
         const item = this.item(key, message, false);
-        item.doubt = true;
+        item.doubt = !message.files || !!message.uploaded;
         item.until -= Math.max(0, serviceTime() - message.time);
         const { error } = message;
         if (error)
@@ -133,6 +165,7 @@ export class Outbox {
     }
     connected() {
         this.online = true;
+        clearTimeout(this.deadline);
         this.fillAll();
     }
     disconnected() {
@@ -156,8 +189,11 @@ export class Outbox {
     }
     close() {
         this.disconnected();
-        this.release();
+        this.claim(false);
+        clearTimeout(this.deadline);
+        this.error = new ChatError("canceled", "the client is closed");
         for (const item of this.waiting()) {
+            item.upload?.abort();
             item.reject(new ChatError("canceled", "the client is closed; the message may have been sent"));
         }
         this.lanes.clear();
@@ -200,7 +236,7 @@ export class Outbox {
         const row = { owner: this.owner, user: this.user, message: plain(item.message) };
         // Send the message even if the storage fails, as in a private window. It then only fails to survive a
         // reload.
-        this.storage.set(item.key, row).then(done, done);
+        withTimeout(this.storage.set(item.key, row), storageWithin, "writing").then(done, done);
     }
     unstore(item) {
         this.storage?.delete(item.key).catch(() => { });
@@ -215,28 +251,48 @@ export class Outbox {
             return;
         while (lane.wired < Math.min(unackedMax, lane.items.length)) {
             const item = lane.items[lane.wired];
-            if (!item.stored || item.sealing)
+            if (!item.stored || item.sealing || item.upload)
                 return;
-            const { time: _time, state: _state, error: _error, after, cluster, ...fields } = item.message;
+            const { time: _time, state: _state, error: _error, progress: _progress, after, cluster, files, uploaded, ...fields } = item.message;
             // After a restore, the referenced seq may be a different message. Check here, because stored and retried
             // messages also pass through.
             if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster())) {
                 this.fail(item, new ChatError("conflict", "the server was restored from a backup: reload the conversation"));
                 continue;
             }
+            if (files && !uploaded)
+                return void this.uploadFiles(item);
+            if (uploaded)
+                fields.attachments = [...(fields.attachments ?? []), ...uploaded];
             if (isPrivate(fields.conv) && item.sealed?.id !== fields.id)
-                return void this.seal(item);
+                return void this.seal(item, { ...item.message, ...fields });
             const before = lane.items[lane.wired - 1]?.message.id ?? after;
             lane.wired++;
             item.wired = true;
             this.write({ type: "send", ...(item.sealed ?? fields), after: before }, (frame) => this.answered(lane, item, frame));
         }
     }
+    async uploadFiles(item) {
+        const { signal } = (item.upload = new AbortController());
+        const update = (change) => signal.aborted || this.changed((item.message = { ...item.message, ...change }));
+        try {
+            update({ uploaded: await this.upload(item.message, signal, (progress) => update({ progress })) });
+            item.stored = false; // a reload must not upload the files of a message that may have been sent
+            if (!signal.aborted)
+                this.store(item);
+        }
+        catch (error) {
+            if (!signal.aborted && (this.online || !error.retry))
+                this.fail(item, error);
+        }
+        item.upload = undefined;
+        this.fill(this.lane(item.message));
+    }
     /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */
-    async seal(item) {
+    async seal(item, message) {
         item.sealing = true;
         try {
-            item.sealed = await (await this.sealer()).seal(item.message, !!item.sealed);
+            item.sealed = await (await this.sealer()).seal(message, !!item.sealed);
         }
         catch (error) {
             if (error.retry !== false)
@@ -311,12 +367,21 @@ export class Outbox {
         if (lane.items[0])
             this.fill(this.lane(lane.items[0].message));
     }
+    /** Fails the messages that are past their deadline. While the client is offline, it repeats at the next deadline. */
     expire() {
+        let next = Infinity;
         for (const item of this.waiting()) {
-            if (item.until < performance.now() && !item.wired) {
+            const left = item.until - performance.now();
+            if (left >= 0)
+                next = Math.min(next, left);
+            else if (!item.wired)
                 this.fail(item, new ChatError("timeout", "sending timed out; the message may still have been sent"));
-            }
         }
+        clearTimeout(this.deadline);
+        if (this.online || next > 2 ** 30)
+            return;
+        this.deadline = setTimeout(() => this.expire(), next + 1);
+        this.deadline.unref?.(); // a stopped client must not keep Node.js running
     }
     fail(item, error) {
         this.remove(item);
@@ -335,6 +400,7 @@ export class Outbox {
         if (!lane || at < 0)
             return;
         lane.items.splice(at, 1);
+        item.upload?.abort();
         if (lane.items.length === 0 && lane.wired === 0) {
             clearTimeout(lane.timer);
             this.lanes.delete(name);

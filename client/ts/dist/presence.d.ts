@@ -29,12 +29,15 @@ export declare class Presence {
     private readonly said;
     private own;
     private online;
+    private hears;
     constructor(write: Write, events: {
         presence(users: string[]): void;
         typing(typing: Typing): void;
     });
     of(user: string): PresenceState;
     watch(users: string[], conv?: string): void;
+    /** Asks for typing indicators, which the server sends only to a connection that has made a request about presence. */
+    hearTyping(): void;
     typing(conv: string): void;
     /** Resets the throttle after the user sent a message, so that the next keystroke sends a typing indicator. */
     sent(conv: string): void;

@@ -11,6 +11,7 @@ export class Presence {
     said = new Map();
     own = "online";
     online = false;
+    hears = false; // the application listens for typing indicators
     constructor(write, events) {
         this.write = write;
         this.events = events;
@@ -28,6 +29,12 @@ export class Presence {
         const still = new Set([...this.watched.values()].flat());
         this.forget([...this.states.keys()].filter((user) => !still.has(user)));
         this.ask(conv, users);
+    }
+    /** Asks for typing indicators, which the server sends only to a connection that has made a request about presence. */
+    hearTyping() {
+        if (!this.hears && !this.watched.size)
+            this.ask("", []);
+        this.hears = true;
     }
     typing(conv) {
         const now = performance.now();
@@ -56,6 +63,8 @@ export class Presence {
             this.set(this.own);
         for (const [conv, users] of this.watched)
             this.ask(conv, users);
+        if (this.hears && !this.watched.size)
+            this.ask("", []);
     }
     disconnected() {
         this.online = false;

@@ -12,4 +12,6 @@ export declare function pauseAfter(error: ChatError, refusals: number): number;
 export declare function tell<A extends unknown[]>(listener: ((...args: A) => void) | undefined, ...args: A): void;
 /** Returns whether a request that failed with this error may nevertheless have taken effect. */
 export declare function mayBeDone(error: ChatError): boolean;
+/** Settles like `work`, or rejects with `timeout` after `ms`. */
+export declare function withTimeout<T>(work: Promise<T>, ms: number, what: string): Promise<T>;
 export type Timer = ReturnType<typeof setTimeout> | undefined;

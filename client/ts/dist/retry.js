@@ -32,3 +32,10 @@ export function tell(listener, ...args) {
 export function mayBeDone(error) {
     return ["unavailable", "timeout", "internal", "shutting_down", "canceled"].includes(error.code);
 }
+/** Settles like `work`, or rejects with `timeout` after `ms`. */
+export function withTimeout(work, ms, what) {
+    return new Promise((resolve, reject) => {
+        const timer = setTimeout(() => reject(new ChatError("timeout", `${what} timed out`)), ms);
+        work.then(resolve, reject).finally(() => clearTimeout(timer));
+    });
+}

@@ -68,7 +68,7 @@ export declare class Session {
     token(refused?: boolean): Promise<string>;
     /** Calls a route of the HTTP API as this user, and returns the parsed JSON response. */
     http<T>(method: string, path: string, body?: unknown): Promise<T>;
-    /** Signs out in all tabs. If the server cannot be reached, it rejects, but the session is still removed from this device. */
+    /** Signs out in all tabs, and clears the offline cache. If the server cannot be reached, it rejects, but still does both on this device. */
     signOut(): Promise<void>;
     /**
      * Exchanges the refresh token for a new grant. A refresh token is single-use, and reusing an old one revokes the

@@ -3,7 +3,7 @@ import { ChatError } from "./errors.js";
 import { http } from "./http.js";
 import { newID, serviceTime } from "./ids.js";
 import { Nodes } from "./nodes.js";
-import { MemoryStorage } from "./storage.js";
+import { clearCache, MemoryStorage } from "./storage.js";
 function call(node, method, path, request) {
     return node instanceof Nodes ? node.http(method, path, request) : http(baseURL(node), method, path, request);
 }
@@ -86,7 +86,7 @@ export class Session {
     async http(method, path, body) {
         return call(this.address, method, path, { token: await this.token(), body });
     }
-    /** Signs out in all tabs. If the server cannot be reached, it rejects, but the session is still removed from this device. */
+    /** Signs out in all tabs, and clears the offline cache. If the server cannot be reached, it rejects, but still does both on this device. */
     async signOut() {
         const { refresh_token } = await this.saved().catch(() => this.grant);
         await this.unstore();
@@ -139,6 +139,7 @@ export class Session {
     }
     async unstore() {
         await this.storage.delete(key).catch(() => { });
+        await clearCache(this.storage).catch(() => { });
     }
     async saved() {
         if (!this.stored)

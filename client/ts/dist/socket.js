@@ -98,7 +98,7 @@ export class Connection {
         if (frame.type === "bye" || (frame.type === "error" && !this.welcomed)) {
             this.close(errorOf(frame));
         }
-        else if (frame.type === "welcome") {
+        else if (frame.type === "welcome" && !this.welcomed) {
             this.welcomed = true;
             this.watch();
             this.events.welcome(frame);

@@ -3,6 +3,8 @@
  * histories. Values are plain JSON data.
  */
 export interface Storage {
+    /** Set if values may also contain a Blob or an ArrayBuffer. Otherwise, unsent files are stored in Base64. */
+    readonly binary?: boolean;
     /** Returns the value for a key, or undefined if there is none. */
     get(key: string): Promise<unknown>;
     /** Stores a value, replacing any earlier one. */
@@ -14,6 +16,12 @@ export interface Storage {
     /** Deletes all keys, for example after the user signs out. */
     clear(): Promise<void>;
 }
+/** The prefix of the keys of the offline cache. */
+export declare const cachePrefix = "cache/";
+/** The key that names the cache's user. Nothing is written to a cache without it. */
+export declare const cacheOwner = "cache/owner";
+/** Deletes the offline cache. */
+export declare function clearCache(storage: Storage): Promise<void>;
 /** A {@link Storage} that keeps its data in memory until the program exits. */
 export declare class MemoryStorage implements Storage {
     private readonly rows;
@@ -27,6 +35,7 @@ export declare class MemoryStorage implements Storage {
 export declare class BrowserStorage implements Storage {
     private readonly name;
     private readonly durability?;
+    readonly binary = true;
     private opened;
     private turn;
     constructor(name?: string, durability?: IDBTransactionDurability | undefined);

@@ -1,3 +1,13 @@
+/** The prefix of the keys of the offline cache. */
+export const cachePrefix = "cache/";
+/** The key that names the cache's user. Nothing is written to a cache without it. */
+export const cacheOwner = `${cachePrefix}owner`;
+/** Deletes the offline cache. */
+export async function clearCache(storage) {
+    await storage.delete(cacheOwner);
+    for (const [key] of await storage.list(cachePrefix))
+        await storage.delete(key);
+}
 /** A {@link Storage} that keeps its data in memory until the program exits. */
 export class MemoryStorage {
     rows = new Map();
@@ -23,6 +33,7 @@ export class MemoryStorage {
 export class BrowserStorage {
     name;
     durability;
+    binary = true;
     opened;
     turn; // the latest write transaction, reused while it is still active
     constructor(name = "chatnode", durability) {

@@ -28,6 +28,8 @@ export interface SubscribeOptions {
      * restore.
      */
     ended?(error: ChatError): void;
+    /** Lets this subscription coexist with others of the same conversation. They share one subscription on the server. */
+    shared?: boolean;
 }
 /**
  * Delivers a conversation's entries without gaps, duplicates or reordering, and resumes automatically after a reconnect.
@@ -36,7 +38,8 @@ export interface SubscribeOptions {
  */
 export declare class Subscription implements AsyncIterable<Entry> {
     readonly conv: string;
-    private readonly options;
+    /** The options that the subscription was created with. */
+    readonly options: SubscribeOptions;
     private readonly write;
     private readonly changed;
     private readonly left;
@@ -71,9 +74,13 @@ export declare class Subscription implements AsyncIterable<Entry> {
     private timer;
     private turn;
     private unopened;
-    constructor(conv: string, options: SubscribeOptions, write: Write, changed: (gap: boolean) => void, left: () => void, sealer: () => Promise<Sealer>);
+    constructor(conv: string, 
+    /** The options that the subscription was created with. */
+    options: SubscribeOptions, write: Write, changed: (gap: boolean) => void, left: () => void, sealer: () => Promise<Sealer>);
     /** Whether all entries that the server has reported have been delivered. */
     get current(): boolean;
+    /** Used by the client: whether the subscription expects entries from the server. */
+    get listening(): boolean;
     /** Ends the subscription. */
     close(): void;
     /**

@@ -44,7 +44,9 @@ export class Subscription {
     timer;
     turn = Promise.resolve(); // resolves when all received entries are decrypted
     unopened = 0;
-    constructor(conv, options, write, changed, left, sealer) {
+    constructor(conv, 
+    /** The options that the subscription was created with. */
+    options, write, changed, left, sealer) {
         this.conv = conv;
         this.options = options;
         this.write = write;
@@ -56,6 +58,10 @@ export class Subscription {
     /** Whether all entries that the server has reported have been delivered. */
     get current() {
         return this.state === "open" && this.next > this.head && !this.unopened;
+    }
+    /** Used by the client: whether the subscription expects entries from the server. */
+    get listening() {
+        return this.state.startsWith("open") && !this.error;
     }
     /** Ends the subscription. */
     close() {

@@ -1,13 +1,21 @@
-import { applyToNote, contentOf } from "./content.js";
 import { asChatError, Rewound } from "./errors.js";
-import { structureOf, threadOf, writtenAt } from "./message.js";
-import { ownReactions } from "./reactions.js";
-import { tell } from "./retry.js";
+import { conversationOf, threadOf } from "./message.js";
+import { isMember } from "./state/cached-pages.js";
+import { receiptsAfter, withOutgoing, withoutArrived, withReceipts } from "./state/delivery.js";
+import { isMessage } from "./state/entries.js";
+import { isMembership, pageEntries, readPage } from "./state/history.js";
+import { inboxOf } from "./state/inbox.js";
+import { MessageLog } from "./state/log.js";
+import { messageOf } from "./state/snapshot.js";
+import { onConnected, perClient, reuse, Store } from "./state/store.js";
 import { streamTimeout } from "./stream.js";
-const pageEntries = 50;
 const keptMin = 1000; // messages that a timeline keeps before new messages displace the oldest ones
-const loading = { status: "loading", messages: [], hasOlder: false, loadingOlder: false };
-const timelines = new WeakMap();
+const listedMax = 500; // members that `info` lists
+const savePause = 250; // ms
+const idle = {
+    status: "loading", messages: [], hasOlder: false, loadingOlder: false, hasNewer: false, pending: [], membership: [], receipts: [], typing: [],
+};
+const timelinesOf = /* @__PURE__ */ perClient(() => new Map());
 /**
  * Returns the timeline of a conversation. Every call with the same client and conversation returns the same object, so any number of UI components can share
  * it. The call itself has no side effects: the timeline loads when it gets its first subscriber.
@@ -21,207 +29,325 @@ const timelines = new WeakMap();
  * ```
  */
 export function timelineOf(client, conv) {
-    const all = timelines.get(client) ?? new Map();
-    const timeline = all.get(conv) ?? new Timeline(client, conv);
-    timelines.set(client, all.set(conv, timeline));
-    return timeline;
+    return repliesOf(client, conv, 0);
+}
+/** Like {@link timelineOf}, but returns the thread that the message `root` started: that message, followed by its replies. */
+export function repliesOf(client, conv, root) {
+    const all = timelinesOf(client);
+    const key = `${root} ${conv}`;
+    if (!all.has(key))
+        all.set(key, new Timeline(client, conv, root));
+    return all.get(key);
 }
 /**
- * A live list of a conversation's messages, with edits, deletions and reactions applied. It omits thread-only replies and entries that are not messages. While
- * it has subscribers, it uses the client's one subscription to the conversation. Get one from {@link timelineOf}.
+ * A live list of the messages of a conversation or thread, with edits, deletions and reactions applied. A conversation's timeline omits thread-only replies.
+ * Get one from {@link timelineOf} or {@link repliesOf}.
  */
 export class Timeline {
     client;
     conv;
-    listeners = new Set();
-    state = loading;
-    generation = 0; // identifies the current load
-    window;
-    subscription;
-    older; // the pending page may not reflect the entries that arrive meanwhile
-    kept = keptMin;
-    uncounted = new Set(); // thread-only replies that were already deleted when they arrived
-    active = false;
-    interruption;
-    constructor(client, conv) {
+    #store = new Store(idle, () => this.#run());
+    #root;
+    #views = new WeakMap();
+    #generation = 0; // identifies the current load
+    #log;
+    #status = "loading";
+    #error;
+    #subscription;
+    #stopWaiting; // set while the conversation does not exist for this user
+    #triedVersion = 0; // of the list row that last ended that wait
+    #older;
+    #pending = [];
+    #receipts = new Map();
+    #published; // the receipts that the snapshot has
+    #typing = [];
+    #info;
+    #infoReads = 0; // pending and wanted
+    #saved = -1; // the version of the log that the cache has
+    #saving;
+    #nextChange;
+    constructor(client, conv, root) {
         this.client = client;
         this.conv = conv;
+        this.#root = root ?? 0;
     }
     /** Returns the current state. The result is the same object until the timeline changes. */
-    getSnapshot = () => this.state;
+    getSnapshot = () => this.#store.snapshot;
     /** Calls `listener` after every change, and returns a function that removes it. The timeline stops when its last listener is removed. */
-    subscribe = (listener) => {
-        const own = () => listener(); // the same function may subscribe twice
-        this.listeners.add(own);
-        if (!this.active)
-            void this.load();
-        return () => {
-            this.listeners.delete(own);
-            // React unsubscribes and subscribes again in one step, which must not cause a reload.
-            queueMicrotask(() => {
-                if (this.listeners.size === 0)
-                    this.reset();
-            });
-        };
-    };
+    subscribe = (listener) => this.#store.subscribe(listener);
     /** Adds a page of earlier messages. Concurrent calls share one request. If the request fails, the promise rejects and the timeline stays live. */
     loadOlder = () => {
-        if (!this.older && this.window?.hasOlder) {
-            this.older = { done: this.extend(this.window), arrived: [] };
-            this.publish();
-        }
-        return this.older?.done ?? Promise.resolve();
-    };
-    /** Discards the messages and loads the latest ones again. Use it to recover from the status `failed`. */
-    reload = () => {
-        if (this.active)
-            void this.load();
-    };
-    reset() {
-        this.generation++;
-        this.subscription?.close();
-        clearTimeout(this.interruption);
-        this.uncounted.clear();
-        this.window = this.subscription = this.older = undefined;
-        this.active = false;
-        this.kept = keptMin;
-        this.state = loading;
-    }
-    async load() {
-        const changed = this.state !== loading;
-        this.reset();
-        this.active = true;
-        const { generation } = this;
-        if (changed)
-            this.notify();
-        try {
-            const window = await this.read();
-            if (generation !== this.generation)
-                return;
-            this.window = window;
-            this.subscription = this.client.subscribe(this.conv, {
-                from: window.head + 1,
-                entries: (entries) => this.take(window, entries),
-                ended: (error) => (error instanceof Rewound ? this.reload() : this.publish(error)),
+        const log = this.#log;
+        if (!this.#older && log && this.getSnapshot().hasOlder && this.#status !== "loading") {
+            makeRoom(log);
+            this.#older = log.loadOlder().finally(() => {
+                if (log !== this.#log)
+                    return;
+                this.#older = undefined;
+                this.#publish();
             });
-            this.publish();
+            this.#publish();
+        }
+        return this.#older ?? Promise.resolve();
+    };
+    /** Adds a page of later messages after {@link jumpTo}. */
+    loadNewer = async () => {
+        if (this.#log)
+            await makeRoom(this.#log).loadNewer();
+    };
+    /** Shows the messages around `seq`, or the latest ones if it is omitted. If the timeline is still loading, it waits for that. */
+    jumpTo = async (seq) => {
+        if (!seq)
+            return this.#log?.showNewest();
+        if (this.#store.running && this.#status === "loading") {
+            await new Promise((resolve) => {
+                const off = this.subscribe(() => this.#status === "loading" || resolve(off()));
+            });
+        }
+        if (this.#error)
+            throw this.#error;
+        if (this.#log)
+            await makeRoom(this.#log).show(seq);
+    };
+    /** Discards the messages and loads the latest ones again. A failed timeline also does that when the cause of the failure ends. */
+    reload = () => {
+        if (!this.#store.running)
+            return;
+        this.#log = undefined;
+        void this.#load();
+    };
+    #run() {
+        const { client, conv } = this;
+        const inbox = inboxOf(client);
+        const connected = () => {
+            for (const message of client.outbox(conv))
+                this.#takeOutgoing(message); // the user, and so a direct conversation's ID, may have been unknown
+            if (this.#status === "failed")
+                void this.#load();
+        };
+        const stops = [
+            onConnected(client, connected),
+            client.on("outbox", (message) => this.#takeOutgoing(message)),
+            client.on("discarded", ({ id }) => this.#setPending(this.#pending.filter((message) => message.id !== id))),
+            client.on("restored", () => {
+                this.#setPending(this.#pending.filter(({ ack }) => !ack));
+                if (!this.#subscription)
+                    this.reload(); // a subscription compares the histories first
+            }),
+            client.on("typing", (typing) => {
+                if (typing.conv !== conv)
+                    return;
+                this.#typing = typing.users;
+                this.#publish();
+            }),
+            () => this.#stop(),
+        ];
+        if (inbox.pages && !this.#root)
+            stops.push(inbox.subscribe(() => this.#saveSoon()));
+        this.#pending = client.outbox(conv).filter((message) => this.#shows(message));
+        void this.#load();
+        return stops;
+    }
+    #stop() {
+        this.#save();
+        this.#end();
+        clearTimeout(this.#nextChange);
+        this.#log = this.#info = undefined;
+        this.#pending = [];
+        this.#typing = [];
+        this.#receipts = new Map();
+    }
+    /** Stops following the conversation. */
+    #end() {
+        this.#generation++;
+        this.#subscription?.close();
+        this.#stopWaiting?.();
+        this.#subscription = this.#stopWaiting = this.#older = undefined;
+        const { pages } = inboxOf(this.client);
+        if (!this.#root && pages?.live.delete(this.conv))
+            pages.check(this.conv);
+    }
+    /** Reads the latest messages and subscribes. Until they arrive, the timeline keeps its messages, or shows the cached ones. */
+    async #load() {
+        const { client, conv } = this;
+        this.#end();
+        const generation = this.#generation;
+        this.#status = "loading";
+        this.#error = undefined;
+        if (this.#log || this.#pending.length || this.getSnapshot() !== idle)
+            this.#publish();
+        const cached = this.#log || this.#root ? undefined : await inboxOf(client).pages?.get(conv);
+        if (generation !== this.#generation)
+            return;
+        if (cached)
+            this.#begin(cached);
+        try {
+            const page = await this.#read({ limit: Math.min(200, pageEntries + (this.#log?.entries.length ?? 0)) });
+            if (generation !== this.#generation)
+                return;
+            this.#subscription = client.subscribe(conv, {
+                from: page.head + 1,
+                shared: true,
+                entries: (entries) => this.#take(entries),
+                marks: (marks) => {
+                    this.#receipts = withReceipts(this.#receipts, marks);
+                    this.#publish();
+                },
+                ended: (error) => (error instanceof Rewound ? this.reload() : this.#fail(error)),
+            });
+            this.#status = "live";
+            if (!this.#root)
+                inboxOf(client).pages?.live.add(conv);
+            this.#begin(page);
+            void this.#readInfo();
         }
         catch (cause) {
-            if (generation !== this.generation)
+            if (generation !== this.#generation)
                 return;
             const error = asChatError(cause, "internal", "cannot load the timeline");
             if (error.code === "timeout")
-                this.reload(); // the client is offline, and the next request waits for it to reconnect
-            else
-                this.publish(error);
+                return this.#load(); // the client is offline, and the next request waits for it to reconnect
+            if (error.code === "not_found" || error.code === "forbidden")
+                this.#log = undefined;
+            this.#fail(error);
         }
     }
-    async extend(window) {
-        try {
-            const { items, low, hasOlder } = await this.read(window.low);
-            if (window !== this.window)
-                return;
-            Object.assign(window, { items: [...items, ...window.items], low, hasOlder });
-            this.kept = Math.max(this.kept, window.items.length + pageEntries);
-            for (const entry of this.older.arrived)
-                this.annotate(window, entry);
-        }
-        finally {
-            if (window === this.window) {
-                this.older = undefined;
-                this.publish();
-            }
-        }
+    #read(query) {
+        return readPage(this.client, this.conv, { ...query, ...(this.#root && { view: "thread", target: this.#root }) });
     }
-    /** Reads pages backward until it finds a message or the beginning of the history. */
-    async read(before) {
-        for (let head = 0;;) {
-            const page = await this.client.history(this.conv, { view: "timeline", limit: pageEntries, before });
-            const low = page.from ?? page.entries[0]?.seq ?? 0;
-            const hasOlder = page.more && low > 1 && low !== before;
-            const items = await Promise.all(page.entries.filter(isMessage).map((entry) => this.itemOf(entry, page)));
-            head ||= page.head;
-            if (items.length || !hasOlder)
-                return { items, low, head, hasOlder };
-            before = low;
-        }
+    #begin(page) {
+        const root = this.#root;
+        const inThread = (entry) => entry.seq === root || threadOf(entry) === root || (entry.type === "erased" && entry.seq <= page.head);
+        const shows = (entry) => (root ? isMessage(entry) && inThread(entry) : isMembership(entry) || (isMessage(entry) && !entry.only));
+        const log = (this.#log = new MessageLog((query) => this.#read({ ...query, limit: pageEntries }), this.client.user, shows));
+        this.#saved = -1;
+        makeRoom(log).listen(() => log === this.#log && this.#publish());
+        log.begin(page);
     }
-    async itemOf(entry, page) {
-        let note = page.notes?.find(({ seq }) => seq === entry.seq) ?? { seq: entry.seq };
-        if (note.edit && !note.text) {
-            // The edit did not fit into the page.
-            const [edit] = (await this.client.history(this.conv, { after: note.edit - 1, limit: 1 })).entries;
-            if (edit?.seq === note.edit)
-                note = applyToNote(note, edit, "");
+    /** Stops after an error. If the conversation does not exist for this user, the conversation list reveals when it does. */
+    #fail(error) {
+        const { client, conv } = this;
+        this.#end();
+        const unwritten = error.code === "not_found" && !this.#log && !this.#root && conv.startsWith("d~") && conv.split("~").slice(-2).includes(client.user);
+        this.#status = unwritten ? "live" : "failed"; // the first message creates a direct conversation
+        this.#error = unwritten ? undefined : error;
+        if (error.code === "not_found" || error.code === "forbidden") {
+            const inbox = inboxOf(client);
+            const check = () => {
+                const row = inbox.row(conv);
+                if (!isMember(row) || row.version === this.#triedVersion)
+                    return;
+                this.#triedVersion = row.version;
+                void this.#load();
+            };
+            this.#stopWaiting = inbox.subscribe(check);
+            queueMicrotask(() => this.#stopWaiting && check());
         }
-        return { entry, note, asOf: page.head, thread: threadOf(entry) };
+        this.#publish();
     }
-    take(window, entries) {
-        this.older?.arrived.push(...entries);
-        for (const entry of entries) {
-            this.annotate(window, entry);
-            if (!isMessage(entry))
-                continue;
-            if (!entry.only)
-                window.items.push({ entry, note: { seq: entry.seq }, asOf: entry.seq, thread: threadOf(entry) });
-            else if (entry.type === "erased")
-                this.uncounted.add(entry.seq);
-        }
-        if (window.items.length > this.kept && !this.older) {
-            const items = window.items.slice(-this.kept);
-            Object.assign(window, { items, low: items[0].entry.seq, hasOlder: true });
-        }
-        this.publish();
+    #take(entries) {
+        const { user } = this.client;
+        const members = this.#info?.member_count ?? Infinity;
+        this.#receipts = receiptsAfter(this.#receipts, entries, user, members);
+        // In a large channel, every client would otherwise read the settings whenever anyone joins.
+        const concerns = (entry) => isMembership(entry) && (members <= listedMax || !!entry.changes?.some((change) => change.user === user));
+        if (entries.some((entry) => (entry.type === "edit" && entry.target === 1) || concerns(entry)))
+            void this.#readInfo();
+        this.#log.append(entries);
     }
-    /** Applies an entry to the messages that it changes, unless they already reflect it. */
-    annotate({ items }, entry) {
-        if (!entry.target)
+    /** Reads the settings, and reads them once more if they changed during the request. */
+    async #readInfo() {
+        if (this.#infoReads++)
             return;
-        const find = (seq) => items.find((item) => item.entry.seq === seq);
-        const change = (item, next) => {
-            if (item && item.asOf < entry.seq)
-                Object.assign(item, { note: next(item.note), asOf: entry.seq, view: undefined });
-        };
-        if (entry.type === "redact" && !this.uncounted.delete(entry.target)) {
-            // The deletion of a thread-only reply names its thread, because the timeline does not have that reply.
-            const root = find(entry.target)?.thread ?? structureOf({ ...entry, type: "message" }).thread;
-            change(find(root), (note) => ({ ...note, replies: Math.max(0, (note.replies ?? 0) - 1) }));
+        for (let wanted = 0; wanted < this.#infoReads && this.#store.running;) {
+            wanted = this.#infoReads;
+            const info = await this.client.info(this.conv).catch((error) => void (error.code === "timeout" && this.#infoReads++));
+            if (!info || !this.#store.running)
+                continue;
+            this.#info = info;
+            this.#saved = -1;
+            this.#publish();
         }
-        change(find(threadOf(entry) || entry.target), (note) => applyToNote(note, entry, this.client.welcome?.user ?? ""));
+        this.#infoReads = 0;
     }
-    publish(error = this.state.error) {
+    #shows(message) {
+        const { target = 0, only, state } = message;
+        if (conversationOf(message, this.client.user) !== this.conv)
+            return false;
+        // A failed reply also appears outside its thread, which the user may never open again.
+        return this.#root ? target === this.#root || !!this.#log?.find(target) : !only || state === "failed";
+    }
+    #takeOutgoing(message) {
+        if (!this.#shows(message))
+            return;
+        this.#setPending(withOutgoing(this.#pending, message));
+        if (message.ack && this.#stopWaiting)
+            void this.#load();
+    }
+    #setPending(pending) {
+        if (reuse(this.#pending, pending) === this.#pending)
+            return;
+        this.#pending = pending;
+        this.#publish();
+    }
+    #publish() {
+        const log = this.#log;
         const now = this.client.now();
-        let next = Infinity; // when the next streamed message becomes interrupted
-        const messages = (this.window?.items ?? []).map((item) => {
-            const view = (item.view ??= viewOf(item));
-            if (!view.more || view.interrupted)
-                return view;
-            if (now >= view.updated + streamTimeout)
-                return (item.view = { ...view, interrupted: true });
-            next = Math.min(next, view.updated + streamTimeout);
+        const retention = this.#info?.retention_ms;
+        if (retention && log?.entries[0] && log.entries[0].time <= now - retention)
+            return log.expire(now - retention); // which publishes again
+        let next = retention && log?.entries[0] ? log.entries[0].time + retention : Infinity; // when a message expires or becomes interrupted
+        const messages = (log?.entries ?? []).filter(isMessage).map((entry) => {
+            let view = this.#views.get(entry) ?? messageOf(entry);
+            if (view.more && !view.interrupted) {
+                if (now >= view.updated + streamTimeout)
+                    view = { ...view, interrupted: true };
+                else
+                    next = Math.min(next, view.updated + streamTimeout);
+            }
+            this.#views.set(entry, view);
             return view;
         });
-        clearTimeout(this.interruption);
-        if (next !== Infinity)
-            this.interruption = setTimeout(() => this.publish(), next - now);
-        const old = this.state.messages;
-        const same = messages.length === old.length && messages.every((message, i) => message === old[i]);
-        this.state = { status: error ? "failed" : "live", messages: same ? old : messages, hasOlder: !!this.window?.hasOlder, loadingOlder: !!this.older, error };
-        this.notify();
+        clearTimeout(this.#nextChange);
+        if (next < Infinity && this.#store.running)
+            this.#nextChange = setTimeout(() => this.#publish(), Math.min(next - now, 2 ** 30));
+        if (log)
+            this.#pending = withoutArrived(this.#pending, log);
+        const old = this.getSnapshot();
+        const receipts = this.#published === this.#receipts ? old.receipts : [...this.#receipts].map(([user, positions]) => ({ user, ...positions }));
+        this.#published = this.#receipts;
+        this.#store.publish({
+            status: this.#status,
+            error: this.#error,
+            messages: reuse(old.messages, messages),
+            hasOlder: log?.shown?.first === false,
+            loadingOlder: !!this.#older,
+            hasNewer: !!log && !log.atNewest,
+            pending: reuse(old.pending, this.#pending),
+            membership: reuse(old.membership, (log?.entries ?? []).filter(isMembership)),
+            receipts,
+            typing: reuse(old.typing, this.#typing),
+            info: this.#info,
+        });
+        this.#saveSoon();
     }
-    notify() {
-        for (const listener of [...this.listeners])
-            tell(listener);
+    #saveSoon() {
+        if (inboxOf(this.client).pages && this.#store.running && this.#saved !== this.#log?.version)
+            this.#saving ??= setTimeout(() => this.#save(), savePause);
+    }
+    #save() {
+        clearTimeout(this.#saving);
+        this.#saving = undefined;
+        const log = this.#log;
+        if (this.#root || !this.#subscription || !this.#info || !log || this.#saved === log.version)
+            return;
+        if (inboxOf(this.client).pages?.save(this.conv, log.page(pageEntries), this.#info.retention_ms ?? 0))
+            this.#saved = log.version;
     }
 }
-function isMessage({ type, was }) {
-    return type === "message" || (type === "erased" && was === "message");
-}
-function viewOf({ entry, note }) {
-    const content = contentOf(entry, note);
-    const { seq, id, sender, target } = entry;
-    const { reactions = [], own, replies = 0 } = note;
-    const mine = { own: own || undefined, ownReactions: ownReactions(note) };
-    const sent = content.deleted ? { attachments: [] } : { attachments: structureOf(entry).attachments ?? [], entry };
-    return { seq, id, sender, time: writtenAt(entry), target, ...content, ...sent, reactions, ...mine, replies, interrupted: false };
+/** Raises the limits of a log, so that it keeps what it has and can take another page. */
+function makeRoom(log) {
+    log.followedMax = Math.max(log.followedMax, keptMin, log.entries.length + 2 * pageEntries);
+    log.entriesMax = 4 * log.followedMax;
+    return log;
 }

@@ -1,17 +1,18 @@
 import { Calls } from "./calls.js";
-import { ChatError } from "./errors.js";
+import { asChatError, ChatError } from "./errors.js";
 import { Feed, type FeedOptions } from "./feed.js";
 import { History } from "./history.js";
+import type { HttpRequest } from "./http.js";
 import { isOtherCluster, newID, randomHex, serviceTime } from "./ids.js";
-import { Link, type State } from "./link.js";
+import { Link, tokenWithin, type State } from "./link.js";
 import { Marks } from "./marks.js";
 import { conversationOf, isPrivate, type Message, type Outgoing, type Revision } from "./message.js";
-import type { Nodes } from "./nodes.js";
+import { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
-import { Outbox } from "./outbox.js";
+import { Outbox, type Upload } from "./outbox.js";
 import { Presence, type PresenceState } from "./presence.js";
 import type { Ack, Change, Entry, FeedPage, Found, Frame, Info, Invitation, Mark, Page, Proof, Receipt, Role, Settings, Welcome } from "./protocol.js";
-import { tell, type Timer } from "./retry.js";
+import { tell, withTimeout, type Timer } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import type { SocketClass, Write } from "./socket.js";
 import { MemoryStorage, type Storage } from "./storage.js";
@@ -23,9 +24,17 @@ const subscriptionsMax = 1000; // the server's limit per connection
 const ackedMax = 256; // acknowledged messages kept in case a restore loses them
 const tabEndsWithin = 1000;
 
+/** What `createClient` adds to a client. A client with these waits for `start`. */
+export interface Extensions {
+  /** Uploads the files of a message. */
+  upload: Upload;
+  /** The outbox's storage, which can also keep those files. */
+  storage: Storage;
+}
+
 /**
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
- * with `connect`.
+ * with `connect` or `createClient`.
  *
  * Methods that return a promise reject it with a {@link ChatError}. Some methods require a server feature; `welcome.features` lists the features that the
  * cluster offers.
@@ -43,10 +52,13 @@ export class Client<S extends Sealer = Sealer> {
   /** Returns the end-to-end encryption module from the `sealed` option, and loads it on first use. */
   readonly sealed: () => Promise<S>;
 
-  private user: string; // "" until the options or the server provide it
+  /** The nodes that HTTP requests go to. */
+  readonly nodes: Nodes;
+
+  private userID: string;
   private readonly storage: Storage;
   private readonly listeners = new Map<keyof Events, Set<(event: never) => void>>();
-  private readonly subscriptions = new Map<string, Subscription>();
+  private readonly subscriptions = new Set<Subscription>();
   private readonly feeds = new Set<Feed>();
   private readonly histories = new Map<string, History>();
   private readonly calls: Calls;
@@ -58,14 +70,14 @@ export class Client<S extends Sealer = Sealer> {
   private readonly acked: Outgoing[] = [];
   private adopting: Timer;
 
-  constructor(urls: string[] | Nodes, options: Options<S>) {
+  constructor(urls: string[] | Nodes, options: Options<S>, extensions?: Extensions) {
     const { session, device, storage, sealed, requestWithin = 60_000, sendWithin = 24 * 3600_000 } = options;
-    this.user = options.user ?? session?.user ?? "";
+    this.userID = options.user ?? session?.user ?? "";
+    this.nodes = urls instanceof Nodes ? urls : new Nodes(urls.map((url) => url.replace(/\/v1\/ws$/, "")), { discover: false });
     this.storage = storage ?? new MemoryStorage();
     const token = options.token ?? ((refused: boolean) => session!.token(refused));
     if (!options.token && !session) throw new ChatError("invalid", "the token or session option is required");
-    const WebSocket = options.WebSocket ?? (globalThis.WebSocket as SocketClass | undefined);
-    if (!WebSocket) throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
+    const WebSocket = options.WebSocket ?? (globalThis.WebSocket as SocketClass);
     let sealer: Promise<S> | undefined;
     this.sealed = async () => {
       if (!sealed) throw new ChatError("invalid", "encrypted conversations require the sealed option");
@@ -91,13 +103,14 @@ export class Client<S extends Sealer = Sealer> {
       queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
     };
     this.calls = new Calls(write, requestWithin);
-    this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster);
+    const [sent, discarded] = [(message: Outgoing) => this.sent(message), (message: Outgoing) => this.emit("discarded", message)];
+    this.outgoing = new Outbox(write, sent, extensions?.storage ?? storage, sendWithin, this.sealed, () => this.cluster, discarded, extensions?.upload);
     this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
     const told = (users: string[]) => this.emit("presence", users);
     this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
     const hello = { device: device === null ? undefined : (device ?? `js-${randomHex(8)}`), sealed: sealed && true };
     const source = typeof token === "function" ? token : () => token;
-    this.link = new Link({ urls, hello, token: source, WebSocket, user: () => this.user, sending: () => this.outgoing.sending }, {
+    this.link = new Link({ urls, hello, token: source, WebSocket, user: () => this.userID, sending: () => this.outgoing.sending }, {
       connected: (welcome) => this.connected(welcome),
       disconnected: () => this.disconnected(),
       stopped: (error) => {
@@ -109,8 +122,26 @@ export class Client<S extends Sealer = Sealer> {
       frame: (frame) => this.take(frame),
       state: (state) => this.emit("state", state),
     });
+    if (!extensions) this.start();
+  }
+
+  /** Starts connecting. A client from `connect` has already started. It has no effect on a running or closed client. */
+  start(): void {
+    if (!this.link.options.WebSocket) throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
+    if (this.state.phase === "closed") return;
+    this.outgoing.claim(true);
+    this.link.start();
     if (this.user) void this.outgoing.load(this.user);
-    if (storage) globalThis.addEventListener?.("focus", this.focused);
+    globalThis.addEventListener?.("focus", this.focused);
+  }
+
+  /** Disconnects until {@link start}, for example while an application is in the background. Messages, requests and subscriptions wait. */
+  stop(): void {
+    globalThis.removeEventListener?.("focus", this.focused);
+    clearTimeout(this.adopting);
+    this.marks.flush();
+    this.link.stop();
+    this.outgoing.claim(false);
   }
 
   /** When this tab gets the focus, it takes over any unsent messages from tabs that have been closed. */
@@ -124,6 +155,16 @@ export class Client<S extends Sealer = Sealer> {
     return this.link.welcome;
   }
 
+  /** The user's ID. It is empty until the options or the server provide it. */
+  get user(): string {
+    return this.welcome?.user ?? this.userID;
+  }
+
+  /** This device's ID. It is empty until the client has connected. */
+  get device(): string {
+    return this.welcome?.device ?? "";
+  }
+
   /** The current state of the connection. The `state` event reports changes. */
   get state(): State {
     return this.link.state;
@@ -133,6 +174,7 @@ export class Client<S extends Sealer = Sealer> {
   on<E extends keyof Events>(event: E, listener: (event: Events[E]) => void): () => void {
     const set = this.listeners.get(event) ?? new Set();
     this.listeners.set(event, set.add(listener));
+    if (event === "typing") this.presence.hearTyping();
     return () => void set.delete(listener);
   }
 
@@ -149,6 +191,7 @@ export class Client<S extends Sealer = Sealer> {
    */
   send(message: Message): Promise<Ack> {
     try {
+      if (this.state.phase === "stopped" && !this.outgoing.durable) throw this.state.error;
       this.presence.sent(conversationOf(message, this.user));
       const sent = this.outgoing.send(message);
       this.link.leave(); // a waiting message ends the failover delay
@@ -175,7 +218,8 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   /**
-   * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation.
+   * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation,
+   * apart from those with the option `shared` and those of timelines.
    *
    * @example
    * ```ts
@@ -185,18 +229,31 @@ export class Client<S extends Sealer = Sealer> {
    * ```
    */
   subscribe(conv: string, options: SubscribeOptions = {}): Subscription {
-    if (this.subscriptions.has(conv)) throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
+    const taken = !options.shared && this.subscribedTo(conv).some((other) => !other.options.shared);
+    if (taken) throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
     if (this.subscriptions.size >= subscriptionsMax) throw new ChatError("busy", `too many subscriptions (limit: ${subscriptionsMax})`);
     const changed = (gap: boolean) => {
       if (gap) this.gaps++;
       this.look();
     };
+    const others = () => this.subscribedTo(conv).filter((other) => other !== subscription && other.listening);
     const left = () => {
-      this.subscriptions.delete(conv);
+      this.subscriptions.delete(subscription);
+      others()[0]?.open();
       this.look();
     };
-    const subscription = new Subscription(conv, options, (o, answer) => this.link.write(o, answer), changed, left, this.sealed);
-    this.subscriptions.set(conv, subscription);
+    // The server has one subscription per conversation. It must cover all that share it, each of which ignores the entries that it has seen.
+    const write: Write = (object, answer) => {
+      for (const other of object.type === "history" ? [] : others()) {
+        if (object.type === "unsubscribe") return void (subscription.error || other.open());
+        if (other.next && !(Number(object["from"]) < other.next)) object["from"] = other.next;
+        object["marks"] ||= other.options.marks && true;
+        object["live"] &&= other.options.live;
+      }
+      this.link.write(object, answer);
+    };
+    const subscription: Subscription = new Subscription(conv, options, write, changed, left, this.sealed);
+    this.subscriptions.add(subscription);
     if (this.state.phase === "online") subscription.open();
     this.look();
     return subscription;
@@ -405,6 +462,21 @@ export class Client<S extends Sealer = Sealer> {
     return (await this.calls.ask(request)) as T;
   }
 
+  /**
+   * Calls a route of the HTTP API as this user, and returns the parsed JSON response. With this method, a client can take the place of a
+   * `Session` in functions such as `profiles` and `setStatus`.
+   */
+  http<T>(method: string, path: string, body?: unknown, request: HttpRequest = {}): Promise<T> {
+    const call = async (refused: boolean) => this.nodes.http<T>(method, path, { body, ...request, token: await this.token(refused) });
+    return call(false).catch((error: ChatError) => (error.code === "unauthenticated" ? call(true) : Promise.reject(error)));
+  }
+
+  /** Returns the client's access token. Set `refused` to get another one after a rejection. */
+  token(refused = false): Promise<string> {
+    const token = this.link.tokens.get(refused).catch((cause) => Promise.reject(asChatError(cause, "unavailable", "cannot get an access token")));
+    return withTimeout(token, 2 * tokenWithin, "the token function");
+  }
+
   /** Returns the current time according to the server's clock, in Unix milliseconds. */
   now(): number {
     return serviceTime();
@@ -426,20 +498,19 @@ export class Client<S extends Sealer = Sealer> {
 
   /** Reconnects immediately, even after a permanent error. If the client is connected, it pings the server instead. */
   reconnect(): void {
+    if (this.state.phase === "stopped") this.link.tokens.due = 0;
     this.link.reconnect();
   }
 
   /** Closes the connection, and all subscriptions and feeds. Unsent messages remain in the storage. */
   close(): void {
-    const error = new ChatError("canceled", "the client is closed");
-    globalThis.removeEventListener?.("focus", this.focused);
-    clearTimeout(this.adopting);
     this.marks.flush();
     this.link.close();
-    this.calls.stop(error);
+    this.stop();
+    this.calls.stop(this.state.error!);
     this.presence.disconnected();
     this.outgoing.close();
-    for (const subscription of [...this.subscriptions.values()]) subscription.close();
+    for (const subscription of [...this.subscriptions]) subscription.close();
     for (const feed of [...this.feeds]) feed.close();
     for (const history of [...this.histories.values()]) history.close();
   }
@@ -449,6 +520,10 @@ export class Client<S extends Sealer = Sealer> {
     const found = await this.request<Found>({ type: "search", ...query });
     found.hits &&= found.hits.filter(({ conv }) => !isPrivate(conv) || conv === query["conv"]);
     return found;
+  }
+
+  private subscribedTo(conv: string): Subscription[] {
+    return [...this.subscriptions].filter((subscription) => subscription.conv === conv);
   }
 
   private emit<E extends keyof Events>(event: E, value: Events[E]): void {
@@ -463,7 +538,7 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   private connected(welcome: Welcome): void {
-    this.user = welcome.user;
+    this.userID = welcome.user;
     const was = this.cluster;
     const now = (this.cluster = welcome.cluster ?? was ?? "");
     if (isOtherCluster(was, now)) this.restored(now);
@@ -471,7 +546,7 @@ export class Client<S extends Sealer = Sealer> {
     this.calls.connected();
     this.outgoing.connected();
     void this.outgoing.load(welcome.user);
-    for (const subscription of this.subscriptions.values()) subscription.open();
+    for (const subscription of this.subscriptions) subscription.open();
     for (const feed of this.feeds) void feed.read();
     for (const history of this.histories.values()) if (history.state !== "verified") void history.start();
     this.look();
@@ -484,7 +559,7 @@ export class Client<S extends Sealer = Sealer> {
     this.outgoing.restored();
     for (const feed of this.feeds) feed.restored();
     for (const history of this.histories.values()) void history.start();
-    const doubted = [...this.subscriptions.values()].filter((one) => one.seen && ++one.doubts);
+    const doubted = [...this.subscriptions].filter((one) => one.seen && ++one.doubts);
     const sent = this.acked.splice(0);
     import("./rewind.js").then(
       ({ compare }) => compare(this, doubted, sent, (rewind) => this.emit("rewound", rewind)),
@@ -497,25 +572,25 @@ export class Client<S extends Sealer = Sealer> {
     this.calls.disconnected();
     this.presence.disconnected();
     this.outgoing.disconnected();
-    for (const subscription of this.subscriptions.values()) subscription.disconnected();
+    for (const subscription of this.subscriptions) subscription.disconnected();
     for (const feed of this.feeds) feed.disconnected();
     this.look();
   }
 
   private take(frame: Frame): void {
     const conv = String(frame.conv);
-    const subscription = this.subscriptions.get(conv);
+    const subscriptions = this.subscribedTo(conv);
     if (frame.type === "entries") {
       const entries = frame["entries"] as Entry[];
       for (const { sender } of entries) this.presence.wrote(conv, sender);
-      subscription?.take(entries, Number(frame["head"]) || 0);
+      for (const one of subscriptions) one.take(entries, Number(frame["head"]) || 0);
       this.histories.get(conv)?.take(entries);
     } else if (frame.type === "skip") {
-      subscription?.skip(Number(frame["from"]), Number(frame["to"]));
+      for (const one of subscriptions) one.skip(Number(frame["from"]), Number(frame["to"]));
     } else if (frame.type === "marks") {
-      subscription?.takeMarks(frame["marks"] as Receipt[]);
+      for (const one of subscriptions) one.takeMarks(frame["marks"] as Receipt[]);
     } else if (frame.type === "unsubscribed") {
-      subscription?.unsubscribed(frame);
+      for (const one of subscriptions) one.unsubscribed(frame);
     } else if (frame.type === "feed") {
       for (const feed of this.feeds) feed.push(frame);
     } else if (frame.type === "presence" || frame.type === "typing") {
@@ -526,7 +601,7 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   private look(): void {
-    const parts = [...this.subscriptions.values(), ...this.feeds];
+    const parts = [...this.subscriptions, ...this.feeds];
     const current = this.state.phase === "online" && parts.every((part) => part.current);
     if (current === this.current) return;
     this.current = current;

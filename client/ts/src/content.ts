@@ -40,11 +40,14 @@ export function contentOf(message: Entry, note?: Note): Content {
   };
 }
 
+/** Returns the last three different users among the senders of a thread's replies. */
+export const latestRepliers = (senders: string[]): string[] => senders.filter((user, i) => !senders.includes(user, i + 1)).slice(-3);
+
 /** Returns a message's note after a later entry: an edit of the message, its deletion, a reaction to it, or a reply in its thread. */
 export function applyToNote(note: Note, entry: Entry, self: string): Note {
   switch (entry.type) {
     case "message":
-      return { ...note, replies: (note.replies ?? 0) + 1 };
+      return { ...note, replies: (note.replies ?? 0) + 1, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
     case "edit": {
       const { preview = note.preview, as_sent, data, more, streamed } = structureOf(entry);
       if (as_sent) return { ...note, preview };
@@ -52,7 +55,7 @@ export function applyToNote(note: Note, entry: Entry, self: string): Note {
       return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed };
     }
     case "redact":
-      return { seq: note.seq, erased: true, replies: note.replies };
+      return { seq: note.seq, erased: true, replies: note.replies, repliers: note.repliers };
     case "react":
       return applyReaction(note, entry, self);
     default:

@@ -17,6 +17,8 @@ export interface FeedOptions {
   last?: boolean;
   /** Called with the complete rows that changed, and with any prefetched pages. */
   changed?(rows: FeedRow[], pages: Page[]): void;
+  /** Called whenever the list has been read completely. */
+  synchronized?(): void;
   /** Called if the list cannot be read because of a permanent error. */
   failed?(error: ChatError): void;
 }
@@ -106,6 +108,7 @@ export class Feed {
     if (!before || !since) this.token = token;
     this.current = !partial;
     if (partial) this.readAgain();
+    else tell(this.options.synchronized);
     this.told();
   }
 

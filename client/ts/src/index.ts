@@ -1,5 +1,5 @@
 /**
- * The TypeScript SDK for chatnode, for browsers and Node.js. Start with {@link connect}. README.md is a tutorial.
+ * The TypeScript SDK for chatnode, for browsers and Node.js. Start with {@link connect} or `createClient`. README.md is a tutorial.
  *
  * @packageDocumentation
  */
@@ -13,6 +13,7 @@ export { blobOf, type FileSource } from "./blob.js";
 export { findChannels, joinChannel, type ChannelPage, type ListedChannel } from "./channels.js";
 export { Client } from "./client.js";
 export { contentOf, type Content } from "./content.js";
+export { createClient, filesOf, signOut, type ClientOptions } from "./create.js";
 export { ChatError, Rewound, type Code, type ErrorArgs } from "./errors.js";
 export { readDrafts, saveDraft, type DraftChange } from "./drafts.js";
 export { confirmEmail, emailAddresses, inviteByEmail, previewEmailLink, removeEmail, requestPasswordReset, verifyEmail } from "./email.js";
@@ -52,7 +53,10 @@ export type { Socket, SocketClass } from "./socket.js";
 export { BrowserStorage, MemoryStorage, type Storage } from "./storage.js";
 export { resumeStream, stream, streamTimeout, type Chunks, type StreamOptions } from "./stream.js";
 export { Subscription, type SubscribeOptions } from "./subscription.js";
-export { timelineOf, type Timeline, type TimelineMessage, type TimelineState } from "./timeline.js";
+export { inboxOf, type Inbox, type InboxState } from "./state/inbox.js";
+export { peopleOf, type People, type PersonState } from "./state/people.js";
+export { repliesOf, timelineOf, type Timeline } from "./timeline.js";
+export type { TimelineMessage, TimelineState } from "./state/snapshot.js";
 export type { Progress, TransferOptions, Uploaded, UploadOptions } from "./upload.js";
 
 /**

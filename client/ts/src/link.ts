@@ -1,10 +1,11 @@
 import { socketURL } from "./address.js";
 import { asChatError, ChatError, type Code } from "./errors.js";
-import { setServiceTime } from "./ids.js";
+import { serviceTime, setServiceTime } from "./ids.js";
 import { Nodes } from "./nodes.js";
 import type { Frame, Welcome } from "./protocol.js";
 import { reconnectPause, type Timer } from "./retry.js";
 import { Connection, type SocketClass } from "./socket.js";
+import { Tokens } from "./tokens.js";
 
 /** The state of a client's connection. */
 export interface State {
@@ -43,6 +44,7 @@ export interface LinkEvents {
 
 const finalCodes: Code[] = ["replaced", "unsupported_version", "wrong_cluster", "forbidden", "invalid"];
 const answerWithin = 60_000;
+export const tokenWithin = 15_000;
 const steadyAfter = 20_000; // a connection that fails sooner counts as a failed attempt
 const stayMax = 300_000; // caps the failover delay; nodes assign at most 30 seconds
 
@@ -63,12 +65,18 @@ export class Link {
   /** The handshake response of the current or most recent connection. */
   welcome: Welcome | undefined;
 
+  /** The access tokens of connections and HTTP requests. */
+  readonly tokens: Tokens;
+
+  private running = false;
+  private attempt = 0; // identifies the latest request for a token
+  private renewal: Timer;
   private connection: Connection | undefined;
   private turn = Math.floor(Math.random() * 2 ** 30); // index into a fixed list of URLs
   private node = ""; // the last node tried, if the addresses are a Nodes object
   private tries = 0;
   private refusals = 0; // consecutive token rejections
-  private timer: Timer;
+  private timer: Timer; // ends the backoff, or the wait for a token
   private stayFor = 0; // the failover delay that the node last assigned, in ms
   private stay: Timer; // set during the failover delay
   private stayed = false; // the current connection was made during the failover delay
@@ -79,8 +87,23 @@ export class Link {
     readonly options: LinkOptions,
     private readonly events: LinkEvents,
   ) {
+    this.tokens = new Tokens(options.token);
+  }
+
+  /** Starts connecting, unless the link is running or closed. */
+  start(): void {
+    if (this.running || this.state.phase === "closed") return;
+    this.running = true;
+    this.tries = this.refusals = 0;
     this.followPage("addEventListener");
     void this.connect();
+  }
+
+  /** Disconnects until `start`. */
+  stop(): void {
+    if (!this.running) return;
+    this.halt("connecting", new ChatError("canceled", "the client is stopped"));
+    this.events.disconnected();
   }
 
   /** Sends an object on the current connection. While offline it does nothing; callers resend on the `connected` event. */
@@ -93,7 +116,7 @@ export class Link {
 
   /** Reconnects immediately, even after a permanent error. */
   reconnect(): void {
-    if (this.state.phase === "closed") return;
+    if (!this.running) return;
     if (this.state.phase === "online") {
       this.connection?.probe();
     } else if (this.timer !== undefined || this.state.phase === "stopped") {
@@ -108,7 +131,6 @@ export class Link {
     if (this.stay === undefined) return;
     this.endStay();
     const open = this.connection;
-    if (this.timer === undefined && !open) return; // connect is waiting for a token, and will then pick the next node
     this.connection = undefined;
     open?.close(new ChatError("canceled", "switching to another node"));
     void this.connect();
@@ -120,13 +142,19 @@ export class Link {
   }
 
   close(): void {
+    this.halt("closed", new ChatError("canceled", "the client is closed"));
+  }
+
+  private halt(phase: State["phase"], error: ChatError): void {
+    this.running = false;
     this.followPage("removeEventListener");
     clearTimeout(this.timer);
+    clearTimeout(this.renewal);
+    this.answers.clear();
     this.endStay();
     const open = this.connection;
     this.connection = undefined;
-    const error = new ChatError("canceled", "the client is closed");
-    this.enter("closed", error);
+    this.enter(phase, error);
     open?.close(error);
   }
 
@@ -152,18 +180,23 @@ export class Link {
 
   private async connect(): Promise<void> {
     clearTimeout(this.timer);
-    this.timer = undefined;
+    this.timer = setTimeout(() => this.ended(new ChatError("timeout", "the token function did not return in time")), tokenWithin);
+    const attempt = ++this.attempt;
     if (this.state.phase === "stopped") this.enter("connecting");
     let token: string;
     try {
-      token = await this.options.token(this.refusals > 0);
+      token = await this.tokens.get(this.refusals > 0);
     } catch (cause) {
+      if (attempt !== this.attempt || this.connection) return;
       const error = asChatError(cause, "unavailable", "cannot get an access token");
       if (error.code === "unauthenticated") this.refusals++; // the token source itself was rejected
       this.ended(error);
       return;
     }
-    if (this.state.phase === "closed") return;
+    // The first token to arrive is used, even if its request has timed out.
+    if (!this.running || this.connection || this.state.phase === "stopped") return;
+    clearTimeout(this.timer);
+    this.timer = undefined;
     const { urls, hello, WebSocket } = this.options;
     this.stayed = this.stay !== undefined;
     const url = this.pick();
@@ -182,6 +215,7 @@ export class Link {
           since = performance.now();
           this.told(welcome.time, welcome.return_ms);
           this.welcome = welcome;
+          if (welcome.expires < this.tokens.due + 60_000) this.renewLater(connection, token); // a session outlasts its token
           this.enter("online");
           this.events.connected(welcome);
         },
@@ -198,6 +232,17 @@ export class Link {
       const code = urls instanceof Nodes && urls.all.length > 1 ? "unavailable" : "invalid";
       this.ended(new ChatError(code, `cannot open a WebSocket to ${url}`, 0, { cause }));
     }
+  }
+
+  /** Replaces the token of a connection before it expires. If that fails, the server closes the connection at the expiry. */
+  private renewLater(connection: Connection, used: string): void {
+    const renew = async () => {
+      const token = await this.tokens.get(false).catch(() => used);
+      if (connection !== this.connection) return;
+      if (token !== used) this.write({ type: "hello", token }, ({ expires }) => expires && (this.welcome = { ...this.welcome!, expires: Number(expires) }));
+      this.renewLater(connection, token);
+    };
+    this.renewal = setTimeout(renew, Math.min(Math.max(this.tokens.due - serviceTime(), 1000), 2 ** 30));
   }
 
   /** Returns the WebSocket URL to try next. */
@@ -239,8 +284,10 @@ export class Link {
   }
 
   private ended(error: ChatError): void {
-    if (this.state.phase === "closed") return;
-    this.connection = undefined;
+    if (!this.running) return;
+    clearTimeout(this.timer);
+    clearTimeout(this.renewal);
+    this.connection = this.timer = undefined;
     this.answers.clear();
     if (error.code === "unauthenticated") this.refusals++;
     // The node gave a reason, so fail over now.
@@ -253,8 +300,9 @@ export class Link {
       return;
     }
     this.events.disconnected();
+    if (!this.running) return; // a listener has stopped the client
     const wait = Math.max(Math.min(error.retryAfter, 20_000), reconnectPause(this.tries++, this.options.sending()));
-    this.timer = setTimeout(() => void this.connect(), wait);
+    this.timer ??= setTimeout(() => void this.connect(), wait);
   }
 
   private enter(phase: State["phase"], error?: ChatError): void {

@@ -15,8 +15,8 @@ export interface Options<S extends Sealer = Sealer> {
   /** A signed-in session, which supplies and renews the access token. */
   session?: Session;
   /**
-   * A bearer token, or a function that returns one for each connection. `refused` is true if the server rejected the
-   * previous token.
+   * A bearer token, or a function that returns one. The client reuses a token until shortly before it expires, and then renews it without
+   * disconnecting. `refused` is true if the server rejected the previous token.
    */
   token?: string | ((refused: boolean) => string | Promise<string>);
   /** The ID of the token's user. With it, the outbox can load stored messages before the client is connected. */
@@ -44,6 +44,8 @@ export interface Events {
   state: State;
   /** A message was added to the outbox, or its state changed. */
   outbox: Outgoing;
+  /** An unsent message left the outbox, because it was discarded or because `Client.retry` replaced it. */
+  discarded: Outgoing;
   /** `Client.current` changed: all subscriptions and feeds have caught up, or one has fallen behind. */
   current: boolean;
   /** The presence of these users changed. Read it with `Client.presenceOf`. */

@@ -2,8 +2,8 @@ import { ChatError, errorOf } from "./errors.js";
 import { isOtherCluster, newID, serviceTime, timelessID } from "./ids.js";
 import { checkMessage, conversationOf, isPrivate, type Message, type Outgoing } from "./message.js";
 import { closedOwners, holdOwner } from "./owner.js";
-import type { Ack, Frame } from "./protocol.js";
-import { jitter, mayBeDone, pauseAfter, type Timer } from "./retry.js";
+import type { Ack, Attachment, Frame } from "./protocol.js";
+import { jitter, mayBeDone, pauseAfter, withTimeout, type Timer } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import type { Write } from "./socket.js";
 import type { Storage } from "./storage.js";
@@ -15,6 +15,7 @@ interface Item {
   stored: boolean;
   sealed?: { id?: string }; // the encrypted frame fields of a private message; empty if its key is stale
   sealing?: boolean;
+  upload?: AbortController; // set while the message's files are being uploaded
   wired: boolean; // written to the current connection and awaiting a response
   doubt: boolean; // an earlier attempt may still be stored
   until: number; // the send deadline, from performance.now
@@ -22,8 +23,11 @@ interface Item {
   reject(error: ChatError): void;
 }
 
+/** Uploads the files of a message. `progress` is called with a share from 0 to 1. */
+export type Upload = (message: Outgoing, signal: AbortSignal, progress: (share: number) => void) => Promise<Attachment[]>;
+
 /** The stored form of an outbox item. */
-interface Row {
+export interface Row {
   owner: string;
   user: string;
   message: Outgoing;
@@ -44,7 +48,8 @@ interface Lane {
 
 const unackedMax = 32; // the server's limit per conversation
 const waitingMax = 10_000;
-const prefix = "outbox/";
+const storageWithin = 5000; // ms; a storage that hangs must not block sending
+export const prefix = "outbox/";
 
 /**
  * Sends messages in the order of the calls. A message keeps its ID across retries, so it is stored only once, and its
@@ -61,7 +66,9 @@ export class Outbox {
   private loaded = false;
   private user = "";
   private readonly owner = newID();
-  private readonly release: () => void;
+  private release: (() => void) | undefined;
+  private error: ChatError | undefined; // why new messages are rejected
+  private deadline: Timer;
 
   constructor(
     private readonly write: Write,
@@ -70,14 +77,27 @@ export class Outbox {
     private readonly within: number, // send timeout in ms
     private readonly sealer: () => Promise<Sealer>,
     private readonly cluster: () => string | undefined,
-  ) {
-    this.release = storage ? holdOwner(this.owner) : () => {};
+    private readonly discarded: (message: Outgoing) => void,
+    private readonly upload?: Upload,
+  ) {}
+
+  /** Claims the stored messages of this outbox, or lets other tabs take them over. */
+  claim(on: boolean): void {
+    if (on && this.storage) this.release ??= holdOwner(this.owner);
+    if (on) return;
+    this.release?.();
+    this.release = undefined;
   }
 
   /** Returns the unsent and failed messages in the order of the calls. */
   list(conv?: string): Outgoing[] {
     const items = [...this.waiting(), ...this.failed].sort((a, b) => (a.key < b.key ? -1 : 1));
     return items.map((i) => i.message).filter((m) => conv === undefined || this.lane(m) === conv);
+  }
+
+  /** Whether messages outlast a permanent connection error. */
+  get durable(): boolean {
+    return !!this.storage;
   }
 
   /** Whether any message is waiting to be acknowledged. */
@@ -87,18 +107,21 @@ export class Outbox {
 
   send(message: Message): Promise<Ack> {
     checkMessage(message);
+    if (this.error) throw this.error;
+    if (message.files?.length && !this.upload) throw new ChatError("invalid", "sending files requires a client from createClient");
     if (this.waiting().length >= waitingMax) throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
-    const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview, cluster, data, more } = message;
+    const { conv, to, text, content_type, target, mentions, attachments, files, only, everyone, after, forward, preview, cluster, data, more } = message;
     const outgoing: Outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
     Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
     Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview }, data && { data }, more && { more });
-    Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments });
+    Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments }, files?.length && { files });
     const item = this.item(prefix + newID(), outgoing, message.id === undefined);
     const answer = new Promise<Ack>((resolve, reject) => Object.assign(item, { resolve, reject }));
     answer.catch(() => {}); // avoid an unhandled rejection if the caller uses outbox events instead
     this.push(item);
     this.changed(outgoing);
     this.store(item);
+    if (!this.online) this.expire();
     return answer;
   }
 
@@ -110,9 +133,11 @@ export class Outbox {
     // the rejection.
     const again = item.message.error?.code === "timeout" ? id : newID();
     const { error: _, ...message } = item.message;
+    if (again !== id) delete message.uploaded; // the server may have deleted the uploads since
     const next = this.item(prefix + newID(), { ...message, id: again, time: serviceTime(), state: "waiting" }, true);
     next.doubt = again === id;
     this.push(next);
+    this.discarded(item.message);
     this.changed(next.message);
     this.store(next);
     this.unstore(item);
@@ -125,6 +150,8 @@ export class Outbox {
     if (item.message.state === "waiting") this.remove(item);
     this.unstore(item);
     item.reject(new ChatError("canceled", "the message was discarded"));
+    this.discarded(item.message);
+    this.fill(this.lane(item.message)); // later messages may have waited for its files
     return true;
   }
 
@@ -133,9 +160,10 @@ export class Outbox {
     const first = this.user !== user;
     this.user = user;
     if (first) this.regroup(this.waiting());
-    const rows = ((await this.storage?.list(prefix).catch(() => [])) ?? []) as [string, Row][];
+    const rows = (this.storage ? await withTimeout(this.storage.list(prefix), storageWithin, "reading").catch(() => []) : []) as [string, Row][];
     const others = rows.filter(([, row]) => row.user === user && row.owner !== this.owner);
     const closed = await closedOwners(new Set(others.map(([, row]) => row.owner)));
+    if (this.error) return;
     const known = new Set([...this.waiting(), ...this.failed].map((i) => i.key));
     for (const [key, row] of others) if (closed.has(row.owner) && !known.has(key)) this.adopt(key, row.message);
     if (!this.loaded) this.regroup(this.waiting().sort((a, b) => (a.key < b.key ? -1 : 1)));
@@ -146,7 +174,7 @@ export class Outbox {
 
   private adopt(key: string, message: Outgoing): void {
     const item = this.item(key, message, false);
-    item.doubt = true;
+    item.doubt = !message.files || !!message.uploaded;
     item.until -= Math.max(0, serviceTime() - message.time);
     const { error } = message;
     if (error) item.message = { ...message, error: errorOf(error) };
@@ -163,6 +191,7 @@ export class Outbox {
 
   connected(): void {
     this.online = true;
+    clearTimeout(this.deadline);
     this.fillAll();
   }
 
@@ -187,8 +216,11 @@ export class Outbox {
 
   close(): void {
     this.disconnected();
-    this.release();
+    this.claim(false);
+    clearTimeout(this.deadline);
+    this.error = new ChatError("canceled", "the client is closed");
     for (const item of this.waiting()) {
+      item.upload?.abort();
       item.reject(new ChatError("canceled", "the client is closed; the message may have been sent"));
     }
     this.lanes.clear();
@@ -234,7 +266,7 @@ export class Outbox {
     const row: Row = { owner: this.owner, user: this.user, message: plain(item.message) };
     // Send the message even if the storage fails, as in a private window. It then only fails to survive a
     // reload.
-    this.storage.set(item.key, row).then(done, done);
+    withTimeout(this.storage.set(item.key, row), storageWithin, "writing").then(done, done);
   }
 
   private unstore(item: Item): void {
@@ -250,15 +282,17 @@ export class Outbox {
     if (!lane || !this.online || !this.loaded || lane.stalled) return;
     while (lane.wired < Math.min(unackedMax, lane.items.length)) {
       const item = lane.items[lane.wired]!;
-      if (!item.stored || item.sealing) return;
-      const { time: _time, state: _state, error: _error, after, cluster, ...fields } = item.message;
+      if (!item.stored || item.sealing || item.upload) return;
+      const { time: _time, state: _state, error: _error, progress: _progress, after, cluster, files, uploaded, ...fields } = item.message;
       // After a restore, the referenced seq may be a different message. Check here, because stored and retried
       // messages also pass through.
       if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster()!)) {
         this.fail(item, new ChatError("conflict", "the server was restored from a backup: reload the conversation"));
         continue;
       }
-      if (isPrivate(fields.conv) && item.sealed?.id !== fields.id) return void this.seal(item);
+      if (files && !uploaded) return void this.uploadFiles(item);
+      if (uploaded) fields.attachments = [...(fields.attachments ?? []), ...uploaded];
+      if (isPrivate(fields.conv) && item.sealed?.id !== fields.id) return void this.seal(item, { ...item.message, ...fields });
       const before = lane.items[lane.wired - 1]?.message.id ?? after;
       lane.wired++;
       item.wired = true;
@@ -266,11 +300,25 @@ export class Outbox {
     }
   }
 
+  private async uploadFiles(item: Item): Promise<void> {
+    const { signal } = (item.upload = new AbortController());
+    const update = (change: Partial<Outgoing>) => signal.aborted || this.changed((item.message = { ...item.message, ...change }));
+    try {
+      update({ uploaded: await this.upload!(item.message, signal, (progress) => update({ progress })) });
+      item.stored = false; // a reload must not upload the files of a message that may have been sent
+      if (!signal.aborted) this.store(item);
+    } catch (error) {
+      if (!signal.aborted && (this.online || !(error as ChatError).retry)) this.fail(item, error as ChatError);
+    }
+    item.upload = undefined;
+    this.fill(this.lane(item.message));
+  }
+
   /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */
-  private async seal(item: Item): Promise<void> {
+  private async seal(item: Item, message: Outgoing): Promise<void> {
     item.sealing = true;
     try {
-      item.sealed = await (await this.sealer()).seal(item.message, !!item.sealed);
+      item.sealed = await (await this.sealer()).seal(message, !!item.sealed);
     } catch (error) {
       if ((error as ChatError).retry !== false) await new Promise((again) => setTimeout(again, jitter(3)));
       else if (this.waiting().includes(item)) this.fail(item, error as ChatError);
@@ -340,12 +388,18 @@ export class Outbox {
     if (lane.items[0]) this.fill(this.lane(lane.items[0].message));
   }
 
+  /** Fails the messages that are past their deadline. While the client is offline, it repeats at the next deadline. */
   private expire(): void {
+    let next = Infinity;
     for (const item of this.waiting()) {
-      if (item.until < performance.now() && !item.wired) {
-        this.fail(item, new ChatError("timeout", "sending timed out; the message may still have been sent"));
-      }
+      const left = item.until - performance.now();
+      if (left >= 0) next = Math.min(next, left);
+      else if (!item.wired) this.fail(item, new ChatError("timeout", "sending timed out; the message may still have been sent"));
     }
+    clearTimeout(this.deadline);
+    if (this.online || next > 2 ** 30) return;
+    this.deadline = setTimeout(() => this.expire(), next + 1);
+    (this.deadline as { unref?(): void }).unref?.(); // a stopped client must not keep Node.js running
   }
 
   private fail(item: Item, error: ChatError): void {
@@ -365,6 +419,7 @@ export class Outbox {
     const at = lane?.items.indexOf(item) ?? -1;
     if (!lane || at < 0) return;
     lane.items.splice(at, 1);
+    item.upload?.abort();
     if (lane.items.length === 0 && lane.wired === 0) {
       clearTimeout(lane.timer);
       this.lanes.delete(name);

@@ -34,6 +34,7 @@ export class Presence {
   private readonly said = new Map<string, number>();
   private own = "online";
   private online = false;
+  private hears = false; // the application listens for typing indicators
 
   constructor(
     private readonly write: Write,
@@ -52,6 +53,12 @@ export class Presence {
     const still = new Set([...this.watched.values()].flat());
     this.forget([...this.states.keys()].filter((user) => !still.has(user)));
     this.ask(conv, users);
+  }
+
+  /** Asks for typing indicators, which the server sends only to a connection that has made a request about presence. */
+  hearTyping(): void {
+    if (!this.hears && !this.watched.size) this.ask("", []);
+    this.hears = true;
   }
 
   typing(conv: string): void {
@@ -80,6 +87,7 @@ export class Presence {
     this.online = true;
     if (this.own !== "online") this.set(this.own as "idle");
     for (const [conv, users] of this.watched) this.ask(conv, users);
+    if (this.hears && !this.watched.size) this.ask("", []);
   }
 
   disconnected(): void {

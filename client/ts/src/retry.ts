@@ -36,4 +36,12 @@ export function mayBeDone(error: ChatError): boolean {
   return ["unavailable", "timeout", "internal", "shutting_down", "canceled"].includes(error.code);
 }
 
+/** Settles like `work`, or rejects with `timeout` after `ms`. */
+export function withTimeout<T>(work: Promise<T>, ms: number, what: string): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new ChatError("timeout", `${what} timed out`)), ms);
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
 export type Timer = ReturnType<typeof setTimeout> | undefined;

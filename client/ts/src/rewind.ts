@@ -57,7 +57,9 @@ export async function commonSeq(client: Pick<Client, "history">, conv: string, {
 /** Compares each conversation with the restored server, resumes or ends its subscription, and reports the lost entries. */
 export async function compare(client: Client, subscriptions: Subscription[], sent: Outgoing[], told: (rewind: Rewind) => void): Promise<void> {
   const known = new Map<string, Position & { exact: boolean }>();
-  for (const { conv, next, seen } of subscriptions) known.set(conv, { seq: next - 1, time: seen!.time, exact: seen!.seq === next - 1 });
+  for (const { conv, next, seen } of subscriptions) {
+    if (next > (known.get(conv)?.seq ?? -1)) known.set(conv, { seq: next - 1, time: seen!.time, exact: seen!.seq === next - 1 });
+  }
   for (const { conv = "", ack } of sent) if (ack && ack.seq >= (known.get(conv)?.seq ?? 0)) known.set(conv, { ...ack, exact: true });
   for (const [conv, at] of known) {
     let common: number | undefined;
@@ -66,7 +68,7 @@ export async function compare(client: Client, subscriptions: Subscription[], sen
       common = await commonSeq(client, conv, at, at.exact).catch((error: ChatError) => (error.code === "timeout" ? undefined : 0));
     }
     if (client.state.phase === "closed") return;
-    subscriptions.find((subscription) => subscription.conv === conv)?.settle(common);
+    for (const subscription of subscriptions) if (subscription.conv === conv) subscription.settle(common);
     const lost = sent.filter((message) => message.conv === conv && message.ack!.seq > common);
     if (common < at.seq) told({ conv, common, seen: at.seq, lost });
   }

@@ -3,7 +3,7 @@ import { ChatError } from "./errors.js";
 import { http, type HttpRequest } from "./http.js";
 import { newID, serviceTime } from "./ids.js";
 import { Nodes } from "./nodes.js";
-import { MemoryStorage, type Storage } from "./storage.js";
+import { clearCache, MemoryStorage, type Storage } from "./storage.js";
 
 /** The credentials for signing in with a password. */
 export interface Credentials {
@@ -124,7 +124,7 @@ export class Session {
     return call<T>(this.address, method, path, { token: await this.token(), body });
   }
 
-  /** Signs out in all tabs. If the server cannot be reached, it rejects, but the session is still removed from this device. */
+  /** Signs out in all tabs, and clears the offline cache. If the server cannot be reached, it rejects, but still does both on this device. */
   async signOut(): Promise<void> {
     const { refresh_token } = await this.saved().catch(() => this.grant);
     await this.unstore();
@@ -175,6 +175,7 @@ export class Session {
 
   private async unstore(): Promise<void> {
     await this.storage.delete(key).catch(() => {});
+    await clearCache(this.storage).catch(() => {});
   }
 
   private async saved(): Promise<Grant> {

@@ -122,7 +122,7 @@ export class Connection {
   private take(frame: Frame): void {
     if (frame.type === "bye" || (frame.type === "error" && !this.welcomed)) {
       this.close(errorOf(frame));
-    } else if (frame.type === "welcome") {
+    } else if (frame.type === "welcome" && !this.welcomed) {
       this.welcomed = true;
       this.watch();
       this.events.welcome(frame as unknown as Welcome);

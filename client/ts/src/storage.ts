@@ -3,6 +3,8 @@
  * histories. Values are plain JSON data.
  */
 export interface Storage {
+  /** Set if values may also contain a Blob or an ArrayBuffer. Otherwise, unsent files are stored in Base64. */
+  readonly binary?: boolean;
   /** Returns the value for a key, or undefined if there is none. */
   get(key: string): Promise<unknown>;
   /** Stores a value, replacing any earlier one. */
@@ -13,6 +15,17 @@ export interface Storage {
   list(prefix: string): Promise<[key: string, value: unknown][]>;
   /** Deletes all keys, for example after the user signs out. */
   clear(): Promise<void>;
+}
+
+/** The prefix of the keys of the offline cache. */
+export const cachePrefix = "cache/";
+/** The key that names the cache's user. Nothing is written to a cache without it. */
+export const cacheOwner = `${cachePrefix}owner`;
+
+/** Deletes the offline cache. */
+export async function clearCache(storage: Storage): Promise<void> {
+  await storage.delete(cacheOwner);
+  for (const [key] of await storage.list(cachePrefix)) await storage.delete(key);
 }
 
 /** A {@link Storage} that keeps its data in memory until the program exits. */
@@ -44,6 +57,7 @@ export class MemoryStorage implements Storage {
 
 /** A {@link Storage} that keeps its data in IndexedDB, shared by all tabs of the site. */
 export class BrowserStorage implements Storage {
+  readonly binary = true;
   private opened: Promise<IDBDatabase> | undefined;
   private turn: IDBTransaction | undefined; // the latest write transaction, reused while it is still active
 

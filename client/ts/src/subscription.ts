@@ -32,6 +32,8 @@ export interface SubscribeOptions {
    * restore.
    */
   ended?(error: ChatError): void;
+  /** Lets this subscription coexist with others of the same conversation. They share one subscription on the server. */
+  shared?: boolean;
 }
 
 const queueMax = 256; // entries buffered for the iterator
@@ -75,7 +77,8 @@ export class Subscription implements AsyncIterable<Entry> {
 
   constructor(
     readonly conv: string,
-    private readonly options: SubscribeOptions,
+    /** The options that the subscription was created with. */
+    readonly options: SubscribeOptions,
     private readonly write: Write,
     private readonly changed: (gap: boolean) => void,
     private readonly left: () => void,
@@ -87,6 +90,11 @@ export class Subscription implements AsyncIterable<Entry> {
   /** Whether all entries that the server has reported have been delivered. */
   get current(): boolean {
     return this.state === "open" && this.next > this.head && !this.unopened;
+  }
+
+  /** Used by the client: whether the subscription expects entries from the server. */
+  get listening(): boolean {
+    return this.state.startsWith("open") && !this.error;
   }
 
   /** Ends the subscription. */

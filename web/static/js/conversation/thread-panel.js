@@ -1,4 +1,5 @@
 // A thread beside its conversation: the message that began it, and all that answers it.
+import { MessageLog } from "../../sdk/state/log.js";
 import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { structureOf, threadOf } from "../../sdk/index.js";
 import { followThread, markThread, threadState } from "../../sdk/threads.js";
@@ -11,7 +12,6 @@ import { isUserActive } from "../lib/user-activity.js";
 import { Observable, useChanges } from "../lib/observable.js";
 import { isLiving } from "../messages/entries.js";
 import { useMessages } from "../messages/use-messages.js";
-import { MessageLog } from "../state/message-log.js";
 import { Panel } from "../ui/panel.js";
 import { Timeline } from "./timeline.js";
 
@@ -56,7 +56,7 @@ class Thread extends Observable {
     this.log.begin(page);
     this.take(this.#early);
     const answers = this.log.entries.filter((entry) => entry.seq >= unread_from && isLiving(entry));
-    const allLoaded = !page.more || page.from <= unread_from;
+    const allLoaded = !page.more || (page.from ?? Infinity) <= unread_from;
     if (answers.length && allLoaded) this.unreadFrom = { seq: unread_from, count: answers.length };
     // The newest unread answer is what lists and notices link to, and it stands for all unread ones.
     const named = this.of !== thread && this.of !== answers.at(-1)?.seq;

@@ -1,7 +1,7 @@
 // The messages of one conversation. At most `keep` of them are in the page, whatever the length of
 // the conversation; the place where the reader looks never moves unless the reader moves it.
+import { indexOf } from "../../sdk/state/log.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
-import { indexOf } from "../state/message-log.js";
 import { lazy } from "../ui/lazy.js";
 
 const TimelineKeys = lazy(() => import("./timeline-keys.js"), "TimelineKeys", "idle");

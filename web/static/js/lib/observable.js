@@ -1,18 +1,6 @@
 import { useLayoutEffect, useState } from "../ui/view.js";
 
-// Something that tells its listeners that it is not as it was.
-export class Observable {
-  #listeners = new Set();
-
-  listen(run) {
-    this.#listeners.add(run);
-    return () => this.#listeners.delete(run);
-  }
-
-  changed() {
-    for (const run of [...this.#listeners]) run();
-  }
-}
+export { Observable } from "../../sdk/state/observable.js";
 
 // Draws the calling component again whenever one of these changes.
 export function useChanges(...things) {

@@ -1,4 +1,4 @@
-import { receiptsMax } from "../state/room.js";
+import { receiptsMax } from "../../sdk/state/delivery.js";
 
 const followedMax = 200; // subscriptions for receipts; a connection may have 1,000
 const readsMax = 8; // at once

@@ -1,10 +1,11 @@
-import { isImported, isPrivate } from "../../sdk/index.js";
+import { isPrivate } from "../../sdk/index.js";
+import { receiptsAfter, withOutgoing, withoutArrived, withReceipts } from "../../sdk/state/delivery.js";
+import { MessageLog } from "../../sdk/state/log.js";
 import { Draft } from "../drafts/draft.js";
 import { Observable, newestOf } from "../lib/observable.js";
 import { paced } from "../lib/paced.js";
 import { changesMessage, isMessage, noted, showsOutside, withNotes } from "../messages/entries.js";
 import { extendToMessage, isJoinOrLeave, movesOthers, outdatesInfo } from "./membership.js";
-import { MessageLog } from "./message-log.js";
 import { StoredPage } from "./stored-page.js";
 
 /** @import { History, Info, Subscription } from "../../sdk/index.js" */
@@ -15,7 +16,6 @@ const openEntries = 60;
 const listEntries = 20; // that the list reads for the last message
 const unseenEntries = 5; // of the newest, in a private conversation that opens far above them
 const watchedMax = 100; // members whose presence is followed
-export const receiptsMax = 100; // members up to which the service tells how far each has read
 const quotesMax = 300;
 const pagePause = 1000; // ms
 const infoPause = 300; // ms
@@ -46,7 +46,8 @@ export class Room extends Observable {
   /** @type {{seq: number, head: number, count: number, far: boolean} | null} */
   unreadFrom = null; // where the new messages began when it was opened
   typing = []; // users who write now
-  receipts = new Map(); // user → {read, delivered}, of the others
+  /** @type {import("../../sdk/state/delivery.js").Receipts} */
+  receipts = new Map();
   quotes = new Map(); // messages that others answer, by number
   /** @type {History | null} */
   history = null; // whether it is what this device has seen of it; while the conversation is open
@@ -261,7 +262,10 @@ export class Room extends Observable {
       live: this.sampling || undefined,
       entries: (entries) => this.#receive(...entries),
       skipped: (_, seq) => this.#receive({ type: "skip", seq }),
-      marks: (marks) => this.#takeReceipts(marks),
+      marks: (marks) => {
+        this.receipts = withReceipts(this.receipts, marks);
+        this.changed();
+      },
       ended: (error) => {
         this.#subscription = null;
         this.sampling = false;
@@ -287,23 +291,11 @@ export class Room extends Observable {
     for (const entry of entries) {
       const quote = changesMessage(entry) && this.quotes.get(entry.target);
       if (quote) this.quotes = new Map(this.quotes).set(entry.target, noted(quote, entry, this.me));
-      if (entry.type === "member_removed") for (const { user } of entry.changes) this.receipts.delete(user);
     }
-    // Who writes has read up to there, and the service sends no receipt for that.
-    const answers = entries.filter((entry) => isMessage(entry) && entry.sender !== this.me && !entry.only && !isImported(entry));
-    if (answers.length && this.size <= receiptsMax) this.#takeReceipts(answers.map(({ sender, seq }) => ({ user: sender, read: seq })));
+    this.receipts = receiptsAfter(this.receipts, entries, this.me, this.size);
     this.log.append(entries);
     for (const take of this.live) take(entries);
     if (this.#opened && entries.some((entry) => outdatesInfo(entry, this))) this.#infoChanged();
-  }
-
-  #takeReceipts(marks) {
-    this.receipts = new Map(this.receipts); // so that the page sees another one
-    for (const { user, read = 0, delivered = 0 } of marks) {
-      const old = this.receipts.get(user) ?? { read, delivered };
-      this.receipts.set(user, { read: Math.max(read, old.read), delivered: Math.max(delivered, old.delivered) });
-    }
-    this.changed();
   }
 
   /** Receipts come only with a subscription, so the list has one while it waits for them. @param {boolean} wanted */
@@ -471,11 +463,8 @@ export class Room extends Observable {
 
   // Takes what the outbox says of a message. One that was sent stays until its entry has come.
   outgoing(message) {
-    const at = this.pending.findIndex(({ id }) => id === message.id);
-    const item = { ...message, type: "message", sender: this.me };
-    const gone = message.state === "sent" && (!this.#opened || this.log.high >= message.ack.seq);
-    if (at < 0 && !gone) this.pending = [...this.pending, item];
-    else if (at >= 0) this.pending = this.pending.flatMap((old, i) => (i !== at ? old : gone ? [] : item));
+    if (message.ack && !this.#opened) return this.discarded(message.id);
+    this.pending = withoutArrived(withOutgoing(this.pending, { ...message, type: "message", sender: this.me }), this.log);
     this.changed();
   }
 
@@ -490,8 +479,7 @@ export class Room extends Observable {
       this.#delivered = high;
       this.#client.mark({ conv: this.id, delivered: high });
     }
-    const arrived = ({ id, ack }) => ack?.seq <= high || this.log.newest?.entries.slice(-openEntries).some((entry) => entry.id === id);
-    if (this.pending.some(arrived)) this.pending = this.pending.filter((message) => !arrived(message));
+    this.pending = withoutArrived(this.pending, this.log);
     this.#timers.page ??= setTimeout(() => this.#savePage(), pagePause);
     this.changed();
   }

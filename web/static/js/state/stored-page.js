@@ -6,7 +6,7 @@ export class StoredPage {
   /** @type {unknown[] | null} */
   #entries = null;
 
-  /** @param {string} conv @param {import("./message-log.js").MessageLog} log */
+  /** @param {string} conv @param {import("../../sdk/state/log.js").MessageLog} log */
   constructor(storage, conv, log) {
     this.#storage = storage;
     this.#key = `page/${conv}`;

@@ -1,0 +1,32 @@
+import { Client } from "./client.js";
+import { Files } from "./files.js";
+import { Nodes } from "./nodes.js";
+import type { Options } from "./options.js";
+import type { Sealer } from "./sealer.js";
+/** The options of {@link createClient}. */
+export interface ClientOptions<S extends Sealer = Sealer> extends Options<S> {
+    /**
+     * Whether `storage` also keeps the inbox, profiles and recent messages, so that the application can start offline. That requires `user` or
+     * `session`. The default is true. Encrypted conversations are never cached.
+     */
+    cache?: boolean;
+}
+/**
+ * Creates a client without any side effect, so it is safe to call while rendering, also on a server. The client connects on `start` and
+ * disconnects on `stop`. Unlike a client from `connect`, it can send `files`, and keeps an offline cache in `storage`.
+ *
+ * @example
+ * ```ts
+ * const chat = createClient("http://127.0.0.1:7400", { token, user: "ann", storage: new BrowserStorage() });
+ * chat.start();
+ * await chat.send({ conv: "tea", text: "My new pot", files: [new File(["…"], "pot.txt")] });
+ * ```
+ */
+export declare function createClient<S extends Sealer = Sealer>(nodes: string | string[] | Nodes, options: ClientOptions<S>): Client<S>;
+/** Returns the file client that shares the addresses and the token of `client`. */
+export declare const filesOf: (client: Client) => Files;
+/**
+ * Closes a client from {@link createClient}, deletes the user's cache and unsent messages from its storage, and ends its `session`. If the
+ * server cannot be reached to end the session, the promise rejects after the data has been deleted.
+ */
+export declare function signOut(client: Client): Promise<void>;

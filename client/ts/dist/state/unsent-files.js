@@ -1,0 +1,107 @@
+// The files of unsent messages: how they are stored and uploaded.
+import { blobOf, bufferOf } from "../blob.js";
+import { asChatError } from "../errors.js";
+import { hex } from "../ids.js";
+import { conversationOf, isPrivate } from "../message.js";
+import { Sha256 } from "../sha256.js";
+import { MemoryStorage } from "../storage.js";
+const prefix = "files/"; // hides these rows from clients that would send the message without its files
+const copiedMax = 32 << 20; // bytes; Safari cannot always store a Blob, and a File becomes unreadable when its original changes
+/** The outbox's view of a storage. It stores each message in one row with its files, and runs the operations in the order of the calls. */
+export class FileOutboxStorage {
+    #storage;
+    #durable;
+    #turn = Promise.resolve();
+    constructor(storage) {
+        this.#storage = storage ?? new MemoryStorage();
+        this.#durable = !!storage;
+    }
+    async get(key) {
+        return (await this.list(key)).find(([found]) => found === key)?.[1];
+    }
+    set(key, value) {
+        const row = value;
+        const { files, conv } = row.message;
+        return this.#inTurn(async () => {
+            if (!files)
+                return this.#storage.set(key, row);
+            if (!this.#durable || isPrivate(conv))
+                return;
+            const stored = await Promise.all(files.map((file) => storedFormOf(file, !!this.#storage.binary)));
+            await this.#storage.set(prefix + key, { ...row, message: { ...row.message, files: stored } });
+        });
+    }
+    delete(key) {
+        return this.#inTurn(async () => void (await Promise.all([this.#storage.delete(key), this.#storage.delete(prefix + key)])));
+    }
+    list(start) {
+        return this.#inTurn(async () => {
+            const rows = await this.#storage.list(start);
+            for (const [key, row] of (await this.#storage.list(prefix + start))) {
+                rows.push([key.slice(prefix.length), { ...row, message: { ...row.message, files: row.message.files.map(sourceOf) } }]);
+            }
+            return rows.sort(([a], [b]) => (a < b ? -1 : 1));
+        });
+    }
+    clear() {
+        return this.#inTurn(() => this.#storage.clear());
+    }
+    #inTurn(work) {
+        const done = this.#turn.then(work);
+        this.#turn = done.catch(() => { });
+        return done;
+    }
+}
+async function storedFormOf(file, binary) {
+    const { name, type } = file;
+    if ("uri" in file)
+        return { name, type, uri: file.uri };
+    if (binary && file.size > copiedMax)
+        return { name, type, contents: file };
+    const bytes = await bufferOf(file);
+    if (binary)
+        return { name, type, contents: bytes };
+    let text = "";
+    const step = 8192; // the number of arguments is limited
+    for (let at = 0; at < bytes.byteLength; at += step)
+        text += String.fromCharCode(...new Uint8Array(bytes.slice(at, at + step)));
+    return { name, type, contents: btoa(text) };
+}
+function sourceOf({ name, type, uri, contents }) {
+    if (uri)
+        return { uri, name, type };
+    if (typeof contents === "string")
+        return { uri: `data:application/octet-stream;base64,${contents}`, name, type };
+    return Object.assign(new Blob([contents], { type }), { name });
+}
+/** Uploads the files of a message, and returns them as attachments. */
+export async function uploadFiles(client, files, message, signal, report) {
+    const conv = conversationOf(message, client.user);
+    const sources = message.files;
+    const attachments = [];
+    try {
+        for (const [i, source] of sources.entries()) {
+            const blob = await blobOf(source);
+            const progress = ({ sent, size }) => report((i + (size ? sent / size : 1)) / sources.length);
+            const uploaded = isPrivate(conv)
+                ? { type: source.type || undefined, ...(await (await import("../sealed/files.js")).uploadSealed(files, conv, blob, { signal, progress })) }
+                : await files.upload(conv, blob, { file: uploadID(message.id, i), signal, progress });
+            attachments.push({ ...uploaded, name: nameOf(source) });
+        }
+    }
+    catch (cause) {
+        throw asChatError(cause, "unavailable", "cannot upload the file");
+    }
+    return attachments;
+}
+/** Derives a version 4 UUID from the message's ID, so that an upload resumes after a restart. */
+function uploadID(id, index) {
+    const hash = new Sha256();
+    hash.update(new TextEncoder().encode(`${id} ${index}`));
+    return hex(hash.sum()).replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5");
+}
+/** Returns the name to display and send for a file. */
+export function nameOf(source) {
+    const { name, uri } = source;
+    return name || (uri && !/^(data|blob):/.test(uri) && /([^/?#]+)([?#].*)?$/.exec(uri)?.[1]) || "file";
+}

@@ -1,0 +1,65 @@
+// The client for user interfaces: it starts on request, keeps an offline cache and uploads the files of its messages.
+import { socketURL } from "./address.js";
+import { Client } from "./client.js";
+import { Files } from "./files.js";
+import { Nodes } from "./nodes.js";
+import type { Options } from "./options.js";
+import { prefix as outboxPrefix, type Row } from "./outbox.js";
+import type { Sealer } from "./sealer.js";
+import { Cache, caches } from "./state/cache.js";
+import { perClient } from "./state/store.js";
+import { FileOutboxStorage, uploadFiles } from "./state/unsent-files.js";
+import { clearCache } from "./storage.js";
+
+/** The options of {@link createClient}. */
+export interface ClientOptions<S extends Sealer = Sealer> extends Options<S> {
+  /**
+   * Whether `storage` also keeps the inbox, profiles and recent messages, so that the application can start offline. That requires `user` or
+   * `session`. The default is true. Encrypted conversations are never cached.
+   */
+  cache?: boolean;
+}
+
+const created = new WeakMap<Client, { options: ClientOptions; outbox: FileOutboxStorage }>();
+
+/**
+ * Creates a client without any side effect, so it is safe to call while rendering, also on a server. The client connects on `start` and
+ * disconnects on `stop`. Unlike a client from `connect`, it can send `files`, and keeps an offline cache in `storage`.
+ *
+ * @example
+ * ```ts
+ * const chat = createClient("http://127.0.0.1:7400", { token, user: "ann", storage: new BrowserStorage() });
+ * chat.start();
+ * await chat.send({ conv: "tea", text: "My new pot", files: [new File(["…"], "pot.txt")] });
+ * ```
+ */
+export function createClient<S extends Sealer = Sealer>(nodes: string | string[] | Nodes, options: ClientOptions<S>): Client<S> {
+  const outbox = new FileOutboxStorage(options.storage);
+  const client: Client<S> = new Client(nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL), options, {
+    storage: outbox,
+    upload: (message, signal, progress) => uploadFiles(client, filesOf(client), message, signal, progress),
+  });
+  if (options.storage && options.cache !== false) caches.set(client, new Cache(client, options.storage));
+  created.set(client, { options, outbox });
+  return client;
+}
+
+/** Returns the file client that shares the addresses and the token of `client`. */
+export const filesOf: (client: Client) => Files = /* @__PURE__ */ perClient((client) => new Files(client.nodes, { token: (refused) => client.token(refused) }));
+
+/**
+ * Closes a client from {@link createClient}, deletes the user's cache and unsent messages from its storage, and ends its `session`. If the
+ * server cannot be reached to end the session, the promise rejects after the data has been deleted.
+ */
+export async function signOut(client: Client): Promise<void> {
+  client.close();
+  const { options, outbox } = created.get(client) ?? {};
+  try {
+    if (!options?.storage || !outbox) return;
+    await clearCache(options.storage);
+    for (const [key, row] of await outbox.list(outboxPrefix)) if (!client.user || (row as Row).user === client.user) await outbox.delete(key);
+    for (const [key] of await options.storage.list(`history/${client.user}/`)) await options.storage.delete(key);
+  } finally {
+    await options?.session?.signOut();
+  }
+}

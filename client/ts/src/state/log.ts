@@ -1,0 +1,319 @@
+import { threadOf } from "../message.js";
+import type { Entry } from "../protocol.js";
+import { changesMessage, isErased, isLiving, isMessage, noted, subjectOf, withNotes, withoutReply, type Noted, type NotedPage } from "./entries.js";
+import { Observable } from "./observable.js";
+
+const pageEntries = 60;
+const newestMin = 200; // entries that remain when the newest run is cut
+
+/** Consecutive entries: all that the user may read from `low` to `high`. */
+export interface Run {
+  entries: Noted[];
+  low: number;
+  high: number;
+  /** The user can read nothing before it. */
+  first: boolean;
+  /** The server has skipped entries, which may have edited or deleted these. */
+  partial?: boolean;
+}
+
+/** Reads a page of history. */
+export type Read = (query: { before?: number; after?: number; around?: number; limit?: number }) => Promise<NotedPage>;
+
+/**
+ * The loaded part of a conversation or thread, with later changes applied to its messages. It has two runs: the one that the reader looks at,
+ * and the newest entries. They are the same run unless the reader is far back.
+ */
+export class MessageLog extends Observable {
+  /** The run that the reader looks at. It is null until the first page has arrived. */
+  shown: Run | null = null;
+  newest: Run | null = null;
+  /** The reader's position, which keeps the entries around it. It is null while the reader follows the newest messages. */
+  reading: { seq: number; y: number } | null = null;
+  /** Grows with every change. */
+  version = 0;
+  /** The maximum number of entries in a run. */
+  entriesMax = 1200;
+  /** The number of messages that are kept while the reader follows the newest ones. */
+  followedMax = 300;
+
+  readonly #self: string;
+  readonly #shows: (entry: Entry) => boolean;
+  readonly #uncounted = new Set<number>(); // thread-only replies that were already deleted when they arrived
+  readonly #asOf = new WeakMap<Noted, number>(); // the latest entry that the note from a page reflects
+  readonly #arriving = new Set<Entry[]>(); // for each pending page, the changes that it may not reflect
+  readonly #loading = { before: false, after: false };
+
+  /** Entries for which `shows` returns false are not kept, but are still applied to the messages that they change. */
+  constructor(
+    public read: Read,
+    self: string,
+    shows: (entry: Entry) => boolean = Boolean,
+  ) {
+    super();
+    this.#self = self;
+    this.#shows = shows;
+  }
+
+  /** The entries of the shown run. */
+  get entries(): Noted[] {
+    return this.shown?.entries ?? [];
+  }
+
+  /** The sequence number of the newest entry that the log reflects. */
+  get high(): number {
+    return this.newest?.high ?? 0;
+  }
+
+  get atNewest(): boolean {
+    return this.shown === this.newest;
+  }
+
+  get #runs(): Run[] {
+    return [...new Set([this.shown, this.newest])].filter((run) => run !== null);
+  }
+
+  /** Starts from a page of the newest entries, unless the log has newer ones. */
+  begin(page: NotedPage): void {
+    if (this.newest && this.newest.high >= page.head + Number(!!this.newest.partial)) return;
+    const low = page.from ?? page.entries[0]?.seq ?? page.head + 1;
+    const run = { entries: this.#kept(withNotes(page)), low, high: page.head, first: !page.more };
+    // A page of raw entries has no notes, but contains every change to its messages.
+    if (page.from === undefined) for (const entry of page.entries) this.#apply(entry, [run]);
+    if (this.shown?.partial ? !this.reading : this.atNewest) this.shown = run;
+    this.newest = run;
+    this.#notify();
+  }
+
+  /** Adds live entries, in order. The type "skip" stands for the omitted entries up to its sequence number. */
+  append(entries: Entry[]): void {
+    const run = this.newest;
+    const fresh = entries.filter((entry) => entry.seq > this.high);
+    if (!run || !fresh.length) return;
+    const received = fresh.filter(({ type }) => type !== "skip");
+    if (received.length < fresh.length) for (const loaded of this.#runs) loaded.partial = true;
+    run.entries.push(...this.#kept(received));
+    run.high = fresh.at(-1)!.seq;
+    for (const entry of fresh) this.#apply(entry);
+    for (const arrived of this.#arriving) arrived.push(...fresh);
+    if (fresh.some(({ target }) => target === 1)) for (const loaded of this.#runs) loaded.first = loaded.low < 2; // more history may be shared
+    if (run !== this.shown && run.entries.length > 2 * newestMin) cutStart(run, newestMin);
+    if (!this.reading) this.#dropOldest(run);
+    if (run.entries.length > this.entriesMax) this.#cutAroundReader(run);
+    this.#notify();
+  }
+
+  /** Adds a message that the server has skipped. */
+  insert(message: Entry): void {
+    if (!this.newest?.partial || this.find(message.seq)) return;
+    this.newest.entries.splice(indexOf(this.newest.entries, message.seq), 0, message);
+    this.#notify();
+  }
+
+  /** Applies a change for which no entry will arrive. */
+  amend(change: Entry): void {
+    this.#apply(change);
+    this.#notify();
+  }
+
+  /** Returns the number of messages after a read position, without those that are known to be deleted. */
+  countAfter({ seq, msg_no }: { seq: number; msg_no: number }): number {
+    if (!this.newest) return 0;
+    const later = this.newest.entries.filter((entry) => entry.seq > seq && isMessage(entry));
+    const unloaded = later[0] && this.newest.low > seq + 1 ? later[0].msg_no - 1 - msg_no : 0;
+    return unloaded + later.filter(isLiving).length;
+  }
+
+  /** Returns the message count at an entry, if it is known. The newest entry may be one that is not kept. */
+  messagesUpTo(seq: number): number | undefined {
+    return (seq === this.high ? this.newest?.entries.at(-1) : this.find(seq))?.msg_no;
+  }
+
+  find(seq: number): Noted | undefined {
+    return this.#runs.map(({ entries }) => entries[indexOf(entries, seq)]).find((entry) => entry?.seq === seq);
+  }
+
+  async loadOlder(): Promise<void> {
+    if (!this.shown || this.shown.first) return;
+    await this.#extend("before", this.shown.low, (run, page, entries) => {
+      run.entries.unshift(...entries);
+      run.low = page.from ?? page.entries[0]?.seq ?? run.low;
+      run.first = !page.more;
+      if (run.entries.length > this.entriesMax) this.#cutEnd(run);
+    });
+  }
+
+  async loadNewer(): Promise<void> {
+    if (!this.shown || this.atNewest || this.shown.partial) return;
+    await this.#extend("after", this.shown.high, (run, page, entries) => {
+      run.entries.push(...entries);
+      run.high = page.to ?? page.entries.at(-1)?.seq ?? this.newest!.low - 1;
+      this.#join(run);
+      if (run.entries.length > this.entriesMax) cutStart(run, this.entriesMax / 2);
+    });
+  }
+
+  /** Shows the run around an entry. `early` may resolve to a page that was requested in advance. */
+  async show(seq: number, early?: Promise<NotedPage | undefined> | false): Promise<void> {
+    if (!this.shown || !this.newest) return;
+    if (seq >= this.newest.low) this.shown = this.newest;
+    else if (this.shown.partial || !(this.shown.low <= seq && seq <= this.shown.high)) {
+      const ready = early && (await early);
+      // That page is outdated if it is older than the newest entries, or if keys for its unreadable entries may have arrived.
+      const usable = ready && ready.head >= this.high && !ready.entries.some((entry) => entry.unreadable) && ready.from! <= seq && seq <= ready.to!;
+      await this.#load(usable ? ready : this.read({ around: seq, limit: 2 * pageEntries }), (page, entries) => {
+        if (!page.entries[0]) return;
+        this.shown = { entries, low: page.from ?? page.entries[0].seq, high: page.to ?? page.entries.at(-1)!.seq, first: false };
+        this.#join(this.shown);
+      });
+    }
+    this.#notify();
+  }
+
+  showNewest(): void {
+    if (this.atNewest) return;
+    this.shown = this.newest;
+    this.#notify();
+  }
+
+  /** Keeps only what a conversation needs while it is not displayed. */
+  shrink(): void {
+    this.showNewest();
+    if (this.entries.length > newestMin) cutStart(this.newest!, newestMin);
+  }
+
+  /** Removes the entries up to a time. */
+  expire(time: number): void {
+    const runs = this.#runs.filter(({ entries }) => entries[0] && entries[0].time <= time);
+    for (const run of runs) {
+      run.entries = run.entries.filter((entry) => entry.time > time);
+      run.low = run.entries[0]?.seq ?? run.high + 1;
+      run.first = true;
+    }
+    if (!runs.length) return;
+    if (!this.entries.length) this.shown = this.newest;
+    this.#notify();
+  }
+
+  /** Returns the newest entries as a page that can be stored. Like a page from the server, it contains nothing of deleted messages. */
+  page(limit = newestMin): NotedPage | null {
+    if (!this.newest) return null;
+    const { entries, high, first } = this.newest;
+    const all = entries.filter((entry) => isMessage(entry) || !changesMessage(entry));
+    const kept = all.slice(-limit).map((entry) => (entry.type === "message" && isErased(entry) ? tombstoneOf(entry) : entry));
+    return { entries: kept, from: kept[0]?.seq ?? high + 1, head: high, more: !first || kept.length < all.length };
+  }
+
+  #kept(entries: Noted[]): Noted[] {
+    for (const { only, type, seq } of entries) if (only && type === "erased") this.#uncounted.add(seq);
+    return entries.filter(this.#shows);
+  }
+
+  #apply(by: Entry, runs = this.#runs): void {
+    if (!changesMessage(by)) return;
+    const change = (seq: number, next: (message: Noted) => Noted) => {
+      for (const { entries } of runs) {
+        const at = indexOf(entries, seq);
+        const message = entries[at];
+        if (message?.seq === seq && !(this.#asOf.get(message)! >= by.seq)) entries[at] = next(message);
+      }
+    };
+    if (by.type === "redact" && !this.#uncounted.has(by.target!)) {
+      // The deletion of a thread-only reply names its thread, because the log may not have that reply.
+      const living = runs.flatMap((run) => run.entries).filter(isLiving);
+      const deleted = living.find(({ seq }) => seq === by.target);
+      const root = deleted ? threadOf(deleted) : by.title && JSON.parse(by.title).thread;
+      change(root, (message) => withoutReply(message, living.filter((entry) => entry !== deleted && threadOf(entry) === root)));
+    }
+    change(subjectOf(by), (message) => noted(message, by, this.#self));
+  }
+
+  /** Waits for a page, and passes on its entries as of the log's position. The page may be behind that position or ahead of it. */
+  async #load(pending: NotedPage | Promise<NotedPage>, take: (page: NotedPage, entries: Noted[]) => void): Promise<void> {
+    const arrived: Entry[] = [];
+    this.#arriving.add(arrived);
+    try {
+      const page = await pending;
+      const entries = withNotes(page).filter((entry) => entry.seq <= this.high && this.#shows(entry));
+      for (const entry of entries) this.#asOf.set(entry, page.head);
+      for (const entry of arrived) this.#apply(entry, [{ entries } as Run]);
+      take(page, entries);
+    } finally {
+      this.#arriving.delete(arrived);
+    }
+  }
+
+  async #extend(side: "before" | "after", seq: number, add: (run: Run, page: NotedPage, entries: Noted[]) => void): Promise<void> {
+    const run = this.shown!;
+    if (this.#loading[side]) return;
+    this.#loading[side] = true;
+    try {
+      await this.#load(this.read({ [side]: seq, limit: pageEntries }), (page, entries) => {
+        // The page does not adjoin a run that was cut during the request.
+        if (run === this.shown && seq === (side === "before" ? run.low : run.high)) add(run, page, entries);
+      });
+    } finally {
+      this.#loading[side] = false;
+    }
+    this.#notify(); // also for another run, whose request was omitted in the meantime
+  }
+
+  /** Merges a run with the newest one, if they touch. */
+  #join(run: Run): void {
+    const { entries, low, high, partial } = this.newest!;
+    if (run.high < low - 1) return;
+    run.entries.push(...entries.slice(indexOf(entries, run.high + 1)));
+    this.newest = this.shown = Object.assign(run, { high, partial });
+  }
+
+  /** Counts only messages, so that a burst of reactions cannot displace the visible ones. */
+  #dropOldest(run: Run): void {
+    const oldest = run.entries.filter(isMessage).at(-this.followedMax);
+    if (oldest && oldest !== run.entries[0]) cutStart(run, run.entries.length - indexOf(run.entries, oldest.seq));
+  }
+
+  /** A page may stay open for days, at the newest message or anywhere above it. */
+  #cutAroundReader(run: Run): void {
+    const below = run.entries.length - indexOf(run.entries, this.reading?.seq || Infinity);
+    const keep = below + this.entriesMax / 4;
+    if (keep < run.entries.length) cutStart(run, keep);
+    if (run.entries.length > this.entriesMax) this.#cutEnd(run);
+  }
+
+  /** The reader has gone far back, so the newest entries become a run of their own. */
+  #cutEnd(run: Run): void {
+    if (run === this.newest) {
+      const entries = run.entries.slice(-newestMin);
+      this.newest = { entries, low: entries[0]!.seq, high: run.high, first: false };
+    }
+    run.entries.length = this.entriesMax / 2;
+    run.high = run.entries.at(-1)!.seq;
+  }
+
+  #notify(): void {
+    this.version++;
+    this.changed();
+  }
+}
+
+function cutStart(run: Run, keep: number): void {
+  run.entries.splice(0, run.entries.length - keep);
+  run.low = run.entries[0]!.seq;
+  run.first = false;
+}
+
+function tombstoneOf({ seq, msg_no, time, sender, id, target, note }: Noted): Noted {
+  return { seq, msg_no, time, sender, id, target, note, type: "erased", was: "message", salt: "" };
+}
+
+/** Returns the index of the first entry whose sequence number is at least `seq`. */
+export function indexOf(entries: readonly { seq: number }[], seq: number): number {
+  let low = 0;
+  let high = entries.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (entries[middle]!.seq < seq) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

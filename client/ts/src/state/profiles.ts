@@ -1,0 +1,181 @@
+import type { ChatError } from "../errors.js";
+import { profiles, type Caller, type Profile } from "../people.js";
+import type { Storage } from "../storage.js";
+import { Observable } from "./observable.js";
+
+const prefix = "person/";
+const requestsMax = 4; // concurrent
+const usersPerRequest = 50; // the longest IDs then still fit into a URL that proxies accept
+// The server does not announce changes to profiles. They are therefore read again: rarely for all that are shown, and soon for active users.
+const trustFor = 300_000; // ms
+const doubtAfter = 5000; // ms
+const profilesMax = 2000; // beyond this, those that are not shown are dropped
+
+/** A profile without its user ID. */
+export type KnownProfile = Omit<Profile, "user" | "unknown">;
+
+/** Where profiles come from and where they are kept. */
+export interface ProfileSource {
+  caller: Caller;
+  /** Returns whether the server can return several profiles at once. */
+  batches(): boolean | undefined;
+  storage?: Pick<Storage, "list" | "set" | "delete">;
+  /** Called when a profile is added or replaced, or with undefined when it is dropped. */
+  taken?(user: string, profile: KnownProfile | undefined): void;
+}
+
+/** Fetches profiles in batches as they are needed, and keeps them up to date. */
+export class Profiles extends Observable {
+  /** Grows with every change. */
+  version = 0;
+
+  readonly #source: ProfileSource;
+  readonly #profiles = new Map<string, KnownProfile>();
+  readonly #asked = new Map<string, number>(); // when each user may be requested again
+  readonly #doubted = new Set<string>();
+  readonly #wanted = new Set<string>();
+  readonly #unstored = new Set<string>();
+  readonly #unknown = new Map<string, number>(); // how often the server has reported that no one has signed in with an ID
+  #trustedSince = Date.now();
+  #requests = 0;
+  #storing = false;
+
+  constructor(source: ProfileSource) {
+    super();
+    this.#source = source;
+  }
+
+  /** Adds the stored profiles. */
+  async load(): Promise<void> {
+    for (const [key, profile] of (await this.#source.storage?.list(prefix)) ?? []) {
+      const user = key.slice(prefix.length);
+      if (!this.#profiles.has(user)) this.#take(user, profile as KnownProfile);
+    }
+    this.redraw();
+  }
+
+  /** Returns a profile as far as it is known, and requests it if that is due. */
+  need(user: string): KnownProfile | undefined {
+    if (!this.#asked.has(user)) this.#want(user);
+    return this.profile(user);
+  }
+
+  /** Returns a profile as far as it is known, and requests nothing. */
+  profile(user: string): KnownProfile | undefined {
+    return this.#profiles.get(user);
+  }
+
+  /** Returns whether no one has signed in with this ID yet. */
+  unknown(user: string): boolean {
+    this.need(user);
+    return this.#unknown.has(user);
+  }
+
+  /** Returns all users whose profile is known. */
+  known(): string[] {
+    return [...this.#profiles.keys()];
+  }
+
+  /** Requests a profile again soon. */
+  doubt(user: string): void {
+    if (this.#asked.has(user)) this.#doubted.add(user);
+  }
+
+  /** Requests the profiles that are due. Call it every few seconds while profiles are shown. */
+  refresh(): void {
+    const now = Date.now();
+    if (now - this.#trustedSince > trustFor) {
+      this.#trustedSince = now;
+      this.#dropUnused();
+      for (const [user, due] of this.#asked) if (due <= now) this.#asked.delete(user);
+      this.redraw(); // the listeners then ask for those that they still show
+    }
+    for (const user of this.#doubted) if (!(this.#asked.get(user)! > now)) this.#want(user);
+  }
+
+  /** Replaces a profile, for example after the user has changed their own. */
+  set(user: string, profile: KnownProfile): void {
+    if (JSON.stringify(fieldsOf(this.profile(user))) === JSON.stringify(fieldsOf(profile))) return;
+    this.#take(user, profile);
+    void this.#store(user);
+    this.redraw();
+  }
+
+  /** Notifies the listeners. */
+  redraw(): void {
+    this.version++;
+    this.changed();
+  }
+
+  #dropUnused(): void {
+    for (const user of this.#profiles.keys()) {
+      if (this.#profiles.size <= profilesMax) return;
+      if (this.#asked.has(user)) continue;
+      this.#take(user, undefined);
+      void this.#store(user);
+    }
+  }
+
+  #take(user: string, profile: KnownProfile | undefined): void {
+    if (profile) this.#profiles.set(user, profile);
+    else this.#profiles.delete(user);
+    this.#source.taken?.(user, profile);
+  }
+
+  /** Writes one profile at a time. A message is stored before it is sent, and must not wait behind the profiles of an audience. */
+  async #store(changed: string): Promise<void> {
+    const { storage } = this.#source;
+    if (!storage) return;
+    this.#unstored.add(changed);
+    if (this.#storing) return;
+    this.#storing = true;
+    for (const user of this.#unstored) {
+      this.#unstored.delete(user);
+      const profile = this.profile(user);
+      await (profile ? storage.set(prefix + user, profile) : storage.delete(prefix + user)).catch(() => {});
+    }
+    this.#storing = false;
+  }
+
+  #want(user: string): void {
+    // The server reveals an unknown ID only a few times, and those are needed for mistyped names.
+    this.#asked.set(user, Date.now() + doubtAfter * 4 ** (this.#unknown.get(user) ?? 0));
+    this.#doubted.delete(user);
+    this.#wanted.add(user);
+    void this.#next();
+  }
+
+  async #next(): Promise<void> {
+    if (this.#requests >= requestsMax || !this.#wanted.size) return;
+    this.#requests++;
+    await Promise.resolve(); // the rest of the page is rendered first, and adds the users that it needs
+    const users = [...this.#wanted].slice(0, this.#source.batches() ? usersPerRequest : 1);
+    for (const user of users) this.#wanted.delete(user);
+    await this.#ask(users);
+    this.#requests--;
+    void this.#next();
+  }
+
+  async #ask(users: string[]): Promise<void> {
+    const { caller } = this.#source;
+    const alone = (user: string) => caller.http<Profile>("GET", `/v1/users/${encodeURIComponent(user)}`);
+    const before = new Map(users.map((user) => [user, this.profile(user)]));
+    try {
+      for (const { user, unknown, ...profile } of await (users[1] ? profiles(caller, users) : Promise.all(users.map(alone)))) {
+        if (unknown) this.#unknown.set(user, (this.#unknown.get(user) ?? 0) + 1);
+        if (unknown || this.#unknown.delete(user)) this.redraw();
+        if (before.get(user) === this.profile(user)) this.set(user, fieldsOf({ name: "", about: "", ...profile }));
+        else this.doubt(user); // what was saved in the meantime may be newer
+      }
+    } catch (error) {
+      for (const user of users) {
+        if ((error as ChatError).retry) this.doubt(user);
+        else if (users[1]) await this.#ask([user]); // one malformed ID must not hide the other profiles
+      }
+    }
+  }
+}
+
+function fieldsOf({ name, about, avatar, address, disabled, status, data }: KnownProfile = {}): KnownProfile {
+  return { name, about, avatar, address, disabled, status, data };
+}
