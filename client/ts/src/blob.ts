@@ -8,11 +8,22 @@ export type FileSource = Blob | { uri: string; name?: string; type?: string };
 export async function blobOf(source: FileSource): Promise<Blob> {
   if (!("uri" in source)) return source;
   try {
+    const base64 = /^data:([^,]*);base64,/.exec(source.uri); // React Native for Android cannot fetch these
+    if (base64) return blobOfBytes(Uint8Array.from(atob(source.uri.slice(base64[0].length)), (char) => char.charCodeAt(0)), source.type ?? base64[1]!);
     // Expo replaces fetch, so only XMLHttpRequest reaches the URI handlers of React Native in every application.
     const blob = await bounded((globalThis.XMLHttpRequest ? byXHR : byFetch)(source.uri), "the file");
     return source.type ? blob.slice(0, blob.size, source.type) : blob;
   } catch (cause) {
     throw asChatError(cause, "invalid", `cannot read the file ${source.name ?? source.uri.slice(0, 200)}: it was moved or deleted`);
+  }
+}
+
+/** React Native cannot create a Blob from bytes. There, the result has only the members that an upload needs. */
+function blobOfBytes(bytes: Uint8Array<ArrayBuffer>, type: string): Blob {
+  try {
+    return new Blob([bytes], { type });
+  } catch {
+    return { type, size: bytes.length, slice: (from, to) => blobOfBytes(bytes.slice(from, to), ""), arrayBuffer: async () => bytes.buffer } as Blob;
   }
 }
 

@@ -1,6 +1,6 @@
 // The SDK without the web APIs that React Native lacks, and against servers that stall. examples/expo tests it with React Native itself.
 import assert from "node:assert/strict";
-import { randomBytes, randomFillSync } from "node:crypto";
+import { createHash, randomBytes, randomFillSync } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { test } from "node:test";
@@ -84,6 +84,19 @@ test("a URI is read, and a missing file is a permanent error", async () => {
   assert.deepEqual([await blob.text(), blob.type], ["tea", "image/png"]);
   assert.equal(await blobOf(blob), blob);
   await assert.rejects(blobOf({ uri: "file:///missing/pot.jpg", name: "pot.jpg" }), { code: "invalid", message: /pot\.jpg/ });
+});
+
+test("a data URI is uploaded although no Blob can be created from bytes", async (t) => {
+  const [ann, conv] = [fresh("ann"), fresh("phone")];
+  await client(t, ann).create({ conv, kind: "group" });
+  class TextBlob extends Blob {
+    constructor() {
+      throw new Error("creating blobs from bytes is not supported");
+    }
+  }
+  replace(t, globalThis, "Blob", TextBlob);
+  const { sha256 } = await new Files(urls, { token: () => tokenOf(ann) }).upload(conv, await blobOf({ uri: "data:;base64,AP+A" }));
+  assert.equal(sha256, createHash("sha256").update(Buffer.from([0, 255, 128])).digest("hex"));
 });
 
 test("a plain URL is never replaced by discovered nodes", async (t) => {

@@ -1,0 +1,28 @@
+import type { Session } from "../session.js";
+import type { StringStore } from "./storage.js";
+/** The token that the operating system has issued for push notifications. */
+export interface PushToken {
+    /** `fcm` for a token of Firebase Cloud Messaging, `apns` for one of the Apple Push Notification service. */
+    kind: "fcm" | "apns";
+    /** The device token. An Expo push token is not one. */
+    token: string;
+    /** The language of the text that the server writes, as a BCP 47 tag. */
+    locale?: string;
+    /** Also sends a notification with `read` when a message is read on another device. */
+    retract?: boolean;
+}
+type Caller = Pick<Session, "http">;
+type DeviceStore = Pick<StringStore, "getItem" | "setItem">;
+/**
+ * Returns an ID that stays the same until the app is uninstalled, for `createClient` and {@link registerPush}. With a `Session`, use
+ * `session.device` instead.
+ */
+export declare function deviceID(store: DeviceStore): Promise<string>;
+/**
+ * Registers a device's push token, replacing its previous one. Call it whenever the app starts, a user signs in or the token changes. `caller`
+ * is a client or a session.
+ */
+export declare function registerPush(caller: Caller, device: string, { kind, token, locale, retract }: PushToken): Promise<void>;
+/** Stops a device's push notifications. Without a `Session`, call it before signing out, or the device keeps receiving the user's messages. */
+export declare function unregisterPush(caller: Caller, device: string): Promise<void>;
+export {};

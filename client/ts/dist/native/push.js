@@ -1,0 +1,43 @@
+import { ChatError } from "../errors.js";
+import { randomHex } from "../ids.js";
+const deviceKey = "chatnode-device"; // outside every NativeStorage, so that it survives `clear`
+const deviceIDs = /* @__PURE__ */ new WeakMap();
+/**
+ * Returns an ID that stays the same until the app is uninstalled, for `createClient` and {@link registerPush}. With a `Session`, use
+ * `session.device` instead.
+ */
+export function deviceID(store) {
+    const id = deviceIDs.get(store) ?? readOrCreate(store);
+    deviceIDs.set(store, id);
+    id.catch(() => deviceIDs.delete(store));
+    return id;
+}
+async function readOrCreate(store) {
+    const stored = await store.getItem(deviceKey);
+    if (stored)
+        return stored;
+    const id = `app-${randomHex(8)}`;
+    await store.setItem(deviceKey, id);
+    return id;
+}
+/**
+ * Registers a device's push token, replacing its previous one. Call it whenever the app starts, a user signs in or the token changes. `caller`
+ * is a client or a session.
+ */
+export async function registerPush(caller, device, { kind, token, locale, retract }) {
+    if (/^Expo(nent)?PushToken\[/.test(token)) {
+        throw new ChatError("invalid", "an Expo push token cannot be registered: use the token from getDevicePushTokenAsync");
+    }
+    const path = pathOf(device);
+    const translates = locale && (await caller.http("GET", path)).locales; // older nodes reject unknown fields
+    await caller.http("PUT", path, { kind, token, retract, locale: translates ? locale : undefined });
+}
+/** Stops a device's push notifications. Without a `Session`, call it before signing out, or the device keeps receiving the user's messages. */
+export async function unregisterPush(caller, device) {
+    await caller.http("DELETE", pathOf(device));
+}
+function pathOf(device) {
+    if (!device)
+        throw new ChatError("invalid", "the device ID is empty: pass session.device, or the result of deviceID");
+    return `/v1/devices/${encodeURIComponent(device)}/push`;
+}
