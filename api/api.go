@@ -159,7 +159,7 @@ func (s *Server) routes() {
 	read(message+"/reactions", s.reactions, "text limit page")
 	read(conv+"/proof", s.proof, "seq from_size size"+fresh)
 	read(conv+"/marks", s.readers, "")
-	read("/v1/feed", s.feed, "token before limit first entries wait sealed")
+	read("/v1/feed", s.feed, "token before limit first entries wait sealed last")
 	read("/v1/search", s.search, "q prefix operators languages conv from before after zone limit page")
 	read("/v1/mentions", s.mentions, "conv limit page")
 	read("/v1/presence", s.presence, "users conv do_not_disturb")

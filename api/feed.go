@@ -26,6 +26,7 @@ func (s *Server) feed(c *call) error {
 	req := &wire.FeedRequest{
 		Token: q.Get("token"), Place: q.Get("before"), Limit: q.number("limit", 1, wire.FeedRowsMax),
 		First: q.number("first", 0, wire.FeedFirstMax), Entries: q.number("entries", 1, wire.FeedEntriesMax), Sealed: q.flag("sealed"),
+		Last: q.flag("last"),
 	}
 	wait := q.wait(s.cfg.WaitMax, "token")
 	if wait == 0 {

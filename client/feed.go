@@ -22,6 +22,10 @@ type FeedQuery struct {
 	// conversations to prefetch, counted from the top of the list. Entries is the number of latest entries to return for
 	// each of them.
 	Conversations, Entries int
+
+	// Last adds each conversation's last visible message and custom data to its row. A server without the feature "last_message" omits
+	// both. Once a request has set Last, the updates of all watchers on the connection include them.
+	Last bool
 }
 
 // Feed returns a page of the user's conversation list with unread counts, or the changes since q.Token.
@@ -31,7 +35,7 @@ type FeedQuery struct {
 func (c *Client) Feed(ctx context.Context, q FeedQuery) (wire.Feed, error) {
 	r, err := c.do(ctx, &wire.FeedRequest{
 		Token: q.Token, Place: q.Before, Limit: uint64(max(q.Limit, 0)),
-		First: uint64(max(q.Conversations, 0)), Entries: uint64(max(q.Entries, 0)),
+		First: uint64(max(q.Conversations, 0)), Entries: uint64(max(q.Entries, 0)), Last: q.Last,
 	})
 	c.openFeed(ctx, &r.Feed)
 	return r.Feed, err
@@ -67,7 +71,7 @@ func (c *Client) onFeed(f *wire.Feed) {
 		for _, r := range f.Rows {
 			old := w.rows[r.Conv]
 			if r.Kind == 0 { // the update omits unchanged fields, so keep their values from the buffered row
-				r.Kind, r.Title, r.Members, r.Avatar = old.Kind, old.Title, old.Members, old.Avatar
+				r.Kind, r.Title, r.Members, r.Avatar, r.Data = old.Kind, old.Title, old.Members, old.Avatar, old.Data
 			}
 			if !w.lost && r.Version >= old.Version {
 				w.rows[r.Conv] = r
@@ -90,7 +94,7 @@ func (c *Client) feedsLost() {
 
 // WatchFeed yields the user's conversation list and then its changes, until ctx is done or the caller stops
 // iterating. A row replaces the earlier row of the same conversation unless the new row has a lower Version. If a
-// row's Kind is 0, the conversation's title and members are unchanged.
+// row's Kind is 0, the conversation's title, members and custom data are unchanged.
 //
 // Without q.Token, the first result is one page; use [Client.Feed] to read further pages. No change is ever omitted.
 // A set of changes may span several results, and only the last of those results has a Token. If the server is
@@ -109,7 +113,7 @@ func (c *Client) WatchFeed(ctx context.Context, q FeedQuery) iter.Seq2[wire.Feed
 		yield = c.unlessRewound(w, yield)
 		for {
 			token, partial, ok := c.catchUp(ctx, q, yield)
-			q = FeedQuery{Token: token, Limit: q.Limit}
+			q = FeedQuery{Token: token, Limit: q.Limit, Last: q.Last}
 			if !ok || !c.watchLive(ctx, w, &q, partial, yield) {
 				return
 			}
@@ -144,7 +148,7 @@ func (c *Client) catchUp(ctx context.Context, q FeedQuery, yield func(wire.Feed,
 		}
 		partial = partial || f.Partial
 		more := q.Token != "" && f.Before != ""
-		q = FeedQuery{Token: q.Token, Before: f.Before, Limit: q.Limit}
+		q = FeedQuery{Token: q.Token, Before: f.Before, Limit: q.Limit, Last: q.Last}
 		if more {
 			f.Token, f.Before = "", ""
 		} else if err == nil {

@@ -1812,6 +1812,10 @@ func appendLastMessage(dst []byte, v *LastMessage) []byte {
 		dst = append(dst, `,"expires":`...)
 		dst = strconv.AppendUint(dst, uint64(v.ExpiresMS), 10)
 	}
+	if v.Blocked {
+		dst = append(dst, `,"blocked":`...)
+		dst = strconv.AppendBool(dst, v.Blocked)
+	}
 	return dst
 }
 

@@ -6,7 +6,11 @@ import "github.com/chatnode/chatnode/chat"
 func (d *Decoder) data(string) chat.Data {
 	d.p.peek() // skips whitespace
 	start, refused := d.p.i, d.p.refused
-	if !d.p.skip() {
+	depth := d.p.depth
+	d.p.depth = min(depth, DepthMax-chat.DataDepthMax) // the data of a list row starts deeper, and has the same limit
+	ok := d.p.skip()
+	d.p.depth = depth
+	if !ok {
 		return ""
 	}
 	data, err := chat.ParseData([]byte(d.p.s[start:d.p.i]))

@@ -873,6 +873,10 @@ func (d *Decoder) readLastMessage(name string, v *LastMessage) {
 			if o.once(d, fExpires) {
 				v.ExpiresMS = int64(d.uint(key))
 			}
+		case "blocked":
+			if o.once(d, fBlocked) {
+				v.Blocked = d.bool(key)
+			}
 		default:
 			d.p.skip()
 		}

@@ -955,7 +955,7 @@ type FeedRow struct {
 	Title           string
 	Avatar          string       // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
 	Data            chat.Data    // The conversation's custom data, if the request set last. Sent only together with kind.
-	Last            *LastMessage // The last visible message, if the request set last. Omitted if there is none.
+	Last            *LastMessage // The last visible message, if the request set last. Omitted if there is none, and for a former member.
 }
 
 // FeedPage contains the latest entries of one conversation in the conversation list.
@@ -996,6 +996,7 @@ type LastMessage struct {
 	Attachments    uint64 // The number of attachments.
 	AttachmentType string // The media type of the first attachment.
 	ExpiresMS      int64  // When retention removes the message, in Unix milliseconds. Omitted if the message does not expire.
+	Blocked        bool   // True if the user has blocked the sender. The text and the attachments are then omitted.
 }
 
 const (

@@ -164,6 +164,7 @@ func (v view) Index() uint64 { return v.index }
 func checkFeed(t *testing.T, model *fsmtest.Model, r *replica, user chat.UserID) {
 	t.Helper()
 	checkFollowed(t, model, r, user)
+	checkLastMessages(t, model, r, user)
 	var mentions []rows.Mention
 	for behind := (rows.Mention{}); ; behind = mentions[len(mentions)-1] {
 		page, err := rows.ReadMentions(r.log.Store, r.group, user, behind, 7)

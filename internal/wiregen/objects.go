@@ -176,6 +176,7 @@ var lastMessage = declared("LastMessage", "summarizes the latest message that th
 	optional("attachments", number, "The number of attachments."),
 	optional("attachment_type", text, "The media type of the first attachment."),
 	optional("expires", unixMS, "When retention removes the message, in Unix milliseconds. Omitted if the message does not expire."),
+	optional("blocked", boolean, "True if the user has blocked the sender. The text and the attachments are then omitted."),
 )
 
 var feedRow = declared("FeedRow", "is one conversation in a user's conversation list.",
@@ -209,7 +210,7 @@ var feedRow = declared("FeedRow", "is one conversation in a user's conversation 
 	optional("title", text),
 	optional("avatar", text, "The URL path of the conversation's uploaded avatar, if any. Sent only together with kind."),
 	optional("data", customData, "The conversation's custom data, if the request set last. Sent only together with kind."),
-	optional("last", pointer(nested(lastMessage)), "The last visible message, if the request set last. Omitted if there is none."),
+	optional("last", pointer(nested(lastMessage)), "The last visible message, if the request set last. Omitted if there is none, and for a former member."),
 )
 
 var feedPage = declared("FeedPage", "contains the latest entries of one conversation in the conversation list.", conv, head, more, pageEntries)

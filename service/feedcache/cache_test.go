@@ -156,7 +156,7 @@ func TestCachedEqualsPlain(t *testing.T) {
 						Conv: room(g.Intn(rooms)), Sender: "host", Device: "phone", ClientID: fsmtest.ID(ms, n), Type: chat.Redact, Target: first,
 					})
 				}
-				q := reads.FeedQuery{User: g.User(), After: uint64(g.Intn(2) * g.Intn(int(old.Index())))}
+				q := reads.FeedQuery{User: g.User(), After: uint64(g.Intn(2) * g.Intn(int(old.Index()))), Details: n%2 == 0}
 				if g.Intn(2) == 0 {
 					q.After = tokens[q.User]
 				}
@@ -194,7 +194,7 @@ func TestReadersBesideTheWriter(t *testing.T) {
 	var wg sync.WaitGroup
 	for n := range 200 {
 		v := r.view()
-		wg.Go(func() { r.compare(v, reads.FeedQuery{User: "ann"}) })
+		wg.Go(func() { r.compare(v, reads.FeedQuery{User: "ann", Details: true}) })
 		r.apply(fsmtest.Epoch+int64(n), fsmtest.Send(room(n%rooms), "host", fsmtest.ID(fsmtest.Epoch, uint64(n+1)), "hello"))
 	}
 	wg.Wait()

@@ -30,45 +30,102 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		return wire.Feed{}, err
 	}
 	q := reads.FeedQuery{User: user, Limit: cmp.Or(int(req.Limit), feedRows), Before: place, OpenOnly: !req.Sealed && b.Level() >= fsm.Level3}
+	q.Details = req.Last && b.Level() >= fsm.Level6
 	scope := ""
 	if req.Sealed { // a sync token that was issued for the list without encrypted conversations must not match
 		scope = " sealed"
 	}
 	return router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
-		groups = left.prepare(b, m, groups)
-		known, all := parseFeedToken(req.Token, m.Cluster+scope), m.Holders()
-		if len(groups) > 0 {
-			all = slices.DeleteFunc(all, func(g shard.GroupID) bool { return !slices.Contains(groups, g) })
-		}
-		answers, empty, err := gatherFeed(ctx, b, all, known, q)
-		if err != nil {
+		r := feedRead{known: parseFeedToken(req.Token, m.Cluster+scope), left: left}
+		if err := r.gather(ctx, b, m, groups, q); err != nil {
 			return wire.Feed{}, err
 		}
-		for _, g := range empty {
-			delete(known, g)
-			delete(left.unread, g)
-		}
+		answers, known := r.answers, r.known
 		nowMS := b.Clock().Now().UnixMilli()
 		out := answers.merge(known, q.Limit, left.unread, nowMS)
 		listed := out.Rows // blocks change only the mention counts, so the pages need not wait for them
 		var mentions sync.WaitGroup
 		if slices.ContainsFunc(listed, func(r wire.FeedRow) bool { return r.Mentioned || r.Here != 0 }) {
 			mentions.Go(func() {
-				answers.hideBlockedMentions(ctx, b, user, len(groups) == 0 && b.RoundTrip().Far())
+				answers.hideBlockedMentions(ctx, b, user, r.whole && b.RoundTrip().Far())
 				out.Rows = answers.merge(known, q.Limit, left.unread, nowMS).Rows
 			})
 		}
 		out.Pages = firstPages(ctx, b, user, listed, req)
 		mentions.Wait()
-		out.Partial = len(answers)+len(empty) < len(all)
+		if q.Details {
+			r.blocked.trim(out.Rows, nowMS)
+		}
+		out.Partial = r.partial
 		if req.Place == "" {
-			if len(known) == 0 && len(empty) > 0 { // a token without any group would make the next read omit deleted conversations
+			if len(known) == 0 && r.anyEmpty { // a token without any group would make the next read omit deleted conversations
 				known[shard.Meta] = 1
 			}
 			out.Token = known.token(m.Cluster + scope)
 		}
 		return out, nil
 	})
+}
+
+// feedRead is the state of one read of a conversation list.
+type feedRead struct {
+	known feedPosition
+	left  *unreadSums
+
+	answers  groupFeeds
+	blocked  blockedUsers // only for a list with last messages
+	whole    bool         // all Raft groups were asked
+	partial  bool         // some of them did not respond
+	anyEmpty bool         // some of them have nothing for the user
+}
+
+// gather reads the rows that the client lacks. With last messages, those are all rows if the sync token was issued without last messages
+// or with different blocks.
+func (r *feedRead) gather(ctx context.Context, b Backend, m *shard.Map, groups []shard.GroupID, q reads.FeedQuery) error {
+	seen := r.known[shard.Meta]
+	if !q.Details {
+		if seen >= digestUnknown {
+			r.known[shard.Meta] = 1
+		}
+		return r.ask(ctx, b, m, groups, q)
+	}
+	if seen >= digestUnknown {
+		if err := r.ask(ctx, b, m, groups, q); err != nil || r.blocked.digest() == seen {
+			return err
+		}
+		if r.partial {
+			r.known[shard.Meta] = digestUnknown
+			return nil
+		}
+	}
+	if len(r.known) > 0 { // unlike an empty position, this one also gets the deleted conversations
+		r.known = feedPosition{shard.Meta: 1}
+	}
+	err := r.ask(ctx, b, m, nil, q)
+	r.known[shard.Meta] = r.blocked.digest()
+	return err
+}
+
+// ask queries the given Raft groups, or all groups if none is given.
+func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []shard.GroupID, q reads.FeedQuery) error {
+	groups = r.left.prepare(b, m, groups)
+	all := m.Holders()
+	if len(groups) > 0 {
+		all = slices.DeleteFunc(all, func(g shard.GroupID) bool { return !slices.Contains(groups, g) })
+	}
+	answers, empty, err := gatherFeed(ctx, b, all, r.known, q)
+	if err != nil {
+		return err
+	}
+	for _, g := range empty {
+		delete(r.known, g)
+		r.left.forget(g)
+	}
+	r.answers, r.whole, r.partial, r.anyEmpty = answers, len(groups) == 0, len(answers)+len(empty) < len(all), len(empty) > 0
+	if q.Details {
+		r.blocked = r.left.noteBlocked(answers)
+	}
+	return nil
 }
 
 // feedRow converts a row of the conversation list to its protocol form.
@@ -87,6 +144,12 @@ func feedRow(r *reads.FeedRow, nowMS int64) wire.FeedRow {
 	if r.Card != nil {
 		row.Kind, row.Title, row.Members = r.Card.Kind, r.Card.Title, uint64(r.Card.Members)
 		row.Avatar = chat.PicturePath(r.Conv, r.Card.Picture)
+	}
+	if d := r.Details; d != nil {
+		row.Data = d.Data
+		if d.Last.Seq != 0 {
+			row.Last = &d.Last
+		}
 	}
 	return row
 }

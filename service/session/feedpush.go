@@ -21,6 +21,7 @@ const (
 // feedPush is the state for pushing changes of the conversation list to a client that has requested the list once.
 type feedPush struct {
 	following bool
+	last      bool            // a request has asked for last messages, so all later updates have them
 	stop      func()          // stops watching; nil until watching has started
 	token     string          // the sync token of the state that the client has
 	reading   bool            // a read, or the pause after it, is in progress
@@ -33,6 +34,11 @@ type feedPush struct {
 // fetchFeed reads the conversation list for the client. Until the session follows the list, it keeps the unread counts of a complete
 // response, so that following does not have to read all Raft groups again.
 func (s *Session) fetchFeed(ctx context.Context, req *wire.FeedRequest) (*wire.Reply, error) {
+	if req.Last {
+		s.mu.Lock()
+		s.feed.last = true
+		s.mu.Unlock()
+	}
 	var sums unreadSums
 	f, err := readFeed(ctx, s.deps.Backend, s.who.User, req, nil, &sums)
 	s.mu.Lock()
@@ -85,7 +91,7 @@ func (s *Session) feedMoved(g shard.GroupID) {
 
 func (s *Session) pushFeed() {
 	s.mu.Lock()
-	req := wire.FeedRequest{Token: s.feed.token, Limit: wire.FeedRowsMax, Sealed: s.sealed}
+	req := wire.FeedRequest{Token: s.feed.token, Limit: wire.FeedRowsMax, Sealed: s.sealed, Last: s.feed.last}
 	groups := s.feed.moved
 	s.feed.moved = nil
 	s.mu.Unlock()
@@ -108,7 +114,9 @@ func (s *Session) pushFeed() {
 	} else {
 		s.feed.retry = 0
 	}
-	if err == nil {
+	if req.Last != s.feed.last { // these rows would remove the last messages that the client has received in the meantime
+		s.feed.moved = append(s.feed.moved, shard.Meta)
+	} else if err == nil {
 		s.feed.token = f.Token
 		if sabotage.FeedEarly() {
 			for i := range f.Rows {

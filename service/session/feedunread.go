@@ -3,6 +3,7 @@ package session
 import (
 	"slices"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -17,8 +18,15 @@ type unread map[shard.GroupID]uint64
 // group. The zero value is empty.
 type unreadSums struct {
 	unread
+	blocked map[shard.GroupID][]chat.UserID // the blocks in each group; read only for a list with last messages
+
 	epoch   uint64            // of the placement map of the latest read
 	pending []router.Handover // the slot moves up to that epoch whose slots are still counted in the source group
+}
+
+func (u *unreadSums) forget(g shard.GroupID) {
+	delete(u.unread, g)
+	delete(u.blocked, g)
 }
 
 // prepare returns the Raft groups to read under the map m, given those that have changed. In both lists, nil stands for all groups.
@@ -39,7 +47,7 @@ func (u *unreadSums) prepare(b Backend, m *shard.Map, groups []shard.GroupID) []
 	for i := 0; i < len(groups); i++ { //nolint:intrange // the list grows
 		g := groups[i]
 		if m.SlotSum(g) == 0 { // a group without slots is not read
-			delete(u.unread, g)
+			u.forget(g)
 		}
 		u.pending = slices.DeleteFunc(u.pending, func(h router.Handover) bool {
 			involved := h.From == g || h.To == g

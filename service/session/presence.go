@@ -57,6 +57,9 @@ func (s *Session) features() []string {
 		all = append(all, "search_operators", "large_channels", "archived_channels", "multiple_reactions")
 		all = append(all, "threads", "presence_do_not_disturb", "email_notices")
 	}
+	if s.deps.Backend.Level() >= fsm.Level6 {
+		all = append(all, "last_message")
+	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")
 		if s.deps.Sender.reports != nil {

@@ -36,7 +36,7 @@ func TestModeration(t *testing.T) {
 	for name, scenario := range map[string]func(moderating){
 		"a ban ends every request": moderating.banEndsEveryRequest, "a ban ends live access": moderating.banEndsLiveAccess,
 		"restriction": moderating.restriction, "report queue": moderating.reportQueue, "deleted user": moderating.deletedUser,
-		"blocked mentions": moderating.blockedMentions, "succession": moderating.succession,
+		"blocked mentions": moderating.blockedMentions, "succession": moderating.succession, "inbox": moderating.inbox,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -59,6 +59,8 @@ func TestPrivateConversations(t *testing.T) {
 
 	get := func(path, fields string) *verb { return &verb{"GET", path, "", "{" + fields + "}", ""} }
 	c.has(t, "bob", "", get("/v1/feed", `"sealed":1`), `"total_unread":1,"rows":[{"conv":"d~~plans"`, true)
+	c.has(t, "bob", "", get("/v1/feed", `"sealed":1,"last":1`), `"last":{"seq":3,`, true)
+	c.has(t, "bob", "", get("/v1/feed", `"sealed":1,"last":1`), `"text"`, false)
 	c.has(t, "bob", "", get("/v1/feed", ""), `"total_unread":0,"rows":[]`, true)
 	c.has(t, "bob", "", get("/v1/mentions", ""), `"hits":[]`, true)
 	c.has(t, "bob", "", get("/v1/mentions", `"conv":"d~~plans"`), `"sender":"ann","text":""`, true)

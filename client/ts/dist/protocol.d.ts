@@ -174,7 +174,7 @@ export interface FeedRow {
     avatar?: string;
     /** The conversation's custom data, if the request set last. Sent only together with kind. */
     data?: Data;
-    /** The last visible message, if the request set last. Omitted if there is none. */
+    /** The last visible message, if the request set last. Omitted if there is none, and for a former member. */
     last?: LastMessage;
 }
 /** Found lists the messages that match a search, most recent first. */
@@ -302,6 +302,8 @@ export interface LastMessage {
     attachment_type?: string;
     /** When retention removes the message, in Unix milliseconds. Omitted if the message does not expire. */
     expires?: number;
+    /** True if the user has blocked the sender. The text and the attachments are then omitted. */
+    blocked?: boolean;
 }
 /** LinkPreview is the title and description of a linked web page, as plain text. An empty object means no preview. */
 export interface LinkPreview {

@@ -188,7 +188,7 @@ export interface FeedRow {
   avatar?: string;
   /** The conversation's custom data, if the request set last. Sent only together with kind. */
   data?: Data;
-  /** The last visible message, if the request set last. Omitted if there is none. */
+  /** The last visible message, if the request set last. Omitted if there is none, and for a former member. */
   last?: LastMessage;
 }
 
@@ -315,6 +315,8 @@ export interface LastMessage {
   attachment_type?: string;
   /** When retention removes the message, in Unix milliseconds. Omitted if the message does not expire. */
   expires?: number;
+  /** True if the user has blocked the sender. The text and the attachments are then omitted. */
+  blocked?: boolean;
 }
 
 /** LinkPreview is the title and description of a linked web page, as plain text. An empty object means no preview. */

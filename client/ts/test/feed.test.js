@@ -40,3 +40,11 @@ test("only conversations in the list count as unread", () => {
   const rows = [{}, { role: "none" }, { deleted: true }, { hidden: true }].map((more, i) => row(`c${i}`, 1, { unread: 1, ...more }));
   assert.equal(feedOf(rows).unread, 1);
 });
+
+test("data changes only together with kind, and last with every row", () => {
+  const feed = feedOf([row("c", 1, { kind: "group", data: { order: 17 }, last: { seq: 2 } })]);
+  const after = (next) => (feed.push({ rows: [next] }), [feed.rows.get("c").data, feed.rows.get("c").last]);
+  assert.deepEqual(after(row("c", 2, { last: { seq: 3 } })), [{ order: 17 }, { seq: 3 }]);
+  assert.deepEqual(after(row("c", 3)), [{ order: 17 }, undefined]);
+  assert.deepEqual(after(row("c", 4, { kind: "group" })), [undefined, undefined]);
+});

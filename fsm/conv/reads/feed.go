@@ -20,7 +20,7 @@ const (
 	// FeedRowsMax is the maximum number of rows in one response.
 	FeedRowsMax = 1000
 
-	feedTitleBytesMax = 256 << 10 // total size of the titles in one response to another node
+	feedTextBytesMax = 256 << 10 // total size of the titles and details in one response to another node
 )
 
 // FeedQuery asks one Raft group for the rows of a user's conversation list that are stored in that group.
@@ -31,6 +31,7 @@ type FeedQuery struct {
 	Before FeedPlace
 
 	OpenOnly bool // omit end-to-end encrypted conversations from rows and counts; feature level 3
+	Details  bool // set [FeedRow.Details] and [Feed.Blocked]; feature level 6
 }
 
 func (q *FeedQuery) walk(c *flat.Codec) {
@@ -39,15 +40,19 @@ func (q *FeedQuery) walk(c *flat.Codec) {
 	flat.Count(c, &q.Limit, FeedRowsMax)
 	flat.Uint(c, &q.Before.TimeMS)
 	flat.Str8(c, &q.Before.Conv)
-	if c.More(q.OpenOnly) {
-		c.Flags(&q.OpenOnly)
+	if c.More(q.OpenOnly || q.Details) {
+		c.Flags(&q.OpenOnly, &q.Details)
 	}
 }
 
 // Request encodes the query.
 func (q FeedQuery) Request() ([]byte, error) {
 	q.Limit = min(max(q.Limit, 0), FeedRowsMax)
-	return request(fsm.ReadHeader{Kind: fsm.QueryFeed, Level: wire.Leader}, q.walk)
+	h := fsm.ReadHeader{Kind: fsm.QueryFeed, Level: wire.Leader}
+	if q.Details {
+		h.Wire = uint8(fsm.Level6)
+	}
+	return request(h, q.walk)
 }
 
 // Decode decodes the response.
@@ -56,7 +61,11 @@ func (FeedQuery) Decode(b []byte) (Feed, error) { return decode(opFeed, b, (*Fee
 // AppendFeed appends an encoded feed to dst, for sending to another node.
 func AppendFeed(dst []byte, f *Feed) []byte {
 	const typicalRowBytes = 64
-	return flat.Encode(slices.Grow(dst, typicalRowBytes*len(f.Rows)), f.walk)
+	size := typicalRowBytes * len(f.Rows)
+	for i := 0; i < len(f.Rows) && f.Rows[i].Details != nil; i++ {
+		size += f.Rows[i].Details.Bytes()
+	}
+	return flat.Encode(slices.Grow(dst, size), f.walk)
 }
 
 func answerFeed(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) {
@@ -69,10 +78,13 @@ func answerFeed(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, err
 	if err != nil {
 		return dst, err
 	}
-	room := feedTitleBytesMax
+	room := feedTextBytesMax
 	for i := range f.Rows {
 		if card := f.Rows[i].Card; card != nil {
 			room -= len(card.Title)
+		}
+		if details := f.Rows[i].Details; details != nil {
+			room -= details.Bytes()
 		}
 		if room < 0 {
 			f.Rows, f.More = f.Rows[:i], true
@@ -104,6 +116,8 @@ type Feed struct {
 	Unread uint64 // total unread messages in all conversations that are not hidden
 	More   bool   // more rows follow the last one
 	Rows   []FeedRow
+
+	Blocked []chat.UserID // the users whom the user has blocked in this Raft group; shared, so it must not be modified
 }
 
 func (f *Feed) walk(c *flat.Codec) {
@@ -112,6 +126,20 @@ func (f *Feed) walk(c *flat.Codec) {
 	c.Flags(&f.More)
 	for i := range flat.List(c, &f.Rows, FeedRowsMax) {
 		f.Rows[i].walk(c)
+	}
+	hasDetails := len(f.Rows) > 0 && f.Rows[0].Details != nil
+	if !c.More(hasDetails || len(f.Blocked) > 0) { // only in the response to a query with Details
+		return
+	}
+	flat.Str8s(c, &f.Blocked, BlockedMax)
+	if !hasDetails {
+		decoded := make([]RowDetails, len(f.Rows))
+		for i := range f.Rows {
+			f.Rows[i].Details = &decoded[i]
+		}
+	}
+	for i := range f.Rows {
+		f.Rows[i].Details.walk(c, f.Rows[i].Card != nil)
 	}
 }
 
@@ -131,6 +159,8 @@ type FeedRow struct {
 	MutedUntilMS int64
 	Mentions     int        // unread mentions, among the user's latest [MentionsCounted]
 	Card         *rows.Card // nil if the caller already has it; shared, so it must not be modified
+
+	Details *RowDetails // nil unless the query asked for it; shared like Card
 
 	Attention
 
@@ -223,6 +253,12 @@ func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 		return Feed{}, err
 	}
 	f := l.page(&q)
+	if q.Details {
+		f.Blocked = l.blocked
+		if err := addDetails(v, group, q.User, f.Rows); err != nil {
+			return Feed{}, err
+		}
+	}
 	for i := 0; h != nil && i < len(f.Rows); i++ {
 		f.Rows[i].Version += h.Base // keep versions increasing for clients after the conversation has moved between groups
 	}

@@ -22,6 +22,7 @@ type List struct {
 	version   uint64                     // the highest version of any item
 	textBytes int                        // total size of the IDs and titles
 	mentions  map[chat.ConvID][]chat.Seq // nil if no read state has the Mentioned flag
+	blocked   []chat.UserID              // as from [ReadBlocked], in ascending order
 }
 
 // Listed is one conversation in a [List]. The fields Card and Mentions of its FeedRow stay empty until a page of the list is
@@ -180,7 +181,12 @@ func (l *List) summarize(r fsm.Reader) error {
 		l.version = max(l.version, c.Version)
 		l.textBytes += len(c.Conv) + len(c.card.Title)
 		mentioned = mentioned || c.mentioned
+		if c.Flags&rows.Blocks != 0 && !chat.IsPrivate(c.Conv) {
+			l.blocked = append(l.blocked, rows.PeerOf(c.Conv, l.user))
+		}
 	}
+	slices.Sort(l.blocked)
+	l.blocked = l.blocked[:min(len(l.blocked), BlockedMax)]
 	if !mentioned {
 		l.mentions = nil
 	}

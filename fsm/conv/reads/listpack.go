@@ -91,6 +91,7 @@ func (l *List) walkTotals(c *flat.Codec) {
 	flat.Uint(c, &l.unread)
 	flat.Uint(c, &l.sealed)
 	flat.Count(c, &l.textBytes, math.MaxInt)
+	flat.Str8s(c, &l.blocked, BlockedMax)
 }
 
 func (c *Listed) walk(f *flat.Codec) {

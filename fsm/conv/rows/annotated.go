@@ -78,3 +78,21 @@ func CountDeleted(r fsm.Reader, p *Prefix, after chat.MsgNo) (count uint64, err 
 	})
 	return count, err
 }
+
+// LatestCounted returns the highest message number up to `no` that is not in the bitmap of deleted messages, or 0 if there is none. After
+// a very long run of such messages, it returns the number at which it stopped.
+func LatestCounted(r fsm.Reader, p *Prefix, no chat.MsgNo) (chat.MsgNo, error) {
+	for range deletedRowsMax {
+		var set Number
+		key, bit := DeletedBit(p, no)
+		if _, err := Get(r, key, &set); err != nil {
+			return 0, err
+		}
+		first := no - no%deletedPerRow
+		if counted := ^set & (bit | (bit - 1)); counted != 0 { // always true in the first row, because no message has the number 0
+			return first + chat.MsgNo(bits.Len64(uint64(counted))-1), nil
+		}
+		no = first - 1
+	}
+	return no, nil
+}

@@ -77,8 +77,9 @@ func messagesAndFeeds(t *testing.T, c *cluster) {
 	talking.Go(func() {
 		for version := uint64(0); ctx.Err() == nil && !t.Failed(); {
 			say()
-			f, err := bob.Feed(c.ctx, client.FeedQuery{})
-			if err != nil || !f.Partial && (len(f.Rows) != 1 || f.Rows[0].Version <= version || int(f.TotalUnread) != sent) {
+			f, err := bob.Feed(c.ctx, client.FeedQuery{Last: true})
+			current := len(f.Rows) == 1 && f.Rows[0].Version > version && f.Rows[0].Last != nil && f.Rows[0].Last.Text == fmt.Sprint("cup", sent-1)
+			if err != nil || !f.Partial && (!current || int(f.TotalUnread) != sent) {
 				t.Errorf("after %d messages and version %d the feed is %+v, %v", sent, version, f, err)
 			}
 			if len(f.Rows) > 0 {

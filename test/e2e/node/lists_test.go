@@ -135,3 +135,42 @@ func BenchmarkLongLists(b *testing.B) {
 	}
 	compare("rare_word", (*lister).rareWord)
 }
+
+// BenchmarkLastMessages reports the node's CPU time for a list of 50 rows with and without last messages, which have the longest excerpt.
+// The ratio should be at most 1.5.
+func BenchmarkLastMessages(b *testing.B) {
+	c := clustertest.Start(b, clustertest.Config{Nodes: 1, Groups: 8})
+	const convs, lists = 50, 1000
+	user := newLister(b, c, convs)
+	for i := range convs {
+		if _, err := user.Send(b.Context(), client.Message{Conv: chat.ConvID(fmt.Sprint("user50-", i)), Text: strings.Repeat("some text ", 30)}); err != nil {
+			b.Fatal(err)
+		}
+	}
+	cpuSeconds := func() (seconds float64) {
+		metrics, err := c.Get(c.Nodes[0].URL()+"/metrics", "")
+		_, value, _ := strings.Cut(string(metrics), "\nprocess_cpu_seconds_total ")
+		if err == nil {
+			_, err = fmt.Sscan(value, &seconds)
+		}
+		if err != nil {
+			b.Fatal(err)
+		}
+		return seconds
+	}
+	var used [2]float64
+	for b.Loop() {
+		for i, last := range []bool{false, true} {
+			before := cpuSeconds()
+			for range lists {
+				if f, err := user.Feed(b.Context(), client.FeedQuery{Last: last}); err != nil || len(f.Rows) != convs || (f.Rows[0].Last != nil) != last {
+					b.Fatalf("got %+v, %v", f, err)
+				}
+			}
+			used[i] += cpuSeconds() - before
+		}
+	}
+	b.ReportMetric(1e6*used[0]/lists/float64(b.N), "cpu-µs/without")
+	b.ReportMetric(1e6*used[1]/lists/float64(b.N), "cpu-µs/with")
+	b.ReportMetric(used[1]/used[0], "ratio")
+}

@@ -1,0 +1,76 @@
+package conv_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
+)
+
+// checkLastMessages compares the details of a user's conversation list with the model.
+func checkLastMessages(t *testing.T, model *fsmtest.Model, r *replica, user chat.UserID) {
+	t.Helper()
+	f, err := reads.ReadFeed(view{r.log.Store, 1}, r.group, reads.FeedQuery{User: user, Details: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range f.Rows {
+		var want chat.Entry
+		var data chat.Data
+		if row.Role != chat.NoRole {
+			c := model.Convs[row.Conv]
+			data = c.Options().Data
+			for _, e := range slices.Backward(c.Visible(user)) {
+				if e.Type == chat.Message && !e.Erased() && !e.ThreadOnly {
+					want = e
+					if note := c.Note(e.Seq, user); note.Edit != 0 {
+						want.Body.Text, want.Body.ContentType = note.Text, cmp.Or(note.ContentType, e.Body.ContentType)
+					}
+					break
+				}
+			}
+		}
+		got, text := row.Details.Last, fmt.Sprintf("%.200s", want.Body.Text)
+		if got.Seq != want.Seq || got.Sender != want.Sender || got.Text != text || got.ContentType != want.Body.ContentType || row.Details.Data != data {
+			t.Fatalf("%s sees %+v in %s, want %+v and the data %q", user, row.Details, row.Conv, want, data)
+		}
+	}
+}
+
+// The last message is found behind any number of other entries, without reading them all.
+func TestLastMessageBehindLongRuns(t *testing.T) {
+	t.Parallel()
+	l, n := newFeeds(t), uint64(0)
+	l.Must(t, now, fsm.RaiseLevel{To: fsm.Level6})
+	next := func() chat.ClientID { n++; return id(n) }
+	l.Must(t, now, fsmtest.Group("g", "ann", next()))
+	l.Must(t, now, fsmtest.Send("g", "ann", next(), "older"))
+	last := l.Must(t, now, fsmtest.Send("g", "ann", next(), "last")).Seq
+	for name, add := range map[string]func(i int){
+		"membership changes": func(i int) {
+			l.Must(t, now, fsmtest.Change("g", "ann", next(), []chat.Role{chat.Writer, chat.NoRole}[i%2], chat.UserID(fmt.Sprint("u", i/2))))
+		},
+		"deleted messages": func(int) {
+			spam := l.Must(t, now, fsmtest.Send("g", "ann", next(), "spam")).Seq
+			l.Must(t, now, conv.Act{Conv: "g", Sender: "ann", Device: "d", ClientID: next(), Type: chat.Redact, Target: spam})
+		},
+		"thread-only replies": func(int) {
+			l.Must(t, now, conv.Append{Conv: "g", Sender: "ann", Device: "d", ClientID: next(), Text: "reply", Target: last, ThreadOnly: true})
+		},
+	} {
+		for i := range 400 {
+			add(i)
+			read := 0
+			d, err := reads.ReadDetails(fsmtest.Counting{Reader: l.Store, Rows: &read}, group, "ann", "g")
+			if err != nil || d.Last.Seq != last || read > 150 {
+				t.Fatalf("after %d %s: got %+v, %v, with %d rows read", i+1, name, d, err, read)
+			}
+		}
+	}
+}

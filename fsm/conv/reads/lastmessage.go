@@ -1,0 +1,180 @@
+package reads
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"unicode/utf8"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/wire"
+)
+
+const (
+	lastTextRunes = 200 // the length of the excerpt in [RowDetails]
+	lastWindow    = 32  // entries that the search for the last message scans before it skips ahead
+	lastRoundsMax = messagesScanMax / lastWindow
+)
+
+// RowDetails is what a row of a conversation list gains with [FeedQuery.Details]. Every change to it also raises [FeedRow.Version].
+//
+// A former member's row has no details. Its version does not follow the conversation, so a later deletion or ban could not reach the client.
+type RowDetails struct {
+	Last wire.LastMessage // Seq is 0 if the user can see no message
+	Data chat.Data
+}
+
+// Bytes returns the total size of the strings.
+func (d *RowDetails) Bytes() int {
+	m := &d.Last
+	return len(m.Sender) + len(m.ID) + len(m.Text) + len(m.ContentType) + len(m.AttachmentType) + len(d.Data)
+}
+
+// walk encodes or decodes the details. The custom data is included only together with the row's card.
+func (d *RowDetails) walk(c *flat.Codec, hasCard bool) {
+	if hasCard {
+		flat.Str(c, (*string)(&d.Data), chat.DataBytesMax)
+	}
+	m := &d.Last
+	flat.Uint(c, &m.Seq)
+	if m.Seq == 0 {
+		return
+	}
+	flat.Uint(c, &m.TimeMS)
+	flat.Uint(c, &m.ExpiresMS)
+	flat.Str8(c, &m.Sender)
+	flat.Str8(c, &m.ID)
+	flat.Str(c, &m.Text, utf8.UTFMax*lastTextRunes)
+	flat.Str8(c, &m.ContentType)
+	flat.Uint(c, &m.Attachments)
+	flat.Str8(c, &m.AttachmentType)
+}
+
+// DetailsCache is a view of the store that can return the result of [ReadDetails] from a cache.
+type DetailsCache interface {
+	// Details returns the details for the given [FeedRow.Version]. They are shared, so they must not be modified.
+	Details(group uint32, user chat.UserID, conv chat.ConvID, version uint64) (*RowDetails, error)
+}
+
+// addDetails sets [FeedRow.Details] in each row.
+func addDetails(r fsm.Reader, group uint32, user chat.UserID, list []FeedRow) (err error) {
+	cache, cached := r.(DetailsCache)
+	for i := 0; i < len(list) && err == nil; i++ {
+		switch row := &list[i]; {
+		case row.Role == chat.NoRole:
+			row.Details = new(RowDetails)
+		case cached:
+			row.Details, err = cache.Details(group, user, row.Conv, row.Version)
+		default:
+			row.Details, err = ReadDetails(r, group, user, row.Conv)
+		}
+	}
+	return err
+}
+
+// ReadDetails reads the custom data of a conversation, and the last message that a current member can see in its main timeline.
+func ReadDetails(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID) (*RowDetails, error) {
+	in, err := open(opFeed, r, group, conv, user, false)
+	if err != nil {
+		return nil, err
+	}
+	d := &RowDetails{Data: in.row.Data}
+	if d.Last, err = in.lastMessage(); err != nil || d.Last.Seq == 0 || d.Last.Seq == in.head.Seq || chat.IsPrivate(conv) {
+		return d, err
+	}
+	note, err := rows.ReadNote(r, &in.prefix, d.Last.Seq)
+	if err != nil {
+		return nil, err
+	}
+	edit, err := in.newestEdit(&note)
+	if edit.Seq != 0 {
+		d.Last.Text, d.Last.ContentType = lastText(edit.Text), cmp.Or(string(edit.ContentType), d.Last.ContentType)
+	}
+	return d, err
+}
+
+// lastMessage returns the latest visible message as it was sent, skipping deleted messages and thread-only replies.
+func (in *reading) lastMessage() (last wire.LastMessage, err error) {
+	rounds := 0
+	for _, see := range slices.Backward(in.see.Intervals) {
+		hi := cmp.Or(see.To, in.head.Seq)
+		for ; hi >= see.From && rounds < lastRoundsMax; rounds++ {
+			from := max(see.From, hi-min(hi, lastWindow)+1)
+			if rounds == 0 { // the latest entry is usually the result, and a point read is faster than a scan
+				from = hi
+			}
+			var older chat.MsgNo // the number of the latest message before the scanned entries
+			skipped := false
+			err = rows.ScanEntries(in.r, &in.prefix, from, hi, true, func(e *rows.Stored) (bool, error) {
+				older = e.MsgNo
+				if e.Type == chat.Message && !e.Erased() && !e.ThreadOnly {
+					last = in.summary(e)
+				} else if e.Type == chat.Message {
+					older, skipped = older-1, true
+				}
+				return last.Seq == 0, nil
+			})
+			if err != nil || last.Seq != 0 || older == 0 {
+				return last, err
+			}
+			if hi = from - 1; rounds > 0 && hi >= see.From {
+				if hi, err = in.skipTo(rows.Interval{From: see.From, To: hi}, older, skipped); err != nil {
+					return last, err
+				}
+			}
+		}
+	}
+	return last, nil
+}
+
+// skipTo returns the sequence number of the message with the number `no`, or the start of the range if the message precedes it. With
+// pastDeleted, it looks for the latest message up to that number that is neither deleted nor a thread-only reply. The search is binary, so
+// a long run of reactions, membership changes or deletions costs few reads.
+func (in *reading) skipTo(within rows.Interval, no chat.MsgNo, pastDeleted bool) (_ chat.Seq, err error) {
+	if pastDeleted {
+		no, err = rows.LatestCounted(in.r, &in.prefix, no)
+	}
+	i := sort.Search(int(within.To-within.From), func(i int) bool {
+		var e rows.Stored
+		if err == nil {
+			e, err = rows.ReadEntry(in.r, &in.prefix, within.From+chat.Seq(i))
+		}
+		return err != nil || e.MsgNo >= no
+	})
+	return within.From + chat.Seq(i), err
+}
+
+// summary converts a message for a conversation list. Of an end-to-end encrypted message, it omits the whole body.
+func (in *reading) summary(e *rows.Stored) wire.LastMessage {
+	m := wire.LastMessage{Seq: e.Seq, TimeMS: e.TimeMS, Sender: chat.UserID(e.Sender)}
+	if !e.ClientID.IsZero() {
+		id := e.ClientID.Append(nil)
+		e.Capitals.Restore(id)
+		m.ID = string(id)
+	}
+	if in.row.RetentionMS > 0 {
+		m.ExpiresMS = e.TimeMS + in.row.RetentionMS
+	}
+	if chat.IsPrivate(in.row.ID) {
+		return m
+	}
+	text := textOf(e)
+	m.TimeMS, m.Text, m.ContentType = cmp.Or(text.OriginalTimeMS(), e.TimeMS), lastText(e.Text), string(e.ContentType)
+	if files := text.Details().Attachments; len(files) > 0 {
+		m.Attachments, m.AttachmentType = uint64(len(files)), files[0].Type
+	}
+	return m
+}
+
+// lastText returns the first lastTextRunes characters of a text.
+func lastText(text []byte) string {
+	end := 0
+	for n := 0; n < lastTextRunes && end < len(text); n++ {
+		_, size := utf8.DecodeRune(text[end:])
+		end += size
+	}
+	return string(text[:end])
+}
