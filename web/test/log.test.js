@@ -24,7 +24,7 @@ for (const reading of [null, { seq: 1 }, { seq: 1000 }]) {
 test("a deleted answer counts neither as new nor in its thread", () => {
   const log = logOf([message(1), message(2, { target: 1 }), message(3, { target: 1, sender: "cas" })]);
   log.append([{ seq: 4, type: "redact", target: 3 }]);
-  assert.deepEqual(log.find(1).note, { replies: 1, repliers: ["bob"] });
+  assert.deepEqual(log.find(1).note, { seq: 1, replies: 1, repliers: ["bob"] });
   assert.equal(log.countAfter(message(1)), 1);
 });
 
@@ -111,4 +111,27 @@ test("after a skip, a log is replaced without losing the reader's place", async 
   assert.ok(log.shown.partial && !log.newest.partial);
   await log.show(9);
   assert.ok(!log.shown.partial && log.find(8) && log.find(9).note.erased);
+});
+
+test("a reaction counts once, whether an older page is ahead of the live entries or behind them", async () => {
+  const reaction = { seq: 6, type: "react", target: 4, text: "👍" };
+  const counted = [{ text: "👍", count: 1 }];
+  for (const head of [5, 6]) {
+    for (const early of [true, false]) {
+      const notes = head === 6 ? [{ seq: 4, reactions: counted }] : [];
+      const log = new MessageLog(async () => ({ entries: [message(4)], notes, head, from: 4 }), "ann");
+      log.begin({ entries: [message(5)], head: 5, more: true });
+      const loading = log.loadOlder();
+      if (early) log.append([reaction]);
+      await loading;
+      log.append([reaction]);
+      assert.deepEqual(log.find(4).note.reactions, counted);
+    }
+  }
+});
+
+test("a stored page has nothing of a deleted message", () => {
+  const log = logOf([message(1), message(2, { text: "secret", title: '{"attachments":[{"name":"secret.jpg"}]}' })]);
+  log.append([{ seq: 3, type: "edit", target: 2, text: "secret too" }, { seq: 4, type: "redact", target: 2 }]);
+  assert.doesNotMatch(JSON.stringify(log.page()), /secret/);
 });

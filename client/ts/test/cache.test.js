@@ -1,0 +1,126 @@
+// The offline cache, against real nodes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { inboxOf, Session, signOut, timelineOf } from "../dist/index.js";
+import { fresh, urls } from "./nodes.js";
+import { app, group, shows, started, textsOf, WatchedStorage } from "./stores.js";
+
+/** A group with two messages, and the storage of a device that has shown them and is now closed. */
+async function cached(t) {
+  const { owner, user, conv } = await group(t);
+  const storage = new WatchedStorage();
+  await owner.send({ conv, text: "kept" });
+  const { seq } = await owner.send({ conv, text: "secret" });
+  const chat = started(t, user, { storage });
+  const off = timelineOf(chat, conv).subscribe(() => {});
+  for (const key of ["cache/page/", "cache/inbox"]) await storage.until(key, (rows) => rows.includes("secret"));
+  off();
+  chat.close();
+  return { owner, user, conv, storage, seq };
+}
+
+const synchronize = (t, user, storage) => shows(t, inboxOf(started(t, user, { storage })), ({ status }) => status === "live");
+
+test("an application starts offline, and no cached message disappears when it connects", async (t) => {
+  const { owner, user, conv, storage } = await cached(t);
+  await owner.send({ conv, text: "new" });
+  const chat = app(t, user, { storage });
+  const timeline = timelineOf(chat, conv);
+  assert.equal((await shows(t, inboxOf(chat), ({ rows }) => rows[0])).rows[0].last.text, "secret");
+  await shows(t, timeline, ({ messages }) => messages[0]);
+  const seen = new Set();
+  t.after(timeline.subscribe(() => seen.add(textsOf(timeline.getSnapshot()).join())));
+  chat.start();
+  await shows(t, timeline, ({ status }) => status === "live");
+  seen.delete("kept,secret");
+  assert.deepEqual([...seen], ["kept,secret,new"]);
+});
+
+for (const [name, change, rest] of [
+  ["the message was deleted", ({ owner, conv, seq }) => owner.erase(conv, seq), "kept"],
+  ["the message was edited", ({ owner, conv, seq }) => owner.edit(conv, seq, "public"), "public"],
+  ["the reader was removed", ({ owner, conv, user }) => owner.members(conv, [{ user, role: "none" }]), ""],
+  ["the conversation was deleted", ({ owner, conv }) => owner.deleteConversation(conv), ""],
+]) {
+  test(`the cache drops a text of a closed conversation after ${name}`, async (t) => {
+    const device = await cached(t);
+    await change(device);
+    await synchronize(t, device.user, device.storage);
+    await device.storage.until("", (rows) => !rows.includes("secret"));
+    await device.storage.until("cache/page/", (rows) => rows.includes(rest));
+  });
+}
+
+test("the cache drops a message that is deleted while its timeline is open", async (t) => {
+  const { owner, user, conv, storage, seq } = await cached(t);
+  await shows(t, timelineOf(started(t, user, { storage }), conv), ({ status }) => status === "live");
+  await owner.erase(conv, seq);
+  await storage.until("", (rows) => !rows.includes("secret") && rows.includes('"erased"'));
+});
+
+test("expired messages are not shown offline, and leave the storage", async (t) => {
+  const { user, conv, storage } = await cached(t);
+  await storage.set(`cache/page/${conv}`, { ...(await storage.get(`cache/page/${conv}`)), retention: 1 });
+  const list = await storage.get("cache/inbox");
+  list.rows[0].last.expires = 1;
+  await storage.set("cache/inbox", list);
+  const chat = app(t, user, { storage });
+  assert.equal((await shows(t, inboxOf(chat), ({ rows }) => rows[0])).rows[0].last, undefined);
+  await storage.until("", (rows) => !rows.includes("secret"));
+});
+
+test("the cache belongs to one user of one cluster", async (t) => {
+  const first = await cached(t);
+  assert.deepEqual((await synchronize(t, fresh("other"), first.storage)).rows, []);
+  assert.doesNotMatch(await first.storage.dump(), /secret/);
+
+  const { user, conv, storage } = await cached(t);
+  await storage.set("cache/owner", { user, cluster: "c-before-the-restore" });
+  await storage.set("cache/inbox", { rows: [{ conv: "lost", role: "writer", kind: "group", time: 1, unread: 0 }], token: "old" });
+  const chat = app(t, user, { storage });
+  await shows(t, inboxOf(chat), ({ rows }) => rows[0]?.conv === "lost");
+  chat.start();
+  assert.deepEqual((await shows(t, inboxOf(chat), ({ status }) => status === "live")).rows.map((row) => row.conv), [conv]);
+  assert.doesNotMatch(await storage.dump("cache/page/"), /secret/);
+});
+
+test("the cache keeps the 30 most recently opened conversations", async (t) => {
+  const storage = new WatchedStorage();
+  const chat = started(t, fresh("busy"), { storage });
+  const convs = await Promise.all(Array.from({ length: 33 }, async () => (await chat.create({ kind: "group" })).conv));
+  await shows(t, inboxOf(chat), ({ rows }) => rows.length === convs.length);
+  for (const conv of convs) {
+    const timeline = timelineOf(chat, conv);
+    await new Promise((done) => {
+      const off = timeline.subscribe(() => timeline.getSnapshot().info && done(off()));
+    });
+  }
+  await storage.until("cache/page/", (rows) => rows.includes(convs.at(-1)) && JSON.parse(rows).length === 30);
+  assert.ok(!(await storage.dump("cache/page/")).includes(convs[0]));
+});
+
+test("signing out empties the storage, and another tab does not fill it again", async (t) => {
+  const { owner, user, conv, storage } = await cached(t);
+  const other = started(t, user, { storage });
+  const off = timelineOf(other, conv).subscribe(() => {});
+  await new Promise((done) => other.on("current", done));
+  const chat = app(t, user, { storage });
+  chat.send({ conv, text: "unsent", files: [new Blob(["photo"])] }).catch(() => {});
+  await signOut(chat);
+  const later = new Promise((done) => {
+    const end = timelineOf(other, conv).subscribe(() => textsOf(timelineOf(other, conv).getSnapshot()).includes("later") && done(end()));
+  });
+  await Promise.all([owner.send({ conv, text: "later" }), later]);
+  off(); // a timeline stores its page when it stops
+  await other.info(conv);
+  assert.equal(await storage.dump(), "[]");
+});
+
+test("signing out of a session clears the cache", async (t) => {
+  const storage = new WatchedStorage();
+  const session = await Session.register(urls[0], { user: fresh("leaver"), password: "correct horse battery" }, storage);
+  await shows(t, inboxOf(started(t, session.user, { session, token: undefined, device: null, storage })), ({ status }) => status === "live");
+  await storage.until("cache/inbox", (rows) => rows !== "[]");
+  await session.signOut();
+  assert.equal(await storage.dump(), "[]");
+});
