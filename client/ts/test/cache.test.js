@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inboxOf, Session, signOut, timelineOf } from "../dist/index.js";
 import { fresh, urls } from "./nodes.js";
-import { app, group, shows, started, textsOf, WatchedStorage } from "./stores.js";
+import { app, group, offline, shows, started, textsOf, WatchedStorage } from "./stores.js";
 
 /** A group with two messages, and the storage of a device that has shown them and is now closed. */
 async function cached(t) {
@@ -104,8 +104,9 @@ test("signing out empties the storage, and another tab does not fill it again", 
   const other = started(t, user, { storage });
   const off = timelineOf(other, conv).subscribe(() => {});
   await new Promise((done) => other.on("current", done));
-  const chat = app(t, user, { storage });
+  const chat = offline(t, user, { storage });
   chat.send({ conv, text: "unsent", files: [new Blob(["photo"])] }).catch(() => {});
+  await storage.until("files/", (rows) => rows.includes("unsent"));
   await signOut(chat);
   const later = new Promise((done) => {
     const end = timelineOf(other, conv).subscribe(() => textsOf(timelineOf(other, conv).getSnapshot()).includes("later") && done(end()));

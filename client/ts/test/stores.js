@@ -16,6 +16,9 @@ export function started(t, user, options) {
   return chat;
 }
 
+/** A started client that cannot connect. */
+export const offline = (t, user, options) => started(t, user, { ...options, token: () => Promise.reject(new Error("offline")) });
+
 /** Subscribes to a store until the end of the test, and resolves with the first snapshot that satisfies `ready`. */
 export function shows(t, store, ready) {
   return new Promise((resolve) => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { directID, filesOf, inboxOf, peopleOf, repliesOf, timelineOf } from "../dist/index.js";
 import { client, fresh, until } from "./nodes.js";
-import { app, group, shows, started, textsOf, WatchedStorage } from "./stores.js";
+import { group, offline, shows, started, textsOf, WatchedStorage } from "./stores.js";
 
 test("the inbox has ordered rows with last messages, data and unread counts", async (t) => {
   const { owner, user, conv } = await group(t, { data: { order: 7 } });
@@ -101,12 +101,12 @@ test("a file that was sent offline survives a restart, and later messages wait f
   const { owner, user, conv } = await group(t);
   const storage = new WatchedStorage();
   const bytes = Uint8Array.from({ length: 70_000 }, (_, i) => i % 251);
-  const offline = app(t, user, { storage });
+  const before = offline(t, user, { storage });
   for (const message of [{ text: "", files: [new File([bytes], "pot.bin")] }, { text: "dropped", files: [new Blob(["x"])] }, { text: "after" }]) {
-    offline.send({ conv, ...message }).catch(() => {});
+    before.send({ conv, ...message }).catch(() => {});
   }
   await storage.until("outbox/", (rows) => rows.includes("after"));
-  offline.close();
+  before.close();
 
   const chat = started(t, user, { storage });
   const timeline = timelineOf(chat, conv);
