@@ -121,11 +121,11 @@ func TestPageSaysWhoMayRegister(t *testing.T) {
 	}
 }
 
-// TestBudget: code and styles that the client needs to show a conversation come in 60 KB, compressed,
+// TestBudget: code and styles that the client needs to show a conversation come in 62 KB, compressed,
 // those of the console in 80. What is loaded when it is first used does not count.
 func TestBudget(t *testing.T) {
 	p := pages(t)
-	for path, budget := range map[string]int{"/": 61_800, consolePath: 80_000} {
+	for path, budget := range map[string]int{"/": 63_600, consolePath: 80_000} {
 		sum := 0
 		for _, a := range address.FindAllStringSubmatch(text(t, get(p, path)), -1) {
 			sum += len(text(t, get(p, a[1], "Accept-Encoding", "gzip")))

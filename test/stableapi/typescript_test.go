@@ -211,6 +211,9 @@ func (s *sdk) file(name string) *declarationFile {
 func (s *sdk) link(file string, statement []string, exported bool) {
 	f, from := s.files[file], file
 	if last := len(statement) - 1; statement[last-1] == "from" {
+		if !strings.HasPrefix(statement[last], `".`) {
+			return // another package, such as react
+		}
 		from = path.Join(path.Dir(file), strings.TrimSuffix(strings.Trim(statement[last], `"`), ".js")+".d.ts")
 	}
 	add := func(name, original string) {

@@ -28,7 +28,8 @@ export { directID, isImported, isPrivate, privateID, structureOf, threadOf, writ
 export { Nodes } from "./nodes.js";
 export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
 export { emailNotices, setEmailNotices } from "./email-notices.js";
-export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
+export { findMembers, findPeople, inCommon, previewInvitation, setProfileData } from "./people.js";
+export { profiles } from "./state/profiles.js";
 export { deleteAllMessages, reportMessage, reportOf } from "./moderate.js";
 export { ownReactions } from "./reactions.js";
 export { dropPreview, firstLink, previewLink, whoReacted } from "./sharing.js";

@@ -112,8 +112,6 @@ export interface Common {
 }
 /** Returns the preview of an invitation without signing in. `join` has the form CONVERSATION/CODE. */
 export declare function previewInvitation(node: string | Nodes, join: string): Promise<Offer>;
-/** Returns the profiles of up to 100 users in one request. */
-export declare function profiles(caller: Caller, users: string[]): Promise<Profile[]>;
 /** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
 export declare function setProfileData(session: Pick<Session, "http">, data: Data): Promise<void>;
 /**

@@ -3,10 +3,6 @@ import { Nodes } from "./nodes.js";
 export function previewInvitation(node, join) {
     return (node instanceof Nodes ? node : new Nodes(node, { discover: false })).http("POST", "/v1/invitation", { body: { join } });
 }
-/** Returns the profiles of up to 100 users in one request. */
-export async function profiles(caller, users) {
-    return (await caller.http("GET", `/v1/users?ids=${users.map(encodeURIComponent).join()}`)).users;
-}
 /** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
 export async function setProfileData(session, data) {
     await session.http("PUT", "/v1/profile/data", { data });

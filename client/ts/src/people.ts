@@ -106,11 +106,6 @@ export function previewInvitation(node: string | Nodes, join: string): Promise<O
   return (node instanceof Nodes ? node : new Nodes(node, { discover: false })).http("POST", "/v1/invitation", { body: { join } });
 }
 
-/** Returns the profiles of up to 100 users in one request. */
-export async function profiles(caller: Caller, users: string[]): Promise<Profile[]> {
-  return (await caller.http<{ users: Profile[] }>("GET", `/v1/users?ids=${users.map(encodeURIComponent).join()}`)).users;
-}
-
 /** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
 export async function setProfileData(session: Pick<Session, "http">, data: Data): Promise<void> {
   await session.http("PUT", "/v1/profile/data", { data });

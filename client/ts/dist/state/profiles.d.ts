@@ -1,6 +1,8 @@
-import { type Caller, type Profile } from "../people.js";
+import type { Caller, Profile } from "../people.js";
 import type { Storage } from "../storage.js";
 import { Observable } from "./observable.js";
+/** Returns the profiles of up to 100 users in one request. */
+export declare function profiles(caller: Caller, users: string[]): Promise<Profile[]>;
 /** A profile without its user ID. */
 export type KnownProfile = Omit<Profile, "user" | "unknown">;
 /** Where profiles come from and where they are kept. */

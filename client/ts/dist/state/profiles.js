@@ -1,4 +1,3 @@
-import { profiles } from "../people.js";
 import { Observable } from "./observable.js";
 const prefix = "person/";
 const requestsMax = 4; // concurrent
@@ -7,6 +6,10 @@ const usersPerRequest = 50; // the longest IDs then still fit into a URL that pr
 const trustFor = 300_000; // ms
 const doubtAfter = 5000; // ms
 const profilesMax = 2000; // beyond this, those that are not shown are dropped
+/** Returns the profiles of up to 100 users in one request. */
+export async function profiles(caller, users) {
+    return (await caller.http("GET", `/v1/users?ids=${users.map(encodeURIComponent).join()}`)).users;
+}
 /** Fetches profiles in batches as they are needed, and keeps them up to date. */
 export class Profiles extends Observable {
     /** Grows with every change. */

@@ -1,5 +1,5 @@
 import type { ChatError } from "../errors.js";
-import { profiles, type Caller, type Profile } from "../people.js";
+import type { Caller, Profile } from "../people.js";
 import type { Storage } from "../storage.js";
 import { Observable } from "./observable.js";
 
@@ -10,6 +10,11 @@ const usersPerRequest = 50; // the longest IDs then still fit into a URL that pr
 const trustFor = 300_000; // ms
 const doubtAfter = 5000; // ms
 const profilesMax = 2000; // beyond this, those that are not shown are dropped
+
+/** Returns the profiles of up to 100 users in one request. */
+export async function profiles(caller: Caller, users: string[]): Promise<Profile[]> {
+  return (await caller.http<{ users: Profile[] }>("GET", `/v1/users?ids=${users.map(encodeURIComponent).join()}`)).users;
+}
 
 /** A profile without its user ID. */
 export type KnownProfile = Omit<Profile, "user" | "unknown">;

@@ -1,5 +1,5 @@
 // A restored service gives the numbers of lost messages again. A draft that names one would answer or change another message.
-import { commonSeq } from "../../sdk/index.js";
+import { commonSeq } from "../../sdk/rewind.js";
 
 const joined = (...texts) => texts.filter(Boolean).join("\n");
 

@@ -1,7 +1,8 @@
 // What the page shows when another cluster answers than the one whose messages it has kept: the service was restored to an
 // earlier state. The device forgets nothing until the user has seen what is gone, so a reload shows it again.
 import { html, useEffect, useState } from "../ui/view.js";
-import { commonSeq, connect, structureOf, writtenAt } from "../../sdk/index.js";
+import { connect, structureOf, writtenAt } from "../../sdk/index.js";
+import { commonSeq } from "../../sdk/rewind.js"; // through index.js it would be part of the first load
 import { filesOf } from "../attachments/describe.js";
 import { detachDrafts } from "../drafts/detach.js";
 import { Encryption } from "../encryption/loader.js";
