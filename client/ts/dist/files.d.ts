@@ -35,7 +35,7 @@ export declare class Files {
      * Streams the contents of an attachment, resuming after connection and node failures. Throws `corrupt` at the end if the
      * contents do not match the attachment's checksum.
      */
-    read(conv: string, attachment: Partial<Attachment>, options?: TransferOptions): AsyncGenerator<Uint8Array>;
+    read(conv: string, { file, size, sha256 }: Partial<Attachment>, options?: TransferOptions): AsyncGenerator<Uint8Array>;
     /** Like {@link read}, but returns the whole file as a Blob. The file must fit in memory. */
     download(conv: string, attachment: Partial<Attachment>, options?: TransferOptions): Promise<Blob>;
     /**

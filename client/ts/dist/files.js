@@ -57,8 +57,8 @@ export class Files {
      * Streams the contents of an attachment, resuming after connection and node failures. Throws `corrupt` at the end if the
      * contents do not match the attachment's checksum.
      */
-    async *read(conv, attachment, options = {}) {
-        for await (const { bytes } of this.pieces(conv, attachment, options))
+    async *read(conv, { file, size, sha256 }, options = {}) {
+        for await (const { bytes } of this.pieces(conv, { file, size, sha256 }, options))
             yield bytes;
     }
     /** Like {@link read}, but returns the whole file as a Blob. The file must fit in memory. */

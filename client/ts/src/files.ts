@@ -69,8 +69,8 @@ export class Files {
    * Streams the contents of an attachment, resuming after connection and node failures. Throws `corrupt` at the end if the
    * contents do not match the attachment's checksum.
    */
-  async *read(conv: string, attachment: Partial<Attachment>, options: TransferOptions = {}): AsyncGenerator<Uint8Array> {
-    for await (const { bytes } of this.pieces(conv, attachment, options)) yield bytes;
+  async *read(conv: string, { file, size, sha256 }: Partial<Attachment>, options: TransferOptions = {}): AsyncGenerator<Uint8Array> {
+    for await (const { bytes } of this.pieces(conv, { file, size, sha256 }, options)) yield bytes;
   }
 
   /** Like {@link read}, but returns the whole file as a Blob. The file must fit in memory. */
