@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs any missing test dependencies other than Go: browsers, packet filters for network
-# partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit), and Node.js with
-# the ws package. Prints details only on failure.
+# partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit), Python, and Node.js
+# with the ws package. Prints details only on failure.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -40,6 +40,8 @@ need fusermount3 fuse3
 need curl curl
 need umoci umoci # with skopeo, for the container image of `make dist`
 need skopeo skopeo
+/usr/bin/python3 -c 'import websockets' 2>/dev/null || missing+=(python3-websockets) # for examples/python
+/usr/bin/python3 -c 'import mypy' 2>/dev/null || missing+=(python3-mypy)
 [[ -x /usr/sbin/nginx ]] || need nginx nginx-light
 
 failed=0

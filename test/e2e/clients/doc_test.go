@@ -1,7 +1,8 @@
 //go:build e2e
 
 // Package clients tests that three kinds of client receive the same messages in the same order from real nodes: a web
-// page in Chromium with the browser's WebSocket, a Node.js program with the ws package, and the Go SDK.
+// page in Chromium with the browser's WebSocket, a Node.js program with the ws package, and the Go SDK. It also tests the client
+// checklist of the WebSocket reference, with the example in Python.
 package clients
 
 import (
