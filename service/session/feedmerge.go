@@ -20,7 +20,7 @@ type groupFeeds map[shard.GroupID]reads.Feed
 // group again for a full page. The result `empty` lists the groups that responded that they have nothing for the user.
 func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) (_ groupFeeds, empty []shard.GroupID, _ error) {
 	answers, first := make(groupFeeds), q
-	first.Limit = shareOf(q.Limit, len(groups))
+	first.Limit = shareOf(q, len(groups))
 	empty, err := answers.ask(ctx, b, groups, known, first)
 	if err != nil || first.Limit == q.Limit {
 		return answers, empty, err
@@ -49,10 +49,14 @@ func (a groupFeeds) hideBlockedMentions(ctx context.Context, b Backend, user cha
 }
 
 // shareOf returns how many rows of a page to request from one Raft group. A group rarely contributes more rows than that. Conversations are
-// distributed by hash, so four standard deviations above the mean are enough.
-func shareOf(limit, groups int) int {
-	mean := float64(limit) / float64(max(groups, 1))
-	return min(limit, int(mean+4*math.Sqrt(mean))+3)
+// distributed by hash, so four standard deviations above the mean are enough. Surplus rows with last messages cost more than an occasional
+// second query, so those get a smaller margin.
+func shareOf(q reads.FeedQuery, groups int) int {
+	mean, deviations := float64(q.Limit)/float64(max(groups, 1)), 4.0
+	if q.Details {
+		deviations = 2
+	}
+	return min(q.Limit, int(mean+deviations*math.Sqrt(mean))+3)
 }
 
 // ask queries the given Raft groups, and adds or replaces their responses. It returns the groups that have nothing for the user.

@@ -2,6 +2,7 @@ package router
 
 import (
 	"context"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -26,15 +27,21 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 	if err != nil {
 		return dst, err
 	}
-	most, views := len(dst)+eachBytesSoft, make(sharedViews)
+	views := make(sharedViews)
 	defer func() {
 		for _, v := range views {
 			v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 		}
 	}()
 	var q groupRequest
+	type numbered struct {
+		part   int
+		answer []byte
+	}
+	answers := make([]numbered, 0, 16) // collected first, so that dst grows only once
+	size := 0
 	err = eachPart(rest, func(i int, part []byte) error {
-		if err := q.decode(h.Options[0], part); err != nil || len(dst) >= most || ctx.Err() != nil {
+		if err := q.decode(h.Options[0], part); err != nil || size >= eachBytesSoft || ctx.Err() != nil {
 			return err
 		}
 		answer, answered, err := r.answerGroup(&q, views)
@@ -42,10 +49,15 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 			answer, err = nil, nil
 		}
 		if answered {
-			dst = appendPart(dst, i, nil, answer)
+			answers, size = append(answers, numbered{i, answer}), size+len(answer)
 		}
 		return err
 	})
+	const headerBytes = 5 // of a part
+	dst = slices.Grow(dst, size+headerBytes*len(answers))
+	for _, a := range answers {
+		dst = appendPart(dst, a.part, nil, a.answer)
+	}
 	return dst, err
 }
 

@@ -60,10 +60,10 @@ func (FeedQuery) Decode(b []byte) (Feed, error) { return decode(opFeed, b, (*Fee
 
 // AppendFeed appends an encoded feed to dst, for sending to another node.
 func AppendFeed(dst []byte, f *Feed) []byte {
-	const typicalRowBytes = 64
+	const typicalRowBytes, detailsNumberBytes = 64, 24
 	size := typicalRowBytes * len(f.Rows)
 	for i := 0; i < len(f.Rows) && f.Rows[i].Details != nil; i++ {
-		size += f.Rows[i].Details.Bytes()
+		size += detailsNumberBytes + f.Rows[i].Details.Bytes()
 	}
 	return flat.Encode(slices.Grow(dst, size), f.walk)
 }
