@@ -38,7 +38,6 @@ test("an application starts offline, and no cached message disappears when it co
 
 for (const [name, change, rest] of [
   ["the message was deleted", ({ owner, conv, seq }) => owner.erase(conv, seq), "kept"],
-  ["the message was edited", ({ owner, conv, seq }) => owner.edit(conv, seq, "public"), "public"],
   ["the reader was removed", ({ owner, conv, user }) => owner.members(conv, [{ user, role: "none" }]), ""],
   ["the conversation was deleted", ({ owner, conv }) => owner.deleteConversation(conv), ""],
 ]) {

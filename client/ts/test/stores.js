@@ -22,7 +22,8 @@ export const offline = (t, user, options) => started(t, user, { ...options, toke
 /** Subscribes to a store until the end of the test, and resolves with the first snapshot that satisfies `ready`. */
 export function shows(t, store, ready) {
   return new Promise((resolve) => {
-    const check = () => ready(store.getSnapshot()) && resolve(store.getSnapshot());
+    let done = false;
+    const check = () => !done && (done = ready(store.getSnapshot())) && resolve(store.getSnapshot());
     t.after(store.subscribe(check));
     check();
   });
