@@ -5,20 +5,12 @@ import { Link, type State } from "./link.js";
 import { type Message, type Outgoing, type Revision } from "./message.js";
 import { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
-import { type Upload } from "./outbox.js";
+import { Outbox } from "./outbox.js";
 import { type PresenceState } from "./presence.js";
 import type { Ack, Change, FeedPage, Found, Info, Invitation, Mark, Page, Proof, Role, Settings, Welcome } from "./protocol.js";
 import type { Sealer } from "./sealer.js";
-import { type Storage } from "./storage.js";
 import { Subscription, type SubscribeOptions } from "./subscription.js";
 export type { CreateOptions, Events, HistoryOptions, Options };
-/** What `createClient` adds to a client. A client with these waits for `start`. */
-export interface Extensions {
-    /** Uploads the files of a message. */
-    upload: Upload;
-    /** The outbox's storage, which can also keep those files. */
-    storage: Storage;
-}
 /**
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
  * with `connect` or `createClient`.
@@ -54,7 +46,8 @@ export declare class Client<S extends Sealer = Sealer> {
     readonly link: Link;
     private readonly acked;
     private adopting;
-    constructor(urls: string[] | Nodes, options: Options<S>, extensions?: Extensions);
+    /** `createClient` passes its own kind of outbox. The client then waits for {@link start}. */
+    constructor(urls: string[] | Nodes, options: Options<S>, outbox?: (...args: ConstructorParameters<typeof Outbox>) => Outbox);
     /** Starts connecting. A client from `connect` has already started. It has no effect on a running or closed client. */
     start(): void;
     /** Disconnects until {@link start}, for example while an application is in the background. Messages, requests and subscriptions wait. */

@@ -50,7 +50,8 @@ export class Client {
     link;
     acked = [];
     adopting;
-    constructor(urls, options, extensions) {
+    /** `createClient` passes its own kind of outbox. The client then waits for {@link start}. */
+    constructor(urls, options, outbox) {
         const { session, device, storage, sealed, requestWithin = 60_000, sendWithin = 24 * 3600_000 } = options;
         this.userID = options.user ?? session?.user ?? "";
         this.nodes = urls instanceof Nodes ? urls : new Nodes(urls.map((url) => url.replace(/\/v1\/ws$/, "")), { discover: false });
@@ -84,8 +85,9 @@ export class Client {
             queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
         };
         this.calls = new Calls(write, requestWithin);
-        const [sent, discarded] = [(message) => this.sent(message), (message) => this.emit("discarded", message)];
-        this.outgoing = new Outbox(write, sent, extensions?.storage ?? storage, sendWithin, this.sealed, () => this.cluster, discarded, extensions?.upload);
+        const discarded = (message) => this.emit("discarded", message);
+        const args = [write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded];
+        this.outgoing = outbox?.(...args) ?? new Outbox(...args);
         this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
         const told = (users) => this.emit("presence", users);
         this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
@@ -103,7 +105,7 @@ export class Client {
             frame: (frame) => this.take(frame),
             state: (state) => this.emit("state", state),
         });
-        if (!extensions)
+        if (!outbox)
             this.start();
     }
     /** Starts connecting. A client from `connect` has already started. It has no effect on a running or closed client. */
@@ -112,7 +114,7 @@ export class Client {
             throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
         if (this.state.phase === "closed")
             return;
-        this.outgoing.claim(true);
+        this.outgoing.start();
         this.link.start();
         if (this.user)
             void this.outgoing.load(this.user);
@@ -124,7 +126,7 @@ export class Client {
         clearTimeout(this.adopting);
         this.marks.flush();
         this.link.stop();
-        this.outgoing.claim(false);
+        this.outgoing.pause();
     }
     /** When this tab gets the focus, it takes over any unsent messages from tabs that have been closed. */
     focused = () => {

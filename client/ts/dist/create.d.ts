@@ -7,7 +7,8 @@ import type { Sealer } from "./sealer.js";
 export interface ClientOptions<S extends Sealer = Sealer> extends Options<S> {
     /**
      * Whether `storage` also keeps the inbox, profiles and recent messages, so that the application can start offline. That requires `user` or
-     * `session`. The default is true. Encrypted conversations are never cached.
+     * `session`. The default is true.
+     * Nothing of an encrypted conversation is stored in plaintext, not even an unsent message.
      */
     cache?: boolean;
 }

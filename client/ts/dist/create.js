@@ -4,10 +4,13 @@ import { Client } from "./client.js";
 import { Files } from "./files.js";
 import { Nodes } from "./nodes.js";
 import { prefix as outboxPrefix } from "./outbox.js";
+import { withTimeout } from "./retry.js";
 import { Cache, caches } from "./state/cache.js";
+import { FileOutbox } from "./state/file-outbox.js";
 import { perClient } from "./state/store.js";
 import { FileOutboxStorage, uploadFiles } from "./state/unsent-files.js";
 import { clearCache } from "./storage.js";
+const clearWithin = 60_000; // ms
 const created = new WeakMap();
 /**
  * Creates a client without any side effect, so it is safe to call while rendering, also on a server. The client connects on `start` and
@@ -22,10 +25,9 @@ const created = new WeakMap();
  */
 export function createClient(nodes, options) {
     const outbox = new FileOutboxStorage(options.storage);
-    const client = new Client(nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL), options, {
-        storage: outbox,
-        upload: (message, signal, progress) => uploadFiles(client, filesOf(client), message, signal, progress),
-    });
+    const upload = (message, signal, progress) => uploadFiles(client, filesOf(client), message, signal, progress);
+    const urls = nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL);
+    const client = new Client(urls, options, (write, changed, _, ...rest) => new FileOutbox(upload, write, changed, outbox, ...rest));
     if (options.storage && options.cache !== false)
         caches.set(client, new Cache(client, options.storage));
     created.set(client, { options, outbox });
@@ -40,15 +42,17 @@ export const filesOf = /* @__PURE__ */ perClient((client) => new Files(client.no
 export async function signOut(client) {
     client.close();
     const { options, outbox } = created.get(client) ?? {};
-    try {
-        if (!options?.storage || !outbox)
-            return;
-        await clearCache(options.storage);
-        for (const [key, row] of await outbox.list(outboxPrefix))
+    const clear = async (storage, unsent) => {
+        await clearCache(storage);
+        for (const [key, row] of await unsent.list(outboxPrefix))
             if (!client.user || row.user === client.user)
-                await outbox.delete(key);
-        for (const [key] of await options.storage.list(`history/${client.user}/`))
-            await options.storage.delete(key);
+                await unsent.delete(key);
+        for (const [key] of await storage.list(`history/${client.user}/`))
+            await storage.delete(key);
+    };
+    try {
+        if (options?.storage)
+            await withTimeout(clear(options.storage, outbox), clearWithin, "clearing the storage");
     }
     finally {
         await options?.session?.signOut();

@@ -1,11 +1,24 @@
 import { ChatError } from "./errors.js";
 import { type Message, type Outgoing } from "./message.js";
-import type { Ack, Attachment } from "./protocol.js";
+import type { Ack } from "./protocol.js";
 import type { Sealer } from "./sealer.js";
 import type { Write } from "./socket.js";
 import type { Storage } from "./storage.js";
-/** Uploads the files of a message. `progress` is called with a share from 0 to 1. */
-export type Upload = (message: Outgoing, signal: AbortSignal, progress: (share: number) => void) => Promise<Attachment[]>;
+export interface Item {
+    key: string;
+    message: Outgoing;
+    drawn: boolean;
+    stored: boolean;
+    sealed?: {
+        id?: string;
+    };
+    sealing?: boolean;
+    wired: boolean;
+    doubt: boolean;
+    until: number;
+    resolve(ack: Ack): void;
+    reject(error: ChatError): void;
+}
 /** The stored form of an outbox item. */
 export interface Row {
     owner: string;
@@ -23,26 +36,28 @@ export declare const prefix = "outbox/";
  */
 export declare class Outbox {
     private readonly write;
-    private readonly changed;
-    private readonly storage;
+    protected readonly changed: (message: Outgoing) => void;
+    protected readonly storage: Storage | undefined;
     private readonly within;
     private readonly sealer;
     private readonly cluster;
-    private readonly discarded;
-    private readonly upload?;
+    protected readonly discarded: (message: Outgoing) => void;
+    protected readonly uploads: boolean;
     private lanes;
-    private failed;
-    private online;
-    private loaded;
+    protected failed: Item[];
+    protected online: boolean;
+    protected loaded: boolean;
     private user;
-    private readonly owner;
-    private release;
+    protected readonly owner: string;
+    protected release: (() => void) | undefined;
     private error;
     private deadline;
     constructor(write: Write, changed: (message: Outgoing) => void, storage: Storage | undefined, within: number, // send timeout in ms
-    sealer: () => Promise<Sealer>, cluster: () => string | undefined, discarded: (message: Outgoing) => void, upload?: Upload | undefined);
-    /** Claims the stored messages of this outbox, or lets other tabs take them over. */
-    claim(on: boolean): void;
+    sealer: () => Promise<Sealer>, cluster: () => string | undefined, discarded: (message: Outgoing) => void);
+    /** Claims the stored messages of this outbox, so that no other tab takes them over. */
+    start(): void;
+    /** Called when the client is stopped. */
+    pause(): void;
     /** Returns the unsent and failed messages in the order of the calls. */
     list(conv?: string): Outgoing[];
     /** Whether messages outlast a permanent connection error. */
@@ -56,7 +71,7 @@ export declare class Outbox {
     discard(id: string): boolean;
     /** Assigns the outbox to a user, and takes over that user's stored messages from closed tabs. */
     load(user: string): Promise<void>;
-    private adopt;
+    protected adopt(key: string, message: Outgoing): void;
     /** Discards the encrypted frames after a restore, because they refer to keys by sequence number. */
     restored(): void;
     connected(): void;
@@ -64,16 +79,17 @@ export declare class Outbox {
     /** Handles a permanent connection error. It fails all messages, unless a storage keeps them for a later attempt. */
     stop(error: ChatError): void;
     close(): void;
-    private waiting;
+    protected waiting(): Item[];
     private item;
-    private lane;
+    protected lane(message: Message): string;
     private push;
     private regroup;
-    private store;
+    protected store(item: Item): void;
     private unstore;
     private fillAll;
-    private fill;
-    private uploadFiles;
+    protected fill(name: string): void;
+    /** Returns the message to transmit, or undefined if it is not ready. */
+    protected prepared(item: Item): Outgoing | undefined;
     /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */
     private seal;
     private answered;
@@ -81,7 +97,7 @@ export declare class Outbox {
     private resume;
     /** Fails the messages that are past their deadline. While the client is offline, it repeats at the next deadline. */
     private expire;
-    private fail;
-    private remove;
-    private takeFailed;
+    protected fail(item: Item, error: ChatError): void;
+    protected remove(item: Item): void;
+    protected takeFailed(id: string): Item | undefined;
 }

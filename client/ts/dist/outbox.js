@@ -23,7 +23,7 @@ export class Outbox {
     sealer;
     cluster;
     discarded;
-    upload;
+    uploads = false; // whether messages may have files
     lanes = new Map();
     failed = [];
     online = false;
@@ -34,7 +34,7 @@ export class Outbox {
     error; // why new messages are rejected
     deadline;
     constructor(write, changed, storage, within, // send timeout in ms
-    sealer, cluster, discarded, upload) {
+    sealer, cluster, discarded) {
         this.write = write;
         this.changed = changed;
         this.storage = storage;
@@ -42,17 +42,14 @@ export class Outbox {
         this.sealer = sealer;
         this.cluster = cluster;
         this.discarded = discarded;
-        this.upload = upload;
     }
-    /** Claims the stored messages of this outbox, or lets other tabs take them over. */
-    claim(on) {
-        if (on && this.storage)
+    /** Claims the stored messages of this outbox, so that no other tab takes them over. */
+    start() {
+        if (this.storage)
             this.release ??= holdOwner(this.owner);
-        if (on)
-            return;
-        this.release?.();
-        this.release = undefined;
     }
+    /** Called when the client is stopped. */
+    pause() { }
     /** Returns the unsent and failed messages in the order of the calls. */
     list(conv) {
         const items = [...this.waiting(), ...this.failed].sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -70,8 +67,8 @@ export class Outbox {
         checkMessage(message);
         if (this.error)
             throw this.error;
-        if (message.files?.length && !this.upload)
-            throw new ChatError("invalid", "sending files requires a client from createClient");
+        if (message.files?.length && !this.uploads)
+            throw new ChatError("invalid", "sending files requires createClient");
         if (this.waiting().length >= waitingMax)
             throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
         const { conv, to, text, content_type, target, mentions, attachments, files, only, everyone, after, forward, preview, cluster, data, more } = message;
@@ -98,8 +95,6 @@ export class Outbox {
         // the rejection.
         const again = item.message.error?.code === "timeout" ? id : newID();
         const { error: _, ...message } = item.message;
-        if (again !== id)
-            delete message.uploaded; // the server may have deleted the uploads since
         const next = this.item(prefix + newID(), { ...message, id: again, time: serviceTime(), state: "waiting" }, true);
         next.doubt = again === id;
         this.push(next);
@@ -146,7 +141,7 @@ export class Outbox {
     }
     adopt(key, message) {
         const item = this.item(key, message, false);
-        item.doubt = !message.files || !!message.uploaded;
+        item.doubt = true;
         item.until -= Math.max(0, serviceTime() - message.time);
         const { error } = message;
         if (error)
@@ -189,11 +184,10 @@ export class Outbox {
     }
     close() {
         this.disconnected();
-        this.claim(false);
+        this.release?.();
         clearTimeout(this.deadline);
         this.error = new ChatError("canceled", "the client is closed");
         for (const item of this.waiting()) {
-            item.upload?.abort();
             item.reject(new ChatError("canceled", "the client is closed; the message may have been sent"));
         }
         this.lanes.clear();
@@ -251,42 +245,29 @@ export class Outbox {
             return;
         while (lane.wired < Math.min(unackedMax, lane.items.length)) {
             const item = lane.items[lane.wired];
-            if (!item.stored || item.sealing || item.upload)
+            if (!item.stored || item.sealing)
                 return;
-            const { time: _time, state: _state, error: _error, progress: _progress, after, cluster, files, uploaded, ...fields } = item.message;
+            const message = this.prepared(item);
+            if (!message)
+                return;
+            const { time: _time, state: _state, error: _error, after, cluster, ...fields } = message;
             // After a restore, the referenced seq may be a different message. Check here, because stored and retried
             // messages also pass through.
             if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster())) {
                 this.fail(item, new ChatError("conflict", "the server was restored from a backup: reload the conversation"));
                 continue;
             }
-            if (files && !uploaded)
-                return void this.uploadFiles(item);
-            if (uploaded)
-                fields.attachments = [...(fields.attachments ?? []), ...uploaded];
             if (isPrivate(fields.conv) && item.sealed?.id !== fields.id)
-                return void this.seal(item, { ...item.message, ...fields });
+                return void this.seal(item, message);
             const before = lane.items[lane.wired - 1]?.message.id ?? after;
             lane.wired++;
             item.wired = true;
             this.write({ type: "send", ...(item.sealed ?? fields), after: before }, (frame) => this.answered(lane, item, frame));
         }
     }
-    async uploadFiles(item) {
-        const { signal } = (item.upload = new AbortController());
-        const update = (change) => signal.aborted || this.changed((item.message = { ...item.message, ...change }));
-        try {
-            update({ uploaded: await this.upload(item.message, signal, (progress) => update({ progress })) });
-            item.stored = false; // a reload must not upload the files of a message that may have been sent
-            if (!signal.aborted)
-                this.store(item);
-        }
-        catch (error) {
-            if (!signal.aborted && (this.online || !error.retry))
-                this.fail(item, error);
-        }
-        item.upload = undefined;
-        this.fill(this.lane(item.message));
+    /** Returns the message to transmit, or undefined if it is not ready. */
+    prepared(item) {
+        return item.message;
     }
     /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */
     async seal(item, message) {
@@ -327,7 +308,9 @@ export class Outbox {
         if (!error.retry && item.drawn && !item.doubt && (error.code === "expired" || error.code === "invalid")) {
             // The timestamp in the ID was rejected because the device's or the node's clock is wrong. Retry with an ID
             // that has none.
-            item.message = { ...item.message, id: timelessID() };
+            const { message } = item;
+            item.message = { ...message, id: timelessID() };
+            this.discarded(message);
             item.drawn = false;
         }
         else if (!error.retry || (first && item.message.after && error.code === "predecessor_missing")) {
@@ -400,7 +383,6 @@ export class Outbox {
         if (!lane || at < 0)
             return;
         lane.items.splice(at, 1);
-        item.upload?.abort();
         if (lane.items.length === 0 && lane.wired === 0) {
             clearTimeout(lane.timer);
             this.lanes.delete(name);

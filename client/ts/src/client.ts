@@ -9,7 +9,7 @@ import { Marks } from "./marks.js";
 import { conversationOf, isPrivate, type Message, type Outgoing, type Revision } from "./message.js";
 import { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
-import { Outbox, type Upload } from "./outbox.js";
+import { Outbox } from "./outbox.js";
 import { Presence, type PresenceState } from "./presence.js";
 import type { Ack, Change, Entry, FeedPage, Found, Frame, Info, Invitation, Mark, Page, Proof, Receipt, Role, Settings, Welcome } from "./protocol.js";
 import { tell, withTimeout, type Timer } from "./retry.js";
@@ -23,14 +23,6 @@ export type { CreateOptions, Events, HistoryOptions, Options };
 const subscriptionsMax = 1000; // the server's limit per connection
 const ackedMax = 256; // acknowledged messages kept in case a restore loses them
 const tabEndsWithin = 1000;
-
-/** What `createClient` adds to a client. A client with these waits for `start`. */
-export interface Extensions {
-  /** Uploads the files of a message. */
-  upload: Upload;
-  /** The outbox's storage, which can also keep those files. */
-  storage: Storage;
-}
 
 /**
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
@@ -70,7 +62,8 @@ export class Client<S extends Sealer = Sealer> {
   private readonly acked: Outgoing[] = [];
   private adopting: Timer;
 
-  constructor(urls: string[] | Nodes, options: Options<S>, extensions?: Extensions) {
+  /** `createClient` passes its own kind of outbox. The client then waits for {@link start}. */
+  constructor(urls: string[] | Nodes, options: Options<S>, outbox?: (...args: ConstructorParameters<typeof Outbox>) => Outbox) {
     const { session, device, storage, sealed, requestWithin = 60_000, sendWithin = 24 * 3600_000 } = options;
     this.userID = options.user ?? session?.user ?? "";
     this.nodes = urls instanceof Nodes ? urls : new Nodes(urls.map((url) => url.replace(/\/v1\/ws$/, "")), { discover: false });
@@ -103,8 +96,9 @@ export class Client<S extends Sealer = Sealer> {
       queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
     };
     this.calls = new Calls(write, requestWithin);
-    const [sent, discarded] = [(message: Outgoing) => this.sent(message), (message: Outgoing) => this.emit("discarded", message)];
-    this.outgoing = new Outbox(write, sent, extensions?.storage ?? storage, sendWithin, this.sealed, () => this.cluster, discarded, extensions?.upload);
+    const discarded = (message: Outgoing) => this.emit("discarded", message);
+    const args = [write, (message: Outgoing) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded] as const;
+    this.outgoing = outbox?.(...args) ?? new Outbox(...args);
     this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
     const told = (users: string[]) => this.emit("presence", users);
     this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
@@ -122,14 +116,14 @@ export class Client<S extends Sealer = Sealer> {
       frame: (frame) => this.take(frame),
       state: (state) => this.emit("state", state),
     });
-    if (!extensions) this.start();
+    if (!outbox) this.start();
   }
 
   /** Starts connecting. A client from `connect` has already started. It has no effect on a running or closed client. */
   start(): void {
     if (!this.link.options.WebSocket) throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
     if (this.state.phase === "closed") return;
-    this.outgoing.claim(true);
+    this.outgoing.start();
     this.link.start();
     if (this.user) void this.outgoing.load(this.user);
     globalThis.addEventListener?.("focus", this.focused);
@@ -141,7 +135,7 @@ export class Client<S extends Sealer = Sealer> {
     clearTimeout(this.adopting);
     this.marks.flush();
     this.link.stop();
-    this.outgoing.claim(false);
+    this.outgoing.pause();
   }
 
   /** When this tab gets the focus, it takes over any unsent messages from tabs that have been closed. */

@@ -5,20 +5,25 @@ import { Files } from "./files.js";
 import { Nodes } from "./nodes.js";
 import type { Options } from "./options.js";
 import { prefix as outboxPrefix, type Row } from "./outbox.js";
+import { withTimeout } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import { Cache, caches } from "./state/cache.js";
+import { FileOutbox, type Upload } from "./state/file-outbox.js";
 import { perClient } from "./state/store.js";
 import { FileOutboxStorage, uploadFiles } from "./state/unsent-files.js";
-import { clearCache } from "./storage.js";
+import { clearCache, type Storage } from "./storage.js";
 
 /** The options of {@link createClient}. */
 export interface ClientOptions<S extends Sealer = Sealer> extends Options<S> {
   /**
    * Whether `storage` also keeps the inbox, profiles and recent messages, so that the application can start offline. That requires `user` or
-   * `session`. The default is true. Encrypted conversations are never cached.
+   * `session`. The default is true.
+   * Nothing of an encrypted conversation is stored in plaintext, not even an unsent message.
    */
   cache?: boolean;
 }
+
+const clearWithin = 60_000; // ms
 
 const created = new WeakMap<Client, { options: ClientOptions; outbox: FileOutboxStorage }>();
 
@@ -35,10 +40,9 @@ const created = new WeakMap<Client, { options: ClientOptions; outbox: FileOutbox
  */
 export function createClient<S extends Sealer = Sealer>(nodes: string | string[] | Nodes, options: ClientOptions<S>): Client<S> {
   const outbox = new FileOutboxStorage(options.storage);
-  const client: Client<S> = new Client(nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL), options, {
-    storage: outbox,
-    upload: (message, signal, progress) => uploadFiles(client, filesOf(client), message, signal, progress),
-  });
+  const upload: Upload = (message, signal, progress) => uploadFiles(client, filesOf(client), message, signal, progress);
+  const urls = nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL);
+  const client: Client<S> = new Client(urls, options, (write, changed, _, ...rest) => new FileOutbox(upload, write, changed, outbox, ...rest));
   if (options.storage && options.cache !== false) caches.set(client, new Cache(client, options.storage));
   created.set(client, { options, outbox });
   return client;
@@ -54,11 +58,13 @@ export const filesOf: (client: Client) => Files = /* @__PURE__ */ perClient((cli
 export async function signOut(client: Client): Promise<void> {
   client.close();
   const { options, outbox } = created.get(client) ?? {};
+  const clear = async (storage: Storage, unsent: Storage) => {
+    await clearCache(storage);
+    for (const [key, row] of await unsent.list(outboxPrefix)) if (!client.user || (row as Row).user === client.user) await unsent.delete(key);
+    for (const [key] of await storage.list(`history/${client.user}/`)) await storage.delete(key);
+  };
   try {
-    if (!options?.storage || !outbox) return;
-    await clearCache(options.storage);
-    for (const [key, row] of await outbox.list(outboxPrefix)) if (!client.user || (row as Row).user === client.user) await outbox.delete(key);
-    for (const [key] of await options.storage.list(`history/${client.user}/`)) await options.storage.delete(key);
+    if (options?.storage) await withTimeout(clear(options.storage, outbox!), clearWithin, "clearing the storage");
   } finally {
     await options?.session?.signOut();
   }

@@ -44,7 +44,7 @@ export interface Events {
   state: State;
   /** A message was added to the outbox, or its state changed. */
   outbox: Outgoing;
-  /** An unsent message left the outbox, because it was discarded or because `Client.retry` replaced it. */
+  /** An unsent message left the outbox, because it was discarded, or was replaced by a retry or by a copy with another ID. */
   discarded: Outgoing;
   /** `Client.current` changed: all subscriptions and feeds have caught up, or one has fallen behind. */
   current: boolean;

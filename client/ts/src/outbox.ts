@@ -2,29 +2,25 @@ import { ChatError, errorOf } from "./errors.js";
 import { isOtherCluster, newID, serviceTime, timelessID } from "./ids.js";
 import { checkMessage, conversationOf, isPrivate, type Message, type Outgoing } from "./message.js";
 import { closedOwners, holdOwner } from "./owner.js";
-import type { Ack, Attachment, Frame } from "./protocol.js";
+import type { Ack, Frame } from "./protocol.js";
 import { jitter, mayBeDone, pauseAfter, withTimeout, type Timer } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import type { Write } from "./socket.js";
 import type { Storage } from "./storage.js";
 
-interface Item {
+export interface Item {
   key: string; // the storage key; keys ascend in the order of the calls
   message: Outgoing;
   drawn: boolean; // the client generated the ID, and may replace it
   stored: boolean;
   sealed?: { id?: string }; // the encrypted frame fields of a private message; empty if its key is stale
   sealing?: boolean;
-  upload?: AbortController; // set while the message's files are being uploaded
   wired: boolean; // written to the current connection and awaiting a response
   doubt: boolean; // an earlier attempt may still be stored
   until: number; // the send deadline, from performance.now
   resolve(ack: Ack): void;
   reject(error: ChatError): void;
 }
-
-/** Uploads the files of a message. `progress` is called with a share from 0 to 1. */
-export type Upload = (message: Outgoing, signal: AbortSignal, progress: (share: number) => void) => Promise<Attachment[]>;
 
 /** The stored form of an outbox item. */
 export interface Row {
@@ -60,34 +56,34 @@ export const prefix = "outbox/";
  * The next page load takes over the messages that a closed page left behind.
  */
 export class Outbox {
+  protected readonly uploads: boolean = false; // whether messages may have files
   private lanes = new Map<string, Lane>();
-  private failed: Item[] = [];
-  private online = false;
-  private loaded = false;
+  protected failed: Item[] = [];
+  protected online = false;
+  protected loaded = false;
   private user = "";
-  private readonly owner = newID();
-  private release: (() => void) | undefined;
+  protected readonly owner = newID();
+  protected release: (() => void) | undefined;
   private error: ChatError | undefined; // why new messages are rejected
   private deadline: Timer;
 
   constructor(
     private readonly write: Write,
-    private readonly changed: (message: Outgoing) => void,
-    private readonly storage: Storage | undefined,
+    protected readonly changed: (message: Outgoing) => void,
+    protected readonly storage: Storage | undefined,
     private readonly within: number, // send timeout in ms
     private readonly sealer: () => Promise<Sealer>,
     private readonly cluster: () => string | undefined,
-    private readonly discarded: (message: Outgoing) => void,
-    private readonly upload?: Upload,
+    protected readonly discarded: (message: Outgoing) => void,
   ) {}
 
-  /** Claims the stored messages of this outbox, or lets other tabs take them over. */
-  claim(on: boolean): void {
-    if (on && this.storage) this.release ??= holdOwner(this.owner);
-    if (on) return;
-    this.release?.();
-    this.release = undefined;
+  /** Claims the stored messages of this outbox, so that no other tab takes them over. */
+  start(): void {
+    if (this.storage) this.release ??= holdOwner(this.owner);
   }
+
+  /** Called when the client is stopped. */
+  pause(): void {}
 
   /** Returns the unsent and failed messages in the order of the calls. */
   list(conv?: string): Outgoing[] {
@@ -108,7 +104,7 @@ export class Outbox {
   send(message: Message): Promise<Ack> {
     checkMessage(message);
     if (this.error) throw this.error;
-    if (message.files?.length && !this.upload) throw new ChatError("invalid", "sending files requires a client from createClient");
+    if (message.files?.length && !this.uploads) throw new ChatError("invalid", "sending files requires createClient");
     if (this.waiting().length >= waitingMax) throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
     const { conv, to, text, content_type, target, mentions, attachments, files, only, everyone, after, forward, preview, cluster, data, more } = message;
     const outgoing: Outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
@@ -133,7 +129,6 @@ export class Outbox {
     // the rejection.
     const again = item.message.error?.code === "timeout" ? id : newID();
     const { error: _, ...message } = item.message;
-    if (again !== id) delete message.uploaded; // the server may have deleted the uploads since
     const next = this.item(prefix + newID(), { ...message, id: again, time: serviceTime(), state: "waiting" }, true);
     next.doubt = again === id;
     this.push(next);
@@ -172,9 +167,9 @@ export class Outbox {
     this.fillAll();
   }
 
-  private adopt(key: string, message: Outgoing): void {
+  protected adopt(key: string, message: Outgoing): void {
     const item = this.item(key, message, false);
-    item.doubt = !message.files || !!message.uploaded;
+    item.doubt = true;
     item.until -= Math.max(0, serviceTime() - message.time);
     const { error } = message;
     if (error) item.message = { ...message, error: errorOf(error) };
@@ -216,17 +211,16 @@ export class Outbox {
 
   close(): void {
     this.disconnected();
-    this.claim(false);
+    this.release?.();
     clearTimeout(this.deadline);
     this.error = new ChatError("canceled", "the client is closed");
     for (const item of this.waiting()) {
-      item.upload?.abort();
       item.reject(new ChatError("canceled", "the client is closed; the message may have been sent"));
     }
     this.lanes.clear();
   }
 
-  private waiting(): Item[] {
+  protected waiting(): Item[] {
     return [...this.lanes.values()].flatMap((lane) => lane.items);
   }
 
@@ -236,7 +230,7 @@ export class Outbox {
     return { key, message, drawn, stored: false, wired: false, doubt: false, until, resolve: none, reject: none };
   }
 
-  private lane(message: Message): string {
+  protected lane(message: Message): string {
     return conversationOf(message, this.user);
   }
 
@@ -255,7 +249,7 @@ export class Outbox {
     for (const item of items) this.push(item);
   }
 
-  private store(item: Item): void {
+  protected store(item: Item): void {
     item.message.cluster ??= this.cluster(); // unknown before the first connection; load fills it in later
     const done = () => {
       item.stored = true;
@@ -277,22 +271,22 @@ export class Outbox {
     for (const name of [...this.lanes.keys()]) this.fill(name);
   }
 
-  private fill(name: string): void {
+  protected fill(name: string): void {
     const lane = this.lanes.get(name);
     if (!lane || !this.online || !this.loaded || lane.stalled) return;
     while (lane.wired < Math.min(unackedMax, lane.items.length)) {
       const item = lane.items[lane.wired]!;
-      if (!item.stored || item.sealing || item.upload) return;
-      const { time: _time, state: _state, error: _error, progress: _progress, after, cluster, files, uploaded, ...fields } = item.message;
+      if (!item.stored || item.sealing) return;
+      const message = this.prepared(item);
+      if (!message) return;
+      const { time: _time, state: _state, error: _error, after, cluster, ...fields } = message;
       // After a restore, the referenced seq may be a different message. Check here, because stored and retried
       // messages also pass through.
       if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster()!)) {
         this.fail(item, new ChatError("conflict", "the server was restored from a backup: reload the conversation"));
         continue;
       }
-      if (files && !uploaded) return void this.uploadFiles(item);
-      if (uploaded) fields.attachments = [...(fields.attachments ?? []), ...uploaded];
-      if (isPrivate(fields.conv) && item.sealed?.id !== fields.id) return void this.seal(item, { ...item.message, ...fields });
+      if (isPrivate(fields.conv) && item.sealed?.id !== fields.id) return void this.seal(item, message);
       const before = lane.items[lane.wired - 1]?.message.id ?? after;
       lane.wired++;
       item.wired = true;
@@ -300,18 +294,9 @@ export class Outbox {
     }
   }
 
-  private async uploadFiles(item: Item): Promise<void> {
-    const { signal } = (item.upload = new AbortController());
-    const update = (change: Partial<Outgoing>) => signal.aborted || this.changed((item.message = { ...item.message, ...change }));
-    try {
-      update({ uploaded: await this.upload!(item.message, signal, (progress) => update({ progress })) });
-      item.stored = false; // a reload must not upload the files of a message that may have been sent
-      if (!signal.aborted) this.store(item);
-    } catch (error) {
-      if (!signal.aborted && (this.online || !(error as ChatError).retry)) this.fail(item, error as ChatError);
-    }
-    item.upload = undefined;
-    this.fill(this.lane(item.message));
+  /** Returns the message to transmit, or undefined if it is not ready. */
+  protected prepared(item: Item): Outgoing | undefined {
+    return item.message;
   }
 
   /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */
@@ -351,7 +336,9 @@ export class Outbox {
     if (!error.retry && item.drawn && !item.doubt && (error.code === "expired" || error.code === "invalid")) {
       // The timestamp in the ID was rejected because the device's or the node's clock is wrong. Retry with an ID
       // that has none.
-      item.message = { ...item.message, id: timelessID() };
+      const { message } = item;
+      item.message = { ...message, id: timelessID() };
+      this.discarded(message);
       item.drawn = false;
     } else if (!error.retry || (first && item.message.after && error.code === "predecessor_missing")) {
       this.fail(item, error);
@@ -402,7 +389,7 @@ export class Outbox {
     (this.deadline as { unref?(): void }).unref?.(); // a stopped client must not keep Node.js running
   }
 
-  private fail(item: Item, error: ChatError): void {
+  protected fail(item: Item, error: ChatError): void {
     this.remove(item);
     item.message = { ...item.message, state: "failed", error };
     if (this.storage) {
@@ -413,20 +400,19 @@ export class Outbox {
     item.reject(error);
   }
 
-  private remove(item: Item): void {
+  protected remove(item: Item): void {
     const name = this.lane(item.message);
     const lane = this.lanes.get(name);
     const at = lane?.items.indexOf(item) ?? -1;
     if (!lane || at < 0) return;
     lane.items.splice(at, 1);
-    item.upload?.abort();
     if (lane.items.length === 0 && lane.wired === 0) {
       clearTimeout(lane.timer);
       this.lanes.delete(name);
     }
   }
 
-  private takeFailed(id: string): Item | undefined {
+  protected takeFailed(id: string): Item | undefined {
     const at = this.failed.findIndex((i) => i.message.id === id);
     return at < 0 ? undefined : this.failed.splice(at, 1)[0];
   }

@@ -2,9 +2,9 @@ import type { Client } from "./client.js";
 import { asChatError, Rewound, type ChatError } from "./errors.js";
 import { conversationOf, threadOf, type Outgoing } from "./message.js";
 import type { Entry, Info } from "./protocol.js";
-import type { Timer } from "./retry.js";
+import { withTimeout, type Timer } from "./retry.js";
 import { isMember } from "./state/cached-pages.js";
-import { receiptsAfter, withOutgoing, withoutArrived, withReceipts, type Receipts } from "./state/delivery.js";
+import { receiptsAfter, withoutArrived, withReceipts, type Receipts } from "./state/delivery.js";
 import { isMessage, type Noted, type NotedPage } from "./state/entries.js";
 import { isMembership, pageEntries, readPage } from "./state/history.js";
 import { inboxOf } from "./state/inbox.js";
@@ -18,6 +18,7 @@ export type { TimelineMessage, TimelineState };
 
 const keptMin = 1000; // messages that a timeline keeps before new messages displace the oldest ones
 const listedMax = 500; // members that `info` lists
+const loadWithin = 60_000; // ms that `jumpTo` waits for the first page
 const savePause = 250; // ms
 
 const idle: TimelineState = {
@@ -65,12 +66,14 @@ export class Timeline {
   #stopWaiting: (() => void) | undefined; // set while the conversation does not exist for this user
   #triedVersion = 0; // of the list row that last ended that wait
   #older: Promise<void> | undefined;
-  #pending: Outgoing[] = [];
+  #loading: Promise<void> | undefined;
+  #acknowledged: Outgoing[] = []; // sent messages whose entries have not arrived
   #receipts: Receipts = new Map();
   #published: Receipts | undefined; // the receipts that the snapshot has
   #typing: string[] = [];
   #info: Info | undefined;
   #infoReads = 0; // pending and wanted
+  #infoCurrent = false;
   #saved = -1; // the version of the log that the cache has
   #saving: Timer;
   #nextChange: Timer;
@@ -112,11 +115,7 @@ export class Timeline {
   /** Shows the messages around `seq`, or the latest ones if it is omitted. If the timeline is still loading, it waits for that. */
   readonly jumpTo = async (seq?: number): Promise<void> => {
     if (!seq) return this.#log?.showNewest();
-    if (this.#store.running && this.#status === "loading") {
-      await new Promise<void>((resolve) => {
-        const off = this.subscribe(() => this.#status === "loading" || resolve(off()));
-      });
-    }
+    while (this.#store.running && this.#status === "loading") await withTimeout(this.#loading!, loadWithin, "loading the timeline");
     if (this.#error) throw this.#error;
     if (this.#log) await makeRoom(this.#log).show(seq);
   };
@@ -125,22 +124,24 @@ export class Timeline {
   readonly reload = (): void => {
     if (!this.#store.running) return;
     this.#log = undefined;
-    void this.#load();
+    this.#start();
   };
 
   #run(): (() => void)[] {
     const { client, conv } = this;
     const inbox = inboxOf(client);
     const connected = () => {
-      for (const message of client.outbox(conv)) this.#takeOutgoing(message); // the user, and so a direct conversation's ID, may have been unknown
-      if (this.#status === "failed") void this.#load();
+      if (this.#status === "failed") return this.#start();
+      if (this.#subscription && !this.#infoCurrent) void this.#readInfo();
+      this.#publish(); // the user, and so the conversation of an unsent direct message, may have been unknown
     };
     const stops = [
       onConnected(client, connected),
       client.on("outbox", (message) => this.#takeOutgoing(message)),
-      client.on("discarded", ({ id }) => this.#setPending(this.#pending.filter((message) => message.id !== id))),
+      client.on("discarded", (message) => this.#takeOutgoing(message)),
       client.on("restored", () => {
-        this.#setPending(this.#pending.filter(({ ack }) => !ack));
+        this.#acknowledged = [];
+        this.#receipts = new Map();
         if (!this.#subscription) this.reload(); // a subscription compares the histories first
       }),
       client.on("typing", (typing) => {
@@ -151,8 +152,7 @@ export class Timeline {
       () => this.#stop(),
     ];
     if (inbox.pages && !this.#root) stops.push(inbox.subscribe(() => this.#saveSoon()));
-    this.#pending = client.outbox(conv).filter((message) => this.#shows(message));
-    void this.#load();
+    this.#start();
     return stops;
   }
 
@@ -161,7 +161,8 @@ export class Timeline {
     this.#end();
     clearTimeout(this.#nextChange);
     this.#log = this.#info = undefined;
-    this.#pending = [];
+    this.#infoCurrent = false;
+    this.#acknowledged = [];
     this.#typing = [];
     this.#receipts = new Map();
   }
@@ -172,8 +173,17 @@ export class Timeline {
     this.#subscription?.close();
     this.#stopWaiting?.();
     this.#subscription = this.#stopWaiting = this.#older = undefined;
+    this.#stopSaving();
+  }
+
+  /** Leaves it to the inbox to keep the cached page up to date. */
+  #stopSaving(): void {
     const { pages } = inboxOf(this.client);
     if (!this.#root && pages?.live.delete(this.conv)) pages.check(this.conv);
+  }
+
+  #start(): void {
+    this.#loading = this.#load();
   }
 
   /** Reads the latest messages and subscribes. Until they arrive, the timeline keeps its messages, or shows the cached ones. */
@@ -183,7 +193,7 @@ export class Timeline {
     const generation = this.#generation;
     this.#status = "loading";
     this.#error = undefined;
-    if (this.#log || this.#pending.length || this.getSnapshot() !== idle) this.#publish();
+    if (this.#log || client.outbox(conv).length || this.getSnapshot() !== idle) this.#publish();
     const cached = this.#log || this.#root ? undefined : await inboxOf(client).pages?.get(conv);
     if (generation !== this.#generation) return;
     if (cached) this.#begin(cached);
@@ -201,7 +211,6 @@ export class Timeline {
         ended: (error) => (error instanceof Rewound ? this.reload() : this.#fail(error)),
       });
       this.#status = "live";
-      if (!this.#root) inboxOf(client).pages?.live.add(conv);
       this.#begin(page);
       void this.#readInfo();
     } catch (cause) {
@@ -240,7 +249,7 @@ export class Timeline {
         const row = inbox.row(conv);
         if (!isMember(row) || row.version === this.#triedVersion) return;
         this.#triedVersion = row.version;
-        void this.#load();
+        this.#start();
       };
       this.#stopWaiting = inbox.subscribe(check);
       queueMicrotask(() => this.#stopWaiting && check());
@@ -261,33 +270,29 @@ export class Timeline {
   /** Reads the settings, and reads them once more if they changed during the request. */
   async #readInfo(): Promise<void> {
     if (this.#infoReads++) return;
+    this.#stopSaving(); // the retention period may have changed
+    this.#infoCurrent = false;
     for (let wanted = 0; wanted < this.#infoReads && this.#store.running; ) {
       wanted = this.#infoReads;
       const info = await this.client.info(this.conv).catch((error: ChatError) => void (error.code === "timeout" && this.#infoReads++));
       if (!info || !this.#store.running) continue;
       this.#info = info;
+      this.#infoCurrent = wanted === this.#infoReads;
       this.#saved = -1;
       this.#publish();
     }
     this.#infoReads = 0;
   }
 
-  #shows(message: Outgoing): boolean {
-    const { target = 0, only, state } = message;
-    if (conversationOf(message, this.client.user) !== this.conv) return false;
+  #shows({ target = 0, only, state }: Outgoing): boolean {
     // A failed reply also appears outside its thread, which the user may never open again.
     return this.#root ? target === this.#root || !!this.#log?.find(target) : !only || state === "failed";
   }
 
   #takeOutgoing(message: Outgoing): void {
-    if (!this.#shows(message)) return;
-    this.#setPending(withOutgoing(this.#pending, message));
-    if (message.ack && this.#stopWaiting) void this.#load();
-  }
-
-  #setPending(pending: Outgoing[]): void {
-    if (reuse(this.#pending, pending) === this.#pending) return;
-    this.#pending = pending;
+    if (conversationOf(message, this.client.user) !== this.conv) return;
+    if (message.ack && this.#shows(message)) this.#acknowledged.push(message);
+    if (message.ack && this.#stopWaiting) this.#start();
     this.#publish();
   }
 
@@ -308,7 +313,8 @@ export class Timeline {
     });
     clearTimeout(this.#nextChange);
     if (next < Infinity && this.#store.running) this.#nextChange = setTimeout(() => this.#publish(), Math.min(next - now, 2 ** 30));
-    if (log) this.#pending = withoutArrived(this.#pending, log);
+    if (log) this.#acknowledged = withoutArrived(this.#acknowledged, log);
+    const pending = [...this.#acknowledged, ...this.client.outbox(this.conv).filter((message) => this.#shows(message))];
     const old = this.getSnapshot();
     const receipts = this.#published === this.#receipts ? old.receipts : [...this.#receipts].map(([user, positions]) => ({ user, ...positions }));
     this.#published = this.#receipts;
@@ -319,7 +325,7 @@ export class Timeline {
       hasOlder: log?.shown?.first === false,
       loadingOlder: !!this.#older,
       hasNewer: !!log && !log.atNewest,
-      pending: reuse(old.pending, this.#pending),
+      pending: reuse(old.pending, log ? withoutArrived(pending, log) : pending),
       membership: reuse(old.membership, (log?.entries ?? []).filter(isMembership)),
       receipts,
       typing: reuse(old.typing, this.#typing),
@@ -336,8 +342,11 @@ export class Timeline {
     clearTimeout(this.#saving);
     this.#saving = undefined;
     const log = this.#log;
-    if (this.#root || !this.#subscription || !this.#info || !log || this.#saved === log.version) return;
-    if (inboxOf(this.client).pages?.save(this.conv, log.page(pageEntries)!, this.#info.retention_ms ?? 0)) this.#saved = log.version;
+    const { pages } = inboxOf(this.client);
+    if (this.#root || !this.#subscription || !this.#infoCurrent || !log || this.#saved === log.version) return;
+    if (!pages?.save(this.conv, log.page(pageEntries)!, this.#info!.retention_ms ?? 0)) return;
+    pages.live.add(this.conv);
+    this.#saved = log.version;
   }
 }
 

@@ -16,7 +16,9 @@ async function cached(t) {
   for (const key of ["cache/page/", "cache/inbox"]) await storage.until(key, (rows) => rows.includes("secret"));
   off();
   chat.close();
-  return { owner, user, conv, storage, seq };
+  const copy = new WatchedStorage(); // the closed client may still be writing
+  for (const [key, value] of await storage.list("")) await copy.set(key, value);
+  return { owner, user, conv, storage: copy, seq };
 }
 
 const synchronize = (t, user, storage) => shows(t, inboxOf(started(t, user, { storage })), ({ status }) => status === "live");

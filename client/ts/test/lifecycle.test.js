@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { WebSocket } from "ws";
 import { Backend } from "../dist/backend/index.js";
-import { MemoryStorage, timelineOf } from "../dist/index.js";
+import { MemoryStorage, privateID, timelineOf } from "../dist/index.js";
 import { client, control, fresh, tokenOf, until, urls } from "./nodes.js";
-import { app, group, shows, textsOf } from "./stores.js";
+import { app, group, offline, shows, textsOf, WatchedStorage } from "./stores.js";
 
 test("creating a client has no side effect, and it can be stopped and started again", async (t) => {
   const { owner, user, conv } = await group(t);
@@ -92,4 +92,36 @@ test("every send settles, and a discarded message is reported", async (t) => {
   await discarded;
   chat.close();
   await assert.rejects(chat.send({ conv, text: "closed" }), { code: "canceled" });
+});
+
+test("a stopped client does not send a message that another client has taken over and discarded", async (t) => {
+  const { user, conv } = await group(t);
+  const storage = new WatchedStorage();
+  const first = app(t, user, { storage });
+  first.start();
+  await first.send({ conv, text: "connected" });
+  first.stop();
+  first.send({ conv: privateID(user, "ann"), text: "plaintext" }).catch(() => {});
+  const regretted = first.send({ conv, text: "regretted", files: [new Blob(["x"])] });
+  await storage.until("files/", (rows) => rows.includes("regretted"));
+  assert.doesNotMatch(await storage.dump(), /plaintext/);
+
+  const second = offline(t, user, { storage });
+  await until(second, "outbox", () => second.outbox().length === 1);
+  assert.ok(second.discard(second.outbox()[0].id));
+  await storage.until("files/", (rows) => rows === "[]");
+  first.start();
+  await assert.rejects(regretted, /taken over/);
+});
+
+test("a rejected message is pending once, although it is retried with another ID", async (t) => {
+  const { user, conv } = await group(t);
+  const chat = app(t, user);
+  const timeline = timelineOf(chat, conv);
+  chat.start();
+  await shows(t, timeline, ({ status }) => status === "live");
+  const counts = new Set();
+  t.after(timeline.subscribe(() => counts.add(timeline.getSnapshot().pending.length)));
+  await assert.rejects(chat.send({ conv, text: "x", attachments: [{ name: "" }] }), { code: "invalid" });
+  assert.deepEqual([...counts], [1]);
 });

@@ -41,7 +41,7 @@ export class Cache {
         const { user, welcome } = this.client;
         const claimant = user && `${user} ${!!welcome} ${this.client.cluster}`;
         if (claimant !== this.#claimedBy)
-            this.#claim = this.#claim.then(() => this.#takeOver()).catch(() => { });
+            this.#claim = this.#claim.then(() => withTimeout(this.#takeOver(), storageWithin, "the storage")).catch(() => { });
         this.#claimedBy = claimant;
         const result = this.#claim.then(async () => ((await this.#owned()) ? work() : undefined));
         return withTimeout(result, storageWithin, "the storage").catch(() => undefined);

@@ -3,6 +3,7 @@ import { isMessage } from "./entries.js";
 import { readPage } from "./history.js";
 const prefix = "page/";
 const pagesMax = 30;
+const readEvery = 10_000; // ms; the minimum interval between two reads of a page
 const pageChars = 128 << 10; // of JSON
 /** Returns whether the user still belongs to a conversation. */
 export const isMember = (row) => !!row && !row.deleted && row.role !== "none";
@@ -17,6 +18,7 @@ export class CachedPages {
     /** The conversations whose timeline is live and stores its own page. */
     live = new Set();
     #known = new Set(); // stored by this client
+    #nextRead = new Map(); // from performance.now
     #due = new Set();
     #turn = Promise.resolve();
     constructor(client, cache, rowOf) {
@@ -81,6 +83,12 @@ export class CachedPages {
         });
     }
     async #readAgain(conv, used) {
+        const wait = Math.max(0, (this.#nextRead.get(conv) ?? 0) - performance.now());
+        this.#nextRead.set(conv, performance.now() + wait + readEvery);
+        if (wait)
+            await new Promise((due) => setTimeout(due, wait).unref?.());
+        if (this.live.has(conv))
+            return;
         const [page, info] = await Promise.all([readPage(this.client, conv, {}), this.client.info(conv)]);
         if (!this.live.has(conv))
             this.save(conv, { ...page, entries: page.entries.filter(isMessage) }, info.retention_ms ?? 0, used);
@@ -88,7 +96,8 @@ export class CachedPages {
     async #evict() {
         const pages = (await this.cache.list(prefix));
         for (const [key] of pages.sort(([, a], [, b]) => b.used - a.used).slice(pagesMax)) {
-            this.#known.delete(key.slice(prefix.length));
+            for (const all of [this.#known, this.#nextRead])
+                all.delete(key.slice(prefix.length));
             await this.cache.delete(key);
         }
     }

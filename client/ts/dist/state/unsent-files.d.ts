@@ -7,12 +7,16 @@ import { type Storage } from "../storage.js";
 /** The outbox's view of a storage. It stores each message in one row with its files, and runs the operations in the order of the calls. */
 export declare class FileOutboxStorage implements Storage {
     #private;
+    /** The keys that this object has written and not deleted. */
+    readonly written: Set<string>;
     constructor(storage: Storage | undefined);
     get(key: string): Promise<unknown>;
     set(key: string, value: unknown): Promise<void>;
     delete(key: string): Promise<void>;
     list(start: string): Promise<[string, unknown][]>;
     clear(): Promise<void>;
+    /** Resolves when the operations so far have finished. */
+    idle(): Promise<unknown>;
 }
 /** Uploads the files of a message, and returns them as attachments. */
 export declare function uploadFiles(client: Client, files: Files, message: Outgoing, signal: AbortSignal, report: (share: number) => void): Promise<Attachment[]>;

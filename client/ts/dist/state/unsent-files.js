@@ -3,12 +3,16 @@ import { blobOf, bufferOf } from "../blob.js";
 import { asChatError } from "../errors.js";
 import { hex } from "../ids.js";
 import { conversationOf, isPrivate } from "../message.js";
+import { withTimeout } from "../retry.js";
 import { Sha256 } from "../sha256.js";
 import { MemoryStorage } from "../storage.js";
 const prefix = "files/"; // hides these rows from clients that would send the message without its files
+const storageWithin = 30_000; // ms
 const copiedMax = 32 << 20; // bytes; Safari cannot always store a Blob, and a File becomes unreadable when its original changes
 /** The outbox's view of a storage. It stores each message in one row with its files, and runs the operations in the order of the calls. */
 export class FileOutboxStorage {
+    /** The keys that this object has written and not deleted. */
+    written = new Set();
     #storage;
     #durable;
     #turn = Promise.resolve();
@@ -23,16 +27,18 @@ export class FileOutboxStorage {
         const row = value;
         const { files, conv } = row.message;
         return this.#inTurn(async () => {
-            if (!files)
-                return this.#storage.set(key, row);
             if (!this.#durable || isPrivate(conv))
                 return;
-            const stored = await Promise.all(files.map((file) => storedFormOf(file, !!this.#storage.binary)));
-            await this.#storage.set(prefix + key, { ...row, message: { ...row.message, files: stored } });
+            const stored = files && (await Promise.all(files.map((file) => storedFormOf(file, !!this.#storage.binary))));
+            await (stored ? this.#storage.set(prefix + key, { ...row, message: { ...row.message, files: stored } }) : this.#storage.set(key, row));
+            this.written.add(key);
         });
     }
     delete(key) {
-        return this.#inTurn(async () => void (await Promise.all([this.#storage.delete(key), this.#storage.delete(prefix + key)])));
+        return this.#inTurn(async () => {
+            this.written.delete(key);
+            await Promise.all([this.#storage.delete(key), this.#storage.delete(prefix + key)]);
+        });
     }
     list(start) {
         return this.#inTurn(async () => {
@@ -46,8 +52,12 @@ export class FileOutboxStorage {
     clear() {
         return this.#inTurn(() => this.#storage.clear());
     }
+    /** Resolves when the operations so far have finished. */
+    idle() {
+        return this.#turn;
+    }
     #inTurn(work) {
-        const done = this.#turn.then(work);
+        const done = this.#turn.then(() => withTimeout(work(), storageWithin, "the storage"));
         this.#turn = done.catch(() => { });
         return done;
     }

@@ -52,7 +52,7 @@ export class Cache {
   #ifOwned<T>(work: () => Promise<T>): Promise<T | undefined> {
     const { user, welcome } = this.client;
     const claimant = user && `${user} ${!!welcome} ${this.client.cluster}`;
-    if (claimant !== this.#claimedBy) this.#claim = this.#claim.then(() => this.#takeOver()).catch(() => {});
+    if (claimant !== this.#claimedBy) this.#claim = this.#claim.then(() => withTimeout(this.#takeOver(), storageWithin, "the storage")).catch(() => {});
     this.#claimedBy = claimant;
     const result = this.#claim.then(async () => ((await this.#owned()) ? work() : undefined));
     return withTimeout(result, storageWithin, "the storage").catch(() => undefined);

@@ -7,6 +7,7 @@ import { readPage } from "./history.js";
 
 const prefix = "page/";
 const pagesMax = 30;
+const readEvery = 10_000; // ms; the minimum interval between two reads of a page
 const pageChars = 128 << 10; // of JSON
 
 /** The newest messages of a conversation, as the cache stores them. */
@@ -30,6 +31,7 @@ export class CachedPages {
   /** The conversations whose timeline is live and stores its own page. */
   readonly live = new Set<string>();
   readonly #known = new Set<string>(); // stored by this client
+  readonly #nextRead = new Map<string, number>(); // from performance.now
   readonly #due = new Set<string>();
   #turn: Promise<void> = Promise.resolve();
 
@@ -91,6 +93,10 @@ export class CachedPages {
   }
 
   async #readAgain(conv: string, used: number): Promise<void> {
+    const wait = Math.max(0, (this.#nextRead.get(conv) ?? 0) - performance.now());
+    this.#nextRead.set(conv, performance.now() + wait + readEvery);
+    if (wait) await new Promise((due) => (setTimeout(due, wait) as { unref?(): void }).unref?.());
+    if (this.live.has(conv)) return;
     const [page, info] = await Promise.all([readPage(this.client, conv, {}), this.client.info(conv)]);
     if (!this.live.has(conv)) this.save(conv, { ...page, entries: page.entries.filter(isMessage) }, info.retention_ms ?? 0, used);
   }
@@ -98,7 +104,7 @@ export class CachedPages {
   async #evict(): Promise<void> {
     const pages = (await this.cache.list(prefix)) as [string, CachedPage][];
     for (const [key] of pages.sort(([, a], [, b]) => b.used - a.used).slice(pagesMax)) {
-      this.#known.delete(key.slice(prefix.length));
+      for (const all of [this.#known, this.#nextRead]) all.delete(key.slice(prefix.length));
       await this.cache.delete(key);
     }
   }

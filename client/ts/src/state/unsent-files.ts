@@ -7,10 +7,12 @@ import { hex } from "../ids.js";
 import { conversationOf, isPrivate, type Outgoing } from "../message.js";
 import type { Row } from "../outbox.js";
 import type { Attachment } from "../protocol.js";
+import { withTimeout } from "../retry.js";
 import { Sha256 } from "../sha256.js";
 import { MemoryStorage, type Storage } from "../storage.js";
 
 const prefix = "files/"; // hides these rows from clients that would send the message without its files
+const storageWithin = 30_000; // ms
 const copiedMax = 32 << 20; // bytes; Safari cannot always store a Blob, and a File becomes unreadable when its original changes
 
 interface StoredFile {
@@ -24,6 +26,8 @@ type StoredRow = Omit<Row, "message"> & { message: Omit<Outgoing, "files"> & { f
 
 /** The outbox's view of a storage. It stores each message in one row with its files, and runs the operations in the order of the calls. */
 export class FileOutboxStorage implements Storage {
+  /** The keys that this object has written and not deleted. */
+  readonly written = new Set<string>();
   readonly #storage: Storage;
   readonly #durable: boolean;
   #turn: Promise<unknown> = Promise.resolve();
@@ -41,15 +45,18 @@ export class FileOutboxStorage implements Storage {
     const row = value as Row;
     const { files, conv } = row.message;
     return this.#inTurn(async () => {
-      if (!files) return this.#storage.set(key, row);
       if (!this.#durable || isPrivate(conv)) return;
-      const stored = await Promise.all(files.map((file) => storedFormOf(file, !!this.#storage.binary)));
-      await this.#storage.set(prefix + key, { ...row, message: { ...row.message, files: stored } });
+      const stored = files && (await Promise.all(files.map((file) => storedFormOf(file, !!this.#storage.binary))));
+      await (stored ? this.#storage.set(prefix + key, { ...row, message: { ...row.message, files: stored } }) : this.#storage.set(key, row));
+      this.written.add(key);
     });
   }
 
   delete(key: string): Promise<void> {
-    return this.#inTurn(async () => void (await Promise.all([this.#storage.delete(key), this.#storage.delete(prefix + key)])));
+    return this.#inTurn(async () => {
+      this.written.delete(key);
+      await Promise.all([this.#storage.delete(key), this.#storage.delete(prefix + key)]);
+    });
   }
 
   list(start: string): Promise<[string, unknown][]> {
@@ -66,8 +73,13 @@ export class FileOutboxStorage implements Storage {
     return this.#inTurn(() => this.#storage.clear());
   }
 
+  /** Resolves when the operations so far have finished. */
+  idle(): Promise<unknown> {
+    return this.#turn;
+  }
+
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work);
+    const done = this.#turn.then(() => withTimeout(work(), storageWithin, "the storage"));
     this.#turn = done.catch(() => {});
     return done;
   }

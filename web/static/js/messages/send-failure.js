@@ -17,15 +17,12 @@ function explain(error) {
 
 /**
  * Explains why a message was not sent, and offers to retry or delete it.
- * @param {{item: any, room: {model: import("../state/model.js").Model, conversation: import("../state/room.js").Room}}} props
+ * @param {{item: any, room: {model: import("../state/model.js").Model}}} props
  */
-export function SendFailure({ item, room: { model, conversation } }) {
+export function SendFailure({ item, room: { model } }) {
   const [why, retryable] = explain(item.error);
-  const retry = () => {
-    conversation.discarded(item.id);
-    model.client.retry(item.id);
-  };
-  const discard = () => model.client.discard(item.id) && conversation.discarded(item.id);
+  const retry = () => model.client.retry(item.id);
+  const discard = () => model.client.discard(item.id);
   return html`<p class="why"><span dir="auto">${why}</span><span>
     ${retryable && html`<button class="btn bare s" onClick=${retry}>${t("common.retry")}</button>`}
     <button class="btn bare s" onClick=${() => copy(item.text)}>${t("messages.copyText")}</button>

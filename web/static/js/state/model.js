@@ -56,7 +56,8 @@ export class Model extends Observable {
     this.status = new ConnectionStatus(client);
     this.rows = new RenderedRows(this);
     client.on("state", () => this.keepsFiles && loadFiles(this));
-    client.on("outbox", (message) => this.#outgoing(message));
+    client.on("outbox", (message) => this.#roomOf(message).outgoing(message));
+    client.on("discarded", (message) => this.#roomOf(message).discarded(message.id));
     client.on("presence", () => this.changed());
     client.on("typing", ({ conv, users }) => this.room(conv).setTyping(users.filter((user) => user !== this.me)));
   }
@@ -83,7 +84,7 @@ export class Model extends Observable {
     for (const [key, kept] of drafts) this.room(key.slice(6)).draft.load(kept);
     this.groups = saved?.groups;
     if (saved) this.#take(saved.rows, []);
-    for (const message of this.client.outbox()) this.#outgoing(message);
+    for (const message of this.client.outbox()) this.#roomOf(message).outgoing(message);
     this.#feed = this.client.follow({
       rows: saved?.rows,
       token: saved?.token,
@@ -237,8 +238,8 @@ export class Model extends Observable {
     this.#watch();
   }
 
-  #outgoing(message) {
-    this.room(message.conv || directID(this.me, message.to)).outgoing(message);
+  #roomOf(message) {
+    return this.room(message.conv || directID(this.me, message.to));
   }
 
   #take(rows, pages) {
