@@ -91,6 +91,7 @@ test("a data URI is uploaded although no Blob can be created from bytes", async 
   await client(t, ann).create({ conv, kind: "group" });
   class TextBlob extends Blob {
     constructor() {
+      super();
       throw new Error("creating blobs from bytes is not supported");
     }
   }
