@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { Backend, ChatError, verifyWebhook } from "@chatnode/client/backend";
+import { build } from "esbuild";
 import { trackInquiries } from "./inquiries.js";
 
 const { CHATNODE_URL = "http://127.0.0.1:7400", CHATNODE_AUTH_SECRET, BEFORE_SEND_SECRET, STATE_FILE = "state.json", PORT = "3000" } = process.env;
@@ -10,7 +11,7 @@ if (!CHATNODE_AUTH_SECRET || !BEFORE_SEND_SECRET) throw new Error("Set CHATNODE_
 
 // A real marketplace has these in its database.
 const listing = { id: 17, title: "Cast iron teapot", price: "€45", seller: "sam" };
-const names = new Map([["ann", "Ann"], ["bob", "Bob"], ["sam", "Sam"]]);
+const users = new Set(["ann", "bob", "sam"]);
 
 const backend = new Backend(CHATNODE_URL, { secret: CHATNODE_AUTH_SECRET });
 const inquiries = await trackInquiries(backend, STATE_FILE, `listing-${listing.id}-`);
@@ -21,7 +22,7 @@ const inquiries = await trackInquiries(backend, STATE_FILE, `listing-${listing.i
  */
 function signedIn(url) {
   const user = url.searchParams.get("as") ?? "";
-  if (!names.has(user)) throw new ChatError("unauthenticated", "Sign in first.");
+  if (!users.has(user)) throw new ChatError("unauthenticated", "Sign in first.");
   return user;
 }
 
@@ -31,7 +32,7 @@ function signedIn(url) {
  * @param {string} buyer
  */
 async function openConversation(user, buyer) {
-  if (!names.has(buyer) || buyer === listing.seller || ![buyer, listing.seller].includes(user)) throw new ChatError("forbidden", "This is not your chat.");
+  if (!users.has(buyer) || buyer === listing.seller || ![buyer, listing.seller].includes(user)) throw new ChatError("forbidden", "This is not your chat.");
   const conv = `listing-${listing.id}-${buyer}`;
   const members = [buyer, listing.seller].map((member) => ({ user: member, role: "writer" }));
   try {
@@ -39,7 +40,7 @@ async function openConversation(user, buyer) {
   } catch (error) {
     if (error.code !== "exists") throw error;
   }
-  return { server: CHATNODE_URL, conv, names: Object.fromEntries(members.map((member) => [member.user, names.get(member.user)])) };
+  return { server: CHATNODE_URL, user, conv };
 }
 
 /**
@@ -61,25 +62,21 @@ const routes = {
   "POST /webhooks/before-send": (_, request) => beforeSend(request),
 };
 
-const types = { html: "text/html; charset=utf-8", css: "text/css", js: "text/javascript" };
-
-/**
- * Reads a file of the page or of the SDK. An application with a bundler imports the SDK instead.
- * @param {string} path
- */
-async function staticFile(path) {
-  const [, sdk, name, type] = /^\/(sdk\/)?([\w-]+\.(html|css|js))$/.exec(path === "/" ? "/index.html" : path) ?? [];
-  const folder = sdk ? import.meta.resolve("@chatnode/client") : new URL("public/", import.meta.url);
-  const content = name && (await readFile(new URL(name, folder)).catch(() => null));
-  if (!content) throw new ChatError("not_found", "There is no such page.");
-  return { type: types[type], content };
-}
+// A real application has a build step for this.
+const entryPoints = [`${import.meta.dirname}/public/chat.jsx`];
+const { outputFiles } = await build({ entryPoints, bundle: true, minify: true, jsx: "automatic", format: "esm", outdir: "/", write: false });
+const files = {
+  "/": { type: "text/html; charset=utf-8", content: await readFile(new URL("public/index.html", import.meta.url)) },
+  "/chat.js": { type: "text/javascript", content: outputFiles[0].text },
+  "/chat.css": { type: "text/css", content: outputFiles[1].text },
+};
 
 createServer(async (request, response) => {
   try {
     const url = new URL(request.url, "http://localhost");
     const route = routes[`${request.method} ${url.pathname}`];
-    const { type, content } = route ? { type: "application/json", content: JSON.stringify(await route(url, request)) } : await staticFile(url.pathname);
+    if (!route && !files[url.pathname]) throw new ChatError("not_found", "There is no such page.");
+    const { type, content } = route ? { type: "application/json", content: JSON.stringify(await route(url, request)) } : files[url.pathname];
     response.writeHead(200, { "Content-Type": type }).end(content);
   } catch (error) {
     const status = { unauthenticated: 401, forbidden: 403, not_found: 404 }[error.code] ?? 500;

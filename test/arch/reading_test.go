@@ -18,7 +18,7 @@ import (
 const lineColumnsMax = 160
 
 func TestLineLengths(t *testing.T) {
-	for path, text := range handWritten(t, ".go", ".js", ".mjs", ".ts", ".css") {
+	for path, text := range handWritten(t, ".go", ".js", ".mjs", ".ts", ".tsx", ".jsx", ".css") {
 		for i, line := range strings.Split(text, "\n") {
 			if n := utf8.RuneCountInString(line); n > lineColumnsMax {
 				t.Errorf("%s:%d has %d columns, more than %d", path, i+1, n, lineColumnsMax)

@@ -35,6 +35,8 @@ export declare class Timeline {
     readonly loadNewer: () => Promise<void>;
     /** Shows the messages around `seq`, or the latest ones if it is omitted. If the timeline is still loading, it waits for that. */
     readonly jumpTo: (seq?: number) => Promise<void>;
+    /** Keeps the messages around `seq` loaded, however many new ones arrive, until the returned function is called or the timeline reloads. */
+    keep(seq: number): () => void;
     /** Discards the messages and loads the latest ones again. A failed timeline also does that when the cause of the failure ends. */
     readonly reload: () => void;
 }

@@ -110,6 +110,14 @@ export class Timeline {
         if (this.#log)
             await makeRoom(this.#log).show(seq);
     };
+    /** Keeps the messages around `seq` loaded, however many new ones arrive, until the returned function is called or the timeline reloads. */
+    keep(seq) {
+        const log = this.#log;
+        const reading = { seq, y: 0 };
+        if (log)
+            log.reading = reading;
+        return () => void (log?.reading === reading && (log.reading = null));
+    }
     /** Discards the messages and loads the latest ones again. A failed timeline also does that when the cause of the failure ends. */
     reload = () => {
         if (!this.#store.running)

@@ -51,7 +51,7 @@ func gitSDK(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	noError(t, os.CopyFS(filepath.Join(dir, "client/ts/dist"), os.DirFS(filepath.Join(repository, "client/ts/dist"))))
-	for _, name := range []string{"package.json", "client/ts/package.json", ".gitignore"} {
+	for _, name := range []string{"package.json", "client/ts/package.json", "client/ts/react.css", ".gitignore"} {
 		content, err := os.ReadFile(filepath.Join(repository, name))
 		noError(t, err)
 		noError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
@@ -74,14 +74,16 @@ func installMarketplace(t *testing.T, sdk string) string {
 		noError(t, err)
 		noError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}
-	runIn(t, dir, "npm", "install", "--no-audit", "--no-fund", "@chatnode/client@"+sdk)
+	runIn(t, dir, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "@chatnode/client@"+sdk)
 	var manifest struct{ Exports map[string]any }
 	content, err := os.ReadFile(filepath.Join(repository, "client", "ts", "package.json"))
 	noError(t, err)
 	noError(t, json.Unmarshal(content, &manifest))
 	var imports strings.Builder
 	for entry := range manifest.Exports {
-		fmt.Fprintf(&imports, "import %q;", "@chatnode/client"+entry[1:])
+		if filepath.Ext(entry) != ".css" {
+			fmt.Fprintf(&imports, "import %q;", "@chatnode/client"+entry[1:])
+		}
 	}
 	runIn(t, dir, "node", "--input-type=module", "--eval", imports.String())
 	return dir
@@ -132,27 +134,27 @@ func TestMarketplaceExample(t *testing.T) {
 		})
 	}
 	send := func(p *person, text string) {
-		run[any](p, fmt.Sprintf(`document.getElementById("text").value = %q`, text))
-		call[bool](p, "press", "form button", "Send")
+		call[bool](p, "fill", "textarea", text)
+		call[bool](p, "press", ".chatnode-send", "")
 	}
 
 	kill := start(installMarketplace(t, packedSDK(t)))
 	counted(`{}`)
 	ann := open(browser, t, site+"/?as=ann", laptop())
-	call[string](ann, "says", "header", "€45")
+	call[string](ann, "says", "h1", "€45")
 	send(ann, "Is the <b>teapot</b> still available?")
-	call[string](ann, "says", "li.mine", "<b>teapot</b>")
+	call[string](ann, "says", "[data-own]", "<b>teapot</b>")
 	counted(`{"listing-17-ann":1}`)
 	kill()
 
 	start(installMarketplace(t, gitSDK(t)))
 	counted(`{"listing-17-ann":1}`)
 	sam := open(browser, t, site+"/?as=sam&buyer=ann", phone())
-	call[string](sam, "says", "li", "still available?")
+	call[string](sam, "says", ".chatnode-message", "still available?")
 	send(sam, "Yes, you can pick it up on Friday.")
-	call[string](ann, "says", "li", "on Friday")
+	call[string](ann, "says", ".chatnode-message", "on Friday")
 	send(ann, "Call me on +49 151 2345 6789")
-	call[string](ann, "says", "#error", "Please do not share phone numbers")
+	call[string](ann, "says", ".chatnode-error", "Please do not share phone numbers")
 	counted(`{"listing-17-ann":2}`)
 	accessible(ann)
 	ann.shot("marketplace")

@@ -1,0 +1,77 @@
+"use client";
+import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
+import { useEffect, useState } from "react";
+import { blobOf } from "../blob.js";
+import { filesOf } from "../create.js";
+import { filePath } from "../files.js";
+import { isPrivate } from "../message.js";
+import { useFormat } from "./config.js";
+import { useChat, useConnection } from "./hooks.js";
+import { Link } from "./message-text.js";
+const photoTypes = /^image\/(jpeg|png|gif|webp|avif)$/; // not SVG, which can run scripts when it is opened in a tab
+const photoBytesMax = 20 << 20; // a larger photo without a thumbnail is shown as a file
+const photoPixels = 280; // the longer side
+const revokeAfter = 60_000; // ms; Safari reads a download's URL some time after the click
+/** A photo, a file or a link to an external file. External files are never loaded automatically, because that would reveal the reader. */
+export function Attachment({ conv, attachment, source }) {
+    const { name, alt, type = "", size = 0, preview, file, width, height } = attachment;
+    const chat = useChat();
+    const format = useFormat();
+    const [local] = useState(source); // kept after sending, so that the photo is not loaded again
+    const [undecodable, setUndecodable] = useState(false);
+    const [download, setDownload] = useState();
+    const isPhoto = photoTypes.test(type) && !undecodable && (!!local || (!!file && (size <= photoBytesMax || (!!preview && !isPrivate(conv)))));
+    const url = usePhoto(isPhoto, conv, attachment, local);
+    if (!file && !local)
+        return _jsx("p", { className: "chatnode-file", children: _jsx(Link, { href: attachment.url ?? "", children: _jsx("bdi", { children: name }) }) });
+    const save = async () => {
+        if (download === "running")
+            return;
+        setDownload("running");
+        try {
+            const blob = await (local && !file ? blobOf(local) : downloadOf(chat, conv, attachment));
+            const href = URL.createObjectURL(blob.slice(0, blob.size, "application/octet-stream"));
+            Object.assign(document.createElement("a"), { href, download: name }).click();
+            setTimeout(() => URL.revokeObjectURL(href), revokeAfter);
+            setDownload(undefined);
+        }
+        catch {
+            setDownload("failed");
+        }
+    };
+    const box = width && height ? { width: width * Math.min(1, photoPixels / Math.max(width, height)), aspectRatio: width / height } : undefined;
+    const title = format.text("download", { name });
+    return (_jsxs(_Fragment, { children: [_jsx("button", { type: "button", className: isPhoto ? "chatnode-photo" : "chatnode-file", style: isPhoto ? box : undefined, title: title, "aria-busy": download === "running", onClick: () => void save(), children: isPhoto && url ? _jsx("img", { src: url, alt: alt || name, onError: () => setUndecodable(true) }) : _jsx("bdi", { children: name }) }), download === "failed" && _jsx("p", { className: "chatnode-error", role: "alert", children: format.text("downloadFailed") })] }));
+}
+/** Returns an object URL of a photo once it has loaded. After a failure, it tries again when the client reconnects. */
+function usePhoto(wanted, conv, attachment, local) {
+    const chat = useChat();
+    const online = useConnection().phase === "online";
+    const [blob, setBlob] = useState();
+    const [url, setURL] = useState();
+    const due = wanted && !blob && (!!local || online);
+    useEffect(() => {
+        if (!due)
+            return;
+        const abort = new AbortController();
+        const { signal } = abort;
+        const { file = "", preview } = attachment;
+        const thumbnail = async () => (await filesOf(chat).request("GET", `${filePath(conv, file)}/preview`, { signal })).blob();
+        const loading = local ? blobOf(local) : preview && !isPrivate(conv) ? thumbnail() : downloadOf(chat, conv, attachment, signal);
+        loading.then((loaded) => signal.aborted || setBlob(loaded), () => { }); // the file's name remains, and a click downloads it
+        return () => abort.abort();
+    }, [due, chat, conv, local]); // a message's attachments never change, although their objects do
+    useEffect(() => {
+        if (!blob)
+            return;
+        const created = URL.createObjectURL(blob);
+        setURL(created);
+        return () => URL.revokeObjectURL(created);
+    }, [blob]);
+    return url;
+}
+async function downloadOf(chat, conv, attachment, signal) {
+    if (!isPrivate(conv))
+        return filesOf(chat).download(conv, attachment, { signal });
+    return (await import("../sealed/files.js")).downloadSealed(filesOf(chat), conv, attachment, { signal });
+}

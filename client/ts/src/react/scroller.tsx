@@ -1,0 +1,111 @@
+import { Component, createRef, type ReactElement, type ReactNode } from "react";
+
+const bottomSlack = 8; // px
+
+/** Where the reader is. */
+export interface Position {
+  /** The reader follows the newest message. */
+  pinned: boolean;
+  /** The index of the row in the middle of the view. */
+  middle: number;
+  /** Less than two screens remain above the view. */
+  nearTop: boolean;
+  nearBottom: boolean;
+}
+
+interface Props {
+  label: string;
+  /** Whether the last row is the newest message. */
+  atLatest: boolean;
+  /** Called after every scroll, render and resize. */
+  onPosition(position: Position): void;
+  /** Each row must contain an element with the class `chatnode-row`. */
+  children: ReactNode;
+}
+
+/**
+ * Keeps the visible rows in place while others are added, removed or resized, or follows the end of the list. Safari has no scroll
+ * anchoring, and other browsers omit it at the top. This is a class because hooks cannot measure just before React changes the DOM.
+ */
+export class Scroller extends Component<Props> {
+  readonly #element = createRef<HTMLDivElement>();
+  #observer: ResizeObserver | undefined;
+  #pinned = true;
+  #hidden = false;
+  #top = 0; // the intended scrollTop; the browser changes the real one when the content shrinks
+  #size = "";
+  #anchors: { row: Element; y: number }[] = []; // the visible rows, and their distances from the top of the content
+
+  /** Scrolls to the end, and follows it from then on. */
+  pin(): void {
+    this.#pinned = true;
+    this.#size = "";
+    this.#settle();
+  }
+
+  override componentDidMount(): void {
+    const element = this.#element.current!;
+    this.#observer = new ResizeObserver(this.#update);
+    for (const observed of [element, element.firstElementChild!]) this.#observer.observe(observed);
+    this.#settle();
+  }
+
+  override getSnapshotBeforeUpdate(): null {
+    this.#noticeScroll();
+    return null;
+  }
+
+  override componentDidUpdate(): void {
+    this.#settle();
+  }
+
+  override componentWillUnmount(): void {
+    this.#observer?.disconnect();
+  }
+
+  override render(): ReactElement {
+    // A live log would also announce the old messages that scrolling adds.
+    return (
+      <div ref={this.#element} className="chatnode-scroller" role="log" aria-live="off" aria-label={this.props.label} tabIndex={0} onScroll={this.#update}>
+        <div>{this.props.children}</div>
+      </div>
+    );
+  }
+
+  readonly #update = (): void => {
+    this.#noticeScroll();
+    this.#settle();
+  };
+
+  #noticeScroll(): void {
+    const element = this.#element.current;
+    if (!element?.clientHeight || this.#hidden || element.scrollTop === this.#top) return;
+    this.#top = element.scrollTop;
+    this.#pinned = this.props.atLatest && element.scrollHeight - element.scrollTop - element.clientHeight <= bottomSlack;
+  }
+
+  #settle(): void {
+    const element = this.#element.current;
+    this.#hidden = !element?.clientHeight;
+    if (!element || this.#hidden) return;
+    const { scrollHeight, clientHeight } = element;
+    const yOf = (row: Element) => row.getBoundingClientRect().top - element.firstElementChild!.getBoundingClientRect().top;
+    const anchor = this.#anchors.find(({ row }) => row.isConnected);
+    const size = `${scrollHeight} ${clientHeight}`;
+    const drift = anchor ? yOf(anchor.row) - anchor.y : 0;
+    // An unchanged list is left alone, so that a slow scroll can leave the bottom.
+    const top = !this.#pinned ? this.#top + drift : size !== this.#size || drift ? scrollHeight : this.#top;
+    if (Math.abs(top - element.scrollTop) >= 0.5) element.scrollTop = top;
+    this.#top = element.scrollTop;
+    this.#size = size;
+    const below = scrollHeight - this.#top - clientHeight;
+    this.#pinned ||= this.props.atLatest && below < 1;
+
+    const rows = [...element.querySelectorAll(".chatnode-row")];
+    const above = (y: number) => rows.filter((row) => yOf(row) < this.#top + y).length;
+    const [first, end] = [above(0), above(clientHeight)];
+    // The row that the top edge cuts comes last, because a photo in its hidden part may still grow.
+    this.#anchors = [...rows.slice(first, end), ...rows.slice(Math.max(0, first - 1), first)].map((row) => ({ row, y: yOf(row) }));
+    this.props.onPosition({ pinned: this.#pinned, middle: (first + end - 1) >> 1, nearTop: this.#top < 2 * clientHeight, nearBottom: below < clientHeight });
+  }
+}

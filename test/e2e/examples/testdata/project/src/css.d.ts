@@ -1,0 +1,1 @@
+declare module "*.css"; // as the types of a bundler do
