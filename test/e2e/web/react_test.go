@@ -68,7 +68,7 @@ func reactFeatures(t *testing.T, s *reactSite, ann *person) {
 	bob.Typing("tea")
 	call[string](ann, "says", ".chatnode-typing", "is typing")
 	inPage[bool](ann, "settled")
-	inPage[bool](ann, "visibility", "hidden") // sends any waiting read position
+	inPage[bool](ann, "visibility", "hidden") // the client sends any waiting read position
 	sendAs(t, bob, client.Message{Conv: "tea", Text: "bob #2"})
 	call[string](ann, "says", ".chatnode-item:has([aria-label='2 unread messages'])", "bob #2")
 	call[string](ann, "says", "[aria-live=polite]", "bob #2")
@@ -153,9 +153,25 @@ func reactInput(t *testing.T, s *reactSite, ann *person) {
 	call[bool](ann, "press", "[data-state=failed] button", "Discard")
 	call[bool](ann, "gone", "[data-state=failed]")
 
-	_, err := bob.ChangeMembers(t.Context(), "input", chat.Change{User: "ann", Role: chat.Reader})
-	noError(t, err)
+	call[bool](ann, "hold", `"type":"send"`)
+	inPage[bool](ann, "post", mainPane, "second attempt")
+	setRole(t, bob, "input", chat.Reader)
 	call[string](ann, "says", ".chatnode-notice", "You cannot post")
+	run[any](ann, "void person.answer()")
+	call[string](ann, "says", "[data-state=failed]", "permission")
+	setRole(t, bob, "input", chat.Writer)
+	call[bool](ann, "press", "[data-state=failed] button", "Retry")
+	call[string](ann, "says", "[data-state=sent]", "second attempt")
+	call[bool](ann, "gone", "[data-state=failed], [data-state=waiting]")
+	if got := inPage[string](ann, "download", "drawing.svg"); !strings.HasPrefix(got, "drawing.svg application/octet-stream <svg") {
+		t.Errorf("the download is %q", got)
+	}
+}
+
+func setRole(t *testing.T, owner *client.Client, conv chat.ConvID, role chat.Role) {
+	t.Helper()
+	_, err := owner.ChangeMembers(t.Context(), conv, chat.Change{User: "ann", Role: role})
+	noError(t, err)
 }
 
 // scrolled is what the page has observed since it began to scroll in one direction.
@@ -241,6 +257,7 @@ func reactOffline(t *testing.T, s *reactSite, ann *person) {
 	s.enter(ann, "/guide", "Trip")
 	call[string](ann, "says", ".chatnode-message", "A regretted remark")
 	photo := inPage[string](ann, "photo", "[data-state=waiting]")
+	call[string](ann, "says", "[data-state=waiting]:has(progress)", "ann #1")
 	ann.shot("react offline")
 	node.Start(t)
 	if got, want := inPage[[]string](ann, "stored", 3), []string{"bob #1", "ann #1", "ann #2"}; !slices.Equal(got, want) {
@@ -254,8 +271,7 @@ func reactOffline(t *testing.T, s *reactSite, ann *person) {
 	ann.visit("about:blank")
 	_, err := bob.Erase(t.Context(), "trip", regretted)
 	noError(t, err)
-	_, err = bob.ChangeMembers(t.Context(), "plans", chat.Change{User: "ann", Role: chat.NoRole})
-	noError(t, err)
+	setRole(t, bob, "plans", chat.NoRole)
 	ann.visit(s.url + "/guide")
 	inPage[bool](ann, "forgot", "A regretted remark")
 	inPage[bool](ann, "forgot", "A confidential plan")
@@ -263,8 +279,7 @@ func reactOffline(t *testing.T, s *reactSite, ann *person) {
 	call[string](ann, "says", ".chatnode-message", "This message was deleted")
 	noFaults(ann)
 
-	_, err = bob.ChangeMembers(t.Context(), "trip", chat.Change{User: "ann", Role: chat.NoRole})
-	noError(t, err)
+	setRole(t, bob, "trip", chat.NoRole)
 	call[string](ann, "says", "[role=alert]", "not available")
 	call[bool](ann, "gone", ".chatnode-message, textarea")
 	inPage[bool](ann, "forgot", "bob #1")
@@ -293,6 +308,13 @@ func reactCustomization(t *testing.T, s *reactSite, ann *person) {
 	if sockets := inPage[int](ann, "sockets"); sockets != 1 {
 		t.Errorf("the page opened %d connections, want 1", sockets)
 	}
+	call[bool](ann, "press", "button", "Write to cat")
+	call[string](ann, "says", ".chatnode-notice", "No messages yet")
+	inPage[string](ann, "attach", "hello.png")
+	inPage[bool](ann, "post", mainPane, "A first message")
+	call[string](ann, "says", "[data-state=sent]:has(img)", "A first message")
+	call[string](ann, "says", "[aria-current]", "cat")
+
 	call[bool](ann, "press", "button", "Be bob")
 	call[bool](ann, "press", ".chatnode-item", "شاي")
 	call[string](ann, "says", "[data-own]", "إبريق")

@@ -56,7 +56,7 @@ export function Header({ conv, onBack }) {
     const row = useInbox().rows.find((one) => one.conv === conv); // available offline
     const { info } = useTimeline(conv);
     const title = useTitle(conv, info?.title ?? row?.title);
-    return (_jsxs("div", { className: "chatnode chatnode-header", children: [onBack && _jsx(IconButton, { icon: "back", label: format.text("back"), onClick: onBack }), _jsx("h2", { children: _jsx("bdi", { children: title }) })] }));
+    return (_jsxs("div", { className: "chatnode chatnode-header", children: [onBack && _jsx(IconButton, { icon: "back", label: format.text("back"), onClick: onBack }), _jsx("h2", { children: _jsx("span", { dir: "auto", children: title }) })] }));
 }
 /** A message with its replies, and a composer for more. Escape closes it. */
 export function Thread({ conv, root, onClose }) {

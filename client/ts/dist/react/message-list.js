@@ -88,7 +88,7 @@ function Announcement({ newest }) {
     const [known] = useState(newest?.seq ?? 0);
     const fresh = newest && newest.seq > known && newest.sender !== chat.user && !newest.more && !newest.deleted;
     const text = fresh && (newest.text || format.text("attachments", { count: newest.attachments.length }));
-    return _jsx("div", { className: "chatnode-hidden", "aria-live": "polite", children: text && _jsx("p", { children: format.text("preview", { name, text }) }, newest.seq) });
+    return _jsx("div", { className: "chatnode-hidden", "aria-live": "polite", children: text && _jsxs("p", { children: [format.text("author", { name }), " ", text] }, newest.seq) });
 }
 function Typing({ users }) {
     const format = useFormat();

@@ -9,7 +9,7 @@ export declare const defaultTexts: {
     moreConversations: string;
     chooseConversation: string;
     unread: Plural;
-    preview: string;
+    author: string;
     attachments: Plural;
     encrypted: string;
     you: string;

@@ -6,7 +6,7 @@ export const defaultTexts = {
     moreConversations: "Show more",
     chooseConversation: "Select a conversation",
     unread: { one: "{count} unread message", other: "{count} unread messages" },
-    preview: "{name}: {text}",
+    author: "{name}:",
     attachments: { one: "Attachment", other: "{count} attachments" },
     encrypted: "Encrypted message",
     you: "You",

@@ -101,7 +101,7 @@ export function Header({ conv, onBack }: HeaderProps): ReactElement {
   return (
     <div className="chatnode chatnode-header">
       {onBack && <IconButton icon="back" label={format.text("back")} onClick={onBack} />}
-      <h2><bdi>{title}</bdi></h2>
+      <h2><span dir="auto">{title}</span></h2>
     </div>
   );
 }

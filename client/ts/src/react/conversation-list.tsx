@@ -53,9 +53,11 @@ export function ConversationItem({ row, selected, onSelect }: ConversationItemPr
   const text = isPrivate(conv) ? format.text("encrypted") : last?.text || (last?.attachments && format.text("attachments", { count: last.attachments }));
   return (
     <button type="button" className="chatnode-item" aria-current={selected || undefined} onClick={() => onSelect(conv)}>
-      <strong><bdi>{title}</bdi></strong>
+      <strong dir="auto">{title}</strong>
       <small>{format.recent(last?.time ?? row.time)}</small>
-      <span className="chatnode-preview">{last && text ? format.text("preview", { name, text }) : ""}</span>
+      <span className="chatnode-preview">
+        {!!text && last && name !== title && <span>{format.text("author", { name })}</span>} <span dir="auto">{text || ""}</span>
+      </span>
       {unread > 0 && <span className="chatnode-badge" role="img" aria-label={format.text("unread", { count: unread })}>{format.number(unread)}</span>}
     </button>
   );

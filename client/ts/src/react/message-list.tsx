@@ -133,7 +133,7 @@ function Announcement({ newest }: { newest: TimelineMessage | undefined }): Reac
   const [known] = useState(newest?.seq ?? 0);
   const fresh = newest && newest.seq > known && newest.sender !== chat.user && !newest.more && !newest.deleted;
   const text = fresh && (newest.text || format.text("attachments", { count: newest.attachments.length }));
-  return <div className="chatnode-hidden" aria-live="polite">{text && <p key={newest.seq}>{format.text("preview", { name, text })}</p>}</div>;
+  return <div className="chatnode-hidden" aria-live="polite">{text && <p key={newest.seq}>{format.text("author", { name })} {text}</p>}</div>;
 }
 
 function Typing({ users }: { users: readonly string[] }): ReactElement {

@@ -10,7 +10,7 @@ export const defaultTexts = {
   moreConversations: "Show more",
   chooseConversation: "Select a conversation",
   unread: { one: "{count} unread message", other: "{count} unread messages" } as Plural,
-  preview: "{name}: {text}",
+  author: "{name}:",
   attachments: { one: "Attachment", other: "{count} attachments" } as Plural,
   encrypted: "Encrypted message",
   you: "You",

@@ -1,7 +1,7 @@
 // An application that translates the components, replaces a part, changes its user and signs out.
 import { StrictMode, useState } from "react";
 import { createRoot } from "react-dom/client";
-import { BrowserStorage, signOut } from "@chatnode/client";
+import { BrowserStorage, directID, signOut } from "@chatnode/client";
 import { Chat, ChatConfig, ChatProvider, MessageText, useChat } from "@chatnode/client/react";
 import "@chatnode/client/react/style.css";
 
@@ -15,14 +15,16 @@ function SignOut() {
 
 function App() {
   const [{ user }, setState] = useState({ user: "ann" });
+  const [conv, setConv] = useState(null);
   return (
     <ChatProvider url="http://127.0.0.1:7400" user={user} storage={new BrowserStorage()} token={async () => (await fetch(`/token.txt?user=${user}`)).text()}>
       <main dir="rtl" style={{ position: "fixed", inset: 0, display: "grid", gridTemplate: "auto minmax(0, 1fr) / 100%" }}>
         <div>
           {["ann", "bob"].map((name) => <button key={name} onClick={() => setState({ user: name })}>Be {name}</button>)}
+          <button onClick={() => setConv(directID(user, "cat"))}>Write to cat</button>
           <SignOut />
         </div>
-        <ChatConfig locale="ar-EG" texts={texts} components={components}><Chat /></ChatConfig>
+        <ChatConfig locale="ar-EG" texts={texts} components={components}><Chat conv={conv} onSelect={setConv} /></ChatConfig>
       </main>
     </ChatProvider>
   );

@@ -76,6 +76,14 @@
     },
     /** Waits for a decoded photo, and returns its URL. @param {string} within */
     photo: (within) => person.until(() => all(`${within} img`).find((image) => image.naturalWidth === 600)?.src),
+    /** Clicks a file, and returns the name, type and text of what the browser would save. @param {string} name */
+    async download(name) {
+      const saved = new Promise((done) => (HTMLAnchorElement.prototype.click = function () { done(this); }));
+      await person.press(".chatnode-file", name);
+      const link = await saved;
+      const blob = await (await fetch(link.href)).blob();
+      return `${link.download} ${blob.type} ${await blob.text()}`;
+    },
     /** Headless browsers have no hidden tabs. @param {string} state */
     visibility(state) {
       Object.defineProperty(document, "visibilityState", { value: state, configurable: true });
