@@ -146,6 +146,9 @@ func typeScriptAPI(t *testing.T, dir string) listing {
 	}
 	s := &sdk{t: t, dir: dir, files: map[string]*declarationFile{}, api: listing{}, listed: map[symbol]bool{}}
 	for _, entry := range slices.Sorted(maps.Keys(manifest.Exports)) {
+		if path.Ext(entry) == ".css" {
+			continue
+		}
 		file := path.Clean(manifest.Exports[entry].Types)
 		for _, name := range s.file(file).exports {
 			declared, ok := s.resolve(symbol{file, name})

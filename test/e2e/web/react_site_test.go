@@ -49,8 +49,9 @@ func reactProject(t *testing.T) string {
 type reactSite struct {
 	*clustertest.Cluster
 
-	url    string
-	tokens atomic.Int64 // issued so far
+	url     string
+	tokens  atomic.Int64 // issued so far
+	expired atomic.Bool  // the next token has already expired
 }
 
 func startReactSite(t *testing.T, project string, nodes int, tokenLife time.Duration) *reactSite {
@@ -63,7 +64,11 @@ func startReactSite(t *testing.T, project string, nodes int, tokenLife time.Dura
 	scheme, err := auth.NewHS256([]byte(clustertest.Secret), "")
 	noError(t, err)
 	mux.HandleFunc("/token.txt", func(w http.ResponseWriter, r *http.Request) {
-		token, err := scheme.Mint(auth.Principal{User: chat.UserID(cmp.Or(r.FormValue("user"), "ann"))}, time.Now(), tokenLife)
+		issued := time.Now()
+		if s.expired.Swap(false) {
+			issued = issued.Add(-tokenLife - 2*auth.Leeway)
+		}
+		token, err := scheme.Mint(auth.Principal{User: chat.UserID(cmp.Or(r.FormValue("user"), "ann"))}, issued, tokenLife)
 		if err != nil {
 			t.Error(err)
 		}

@@ -123,6 +123,7 @@ func reactInput(t *testing.T, s *reactSite, ann *person) {
 	bob := s.group(t, "input", evil)
 	sendAs(t, bob, client.Message{Conv: "input", Text: evil})
 	sendAs(t, bob, client.Message{Conv: "input", Text: "[x](javascript:ran=1) **see [this](https://example.org/)** " + evil, ContentType: "text/markdown"})
+	s.expired.Store(true)
 	s.enter(ann, "/guide", "<img")
 	call[string](ann, "says", ".chatnode-text strong a[href='https://example.org/']", "this")
 	inPage[string](ann, "attach", "drawing.svg", `<svg xmlns="http://www.w3.org/2000/svg"/>`)
@@ -320,7 +321,7 @@ func reactCustomization(t *testing.T, s *reactSite, ann *person) {
 	call[string](ann, "says", "[data-own]", "إبريق")
 	call[bool](ann, "keeps", "إبريق")
 	call[bool](ann, "press", "button", "Sign out")
-	call[bool](ann, "gone", ".chatnode-message, .chatnode-item")
+	call[bool](ann, "gone", ".chatnode-message, .chatnode-item, textarea")
 	call[bool](ann, "keepsNothing")
 }
 

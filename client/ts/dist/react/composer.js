@@ -4,7 +4,7 @@ import { useRef, useState } from "react";
 import { isPrivate } from "../message.js";
 import { perClient } from "../state/store.js";
 import { useFormat } from "./config.js";
-import { useChat, useThread } from "./hooks.js";
+import { useChat, useConnection, useThread } from "./hooks.js";
 import { IconButton } from "./icon-button.js";
 import { partnerOf } from "./names.js";
 const filesMax = 10; // the server's limit per message
@@ -15,7 +15,8 @@ const draftsOf = /* @__PURE__ */ perClient(() => new Map());
 export function Composer({ conv, root = 0, autoFocus }) {
     const format = useFormat();
     const { info, error } = useThread(conv, root);
-    if (error?.code === "not_found" || error?.code === "forbidden")
+    const closed = useConnection().phase === "closed";
+    if (closed || error?.code === "not_found" || error?.code === "forbidden")
         return null;
     if (info && !mayPost(info))
         return _jsx("p", { className: "chatnode chatnode-notice", children: format.text("readOnly") });

@@ -43,7 +43,7 @@ function keyOf(client) {
         keys.set(client, ++lastKey);
     return keys.get(client);
 }
-function OwnClient({ url, token, children, client: _, ...options }) {
+function OwnClient({ url, token, children, ...options }) {
     const latest = useRef(token);
     const [client] = useState(() => {
         const current = (refused) => (typeof latest.current === "function" ? latest.current(refused) : latest.current);

@@ -23,6 +23,7 @@ export declare const defaultTexts: {
     latest: string;
     deleted: string;
     edited: string;
+    forwarded: string;
     sending: string;
     uploading: string;
     sent: string;

@@ -5,7 +5,7 @@ import { isPrivate } from "../message.js";
 import type { Info } from "../protocol.js";
 import { perClient } from "../state/store.js";
 import { useFormat } from "./config.js";
-import { useChat, useThread } from "./hooks.js";
+import { useChat, useConnection, useThread } from "./hooks.js";
 import { IconButton } from "./icon-button.js";
 import { partnerOf } from "./names.js";
 
@@ -32,7 +32,8 @@ export interface ComposerProps {
 export function Composer({ conv, root = 0, autoFocus }: ComposerProps): ReactElement | null {
   const format = useFormat();
   const { info, error } = useThread(conv, root);
-  if (error?.code === "not_found" || error?.code === "forbidden") return null;
+  const closed = useConnection().phase === "closed";
+  if (closed || error?.code === "not_found" || error?.code === "forbidden") return null;
   if (info && !mayPost(info)) return <p className="chatnode chatnode-notice">{format.text("readOnly")}</p>;
   return <Editor key={`${root} ${conv}`} conv={conv} root={root} autoFocus={autoFocus} />;
 }

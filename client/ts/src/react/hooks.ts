@@ -67,7 +67,7 @@ function keyOf(client: Client): number {
   return keys.get(client)!;
 }
 
-function OwnClient({ url, token, children, client: _, ...options }: ConnectionProps & { children?: ReactNode }): ReactElement {
+function OwnClient({ url, token, children, ...options }: ConnectionProps & { children?: ReactNode }): ReactElement {
   const latest = useRef(token);
   const [client] = useState(() => {
     const current = (refused: boolean) => (typeof latest.current === "function" ? latest.current(refused) : latest.current!);

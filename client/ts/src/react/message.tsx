@@ -1,6 +1,7 @@
 "use client";
 import type { ReactElement } from "react";
-import { threadOf, type Outgoing } from "../message.js";
+import { structureOf, threadOf, type Outgoing } from "../message.js";
+import type { Noted } from "../state/entries.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { nameOf } from "../state/unsent-files.js";
 import { Attachment, type AttachmentProps } from "./attachment.js";
@@ -34,22 +35,24 @@ export function Message({ conv, message, readBy, oneToOne, onOpenThread }: Messa
   const state = unsent?.state ?? (readBy ? "read" : "sent");
   const delivery = state === "waiting" ? "sending" : state === "read" && !oneToOne ? "readBy" : state;
   const uploading = state === "waiting" && !!unsent?.files && !unsent.uploaded;
-  const root = stored && ((stored.entry && threadOf(stored.entry)) || stored.seq);
+  const entry: Noted | undefined = stored?.entry;
   return (
     <div className="chatnode-message" data-own={own || undefined} data-state={own ? state : undefined}>
       <strong className={own ? "chatnode-hidden" : "chatnode-author"}><bdi>{author}</bdi></strong>
       {filesOf(message).map((file, i) => <File key={i} conv={conv} {...file} />)}
       {stored?.deleted && <p className="chatnode-deleted">{format.text("deleted")}</p>}
+      {entry?.unreadable && <p className="chatnode-deleted">{format.text("encrypted")}</p>}
       {message.text && <Text text={message.text} contentType={message.content_type} />}
       {uploading && <progress aria-label={format.text("uploading")} value={unsent.progress ?? 0} />}
       {state === "failed" && <p className="chatnode-error" role="alert">{format.text("notSent", { reason: format.error(unsent?.error) })}</p>}
       <div className="chatnode-details">
         {stored?.reactions.map(({ text, count }) => <span key={text} className="chatnode-reaction"><bdi>{text}</bdi> {format.number(count)}</span>)}
         <span>{format.time(message.time)}</span>
+        {entry && structureOf(entry).forward && <span>{format.text("forwarded")}</span>}
         {stored?.edited && <span>{format.text("edited")}</span>}
         {own && delivery !== "failed" && <span>{format.text(delivery, { count: readBy })}</span>}
         {stored && onOpenThread && (!stored.deleted || stored.replies > 0) && (
-          <button type="button" className="chatnode-link" onClick={() => onOpenThread(root!)}>
+          <button type="button" className="chatnode-link" onClick={() => onOpenThread((entry && threadOf(entry)) || stored.seq)}>
             {stored.replies ? format.text("replies", { count: stored.replies }) : format.text("reply")}
           </button>
         )}

@@ -24,6 +24,7 @@ export const defaultTexts = {
   latest: "Jump to latest",
   deleted: "This message was deleted",
   edited: "Edited",
+  forwarded: "Forwarded",
   sending: "Sending…",
   uploading: "Uploading",
   sent: "Sent",
