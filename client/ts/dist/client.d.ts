@@ -9,7 +9,7 @@ import { Outbox } from "./outbox.js";
 import { type PresenceState } from "./presence.js";
 import type { Ack, Change, FeedPage, Found, Info, Invitation, Mark, Page, Proof, Role, Settings, Welcome } from "./protocol.js";
 import type { Sealer } from "./sealer.js";
-import { Subscription, type SubscribeOptions } from "./subscription.js";
+import type { SubscribeOptions, Subscription } from "./subscription.js";
 export type { CreateOptions, Events, HistoryOptions, Options };
 /**
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
@@ -238,7 +238,6 @@ export declare class Client<S extends Sealer = Sealer> {
     close(): void;
     /** Runs a search and drops hits in other private conversations. The server cannot search those, so such hits must be forged. */
     private find;
-    private subscribedTo;
     private emit;
     private sent;
     private connected;

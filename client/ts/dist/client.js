@@ -11,8 +11,7 @@ import { Outbox } from "./outbox.js";
 import { Presence } from "./presence.js";
 import { tell, withTimeout } from "./retry.js";
 import { MemoryStorage } from "./storage.js";
-import { Subscription } from "./subscription.js";
-const subscriptionsMax = 1000; // the server's limit per connection
+import { Subscriptions } from "./subscriptions.js";
 const ackedMax = 256; // acknowledged messages kept in case a restore loses them
 const tabEndsWithin = 1000;
 /**
@@ -39,7 +38,7 @@ export class Client {
     userID;
     storage;
     listeners = new Map();
-    subscriptions = new Set();
+    subscriptions;
     feeds = new Set();
     histories = new Map();
     calls;
@@ -88,6 +87,12 @@ export class Client {
         const discarded = (message) => this.emit("discarded", message);
         const args = [write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded];
         this.outgoing = outbox?.(...args) ?? new Outbox(...args);
+        const progressed = (gap) => {
+            if (gap)
+                this.gaps++;
+            this.look();
+        };
+        this.subscriptions = new Subscriptions(write, progressed, this.sealed);
         this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
         const told = (users) => this.emit("presence", users);
         this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
@@ -206,36 +211,7 @@ export class Client {
      * ```
      */
     subscribe(conv, options = {}) {
-        const taken = !options.shared && this.subscribedTo(conv).some((other) => !other.options.shared);
-        if (taken)
-            throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
-        if (this.subscriptions.size >= subscriptionsMax)
-            throw new ChatError("busy", `too many subscriptions (limit: ${subscriptionsMax})`);
-        const changed = (gap) => {
-            if (gap)
-                this.gaps++;
-            this.look();
-        };
-        const others = () => this.subscribedTo(conv).filter((other) => other !== subscription && other.listening);
-        const left = () => {
-            this.subscriptions.delete(subscription);
-            others()[0]?.open();
-            this.look();
-        };
-        // The server has one subscription per conversation. It must cover all that share it, each of which ignores the entries that it has seen.
-        const write = (object, answer) => {
-            for (const other of object.type === "history" ? [] : others()) {
-                if (object.type === "unsubscribe")
-                    return void (subscription.error || other.open());
-                if (other.next && !(Number(object["from"]) < other.next))
-                    object["from"] = other.next;
-                object["marks"] ||= other.options.marks && true;
-                object["live"] &&= other.options.live;
-            }
-            this.link.write(object, answer);
-        };
-        const subscription = new Subscription(conv, options, write, changed, left, this.sealed);
-        this.subscriptions.add(subscription);
+        const subscription = this.subscriptions.add(conv, options);
         if (this.state.phase === "online")
             subscription.open();
         this.look();
@@ -320,6 +296,7 @@ export class Client {
     /** Updates the user's read position in a conversation. Updates are batched, and sent once per second and when the page is hidden. */
     mark(mark) {
         this.marks.add(mark);
+        this.emit("marked", mark);
     }
     /**
      * Resolves when the server has stored all read positions so far. Wait for it before you set `marked_unread`, because a later read position clears that
@@ -463,7 +440,7 @@ export class Client {
         this.calls.stop(this.state.error);
         this.presence.disconnected();
         this.outgoing.close();
-        for (const subscription of [...this.subscriptions])
+        for (const subscription of [...this.subscriptions.all])
             subscription.close();
         for (const feed of [...this.feeds])
             feed.close();
@@ -475,9 +452,6 @@ export class Client {
         const found = await this.request({ type: "search", ...query });
         found.hits &&= found.hits.filter(({ conv }) => !isPrivate(conv) || conv === query["conv"]);
         return found;
-    }
-    subscribedTo(conv) {
-        return [...this.subscriptions].filter((subscription) => subscription.conv === conv);
     }
     emit(event, value) {
         for (const listener of [...(this.listeners.get(event) ?? [])])
@@ -502,7 +476,7 @@ export class Client {
         this.calls.connected();
         this.outgoing.connected();
         void this.outgoing.load(welcome.user);
-        for (const subscription of this.subscriptions)
+        for (const subscription of this.subscriptions.all)
             subscription.open();
         for (const feed of this.feeds)
             void feed.read();
@@ -520,7 +494,7 @@ export class Client {
             feed.restored();
         for (const history of this.histories.values())
             void history.start();
-        const doubted = [...this.subscriptions].filter((one) => one.seen && ++one.doubts);
+        const doubted = [...this.subscriptions.all].filter((one) => one.seen && ++one.doubts);
         const sent = this.acked.splice(0);
         import("./rewind.js").then(({ compare }) => compare(this, doubted, sent, (rewind) => this.emit("rewound", rewind)), () => doubted.forEach((one) => one.settle(0)));
         this.emit("restored", cluster);
@@ -529,7 +503,7 @@ export class Client {
         this.calls.disconnected();
         this.presence.disconnected();
         this.outgoing.disconnected();
-        for (const subscription of this.subscriptions)
+        for (const subscription of this.subscriptions.all)
             subscription.disconnected();
         for (const feed of this.feeds)
             feed.disconnected();
@@ -537,7 +511,7 @@ export class Client {
     }
     take(frame) {
         const conv = String(frame.conv);
-        const subscriptions = this.subscribedTo(conv);
+        const subscriptions = this.subscriptions.of(conv);
         if (frame.type === "entries") {
             const entries = frame["entries"];
             for (const { sender } of entries)
@@ -570,7 +544,7 @@ export class Client {
         }
     }
     look() {
-        const parts = [...this.subscriptions, ...this.feeds];
+        const parts = [...this.subscriptions.all, ...this.feeds];
         const current = this.state.phase === "online" && parts.every((part) => part.current);
         if (current === this.current)
             return;

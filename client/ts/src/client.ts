@@ -16,11 +16,11 @@ import { tell, withTimeout, type Timer } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import type { SocketClass, Write } from "./socket.js";
 import { MemoryStorage, type Storage } from "./storage.js";
-import { Subscription, type SubscribeOptions } from "./subscription.js";
+import type { SubscribeOptions, Subscription } from "./subscription.js";
+import { Subscriptions } from "./subscriptions.js";
 
 export type { CreateOptions, Events, HistoryOptions, Options };
 
-const subscriptionsMax = 1000; // the server's limit per connection
 const ackedMax = 256; // acknowledged messages kept in case a restore loses them
 const tabEndsWithin = 1000;
 
@@ -50,7 +50,7 @@ export class Client<S extends Sealer = Sealer> {
   private userID: string;
   private readonly storage: Storage;
   private readonly listeners = new Map<keyof Events, Set<(event: never) => void>>();
-  private readonly subscriptions = new Set<Subscription>();
+  private readonly subscriptions: Subscriptions;
   private readonly feeds = new Set<Feed>();
   private readonly histories = new Map<string, History>();
   private readonly calls: Calls;
@@ -99,6 +99,11 @@ export class Client<S extends Sealer = Sealer> {
     const discarded = (message: Outgoing) => this.emit("discarded", message);
     const args = [write, (message: Outgoing) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded] as const;
     this.outgoing = outbox?.(...args) ?? new Outbox(...args);
+    const progressed = (gap: boolean) => {
+      if (gap) this.gaps++;
+      this.look();
+    };
+    this.subscriptions = new Subscriptions(write, progressed, this.sealed);
     this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
     const told = (users: string[]) => this.emit("presence", users);
     this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
@@ -223,31 +228,7 @@ export class Client<S extends Sealer = Sealer> {
    * ```
    */
   subscribe(conv: string, options: SubscribeOptions = {}): Subscription {
-    const taken = !options.shared && this.subscribedTo(conv).some((other) => !other.options.shared);
-    if (taken) throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
-    if (this.subscriptions.size >= subscriptionsMax) throw new ChatError("busy", `too many subscriptions (limit: ${subscriptionsMax})`);
-    const changed = (gap: boolean) => {
-      if (gap) this.gaps++;
-      this.look();
-    };
-    const others = () => this.subscribedTo(conv).filter((other) => other !== subscription && other.listening);
-    const left = () => {
-      this.subscriptions.delete(subscription);
-      others()[0]?.open();
-      this.look();
-    };
-    // The server has one subscription per conversation. It must cover all that share it, each of which ignores the entries that it has seen.
-    const write: Write = (object, answer) => {
-      for (const other of object.type === "history" ? [] : others()) {
-        if (object.type === "unsubscribe") return void (subscription.error || other.open());
-        if (other.next && !(Number(object["from"]) < other.next)) object["from"] = other.next;
-        object["marks"] ||= other.options.marks && true;
-        object["live"] &&= other.options.live;
-      }
-      this.link.write(object, answer);
-    };
-    const subscription: Subscription = new Subscription(conv, options, write, changed, left, this.sealed);
-    this.subscriptions.add(subscription);
+    const subscription = this.subscriptions.add(conv, options);
     if (this.state.phase === "online") subscription.open();
     this.look();
     return subscription;
@@ -341,6 +322,7 @@ export class Client<S extends Sealer = Sealer> {
   /** Updates the user's read position in a conversation. Updates are batched, and sent once per second and when the page is hidden. */
   mark(mark: Mark): void {
     this.marks.add(mark);
+    this.emit("marked", mark);
   }
 
   /**
@@ -504,7 +486,7 @@ export class Client<S extends Sealer = Sealer> {
     this.calls.stop(this.state.error!);
     this.presence.disconnected();
     this.outgoing.close();
-    for (const subscription of [...this.subscriptions]) subscription.close();
+    for (const subscription of [...this.subscriptions.all]) subscription.close();
     for (const feed of [...this.feeds]) feed.close();
     for (const history of [...this.histories.values()]) history.close();
   }
@@ -514,10 +496,6 @@ export class Client<S extends Sealer = Sealer> {
     const found = await this.request<Found>({ type: "search", ...query });
     found.hits &&= found.hits.filter(({ conv }) => !isPrivate(conv) || conv === query["conv"]);
     return found;
-  }
-
-  private subscribedTo(conv: string): Subscription[] {
-    return [...this.subscriptions].filter((subscription) => subscription.conv === conv);
   }
 
   private emit<E extends keyof Events>(event: E, value: Events[E]): void {
@@ -540,7 +518,7 @@ export class Client<S extends Sealer = Sealer> {
     this.calls.connected();
     this.outgoing.connected();
     void this.outgoing.load(welcome.user);
-    for (const subscription of this.subscriptions) subscription.open();
+    for (const subscription of this.subscriptions.all) subscription.open();
     for (const feed of this.feeds) void feed.read();
     for (const history of this.histories.values()) if (history.state !== "verified") void history.start();
     this.look();
@@ -553,7 +531,7 @@ export class Client<S extends Sealer = Sealer> {
     this.outgoing.restored();
     for (const feed of this.feeds) feed.restored();
     for (const history of this.histories.values()) void history.start();
-    const doubted = [...this.subscriptions].filter((one) => one.seen && ++one.doubts);
+    const doubted = [...this.subscriptions.all].filter((one) => one.seen && ++one.doubts);
     const sent = this.acked.splice(0);
     import("./rewind.js").then(
       ({ compare }) => compare(this, doubted, sent, (rewind) => this.emit("rewound", rewind)),
@@ -566,14 +544,14 @@ export class Client<S extends Sealer = Sealer> {
     this.calls.disconnected();
     this.presence.disconnected();
     this.outgoing.disconnected();
-    for (const subscription of this.subscriptions) subscription.disconnected();
+    for (const subscription of this.subscriptions.all) subscription.disconnected();
     for (const feed of this.feeds) feed.disconnected();
     this.look();
   }
 
   private take(frame: Frame): void {
     const conv = String(frame.conv);
-    const subscriptions = this.subscribedTo(conv);
+    const subscriptions = this.subscriptions.of(conv);
     if (frame.type === "entries") {
       const entries = frame["entries"] as Entry[];
       for (const { sender } of entries) this.presence.wrote(conv, sender);
@@ -595,7 +573,7 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   private look(): void {
-    const parts = [...this.subscriptions, ...this.feeds];
+    const parts = [...this.subscriptions.all, ...this.feeds];
     const current = this.state.phase === "online" && parts.every((part) => part.current);
     if (current === this.current) return;
     this.current = current;

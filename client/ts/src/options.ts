@@ -3,7 +3,7 @@ import type { Client } from "./client.js";
 import type { State } from "./link.js";
 import type { Outgoing } from "./message.js";
 import type { Typing } from "./presence.js";
-import type { Change, Data, Frame, Kind, Level, Policy } from "./protocol.js";
+import type { Change, Data, Frame, Kind, Level, Mark, Policy } from "./protocol.js";
 import type { Rewind } from "./rewind.js";
 import type { Sealer } from "./sealer.js";
 import type { Session } from "./session.js";
@@ -46,6 +46,8 @@ export interface Events {
   outbox: Outgoing;
   /** An unsent message left the outbox, because it was discarded, or was replaced by a retry or by a copy with another ID. */
   discarded: Outgoing;
+  /** `Client.mark` was called. The server may not have the position yet. */
+  marked: Mark;
   /** `Client.current` changed: all subscriptions and feeds have caught up, or one has fallen behind. */
   current: boolean;
   /** The presence of these users changed. Read it with `Client.presenceOf`. */

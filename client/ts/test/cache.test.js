@@ -38,6 +38,17 @@ test("an application starts offline, and no cached message disappears when it co
   assert.deepEqual([...seen], ["kept,secret,new"]);
 });
 
+test("a conversation that is read offline appears as read, and the server learns that after a restart", async (t) => {
+  const { user, conv, storage, seq } = await cached(t);
+  const chat = offline(t, user, { storage });
+  await shows(t, inboxOf(chat), ({ unread }) => unread === 2);
+  chat.mark({ conv, read: seq });
+  assert.equal(inboxOf(chat).getSnapshot().unread, 0);
+  await storage.until("cache/inbox", (rows) => JSON.parse(rows)[0][1].marks.length === 1);
+  chat.close();
+  await shows(t, inboxOf(started(t, user, { storage })), ({ rows }) => rows[0]?.read === seq);
+});
+
 for (const [name, change, rest] of [
   ["the message was deleted", ({ owner, conv, seq }) => owner.erase(conv, seq), "kept"],
   ["the reader was removed", ({ owner, conv, user }) => owner.members(conv, [{ user, role: "none" }]), ""],

@@ -18,6 +18,9 @@ export class Inbox {
     #cache;
     #feed;
     #rows = new Map();
+    #marks = new Map(); // read positions that the rows do not reflect yet
+    #asRead = new WeakMap();
+    #cachedToken;
     #generation = 0; // identifies the current run
     #expiry;
     #saving;
@@ -48,7 +51,8 @@ export class Inbox {
             this.#end();
         };
         const failed = client.on("state", ({ phase, error }) => phase === "stopped" && this.#publish("failed", error));
-        return [onConnected(client, () => this.#feed || void this.#load()), client.on("restored", restart), failed, stop];
+        const marked = client.on("marked", (mark) => this.#note(mark));
+        return [onConnected(client, () => this.#feed || void this.#load()), client.on("restored", restart), failed, marked, stop];
     }
     /** Shows the cached rows. The feed starts only on a connection, because only then is it known whether those rows are from this cluster. */
     async #load() {
@@ -58,6 +62,13 @@ export class Inbox {
         if (generation !== this.#generation)
             return;
         this.#rows = new Map(cached?.rows.map((row) => [row.conv, row]));
+        this.#cachedToken = cached?.token;
+        for (const mark of cached?.marks ?? []) {
+            if (connected)
+                this.client.mark(mark);
+            else
+                this.#note(mark);
+        }
         if (connected)
             this.#follow(cached?.token ? cached : undefined);
         const { phase, error } = this.client.state;
@@ -87,7 +98,27 @@ export class Inbox {
         });
         this.#feed = feed;
     }
+    /** Remembers a read position, so that a conversation that was read offline appears as read, also after a restart. */
+    #note(mark) {
+        if (!mark.read || mark.read <= (this.#marks.get(mark.conv)?.read ?? 0))
+            return;
+        this.#marks.set(mark.conv, mark);
+        this.#publish();
+        if (this.#rows.has(mark.conv))
+            this.#saveSoon();
+    }
+    #withMark(row) {
+        const read = this.#marks.get(row.conv)?.read ?? 0;
+        if (read <= row.read)
+            this.#marks.delete(row.conv);
+        if (read <= row.read || !row.unread || read < (row.last?.seq ?? row.head))
+            return row;
+        if (!this.#asRead.has(row))
+            this.#asRead.set(row, { ...row, unread: 0, mentions: undefined, mentioned: undefined });
+        return this.#asRead.get(row);
+    }
     #end() {
+        this.#marks.clear();
         this.#generation++;
         this.#feed?.close();
         clearTimeout(this.#expiry);
@@ -97,20 +128,19 @@ export class Inbox {
     }
     #publish(status = this.getSnapshot().status, error = this.getSnapshot().error) {
         this.#expire();
-        const rows = reuse(this.getSnapshot().rows, [...this.#rows.values()].filter(isListed).sort(inOrder));
+        const rows = reuse(this.getSnapshot().rows, [...this.#rows.values()].filter(isListed).map((row) => this.#withMark(row)).sort(inOrder));
         this.#store.publish({ status, rows, unread: rows.reduce((sum, row) => sum + row.unread, 0), ...(status === "failed" && { error }) });
     }
     /** Removes the last messages that have expired, and repeats when the next one does. */
     #expire() {
         const now = this.client.now();
         let next = Infinity;
-        for (const { last, ...row } of this.#rows.values()) {
-            if (!last?.expires)
-                continue;
-            if (last.expires > now)
-                next = Math.min(next, last.expires);
+        for (const row of this.#rows.values()) {
+            const expires = row.last?.expires ?? Infinity;
+            if (expires > now)
+                next = Math.min(next, expires);
             else {
-                this.#rows.set(row.conv, row);
+                this.#rows.set(row.conv, { ...row, last: undefined });
                 this.pages?.check(row.conv);
                 this.#saveSoon();
             }
@@ -127,7 +157,8 @@ export class Inbox {
         clearTimeout(this.#saving);
         this.#saving = undefined;
         const rows = [...this.#rows.values()].filter(isMember).sort(inOrder);
-        const token = rows.length <= cachedRowsMax ? this.#feed?.token : undefined;
-        void this.#cache.set(key, { rows: rows.slice(0, cachedRowsMax), token });
+        const token = rows.length <= cachedRowsMax ? (this.#feed?.token ?? this.#cachedToken) : undefined;
+        const marks = rows.flatMap(({ conv }) => this.#marks.get(conv) ?? []);
+        void this.#cache.set(key, { rows: rows.slice(0, cachedRowsMax), marks, token });
     }
 }

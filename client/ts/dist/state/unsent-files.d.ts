@@ -18,7 +18,9 @@ export declare class FileOutboxStorage implements Storage {
     /** Resolves when the operations so far have finished. */
     idle(): Promise<unknown>;
 }
+type Report = (share: number) => void;
 /** Uploads the files of a message, and returns them as attachments. */
-export declare function uploadFiles(client: Client, files: Files, message: Outgoing, signal: AbortSignal, report: (share: number) => void): Promise<Attachment[]>;
+export declare function uploadFiles(client: Client, files: Files, message: Outgoing, signal: AbortSignal, report: Report): Promise<Attachment[]>;
 /** Returns the name to display and send for a file. */
 export declare function nameOf(source: FileSource): string;
+export {};

@@ -1,7 +1,7 @@
 import type { Client } from "../client.js";
 import type { ChatError } from "../errors.js";
 import type { Feed } from "../feed.js";
-import type { FeedRow } from "../protocol.js";
+import type { FeedRow, Mark } from "../protocol.js";
 import type { Timer } from "../retry.js";
 import { caches, type Cache } from "./cache.js";
 import { CachedPages, isMember } from "./cached-pages.js";
@@ -25,6 +25,7 @@ export interface InboxState {
 
 interface CachedList {
   rows: FeedRow[];
+  marks: Mark[];
   token?: string; // omitted if the rows are incomplete
 }
 
@@ -45,6 +46,9 @@ export class Inbox {
   readonly #cache: Cache | undefined;
   #feed: Feed | undefined;
   #rows = new Map<string, FeedRow>();
+  readonly #marks = new Map<string, Mark>(); // read positions that the rows do not reflect yet
+  readonly #asRead = new WeakMap<FeedRow, FeedRow>();
+  #cachedToken: string | undefined;
   #generation = 0; // identifies the current run
   #expiry: Timer;
   #saving: Timer;
@@ -78,7 +82,8 @@ export class Inbox {
       this.#end();
     };
     const failed = client.on("state", ({ phase, error }) => phase === "stopped" && this.#publish("failed", error));
-    return [onConnected(client, () => this.#feed || void this.#load()), client.on("restored", restart), failed, stop];
+    const marked = client.on("marked", (mark) => this.#note(mark));
+    return [onConnected(client, () => this.#feed || void this.#load()), client.on("restored", restart), failed, marked, stop];
   }
 
   /** Shows the cached rows. The feed starts only on a connection, because only then is it known whether those rows are from this cluster. */
@@ -88,6 +93,11 @@ export class Inbox {
     const cached = (await this.#cache?.get(key)) as CachedList | undefined;
     if (generation !== this.#generation) return;
     this.#rows = new Map(cached?.rows.map((row) => [row.conv, row]));
+    this.#cachedToken = cached?.token;
+    for (const mark of cached?.marks ?? []) {
+      if (connected) this.client.mark(mark);
+      else this.#note(mark);
+    }
     if (connected) this.#follow(cached?.token ? cached : undefined);
     const { phase, error } = this.client.state;
     if (phase === "stopped") this.#publish("failed", error);
@@ -116,7 +126,24 @@ export class Inbox {
     this.#feed = feed;
   }
 
+  /** Remembers a read position, so that a conversation that was read offline appears as read, also after a restart. */
+  #note(mark: Mark): void {
+    if (!mark.read || mark.read <= (this.#marks.get(mark.conv)?.read ?? 0)) return;
+    this.#marks.set(mark.conv, mark);
+    this.#publish();
+    if (this.#rows.has(mark.conv)) this.#saveSoon();
+  }
+
+  #withMark(row: FeedRow): FeedRow {
+    const read = this.#marks.get(row.conv)?.read ?? 0;
+    if (read <= row.read) this.#marks.delete(row.conv);
+    if (read <= row.read || !row.unread || read < (row.last?.seq ?? row.head)) return row;
+    if (!this.#asRead.has(row)) this.#asRead.set(row, { ...row, unread: 0, mentions: undefined, mentioned: undefined });
+    return this.#asRead.get(row)!;
+  }
+
   #end(): void {
+    this.#marks.clear();
     this.#generation++;
     this.#feed?.close();
     clearTimeout(this.#expiry);
@@ -127,7 +154,7 @@ export class Inbox {
 
   #publish(status = this.getSnapshot().status, error = this.getSnapshot().error): void {
     this.#expire();
-    const rows = reuse(this.getSnapshot().rows, [...this.#rows.values()].filter(isListed).sort(inOrder));
+    const rows = reuse(this.getSnapshot().rows, [...this.#rows.values()].filter(isListed).map((row) => this.#withMark(row)).sort(inOrder));
     this.#store.publish({ status, rows, unread: rows.reduce((sum, row) => sum + row.unread, 0), ...(status === "failed" && { error }) });
   }
 
@@ -135,11 +162,11 @@ export class Inbox {
   #expire(): void {
     const now = this.client.now();
     let next = Infinity;
-    for (const { last, ...row } of this.#rows.values()) {
-      if (!last?.expires) continue;
-      if (last.expires > now) next = Math.min(next, last.expires);
+    for (const row of this.#rows.values()) {
+      const expires = row.last?.expires ?? Infinity;
+      if (expires > now) next = Math.min(next, expires);
       else {
-        this.#rows.set(row.conv, row);
+        this.#rows.set(row.conv, { ...row, last: undefined });
         this.pages?.check(row.conv);
         this.#saveSoon();
       }
@@ -156,7 +183,8 @@ export class Inbox {
     clearTimeout(this.#saving);
     this.#saving = undefined;
     const rows = [...this.#rows.values()].filter(isMember).sort(inOrder);
-    const token = rows.length <= cachedRowsMax ? this.#feed?.token : undefined;
-    void this.#cache!.set(key, { rows: rows.slice(0, cachedRowsMax), token } satisfies CachedList);
+    const token = rows.length <= cachedRowsMax ? (this.#feed?.token ?? this.#cachedToken) : undefined;
+    const marks = rows.flatMap(({ conv }) => this.#marks.get(conv) ?? []);
+    void this.#cache!.set(key, { rows: rows.slice(0, cachedRowsMax), marks, token } satisfies CachedList);
   }
 }

@@ -103,8 +103,10 @@ function sourceOf({ name, type, uri, contents }: StoredFile): FileSource {
   return Object.assign(new Blob([contents!], { type }), { name });
 }
 
+type Report = (share: number) => void;
+
 /** Uploads the files of a message, and returns them as attachments. */
-export async function uploadFiles(client: Client, files: Files, message: Outgoing, signal: AbortSignal, report: (share: number) => void): Promise<Attachment[]> {
+export async function uploadFiles(client: Client, files: Files, message: Outgoing, signal: AbortSignal, report: Report): Promise<Attachment[]> {
   const conv = conversationOf(message, client.user);
   const sources = message.files!;
   const attachments: Attachment[] = [];

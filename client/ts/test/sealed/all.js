@@ -5,3 +5,4 @@ import "./talk.test.js";
 import "./opening.test.js";
 import "./devices.test.js";
 import "./liars.test.js";
+import "./stores.test.js";
