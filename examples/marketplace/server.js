@@ -11,9 +11,10 @@ if (!CHATNODE_AUTH_SECRET || !BEFORE_SEND_SECRET) throw new Error("Set CHATNODE_
 
 // A real marketplace has these in its database.
 const listing = { id: 17, title: "Cast iron teapot", price: "€45", seller: "sam" };
-const users = new Set(["ann", "bob", "sam"]);
+const users = new Map([["ann", "Ann"], ["bob", "Bob"], ["sam", "Sam"]]);
 
 const backend = new Backend(CHATNODE_URL, { secret: CHATNODE_AUTH_SECRET });
+for (const [user, name] of users) await backend.users.setProfile(user, { name });
 const inquiries = await trackInquiries(backend, STATE_FILE, `listing-${listing.id}-`);
 
 /**

@@ -43,6 +43,15 @@ func checkLastMessages(t *testing.T, model *fsmtest.Model, r *replica, user chat
 	}
 }
 
+func TestLastMessageOfAnExtendedImport(t *testing.T) {
+	s := newImportedScene(t)
+	s.extend(chat.OK, append([]conv.ImportEntry{lateMessage("ann", 0)}, slices.Repeat([]conv.ImportEntry{lateMessage("ann", 12)}, 80)...)...)
+	d, err := reads.ReadDetails(s.log.Store, group, "ann", s.in)
+	if err != nil || d.Last.Seq != 12 {
+		t.Errorf("got %+v, %v, want the imported message 12", d, err)
+	}
+}
+
 // The last message is found behind any number of other entries, without reading them all.
 func TestLastMessageBehindLongRuns(t *testing.T) {
 	t.Parallel()

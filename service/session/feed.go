@@ -55,8 +55,11 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		mentions.Wait()
 		if q.Details {
 			r.blocked.trim(out.Rows, nowMS)
+			if withholdUnchecked(out.Rows, user, m, r.silent) {
+				known[shard.Meta] = digestUnknown
+			}
 		}
-		out.Partial = r.partial
+		out.Partial = len(r.silent) > 0
 		if req.Place == "" {
 			if len(known) == 0 && r.anyEmpty { // a token without any group would make the next read omit deleted conversations
 				known[shard.Meta] = 1
@@ -73,10 +76,10 @@ type feedRead struct {
 	left  *unreadSums
 
 	answers  groupFeeds
-	blocked  blockedUsers // only for a list with last messages
-	whole    bool         // all Raft groups were asked
-	partial  bool         // some of them did not respond
-	anyEmpty bool         // some of them have nothing for the user
+	blocked  blockedUsers    // only for a list with last messages
+	whole    bool            // all Raft groups were asked
+	silent   []shard.GroupID // those that did not respond
+	anyEmpty bool            // some of them have nothing for the user
 }
 
 // gather reads the rows that the client lacks. With last messages, those are all rows if the sync token was issued without last messages
@@ -93,7 +96,7 @@ func (r *feedRead) gather(ctx context.Context, b Backend, m *shard.Map, groups [
 		if err := r.ask(ctx, b, m, groups, q); err != nil || r.blocked.digest() == seen {
 			return err
 		}
-		if r.partial {
+		if len(r.silent) > 0 {
 			r.known[shard.Meta] = digestUnknown
 			return nil
 		}
@@ -121,7 +124,12 @@ func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []sh
 		delete(r.known, g)
 		r.left.forget(g)
 	}
-	r.answers, r.whole, r.partial, r.anyEmpty = answers, len(groups) == 0, len(answers)+len(empty) < len(all), len(empty) > 0
+	r.answers, r.whole, r.anyEmpty, r.silent = answers, len(groups) == 0, len(empty) > 0, nil
+	for i := 0; i < len(all) && len(answers)+len(empty)+len(r.silent) < len(all); i++ {
+		if _, answered := answers[all[i]]; !answered && !slices.Contains(empty, all[i]) {
+			r.silent = append(r.silent, all[i])
+		}
+	}
 	if q.Details {
 		r.blocked = r.left.noteBlocked(answers)
 	}

@@ -2,6 +2,7 @@ package session
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -60,7 +61,24 @@ func (b blockedUsers) trim(rows []wire.FeedRow, nowMS int64) {
 		case m.ExpiresMS != 0 && m.ExpiresMS <= nowMS:
 			rows[i].Last = nil
 		case b[m.Sender]:
-			*m = wire.LastMessage{Seq: m.Seq, TimeMS: m.TimeMS, Sender: m.Sender, ID: m.ID, ExpiresMS: m.ExpiresMS, Blocked: true}
+			removeContent(m)
+			m.Blocked = true
 		}
 	}
+}
+
+// withholdUnchecked removes the content of the last messages whose sender may be blocked in a Raft group that did not respond. It reports
+// whether there were any.
+func withholdUnchecked(rows []wire.FeedRow, user chat.UserID, m *shard.Map, silent []shard.GroupID) (some bool) {
+	for i := 0; i < len(rows) && len(silent) > 0; i++ {
+		if last := rows[i].Last; last != nil && last.Sender != user && slices.Contains(silent, m.GroupOfKey(string(chat.DirectID(user, last.Sender)))) {
+			removeContent(last)
+			some = true
+		}
+	}
+	return some
+}
+
+func removeContent(m *wire.LastMessage) {
+	m.Text, m.ContentType, m.Attachments, m.AttachmentType = "", "", 0, ""
 }

@@ -1,18 +1,23 @@
 package session_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -198,6 +203,49 @@ func TestLastMessageOfABlockedUser(t *testing.T) {
 	in.expect("after another message", "")
 	in.Must(t, conv.SetMark{Conv: direct, User: "bob", Device: "d", Mask: rows.Blocks})
 	in.expect("after unblocking", "again")
+}
+
+// splitCluster has a second Raft group, which stores only the slot of one conversation and responds if `up` is set.
+type splitCluster struct {
+	*sessiontest.Cluster
+	shards *shard.Map
+	up     bool
+}
+
+func (c *splitCluster) Map() *shard.Map { return c.shards }
+
+func (c *splitCluster) ReadEach(ctx context.Context, parts []router.GroupRead, wait time.Duration) error {
+	for i := range parts {
+		if parts[i].Group == 2 {
+			parts[i].Answered = c.up
+			parts[i].Answer = reads.AppendFeed(nil, &reads.Feed{Index: 1})
+		} else if err := c.Cluster.ReadEach(ctx, parts[i:i+1], wait); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func TestLastMessageIsWithheldWhileABlockCannotBeChecked(t *testing.T) {
+	t.Parallel()
+	in := newInbox(t, fsm.Level6)
+	in.setRole(chat.Writer)
+	in.say("hello")
+	layout, slots := *in.Map(), shard.Spread(1)
+	layout.Groups = append(slices.Clone(layout.Groups), shard.Group{ID: 2, Epoch: 1, Replicas: layout.Groups[1].Replicas})
+	slots[shard.SlotOf(string(chat.DirectID("ann", "bob")))] = 2
+	m, err := shard.New(layout, slots)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, token := &splitCluster{Cluster: in.Cluster, shards: m}, ""
+	for _, want := range []string{"", "hello"} {
+		f, err := readFeed(t.Context(), c, "bob", &wire.FeedRequest{Last: true, Token: token})
+		if last := rowOfA(f).Last; err != nil || last == nil || last.Text != want || f.Partial == c.up {
+			t.Fatalf("with the group up = %t, the last message is %+v (%v), want the text %q", c.up, last, err, want)
+		}
+		c.up, token = true, f.Token
+	}
 }
 
 func TestTokenWithoutLastMessagesHidesNothing(t *testing.T) {

@@ -1,8 +1,6 @@
 import { ChatError, errorOf } from "./errors.js";
 import { heardDate } from "./ids.js";
 const answerWithin = 30_000;
-/** Returns whether the server may delay its response until something changes. */
-export const isLongPoll = (path) => /[?&]wait=|^\/v1\/changes/.test(path);
 /** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
 export async function http(base, method, path, request = {}, within = answerWithin) {
     const headers = {};
@@ -10,11 +8,11 @@ export async function http(base, method, path, request = {}, within = answerWith
         headers["Authorization"] = `Bearer ${request.token}`;
     if (request.key)
         headers["Idempotency-Key"] = request.key;
-    const { signal, timeout = signal && isLongPoll(path) ? 0 : within } = request;
+    const { signal, timeout = signal ? Infinity : within } = request;
     const controller = new AbortController();
     const init = { method, headers, signal: controller.signal, body: JSON.stringify(request.body) };
     const abort = () => controller.abort();
-    const timer = timeout ? setTimeout(abort, timeout) : undefined;
+    const timer = timeout < 2 ** 31 ? setTimeout(abort, timeout) : undefined;
     if (signal?.aborted)
         abort();
     signal?.addEventListener("abort", abort);

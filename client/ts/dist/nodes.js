@@ -1,6 +1,6 @@
 import { baseURL } from "./address.js";
 import { ChatError } from "./errors.js";
-import { http, isLongPoll } from "./http.js";
+import { http } from "./http.js";
 import { newID } from "./ids.js";
 const learnedMax = 10;
 const discoverEvery = 60_000;
@@ -65,7 +65,7 @@ export class Nodes {
         const repeatable = method !== "POST" || request.key || ["/v1/login", "/v1/refresh", "/v1/logout", "/v1/invitation"].includes(path);
         for (let left = this.all.length - 1;; left--) {
             const node = this.current;
-            const quick = left > 0 && method === "GET" && !isLongPoll(path);
+            const quick = left > 0 && method === "GET" && !/[?&]wait=/.test(path);
             try {
                 const answer = await http(node, method, path, request, quick ? readWithin : undefined);
                 void this.discover();

@@ -120,7 +120,8 @@ export class Feed {
   push(frame: Frame): void {
     const page = frame as unknown as FeedPage;
     this.take(page);
-    if (page.before) void this.read(); // the changes did not fit in one frame
+    // Read again if the changes did not fit in one frame. Also do so if a pending read may undo a block, which changes no row's version.
+    if (page.before || (!this.current && page.rows?.some(({ last }) => last?.blocked))) void this.read();
     else if (this.current && page.token) this.token = page.token;
   }
 

@@ -13,23 +13,20 @@ export interface HttpRequest {
   key?: string;
   /** Cancels the request. */
   signal?: AbortSignal;
-  /** The time limit for the whole response, in milliseconds. The default is 30 seconds, or none for a long poll with a `signal`. */
+  /** The time limit for the whole response, in milliseconds. The default is 30 seconds, or none if there is a `signal`. */
   timeout?: number;
 }
-
-/** Returns whether the server may delay its response until something changes. */
-export const isLongPoll = (path: string): boolean => /[?&]wait=|^\/v1\/changes/.test(path);
 
 /** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
 export async function http<T>(base: string, method: string, path: string, request: HttpRequest = {}, within = answerWithin): Promise<T> {
   const headers: Record<string, string> = {};
   if (request.token) headers["Authorization"] = `Bearer ${request.token}`;
   if (request.key) headers["Idempotency-Key"] = request.key;
-  const { signal, timeout = signal && isLongPoll(path) ? 0 : within } = request;
+  const { signal, timeout = signal ? Infinity : within } = request;
   const controller = new AbortController();
   const init = { method, headers, signal: controller.signal, body: JSON.stringify(request.body) };
   const abort = () => controller.abort();
-  const timer = timeout ? setTimeout(abort, timeout) : undefined;
+  const timer = timeout < 2 ** 31 ? setTimeout(abort, timeout) : undefined;
   if (signal?.aborted) abort();
   signal?.addEventListener("abort", abort);
   let response: Response;

@@ -1,6 +1,6 @@
 import { baseURL } from "./address.js";
 import { ChatError } from "./errors.js";
-import { http, isLongPoll, type HttpRequest } from "./http.js";
+import { http, type HttpRequest } from "./http.js";
 import { newID } from "./ids.js";
 
 const learnedMax = 10;
@@ -69,7 +69,7 @@ export class Nodes {
     const repeatable = method !== "POST" || request.key || ["/v1/login", "/v1/refresh", "/v1/logout", "/v1/invitation"].includes(path);
     for (let left = this.all.length - 1; ; left--) {
       const node = this.current;
-      const quick = left > 0 && method === "GET" && !isLongPoll(path);
+      const quick = left > 0 && method === "GET" && !/[?&]wait=/.test(path);
       try {
         const answer = await http<T>(node, method, path, request, quick ? readWithin : undefined);
         void this.discover();

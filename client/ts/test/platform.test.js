@@ -114,7 +114,7 @@ test("a plain URL is never replaced by discovered nodes", async (t) => {
   assert.deepEqual(paths, ["/v1/files/tea/a/link", "/v1/files/tea/b/link", "/v1/frontends"]);
 });
 
-test("a response that stalls times out, also if the caller passes a signal", async (t) => {
+test("a response that stalls times out, unless the caller limits it with a signal", async (t) => {
   const { server, url } = await serve(t, (_, res) => res.write("{"));
   const stop = new AbortController();
   const nodes = new Nodes(url, { discover: false });
@@ -127,7 +127,7 @@ test("a response that stalls times out, also if the caller passes a signal", asy
   const waits = Promise.all([
     assert.rejects(reader.read(), { code: "timeout" }),
     assert.rejects(new Files(url, { token: () => new Promise(() => {}) }).link("tea", { file: "a" }), { code: "timeout" }),
-    assert.rejects(nodes.http("GET", "/v1/me", { signal: stop.signal }), { code: "unavailable" }),
+    assert.rejects(nodes.http("GET", "/v1/me"), { code: "unavailable" }),
   ]);
   const longPoll = assert.rejects(nodes.http("GET", "/v1/feed?wait=60s", { signal: stop.signal }), { code: "canceled" });
   await once(server, "request");

@@ -1,5 +1,9 @@
 // The inbox, timelines and people, against real nodes.
 import assert from "node:assert/strict";
+import { openAsBlob } from "node:fs";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { directID, filesOf, inboxOf, peopleOf, repliesOf, timelineOf } from "../dist/index.js";
 import { client, fresh, until } from "./nodes.js";
@@ -122,6 +126,24 @@ test("a file that was sent offline survives a restart, and later messages wait f
   await assert.rejects(chat.send({ conv, text: "", files: [{ uri: "file:///missing.jpg" }] }), { code: "invalid" });
   assert.equal(timeline.getSnapshot().pending[0].state, "failed");
   await assert.rejects(owner.send({ conv, text: "", files: [new Blob(["x"])] }), /createClient/);
+});
+
+test("a waiting file is sent as it was, although its original has changed", async (t) => {
+  const { owner, user, conv } = await group(t);
+  const dir = await mkdtemp(join(tmpdir(), "unsent-"));
+  t.after(() => rm(dir, { recursive: true }));
+  await writeFile(join(dir, "note"), "first");
+  const storage = new WatchedStorage();
+  const chat = started(t, user, { storage });
+  await chat.ready();
+  chat.stop();
+  const sent = chat.send({ conv, text: "", files: [await openAsBlob(join(dir, "note"))] });
+  await storage.until("files/", (rows) => rows !== "[]");
+  await writeFile(join(dir, "note"), "something else");
+  chat.start();
+  await sent;
+  const { messages } = await shows(t, timelineOf(owner, conv), (state) => state.messages[0]);
+  assert.equal(await (await filesOf(owner).download(conv, messages[0].attachments[0])).text(), "first");
 });
 
 test("people are fetched in one request, with their presence, and without a Session", async (t) => {

@@ -135,7 +135,11 @@ func (in *reading) lastMessage() (last wire.LastMessage, err error) {
 // a long run of reactions, membership changes or deletions costs few reads.
 func (in *reading) skipTo(within rows.Interval, no chat.MsgNo, pastDeleted bool) (_ chat.Seq, err error) {
 	if pastDeleted {
-		no, err = rows.LatestCounted(in.r, &in.prefix, no)
+		var imported rows.Import
+		// The bitmap also has the messages that extended an import, although they are visible.
+		if imported, err = rows.ReadImport(in.r, &in.prefix); err == nil && !imported.Late(within.To) {
+			no, err = rows.LatestCounted(in.r, &in.prefix, no)
+		}
 	}
 	i := sort.Search(int(within.To-within.From), func(i int) bool {
 		var e rows.Stored

@@ -89,7 +89,7 @@ export class Backend {
             const token = await this.credentials(path, options);
             const node = this.preferred;
             try {
-                return await withTimeout(timeout, signal, (signal) => http(this.nodes[node], method, target, { token, body, key, signal, timeout }));
+                return await withTimeout(timeout, signal, (signal) => http(this.nodes[node], method, target, { token, body, key, signal }));
             }
             catch (error) {
                 if (!(error instanceof ChatError) || !error.retry || signal?.aborted)

@@ -32,7 +32,7 @@ function Rows({ conv, root, onOpenThread, timeline }) {
     const start = Math.max(0, Math.min((at < 0 ? all.length : at) - rowsMax / 2, all.length - rowsMax));
     const rows = useMemo(() => keyed(all.slice(start, start + rowsMax), chat.user), [all, start, chat.user]);
     const atEnd = start + rowsMax >= all.length;
-    useReadMarks(list, conv, root, status === "live" ? rows : undefined);
+    useReadMarks(list, conv, root, messages.length ? rows : undefined);
     const connection = useConnection();
     const [failedOn, setFailedOn] = useState(); // after a failure, only a click or a new connection loads history again
     const load = (page) => void page().then(() => setFailedOn(undefined), () => setFailedOn(connection));

@@ -7,7 +7,7 @@ function onVisibility(listener) {
 }
 /**
  * Marks messages as read when their end is on the screen in a visible page. `list` has an element with `data-end` at the end of each
- * message. `rows` must change whenever those do, and is undefined while the messages may be outdated.
+ * message. `rows` must change whenever those do, and is undefined while there are none.
  */
 export function useReadMarks(list, conv, root, rows) {
     const chat = useChat();

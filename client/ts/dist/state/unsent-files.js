@@ -9,6 +9,8 @@ import { MemoryStorage } from "../storage.js";
 const prefix = "files/"; // hides these rows from clients that would send the message without its files
 const storageWithin = 30_000; // ms
 const copiedMax = 32 << 20; // bytes; Safari cannot always store a Blob, and a File becomes unreadable when its original changes
+/** The contents that files had when they were first stored. */
+const copies = /* @__PURE__ */ new WeakMap();
 /** The outbox's view of a storage. It stores each message in one row with its files, and runs the operations in the order of the calls. */
 export class FileOutboxStorage {
     /** The keys that this object has written and not deleted. */
@@ -68,7 +70,8 @@ async function storedFormOf(file, binary) {
         return { name, type, uri: file.uri };
     if (binary && file.size > copiedMax)
         return { name, type, contents: file };
-    const bytes = await bufferOf(file);
+    const bytes = copies.get(file) ?? (await bufferOf(file));
+    copies.set(file, bytes);
     if (binary)
         return { name, type, contents: bytes };
     let text = "";
@@ -91,7 +94,8 @@ export async function uploadFiles(client, files, message, signal, report) {
     const attachments = [];
     try {
         for (const [i, source] of sources.entries()) {
-            const blob = await blobOf(source);
+            const copy = copies.get(source);
+            const blob = copy && "arrayBuffer" in source ? new Blob([copy]) : await blobOf(source); // React Native cannot create a Blob from bytes
             const progress = ({ sent, size }) => report((i + (size ? sent / size : 1)) / sources.length);
             const uploaded = isPrivate(conv)
                 ? { type: source.type || undefined, ...(await (await import("../sealed/files.js")).uploadSealed(files, conv, blob, { signal, progress })) }

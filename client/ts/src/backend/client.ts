@@ -105,7 +105,7 @@ export class Backend implements Requester {
       const token = await this.credentials(path, options);
       const node = this.preferred;
       try {
-        return await withTimeout(timeout, signal, (signal) => http<T>(this.nodes[node]!, method, target, { token, body, key, signal, timeout }));
+        return await withTimeout(timeout, signal, (signal) => http<T>(this.nodes[node]!, method, target, { token, body, key, signal }));
       } catch (error) {
         if (!(error instanceof ChatError) || !error.retry || signal?.aborted) throw error;
         this.preferred = (node + 1) % this.nodes.length;

@@ -58,7 +58,7 @@ function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root:
   const start = Math.max(0, Math.min((at < 0 ? all.length : at) - rowsMax / 2, all.length - rowsMax));
   const rows = useMemo(() => keyed(all.slice(start, start + rowsMax), chat.user), [all, start, chat.user]);
   const atEnd = start + rowsMax >= all.length;
-  useReadMarks(list, conv, root, status === "live" ? rows : undefined);
+  useReadMarks(list, conv, root, messages.length ? rows : undefined);
 
   const connection = useConnection();
   const [failedOn, setFailedOn] = useState<unknown>(); // after a failure, only a click or a new connection loads history again

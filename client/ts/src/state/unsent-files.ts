@@ -24,6 +24,9 @@ interface StoredFile {
 
 type StoredRow = Omit<Row, "message"> & { message: Omit<Outgoing, "files"> & { files: StoredFile[] } };
 
+/** The contents that files had when they were first stored. */
+const copies = /* @__PURE__ */ new WeakMap<FileSource, ArrayBuffer>();
+
 /** The outbox's view of a storage. It stores each message in one row with its files, and runs the operations in the order of the calls. */
 export class FileOutboxStorage implements Storage {
   /** The keys that this object has written and not deleted. */
@@ -89,7 +92,8 @@ async function storedFormOf(file: FileSource, binary: boolean): Promise<StoredFi
   const { name, type } = file as StoredFile;
   if ("uri" in file) return { name, type, uri: file.uri };
   if (binary && file.size > copiedMax) return { name, type, contents: file };
-  const bytes = await bufferOf(file);
+  const bytes = copies.get(file) ?? (await bufferOf(file));
+  copies.set(file, bytes);
   if (binary) return { name, type, contents: bytes };
   let text = "";
   const step = 8192; // the number of arguments is limited
@@ -112,7 +116,8 @@ export async function uploadFiles(client: Client, files: Files, message: Outgoin
   const attachments: Attachment[] = [];
   try {
     for (const [i, source] of sources.entries()) {
-      const blob = await blobOf(source);
+      const copy = copies.get(source);
+      const blob = copy && "arrayBuffer" in source ? new Blob([copy]) : await blobOf(source); // React Native cannot create a Blob from bytes
       const progress = ({ sent, size }: { sent: number; size: number }) => report((i + (size ? sent / size : 1)) / sources.length);
       const uploaded = isPrivate(conv)
         ? { type: source.type || undefined, ...(await (await import("../sealed/files.js")).uploadSealed(files, conv, blob, { signal, progress })) }
