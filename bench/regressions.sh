@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Compares the performance of bin/chatnode with a release, in alternating runs at default settings. Prints the median of each
-# measurement and the median of the ratios of the paired runs. Exits with status 1 if that ratio is worse than the tolerance allows.
-# Requires jq.
+# Compares the performance of bin/chatnode with a release at default settings. Consecutive runs differ too much on a shared machine, so
+# appends are measured in turns (chatbench turns), and most others side by side. A second cluster of bin/chatnode is the control.
+# Prints the medians, the median ratio and the control's error. Exits with status 1 if a ratio is worse than both the tolerance and that
+# error allow. Requires jq.
 #
 #   bench/regressions.sh [BENCHMARK...]    BENCHMARK is one of the functions below (default: all except memory, index and search)
 #
 # Environment:
 #   RELEASE    a version from test/compat/released.txt (default: the latest)
-#   ROUNDS     runs of each benchmark for each binary (default: 3)
+#   ROUNDS     runs of each benchmark (default: 2)
 #   TOLERANCE  the fraction by which a measurement may be worse (default: 0.15, because results vary from run to run)
 #   BIN        the binary to measure (default: bin/chatnode)
 set -euo pipefail
@@ -18,8 +19,8 @@ fail() {
 	exit 2
 }
 
-# measure runs chatbench with the given arguments on the current binary.
-measure() { bin/chatbench "$@" --binary "$binary" --quiet; }
+# measure runs chatbench with the given arguments on the current binary. The binaries of a round get the same seed.
+measure() { bin/chatbench "$@" --binary "$binary" --seed "$round" --quiet; }
 
 # record stores one value from the chatbench results on standard input. NAME and BETTER (higher or lower) describe it, and the jq
 # expression FILTER selects it from the array of results.
@@ -27,8 +28,11 @@ record() { # NAME BETTER FILTER
 	jq -cs --arg name "$1" --arg better "$2" --arg side "$side" "{\$name, \$better, \$side, value: ($3)}" >>"$values"
 }
 
+# of_side prints the current side's results of the latest run of chatbench turns.
+of_side() { jq -c --arg side "$side" 'select(.config.cluster == {tree: "binary", release: "against", control: "control"}[$side])' "$turns"; }
+
 appends() {
-	measure throughput --spawn 3 --outstanding 1,64,1024 --connections 1024 --duration 4s >"$run"
+	of_side >"$run"
 	record 'Appends per second, 1 connection' higher '.[0].rate' <"$run"
 	record 'Appends per second, 64 connections' higher '.[1].rate' <"$run"
 	record 'Appends per second, 1,024 connections' higher '.[2].rate' <"$run"
@@ -36,13 +40,13 @@ appends() {
 }
 
 pipelined() {
-	measure throughput --spawn 3 --outstanding 1024 --duration 4s |
-		record 'Pipelined appends per second, 1,024 in flight' higher '.[0].rate'
+	of_side | record 'Pipelined appends per second, 1,024 in flight' higher '.[0].rate'
 }
 
 mixed() {
-	measure mixed --spawn 3 --users 1000 --duration 12s |
-		record 'Mixed workload, CPU time per user and second (µs)' lower '.[0].values.node_cpu_us_per_user_s'
+	measure mixed --spawn 3 --users 500 --warmup 30s --duration 20s >"$run"
+	record 'Mixed workload, CPU time per user and second (µs)' lower '.[0].values.node_cpu_us_per_user_s' <"$run"
+	record 'Mixed workload, delivery p50 (ms)' lower '.[0].latency.delivery.p50_ms' <"$run"
 }
 
 connections() {
@@ -51,7 +55,7 @@ connections() {
 }
 
 memory() {
-	measure throughput --spawn 3 --outstanding 1024 --connections 1024 --duration 40s >"$run"
+	of_side >"$run"
 	record 'Appends per second, sustained' higher '.[0].rate' <"$run"
 	record 'Memory per node, sustained (MiB)' lower '.[0].resources.node_rss_bytes / 3 / 1048576' <"$run"
 }
@@ -98,47 +102,63 @@ build_release() { # VERSION COMMIT
 	echo "$tree/bin/chatnode"
 }
 
-# The seconds that one run of each benchmark may take on two idle cores. The default benchmarks must not exceed 140 seconds in total,
-# so that three rounds with two binaries finish within 15 minutes.
-declare -A budget=([appends]=25 [pipelined]=12 [mixed]=45 [connections]=8 [fanout]=10 [create]=10 [failover]=30 [memory]=55 [index]=40 [search]=240)
+# The benchmarks that take turns, and their arguments.
+declare -A in_turns=([appends]='--duration 3s' [pipelined]='--outstanding 1024 --pipelined --duration 3s' [memory]='--outstanding 1024 --duration 40s')
+# These measure short bursts, which would overlap differently for each binary. They run one after another.
+in_sequence=" fanout create "
+# The seconds that one round of each benchmark may take on two idle cores. The default benchmarks must not exceed 450 seconds in total,
+# so that two rounds finish within 15 minutes.
+declare -A budget=([appends]=100 [pipelined]=55 [mixed]=90 [connections]=15 [fanout]=60 [create]=45 [failover]=50 [memory]=160 [index]=50 [search]=700)
 (($#)) || set -- appends pipelined mixed connections fanout create failover
 for benchmark; do
 	[[ $benchmark && ${budget[$benchmark]:-} ]] || fail "unknown benchmark \"$benchmark\": choose from ${!budget[*]}"
 done
-rounds=${ROUNDS:-3}
+rounds=${ROUNDS:-2}
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || fail "ROUNDS must be a positive number, not \"$rounds\""
 command -v jq >/dev/null || fail "install jq, which reads the results"
 read -r version commit _ < <(grep "^${RELEASE:-v[^ ]*} " test/compat/released.txt | tail -n 1) ||
 	fail "RELEASE must be a version from test/compat/released.txt, such as v0.3.0"
 released=$(build_release "$version" "$commit")
-declare -A binaries=([tree]=${BIN:-$PWD/bin/chatnode} [release]=$released)
-values=$(mktemp) run=$(mktemp)
-trap 'rm -f "$values" "$run"' EXIT
+tree=${BIN:-$PWD/bin/chatnode}
+declare -A binaries=([tree]=$tree [release]=$released [control]=$tree)
+scratch=$(mktemp -d)
+values=$scratch/values turns=$scratch/turns
+trap 'rm -rf "$scratch"' EXIT
 
-sides=(release tree)
 for benchmark; do
 	began=$SECONDS
 	for ((round = 1; round <= rounds; round++)); do
 		echo "$benchmark, round $round of $rounds" >&2
-		for side in "${sides[@]}"; do
-			binary=${binaries[$side]}
-			"$benchmark"
+		if [[ ${in_turns[$benchmark]:-} ]]; then
+			binary=$tree measure turns --spawn 3 --against "$released" ${in_turns[$benchmark]} >"$turns"
+		fi
+		running=()
+		for side in "${!binaries[@]}"; do
+			binary=${binaries[$side]} run=$scratch/$side "$benchmark" &
+			running+=($!)
+			[[ $in_sequence != *" $benchmark "* ]] || wait $! || true # the loop below reports a failure
 		done
-		sides=("${sides[1]}" "${sides[0]}") # each binary runs first in every other round
+		failed=
+		for pid in "${running[@]}"; do
+			wait "$pid" || failed=1
+		done
+		[[ ! $failed ]] || fail "the benchmark $benchmark failed"
 	done
-	echo "$benchmark took $((SECONDS - began)) s; its budget is $((2 * rounds * ${budget[$benchmark]})) s" >&2
+	echo "$benchmark took $((SECONDS - began)) s; its budget is $((rounds * ${budget[$benchmark]})) s" >&2
 done
 
-echo "| Measurement | Working tree | $version | Median ratio | |"
-echo '|---|--:|--:|--:|---|'
+echo "| Measurement | Working tree | $version | Median ratio | Control's error | |"
+echo '|---|--:|--:|--:|--:|---|'
 jq -rs --argjson tolerance "${TOLERANCE:-0.15}" '
 	def of(side): map(select(.side == side) | .value);
 	def median: sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
+	def ratios(other): [of("tree"), of(other)] | transpose | map(if .[0] == .[1] then 1 else .[0] / ([.[1], 1e-9] | max) end);
 	def shown: if . >= 100 then round else . * 100 | round / 100 end;
 	. as $all | reduce .[].name as $name ([]; if any(.[]; . == $name) then . else . + [$name] end) | .[] as $name
-	| $all | map(select(.name == $name)) | of("tree") as $tree | of("release") as $release
-	| ([$tree, $release] | transpose | map(if .[0] == .[1] then 1 else .[0] / ([.[1], 1e-9] | max) end) | median) as $ratio
-	| (if .[0].better == "higher" then $ratio * (1 + $tolerance) < 1 else $ratio > 1 + $tolerance end) as $worse
-	| "| \($name) | \($tree | median | shown) | \($release | median | shown) | \($ratio | shown) | \(if $worse then "REGRESSION " else "" end)|"
-' "$values" | tee "$run"
-! grep -q REGRESSION "$run"
+	| $all | map(select(.name == $name)) | (ratios("release") | median) as $ratio | (ratios("control") | map(. - 1 | fabs) | median) as $error
+	| (1 + ([$tolerance, $error] | max)) as $limit
+	| (if .[0].better == "higher" then $ratio * $limit < 1 else $ratio > $limit end) as $worse
+	| "| \($name) | \(of("tree") | median | shown) | \(of("release") | median | shown) | \($ratio | shown) | \($error * 100 | round)% |"
+		+ (if $worse then " REGRESSION |" else " |" end)
+' "$values" | tee "$scratch/table"
+! grep -q REGRESSION "$scratch/table"

@@ -23,7 +23,10 @@ func (t *Text) Add(r Result) error {
 	}
 	u := r.Resources
 	if u.NodeCPUSeconds > 0 {
-		fmt.Fprintf(&b, "; per operation %.1f us CPU of nodes, %.1f of load, %.0f B to disk", u.NodeCPUPerOpUS, u.LoadCPUPerOpUS, u.DiskBytesPerOp)
+		fmt.Fprintf(&b, "; per operation %.1f us CPU of nodes", u.NodeCPUPerOpUS)
+	}
+	if u.NodeCPUSeconds > 0 && r.Workload != "turns" { // its clusters share the load generator and the disk
+		fmt.Fprintf(&b, ", %.1f of load, %.0f B to disk", u.LoadCPUPerOpUS, u.DiskBytesPerOp)
 	}
 	if u.StolenShare >= 0.005 {
 		fmt.Fprintf(&b, "; the host took %.0f %% of the processors", 100*u.StolenShare)

@@ -33,6 +33,7 @@ type options struct {
 	Settle      time.Duration // between appends and the look at what is stored
 	Preload     int           // messages there before pages are read
 	Rounds      int           // of failover
+	Polled      bool          // see [runner.polled]
 	Dir         string        // for data; "" is a temporary directory
 }
 
@@ -62,8 +63,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	res, err := measure(ctx, o)
-	if err != nil {
+	res, err := measure(ctx, o, stdout)
+	if err != nil || o.Polled {
 		return err
 	}
 	return json.NewEncoder(stdout).Encode(res)
@@ -88,6 +89,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	f.DurationVar(&o.Settle, "settle", 0, "time before the size of what is stored is looked at (work append)")
 	f.IntVar(&o.Preload, "preload", 20_000, "messages there before pages are read")
 	f.IntVar(&o.Rounds, "rounds", 5, "kills (work failover)")
+	f.BoolVar(&o.Polled, "polled", false, "append until the input ends, and print the counts for each input line (for chatbench turns)")
 	f.StringVar(&o.Dir, "dir", "", "directory for data (default: a temporary one)")
 	if err := f.Parse(args); err != nil {
 		return o, err
@@ -117,6 +119,9 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		}
 	default:
 		fault("--work %q: want append, pages, latency, failover or fanout", o.Work)
+	}
+	if o.Polled && o.Work != "append" {
+		fault("--polled requires the work append, not %s", o.Work)
 	}
 	within("subscribers", o.Subscribers, subscribersMax)
 	within("streams", o.Streams, streamsMax)

@@ -29,6 +29,7 @@ func TestParse(t *testing.T) {
 		{name: "time that runs back", args: "--binary x --settle -1s", want: "--settle -1s"},
 		{name: "fanout", args: "--binary centrifugo --system centrifugo --work fanout"},
 		{name: "appends to what keeps none", args: "--binary x --system centrifugo", want: "centrifugo does fanout"},
+		{name: "polled pages", args: "--binary x --polled --work pages", want: "--polled requires"},
 		{name: "two faults at once", args: "--bytes 0", want: "--bytes 0"},
 	}
 	for _, tt := range tests {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"math"
 	"os"
 	"runtime"
@@ -36,7 +37,7 @@ type system interface {
 	leader(ctx context.Context) (int, error)
 }
 
-func measure(ctx context.Context, o options) (Result, error) {
+func measure(ctx context.Context, o options, stdout io.Writer) (Result, error) {
 	dir, err := os.MkdirTemp(o.Dir, "peerbench")
 	if err != nil {
 		return Result{}, err
@@ -67,6 +68,9 @@ func measure(ctx context.Context, o options) (Result, error) {
 		res.Sync = o.Sync
 	}
 	r := runner{s: s, procs: s.procs, o: o, dir: dir, res: &res}
+	if o.Polled {
+		return res, r.polled(ctx, os.Stdin, stdout)
+	}
 	switch o.Work {
 	case "append":
 		err = r.closedLoop(ctx)

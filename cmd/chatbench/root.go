@@ -84,7 +84,7 @@ Add --text for readable output, or use chatbench report to plot the results.`,
 		SilenceErrors: true,
 	}
 	root.AddCommand(
-		a.throughputCommand(), a.latencyCommand(), a.fanoutCommand(), a.connectionsCommand(), a.failoverCommand(),
+		a.throughputCommand(), a.turnsCommand(), a.latencyCommand(), a.fanoutCommand(), a.connectionsCommand(), a.failoverCommand(),
 		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.maintenanceCommand(),
 		a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
 		a.changesCommand(), a.importCommand(), a.mixedCommand(), a.audienceCommand(), a.datasetCommand(), a.scaleCommand(),
