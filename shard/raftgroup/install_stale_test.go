@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -120,6 +121,8 @@ func TestStaleInstall(t *testing.T) {
 func testStaleInstall(t *testing.T, applied bool) {
 	t.Helper()
 	gate := make(chan struct{})
+	openGate := sync.OnceFunc(func() { close(gate) })
+	defer openGate() // after a failure, the nodes could not stop otherwise
 	c := newCluster(t, 3, testConfig())
 	c.boot(1)
 	c.put(1, "first")
@@ -168,8 +171,9 @@ func testStaleInstall(t *testing.T, applied bool) {
 	away.host.retired.Store(false)
 	close(p.open)
 	if !applied { // Raft's end waits for what is being applied
-		wait.True(t, "the end of the old Raft", func() bool { return old.State() == raft.Shutdown })
-		close(gate)
+		// An election that starts at the same moment overwrites the state Shutdown, so ask with a request that has no effect.
+		wait.True(t, "the end of the old Raft", func() bool { return errors.Is(old.BootstrapCluster(raft.Configuration{}).Error(), raft.ErrRaftShutdown) })
+		openGate()
 	}
 	if err := <-done; err != nil {
 		t.Fatalf("install: %v", err)
