@@ -43,6 +43,13 @@ func Encode(dst []byte, c Command) []byte {
 	return dst[:start+n+len(body)]
 }
 
+// Deferrable reports whether an encoded command may wait for a fraction of a second to share a Raft log entry with others. No user waits for
+// the result of such a command, and no sender proposes them one after another.
+func Deferrable(cmd []byte) bool {
+	v, _ := consumeVarint(cmd)
+	return Tag(v>>3) == TagMarks || Tag(v>>3) == TagPushed
+}
+
 const opDecode = "decode command"
 
 func malformed(what string) error {

@@ -172,7 +172,9 @@ func testStaleInstall(t *testing.T, applied bool) {
 	close(p.open)
 	if !applied { // Raft's end waits for what is being applied
 		// An election that starts at the same moment overwrites the state Shutdown, so ask with a request that has no effect.
-		wait.True(t, "the end of the old Raft", func() bool { return errors.Is(old.BootstrapCluster(raft.Configuration{}).Error(), raft.ErrRaftShutdown) })
+		wait.True(t, "the end of the old Raft", func() bool {
+			return errors.Is(old.BootstrapCluster(raft.Configuration{}).Error(), raft.ErrRaftShutdown)
+		})
 		openGate()
 	}
 	if err := <-done; err != nil {

@@ -24,7 +24,7 @@ type proposal struct {
 }
 
 // Entries in flight. What comes while one is becomes the next: batches grow with the
-// load, and nothing waits when there is none. A second one goes beside it only when
+// load, and only a [deferral] waits when there is none. A second one goes beside it only when
 // it would be no thinner and not thin at all, so that the processors have something
 // to do while the disks write, and no more entries are made than without it.
 const (
@@ -51,6 +51,7 @@ type proposer struct {
 	ready   bool // the own term's entry is applied
 	paused  int  // transfers in progress
 	stopped bool
+	deferral
 
 	wg sync.WaitGroup
 }
@@ -100,19 +101,27 @@ func (p *proposer) push(cmd []byte, done func(fsm.Result, error), span *trace.Sp
 		clear(p.queue[n:])
 		p.queue, p.head = p.queue[:n], 0
 	}
+	wasDue := p.due()
 	p.queue = append(p.queue, proposal{cmd, done, p.clock, span})
 	p.bytes += len(cmd)
-	if p.ready && len(p.queue)-p.head == p.least() {
+	p.noteQueued(cmd)
+	if p.ready && !wasDue && p.due() {
 		p.work.Signal()
 	}
 	return nil
 }
+
+// due reports whether enough commands are queued for the next entry. The caller must hold p.mu.
+func (p *proposer) due() bool { return len(p.queue)-p.head >= p.least() }
 
 // least is the number of waiting commands with which the next entry goes. The lock is
 // held.
 func (p *proposer) least() int {
 	switch p.taken - p.told {
 	case 0:
+		if !p.urgent {
+			return p.mayDefer + 1
+		}
 		return 1
 	case entriesMax:
 		return math.MaxInt
@@ -198,7 +207,7 @@ func (w *worker) pass(count *uint64) {
 // await waits until a command may go; false when the proposer is stopped. The
 // lock is held.
 func (p *proposer) await() bool {
-	for !p.stopped && (!p.ready || p.paused > 0 || len(p.queue)-p.head < p.least()) {
+	for !p.stopped && (!p.ready || p.paused > 0 || !p.due()) {
 		p.work.Wait()
 	}
 	return !p.stopped
@@ -228,11 +237,11 @@ func (w *worker) take() bool {
 		w.batch = append(w.batch, p.pop())
 	}
 	if p.head == len(p.queue) {
-		p.queue, p.head = p.queue[:0], 0
+		p.queue, p.head, p.urgent = p.queue[:0], 0, false
 	}
 	w.turn, p.newest = p.taken, len(w.batch)
 	p.taken++
-	if len(p.queue)-p.head >= p.least() { // more than one entry holds
+	if p.due() { // more than one entry holds
 		p.work.Signal()
 	}
 	return true
@@ -351,6 +360,11 @@ func (p *proposer) pause(limit time.Duration) {
 	defer t.Stop()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if turn := p.taken; turn == p.told && p.releaseDeferred() { // the next leader would repeat the notifications that these record
+		for p.taken == turn && p.ready && p.paused == 0 && time.Now().Before(end) {
+			p.moved.Wait()
+		}
+	}
 	p.paused++
 	for p.taken != p.told && time.Now().Before(end) {
 		p.moved.Wait()

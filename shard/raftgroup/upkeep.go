@@ -28,8 +28,10 @@ func (h *Host) upkeep() {
 		case <-tick.C:
 		}
 		slow := h.deps.Logs.Stats().SyncRunning // whichever group it is for
+		groups := len(h.Groups())
 		for g := range h.running {
 			g.proposer.expire(upkeepEvery)
+			g.proposer.tick(groups)
 			g.readers.expire(2*h.cfg.Heartbeat, false)
 			slow = max(slow, g.logs.waiting())
 			if n%lookEvery == lookEvery-1 {

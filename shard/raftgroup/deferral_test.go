@@ -1,0 +1,106 @@
+package raftgroup
+
+import (
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/testkit/wait"
+)
+
+var (
+	readPosition = fsm.Encode(nil, conv.Marks{Conv: "a"})
+	notified     = fsm.Encode(nil, user.Pushed{User: "ann"})
+)
+
+func TestDeferredCommandsShareEntries(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, calmConfig())
+	c.boot(1)
+	c.put(1, "first")
+	p := newProposer(c.leader(1).host.group(1)) // the upkeep does not know this one, so the test controls the ticks
+	defer p.stop()
+	p.begin()
+	p.tick(1)
+	results := make(chan error, deferredPerGroup+1)
+	propose := func(cmds ...[]byte) {
+		for _, cmd := range cmds {
+			p.propose(cmd, func(_ fsm.Result, err error) { results <- err })
+		}
+	}
+	entries := uint64(0)
+	wantEntry := func(what string, commands int) {
+		t.Helper()
+		entries++
+		wait.True(t, what, func() bool {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			return p.told >= entries
+		})
+		if len(results) != commands {
+			t.Fatalf("%s has %d commands, want %d", what, len(results), commands)
+		}
+		for range commands {
+			if err := <-results; err != nil {
+				t.Fatalf("%s: %v", what, err)
+			}
+		}
+	}
+	wantDeferred := func(cmds ...[]byte) {
+		t.Helper()
+		propose(cmds...)
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.due() || p.taken != entries {
+			t.Fatalf("%d commands after entry %d are not deferred", len(cmds), entries)
+		}
+	}
+
+	propose(readPosition)
+	wantEntry("the entry of a quiet group", 1)
+
+	wantDeferred(readPosition, notified)
+	propose(command("message"))
+	wantEntry("the entry of a message", 3)
+
+	wantDeferred(notified, notified)
+	p.tick(1)
+	wantEntry("the entry of a tick", 2)
+
+	for range deferredPerGroup {
+		wantDeferred(notified)
+	}
+	propose(notified)
+	wantEntry("the entry of many deferred commands", deferredPerGroup+1)
+
+	wantDeferred(notified)
+	p.pause(time.Minute)
+	wantEntry("the entry before a leadership transfer", 1)
+	p.resume()
+
+	p.tick(1)
+	propose(readPosition)
+	wantEntry("the entry after a quiet tick", 1)
+
+	p.tick(deferredPerNode)
+	propose(notified)
+	wantEntry("the first entry on a node with many groups", 1)
+	wantDeferred(notified)
+	propose(notified)
+	wantEntry("the second entry on a node with many groups", 2)
+}
+
+func TestDeferredCommandsNeedNoOtherTraffic(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, calmConfig())
+	c.boot(1)
+	wait.True(t, "commands during three ticks", func() bool {
+		c.put(1, string(readPosition))
+		p := c.leader(1).host.group(1).proposer
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		return p.clock >= 3*upkeepEvery
+	})
+}
