@@ -69,7 +69,7 @@ func (m Registry) RegisterStore(n Store) {
 		func() float64 { return float64(n.Stores.State.RowsRead()) })
 	if n.Search.Enabled() {
 		m.Gauge("chatnode_search_index_behind_seconds",
-			"Time since the search index was last up to date. A few seconds is normal, and more is normal after an import.",
+			"Time since the search index was last up to date. Up to 30 seconds is normal under load, and more is normal after an import.",
 			func() float64 { return n.Search.Behind().Seconds() })
 		m.Sampled("chatnode_search_indexed_entries_total", "Number of conversation entries that the search indexer has processed.",
 			func() float64 { return float64(n.Search.Entries()) })

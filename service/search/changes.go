@@ -68,15 +68,19 @@ func (x *Index) collect(g shard.GroupID) error {
 	})
 }
 
+func (x *Index) collectAll(groups []shard.GroupID) {
+	for _, g := range groups {
+		_ = x.collect(g) // the pass reports a replica that cannot be read
+	}
+}
+
 // keepCollecting collects the changes of the Raft groups in the background, until stop is called.
 func (x *Index) keepCollecting(ctx context.Context, groups []shard.GroupID) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var collecting sync.WaitGroup
 	collecting.Go(func() {
 		for mono.Sleep(ctx, collectEvery) {
-			for _, g := range groups {
-				_ = x.collect(g) // the pass reports a replica that cannot be read
-			}
+			x.collectAll(groups)
 		}
 	})
 	return func() {

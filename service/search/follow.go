@@ -64,8 +64,13 @@ func (all *progresses) of(g shard.GroupID) *progress {
 
 // moved is a conversation with new entries.
 type moved struct {
-	place reads.Place
-	head  chat.Seq
+	place   reads.Place
+	head    chat.Seq
+	trimmed bool // retention or the conversation's deletion may have removed its oldest messages
+}
+
+func movedOf(p reads.Place, h *rows.Head) moved {
+	return moved{place: p, head: h.Newest.Seq, trimmed: h.Trimmed > 0 || h.Card.Kind == 0}
 }
 
 // Follow indexes a Raft group's new entries, and then a part of its backlog, most recent first. The result `more` reports whether a
@@ -150,7 +155,7 @@ func (f *following) headsOf(v View, places []reads.Place) (list []moved) {
 	for _, p := range places {
 		h, ok, err := rows.ReadHead(v, rows.PrefixAt(uint32(f.group), p[:]))
 		if ok && err == nil && h.Index > after {
-			list = append(list, moved{p, h.Newest.Seq})
+			list = append(list, movedOf(p, &h))
 		}
 		f.retryIf(p, err)
 	}
@@ -176,7 +181,7 @@ func (f *following) scanHeads(ctx context.Context) error {
 				if more = len(list) == movedMax || scanned > scannedMax; more {
 					f.scan.from = reads.Place(p)
 				} else if h.Index > f.covered {
-					list = append(list, moved{reads.Place(p), h.Newest.Seq})
+					list = append(list, movedOf(reads.Place(p), &h))
 				}
 				return !more
 			})
@@ -220,7 +225,7 @@ func (f *following) followConversation(ctx context.Context, w *worker, c moved) 
 		u.low, u.high = u.seen, u.seen
 		f.unfinished.Store(true)
 	}
-	for more := u.first != 0; more && err == nil; {
+	for more := c.trimmed && u.first != 0; more && err == nil; {
 		err = u.change(ctx, func() (err error) {
 			more, err = u.forget()
 			return err

@@ -3,6 +3,7 @@ package search_test
 import (
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
@@ -193,6 +195,36 @@ func TestFollowSkipsInactiveConversations(t *testing.T) {
 	if few, many := rowsRead(10), rowsRead(100); few != many {
 		t.Errorf("%d rows were read with 10 conversations, and %d with 100", few, many)
 	}
+}
+
+func TestFollowReadsNoOldMessageWithoutRetention(t *testing.T) {
+	r := newReplica(t)
+	r.create(1)
+	send := func(int) fsm.Command { return fsmtest.Send(numbered(0), "ann", r.id(), "kettle") }
+	r.write(300, send)
+	r.follow()
+	oldest := chat.Seq(math.MaxInt64)
+	r.index.View = func(shard.GroupID) (search.View, error) {
+		v, err := r.state.View()
+		return oldestScan{v, &oldest}, err
+	}
+	r.write(2, send)
+	r.follow()
+	if oldest < 257 || oldest > 302 {
+		t.Errorf("indexing the entries 302 and 303 scanned from entry %d, want only their own block", oldest)
+	}
+}
+
+type oldestScan struct {
+	search.View
+	oldest *chat.Seq
+}
+
+func (v oldestScan) Scan(lower, upper []byte, reverse bool, fn func(k, val []byte) (bool, error)) error {
+	if lower[rows.PrefixBytes] == rows.KindEntry {
+		*v.oldest = min(*v.oldest, rows.LastSeq(lower))
+	}
+	return v.View.Scan(lower, upper, reverse, fn)
 }
 
 // TestBeforeTheIndex: of a conversation that is not indexed yet only the newest messages are read

@@ -159,24 +159,33 @@ func (x *Index) Close() error {
 	return s.Close()
 }
 
-// lookEvery is the delay between indexing passes.
-const lookEvery = 2 * time.Second
+// The delay between indexing passes on an idle node, and its limit on a busy one. Each pass rewrites the unfinished block of every changed
+// conversation, so fewer passes cost much less. Searches read the messages of this period from the history.
+const (
+	lookEvery    = 2 * time.Second
+	lookEveryMax = 14 * time.Second
+)
 
 // Run keeps the index up to date with the replicas until ctx is canceled.
 func (x *Index) Run(ctx context.Context) {
 	if !x.Enabled() {
 		return
 	}
-	for pause := lookEvery; mono.Sleep(ctx, pause); {
-		more, ok := x.pass(ctx)
-		if !ok {
-			return
-		}
-		pause = lookEvery
-		if more {
-			pause = 0
-		}
+	for more, ok := false, true; ok && ctx.Err() == nil && (more || x.rest(ctx)); {
+		more, ok = x.pass(ctx)
 	}
+}
+
+// rest waits for the next pass, and reports whether ctx is still active. It leaves most of the deadline for deleted text to the passes.
+func (x *Index) rest(ctx context.Context) bool {
+	for rested := lookEvery; mono.Sleep(ctx, lookEvery); rested += lookEvery {
+		if rested+lookEvery > min(lookEveryMax, x.Within/16) || x.Hurry || !x.workers[0].pace.busy() {
+			return true
+		}
+		local, _ := x.Groups()
+		x.collectAll(local)
+	}
+	return false
 }
 
 // pass runs one indexing pass over all Raft groups. The result `more` reports whether another pass should follow immediately. The result ok

@@ -73,6 +73,12 @@ func (p *pace) pause(ctx context.Context, worked time.Duration, lag func() time.
 	}
 }
 
+// busy reports whether the node has recently had so much other work that the indexer gets only its smallest share.
+func (p *pace) busy() bool {
+	p.sample()
+	return p.parts == busyParts
+}
+
 // sample measures the node's CPU use and adjusts the indexer's share, unless it has done so recently.
 func (p *pace) sample() {
 	elapsed := mono.Since(p.looked)

@@ -2,11 +2,14 @@ package search
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/shard"
 )
 
 func TestPartsOfTheTime(t *testing.T) {
@@ -47,6 +50,45 @@ func TestLateIndexTakesOnlySpareCapacity(t *testing.T) {
 		if parts != c.want {
 			t.Errorf("with %s, the indexer works for 1/%d of the time, want 1/%d", c.name, parts, c.want)
 		}
+	}
+}
+
+func TestBusyNodeIndexesLessOften(t *testing.T) {
+	for _, c := range []struct {
+		name            string
+		busyFor, within time.Duration
+		want            time.Duration
+	}{
+		{"an idle node", 0, 24 * time.Hour, lookEvery},
+		{"a busy node", time.Hour, 24 * time.Hour, lookEveryMax},
+		{"a node whose load ends", 5 * time.Second, 24 * time.Hour, 6 * time.Second},
+		{"a busy node with a short deadline for deleted text", time.Hour, 70 * time.Second, 4 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			x, collected := &Index{workers: []*worker{{}}}, 0
+			p, began := &x.workers[0].pace, time.Now()
+			p.looked = mono.Now() + int64(time.Hour) // no sample replaces the load that the test sets
+			setLoad := func() {
+				p.parts = idleParts
+				if time.Since(began)+lookEvery <= c.busyFor {
+					p.parts = busyParts
+				}
+			}
+			setLoad()
+			x.Within = c.within
+			x.Groups = func() (local, others []shard.GroupID) { return []shard.GroupID{1}, nil }
+			x.View = func(shard.GroupID) (View, error) {
+				collected++
+				setLoad()
+				return nil, errors.New("no replica")
+			}
+			if !x.rest(t.Context()) || time.Since(began) != c.want {
+				t.Errorf("%s rests for %v, want %v", c.name, time.Since(began), c.want)
+			}
+			if want := int(c.want/lookEvery) - 1; collected != want {
+				t.Errorf("%s collects its changes %d times while it rests, want %d", c.name, collected, want)
+			}
+		})
 	}
 }
 
