@@ -95,6 +95,9 @@ type FeedSink interface {
 	// Marked tells that a member has read, was delivered to or mentioned, or has changed his settings.
 	// A number is 0 when nobody else is to know it.
 	Marked(index uint64, conv chat.ConvID, user chat.UserID, read, delivered chat.Seq)
+	// Delivered reports a receipt for the other members, if only a member's delivery position has changed. No client shows its own
+	// delivery position, so this is no reason to update the member's conversation list.
+	Delivered(conv chat.ConvID, user chat.UserID, read, delivered chat.Seq)
 }
 
 // DueSink is a [Sink] that also wants to know who is to be told of messages, before a view shows it.

@@ -268,6 +268,11 @@ func (n *Node) feed(node shard.NodeID) fanout.Feed {
 // Marked implements [fsm.FeedSink].
 func (s feedSink) Marked(index uint64, id chat.ConvID, user chat.UserID, read, delivered chat.Seq) {
 	s.GroupMoves.Marked(index, id, user, read, delivered)
+	s.Delivered(id, user, read, delivered)
+}
+
+// Delivered implements [fsm.FeedSink].
+func (s feedSink) Delivered(id chat.ConvID, user chat.UserID, read, delivered chat.Seq) {
 	s.Bus.Marked(id, reads.Mark{User: user, Read: read, Delivered: delivered})
 }
 

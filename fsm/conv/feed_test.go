@@ -167,6 +167,10 @@ func (m *moves) Marked(index uint64, id chat.ConvID, u chat.UserID, read, delive
 	m.list = append(m.list, fmt.Sprintf("%d: %s in %s %d %d", index, u, id, read, delivered))
 }
 
+func (m *moves) Delivered(id chat.ConvID, u chat.UserID, read, delivered chat.Seq) {
+	m.list = append(m.list, fmt.Sprintf("receipt of %s in %s %d %d", u, id, read, delivered))
+}
+
 func TestSinkHearsOfFeeds(t *testing.T) {
 	l, m := newFeeds(t), &moves{}
 	l.Must(t, now, fsmtest.Group("g", "ann", id(0), chat.Change{User: "bob", Role: chat.Writer}))
@@ -180,6 +184,22 @@ func TestSinkHearsOfFeeds(t *testing.T) {
 	l.Must(t, now, fsmtest.Group("h", "cy", id(5)))
 	want := []string{"3: g to 4", "4: bob in g 4 4", "6: bob in g as 0", "6: g to 5", "7: cy in h as 4", "7: h to 1"}
 	if diff := cmp.Diff(want, m.list); diff != "" {
+		t.Errorf("events (-want +got):\n%s", diff)
+	}
+}
+
+func TestDeliveryAloneDoesNotUpdateTheOwnList(t *testing.T) {
+	l, m := newFeeds(t), &moves{}
+	l.Must(t, now, fsmtest.Group("g", "ann", id(0), chat.Change{User: "bob", Role: chat.Writer}))
+	for i := range 4 {
+		l.Must(t, now, fsmtest.Send("g", "ann", id(uint64(i+1)), "a"))
+	}
+	l.Machine.SetSink(m)
+	for _, item := range []conv.MarkItem{{Delivered: 2}, {Delivered: 2}, {Read: 2, Delivered: 3}, {Read: 3, Private: true}, {Delivered: 5}} {
+		item.Conv, item.User = "g", "bob"
+		l.Must(t, now, conv.Marks{Conv: "g", Items: []conv.MarkItem{item}})
+	}
+	if diff := cmp.Diff([]string{"receipt of bob in g 0 2", "9: bob in g 2 3", "10: bob in g 0 0"}, m.list); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 }

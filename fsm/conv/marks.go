@@ -65,12 +65,17 @@ func (m *Machine) readItem(i *MarkItem) error {
 			return err
 		}
 	}
+	listed := *k != was
 	k.Delivered = max(k.Delivered, min(i.Delivered, h.Seq))
 	if *k == was {
 		return nil
 	}
 	m.markChanged(h, user, k)
-	m.tellMark(h, user, k)
+	if listed {
+		m.tellMark(h, user, k)
+	} else if m.tx.Feeds != nil && sendsReceipts(h, k) {
+		m.tx.Feeds.Delivered(h.ID, user, k.Read, k.Delivered)
+	}
 	return nil
 }
 
@@ -92,10 +97,15 @@ func (m *Machine) tellMark(h *hot, user chat.UserID, k *rows.Mark) {
 		return
 	}
 	read, delivered := k.Read, k.Delivered
-	if k.Flags&rows.Private != 0 || h.Members > rows.MarkMembersMax {
+	if !sendsReceipts(h, k) {
 		read, delivered = 0, 0
 	}
 	m.tx.Feeds.Marked(m.tx.Index, h.ID, user, read, delivered)
+}
+
+// sendsReceipts reports whether the other members may see a member's positions.
+func sendsReceipts(h *hot, k *rows.Mark) bool {
+	return k.Flags&rows.Private == 0 && h.Members <= rows.MarkMembersMax
 }
 
 // ownFlags are the per-conversation flags that users may change for themselves with [SetMark].

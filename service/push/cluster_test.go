@@ -58,6 +58,7 @@ type testCluster struct {
 	closed     chat.ConvID                             // nobody can read it
 	silent     shard.GroupID                           // if set, this Raft group does not respond to ReadEach
 	traffic    traffic
+	records    int // commands that record pending notifications
 	tries      int
 	told       map[string][]chat.Seq // by user and conversation
 	badges     map[chat.UserID]uint64
@@ -182,6 +183,8 @@ func (s sink) Moved(index uint64, c chat.ConvID, _ chat.Seq) {
 	s.notices.Appended(s.group, index, c)
 	s.wakeFollowers()
 }
+
+func (s sink) Delivered(chat.ConvID, chat.UserID, chat.Seq, chat.Seq) {}
 
 func (s sink) Marked(uint64, chat.ConvID, chat.UserID, chat.Seq, chat.Seq) { s.wakeFollowers() }
 
@@ -329,6 +332,7 @@ func (w *testCluster) ProposeWait(_ context.Context, key string, cmd []byte) (fs
 	if err != nil {
 		return fsm.Result{}, err
 	}
+	w.set(func() { w.records++ })
 	return fsm.Result{}, w.do(w.m.GroupOfKey(key), c)
 }
 

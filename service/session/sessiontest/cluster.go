@@ -313,6 +313,10 @@ type sink struct {
 
 func (s sink) Marked(index uint64, id chat.ConvID, user chat.UserID, read, delivered chat.Seq) {
 	s.GroupMoves.Marked(index, id, user, read, delivered)
+	s.Delivered(id, user, read, delivered)
+}
+
+func (s sink) Delivered(id chat.ConvID, user chat.UserID, read, delivered chat.Seq) {
 	s.Bus.Marked(id, reads.Mark{User: user, Read: read, Delivered: delivered})
 }
 

@@ -90,6 +90,7 @@ export class Model extends Observable {
       token: saved?.token,
       first: previews,
       entries: previewEntries,
+      last: false, // rows show the last message of their room's log
       changed: (rows, pages) => this.#take(rows, pages),
     });
     this.client.on("current", (current) => {

@@ -428,10 +428,10 @@ export class Room extends Observable {
   }
 
   // Reads the newest entries for the list, while the conversation is not open. What the device has
-  // kept may have disappeared since.
+  // kept may have disappeared since. Like the list itself, this read needs no quorum round.
   async refresh() {
     await this.#opening; // it reads them too
-    if (!this.#subscription) this.begin(await this.#read({ limit: listEntries }));
+    if (!this.#subscription) this.begin(await this.#read({ limit: listEntries, level: "leader" }));
   }
 
   // Takes the newest entries, unless they come by themselves.
