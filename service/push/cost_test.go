@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // traffic counts the reads that go to all Raft groups.
@@ -55,6 +56,37 @@ func TestNotificationCostIsIndependentOfAccountsAndConversations(t *testing.T) {
 	if many.requests != few.requests || many.responseBytes > few.responseBytes*5/4 { // larger numbers take more bytes
 		t.Errorf("a notification costs %+v with 50 other accounts and unread conversations, and %+v with 500", few, many)
 	}
+}
+
+func TestConversationsOfAllLedGroupsShareOneRecord(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.subscribe("bob", "phone")
+		convs, want := map[shard.GroupID]chat.ConvID{}, map[string][]chat.Seq{}
+		for i := 0; len(convs) < 2; i++ {
+			id := chat.ConvID(fmt.Sprint("c", i))
+			convs[w.m.GroupOfKey(string(id))] = id
+		}
+		for _, id := range convs {
+			w.create(id, "ann", "bob")
+		}
+		w.wait(time.Minute)
+		w.create("start", "ann")
+		w.wait(scanPause / 2) // the scanner pauses after that change
+		w.set(func() { w.records = 0 })
+		for _, id := range convs {
+			w.say(id, "ann")
+			want["bob "+string(id)] = []chat.Seq{2}
+		}
+		w.wait(time.Minute)
+		w.heard(want)
+		w.set(func() {
+			if w.records != 1 {
+				t.Errorf("%d commands recorded the notifications, want 1", w.records)
+			}
+		})
+	})
 }
 
 func TestSummaryTooLargeForOneResponse(t *testing.T) {

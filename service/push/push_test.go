@@ -187,6 +187,26 @@ func TestPerSecond(t *testing.T) {
 	})
 }
 
+func TestDueTasksStartTogetherWithinTheRateLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorker(Config{PerSecond: 1000}, Deps{}, byPush, 256)
+		for i := range 2000 {
+			w.due(1, 0, chat.UserID(fmt.Sprint("user", i)), false)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		var started atomic.Int64
+		time.Sleep(readTime)
+		go w.run(ctx, func(context.Context, *task) time.Duration { started.Add(1); return 0 })
+		synctest.Wait()
+		first := started.Load()
+		time.Sleep(time.Second - time.Millisecond)
+		if all := started.Load(); first != 20 || all != 1000 {
+			t.Errorf("%d tasks started at once and %d within a second, want 20 and 1000", first, all)
+		}
+	})
+}
+
 // oneGroup reads a cluster that has one group.
 type oneGroup struct {
 	Reader

@@ -47,6 +47,7 @@ type Scanner struct {
 
 	// These fields are used only by the goroutine of run.
 	recipients *recipients
+	examined   []examined    // the conversations whose users are in recipients
 	took       time.Duration // time that the last pass spent reading, excluding waits
 	counted    time.Time     // when the subscriptions were last counted; zero if they must be counted before the next pass
 	progress   map[shard.GroupID]*progress
@@ -64,10 +65,20 @@ type progress struct {
 	rescanning bool   // a rescan for changes since the cursor is in progress
 	place      []byte // the key at which the rescan continues
 	covered    uint64 // all changes up to this log index were processed or handed to the sweeper
+	taken      uint64 // the current pass processes the changes up to this log index
+	complete   bool   // and none of them has failed
 	cursor     uint64 // the last saved cursor
 	saved      time.Time
 	recorded   bool                          // a notification was queued since the last save
 	seen       map[chat.ConvID]rows.HeadInfo // the latest entry that was processed
+}
+
+// examined is a changed conversation that has been read.
+type examined struct {
+	group shard.GroupID
+	id    chat.ConvID
+	index uint64 // of the change
+	head  rows.HeadInfo
 }
 
 func newScanner(deps Deps, m *medium) *Scanner {
@@ -208,6 +219,10 @@ func (s *Scanner) pass(ctx context.Context) bool {
 			ok = false
 		}
 	}
+	if err := s.record(ctx); err != nil {
+		s.deps.Logger.Debug("failed to queue push notifications for new messages; will retry", "err", err)
+		ok = false
+	}
 	maps.DeleteFunc(s.progress, func(g shard.GroupID, _ *progress) bool { return !led[g] })
 	s.mu.Lock()
 	maps.DeleteFunc(s.moved, func(g shard.GroupID, _ *moved) bool { return !led[g] })
@@ -215,6 +230,10 @@ func (s *Scanner) pass(ctx context.Context) bool {
 	s.sweeper.retain(led)
 	limits := s.sweeper.cursorLimits()
 	for g, p := range s.progress {
+		if p.complete && !p.rescanning {
+			p.covered = p.taken
+		}
+		p.complete = false
 		index := p.covered
 		if limit, ok := limits[g]; ok {
 			index = min(index, limit)
@@ -226,49 +245,55 @@ func (s *Scanner) pass(ctx context.Context) bool {
 	return ok
 }
 
-// group processes the changes in one Raft group, and requeues the conversations whose processing fails. It keeps no
-// state snapshot open while it waits for other Raft groups, because an open snapshot keeps old state on disk.
-func (s *Scanner) group(ctx context.Context, g shard.GroupID) (err error) {
+// group examines the changes in one Raft group. It keeps no state snapshot open while it waits for other Raft groups, because an open
+// snapshot keeps old state on disk.
+func (s *Scanner) group(ctx context.Context, g shard.GroupID) error {
 	began := time.Now()
 	p, convs, index, err := s.take(g)
 	s.took += time.Since(began)
 	if err != nil {
 		return err
 	}
+	p.taken, p.complete = index, true
 	if s.medium.email && len(convs) > 0 { // reads must reflect the latest changes, or a busy conversation would wait for another long pause
 		mono.Sleep(ctx, lagWait)
 	}
 	for ids := range slices.Chunk(slices.Collect(maps.Keys(convs)), readAtOnce) {
-		failed, one := s.processBatch(ctx, g, p, ids, convs)
-		for id := range failed {
-			s.markChanged(g, convs[id], id)
+		began = time.Now()
+		heads, readErr := s.read(g, p, ids, convs)
+		s.took += time.Since(began)
+		p.complete, err = p.complete && readErr == nil, cmp.Or(err, readErr)
+		for _, id := range ids {
+			if head, ok := heads[id]; ok {
+				s.examined = append(s.examined, examined{g, id, convs[id], head})
+			} else {
+				s.markChanged(g, convs[id], id)
+			}
 		}
-		err = cmp.Or(err, one)
-	}
-	if err == nil && !p.rescanning {
-		p.covered = index
+		if len(s.examined) >= readAtOnce {
+			recordErr := s.record(ctx)
+			err = cmp.Or(err, recordErr)
+		}
 	}
 	return err
 }
 
-// processBatch processes a batch of conversations, and returns those for which a notification could not be recorded.
-func (s *Scanner) processBatch(
-	ctx context.Context, g shard.GroupID, p *progress, ids []chat.ConvID, convs map[chat.ConvID]uint64,
-) (map[chat.ConvID]bool, error) {
-	began := time.Now()
-	heads, readErr := s.read(g, p, ids, convs)
-	s.took += time.Since(began)
+// record records the notifications for the examined conversations, and requeues the conversations for which that fails. The conversations
+// of all led Raft groups are recorded together, because each call costs a log entry in every Raft group that has a recipient.
+func (s *Scanner) record(ctx context.Context) error {
 	failed, recorded, err := s.recipients.record(ctx)
-	p.recorded = p.recorded || recorded
-	for _, id := range ids {
-		head, ok := heads[id]
-		if !ok {
-			failed[id] = true
-		} else if !failed[id] {
-			p.seen[id] = head
+	for _, e := range s.examined {
+		p := s.progress[e.group]
+		p.recorded = p.recorded || recorded
+		if failed[e.id] {
+			p.complete = false
+			s.markChanged(e.group, e.index, e.id)
+		} else {
+			p.seen[e.id] = e.head
 		}
 	}
-	return failed, cmp.Or(readErr, err)
+	s.examined = nil
+	return err
 }
 
 // read examines the given conversations, and returns the latest entry of each. Those that are missing from the result must be retried.

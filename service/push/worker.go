@@ -25,6 +25,7 @@ const (
 	readTime   = 3 * time.Second        // delay that lets a user who has the conversation open read the message
 	activeTime = 30 * time.Second       // additional delay if the user is active on another device
 	lagWait    = 100 * time.Millisecond // delay if reads do not reflect a pending record yet
+	burstTime  = 20 * time.Millisecond  // the rate limit applies to periods of this length
 	retryLeast = 5 * time.Second
 	retryMost  = 5 * time.Minute
 	rowsAtOnce = 1000
@@ -190,22 +191,34 @@ func (w *Worker) run(ctx context.Context, notify func(context.Context, *task) ti
 		case <-w.wake:
 		case <-timer.C:
 		}
-		t, wait := w.next()
-		if t == nil {
+		started, wait := w.start(ctx, notify)
+		if started == 0 {
 			if wait > 0 {
 				timer.Reset(wait)
 			}
 			continue
 		}
-		w.busy.Go(func() {
-			stack.Grow()
-			w.done(t, notify(ctx, t))
-		})
-		if !mono.Sleep(ctx, every) {
+		if !mono.Sleep(ctx, time.Duration(started)*every) {
 			return
 		}
 		w.wake.Notify()
 	}
+}
+
+// start starts the tasks that are due, up to what the rate limit allows in burstTime. Tasks that run together share network frames and
+// thread wake-ups. If no task is due, start returns the time until one will be.
+func (w *Worker) start(ctx context.Context, notify func(context.Context, *task) time.Duration) (started int, wait time.Duration) {
+	for ; started < max(w.cfg.PerSecond/int(time.Second/burstTime), 1); started++ {
+		t, wait := w.next()
+		if t == nil {
+			return started, wait
+		}
+		w.busy.Go(func() {
+			stack.Grow()
+			w.done(t, notify(ctx, t))
+		})
+	}
+	return started, 0
 }
 
 // continueScans continues the scans for stored records of pending notifications that were written before this node became the leader.
