@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -138,13 +139,13 @@ func (w LatencyLoad) point(ctx context.Context, r *Run, convs []chat.ConvID, rat
 		return err
 	}
 	r.say("%s: warming up for %v, then measuring for %v", label, w.Warmup, w.Duration)
-	elections, indexLag := r.elections(ctx), r.watchIndexLag(ctx)
+	elections, watching := r.elections(ctx), r.watchBacklog(ctx)
 	before := make(chan launch.Usage, 1)
 	f.begin = time.Now()
 	sent := f.send(ctx, rate, r.Seed, func() {
 		go func() { before <- r.Target.Usage() }() // the schedule does not wait for it
 	})
-	longestLag := indexLag()
+	backlog := watching()
 	drained(ctx, &f.out)
 	// Until the last answer, not to the end of the schedule: a cluster that falls
 	// behind would else have the rate that was asked of it.
@@ -161,7 +162,8 @@ func (w LatencyLoad) point(ctx context.Context, r *Run, convs []chat.ConvID, rat
 	acks, ends := merged(f.acks), merged(f.ends)
 	res.count(acks.Count(), took)
 	res.Latency["ack"], res.Latency["end_to_end"] = acks.Latency(), ends.Latency()
-	res.Values["scheduled"], res.Values["index_lag_max_seconds"] = float64(sent), longestLag
+	res.Values["scheduled"] = float64(sent)
+	maps.Copy(res.Values, backlog)
 	res.Errors = f.errors.counts()
 	if err := r.use(&res, used); err != nil {
 		return err

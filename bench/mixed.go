@@ -20,6 +20,7 @@ type Behavior struct {
 	ReconnectEvery time.Duration // replaces the connection and synchronizes the conversation list
 
 	AnswerShare  float64      // share of the switches that go to the conversation with the latest incoming message; the others are random
+	MentionShare float64      // share of the messages that mention another active member
 	Offline      float64      // number of additional users per active user who never connect, and receive push notifications
 	MessageBytes int          // size of a message's text
 	Memberships  []Membership // the conversations of every user, whether active or offline
@@ -66,6 +67,9 @@ func (w Mixed) Validate() error {
 	errs.Within("steps", w.Steps, 1, 20)
 	if !(w.Offline >= 0 && w.Offline <= 10) {
 		errs.Addf("offline: %g must be between 0 and 10", w.Offline)
+	}
+	if !(w.MentionShare >= 0 && w.MentionShare <= 1) {
+		errs.Addf("mentions: %g must be between 0 and 1", w.MentionShare)
 	}
 	if min(w.SendEvery, w.OpenEvery, w.ScrollEvery, w.ReconnectEvery) < 100*time.Millisecond {
 		errs.Addf("send-every, open-every, scroll-every and reconnect-every must be at least 100ms")

@@ -3,6 +3,7 @@ package bench
 import (
 	"cmp"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -101,7 +102,7 @@ func (u *mixedUser) refresh(ctx context.Context, c *client.Client, r *room) {
 	behind, open := int(r.head)-int(r.have), r == u.open
 	u.mu.Unlock()
 	if behind > 0 && !open {
-		u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: max(listEntries, 2*behind)}))
+		u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: max(listEntries, 2*behind), Level: wire.Leader}))
 	}
 }
 
@@ -169,6 +170,9 @@ func (u *mixedUser) receive(r *room, entries []chat.Entry) {
 			p.record("delivery", due)
 		} else if due >= u.connectedAt {
 			p.record("list", due)
+			if slices.Contains(e.Structure().Mentions, u.id) {
+				p.record("mention", due)
+			}
 		}
 	}
 	if r == u.open && r.unread {
@@ -179,7 +183,7 @@ func (u *mixedUser) receive(r *room, entries []chat.Entry) {
 	}
 }
 
-// sendMarks sends the changed positions in batches, with a pause after each batch.
+// sendMarks sends the changed positions in batches, at most one per markPause.
 func (u *mixedUser) sendMarks(ctx context.Context, c *client.Client) {
 	for {
 		select {
@@ -198,8 +202,9 @@ func (u *mixedUser) sendMarks(ctx context.Context, c *client.Client) {
 		u.mu.Unlock()
 		if len(marks) > 0 {
 			u.p.actions[actMark].Add(1)
+			sent := time.Now()
 			u.p.check(ctx, c.Mark(ctx, marks...))
-			mono.Sleep(ctx, markPause)
+			mono.Sleep(ctx, markPause-time.Since(sent))
 		}
 	}
 }

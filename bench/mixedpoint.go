@@ -56,7 +56,7 @@ func (w Mixed) point(ctx context.Context, r *Run, pushes *pushReceiver, n int) (
 		Mixed: w, r: r, pushes: pushes, begin: time.Now(), latency: make(map[string]*sharedHist),
 		texts: texts(rand.New(rand.NewPCG(r.Seed, 9)), w.MessageBytes),
 	}
-	for _, name := range []string{"ack", "delivery", "list", "open", "connect", "push", "lag"} {
+	for _, name := range []string{"ack", "delivery", "list", "mention", "open", "connect", "push", "lag"} {
 		p.latency[name] = newSharedHist()
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -151,7 +151,9 @@ func (p *mixedPoint) measure(ctx context.Context) (Result, error) {
 		}
 	}
 	for name, h := range p.latency {
-		res.Latency[name] = h.latency()
+		if name != "mention" || p.MentionShare > 0 {
+			res.Latency[name] = h.latency()
+		}
 	}
 	res.Values["setup_s"] = setup.Seconds()
 	res.Values["node_cpu_us_per_user_s"] = used.CPU.Seconds() * 1e6 / res.Seconds / float64(n)

@@ -124,6 +124,7 @@ func (u *mixedUser) play(ctx context.Context) {
 // send sends a message to the open conversation, and notes who must receive it.
 func (u *mixedUser) send(ctx context.Context, due time.Duration) {
 	p, conv := u.p, u.open.mixedConv
+	var active []chat.UserID
 	for _, m := range conv.members {
 		switch {
 		case m == u:
@@ -131,6 +132,7 @@ func (u *mixedUser) send(ctx context.Context, due time.Duration) {
 			p.pushes.expect(m, conv.id, due)
 		default:
 			m.latest.Store(conv)
+			active = append(active, m.id)
 			if p.measured(due) {
 				p.missing.Add(1)
 			}
@@ -143,8 +145,11 @@ func (u *mixedUser) send(ctx context.Context, due time.Duration) {
 			p.record("ack", due)
 		}
 	}
-	text := stamped(p.texts[u.rnd.IntN(len(p.texts))], due)
-	if err := u.conn.SendAsync(ctx, client.Message{Conv: conv.id, Text: text}, done); err != nil {
+	message := client.Message{Conv: conv.id, Text: stamped(p.texts[u.rnd.IntN(len(p.texts))], due)}
+	if p.MentionShare > 0 && len(active) > 0 && u.rnd.Float64() < p.MentionShare {
+		message.Mentions = []chat.UserID{active[u.rnd.IntN(len(active))]}
+	}
+	if err := u.conn.SendAsync(ctx, message, done); err != nil {
 		done(chat.Ack{}, err)
 	}
 }

@@ -44,9 +44,14 @@ pipelined() {
 }
 
 mixed() {
-	measure mixed --spawn 3 --users 500 --warmup 30s --duration 20s >"$run"
+	measure mixed --spawn 3 --users 500 --warmup 30s --duration 30s --mentions 1 >"$run"
 	record 'Mixed workload, CPU time per user and second (µs)' lower '.[0].values.node_cpu_us_per_user_s' <"$run"
-	record 'Mixed workload, delivery p50 (ms)' lower '.[0].latency.delivery.p50_ms' <"$run"
+	local latency percentile
+	for latency in delivery list mention; do
+		for percentile in p50 p99; do
+			record "Mixed workload, $latency $percentile (ms)" lower ".[0].latency.$latency.${percentile}_ms" <"$run"
+		done
+	done
 }
 
 connections() {
@@ -108,7 +113,7 @@ declare -A in_turns=([appends]='--duration 3s' [pipelined]='--outstanding 1024 -
 in_sequence=" fanout create "
 # The seconds that one round of each benchmark may take on two idle cores. The default benchmarks must not exceed 450 seconds in total,
 # so that two rounds finish within 15 minutes.
-declare -A budget=([appends]=100 [pipelined]=55 [mixed]=90 [connections]=15 [fanout]=60 [create]=45 [failover]=50 [memory]=160 [index]=50 [search]=700)
+declare -A budget=([appends]=100 [pipelined]=45 [mixed]=100 [connections]=15 [fanout]=60 [create]=45 [failover]=50 [memory]=160 [index]=50 [search]=700)
 (($#)) || set -- appends pipelined mixed connections fanout create failover
 for benchmark; do
 	[[ $benchmark && ${budget[$benchmark]:-} ]] || fail "unknown benchmark \"$benchmark\": choose from ${!budget[*]}"

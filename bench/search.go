@@ -153,28 +153,6 @@ func (w Search) write(ctx context.Context, r *Run, c *client.Client, l *language
 	return time.Now(), err
 }
 
-const indexLagMetric = "chatnode_search_index_behind_seconds"
-
-// watchIndexLag samples the lag of every node's search index once per second. The returned function stops the sampling and returns the
-// longest lag in seconds.
-func (r *Run) watchIndexLag(ctx context.Context) (stop func() float64) {
-	ctx, cancel := context.WithCancel(ctx)
-	result := make(chan float64, 1)
-	go func() {
-		longest := 0.0
-		for range mono.Ticks(ctx, time.Second) {
-			if lags, err := r.Target.Metric(ctx, indexLagMetric); err == nil { // the workload itself reports a node that is down
-				longest = slices.Max(append(lags, longest))
-			}
-		}
-		result <- longest
-	}()
-	return func() float64 {
-		cancel()
-		return <-result
-	}
-}
-
 // indexBehind reports whether any node's index is missing messages sent before the given time.
 func indexBehind(ctx context.Context, r *Run, at time.Time) (bool, error) {
 	ages, err := r.Target.Metric(ctx, indexLagMetric)

@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -124,14 +125,14 @@ func (w Throughput) Point(ctx context.Context, r *Run, convs []chat.ConvID, n in
 	r.storing()
 	l.start()
 	mono.Sleep(ctx, w.Warmup)
-	elections := r.elections(ctx)
+	elections, watching := r.elections(ctx), r.watchBacklog(ctx)
 	before := r.Target.Usage()
 	begin := time.Now()
 	l.phase.Store(measuring)
 	series := l.watch(ctx, w.Duration, func(s Sample) { r.say("%s: %.0f/s", label, s.Rate) })
 	l.phase.Store(stopping)
 	window := time.Since(begin)
-	used := r.Target.Usage().Sub(before)
+	used, backlog := r.Target.Usage().Sub(before), watching()
 	l.drain(ctx)
 	res := r.result(ctx, "throughput", label, map[string]any{
 		"outstanding": n, "connections": conns, "conversations": w.Conversations, "zipf": w.Zipf,
@@ -140,6 +141,7 @@ func (w Throughput) Point(ctx context.Context, r *Run, convs []chat.ConvID, n in
 	})
 	r.appended += l.report(&res, window)
 	res.Series = series
+	maps.Copy(res.Values, backlog)
 	if err := r.use(&res, used); err != nil {
 		return res, err
 	}

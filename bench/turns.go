@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/chatnode/chatnode/bench/internal/valid"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
@@ -75,17 +77,28 @@ type contender struct {
 
 // Run reports one result per cluster and number of requests. The last is that of the main binary. Its values are its ratios to the others.
 func (w Turns) Run(ctx context.Context, r *Run) (err error) {
-	runs := map[string]*Run{"binary": r}
-	for name, binary := range map[string]string{"control": "", "against": w.Against} {
-		if name == "against" && binary == "" {
-			continue
-		}
-		twin, failed := r.Target.Twin(ctx, binary)
-		if failed != nil {
-			return fmt.Errorf("start the cluster %q: %w", name, failed)
-		}
-		defer func() { err = errors.Join(err, twin.Close()) }()
-		runs[name] = &Run{Target: twin, Seed: r.Seed}
+	runs, binaries := map[string]*Run{"binary": r}, map[string]string{"control": ""}
+	if w.Against != "" {
+		binaries["against"] = w.Against
+	}
+	var starting errgroup.Group // a new cluster mostly waits for its leaders to be spread
+	for name, binary := range binaries {
+		run := &Run{Seed: r.Seed}
+		runs[name] = run
+		starting.Go(func() (failed error) {
+			if run.Target, failed = r.Target.Twin(ctx, binary); failed != nil {
+				return fmt.Errorf("start the cluster %q: %w", name, failed)
+			}
+			return nil
+		})
+		defer func() {
+			if run.Target != nil {
+				err = errors.Join(err, run.Target.Close())
+			}
+		}()
+	}
+	if err := starting.Wait(); err != nil {
+		return err
 	}
 	for _, n := range w.Outstanding {
 		r.say("%d outstanding", n)

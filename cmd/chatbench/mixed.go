@@ -21,6 +21,7 @@ notification is an error. All latencies are measured from the scheduled time:
 
   delivery  until a message reaches a member who has the conversation open
   list      until it reaches another active member, through the conversation list
+  mention   the same for a mentioned member, with --mentions
   push      until the notification for an offline member reaches the receiver
   ack       until the sender has the acknowledgement
   open      until a conversation is loaded
@@ -39,6 +40,7 @@ generator_limited: the cluster might serve more users if the load generator had 
 	flag(fs, &w.Steps, "steps", "without --users: maximum number of measurements")
 	flag(fs, &w.Limit, "limit", "p99 delivery time below which the users fit")
 	flag(fs, &w.Offline, "offline", "number of offline users per active user; must be 0 with --target")
+	flag(fs, &w.MentionShare, "mentions", "share of the messages that mention another active member, from 0 to 1")
 	flag(fs, &w.SendEvery, "send-every", "mean time between two messages of a user")
 	flag(fs, &w.OpenEvery, "open-every", "mean time until a user switches to another conversation")
 	flag(fs, &w.ScrollEvery, "scroll-every", "mean time until a user reads an earlier page of history")
