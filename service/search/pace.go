@@ -73,10 +73,10 @@ func (p *pace) pause(ctx context.Context, worked time.Duration, lag func() time.
 	}
 }
 
-// busy reports whether the node has recently had so much other work that the indexer gets only its smallest share.
+// busy reports whether the node's other work has recently used a twentieth of a core, which is several times as much as an idle node uses.
 func (p *pace) busy() bool {
 	p.sample()
-	return p.parts == busyParts
+	return p.parts >= busyParts/2
 }
 
 // sample measures the node's CPU use and adjusts the indexer's share, unless it has done so recently.
