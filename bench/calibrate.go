@@ -46,7 +46,7 @@ func (c Calibration) Measure(ctx context.Context) (plan.Figures, error) {
 		add(&f.MarkMicros, s.marks(ctx, 1000))
 		light := s.sends(ctx, 300)
 		f.CommitMillis = rounded(light.millis)
-		add(&f.EntryMicros, light)
+		add(&f.RoundMicros, light)
 		add(&f.DeliveryCPUMicros, s.deliveries(ctx, 100))
 		add(&f.ListUpdateMicros, s.listUpdates(ctx, 100))
 		add(&f.PushMicros, s.mixed(ctx, pushesOnly(), 200))
@@ -58,6 +58,7 @@ func (c Calibration) Measure(ctx context.Context) (plan.Figures, error) {
 		err = c.on(ctx, 3, 128, func(s *sampler) {
 			add(&f.ListGroupMicros, s.lists(ctx, 100))
 			add(&f.IdleReplicaMicros, s.idle(ctx))
+			add(&f.EntryMicros, s.full(ctx, s.convs))
 		})
 	}
 	if err == nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -37,7 +38,8 @@ type sample struct {
 
 // modeled returns the cores that the model assigns to the sample's work, given the measured batches.
 func (s sample) modeled(f plan.Figures) float64 {
-	c := f.Cost(s.Traffic, s.entries)
+	const busyMax = 0.95 // the measured utilization can exceed 1
+	c := f.Cost(s.Traffic, s.entries, min((s.cores+s.loadCores)/float64(runtime.NumCPU()), busyMax))
 	return c.Store + c.Front
 }
 

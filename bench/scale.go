@@ -203,7 +203,7 @@ func (s *scaled) compareWithPlan(f *plan.Figures) {
 	v := s.res.Values
 	micros := func(t plan.Traffic) float64 {
 		t.Nodes, t.Groups, t.Replicas = 1, float64(s.set.Groups), 1
-		return (f.Cost(t, 0).Store - f.Cost(plan.Traffic{Nodes: 1, Groups: t.Groups, Replicas: 1}, 0).Store) * 1e6
+		return (f.Cost(t, 0, 0).Store - f.Cost(plan.Traffic{Nodes: 1, Groups: t.Groups, Replicas: 1}, 0, 0).Store) * 1e6
 	}
 	predictions := map[string]float64{
 		"state_bytes_per_message":     f.EntryDiskBytes + cmp.Or(f.TextDiskRatio, 1)*float64(s.set.Characters),

@@ -58,9 +58,15 @@ func (f Figures) scatterMicros(t Traffic) float64 {
 	return t.Nodes*f.ListNodeMicros + t.Groups*f.ListGroupMicros
 }
 
-// Cost returns the CPU time for a known number of Raft log entries per second. It is linear in every figure.
-func (f Figures) Cost(t Traffic, entries float64) Cost {
-	writes := (entries*f.EntryMicros + t.Commands*f.AppendCPUMicros + t.Marks*f.MarkMicros) * t.Replicas / 3 // measured with three replicas
+// commitSeconds returns the time to commit an entry if the given share of the cores is busy.
+func (f Figures) commitSeconds(busy float64) float64 { return f.CommitMillis / 1000 / (1 - busy) }
+
+// Cost returns the CPU time for a known number of Raft log entries per second and a known utilization below 1. It is linear in every
+// figure for CPU time.
+func (f Figures) Cost(t Traffic, entries, busy float64) Cost {
+	rounds := entries / batch(entries*t.Replicas/t.Nodes, f.commitSeconds(busy)) // the Raft groups on a node share its log
+	replicated := rounds*f.RoundMicros + entries*f.EntryMicros + t.Commands*f.AppendCPUMicros + t.Marks*f.MarkMicros
+	writes := replicated * t.Replicas / 3 // measured with three replicas
 	reads := (t.Lists+t.Pushes+t.servers()/pollSeconds)*f.scatterMicros(t) + t.Lists*f.ListMicros + t.ListUpdates*f.ListUpdateMicros
 	uncached := t.UncachedAppends*t.Replicas*f.UncachedAppendMicros + t.UncachedRows*f.UncachedRowMicros
 	idle := t.Nodes*f.IdleNodeMicros + t.Groups*t.Replicas*f.IdleReplicaMicros
@@ -79,7 +85,7 @@ func (f Figures) Predict(t Traffic) (c Cost) {
 	commands := t.proposed()
 	for low, high := 0.0, 1.0; high-low > 1e-6; {
 		busy := (low + high) / 2
-		c = f.Cost(t, commands/min(batchCommandsMax, batch(commands/t.Groups, f.CommitMillis/1000/(1-busy))))
+		c = f.Cost(t, commands/min(batchCommandsMax, batch(commands/t.Groups, f.commitSeconds(busy))), busy)
 		used := c.Store
 		if t.Frontends == 0 {
 			used += c.Front

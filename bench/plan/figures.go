@@ -44,8 +44,9 @@ type Figures struct {
 	IdleReplicaMicros float64 `json:"idle_replica_cpu_us,omitempty"`  // each second, for one replica of a Raft group
 
 	// Files of release 0.5.0 lack the following figures. The model then omits their costs, and assumes that text is not compressed.
-	TextDiskRatio  float64 `json:"text_disk_ratio,omitempty"`  // stored bytes per byte of text, after compression
-	IndexDiskRatio float64 `json:"index_disk_ratio,omitempty"` // bytes of the search index per byte of text
+	TextDiskRatio  float64 `json:"text_disk_ratio,omitempty"`   // stored bytes per byte of text, after compression
+	IndexDiskRatio float64 `json:"index_disk_ratio,omitempty"`  // bytes of the search index per byte of text
+	RoundMicros    float64 `json:"raft_round_cpu_us,omitempty"` // the syncs and wake-ups that concurrent entries share; EntryMicros omits them
 
 	// chatbench scale measures the following figures. Each is for one replica, and the bytes are stored bytes without the search index.
 	UncachedAppendMicros float64 `json:"uncached_append_cpu_us,omitempty"`   // loading a conversation for a command

@@ -213,7 +213,7 @@ func (l Load) withFrontends(f Figures) (Row, []need) {
 	byDisk := need{"disk", r.DiskBytes / (l.NodeDiskBytes * l.UtilisationMax)}
 	byMemory := need{"memory", r.MemoryBytes / (l.NodeMemoryBytes*l.UtilisationMax - f.NodeBaseBytes)}
 	byConnections := need{"connections", r.Connections / (connectionsPerProcess * l.UtilisationMax)}
-	r.FrontCores = math.Ceil(f.Cost(l.traffic(r, 1, 1), 0).Front)
+	r.FrontCores = math.Ceil(f.Cost(l.traffic(r, 1, 1), 0, 0).Front)
 	r.Frontends = math.Ceil(max(r.FrontCores/(l.NodeCores*l.UtilisationMax), byMemory.nodes, byConnections.nodes))
 
 	// Smaller groups are spread more evenly and are copied sooner, but that does not justify another cluster.
@@ -325,8 +325,11 @@ func Formulas() []string {
 		"batch(r, t)   = r × t + exp(−r × t): requests per batch at the rate r, if a batch takes the time t",
 		"servers       = processes that serve clients",
 		"proposed/s    = commands/s + 2 × pushes/s + positions/s ÷ batch(positions/s ÷ servers ÷ groups, 1 s)",
-		"entries/s     = proposed/s ÷ min(512, batch(proposed/s ÷ groups, commit_ms ÷ (1 − busy share of the nodes' cores)))",
-		"writes        = (entries/s × raft_entry_cpu_us + commands/s × append_cpu_us + positions/s × read_position_cpu_us) × replicas ÷ 3",
+		"commit        = commit_ms ÷ (1 − busy share of the nodes' cores)",
+		"entries/s     = proposed/s ÷ min(512, batch(proposed/s ÷ groups, commit))",
+		"rounds/s      = entries/s ÷ batch(entries/s × replicas ÷ store nodes, commit)",
+		"writes        = (rounds/s × raft_round_cpu_us + entries/s × raft_entry_cpu_us + commands/s × append_cpu_us",
+		"                + positions/s × read_position_cpu_us) × replicas ÷ 3",
 		"scatter       = store nodes × list_node_cpu_us + groups × list_group_cpu_us, in one cluster",
 		"reads         = lists/s × (list_cpu_us + scatter) + list updates/s × list_update_cpu_us",
 		"push          = pushes/s × (push_cpu_us + scatter)",

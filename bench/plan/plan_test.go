@@ -58,7 +58,7 @@ func TestCostByHand(t *testing.T) {
 	load := Traffic{Nodes: 4, Groups: 10, Replicas: 3, Frontends: 6, Commands: 1000, Marks: 400, Pushes: 50, Lists: 100, ListUpdates: 30}
 	const writes, scatter, idle = 500*700 + 1000*100 + 400*50, 4*100 + 10*10, 4*1000 + 30*100
 	const want = (writes + 100*(300+scatter) + 30*200 + 50*(2000+scatter) + 3*scatter + idle) / 1e6
-	if got := f.Cost(load, 500).Store; math.Abs(got-want) > 1e-9 {
+	if got := f.Cost(load, 500, 0).Store; math.Abs(got-want) > 1e-9 {
 		t.Errorf("Cost = %v cores, want %v", got, want)
 	}
 }
@@ -112,6 +112,20 @@ func TestLimitsOfOneCluster(t *testing.T) {
 }
 
 var update = flag.Bool("update", false, "rewrite the plan in docs/operations/scaling.md")
+
+func TestEntriesOnOneNodeShareRounds(t *testing.T) {
+	f := Figures{RoundMicros: 1000, EntryMicros: 100, CommitMillis: 2}
+	for _, c := range []struct{ nodes, entries, wantMicros float64 }{
+		{3, 1, 1100},
+		{3, 5000, 200},       // ten entries per round
+		{30_000, 5000, 1100}, // each node gets few of them
+	} {
+		got := f.Cost(Traffic{Nodes: c.nodes, Groups: 8, Replicas: 3}, c.entries, 0).Store * 1e6 / c.entries
+		if math.Abs(got-c.wantMicros) > 1 {
+			t.Errorf("with %v entries per second on %v nodes, each costs %.0f µs, want %v", c.entries, c.nodes, got, c.wantMicros)
+		}
+	}
+}
 
 func TestScalingPageQuotesThePlan(t *testing.T) {
 	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 1000,100000,50e6 --bytes 100 --retention-days 1825\n"
