@@ -44,8 +44,8 @@ echo '|---|---|---|'
 run throughput --outstanding 1 --duration 5s
 figure 'Append latency, one message at a time' '\(ms("ack"))'
 appends='\(.rate | n) per second, \(.resources.node_cpu_us_per_op | n) µs of CPU time each, search index up to \(.values.index_lag_max_seconds | n) s behind'
-run throughput --outstanding 64 --connections 64 --duration 2m
-figure 'Sustained appends from 64 connections, one message in flight on each' "$appends"
+run throughput --outstanding 192 --connections 192 --duration 2m
+figure 'Sustained appends from 192 connections, one message in flight on each' "$appends"
 run throughput --outstanding 1024 --connections 1024 --duration 8s
 figure 'Appends from 1,024 connections, one message in flight on each' "$appends"
 figure 'Memory per node at that load' '\(.resources.node_rss_bytes / 3 / 1048576 | n) MiB'

@@ -44,7 +44,7 @@ pipelined() {
 }
 
 mixed() {
-	measure mixed --spawn 3 --users 500 --warmup 30s --duration 30s --mentions 1 >"$run"
+	measure mixed --spawn 3 --users 500 --warmup 30s --duration 40s --mentions 1 >"$run"
 	record 'Mixed workload, CPU time per user and second (µs)' lower '.[0].values.node_cpu_us_per_user_s' <"$run"
 	local latency percentile
 	for latency in delivery list mention; do
@@ -108,12 +108,12 @@ build_release() { # VERSION COMMIT
 }
 
 # The benchmarks that take turns, and their arguments.
-declare -A in_turns=([appends]='--duration 3s' [pipelined]='--outstanding 1024 --pipelined --duration 3s' [memory]='--outstanding 1024 --duration 40s')
+declare -A in_turns=([appends]='--duration 3s' [pipelined]='--outstanding 1024 --pipelined --duration 6s' [memory]='--outstanding 1024 --duration 40s')
 # These measure short bursts, which would overlap differently for each binary. They run one after another.
 in_sequence=" fanout create "
 # The seconds that one round of each benchmark may take on two idle cores. The default benchmarks must not exceed 450 seconds in total,
 # so that two rounds finish within 15 minutes.
-declare -A budget=([appends]=100 [pipelined]=45 [mixed]=100 [connections]=15 [fanout]=60 [create]=45 [failover]=50 [memory]=160 [index]=50 [search]=700)
+declare -A budget=([appends]=100 [pipelined]=55 [mixed]=100 [connections]=15 [fanout]=60 [create]=45 [failover]=50 [memory]=160 [index]=50 [search]=700)
 (($#)) || set -- appends pipelined mixed connections fanout create failover
 for benchmark; do
 	[[ $benchmark && ${budget[$benchmark]:-} ]] || fail "unknown benchmark \"$benchmark\": choose from ${!budget[*]}"
