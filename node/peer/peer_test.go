@@ -436,7 +436,9 @@ func TestSplit(t *testing.T) {
 			s := NewServer(DefaultConfig(), ServerDeps{Identity: identity("s", "test"), Backend: &backend{}, Control: &backend{}})
 			var wg sync.WaitGroup
 			wg.Go(func() { s.Serve(rpc) }) // ends with Close
+			var received atomic.Bool
 			wg.Go(func() {
+				defer received.Store(true)
 				c, err := raft.Accept()
 				if err != nil {
 					t.Errorf("accept: %v", err)
@@ -462,6 +464,7 @@ func TestSplit(t *testing.T) {
 			}
 			p := connect(t, calm(), l.Addr().String(), PoolDeps{Dial: rpcDial})
 			wait.True(t, "up", func() bool { return p.Up("s") })
+			wait.True(t, "the Raft connection", received.Load)
 			s.Close()
 			raft.Close() // closed once
 			wg.Wait()
