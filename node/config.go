@@ -158,7 +158,7 @@ type Drain struct {
 
 // Bounds of the configuration.
 const (
-	GroupsMax   = 256
+	GroupsMax   = shard.GroupsMax
 	ReplicasMax = 7
 
 	eraseWithinLeast = time.Second

@@ -19,9 +19,9 @@ type NodeID string
 // Limits of a cluster.
 const (
 	Slots          = 4096
-	GroupsMax      = 256 // conversation groups
-	NodesMax       = 512 // from feature level 6
-	ReplicasMax    = 9   // per group, moves in progress included
+	GroupsMax      = 1024 // conversation groups, from feature level 6
+	NodesMax       = 2048 // from feature level 6
+	ReplicasMax    = 9    // per group, moves in progress included
 	NodeIDBytesMax = 64
 	AddrBytesMax   = 255
 	ZoneBytesMax   = 64
