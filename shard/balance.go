@@ -52,11 +52,12 @@ func (b *Balance) check(groups int) error {
 	if len(b.Reserved) > groups-2 {
 		return fmt.Errorf("%w: too many Raft groups are each reserved for a single slot (%d of %d groups)", errMap, len(b.Reserved), groups)
 	}
+	taken := make(map[GroupID]bool, len(b.Reserved))
 	for i, r := range b.Reserved {
-		first, _ := b.SlotFor(r.Group)
-		if r.Slot >= Slots || r.Group == Meta || int64(r.Group) >= int64(groups) || first != r.Slot || i > 0 && b.Reserved[i-1].Slot >= r.Slot {
+		if r.Slot >= Slots || r.Group == Meta || int64(r.Group) >= int64(groups) || taken[r.Group] || i > 0 && b.Reserved[i-1].Slot >= r.Slot {
 			return fmt.Errorf("%w: the entry that reserves Raft group %d for a single slot is invalid", errMap, r.Group)
 		}
+		taken[r.Group] = true
 	}
 	return nil
 }

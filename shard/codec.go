@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
-// EncodedBytesMax bounds an encoded [Map].
-const EncodedBytesMax = 1 << 20
+// EncodedBytesMax bounds an encoded [Map]. The largest cluster with the longest names needs 2 MB.
+const EncodedBytesMax = 3 << 20
 
 // The fields of an encoded map. Numbers are stored by nodes and sent between
 // them; they are never used again for something else. A reader skips those

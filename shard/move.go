@@ -73,22 +73,22 @@ func (m *Map) SlotsOf(g GroupID) SlotSet {
 }
 
 func (m *Map) checkMoves() error {
+	busy := make(map[GroupID]bool, 2*len(m.Moves))
 	for i := range m.Moves {
 		mv := &m.Moves[i]
 		holder := mv.From
 		if mv.State == MoveSwitched {
 			holder = mv.To
 		}
-		from, _ := m.MoveOf(mv.From)
-		to, _ := m.MoveOf(mv.To)
 		switch {
 		case i >= movesMax || mv.ID == 0 || mv.State < MoveCopying || mv.State > MoveAborting:
 			return fmt.Errorf("%w: the slot move with ID %d is invalid", errMap, mv.ID)
-		case mv.From == mv.To || min(mv.From, mv.To) == Meta || int64(max(mv.From, mv.To)) >= int64(len(m.Groups)) || from != mv || to != mv:
+		case mv.From == mv.To || min(mv.From, mv.To) == Meta || int64(max(mv.From, mv.To)) >= int64(len(m.Groups)) || busy[mv.From] || busy[mv.To]:
 			return fmt.Errorf("%w: invalid source or target group in slot move %d", errMap, mv.ID)
 		case mv.Slots.Len() == 0 || mv.Slots.Minus(m.SlotsOf(holder)).Len() > 0:
 			return fmt.Errorf("%w: slot move %d lists no slots, or lists slots that the map assigns to another Raft group", errMap, mv.ID)
 		}
+		busy[mv.From], busy[mv.To] = true, true
 	}
 	return nil
 }

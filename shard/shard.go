@@ -28,6 +28,15 @@ const (
 	ClusterBytes   = 64 // longest cluster id
 )
 
+// The limits of the releases before feature level 6, which cannot decode a larger placement map.
+const (
+	GroupsBeforeLevel6 = 256
+	NodesBeforeLevel6  = 128
+)
+
+// FrontendsMax is the number of front-ends for which a node's resources are sized.
+const FrontendsMax = 5000
+
 const slotShift = 64 - 12
 
 // Hash is the 64-bit hash of a key; its top 12 bits are the key's slot.

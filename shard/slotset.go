@@ -70,6 +70,10 @@ func (set SlotSet) All() iter.Seq[Slot] {
 func (set SlotSet) Runs() iter.Seq2[Slot, Slot] {
 	return func(yield func(first, last Slot) bool) {
 		for s := Slot(0); s < Slots; s++ {
+			if set[s/64] == 0 {
+				s |= 63
+				continue
+			}
 			if !set.Has(s) {
 				continue
 			}

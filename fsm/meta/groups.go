@@ -18,6 +18,17 @@ type AddGroups struct {
 	Groups []NewGroup
 }
 
+// AddGroupsMax is the most Raft groups that one [AddGroups] command creates. Released versions cannot decode a longer list.
+const AddGroupsMax = shard.GroupsBeforeLevel6
+
+// GroupsMax returns how many conversation groups a cluster can have at a feature level.
+func GroupsMax(level fsm.Level) int {
+	if level < fsm.Level6 {
+		return shard.GroupsBeforeLevel6
+	}
+	return shard.GroupsMax
+}
+
 // NewGroup lists the nodes that are the initial voters of a new Raft group.
 type NewGroup struct {
 	Founders []shard.NodeID
@@ -79,7 +90,7 @@ func (c SteerBalance) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 // Walk implements [fsm.Walker].
 func (c *AddGroups) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 1, &c.First, math.MaxUint32)
-	fsm.List(f, 2, &c.Groups, shard.GroupsMax, func(g *NewGroup, f *fsm.Codec) { fsm.Texts(f, 1, &g.Founders, shard.ReplicasMax) })
+	fsm.List(f, 2, &c.Groups, AddGroupsMax, func(g *NewGroup, f *fsm.Codec) { fsm.Texts(f, 1, &g.Founders, shard.ReplicasMax) })
 }
 
 // Walk implements [fsm.Walker].
@@ -158,8 +169,8 @@ func (g *growth) found(first shard.GroupID, groups []NewGroup) fsm.Result {
 	if int64(first) != int64(len(g.m.Groups)) {
 		return fsm.Refuse(chat.Conflict, "the number of Raft groups changed during the request: try again")
 	}
-	if len(g.m.Groups)-1+len(groups) > shard.GroupsMax {
-		return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d Raft groups", shard.GroupsMax))
+	if limit := GroupsMax(fsm.Level(g.m.Level)); len(g.m.Groups)-1+len(groups) > limit { // the text must match that of earlier releases
+		return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d Raft groups", limit))
 	}
 	for _, group := range groups {
 		if len(group.Founders) == 0 {

@@ -64,7 +64,7 @@ func (Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
 		return fsm.Result{}, err
 	}
 	if boot, ok := cmd.(Bootstrap); ok {
-		return applyBootstrap(w, boot, c, known)
+		return applyBootstrap(tx, boot, c, known)
 	}
 	if !known {
 		return notBootstrapped(), nil
@@ -155,7 +155,7 @@ func hashField(h hash.Hash, b []byte) {
 	h.Write(b)    // a hash never fails
 }
 
-func applyBootstrap(w fsm.Writer, b Bootstrap, c cluster, known bool) (fsm.Result, error) {
+func applyBootstrap(tx *fsm.Tx, b Bootstrap, c cluster, known bool) (fsm.Result, error) {
 	if known {
 		if c.id == b.Cluster {
 			return fsm.Result{}, nil
@@ -163,7 +163,11 @@ func applyBootstrap(w fsm.Writer, b Bootstrap, c cluster, known bool) (fsm.Resul
 		return fsm.Refuse(chat.Exists, "this Raft group belongs to another cluster"), nil
 	}
 	b.Founder.State = shard.Active
-	if b.Groups < 1 || b.Groups > shard.GroupsMax || !shard.ValidCluster(b.Cluster) || b.Founder.Check() != nil {
+	w, level := tx.W, fsm.Level1
+	if b.Large {
+		level = fsm.Level6
+	}
+	if b.Groups < 1 || int64(b.Groups) > int64(GroupsMax(level)) || !shard.ValidCluster(b.Cluster) || b.Founder.Check() != nil {
 		return fsm.Refuse(chat.Invalid, "cannot bootstrap: invalid cluster ID, Raft group count or first node"), nil //nolint:nilerr // a refusal is a result
 	}
 	if err := set(w, key(rowNode, string(b.Founder.ID)), b.Founder.Append(nil)); err != nil {
@@ -178,9 +182,10 @@ func applyBootstrap(w fsm.Writer, b Bootstrap, c cluster, known bool) (fsm.Resul
 	if err := set(w, key(rowSlots, ""), shard.AppendSlots(nil, 1, shard.Spread(int(b.Groups)))); err != nil {
 		return fsm.Result{}, err
 	}
-	if err := fsm.WriteLevel(w, uint32(shard.Meta), fsm.Level1); err != nil {
+	if err := fsm.WriteLevel(w, uint32(shard.Meta), level); err != nil {
 		return fsm.Result{}, err
 	}
+	tx.Level = max(tx.Level, level)
 	c = cluster{id: b.Cluster, token: b.Token}
 	return fsm.Result{}, c.changed(w)
 }

@@ -109,16 +109,13 @@ func applyRemove(w fsm.Writer, d RemoveNode) (fsm.Result, bool, error) {
 	return fsm.Result{}, true, set(w, key(rowRemoved, string(d.ID)), nil)
 }
 
-// nodesBeforeLevel6 is the most nodes that the releases before feature level 6 accept in a placement map.
-const nodesBeforeLevel6 = 128
-
 // checkRoom returns a rejection if the cluster cannot have another node.
 func checkRoom(w fsm.Writer, level fsm.Level) (res fsm.Result, err error) {
 	n := 0
 	err = rows(w, rowNode, func([]byte) error { n++; return nil })
 	limit := shard.NodesMax
 	if level < fsm.Level6 {
-		limit = nodesBeforeLevel6
+		limit = shard.NodesBeforeLevel6
 	}
 	if n >= limit { // the text is part of the replicated result, so it must match that of earlier releases
 		res = fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d nodes", limit))

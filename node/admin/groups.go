@@ -132,6 +132,11 @@ func (a *admin) founders(ctx context.Context, m *shard.Map, count int) ([][]shar
 		return nil, chat.E("add groups", chat.Invalid, fmt.Sprintf(
 			"cannot add %d Raft groups: the maximum is %d, and the cluster already has %d", count, shard.GroupsMax, have), nil)
 	}
+	if len(m.Groups)-1+count > shard.GroupsBeforeLevel6 {
+		if err := fsm.Level(m.Level).Require(fsm.Level6, "add groups", "a cluster of more than 256 Raft groups"); err != nil {
+			return nil, err
+		}
+	}
 	return placement.Founders(viewOf(m, a.ask(ctx, m)), a.rules(), count)
 }
 
@@ -141,11 +146,15 @@ func (a *admin) addGroups(ctx context.Context, c *groupsChange) ([]fsm.Command, 
 	}
 	all, err := a.founders(ctx, c.m, c.Count)
 	c.group = shard.GroupID(len(c.m.Groups))
-	cmd := meta.AddGroups{First: c.group}
-	for _, founders := range all {
-		cmd.Groups = append(cmd.Groups, meta.NewGroup{Founders: founders})
+	var cmds []fsm.Command
+	for batch := range slices.Chunk(all, meta.AddGroupsMax) {
+		cmd := meta.AddGroups{First: c.group + shard.GroupID(len(cmds)*meta.AddGroupsMax)}
+		for _, founders := range batch {
+			cmd.Groups = append(cmd.Groups, meta.NewGroup{Founders: founders})
+		}
+		cmds = append(cmds, cmd)
 	}
-	return []fsm.Command{cmd}, err
+	return cmds, err
 }
 
 // findSlot sets c.Slot from the request. It verifies that the conversation exists, because a mistyped ID would also

@@ -26,7 +26,8 @@ const (
 	keptMost     = 4096
 	perNode      = 8 // descriptors for the connections to and from one other node
 	nodesUsual   = 3
-	peersMost    = perNode*shard.NodesMax + 4*1000 // the largest cluster, with a thousand front-ends
+	perFrontend  = 4 // three connections for requests, and one for attachments
+	peersMost    = perNode*shard.NodesMax + perFrontend*shard.FrontendsMax
 	unprovenMost = 64
 	clientsLeast = 8
 	limitAmple   = 1 << 18 // far more than the clients of one process can use
@@ -46,14 +47,15 @@ func Share(limit int) Shares {
 // request in progress. The remaining connections are reserved for health checks and for responding that the server is
 // busy.
 func (s Shares) Clients(m *shard.Map, bolt bool) (connections, requests int) {
-	// The map lists neither front-ends nor the nodes that will join, so a high limit leaves room for them in advance.
-	kept, peers := s.kept, max(perNode*nodesUsual, min((s.Limit-4*keptMost)/16, peersMost))
+	kept, peers := s.kept, perNode*nodesUsual
 	if m != nil {
 		peers = max(peers, perNode*len(m.Nodes))
 		if bolt { // bolt uses one file per Raft group
 			kept += len(m.Groups)
 		}
 	}
+	// The map lists neither front-ends nor the nodes that will join, so a high limit leaves room for them in advance.
+	peers = min(peers+max(s.Limit-4*keptMost, 0)/16, peersMost)
 	connections = max(s.Limit-kept-peers, clientsLeast)
 	return connections, connections - min(max(connections/8, 2), 32)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -42,9 +43,9 @@ const KeptFile = "frontends"
 
 // Limits of an [AddressAnnouncer].
 const (
-	keptMax     = 1024
-	forgetAfter = 10 * time.Minute // forget a front-end that has not reported for this long while other front-ends did
-	callFor     = 15 * time.Minute // how long after the start to keep announcing
+	keptMax     = 2 * shard.FrontendsMax // replaced front-ends stay listed for a while
+	forgetAfter = 10 * time.Minute       // forget a front-end that has not reported for this long while other front-ends did
+	callFor     = 15 * time.Minute       // how long after the start to keep announcing
 	callTimeout = 2 * time.Second
 	callsMax    = 16 // concurrent announcements
 )
@@ -80,12 +81,14 @@ func (h *AddressAnnouncer) Run(ctx context.Context) {
 	}
 	for range mono.Ticks(ctx, h.Every) {
 		listed := h.Frontends.List()
+		reported := make(map[string]bool, len(listed))
 		for _, f := range listed {
 			if _, known := seen[f.URL]; known || len(seen) < keptMax {
 				seen[f.URL] = mono.Now()
 			}
-			missing = slices.DeleteFunc(missing, func(url string) bool { return url == f.URL })
+			reported[f.URL] = true
 		}
+		missing = slices.DeleteFunc(missing, func(url string) bool { return reported[url] })
 		if len(listed) > 0 {
 			maps.DeleteFunc(seen, func(_ string, at int64) bool { return mono.Since(at) > forgetAfter })
 		}

@@ -219,7 +219,7 @@ func newConn(dial Dialer, addr string, pool *bytePool, pauseMax time.Duration) (
 	opts := []grpc.DialOption{
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // dial does TLS, where it is wanted
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(rawCodec{pool}),
-			grpc.MaxCallRecvMsgSize(frameBytesMax), grpc.MaxCallSendMsgSize(frameBytesMax)),
+			grpc.MaxCallRecvMsgSize(responseBytesMax), grpc.MaxCallSendMsgSize(frameBytesMax)),
 		grpc.WithInitialWindowSize(windowBytes), grpc.WithInitialConnWindowSize(windowBytes),
 		grpc.WithWriteBufferSize(socketBytes), grpc.WithReadBufferSize(readBytes),
 		grpc.WithConnectParams(connectParams(pauseMax)),

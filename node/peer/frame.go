@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/mem"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // A frame is: acknowledged u8 (frames of the other direction) ‖ items. An item
@@ -48,6 +49,9 @@ const (
 	itemBytesMax   = fsm.CommandBytesMax + 4<<10
 	frameBytesMax  = frameBytesSoft + itemBytesMax + 64
 	messageMax     = 512 // of an error's text
+
+	// responseBytesMax bounds a message from a server, which may hold the largest placement map or the list of all front-ends.
+	responseBytesMax = 8 << 20
 )
 
 var errFrame = errors.New("malformed frame in a stream between nodes")
@@ -70,7 +74,7 @@ func nextItem(b []byte) (it item, rest []byte, err error) {
 		return it, nil, errFrame
 	}
 	size, m := binary.Uvarint(b[n:])
-	if m <= 0 || size > itemBytesMax || size > uint64(len(b)-n-m) {
+	if m <= 0 || size > max(itemBytesMax, shard.EncodedBytesMax) || size > uint64(len(b)-n-m) {
 		return it, nil, errFrame
 	}
 	b = b[n+m:]

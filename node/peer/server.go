@@ -87,7 +87,7 @@ func NewServer(cfg Config, deps ServerDeps) *Server {
 		grpc.Creds(newConnections()),
 		grpc.ForceServerCodecV2(rawCodec{&s.pool}),
 		grpc.MaxRecvMsgSize(frameBytesMax),
-		grpc.MaxSendMsgSize(frameBytesMax),
+		grpc.MaxSendMsgSize(responseBytesMax),
 		grpc.InitialWindowSize(windowBytes),
 		grpc.InitialConnWindowSize(windowBytes),
 		grpc.WriteBufferSize(socketBytes),
@@ -349,7 +349,7 @@ func (c *serverStream) read(it item) error {
 			c.fail(it.id, chat.E("read", chat.Timeout, "the read request timed out on the node that it was forwarded to", err))
 		case err != nil:
 			c.fail(it.id, c.s.deps.Backend.Refused(group, err))
-		case len(*out) > itemBytesMax:
+		case len(*out) > itemBytesMax && (group != shard.Meta || len(*out) > shard.EncodedBytesMax): // only a map of level 6 is larger
 			c.fail(it.id, chat.E("read", chat.TooLarge, "the response is too large to send between nodes: request less data", nil))
 		default:
 			c.finish(kindData, it.id, *out)

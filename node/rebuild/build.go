@@ -76,6 +76,10 @@ func Build(ctx context.Context, src Source, o Options) (Report, error) {
 		return Report{}, chat.Plain(op, chat.Invalid, fmt.Sprintf("a cluster cannot have %d Raft groups: "+
 			"set --groups between 1 and %d", o.Groups, shard.GroupsMax), nil)
 	}
+	if o.Groups > max(from.Groups, shard.GroupsBeforeLevel6) && from.Level < fsm.Level6 {
+		return Report{}, chat.Plain(op, chat.Invalid, fmt.Sprintf("a cluster of more than 256 Raft groups requires feature level 6, but the data has level %d: "+
+			"set --groups to at most 256, and afterwards run chatnode upgrade --finalize and chatnode groups add", from.Level), nil)
+	}
 	if from.Level > fsm.LevelMax {
 		return Report{}, store.TooNew(from.Level)
 	}

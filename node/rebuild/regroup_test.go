@@ -132,7 +132,7 @@ func TestRegroupRefuses(t *testing.T) {
 		code   chat.Code
 	}{
 		{"\xf0" + strings.Repeat("x", 20), 2, chat.UnsupportedVer}, {"\x01?", 2, chat.UnsupportedVer}, {"\x0cshort", 2, chat.UnsupportedVer},
-		{"\x01D1", -1, chat.Invalid}, {"\x01D1", shard.GroupsMax + 1, chat.Invalid},
+		{"\x01D1", -1, chat.Invalid}, {"\x01D1", shard.GroupsMax + 1, chat.Invalid}, {"\x01D1", shard.GroupsBeforeLevel6 + 1, chat.Invalid},
 	} {
 		w, dir := newWorld(t, 1, fsm.Level3), t.TempDir()
 		b, key := w.groups[0].state.Begin(), []byte("\x00\x00\x00\x01"+tt.row)

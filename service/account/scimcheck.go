@@ -54,7 +54,7 @@ func (r *Roster) checkAdditions(ctx context.Context, id chat.ClientID, changes m
 
 // missing returns the IDs for which the roster has no record.
 func (r *Roster) missing(ctx context.Context, ids []chat.ClientID) (missing []chat.ClientID, err error) {
-	for batch := range slices.Chunk(ids, shard.GroupsMax) { // the router accepts at least one read for each Raft group
+	for batch := range slices.Chunk(ids, shard.GroupsBeforeLevel6) { // every release accepts this many reads in one request
 		parts := make([]router.GroupRead, len(batch))
 		for i, id := range batch {
 			parts[i].Group = r.s.deps.Store.Map().GroupOfKey(r.name)

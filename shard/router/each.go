@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,6 +17,7 @@ import (
 const (
 	partsMax     = 2 * shard.GroupsMax
 	wireReadEach = 2
+	searchedMax  = 8 // see [Router.byNode]
 )
 
 // Member allows a Raft group to skip a read whose result depends only on one user's conversations and mentions. The zero value does not
@@ -129,7 +131,11 @@ type nodeReads struct {
 
 // byNode sorts the open reads by leader and protocol version. It omits the reads of groups without a known leader.
 func (r *Router) byNode(reads []GroupRead) (all []nodeReads) {
-	now := mono.Now()
+	type request struct {
+		node shard.NodeID
+		wire uint8
+	}
+	now, places := mono.Now(), make(map[request]int)
 	for i := range reads {
 		q := &reads[i]
 		if !q.open() {
@@ -139,9 +145,16 @@ func (r *Router) byNode(reads []GroupRead) (all []nodeReads) {
 		if node == "" {
 			continue
 		}
-		at := slices.IndexFunc(all, func(n nodeReads) bool { return n.node == node && n.wire == version })
+		// A search is cheaper than hashing for the few nodes of a small cluster, so only later requests are indexed.
+		at := slices.IndexFunc(all[:min(len(all), searchedMax)], func(n nodeReads) bool { return n.node == node && n.wire == version })
 		if at < 0 {
-			at, all = len(all), append(all, nodeReads{node: node, wire: version})
+			at = cmp.Or(places[request{node, version}], len(all))
+		}
+		if at == len(all) {
+			all = append(all, nodeReads{node: node, wire: version})
+			if at >= searchedMax {
+				places[request{node, version}] = at
+			}
 		}
 		all[at].reads = append(all[at].reads, q)
 	}

@@ -26,9 +26,10 @@ type datedHandover struct {
 // with returns the log extended by the differences between two successive maps.
 func (l handoverLog) with(old, m *shard.Map) *handoverLog {
 	var added []datedHandover
+	seen := make(map[Handover]bool)
 	for s := range shard.Slot(shard.Slots) {
-		if h := (datedHandover{Handover{old.GroupOf(s), m.GroupOf(s)}, m.Epoch}); h.From != h.To && !slices.Contains(added, h) {
-			added = append(added, h)
+		if h := (datedHandover{Handover{old.GroupOf(s), m.GroupOf(s)}, m.Epoch}); h.From != h.To && !seen[h.Handover] {
+			added, seen[h.Handover] = append(added, h), true
 		}
 	}
 	l.entries = slices.Concat(l.entries, added)
