@@ -56,7 +56,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	b, conf := backend{n.router}, n.certs.ClientTLS()
 	base := context.WithoutCancel(ctx)
 	n.hub = fanout.NewHub(base, fanout.DefaultConfig(), fanout.Deps{
-		Leaders: n.router, Feeds: feeds, Log: b, Removed: n.present.Removed, Lost: n.router.DoubtMap, RoundTrip: n.router.RoundTrip(),
+		Leaders: n.liveLeaders(), Feeds: feeds, Log: b, Removed: n.present.Removed, Lost: n.router.DoubtMap, RoundTrip: n.router.RoundTrip(),
 	})
 	n.onStop("fan-out hub", n.hub.Close)
 
@@ -109,7 +109,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	n.endWait()
 	port, requests := n.clientSeats(client)
 	n.metrics.RegisterClients(metrics.Clients{
-		Cluster: metrics.Cluster{Self: n.self, Map: n.view.Map, Up: n.pool.Up}, Port: port, Sockets: socket, Hub: n.hub, Router: n.router,
+		Cluster: metrics.Cluster{Self: n.self, Map: n.view.Map, Reach: n.pool.Reach}, Port: port, Sockets: socket, Hub: n.hub, Router: n.router,
 		Files: n.uploads.service, Ready: n.Ready,
 	})
 	n.background("samples", n.past.Samples.Run)

@@ -81,8 +81,13 @@ func (n *base) connectFiles(id peer.Identity) error {
 	}
 	dial := n.certs.Dialer(peer.ALPNFiles)
 	n.uploads.client = &fileport.Client{
-		Greeting: id.Greeting, Up: n.pool.Up,
+		Greeting: id.Greeting,
+		Up: func(node shard.NodeID) bool {
+			n.pool.Watch(node)
+			return n.pool.Up(node)
+		},
 		Dial: func(ctx context.Context, node shard.NodeID) (net.Conn, error) {
+			n.pool.Watch(node)
 			return peer.DialFiles(ctx, n.certs.Guard().Expecting(dial, node), n.view.Map().Peer(node))
 		},
 	}

@@ -15,7 +15,7 @@ type Presence = presence.Settings
 // startPresence starts the presence tracker for the clients connected to this process.
 func (n *base) startPresence() {
 	n.typing = func(c chat.ConvID, u chat.UserID) {
-		if node, ok := n.router.LeaderOf(c); ok {
+		if node, ok := n.liveLeaders().LeaderOf(c); ok {
 			n.pool.Typing(node, c, u)
 		}
 	}
@@ -24,6 +24,7 @@ func (n *base) startPresence() {
 		Leader:  n.router.GroupLeader,
 		Heard:   func(c chat.ConvID) uint64 { return n.hub.Heard(c) }, // the hub is created before any client connects
 
+		InUse:     n.pool.ConnectAll,
 		RoundTrip: n.router.RoundTrip(),
 	})
 	n.background("presence of clients", n.present.Run)

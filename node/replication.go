@@ -134,7 +134,7 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 	n.router, err = router.New(router.DefaultConfig(), router.Deps{
 		Clock: n.clock,
 		Self:  n.self, Local: local, Remote: n.pool, Answer: answer, Irrelevant: irrelevant, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
-		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer, RoundTrip: n.pool.RoundTrip(),
+		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer, RoundTrip: n.pool.RoundTrip(), Greet: n.pool.Greet,
 	})
 	if err == nil {
 		n.onStop("router", n.router.Close)

@@ -65,7 +65,7 @@ const reserveEvery = time.Second
 func (n *Node) registerStoreMetrics() {
 	n.metrics.RegisterStore(metrics.Store{
 		Clock:   n.clock,
-		Cluster: metrics.Cluster{Self: n.self, Map: n.agent.Map, Up: n.pool.Up},
+		Cluster: metrics.Cluster{Self: n.self, Map: n.agent.Map, Reach: n.pool.Reach},
 		Host:    n.host, Stores: n.stores, Reserve: n.reserve, Search: n.search, Bus: n.bus, Rejections: n.admission.Gate.Rejections,
 		Replicas: n.cfg.Cluster.Replicas, ReserveBytes: n.cfg.Storage.ReserveBytes, EraseWithin: n.cfg.Storage.EraseWithin,
 	})

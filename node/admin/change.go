@@ -42,7 +42,7 @@ func (a *admin) transfer(r *http.Request) (any, error) {
 
 // moveLeader tells the leader of g to transfer its leadership to another node.
 func (a *admin) moveLeader(ctx context.Context, g shard.GroupID, to shard.NodeID) error {
-	leader, ok := a.Router.GroupLeader(g)
+	leader, ok := a.Router.FindLeader(ctx, g)
 	if !ok {
 		return chat.E("transfer", chat.NotLeader, "the Raft group currently has no leader: check chatnode status", nil)
 	}

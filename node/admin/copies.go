@@ -160,7 +160,7 @@ func (c *Copies) locate(ctx context.Context, g shard.GroupID) (sources []shard.N
 	if !ok || g == shard.Meta {
 		return nil, 0, chat.E("copy", chat.NotFound, fmt.Sprintf("Raft group %d does not exist or does not store conversations", g), nil)
 	}
-	leader, ok := c.Router.GroupLeader(g)
+	leader, ok := c.Router.FindLeader(ctx, g)
 	if !ok {
 		return nil, 0, chat.E("copy", chat.NotLeader, fmt.Sprintf("Raft group %d currently has no leader: check chatnode status", g), nil)
 	}

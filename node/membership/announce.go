@@ -70,6 +70,10 @@ func (a *Agent) vacateFor(ctx context.Context, joins shard.Node) bool {
 	if m == nil {
 		return false
 	}
+	holder := slices.IndexFunc(m.Nodes, func(n shard.Node) bool { return n.Peer == joins.Peer })
+	if holder >= 0 {
+		a.Pool.Watch(m.Nodes[holder].ID)
+	}
 	short, cancel := context.WithTimeout(ctx, 2*askTimeout)
 	defer cancel()
 	conn, err := network.Dial(short, a.Network, joins.Peer)
@@ -78,7 +82,7 @@ func (a *Agent) vacateFor(ctx context.Context, joins shard.Node) bool {
 	}
 	_ = conn.Close() // the dial only checks that something is listening
 	_, err = a.finder.meet(short, joins.Peer, m.Epoch)
-	connected := slices.ContainsFunc(m.Nodes, func(n shard.Node) bool { return n.Peer == joins.Peer && a.Pool.Up(n.ID) })
+	connected := holder >= 0 && a.Pool.Reach(m.Nodes[holder].ID) == peer.Reached
 	return errors.Is(err, peer.ErrUnanswered) && !connected && a.displace(ctx, m, joins)
 }
 

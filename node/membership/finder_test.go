@@ -53,7 +53,13 @@ func finderOf(t *testing.T, p *places, up map[shard.NodeID]bool, named ...string
 	p.asked = make(map[string]int)
 	f = &peerResolver{
 		own: member("n1", "new1"), named: named,
-		up: func(id shard.NodeID) bool { return up[id] }, meet: p.meet, log: slog.New(slog.DiscardHandler),
+		reach: func(id shard.NodeID) peer.Reach {
+			if up[id] {
+				return peer.Reached
+			}
+			return peer.Down
+		},
+		meet: p.meet, log: slog.New(slog.DiscardHandler),
 		wake: wake.New(), secret: func() string { return "" },
 		apply: func(m *shard.Map) { latest = m },
 		found: make(map[shard.NodeID]finding), told: make(map[shard.NodeID]string), others: make(map[shard.NodeID]string),

@@ -3,6 +3,7 @@ package membership
 import (
 	"context"
 	"log/slog"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -25,7 +26,7 @@ import (
 type peerResolver struct {
 	own      shard.Node // as others reach it
 	named    []string   // peers that the operator named
-	up       func(shard.NodeID) bool
+	reach    func(shard.NodeID) peer.Reach
 	meet     func(ctx context.Context, addr string, have uint64) (peer.Met, error)
 	diagnose func(ctx context.Context, addr string) *chat.Error // why nobody is met there
 	newer    func(*shard.Map)                                   // takes a newer map; it comes back by follow
@@ -60,7 +61,7 @@ type finding struct {
 
 func newFinder(a *Agent) *peerResolver {
 	return &peerResolver{
-		own: a.own, named: a.Peers, up: a.Pool.Up,
+		own: a.own, named: a.Peers, reach: a.Pool.Reach,
 		meet: func(ctx context.Context, addr string, have uint64) (peer.Met, error) {
 			id, _ := a.Dir.Identity()
 			return peer.MeetAt(ctx, a.Dial, addr, id.Cluster, a.own, have)
@@ -181,13 +182,19 @@ func (f *peerResolver) contacts() []string {
 	present := f.presentLocked()
 	for i := range f.m.Nodes {
 		n := &f.m.Nodes[i]
-		switch {
+		switch reach, at := f.reach(n.ID), present.Nodes[i].Peer; {
 		case n.ID == f.own.ID:
-		case !f.up(n.ID):
-			all = append(all, n.Peer, present.Nodes[i].Peer, f.told[n.ID])
-		case moved, !f.begun: // it has to be told, or may have another secret
-			all = append(all, present.Nodes[i].Peer)
+		case reach == peer.Down:
+			all = append(all, n.Peer, at, f.told[n.ID])
+		case reach == peer.Untried && f.told[n.ID] != "" && f.told[n.ID] != at:
+			all = append(all, f.told[n.ID])
+			delete(f.told, n.ID) // it says so again until the map has its address
+		case moved, !f.begun && reach == peer.Reached: // it has to be told, or may have another secret
+			all = append(all, at)
 		}
+	}
+	if n := present.Nodes[rand.IntN(len(present.Nodes))]; f.reach(n.ID) == peer.Untried && !f.reachesMeta() {
+		all = append(all, n.Peer) // the meta group may have other replicas or addresses by now
 	}
 	f.begun = true
 	if len(all) > 0 {
@@ -195,6 +202,16 @@ func (f *peerResolver) contacts() []string {
 	}
 	slices.Sort(all)
 	return slices.DeleteFunc(slices.Compact(all), func(addr string) bool { return addr == "" || addr == own.Peer })
+}
+
+func (f *peerResolver) reachesMeta() bool {
+	return slices.ContainsFunc(f.m.Groups[shard.Meta].Replicas, func(id shard.NodeID) bool { return f.reach(id) == peer.Reached })
+}
+
+// seeks reports whether a member should be looked for at an address that another member gave.
+func (f *peerResolver) seeks(known *shard.Node, addr string) bool {
+	reach := f.reach(known.ID)
+	return reach == peer.Down || reach == peer.Untried && addr != known.Peer && addr != f.found[known.ID].node.Peer
 }
 
 // met takes what the node at addr said, and gives the addresses to ask next.
@@ -209,7 +226,7 @@ func (f *peerResolver) met(addr string, met peer.Met) (next []string) {
 	}
 	for i := range met.Nodes {
 		n := &met.Nodes[i]
-		if known, ok := f.m.Node(n.ID); ok && n.ID != f.own.ID && n.Incarnation == known.Incarnation && !f.up(n.ID) {
+		if known, ok := f.m.Node(n.ID); ok && n.ID != f.own.ID && n.Incarnation == known.Incarnation && f.seeks(known, n.Peer) {
 			next = append(next, n.Peer)
 		}
 	}
@@ -218,7 +235,7 @@ func (f *peerResolver) met(addr string, met peer.Met) (next []string) {
 		return next
 	}
 	f.compareLocked(met)
-	if f.up(met.ID) {
+	if f.reach(met.ID) == peer.Reached {
 		return next
 	}
 	n, tells := met.Self()
@@ -315,5 +332,5 @@ func (f *peerResolver) missing() []shard.Node {
 		return nil
 	}
 	nodes := slices.Clone(f.presentLocked().Nodes)
-	return slices.DeleteFunc(nodes, func(n shard.Node) bool { return n.ID == f.own.ID || f.up(n.ID) })
+	return slices.DeleteFunc(nodes, func(n shard.Node) bool { return n.ID == f.own.ID || f.reach(n.ID) != peer.Down })
 }

@@ -11,7 +11,7 @@ import (
 
 // Serves reports whether this node can serve clients. The node must know a leader for the meta group and for every Raft
 // group that owns slots, and [Agent.Reaches] must return true. The Raft groups that this node leads must also be ready
-// and at the cluster's feature level.
+// and at the cluster's feature level. A node that connects on demand hears only of the leaders of its own groups and the meta group.
 func (a *Agent) Serves() bool {
 	m := a.Router.Map()
 	if m == nil {
@@ -21,6 +21,9 @@ func (a *Agent) Serves() bool {
 		g := m.Groups[i].ID
 		if g != shard.Meta && m.SlotSum(g) == 0 {
 			continue // a group without slots receives no requests, and may be new
+		}
+		if g != shard.Meta && a.Pool.OnDemand() && !m.Groups[i].Has(a.own.ID) {
+			continue
 		}
 		leader, ok := a.Router.GroupLeader(g)
 		if !ok {
@@ -53,7 +56,8 @@ func (a *Agent) AwaitLevel(ctx context.Context) {
 
 // Reaches reports whether this node knows a leader for at least one Raft group that stores conversations. If this node
 // has a replica of a group, only a leader known to that replica is considered. One group is enough, because another
-// node could not serve the leaderless groups either.
+// node could not serve the leaderless groups either. A node that connects on demand finds the leaders of other groups when it needs them, so for
+// these the leader of the meta group counts.
 func (a *Agent) Reaches() bool {
 	m := a.Router.Map()
 	if m == nil {
@@ -67,6 +71,8 @@ func (a *Agent) Reaches() bool {
 		known := a.Router.GroupLeader
 		if slices.Contains(here, g.ID) {
 			known = a.Host.Leader
+		} else if a.Pool.OnDemand() {
+			g.ID = shard.Meta
 		}
 		_, ok := known(g.ID)
 		return ok

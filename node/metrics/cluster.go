@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -15,13 +16,15 @@ import (
 
 // Cluster is a process's view of the cluster.
 type Cluster struct {
-	Self shard.NodeID
-	Map  func() *shard.Map       // returns the latest placement map, or nil
-	Up   func(shard.NodeID) bool // reports whether the process is connected to another node
+	Self  shard.NodeID
+	Map   func() *shard.Map             // returns the latest placement map, or nil
+	Reach func(shard.NodeID) peer.Reach // of another node
 }
 
-// reaches reports whether this process can reach the given node.
-func (n Cluster) reaches(id shard.NodeID) bool { return id == n.Self || n.Up(id) }
+// reaches reports whether this process can reach the given node, or has had no reason to try.
+func (n Cluster) reaches(id shard.NodeID) bool { return id == n.Self || n.reachesOther(id) }
+
+func (n Cluster) reachesOther(id shard.NodeID) bool { return n.Reach(id) != peer.Down }
 
 func (n Cluster) membersReached(m *shard.Map) (reached int) {
 	for i := range m.Nodes {
@@ -133,7 +136,9 @@ func (w *clusterCollector) Collect(to chan<- prometheus.Metric) {
 	for i := range m.Nodes {
 		id := m.Nodes[i].ID
 		view.Nodes[id] = placement.NodeView{Up: n.reaches(id)}
-		put(w.up, string(id), oneIf(view.Nodes[id].Up))
+		if n.Reach(id) != peer.Untried { // the replicas of the meta group report on every node
+			put(w.up, string(id), oneIf(view.Nodes[id].Up))
+		}
 	}
 	led := map[shard.GroupID][]shard.NodeID{} // the voters of the groups that this node leads
 	slots := m.SlotCounts()
@@ -142,7 +147,7 @@ func (w *clusterCollector) Collect(to chan<- prometheus.Metric) {
 		put(w.slots, group, float64(slots[g.ID]))
 		s, here := n.Host.Status(g.ID)
 		if !here {
-			if !slices.ContainsFunc(g.Replicas, n.Up) { // a reachable replica would report this more accurately
+			if !slices.ContainsFunc(g.Replicas, n.reachesOther) { // a reachable replica would report this more accurately
 				put(w.hasLeader, group, 0)
 			}
 			continue

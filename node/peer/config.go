@@ -28,9 +28,12 @@ type Config struct {
 	ReadsMax      int           // reads that run at once for one stream; one group takes what is left
 	HandshakeTime time.Duration // of TLS, or until the first byte
 	HandshakesMax int           // at once
+	MeshMax       int           // nodes of the largest cluster in which every node stays connected to all others
+	OpenWait      time.Duration // for a connection that is opened on demand, on a LAN: then calls fail over
+	IdleAfter     time.Duration // without use: such a connection is closed
 }
 
-// DefaultConfig is right for clusters up to some dozens of nodes.
+// DefaultConfig is that of a store node.
 func DefaultConfig() Config {
 	return Config{
 		FramesMax:     16,
@@ -46,6 +49,9 @@ func DefaultConfig() Config {
 		ReadsMax:      256,
 		HandshakeTime: 5 * time.Second,
 		HandshakesMax: 128,
+		MeshMax:       16,
+		OpenWait:      250 * time.Millisecond,
+		IdleAfter:     30 * time.Second,
 	}
 }
 
@@ -129,6 +135,11 @@ const (
 
 func errDown(node shard.NodeID) error {
 	return chat.E("forward", chat.NotLeader, "", fmt.Errorf("no connection to node %s", node))
+}
+
+// errOpening makes the router retry a proposal without looking for another leader.
+func errOpening() error {
+	return errBusy("forward", "the connection to another node is being opened: try again")
 }
 
 var errBroken = errors.New("the stream to the other node was closed")

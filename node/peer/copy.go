@@ -123,11 +123,11 @@ func (p *Pool) Copy(ctx context.Context, node shard.NodeID, g shard.GroupID, aft
 }
 
 func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string, request any, to io.Writer) error {
-	l := p.link(node)
-	if l == nil {
+	addr := p.address(node)
+	if addr == "" {
 		return errDown(node)
 	}
-	cc, _, err := newConn(p.deps.Dial, l.addr, &p.pool, p.cfg.ReconnectMax)
+	cc, _, err := newConn(p.deps.Dial, addr, &p.pool, p.cfg.ReconnectMax)
 	if err != nil {
 		return err
 	}

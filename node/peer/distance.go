@@ -34,7 +34,11 @@ func (p *Pool) updateRoundTrip() {
 
 // measured is called after each sample of a link's round-trip time.
 func (p *Pool) measured(l *link) {
-	p.updateRoundTrip()
+	if len(*p.links.Load()) <= p.cfg.MeshMax {
+		p.updateRoundTrip()
+	} else if trip := l.trip.Get(); trip > p.farthest.Get() { // the next tick may lower it: a scan for every pong would be quadratic
+		p.farthest.Set(trip)
+	}
 	wide := p.deps.Identity.Frontend && l.trip.Far() // between nodes, slow pings usually mean overload, which needs the backpressure
 	for _, c := range [...]*channel{l.calls, l.reads} {
 		if s := c.cur.Load(); s != nil {

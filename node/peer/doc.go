@@ -19,4 +19,6 @@
 //	    received frame, which take ownership of that memory.
 //	N6  With cluster-issued certificates, a connection can act only as the process in its certificate ([Guard]).
 //	    A process without a certificate can only request one.
+//	N7  An idle link is closed only while its node responds and no call or subscription uses it. A member without
+//	    a link is not reported as down (ADR 0128).
 package peer

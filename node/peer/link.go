@@ -22,10 +22,14 @@ type link struct {
 	feed   *feedLink
 	trip   rtt.Filter
 	cancel context.CancelFunc
+
+	idle     idleCount
+	controls atomic.Int32 // unary calls in progress
 }
 
-// open starts the connections; their goroutines end with close.
-func (p *Pool) open(node shard.NodeID, addr string) (*link, error) {
+// open starts the connections; their goroutines end with cancel. If the link is opened on demand, its node gets time to respond
+// before it counts as down. open returns nil if the address is malformed.
+func (p *Pool) open(node shard.NodeID, addr string, onDemand bool) *link {
 	ctx, cancel := context.WithCancel(p.ctx)
 	l := &link{node: node, addr: addr, cancel: cancel}
 	var ccs [3]*grpc.ClientConn
@@ -37,12 +41,20 @@ func (p *Pool) open(node shard.NodeID, addr string) (*link, error) {
 			for _, cc := range ccs[:i] {
 				cc.Close() //nolint:errcheck // it was never used
 			}
-			return nil, err
+			p.deps.Logger.Warn("cannot connect to a node listed in the placement map", "node", node, "err", err)
+			return nil
 		}
 		ccs[i], wires[i] = cc, wire
 	}
 	l.calls = &channel{p: p, link: l, cc: ccs[0], wire: wires[0], hears: true}
 	l.reads = &channel{p: p, link: l, cc: ccs[1], wire: wires[1]}
+	var patience time.Duration
+	if onDemand {
+		patience = p.patience()
+	}
+	for _, c := range [...]*channel{l.calls, l.reads} {
+		c.first, c.opened = context.WithTimeout(ctx, patience)
+	}
 	l.feed = newFeedLink(p, node, ccs[2], wires[2])
 	p.wg.Go(func() { p.keepOpen(ctx, l.calls.cc, l.calls.stream) })
 	p.wg.Go(func() { p.keepOpen(ctx, l.reads.cc, l.reads.stream) })
@@ -50,7 +62,7 @@ func (p *Pool) open(node shard.NodeID, addr string) (*link, error) {
 		p.keepOpen(ctx, l.feed.cc, l.feed.stream)
 		l.feed.lose(true)
 	})
-	return l, nil
+	return l
 }
 
 // outgoing names the cluster, both nodes and the wire version to the other side.
@@ -70,6 +82,9 @@ type channel struct {
 	hears  bool // pongs of this stream are told
 	cur    atomic.Pointer[session]
 	broken atomic.Pointer[context.CancelFunc] // ends the present stream
+
+	first  context.Context // ends with the first response or failure, or when calls have waited long enough for one
+	opened context.CancelFunc
 }
 
 func (c *channel) up() bool {
@@ -102,6 +117,7 @@ func (p *Pool) keepOpen(ctx context.Context, cc *grpc.ClientConn, stream func(co
 func (c *channel) stream(ctx context.Context) (worked bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	defer c.opened()
 	st, err := c.cc.NewStream(c.p.outgoing(ctx, c.link.node), streamOf(), methodCalls)
 	if err != nil {
 		return false
@@ -115,7 +131,13 @@ func (c *channel) stream(ctx context.Context) (worked bool) {
 	s.timed.Store(mono.Now()) // a node answers a new stream with a pong, so the distance is known before the first request
 	c.broken.Store(&cancel)
 	c.cur.Store(s)
-	c.p.exchange(st, &s.outbox, func() {}, s.receive)
+	c.p.exchange(st, &s.outbox, func() {}, func(b []byte) error {
+		err := s.receive(b)
+		if c.opening() {
+			c.opened()
+		}
+		return err
+	})
 	c.cur.Store(nil)
 	s.failAll(true)
 	return s.ready.Load()

@@ -42,7 +42,7 @@ type PoolDeps struct {
 	Tracer   *trace.Tracer // nil for none
 }
 
-// Pool is this node's connections to all others: three to each, so that pages
+// Pool is this node's connections to the others. A link has three, so that pages
 // and feeds do not stand in the way of proposals. It implements router.Remote.
 type Pool struct {
 	cfg    Config
@@ -56,7 +56,11 @@ type Pool struct {
 
 	farthest rtt.Estimate // see [Pool.RoundTrip]
 
-	mu sync.Mutex // one change of links at a time
+	topology atomic.Pointer[topology]
+	askedAll atomic.Bool // ConnectAll was called since the last sweep
+
+	mu    sync.Mutex // one change of links at a time
+	toAll bool       // see [Pool.ConnectAll]
 }
 
 var _ router.Remote = (*Pool)(nil)
@@ -69,6 +73,7 @@ func NewPool(cfg Config, deps PoolDeps) *Pool {
 	p := &Pool{cfg: cfg, deps: deps}
 	p.ctx, p.cancel = context.WithCancel(context.Background()) // ends with Close
 	p.links.Store(&map[shard.NodeID]*link{})
+	p.topology.Store(&topology{})
 	p.wg.Go(p.ping)
 	return p
 }
@@ -81,47 +86,15 @@ func (p *Pool) Close() {
 		l.cancel()
 	}
 	p.links.Store(&map[shard.NodeID]*link{})
+	p.topology.Store(&topology{})
 	p.mu.Unlock()
 	p.wg.Wait()
 }
 
-// SetMap connects to the nodes of m and leaves those that are not in it.
-func (p *Pool) SetMap(m *shard.Map) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.ctx.Err() != nil {
-		return
-	}
-	old := *p.links.Load()
-	links := make(map[shard.NodeID]*link, len(m.Nodes))
-	for i := range m.Nodes {
-		n := &m.Nodes[i]
-		if n.ID == p.deps.Identity.Self {
-			continue
-		}
-		if l := old[n.ID]; l != nil && l.addr == n.Peer {
-			links[n.ID] = l
-		} else if l, err := p.open(n.ID, n.Peer); err == nil {
-			links[n.ID] = l
-		} else {
-			p.deps.Logger.Warn("cannot connect to a node listed in the placement map", "node", n.ID, "err", err)
-		}
-	}
-	p.links.Store(&links)
-	for id, l := range old {
-		if links[id] != l {
-			l.cancel()
-		}
-	}
-}
-
 func (p *Pool) link(node shard.NodeID) *link { return (*p.links.Load())[node] }
 
-// Up implements router.Remote.
-func (p *Pool) Up(node shard.NodeID) bool {
-	l := p.link(node)
-	return l != nil && l.calls.up()
-}
+// Up implements router.Remote. It reports whether a node is worth trying, and opens no link.
+func (p *Pool) Up(node shard.NodeID) bool { return p.Reach(node) != Down }
 
 // Connection returns a comparable value that identifies the current connection to a node, or nil if the node is down.
 func (p *Pool) Connection(node shard.NodeID) any {
@@ -143,12 +116,15 @@ func (p *Pool) Speaks(node shard.NodeID, wire uint32) bool {
 
 // Propose implements router.Remote.
 func (p *Pool) Propose(node shard.NodeID, g shard.GroupID, cmd []byte, c router.Caller, token uint64) error {
-	l := p.link(node)
+	l := p.use(node)
 	if l == nil {
 		return errDown(node)
 	}
 	s := l.calls.cur.Load()
 	if s == nil || !s.up() {
+		if p.Up(node) {
+			return errOpening()
+		}
 		return errDown(node)
 	}
 	var head [binary.MaxVarintLen32]byte
@@ -162,9 +138,12 @@ func (p *Pool) Propose(node shard.NodeID, g shard.GroupID, cmd []byte, c router.
 
 // Read implements router.Remote.
 func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wire uint32, req []byte) ([]byte, error) {
-	l := p.link(node)
+	l := p.use(node)
 	if l == nil {
 		return nil, errDown(node)
+	}
+	if !l.reads.up() {
+		l.reads.awaitOpen(ctx)
 	}
 	s := l.reads.cur.Load()
 	if s == nil || !s.up() {
@@ -204,7 +183,8 @@ func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wir
 // Feed gives the feed of what node leads. It may be asked for at any time and
 // follows the node's connection.
 func (p *Pool) Feed(node shard.NodeID) fanout.Feed {
-	if l := p.link(node); l != nil {
+	p.ConnectAll()
+	if l := p.use(node); l != nil {
 		return l.feed
 	}
 	return noFeed{}
@@ -213,6 +193,9 @@ func (p *Pool) Feed(node shard.NodeID) fanout.Feed {
 // Follow has every other node tell of the feed of a user, or not any more. A node that is
 // not connected hears of all who follow once it is.
 func (p *Pool) Follow(user chat.UserID, on bool) {
+	if on {
+		p.ConnectAll()
+	}
 	for _, l := range *p.links.Load() {
 		l.feed.follow(user, on)
 	}
@@ -278,10 +261,12 @@ func (p *Pool) Change(ctx context.Context, node shard.NodeID, c shard.Change) er
 }
 
 func (p *Pool) control(ctx context.Context, node shard.NodeID, call *controlCall) (controlAnswer, error) {
-	l := p.link(node)
+	l := p.use(node)
 	if l == nil {
 		return controlAnswer{}, errDown(node)
 	}
+	l.controls.Add(1)
+	defer l.controls.Add(-1)
 	call.Cluster, call.To = p.deps.Identity.Cluster(), node
 	return invoke(p.outgoing(ctx, node), l.reads.cc, call)
 }
@@ -289,6 +274,7 @@ func (p *Pool) control(ctx context.Context, node shard.NodeID, call *controlCall
 // ping keeps every stream under watch from one goroutine.
 func (p *Pool) ping() {
 	var nth uint64
+	swept := mono.Now()
 	for now := range mono.Ticks(p.ctx, p.cfg.PingEvery) {
 		for _, l := range *p.links.Load() {
 			l.calls.tick(&p.cfg, now, nth)
@@ -296,6 +282,10 @@ func (p *Pool) ping() {
 			l.feed.tick(&p.cfg, now, nth)
 		}
 		p.updateRoundTrip()
+		if mono.Since(swept) >= p.cfg.IdleAfter/idleSweeps {
+			swept = mono.Now()
+			p.closeIdle()
+		}
 		nth++
 	}
 }

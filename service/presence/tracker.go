@@ -25,6 +25,8 @@ type TrackerDeps struct {
 	// Heard lets the tracker detect missed member removals. It returns a number that stays the same as long as [Tracker.Removed] has been
 	// called for every member removed from the conversation. It returns 0 if removals are not being reported. The function may be nil.
 	Heard func(conv chat.ConvID) uint64
+	// InUse is called about once per second while the tracker needs streams to the leaders. It must not block, and may be nil.
+	InUse func()
 
 	RoundTrip *rtt.Estimate // to the nodes
 }
@@ -129,6 +131,9 @@ func (f *Tracker) Run(ctx context.Context) {
 		f.mu.Lock()
 		now := f.cfg.Now()
 		for _, d := range f.groups {
+			if f.deps.InUse != nil && len(d.sessions)+len(d.watched) > 0 {
+				f.deps.InUse()
+			}
 			f.align(d, now)
 			for _, s := range d.watched {
 				if d.synced && now-s.asked > int64(keepWatched) {

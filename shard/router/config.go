@@ -95,11 +95,11 @@ type Caller interface {
 
 // Remote is the connections to the other nodes.
 type Remote interface {
-	// Up reports whether node answers. It does not block.
+	// Up reports whether node answers, or has not been tried yet. It does not block.
 	Up(node shard.NodeID) bool
 	// Propose sends cmd to node. It does not block, keeps nothing of cmd when it
 	// returns, and may call c before. With an error nothing was sent and c is
-	// not called.
+	// not called. The code busy means that the same node should be tried again.
 	Propose(node shard.NodeID, g shard.GroupID, cmd []byte, c Caller, token uint64) error
 	// Read sends an encoded request and waits for the encoded answer. A node that does
 	// not speak the wire version is not asked: the answer is busy, caused by [ErrOlder].
@@ -123,8 +123,10 @@ type Deps struct {
 	Equivalent func(cmd []byte) Rewrite
 	// FetchMap has the map of a node fetched, in case it is newer. It does not block, and may be nil.
 	FetchMap func(node shard.NodeID)
-	Metrics  Metrics
-	Tracer   *trace.Tracer // nil if tracing is disabled
+	// Greet returns when the nodes have reported which groups they lead, or are considered down. It may be nil.
+	Greet   func(ctx context.Context, nodes []shard.NodeID)
+	Metrics Metrics
+	Tracer  *trace.Tracer // nil if tracing is disabled
 
 	RoundTrip *rtt.Estimate      // to the other nodes
 	Clock     *clustertime.Clock // nil means the system clock

@@ -260,6 +260,17 @@ func (r *Router) GroupLeader(g shard.GroupID) (node shard.NodeID, ok bool) {
 	return r.groups[g].known()
 }
 
+// FindLeader is like [Router.GroupLeader], but first connects to the group's replicas, without which a node of a large cluster may know no
+// leader, or a former one.
+func (r *Router) FindLeader(ctx context.Context, g shard.GroupID) (node shard.NodeID, ok bool) {
+	if m := r.m.Load(); m != nil && r.deps.Greet != nil {
+		if row, ok := m.Group(g); ok {
+			r.deps.Greet(ctx, row.Replicas)
+		}
+	}
+	return r.GroupLeader(g)
+}
+
 // LeaderChanged tells the router what a group's replica, here or elsewhere, has
 // learnt: node leads g ("" for nobody).
 func (r *Router) LeaderChanged(g shard.GroupID, node shard.NodeID) {

@@ -7,17 +7,25 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"time"
 	"weak"
 
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/cputime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/node/peer"
 )
 
 // operationMax is how much virtual time an operation may take.
 const operationMax = time.Minute
+
+// cpuSeconds is for how many simulated seconds the CPU time is measured.
+const cpuSeconds = 7
 
 // Result is what one cluster size costs.
 type Result struct {
@@ -30,9 +38,15 @@ type Result struct {
 	Operations map[string]Cost `json:"operations"` // in the whole cluster, without the idle cost
 	Idle       Cost            `json:"idle"`       // per node and second
 
-	HeapPerNode   float64 `json:"heap_bytes_per_node"`  // before users connect
-	StacksPerNode float64 `json:"stack_bytes_per_node"` // likewise
-	HeapPerUser   float64 `json:"heap_bytes_per_user"`  // on all servers together
+	// CPU time of the whole process per node and simulated second, without garbage collection.
+	IdleCPU float64 `json:"idle_cpu_seconds_per_node"` // the users are connected
+	BusyCPU float64 `json:"busy_cpu_seconds_per_node"` // each of them also sends one message per second
+
+	HeapPerNode       float64 `json:"heap_bytes_per_node"`       // at rest, before users connect
+	StacksPerNode     float64 `json:"stack_bytes_per_node"`      // likewise
+	BusyHeapPerNode   float64 `json:"busy_heap_bytes_per_node"`  // right after the operations, with the users connected
+	BusyStacksPerNode float64 `json:"busy_stack_bytes_per_node"` // likewise
+	HeapPerUser       float64 `json:"heap_bytes_per_user"`       // on all servers together
 }
 
 // measure starts the cluster, and runs every operation. It reports each step to progress.
@@ -42,6 +56,9 @@ func (w *world) measure(ctx context.Context, progress func(step string)) (Result
 	progress("start")
 	if err := w.start(ctx); err != nil {
 		return r, fmt.Errorf("start the cluster: %w", err)
+	}
+	if peers := peer.DefaultConfig(); nodes > peers.MeshMax {
+		mono.Sleep(ctx, peers.IdleAfter*3/2) // the connections that only the start has needed are closed
 	}
 	heap, stacks, err := w.retained(ctx)
 	if err != nil {
@@ -70,11 +87,49 @@ func (w *world) measure(ctx context.Context, progress func(step string)) (Result
 		r.Operations[name] = m.cost(window)
 	}
 	r.Idle = m.idleCost()
+	if heap, stacks, err = w.retained(ctx); err != nil {
+		return r, err
+	}
+	r.BusyHeapPerNode, r.BusyStacksPerNode = heap/float64(nodes), stacks/float64(nodes)
+	progress("CPU")
+	if r.BusyCPU, err = w.cpuPerNode(ctx, w.online); err != nil {
+		return r, fmt.Errorf("measure the CPU time: %w", err)
+	}
+	r.IdleCPU, _ = w.cpuPerNode(ctx, nil) // only sends can fail
 	progress("memory")
 	if r.HeapPerUser, err = w.heapPerUser(ctx); err != nil {
 		return r, fmt.Errorf("measure the memory per user: %w", err)
 	}
 	return r, nil
+}
+
+// cpuPerNode returns the CPU seconds that the process uses per node and simulated second, while each of the senders sends one message per
+// second. It takes the median second, and suspends garbage collection, because one cycle costs more than a second of work.
+func (w *world) cpuPerNode(ctx context.Context, senders []*user) (float64, error) {
+	ctx, cancel := context.WithTimeout(ctx, operationMax)
+	defer cancel()
+	runtime.GC()
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	var seconds [cpuSeconds]time.Duration
+	for i := range seconds {
+		end, before := time.Now().Add(time.Second), cputime.Used()
+		if _, err := forEach(ctx, senders, chatter); err != nil {
+			return 0, err
+		}
+		mono.Sleep(ctx, time.Until(end))
+		seconds[i] = cputime.Used() - before
+	}
+	slices.Sort(seconds[:])
+	return seconds[cpuSeconds/2].Seconds() / float64(len(w.cluster.Nodes)), nil
+}
+
+// chatter sends a message, and discards the updates of the user's conversation list.
+func chatter(ctx context.Context, u *user) error {
+	for len(u.feed) > 0 {
+		<-u.feed
+	}
+	_, err := u.client.Send(ctx, client.Message{Conv: u.room(), Text: u.text()})
+	return err
 }
 
 // heapPerUser connects the offline users, and returns how much the heap grows for each. The clients share the heap with the servers, so it

@@ -42,8 +42,12 @@ func printTable(out io.Writer, results []Result) error {
 		rows(op.name, func(r Result) Cost { return r.Operations[op.name] })
 	}
 	rows("idle node, per second", func(r Result) Cost { return r.Idle })
-	row("node", "heap KiB", func(r Result) float64 { return r.HeapPerNode / 1024 })
+	row("", "CPU µs", func(r Result) float64 { return r.IdleCPU * 1e6 })
+	row("busy node, per second", "CPU µs", func(r Result) float64 { return r.BusyCPU * 1e6 })
+	row("node at rest", "heap KiB", func(r Result) float64 { return r.HeapPerNode / 1024 })
 	row("", "stack KiB", func(r Result) float64 { return r.StacksPerNode / 1024 })
+	row("node after operations", "heap KiB", func(r Result) float64 { return r.BusyHeapPerNode / 1024 })
+	row("", "stack KiB", func(r Result) float64 { return r.BusyStacksPerNode / 1024 })
 	row("connected user", "heap KiB", func(r Result) float64 { return r.HeapPerUser / 1024 })
 	return table.Flush()
 }
