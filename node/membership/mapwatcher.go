@@ -68,7 +68,7 @@ func (h *mapWatcher) fetch(ctx context.Context) *shard.Map {
 	}
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	m, err := h.pool.Map(ctx, *node)
+	m, err := h.pool.Map(ctx, *node, h.router.Map())
 	if err != nil {
 		h.log.Debug("failed to fetch the placement map", "node", *node, "err", err)
 		return nil // the node's next ping triggers another attempt

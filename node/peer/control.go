@@ -28,12 +28,14 @@ type controlCall struct {
 	Kind    string        `json:"kind,omitempty"`  // of what is recalled
 	Arg     int64         `json:"arg,omitempty"`
 
-	Progress json.RawMessage `json:"progress,omitempty"` // of a backup
+	Progress  json.RawMessage `json:"progress,omitempty"`  // of a backup
+	Signature []byte          `json:"signature,omitempty"` // of the caller's map; see [shard.Chunked]
 }
 
 type controlAnswer struct {
 	Fail      []byte            `json:"fail,omitempty"` // appendFail
 	Map       []byte            `json:"map,omitempty"`
+	Delta     []byte            `json:"delta,omitempty"` // replaces Map if the call has a signature
 	Status    *shard.NodeStatus `json:"status,omitempty"`
 	Nodes     [][]byte          `json:"nodes,omitempty"`  // each shard.Node.Append, for who has shown itself
 	Secret    string            `json:"secret,omitempty"` // as Identity has it, for the same
@@ -149,7 +151,9 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 	default:
 		return chat.E("control", chat.UnknownType, "this node's version does not support the control request: upgrade the node", nil)
 	}
-	if m != nil {
+	if m != nil && call.Signature != nil {
+		out.Delta = s.served.delta(m, call.Signature)
+	} else if m != nil {
 		out.Map = m.Append(nil)
 	}
 	return err

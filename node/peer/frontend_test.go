@@ -152,7 +152,7 @@ func TestFrontendCertificate(t *testing.T) {
 		t.Errorf("join: %v", err)
 	}
 	member := connect(t, calm(), l.Addr().String(), PoolDeps{Dial: dial})
-	if _, err := member.Map(t.Context(), "s"); chat.CodeOf(err) != chat.Forbidden || member.Up("s") {
+	if _, err := member.Map(t.Context(), "s", nil); chat.CodeOf(err) != chat.Forbidden || member.Up("s") {
 		t.Errorf("as a member: %v", err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -366,7 +366,7 @@ func TestControl(t *testing.T) {
 	if err != nil || !cmp.Equal(st, want) {
 		t.Errorf("status: %v\n%s", err, cmp.Diff(want, st))
 	}
-	if m, err := p.Map(t.Context(), "s"); err != nil || m.Epoch != 3 {
+	if m, err := p.Map(t.Context(), "s", nil); err != nil || m.Epoch != 3 {
 		t.Errorf("map: %v, %v", m, err)
 	}
 	if err := p.Change(t.Context(), "s", shard.Change{Op: shard.Transfer}); err != nil {

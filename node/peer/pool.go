@@ -249,9 +249,9 @@ func (p *Pool) Clock(ctx context.Context, node shard.NodeID) (clustertime.Readin
 	return out.Clock, err
 }
 
-// Map asks a node for its map.
-func (p *Pool) Map(ctx context.Context, node shard.NodeID) (*shard.Map, error) {
-	return mapOf(p.control(ctx, node, &controlCall{Op: opMap}))
+// Map asks a node for its map. If have is not nil, the node may send only what differs from it.
+func (p *Pool) Map(ctx context.Context, node shard.NodeID, have *shard.Map) (*shard.Map, error) {
+	return p.fetchMap(ctx, node, have)
 }
 
 // Change asks a node, which leads the group, to change it.

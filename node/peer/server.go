@@ -74,6 +74,7 @@ type Server struct {
 	grpc     *grpc.Server
 	controls chan struct{} // tokens of running unary calls
 	requests requestCounts
+	served   servedMap
 }
 
 // NewServer makes a server; Serve starts it.
