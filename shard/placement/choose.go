@@ -121,32 +121,35 @@ func (p *planner) expect(g *shard.Group, keep []shard.NodeID) {
 	}
 	p.expectBytes(g, keep)
 	for _, id := range g.Replicas {
-		p.load[id]--
+		if !slices.Contains(keep, id) {
+			p.addLoad(id, -1)
+		}
 	}
 	for _, id := range keep {
-		p.load[id]++
+		if !g.Has(id) {
+			p.addLoad(id, 1)
+		}
 	}
 }
 
 // best returns the running node to add to the set: one in the zone that the set uses least, and among those the one with
 // the fewest replicas. It has room for the group, and is not the node but.
 func (p *planner) best(set []shard.NodeID, g *shard.Group, but shard.NodeID) (best shard.NodeID, ok bool) {
-	for _, id := range p.active {
-		if !p.up(id) || slices.Contains(set, id) || !p.fits(id, g) || id == but {
+	var least candidate
+	var fewest int
+	for _, zone := range p.candidates() {
+		if ok && fewest == 0 && least.compare(zone[0]) < 0 {
 			continue
 		}
-		if !ok || p.preferred(set, id, best) {
-			best, ok = id, true
+		at := slices.IndexFunc(zone, func(c candidate) bool { return c.id != but && !slices.Contains(set, c.id) && p.fits(c.id, g) })
+		if at < 0 {
+			continue
+		}
+		if n := p.zones.neighbors(set, zone[at].id); !ok || n < fewest || n == fewest && zone[at].compare(least) < 0 {
+			least, fewest, ok = zone[at], n, true
 		}
 	}
-	return best, ok
-}
-
-func (p *planner) preferred(set []shard.NodeID, a, b shard.NodeID) bool {
-	if za, zb := p.zones.neighbors(set, a), p.zones.neighbors(set, b); za != zb {
-		return za < zb
-	}
-	return p.load[a] < p.load[b]
+	return least.id, ok
 }
 
 // better returns a node that should replace one of keep. The exchange either spreads the group more evenly over the

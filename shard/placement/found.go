@@ -27,7 +27,7 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 					WithReason(chat.ReasonNotEnoughNodes).WithArgs(chat.Args{Limit: int64(want)})
 			}
 			set = append(set, id)
-			p.load[id]++
+			p.addLoad(id, 1)
 		}
 		all = append(all, set)
 	}
@@ -39,7 +39,7 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 // epoch before it receives slots. From then on, a replica whose disk is wiped starts empty and without a vote, instead
 // of bootstrapping again.
 func (p *planner) beginning(g *shard.Group) bool {
-	return g.ID != shard.Meta && g.Epoch == 1 && len(g.Replicas) > 1 && p.v.Map.SlotCounts()[g.ID] == 0
+	return g.ID != shard.Meta && g.Epoch == 1 && len(g.Replicas) > 1 && p.v.Map.SlotsOf(g.ID).Len() == 0
 }
 
 // Obstacle returns the reason why a slot move of the given size between two groups should not start now, or "" if it
@@ -52,23 +52,31 @@ func Obstacle(v *View, r Rules, from, to shard.GroupID, bytes int64) string {
 
 func (p *planner) obstacle(from, to shard.GroupID, bytes int64) string {
 	for _, id := range []shard.GroupID{from, to} {
-		g := &p.v.Map.Groups[id]
-		if i := slices.IndexFunc(g.Replicas, func(n shard.NodeID) bool { return !p.up(n) }); i >= 0 {
-			return fmt.Sprintf("node %s is unreachable", g.Replicas[i])
-		}
-		switch c, led := p.v.Group[id]; {
-		case !led:
-			return fmt.Sprintf("group %d has no leader", id)
-		case c.Level < p.v.Map.Level || p.beginning(g):
-			return fmt.Sprintf("group %d is being set up", id)
-		case len(g.Replicas) > p.copies(id) || len(c.Voters) < voters(len(g.Replicas), 0):
-			return fmt.Sprintf("a replica of group %d is still catching up", id)
+		if why := p.unready(id); why != "" {
+			return why
 		}
 	}
 	for _, id := range p.v.Map.Groups[to].Replicas {
 		if n := p.v.Nodes[id]; n.Full || n.FreeBytes > 0 && n.FreeBytes < p.r.ReserveBytes+2*bytes {
 			return fmt.Sprintf("node %s has too little free disk space", id)
 		}
+	}
+	return ""
+}
+
+// unready returns the reason why a group can take part in no slot move now, or "".
+func (p *planner) unready(id shard.GroupID) string {
+	g := &p.v.Map.Groups[id]
+	if i := slices.IndexFunc(g.Replicas, func(n shard.NodeID) bool { return !p.up(n) }); i >= 0 {
+		return fmt.Sprintf("node %s is unreachable", g.Replicas[i])
+	}
+	switch c, led := p.v.Group[id]; {
+	case !led:
+		return fmt.Sprintf("group %d has no leader", id)
+	case c.Level < p.v.Map.Level || p.beginning(g):
+		return fmt.Sprintf("group %d is being set up", id)
+	case len(g.Replicas) > p.copies(id) || len(c.Voters) < voters(len(g.Replicas), 0):
+		return fmt.Sprintf("a replica of group %d is still catching up", id)
 	}
 	return ""
 }

@@ -82,6 +82,7 @@ type planner struct {
 	relieved map[shard.NodeID]bool  // one of them takes a replica away
 
 	zones      zones
+	ranked     candidates
 	metaCopies int
 }
 
@@ -336,7 +337,10 @@ func (p *planner) drop(g *shard.Group, c *GroupView, keep []shard.NodeID) (Step,
 func (p *planner) expected(g *shard.Group, keep []shard.NodeID) int {
 	n := len(keep)
 	for _, id := range p.active {
-		if n < p.copies(g.ID) && !slices.Contains(keep, id) && (!p.up(id) || !p.fits(id, g)) && !p.dead(id) {
+		if n >= p.copies(g.ID) {
+			break
+		}
+		if !slices.Contains(keep, id) && (!p.up(id) || !p.fits(id, g)) && !p.dead(id) {
 			n++
 		}
 	}

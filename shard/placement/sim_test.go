@@ -105,15 +105,20 @@ func (s *sim) view() *View {
 	if err != nil {
 		s.t.Fatalf("the map broke: %v", err)
 	}
+	return s.viewOf(m)
+}
+
+func (s *sim) viewOf(m *shard.Map) *View {
 	v := &View{Map: m, Nodes: map[shard.NodeID]NodeView{}, Group: map[shard.GroupID]GroupView{}}
 	for _, n := range s.m.Nodes {
-		nv := NodeView{Up: s.up[n.ID], DownFor: s.down[n.ID], Runs: map[shard.GroupID]uint64{}}
-		for g := range s.log {
-			if last, ok := s.log[g][n.ID]; ok && nv.Up {
-				nv.Runs[shard.GroupID(g)] = last
+		v.Nodes[n.ID] = NodeView{Up: s.up[n.ID], DownFor: s.down[n.ID], Runs: map[shard.GroupID]uint64{}}
+	}
+	for g := range s.log {
+		for id, last := range s.log[g] {
+			if n := v.Nodes[id]; n.Up {
+				n.Runs[shard.GroupID(g)] = last
 			}
 		}
-		v.Nodes[n.ID] = nv
 	}
 	for g, c := range s.conf {
 		if c.Leader != "" {

@@ -58,7 +58,7 @@ type holder struct {
 	weight float64
 	light  []shard.Slot // ordinary slots, in ascending order
 	heavy  []shard.Slot // slots with an individual weight, heaviest first
-	busy   bool
+	busy   bool         // it can take part in no further move in this round
 }
 
 type slotPlanner struct {
@@ -164,6 +164,12 @@ func (p *slotPlanner) pairUp(pick func(from, to *holder) []shard.Slot) {
 			if from.weight <= p.share || to.weight >= p.share {
 				break
 			}
+			if p.due && from.busy { // no target would do
+				break
+			}
+			if p.due && to.busy {
+				continue
+			}
 			if slots := pick(from, to); len(slots) > 0 && p.begin(from, to, slots) {
 				break
 			}
@@ -231,7 +237,9 @@ func (p *slotPlanner) occupy(from, to shard.GroupID) {
 // was added.
 func (p *slotPlanner) begin(from, to *holder, slots []shard.Slot) bool {
 	p.due = true
-	if from.busy || to.busy || p.v.Map.MovesPaused || len(p.v.Map.Moves)+len(p.plan.Begin) >= p.v.Map.MovesMax() || p.crowded(from.id) || p.crowded(to.id) {
+	from.busy = from.busy || p.v.Map.MovesPaused || len(p.v.Map.Moves)+len(p.plan.Begin) >= p.v.Map.MovesMax() || p.crowded(from.id)
+	to.busy = to.busy || p.crowded(to.id)
+	if from.busy || to.busy {
 		return false
 	}
 	var bytes int64
@@ -242,6 +250,8 @@ func (p *slotPlanner) begin(from, to *holder, slots []shard.Slot) bool {
 		if len(p.plan.Waits) < waitsMax && !slices.Contains(p.plan.Waits, why) {
 			p.plan.Waits = append(p.plan.Waits, why)
 		}
+		from.busy = p.unready(from.id) != ""
+		to.busy = !from.busy && p.unready(to.id) != ""
 		return false
 	}
 	p.occupy(from.id, to.id)

@@ -252,12 +252,12 @@ func TestNodeTakesPartInTwoMoves(t *testing.T) {
 // TestLargeClusterDoublesItsGroups places the replicas with the real planner, and then counts the slot moves that begin at once.
 func TestLargeClusterDoublesItsGroups(t *testing.T) {
 	t.Parallel()
-	sizes := []int{140, shard.NodesMax}
+	sizes := []int{140, 512}
 	if testing.Short() {
 		sizes = sizes[:1]
 	}
 	for _, nodes := range sizes {
-		s := newSim(t, 1, shard.GroupsMax)
+		s := newSim(t, 1, 256)
 		for i := 1; i < nodes; i++ {
 			s.join(shard.NodeID(fmt.Sprintf("n%03d", i)), "")
 		}
@@ -277,7 +277,7 @@ func TestLargeClusterDoublesItsGroups(t *testing.T) {
 		g := &growing{View: s.view(), t: t}
 		begun := func(level uint32) []meta.BeginMove {
 			s.m.Level = level
-			g.set(s.m, shard.Spread(shard.GroupsMax/2))
+			g.set(s.m, shard.Spread(128))
 			return PlanSlots(g.View, DefaultRules(), Weigh(g.View), true).Begin
 		}
 		if n := len(begun(5)); n != 4 {

@@ -56,18 +56,24 @@ func (v *View) GroupLoad(g shard.GroupID) (rate float64, stored int64) {
 func Weigh(v *View) *Weights {
 	w := &Weights{Heavy: map[shard.Slot]float64{}, Rates: map[shard.Slot]float64{}, Stored: map[shard.Slot]int64{}}
 	var stored int64
-	for g := range v.Map.Groups {
-		rate, bytes := v.GroupLoad(shard.GroupID(g))
-		w.Rate, stored = w.Rate+rate, stored+bytes
-	}
+	sizes := make([]int64, len(v.Map.Groups))
 	for i := range v.Map.Nodes {
 		load := v.Nodes[v.Map.Nodes[i].ID].Load
+		for _, rate := range load.Rates[:min(len(load.Rates), len(sizes))] {
+			w.Rate += rate
+		}
+		for g, bytes := range load.Stored[:min(len(load.Stored), len(sizes))] {
+			sizes[g] = max(sizes[g], bytes)
+		}
 		for _, hot := range load.Hot {
 			w.Rates[hot.Slot] += hot.Rate
 		}
 		for _, large := range load.Large {
 			w.Stored[large.Slot] = max(w.Stored[large.Slot], large.Bytes)
 		}
+	}
+	for _, bytes := range sizes {
+		stored += bytes
 	}
 	// A slot is an outlier if its load is at least 1/16 of the average load of a Raft group and at least eight times
 	// the average load of a slot.

@@ -39,7 +39,14 @@ func (z zones) neighbors(set []shard.NodeID, id shard.NodeID) (n int) {
 
 // shared reports whether any two nodes of the set are in the same zone.
 func (z zones) shared(set []shard.NodeID) bool {
-	return slices.ContainsFunc(set, func(id shard.NodeID) bool { return z.neighbors(set, id) > 0 })
+	seen := make(map[string]bool)
+	for _, id := range set {
+		if seen[z[id]] {
+			return true
+		}
+		seen[z[id]] = z[id] != ""
+	}
+	return false
 }
 
 // zoneLimit is the largest number of a group's voters that one zone can hold if the others are to form a quorum.
@@ -57,11 +64,21 @@ func (z zones) dominant(voters []shard.NodeID) string {
 
 // allow reports whether the given number of voters can be chosen from the nodes so that no zone is dominant.
 func (z zones) allow(nodes []shard.NodeID, voters int) bool {
-	places := 0
-	for i, id := range nodes {
-		places += btoi(z.neighbors(nodes[:i], id) < zoneLimit(voters))
+	return z.allowAmong(nodes, voters, func(shard.NodeID) bool { return true })
+}
+
+// allowAmong is like allow, but considers only the usable nodes.
+func (z zones) allowAmong(nodes []shard.NodeID, voters int, usable func(shard.NodeID) bool) bool {
+	var chosen []shard.NodeID
+	for _, id := range nodes {
+		if len(chosen) == voters {
+			break
+		}
+		if z.neighbors(chosen, id) < zoneLimit(voters) && usable(id) {
+			chosen = append(chosen, id)
+		}
 	}
-	return places >= voters
+	return len(chosen) >= voters
 }
 
 // Upgrading reports whether some nodes, but not all, run a release that does not know the zone rule. As the leader of
@@ -187,8 +204,8 @@ func Exposures(v *View, r Rules, votersOf map[shard.GroupID][]shard.NodeID) map[
 	all := map[shard.GroupID]Exposure{}
 	for id, current := range votersOf {
 		if zone := p.zones.dominant(current); zone != "" {
-			usable := slices.DeleteFunc(slices.Clone(p.active), func(n shard.NodeID) bool { return !p.up(n) || !p.fits(n, &v.Map.Groups[id]) })
-			all[id] = Exposure{Zone: zone, Avoidable: p.zones.allow(usable, voters(p.copies(id), 0))}
+			usable := func(n shard.NodeID) bool { return p.up(n) && p.fits(n, &v.Map.Groups[id]) }
+			all[id] = Exposure{Zone: zone, Avoidable: p.zones.allowAmong(p.active, voters(p.copies(id), 0), usable)}
 		}
 	}
 	return all
