@@ -18,18 +18,18 @@ func (r *ClusterReport) advice() []string {
 	if out := r.quorumAdvice(); len(out) > 0 {
 		return out // nodes cannot be added or removed without a quorum
 	}
-	out := []string{}
+	out, hasDiverged, irreplaceable := []string{}, r.divergedNodes(), r.irreplaceableNodes()
 	for _, n := range r.Nodes {
 		switch {
 		case n.State != "active":
-		case r.hasDiverged(n.Node):
+		case hasDiverged[n.Node]:
 			out = append(out, fmt.Sprintf("replace node %s, which has diverged: add another node and then run chatnode remove %[1]s; "+
 				"keep its data directory, which may hold messages that the others lack (docs/operations/disaster-recovery.md)", n.Node))
 		case n.Reachable:
 		case n.Outdated:
 			out = append(out, fmt.Sprintf("start node %s from its latest data directory; if that is lost, add a node with an empty data directory "+
 				"and run chatnode remove %[1]s", n.Node))
-		case r.replaceable(n.Node):
+		case !irreplaceable[n.Node]:
 			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, run chatnode remove %[1]s", n.Node))
 		default:
 			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, add another node and then run chatnode remove %[1]s", n.Node))
@@ -43,11 +43,15 @@ func (r *ClusterReport) advice() []string {
 
 // quorumAdvice returns the next steps for the Raft groups that have lost their quorum.
 func (r *ClusterReport) quorumAdvice() (out []string) {
+	outdated := make(map[shard.NodeID]bool)
+	for _, n := range r.Nodes {
+		outdated[n.Node] = n.Outdated
+	}
 	for _, g := range r.Groups {
 		var silent, unusable []string
 		for _, p := range g.Replicas {
 			switch {
-			case p.Role == diverged, slices.ContainsFunc(r.Nodes, func(n NodeReport) bool { return n.Node == p.Node && n.Outdated }):
+			case p.Role == diverged, outdated[p.Node]:
 				unusable = append(unusable, string(p.Node))
 			case p.Role == unreachable:
 				silent = append(silent, string(p.Node))
@@ -74,10 +78,16 @@ func (r *ClusterReport) quorumAdvice() (out []string) {
 	return out
 }
 
-func (r *ClusterReport) hasDiverged(id shard.NodeID) bool {
-	return slices.ContainsFunc(r.Groups, func(g GroupReport) bool {
-		return slices.ContainsFunc(g.Replicas, func(p ReplicaReport) bool { return p.Node == id && p.Role == diverged })
-	})
+func (r *ClusterReport) divergedNodes() map[shard.NodeID]bool {
+	nodes := make(map[shard.NodeID]bool)
+	for _, g := range r.Groups {
+		for _, p := range g.Replicas {
+			if p.Role == diverged {
+				nodes[p.Node] = true
+			}
+		}
+	}
+	return nodes
 }
 
 // copiesHint warns that the cluster has too few nodes for the configured number of replicas. Such a cluster still counts as healthy, because
@@ -93,17 +103,27 @@ func (r *ClusterReport) copiesHint(wanted int) []string {
 	}
 }
 
-// replaceable reports whether each conversation group (a Raft group that stores conversations) with a replica on the
-// node can move that replica to another node.
-func (r *ClusterReport) replaceable(id shard.NodeID) bool {
-	for _, g := range r.Groups {
-		on := func(id shard.NodeID) bool {
-			return slices.ContainsFunc(g.Replicas, func(p ReplicaReport) bool { return p.Node == id })
-		}
-		spare := func(n NodeReport) bool { return n.Reachable && n.State == "active" && !n.DiskFull && !on(n.Node) }
-		if g.Group != shard.Meta && on(id) && !slices.ContainsFunc(r.Nodes, spare) {
-			return false
+// irreplaceableNodes returns the nodes with a replica of a conversation group (a Raft group that stores conversations) that no other node
+// can take over.
+func (r *ClusterReport) irreplaceableNodes() map[shard.NodeID]bool {
+	able, nodes := make(map[shard.NodeID]bool), make(map[shard.NodeID]bool)
+	for _, n := range r.Nodes {
+		if n.Reachable && n.State == "active" && !n.DiskFull {
+			able[n.Node] = true
 		}
 	}
-	return true
+	for _, g := range r.Groups {
+		spare := len(able)
+		for _, p := range g.Replicas {
+			if able[p.Node] {
+				spare--
+			}
+		}
+		if g.Group != shard.Meta && spare == 0 {
+			for _, p := range g.Replicas {
+				nodes[p.Node] = true
+			}
+		}
+	}
+	return nodes
 }

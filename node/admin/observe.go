@@ -3,11 +3,13 @@ package admin
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // ObserveRequest contains an administrator's name and password, or a refresh token.
@@ -47,8 +49,9 @@ func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 		return err
 	}
 	g, _ := m.Group(m.GroupOfKey(string(u)))
+	hosts := slices.DeleteFunc(slices.Clone(m.Nodes), func(n shard.Node) bool { return !g.Has(n.ID) })
 	current := false
-	for _, p := range groupReport(g, 0, a.ask(ctx, m)).Replicas {
+	for _, p := range groupReport(g, 0, a.statusOf(ctx, hosts)).Replicas {
 		if p.Role == unreachable || g.Has(a.Self) && p.Node != a.Self { // a node reads its own replica if it has one
 			continue
 		}

@@ -128,17 +128,14 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		Cluster: m.Cluster, Epoch: m.Epoch, Level: m.Level, From: from, Health: Healthy, Reasons: []string{},
 		Upgrade: upgradeOf(m, answers, fronts), Frontends: append([]frontends.Frontend{}, fronts...),
 	}
-	slots := m.SlotCounts()
+	slots, leads := m.SlotCounts(), make(map[shard.NodeID]int)
 	for i := range m.Groups {
 		out.Groups = append(out.Groups, groupReport(&m.Groups[i], slots[i], answers))
+		leads[out.Groups[i].Leader]++
 	}
 	for i := range m.Nodes {
 		n := nodeReport(&m.Nodes[i], answers[m.Nodes[i].ID])
-		for _, g := range out.Groups {
-			if g.Leader == n.Node {
-				n.Leads++
-			}
-		}
+		n.Leads = leads[n.Node]
 		if !n.Reachable {
 			out.worsen(Degraded, "node %s does not answer", n.Node)
 		}

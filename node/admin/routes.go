@@ -32,8 +32,11 @@ import (
 const (
 	adminBodyMax = 64 << 10
 	askTimeout   = 2 * time.Second // timeout for querying one node
-	askMax       = 16              // maximum number of nodes queried concurrently
 	moveTimeout  = 15 * time.Second
+
+	// askMax is the maximum number of nodes queried concurrently. A silent node occupies a place for askTimeout, so in the largest cluster a
+	// lost zone delays the response by two timeouts, and no failure delays it by more than four.
+	askMax = shard.NodesMax / 4
 )
 
 // Deps are the dependencies of the admin endpoints.
@@ -233,22 +236,34 @@ func (a *admin) status(r *http.Request) (any, error) {
 	}
 	hooks := make(chan []webhooks.Status, 1)
 	go func() { hooks <- a.webhookStatus(r.Context()) }()
-	answers := a.ask(r.Context(), m)
-	report := merge(m, a.Self, a.Replicas, answers, a.Frontends(r.Context()))
+	return a.Report(r.Context(), m, func() []webhooks.Status { return <-hooks }), nil
+}
+
+// Report asks the nodes in m for their status and judges the cluster's health. It calls the function `hooks` last, so the caller can read the
+// cluster webhooks in the meantime.
+func (d Deps) Report(ctx context.Context, m *shard.Map, hooks func() []webhooks.Status) ClusterReport {
+	a := &admin{d}
+	answers := a.ask(ctx, m)
+	report := merge(m, a.Self, a.Replicas, answers, a.Frontends(ctx))
 	report.addZones(viewOf(m, answers), a.rules())
 	report.addSlots(m, a.rules(), answers)
-	report.addWebhooks(<-hooks)
+	report.addWebhooks(hooks())
 	report.addLateRequests(answers)
-	return report, nil
+	return report
 }
 
 // askAll calls the function `ask` for every node in the placement map m, and returns all results. At most askMax calls
 // run at a time.
 func askAll[T any](ctx context.Context, m *shard.Map, ask func(context.Context, shard.NodeID) (T, error)) []recalled[T] {
-	answers := make([]recalled[T], len(m.Nodes))
+	return askEach(ctx, m.Nodes, ask)
+}
+
+// askEach is like [askAll] for some of the nodes.
+func askEach[T any](ctx context.Context, nodes []shard.Node, ask func(context.Context, shard.NodeID) (T, error)) []recalled[T] {
+	answers := make([]recalled[T], len(nodes))
 	places := make(chan struct{}, askMax)
 	var wg sync.WaitGroup
-	for i, n := range m.Nodes {
+	for i, n := range nodes {
 		places <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-places }()
@@ -263,8 +278,12 @@ func askAll[T any](ctx context.Context, m *shard.Map, ask func(context.Context, 
 }
 
 func (a *admin) ask(ctx context.Context, m *shard.Map) map[shard.NodeID]answer {
-	answers := make(map[shard.NodeID]answer)
-	for _, n := range askAll(ctx, m, a.Cluster.Status) {
+	return a.statusOf(ctx, m.Nodes)
+}
+
+func (a *admin) statusOf(ctx context.Context, nodes []shard.Node) map[shard.NodeID]answer {
+	answers := make(map[shard.NodeID]answer, len(nodes))
+	for _, n := range askEach(ctx, nodes, a.Cluster.Status) {
 		answers[n.node] = answer{n.what, n.err}
 	}
 	return answers

@@ -5,11 +5,15 @@ import (
 	"encoding/json"
 	"log/slog"
 	"math"
+	"slices"
+	"strconv"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/chatnode/chatnode/shard"
 )
 
 // Two nodes with 90 quick and 10 slow commits together: the quantile is that of all commits,
@@ -21,11 +25,16 @@ func TestSeriesOfTwoNodes(t *testing.T) {
 	at := func(tick int64, appends float64, quick, all uint64) Sample {
 		return Sample{Tick: end + tick, Appends: appends, Commits: []uint64{quick, all}, Clients: 3, FreeBytes: appends, Syncs: appends, SyncTime: appends / 500}
 	}
-	r := seriesOf([]recalled[Recent]{
-		{node: "n1", what: Recent{Bounds: bounds, Samples: []Sample{at(-2, 100, 0, 0), at(-1, 250, 90, 90), at(0, 400, 90, 90)}}},
-		{node: "n2", what: Recent{Bounds: bounds, Samples: []Sample{at(-2, 0, 5, 5), at(-1, 15, 5, 15)}}},
-		{node: "n3", err: context.DeadlineExceeded},
-	}, 1, now)
+	samples := map[shard.NodeID][]Sample{
+		"n1": {at(-2, 100, 0, 0), at(-1, 250, 90, 90), at(0, 400, 90, 90)},
+		"n2": {at(-2, 0, 5, 5), at(-1, 15, 5, 15)},
+	}
+	r := seriesOf(t.Context(), []shard.Node{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}, 1, now, false, func(_ context.Context, id shard.NodeID) (Recent, error) {
+		if samples[id] == nil {
+			return Recent{}, context.DeadlineExceeded
+		}
+		return Recent{Bounds: bounds, Samples: samples[id]}, nil
+	})
 	last := func(p points) []string {
 		var out []string
 		for _, v := range p[len(p)-2:] {
@@ -105,3 +114,44 @@ func (c counting) Enabled(_ context.Context, l slog.Level) bool { return l >= sl
 func (c counting) Handle(context.Context, slog.Record) error    { *c.n++; return nil }
 func (c counting) WithAttrs([]slog.Attr) slog.Handler           { return c }
 func (c counting) WithGroup(string) slog.Handler                { return c }
+
+func TestBriefSeriesKeepTheTotalAndTheDiskTrend(t *testing.T) {
+	now := time.Unix(1_760_000_010, 0)
+	var recent Recent
+	for i := range int64(100) {
+		recent.Samples = append(recent.Samples, Sample{Tick: now.UnixMilli()/SampleEvery.Milliseconds() - 99 + i, Clients: 2, FreeBytes: float64(1000 - i)})
+	}
+	r := seriesOf(t.Context(), make([]shard.Node, 3), 1, now, true, func(context.Context, shard.NodeID) (Recent, error) { return recent, nil })
+	if n := r.Nodes[2]; len(n.Clients) != briefSteps || n.Clients[briefSteps-1] != 2 || *n.FreeTrend != (Trend{First: 999, Last: 901, Steps: 98}) {
+		t.Errorf("a node has the clients %v and the trend %v", n.Clients, n.FreeTrend)
+	}
+	if all := r.All.Clients; len(all) != samplesMax-1 || all[len(all)-50] != 6 {
+		t.Errorf("the cluster has the clients %v", all)
+	}
+}
+
+func TestLargeClusterSendsOnlyEventsThatCanBeTheLatest(t *testing.T) {
+	const count, each = 512, 200
+	var nodes []shard.Node
+	for i := range count {
+		nodes = append(nodes, shard.Node{ID: shard.NodeID(strconv.Itoa(i))})
+	}
+	a := admin{Deps{Recall: func(_ context.Context, id shard.NodeID, _ string, after int64) ([]byte, error) {
+		node, err := strconv.ParseInt(string(id), 10, 64)
+		if err != nil {
+			return nil, err
+		}
+		var events []Event
+		for ms := 1 + node; ms <= count*each; ms += count { // the nodes take turns to log one event per millisecond
+			if ms > after {
+				events = append(events, Event{Time: ms})
+			}
+		}
+		return json.Marshal(events)
+	}}}
+	all, silent := a.loggedEvents(t.Context(), nodes, 0)
+	slices.SortFunc(all, latestFirst)
+	if len(silent) > 0 || len(all) > count*each/4 || all[0].Time != count*each || all[EventsMax-1].Time != count*each-EventsMax+1 {
+		t.Errorf("%d events were sent, the latest from %d to %d; silent: %v", len(all), all[EventsMax-1].Time, all[0].Time, silent)
+	}
+}

@@ -104,6 +104,9 @@ type UpgradeRequest struct {
 	Level uint32 `json:"level"`
 }
 
+// obstaclesMax is the number of nodes and front-ends that the error for a blocked upgrade names.
+const obstaclesMax = 16
+
 // upgrade permanently raises the cluster's feature level. It is idempotent.
 func (a *admin) upgrade(r *http.Request) (any, error) {
 	var req UpgradeRequest
@@ -119,6 +122,9 @@ func (a *admin) upgrade(r *http.Request) (any, error) {
 	defer cancel()
 	if m.Level < req.Level {
 		if todo := missing(m, a.ask(ctx, m), a.Frontends(ctx), req.Level); len(todo) > 0 {
+			if len(todo) > obstaclesMax {
+				todo = append(todo[:obstaclesMax], fmt.Sprintf("and %d more: run chatnode upgrade to see them", len(todo)-obstaclesMax))
+			}
 			return nil, chat.E("upgrade", chat.Conflict, strings.Join(todo, "; "), nil).WithReason(chat.ReasonUpgradeBlocked)
 		}
 		if err := a.raise(ctx, req.Level); err != nil {

@@ -101,7 +101,10 @@ func certsText(c admin.Certificates) string {
 		admin.PeerTLSRotating: "the nodes use mutual TLS and are replacing certificate authority " + authorities,
 		admin.PeerTLSOn:       "the nodes use mutual TLS with certificates issued by the cluster CA " + authorities,
 	}[c.State]
-	if len(c.WaitsFor) > 0 {
+	switch waiting := len(c.WaitsFor); {
+	case waiting > fullNodesMax:
+		text += fmt.Sprintf("; waiting for confirmation from %s and %d more", strings.Trim(fmt.Sprint(c.WaitsFor[:rowsMax]), "[]"), waiting-rowsMax)
+	case waiting > 0:
 		text += "; waiting for confirmation from " + strings.Trim(fmt.Sprint(c.WaitsFor), "[]")
 	}
 	return cli.OneLine(cli.OrDash(text))

@@ -22,13 +22,14 @@ import (
 
 const (
 	movesPoll           = 250 * time.Millisecond
+	movesPollLarge      = 5 * time.Second // each status request queries every node
 	movesReportInterval = 2 * time.Second
 )
 
 func (a *app) groupsCommand() *cobra.Command {
-	cmd := a.listCommand("groups", "List Raft groups (shards), add groups or rebalance them", func(w io.Writer, r admin.ClusterReport) error {
-		err := writeGroups(w, r)
-		writeSlots(w, r)
+	cmd := a.listCommand("groups", "List Raft groups (shards), add groups or rebalance them", func(r view, w io.Writer) error {
+		err := r.writeGroups(w)
+		r.writeSlots(w)
 		return err
 	}, func(r admin.ClusterReport) any { return r.Groups })
 	cmd.Example = "  chatnode groups"
@@ -178,11 +179,15 @@ func (a *app) awaitMoves(ctx context.Context, c *adminclient.Client, epoch uint6
 		if r.Epoch >= epoch && r.Slots.Done {
 			return a.Printf("all slot moves are complete\n")
 		}
-		if text := slotsText(r.Slots); text != told && time.Since(at) >= movesReportInterval {
+		v, pause := newView(r, false), movesPoll
+		if v.brief {
+			pause = movesPollLarge
+		}
+		if text := v.slotsText(); text != told && time.Since(at) >= movesReportInterval {
 			told, at = text, time.Now()
 			fmt.Fprintln(a.Stderr, text)
 		}
-		if !mono.Sleep(ctx, movesPoll) {
+		if !mono.Sleep(ctx, pause) {
 			return errors.New("stopped waiting, but the slot moves continue: run chatnode status to see their progress, or chatnode groups cancel to stop them")
 		}
 	}
@@ -190,7 +195,8 @@ func (a *app) awaitMoves(ctx context.Context, c *adminclient.Client, epoch uint6
 
 // slotsText returns one line with the number of hash slots that must still move between Raft groups, and any reason for
 // a delay.
-func slotsText(s admin.SlotsReport) string {
+func (r view) slotsText() string {
+	s := r.Slots
 	text := fmt.Sprintf("slots left to move: %d", s.Left)
 	if s.Balancing {
 		text = fmt.Sprintf("balancing, slots left to move: about %d", s.Left)
@@ -198,6 +204,8 @@ func slotsText(s admin.SlotsReport) string {
 	switch {
 	case s.Paused:
 		text += "; paused"
+	case r.brief && len(s.Waits) > examplesMax:
+		text += fmt.Sprintf("; waiting, because %s, and for %d more reasons", strings.Join(s.Waits[:examplesMax], ", and "), len(s.Waits)-examplesMax)
 	case len(s.Waits) > 0:
 		text += "; waiting, because " + strings.Join(s.Waits, ", and ")
 	}
@@ -205,14 +213,16 @@ func slotsText(s admin.SlotsReport) string {
 }
 
 // writeSlots prints reserved Raft groups and active slot moves. It prints nothing if there are none.
-func writeSlots(w io.Writer, r admin.ClusterReport) {
+func (r view) writeSlots(w io.Writer) {
+	var reserved, moves []string
 	for _, g := range r.Groups {
 		if g.ReservedFor != nil {
-			fmt.Fprintf(w, "  Raft group %d is reserved for slot %d\n", g.Group, *g.ReservedFor)
+			reserved = append(reserved, fmt.Sprintf("Raft group %d is reserved for slot %d", g.Group, *g.ReservedFor))
 		}
 	}
+	r.writeLines(w, "  ", reserved)
 	if s := r.Slots; s.Balancing || s.Left > 0 || len(s.Moves) > 0 {
-		fmt.Fprintln(w, "  "+slotsText(s))
+		fmt.Fprintln(w, "  "+r.slotsText())
 	}
 	for _, m := range r.Slots.Moves {
 		noun := "slots"
@@ -232,6 +242,7 @@ func writeSlots(w io.Writer, r admin.ClusterReport) {
 		if m.Waits != "" {
 			text += "; waiting: " + m.Waits
 		}
-		fmt.Fprintln(w, "    "+cli.OneLine(text))
+		moves = append(moves, text)
 	}
+	r.writeLines(w, "    ", moves)
 }

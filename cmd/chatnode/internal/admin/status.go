@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/node/frontends"
 )
 
 // healthExit maps cluster health to the exit status of chatnode status.
@@ -23,10 +24,13 @@ of all other nodes. The exit status reports the result:
   1  Degraded. Something needs attention, such as a missing replica or a full
      disk. The output gives each reason.
   2  Down. A Raft group has no leader, or the status could not be read, for
-     example because the address, secret or token is wrong.`
+     example because the address, secret or token is wrong.
+
+With more than 128 nodes, 128 front-ends or 256 Raft groups, the output has
+totals and the first rows that need attention. Use --all to print everything.`
 
 func (a *app) nodesCommand() *cobra.Command {
-	cmd := a.listCommand("nodes", "List the nodes of the cluster", writeMembers, func(r admin.ClusterReport) any { return r.Nodes })
+	cmd := a.listCommand("nodes", "List the nodes of the cluster", view.writeNodes, func(r admin.ClusterReport) any { return r.Nodes })
 	cmd.Aliases = []string{"members"}
 	cmd.Example = "  chatnode nodes"
 	return cmd
@@ -46,7 +50,7 @@ func (a *app) statusCommand() *cobra.Command {
 		if *asJSON {
 			err = cli.WriteJSON(a.Stdout, r)
 		} else {
-			err = writeStatus(a.Stdout, r)
+			err = viewOf(cmd, r).writeStatus(a.Stdout)
 		}
 		if err == nil && r.Health != admin.Healthy {
 			return cli.ExitError(healthExit[r.Health])
@@ -57,7 +61,7 @@ func (a *app) statusCommand() *cobra.Command {
 }
 
 // listCommand returns a command that prints one part of the cluster status.
-func (a *app) listCommand(use, short string, write func(io.Writer, admin.ClusterReport) error, part func(admin.ClusterReport) any) *cobra.Command {
+func (a *app) listCommand(use, short string, write func(view, io.Writer) error, part func(admin.ClusterReport) any) *cobra.Command {
 	cmd, asJSON := a.reportCommand(use, short, "")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		r, err := a.report(cmd)
@@ -67,7 +71,7 @@ func (a *app) listCommand(use, short string, write func(io.Writer, admin.Cluster
 		if *asJSON {
 			return cli.WriteJSON(a.Stdout, part(r))
 		}
-		return write(a.Stdout, r)
+		return write(viewOf(cmd, r), a.Stdout)
 	}
 	return cmd
 }
@@ -75,6 +79,7 @@ func (a *app) listCommand(use, short string, write func(io.Writer, admin.Cluster
 func (a *app) reportCommand(use, short, long string) (cmd *cobra.Command, asJSON *bool) {
 	cmd = &cobra.Command{Use: use, Short: short, Long: long, Args: cobra.NoArgs}
 	asJSON = cmd.Flags().Bool("json", false, "print the result as JSON")
+	cmd.Flags().Bool("all", false, "print every row, even for a large cluster")
 	cli.ConnectionFlags(cmd.Flags())
 	return cmd, asJSON
 }
@@ -94,7 +99,7 @@ func (a *app) report(cmd *cobra.Command) (admin.ClusterReport, error) {
 	return r, nil
 }
 
-func writeStatus(w io.Writer, r admin.ClusterReport) error {
+func (r view) writeStatus(w io.Writer) error {
 	leaders, reached := 0, 0
 	for _, g := range r.Groups {
 		if g.Leader != "" {
@@ -108,25 +113,21 @@ func writeStatus(w io.Writer, r admin.ClusterReport) error {
 	}
 	fmt.Fprintf(w, "cluster %s is %s: %d of %d nodes answer, %d of %d groups have a leader (placement map epoch %d, reported by %s)\n",
 		cli.OneLine(r.Cluster), r.Health, reached, len(r.Nodes), leaders, len(r.Groups), r.Epoch, cli.OneLine(string(r.From)))
-	for _, reason := range r.Reasons {
-		fmt.Fprintln(w, "  "+cli.OneLine(reason))
-	}
+	r.writeLines(w, "  ", r.Reasons)
 	if r.Survives != nil {
-		fmt.Fprintln(w, "  "+cli.OneLine(r.Survives.String()))
+		r.writeLines(w, "  ", []string{r.Survives.String()})
 	}
-	for _, hint := range r.Hints {
-		fmt.Fprintln(w, "  hint: "+cli.OneLine(hint))
-	}
-	writeErasures(w, r)
-	writeFiles(w, r)
-	writeSlots(w, r)
+	r.writeLines(w, "  hint: ", r.Hints)
+	writeErasures(w, r.ClusterReport)
+	r.writeFiles(w)
+	r.writeSlots(w)
 	fmt.Fprintln(w)
-	if err := writeMembers(w, r); err != nil {
+	if err := r.writeNodes(w); err != nil {
 		return err
 	}
 	fmt.Fprintln(w)
 	if len(r.Frontends) > 0 {
-		if err := writeFrontends(w, r); err != nil {
+		if err := r.writeFrontends(w); err != nil {
 			return err
 		}
 		fmt.Fprintln(w)
@@ -137,7 +138,7 @@ func writeStatus(w io.Writer, r admin.ClusterReport) error {
 		}
 		fmt.Fprintln(w)
 	}
-	return writeGroups(w, r)
+	return r.writeGroups(w)
 }
 
 // writeErasures prints how many deleted messages are waiting to be purged from disk, using the highest count and age of
@@ -154,7 +155,7 @@ func writeErasures(w io.Writer, r admin.ClusterReport) {
 }
 
 // writeFiles prints the number and size of uploaded files, and the nodes that are missing some.
-func writeFiles(w io.Writer, r admin.ClusterReport) {
+func (r view) writeFiles(w io.Writer) {
 	var files, bytes int64
 	for _, g := range r.Groups {
 		files, bytes = files+g.Files, bytes+g.FileBytes
@@ -162,16 +163,18 @@ func writeFiles(w io.Writer, r admin.ClusterReport) {
 	if files > 0 {
 		fmt.Fprintf(w, "  files: %d, %s\n", files, humanize.Bytes(bytes))
 	}
+	var lines []string
 	for _, n := range r.Nodes {
 		if n.FilesMissing > 0 {
-			fmt.Fprintf(w, "  files that %s still has to download from other replicas: %d\n", n.Node, n.FilesMissing)
+			lines = append(lines, fmt.Sprintf("files that %s still has to download from other replicas: %d", n.Node, n.FilesMissing))
 		}
 	}
+	r.writeLines(w, "  ", lines)
 }
 
-func writeFrontends(w io.Writer, r admin.ClusterReport) error {
+func frontendTable(w io.Writer, all []frontends.Frontend) error {
 	rows := [][]string{{"FRONT-END", "STATE", "CLIENT", "ZONE", "CONNECTIONS", "LOAD", "VERSION", "LEVEL"}}
-	for _, f := range r.Frontends {
+	for _, f := range all {
 		state := "active"
 		if f.Draining {
 			state = "draining"
@@ -183,9 +186,9 @@ func writeFrontends(w io.Writer, r admin.ClusterReport) error {
 	return cli.Table(w, rows...)
 }
 
-func writeMembers(w io.Writer, r admin.ClusterReport) error {
+func nodeTable(w io.Writer, all []admin.NodeReport) error {
 	rows := [][]string{{"NODE", "STATE", "CLIENT", "PEER", "ZONE", "REPLICAS", "LEADS", "UP", "FREE", "VERSION", "LEVEL"}}
-	for _, n := range r.Nodes {
+	for _, n := range all {
 		up, free := (time.Duration(n.UptimeMS) * time.Millisecond).Round(time.Second).String(), humanize.Bytes(n.FreeBytes)
 		if !n.Reachable {
 			up, free = "-", "-"
@@ -198,9 +201,9 @@ func writeMembers(w io.Writer, r admin.ClusterReport) error {
 	return cli.Table(w, rows...)
 }
 
-func writeGroups(w io.Writer, r admin.ClusterReport) error {
+func groupTable(w io.Writer, all []admin.GroupReport) error {
 	rows := [][]string{{"GROUP", "SLOTS", "LEADER", "TERM", "LAST", "APPLIED", "SIZE", "REPLICAS (applied, lag)"}}
-	for _, g := range r.Groups {
+	for _, g := range all {
 		name := fmt.Sprint(g.Group)
 		if g.Group == 0 {
 			name = "0 meta"

@@ -25,7 +25,7 @@ func TestGroupsWithoutLeader(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var out bytes.Buffer
-			if err := writeGroups(&out, admin.ClusterReport{Groups: []admin.GroupReport{tt.group}}); err != nil {
+			if err := groupTable(&out, []admin.GroupReport{tt.group}); err != nil {
 				t.Fatal(err)
 			}
 			for _, want := range tt.want {
@@ -54,7 +54,7 @@ func TestTables(t *testing.T) {
 		}}},
 	}
 	var out bytes.Buffer
-	if err := writeStatus(&out, r); err != nil {
+	if err := newView(r, false).writeStatus(&out); err != nil {
 		t.Fatal(err)
 	}
 	want := `cluster c is degraded: 1 of 2 nodes answer, 1 of 1 groups have a leader (placement map epoch 3, reported by a)

@@ -40,7 +40,7 @@ upgrade and restart any node that is down, or remove it.`)
 		if *asJSON {
 			return cli.WriteJSON(a.Stdout, upgradeReport{r.Level, r.Upgrade, r.Nodes})
 		}
-		return writeUpgrade(a.Stdout, r)
+		return viewOf(cmd, r).writeUpgrade(a.Stdout)
 	}
 	return cmd
 }
@@ -67,7 +67,7 @@ func (a *app) finalize(cmd *cobra.Command, level uint32, asJSON bool) error {
 	return a.Printf("the cluster uses feature level %d now; older versions can no longer start in this cluster\n", level)
 }
 
-func writeUpgrade(w io.Writer, r admin.ClusterReport) error {
+func (r view) writeUpgrade(w io.Writer) error {
 	u := r.Upgrade
 	switch {
 	case u.To == 0:
@@ -78,9 +78,7 @@ func writeUpgrade(w io.Writer, r admin.ClusterReport) error {
 	default:
 		fmt.Fprintf(w, "the cluster uses feature level %d and cannot switch to level %d yet:\n", r.Level, u.To)
 	}
-	for _, line := range u.Missing {
-		fmt.Fprintln(w, "  "+cli.OneLine(line))
-	}
+	r.writeLines(w, "  ", u.Missing)
 	if len(u.Brings) > 0 {
 		fmt.Fprintln(w, "\nThe upgrade adds:")
 		for _, line := range u.Brings {
@@ -91,6 +89,9 @@ func writeUpgrade(w io.Writer, r admin.ClusterReport) error {
 		fmt.Fprintf(w, "\nNode %s runs the older version. To see what the upgrade adds, use --addr to select an upgraded node.\n", cli.OneLine(string(r.From)))
 	}
 	fmt.Fprintln(w)
+	if r.summarizes(len(r.Nodes) + len(r.Frontends)) {
+		return r.writeVersions(w)
+	}
 	rows := [][]string{{"NODE", "STATE", "LEVEL", "VERSION"}}
 	for _, n := range r.Nodes {
 		rows = append(rows, []string{string(n.Node), stateText(n), levelText(n.Level), cli.OrDash(n.Version)})
