@@ -327,3 +327,19 @@ func TestPrune(t *testing.T) {
 	_, err := s.Point(t.Context(), second.Started)
 	wantError(t, err, chat.NotFound, "the earliest restore point is "+FormatTime(second.Ended))
 }
+
+func TestGroupsThatAreBehindGetMoreOfARound(t *testing.T) {
+	for behind, want := range map[int]int{1: tail.AskBytesMax, 64: 1 << 20, shard.GroupsMax: roundBytes / shard.GroupsMax} {
+		at := make([]section, shard.GroupsMax)
+		for i := range at {
+			at[i].Current = i >= behind
+		}
+		asks, total := logRequests(at), 0
+		for _, ask := range asks {
+			total += ask.Bytes
+		}
+		if asks[0].Bytes != want || total > 2*roundBytes {
+			t.Errorf("with %d groups behind, one of them gets %d of %d bytes, want %d", behind, asks[0].Bytes, total, want)
+		}
+	}
+}

@@ -21,7 +21,7 @@ import (
 
 // Limits of an incremental backup.
 const (
-	roundBytes     = 64 << 20 // approximate limit on log bytes per round; if more remain, the next round starts immediately
+	roundBytes     = 64 << 20 // log bytes that the Raft groups share in a round; if more remain, the next round starts immediately
 	groupsInFlight = 4
 	pendingMax     = 10_000           // maximum attachments queued for retry; the next full backup copies the rest
 	idleInterval   = 10 * time.Minute // interval between empty incremental backups, which show that the backup is running
@@ -47,11 +47,10 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 	r := &round{follower: f, uploads: slices.Clone(f.pending), header: header{
 		Format: incrementFormat, Cluster: f.config.Cluster, Level: f.level, Started: f.now(), Key: f.key,
 	}}
-	var asks []tail.Ask
 	for _, s := range f.at {
 		r.changed = r.changed || s.Snapshot != nil && !s.Current // an increment must record that the group has caught up
-		asks = append(asks, tail.Ask{Group: s.Group, After: s.Last, Term: s.Term, Bytes: min(roundBytes/len(f.at), tail.AskBytesMax)})
 	}
+	asks := logRequests(f.at)
 	err := inOrder(ctx, groupsInFlight, asks, f.fetchLog, func(ask tail.Ask, segment tail.Segment, err error) error { return r.add(ctx, ask, segment, err) })
 	if err == nil {
 		err = r.addGroups(ctx)
@@ -88,6 +87,25 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 	f.level, f.pending = r.Level, pending
 	f.mu.Unlock()
 	return r, nil
+}
+
+// logRequests returns the next request for each Raft group's log, for at most twice roundBytes in total. The groups that are behind divide
+// roundBytes among themselves. With an equal share, one busy group among a thousand would get only 64 KiB per round, and never catch up.
+func logRequests(at []section) (asks []tail.Ask) {
+	behind := 0
+	for _, s := range at {
+		if !s.Current {
+			behind++
+		}
+	}
+	for _, s := range at {
+		sharing := len(at)
+		if !s.Current {
+			sharing = behind
+		}
+		asks = append(asks, tail.Ask{Group: s.Group, After: s.Last, Term: s.Term, Bytes: min(roundBytes/sharing, tail.AskBytesMax)})
+	}
+	return asks
 }
 
 // retryOnce retries the function `do` once after a retryable error, so that the source can switch to another node.

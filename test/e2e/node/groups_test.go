@@ -18,7 +18,7 @@ import (
 )
 
 // TestMostGroups serves, crashes, backs up and restores a cluster with the maximum number of Raft groups. It does not run in parallel, because
-// that many groups need most of a core even while they are idle.
+// its thousands of disk syncs would slow down the other tests.
 func TestMostGroups(t *testing.T) {
 	require.Extended(t)
 	began := time.Now()
@@ -60,8 +60,15 @@ func TestMostGroups(t *testing.T) {
 	for _, conv := range convs {
 		r.send(on(n), conv, "ann", "second")
 	}
+	r.create("busy", "bob")
+	for range 500 {
+		r.send(on(n), "busy", "bob", strings.Repeat("long ", 800))
+	}
 	done("send")
 	run(append(connect, "backup", dir, "--incremental")...)
+	if all, err := filepath.Glob(filepath.Join(dir, "log", "*", "*.inc")); err != nil || len(all) > 2 {
+		t.Errorf("2 MB in one Raft group took %d incremental backups: %v", len(all), err)
+	}
 	done("incremental backup")
 	if code := n.Stop(t); code != 0 {
 		t.Errorf("the node stopped with code %d", code)
@@ -86,6 +93,9 @@ func TestMostGroups(t *testing.T) {
 			r.send(on(n), conv, "ann", "third")
 		}
 		servesAll(r, n, convs, "first", "second", "third")
+		if got := len(r.texts(n, "busy", "bob")); got != 500 {
+			t.Errorf("the busy conversation has %d messages", got)
+		}
 		n.Stop(t)
 		done("send, read, list, search and stop")
 	}
