@@ -2,7 +2,7 @@ import "./english.js";
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { copyTrouble, recommendations, tolerance, unreachableTitle, verdict } from "../static/js/console/health.js";
+import { copyTrouble, daysLeft, recommendations, tolerance, unreachableTitle, verdict } from "../static/js/console/health.js";
 
 const cases = JSON.parse(readFileSync(new URL("../../node/admin/testdata/advice.json", import.meta.url), "utf8"));
 
@@ -68,4 +68,18 @@ test("the console says which failures the cluster survives, and what to do about
   assert.match(advice(status(["", "", ""], {})).join(), /every node a zone/);
   assert.deepEqual(advice(status(["a", "b", "c"], { zones: ["a", "b", "c"] })), []);
   assert.deepEqual(tolerance({}), []);
+});
+
+test("a shortened series predicts a full disk as the complete one does", () => {
+  const nodes = [{ node: "a", free_bytes: [null, 120, 110, 100] }, { node: "b", free_bytes: [100], free_trend: { first: 120, last: 100, steps: 2 } }];
+  const series = { step_ms: 12 * 3600e3, nodes: [...nodes, { node: "c", free_bytes: [null] }] };
+  assert.deepEqual(["a", "b", "c", "d"].map((node) => daysLeft(node, series)), [5, 5, Infinity, Infinity]);
+  assert.equal(daysLeft("a", undefined), Infinity);
+});
+
+test("many faults of one kind make one recommendation", () => {
+  const nodes = Array.from({ length: 90 }, (_, i) => ({ node: `n${i}`, zone: "abc"[i % 3], state: "active", reachable: i % 3 < 2, disk_full: i % 3 === 1 }));
+  const all = recommendations({ status: { nodes, groups: [], upgrade: {} }, series: {}, events: [], since: new Map() }, 0);
+  assert.deepEqual(all.map(({ title }) => title), ["30 of 90 nodes are unreachable", "n1 rejects writes because its disk is full"]);
+  assert.deepEqual([all[0].text[0], all[0].remove, all[1].text.at(-1)], ["Affected zones: c.", undefined, "Similar problems: 29."]);
 });

@@ -7,6 +7,7 @@ const eventsEvery = 5000;
 const reportsEvery = 15_000;
 const silentAfter = 5000;
 const eventsMax = 1000;
+const nodesPerPause = 400; // each request queries every node, so a large cluster is asked less often
 const overlap = 10_000; // the clocks of nodes differ
 
 // The cluster as one of its nodes tells of it. What was heard last stays while
@@ -60,7 +61,7 @@ export class Cluster extends Observable {
     while (!this.#closed) {
       await read().catch(onError);
       this.changed();
-      await new Promise((done) => setTimeout(done, pause));
+      await new Promise((done) => setTimeout(done, pause * Math.ceil((this.status?.nodes.length || 1) / nodesPerPause)));
     }
   }
 
@@ -73,7 +74,7 @@ export class Cluster extends Observable {
   }
 
   async #readSeries(hours) {
-    this.series[hours] = await this.call("GET", `series?hours=${hours}`);
+    this.series[hours] = await this.call("GET", `series?hours=${hours}&brief=true`);
   }
 
   async #readEvents() {

@@ -85,6 +85,11 @@ function kindOf(group, replica) {
   return group.leader === replica.node ? "lead" : "copy";
 }
 
+const gridNodesMax = 32;
+const gridGroupsMax = 65; // including the meta group
+
+export const fitsGrid = ({ nodes, groups }) => nodes.length <= gridNodesMax && groups.length <= gridGroupsMax;
+
 // A grid of the replicas, with a row for each Raft group and a column for each node.
 export function Placement({ status: { nodes, groups } }) {
   const zones = [...new Set(nodes.map((n) => n.zone))].sort().map((zone) => ({ zone, nodes: nodes.filter((n) => n.zone === zone) }));

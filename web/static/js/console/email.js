@@ -4,6 +4,7 @@ import { errorText } from "../i18n/error-text.js";
 import { catalog, rich, t } from "../i18n/translate.js";
 import { Field } from "../ui/field.js";
 import { Card, Command, english, facts, ltr, styled } from "./components.js";
+import { LongTable, ofProcesses, plainRowsMax } from "./long-table.js";
 
 /** @param {{error?: string} | undefined} email a process's status, which is missing if it has no email settings */
 function stateOf(email) {
@@ -38,8 +39,13 @@ function TestForm({ call }) {
 export function Email({ cluster: { status, access, call } }) {
   const processes = [...status.nodes.filter((n) => n.reachable), ...(status.frontends ?? [])];
   const settings = english("email.smtp_url, email.from, email.public_url");
+  const name = (p) => ltr(p.node ?? p.id);
+  const columns = [[t("consoleNodes.node"), name], [t("console.status"), (p) => stateOf(p.email), "wrap"]];
+  const servers = processes.length > plainRowsMax
+    ? html`<${LongTable} ...${ofProcesses} rows=${processes} columns=${columns} faults=${(p) => [p.email?.failing, p.email?.error]} />`
+    : facts(processes.map((p) => [name(p), stateOf(p.email)]));
   return html`<h1>${t("consoleEmail.title")}</h1><p class="soft about">${t("consoleEmail.intro")}</p>
     ${processes.some((p) => !p.email) && html`<p class="note warn">${rich("consoleEmail.setUp", { settings })}</p>`}
     ${processes.some((p) => p.email) && access.may("operate") && html`<${TestForm} call=${call} />`}
-    <${Card} title=${t("consoleEmail.servers")}>${facts(processes.map((p) => [ltr(p.node ?? p.id), stateOf(p.email)]))}</>`;
+    <${Card} title=${t("consoleEmail.servers")}>${servers}</>`;
 }

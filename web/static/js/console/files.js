@@ -5,6 +5,7 @@ import { count } from "../lib/format.js";
 import { Card, facts, ltr, nodeLink, styled, table } from "./components.js";
 import { size } from "./format.js";
 import { daysLeft, groupsOn } from "./health.js";
+import { LongTable, ofProcesses } from "./long-table.js";
 
 const readEvery = 30_000; // ms; each read walks through the rows of all files
 
@@ -21,14 +22,16 @@ function nodes({ status, series }) {
     const days = daysLeft(node, series[24]);
     return Number.isFinite(days) ? styled(days < 14 && "warnt", count(Math.round(days))) : "–";
   };
-  return table(status.nodes, [
+  const columns = [
     [t("consoleNodes.node"), nodeLink],
     [t("consoleFiles.stored"), (n) => size(groupsOn(n.node, status).reduce((sum, g) => sum + (g.file_bytes ?? 0), 0)), "r"],
     [t("consoleFiles.pending"), ifUp((n) => styled(n.files_missing > 0 && "warnt", count(n.files_missing ?? 0))), "r"],
     [t("consoleFiles.lost"), ifUp((n) => styled(n.files_lost > 0 && "badt", count(n.files_lost ?? 0))), "r"],
     [t("consoleNodes.freeDisk"), ifUp((n) => styled(n.disk_full && "warnt", size(n.free_bytes))), "r lo"],
     [t("consoleFiles.daysUntilFull"), ifUp(room), "r lo"],
-  ], (n) => !n.reachable);
+  ];
+  const faults = (n) => [n.files_lost, n.disk_full, n.files_missing, !n.reachable];
+  return html`<${LongTable} ...${ofProcesses} rows=${status.nodes} columns=${columns} faults=${faults} dimmed=${(n) => !n.reachable} />`;
 }
 
 export function Files({ cluster }) {

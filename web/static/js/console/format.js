@@ -33,3 +33,10 @@ export function span(ms) {
 
 /** Joins items as in "read, send". @param {string[]} items */
 export const shortList = (items) => new Intl.ListFormat(locale, { style: "narrow" }).format(items);
+
+const listedMax = 32;
+const examples = 3;
+
+/** Replaces most of a long list with a count, as in "n1, n2, n3 and 680 more". @param {string[]} items */
+export const abridged = (items) =>
+  items.length > listedMax ? [...items.slice(0, examples), t("console.more", { number: count(items.length - examples) })] : items;

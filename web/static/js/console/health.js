@@ -1,19 +1,21 @@
 // Derives the cluster's health and the recommended actions from its status. Each `text` is a list of complete sentences.
 import { locale, t } from "../i18n/translate.js";
 import { count, listOf } from "../lib/format.js";
-import { percent, span } from "./format.js";
+import { abridged, percent, span } from "./format.js";
 
 const day = 864e5;
 const soon = 14; // days of disk that are worth a word
-const farBehind = 1000; // entries
+export const farBehind = 1000; // entries
 const versionsFor = day;
 const catchesUpWithin = 5 * 6e4;
+const alikeMax = 8; // recommendations of one kind; beyond that, only the first is shown
 
-const anyOf = (names) => new Intl.ListFormat(locale, { type: "disjunction" }).format(names);
+const allOf = (names) => listOf(abridged(names));
+const anyOf = (names) => new Intl.ListFormat(locale, { type: "disjunction" }).format(abridged(names));
 // "3, 6 and meta"
 const groupList = (groups) => {
   const names = groups.filter((g) => g.group).map((g) => count(g.group));
-  return listOf(names.length < groups.length ? [...names, "meta"] : names);
+  return allOf(names.length < groups.length ? [...names, "meta"] : names);
 };
 
 export const answers = (replica) => !["unreachable", "absent", "diverged"].includes(replica.role);
@@ -86,7 +88,7 @@ function zoneAdvice({ survives, nodes, groups }) {
 export function copyTrouble({ groups }) {
   const copies = groups.flatMap((g) => g.replicas.map((r) => ({ ...r, group: g.group || "meta" })));
   const gone = copies.filter((r) => !answers(r));
-  if (gone.length) return t("consoleHealth.replicasMissing", { count: gone.length, nodes: listOf([...new Set(gone.map((r) => r.node))]) });
+  if (gone.length) return t("consoleHealth.replicasMissing", { count: gone.length, nodes: allOf([...new Set(gone.map((r) => r.node))]) });
   const [last] = copies.sort((a, b) => b.lag - a.lag);
   return last?.lag > farBehind ? t("consoleHealth.replicaLagging", { group: last.group, node: last.node, count: last.lag }) : "";
 }
@@ -102,26 +104,45 @@ function silentSince(node, events) {
   return since;
 }
 
-// Days until a disk is full at the rate of the last day; Infinity while that cannot be told.
-export function daysLeft(node, series) {
-  const line = series?.nodes.find((n) => n.node === node)?.free_bytes ?? [];
+const seriesByNode = new WeakMap();
+
+/** Returns one node's part of a response from the series route. */
+export function seriesOf(node, series) {
+  if (series && !seriesByNode.has(series)) seriesByNode.set(series, new Map(series.nodes.map((n) => [n.node, n])));
+  return seriesByNode.get(series)?.get(node);
+}
+
+function trendOf(line = []) {
   const first = line.findIndex((v) => v !== null);
   const last = line.findLastIndex((v) => v !== null);
-  const hours = ((last - first) * series?.step_ms) / 36e5;
-  const lost = line[first] - line[last];
-  if (first < 0 || hours < 6 || lost <= 0) return Infinity;
-  return line[last] / ((lost / hours) * 24);
+  return { first: line[first], last: line[last], steps: last - first };
+}
+
+// Days until a disk is full at the rate of the last day; Infinity while that cannot be told.
+export function daysLeft(node, series) {
+  const own = seriesOf(node, series);
+  const { first, last, steps } = own?.free_trend ?? trendOf(own?.free_bytes);
+  const hours = (steps * series?.step_ms) / 36e5;
+  return hours >= 6 && first > last ? last / (((first - last) / hours) * 24) : Infinity;
+}
+
+// Returns the recommendation for each item, or only that for the first if there are many.
+function alike(items, advise) {
+  if (items.length <= alikeMax) return items.map(advise);
+  const first = advise(items[0]);
+  return [{ ...first, text: [...first.text, t("consoleHealth.moreAlike", { number: count(items.length - 1) })] }];
 }
 
 // Groups that lack the same nodes need the same.
 function lostGroups({ groups, nodes }) {
-  const silentOf = (group) => nodesIn(group, "unreachable").filter((node) => !nodes.some((n) => n.node === node && n.outdated));
+  const outdated = new Set(nodes.filter((n) => n.outdated).map((n) => n.node));
+  const silentOf = (group) => nodesIn(group, "unreachable").filter((node) => !outdated.has(node));
   const byNodes = new Map();
   for (const g of groups.filter(isLost)) {
     const key = `${needed(g)} ${silentOf(g)}`;
     byNodes.set(key, [...(byNodes.get(key) ?? []), g]);
   }
-  return [...byNodes.values()].map((all) => {
+  return alike([...byNodes.values()], (all) => {
     const silent = silentOf(all[0]);
     const least = needed(all[0]);
     if (least > silent.length) {
@@ -156,6 +177,33 @@ function silentNode(node, status, events, now) {
   return { title, text, open: node, remove };
 }
 
+// Many nodes rarely fail independently, so this names their zones and does not offer to remove them.
+function silentNodes(silent, { nodes, groups }) {
+  const zones = [...new Set(silent.map((n) => n.zone))].filter(Boolean).sort();
+  const affected = groups.filter((g) => nodesIn(g, "unreachable").length);
+  const text = [
+    zones.length && t("consoleHealth.affectedZones", { zones: allOf(zones) }),
+    affected.length && t("consoleHealth.affectedGroups", { groups: groupList(affected) }),
+    t("consoleHealth.commonCause"),
+  ];
+  return { title: t("consoleHealth.manyUnreachable", { part: silent.length, total: nodes.length }), text: text.filter(Boolean) };
+}
+
+function nodeAdvice(status, events, now) {
+  const diverged = new Set(status.groups.flatMap((g) => nodesIn(g, "diverged")));
+  const isUnusable = (n) => n.outdated || diverged.has(n.node);
+  const unusable = alike(status.nodes.filter(isUnusable), ({ node }) => {
+    const replace = majorityLost(status) ? [] : [t("consoleHealth.unusableReplace", { node })];
+    return { title: t("consoleHealth.unusable", { node }), text: [...replace, t("consoleHealth.unusableKeep")], open: node };
+  });
+  const down = status.nodes.filter((n) => !n.reachable && n.state !== "leaving" && !isUnusable(n));
+  const silent = down.length > alikeMax ? [silentNodes(down, status)] : down.map(({ node }) => silentNode(node, status, events, now));
+  const full = alike(status.nodes.filter((n) => n.disk_full), ({ node }) =>
+    ({ title: t("consoleHealth.diskFull", { node }), text: [t("consoleHealth.diskFullAdvice")], open: node }));
+  const position = ({ open }) => status.nodes.findIndex((n) => n.node === open);
+  return [...unusable, ...silent, ...full].sort((a, b) => position(a) - position(b));
+}
+
 // A node of an older version says nothing of slots.
 function slotAdvice(slots) {
   const out = (slots?.hot ?? []).map(({ slot, group, rate, share }) => ({
@@ -170,30 +218,20 @@ function slotAdvice(slots) {
 
 // Each has title and text, and may offer to open a node or the groups, to remove a node, or to finish an upgrade.
 export function recommendations({ status, series, events, since }, now) {
-  const { nodes, groups, upgrade } = status;
+  const { nodes, upgrade } = status;
   /** @type {{title: string, text: string[], level?: string, open?: string, groups?: boolean, remove?: string, upgrade?: number}[]} */
   const out = lostGroups(status);
-  for (const { node, state, reachable, outdated, disk_full: full } of nodes) {
-    if (outdated || groups.some((g) => nodesIn(g, "diverged").includes(node))) {
-      const replace = majorityLost(status) ? [] : [t("consoleHealth.unusableReplace", { node })];
-      out.push({ title: t("consoleHealth.unusable", { node }), text: [...replace, t("consoleHealth.unusableKeep")], open: node });
-    } else if (!reachable && state !== "leaving") out.push(silentNode(node, status, events, now));
-    if (full) out.push({ title: t("consoleHealth.diskFull", { node }), text: [t("consoleHealth.diskFullAdvice")], open: node });
-  }
-  for (const [replica, first] of since) {
-    const [group, node] = replica.split(" ");
-    if (now - first > catchesUpWithin)
-      out.push({ title: t("consoleHealth.notCatchingUp", { group, node }), text: [t("consoleHealth.checkEvents")], open: node });
-  }
-  for (const { node, disk_full: full } of nodes) {
-    const days = full ? Infinity : daysLeft(node, series[24]);
-    if (days < soon)
-      out.push({
-        title: t("consoleHealth.diskFilling", { node, count: Math.max(1, Math.round(days)) }),
-        text: [t("consoleHealth.diskFillingAdvice")],
-        open: node,
-      });
-  }
+  out.push(...nodeAdvice(status, events, now));
+  const stuck = [...since].filter(([, first]) => now - first > catchesUpWithin).map(([replica]) => replica.split(" "));
+  out.push(...alike(stuck, ([group, node]) =>
+    ({ title: t("consoleHealth.notCatchingUp", { group, node }), text: [t("consoleHealth.checkEvents")], open: node })));
+  const filling = nodes.filter((n) => !n.disk_full).map(({ node }) => ({ node, days: daysLeft(node, series[24]) })).filter(({ days }) => days < soon);
+  if (filling.length > alikeMax) filling.sort((a, b) => a.days - b.days);
+  out.push(...alike(filling, ({ node, days }) => ({
+    title: t("consoleHealth.diskFilling", { node, count: Math.max(1, Math.round(days)) }),
+    text: [t("consoleHealth.diskFillingAdvice")],
+    open: node,
+  })));
   if (nodes.length === 2) out.push({ title: t("consoleHealth.twoNodes"), text: [t("consoleHealth.twoNodesAdvice")] });
   const versions = [...new Set(nodes.filter((n) => n.reachable).map((n) => n.version))];
   if (versions.length > 1 && nodes.every((n) => !n.reachable || n.uptime_ms > versionsFor)) {

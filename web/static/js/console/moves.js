@@ -4,9 +4,9 @@ import { rich, t } from "../i18n/translate.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { action, Command, english, ltr, table } from "./components.js";
-import { percent, size } from "./format.js";
+import { abridged, percent, size } from "./format.js";
 
-const groupsMax = 256;
+const groupsMaxAt = (level) => (level >= 6 ? 1024 : 256);
 
 export function progress({ balancing, paused, left }) {
   if (!left) return paused ? t("consoleHealth.movesPaused") : t("consoleMoves.finishing");
@@ -17,6 +17,7 @@ export function progress({ balancing, paused, left }) {
 export function AddGroups({ status, call, onClose }) {
   const [typed, setTyped] = useState("");
   const have = status.groups.length - 1;
+  const groupsMax = groupsMaxAt(status.level);
   const n = Number(typed);
   const fits = Number.isInteger(n) && n >= 1 && have + n <= groupsMax;
   return html`<${FormDialog} title=${t("consoleGroups.addTitle")} button=${fits ? t("consoleGroups.add", { count: n }) : t("common.add")}
@@ -102,7 +103,7 @@ export function Moves({ slots, ask }) {
   }
   return html`<section class="card moves" aria-label=${t("consoleMoves.title")}>
     ${line(html`<b>${progress(slots)}</b>`, offer(slots.paused ? "resume" : "pause"), offer("cancel"))}
-    ${slots.waits.length > 0 && html`<p class="warnt">${rich("consoleMoves.blocked", { reasons: english(slots.waits.join("; ")) })}</p>`}
+    ${slots.waits.length > 0 && html`<p class="warnt">${rich("consoleMoves.blocked", { reasons: english(abridged(slots.waits).join("; ")) })}</p>`}
     ${slots.moves.length > 0 && table(slots.moves, [
       [t("consoleGroups.slots"), (m) => (m.slots.length > 24 ? t("consoleMoves.slotCount", { count: m.count }) : ltr(m.slots))],
       [t("consoleGroups.group"), (m) => ltr(`${m.from} → ${m.to}`)],

@@ -2,10 +2,11 @@ import { html } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
 import { Drain, Remove, Transfer } from "./action-dialogs.js";
-import { action, Card, commandLine, facts, groupName, ltr, stateOf, styled, table } from "./components.js";
+import { action, Card, commandLine, facts, groupName, ltr, stateOf, styled } from "./components.js";
 import { Events } from "./events.js";
 import { size, span } from "./format.js";
 import { answers, majorityLost, replaceable, unreachableTitle } from "./health.js";
+import { LongTable, ofGroups } from "./long-table.js";
 
 const command = (text) => html`<p class="cmd">${commandLine(text)}</p>`;
 
@@ -46,13 +47,14 @@ export function Node({ cluster, id, ask }) {
   const operates = cluster.access.may("operate");
   const others = operates && status.nodes.length > 1 && !majorityLost(status); // else nobody can take over
   const here = status.groups.flatMap((g) => g.replicas.filter((r) => r.node === id).map((r) => ({ ...g, own: r })));
-  const groups = table(here, [
+  const columns = [
     [t("consoleGroups.group"), groupName],
     [t("console.role"), roleIn],
     [t("consoleGroups.lag"), (g) => (answers(g.own) ? count(g.own.lag) : "–"), "r"],
     [t("console.size"), (g) => size(g.own.bytes || g.bytes), "r"],
     ["", (g) => operates && g.leader === id && g.replicas.length > 1 && action(t("consoleGroups.transferAction"), () => ask(Transfer, { group: g })), "r"],
-  ]);
+  ];
+  const groups = html`<${LongTable} key=${id} ...${ofGroups} rows=${here} columns=${columns} />`;
   const about = facts([
     [t("consoleNodes.zone"), ltr(n.zone || "–")],
     [t("consoleNodes.clientAddress"), styled("mono", ltr(n.client))],

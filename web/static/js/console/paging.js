@@ -42,7 +42,7 @@ export function usePages(read, search) {
   };
 }
 
-/** @param {{pages: ReturnType<typeof usePages>}} props */
+/** @param {{pages: Pick<ReturnType<typeof usePages>, "number" | "previous" | "next">}} props */
 export const Pager = ({ pages: { number, previous, next } }) =>
   (previous || next) && html`<div class="pager">
     <button type="button" class="btn s" disabled=${!previous} onClick=${previous}>${t("console.previousPage")}</button>
