@@ -28,8 +28,8 @@ import (
 // Deps is what the routes stand on.
 type Deps struct {
 	Backend   session.Backend
-	Marks     *session.Marks                                                  // of the whole node
-	Follow    func(user chat.UserID, moved func(shard.GroupID)) (stop func()) // as [session.Deps] has it
+	Marks     *session.Marks                                                              // of the whole node
+	Follow    func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func()) // as [session.Deps] has it
 	Presence  *presence.Tracker
 	Sharing   *session.Sharing
 	Registry  *session.Registry

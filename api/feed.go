@@ -40,7 +40,7 @@ func (s *Server) pollFeed(c *call, req *wire.FeedRequest, wait time.Duration) er
 	end := time.NewTimer(min(wait, s.tokenLife(c)))
 	defer end.Stop()
 	moved := wake.New()
-	defer s.deps.Follow(c.who.User, func(shard.GroupID) { moved.Notify() })()
+	defer s.deps.Follow(c.who.User, 0, func(shard.GroupID) { moved.Notify() })()
 	select {
 	case <-moved: // the first read covers an immediate notification
 	default:

@@ -111,6 +111,15 @@ type LargeChannelSink interface {
 	LargeChannel(conv chat.ConvID)
 }
 
+// ResultSink is a [Sink] that can delay the results of commands, and thereby their acknowledgments.
+type ResultSink interface {
+	// Delays reports whether results must go through Delay. It must not block.
+	Delays() bool
+	// Delay calls done once, now or later, with the result of a command in the log entry with the given index, or with an error if the
+	// command has to be proposed again. It must not block or retain cmd.
+	Delay(index uint64, cmd []byte, res Result, done func(Result, error))
+}
+
 // MemberView answers who is a member, as of the entry that came with it.
 type MemberView interface {
 	Role(u chat.UserID) (chat.Role, error)

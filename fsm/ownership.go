@@ -70,6 +70,14 @@ func (h *SlotOwnership) Serves(s shard.Slot) bool { return h == nil || h.Served.
 // ServesKey reports whether the group serves the slot that id hashes to.
 func (h *SlotOwnership) ServesKey(id string) bool { return h == nil || h.Served.Has(shard.SlotOf(id)) }
 
+// Version returns the version that the Raft log entry with the given index gives to the group's slots.
+func (h *SlotOwnership) Version(index uint64) uint64 {
+	if h == nil {
+		return index
+	}
+	return h.Base + index
+}
+
 // Moving reports whether the group is involved in a slot move and has not yet finished its own steps of that move.
 func (h *SlotOwnership) Moving() bool { return h != nil && h.Step != Activated && h.Step != Cleaned }
 

@@ -56,6 +56,8 @@ const (
 	QueryAccounts        = 84 // service/account/usersearch
 	QueryNamesakes       = 86 // service/account/usersearch
 	QueryPushSummary     = 87 // service/push
+	QueryListIndex       = 88 // service/listindexer
+	QueryListLease       = 89 // service/listindexer
 	QueryRoster          = 90
 	QueryRoles           = 91
 	QueryMemberKeys      = 92

@@ -60,6 +60,12 @@ var RowKinds = []RowKind{
 	{AreaOutbox, 0, Level6, UserInPlace, credential, deleted("outbox"), transient}, // pending account emails
 	{AreaEmailUsage, 0, Level6, Nobody, none, none, reverts},                       // counts of sent emails
 
+	// The list index; see fsm/listindex.
+	{AreaListIndex, 0, Level6, UserInPlace, derived, derived, notRestored},     // a user's index
+	{AreaListTracking, 0, Level6, Nobody, none, none, notRestored},             // tracked slot
+	{AreaUnindexed, 0, Level6, UserInKey, bookkeeping, transient, notRestored}, // change that an index lacks
+	{AreaAwake, 0, Level6, Nobody, none, none, derived},                        // awake conversation
+
 	// SCIM; see fsm/user/roster.go.
 	{AreaRoster, 0x01, Level3, Nobody, none, none, derived},                                      // totals
 	{AreaRoster, 0x02, Level3, UserInValue, exported("scim"), cleaned("scim"), repeated("scim")}, // provisioned user

@@ -41,6 +41,11 @@ var areas = [256]slotRule{
 
 	AreaOutbox:     {slot: byPlace, placed: true},
 	AreaEmailUsage: {slot: byPlace, placed: true},
+
+	AreaListIndex:    {slot: byPlace, placed: true},
+	AreaListTracking: {slot: bySlot, placed: true},
+	AreaUnindexed:    {slot: byFirstID},
+	AreaAwake:        {slot: byIDAfterTime},
 }
 
 // letters holds the [slotRule] for each kind of row in [AreaGroup], indexed by the letter in the key that identifies the kind.
@@ -181,6 +186,9 @@ func bySecondID(rest []byte) (shard.Slot, bool) {
 	_, id, _ := bytes.Cut(rest, []byte{0})
 	return byID(id)
 }
+
+// byIDAfterTime returns the slot of a row whose key is a time u64, followed by an ID.
+func byIDAfterTime(rest []byte) (shard.Slot, bool) { return byID(rest[min(len(rest), 8):]) }
 
 // byMark returns the slot of a read state row, whose key is place(user) ‖ user str8 ‖ conv. These rows are sorted by
 // user, but belong to the slot of the conversation.

@@ -76,6 +76,12 @@ const (
 	TagDequeueEmail   Tag = 431
 	TagSaveEmailUsage Tag = 432
 
+	TagUseListIndex    Tag = 130
+	TagTrackLists      Tag = 250
+	TagSettleLists     Tag = 251
+	TagRestLists       Tag = 252
+	TagUpdateListIndex Tag = 440
+
 	TagAddAlias     Tag = 404
 	TagFollowExport Tag = 405
 	TagJoin         Tag = 58
@@ -258,6 +264,12 @@ var commands = [...]struct {
 	TagQueueEmail:     {Level6, keyed},
 	TagDequeueEmail:   {Level6, keyed},
 	TagSaveEmailUsage: {Level6, keyed},
+
+	TagUseListIndex:    {Level6, wholeGroup},
+	TagTrackLists:      {Level6, wholeGroup},
+	TagSettleLists:     {Level6, wholeGroup},
+	TagRestLists:       {Level6, wholeGroup},
+	TagUpdateListIndex: {Level6, wholeGroup},
 
 	TagAddAlias:     {Level5, keyed},
 	TagFollowExport: {Level5, keyed},

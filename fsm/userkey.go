@@ -23,6 +23,14 @@ func KeyOfUser(u chat.UserID) UserKey {
 	return userKeyOf(xxhash.Sum64String(string(u)), sum[:])
 }
 
+// PlaceKey returns the key prefix for an ID: group u32 ‖ area u8 ‖ hash64 u64 ‖ the first 8 bytes of the ID's SHA-256.
+// The first 12 bits of hash64 are the slot, so each slot is one contiguous key range.
+func PlaceKey(group uint32, area byte, id string) []byte {
+	sum := sha256.Sum256([]byte(id))
+	k := binary.BigEndian.AppendUint64(AppendPrefix(make([]byte, 0, 32), group, area), xxhash.Sum64String(id))
+	return append(k, sum[:8]...)
+}
+
 // KeyAt returns the UserKey of the user whose rows have the given key prefix.
 func KeyAt(place [16]byte) UserKey { return userKeyOf(binary.BigEndian.Uint64(place[:]), place[8:]) }
 

@@ -82,7 +82,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	deps := &session.Deps{
 		Clock:   n.clock,
 		Email:   n.mailer != nil,
-		Backend: b, Marks: marks, Follow: n.follows.Open, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
+		Backend: b, Marks: marks, Follow: n.follows.OpenAfter, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: session.NewRegistry(), Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer,
 		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.Open(id, live, moved) },

@@ -25,6 +25,7 @@ import (
 	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/files/attachments"
 	"github.com/chatnode/chatnode/service/linkpreview"
+	"github.com/chatnode/chatnode/service/listindexer"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/search"
@@ -55,6 +56,7 @@ type Config struct {
 	Reports   Reports       `json:"reports"`
 	Search    Search        `json:"search"`
 	Changes   Changes       `json:"changes"`
+	ListIndex ListIndex     `json:"list_index"`
 	Log       obs.LogConfig `json:"log"`
 	Trace     trace.Config  `json:"trace"`
 	Memory    Memory        `json:"memory"`
@@ -194,6 +196,7 @@ func Default() Config {
 		Reports:   Reports{Conv: "chatnode:reports"},
 		Search:    search.DefaultConfig(),
 		Changes:   changestream.DefaultConfig(),
+		ListIndex: listindexer.DefaultConfig(),
 		Log:       obs.LogConfig{Level: "info", Format: "text"},
 		Trace:     trace.DefaultConfig(),
 		Memory:    Memory{GCPercent: 100, HugePages: true},
@@ -223,7 +226,7 @@ func (f *faults) within(key string, n, least, most int) {
 
 // Validate reports every fault at once, each under its key.
 func (c Config) Validate() error {
-	errs := faults{c.ValidateFrontend(), c.Changes.Validate()}
+	errs := faults{c.ValidateFrontend(), c.Changes.Validate(), c.ListIndex.Validate()}
 	if c.DataDir == "" {
 		errs.add("data_dir: a data directory is required: set --data-dir")
 	}

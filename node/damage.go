@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/email"
+	"github.com/chatnode/chatnode/service/listindexer"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -43,6 +44,8 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 		answer = n.changes.ends.Answer
 	} else if email.IsRead(req) {
 		return n.emailLimiter.Answer(dst, r, uint32(g), req)
+	} else if listindexer.IsRead(req) {
+		return n.listIndex.Answer(dst, g, req)
 	} else if user.IsRevocationsRead(req) {
 		return n.revocations.Answer(dst, r, g, req)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/feedcache"
+	"github.com/chatnode/chatnode/service/listindexer"
 	"github.com/chatnode/chatnode/service/overload"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push"
@@ -75,6 +76,7 @@ type Node struct {
 	meter          placement.Meter
 	late           lateRequests
 	overload       *overload.Limiter
+	listIndex      *listindexer.Indexer
 	search         *search.Index // nil when the operator wants none
 	lists          *feedcache.Cache
 	people         *usersearch.Directory

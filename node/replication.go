@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/listindex"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
@@ -18,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/listindexer"
 	"github.com/chatnode/chatnode/service/overload"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push"
@@ -86,6 +88,8 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	})
 	n.onStop("fan-out bus", n.bus.Close)
 	n.moves = fanout.NewMoves(ledGroups{n.host})
+	n.moves.Map = n.router.Map
+	n.startListIndex()
 	n.host.SetSink(func(g shard.GroupID) fsm.Sink {
 		if g == shard.Meta {
 			return nil
@@ -93,7 +97,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 		moves := n.moves.Group(g)
 		return feedSink{
 			n.bus, moves, n.changes.ends.Lead(g, n.host.Applied(g), moves.ChangeIndexMoved), n.changes.webhooks.Sink(g), n.overload,
-			n.push, n.emailNotices, g,
+			n.listIndex.Lead(g), n.push, n.emailNotices, g,
 		}
 	})
 	n.background("moves", n.moves.Run)
@@ -145,6 +149,7 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 
 func (n *base) startFollows(local *fanout.Moves) {
 	n.follows = fanout.NewFollows(local, n.pool.Follow)
+	n.follows.UseIndex(n.followByIndex())
 	n.background("follows", n.follows.Run)
 	slotsMoved := func() { n.follows.SlotsMoved(n.router.Map()) }
 	n.onStop("follows of new leaders", n.router.WatchGroups(n.follows.LeaderChanged, slotsMoved))
@@ -230,14 +235,18 @@ type feedSink struct {
 	changeSink
 	webhookSink
 	fsm.LargeChannelSink
+	*listindexer.Group
 	push  *push.Service
 	email *push.Service
 	group shard.GroupID
 }
 
 var (
-	_ fsm.FeedSink = feedSink{}
-	_ fsm.DueSink  = feedSink{}
+	_ fsm.FeedSink   = feedSink{}
+	_ fsm.DueSink    = feedSink{}
+	_ fsm.ResultSink = feedSink{}
+	_ conv.ListSink  = feedSink{}
+	_ listindex.Sink = feedSink{}
 )
 
 // Moved implements [fsm.FeedSink].
@@ -312,6 +321,7 @@ func (n *Node) leaderChanged(c raftgroup.Change) {
 		n.emailNotices.Leads(c.Group)
 	} else {
 		n.moves.Resign(c.Group)
+		n.listIndex.Resign(c.Group)
 		n.bus.Resign()
 		n.presenceOwners.Resign()
 		n.push.Resign()
@@ -348,6 +358,7 @@ func (n *Node) startPlacement() error {
 		loop.Kick()
 		n.clock.Wake()
 		n.mover.Wake()
+		n.listIndex.Wake()
 		n.uploads.reconciler.Wake()
 	})
 	n.background("placement", loop.Run)

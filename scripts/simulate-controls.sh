@@ -10,10 +10,10 @@ trap 'rm -rf "$dir"' EXIT
 simulate=${SIMULATE:-$dir/simulate}
 [[ -x $simulate ]] || go build -tags chaoscontrol -o "$simulate" ./bench/simulate
 
-# control NAME FAULTS PATTERN: runs seeds until one fails, which must be with a violation that matches the pattern.
+# control NAME FAULTS PATTERN [FLAG]: runs seeds until one fails, which must be with a violation that matches the pattern.
 control() {
 	[[ $only == "  " || $only == *" $1 "* ]] || return 0
-	CHATNODE_SABOTAGE=$1 "$simulate" --seeds 60 --faults "$2" --fail-fast --dir "$dir/$1" >"$dir/out" || true
+	CHATNODE_SABOTAGE=$1 "$simulate" --seeds 60 --faults "$2" --fail-fast --dir "$dir/$1" "${@:4}" >"$dir/out" || true
 	if ! grep -Eq "^  ($3)" "$dir/out"; then
 		cat "$dir/out"
 		echo "$1: NOT CAUGHT" >&2
@@ -30,4 +30,6 @@ control nogate clone 'fault: clone: a copy of n[0-9]+ was admitted'
 control nogate old-image 'fault: old-image: a copy of n[0-9]+ was admitted'
 control ownclock clock 'timestamp|expired|token'
 control earlyactivate move 'lost|ack|phantom|doubled|fork|final_read'
+control indexskip bridge,transfer 'feed|liveness|final_read' --list-index
+control indexearly bridge,one-way 'feed' --list-index
 echo "Every control was caught."

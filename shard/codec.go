@@ -26,6 +26,8 @@ const (
 	mapTrust   = 8
 	mapBalance = 9
 
+	mapListIndex = 10
+
 	groupEpoch   = 2
 	groupReplica = 3
 )
@@ -48,7 +50,7 @@ func (m *Map) Append(dst []byte) []byte {
 	}
 	dst = appendString(AppendSlots(dst, mapRun, m.slots[:]), mapMoves, string(AppendMoves(nil, m.Moves, m.MovesPaused)))
 	dst = appendString(dst, mapTrust, string(m.Trust.append(nil)))
-	return appendString(dst, mapBalance, string(m.Balance.Append(nil)))
+	return appendUint(appendString(dst, mapBalance, string(m.Balance.Append(nil))), mapListIndex, m.ListIndex)
 }
 
 // AppendSlots appends a table of slots as runs under field number num.
@@ -115,6 +117,8 @@ func Decode(b []byte) (*Map, error) {
 			m.Trust, err = decodeTrust(data)
 		case mapBalance:
 			m.Balance, err = DecodeBalance(data)
+		case mapListIndex:
+			m.ListIndex = v
 		}
 		return err
 	})

@@ -54,6 +54,9 @@ type Map struct {
 
 	Moves       []Move // of slots between groups, the oldest first
 	MovesPaused bool
+
+	// ListIndex is the generation of the list index, which is the epoch at which the index was turned on. It is 0 while the index is off.
+	ListIndex uint64
 }
 
 // Spread assigns all slots evenly to conversation groups 1 … groups, each a

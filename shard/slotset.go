@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
+	"math"
 	"math/bits"
 	"strconv"
 	"strings"
@@ -55,12 +56,25 @@ func (set SlotSet) Minus(other SlotSet) SlotSet {
 	return set
 }
 
+// Intersection returns the slots that are in both sets.
+func (set SlotSet) Intersection(other SlotSet) SlotSet { return set.Minus(set.Minus(other)) }
+
+// AllSlots returns the set of all slots.
+func AllSlots() (set SlotSet) {
+	for i := range set {
+		set[i] = math.MaxUint64
+	}
+	return set
+}
+
 // All returns an iterator over the slots in ascending order.
 func (set SlotSet) All() iter.Seq[Slot] {
 	return func(yield func(Slot) bool) {
-		for s := range Slot(Slots) {
-			if set.Has(s) && !yield(s) {
-				return
+		for i, word := range set {
+			for ; word != 0; word &= word - 1 {
+				if !yield(Slot(i*64 + bits.TrailingZeros64(word))) {
+					return
+				}
 			}
 		}
 	}

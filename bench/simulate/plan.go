@@ -30,6 +30,7 @@ type plan struct {
 	zones, tls               bool
 	logStore                 string
 	level                    fsm.Level
+	listIndexNodes           int             // the setting list_index.nodes
 	electionTimeouts         []time.Duration // the machines take them in turn
 
 	features []workload.Feature
@@ -45,8 +46,9 @@ func subset[T any](rnd *rand.Rand, from []T, fraction float64) []T {
 	return slices.DeleteFunc(slices.Clone(from), func(T) bool { return rnd.Float64() >= fraction })
 }
 
-// newPlan draws a plan. If only is not empty, it replaces the drawn subset of faults.
-func newPlan(seed uint64, only []fault) plan {
+// newPlan draws a plan. If only is not empty, it replaces the drawn subset of faults. A third of the seeds use the list index, unless
+// all must.
+func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	p := plan{
 		seed: seed, nodes: pick(rnd, 3, 3, 3, 3, 3, 3, 4, 5), frontends: pick(rnd, 0, 0, 0, 1, 2), groups: pick(rnd, 1, 2, 2, 3),
@@ -81,6 +83,9 @@ func newPlan(seed uint64, only []fault) plan {
 		p.nodes, p.frontends, p.groups, p.features = 3, 0, pick(rnd, 1, 1, 2), nil
 		p.faults, p.patience = named("kill", "restart", "power", "isolate"), 1e6 // each lasts until the end of its round
 	}
+	if listIndex || seed%3 == 1 {
+		p.addListIndex(len(only) == 0)
+	}
 	return p
 }
 
@@ -109,8 +114,9 @@ func (p *plan) needs(n needs) bool {
 }
 
 func (p *plan) String() string {
-	return fmt.Sprintf("seed %d: %d nodes, %d front-ends, %d Raft groups, level %d, %s log, zones %t, TLS %t, election timeouts %v, features %v, faults %v",
-		p.seed, p.nodes, p.frontends, p.groups, p.level, p.logStore, p.zones, p.tls, p.electionTimeouts, p.features, p.faults)
+	return fmt.Sprintf("seed %d: %d nodes, %d front-ends, %d Raft groups, level %d, %s log, zones %t, TLS %t, list index from %d nodes, "+
+		"election timeouts %v, features %v, faults %v",
+		p.seed, p.nodes, p.frontends, p.groups, p.level, p.logStore, p.zones, p.tls, p.listIndexNodes, p.electionTimeouts, p.features, p.faults)
 }
 
 func (p *plan) zone(m *sim.Machine) string {
@@ -124,6 +130,7 @@ func (p *plan) configure(m *sim.Machine, cfg *node.Config) {
 	cfg.Zone, cfg.TLS.PeerAuto, cfg.Auth.Registration = p.zone(m), p.tls, "open"
 	cfg.Raft.ElectionTimeout = p.electionTimeouts[m.Index%len(p.electionTimeouts)]
 	cfg.Storage.Log, cfg.Storage.EraseWithin = p.logStore, eraseWithin
+	p.configureListIndex(m, cfg)
 	if p.needs(scrubbing) {
 		cfg.Storage.ScrubEvery = scrubEvery
 	}

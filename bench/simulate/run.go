@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -65,7 +66,8 @@ type run struct {
 	history bytes.Buffer
 
 	inspecting sync.Mutex
-	checked    map[replica]uint64 // the last index that checkLogs has read
+	checked    map[replica]uint64       // the last index that checkLogs has read
+	terms      map[shard.GroupID]uint64 // the highest applied ones
 
 	mu        sync.Mutex // guards what follows
 	result    result
@@ -109,7 +111,7 @@ func (r *run) injected(fault string) int {
 
 // simulate runs a plan. Call it in a bubble, and then call [run.judge] outside.
 func simulate(ctx context.Context, p plan, timeline io.Writer, level slog.Level) *run {
-	r := &run{plan: p, result: result{Injected: map[string]int{}}, exclusive: map[*injection]needs{}}
+	r := &run{plan: p, result: result{Injected: map[string]int{}}, exclusive: map[*injection]needs{}, terms: map[shard.GroupID]uint64{}}
 	r.cluster = sim.New(sim.Config{
 		Seed: p.seed, Nodes: p.nodes, Frontends: p.frontends, Groups: p.groups, Level: p.level, Configure: p.configure, Timeline: timeline, LogLevel: level,
 	})
@@ -161,6 +163,7 @@ func (r *run) runWithinModel(ctx context.Context) {
 	var err error
 	r.load, err = workload.Start(ctx, r.plan.workload(), workload.Cluster{
 		Dial: r.cluster.Dial, Secret: []byte(sim.Secret), Replicas: r.cluster.Replicas(), Nodes: locate(r.nodes), Frontends: locate(r.frontends),
+		Deposed: r.deposed,
 	}, recorder)
 	if err != nil {
 		r.violate(ruleSetup, "%v", err)
@@ -236,6 +239,10 @@ func (r *run) checkDirectories(ctx context.Context) {
 		r.violate(ruleCheck, "%v", err)
 	} else if !c.Sound {
 		r.violate(ruleCheck, "%+v", c)
+	} else if r.plan.listIndexNodes > 0 {
+		if err := r.checkRestoredLists(ctx, paths, disks); err != nil {
+			r.violate(ruleRecover, "after a recovery, %v", err)
+		}
 	}
 }
 

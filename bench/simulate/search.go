@@ -29,6 +29,7 @@ type search struct {
 	faults       []string // empty lets each seed choose
 	dir          string   // keeps a subdirectory for each failed run
 	keep         bool     // also for the others
+	listIndex    bool     // every seed uses it
 	failFast     bool
 	debug        bool
 	profile      bool
@@ -51,7 +52,7 @@ func (s *search) run(ctx context.Context, out io.Writer) (totals, error) {
 	group.SetLimit(s.parallel)
 	all := int(s.seeds) * s.repeat
 	for i := 0; i < all && ctx.Err() == nil; i++ {
-		j := job{Seed: s.first + uint64(i/s.repeat), Faults: s.faults, Debug: s.debug, Profile: s.profile}
+		j := job{Seed: s.first + uint64(i/s.repeat), Faults: s.faults, ListIndex: s.listIndex, Debug: s.debug, Profile: s.profile}
 		j.Dir = filepath.Join(s.dir, fmt.Sprint(j.Seed))
 		if s.repeat > 1 {
 			j.Dir += fmt.Sprint("-", i%s.repeat+1)
@@ -123,6 +124,9 @@ func (s *search) printViolations(out io.Writer, j job, res result) {
 	repeat := fmt.Sprintf("make simulate SEEDS=1 FIRST=%d", j.Seed)
 	if len(j.Faults) > 0 {
 		repeat += " FAULTS=" + strings.Join(j.Faults, ",")
+	}
+	if j.ListIndex {
+		repeat += " LIST_INDEX=1"
 	}
 	fmt.Fprintf(out, "  timeline: %s\n  repeat:   %s\n", filepath.Join(j.Dir, timelineFile), repeat)
 }

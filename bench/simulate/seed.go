@@ -31,11 +31,12 @@ const (
 
 // job is what a child process is asked to do.
 type job struct {
-	Seed    uint64
-	Faults  []string
-	Dir     string // receives the timeline, and the history of a failed run
-	Debug   bool
-	Profile bool
+	Seed      uint64
+	Faults    []string
+	ListIndex bool
+	Dir       string // receives the timeline, and the history of a failed run
+	Debug     bool
+	Profile   bool
 }
 
 // runJob is the main function of a child process. It writes the result to out.
@@ -69,7 +70,7 @@ func runJob(encoded string, out io.Writer) error {
 		level = slog.LevelDebug
 	}
 	var r *run
-	if err := inBubble(j.Seed, stoppedMax, func(ctx context.Context) { r = simulate(ctx, newPlan(j.Seed, only), timeline, level) }); err != nil {
+	if err := inBubble(j.Seed, stoppedMax, func(ctx context.Context) { r = simulate(ctx, newPlan(j.Seed, only, j.ListIndex), timeline, level) }); err != nil {
 		return err
 	}
 	res := r.judge(timeline)

@@ -35,7 +35,7 @@ func TestFixedSeeds(t *testing.T) {
 			if !bytes.Contains(timeline, []byte("FAULT")) || !bytes.Contains(timeline, []byte("leading")) || sum.faults() < 3 {
 				t.Errorf("the timeline lacks faults or elections:\n%s", timeline)
 			}
-			p := newPlan(seed, nil)
+			p := newPlan(seed, nil, false)
 			if !p.beyondModel && (sum.faults() < 30 || sum.Acknowledged < 50 || sum.Decided == 0 || p.nodes > 1 && sum.Compared == 0) {
 				t.Errorf("the run shows too little: %+v", sum)
 			}
@@ -45,7 +45,7 @@ func TestFixedSeeds(t *testing.T) {
 
 func TestSeedDeterminesTheSchedule(t *testing.T) {
 	times := func(seed uint64) (all []string) {
-		p := newPlan(seed, nil)
+		p := newPlan(seed, nil, false)
 		for _, s := range p.schedule() {
 			all = append(all, fmt.Sprint(s.at, s.fault, s.seed))
 		}
@@ -59,7 +59,7 @@ func TestSeedDeterminesTheSchedule(t *testing.T) {
 func TestSeedsCoverEveryFault(t *testing.T) {
 	scheduled := map[string]bool{}
 	for seed := range uint64(100) {
-		p := newPlan(seed, nil)
+		p := newPlan(seed, nil, false)
 		if p.beyondModel {
 			scheduled["restore-image"] = true
 			continue

@@ -17,6 +17,9 @@ type Cluster struct {
 	// Nodes and Frontends return the same places in the same order on every call. Clients connect to the front-ends if there are any.
 	Nodes     func() []Place
 	Frontends func() []Place // may be nil
+
+	// Deposed reports whether a former leader may still be serving reads. If it is nil, lists are strictly checked only after the faults.
+	Deposed func() bool
 }
 
 // Place is a fixed client address, and the node or front-end that currently has it.

@@ -27,13 +27,14 @@ const (
 	Pairs         Feature = "pairs"         // direct conversations with blocking
 	Retention     Feature = "retention"     // retention periods that only a wrong clock can end
 	Search        Feature = "search"        // final searches for words and mentions
+	Sleepers      Feature = "sleepers"      // users who read their list right after a message in a quiet conversation
 	StaleReads    Feature = "stale-reads"   // reads from each node's own replica
 	Subscriptions Feature = "subscriptions" // the writing clients subscribe to conversations
 )
 
 // Features lists all features.
 func Features() []Feature {
-	return []Feature{Accounts, Amend, Bans, Changes, Erasure, Feeds, Files, Guests, Joiners, Pairs, Retention, Search, StaleReads, Subscriptions}
+	return []Feature{Accounts, Amend, Bans, Changes, Erasure, Feeds, Files, Guests, Joiners, Pairs, Retention, Search, StaleReads, Subscriptions, Sleepers}
 }
 
 // Level returns the lowest feature level at which a cluster supports every request of the feature.
@@ -45,7 +46,7 @@ func (f Feature) Level() int {
 		return 4
 	case Files:
 		return 3
-	case Accounts, Feeds, Joiners, Retention, Search:
+	case Accounts, Feeds, Joiners, Retention, Search, Sleepers:
 		return 2
 	default:
 		return 1

@@ -43,6 +43,11 @@ func (l *Workload) finalLogs(ctx context.Context) (res []check.Final, mentioned 
 			return nil, nil, err
 		}
 	}
+	for _, s := range l.sleepers {
+		if err := add(s.conv, l.byNode); err != nil {
+			return nil, nil, err
+		}
+	}
 	for _, p := range l.pairs {
 		byNode, err := l.onEachNode(ctx, p.blocker)
 		if err != nil {
@@ -114,6 +119,11 @@ func (l *Workload) awaitLiveness(ctx context.Context) error {
 	}
 	if err := l.caughtUp(ctx); err != nil {
 		return err
+	}
+	for _, s := range l.sleepers {
+		if err := s.caughtUp(ctx); err != nil {
+			return err
+		}
 	}
 	return l.Operator.AwaitReplicas(ctx, l.c.Replicas)
 }

@@ -40,17 +40,18 @@ type Workload struct {
 
 	retained []string // the conversations that have a retention period
 
-	clients []*client.Client // all of them
-	workers []*worker
-	owner   *client.Client
-	byNode  []*client.Client // of the auditor, one bound to each node
-	guests  []*guest
-	readers []*reader
-	pairs   []*pair
-	bans    *bans
-	sharers []*sharer
-	new     newcomers
-	wg      sync.WaitGroup // operations and loops under way
+	clients  []*client.Client // all of them
+	workers  []*worker
+	owner    *client.Client
+	byNode   []*client.Client // of the auditor, one bound to each node
+	guests   []*guest
+	readers  []*reader
+	pairs    []*pair
+	sleepers []*sleeper
+	bans     *bans
+	sharers  []*sharer
+	new      newcomers
+	wg       sync.WaitGroup // operations and loops under way
 
 	consumer *consumer.Consumer // nil unless the change stream is enabled
 

@@ -50,6 +50,7 @@ func Start(ctx context.Context, cfg Config, c Cluster, rec *check.Recorder) (*Wo
 		{l.has(Pairs), l.newPairs},
 		{l.has(Bans), l.newBans},
 		{l.has(Files), l.newSharers},
+		{l.has(Sleepers), l.newSleepers},
 		{l.has(Subscriptions), l.follow},
 	} {
 		if !step.enabled {
@@ -66,9 +67,7 @@ func Start(ctx context.Context, cfg Config, c Cluster, rec *check.Recorder) (*Wo
 // Run runs the load until ctx is canceled. Call it once. Unanswered operations and the clients of the feature Feeds continue until
 // [Workload.FinalReads] or [Workload.Close].
 func (l *Workload) Run(ctx context.Context) {
-	if l.has(Feeds) {
-		l.startFeeds(context.WithoutCancel(ctx))
-	}
+	l.startFeeds(context.WithoutCancel(ctx))
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	for _, w := range l.workers {
@@ -81,6 +80,9 @@ func (l *Workload) Run(ctx context.Context) {
 		wg.Go(func() { p.run(ctx) })
 	}
 	for _, s := range l.sharers {
+		wg.Go(func() { s.run(ctx) })
+	}
+	for _, s := range l.sleepers {
 		wg.Go(func() { s.run(ctx) })
 	}
 	if l.has(Bans) {
@@ -100,15 +102,21 @@ func (l *Workload) startFeeds(ctx context.Context) {
 		cancel()
 		l.reading.Wait()
 	}
+	for _, s := range l.sleepers {
+		l.reading.Go(func() { s.watch(ctx) })
+	}
+	if !l.has(Feeds) {
+		return
+	}
 	l.newReaders()
 	for _, r := range l.readers {
 		l.reading.Go(func() { r.run(ctx) })
 	}
 	for _, w := range l.workers[:min(readersMax, len(l.workers))] {
-		l.reading.Go(func() { l.watchFeed(ctx, w.cl, w.user) })
+		l.reading.Go(func() { l.watchFeed(ctx, w.cl, w.user, nil) })
 	}
 	for _, g := range l.guests {
-		l.reading.Go(func() { l.watchFeed(ctx, g.cl, g.user) })
+		l.reading.Go(func() { l.watchFeed(ctx, g.cl, g.user, nil) })
 	}
 }
 
@@ -156,6 +164,9 @@ func (l *Workload) FinalReads(ctx context.Context, intact bool) []check.Violatio
 		return found
 	}
 	l.finals = finals
+	for _, s := range l.sleepers {
+		l.readers = append(l.readers, s.reader)
+	}
 	if len(l.readers) > 0 {
 		found.add(RuleFinalRead, l.finalFeeds(ctx))
 	}

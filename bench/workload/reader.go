@@ -80,8 +80,9 @@ func (r *reader) run(ctx context.Context) {
 var errPartial = errors.New("some conversations are missing")
 
 // sync requests the changes since an earlier response, if there is one. The response may come from deposed leaders, so it is
-// recorded as weak unless the cluster is idle.
+// recorded as weak unless the cluster is idle, or is known to have none.
 func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (rows []check.Row, err error) {
+	weak = weak && (r.l.c.Deposed == nil || r.l.c.Deposed())
 	op := &check.Op{Kind: check.Feed, User: r.user, Device: r.device, Node: at, After: since.op, Weak: weak, Call: r.l.Now()}
 	query := url.Values{"limit": {"200"}}
 	if since.token != "" {
@@ -140,6 +141,9 @@ func (l *Workload) finalFeeds(ctx context.Context) error {
 		l.read(ctx, l.owner, &check.Op{Kind: check.Read, Conv: conv, User: owner, Device: "desk", Limit: 1}, wire.Linearizable)
 	}
 	nodes := l.c.serving()
+	if err := l.CheckSleepers(ctx, nodes[0].URL); err != nil {
+		return err
+	}
 	for _, r := range l.readers {
 		tokens := append(slices.Clone(r.known), make([]synced, len(nodes))...)
 		for i, since := range tokens {

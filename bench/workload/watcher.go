@@ -10,12 +10,15 @@ import (
 )
 
 // watchFeed records the updates to a user's conversation list until ctx is canceled. The updates are weak: they may lag behind
-// the log, but are never ahead of it.
-func (l *Workload) watchFeed(ctx context.Context, cl *client.Client, user string) {
+// the log, but are never ahead of it. The function `seen` may be nil.
+func (l *Workload) watchFeed(ctx context.Context, cl *client.Client, user string, seen func(*wire.FeedRow)) {
 	for ctx.Err() == nil {
 		for f, err := range cl.WatchFeed(ctx, client.FeedQuery{Limit: wire.FeedRowsMax}) {
 			if err == nil {
 				l.told(user, f.Rows)
+			}
+			for i := 0; seen != nil && i < len(f.Rows); i++ {
+				seen(&f.Rows[i])
 			}
 		}
 		l.pause(ctx, 200*time.Millisecond) // the node may be down

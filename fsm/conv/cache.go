@@ -37,6 +37,7 @@ type hot struct {
 	annotated   rows.Annotated
 	called      rows.Called
 	cardIndex   uint64 // of the log entry that last changed what lists show besides the newest entry
+	awake       bool   // see [rows.Head.Awake]
 	headChanged bool   // since its row for feeds was written
 }
 

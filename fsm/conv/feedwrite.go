@@ -136,10 +136,15 @@ func (m *Machine) storedMark(id chat.ConvID, user []byte) (*rows.Mark, error) {
 func (m *Machine) writeFeeds() error {
 	for _, h := range m.feed.heads {
 		h.headChanged = false
+		if !h.awake {
+			if err := m.wake(h); err != nil {
+				return err
+			}
+		}
 		m.key = h.Prefix.HeadKey(m.key[:0])
 		head := rows.Head{
 			Index: m.tx.Index, Newest: h.HeadInfo, CardIndex: h.cardIndex, Card: h.Card(), Trimmed: h.Trimmed.MsgNo, Annotated: h.annotated,
-			Called: h.called, Archived: h.Archived,
+			Called: h.called, Archived: h.Archived, Awake: h.awake,
 		}
 		if err := m.put(m.key, &head); err != nil {
 			return err
@@ -168,6 +173,11 @@ func (m *Machine) setMark(h *hot, user chat.UserID, k *rows.Mark) error {
 	k.Index = m.tx.Index
 	if at := h.place([]byte(user)); at >= 0 {
 		h.roles[at].mark = k
+	}
+	if !h.awake || k.Role == chat.NoRole {
+		if err := m.unindex(h.ID, user); err != nil {
+			return err
+		}
 	}
 	m.key = rows.MarkKey(m.key[:0], m.tx.Group, user, h.ID)
 	return m.put(m.key, k)
@@ -200,6 +210,11 @@ func (m *Machine) joinWith(h *hot, user chat.UserID, k rows.Mark, role chat.Role
 	k.Flags &^= rows.Mentioned
 	if err := (&follower{m, h, user, &k}).readAlong(read.Seq); err != nil {
 		return err
+	}
+	if h.awake { // otherwise setMark does it
+		if err := m.unindex(h.ID, user); err != nil {
+			return err
+		}
 	}
 	return m.setMark(h, user, &k)
 }

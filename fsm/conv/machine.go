@@ -16,6 +16,7 @@ type Machine struct {
 	hot cache
 
 	changeIndex changes.Index
+	tracked     trackedSlots
 
 	files     FileWatcher      // may be nil
 	directory DirectoryWatcher // may be nil
@@ -48,7 +49,7 @@ var _ fsm.Part = (*Machine)(nil)
 // Reset implements [fsm.Part].
 func (m *Machine) Reset() {
 	m.hot, m.rootless, m.feed = cache{}, nil, feedChanges{}
-	m.changeIndex = changes.Index{}
+	m.changeIndex, m.tracked = changes.Index{}, trackedSlots{}
 	if m.files != nil {
 		m.files.RowsReplaced()
 	}
@@ -129,6 +130,10 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagCreateWebhook: ruleOf((*Machine).createWebhook),
 	fsm.TagRevokeWebhook: ruleOf((*Machine).revokeWebhook),
 	fsm.TagPostWebhook:   ruleOf((*Machine).postWebhook),
+
+	fsm.TagTrackLists:  ruleOf((*Machine).trackLists),
+	fsm.TagSettleLists: ruleOf((*Machine).settleLists),
+	fsm.TagRestLists:   ruleOf((*Machine).restLists),
 
 	fsm.TagEnableChanges: ruleOf((*Machine).enableChanges),
 	fsm.TagTrimChanges:   ruleOf((*Machine).trimChanges),

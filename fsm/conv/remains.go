@@ -77,6 +77,9 @@ func (m *Machine) endMark(h *hot, user chat.UserID) error {
 	if err != nil || !ok {
 		return err
 	}
+	if err := m.unindex(h.ID, user); err != nil {
+		return err
+	}
 	m.key = rows.MarkKey(m.key[:0], m.tx.Group, user, h.ID)
 	if k.Title != "" {
 		m.tx.Erase(m.key, m.key)

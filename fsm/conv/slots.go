@@ -17,6 +17,9 @@ var _ fsm.SlotPart = (*Machine)(nil)
 func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	m.tx = tx
 	m.changeIndex.Invalidate(tx)
+	if err := m.trackingChanged(); err != nil {
+		return err
+	}
 	switch c.Step {
 	case fsm.Activated:
 		return cmp.Or(m.countFilesOf(c.Slots, +1), m.listingsMoved(c.Slots), m.restartAuthorBackfill())

@@ -111,6 +111,10 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagSaveWebhook:   versioned,
 	fsm.TagTrimChanges:   local,
 
+	// The list index.
+	fsm.TagUseListIndex:    overwritesAll[meta.UseListIndex](byRouter, "list index"),
+	fsm.TagUpdateListIndex: versioned, fsm.TagTrackLists: local, fsm.TagSettleLists: local, fsm.TagRestLists: local,
+
 	// The cluster.
 	fsm.TagJoinNode:     overwrites(byCommand, func(c meta.JoinNode) []string { return subject("node", c.Node.ID) }),
 	fsm.TagUpdateNode:   overwrites(byRouter, func(c meta.UpdateNode) []string { return subject("node", c.Node.ID) }),

@@ -92,6 +92,8 @@ func apply(tx *fsm.Tx, cmd fsm.Command, c cluster) (res fsm.Result, err error) {
 		res, changed, err = applyGrowth(w, cmd)
 	case SetToken:
 		changed, c.token = d.Token != c.token, d.Token
+	case UseListIndex:
+		changed = c.useListIndex(d)
 	case AddAuthority:
 		res, changed, err = applyAuthority(w, d)
 	case AdvanceTrust:

@@ -3,6 +3,7 @@ package user
 import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/listindex"
 )
 
 // rules maps each command tag of this package to its implementation. The command's type is inferred from the function
@@ -58,6 +59,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagQueueEmail:      ofUser((*change).queueEmail),
 	fsm.TagDequeueEmail:    ofGroup(dequeueEmail),
 	fsm.TagSaveEmailUsage:  ofGroup(saveEmailUsage),
+
+	fsm.TagUpdateListIndex: ofGroup(listindex.Apply),
 
 	fsm.TagEraseAccount: ofAnyUser((*change).erase),
 

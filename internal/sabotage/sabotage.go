@@ -38,6 +38,12 @@ func FeedToken() bool { return chosen == "feedtoken" }
 // FilterMiss omits new users from the filter with which conversation lists skip Raft groups.
 func FilterMiss() bool { return chosen == "filtermiss" }
 
+// IndexSkip drops the updates of the list index for half of the conversations that wake up.
+func IndexSkip() bool { return chosen == "indexskip" }
+
+// IndexEarly acknowledges commands without waiting for the list index.
+func IndexEarly() bool { return chosen == "indexearly" }
+
 // MarkBack injects a bug that lets a read position move backwards.
 func MarkBack() bool { return chosen == "markback" }
 

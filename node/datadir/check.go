@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
+	"github.com/chatnode/chatnode/fsm/listindex"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/fsm/webhook"
@@ -199,6 +200,9 @@ func (c *checker) look(g *GroupReport) error {
 			return bad
 		}
 		if err := user.VerifyGroups(v, uint32(g.Group)); err != nil {
+			return err
+		}
+		if err := listindex.Verify(v, uint32(g.Group)); err != nil {
 			return err
 		}
 		if err := user.VerifyAdmins(v, uint32(g.Group)); err != nil {

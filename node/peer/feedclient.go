@@ -167,7 +167,7 @@ func (f *feedLink) use(cancel context.CancelFunc) *presenceOwners {
 // knows such things.
 func (f *feedLink) begin(way *presenceOwners) {
 	if f.p.deps.Follows != nil {
-		for _, u := range f.p.deps.Follows().Users() {
+		for _, u := range f.p.deps.Follows().Users(f.node) {
 			f.follow(u, true)
 		}
 	}

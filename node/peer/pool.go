@@ -201,6 +201,13 @@ func (p *Pool) Follow(user chat.UserID, on bool) {
 	}
 }
 
+// FollowAt is like [Pool.Follow] for one node. It does nothing if the node is this one, or unknown.
+func (p *Pool) FollowAt(node shard.NodeID, user chat.UserID, on bool) {
+	if l := p.link(node); l != nil {
+		l.feed.follow(user, on)
+	}
+}
+
 // Report tells every node what this front-end says of itself. One that is not connected hears
 // the newest report once it is.
 func (p *Pool) Report(report []byte) {

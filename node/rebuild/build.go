@@ -171,7 +171,7 @@ func (r *building) fill(ctx context.Context, s *datadir.Stores) (admin chat.User
 		err = r.place(ctx, groups)
 	}
 	if err == nil {
-		err = rewindWebhooks(groups)
+		err = cmp.Or(dropListIndex(groups), rewindWebhooks(groups))
 	}
 	var formerAdmin chat.UserID // if amend removed every administrator, the next user to register must not become the first one
 	if err == nil && r.o.amend != nil {

@@ -4,13 +4,14 @@ SEEDS  ?= 20
 FIRST  ?= 1
 REPEAT ?= 1
 FAULTS ?=
+LIST_INDEX ?=
 NODES  ?= 8,32,128
 
 .PHONY: simulate simulate-costs simulate-controls
 
 simulate: ## run SEEDS clusters under random faults in virtual time, beginning with the seed FIRST
 	$(GO) build -o $(BIN)/ ./bench/simulate
-	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS))
+	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS)) $(if $(LIST_INDEX),--list-index)
 
 simulate-costs: ## count the cost of each operation in simulated clusters of NODES nodes
 	$(GO) build -o $(BIN)/ ./bench/simulate

@@ -105,7 +105,7 @@ func (s *Directory) InCommon(ctx context.Context, u, other chat.UserID) ([]reads
 	if err := s.needLevel3(op); err != nil {
 		return nil, err
 	}
-	parts, err := router.AskAll(ctx, s.deps.Store, reads.CommonQuery{User: u, Other: other}, proposeWait)
+	parts, err := router.AskAbout(ctx, s.deps.Store, u, reads.CommonQuery{User: u, Other: other}, proposeWait)
 	if err != nil {
 		return nil, err
 	}

@@ -63,7 +63,7 @@ func (f Filter) Blocked(ctx context.Context, users []chat.UserID) map[chat.UserI
 func (f Filter) allBlocked(ctx context.Context) map[chat.UserID]bool {
 	ctx, cancel := context.WithTimeout(ctx, f.Wait)
 	defer cancel()
-	parts, err := router.AskAll(ctx, f.Reader, reads.BlockedQuery{User: f.User}, f.Wait)
+	parts, err := router.AskAbout(ctx, f.Reader, f.User, reads.BlockedQuery{User: f.User}, f.Wait)
 	users := slices.Concat(parts...)
 	if err != nil || len(users) >= reads.BlockedMax {
 		return nil

@@ -2,7 +2,6 @@ package fanout
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -18,23 +17,30 @@ const (
 	renewPause  = 100 * time.Millisecond
 )
 
-// Follows tracks which users on this node are subscribed to their conversation list (feed). It registers each subscription with
-// all nodes, because any node may lead some of the user's conversations.
+// Follows tracks which users on this node are subscribed to their conversation list (feed). Without a list index (located.go), it
+// registers each subscription with all nodes, because any node may lead some of the user's conversations.
 type Follows struct {
 	local  *Moves
 	others func(user chat.UserID, on bool) // updates the subscription on the other nodes; must not block
 	again  chan struct{}
 
+	cluster Cluster
+	readDue chan struct{}
+
 	mu    sync.Mutex // guards the fields below; held while notifying nodes, so that they see changes in order
 	users map[chat.UserID]*subscribers
 	stale groupSet // the groups to refresh
 	held  groupSet // the groups that have slots
+
+	leaders map[shard.GroupID]shard.NodeID // as last announced
+	unread  []chat.UserID                  // whose indexes are to be read
 }
 
 // subscribers are the subscriptions to one user's conversation list.
 type subscribers struct {
 	moved  []*func(shard.GroupID) // replaced when an element is removed, so that it can be read without the lock
 	groups groupSet               // the groups that have sent a notification, which every group with conversations of the user does
+	at     *located               // nil if the user is followed on all nodes
 }
 
 type groupSet [shard.GroupsMax/64 + 1]uint64
@@ -44,21 +50,34 @@ func (s *groupSet) has(g shard.GroupID) bool { return s[g/64]&(1<<(g%64)) != 0 }
 
 // NewFollows returns the [Follows] for a node, which tracks the subscriptions to users' conversation lists.
 func NewFollows(local *Moves, others func(user chat.UserID, on bool)) *Follows {
-	return &Follows{local: local, others: others, again: make(chan struct{}, 1), users: make(map[chat.UserID]*subscribers)}
+	return &Follows{
+		local: local, others: others, again: make(chan struct{}, 1), readDue: make(chan struct{}, 1),
+		users: make(map[chat.UserID]*subscribers), leaders: make(map[shard.GroupID]shard.NodeID),
+	}
 }
+
+// UseIndex makes later subscriptions use list indexes if the cluster has them. Call it before any other method.
+func (f *Follows) UseIndex(c Cluster) { f.cluster = c }
 
 // Open subscribes to a user's conversation list (feed) until the returned function `stop` is called. It calls the callback `moved`
 // whenever the feed may have changed in a Raft group, and at first for all groups in which it may have changed before the subscription. A
 // user without conversations may get no first call. If the callback receives [shard.Meta], the feed may have changed in any group.
 // The callback must not block.
 func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()) {
+	return f.OpenAfter(user, 0, moved)
+}
+
+// OpenAfter is like [Follows.Open] for a caller that has read the list as of the given [listindex.Index.Seq], or 0 if it is unknown.
+func (f *Follows) OpenAfter(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func()) {
 	f.mu.Lock()
 	subs, registered := f.users[user]
 	if !registered { // each leader sends the first notifications for its groups
 		subs = new(subscribers)
 		f.users[user] = subs
 		f.local.Follow(user, f)
-		f.others(user, true)
+		if !f.locate(user, subs, seq) {
+			f.others(user, true)
+		}
 	}
 	subs.moved = append(subs.moved, &moved)
 	f.mu.Unlock()
@@ -72,7 +91,11 @@ func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()
 		if len(subs.moved) == 0 && f.users[user] == subs {
 			delete(f.users, user)
 			f.local.Unfollow(user, f)
-			f.others(user, false)
+			if subs.at != nil {
+				f.unlocate(user, subs.at)
+			} else {
+				f.others(user, false)
+			}
 		}
 	}
 }
@@ -81,7 +104,11 @@ func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()
 func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
 	var all []*func(shard.GroupID)
 	f.mu.Lock()
-	if subs := f.users[user]; subs != nil && g <= shard.GroupsMax {
+	if owner, ok := userOfIndex(user); ok {
+		if subs := f.users[owner]; subs != nil && subs.at != nil {
+			f.reread(owner, subs.at)
+		}
+	} else if subs := f.users[user]; subs != nil && g <= shard.GroupsMax {
 		subs.groups.add(g)
 		all = subs.moved
 	}
@@ -91,11 +118,19 @@ func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
 	}
 }
 
-// Users returns the users who are subscribed to their conversation lists (feeds).
-func (f *Follows) Users() []chat.UserID {
+// Users returns the users and pseudo users who are followed on another node.
+func (f *Follows) Users(node shard.NodeID) (users []chat.UserID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return slices.Collect(maps.Keys(f.users))
+	for user, subs := range f.users {
+		if subs.at == nil || slices.Contains(subs.at.nodes, node) {
+			users = append(users, user)
+		}
+		if subs.at != nil && subs.at.homeNode == node {
+			users = append(users, indexOf(user))
+		}
+	}
+	return users
 }
 
 // LeaderChanged makes the users with conversations in a Raft group read that group again. The new leader notifies them too, but the
@@ -106,6 +141,7 @@ func (f *Follows) LeaderChanged(g shard.GroupID, leader shard.NodeID) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.leaders[g] = leader
 	f.stale.add(g)
 	signal(f.again)
 }
@@ -125,7 +161,9 @@ func (f *Follows) SlotsMoved(m *shard.Map) {
 			signal(f.again)
 		}
 	}
-	f.held = held
+	if f.held = held; m.ListIndex != 0 {
+		signal(f.again)
+	}
 	f.mu.Unlock()
 	f.FeedMoved(ChangeStream, shard.Meta)
 }
@@ -147,6 +185,11 @@ func (f *Follows) takeStale() map[chat.UserID][]shard.GroupID {
 				due[u] = append(due[u], g)
 			}
 		}
+		if subs.at != nil {
+			if added := f.relocate(f.cluster.Map(), u, subs.at, &f.stale); len(added) > 0 {
+				due[u] = append(due[u], added...)
+			}
+		}
 	}
 	f.stale = groupSet{}
 	return due
@@ -154,6 +197,9 @@ func (f *Follows) takeStale() map[chat.UserID][]shard.GroupID {
 
 // Run performs the refreshes after leader changes and slot moves, until ctx is canceled.
 func (f *Follows) Run(ctx context.Context) {
+	var indexes sync.WaitGroup
+	defer indexes.Wait()
+	indexes.Go(func() { f.readIndexes(ctx) })
 	for {
 		select {
 		case <-ctx.Done():

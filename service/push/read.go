@@ -53,7 +53,7 @@ func readFeed(ctx context.Context, r Reader, u chat.UserID, known map[shard.Grou
 	var reached map[shard.GroupID]uint64
 	f, err := router.WithStableMap(r, func(m *shard.Map) (feed, error) {
 		reached = maps.Clone(known)
-		return readGroups(ctx, r, m.Holders(), u, reached)
+		return readGroups(ctx, r, router.Locate(ctx, r, m, u).Groups(nil), u, reached)
 	})
 	if err == nil {
 		maps.Copy(known, reached)
@@ -62,7 +62,7 @@ func readFeed(ctx context.Context, r Reader, u chat.UserID, known map[shard.Grou
 }
 
 func readGroups(ctx context.Context, r Reader, groups []shard.GroupID, u chat.UserID, known map[shard.GroupID]uint64) (f feed, err error) {
-	parts, err := router.FeedReads(groups, reads.FeedQuery{User: u}, func(g shard.GroupID) uint64 { return known[g] })
+	parts, err := router.FeedReads(groups, reads.FeedQuery{User: u}, func(g shard.GroupID) uint64 { return known[g] }, nil)
 	if err != nil {
 		return f, err
 	}

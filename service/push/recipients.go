@@ -164,6 +164,9 @@ func anyTarget(ctx context.Context, cluster Reader) (bool, error) {
 		return false, err
 	}
 	return router.WithStableMap(cluster, func(m *shard.Map) (bool, error) {
+		if m.ListIndex != 0 { // in a cluster that large, asking costs more than it can save
+			return true, nil
+		}
 		parts := router.ToEach(m.Holders(), req)
 		failure := router.ReadAll(ctx, cluster, parts, feedWait)
 		for _, part := range parts {

@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/listindex"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
@@ -65,6 +66,14 @@ func (p rule) wanted(r *reads.FeedRow) uint64 {
 		return max(uint64(r.Mentions+r.Threads), min(uint64(r.Answer), 1))
 	}
 	return 0
+}
+
+// badgeOf returns the sum of [rule.wanted] for the dormant conversations of a list index entry, before its RecountMS.
+func (p rule) badgeOf(s *listindex.Summary) uint64 {
+	if chat.NotifyDefault.In(chat.Group, p.groups) == chat.NotifyAll {
+		return s.Badge + s.GroupBadge
+	}
+	return s.Badge
 }
 
 // isPaused reports whether a user's do-not-disturb settings apply now.

@@ -64,6 +64,9 @@ func (w *Worker) isUnique(ctx context.Context, u chat.UserID, name string) bool 
 	if w.deps.Level() < fsm.Level3 { // older nodes cannot search users
 		return true
 	}
+	if m := w.deps.Router.Map(); m != nil && m.ListIndex != 0 { // in a cluster that large, the search asks too many nodes, and nearly always finds one
+		return false
+	}
 	hash := usersearch.HashName(name)
 	known, ok := w.namesakes.Get(hash)
 	if !ok || time.Now().After(known.expires) {

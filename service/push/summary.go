@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/listindex"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/flat"
 	"github.com/chatnode/chatnode/shard"
@@ -83,10 +84,13 @@ func Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, erro
 	return reads.AppendFeed(dst, &reads.Feed{More: true}), nil
 }
 
-// readSummary sends a query to all Raft groups. If a response would be too large, it reads the whole conversation list instead.
+// readSummary sends a query to the Raft groups that the user's list index cannot speak for. If a response would be too large, it reads the whole conversation list instead.
 func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 	return router.WithStableMap(r, func(m *shard.Map) (f feed, err error) {
-		parts, err := q.requests(m)
+		at := router.Locate(ctx, r, m, q.user)
+		groups := q.groupsIn(m, at)
+		at.Others(groups, func(_ shard.GroupID, s *listindex.Summary) { f.omitted += q.badgeOf(s) })
+		parts, err := q.requests(m, groups)
 		if err == nil {
 			err = r.ReadEach(ctx, parts, feedWait)
 		}
@@ -103,7 +107,7 @@ func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 				return f, err
 			}
 			if page.More {
-				return readGroups(ctx, r, m.Holders(), q.user, nil)
+				return readGroups(ctx, r, at.Groups(nil), q.user, nil)
 			}
 			f.rows, f.omitted = append(f.rows, page.Rows...), f.omitted+page.Unread
 		}
@@ -111,8 +115,20 @@ func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 	})
 }
 
-// requests returns a read for each Raft group, which names only that group's conversations.
-func (q summaryQuery) requests(m *shard.Map) ([]router.GroupRead, error) {
+// groupsIn returns the Raft groups to ask, in ascending order.
+func (q *summaryQuery) groupsIn(m *shard.Map, at *router.Located) []shard.GroupID {
+	groups := at.Groups(func(e *listindex.Entry) bool {
+		return e.RecountMS != 0 && e.RecountMS <= q.nowMS || q.recent && e.NewestMS >= q.sinceMS && q.badgeOf(&e.Summary) > 0
+	})
+	for _, id := range q.convs {
+		groups = append(groups, m.GroupOfKey(string(id)))
+	}
+	slices.Sort(groups)
+	return slices.Compact(groups)
+}
+
+// requests returns a read for each of the given Raft groups, which names only that group's conversations.
+func (q summaryQuery) requests(m *shard.Map, groups []shard.GroupID) ([]router.GroupRead, error) {
 	byGroup := make(map[shard.GroupID][]chat.ConvID)
 	for _, id := range q.convs {
 		g := m.GroupOfKey(string(id))
@@ -123,7 +139,7 @@ func (q summaryQuery) requests(m *shard.Map) ([]router.GroupRead, error) {
 		q.convs = convs
 		return flat.Encode(slices.Clip(header), q.walk)
 	}
-	parts, member := router.ToEach(m.Holders(), encode(nil)), router.MemberOf(fsm.KeyOfUser(q.user), 0)
+	parts, member := router.ToEach(groups, encode(nil)), router.MemberOf(fsm.KeyOfUser(q.user), 0)
 	for i := range parts {
 		parts[i].Member = member
 		if convs := byGroup[parts[i].Group]; convs != nil {

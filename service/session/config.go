@@ -51,7 +51,8 @@ type Deps struct {
 	// Follow watches a user's conversation list until the returned function `stop` is called. It calls the callback `moved` once
 	// immediately, and again whenever the list may have changed in a Raft group. If the callback receives [shard.Meta], the list may have
 	// changed in any group. The callback must not block.
-	Follow   func(user chat.UserID, moved func(shard.GroupID)) (stop func())
+	// The argument `seq` is as for [fanout.Follows.OpenAfter].
+	Follow   func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func())
 	Presence *presence.Tracker
 	// Typing sends a user's typing indicator to the other members, if the user may write in the conversation. It must not block.
 	Typing   func(conv chat.ConvID, user chat.UserID)

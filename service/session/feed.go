@@ -64,6 +64,9 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 			if len(known) == 0 && r.anyEmpty { // a token without any group would make the next read omit deleted conversations
 				known[shard.Meta] = 1
 			}
+			if r.indexed != 0 {
+				known[indexPosition] = r.indexed
+			}
 			out.Token = known.token(m.Cluster + scope)
 		}
 		return out, nil
@@ -80,6 +83,9 @@ type feedRead struct {
 	whole    bool            // all Raft groups were asked
 	silent   []shard.GroupID // those that did not respond
 	anyEmpty bool            // some of them have nothing for the user
+
+	indexed  uint64                   // the position in the list index that the read has reached; 0 if it has not advanced
+	versions map[shard.GroupID]uint64 // for [reads.FeedQuery.MinVersion]
 }
 
 // gather reads the rows that the client lacks. With last messages, those are all rows if the sync token was issued without last messages
@@ -112,11 +118,19 @@ func (r *feedRead) gather(ctx context.Context, b Backend, m *shard.Map, groups [
 // ask queries the given Raft groups, or all groups if none is given.
 func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []shard.GroupID, q reads.FeedQuery) error {
 	groups = r.left.prepare(b, m, groups)
-	all := m.Holders()
-	if len(groups) > 0 {
-		all = slices.DeleteFunc(all, func(g shard.GroupID) bool { return !slices.Contains(groups, g) })
+	if r.whole = len(groups) == 0; !r.whole {
+		groups = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(groups))), func(g shard.GroupID) bool { return m.SlotSum(g) == 0 })
+		return r.askGroups(ctx, b, groups, q)
 	}
-	answers, empty, err := gatherFeed(ctx, b, all, r.known, q)
+	at, b := locate(ctx, b, m, q.User)
+	if at.Known {
+		return r.askIndexed(ctx, b, at, q)
+	}
+	return r.askGroups(ctx, b, m.Holders(), q)
+}
+
+func (r *feedRead) askGroups(ctx context.Context, b Backend, all []shard.GroupID, q reads.FeedQuery) error {
+	answers, empty, err := gatherFeed(ctx, b, all, feedBounds{r.known, r.versions}, q)
 	if err != nil {
 		return err
 	}
@@ -124,7 +138,7 @@ func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []sh
 		delete(r.known, g)
 		r.left.forget(g)
 	}
-	r.answers, r.whole, r.anyEmpty, r.silent = answers, len(groups) == 0, len(empty) > 0, nil
+	r.answers, r.anyEmpty, r.silent = answers, len(empty) > 0, nil
 	for i := 0; i < len(all) && len(answers)+len(empty)+len(r.silent) < len(all); i++ {
 		if _, answered := answers[all[i]]; !answered && !slices.Contains(empty, all[i]) {
 			r.silent = append(r.silent, all[i])

@@ -16,12 +16,18 @@ import (
 // groupFeeds holds the responses of the Raft groups, which are merged into one page of the conversation list.
 type groupFeeds map[shard.GroupID]reads.Feed
 
+// feedBounds says what each Raft group may leave out, and what it must have.
+type feedBounds struct {
+	known    feedPosition
+	versions map[shard.GroupID]uint64 // from the list index; may be nil
+}
+
 // gatherFeed queries each Raft group for its expected share of a page. If that share was too small for a group, it queries that
 // group again for a full page. The result `empty` lists the groups that responded that they have nothing for the user.
-func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) (_ groupFeeds, empty []shard.GroupID, _ error) {
+func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, bounds feedBounds, q reads.FeedQuery) (_ groupFeeds, empty []shard.GroupID, _ error) {
 	answers, first := make(groupFeeds), q
 	first.Limit = shareOf(q, len(groups))
-	empty, err := answers.ask(ctx, b, groups, known, first)
+	empty, err := answers.ask(ctx, b, groups, bounds, first)
 	if err != nil || first.Limit == q.Limit {
 		return answers, empty, err
 	}
@@ -34,7 +40,7 @@ func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known fe
 	if len(short) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, b.RoundTrip().Timeout(feedWait))
 		defer cancel()
-		_, _ = answers.ask(ctx, b, short, known, q) // on failure this page is shorter, and the next page has the rest
+		_, _ = answers.ask(ctx, b, short, bounds, q) // on failure this page is shorter, and the next page has the rest
 	}
 	return answers, empty, nil
 }
@@ -60,8 +66,8 @@ func shareOf(q reads.FeedQuery, groups int) int {
 }
 
 // ask queries the given Raft groups, and adds or replaces their responses. It returns the groups that have nothing for the user.
-func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) (empty []shard.GroupID, _ error) {
-	parts, err := router.FeedReads(groups, q, known.after)
+func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, bounds feedBounds, q reads.FeedQuery) (empty []shard.GroupID, _ error) {
+	parts, err := router.FeedReads(groups, q, bounds.known.after, bounds.versions)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +87,7 @@ func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, 
 		if err != nil {
 			return nil, chat.E("feed", chat.Internal, "cannot load the conversation list: cannot decode the response from a Raft group", err)
 		}
-		if f.Index >= known[p.Group] { // an older log index comes from a former leader
+		if f.Index >= bounds.known[p.Group] { // an older log index comes from a former leader
 			a[p.Group] = f
 		}
 	}

@@ -60,11 +60,15 @@ func (s *Session) followFeed(token string) {
 		s.feed.token, s.feed.unread = token, unreadSums{}
 	}
 	s.feed.following = true
+	var seq uint64
+	if first {
+		seq = s.feed.unread.indexed
+	}
 	s.mu.Unlock()
 	if !first {
 		return
 	}
-	stop := s.deps.Follow(s.who.User, s.feedMoved)
+	stop := s.deps.Follow(s.who.User, seq, s.feedMoved)
 	s.mu.Lock()
 	s.feed.stop = stop
 	over := s.state == closed

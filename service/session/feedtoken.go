@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
+	"maps"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -15,6 +17,12 @@ import (
 // its conversations. Clients store it as a sync token:
 // the base64url of 1 ‖ 4 bytes of the cluster ID's hash ‖ n × { group uvarint ‖ index uvarint }.
 type feedPosition map[shard.GroupID]uint64
+
+// indexPosition stands for the list index in a [feedPosition]. Its value is the [listindex.Index.Seq] up to which the client has the changes.
+const indexPosition shard.GroupID = shard.Slots + 1
+
+// positionsMax keeps a sync token within [wire.TokenBytesMax]. A Raft group that is omitted sends all of the user's rows next time.
+const positionsMax = 500
 
 // after returns the log index after which a Raft group must report changes. The index is at least 1 for a client that has a sync token.
 // That client's conversations may have moved to a group that is not in the token, and only an incremental read reports deleted
@@ -33,8 +41,8 @@ func feedTokenHead(cluster string) []byte {
 
 func (p feedPosition) token(cluster string) string {
 	b := feedTokenHead(cluster)
-	for g := range shard.GroupID(shard.GroupsMax + 1) {
-		if index := p[g]; index > 0 {
+	for i, g := range slices.Sorted(maps.Keys(p)) {
+		if index := p[g]; index > 0 && (i < positionsMax || g == indexPosition) {
 			b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(g)), index)
 		}
 	}
@@ -52,7 +60,7 @@ func parseFeedToken(token, cluster string) feedPosition {
 	p := feedPosition{}
 	for b = b[len(head):]; len(b) > 0; {
 		g, n := binary.Uvarint(b)
-		if n <= 0 || g > shard.GroupsMax {
+		if n <= 0 || g > shard.GroupsMax && g != uint64(indexPosition) {
 			return feedPosition{}
 		}
 		index, m := binary.Uvarint(b[n:])

@@ -20,6 +20,8 @@ type unreadSums struct {
 	unread
 	blocked map[shard.GroupID][]chat.UserID // the blocks in each group; read only for a list with last messages
 
+	indexed uint64 // the [listindex.Index.Seq] that the counts reflect; 0 if no list index was read
+
 	epoch   uint64            // of the placement map of the latest read
 	pending []router.Handover // the slot moves up to that epoch whose slots are still counted in the source group
 }

@@ -67,10 +67,10 @@ func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.
 	}
 	q.Limit = cmp.Or(q.Limit, searchHits)
 	return router.WithStableMap(b, func(m *shard.Map) (wire.Found, error) {
-		groups := []shard.GroupID{m.GroupOfKey(string(q.Conv))}
-		if q.Conv == "" {
-			groups = m.Holders()
+		if q.Conv != "" {
+			return searchGroups(ctx, b, q, []shard.GroupID{m.GroupOfKey(string(q.Conv))})
 		}
-		return searchGroups(ctx, b, q, groups)
+		at, b := locate(ctx, b, m, q.User)
+		return searchGroups(ctx, b, q, at.Groups(nil))
 	})
 }

@@ -27,7 +27,8 @@ func Threads(ctx context.Context, b Backend, user chat.UserID, cursor string, li
 		return none, err
 	}
 	return router.WithStableMap(b, func(m *shard.Map) (chat.ThreadPage, error) {
-		parts := router.ToEach(m.Holders(), req)
+		at, b := locate(ctx, b, m, user)
+		parts := router.ToEach(at.Groups(nil), req)
 		skipIrrelevant(parts, user)
 		if err := b.ReadEach(ctx, parts, searchWait); err != nil {
 			return none, err

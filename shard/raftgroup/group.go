@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
@@ -33,6 +34,7 @@ type group struct {
 	snaps    *snapshotStore
 
 	awaiting        atomic.Int64                    // entries of the local proposer that Raft has
+	results         atomic.Pointer[fsm.ResultSink]  // of the latest leadership, if its sink is one
 	lead            atomic.Pointer[leadership]      // while this replica leads and is ready
 	raft            atomic.Pointer[raft.Raft]       // nil while the group is rebuilt
 	trans           atomic.Pointer[transport.Group] // as raft

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -129,7 +130,7 @@ func (t *tenure) begin(r *raft.Raft, l leadership) {
 	}
 	g := t.g
 	l.halted = g.machine.hasHalted()
-	g.machine.attach(g.host.sinkOf(g.id))
+	g.attachSink()
 	g.lead.Store(&l)
 	g.proposer.begin()
 	g.log.Info("leading", "term", l.term)
@@ -174,12 +175,32 @@ func (g *group) leader() shard.NodeID {
 	return shard.NodeID(id)
 }
 
+func (g *group) attachSink() {
+	sink := g.host.sinkOf(g.id)
+	if results, ok := sink.(fsm.ResultSink); ok {
+		g.results.Store(&results)
+	}
+	g.machine.attach(sink)
+}
+
+// delayer returns the sink through which results must pass, or nil. After the leadership has ended, that sink may have missed events.
+func (g *group) delayer() (fsm.ResultSink, error) {
+	switch s := g.results.Load(); {
+	case s == nil || !(*s).Delays():
+		return nil, nil
+	case !g.leads():
+		return nil, errLost
+	default:
+		return *s, nil
+	}
+}
+
 // reattach gives the machine the sink that is set now.
 func (g *group) reattach() {
 	if g.lead.Load() == nil {
 		return
 	}
-	g.machine.attach(g.host.sinkOf(g.id))
+	g.attachSink()
 	if g.lead.Load() == nil { // lost meanwhile
 		g.machine.attach(nil)
 	}

@@ -282,6 +282,10 @@ func (w *worker) deliver(f raft.ApplyFuture, start time.Time) {
 		}
 	}
 	w.inTurn(&w.p.told)
+	var delayer fsm.ResultSink
+	if err == nil {
+		delayer, err = w.p.g.delayer()
+	}
 	if err != nil {
 		for i := range w.batch {
 			w.batch[i].done(fsm.Result{}, err)
@@ -295,7 +299,11 @@ func (w *worker) deliver(f raft.ApplyFuture, start time.Time) {
 		w.trace(start, f.Index(), o)
 	}
 	for i := range w.batch {
-		w.batch[i].done(o.results[i], nil)
+		if q := &w.batch[i]; delayer != nil {
+			delayer.Delay(f.Index(), q.cmd, o.results[i], q.done)
+		} else {
+			q.done(o.results[i], nil)
+		}
 	}
 	w.p.g.machine.recycle(o)
 }

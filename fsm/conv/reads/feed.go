@@ -32,6 +32,10 @@ type FeedQuery struct {
 
 	OpenOnly bool // omit end-to-end encrypted conversations from rows and counts; feature level 3
 	Details  bool // set [FeedRow.Details] and [Feed.Blocked]; feature level 6
+
+	// MinVersion is the version of the user's latest list index entry for this Raft group. A former leader that has not reached it must not
+	// respond, because the caller's sync token will claim that change.
+	MinVersion uint64
 }
 
 func (q *FeedQuery) walk(c *flat.Codec) {
@@ -40,8 +44,11 @@ func (q *FeedQuery) walk(c *flat.Codec) {
 	flat.Count(c, &q.Limit, FeedRowsMax)
 	flat.Uint(c, &q.Before.TimeMS)
 	flat.Str8(c, &q.Before.Conv)
-	if c.More(q.OpenOnly || q.Details) {
+	if c.More(q.OpenOnly || q.Details || q.MinVersion != 0) {
 		c.Flags(&q.OpenOnly, &q.Details)
+	}
+	if c.More(q.MinVersion != 0) {
+		flat.Uint(c, &q.MinVersion)
 	}
 }
 
@@ -49,7 +56,7 @@ func (q *FeedQuery) walk(c *flat.Codec) {
 func (q FeedQuery) Request() ([]byte, error) {
 	q.Limit = min(max(q.Limit, 0), FeedRowsMax)
 	h := fsm.ReadHeader{Kind: fsm.QueryFeed, Level: wire.Leader}
-	if q.Details {
+	if q.Details || q.MinVersion != 0 {
 		h.Wire = uint8(fsm.Level6)
 	}
 	return request(h, q.walk)
@@ -251,6 +258,9 @@ func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 	h, err := fsm.ReadHolding(v, group)
 	if err != nil {
 		return Feed{}, err
+	}
+	if h.Version(v.Index()) < q.MinVersion {
+		return Feed{}, chat.E(opFeed, chat.Unavailable, "this replica is behind the list index", nil)
 	}
 	f := l.page(&q)
 	if q.Details {

@@ -34,6 +34,7 @@ type Listed struct {
 	card      rows.Card
 	cardIndex uint64
 	mentioned bool
+	active    bool           // for the list index; a cached list may lack it
 	behind    bool           // the user has unread replies in a followed thread
 	liftedMS  int64          // see [rows.Mark]
 	answerMS  int64          // time of the latest thread-only reply
@@ -137,7 +138,7 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 	default:
 		c.Version, c.ReadNo = max(c.Version, h.Index), max(c.ReadNo, h.Trimmed)
 		c.Head, c.MsgNo, c.TimeMS = h.Newest.Seq, h.Newest.MsgNo, cmp.Or(h.Annotated.ListedMS, h.Newest.TimeMS)
-		c.card, c.cardIndex = h.Card, h.CardIndex
+		c.card, c.cardIndex, c.active = h.Card, h.CardIndex, h.Awake || h.Card.Members > rows.DormantMembersMax
 		if max(h.Annotated.Deleted, h.Annotated.Answer) > c.Read {
 			c.Erased, err = rows.CountDeleted(r, p, c.ReadNo)
 		}

@@ -102,6 +102,7 @@ type Head struct {
 	Annotated Annotated
 	Called    Called
 	Archived  bool // as in [Conv]; unrelated to the personal flag [Archived]
+	Awake     bool // the list indexes of the members show the conversation's slot as active, or soon will; see [Awake]
 }
 
 func (h *Head) walk(c *flat.Codec) {
@@ -110,7 +111,7 @@ func (h *Head) walk(c *flat.Codec) {
 	flat.Uint(c, &h.CardIndex)
 	h.Card.Walk(c)
 	a := &h.Annotated
-	longest := h.Archived || h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
+	longest := h.Archived || h.Awake || h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
 	if c.More(h.Trimmed != 0 || a.Since != 0 || a.Deleted != 0 || longest) {
 		flat.Uint(c, &h.Trimmed)
 	}
@@ -127,8 +128,8 @@ func (h *Head) walk(c *flat.Codec) {
 		flat.Uint(c, &h.Called.All)
 		flat.Uint(c, &h.Called.Here)
 	}
-	if c.More(h.Archived) { // level 5
-		c.Flags(&h.Archived)
+	if c.More(h.Archived || h.Awake) { // levels 5 and 6
+		c.Flags(&h.Archived, &h.Awake)
 	}
 }
 

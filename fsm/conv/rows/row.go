@@ -81,6 +81,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Erasure:
 		row.walk(c)
+	case *Tracking:
+		row.walk(c)
 	case *Box:
 		row.walk(c)
 	default:

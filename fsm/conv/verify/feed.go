@@ -14,6 +14,7 @@ type feedRowCount struct {
 	complete bool // the backfill is complete, so every conversation must have these rows
 	heads    int  // in fsm.AreaFeed
 	marks    int  // in fsm.AreaMark
+	awake    int  // head rows with [rows.Head.Awake]
 }
 
 // feedRows verifies that the rows that conversation lists are built from ([rows.Head] and [rows.Mark]) match the conversation's
@@ -32,6 +33,9 @@ func (v *verifier) feedRows(n *feedRowCount) error {
 		return v.broken("the head row does not match the conversation", "got", h, "want", want)
 	}
 	marks, err := v.marks()
+	if h.Awake {
+		n.awake++
+	}
 	n.heads++
 	n.marks += marks
 	return err
@@ -106,6 +110,17 @@ func (n *feedRowCount) check(r fsm.Reader, group uint32) error {
 	err = cmp.Or(err, rows.ScanHeads(r, group, nil, func([]byte, rows.Head) bool { n.heads--; return true }))
 	if err == nil && (n.heads != 0 || n.marks != 0) {
 		return invariant.Broken("some stored conversation list rows belong to no conversation", "extra_heads", -n.heads, "extra_marks", -n.marks)
+	}
+	return err
+}
+
+// checkListRows verifies the rows that keep list indexes current. The argument `awake` is the number of awake conversations.
+func checkListRows(r fsm.Reader, group uint32, awake int) error {
+	_, err := rows.ReadTracking(r, group)
+	err = cmp.Or(err, rows.ScanUnindexed(r, group, func(rows.Unindexed) bool { return true }),
+		rows.ScanAwake(r, group, 0, func(rows.Awake) bool { awake--; return true }))
+	if err == nil && awake > 0 { // a row may outlast a conversation that has been reclaimed
+		err = rows.Corrupt(opVerify, "an awake conversation is not queued to become dormant")
 	}
 	return err
 }

@@ -50,7 +50,7 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 		}
 		if place == nil {
 			return out, cmp.Or(feeds.check(r, group), countSummaries(r, group, summaries), countFiles(r, group, files), countListings(r, group, listed),
-				changes.Verify(r, group))
+				changes.Verify(r, group), checkListRows(r, group, feeds.awake))
 		}
 		v := verifier{
 			r: r, group: group, prefix: *rows.PrefixAt(group, place), users: map[chat.UserID]*rows.Member{},

@@ -29,7 +29,7 @@ func Verify(token string) (auth.Principal, error) {
 // Deps returns the dependencies for a session on this cluster.
 func (c *Cluster) Deps() *session.Deps {
 	return &session.Deps{
-		Backend: c, Marks: session.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.Open, Tails: c.Tails,
+		Backend: c, Marks: session.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.OpenAfter, Tails: c.Tails,
 		Verify: Verify, Registry: session.NewRegistry(), Sender: session.NewSender(session.SenderDeps{Backend: c}),
 		Node: "n1", Logger: slog.New(slog.DiscardHandler),
 	}

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"log/slog"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/bench/workload"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
+	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// addListIndex makes the cluster use the list index: from the start, or once a fault has finalized the upgrade or added a node.
+func (p *plan) addListIndex(ownFaults bool) {
+	rnd := rand.New(rand.NewPCG(p.seed, 7))
+	p.listIndexNodes = 1
+	switch {
+	case !ownFaults || p.beyondModel:
+		p.level = fsm.LevelMax
+	case p.level < fsm.Level6:
+		p.faults = append(p.faults, named("finalize")...)
+	case p.nodes > 1 && rnd.IntN(3) == 0:
+		p.listIndexNodes, p.faults = p.nodes+1, append(p.faults, named("membership")...)
+	}
+	if p.beyondModel {
+		return
+	}
+	p.groups = max(p.groups, pick(rnd, 2, 3, 4))
+	if !slices.Contains(p.features, workload.Sleepers) {
+		p.features = append(p.features, workload.Sleepers)
+	}
+}
+
+// deposed reports whether a node still acts as the leader of a Raft group in which a later leader has applied an entry. Such a node may
+// serve an outdated conversation list.
+func (r *run) deposed() (found bool) {
+	leading := map[shard.GroupID]uint64{} // the lowest term
+	r.eachReplica(func(_ *place, at replica, _ store.GroupLog, state *store.GroupState) error {
+		_, term := state.Applied()
+		r.terms[at.group] = max(r.terms[at.group], term)
+		if least, known := leading[at.group]; at.node.Leads(at.group) && (!known || term < least) {
+			leading[at.group] = term
+		}
+		return nil
+	})
+	r.inspecting.Lock()
+	defer r.inspecting.Unlock()
+	for g, term := range leading {
+		found = found || term < r.terms[g]
+	}
+	return found
+}
+
+// checkRestoredLists builds a new cluster with other Raft groups from the stopped nodes, and checks its lists before and after it has built
+// its own index.
+func (r *run) checkRestoredLists(ctx context.Context, paths []string, disks store.Disks) error {
+	const buildTime = 10 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, settleMax)
+	defer cancel()
+	survivors, err := rebuild.OpenSurvivors(ctx, rebuild.Left{Dirs: paths, Disks: disks})
+	if err != nil {
+		return err
+	}
+	defer survivors.Close() //nolint:errcheck // the directories are not used again
+	m := r.cluster.AddMachine()
+	m.Install("recovered", simdisk.New())
+	_, err = rebuild.Build(ctx, survivors, rebuild.Options{
+		Disk: m.Disk().Store(), DataDir: sim.DataDir, Node: "recovered", Log: r.plan.logStore, Logger: slog.New(slog.DiscardHandler),
+		Groups: int(r.plan.seed % 4), // 0 keeps the groups
+	})
+	if err == nil {
+		err = m.Start().AwaitReady(ctx)
+	}
+	for i := 0; i < 2 && err == nil; i++ {
+		err = r.load.CheckSleepers(ctx, "http://"+m.Client())
+		mono.Sleep(ctx, buildTime)
+	}
+	return err
+}
+
+func (p *plan) configureListIndex(m *sim.Machine, cfg *node.Config) {
+	cfg.ListIndex.Quiet = workload.Quiet
+	if cfg.ListIndex.Nodes = p.listIndexNodes; m.ID() == "recovered" {
+		cfg.ListIndex.Nodes = min(p.listIndexNodes, 1)
+	}
+}
