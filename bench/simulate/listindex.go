@@ -86,9 +86,9 @@ func (r *run) checkRestoredLists(ctx context.Context, paths []string, disks stor
 	return err
 }
 
-func (p *plan) configureListIndex(m *sim.Machine, cfg *node.Config) {
+func (p *plan) configureListIndex(cfg *node.Config) {
 	cfg.ListIndex.Quiet = workload.Quiet
-	if cfg.ListIndex.Nodes = p.listIndexNodes; m.ID() == "recovered" {
+	if cfg.ListIndex.Nodes = p.listIndexNodes; cfg.NodeID == "recovered" {
 		cfg.ListIndex.Nodes = min(p.listIndexNodes, 1)
 	}
 }

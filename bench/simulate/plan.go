@@ -130,7 +130,7 @@ func (p *plan) configure(m *sim.Machine, cfg *node.Config) {
 	cfg.Zone, cfg.TLS.PeerAuto, cfg.Auth.Registration = p.zone(m), p.tls, "open"
 	cfg.Raft.ElectionTimeout = p.electionTimeouts[m.Index%len(p.electionTimeouts)]
 	cfg.Storage.Log, cfg.Storage.EraseWithin = p.logStore, eraseWithin
-	p.configureListIndex(m, cfg)
+	p.configureListIndex(cfg)
 	if p.needs(scrubbing) {
 		cfg.Storage.ScrubEvery = scrubEvery
 	}

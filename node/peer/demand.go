@@ -179,7 +179,7 @@ func (p *Pool) hasSubscribers() bool {
 	p.mu.Lock()
 	toAll := p.toAll
 	p.mu.Unlock()
-	return toAll && p.deps.Follows != nil && len(p.deps.Follows().Users()) > 0
+	return toAll && p.deps.Follows != nil && p.deps.Follows().Len() > 0
 }
 
 func (f *feedLink) attached() bool {

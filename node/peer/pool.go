@@ -203,6 +203,9 @@ func (p *Pool) Follow(user chat.UserID, on bool) {
 
 // FollowAt is like [Pool.Follow] for one node. It does nothing if the node is this one, or unknown.
 func (p *Pool) FollowAt(node shard.NodeID, user chat.UserID, on bool) {
+	if on {
+		p.ConnectAll()
+	}
 	if l := p.link(node); l != nil {
 		l.feed.follow(user, on)
 	}

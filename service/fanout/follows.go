@@ -118,6 +118,13 @@ func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
 	}
 }
 
+// Len returns the number of users who are subscribed to their conversation lists.
+func (f *Follows) Len() int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return len(f.users)
+}
+
 // Users returns the users and pseudo users who are followed on another node.
 func (f *Follows) Users(node shard.NodeID) (users []chat.UserID) {
 	f.mu.Lock()

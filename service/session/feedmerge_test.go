@@ -123,7 +123,7 @@ func TestPageIsFullHoweverGroupsShareIt(t *testing.T) {
 			apply(groups[i/run%len(groups)], i, fsmtest.Group(want[i], "ann", fsmtest.ID(fsmtest.Epoch, 1)))
 		}
 		slices.Reverse(want)
-		answers, _, err := gatherFeed(t.Context(), b, groups, nil, reads.FeedQuery{User: "ann", Limit: limit})
+		answers, _, err := gatherFeed(t.Context(), b, groups, feedBounds{}, reads.FeedQuery{User: "ann", Limit: limit})
 		f := answers.merge(feedPosition{}, limit, unread{}, 0)
 		same := slices.EqualFunc(f.Rows, want[:limit], func(r wire.FeedRow, id chat.ConvID) bool { return r.Conv == id })
 		if err != nil || !same || f.Before == "" || b.rounds != rounds {
