@@ -174,7 +174,7 @@ func (m *Machine) setMark(h *hot, user chat.UserID, k *rows.Mark) error {
 	if at := h.place([]byte(user)); at >= 0 {
 		h.roles[at].mark = k
 	}
-	if !h.awake || k.Role == chat.NoRole {
+	if !h.active() || k.Role == chat.NoRole {
 		if err := m.unindex(h.ID, user); err != nil {
 			return err
 		}
@@ -211,7 +211,7 @@ func (m *Machine) joinWith(h *hot, user chat.UserID, k rows.Mark, role chat.Role
 	if err := (&follower{m, h, user, &k}).readAlong(read.Seq); err != nil {
 		return err
 	}
-	if h.awake { // otherwise setMark does it
+	if h.active() { // otherwise setMark does it
 		if err := m.unindex(h.ID, user); err != nil {
 			return err
 		}

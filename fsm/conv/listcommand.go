@@ -22,7 +22,7 @@ type TrackLists struct {
 // SettleLists deletes the records of changes that have reached the list index, unless there has been a later change.
 type SettleLists struct{ Items []rows.Unindexed }
 
-// RestLists makes the given conversations dormant. Those that are too large, or have had an entry since they were queued, are queued again.
+// RestLists makes the given conversations dormant. Those that are too large, or have changed since they were queued, are queued again.
 type RestLists struct{ Items []rows.Awake }
 
 // Tag implements [fsm.Command].

@@ -86,21 +86,25 @@ func (m *Machine) unindexMembers(id chat.ConvID, p *rows.Prefix) error {
 	return err
 }
 
-// wake must be called before the head row of a conversation that is not awake is written.
+// active reports whether the list indexes of the current members need not know of changes.
+func (h *hot) active() bool { return h.awake || h.Members > rows.DormantMembersMax }
+
+// wake must be called before the head row of a conversation that is not awake is written. When that happens within a log entry depends on
+// the cache, so the rows that it writes must not.
 func (m *Machine) wake(h *hot) error {
 	if tracked, err := m.isTracked(h.ID); !tracked {
 		return err
 	}
 	stored, _, err := rows.ReadHead(m.tx.W, &h.Prefix)
-	if err == nil && stored.Card.Members <= rows.DormantMembersMax && !(sabotage.IndexSkip() && h.Seq%2 == 0) {
+	if err == nil && stored.Card.Members <= rows.DormantMembersMax && !(sabotage.IndexSkip() && m.tx.Index%2 == 0) {
 		err = m.unindexMembers(h.ID, &h.Prefix)
 	}
 	h.awake = true
-	return cmp.Or(err, m.queueAwake(h.ID, h.Seq))
+	return cmp.Or(err, m.queueAwake(h.ID, m.tx.Index))
 }
 
-func (m *Machine) queueAwake(id chat.ConvID, head chat.Seq) error {
-	return m.put(rows.Awake{SinceMS: m.tx.TimeMS, Conv: id}.Key(m.tx.Group), new(rows.Number(head)))
+func (m *Machine) queueAwake(id chat.ConvID, headIndex uint64) error {
+	return m.put(rows.Awake{SinceMS: m.tx.TimeMS, Conv: id}.Key(m.tx.Group), new(rows.Number(headIndex)))
 }
 
 // trackLists applies [TrackLists].
@@ -166,8 +170,8 @@ func (m *Machine) rest(item rows.Awake) error {
 	if err := cmp.Or(err, m.tx.W.Delete(key)); err != nil || !ok {
 		return err
 	}
-	if head.Newest.Seq != chat.Seq(queuedAt) || head.Card.Kind != 0 && head.Card.Members > rows.DormantMembersMax {
-		return m.queueAwake(item.Conv, head.Newest.Seq)
+	if head.Index != uint64(queuedAt) || head.Card.Kind != 0 && head.Card.Members > rows.DormantMembersMax {
+		return m.queueAwake(item.Conv, head.Index)
 	}
 	head.Awake = false
 	if h := m.hot.get([]byte(item.Conv)); h != nil {

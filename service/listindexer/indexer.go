@@ -25,7 +25,7 @@ const idleEvery = 5 * time.Second
 // Config has the settings of the list index.
 type Config struct {
 	Nodes int           `json:"nodes" help:"turn the list index on when the cluster has this many nodes (0 = turn it off)"`
-	Quiet time.Duration `json:"quiet" help:"time without a new entry after which the list index treats a conversation as dormant"`
+	Quiet time.Duration `json:"quiet" help:"time without a change after which the list index treats a conversation as dormant"`
 }
 
 // DefaultConfig returns the default settings.

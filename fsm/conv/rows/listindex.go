@@ -69,8 +69,8 @@ func ScanUnindexed(r fsm.Reader, group uint32, fn func(Unindexed) bool) error {
 	return orMalformed(err, sound)
 }
 
-// Awake queues a conversation with [Head.Awake] for the check whether it has become quiet. The row's value is the sequence number of the
-// conversation's latest entry at that time.
+// Awake queues a conversation with [Head.Awake] for the check whether it has become quiet. The row's value is [Head.Index]
+// at that time.
 type Awake struct {
 	SinceMS int64
 	Conv    chat.ConvID
