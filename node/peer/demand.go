@@ -76,9 +76,14 @@ func (p *Pool) relinkLocked(before *topology) {
 		case l != nil && l.addr == n.Peer:
 			links[n.ID] = l
 		case p.wantedLocked(n.ID):
-			if l := p.open(n.ID, n.Peer, before.neighbors != nil); l != nil {
+			if l := p.openLocked(n.ID, n.Peer, before.neighbors != nil); l != nil {
 				links[n.ID] = l
 			}
+		}
+	}
+	if p.toAll || !p.OnDemand() {
+		for _, l := range links {
+			p.completeLocked(l, before.neighbors != nil)
 		}
 	}
 	p.links.Store(&links)
@@ -105,13 +110,21 @@ func (p *Pool) use(node shard.NodeID) *link {
 	if addr == "" || p.ctx.Err() != nil || !p.OnDemand() {
 		return nil
 	}
-	l := p.open(node, addr, true)
+	l := p.openLocked(node, addr, true)
 	if l != nil {
 		links := maps.Clone(*p.links.Load())
 		links[node] = l
 		p.links.Store(&links)
 	}
 	return l
+}
+
+// reader returns the channel for reads and unary calls. They share the connection for proposals until they have their own.
+func (l *link) reader() *channel {
+	if l.reads.started.Load() && !l.reads.opening() {
+		return l.reads
+	}
+	return l.calls
 }
 
 // Watch opens the link to a node, so that [Pool.Up] notices if the node is down. It is for callers that use connections of their own.

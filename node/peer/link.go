@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// link is the connections to one node at one address.
+// link is the connections to one node at one address. A process that connects on demand opens only calls, until [Pool.ConnectAll].
 type link struct {
 	node   shard.NodeID
 	addr   string
@@ -21,48 +21,71 @@ type link struct {
 	reads  *channel
 	feed   *feedLink
 	trip   rtt.Filter
+	ctx    context.Context // the link's own life
 	cancel context.CancelFunc
 
 	idle     idleCount
 	controls atomic.Int32 // unary calls in progress
 }
 
-// open starts the connections; their goroutines end with cancel. If the link is opened on demand, its node gets time to respond
-// before it counts as down. open returns nil if the address is malformed.
-func (p *Pool) open(node shard.NodeID, addr string, onDemand bool) *link {
-	ctx, cancel := context.WithCancel(p.ctx)
-	l := &link{node: node, addr: addr, cancel: cancel}
-	var ccs [3]*grpc.ClientConn
-	var wires [3]*wireHolder
-	for i := range ccs {
-		cc, wire, err := newConn(p.deps.Guard.Expecting(p.deps.Dial, node), addr, &p.pool, p.cfg.ReconnectMax)
-		if err != nil {
-			cancel()
-			for _, cc := range ccs[:i] {
-				cc.Close() //nolint:errcheck // it was never used
-			}
-			p.deps.Logger.Warn("cannot connect to a node listed in the placement map", "node", node, "err", err)
-			return nil
-		}
-		ccs[i], wires[i] = cc, wire
+// openLocked starts a link with its connection for calls; its goroutines end with cancel. If the link is opened on demand, its node gets
+// time to respond before it counts as down. openLocked returns nil if the address is malformed.
+func (p *Pool) openLocked(node shard.NodeID, addr string, onDemand bool) *link {
+	l := &link{node: node, addr: addr}
+	l.ctx, l.cancel = context.WithCancel(p.ctx)
+	l.calls = &channel{p: p, link: l, hears: true}
+	l.reads = &channel{p: p, link: l}
+	l.feed = newFeedLink(p, node, nil, nil)
+	if !l.calls.startLocked(onDemand) {
+		l.cancel()
+		return nil
 	}
-	l.calls = &channel{p: p, link: l, cc: ccs[0], wire: wires[0], hears: true}
-	l.reads = &channel{p: p, link: l, cc: ccs[1], wire: wires[1]}
+	return l
+}
+
+// connect returns a new connection of a link, or nil if the link has ended or its address is malformed.
+func (p *Pool) connect(l *link) (*grpc.ClientConn, *wireHolder) {
+	if l.ctx.Err() != nil {
+		return nil, nil
+	}
+	cc, wire, err := newConn(p.deps.Guard.Expecting(p.deps.Dial, l.node), l.addr, &p.pool, p.cfg.ReconnectMax)
+	if err != nil {
+		p.deps.Logger.Warn("cannot connect to a node listed in the placement map", "node", l.node, "err", err)
+	}
+	return cc, wire
+}
+
+// startLocked opens the channel unless that has been done, and reports whether it can be used. The pool's mutex is held.
+func (c *channel) startLocked(onDemand bool) bool {
+	if c.started.Load() {
+		return true
+	}
+	if c.cc, c.wire = c.p.connect(c.link); c.cc == nil {
+		return false
+	}
 	var patience time.Duration
 	if onDemand {
-		patience = p.patience()
+		patience = c.p.patience()
 	}
-	for _, c := range [...]*channel{l.calls, l.reads} {
-		c.first, c.opened = context.WithTimeout(ctx, patience)
+	c.first, c.opened = context.WithTimeout(c.link.ctx, patience)
+	c.p.wg.Go(func() { c.p.keepOpen(c.link.ctx, c.cc, c.stream) })
+	c.started.Store(true)
+	return true
+}
+
+// completeLocked opens the connections that a link still lacks.
+func (p *Pool) completeLocked(l *link, onDemand bool) {
+	l.reads.startLocked(onDemand)
+	f := l.feed
+	if f.cc != nil {
+		return
 	}
-	l.feed = newFeedLink(p, node, ccs[2], wires[2])
-	p.wg.Go(func() { p.keepOpen(ctx, l.calls.cc, l.calls.stream) })
-	p.wg.Go(func() { p.keepOpen(ctx, l.reads.cc, l.reads.stream) })
-	p.wg.Go(func() {
-		p.keepOpen(ctx, l.feed.cc, l.feed.stream)
-		l.feed.lose(true)
-	})
-	return l
+	if f.cc, f.wire = p.connect(l); f.cc != nil {
+		p.wg.Go(func() {
+			p.keepOpen(l.ctx, f.cc, f.stream)
+			f.lose(true)
+		})
+	}
 }
 
 // outgoing names the cluster, both nodes and the wire version to the other side.
@@ -83,8 +106,9 @@ type channel struct {
 	cur    atomic.Pointer[session]
 	broken atomic.Pointer[context.CancelFunc] // ends the present stream
 
-	first  context.Context // ends with the first response or failure, or when calls have waited long enough for one
-	opened context.CancelFunc
+	started atomic.Bool     // cc, wire and the fields below are set
+	first   context.Context // ends with the first response or failure, or when calls have waited long enough for one
+	opened  context.CancelFunc
 }
 
 func (c *channel) up() bool {

@@ -42,7 +42,7 @@ type PoolDeps struct {
 	Tracer   *trace.Tracer // nil for none
 }
 
-// Pool is this node's connections to the others. A link has three, so that pages
+// Pool is this node's connections to the others. A link has up to three, so that pages
 // and feeds do not stand in the way of proposals. It implements router.Remote.
 type Pool struct {
 	cfg    Config
@@ -142,10 +142,11 @@ func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wir
 	if l == nil {
 		return nil, errDown(node)
 	}
-	if !l.reads.up() {
-		l.reads.awaitOpen(ctx)
+	c := l.reader()
+	if !c.up() {
+		c.awaitOpen(ctx)
 	}
-	s := l.reads.cur.Load()
+	s := c.cur.Load()
 	if s == nil || !s.up() {
 		return nil, errDown(node)
 	}
@@ -184,7 +185,7 @@ func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wir
 // follows the node's connection.
 func (p *Pool) Feed(node shard.NodeID) fanout.Feed {
 	p.ConnectAll()
-	if l := p.use(node); l != nil {
+	if l := p.link(node); l != nil {
 		return l.feed
 	}
 	return noFeed{}
@@ -278,7 +279,7 @@ func (p *Pool) control(ctx context.Context, node shard.NodeID, call *controlCall
 	l.controls.Add(1)
 	defer l.controls.Add(-1)
 	call.Cluster, call.To = p.deps.Identity.Cluster(), node
-	return invoke(p.outgoing(ctx, node), l.reads.cc, call)
+	return invoke(p.outgoing(ctx, node), l.reader().cc, call)
 }
 
 // ping keeps every stream under watch from one goroutine.

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
@@ -123,6 +124,7 @@ func (s *sparse) receive(sub *client.Subscription) {
 }
 
 func TestConnectionsOnDemand(t *testing.T) {
+	require.Extended(t)
 	const quick, failover = 100 * time.Millisecond, 4 * time.Second
 	cfg := sim.Config{
 		Nodes: peer.DefaultConfig().MeshMax + 1, Frontends: 1, Groups: 3,

@@ -39,8 +39,8 @@ type Result struct {
 	Idle       Cost            `json:"idle"`       // per node and second
 
 	// CPU time of the whole process per node and simulated second, without garbage collection.
-	IdleCPU float64 `json:"idle_cpu_seconds_per_node"` // the users are connected
-	BusyCPU float64 `json:"busy_cpu_seconds_per_node"` // each of them also sends one message per second
+	IdleCPU float64 `json:"idle_cpu_seconds_per_node"` // at rest
+	BusyCPU float64 `json:"busy_cpu_seconds_per_node"` // every connected user sends one message per second
 
 	HeapPerNode       float64 `json:"heap_bytes_per_node"`       // at rest, before users connect
 	StacksPerNode     float64 `json:"stack_bytes_per_node"`      // likewise
@@ -65,6 +65,7 @@ func (w *world) measure(ctx context.Context, progress func(step string)) (Result
 		return r, err
 	}
 	r.HeapPerNode, r.StacksPerNode = heap/float64(nodes), stacks/float64(nodes)
+	r.IdleCPU, _ = w.cpuPerNode(ctx, nil) // only sends can fail
 
 	m, err := newMeter(ctx, w.cluster)
 	if err != nil {
@@ -95,7 +96,6 @@ func (w *world) measure(ctx context.Context, progress func(step string)) (Result
 	if r.BusyCPU, err = w.cpuPerNode(ctx, w.online); err != nil {
 		return r, fmt.Errorf("measure the CPU time: %w", err)
 	}
-	r.IdleCPU, _ = w.cpuPerNode(ctx, nil) // only sends can fail
 	progress("memory")
 	if r.HeapPerUser, err = w.heapPerUser(ctx); err != nil {
 		return r, fmt.Errorf("measure the memory per user: %w", err)
