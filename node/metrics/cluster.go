@@ -46,7 +46,8 @@ func (m Registry) registerMap(n Cluster) {
 		})
 	}
 	gauge("chatnode_members", "Number of store nodes in the cluster.", func(m *shard.Map) int { return len(m.Nodes) })
-	gauge("chatnode_members_reached", "Number of store nodes that this process can reach. A store node counts itself.", n.membersReached)
+	gauge("chatnode_members_reached",
+		"Number of store nodes, except those that this process fails to reach. A store node counts itself.", n.membersReached)
 	gauge("chatnode_groups", "Number of Raft groups in the cluster, including the meta group.", func(m *shard.Map) int { return len(m.Groups) })
 	gauge("chatnode_balancing",
 		"1 while the cluster is rebalancing slots between Raft groups, otherwise 0.", func(m *shard.Map) int { return int(oneIf(m.Balance.Wanted)) })
@@ -87,8 +88,9 @@ func (m Registry) registerCluster(n Store) {
 		return prometheus.NewDesc(name, help, []string{"group"}, nil)
 	}
 	m.MustRegister(&clusterCollector{
-		n:  n,
-		up: prometheus.NewDesc("chatnode_member_up", "1 if this node can reach the node in the label 'member', otherwise 0.", []string{"member"}, nil),
+		n: n,
+		up: prometheus.NewDesc("chatnode_member_up",
+			"1 if this node can reach the node in the label 'member', otherwise 0. Absent if it needs no connection to that node.", []string{"member"}, nil),
 		hasLeader: ofGroup("chatnode_group_has_leader",
 			"1 if this node's replica of the Raft group knows a leader, otherwise 0. Also 0 if this node has no replica and cannot reach one."),
 		applied: ofGroup("chatnode_group_applied_index", "Index of the last Raft log entry that this node's replica of the Raft group has applied."),

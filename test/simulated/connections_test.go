@@ -123,13 +123,17 @@ func (s *sparse) receive(sub *client.Subscription) {
 	}
 }
 
-func TestConnectionsOnDemand(t *testing.T) {
-	require.Extended(t)
-	const quick, failover = 100 * time.Millisecond, 4 * time.Second
-	cfg := sim.Config{
+func sparseConfig() sim.Config {
+	return sim.Config{
 		Nodes: peer.DefaultConfig().MeshMax + 1, Frontends: 1, Groups: 3,
 		Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.TLS.PeerAuto = false },
 	}
+}
+
+func TestConnectionsOnDemand(t *testing.T) {
+	require.Extended(t)
+	const quick, failover = 100 * time.Millisecond, 4 * time.Second
+	cfg := sparseConfig()
 	simulate(t, cfg, func(t *testing.T, c *cluster) {
 		c.create("tea", "ann", "bob")
 		s := &sparse{cluster: c}
@@ -201,5 +205,30 @@ func TestConnectionsOnDemand(t *testing.T) {
 		mono.Sleep(c.ctx, peer.DefaultConfig().IdleAfter/2)
 		s.rest(host)
 		s.exchange(quick, quiet, host)
+	})
+}
+
+// TestOnDemandClusterMoves restarts all nodes at new addresses, while the old ones drop every packet. No node is admitted before it has
+// found the other replicas of its Raft groups.
+func TestOnDemandClusterMoves(t *testing.T) {
+	require.Extended(t)
+	cfg := sparseConfig()
+	cfg.Frontends, cfg.Configure = 0, nil
+	simulate(t, cfg, func(_ *testing.T, c *cluster) {
+		c.create("tea", "ann")
+		for i, old := range c.Nodes {
+			old.Kill()
+			c.Net.Impair(simnet.Rule{Match: simnet.Between(old.Host), Drop: true})
+			c.Nodes[i] = c.AddMachine()
+			c.Nodes[i].Install(old.ID(), old.Disk().Clone())
+		}
+		for _, m := range c.Nodes {
+			m.Start()
+		}
+		c.awaitHealthy()
+		c.send(nil, "tea", "ann", "moved")
+		for _, m := range c.Nodes {
+			c.wantTexts(m, "tea", "moved")
+		}
 	})
 }
