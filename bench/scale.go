@@ -208,7 +208,7 @@ func (s *scaled) compareWithPlan(f *plan.Figures) {
 	predictions := map[string]float64{
 		"state_bytes_per_message":     f.EntryDiskBytes + cmp.Or(f.TextDiskRatio, 1)*float64(s.set.Characters),
 		"append_uncached_cpu_us":      micros(plan.Traffic{Commands: 1, UncachedAppends: 1}),
-		"list_uncached_cpu_us":        micros(plan.Traffic{Lists: 1, UncachedRows: v["list_rows"]}),
+		"list_uncached_cpu_us":        micros(plan.Traffic{Lists: 1, Conversations: v["list_rows"], UncachedShare: 1}),
 		"purge_old_bytes_per_message": plan.PurgeBytes(s.stored, 0, 0, oldDeletions) / oldDeletions,
 	}
 	if _, ok := v["append_uncached_cpu_us"]; ok {

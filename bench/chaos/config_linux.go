@@ -62,7 +62,7 @@ const wholeNodes = 3
 func (c Config) Validate() error {
 	var errs valid.Errors
 	errs.Within("nodes", c.Nodes, 1, 7)
-	errs.Within("groups", c.Groups, 1, 256)
+	errs.Within("groups", c.Groups, 1, 1024)
 	errs.Within("frontends", c.Frontends, 0, 9)
 	errs.Within("clients", c.Clients, 1, 60)
 	errs.Within("conversations", c.Conversations, 1, 200)

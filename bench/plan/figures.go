@@ -37,7 +37,7 @@ type Figures struct {
 	MarkMicros        float64 `json:"read_position_cpu_us,omitempty"` // one read position update on three replicas
 	PushMicros        float64 `json:"push_cpu_us,omitempty"`          // one notification, without its log entries and per-node and per-group reads
 	ListMicros        float64 `json:"list_cpu_us,omitempty"`          // one conversation list, without the following two costs
-	ListNodeMicros    float64 `json:"list_node_cpu_us,omitempty"`     // for each node that a list queries
+	ListNodeMicros    float64 `json:"list_node_cpu_us,omitempty"`     // for each node that a list queries; also used for other small requests
 	ListGroupMicros   float64 `json:"list_group_cpu_us,omitempty"`    // for each Raft group that a list queries
 	ListUpdateMicros  float64 `json:"list_update_cpu_us,omitempty"`   // one changed row for a client that watches its list
 	IdleNodeMicros    float64 `json:"idle_node_cpu_us,omitempty"`     // each second
@@ -58,6 +58,19 @@ type Figures struct {
 	BackupProcessRate    float64 `json:"backup_process_bytes_per_core_s,omitempty"` // in chatnode backup
 	MoveRate             float64 `json:"move_bytes_per_core_s,omitempty"`           // source and target together
 	SnapshotRate         float64 `json:"snapshot_bytes_per_core_s,omitempty"`       // sender and receiver together
+
+	// Go benchmarks measure the following figures: ListIndex in shard/store, and Board in service/listindexer. Older files lack them.
+	IndexReadMicros   float64 `json:"list_index_read_cpu_us,omitempty"`   // loading, encoding and decoding an uncached index of 50 entries
+	IndexUpdateMicros float64 `json:"list_index_update_cpu_us,omitempty"` // changing one entry of it, on one replica of the user's Raft group
+	IndexRecordMicros float64 `json:"list_index_record_cpu_us,omitempty"` // recording and settling that change, on one replica of the conversation's
+	IndexEntryMicros  float64 `json:"list_index_entry_cpu_us,omitempty"`  // computing the new entry, on the conversation's leader
+	LeaseMicros       float64 `json:"list_lease_cpu_us,omitempty"`        // renewing a lease while all of 1,024 Raft groups owe updates
+
+	// The following figures are from single measurements on small clusters, and no command measures them again. Older files lack them.
+	FrontLinkMicros float64 `json:"frontend_link_cpu_us,omitempty"` // each second, on a node for one front-end; assumed for the other end too
+	FrontLinkBytes  float64 `json:"frontend_link_bytes,omitempty"`  // the same for memory
+	NodeLinkBytes   float64 `json:"node_link_bytes,omitempty"`      // memory on a store node for a link to another
+	FollowBytes     float64 `json:"follow_bytes,omitempty"`         // memory on a leader for one user whose list is followed there
 }
 
 // Measured are the figures of the project's own machine.

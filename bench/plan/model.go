@@ -27,6 +27,12 @@ type Load struct {
 	Conversations   float64 // of each user
 	UncachedShare   float64 // of the commands, lists and push notifications: those that find none of their rows in memory
 
+	ActiveConversations float64 // of each user: those that are not dormant; at most Conversations count
+	WakesPerUser        float64 // dormant conversations of each user that become active on a day
+	ConnectsPerUser     float64 // a day; each loads a conversation list, in addition to ListsPerUser
+	SearchesPerUser     float64 // a day
+	FirstListShare      float64 // of the lists and connections: those without a sync token
+
 	DeletedShare  float64       // of the messages: those that are deleted within a day
 	ErasedShare   float64       // of the users: those who are erased on a day
 	ExpiringShare float64       // of the messages: those in conversations with a retention period
@@ -47,6 +53,7 @@ func DefaultLoad() Load {
 		DailyUsers: 50e6, MessagesPerUser: 40, MessageBytes: 256, MembersOnline: 2, OnlineShare: 0.2,
 		DevicesPerUser: 1.2, PeakFactor: 3, CommandsPerSend: 1, Replicas: 3, RetentionDays: 365, HeartbeatSecs: 30,
 		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 10, Conversations: 50, UncachedShare: 1,
+		ActiveConversations: 7, WakesPerUser: 3, ConnectsPerUser: 10, SearchesPerUser: 1, FirstListShare: 0.1,
 		DeletedShare: 0.001, ErasedShare: 0.0001, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, BackupEvery: 24 * time.Hour, BackupCores: 32,
 		NodeCores: 32, NodeMemoryBytes: 128 << 30, NodeDiskBytes: 16e12, UtilisationMax: 0.6,
 	}
@@ -78,13 +85,16 @@ func (l Load) Validate() error {
 			errs = append(errs, fmt.Errorf("--%s: %v must be at least 1s", key, v))
 		}
 	}
-	for key, v := range map[string]float64{"uncached": l.UncachedShare, "deletions": l.DeletedShare, "erasures": l.ErasedShare, "expiring": l.ExpiringShare} {
+	for key, v := range map[string]float64{
+		"uncached": l.UncachedShare, "deletions": l.DeletedShare, "erasures": l.ErasedShare, "expiring": l.ExpiringShare, "first-lists": l.FirstListShare,
+	} {
 		if !(v >= 0 && v <= 1) {
 			errs = append(errs, fmt.Errorf("--%s: %v must be between 0 and 1", key, v))
 		}
 	}
 	for key, v := range map[string]float64{
 		"read-positions": l.MarksPerSend, "list-updates": l.UpdatesPerSend, "lists": l.ListsPerUser, "pushes": l.PushesPerUser,
+		"active-conversations": l.ActiveConversations, "wakes": l.WakesPerUser, "connects": l.ConnectsPerUser, "searches": l.SearchesPerUser,
 	} {
 		if !(v >= 0) || math.IsInf(v, 0) {
 			errs = append(errs, fmt.Errorf("--%s: %v must be 0 or a positive number", key, v))
@@ -126,7 +136,7 @@ type Row struct {
 	StoreNodes     float64 `json:"store_nodes"` // where front-ends serve all clients
 	Frontends      float64 `json:"frontends"`   // as large as a node, and without its disk
 
-	ClustersBound   string  `json:"clusters_bound"`             // the limit of a cluster that asks for the most: nodes or groups
+	ClustersBound   string  `json:"clusters_bound"`             // the limit that asks for the most: nodes, groups, front-ends, links or meta group
 	ClustersOfNodes float64 `json:"clusters_without_frontends"` // where the nodes serve all clients
 
 	MarksPerSec   float64 `json:"read_positions_per_s_peak"`
@@ -137,11 +147,18 @@ type Row struct {
 	StoreBound    string  `json:"store_bound"`  // what asks for the most store nodes
 	Extrapolated  bool    `json:"extrapolated"` // the load is larger than any that the benchmarks run
 
+	Requests // in each cluster
+
+	// What the size of a cluster costs each of its machines.
+	OverheadCores float64 `json:"overhead_cores_per_node"` // links, polls and leases, on average
+	OverheadBytes float64 `json:"overhead_bytes_per_node"` // links, and the follows on a leader
+
 	// The limits of a single cluster that serves all these users.
-	RetentionDaysMax float64 `json:"one_cluster_retention_days_max"`       // with the given disks
-	NodeDiskBytesMin float64 `json:"one_cluster_node_disk_bytes_min"`      // with the given retention
-	ListCores        float64 `json:"one_cluster_list_cores_per_node"`      // used on every node, however many nodes there are
-	ListUsersMax     float64 `json:"one_cluster_list_users_max,omitempty"` // daily users at which ListCores are all the usable cores
+	Exceeded         []string `json:"one_cluster_exceeds,omitempty"`
+	RetentionDaysMax float64  `json:"one_cluster_retention_days_max"`       // with the given disks
+	NodeDiskBytesMin float64  `json:"one_cluster_node_disk_bytes_min"`      // with the given retention
+	ListCores        float64  `json:"one_cluster_list_cores_per_node"`      // for lists and push notifications, with as many nodes as possible
+	ListUsersMax     float64  `json:"one_cluster_list_users_max,omitempty"` // daily users at which ListCores are all the usable cores
 
 	Jobs              // of each cluster, where front-ends serve all clients
 	Settings []string `json:"settings,omitempty"` // the changes without which those jobs miss their deadlines
@@ -151,6 +168,8 @@ type Row struct {
 	FirstLimitUsers float64 `json:"first_limit_users,omitempty"`
 	LastLimit       string  `json:"last_limit,omitempty"` // no setting lifts it
 	LastLimitUsers  float64 `json:"last_limit_users,omitempty"`
+
+	ceiling, lastCeiling ceiling // behind ClustersBound and LastLimit
 }
 
 const (
@@ -158,13 +177,6 @@ const (
 	groupsMin          = 8
 	groupHeadroomShare = 0.5  // of a group's measured maximum that is planned for
 	groupDiskShare     = 0.25 // of a node's disk that one group may have, so that its replicas can still move
-)
-
-// The limits of the product.
-const (
-	groupsPerCluster      = 256
-	nodesPerCluster       = 512
-	connectionsPerProcess = 100_000
 )
 
 // The largest cluster that the benchmarks run. Plans beyond it are extrapolated.
@@ -182,11 +194,13 @@ func Compute(l Load, f Figures) (Row, error) {
 		return Row{}, fmt.Errorf("--node-memory: %v is less than an idle node uses", l.NodeMemoryBytes)
 	}
 	r, needs := l.withFrontends(f)
+	most := l.ceilings(f)
 	r.Nodes, r.Bound = l.fewestNodes(func(nodes float64) float64 {
-		r.ClustersOfNodes = max(r.Clusters, math.Ceil(nodes/nodesPerCluster))
+		r.ClustersOfNodes = max(r.Clusters, math.Ceil(nodes/min(most.nodes.most, most.frontends.most))) // each node is also a front-end
 		t := l.traffic(r, nodes, r.ClustersOfNodes)
 		jobs := l.jobs(f, l.DailyUsers/r.ClustersOfNodes, t.Nodes, t.Groups)
-		return math.Ceil((f.Predict(t).Store+jobs.MaintenanceCores)*r.ClustersOfNodes) + r.FrontCores
+		c := f.Predict(t)
+		return math.Ceil((c.Store+jobs.MaintenanceCores)*r.ClustersOfNodes) + math.Ceil(c.Front*r.ClustersOfNodes)
 	}, needs...)
 	if !(r.Nodes+r.StoreNodes < nodesMax) {
 		return Row{}, fmt.Errorf("no number of nodes can serve %v users: check --users and --node-cores", l.DailyUsers)
@@ -198,9 +212,13 @@ func Compute(l Load, f Figures) (Row, error) {
 		r.Settings = append(r.Settings, o.limit+": "+o.setting)
 	}
 
-	disks := min(nodesPerCluster*l.UtilisationMax, groupsPerCluster*groupDiskShare*l.Replicas) // that one cluster can fill completely
+	disks := min(most.nodes.most*l.UtilisationMax, groupsPerCluster*groupDiskShare*l.Replicas) // that one cluster can fill completely
 	r.RetentionDaysMax, r.NodeDiskBytesMin = math.Floor(disks*l.NodeDiskBytes/r.DiskPerDay), r.DiskBytes/disks
-	if r.ListCores = (r.ListsPerSec + r.PushesPerSec) * f.ListNodeMicros / 1e6; r.ListCores > 0 {
+	largest := Traffic{
+		Nodes: most.nodes.most, Groups: groupsPerCluster, Lists: r.ListsPerSec, Pushes: r.PushesPerSec,
+		Conversations: l.Conversations, Active: min(l.ActiveConversations, l.Conversations), UncachedShare: l.UncachedShare,
+	}
+	if r.ListCores = f.readMicros(largest) / largest.Nodes / 1e6; r.ListCores > 0 {
 		r.ListUsersMax = math.Floor(r.DailyUsers * l.NodeCores * l.UtilisationMax / r.ListCores)
 	}
 	l.findLimits(f, &r)
@@ -213,8 +231,9 @@ func (l Load) withFrontends(f Figures) (Row, []need) {
 	byDisk := need{"disk", r.DiskBytes / (l.NodeDiskBytes * l.UtilisationMax)}
 	byMemory := need{"memory", r.MemoryBytes / (l.NodeMemoryBytes*l.UtilisationMax - f.NodeBaseBytes)}
 	byConnections := need{"connections", r.Connections / (connectionsPerProcess * l.UtilisationMax)}
-	r.FrontCores = math.Ceil(f.Cost(l.traffic(r, 1, 1), 0, 0).Front)
-	r.Frontends = math.Ceil(max(r.FrontCores/(l.NodeCores*l.UtilisationMax), byMemory.nodes, byConnections.nodes))
+	follows := r.Connections * (1 + min(l.ActiveConversations, l.Conversations)) * f.FollowBytes
+	byFollows := need{"memory", follows / (l.usableMemory(f) * (1 - overheadShare))}
+	most := l.ceilings(f)
 
 	// Smaller groups are spread more evenly and are copied sooner, but that does not justify another cluster.
 	copying := f.snapshotSeconds(r.SendsPerDay * l.RetentionDays * l.stateBytes(f))
@@ -222,18 +241,20 @@ func (l Load) withFrontends(f Figures) (Row, []need) {
 	groups := math.Ceil(max(groupsMin, r.CommandsPerSec/(f.GroupAppendsMax*groupHeadroomShare), byDisk.nodes/l.Replicas/groupDiskShare*l.UtilisationMax))
 	r.StoreNodes, r.StoreBound = l.fewestNodes(func(nodes float64) float64 {
 		r.Groups = max(groups, math.Ceil(nodes/l.Replicas)) // so that every node has a replica
-		r.Clusters, r.ClustersBound = math.Ceil(nodes/nodesPerCluster), "nodes"
-		if n := math.Ceil(r.Groups / groupsPerCluster); n > r.Clusters {
-			r.Clusters, r.ClustersBound = n, "groups"
-		}
+		r.FrontCores, r.Frontends = l.frontends(f, r, min(nodes, most.nodes.most))
+		r.Clusters, r.ceiling = most.split(nodes, r.Groups, r.Frontends)
+		r.ClustersBound, r.Exceeded = r.ceiling.bound, most.exceeded(nodes, r.Groups, r.Frontends)
+		r.FrontCores, r.Frontends = l.frontends(f, r, nodes/r.Clusters)
 		r.Groups = max(r.Groups, min(preferred, r.Clusters*groupsPerCluster))
 		t := l.traffic(r, nodes, r.Clusters)
 		t.Frontends = r.Frontends / r.Clusters
 		c := f.Predict(t)
 		r.Jobs = l.jobs(f, l.DailyUsers/r.Clusters, t.Nodes, t.Groups)
 		r.StoreCores, r.EntriesPerSec, r.Batch = math.Ceil((c.Store+r.MaintenanceCores)*r.Clusters), c.Entries*r.Clusters, t.proposed()/c.Entries
+		r.Requests, r.OverheadCores = t.requests(), f.clusterMicros(t)/t.Nodes/1e6
+		r.OverheadBytes = t.Frontends*f.FrontLinkBytes + t.Nodes*f.NodeLinkBytes + r.Connections/r.Clusters*f.FollowBytes*t.followedShare()
 		return r.StoreCores
-	}, byDisk)
+	}, byDisk, byFollows)
 	return r, []need{byDisk, byMemory, byConnections}
 }
 
@@ -243,7 +264,7 @@ func (l Load) findLimits(f Figures, r *Row) {
 		grown, _ := l.withFrontends(f)
 		exceeded := l.overloads(grown.Jobs)
 		if grown.Clusters > 1 {
-			r.LastLimit, r.LastLimitUsers = grown.ClustersBound, l.DailyUsers
+			r.LastLimit, r.LastLimitUsers, r.lastCeiling = grown.ClustersBound, l.DailyUsers, grown.ceiling
 			exceeded = []overload{{limit: r.LastLimit}}
 		}
 		if r.FirstLimit == "" && len(exceeded) > 0 {
@@ -252,12 +273,16 @@ func (l Load) findLimits(f Figures, r *Row) {
 	}
 }
 
+// peak returns the highest rate per second of something that each user does the given number of times a day.
+func (l Load) peak(perUser float64) float64 {
+	return l.DailyUsers * perUser / secondsPerDay * l.PeakFactor
+}
+
 // demand returns the part of a plan that does not depend on the nodes.
 func (l Load) demand(f Figures) Row {
 	r := Row{DailyUsers: l.DailyUsers}
-	peak := func(perUser float64) float64 { return l.DailyUsers * perUser / secondsPerDay * l.PeakFactor }
 	r.SendsPerDay = l.DailyUsers * l.MessagesPerUser
-	r.SendsPerSec, r.ListsPerSec, r.PushesPerSec = peak(l.MessagesPerUser), peak(l.ListsPerUser), peak(l.PushesPerUser)
+	r.SendsPerSec, r.ListsPerSec, r.PushesPerSec = l.peak(l.MessagesPerUser), l.peak(l.ListsPerUser), l.peak(l.PushesPerUser)
 	r.CommandsPerSec = r.SendsPerSec * l.CommandsPerSend
 	r.MarksPerSec = r.SendsPerSec * l.MarksPerSend
 	r.Deliveries = r.SendsPerSec * l.MembersOnline
@@ -277,8 +302,10 @@ func (l Load) traffic(r Row, nodes, clusters float64) Traffic {
 		Commands: r.CommandsPerSec / clusters, Marks: r.MarksPerSec / clusters, Pushes: r.PushesPerSec / clusters,
 		Lists: r.ListsPerSec / clusters, ListUpdates: r.SendsPerSec * l.UpdatesPerSend / clusters,
 		Deliveries: r.Deliveries / clusters, Heartbeats: r.Heartbeats / clusters, Online: r.UsersOnline / clusters,
-		UncachedAppends: r.CommandsPerSec * l.UncachedShare / clusters,
-		UncachedRows:    (r.ListsPerSec + r.PushesPerSec) * l.Conversations * l.UncachedShare / clusters,
+		UncachedAppends: r.CommandsPerSec * l.UncachedShare / clusters, UncachedShare: l.UncachedShare,
+		Connects: l.peak(l.ConnectsPerUser) / clusters, FirstLists: l.peak(l.ListsPerUser+l.ConnectsPerUser) * l.FirstListShare / clusters,
+		Searches: l.peak(l.SearchesPerUser) / clusters, Wakes: l.peak(l.WakesPerUser) / clusters,
+		Conversations: l.Conversations, Active: min(l.ActiveConversations, l.Conversations), Watching: l.OnlineShare * l.DevicesPerUser,
 	}
 }
 
@@ -292,7 +319,7 @@ type need struct {
 const nodesMax = 1e12
 
 // fewestNodes returns the number of nodes that meets all needs and has enough cores, and the resource that determines it. The required
-// cores depend on the number of nodes, because lists query every node. The last call of cores is with the result.
+// cores depend on the number of nodes, because more nodes have more links. The last call of cores is with the result.
 func (l Load) fewestNodes(cores func(nodes float64) float64, needs ...need) (nodes float64, bound string) {
 	nodes, bound = l.Replicas, "replicas"
 	for _, by := range needs {
@@ -321,23 +348,35 @@ func Formulas() []string {
 		"connections   = users online × devices",
 		"heartbeats/s  = connections ÷ heartbeat",
 		"positions/s   = sends/s × read-positions; list updates/s = sends/s × list-updates",
-		"lists/s       = users × lists ÷ 86,400 × peak; pushes/s = users × pushes ÷ 86,400 × peak",
+		"lists/s       = users × lists ÷ 86,400 × peak; pushes/s = users × pushes ÷ 86,400 × peak; likewise connects, searches, wakes",
 		"batch(r, t)   = r × t + exp(−r × t): requests per batch at the rate r, if a batch takes the time t",
 		"servers       = processes that serve clients",
+		"changes/s     = 2 × wakes/s: updates of the list index, which a cluster has from 17 store nodes on",
 		"proposed/s    = commands/s + 2 × pushes/s + positions/s ÷ batch(positions/s ÷ servers ÷ groups, 1 s)",
+		"                + changes/s + min(changes/s, 2 × groups)",
 		"commit        = commit_ms ÷ (1 − busy share of the nodes' cores)",
 		"entries/s     = proposed/s ÷ min(512, batch(proposed/s ÷ groups, commit))",
 		"rounds/s      = entries/s ÷ batch(entries/s × replicas ÷ store nodes, commit)",
 		"writes        = (rounds/s × raft_round_cpu_us + entries/s × raft_entry_cpu_us + commands/s × append_cpu_us",
 		"                + positions/s × read_position_cpu_us) × replicas ÷ 3",
-		"scatter       = store nodes × list_node_cpu_us + groups × list_group_cpu_us, in one cluster",
-		"reads         = lists/s × (list_cpu_us + scatter) + list updates/s × list_update_cpu_us",
-		"push          = pushes/s × (push_cpu_us + scatter)",
-		"sessions      = servers ÷ 2 s × scatter: polls for revoked sessions",
-		"idle          = store nodes × idle_node_cpu_us + groups × replicas × idle_replica_cpu_us",
-		"loads         = uncached × (commands/s × replicas × uncached_append_cpu_us + (lists/s + pushes/s) × conversations × uncached_row_cpu_us)",
-		"store cores   = (writes + reads + push + sessions + idle + loads + users online × presence_store_cpu_us) ÷ 1e6 + maintenance",
+		"request       = list_node_cpu_us; leaders = min(store nodes, groups)",
+		"hit(k, n)     = n × (1 − (1 − 1 ÷ n)^k): the leaders or groups that have k conversations; all of them without the list index",
+		"ask(k)        = (1 + hit(k, leaders)) × request + list_index_read_cpu_us + hit(k, groups) × list_group_cpu_us",
+		"                + uncached × the user's conversations in those groups × uncached_row_cpu_us",
+		"list          = list_cpu_us + ask(active-conversations), with up to 50 more conversations for the share first-lists",
+		"connect       = list + ask(active-conversations) + (16 + hit(active-conversations, leaders)) × request; one ask less without the index",
+		"reads         = lists/s × list + connects/s × connect + searches/s × ask(conversations) + list updates/s × list_update_cpu_us",
+		"push          = pushes/s × (push_cpu_us + ask(active-conversations) − request): the index is local",
+		"list index    = changes/s × (list_index_entry_cpu_us + request + replicas × (list_index_record_cpu_us + list_index_update_cpu_us)",
+		"                + online × devices × (ask(1) + request))",
+		"sessions      = servers ÷ 2 s × (leaders × request + groups × list_group_cpu_us): polls for revoked sessions",
+		"links         = servers × store nodes × frontend_link_cpu_us + store nodes² × request",
+		"meta          = store nodes × (7 × request + 6 × list_lease_cpu_us × groups ÷ 1,024): polls and leases",
+		"idle          = store nodes × idle_node_cpu_us + groups × replicas × idle_replica_cpu_us + sessions + links + meta",
+		"loads         = uncached × commands/s × replicas × uncached_append_cpu_us",
+		"store cores   = (writes + reads + push + list index + idle + loads + users online × presence_store_cpu_us) ÷ 1e6 + maintenance",
 		"front cores   = (deliveries/s × delivery_cpu_us + heartbeats/s × heartbeat_cpu_us + users online × presence_front_cpu_us) ÷ 1e6",
+		"                + front-ends × store nodes × frontend_link_cpu_us ÷ 1e6",
 		"disk/day      = sends/day × (entry_disk_bytes + bytes × (text_disk_ratio + index_disk_ratio)) × replicas",
 		"disk          = disk/day × retention-days",
 		"memory        = connections × connection_bytes",
@@ -345,10 +384,13 @@ func Formulas() []string {
 		"holders       = max(memory ÷ (node-memory × u − node_base_bytes), connections ÷ (100,000 × u)): processes that hold the connections",
 		"nodes         = max(replicas, cores ÷ (node-cores × u), disk ÷ (node-disk × u), holders)",
 		"store nodes   = max(replicas, store cores ÷ (node-cores × u), disk ÷ (node-disk × u)), where front-ends serve all clients",
+		"                and enough that connections × (1 + active-conversations) × follow_bytes fit in half of their usable memory",
 		"front-ends    = max(front cores ÷ (node-cores × u), holders)",
 		"groups        = max(8, commands/s ÷ (group_appends_per_s_max ÷ 2), store nodes ÷ replicas, disk ÷ replicas ÷ (node-disk ÷ 4))",
-		"                and up to 256 per cluster, until a group fills at most node-disk × u ÷ 4 and its snapshot is on time",
-		"clusters      = max(groups ÷ 256, store nodes ÷ 512); without front-ends also nodes ÷ 512",
+		"                and up to 1,024 per cluster, until a group fills at most node-disk × u ÷ 4 and its snapshot is on time",
+		"clusters      = max(groups ÷ 1,024, store nodes ÷ 2,048, front-ends ÷ 10,000); without front-ends also nodes ÷ 2,048",
+		"                and enough that links, sessions and meta each take at most half of any machine's usable cores and memory,",
+		"                and that 2 × store nodes × list_lease_cpu_us ÷ 1e6 ≤ u, because a meta replica renews one lease at a time",
 		"state         = one cluster's disk ÷ replicas, without the search index; node state = state × replicas ÷ store nodes",
 		"old           = erasures × users × conversations + expiring × sends/day: deletions in the last level, for a node and half of erase-within",
 		"hits(level)   = old + deletions × sends/day × min(1, a day's bytes ÷ bytes of the level above), for the same node and time",

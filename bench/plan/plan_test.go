@@ -41,11 +41,12 @@ func TestComputeByHand(t *testing.T) {
 		DailyUsers: 86.4e6, SendsPerDay: 864e6, SendsPerSec: 20_000, CommandsPerSec: 30_000, Deliveries: 60_000,
 		UsersOnline: 43.2e6, Connections: 86.4e6, Heartbeats: 8.64e6, Groups: 11, Clusters: 1, StoreCores: 23, FrontCores: 87,
 		DiskPerDay: 864e6 * 900, DiskBytes: 864e6 * 9000, MemoryBytes: 864e9, Nodes: 864, Bound: "connections", StoreNodes: 8, Frontends: 864,
-		ClustersBound: "nodes", ClustersOfNodes: 2,
-		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 246, NodeDiskBytesMin: 864e6 * 9000 / 192,
-		Jobs: Jobs{Memberships: 43.2e6 / 11}, FirstLimit: "groups", LastLimit: "groups", FirstLimitUsers: got.LastLimitUsers, LastLimitUsers: got.LastLimitUsers,
+		ClustersBound: "nodes", ClustersOfNodes: 1, Requests: Requests{List: 8, FirstList: 8, Search: 8, Push: 8, Connect: 31},
+		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 987, NodeDiskBytesMin: 864e6 * 9000 / 768,
+		Jobs: Jobs{Memberships: 43.2e6 / 11}, FirstLimit: "front-ends", LastLimit: "front-ends",
+		FirstLimitUsers: got.LastLimitUsers, LastLimitUsers: got.LastLimitUsers, ceiling: got.ceiling, lastCeiling: got.lastCeiling,
 	}
-	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/(86.4e6*24.6)-1) > 0.03 {
+	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/1e9-1) > 0.03 {
 		t.Errorf("Compute =\n%+v, want\n%+v", got, want)
 	}
 }
@@ -83,11 +84,11 @@ func TestBatchesFollowTheRateOfEachGroup(t *testing.T) {
 func TestLimitsOfOneCluster(t *testing.T) {
 	f := Figures{
 		AppendCPUMicros: 1, DeliveryCPUMicros: 1, HeartbeatMicros: 1, GroupAppendsMax: 1e6, EntryDiskBytes: 103, ConnectionBytes: 1, NodeBaseBytes: 1,
-		ListNodeMicros: 10,
+		ListMicros: 1e5,
 	}
 	compute := func(change func(*Load)) Row {
 		l := DefaultLoad()
-		l.DailyUsers = 500e6
+		l.DailyUsers, l.RetentionDays, l.ConnectsPerUser = 500e6, 1825, 0
 		change(&l)
 		r, err := Compute(l, f)
 		if err != nil {
@@ -96,7 +97,7 @@ func TestLimitsOfOneCluster(t *testing.T) {
 		return r
 	}
 	r := compute(func(*Load) {})
-	if text := several([]Row{r}); !strings.Contains(text, "larger disks (40.9 TB per node) or shorter retention (142 days fit)") {
+	if text := several([]Row{r}); !strings.Contains(text, "larger disks (51.2 TB per node) or shorter retention (570 days fit)") {
 		t.Errorf("the advice for 500 million users is %q", text)
 	}
 	for name, change := range map[string]func(l *Load, factor float64){
@@ -128,11 +129,11 @@ func TestEntriesOnOneNodeShareRounds(t *testing.T) {
 }
 
 func TestScalingPageQuotesThePlan(t *testing.T) {
-	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 1000,100000,50e6 --bytes 100 --retention-days 1825\n"
+	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 500e6,1e9 --bytes 100 --retention-days 1825 --node-disk 32e12\n"
 	var rows []Row
 	l := DefaultLoad()
-	l.MessageBytes, l.RetentionDays = 100, 1825
-	for _, l.DailyUsers = range []float64{1000, 100_000, 50e6} {
+	l.MessageBytes, l.RetentionDays, l.NodeDiskBytes = 100, 1825, 32e12
+	for _, l.DailyUsers = range []float64{500e6, 1e9} {
 		r, err := Compute(l, figures(t))
 		if err != nil {
 			t.Fatal(err)
@@ -177,13 +178,14 @@ func TestComputeGrowsWithUsers(t *testing.T) {
 // No cluster of a plan is beyond what the product allows, and the table says when there are several.
 func TestClustersKeepTheLimits(t *testing.T) {
 	l, f := DefaultLoad(), figures(t)
-	for users, one := range map[float64]bool{1e3: true, 50e6: true, 500e6: false, 10e9: false} {
+	for users, one := range map[float64]bool{1e3: true, 50e6: true, 500e6: true, 10e9: false} {
 		l.DailyUsers = users
 		r, err := Compute(l, f)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.StoreNodes/r.Clusters > 512 || r.Nodes/r.ClustersOfNodes > 512 || r.Groups/r.Clusters > 256 || r.Connections/r.Frontends > 100_000 {
+		if r.StoreNodes/r.Clusters > 2048 || r.Nodes/r.ClustersOfNodes > 2048 || r.Groups/r.Clusters > 1024 ||
+			r.Frontends/r.Clusters > 10_000 || r.Connections/r.Frontends > 100_000 {
 			t.Errorf("%v users: %+v", users, r)
 		}
 		if text := several([]Row{r}); (text == "") != one {
@@ -207,6 +209,8 @@ func TestComputeRefuses(t *testing.T) {
 		{"more deletions than messages", func(l *Load) { l.DeletedShare = 2 }, "--deletions"},
 		{"no deadline", func(l *Load) { l.EraseWithin = 0 }, "--erase-within"},
 		{"negative lists", func(l *Load) { l.ListsPerUser = -1 }, "--lists"},
+		{"negative wakes", func(l *Load) { l.WakesPerUser = -1 }, "--wakes"},
+		{"more first lists than lists", func(l *Load) { l.FirstListShare = 2 }, "--first-lists"},
 		{"cores too few for an idle node", func(l *Load) { l.NodeCores = 1e-9 }, "--node-cores"},
 		{"node too small", func(l *Load) { l.NodeMemoryBytes = 1 << 20 }, "--node-memory"},
 	}

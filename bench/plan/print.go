@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -19,6 +18,9 @@ func Print(w io.Writer, rows []Row, f Figures) error {
 	}
 	if f.RewriteRate == 0 {
 		b.WriteString("\nThe figures lack the costs of uncached data and maintenance. Add them with chatbench scale --figures FILE --write-figures FILE.\n")
+	}
+	if f.LeaseMicros == 0 {
+		b.WriteString("\nThe figures lack the costs of the list index and of links, which matter in large clusters. chatbench calibrate includes them.\n")
 	}
 	fmt.Fprintf(&b, "\nFormulas\n  %s\n\nFigures (%s; %s)\n", strings.Join(Formulas(), "\n  "), f.Machine, f.Command)
 	for line := range slices.Chunk(f.all(), 4) {
@@ -55,6 +57,7 @@ func summary(rows []Row) string {
 	line("heartbeats/s", func(r Row) string { return Count(r.Heartbeats) })
 	line("groups", func(r Row) string { return Count(r.Groups) })
 	line("commands per Raft entry", func(r Row) string { return fmt.Sprintf("%.1f", r.Batch) })
+	line("peer requests per list", func(r Row) string { return fmt.Sprintf("%.1f", r.List) })
 	line("cores, store", func(r Row) string { return Count(r.StoreCores) })
 	line("cores, front-end", func(r Row) string { return Count(r.FrontCores) })
 	line("disk per day", func(r Row) string { return Bytes(r.DiskPerDay) })
@@ -69,6 +72,8 @@ func summary(rows []Row) string {
 		line(name, func(r Row) string { return fmt.Sprintf("%.1f h", value(r)) })
 	}
 	line("cores, maintenance", func(r Row) string { return Count(r.MaintenanceCores * r.Clusters) })
+	line("cores/node, links and polls", func(r Row) string { return fmt.Sprintf("%.1f", r.OverheadCores) })
+	line("memory/node, links, follows", func(r Row) string { return Bytes(r.OverheadBytes) })
 	line("connected memberships/group", func(r Row) string { return Count(r.Memberships) })
 	hours("purge", func(r Row) float64 { return r.PurgeHours })
 	hours("scrub", func(r Row) float64 { return r.ScrubHours })
@@ -78,16 +83,9 @@ func summary(rows []Row) string {
 	hours("reindex a node", func(r Row) float64 { return r.ReindexHours })
 	hours("move a tenth of the slots", func(r Row) float64 { return r.MoveHours })
 	line("extrapolated", func(r Row) string { return map[bool]string{false: "no", true: "yes"}[r.Extrapolated] })
-	_ = tw.Flush()                                 // a strings.Builder cannot fail
-	if len(rows) > 0 && rows[0].ListUsersMax > 0 { // it is the same in every row
-		fmt.Fprintf(&b, "\nEvery node sees every list request and push notification, which limits a cluster of these nodes to fewer than %s users\n"+
-			"(extrapolated). More nodes do not raise that limit, but more cores per node do.\n", Count(rows[0].ListUsersMax))
-	}
+	_ = tw.Flush() // a strings.Builder cannot fail
 	return b.String() + limits(rows) + several(rows)
 }
-
-// clusterLimits describes the values of [Row.ClustersBound].
-var clusterLimits = map[string]string{"nodes": fmt.Sprint(nodesPerCluster, " nodes"), "groups": fmt.Sprint(groupsPerCluster, " groups")}
 
 // limits names the limits of a growing cluster, and the settings that each row needs.
 func limits(rows []Row) string {
@@ -96,14 +94,22 @@ func limits(rows []Row) string {
 	}
 	var b strings.Builder
 	r := rows[0] // the limits are the same in every row
-	fmt.Fprintf(&b, "\nFirst limit: %s, at %s users.\n", cmp.Or(clusterLimits[r.FirstLimit], r.FirstLimit), Count(r.FirstLimitUsers))
-	if r.FirstLimit != r.LastLimit {
-		fmt.Fprintf(&b, "With other settings, one cluster grows until it reaches %s, at %s users.\n", clusterLimits[r.LastLimit], Count(r.LastLimitUsers))
+	if r.FirstLimit == r.LastLimit {
+		fmt.Fprintf(&b, "\nFirst limit: %s, at %s users.\n", r.lastCeiling, Count(r.FirstLimitUsers))
+	} else {
+		fmt.Fprintf(&b, "\nFirst limit: %s, at %s users.\n", r.FirstLimit, Count(r.FirstLimitUsers))
+		fmt.Fprintf(&b, "With other settings, one cluster grows until it reaches %s, at %s users.\n", r.lastCeiling, Count(r.LastLimitUsers))
 	}
-	for _, r := range rows {
-		if len(r.Settings) > 0 {
-			fmt.Fprintf(&b, "Settings for %s users:\n  %s\n", Count(r.DailyUsers), strings.Join(r.Settings, "\n  "))
+	var users []string // of consecutive rows with the same settings
+	for i, r := range rows {
+		users = append(users, Count(r.DailyUsers))
+		if i+1 < len(rows) && slices.Equal(r.Settings, rows[i+1].Settings) {
+			continue
 		}
+		if len(r.Settings) > 0 {
+			fmt.Fprintf(&b, "Settings for %s users:\n  %s\n", strings.Join(users, " and "), strings.Join(r.Settings, "\n  "))
+		}
+		users = nil
 	}
 	return b.String()
 }
@@ -115,14 +121,12 @@ func several(rows []Row) string {
 		if n := r.Clusters; n > 1 {
 			fmt.Fprintf(&b, "  %s users: %s clusters, because a cluster has at most %s.\n"+
 				"    Each has %s users, %s store nodes, %s front-ends and %s groups.\n",
-				Count(r.DailyUsers), Count(n), clusterLimits[r.ClustersBound],
+				Count(r.DailyUsers), Count(n), r.ceiling,
 				Count(r.DailyUsers/n), Count(r.StoreNodes/n), Count(r.Frontends/n), Count(r.Groups/n))
+			fmt.Fprintf(&b, "    One cluster would need %s.\n", strings.Join(r.Exceeded, ", and "))
 			if r.RetentionDaysMax < math.Floor(r.DiskBytes/r.DiskPerDay) {
 				fmt.Fprintf(&b, "    One cluster needs larger disks (%s per node) or shorter retention (%.0f days fit).\n",
 					Bytes(r.NodeDiskBytesMin), r.RetentionDaysMax)
-			}
-			if r.ListCores >= 1 {
-				fmt.Fprintf(&b, "    In one cluster, lists and push notifications alone would keep %s cores of every node busy.\n", Count(r.ListCores))
 			}
 		}
 	}

@@ -50,6 +50,11 @@ pass the result to --figures.`,
 	flag(f, &l.ListsPerUser, "lists", "conversation list requests per user per day")
 	flag(f, &l.PushesPerUser, "pushes", "push notifications per user per day")
 	flag(f, &l.Conversations, "conversations", "conversations per user")
+	flag(f, &l.ActiveConversations, "active-conversations", "conversations per user that have changed in the last day or two, or have over 100 members")
+	flag(f, &l.WakesPerUser, "wakes", "dormant conversations that become active, per user per day")
+	flag(f, &l.ConnectsPerUser, "connects", "new connections per user per day; each also loads a conversation list")
+	flag(f, &l.SearchesPerUser, "searches", "searches per user per day")
+	flag(f, &l.FirstListShare, "first-lists", "fraction of conversation lists that are requested without a sync token")
 	flag(f, &l.UncachedShare, "uncached", "fraction of messages, lists and push notifications whose data is not cached")
 	flag(f, &l.DeletedShare, "deletions", "fraction of messages that are deleted within a day")
 	flag(f, &l.ErasedShare, "erasures", "fraction of users who are erased per day")
@@ -136,8 +141,8 @@ func (a *app) calibrateCommand() *cobra.Command {
 		Use:   "calibrate",
 		Short: "Measure the CPU figures of chatbench plan, and check its predictions",
 		Long: `calibrate measures the CPU time of each kind of work on temporary clusters, and writes a file for
-chatbench plan --figures. The figures for disk space, memory and presence keep their built-in values,
-as do those that chatbench scale measures.
+chatbench plan --figures. The figures for disk space, memory, presence, links and the list index keep
+their built-in values, as do those that chatbench scale measures.
 
 It then compares the model with separate runs: light load, full load and conversation lists with 8 and
 64 Raft groups, and the mixed workload. It fails if a prediction is wrong by more than a factor of 2.
