@@ -193,9 +193,7 @@ func (f *Follows) takeStale() map[chat.UserID][]shard.GroupID {
 			}
 		}
 		if subs.at != nil {
-			if added := f.relocate(f.cluster.Map(), u, subs.at, &f.stale); len(added) > 0 {
-				due[u] = append(due[u], added...)
-			}
+			f.relocate(f.cluster.Map(), u, subs.at, &f.stale)
 		}
 	}
 	f.stale = groupSet{}

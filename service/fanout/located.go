@@ -87,9 +87,9 @@ func (f *Follows) unlocate(user chat.UserID, at *located) {
 	}
 }
 
-// place brings the subscriptions on other nodes in line with the map and the known leaders. It returns the Raft groups that were not
-// followed before. The caller must hold f.mu.
-func (f *Follows) place(m *shard.Map, user chat.UserID, at *located) (added []shard.GroupID) {
+// place brings the subscriptions on other nodes in line with the map and the known leaders. A node that is added sends a first
+// notification for each of its groups, which covers the changes until then. The caller must hold f.mu.
+func (f *Follows) place(m *shard.Map, user chat.UserID, at *located) {
 	if at.home = m.GroupOfKey(string(user)); f.leaders[at.home] != at.homeNode {
 		f.cluster.Follow(at.homeNode, indexOf(user), false)
 		at.homeNode = f.leaders[at.home]
@@ -108,9 +108,7 @@ func (f *Follows) place(m *shard.Map, user chat.UserID, at *located) (added []sh
 	for _, node := range without(nodes, at.nodes) {
 		f.cluster.Follow(node, user, true)
 	}
-	added = without(groups, at.groups)
 	at.groups, at.nodes = groups, nodes
-	return added
 }
 
 func (at *located) groupsIn(m *shard.Map) []shard.GroupID {
@@ -123,8 +121,8 @@ func (at *located) groupsIn(m *shard.Map) []shard.GroupID {
 }
 
 // without returns the elements of a that are not in the sorted slice b.
-func without[T shard.GroupID | shard.NodeID](a, b []T) []T {
-	return slices.DeleteFunc(slices.Clone(a), func(v T) bool { _, found := slices.BinarySearch(b, v); return found })
+func without(a, b []shard.NodeID) []shard.NodeID {
+	return slices.DeleteFunc(slices.Clone(a), func(v shard.NodeID) bool { _, found := slices.BinarySearch(b, v); return found })
 }
 
 // reread schedules a read of a user's index. The caller must hold f.mu.
@@ -178,7 +176,7 @@ func (f *Follows) readIndex(ctx context.Context, user chat.UserID, at *located) 
 	m := f.cluster.Map()
 	ok = ok && a.Seq >= at.seq // otherwise it is from a former leader
 	changed := at.take(m, &a, ok)
-	changed = append(changed, f.place(m, user, at)...)
+	f.place(m, user, at)
 	at.timer.Stop()
 	at.reading = false
 	if at.rereads++; ok && len(at.behind) == 0 {
@@ -223,16 +221,14 @@ func (at *located) take(m *shard.Map, a *listindex.Answer, ok bool) (changed []s
 	return changed
 }
 
-// relocate follows a change of leaders or slots. It returns the Raft groups that a user has to read again, besides those that have sent a
-// notification before. The caller must hold f.mu.
-func (f *Follows) relocate(m *shard.Map, user chat.UserID, at *located, stale *groupSet) []shard.GroupID {
+// relocate follows a change of leaders or slots. The caller must hold f.mu.
+func (f *Follows) relocate(m *shard.Map, user chat.UserID, at *located, stale *groupSet) {
 	home := m.GroupOfKey(string(user))
 	if home != at.home || stale.has(home) {
 		f.reread(user, at)
 	}
 	if home != at.home || stale.has(home) || slices.ContainsFunc(at.groups, stale.has) ||
 		slices.ContainsFunc(at.active, func(s shard.Slot) bool { return !slices.Contains(at.groups, m.GroupOf(s)) }) {
-		return f.place(m, user, at)
+		f.place(m, user, at)
 	}
-	return nil
 }

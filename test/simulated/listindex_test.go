@@ -221,13 +221,13 @@ func (a *apart) wantMessage(within time.Duration, token string, unread uint64) l
 func TestListIndexIsBehind(t *testing.T) {
 	simulateApart(t, func(t *testing.T, a *apart) {
 		token := a.list(a.front, "ann", "").Token
-		before := a.metric(a.source, "chatnode_state_rows_read_total")
+		before := a.rowsRead(a.source)
 		for range 100 {
 			if page := a.list(a.front, "ann", "token="+token); len(page.Rows) > 0 || page.Unread != 1 || page.Partial {
 				t.Fatalf("an unchanged list is %+v", page)
 			}
 		}
-		if rows := a.metric(a.source, "chatnode_state_rows_read_total") - before; rows >= 100 {
+		if rows := a.rowsRead(a.source) - before; rows >= 100 {
 			t.Errorf("the Raft group of a dormant conversation has read %v rows", rows)
 		}
 		token = a.wantMessage(50*time.Millisecond, token, 2).Token

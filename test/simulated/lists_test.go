@@ -3,20 +3,20 @@ package simulated
 import (
 	"fmt"
 	"math"
-	"regexp"
-	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/node"
 )
 
-// rowsRead returns a node's metric chatnode_state_rows_read_total.
-func (c *cluster) rowsRead(m *sim.Machine) float64 {
-	_, text, err := c.try(m, "", "GET", "/metrics", "", nil)
-	check(c.t, err)
-	return must(strconv.ParseFloat(string(regexp.MustCompile(`\nchatnode_state_rows_read_total (\S+)`).FindSubmatch(text)[1]), 64))
+// rowsRead returns a node's metric chatnode_state_rows_read_total. A request for the metrics would read rows too.
+func (c *cluster) rowsRead(m *sim.Machine) (rows float64) {
+	m.Process().Inspect(func(n *node.Node) { rows = float64(n.Stores().State.RowsRead()) })
+	return rows
 }
 
 // Background jobs read rows too, so this test only bounds the cheapest of several lists. Package feedcache tests the exact numbers. The
@@ -24,7 +24,7 @@ func (c *cluster) rowsRead(m *sim.Machine) float64 {
 func TestIncrementalListIgnoresUnchangedConversations(t *testing.T) {
 	const conversations, changed = 500, 3
 	simulate(t, sim.Config{Nodes: 1, Groups: 8}, func(t *testing.T, c *cluster) {
-		node := c.Nodes[0]
+		only := c.Nodes[0]
 		for i := range conversations {
 			c.create(fmt.Sprint("room", i), fmt.Sprint("host", i), "ann")
 		}
@@ -33,17 +33,17 @@ func TestIncrementalListIgnoresUnchangedConversations(t *testing.T) {
 			Rows   []object
 			Unread int `json:"total_unread"`
 		}
-		c.call(node, "ann", "GET", "/v1/feed", nil, &list)
+		c.call(only, "ann", "GET", "/v1/feed", nil, &list)
 		least, sent := math.Inf(1), 0
 		for range 10 {
 			for range changed {
-				c.send(node, fmt.Sprint("room", sent), fmt.Sprint("host", sent), "hello")
+				c.send(only, fmt.Sprint("room", sent), fmt.Sprint("host", sent), "hello")
 				sent++
 			}
 			mono.Sleep(c.ctx, 130*time.Millisecond)
-			before := c.rowsRead(node)
-			c.call(node, "ann", "GET", "/v1/feed?token="+list.Token, nil, &list)
-			least = min(least, c.rowsRead(node)-before)
+			before := c.rowsRead(only)
+			c.call(only, "ann", "GET", "/v1/feed?token="+list.Token, nil, &list)
+			least = min(least, c.rowsRead(only)-before)
 			if len(list.Rows) != changed || list.Unread != sent {
 				t.Fatalf("%d rows and %d unread messages, want %d and %d", len(list.Rows), list.Unread, changed, sent)
 			}
@@ -51,6 +51,90 @@ func TestIncrementalListIgnoresUnchangedConversations(t *testing.T) {
 		t.Logf("%v rows read", least)
 		if least < 2*changed || least > conversations/10 {
 			t.Errorf("%v rows were read for %d changed conversations out of %d", least, changed, conversations)
+		}
+	})
+}
+
+// TestRowsOfDormantConversations counts the rows that lists read with 50 and with 500 dormant conversations, a fifth of them unread. The
+// rows depend on the number of Raft groups, not of nodes. docs/internals/simulation.md has the results.
+func TestRowsOfDormantConversations(t *testing.T) {
+	t.Run("128 groups", func(t *testing.T) { countDormantRows(t, 128) })
+	t.Run("1024 groups", func(t *testing.T) {
+		require.Extended(t)
+		countDormantRows(t, 1024)
+	})
+}
+
+func countDormantRows(t *testing.T, groups int) {
+	const active, page = 8, 50
+	index := node.ListIndex{Nodes: 1, Quiet: quiet}
+	simulate(t, sim.Config{Nodes: 1, Groups: groups, Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.ListIndex = index }}, func(t *testing.T, c *cluster) {
+		only, users := c.Nodes[0], map[string]int{"few": 50, "many": 500}
+		restart := func() {
+			c.stop(only)
+			c.start(only)
+			mono.Sleep(c.ctx, 5*time.Second)
+		}
+		// The conversations of a user have owners of their own, because of the rate limit.
+		talk := func(user, kind string, count, every int) {
+			for i := range count {
+				conv := fmt.Sprint(user, kind, i)
+				if c.create(conv, conv, user); i%every == 0 {
+					c.send(only, conv, conv, "hello")
+				}
+			}
+		}
+		count := func(user, query string, rows int) (float64, string) {
+			mono.Sleep(c.ctx, 130*time.Millisecond) // out of step with the background jobs
+			before := c.rowsRead(only)
+			got := c.list(only, user, query)
+			if len(got.Rows) != rows || got.Partial || got.Unread < uint64(users[user]/5+active) {
+				t.Fatalf("%s has %d rows and %d unread messages", user, len(got.Rows), got.Unread)
+			}
+			return c.rowsRead(only) - before, got.Token
+		}
+		for user, n := range users {
+			talk(user, "-dormant", n, 5)
+		}
+		mono.Sleep(c.ctx, dormant)
+		index.Quiet = time.Hour
+		restart()
+		for user := range users {
+			talk(user, "-active", active, 1)
+		}
+		rows, tokens := map[string]map[string]float64{"few": {}, "many": {}}, map[string]string{}
+		changes := func(user string) (n float64) {
+			for i := range active {
+				conv := fmt.Sprint(user, "-active", i)
+				c.send(only, conv, conv, "hello")
+			}
+			mono.Sleep(c.ctx, 20*time.Second)
+			n, tokens[user] = count(user, "token="+tokens[user], active)
+			return n
+		}
+		for user := range users {
+			rows[user]["first page, uncached"], _ = count(user, "", page)
+			for range 3 { // the first reads also build the groups' user filters
+				count(user, "", page)
+			}
+			rows[user]["first page, cached"], tokens[user] = count(user, "", page)
+			rows[user]["changes, cached"] = changes(user)
+		}
+		restart()
+		for user := range users {
+			rows[user]["changes, uncached"] = changes(user)
+		}
+		for kind, few := range rows["few"] {
+			many := rows["many"][kind]
+			t.Logf("%s: %v and %v rows, ratio %.2f", kind, few, many, many/few)
+			// An uncached list reads all conversations in the Raft groups that it asks.
+			limit := 1.2
+			if strings.HasSuffix(kind, "uncached") {
+				limit += 500 / float64(groups)
+			}
+			if many > limit*few {
+				t.Errorf("%s: the ratio exceeds %.1f", kind, limit)
+			}
 		}
 	})
 }
