@@ -39,7 +39,7 @@ func (l Level) Brings() string {
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
 	case l == Level6:
-		return "more than 128 nodes, 256 Raft groups and four concurrent slot moves; " +
+		return "more than 128 nodes, 256 Raft groups and four concurrent slot moves; the list index; " +
 			"password reset emails and the daily email quota that survive restarts; " +
 			"revoking email addresses, invite links and incoming webhooks after a password change or removal at an identity provider"
 	case l == Level5:

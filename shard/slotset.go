@@ -59,6 +59,15 @@ func (set SlotSet) Minus(other SlotSet) SlotSet {
 // Intersection returns the slots that are in both sets.
 func (set SlotSet) Intersection(other SlotSet) SlotSet { return set.Minus(set.Minus(other)) }
 
+// Intersects reports whether the sets have a slot in common.
+func (set *SlotSet) Intersects(other *SlotSet) bool {
+	var common uint64
+	for i := 0; i < len(set); i += 4 {
+		common |= set[i]&other[i] | set[i+1]&other[i+1] | set[i+2]&other[i+2] | set[i+3]&other[i+3]
+	}
+	return common != 0
+}
+
 // AllSlots returns the set of all slots.
 func AllSlots() (set SlotSet) {
 	for i := range set {

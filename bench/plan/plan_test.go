@@ -129,10 +129,10 @@ func TestEntriesOnOneNodeShareRounds(t *testing.T) {
 }
 
 func TestScalingPageQuotesThePlan(t *testing.T) {
-	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 500e6,1e9 --bytes 100 --retention-days 1825 --node-disk 32e12\n"
+	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 500e6,1e9 --bytes 100 --retention-days 1825 --node-disk 18e12\n"
 	var rows []Row
 	l := DefaultLoad()
-	l.MessageBytes, l.RetentionDays, l.NodeDiskBytes = 100, 1825, 32e12
+	l.MessageBytes, l.RetentionDays, l.NodeDiskBytes = 100, 1825, 18e12
 	for _, l.DailyUsers = range []float64{500e6, 1e9} {
 		r, err := Compute(l, figures(t))
 		if err != nil {

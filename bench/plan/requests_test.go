@@ -95,7 +95,7 @@ func TestFiveYearsInOneCluster(t *testing.T) {
 		if r.Clusters == 1 || len(r.Exceeded) == 0 {
 			t.Errorf("%v users fit on the default disks: %+v", users, r)
 		}
-		if l.NodeDiskBytes = r.NodeDiskBytesMin * 1.001; l.NodeDiskBytes > 32e12*users/500e6 {
+		if l.NodeDiskBytes = r.NodeDiskBytesMin * 1.001; l.NodeDiskBytes > 18e12*users/500e6 {
 			t.Errorf("%v users need disks of %s", users, Bytes(l.NodeDiskBytes))
 		}
 		if r = mustCompute(t, l, figures(t)); r.Clusters != 1 || len(r.Exceeded) > 0 {

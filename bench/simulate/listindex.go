@@ -88,7 +88,8 @@ func (r *run) checkRestoredLists(ctx context.Context, paths []string, disks stor
 
 func (p *plan) configureListIndex(cfg *node.Config) {
 	cfg.ListIndex.Quiet = workload.Quiet
-	if cfg.ListIndex.Nodes = p.listIndexNodes; cfg.NodeID == "recovered" {
+	cfg.ListIndex.Nodes = p.listIndexNodes
+	if cfg.NodeID == "recovered" {
 		cfg.ListIndex.Nodes = min(p.listIndexNodes, 1)
 	}
 }

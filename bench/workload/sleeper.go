@@ -48,8 +48,10 @@ func (l *Workload) newSleepers(ctx context.Context) (err error) {
 		if s.live, err = l.connect(ctx, user, device, from(i+1, l.c.addresses()), patient); err != nil {
 			return err
 		}
-		members := []chat.Change{{User: auditor, Role: chat.Reader}, {User: chat.UserID(user), Role: chat.Reader}, {User: chat.UserID(s.writer.user), Role: chat.Writer}}
-		if err := l.create(ctx, l.owner, client.Conversation{Conv: chat.ConvID(s.conv), Title: s.conv, Policy: chat.AllHistory, Members: members}, owner); err != nil {
+		c := client.Conversation{Conv: chat.ConvID(s.conv), Title: s.conv, Policy: chat.AllHistory, Members: []chat.Change{
+			{User: auditor, Role: chat.Reader}, {User: chat.UserID(user), Role: chat.Reader}, {User: chat.UserID(s.writer.user), Role: chat.Writer},
+		}}
+		if err := l.create(ctx, l.owner, c, owner); err != nil {
 			return err
 		}
 		l.sleepers = append(l.sleepers, s)

@@ -93,7 +93,8 @@ func (x *Index) put(e Entry) bool {
 	if found && e.Version <= old.Version {
 		return false
 	}
-	if e.Changed = old.Changed; !e.Active || !old.Active {
+	e.Changed = old.Changed
+	if !e.Active || !old.Active {
 		x.Seq++
 		e.Changed = x.Seq
 	}

@@ -44,7 +44,8 @@ func WalkSlots(c *flat.Codec, set *shard.SlotSet) {
 	const bytesMax = 2 * shard.Slots // every other slot
 	own := string(set.Append(nil))
 	text := own
-	if flat.Str(c, &text, bytesMax); text != own {
+	flat.Str(c, &text, bytesMax)
+	if text != own {
 		decoded, err := shard.DecodeSlotSet([]byte(text))
 		*set = decoded
 		c.Require(err == nil)

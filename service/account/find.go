@@ -200,7 +200,9 @@ func (s *Directory) readCircle(ctx context.Context, q reads.CircleQuery, c *circ
 	if err != nil {
 		return err
 	}
-	ask := func(m *shard.Map) ([]router.GroupRead, error) { return router.ToEach(m.Holders(), req), nil }
+	ask := func(m *shard.Map) ([]router.GroupRead, error) {
+		return router.ToEach(router.Locate(ctx, s.deps.Store, m, q.User).Groups(nil), req), nil
+	}
 	c.partial, err = s.readSome(ctx, ask, func(answer []byte) error {
 		some, err := q.Decode(answer)
 		c.Members, c.Blockers = append(c.Members, some.Members...), append(c.Blockers, some.Blockers...)

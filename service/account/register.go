@@ -262,7 +262,7 @@ func (s *Provisioning) claim(ctx context.Context, invitation string, u chat.User
 // upgrade, the function fails with the code `busy` until all conversations have been indexed, because it cannot tell before then whether
 // the name is in use.
 func (s *Provisioning) used(ctx context.Context, u chat.UserID) (bool, error) {
-	feeds, err := router.AskAll(ctx, s.deps.Store, reads.FeedQuery{User: u}, proposeWait)
+	feeds, err := router.AskAbout(ctx, s.deps.Store, u, reads.FeedQuery{User: u}, proposeWait)
 	if err != nil {
 		return false, err
 	}

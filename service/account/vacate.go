@@ -55,7 +55,7 @@ func (s *Provisioning) vacate(ctx context.Context, u chat.UserID) error {
 
 // held returns the conversations in which a user with the name u could read something, except the conversations in the set `without`.
 func (s *Provisioning) held(ctx context.Context, u chat.UserID, without map[chat.ConvID]bool) (all []reads.Held, err error) {
-	parts, err := router.AskAll(ctx, s.deps.Store, reads.HeldQuery{User: u}, proposeWait)
+	parts, err := router.AskAbout(ctx, s.deps.Store, u, reads.HeldQuery{User: u}, proposeWait)
 	for _, some := range parts {
 		if len(some) == reads.HeldMax { // the list may be incomplete
 			return nil, taken()

@@ -56,4 +56,6 @@
 // signals per second for a conversation, and if more than 500 members are subscribed, it signals each at most every five seconds
 // (sweep.go). Mentioned users are signaled immediately. After a leader change, the lists with conversations in that Raft group are read
 // again, at a rate of 1,000 lists per second. After a slot move, only the members of the moved conversations are signaled (arrivals.go).
+//
+// A user is followed on every node, or with a list index only on the leaders of the user's active conversations (located.go).
 package fanout

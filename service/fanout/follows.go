@@ -168,7 +168,8 @@ func (f *Follows) SlotsMoved(m *shard.Map) {
 			signal(f.again)
 		}
 	}
-	if f.held = held; m.ListIndex != 0 {
+	f.held = held
+	if m.ListIndex != 0 {
 		signal(f.again)
 	}
 	f.mu.Unlock()

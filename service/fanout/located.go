@@ -127,7 +127,8 @@ func without(a, b []shard.NodeID) []shard.NodeID {
 
 // reread schedules a read of a user's index. The caller must hold f.mu.
 func (f *Follows) reread(user chat.UserID, at *located) {
-	if at.again = at.reading; !at.reading {
+	at.again = at.reading
+	if !at.reading {
 		at.reading = true
 		f.unread = append(f.unread, user)
 		signal(f.readDue)
@@ -179,7 +180,8 @@ func (f *Follows) readIndex(ctx context.Context, user chat.UserID, at *located) 
 	f.place(m, user, at)
 	at.timer.Stop()
 	at.reading = false
-	if at.rereads++; ok && len(at.behind) == 0 {
+	at.rereads++
+	if ok && len(at.behind) == 0 {
 		at.rereads = 0
 	}
 	if at.again {

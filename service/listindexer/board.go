@@ -111,7 +111,7 @@ func (b *board) exchange(e *exchange) grant {
 		if p != last {
 			last, owes = p, owes[:0]
 			for i := 0; p.owed != nil && i < len(e.homes); i++ {
-				if p.owed.Intersection(e.homes[i]) != (shard.SlotSet{}) {
+				if p.owed.Intersects(&e.homes[i]) {
 					owes = append(owes, i)
 				}
 			}

@@ -94,7 +94,8 @@ func (g *Group) take(to shard.GroupID, l *lane) []attempt {
 		u := l.queue[i]
 		batch[i], l.queue[i] = attempt{update: u, version: u.Version, index: u.last}, nil
 	}
-	if l.queue = l.queue[len(batch):]; len(batch) == 0 {
+	l.queue = l.queue[len(batch):]
+	if len(batch) == 0 {
 		delete(g.lanes, to)
 	}
 	slices.SortFunc(batch, func(a, b attempt) int { return cmp.Compare(a.User, b.User) })

@@ -102,7 +102,8 @@ func (x *Indexer) Resign(id shard.GroupID) { x.replace(id, nil) }
 func (x *Indexer) replace(id shard.GroupID, g *Group) {
 	x.mu.Lock()
 	old := x.led[id]
-	if delete(x.led, id); g != nil {
+	delete(x.led, id)
+	if g != nil {
 		x.led[id] = g
 	}
 	x.mu.Unlock()

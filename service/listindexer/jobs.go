@@ -129,7 +129,8 @@ func (g *Group) build(ctx context.Context) error {
 				next, err = g.scan(r, next, &slots)
 				return err
 			})
-			if more = next != nil; err != nil {
+			more = next != nil
+			if err != nil {
 				return err
 			}
 		}

@@ -143,7 +143,8 @@ func (g *Group) remove(u *update) {
 		g.buildLeft--
 		return
 	}
-	if delete(g.pending[u.Conv], u.User); len(g.pending[u.Conv]) == 0 {
+	delete(g.pending[u.Conv], u.User)
+	if len(g.pending[u.Conv]) == 0 {
 		delete(g.pending, u.Conv)
 	}
 	g.count--
@@ -310,7 +311,8 @@ func (g *Group) load(r fsm.Reader, changes int) error {
 	g.loaded, g.generation, g.built, g.unbuilt = complete, math.MaxUint64, shard.SlotSet{}, shard.SlotSet{}
 	for s := range served.All() {
 		t := tracked[s]
-		if g.generation = min(g.generation, t.Generation); t.Built {
+		g.generation = min(g.generation, t.Generation)
+		if t.Built {
 			g.built.Add(s)
 		} else if t.Generation != 0 {
 			g.unbuilt.Add(s)

@@ -84,7 +84,8 @@ func Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, erro
 	return reads.AppendFeed(dst, &reads.Feed{More: true}), nil
 }
 
-// readSummary sends a query to the Raft groups that the user's list index cannot speak for. If a response would be too large, it reads the whole conversation list instead.
+// readSummary sends a query to the Raft groups that the user's list index cannot speak for. If a response would be too large, it reads the
+// whole conversation list instead.
 func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 	return router.WithStableMap(r, func(m *shard.Map) (f feed, err error) {
 		at := router.Locate(ctx, r, m, q.user)

@@ -299,7 +299,8 @@ func (w *worker) deliver(f raft.ApplyFuture, start time.Time) {
 		w.trace(start, f.Index(), o)
 	}
 	for i := range w.batch {
-		if q := &w.batch[i]; delayer != nil {
+		q := &w.batch[i]
+		if delayer != nil {
 			delayer.Delay(f.Index(), q.cmd, o.results[i], q.done)
 		} else {
 			q.done(o.results[i], nil)

@@ -46,7 +46,8 @@ func Locate(ctx context.Context, r GroupReader, m *shard.Map, user chat.UserID) 
 func ReadSome(ctx context.Context, r GroupReader, reads []GroupRead, wait time.Duration) error {
 	brief, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	if err := r.ReadEach(brief, reads, wait); brief.Err() == nil || ctx.Err() != nil {
+	err := r.ReadEach(brief, reads, wait)
+	if brief.Err() == nil || ctx.Err() != nil {
 		return err
 	}
 	return nil

@@ -94,7 +94,8 @@ type syncedList struct {
 
 func (d *syncedList) apply(rows []listRow) {
 	for _, r := range rows {
-		if d.unread[r.Conv] = r.Unread; r.Deleted {
+		d.unread[r.Conv] = r.Unread
+		if r.Deleted {
 			delete(d.unread, r.Conv)
 		}
 	}
@@ -166,7 +167,8 @@ func TestListIndexMatchesStoredRows(t *testing.T) {
 				}
 				got := c.pages("ann", query+"&token="+d.token)
 				d.token = got.Token
-				if d.apply(got.Rows); !maps.Equal(d.unread, stored.unread) || got.Unread != want.Unread {
+				d.apply(got.Rows)
+				if !maps.Equal(d.unread, stored.unread) || got.Unread != want.Unread {
 					t.Fatalf("step %d, %s: the device has %v and %d in total, want %v and %d", step, query, d.unread, got.Unread, stored.unread, want.Unread)
 				}
 			}

@@ -79,7 +79,8 @@ func countDormantRows(t *testing.T, groups int) {
 		talk := func(user, kind string, count, every int) {
 			for i := range count {
 				conv := fmt.Sprint(user, kind, i)
-				if c.create(conv, conv, user); i%every == 0 {
+				c.create(conv, conv, user)
+				if i%every == 0 {
 					c.send(only, conv, conv, "hello")
 				}
 			}
