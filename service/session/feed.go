@@ -117,7 +117,7 @@ func (r *feedRead) gather(ctx context.Context, b Backend, m *shard.Map, groups [
 
 // ask queries the given Raft groups, or all groups if none is given.
 func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []shard.GroupID, q reads.FeedQuery) error {
-	groups = r.left.prepare(b, m, groups)
+	groups, r.indexed = r.left.prepare(b, m, groups), 0 // the responses to an earlier call are replaced
 	if r.whole = len(groups) == 0; !r.whole {
 		groups = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(groups))), func(g shard.GroupID) bool { return m.SlotSum(g) == 0 })
 		return r.askGroups(ctx, b, groups, q)

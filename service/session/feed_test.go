@@ -101,7 +101,7 @@ func TestAnotherReadTakesNothingFromPushes(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	deps, follows := c.Deps(), make(chan func(shard.GroupID), 1)
-	deps.Follow = func(_ chat.UserID, moved func(shard.GroupID)) func() {
+	deps.Follow = func(_ chat.UserID, _ uint64, moved func(shard.GroupID)) func() {
 		follows <- moved
 		return func() {}
 	}
@@ -139,7 +139,7 @@ func TestFeedOfSilentGroup(t *testing.T) {
 	deps, follows := c.Deps(), make(chan func(shard.GroupID), 1)
 	backend := &deaf{Backend: c, asked: make(chan struct{})}
 	deps.Backend = backend
-	deps.Follow = func(_ chat.UserID, moved func(shard.GroupID)) func() {
+	deps.Follow = func(_ chat.UserID, _ uint64, moved func(shard.GroupID)) func() {
 		follows <- moved
 		return func() {}
 	}
