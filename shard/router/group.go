@@ -207,6 +207,15 @@ func (g *group) learn(node shard.NodeID) (changed bool) {
 	return changed
 }
 
+func (g *group) announced() shard.NodeID {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.told
+}
+
+// announce tells a watcher the latest leader. That may be newer than the one that caused the call, because concurrent calls have no order.
+func (g *group) announce(w *watcher) { w.leader(g.id, g.announced()) }
+
 // known is the leader for those who do not propose.
 func (g *group) known() (shard.NodeID, bool) {
 	if n, ok := g.r.deps.Local.Leader(g.id); ok && n != "" {

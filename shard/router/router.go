@@ -276,19 +276,30 @@ func (r *Router) FindLeader(ctx context.Context, g shard.GroupID) (node shard.No
 func (r *Router) LeaderChanged(g shard.GroupID, node shard.NodeID) {
 	if int(g) < len(r.groups) && r.groups[g].learn(node) {
 		r.nudge()
-		r.notify(func(w *watcher) { w.leader(g, node) })
+		r.notify(r.groups[g].announce)
 	}
 }
 
 // Watch calls changed, which must not block, after any leader changed, or the group of a slot.
 func (r *Router) Watch(changed func()) (stop func()) {
-	return r.WatchGroups(func(shard.GroupID, shard.NodeID) { changed() }, changed)
+	return r.watch(&watcher{func(shard.GroupID, shard.NodeID) { changed() }, changed})
 }
 
 // WatchGroups is like [Router.Watch], but distinguishes the two kinds of change, and names the Raft group and its new leader,
-// which is "" if there is none.
+// which is "" if there is none. It first names the leaders that are already known.
 func (r *Router) WatchGroups(leader func(shard.GroupID, shard.NodeID), slots func()) (stop func()) {
-	w := &watcher{leader, slots}
+	stop = r.watch(&watcher{leader, slots})
+	r.watchMu.Lock()
+	defer r.watchMu.Unlock()
+	for i := range r.groups {
+		if node := r.groups[i].announced(); node != "" {
+			leader(shard.GroupID(i), node)
+		}
+	}
+	return stop
+}
+
+func (r *Router) watch(w *watcher) (stop func()) {
 	r.watchMu.Lock()
 	r.watchers[w] = struct{}{}
 	r.watchMu.Unlock()

@@ -74,7 +74,7 @@ func (r *Router) pollLeaders() {
 		}
 		g.mu.Unlock()
 		if changed {
-			r.notify(func(w *watcher) { w.leader(g.id, node) })
+			r.notify(g.announce)
 		}
 	}
 }
