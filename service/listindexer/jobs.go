@@ -118,7 +118,7 @@ func (g *Group) build(ctx context.Context) error {
 	case !loaded || m.ListIndex == 0 || m.SlotSum(g.id) == 0:
 		return nil
 	case generation < m.ListIndex:
-		return g.x.deps.Apply(ctx, g.id, conv.TrackLists{Slots: m.SlotsOf(g.id), Generation: m.ListIndex})
+		return g.track(ctx, m)
 	case slots == shard.SlotSet{}:
 		return nil
 	}
@@ -142,6 +142,19 @@ func (g *Group) build(ctx context.Context) error {
 	slots = g.building
 	g.mu.Unlock()
 	return g.x.deps.Apply(ctx, g.id, conv.TrackLists{Slots: slots, Generation: generation, Built: true})
+}
+
+// track starts a generation, unless the backfill of feature level 2 is still writing the rows from which the index is built.
+func (g *Group) track(ctx context.Context, m *shard.Map) error {
+	var ready bool
+	err := g.x.deps.Read(g.id, func(r fsm.Reader) (err error) {
+		ready, err = rows.HasFeeds(r, uint32(g.id))
+		return err
+	})
+	if err != nil || !ready {
+		return err
+	}
+	return g.x.deps.Apply(ctx, g.id, conv.TrackLists{Slots: m.SlotsOf(g.id), Generation: m.ListIndex})
 }
 
 func (g *Group) undelivered() int {

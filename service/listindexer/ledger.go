@@ -122,6 +122,7 @@ func (g *Group) needLoad(index uint64) {
 func (g *Group) add(row rows.Unindexed, first, last uint64) bool {
 	if u := g.pending[row.Conv][row.User]; u != nil {
 		u.Version, u.first, u.last = max(u.Version, row.Version), min(u.first, first), max(u.last, last)
+		u.goneAt = 0 // the slot may have returned since a running delivery found it gone
 		return true
 	}
 	if g.count >= pendingMax {
