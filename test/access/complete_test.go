@@ -61,7 +61,8 @@ var commandGuards = map[string]string{
 		Trim, MoveFile, ForgetObject, EraseUser, DropRestriction, Onboarded, Probe, JoinNode, UpdateNode, SetReplicas, AdvanceTrust, SwitchMove, EndMove,
 		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,
 		BulkDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage,
-		LinksRevoked, HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim`,
+		LinksRevoked, HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim,
+		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex`,
 }
 
 // checkClassified fails unless the classes list each name exactly once, and nothing else.
