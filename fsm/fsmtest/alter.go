@@ -14,7 +14,7 @@ import (
 func (c *Conversation) Shown() chat.Settings {
 	s := chat.Settings{Title: c.Entries[0].Body.Title}
 	for _, e := range c.Entries {
-		if e.Type == chat.Edit && e.Target == 1 && json.Unmarshal([]byte(e.Body.Text), &s) != nil {
+		if e.Type == chat.Edit && e.Target == 1 && !e.Erased() && json.Unmarshal([]byte(e.Body.Text), &s) != nil {
 			panic("the model cannot decode a settings change that it wrote itself")
 		}
 	}
