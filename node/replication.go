@@ -88,7 +88,6 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	})
 	n.onStop("fan-out bus", n.bus.Close)
 	n.moves = fanout.NewMoves(ledGroups{n.host})
-	n.moves.Map = n.router.Map
 	n.startListIndex()
 	n.host.SetSink(func(g shard.GroupID) fsm.Sink {
 		if g == shard.Meta {

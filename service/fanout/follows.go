@@ -105,7 +105,7 @@ func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
 	var all []*func(shard.GroupID)
 	f.mu.Lock()
 	if owner, ok := userOfIndex(user); ok {
-		if subs := f.users[owner]; subs != nil && subs.at != nil {
+		if subs := f.users[owner]; subs != nil && subs.at != nil && subs.at.home == g { // the index is also read when its group changes
 			f.reread(owner, subs.at)
 		}
 	} else if subs := f.users[user]; subs != nil && g <= shard.GroupsMax {

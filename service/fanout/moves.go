@@ -38,8 +38,6 @@ type Source interface {
 // Moves notifies subscribers when a user's conversation list (feed) changes in a Raft group that this node leads. It loads a user's
 // memberships on the first subscription, and then keeps them current from join and leave events.
 type Moves struct {
-	Map func() *shard.Map // must be set before any user is followed by a list index
-
 	source Source
 	wake   chan struct{} // holds one token while there is work
 
@@ -99,11 +97,8 @@ func (m *Moves) Follow(user chat.UserID, f Follower) {
 // lacks reports whether a Raft group has nothing to load or report for a user. If the user joins a conversation later, an event reports it.
 // The caller must hold m.mu.
 func (m *Moves) lacks(g *ledGroup, u *followed) bool {
-	if user, ok := userOfIndex(u.id); ok {
-		placement := m.Map()
-		return placement != nil && placement.GroupOfKey(string(user)) != g.id
-	}
-	return u.id != ChangeStream && m.source.Lacks(g.id, u.key, g.index)
+	_, isIndex := userOfIndex(u.id)
+	return u.id != ChangeStream && !isIndex && m.source.Lacks(g.id, u.key, g.index)
 }
 
 // schedule makes [Moves.Run] look at a Raft group. The caller must hold m.mu.
