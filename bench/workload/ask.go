@@ -66,6 +66,7 @@ func (l *Workload) insist(ctx context.Context, op *check.Op, at int, method, pat
 			l.backOff(ctx, 100*time.Millisecond)
 		case status/100 == 2:
 			op.Outcome, op.Seq, op.MsgNo, op.TimeMS = check.OK, a.Seq, a.MsgNo, a.TimeMS
+			l.acknowledged(op.Conv, op.Seq)
 		case status == http.StatusBadRequest, status == http.StatusForbidden, status == http.StatusNotFound:
 			op.Outcome = check.Refused
 		default:

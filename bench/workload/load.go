@@ -223,9 +223,7 @@ func (l *Workload) answered(op *check.Op, ack chat.Ack, err error) {
 	if err == nil {
 		op.Seq, op.MsgNo, op.TimeMS = uint64(ack.Seq), uint64(ack.MsgNo), ack.TimeMS
 		op.Size, op.Root = uint64(ack.RootSize), fmt.Sprintf("%x", ack.Root[:])
-		l.mu.Lock()
-		l.heads[op.Conv] = max(l.heads[op.Conv], op.Seq)
-		l.mu.Unlock()
+		l.acknowledged(op.Conv, op.Seq)
 	}
 	l.rec.Return(op)
 }
@@ -245,6 +243,12 @@ func outcome(err error) check.Outcome {
 	default:
 		return check.Unknown
 	}
+}
+
+func (l *Workload) acknowledged(conv string, seq uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.heads[conv] = max(l.heads[conv], seq)
 }
 
 func (l *Workload) head(conv string) uint64 {

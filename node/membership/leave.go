@@ -157,8 +157,24 @@ func DiscardStores(ctx context.Context, on store.Disk, dataDir string, d Deps, g
 	log.Warn("stored data is corrupt; asking the other nodes to drop this node's replicas so that they can be rebuilt")
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if err := LeaveAll(ctx, pool, m, id.Node); err != nil {
+	current := newestKnown(ctx, pool, m)
+	pool.SetMap(current)
+	if err := LeaveAll(ctx, pool, current, id.Node); err != nil {
 		return err
 	}
 	return datadir.DiscardStores(dir)
+}
+
+// newestKnown returns the newest of a saved map and those of its meta group's replicas. The saved one may list replicas that no longer
+// exist, and without which [leave] would never find a majority.
+func newestKnown(ctx context.Context, pool *peer.Pool, saved *shard.Map) *shard.Map {
+	newest := saved
+	for _, id := range saved.Groups[shard.Meta].Replicas {
+		brief, cancel := context.WithTimeout(ctx, askTimeout)
+		if m, err := pool.Map(brief, id, nil); err == nil && m.Epoch > newest.Epoch {
+			newest = m
+		}
+		cancel()
+	}
+	return newest
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // noise returns an incompressible text.
@@ -69,6 +71,22 @@ func TestDamagedFileIsRepaired(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The damaged node's map still lists a replica that has been removed since, and which would be needed for a majority of four.
+func TestRepairWithAnOutdatedMap(t *testing.T) {
+	simulate(t, sim.Config{Nodes: 3, Groups: 1}, func(t *testing.T, c *cluster) {
+		texts, m := c.writeHistory(), c.Nodes[1]
+		c.stop(m)
+		old := must(datadir.ReadMap(m.Disk(), sim.DataDir))
+		old.Epoch--
+		old.Nodes = append(old.Nodes, shard.Node{ID: "n9", Client: "127.76.0.9:7400", Peer: "127.76.0.9:7401", State: shard.Leaving})
+		old.Groups[1].Replicas = append(old.Groups[1].Replicas, "n9")
+		check(t, datadir.WriteMap(m.Disk(), sim.DataDir, old))
+		c.flip(m, "log-segments/*.log", 0.5)
+		c.start(m)
+		c.awaitRepair(m, texts)
+	})
 }
 
 func TestRepairNeedsNoIntactCertificate(t *testing.T) {
