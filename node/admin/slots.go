@@ -76,7 +76,7 @@ func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers ma
 	w := placement.Weigh(v)
 	for i := range r.Groups {
 		g := &r.Groups[i]
-		g.Rate, g.StoredBytes = v.GroupLoad(g.Group)
+		g.Rate, g.StoredBytes = w.Groups[g.Group].Rate, w.Groups[g.Group].Bytes
 		if s, ok := m.Balance.SlotFor(g.Group); ok {
 			g.ReservedFor = &s
 		}

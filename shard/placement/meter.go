@@ -47,12 +47,20 @@ func (t *Meter) Count(cmd []byte) {
 func (t *Meter) Load(m *shard.Map, now time.Time) shard.Load {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.foldLocked(m, now)
+	if m == nil || fsm.Level(m.Level) < fsm.Level6 {
+		return t.load
+	}
+	return shard.Load{Groups: slices.Collect(t.load.ByGroup()), Hot: t.load.Hot, Large: t.load.Large}
+}
+
+func (t *Meter) foldLocked(m *shard.Map, now time.Time) {
 	if t.folded.IsZero() {
 		t.folded = now
 	}
 	passed := now.Sub(t.folded).Seconds()
 	if m == nil || passed < 1 {
-		return t.load
+		return
 	}
 	t.folded = now
 	fresh := 1 - math.Exp(-passed/rateMemory.Seconds())
@@ -70,7 +78,6 @@ func (t *Meter) Load(m *shard.Map, now time.Time) shard.Load {
 	}
 	slices.SortStableFunc(hot, func(a, b shard.SlotRate) int { return cmp.Compare(b.Rate, a.Rate) })
 	t.load.Rates, t.load.Hot = rates, hot[:min(len(hot), hotMax)]
-	return t.load
 }
 
 // MeasureSizes measures the size of each Raft group on this node and finds its large slots. The function `size` must

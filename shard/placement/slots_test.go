@@ -3,6 +3,7 @@ package placement
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -229,6 +230,34 @@ func TestMeter(t *testing.T) {
 	load = meter.Load(m, now.Add(time.Hour))
 	if len(load.Hot) > 0 || !slices.Equal(load.Large, []shard.SlotBytes{{Slot: 77, Bytes: 1 << 30}}) || load.Stored[1] == 0 || asked > 100 {
 		t.Errorf("an hour later, after %d estimates: %+v", asked, load)
+	}
+}
+
+func TestLoadNamesOnlyOwnGroupsFromLevel6(t *testing.T) {
+	g, now := newGrowing(t, 3, 8, 8), time.Unix(1, 0)
+	old, current := *g.Map, *g.Map
+	old.Level, current.Level = uint32(fsm.Level5), uint32(fsm.Level6)
+	var meter Meter
+	meter.Load(&old, now)
+	for range 10_000 {
+		meter.Count(fsm.Encode(nil, conv.Append{Conv: "busy"}))
+	}
+	busy := old.GroupOf(shard.SlotOf("busy"))
+	meter.MeasureSizes(&old, []shard.GroupID{busy, busy%8 + 1}, func(shard.GroupID, shard.Slot, shard.Slot) int64 { return 1000 })
+	now = now.Add(time.Minute)
+	dense, sparse := meter.Load(&old, now), meter.Load(&current, now)
+	if len(dense.Rates) != 9 || len(dense.Stored) != 9 || dense.Groups != nil || len(sparse.Groups) != 2 || sparse.Rates != nil || sparse.Stored != nil {
+		t.Fatalf("the load is %+v at level 5, and %+v at level 6", dense, sparse)
+	}
+	if a, b := g.measured(dense), g.measured(sparse); !reflect.DeepEqual(a, b) || b.Rate == 0 || b.Groups[busy].Rate != b.Rate || b.Groups[busy].Bytes != 1000 {
+		t.Errorf("the weights are %+v at level 5, and %+v at level 6", a, b)
+	}
+
+	// While the level changes, both formats arrive. A node may also know of a group that the reader does not.
+	sparse.Groups = append(sparse.Groups, shard.GroupLoad{Group: 9, Rate: 5})
+	g.Nodes["n2"] = NodeView{Up: true, Load: dense}
+	if w := g.measured(sparse); w.Rate != 2*dense.Rates[busy] || w.Groups[busy].Bytes != 1000 {
+		t.Errorf("two nodes with %+v have the weights %+v", dense, w)
 	}
 }
 

@@ -22,7 +22,8 @@ type Weights struct {
 	Heavy      map[shard.Slot]float64 // the weights of the outliers
 	LightBytes int64                  // the size of an ordinary slot
 
-	Rate   float64 // commands per second in the whole cluster
+	Rate   float64           // commands per second in the whole cluster
+	Groups []shard.GroupLoad // indexed by group: the sum of the rates, and the size of the largest replica
 	Rates  map[shard.Slot]float64
 	Stored map[shard.Slot]int64
 }
@@ -38,32 +39,18 @@ func (w *Weights) Of(s shard.Slot) float64 {
 // Bytes returns the approximate on-disk size of a slot on one node.
 func (w *Weights) Bytes(s shard.Slot) int64 { return max(w.Stored[s], w.LightBytes) }
 
-// GroupLoad returns a Raft group's rate in commands per second, and its stored bytes.
-func (v *View) GroupLoad(g shard.GroupID) (rate float64, stored int64) {
-	for i := range v.Map.Nodes {
-		load := v.Nodes[v.Map.Nodes[i].ID].Load
-		if int(g) < len(load.Rates) {
-			rate += load.Rates[g]
-		}
-		if int(g) < len(load.Stored) {
-			stored = max(stored, load.Stored[g])
-		}
-	}
-	return rate, stored
-}
-
 // Weigh computes slot weights from the nodes' measurements. Traffic and stored bytes contribute equally.
 func Weigh(v *View) *Weights {
 	w := &Weights{Heavy: map[shard.Slot]float64{}, Rates: map[shard.Slot]float64{}, Stored: map[shard.Slot]int64{}}
 	var stored int64
-	sizes := make([]int64, len(v.Map.Groups))
+	w.Groups = make([]shard.GroupLoad, len(v.Map.Groups))
 	for i := range v.Map.Nodes {
 		load := v.Nodes[v.Map.Nodes[i].ID].Load
-		for _, rate := range load.Rates[:min(len(load.Rates), len(sizes))] {
-			w.Rate += rate
-		}
-		for g, bytes := range load.Stored[:min(len(load.Stored), len(sizes))] {
-			sizes[g] = max(sizes[g], bytes)
+		for g := range load.ByGroup() {
+			if int(g.Group) < len(w.Groups) { // the node's map may be newer
+				sum := &w.Groups[g.Group]
+				*sum = shard.GroupLoad{Group: g.Group, Rate: sum.Rate + g.Rate, Bytes: max(sum.Bytes, g.Bytes)}
+			}
 		}
 		for _, hot := range load.Hot {
 			w.Rates[hot.Slot] += hot.Rate
@@ -72,8 +59,9 @@ func Weigh(v *View) *Weights {
 			w.Stored[large.Slot] = max(w.Stored[large.Slot], large.Bytes)
 		}
 	}
-	for _, bytes := range sizes {
-		stored += bytes
+	for _, g := range w.Groups {
+		w.Rate += g.Rate
+		stored += g.Bytes
 	}
 	// A slot is an outlier if its load is at least 1/16 of the average load of a Raft group and at least eight times
 	// the average load of a slot.
