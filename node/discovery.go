@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/frontends"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // socketOf returns the WebSocket URL for a client address. Port 443 implies TLS, because a proxy may terminate TLS in
@@ -59,7 +60,10 @@ func (f *Frontend) frontends(ctx context.Context) []frontends.Frontend {
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.router.RoundTrip().Timeout(time.Second))
 	defer cancel()
-	for _, n := range f.view.Map().Nodes {
+	nodes := f.view.Map().Nodes
+	first := int(shard.SlotOf(string(f.self))) // a hash, so that the front-ends ask different nodes
+	for i := range nodes {
+		n := &nodes[(first+i)%len(nodes)]
 		if !f.pool.Up(n.ID) {
 			continue
 		}

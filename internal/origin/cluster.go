@@ -2,7 +2,6 @@ package origin
 
 import (
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -13,7 +12,7 @@ import (
 // that process therefore stays allowed for a while after the origin was last seen.
 const (
 	rememberFor = 24 * time.Hour
-	rememberMax = 4096
+	rememberMax = 4096 // in addition to the origins that are in use
 )
 
 // Cluster holds the origins from which the processes of this cluster serve the web client. The zero value is empty.
@@ -29,12 +28,13 @@ func (c *Cluster) Remember(origins []Origin) {
 	if c.seen == nil {
 		c.seen = make(map[Origin]int64)
 	}
-	maps.DeleteFunc(c.seen, func(o Origin, at int64) bool {
-		return mono.Since(at) > rememberFor || len(c.seen) > rememberMax && !slices.Contains(origins, o)
-	})
+	now := mono.Now()
 	for _, o := range origins {
-		c.seen[o] = mono.Now()
+		c.seen[o] = now
 	}
+	maps.DeleteFunc(c.seen, func(_ Origin, at int64) bool {
+		return time.Duration(now-at) > rememberFor || at != now && len(c.seen) > len(origins)+rememberMax
+	})
 }
 
 // Has reports whether the origin belongs to a process of this cluster.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
@@ -14,6 +15,9 @@ import (
 // pageWait is how long a request for the web client waits for an updated list of front-ends.
 const pageWait = 100 * time.Millisecond
 
+// eagerMax is the number of servers up to which every request records their origins anew. With more, that would dominate its cost.
+const eagerMax = 64
+
 // Pages determines the origins to which the web client may fail over when the node that served the web client is down
 // (ADR 0033).
 type Pages struct {
@@ -21,6 +25,8 @@ type Pages struct {
 	Nodes     func() []Frontend                    // returns all store nodes, running or not; does not block
 	Frontends func(ctx context.Context) []Frontend // returns the front-ends; may block on a remote call
 	RoundTrip *rtt.Estimate
+
+	many atomic.Bool // there are more than eagerMax servers
 }
 
 // Run records the web origins (scheme, host and port) of the cluster's servers until ctx is canceled. The origins must
@@ -29,14 +35,22 @@ type Pages struct {
 func (p *Pages) Run(ctx context.Context) {
 	p.Own.Remember(originsOf(p.Nodes()))
 	for range mono.Ticks(ctx, Every) {
-		p.Refresh(ctx)
+		p.record(p.Frontends(ctx))
 	}
 }
 
-// Refresh records the web origins of the cluster's current servers, and returns the front-ends.
+func (p *Pages) record(fronts []Frontend) {
+	all := append(p.Nodes(), fronts...)
+	p.Own.Remember(originsOf(all))
+	p.many.Store(len(all) > eagerMax)
+}
+
+// Refresh returns the front-ends. It records the web origins of the current servers, except in a large cluster, which relies on [Pages.Run].
 func (p *Pages) Refresh(ctx context.Context) []Frontend {
 	fronts := p.Frontends(ctx)
-	p.Own.Remember(originsOf(append(p.Nodes(), fronts...)))
+	if !p.many.Load() {
+		p.record(fronts)
+	}
 	return fronts
 }
 

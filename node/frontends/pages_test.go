@@ -2,6 +2,7 @@ package frontends
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/shard"
 )
 
 func pagesOf(own *origin.Cluster, fronts *[]Frontend) *Pages {
@@ -64,5 +66,42 @@ func TestPagesOfADeadFrontendAreAdmittedForADay(t *testing.T) {
 		time.Sleep(25 * time.Hour)
 		admits("http://f1:1", false)
 		admits("http://n2:1", true)
+	})
+}
+
+func TestMostFrontends(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := New()
+		report := func(i int) {
+			host := fmt.Sprintf("frontend-%04d.chat.example.org:7400", i)
+			f := Frontend{
+				ID: shard.NodeID(fmt.Sprintf("frontend-%04d", i)), Client: host, URL: "wss://" + host + "/v1/ws", Zone: "eu-central-1a", Version: "0.5.0",
+				Level: 6, Connections: 50_000, Limit: 100_000, Load: 0.5, KeyIDs: []string{"1a2b3c4d"},
+			}
+			d.Report(i, f.Encode())
+		}
+		for i := range shard.FrontendsMax {
+			report(i)
+		}
+		p := pagesOf(new(origin.Cluster), nil)
+		p.Frontends = func(context.Context) []Frontend { return d.List() }
+		w := httptest.NewRecorder()
+		p.Handler(p.Refresh).ServeHTTP(w, httptest.NewRequest(http.MethodGet, Path, nil))
+		listing := len(d.Listing())
+		t.Logf("a client receives %d bytes, and a front-end %d", w.Body.Len(), listing)
+		if w.Body.Len() > 1<<10 || listing > 2<<20 {
+			t.Error("a response is too large")
+		}
+
+		go p.Run(t.Context())
+		d.Report(0, nil)
+		report(shard.FrontendsMax)
+		time.Sleep(Every)
+		synctest.Wait()
+		for _, i := range []int{0, 1, shard.FrontendsMax} { // stopped, running and new
+			if !p.Own.Has(fmt.Sprintf("https://frontend-%04d.chat.example.org:7400", i)) {
+				t.Errorf("the pages of front-end %d are not admitted", i)
+			}
+		}
 	})
 }
