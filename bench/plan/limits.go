@@ -9,7 +9,7 @@ import (
 const (
 	groupsPerCluster      = 1024
 	nodesPerCluster       = 2048
-	frontendsPerCluster   = 10_000
+	frontendsPerCluster   = 5000 // shard.FrontendsMax
 	connectionsPerProcess = 100_000
 )
 

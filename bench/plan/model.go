@@ -388,7 +388,7 @@ func Formulas() []string {
 		"front-ends    = max(front cores ÷ (node-cores × u), holders)",
 		"groups        = max(8, commands/s ÷ (group_appends_per_s_max ÷ 2), store nodes ÷ replicas, disk ÷ replicas ÷ (node-disk ÷ 4))",
 		"                and up to 1,024 per cluster, until a group fills at most node-disk × u ÷ 4 and its snapshot is on time",
-		"clusters      = max(groups ÷ 1,024, store nodes ÷ 2,048, front-ends ÷ 10,000); without front-ends also nodes ÷ 2,048",
+		"clusters      = max(groups ÷ 1,024, store nodes ÷ 2,048, front-ends ÷ 5,000); without front-ends also nodes ÷ 2,048",
 		"                and enough that links, sessions and meta each take at most half of any machine's usable cores and memory,",
 		"                and that 2 × store nodes × list_lease_cpu_us ÷ 1e6 ≤ u, because a meta replica renews one lease at a time",
 		"state         = one cluster's disk ÷ replicas, without the search index; node state = state × replicas ÷ store nodes",
