@@ -206,3 +206,6 @@ func (noReplicas) Leader(shard.GroupID) (shard.NodeID, bool) { return "", false 
 
 // IsLeader implements [router.Local].
 func (noReplicas) IsLeader(shard.GroupID) bool { return false }
+
+// Groups implements [router.Local].
+func (noReplicas) Groups() []shard.GroupID { return nil }

@@ -125,6 +125,7 @@ type replicas struct {
 }
 
 func (r *replicas) IsLeader(g shard.GroupID) bool { return r.s != nil && r.s.conf[g].Leader == r.node }
+func (*replicas) Groups() []shard.GroupID         { return nil }
 
 func (*replicas) Propose(shard.GroupID, []byte, func(fsm.Result, error)) {}
 func (*replicas) ReadIndex(context.Context, shard.GroupID) error         { return nil }

@@ -42,6 +42,7 @@ type Host struct {
 
 	groups   [shard.GroupsMax + 1]atomic.Pointer[group]
 	diverged [shard.GroupsMax + 1]atomic.Pointer[string] // the reason, for each replica that must not run
+	started  atomic.Pointer[[]*group]                    // the elements of groups that are not nil; replaced under mu
 	retired  atomic.Bool                                 // see Retire
 
 	archives atomic.Pointer[[]Archive] // see KeepLogsFor
@@ -131,6 +132,7 @@ func (h *Host) Close() error {
 			wg.Go(g.stop)
 		}
 	}
+	h.started.Store(nil)
 	wg.Wait()
 	err := h.hub.Close()
 	h.wg.Wait()
@@ -147,11 +149,22 @@ func (h *Host) group(g shard.GroupID) *group {
 
 // running iterates over the running replicas.
 func (h *Host) running(yield func(*group) bool) {
+	if all := h.started.Load(); all != nil {
+		slices.Values(*all)(yield)
+	}
+}
+
+// setLocked replaces the running replica of g, and returns the previous one. Either may be nil.
+func (h *Host) setLocked(g shard.GroupID, gr *group) *group {
+	old := h.groups[g].Swap(gr)
+	var all []*group
 	for i := range h.groups {
-		if g := h.groups[i].Load(); g != nil && !yield(g) {
-			return
+		if g := h.groups[i].Load(); g != nil {
+			all = append(all, g)
 		}
 	}
+	h.started.Store(&all)
+	return old
 }
 
 // Groups lists the running groups.
@@ -201,7 +214,7 @@ func (h *Host) Start(g shard.GroupID) error {
 	if err != nil {
 		return fmt.Errorf("start group %d: %w", g, err)
 	}
-	h.groups[g].Store(gr)
+	h.setLocked(g, gr)
 	return nil
 }
 
@@ -212,7 +225,7 @@ func (h *Host) Stop(g shard.GroupID) {
 	if g > shard.GroupsMax {
 		return
 	}
-	if gr := h.groups[g].Swap(nil); gr != nil {
+	if gr := h.setLocked(g, nil); gr != nil {
 		gr.stop()
 	}
 }

@@ -145,6 +145,8 @@ func (n *testNode) IsLeader(shard.GroupID) bool {
 	return n.c.leader == n.id
 }
 
+func (*testNode) Groups() []shard.GroupID { return []shard.GroupID{0, 1, 2} }
+
 // Up implements Remote.
 func (n testRemote) Up(id shard.NodeID) bool {
 	n.n.c.mu.Lock()

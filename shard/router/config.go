@@ -75,6 +75,8 @@ type Host[V fsm.View] interface {
 	// knows none, or there is no local replica.
 	Leader(g shard.GroupID) (node shard.NodeID, ok bool)
 	IsLeader(g shard.GroupID) bool
+	// Groups lists the Raft groups that have a local replica, in ascending order.
+	Groups() []shard.GroupID
 }
 
 type local[V fsm.View] struct{ Host[V] }

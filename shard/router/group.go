@@ -61,6 +61,7 @@ func (g *group) admit(p *proposal) bool {
 			g.leader = node
 		}
 	}
+	g.r.active.add(g.id)
 	if g.closed {
 		p.list = nil
 		g.finish(p, fsm.Result{}, errStopping())
@@ -107,6 +108,7 @@ func (g *group) lists() []*list {
 
 // hold makes proposals wait from now on; it reports whether they did not yet.
 func (g *group) hold(now int64) bool {
+	g.r.active.add(g.id)
 	if g.held {
 		return false
 	}

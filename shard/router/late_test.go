@@ -71,6 +71,8 @@ func (d *delaying) with(f func()) {
 	f()
 }
 
+func (link) Groups() []shard.GroupID { return []shard.GroupID{0, 1, 2} }
+
 func (l link) Leader(shard.GroupID) (leader shard.NodeID, ok bool) {
 	l.d.with(func() { leader = l.d.leader })
 	return leader, true

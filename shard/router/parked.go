@@ -44,6 +44,7 @@ func (g *group) divert(slot shard.Slot) *parkedSlot {
 		now := mono.Now()
 		d = &parkedSlot{since: now, probeAt: now + movePause(0)}
 		g.parkedSlots[slot] = d
+		g.r.active.add(g.id)
 	}
 	return d
 }

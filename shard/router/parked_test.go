@@ -108,6 +108,7 @@ func (c *moving) entries() []string {
 
 func (c *moving) Leader(shard.GroupID) (shard.NodeID, bool) { return "a", true }
 func (c *moving) IsLeader(shard.GroupID) bool               { return true }
+func (*moving) Groups() []shard.GroupID                     { return []shard.GroupID{0, 1, 2, 3} }
 
 func (c *moving) Propose(g shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
 	var keys, texts []string
@@ -149,6 +150,7 @@ type noReplica struct{ instant }
 
 func (noReplica) Leader(shard.GroupID) (shard.NodeID, bool) { return "", false }
 func (noReplica) IsLeader(shard.GroupID) bool               { return false }
+func (noReplica) Groups() []shard.GroupID                   { return nil }
 
 type movingRemote struct{ c *moving }
 

@@ -39,6 +39,7 @@ func (s *script) Leader(shard.GroupID) (shard.NodeID, bool) {
 	return id, id != ""
 }
 func (s *script) IsLeader(g shard.GroupID) bool { id, _ := s.Leader(g); return id == "a" }
+func (*script) Groups() []shard.GroupID         { return []shard.GroupID{0, 1, 2} }
 
 func (s *script) Propose(g shard.GroupID, _ []byte, done func(fsm.Result, error)) {
 	if !s.IsLeader(g) {

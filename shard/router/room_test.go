@@ -18,6 +18,7 @@ type half struct{ instant }
 
 func (half) Leader(g shard.GroupID) (shard.NodeID, bool) { return "a", g == 2 }
 func (half) IsLeader(g shard.GroupID) bool               { return g == 2 }
+func (half) Groups() []shard.GroupID                     { return []shard.GroupID{0, 1, 2} }
 
 // newHalf gives a router over it, and a conversation of either group.
 func newHalf(t *testing.T, cfg Config) (r *Router, dead, live chat.ConvID) {

@@ -24,6 +24,7 @@ type Router struct {
 
 	m      atomic.Pointer[shard.Map] // nil until a map is known
 	groups [shard.GroupsMax + 1]group
+	active groupSet                   // the groups that may have proposals or parked slots; a group's mutex guards changes of its bit
 	routes [shard.Slots]atomic.Uint32 // the group that has a slot's proposals; the scheduler makes it follow the map
 	mapMu  sync.Mutex                 // one new map at a time
 	doubt  mapRefresh
@@ -320,8 +321,8 @@ func (r *Router) notify(call func(*watcher)) {
 
 // Led appends the groups that this node leads to dst.
 func (r *Router) Led(dst []shard.GroupID) []shard.GroupID {
-	for g := range shard.GroupID(r.groupCount()) {
-		if r.deps.Local.IsLeader(g) {
+	for _, g := range r.deps.Local.Groups() {
+		if int(g) < r.groupCount() && r.deps.Local.IsLeader(g) {
 			dst = append(dst, g)
 		}
 	}

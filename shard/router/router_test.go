@@ -425,3 +425,4 @@ func (instant) ReadIndex(context.Context, shard.GroupID) error { return nil }
 func (instant) View(shard.GroupID) (fsm.View, error)           { return emptyView{}, nil }
 func (instant) Leader(shard.GroupID) (shard.NodeID, bool)      { return "a", true }
 func (instant) IsLeader(shard.GroupID) bool                    { return true }
+func (instant) Groups() []shard.GroupID                        { return []shard.GroupID{0, 1, 2} }

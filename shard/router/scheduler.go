@@ -3,6 +3,8 @@ package router
 import (
 	"cmp"
 	"math"
+	"math/bits"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
@@ -53,10 +55,31 @@ func (r *Router) groupCount() int {
 	return 1
 }
 
-// sweepAll looks at every group and says when to look again.
+// groupSet is a set of Raft groups that can be read without a lock.
+type groupSet [shard.GroupsMax/64 + 1]atomic.Uint64
+
+func (s *groupSet) add(g shard.GroupID) {
+	if word, bit := &s[g/64], uint64(1)<<(g%64); word.Load()&bit == 0 { // usually only a read, because every proposal calls this
+		word.Or(bit)
+	}
+}
+
+func (s *groupSet) remove(g shard.GroupID) { s[g/64].And(^(uint64(1) << (g % 64))) }
+
+func (s *groupSet) all(yield func(shard.GroupID) bool) {
+	for i := range s {
+		for word := s[i].Load(); word != 0; word &= word - 1 {
+			if !yield(shard.GroupID(i*64 + bits.TrailingZeros64(word))) {
+				return
+			}
+		}
+	}
+}
+
+// sweepAll looks at every active group and says when to look again.
 func (r *Router) sweepAll(now int64) time.Duration {
 	next := r.cfg.Sweep
-	for i := range r.groupCount() {
+	for i := range r.active.all {
 		next = min(next, r.groups[i].sweepParked(now), r.groups[i].sweep(now))
 	}
 	return max(next, backoffLeast)
@@ -64,7 +87,10 @@ func (r *Router) sweepAll(now int64) time.Duration {
 
 // pollLeaders tells the watchers what no event brought.
 func (r *Router) pollLeaders() {
-	for i := range r.groupCount() {
+	for _, i := range r.deps.Local.Groups() {
+		if int(i) >= r.groupCount() {
+			break
+		}
 		g := &r.groups[i]
 		node, _ := r.deps.Local.Leader(g.id)
 		g.mu.Lock()
@@ -85,6 +111,9 @@ func (g *group) sweep(now int64) time.Duration {
 	g.expire(now)
 	g.mu.Lock()
 	idle := g.rest()
+	if idle && len(g.parkedSlots) == 0 {
+		g.r.active.remove(g.id)
+	}
 	g.mu.Unlock()
 	if idle {
 		return g.r.cfg.Sweep
