@@ -12,10 +12,11 @@ func TestCosts(t *testing.T) {
 	const nodes, conversations = 3, 5
 	var r Result
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(nodes, conversations, nil)
-		defer w.close()
+		all := worlds{newWorld(nodes, conversations, nil), newWorld(nodes, conversations, nil)} // the second must not affect the counts
+		defer all[0].close()
+		defer all[1].close()
 		var err error
-		if r, err = w.measure(t.Context(), func(string) {}); err != nil {
+		if r, err = all.measure(t.Context(), func(string) {}); err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -15,6 +15,8 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/cputime"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -42,6 +44,10 @@ type Result struct {
 	IdleCPU float64 `json:"idle_cpu_seconds_per_node"` // at rest
 	BusyCPU float64 `json:"busy_cpu_seconds_per_node"` // every connected user sends one message per second
 
+	// The same for the control: clusters of the next smaller size, with as many nodes in total in one process.
+	ControlIdleCPU float64 `json:"control_idle_cpu_seconds_per_node,omitempty"`
+	ControlBusyCPU float64 `json:"control_busy_cpu_seconds_per_node,omitempty"`
+
 	HeapPerNode       float64 `json:"heap_bytes_per_node"`       // at rest, before users connect
 	StacksPerNode     float64 `json:"stack_bytes_per_node"`      // likewise
 	BusyHeapPerNode   float64 `json:"busy_heap_bytes_per_node"`  // right after the operations, with the users connected
@@ -49,23 +55,51 @@ type Result struct {
 	HeapPerUser       float64 `json:"heap_bytes_per_user"`       // on all servers together
 }
 
-// measure starts the cluster, and runs every operation. It reports each step to progress.
-func (w *world) measure(ctx context.Context, progress func(step string)) (Result, error) {
-	nodes := len(w.cluster.Nodes)
-	r := Result{Nodes: nodes, Groups: w.groups, Frontends: frontends, Users: len(w.online), Conversations: w.conversations, Operations: map[string]Cost{}}
+// worlds are independent clusters of one size that share a process, and do the same at the same time. Requests, bytes and rows are counted
+// in the first. CPU time and memory are those of the process.
+type worlds []*world
+
+func (all worlds) each(fn func(*world) error) error { return errors.Join(launch.Together(all, fn)...) }
+
+func (all worlds) nodes() float64 { return float64(len(all) * len(all[0].cluster.Nodes)) }
+
+// run runs an operation in every cluster, and returns how often it ran in the first.
+func (all worlds) run(ctx context.Context, op operation) (count int, err error) {
+	err = all.each(func(w *world) error {
+		n, err := op.run(w, ctx)
+		if w == all[0] {
+			count = n
+		}
+		return err
+	})
+	return count, err
+}
+
+// awaitIdleLinks waits until the nodes have closed the connections that only earlier steps needed.
+func (all worlds) awaitIdleLinks(ctx context.Context) {
+	if peers := peer.DefaultConfig(); len(all[0].cluster.Nodes) > peers.MeshMax {
+		mono.Sleep(ctx, peers.IdleAfter*3/2)
+	}
+}
+
+// measure starts the clusters, and runs every operation. It reports each step to progress.
+func (all worlds) measure(ctx context.Context, progress func(step string)) (Result, error) {
+	w, nodes := all[0], all.nodes()
+	r := Result{
+		Nodes: len(w.cluster.Nodes), Groups: w.groups, Frontends: frontends, Users: len(w.online), Conversations: w.conversations,
+		Operations: map[string]Cost{},
+	}
 	progress("start")
-	if err := w.start(ctx); err != nil {
+	if err := all.each(func(w *world) error { return w.start(ctx) }); err != nil {
 		return r, fmt.Errorf("start the cluster: %w", err)
 	}
-	if peers := peer.DefaultConfig(); nodes > peers.MeshMax {
-		mono.Sleep(ctx, peers.IdleAfter*3/2) // the connections that only the start has needed are closed
-	}
-	heap, stacks, err := w.retained(ctx)
+	all.awaitIdleLinks(ctx)
+	heap, stacks, err := all.retained(ctx)
 	if err != nil {
 		return r, err
 	}
-	r.HeapPerNode, r.StacksPerNode = heap/float64(nodes), stacks/float64(nodes)
-	r.IdleCPU, _ = w.cpuPerNode(ctx, nil) // only sends can fail
+	r.HeapPerNode, r.StacksPerNode = heap/nodes, stacks/nodes
+	r.IdleCPU, _ = all.cpuPerNode(ctx, false) // only sends can fail
 
 	m, err := newMeter(ctx, w.cluster)
 	if err != nil {
@@ -74,7 +108,7 @@ func (w *world) measure(ctx context.Context, progress func(step string)) (Result
 	windows := map[string]window{}
 	for i, op := range operations() {
 		progress(op.name)
-		if windows[op.name], err = m.observe(ctx, op.tail, func(ctx context.Context) (int, error) { return op.run(w, ctx) }); err != nil {
+		if windows[op.name], err = m.observe(ctx, op.tail, func(ctx context.Context) (int, error) { return all.run(ctx, op) }); err != nil {
 			return r, fmt.Errorf("%s: %w", op.name, err)
 		}
 		if i == 0 { // the users are connected
@@ -88,24 +122,25 @@ func (w *world) measure(ctx context.Context, progress func(step string)) (Result
 		r.Operations[name] = m.cost(window)
 	}
 	r.Idle = m.idleCost()
-	if heap, stacks, err = w.retained(ctx); err != nil {
+	if heap, stacks, err = all.retained(ctx); err != nil {
 		return r, err
 	}
-	r.BusyHeapPerNode, r.BusyStacksPerNode = heap/float64(nodes), stacks/float64(nodes)
+	r.BusyHeapPerNode, r.BusyStacksPerNode = heap/nodes, stacks/nodes
 	progress("CPU")
-	if r.BusyCPU, err = w.cpuPerNode(ctx, w.online); err != nil {
+	if r.BusyCPU, err = all.cpuPerNode(ctx, true); err != nil {
 		return r, fmt.Errorf("measure the CPU time: %w", err)
 	}
 	progress("memory")
-	if r.HeapPerUser, err = w.heapPerUser(ctx); err != nil {
+	all.awaitIdleLinks(ctx) // otherwise they would close during the measurement
+	if r.HeapPerUser, err = all.heapPerUser(ctx); err != nil {
 		return r, fmt.Errorf("measure the memory per user: %w", err)
 	}
 	return r, nil
 }
 
-// cpuPerNode returns the CPU seconds that the process uses per node and simulated second, while each of the senders sends one message per
+// cpuPerNode returns the CPU seconds that the process uses per node and simulated second. If busy, each connected user sends one message per
 // second. It takes the median second, and suspends garbage collection, because one cycle costs more than a second of work.
-func (w *world) cpuPerNode(ctx context.Context, senders []*user) (float64, error) {
+func (all worlds) cpuPerNode(ctx context.Context, busy bool) (float64, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationMax)
 	defer cancel()
 	runtime.GC()
@@ -113,14 +148,16 @@ func (w *world) cpuPerNode(ctx context.Context, senders []*user) (float64, error
 	var seconds [cpuSeconds]time.Duration
 	for i := range seconds {
 		end, before := time.Now().Add(time.Second), cputime.Used()
-		if _, err := forEach(ctx, senders, chatter); err != nil {
-			return 0, err
+		if busy {
+			if err := all.each(func(w *world) error { _, err := forEach(ctx, w.online, chatter); return err }); err != nil {
+				return 0, err
+			}
 		}
 		mono.Sleep(ctx, time.Until(end))
 		seconds[i] = cputime.Used() - before
 	}
 	slices.Sort(seconds[:])
-	return seconds[cpuSeconds/2].Seconds() / float64(len(w.cluster.Nodes)), nil
+	return seconds[cpuSeconds/2].Seconds() / all.nodes(), nil
 }
 
 // chatter sends a message, and discards the updates of the user's conversation list.
@@ -134,10 +171,11 @@ func chatter(ctx context.Context, u *user) error {
 
 // heapPerUser connects the offline users, and returns how much the heap grows for each. The clients share the heap with the servers, so it
 // closes them behind a partition, where the servers do not notice.
-func (w *world) heapPerUser(ctx context.Context) (float64, error) {
+func (all worlds) heapPerUser(ctx context.Context) (float64, error) {
+	w := all[0]
 	ctx, cancel := context.WithTimeout(ctx, operationMax)
 	defer cancel()
-	before, _, err := w.retained(ctx)
+	before, _, err := all.retained(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -148,7 +186,7 @@ func (w *world) heapPerUser(ctx context.Context) (float64, error) {
 	defer w.cluster.Net.Impair(simnet.Rule{Match: simnet.Between(w.offline[0].host), Drop: true})()
 	last := weak.Make(w.offline[len(w.offline)-1].client)
 	disconnect(w.offline)
-	after, _, err := w.retained(ctx)
+	after, _, err := all.retained(ctx)
 	if last.Value() != nil {
 		return 0, errors.New("a closed client is still in the heap, and would count as the memory of the servers")
 	}
@@ -157,8 +195,12 @@ func (w *world) heapPerUser(ctx context.Context) (float64, error) {
 
 // retained returns the bytes of reachable objects and of goroutine stacks. It first flushes the buffered rows, which the nodes would
 // otherwise do at unpredictable times.
-func (w *world) retained(ctx context.Context) (heap, stacks float64, err error) {
-	for _, m := range w.cluster.Nodes {
+func (all worlds) retained(ctx context.Context) (heap, stacks float64, err error) {
+	var machines []*sim.Machine
+	for _, w := range all {
+		machines = append(machines, w.cluster.Nodes...)
+	}
+	for _, m := range machines {
 		p := m.Process()
 		if p == nil {
 			return 0, 0, fmt.Errorf("%s has exited: run with --verbose to see why", m.ID())

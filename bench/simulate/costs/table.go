@@ -5,10 +5,11 @@ import (
 	"io"
 	"math"
 	"strconv"
+	"strings"
 	"text/tabwriter"
 )
 
-// printTable prints a column for each cluster size, and the ratio of the last two.
+// printTable prints a column for each cluster size, and the ratio of the last two. The control appears in the column of its clusters' size.
 func printTable(out io.Writer, results []Result) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	last := len(results) - 1
@@ -49,6 +50,14 @@ func printTable(out io.Writer, results []Result) error {
 	row("node after operations", "heap KiB", func(r Result) float64 { return r.BusyHeapPerNode / 1024 })
 	row("", "stack KiB", func(r Result) float64 { return r.BusyStacksPerNode / 1024 })
 	row("connected user", "heap KiB", func(r Result) float64 { return r.HeapPerUser / 1024 })
+	if r := results[last]; r.ControlBusyCPU > 0 {
+		control := func(subject string, own, control float64) {
+			label(subject, "CPU µs")
+			fmt.Fprintf(table, "%s%s\t%s\t%.2f\t\n", strings.Repeat("\t", last-1), number(control*1e6), number(own*1e6), own/control)
+		}
+		control("idle node, control", r.IdleCPU, r.ControlIdleCPU)
+		control("busy node, control", r.BusyCPU, r.ControlBusyCPU)
+	}
 	return table.Flush()
 }
 
