@@ -26,6 +26,9 @@ import (
 // operationMax is how much virtual time an operation may take.
 const operationMax = time.Minute
 
+// settleTime lets compactions finish, and idle connections to peers and to the push endpoint close. They free more memory than users take.
+const settleTime = 70 * time.Second
+
 // cpuSeconds is for how many simulated seconds the CPU time is measured.
 const cpuSeconds = 7
 
@@ -75,13 +78,6 @@ func (all worlds) run(ctx context.Context, op operation) (count int, err error) 
 	return count, err
 }
 
-// awaitIdleLinks waits until the nodes have closed the connections that only earlier steps needed.
-func (all worlds) awaitIdleLinks(ctx context.Context) {
-	if peers := peer.DefaultConfig(); len(all[0].cluster.Nodes) > peers.MeshMax {
-		mono.Sleep(ctx, peers.IdleAfter*3/2)
-	}
-}
-
 // measure starts the clusters, and runs every operation. It reports each step to progress.
 func (all worlds) measure(ctx context.Context, progress func(step string)) (Result, error) {
 	w, nodes := all[0], all.nodes()
@@ -93,7 +89,9 @@ func (all worlds) measure(ctx context.Context, progress func(step string)) (Resu
 	if err := all.each(func(w *world) error { return w.start(ctx) }); err != nil {
 		return r, fmt.Errorf("start the cluster: %w", err)
 	}
-	all.awaitIdleLinks(ctx)
+	if peers := peer.DefaultConfig(); r.Nodes > peers.MeshMax {
+		mono.Sleep(ctx, peers.IdleAfter*3/2) // the connections that only the start has needed are closed
+	}
 	heap, stacks, err := all.retained(ctx)
 	if err != nil {
 		return r, err
@@ -131,7 +129,6 @@ func (all worlds) measure(ctx context.Context, progress func(step string)) (Resu
 		return r, fmt.Errorf("measure the CPU time: %w", err)
 	}
 	progress("memory")
-	all.awaitIdleLinks(ctx) // otherwise they would close during the measurement
 	if r.HeapPerUser, err = all.heapPerUser(ctx); err != nil {
 		return r, fmt.Errorf("measure the memory per user: %w", err)
 	}
@@ -173,6 +170,10 @@ func chatter(ctx context.Context, u *user) error {
 // closes them behind a partition, where the servers do not notice.
 func (all worlds) heapPerUser(ctx context.Context) (float64, error) {
 	w := all[0]
+	if _, _, err := all.retained(ctx); err != nil { // the flush starts compactions
+		return 0, err
+	}
+	mono.Sleep(ctx, settleTime)
 	ctx, cancel := context.WithTimeout(ctx, operationMax)
 	defer cancel()
 	before, _, err := all.retained(ctx)
