@@ -3,6 +3,7 @@ package router
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -243,6 +244,41 @@ func TestServeWithoutAMap(t *testing.T) {
 	r.ServePropose(1, command("room", 1), func(_ fsm.Result, err error) {
 		if v := judge(err); v != again {
 			t.Errorf("%v, judged as %d, want %d: not appended, another attempt may succeed", err, v, again)
+		}
+	})
+}
+
+func TestSchedulerVisitsOnlyActiveGroups(t *testing.T) {
+	t.Parallel()
+	virtually(t, func(t *testing.T) {
+		s, r := newScript(t, Metrics{}, "a", "b", "c")
+		m := shard.Map{Cluster: "t", Epoch: 2, Level: 1, Nodes: r.Map().Nodes}
+		for g := range shard.GroupID(shard.GroupsMax + 1) {
+			m.Groups = append(m.Groups, shard.Group{ID: g, Epoch: 1, Replicas: []shard.NodeID{"b"}})
+		}
+		slots := shard.Spread(shard.GroupsMax)
+		slots[shard.SlotOf("room")] = shard.GroupsMax
+		full, err := shard.New(m, slots)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.SetMap(full)
+		s.lead("b")
+		synctest.Wait()
+		for range 2 { // the group comes to rest in between
+			outcome := send(r, "room", command("room", 1), time.Second)
+			s.called(t, "b")
+			time.Sleep(time.Second / 2)
+			if active := slices.Collect(r.active.all); !slices.Equal(active, []shard.GroupID{shard.GroupsMax}) {
+				t.Errorf("the active groups are %v", active)
+			}
+			if o := await(t, outcome); chat.CodeOf(o.err) != chat.Unavailable {
+				t.Errorf("an unanswered proposal ends with %v", o.err)
+			}
+			r.sweepAll(0)
+			if active := slices.Collect(r.active.all); len(active) > 0 {
+				t.Errorf("without proposals, the active groups are %v", active)
+			}
 		}
 	})
 }
