@@ -141,7 +141,7 @@ func (r *Router) byNode(reads []GroupRead) (all []nodeReads) {
 		if !q.open() {
 			continue
 		}
-		node, version := r.nodeFor(q, now), q.wire()
+		node, version := r.nodeFor(q.Group, &q.declined, now), q.wire()
 		if node == "" {
 			continue
 		}
@@ -162,20 +162,20 @@ func (r *Router) byNode(reads []GroupRead) (all []nodeReads) {
 }
 
 // nodeFor returns the node to ask for a read. A former leader declines a read without naming its successor. A process that has no replica
-// of the group therefore tries the other replicas, instead of waiting until a ping announces the new leader.
-func (r *Router) nodeFor(q *GroupRead, now int64) shard.NodeID {
-	node, m := r.groups[q.Group].resolve(now), r.m.Load()
-	if m == nil || !slices.Contains(q.declined, node) {
+// of the group therefore tries the other replicas, instead of waiting until a ping announces the new leader, which needs a link to it.
+func (r *Router) nodeFor(g shard.GroupID, declined *[]shard.NodeID, now int64) shard.NodeID {
+	node, m := r.groups[g].resolve(now), r.m.Load()
+	if m == nil || !slices.Contains(*declined, node) {
 		return node
 	}
-	if row, ok := m.Group(q.Group); ok && !row.Has(r.deps.Self) {
+	if row, ok := m.Group(g); ok && !row.Has(r.deps.Self) {
 		for _, other := range row.Replicas {
-			if !slices.Contains(q.declined, other) && r.deps.Remote.Up(other) {
+			if !slices.Contains(*declined, other) && r.deps.Remote.Up(other) {
 				return other
 			}
 		}
 	}
-	q.declined = nil
+	*declined = nil
 	return node
 }
 

@@ -46,6 +46,8 @@ type read struct {
 	fsm.ReadHeader
 	group shard.GroupID
 	req   []byte
+
+	declined []shard.NodeID // the nodes that have refused the read without naming the leader
 }
 
 func (r *Router) parseRead(req []byte) (q read, err error) {
@@ -84,6 +86,9 @@ func (r *Router) Read(ctx context.Context, req []byte) ([]byte, error) {
 			if err == nil || !r.readAgain(q.group, node, err) {
 				return b, err
 			}
+			if chat.CodeOf(err) == chat.NotLeader {
+				q.declined = append(q.declined, node)
+			}
 		}
 		r.DoubtMap()
 		if err := r.pauseRead(ctx, r.retryDelay(try+1)); err != nil {
@@ -106,7 +111,7 @@ func (r *Router) readNode(q *read, try int) shard.NodeID {
 			return n
 		}
 	}
-	return r.groups[q.group].resolve(mono.Now())
+	return r.nodeFor(q.group, &q.declined, mono.Now())
 }
 
 // readOwn serves a stale read from the own replica, if there is one.

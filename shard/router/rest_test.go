@@ -282,3 +282,21 @@ func TestSchedulerVisitsOnlyActiveGroups(t *testing.T) {
 		}
 	})
 }
+
+// A node without a link to the new leader gets no ping from it, and a former replica cannot name it.
+func TestReadLeavesAFormerReplica(t *testing.T) {
+	t.Parallel()
+	virtually(t, func(t *testing.T) {
+		s, r := newScript(t, Metrics{}, "c")
+		s.read = func(node shard.NodeID) ([]byte, error) {
+			if node == "c" {
+				return nil, chat.E("read", chat.NotFound, "", nil)
+			}
+			return nil, MovedTo("")
+		}
+		r.LeaderChanged(1, "b")
+		if _, err := Ask(t.Context(), r, room("room", wire.Linearizable)); chat.CodeOf(err) != chat.NotFound {
+			t.Errorf("the read has not reached the leader: %v", err)
+		}
+	})
+}
