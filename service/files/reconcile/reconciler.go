@@ -181,6 +181,7 @@ func (rc *Reconciler) Run(ctx context.Context) {
 	helpers.Go(func() { rc.dropMoved(ctx) })
 	helpers.Go(func() { rc.dropGoneElsewhere(ctx) })
 	swept := mono.Now() - int64(sweepInterval)
+	var last *shard.Map // of the previous round
 	for more := true; more; more = waitFor(ctx, rc.changed, idlePause) {
 		m := rc.deps.Map()
 		if m == nil || fsm.Level(m.Level) < fsm.Level3 {
@@ -192,6 +193,9 @@ func (rc *Reconciler) Run(ctx context.Context) {
 		}
 		var groups sync.WaitGroup // concurrently, so that a group without a leader does not block the others
 		for _, g := range m.ConvGroups() {
+			if m == last && rc.isCleared(g) { // as most groups of a large cluster are; only a new map can bring a replica here
+				continue
+			}
 			groups.Go(func() {
 				if err := rc.round(ctx, m, g); err != nil && ctx.Err() == nil {
 					rc.deps.Logger.Debug("cannot reconcile the attachments of a Raft group; will retry", "group", g, "err", err)
@@ -200,7 +204,14 @@ func (rc *Reconciler) Run(ctx context.Context) {
 			})
 		}
 		groups.Wait()
+		last = m
 	}
+}
+
+// isCleared reports whether a Raft group had no replica on this node in the last round, and nothing of it is left to delete.
+func (rc *Reconciler) isCleared(id shard.GroupID) (cleared bool) {
+	rc.with(id, func(g *group) { cleared = g.cleared && len(g.events) == 0 && len(g.missing) == 0 })
+	return cleared
 }
 
 // report logs a disk error. Reconciliation continues with other files, and the daily comparison retries the failed one.
