@@ -18,7 +18,7 @@ func TestGroupsAreAddedAndReserved(t *testing.T) {
 			want string
 		}{
 			{"add", object{}, "at least 1"},
-			{"add", object{"count": 256}, "the maximum is 256"},
+			{"add", object{"count": 1024}, "the maximum is 1024"},
 			{"isolate", object{"slot": 4096}, "between 0 and 4095"},
 			{"isolate", object{"conv": "mistyped"}, "no such conversation"},
 			{"release", object{"slot": 1}, "no Raft group is reserved"},
