@@ -41,7 +41,7 @@ func TestComputeByHand(t *testing.T) {
 		DailyUsers: 86.4e6, SendsPerDay: 864e6, SendsPerSec: 20_000, CommandsPerSec: 30_000, Deliveries: 60_000,
 		UsersOnline: 43.2e6, Connections: 86.4e6, Heartbeats: 8.64e6, Groups: 11, Clusters: 1, StoreCores: 23, FrontCores: 87,
 		DiskPerDay: 864e6 * 900, DiskBytes: 864e6 * 9000, MemoryBytes: 864e9, Nodes: 864, Bound: "connections", StoreNodes: 8, Frontends: 864,
-		ClustersBound: "nodes", ClustersOfNodes: 1, Requests: Requests{List: 8, FirstList: 8, Search: 8, Push: 8, Connect: 31},
+		ClustersBound: "nodes", ClustersOfNodes: 1, Requests: Requests{List: 8, FirstList: 8, Search: 8, Push: 8, Connect: 23},
 		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 987, NodeDiskBytesMin: 864e6 * 9000 / 768,
 		Jobs: Jobs{Memberships: 43.2e6 / 11}, FirstLimit: "front-ends", LastLimit: "front-ends",
 		FirstLimitUsers: got.LastLimitUsers, LastLimitUsers: got.LastLimitUsers, ceiling: got.ceiling, lastCeiling: got.lastCeiling,

@@ -12,8 +12,8 @@ const (
 	changesPerWake = 2 // a conversation that wakes becomes dormant again later
 )
 
-// connectRequests is what the simulator counts for a connection with one subscription, beyond its list and its follows, at any cluster size.
-const connectRequests = 15
+// connectRequests is what the simulator counts for a connection with one subscription, beyond its lists and its follows, at any cluster size.
+const connectRequests = 7
 
 // indexEntriesMeasured is the size of the list index on which its figures were measured. Smaller ones are not assumed to be cheaper.
 const indexEntriesMeasured = 50
@@ -57,7 +57,8 @@ type Requests struct {
 func (t Traffic) requests() Requests {
 	active := t.reach(t.Active).nodes
 	if !t.indexed() {
-		return Requests{List: active, FirstList: active, Search: active, Push: active, Connect: connectRequests + 2*active} // a list and a follow
+		connect := connectRequests + 2*active + distinct(t.Active, t.leaders()) // a list, a follow, and a second read of the active groups
+		return Requests{List: active, FirstList: active, Search: active, Push: active, Connect: connect}
 	}
 	const home = 1 // the leader of the user's Raft group has the index, and sends push notifications itself
 	r := Requests{List: home + active, FirstList: home + t.reach(t.firstPage()).nodes, Search: home + t.reach(t.Conversations).nodes, Push: active}

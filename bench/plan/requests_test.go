@@ -11,8 +11,8 @@ import (
 func TestRequestsAgreeWithTheSimulator(t *testing.T) {
 	const tolerance = 0.15
 	for _, simulated := range []struct{ nodes, connect, send, list, search, push float64 }{
-		{8, 29, 5.9, 8, 8, 13},
-		{32, 39.5, 7.5, 8.3, 8.3, 14.6},
+		{8, 28.9, 6.1, 8, 8, 13.3},
+		{32, 32.1, 7.5, 8.3, 8.3, 14.7},
 	} {
 		got := Traffic{Nodes: simulated.nodes, Groups: simulated.nodes, Conversations: 8, Active: 8}.requests()
 		for name, pair := range map[string][2]float64{
