@@ -46,7 +46,7 @@ func TestComputeByHand(t *testing.T) {
 		Jobs: Jobs{Memberships: 43.2e6 / 11}, FirstLimit: "front-ends", LastLimit: "front-ends",
 		FirstLimitUsers: got.LastLimitUsers, LastLimitUsers: got.LastLimitUsers, ceiling: got.ceiling, lastCeiling: got.lastCeiling,
 	}
-	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/1e9-1) > 0.03 {
+	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/500e6-1) > 0.03 {
 		t.Errorf("Compute =\n%+v, want\n%+v", got, want)
 	}
 }

@@ -13,6 +13,7 @@ func TestRequestsAgreeWithTheSimulator(t *testing.T) {
 	for _, simulated := range []struct{ nodes, connect, send, list, search, push float64 }{
 		{8, 28.9, 6.1, 8, 8, 13.3},
 		{32, 32.1, 7.5, 8.3, 8.3, 14.7},
+		{128, 34, 8.5, 8.7, 8.7, 16.4},
 	} {
 		got := Traffic{Nodes: simulated.nodes, Groups: simulated.nodes, Conversations: 8, Active: 8}.requests()
 		for name, pair := range map[string][2]float64{
