@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
 )
@@ -25,6 +26,7 @@ func withRetention(t *testing.T, nodes int, test func(*testing.T, *cluster)) {
 		c.create("tea", "ann")
 		c.call(nil, "ann", "PATCH", "/v1/conversations/tea", object{"retention_ms": 90 * 24 * time.Hour.Milliseconds()}, nil)
 		c.send(nil, "tea", "ann", "keep me")
+		mono.Sleep(c.ctx, time.Second) // until its first comparison after the join, the founder has only its own clock
 		test(t, c)
 	})
 }
