@@ -96,7 +96,8 @@ func (m *Machine) wake(h *hot) error {
 		return err
 	}
 	stored, _, err := rows.ReadHead(m.tx.W, &h.Prefix)
-	if err == nil && stored.Card.Members <= rows.DormantMembersMax && !(sabotage.IndexSkip() && m.tx.Index%2 == 0) {
+	dropped := sabotage.IndexSkip() && m.tx.Index%2 == 0
+	if err == nil && stored.Card.Members <= rows.DormantMembersMax && !dropped {
 		err = m.unindexMembers(h.ID, &h.Prefix)
 	}
 	h.awake = true

@@ -186,11 +186,12 @@ type apart struct {
 	conv                string
 }
 
-func simulateApart(t *testing.T, test func(*testing.T, *apart)) {
+func simulateApart(t *testing.T, test func(*apart)) {
+	t.Helper()
 	cfg := sim.Config{Nodes: 4, Frontends: 1, Groups: 8, Configure: func(_ *sim.Machine, cfg *node.Config) {
 		cfg.Cluster.Replicas, cfg.ListIndex = 1, node.ListIndex{Nodes: 1, Quiet: quiet}
 	}}
-	simulate(t, cfg, func(t *testing.T, c *cluster) {
+	simulate(t, cfg, func(_ *testing.T, c *cluster) {
 		mono.Sleep(c.ctx, 20*time.Second) // the replicas spread
 		leader := func(key string) *sim.Machine { return c.leader(shard.Spread(cfg.Groups)[shard.SlotOf(key)]) }
 		a := &apart{cluster: c, front: c.Frontends[0], home: leader("ann")}
@@ -201,7 +202,7 @@ func simulateApart(t *testing.T, test func(*testing.T, *apart)) {
 		a.create(a.conv, "bob", "ann")
 		a.send(a.front, a.conv, "bob", "first")
 		mono.Sleep(c.ctx, dormant)
-		test(t, a)
+		test(a)
 	})
 }
 
@@ -221,7 +222,8 @@ func (a *apart) wantMessage(within time.Duration, token string, unread uint64) l
 }
 
 func TestListIndexIsBehind(t *testing.T) {
-	simulateApart(t, func(t *testing.T, a *apart) {
+	simulateApart(t, func(a *apart) {
+		t := a.t
 		token := a.list(a.front, "ann", "").Token
 		before := a.rowsRead(a.source)
 		for range 100 {
@@ -260,7 +262,8 @@ func TestListIndexIsBehind(t *testing.T) {
 }
 
 func TestSendingWithoutTheRecipientsGroup(t *testing.T) {
-	simulateApart(t, func(t *testing.T, a *apart) {
+	simulateApart(t, func(a *apart) {
+		t := a.t
 		ann := a.dial(token("ann"), a.front)
 		live := make(chan wire.Feed, 100)
 		a.background(func() {
