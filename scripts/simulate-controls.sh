@@ -30,6 +30,6 @@ control nogate clone 'fault: clone: a copy of n[0-9]+ was admitted'
 control nogate old-image 'fault: old-image: a copy of n[0-9]+ was admitted'
 control ownclock clock 'timestamp|expired|token'
 control earlyactivate move 'lost|ack|phantom|doubled|fork|final_read'
-control indexskip bridge,transfer 'feed|liveness|final_read' --list-index
-control indexearly bridge,one-way 'feed' --list-index
+control indexskip bridge,transfer 'feed_lost|liveness' --list-index
+control indexearly slow-disk 'feed_lost' --list-index
 echo "Every control was caught."

@@ -163,7 +163,7 @@ func (r *run) runWithinModel(ctx context.Context) {
 	var err error
 	r.load, err = workload.Start(ctx, r.plan.workload(), workload.Cluster{
 		Dial: r.cluster.Dial, Secret: []byte(sim.Secret), Replicas: r.cluster.Replicas(), Nodes: locate(r.nodes), Frontends: locate(r.frontends),
-		Deposed: r.deposed,
+		Deposed: r.deposed, ListIndex: r.plan.listIndexNodes > 0,
 	}, recorder)
 	if err != nil {
 		r.violate(ruleSetup, "%v", err)

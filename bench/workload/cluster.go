@@ -20,6 +20,8 @@ type Cluster struct {
 
 	// Deposed reports whether a former leader may still be serving reads. If it is nil, lists are strictly checked only after the faults.
 	Deposed func() bool
+
+	ListIndex bool // the cluster uses the list index, or may start to
 }
 
 // Place is a fixed client address, and the node or front-end that currently has it.

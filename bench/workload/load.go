@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/internal/consumer"
@@ -32,11 +33,12 @@ type Workload struct {
 	// Operator sends admin requests. A response that rejects its token is a violation, as for every other client.
 	Operator launch.Operator
 
-	cfg   Config
-	c     Cluster
-	rec   *check.Recorder
-	start time.Time
-	convs []string
+	cfg    Config
+	c      Cluster
+	rec    *check.Recorder
+	start  time.Time
+	latest atomic.Int64 // the latest result of Now
+	convs  []string
 
 	retained []string // the conversations that have a retention period
 
@@ -73,8 +75,16 @@ type Workload struct {
 	lateMax    time.Duration
 }
 
-// Now returns the time on the history's clock.
-func (l *Workload) Now() int64 { return int64(time.Since(l.start)) }
+// Now returns the time on the history's clock, which never repeats a value. Virtual time stands still between a response and the next
+// request, so the checker would otherwise treat them as concurrent.
+func (l *Workload) Now() int64 {
+	for {
+		last := l.latest.Load()
+		if now := max(last+1, int64(time.Since(l.start))); l.latest.CompareAndSwap(last, now) {
+			return now
+		}
+	}
+}
 
 // invoke records that an operation begins now.
 func (l *Workload) invoke(op *check.Op) *check.Op {

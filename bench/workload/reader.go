@@ -83,7 +83,7 @@ var errPartial = errors.New("some conversations are missing")
 // recorded as weak unless the cluster is idle, or is known to have none.
 func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (rows []check.Row, err error) {
 	weak = weak && (r.l.c.Deposed == nil || r.l.c.Deposed())
-	op := &check.Op{Kind: check.Feed, User: r.user, Device: r.device, Node: at, After: since.op, Weak: weak, Call: r.l.Now()}
+	op := &check.Op{Kind: check.Feed, User: r.user, Device: r.device, Node: at, After: since.op, Weak: weak, Indexed: r.l.c.ListIndex, Call: r.l.Now()}
 	query := url.Values{"limit": {"200"}}
 	if since.token != "" {
 		query.Set("token", since.token)

@@ -59,19 +59,25 @@ func (l *Workload) newSleepers(ctx context.Context) (err error) {
 	return nil
 }
 
-// run reads the list right after each acknowledgment, until ctx is canceled.
+// run reads the list right before each message and right after its acknowledgment, until ctx is canceled. With a token from before the
+// conversation became dormant, the second list would ask its Raft group regardless of the message.
 func (s *sleeper) run(ctx context.Context) {
 	for mono.Sleep(ctx, Quiet+time.Duration(s.rnd.Int64N(int64(4*Quiet)))) {
-		if s.writer.sendOne(ctx, s.conv) != nil {
-			continue
+		s.list(ctx)
+		if s.writer.sendOne(ctx, s.conv) == nil {
+			s.list(ctx)
 		}
-		var since synced
-		if len(s.known) > 0 && s.rnd.IntN(4) > 0 {
-			since = s.known[len(s.known)-1]
-		}
-		if nodes := s.l.c.serving(); len(nodes) > 0 {
-			_, _ = s.sync(ctx, nodes[s.rnd.IntN(len(nodes))].URL, since, true) // a read without a response proves nothing
-		}
+	}
+}
+
+// list syncs through a random node, usually with the latest token.
+func (s *sleeper) list(ctx context.Context) {
+	var since synced
+	if len(s.known) > 0 && s.rnd.IntN(4) > 0 {
+		since = s.known[len(s.known)-1]
+	}
+	if nodes := s.l.c.serving(); len(nodes) > 0 {
+		_, _ = s.sync(ctx, nodes[s.rnd.IntN(len(nodes))].URL, since, true) // a read without a response proves nothing
 	}
 }
 

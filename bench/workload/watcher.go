@@ -26,7 +26,7 @@ func (l *Workload) watchFeed(ctx context.Context, cl *client.Client, user string
 }
 
 func (l *Workload) told(user string, rows []wire.FeedRow) {
-	op := l.invoke(&check.Op{Kind: check.Feed, User: user, Device: device, Weak: true})
+	op := l.invoke(&check.Op{Kind: check.Feed, User: user, Device: device, Weak: true, Indexed: l.c.ListIndex})
 	for i := range rows {
 		r := &rows[i]
 		op.Rows = append(op.Rows, check.Row{Conv: string(r.Conv), Head: uint64(r.Head), MsgNo: uint64(r.MsgNo), Read: uint64(r.Read), ReadNo: uint64(r.ReadNo)})

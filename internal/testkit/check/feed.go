@@ -39,7 +39,7 @@ func views(ops []Op) []*feed {
 
 // feedRows checks the rows of feed responses (rule K10) and their unread counts (rule K11).
 func (c *conv) feedRows() {
-	steps := c.certain(math.MaxInt64)
+	steps, acked := c.certain(math.MaxInt64), c.acknowledged()
 	var shown []fact
 	for _, f := range c.feeds {
 		for _, row := range f.op.Rows {
@@ -56,13 +56,27 @@ func (c *conv) feedRows() {
 		if _, in := c.member(steps, f.op); !in || f.op.Weak || f.op.Partial {
 			continue
 		}
-		// A conversation without a message need not be listed.
 		due := known(steps, f.op.Call)
+		if f.op.Indexed {
+			due = known(acked, f.op.Call)
+		}
+		// A conversation without a message need not be listed.
 		if got := f.view[c.name].Head; got < due.seq && (got > 0 || c.messages(due.seq) > 0) {
 			c.bad(FeedLost, "feed %d of %s has head %d after %s %d had shown seq %d", f.op.ID, f.op.User, got, due.what, due.id, due.seq)
 		}
 	}
 	c.readsBehind(steps, shown)
+}
+
+// acknowledged is like certain, but considers only the responses to writes.
+func (c *conv) acknowledged() []fact {
+	var facts []fact
+	for _, op := range c.ops {
+		if op.Kind.writes() && op.Outcome == OK {
+			facts = append(facts, fact{op.Return, op.Seq, string(op.Kind), op.ID})
+		}
+	}
+	return rising(facts, math.MaxInt64)
 }
 
 // known returns the latest seq that was confirmed before the given time.
@@ -135,7 +149,7 @@ func (c *conv) marks() {
 	}
 	for _, f := range c.feeds {
 		for _, row := range f.op.Rows {
-			if row.Conv == c.name {
+			if row.Conv == c.name && !f.op.Indexed {
 				read[f.op.User] = append(read[f.op.User], fact{f.op.Return, row.Read, "feed", f.op.ID})
 			}
 		}

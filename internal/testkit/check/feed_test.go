@@ -212,6 +212,28 @@ func TestPlantedInFeeds(t *testing.T) {
 	}
 }
 
+func TestIndexedFeedNeedsOnlyAcknowledgedEntries(t *testing.T) {
+	for _, tt := range []struct {
+		indexed, acknowledged, lost bool
+	}{{false, false, true}, {true, false, false}, {true, true, true}} {
+		w := generate(plan{seed: 3, clients: 4, ops: 100, convs: 1})
+		log := w.finals[0].Replicas["n1"]
+		last, before := log[len(log)-1], log[len(log)-2]
+		for i := range w.h.Ops {
+			if op := &w.h.Ops[i]; op.Kind.writes() && op.Seq == last.Seq && !tt.acknowledged {
+				op.Return = 1 << 42
+			}
+		}
+		w.h.Ops = append(w.h.Ops,
+			Op{ID: 1 << 40, Kind: Stale, Conv: "c0", User: "owner", Outcome: OK, Head: last.Seq, Call: 1 << 39, Return: 1<<39 + 1},
+			Op{ID: 1<<40 + 1, Kind: Feed, User: "owner", Outcome: OK, Indexed: tt.indexed, Call: 1 << 40, Return: 1 << 41,
+				Rows: []Row{{Conv: "c0", Head: before.Seq, MsgNo: before.MsgNo}}})
+		if rep := Sweep(w.h, w.finals, nil); rep.Has(FeedLost) != tt.lost {
+			t.Errorf("%+v: %s", tt, rep)
+		}
+	}
+}
+
 // TestBlockEnds: what is sent before a block, or once it may have ended, is no violation,
 // and who is blocked may be turned away.
 func TestBlockEnds(t *testing.T) {

@@ -115,6 +115,7 @@ type Op struct {
 	After   int64 `json:"after,omitempty"`
 	Partial bool  `json:"partial,omitempty"` // the answer said that some are missing
 	Weak    bool  `json:"weak,omitempty"`    // it may be from before the call: a live frame, or of a leader that has been replaced
+	Indexed bool  `json:"indexed,omitempty"` // the cluster may use the list index, so a change is due only once it is acknowledged
 	Rows    []Row `json:"rows,omitempty"`
 
 	Upto  uint64 `json:"upto,omitempty"`  // of Mark
