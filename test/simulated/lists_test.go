@@ -66,6 +66,7 @@ func TestRowsOfDormantConversations(t *testing.T) {
 }
 
 func countDormantRows(t *testing.T, groups int) {
+	t.Helper()
 	const active, page = 8, 50
 	index := node.ListIndex{Nodes: 1, Quiet: quiet}
 	simulate(t, sim.Config{Nodes: 1, Groups: groups, Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.ListIndex = index }}, func(t *testing.T, c *cluster) {
