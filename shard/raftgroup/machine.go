@@ -43,7 +43,8 @@ type machine struct {
 
 	waitMu  sync.Mutex // guards what follows
 	waiters []waiter
-	over    error // nothing is applied any more
+	barrier uint64 // see passBarrier
+	over    error  // nothing is applied any more
 }
 
 // outcome is what applying one entry answers.
@@ -203,7 +204,7 @@ func (f *machine) attach(s fsm.Sink) {
 func (f *machine) whenApplied(index uint64, fn func(error)) {
 	f.waitMu.Lock()
 	var err error
-	if f.applied.Load() < index {
+	if max(f.applied.Load(), f.barrier) < index {
 		if err = f.over; err == nil {
 			f.waiters = append(f.waiters, waiter{index, fn})
 			f.waitMu.Unlock()
@@ -214,13 +215,21 @@ func (f *machine) whenApplied(index uint64, fn func(error)) {
 	fn(err)
 }
 
+// passBarrier records that Raft has completed the barrier entry with the given index, so all entries before it are applied.
+func (f *machine) passBarrier(index uint64) {
+	f.waitMu.Lock()
+	f.barrier = max(f.barrier, index)
+	f.waitMu.Unlock()
+	f.wake()
+}
+
 func (f *machine) wake() {
 	f.waitMu.Lock()
 	if len(f.waiters) == 0 {
 		f.waitMu.Unlock()
 		return
 	}
-	applied := f.applied.Load()
+	applied := max(f.applied.Load(), f.barrier)
 	var ready []waiter
 	f.waiters = slices.DeleteFunc(f.waiters, func(w waiter) bool {
 		if w.index > applied {

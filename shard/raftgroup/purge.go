@@ -49,7 +49,7 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 		return chat.E("truncate log", chat.Busy, "a backup has not read all log entries yet", nil)
 	case log.LastIndex() > index:
 	case r.State() == raft.Leader: // Raft requires at least one entry to remain, so append one
-		if err := endWith(r.Barrier(0), *gr.gone.Load()).Error(); err != nil {
+		if err := gr.appendEmpty(r, 0); err != nil {
 			return proposeError(err)
 		}
 	default:
@@ -71,8 +71,20 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 // appendAfter appends an empty entry if this replica leads, and its log ends at the given index. It does not block.
 func (g *group) appendAfter(index uint64) {
 	if r := g.raft.Load(); r != nil && g.leads() && g.logs.log.LastIndex() == index {
-		g.host.wg.Go(func() { r.Barrier(g.host.cfg.Heartbeat) }) // the follower asks again if this fails
+		g.host.wg.Go(func() { _ = g.appendEmpty(r, g.host.cfg.Heartbeat) }) // the follower asks again if this fails
 	}
+}
+
+// appendEmpty appends a barrier entry, and waits for it. The state machine never receives such an entry, so reads that wait for its index
+// have to be released here.
+func (g *group) appendEmpty(r *raft.Raft, timeout time.Duration) error {
+	gone := *g.gone.Load()
+	f := endWith(r.Barrier(timeout), gone)
+	err := f.Error()
+	if i, ok := f.(raft.IndexFuture); ok && err == nil && !g.machine.hasHalted() {
+		g.machine.passBarrier(i.Index())
+	}
+	return err
 }
 
 // cutResting truncates the log up to the given index, for a group that has applied no entries since the node started.

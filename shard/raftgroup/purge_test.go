@@ -1,9 +1,11 @@
 package raftgroup
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
@@ -95,4 +97,26 @@ func TestFollowerCutsTheLastEntryOfAnIdleGroup(t *testing.T) {
 	wait.True(t, "the truncation", func() bool {
 		return follower.host.CutBehind(1, index, false) == nil && follower.host.group(1).logs.log.FirstIndex() > index
 	})
+}
+
+func TestIdleGroupServesReadsAfterACut(t *testing.T) {
+	t.Parallel()
+	for _, byLeader := range []bool{true, false} {
+		c := newCluster(t, 3, testConfig())
+		c.boot(1)
+		c.put(1, "deleted")
+		c.same(1, 1)
+		lead := c.leader(1)
+		cutter, index := lead, lead.host.Applied(1)
+		if !byLeader {
+			cutter = c.others(lead)[0]
+		}
+		wait.True(t, "the truncation", func() bool { return cutter.host.CutBehind(1, index, false) == nil })
+		wait.True(t, "the commit of the empty entry", func() bool { return lead.host.group(1).raft.Load().CommitIndex() > index })
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		if err := lead.host.ReadIndex(ctx, 1); err != nil {
+			t.Errorf("cut by the leader %v: %v", byLeader, err)
+		}
+		cancel()
+	}
 }

@@ -82,7 +82,7 @@ func (rd *round) ask() {
 		return
 	}
 	if c := rf.CommitIndex(); c > lead.barrier {
-		rd.target = c // entries up to the barrier are applied, and none after it is invisible
+		rd.target = c // entries up to the barrier are applied, and later barriers go through appendEmpty
 	}
 	var ids [shard.ReplicasMax]shard.NodeID
 	others, self := ids[:0], 0
