@@ -53,7 +53,7 @@ test("a timeline applies changes, loads older messages and is shared", async (t)
 test("a timeline survives an immediate resubscription, and releases its subscription at the end", async (t) => {
   const { bob, conv, timeline } = await room(t);
   let unsubscribe;
-  await new Promise((resolve) => (unsubscribe = timeline.subscribe(resolve)));
+  await new Promise((resolve) => (unsubscribe = timeline.subscribe(() => timeline.getSnapshot().status === "live" && resolve())));
   unsubscribe();
   unsubscribe = timeline.subscribe(() => {});
   await Promise.resolve();

@@ -39,7 +39,7 @@ func TestKill(t *testing.T) {
 			cfg.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 			res, err := chaos.Run(t.Context(), cfg)
 			if err != nil {
-				t.Fatal(err)
+				t.Fatalf("%v: failures %v\nagain: %s", err, res.Failures, res.Replay)
 			}
 			if !res.OK {
 				t.Errorf("failures %v\n%s\nagain: %s", res.Failures, res.Check, res.Replay)
