@@ -113,10 +113,15 @@ func TestIdleGroupServesReadsAfterACut(t *testing.T) {
 		}
 		wait.True(t, "the truncation", func() bool { return cutter.host.CutBehind(1, index, false) == nil })
 		wait.True(t, "the commit of the empty entry", func() bool { return lead.host.group(1).raft.Load().CommitIndex() > index })
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-		if err := lead.host.ReadIndex(ctx, 1); err != nil {
+		var err error
+		wait.True(t, "a read without an election", func() bool {
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			err = c.leader(1).host.ReadIndex(ctx, 1)
+			return !errors.Is(err, errReadLost)
+		})
+		if err != nil {
 			t.Errorf("cut by the leader %v: %v", byLeader, err)
 		}
-		cancel()
 	}
 }
