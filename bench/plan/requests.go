@@ -29,7 +29,7 @@ func (t Traffic) indexed() bool { return t.Nodes >= indexNodes }
 // leaders returns the number of nodes that lead a Raft group.
 func (t Traffic) leaders() float64 { return min(t.Nodes, t.Groups) }
 
-// reach returns what is read for the given number of a user's conversations. Without the list index, nothing says where they are.
+// reach returns what is read for the given number of a user's conversations. Without the list index, their location is unknown.
 func (t Traffic) reach(conversations float64) reach {
 	if !t.indexed() {
 		return reach{t.Nodes, t.Groups}

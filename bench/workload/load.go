@@ -75,7 +75,7 @@ type Workload struct {
 	lateMax    time.Duration
 }
 
-// Now returns the time on the history's clock, which never repeats a value. Virtual time stands still between a response and the next
+// Now returns the time on the history's clock, which never repeats a value. No virtual time passes between a response and the next
 // request, so the checker would otherwise treat them as concurrent.
 func (l *Workload) Now() int64 {
 	for {

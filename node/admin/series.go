@@ -105,7 +105,7 @@ func latestFirst(a, b Event) int { return cmp.Or(cmp.Compare(b.Time, a.Time), cm
 const eventsSample = 32
 
 // loggedEvents returns a superset of the nodes' latest [EventsMax] events, and the nodes that did not respond. The events of the first few
-// nodes show how recent an event must be to qualify, so the other nodes do not have to send all that they remember.
+// nodes show how recent an event must be to qualify, so the other nodes do not have to send their whole history.
 func (a *admin) loggedEvents(ctx context.Context, nodes []shard.Node, after int64) (all []Event, silent []shard.NodeID) {
 	all, silent = []Event{}, []shard.NodeID{}
 	collect := func(nodes []shard.Node) {

@@ -15,7 +15,7 @@ import (
 // pageWait is how long a request for the web client waits for an updated list of front-ends.
 const pageWait = 100 * time.Millisecond
 
-// eagerMax is the number of servers up to which every request records their origins anew. With more, that would dominate its cost.
+// eagerMax is the number of servers up to which every request rebuilds the list of their origins. With more, that would dominate its cost.
 const eagerMax = 64
 
 // Pages determines the origins to which the web client may fail over when the node that served the web client is down

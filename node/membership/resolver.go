@@ -188,7 +188,7 @@ func (f *peerResolver) contacts() []string {
 			all = append(all, n.Peer, at, f.told[n.ID])
 		case reach == peer.Untried && f.told[n.ID] != "" && f.told[n.ID] != at:
 			all = append(all, f.told[n.ID])
-			delete(f.told, n.ID) // it says so again until the map has its address
+			delete(f.told, n.ID) // the node repeats its announcement until the map has its address
 		case moved, !f.begun && reach == peer.Reached: // it has to be told, or may have another secret
 			all = append(all, at)
 		}

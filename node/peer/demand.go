@@ -143,7 +143,7 @@ func (p *Pool) Greet(ctx context.Context, nodes []shard.NodeID) {
 	}
 }
 
-// ConnectAll opens links to all nodes, as live delivery and presence require: they need to hear of every new leader. The links stay open
+// ConnectAll opens links to all nodes, as live delivery and presence require: they must learn of every new leader. The links stay open
 // while a conversation is attached or a user is followed, and otherwise for at least Config.IdleAfter. It is cheap, and does not wait.
 func (p *Pool) ConnectAll() {
 	if p.askedAll.Load() {

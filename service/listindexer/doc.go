@@ -1,4 +1,4 @@
-// Package listindexer keeps the users' list indexes (package fsm/listindex) current, and says where they may not be. ADR 0127 has the
+// Package listindexer keeps the users' list indexes (package fsm/listindex) current, and reports where they may be outdated. ADR 0127 has the
 // design and the safety argument.
 //
 // The leader of a conversation's Raft group sends each change that the state machine has recorded to the user's Raft group (deliver.go). It

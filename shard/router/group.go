@@ -215,7 +215,7 @@ func (g *group) announced() shard.NodeID {
 	return g.told
 }
 
-// announce tells a watcher the latest leader. That may be newer than the one that caused the call, because concurrent calls have no order.
+// announce passes a watcher the latest leader. That may be newer than the one that caused the call, because concurrent calls have no order.
 func (g *group) announce(w *watcher) { w.leader(g.id, g.announced()) }
 
 // known is the leader for those who do not propose.

@@ -14,7 +14,7 @@ import (
 // instead is far more expensive.
 const locateWait = 1500 * time.Millisecond
 
-// Located says which Raft groups have conversations of a user.
+// Located records which Raft groups have conversations of a user.
 type Located struct {
 	listindex.Answer
 	Known bool // false if the cluster has no list index, or the user's Raft group has not responded; any group may then have conversations

@@ -76,7 +76,7 @@ func (s *groupSet) all(yield func(shard.GroupID) bool) {
 	}
 }
 
-// sweepAll looks at every active group and says when to look again.
+// sweepAll checks every active group, and returns the time until the next check.
 func (r *Router) sweepAll(now int64) time.Duration {
 	next := r.cfg.Sweep
 	for i := range r.active.all {
