@@ -1,7 +1,7 @@
 import { html, useState } from "../ui/view.js";
-import { manages } from "../details/roles.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
+import { mayManage } from "../state/permissions.js";
 
 /**
  * Replaces the composer of an archived channel. Its admins can restore the channel here.
@@ -15,5 +15,5 @@ export function ArchivedBar({ model, room, onFailure }) {
     setBusy(false);
   };
   return html`<div class="closed join-bar"><p>${t("channels.archivedNotice")}</p>
-    ${manages(room.row.role) && html`<button class="btn" disabled=${busy} onClick=${restore}>${t("channels.restore")}</button>`}</div>`;
+    ${mayManage(room) && html`<button class="btn" disabled=${busy} onClick=${restore}>${t("channels.restore")}</button>`}</div>`;
 }

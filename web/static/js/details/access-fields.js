@@ -1,6 +1,7 @@
 // The settings that determine who can find a conversation, what new members see, and what members may do.
 import { html } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
+import { owns } from "../state/permissions.js";
 
 const permissions = { members: t("details.allMembers"), admins: t("create.adminsOnly") };
 
@@ -25,7 +26,7 @@ export function AccessFields({ model, room, changes, onChange }) {
   const channel = info.kind === "channel";
   const bySize = !channel && !info.everyone; // the default of groups, to which a group cannot return
   return html`${channel && html`<${Visibility} info=${info} changes=${changes} onChange=${onChange} />`}
-    ${!room.private && !open && html`<${History} info=${info} changes=${changes} onChange=${onChange} />`}
+    ${!room.private && !open && html`<${History} room=${room} changes=${changes} onChange=${onChange} />`}
     ${postField}
     ${!room.private && html`<${Select} id="invite" label=${t("details.whoCanInvite")} value=${invite} options=${permissions} onPick=${pick("invite")}
       hint=${info.invite === "members" && invite === "admins" && t("details.memberLinksRevoked")} />`}
@@ -45,7 +46,8 @@ function Visibility({ info, changes, onChange }) {
     hint=${hint} onPick=${onPick} />`;
 }
 
-function History({ info, changes, onChange }) {
+function History({ room, changes, onChange }) {
+  const { info } = room;
   const policy = changes.policy ?? info.policy;
   const hasHidden = info.policy !== "all" || info.history_from > 0;
   const hints = {
@@ -55,7 +57,7 @@ function History({ info, changes, onChange }) {
   const options = { from_join: t("create.historyHidden"), all: t("create.historyVisible") };
   return html`<${Select} id="history" label=${t("create.history")} value=${policy} options=${options}
       hint=${hints[policy]} onPick=${(value) => onChange({ policy: value, share_history: undefined })} />
-    ${policy === "all" && hasHidden && info.role === "owner" && html`<label class="setting-switch"><span class="grow"><b>${t("details.shareHistory")}</b>
+    ${policy === "all" && hasHidden && owns(room) && html`<label class="setting-switch"><span class="grow"><b>${t("details.shareHistory")}</b>
       <small>${t("details.shareHistoryHint")}</small></span>
       <input id="share-history" type="checkbox" role="switch" class="switch" checked=${!!changes.share_history}
         onChange=${({ target }) => onChange({ share_history: target.checked || undefined })} /></label>`}`;

@@ -15,6 +15,7 @@ import { NotifyRow } from "../notifications/conversation-menu.js";
 import { InCommon, Profile } from "../people/profile.js";
 import { UserPicker } from "../people/user-picker.js";
 import { addressOf } from "../shell/links.js";
+import { mayChangeSettings, mayInvite, mayManage, owns } from "../state/permissions.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
@@ -23,7 +24,7 @@ import { Switch } from "../ui/switch.js";
 import { AccessFields } from "./access-fields.js";
 import { MemberLimit } from "./member-limit.js";
 import { Members } from "./members.js";
-import { findRole, manages, mayInvite, roleForNewMembers, setRole } from "./roles.js";
+import { findRole, roleForNewMembers, setRole } from "./roles.js";
 import { WebhooksDialog } from "./webhooks-dialog.js";
 
 const days = 864e5;
@@ -45,10 +46,9 @@ export function DetailsPanel({ model, room, go, onClose }) {
   const title = model.title(room);
   const about = room.saved ? t("details.savedAbout") : info?.topic;
   const person = room.direct && !room.saved;
-  const role = info?.role ?? row.role;
   const joined = !info?.non_member;
   const channel = (info?.kind ?? row.kind) === "channel";
-  const edits = !room.direct && !room.archived && manages(role);
+  const edits = mayChangeSettings(room);
   const set = (settings) => room.set(settings).catch((error) => setFailure(errorText(error)));
   const hero = html`<div class="hero"><${RoomAvatar} model=${model} room=${room} size="xl" />
     <h3 dir="auto">${title}</h3>
@@ -76,20 +76,20 @@ export function DetailsPanel({ model, room, go, onClose }) {
       ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text=${t("conversation.pinnedMessages")} n=${info.pinned.length}
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
       ${!room.private && mayInvite(room) && html`<${Row} icon="link" text=${t("invitations.title")} onClick=${opens(InviteDialog)} />`}
-      ${!room.direct && manages(role) && model.has("moderation") &&
+      ${mayManage(room) && model.has("moderation") &&
         html`<${Row} icon="ban" text=${t("moderation.restrictionsTitle")} onClick=${opens(Restrictions)} />`}
-      ${!room.direct && !room.private && manages(role) && model.has("incoming_webhooks") &&
+      ${!room.private && mayManage(room) && model.has("incoming_webhooks") &&
         html`<${Row} icon="send" text=${t("webhooks.title")} onClick=${opens(WebhooksDialog)} />`}
     </ul>
     ${person && html`<${InCommon} model=${model} user=${room.other} go=${go} />`}
     ${
       !room.direct &&
       info &&
-      html`<${Members} model=${model} room=${room} role=${role} onAdd=${opens(AddMembersDialog)} />
+      html`<${Members} model=${model} room=${room} onAdd=${opens(AddMembersDialog)} />
       <ul class="rows last">
         ${joined && html`<${Row} icon="exit" text=${channel ? t("details.leaveChannel") : t("details.leaveGroup")} bad onClick=${opens(Leave)} />`}
         ${channel && edits && model.has("archived_channels") && html`<${Row} icon="list" text=${t("channels.archive")} bad onClick=${opens(Archive)} />`}
-        ${role === "owner" &&
+        ${owns(room) &&
           html`<${Row} icon="trash" text=${channel ? t("details.deleteChannel") : t("details.deleteGroup")} bad onClick=${opens(Remove)} />`}</ul>`
     }
   </div>${Over && html`<${Over} model=${model} room=${room} go=${go} onClose=${() => setOver(null)} />`}<//>`;

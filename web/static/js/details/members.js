@@ -4,9 +4,9 @@ import { findMembers } from "../../sdk/people.js";
 import { locale, rich, t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
 import { folded, printable } from "../people/names.js";
+import { mayInvite, mayManage, ranks } from "../state/permissions.js";
 import { Avatar } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
-import { manages, mayInvite, ranks } from "./roles.js";
 
 /** @typedef {{members: {user: string, role: string, name?: string, invited?: boolean, disabled?: boolean}[], matches: number}} Found */
 
@@ -43,8 +43,8 @@ function useFound(model, room, text, { cursors, limit }, wanted) {
   return wanted ? found : null;
 }
 
-/** @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, role: string, onAdd: () => void}} props */
-export function Members({ model, room, role, onAdd }) {
+/** @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, onAdd: () => void}} props */
+export function Members({ model, room, onAdd }) {
   const [text, setText] = useState("");
   const [section, setSection] = useState(firstSection);
   const heading = useRef();
@@ -93,7 +93,7 @@ export function Members({ model, room, role, onAdd }) {
         <input type="search" placeholder=${t("details.nameOrUsername")} aria-label=${t("details.searchMembers")} maxlength="200"
           dir=${text ? "auto" : null} value=${text} onInput=${type} /></label>
       <p class="soft num" role="status">${said}</p>
-      ${invited.size > 0 && manages(role) && html`<p class="soft">${t("details.invitedHint")}</p>`}</div>
+      ${invited.size > 0 && mayManage(room) && html`<p class="soft">${t("details.invitedHint")}</p>`}</div>
     <ul class="rows members">
       ${cursors.length > 0 && html`<li key="previous"><button class="rowb further" onClick=${() => turnTo(cursors.slice(0, -1))}>
         ${t("details.showPreviousMembers")}</button></li>`}

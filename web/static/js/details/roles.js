@@ -1,15 +1,6 @@
-// The roles of members.
+// Reads and changes the roles of members.
 import { findMembers } from "../../sdk/people.js";
 import { explain } from "../encryption/error-messages.js";
-
-export const ranks = ["owner", "admin", "writer", "reader"];
-
-/** @param {string | undefined} role */
-export const manages = (role) => role === "owner" || role === "admin";
-
-/** Whether the user may add members and create invite links. @param {import("../state/room.js").Room} room */
-export const mayInvite = ({ direct, archived, info }) =>
-  !direct && !archived && (manages(info?.role) || (info?.role === "writer" && info.invite === "members"));
 
 /** Asks the server for the role of a user whom `info` may not list. @param {import("../state/model.js").Model} model @param {string} user */
 export async function findRole(model, room, user) {

@@ -1,9 +1,10 @@
 // What somebody has to know or to decide: below the messages of a private conversation, and below the list.
 import { html, useEffect, useState } from "../ui/view.js";
-import { manages, setRole } from "../details/roles.js";
+import { setRole } from "../details/roles.js";
 import { t } from "../i18n/translate.js";
 import { dateAndTime } from "../lib/date-time.js";
 import { isMessage } from "../messages/entries.js";
+import { mayManage } from "../state/permissions.js";
 import { AcceptRestore, Confirm, Tip, useSealed } from "./components.js";
 import { cannotJoin } from "./error-messages.js";
 import { useRecoveryCode } from "./recovery.js";
@@ -50,7 +51,7 @@ export function ConversationBanners({ model, room }) {
   const wrote = room.log.newest?.entries.some((entry) => isMessage(entry) && entry.sender === model.me);
   const ghost = (user) => html`<${Tip} key=${user} icon="alert" bad title=${t("encryption.ghostTitle", { name: name(user) })}
     text=${t("encryption.ghost")}>
-    ${manages(room.info?.role) && [
+    ${mayManage(room) && [
       deed(t("common.remove"), () => ask({ user, remove: true })),
       mayLetIn && deed(t("encryption.approve"), () => ask({ user }), "bare"),
     ]}<//>`;

@@ -4,9 +4,9 @@ import { structureOf, writtenAt } from "../../sdk/index.js";
 import { isolated, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { exactTime, listOf } from "../lib/format.js";
-import { mayBan } from "../moderation/rules.js";
 import { showProfile } from "../people/profile-cards.js";
 import { addressOf } from "../shell/links.js";
+import { mayBan, mayDeleteOthers, mayPin } from "../state/permissions.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Menu } from "../ui/menu.js";
 import { isErased, textOf } from "./entries.js";
@@ -14,7 +14,6 @@ import { isErased, textOf } from "./entries.js";
 // common is what use-messages.js says that all messages of a conversation have in common.
 function changesOf(item, { model, conversation: room, draft, writable, openThread, openDialog, pinned: isPinned, failed }) {
   const own = item.sender === model.me;
-  const manages = (writable || room.archived) && (room.direct || ["admin", "owner"].includes(room.info?.role));
   const posts = writable && room.mayPost;
   const pinned = isPinned(item);
   return [
@@ -26,9 +25,9 @@ function changesOf(item, { model, conversation: room, draft, writable, openThrea
       { icon: "bookmark", text: t("messages.save"), key: "S", run: () => openDialog("save", item) },
     model.has("reactions") && item.note?.reactions?.length &&
       { icon: "users", text: t("messages.viewReactions"), run: () => openDialog("reactions", item) },
-    manages && writable &&
+    writable && mayPin(room) &&
       { icon: "pin", text: pinned ? t("messages.unpin") : t("messages.pin"), key: "P", run: () => model.client.pin(room.id, item.seq, !pinned).catch(failed) },
-    (own || (manages && !room.direct)) &&
+    (own || mayDeleteOthers(room)) &&
       { icon: "trash", text: t("messages.delete"), key: "Delete", bad: true, run: () => openDialog("delete", item) },
     !own && !room.private && model.has("reports") && { icon: "flag", text: t("messages.report"), run: () => openDialog("report", item) },
     mayBan(model, room, item.sender) && { icon: "ban", text: t("messages.banSender"), bad: true, run: () => openDialog("ban", item) },

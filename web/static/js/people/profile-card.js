@@ -1,15 +1,15 @@
 // A person's card: who they are, and what the user can do about them.
 import { html, useEffect, useState } from "../ui/view.js";
 import { privateID } from "../../sdk/index.js";
-import { findRole, manages, ranks, setRole } from "../details/roles.js";
+import { findRole, setRole } from "../details/roles.js";
 import { Encryption } from "../encryption/loader.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { Moderation } from "../moderation/loader.js";
-import { mayBan } from "../moderation/rules.js";
 import { notifyActions } from "../notifications/conversation-menu.js";
 import { addressOf } from "../shell/links.js";
+import { mayBan, mayManage, mayRemove, mayRestrict, owns, ranks } from "../state/permissions.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
 import { shortName } from "./names.js";
@@ -77,7 +77,7 @@ function useRole(model, room, user) {
   const [found, setFound] = useState(undefined);
   const { info } = room;
   const listed = info?.members.find((member) => member.user === user)?.role;
-  const beyond = !listed && manages(info?.role) && info.members.length < info.member_count && model.has("people");
+  const beyond = !listed && info && mayManage(room) && info.members.length < info.member_count && model.has("people");
   useEffect(() => {
     if (beyond) findRole(model, room, user).then(setFound, () => {});
   }, [info, beyond]);
@@ -88,18 +88,17 @@ function useRole(model, room, user) {
 function Membership({ model, room, user, onAsk, onFailure }) {
   const [choosing, setChoosing] = useState(false);
   const has = useRole(model, room, user);
-  const own = room.info?.role;
   const title = model.title(room);
   const ban = mayBan(model, room, user, has) && html`<${Row} icon="ban" text=${t("people.banFrom", { title })} bad run=${() => onAsk("ban")} />`;
-  if (!has || !manages(own)) return ban; // a former member can be banned too
+  if (!has || !mayManage(room)) return ban; // a former member can be banned too
   const give = (role) => html`<${Row} icon=${role === has ? "check" : "none"} text=${roleNames[role]} aria-pressed=${role === has}
     run=${() => role === has || setRole(model, room, user, role).catch(onFailure)} />`;
   const current = html`${t("people.changeRole")}<small>${roleNames[has]}</small>`;
   return [
-    own === "owner" && html`<${Row} icon="user" text=${current} aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
-    choosing && own === "owner" && ranks.map(give),
-    ban && has === "writer" && html`<${Row} icon="clock" text=${t("people.restrict")} run=${() => onAsk("restrict")} />`,
-    user !== model.me && (own === "owner" || !manages(has)) &&
+    owns(room) && html`<${Row} icon="user" text=${current} aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
+    choosing && owns(room) && ranks.map(give),
+    mayRestrict(model, room, user, has) && html`<${Row} icon="clock" text=${t("people.restrict")} run=${() => onAsk("restrict")} />`,
+    user !== model.me && mayRemove(room, has) &&
       html`<${Row} icon="exit" text=${t("people.removeFrom", { title })} bad run=${() => onAsk("remove")} />`,
     ban,
   ];

@@ -6,6 +6,7 @@ import { Observable, newestOf } from "../lib/observable.js";
 import { paced } from "../lib/paced.js";
 import { changesMessage, isMessage, noted, showsOutside, withNotes } from "../messages/entries.js";
 import { extendToMessage, isJoinOrLeave, movesOthers, outdatesInfo } from "./membership.js";
+import { isSlowed, mayPost, mayWrite } from "./permissions.js";
 import { StoredPage } from "./stored-page.js";
 
 /** @import { History, Info, Subscription } from "../../sdk/index.js" */
@@ -184,18 +185,17 @@ export class Room extends Observable {
   }
 
   get writable() {
-    const paused = this.history?.state === "broken" || this.info?.restricted_until || this.archived;
-    return !this.ended && !paused && !["reader", "none"].includes(this.row.role ?? this.info?.role);
+    return mayWrite(this);
   }
 
   /** Whether the user may send and edit messages. Members of an announcement channel are `writable` only in that they may react. */
   get mayPost() {
-    return this.writable && !(this.info?.post === "admins" && (this.row.role ?? this.info.role) === "writer");
+    return mayPost(this);
   }
 
   // How long the user has to wait from one message to the next, in ms.
   get slow() {
-    return this.info?.role === "writer" ? (this.info.slow_ms ?? 0) : 0;
+    return isSlowed(this) ? (this.info?.slow_ms ?? 0) : 0;
   }
 
   // The newest message that is loaded.
