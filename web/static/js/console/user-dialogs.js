@@ -12,7 +12,7 @@ import { dateOf } from "./format.js";
 import { permissionList } from "./permissions.js";
 import { Sessions } from "./sessions.js";
 
-const signInMethods = { account: t("common.password"), bot: t("consoleKeys.apiKey"), token: t("consoleSignIn.token") };
+const signInMethods = { account: t("common.password"), bot: t("consoleKeys.apiKey"), token: t("consoleUsers.noPassword") };
 const accountRoles = { user: t("consoleUsers.user"), operator: t("consoleUsers.operator"), admin: t("consoleUsers.administrator") };
 const operatorRoles = { read: t("consoleUsers.roleRead"), operate: t("consoleUsers.roleOperate"), backup: t("consoleUsers.roleBackup") };
 
@@ -39,6 +39,7 @@ export function UserDetails({ account: u, own, onDone, may, ask, onClose }) {
     (u.kind !== "token" || u.sso) && step(bot ? t("consoleKeys.listAction") : t("consoleUsers.sessionsAction"), Sessions),
     full && bot && !u.disabled && step(t("consoleKeys.createAction"), CreateKey),
     full && u.kind === "account" && step(t("consoleUsers.resetAction"), ResetPassword),
+    full && u.kind === "token" && !u.sso && step(t("consoleUsers.firstPasswordAction"), ResetPassword),
     full && !bot && step(t("consoleUsers.changeRoleAction"), ChangeRole),
     full && step(u.disabled ? t("consoleUsers.enableAction") : t("consoleUsers.disableAction"), Disable),
     full && step(t("consoleUsers.deleteAction"), Delete, "bad"),
@@ -122,11 +123,13 @@ function CreateLink({ title, kind, create, children, onClose }) {
     <${Secret} label=${t("consoleUsers.link")} value=${link} /></>`;
 }
 
-const ResetPassword = ({ call, user, onClose }) =>
-  html`<${CreateLink} title=${t("consoleUsers.resetTitle", { user })} kind="reset" onClose=${onClose}
+// It also gives a first password to a user who has none, such as an imported one.
+const ResetPassword = ({ call, user, kind, onClose }) =>
+  html`<${CreateLink} title=${kind === "token" ? t("consoleUsers.firstPasswordTitle", { user }) : t("consoleUsers.resetTitle", { user })}
+    kind="reset" onClose=${onClose}
     create=${async () => (await call("POST", "users/reset", { user, ticket: true })).ticket}>
-    <p>${t("consoleUsers.resetEffect", { user })}</p>
-    ${server.email && html`<p>${t("consoleUsers.resetAddresses", { user })}</p>`}
+    <p>${kind === "token" ? t("consoleUsers.firstPasswordEffect", { user }) : t("consoleUsers.resetEffect", { user })}</p>
+    ${server.email && kind !== "token" && html`<p>${t("consoleUsers.resetAddresses", { user })}</p>`}
     <${Command}>user reset ${user} --link</></>`;
 
 const invitationDays = 3;
