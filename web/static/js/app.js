@@ -11,6 +11,7 @@ import { rich, t } from "./i18n/translate.js";
 import { clock } from "./lib/format.js";
 import { useChanges } from "./lib/observable.js";
 import { scoped } from "./lib/storage.js";
+import { forgetTabState } from "./lib/tab-state.js";
 import { postToTabs } from "./lib/tabs.js";
 import "./lib/user-activity.js";
 import { FirstSteps, ConversationList } from "./list/conversation-list.js";
@@ -173,6 +174,7 @@ function App({ taken }) {
   const end = ({ keep, why = "" }) => {
     setReason(why || null);
     showBadge(0);
+    forgetTabState();
     setModel((now) => {
       now?.close({ keep });
       return null;

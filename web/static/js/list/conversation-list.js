@@ -3,6 +3,7 @@ import { html, useRef, useState } from "../ui/view.js";
 import { Encryption } from "../encryption/loader.js";
 import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
+import { useTabState } from "../lib/tab-state.js";
 import { Install } from "../pwa/installable.js";
 import { keyName } from "../shell/keyboard.js";
 import { Avatar } from "../ui/avatar.js";
@@ -23,9 +24,10 @@ const rowsMore = 60;
 const holdAfterMove = 2000; // ms
 const holdAfterLeave = 1000; // ms
 const isArchived = (row) => !!(row.archived || row.channel_archived);
+const isUnread = (row) => row.unread > 0 || row.threads || row.marked_unread;
 const filters = {
   all: [t("list.filterAll"), () => true],
-  unread: [t("list.filterUnread"), (row) => row.unread > 0 || row.threads || row.marked_unread],
+  unread: [t("list.filterUnread"), isUnread],
   mentions: [t("list.filterMentions"), () => false], // messages in place of conversations
   threads: [t("list.filterThreads"), () => false],
   archived: [t("list.filterArchived"), isArchived],
@@ -41,12 +43,14 @@ const statusTexts = {
 
 export function ConversationList({ model, open, go, tell }) {
   useChanges(model, model.people, model.status);
-  const [query, setQuery] = useState("");
+  const [query, setQuery] = useTabState("query", "");
   const [only, setOnly] = useState("all");
   const [shown, setShown] = useState(rowsMore); // rows in the page
   const area = useRef();
   const aim = () => model.hold(holdAfterMove);
-  const fits = ({ row }) => isArchived(row) === (only === "archived") && (filters[only][1](row) || row === open?.row);
+  // Archiving must not hide new messages: Unread lists every conversation, and All includes an archived one that mentions the user.
+  const inScope = (row) => only === "unread" || isArchived(row) === (only === "archived") || (only === "all" && row.mentioned && row.unread > 0);
+  const fits = ({ row }) => inScope(row) && (filters[only][1](row) || row === open?.row);
   const all = model.listWithArchived();
   const rooms = all.filter(fits);
   // The first ones are always there, the others when they have something.
@@ -58,18 +62,18 @@ export function ConversationList({ model, open, go, tell }) {
     if (target.scrollHeight - target.scrollTop < 3 * target.clientHeight)
       setShown(Math.max(shown, Math.min(rooms.length, shown) + rowsMore));
   };
-  const pick = (address) => {
-    setQuery("");
-    go(address);
+  const news = {
+    threads: all.some(({ row }) => row.answer) && t("list.newThreadReplies"),
+    archived: all.some(({ row, muted }) => row.archived && !muted && isUnread(row)) && t("list.filterUnread"),
   };
-  const replies = all.some(({ row }) => row.answer) && html`<i class="news" role="img" aria-label=${t("list.newThreadReplies")}></i>`;
   const filter = (name) =>
-    html`<button aria-pressed=${only === name} onClick=${() => setOnly(name)}>${filters[name][0]}${name === "threads" && replies}</button>`;
-  const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${pick} />`;
+    html`<button aria-pressed=${only === name} onClick=${() => setOnly(name)}>${filters[name][0]}
+      ${news[name] && html`<i class="news" role="img" aria-label=${news[name]}></i>`}</button>`;
+  const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${go} />`;
   const content = () => {
-    if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} setQuery=${setQuery} open=${open} go=${pick} />`;
-    if (only === "mentions") return html`<${MentionList} model=${model} go=${pick} />`;
-    if (only === "threads") return html`<${ThreadList} model=${model} open=${open} go=${pick} />`;
+    if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} setQuery=${setQuery} open=${open} go=${go} />`;
+    if (only === "mentions") return html`<${MentionList} model=${model} go=${go} />`;
+    if (only === "threads") return html`<${ThreadList} model=${model} open=${open} go=${go} />`;
     if (rooms.length) return html`<ul class="scroll" role="list" onScroll=${more}>${rooms.slice(0, shown).map(row)}</ul>`;
     if (all.length) return html`<div class="void"><p>${emptyTexts[only]}</p></div>`;
     if (!model.loaded) return html`<${Skeleton} />`;

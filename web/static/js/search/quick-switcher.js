@@ -7,6 +7,7 @@ import { folded, printable } from "../people/names.js";
 import { knownAs, merged, Person, usePeople } from "../people/user-search.js";
 import { addressOf } from "../shell/links.js";
 import { Avatar } from "../ui/avatar.js";
+import { rank, wordsOf } from "./ranking.js";
 import { SearchResults, EncryptedChatsNote } from "./results.js";
 import { OperatorHints, OperatorValues } from "./suggestions.js";
 import { isQuery, says, useSearch } from "./use-search.js";
@@ -14,40 +15,58 @@ import { isQuery, says, useSearch } from "./use-search.js";
 const roomsMax = 8;
 const directoryPage = 100; // also has the channels that the user has joined
 
-// go gets the address of what is picked.
+/** Returns the best items. Equally good ones keep their order. @template T @param {T[]} items @param {(item: T) => number} rankOf */
+const ranked = (items, rankOf) =>
+  items.map((item) => ({ item, key: rankOf(item) })).sort((a, b) => a.key - b.key).slice(0, roomsMax).map(({ item }) => item);
+
 export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const { people, me } = model;
-  const words = folded(query).replace(/^\s*#/, "").split(/\s+|(?<=\S)[_-]/).filter(Boolean);
+  const words = wordsOf(query);
   const matches = (name) => words.every((word) => folded(name).includes(word));
   const fits = (room) => matches(`${model.title(room)} ${room.direct ? people.handle(room.other) : ""}`);
   const all = model.listWithArchived();
   const isUsual = (room) => room.direct && room.id === model.directID(room.other); // a private one may be a second one
-  const rooms = all.filter(fits).slice(0, roomsMax);
+  const namesOf = (user) => [people.person(user).name ?? people.label(user), people.handle(user)];
+  const rankOfUser = (user, unfamiliar = true) => rank(query, { names: namesOf(user), person: true, unfamiliar });
+  const rankOfRoom = (room) => (room.direct && !room.saved ? rankOfUser(room.other, false) : rank(query, { names: [model.title(room)] }));
+  const rankOfChannel = (listed) => rank(query, { names: [listed.title || listed.conv], unfamiliar: true });
+  const rooms = ranked(all.filter(fits), rankOfRoom);
   const known = all.filter(isUsual).map((room) => room.other);
   const remote = usePeople(model, query);
   const listed = rooms.filter(isUsual).map((room) => room.other);
-  const others = merged(knownAs(model, query, [me, ...known]), remote.users, [me, ...listed]);
+  const others = ranked(merged(knownAs(model, query, [me, ...known]), remote.users, [me, ...listed]), rankOfUser);
   const [found, more] = useSearch(model, query);
   const directory = useChannels(model, model.has("channels") && query.length <= queryMax ? query.trim() : null, directoryPage);
   // The results may be those of an earlier text, and Enter must not open one of them.
-  const channels = directory.channels.filter(({ conv, title }) => !model.rooms.get(conv)?.listed && matches(title || conv)).slice(0, roomsMax);
+  const channels = ranked(directory.channels.filter(({ conv, title }) => !model.rooms.get(conv)?.listed && matches(title || conv)), rankOfChannel);
   const noNames = !rooms.length && !others.length && !channels.length && !remote.waiting && !directory.waiting;
   const nothing = noNames && !found?.hits.length && (found || !model.has("search") || !isQuery(query));
   const none = model.has("search") && !isQuery(query) ? t("search.keepTyping") : undefined;
-  const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${go} />`;
+  // Opening a conversation ends the search. Opening a message keeps it, because the user may want the next result too.
+  const jump = (address) => {
+    setQuery("");
+    go(address);
+  };
+  const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${jump} />`;
   const person = (user) => html`<li key=${user}>
-    <button onClick=${() => go(addressOf(model.directID(user)))}>
+    <button onClick=${() => jump(addressOf(model.directID(user)))}>
       <${Person} people=${people} user=${user} presence=${model.dot(user)} /></button></li>`;
   /** @param {import("../../sdk/index.js").ListedChannel} found */
   const channel = ({ conv, title, member_count }) => html`<li key=${conv}>
-    <button onClick=${() => go(addressOf(conv))}><${Avatar} id=${conv} room size="s" />
+    <button onClick=${() => jump(addressOf(conv))}><${Avatar} id=${conv} room size="s" />
       <span class="cut" dir="auto" translate="no">${printable(title || conv)}</span>
       <small class="soft cut">${t("common.memberCount", { count: member_count })}</small></button></li>`;
-  return html`<div class="scroll finder">
+  // The section with the best match comes first. Enter waits for the lookup of people if that could find a better one.
+  const sections = [
+    { key: "rooms", title: t("search.conversations"), items: rooms.map(row), best: Math.min(...rooms.map(rankOfRoom)) },
+    { key: "people", title: t("search.people"), items: others.map(person), best: Math.min(...others.map((user) => rankOfUser(user))) },
+    { key: "channels", title: t("search.publicChannels"), items: channels.map(channel), best: Math.min(...channels.map(rankOfChannel)) },
+  ].filter(({ items }) => items.length).sort((a, b) => a.best - b.best);
+  const section = ({ key, title, items }) =>
+    html`<h3 key="${key} title">${title}</h3><ul key=${key} role="list" class=${key !== "rooms" && "found"}>${items}</ul>`;
+  return html`<div class="scroll finder" data-unsettled=${remote.waiting && sections[0]?.best > 3}>
     <${OperatorValues} model=${model} query=${query} onChange=${setQuery} withDirectory />
-    ${rooms.length > 0 && html`<h3>${t("search.conversations")}</h3><ul role="list">${rooms.map(row)}</ul>`}
-    ${others.length > 0 && html`<h3>${t("search.people")}</h3><ul class="found">${others.map(person)}</ul>`}
-    ${channels.length > 0 && html`<h3>${t("search.publicChannels")}</h3><ul class="found">${channels.map(channel)}</ul>`}
+    ${sections.map(section)}
     ${(found?.hits.length > 0 || more) && html`<h3>${t("search.messages")}</h3>
       <${SearchResults} model=${model} entries=${found.hits} where onPick=${({ conv, seq }) => go(addressOf(conv, seq))} onMore=${more} />`}
     ${nothing && html`<div class="void"><p role="status">${says(found ?? { hits: [] }, none)}</p></div>`}

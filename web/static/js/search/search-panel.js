@@ -1,8 +1,9 @@
 // Search in the messages, beside a conversation.
-import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
+import { html, useEffect, useMemo, useRef } from "../ui/view.js";
 import { recentSenders } from "../composer/mentions.js";
 import { visit } from "../details/pins-panel.js";
 import { locale, t } from "../i18n/translate.js";
+import { useTabState } from "../lib/tab-state.js";
 import { addressOf } from "../shell/links.js";
 import { Icon } from "../ui/icons.js";
 import { Panel } from "../ui/panel.js";
@@ -18,19 +19,24 @@ const Select = ({ label, value, options, onPick }) =>
     ${options.map(([key, text]) => html`<option value=${key}>${text}</option>`)}</select>`;
 
 export function SearchPanel({ model, room, at, go, onClose }) {
-  const [words, setWords] = useState("");
+  // Opening a result may close the panel, and the search must still be there after Back.
+  const useField = (name, initial) => useTabState(`search ${room.id} ${name}`, initial, room.private);
+  const [words, setWords] = useField("words", "");
   const box = useRef();
-  const [wantsHere, setHere] = useState(true);
+  const [wantsHere, setHere] = useField("here", true);
   const elsewhere = namesConversation(finished(words));
   const here = wantsHere && !elsewhere;
-  const [from, setFrom] = useState("");
-  const [days, setDays] = useState("");
+  const [from, setFrom] = useField("from", "");
+  const [days, setDays] = useField("days", "");
   // The words stand last, since an open quote takes all that follows.
   const text = isQuery(words) ? [from && fromUser(from), days && `after:${day(days)}`, words].filter(Boolean).join(" ") : "";
   // What is typed in a private conversation stays on the device, also when the search is widened.
   const wide = room.private ? t("search.allEncrypted") : t("search.all");
   const [found, more] = useSearch(model, text, here ? room.id : undefined, room.private && !here);
-  useEffect(() => box.current.focus(), []);
+  useEffect(() => {
+    box.current.focus();
+    box.current.select();
+  }, []);
   const { people } = model;
   const users = useMemo(() => (room.crowded ? [model.me, ...recentSenders(room)] : (room.info?.members.map(({ user }) => user) ?? [])), [room.info]);
   const members = useMemo(

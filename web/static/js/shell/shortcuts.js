@@ -11,6 +11,13 @@ import { addressOf } from "./links.js";
  * @property {(dialog: string) => void} tell
  */
 
+// The previous query may still be there. It is selected, so that typing replaces it.
+function focusSearch() {
+  const box = /** @type {HTMLInputElement} */ (document.querySelector(".list .seek input"));
+  box?.focus();
+  box?.select();
+}
+
 /** Returns a function that removes the listener. @param {Props} props */
 export function listenForShortcuts({ model, room, place, go, tell }) {
   const backToComposer = () => {
@@ -19,7 +26,7 @@ export function listenForShortcuts({ model, room, place, go, tell }) {
   };
   const shortcut = ({ key, altKey, shiftKey, target }, command) => {
     const searchable = model.has("search") && room;
-    if (command === "k") return () => /** @type {HTMLElement} */ (document.querySelector(".list .seek input"))?.focus();
+    if (command === "k") return focusSearch;
     // Pressed again it is the browser's own search, which sees only what is in the page.
     if (command === "f" && searchable && !target.closest?.(".find")) return () => go(addressOf(room.id, "search"));
     if (command === "g" && searchable) return () => tell("date");
