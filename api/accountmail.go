@@ -4,17 +4,16 @@ import (
 	"net/http"
 
 	"github.com/chatnode/chatnode/service/account"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // accountMailRoutes registers the routes for address verification, password reset and emailed invitations.
 func (s *Server) accountMailRoutes() {
-	s.get("/v1/email/addresses", s.unrestricted(s.addressList))
-	s.echo.POST("/v1/email/verification", s.unrestricted(withBody(s.requestVerification)))
-	s.echo.POST("/v1/email/confirm", s.unrestricted(withBody(s.confirmAddress)))
-	s.echo.POST("/v1/email/reset", s.public(withBody(s.requestReset)))
-	s.echo.POST("/v1/email/link", s.public(withBody(s.describeLink)))
-	s.echo.POST("/v1/email/invitation", s.authenticatedFor(wire.Invite, withBody(s.mailInvitation)))
+	s.get("/v1/email/addresses", s.handle(s.addressList))
+	s.echo.POST("/v1/email/verification", s.handle(withBody(s.requestVerification)))
+	s.echo.POST("/v1/email/confirm", s.handle(withBody(s.confirmAddress)))
+	s.echo.POST("/v1/email/reset", s.handle(withBody(s.requestReset)))
+	s.echo.POST("/v1/email/link", s.handle(withBody(s.describeLink)))
+	s.echo.POST("/v1/email/invitation", s.handle(withBody(s.mailInvitation)))
 }
 
 // recipient contains the fields of every request that sends an email.

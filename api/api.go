@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/incoming"
 	"github.com/chatnode/chatnode/service/presence"
@@ -110,7 +112,18 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s.echo.HTTPErrorHandler = s.fail
 	s.echo.Use(s.addRequestID, s.measure, allowOrigins(deps.Origins), s.limitWriting, s.admit, s.limitGuesses, s.recover, s.nameCluster)
 	s.routes()
-	return s, nil
+	return s, s.checkRoutes()
+}
+
+// checkRoutes returns an error if a route has no rule. Pages, health checks and metrics are only read, and have no caller.
+func (s *Server) checkRoutes() error {
+	for _, r := range s.echo.Routes() {
+		page := slices.Contains(ReadMethods(), r.Method) && !strings.HasPrefix(r.Path, "/v1/")
+		if _, ok := authz.Route(r.Method, r.Path); !ok && !page {
+			return fmt.Errorf("api: %s %s is not classified: list it in service/authz/routes.go", r.Method, r.Path)
+		}
+	}
+	return nil
 }
 
 // ServeHTTP implements http.Handler.
@@ -118,9 +131,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.echo.Serv
 
 func (s *Server) routes() {
 	const conv, message = "/v1/conversations/:conv", "/v1/conversations/:conv/messages/:seq"
-	write := func(method, path string, t wire.Type) {
-		s.echo.Add(method, path, s.authenticatedFor(t, s.write(t)))
-	}
+	write := func(method, path string, t wire.Type) { s.echo.Add(method, path, s.handle(s.write(t))) }
 	write("POST", "/v1/conversations", wire.Create)
 	write("PATCH", conv, wire.Alter)
 	write("DELETE", conv, wire.Delete)
@@ -135,19 +146,19 @@ func (s *Server) routes() {
 	write("DELETE", message+"/preview", wire.DropPreview)
 	write("PUT", message+"/pin", wire.Pin)
 	write("DELETE", message+"/pin", wire.Unpin)
-	s.echo.PATCH("/v1/feed/:conv", s.authenticated(auth.Read, s.changeRow))
-	s.echo.POST("/v1/previews", s.authenticated(auth.Send, s.preview))
-	s.echo.POST("/v1/keys", s.authenticated(auth.Read, s.keys))
+	s.echo.PATCH("/v1/feed/:conv", s.handle(s.changeRow))
+	s.echo.POST("/v1/previews", s.handle(s.preview))
+	s.echo.POST("/v1/keys", s.handle(s.keys))
 	s.threadRoutes(conv, message)
 	s.abuseRoutes(conv, message)
 	s.incomingRoutes(conv)
 	s.moderationRoutes(conv)
-	s.echo.POST("/v1/marks", s.authenticated(auth.Read, s.marks))
-	s.echo.POST("/v1/changes", s.authenticated(auth.Read, s.readChanges))
+	s.echo.POST("/v1/marks", s.handle(s.marks))
+	s.echo.POST("/v1/changes", s.handle(s.readChanges))
 
 	const place, fresh = "before after around time limit ", " consistency min_seq"
 	read := func(path string, serve handler, params string) {
-		s.get(path, s.authenticated(auth.Read, serve, strings.Fields(params)...))
+		s.get(path, s.handle(serve, strings.Fields(params)...))
 	}
 	read(conv, s.info, fresh)
 	read(conv+"/entries", s.entries, place+"wait"+fresh)
@@ -163,7 +174,7 @@ func (s *Server) routes() {
 	read("/v1/search", s.search, "q prefix operators languages conv from before after zone limit page")
 	read("/v1/mentions", s.mentions, "conv limit page")
 	read("/v1/presence", s.presence, "users conv do_not_disturb")
-	s.echo.GET(conv+"/events", s.authenticated(auth.Read, s.events, "after", "live"))
+	s.echo.GET(conv+"/events", s.handle(s.events, "after", "live"))
 	s.get("/v1/openapi.json", serveOpenAPI)
 	s.accountRoutes()
 	s.ssoRoutes()

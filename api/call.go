@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/httpgzip"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -35,6 +36,7 @@ type call struct {
 	s      *Server
 	slot   bool // held
 	secret bool // the answer may have one, and so is not compressed
+	rule   authz.Rule
 	who    auth.Principal
 	device chat.DeviceID
 	query  query
@@ -102,19 +104,16 @@ func (s *Server) recover(next echo.HandlerFunc) echo.HandlerFunc {
 	}
 }
 
-// public lets a request in that needs no token.
-func (s *Server) public(serve handler) echo.HandlerFunc { return s.steps(readQuery(nil), serve) }
-
-// authenticated lets a request of a known user in. The key of a bot has to have the scope, and the query no other parameters
-// than these.
-func (s *Server) authenticated(scope auth.Scopes, serve handler, params ...string) echo.HandlerFunc {
-	return s.steps(func(c *call) error { return c.authenticate(scope) }, (*call).readPath, readQuery(params), serve)
+// handle serves a route for the callers that its row in package authz accepts. The query may have only the given parameters.
+func (s *Server) handle(serve handler, params ...string) echo.HandlerFunc {
+	return s.steps((*call).authorize, (*call).readPath, readQuery(params), serve)
 }
 
 // steps serves a request while there is room for it, up to the first step that fails.
 func (s *Server) steps(steps ...handler) echo.HandlerFunc {
 	return func(e echo.Context) error {
 		c := &call{Context: e, s: s}
+		c.rule, _ = authz.Route(e.Request().Method, e.Path()) // [New] has checked that it exists
 		err := c.acquireSlot()
 		defer c.releaseSlot()
 		for i := 0; i < len(steps) && err == nil; i++ {
@@ -136,20 +135,19 @@ func bearer(c echo.Context) string {
 	return auth.Bearer(c.Request().Header.Get(echo.HeaderAuthorization))
 }
 
-func (c *call) authenticate(scope auth.Scopes) error {
-	return c.authenticateBy(func(*auth.Principal) auth.Scopes { return scope })
-}
-
-// authenticateBy verifies the request's token, and checks that it has the scope that scopeFor returns.
-func (c *call) authenticateBy(scopeFor func(*auth.Principal) auth.Scopes) (err error) {
+// authorize verifies the request's token, unless the route is public, and checks it against the route's rule.
+func (c *call) authorize() (err error) {
 	deps := &c.s.deps
+	if c.rule.Public() {
+		return nil
+	}
 	if c.who, err = deps.Verifier.Verify(bearer(c)); err != nil {
 		return err
 	}
 	c.verified = deps.Now()
 	c.SetRequest(WithIdempotencyKey(c.Request(), c.who.User))
 	c.device, err = deviceOf(c.who, c.Request().Header.Get(headerDevice))
-	return cmp.Or(session.CheckCaller(deps.Backend.Level(), &c.who), session.Authorize(&c.who, scopeFor(&c.who), deps.Writes), err)
+	return cmp.Or(session.CheckCaller(deps.Backend.Level(), &c.who), c.rule.Admit(&c.who, deps.Writes), err)
 }
 
 // reverifyAfter is how long a request may continue without checking its credential again.

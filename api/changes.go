@@ -54,9 +54,6 @@ func (req *changesRequest) parse(waitMax time.Duration) (q changesQuery, err err
 
 // readChanges serves the change stream.
 func (s *Server) readChanges(c *call) error {
-	if !c.who.IsApp() {
-		return chat.E("changes", chat.Forbidden, "the change stream requires the role admin:app; create a token with chatnode token NAME --role app", nil)
-	}
 	var req changesRequest
 	if c.Request().ContentLength != 0 { // every field is optional
 		if err := s.fields(c, &req); err != nil {

@@ -3,10 +3,8 @@ package api
 import (
 	"context"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/channels"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -15,8 +13,8 @@ const joinPath = "/v1/conversations/:conv/join"
 
 // channelRoutes registers the routes of the channel directory.
 func (s *Server) channelRoutes() {
-	s.get("/v1/channels", s.authenticated(auth.Read, s.findChannels, "q", "limit", "page", "archived"))
-	s.echo.POST(joinPath, s.authenticated(session.ScopeOf(wire.Accept), s.write(wire.Accept)))
+	s.get("/v1/channels", s.handle(s.findChannels, "q", "limit", "page", "archived"))
+	s.echo.POST(joinPath, s.handle(s.write(wire.Accept)))
 }
 
 func (s *Server) findChannels(c *call) error {

@@ -1,13 +1,12 @@
 package api
 
 import (
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/wire"
 )
 
 func (s *Server) draftRoutes() {
-	s.get("/v1/drafts", s.authenticated(auth.Read, s.drafts, "since"))
-	s.echo.PUT("/v1/drafts/:conv", s.authenticated(auth.Send, s.saveDraft))
+	s.get("/v1/drafts", s.handle(s.drafts, "since"))
+	s.echo.PUT("/v1/drafts/:conv", s.handle(s.saveDraft))
 }
 
 func (s *Server) drafts(c *call) error {

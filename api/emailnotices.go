@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/web/locales"
@@ -18,8 +17,8 @@ var unsubscribeSource string
 var unsubscribePage = template.Must(template.New("unsubscribe").Parse(unsubscribeSource))
 
 func (s *Server) emailNoticeRoutes() {
-	s.get("/v1/email-notices", s.authenticated(auth.Read, s.emailNotices))
-	s.echo.PUT("/v1/email-notices", s.authenticated(auth.Profile, withBody(s.setEmailNotices)))
+	s.get("/v1/email-notices", s.handle(s.emailNotices))
+	s.echo.PUT("/v1/email-notices", s.handle(withBody(s.setEmailNotices)))
 	const link = push.UnsubscribePath + ":token" // logs, metrics and traces contain only this pattern
 	s.get(link, s.steps(s.unsubscribe))
 	s.echo.POST(link, s.steps(s.unsubscribe))

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/service/session"
@@ -47,14 +48,15 @@ func (s *Server) fileRoutes() {
 	most := min(s.cfg.TransfersMax, max(s.deps.Places/4, downloadsLeast)) // each download needs a file descriptor in addition to its connection
 	f := &fileAPI{Server: s, files: s.deps.Files, downloads: make(chan struct{}, most)}
 	const conv, file = "/v1/files/:conv", "/v1/files/:conv/:file"
-	upload := func(serve handler) echo.HandlerFunc { return tus(s.authenticated(auth.Send, serve)) }
+	upload := func(serve handler) echo.HandlerFunc { return tus(s.handle(serve)) }
 	s.echo.OPTIONS(conv, tus(f.options))
 	s.echo.POST(conv, upload(f.create))
 	s.echo.OPTIONS(file, tus(f.options))
 	s.echo.Match([]string{http.MethodPatch, http.MethodPost, http.MethodDelete}, file, upload(f.dispatch))
-	s.echo.PUT(file+"/preview", s.authenticated(auth.Send, f.setPreview))
+	s.echo.PUT(file+"/preview", s.handle(f.setPreview))
 
-	download, status := f.withLink(f.download), upload(f.status)
+	asUpload := func(c *call) error { c.rule = authz.UploadStatus; return c.authorize() }
+	download, status := f.withLink(f.download), tus(s.steps(asUpload, (*call).readPath, readQuery(nil), f.status))
 	s.echo.GET(file, download)
 	s.echo.HEAD(file, func(c echo.Context) error {
 		if c.Request().Header.Get(headerTus) != "" {
@@ -63,11 +65,11 @@ func (s *Server) fileRoutes() {
 		return download(c)
 	})
 	s.get(file+"/preview", f.withLink(f.preview))
-	s.echo.POST(file+"/link", s.authenticated(auth.Read, withSecret(f.link)))
-	s.echo.PUT("/v1/files/cookie", s.authenticated(auth.Read, f.setCookie))
-	s.echo.DELETE("/v1/files/cookie", s.public(f.removeCookie))
-	s.get("/v1/account/files", s.authenticated(auth.Read, f.ownUsage))
-	s.get("/v1/admin/files", s.authenticated(auth.Read, f.usage))
+	s.echo.POST(file+"/link", s.handle(withSecret(f.link)))
+	s.echo.PUT("/v1/files/cookie", s.handle(f.setCookie))
+	s.echo.DELETE("/v1/files/cookie", s.handle(f.removeCookie))
+	s.get("/v1/account/files", s.handle(f.ownUsage))
+	s.get("/v1/admin/files", s.handle(f.usage))
 }
 
 // ref returns the file that the URL path identifies.
@@ -86,10 +88,10 @@ func filePath(ref gateway.Ref) string {
 // between ports of a host.
 func (s *Server) cookieName() string { return "chatnode_files_" + s.deps.Files.Cluster }
 
-// withCookie is like [Server.authenticated], but also accepts the token from the file cookie, because <img> and <video>
+// withCookie is like [Server.handle], but also accepts the token from the file cookie, because <img> and <video>
 // elements cannot send headers. Use it only for GET and HEAD.
 func (s *Server) withCookie(serve handler, params ...string) echo.HandlerFunc {
-	next := s.authenticated(auth.Read, serve, params...)
+	next := s.handle(serve, params...)
 	return func(c echo.Context) error {
 		if bearer(c) == "" && s.deps.Files != nil {
 			if cookie, err := c.Cookie(s.cookieName()); err == nil {
@@ -201,9 +203,6 @@ func (f *fileAPI) ownUsage(c *call) error {
 const largestMax = 50
 
 func (f *fileAPI) usage(c *call) error {
-	if !c.who.Has(auth.RoleRead) {
-		return chat.E("http", chat.Forbidden, "this request requires an administrator's token", nil)
-	}
 	u, partial, err := f.files.Usage(c.ctx(), "")
 	users, convs := []usage{}, []usage{}
 	for _, s := range reads.Largest(u.Users, largestMax) {

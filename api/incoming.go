@@ -9,10 +9,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/incoming"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -23,9 +21,9 @@ const incomingRoute = "/hooks/:conv/:secret"
 const headerError = "Chatnode-Error"
 
 func (s *Server) incomingRoutes(conv string) {
-	s.echo.POST(conv+"/incoming", s.authenticated(auth.Manage, withSecret(withBody(s.createIncoming))))
-	s.get(conv+"/incoming", s.authenticated(auth.Manage, s.listIncoming))
-	s.echo.DELETE(conv+"/incoming/:webhook", s.authenticated(auth.Manage, s.revokeIncoming))
+	s.echo.POST(conv+"/incoming", s.handle(withSecret(withBody(s.createIncoming))))
+	s.get(conv+"/incoming", s.handle(s.listIncoming))
+	s.echo.DELETE(conv+"/incoming/:webhook", s.handle(s.revokeIncoming))
 	s.echo.POST(incomingRoute, s.steps(s.postIncoming))
 }
 
@@ -34,9 +32,6 @@ type incomingRequest struct {
 }
 
 func (s *Server) createIncoming(c *call, body incomingRequest) error {
-	if err := session.Authorize(&c.who, auth.Send, nil); err != nil { // the URL lets its creator send messages
-		return err
-	}
 	key, err := keyOf(cmp.Or(c.Request().Header.Get(headerIdempotency), uuid.NewString()))
 	if err != nil {
 		return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID; reuse the same UUID when you retry", err)

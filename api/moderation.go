@@ -8,7 +8,6 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
@@ -20,21 +19,21 @@ import (
 
 // moderationRoutes registers the routes for bans, restrictions and the list of invitations. They have no WebSocket equivalent.
 func (s *Server) moderationRoutes(path string) {
-	guard := func(scope auth.Scopes, serve handler, params ...string) echo.HandlerFunc {
-		return s.authenticated(scope, func(c *call) error {
+	guard := func(serve handler, params ...string) echo.HandlerFunc {
+		return s.handle(func(c *call) error {
 			if err := s.deps.Backend.Level().Require(fsm.Level4, "http", "this request"); err != nil {
 				return err
 			}
 			return serve(c)
 		}, params...)
 	}
-	s.echo.PUT(path+"/bans/:user", guard(auth.Manage, s.restrict(true, false)))
-	s.echo.DELETE(path+"/bans/:user", guard(auth.Manage, s.restrict(true, true)))
-	s.echo.PUT(path+"/restrictions/:user", guard(auth.Manage, s.restrict(false, false)))
-	s.echo.DELETE(path+"/restrictions/:user", guard(auth.Manage, s.restrict(false, true)))
-	s.get(path+"/restrictions", guard(auth.Read, s.restrictions, "user", "after"))
-	s.get(path+"/invitations", guard(auth.Manage, s.inviteLinks, "user"))
-	s.echo.DELETE(path+"/invitations/:invitation", guard(auth.Manage, s.revokeInviteLink))
+	s.echo.PUT(path+"/bans/:user", guard(s.restrict(true, false)))
+	s.echo.DELETE(path+"/bans/:user", guard(s.restrict(true, true)))
+	s.echo.PUT(path+"/restrictions/:user", guard(s.restrict(false, false)))
+	s.echo.DELETE(path+"/restrictions/:user", guard(s.restrict(false, true)))
+	s.get(path+"/restrictions", guard(s.restrictions, "user", "after"))
+	s.get(path+"/invitations", guard(s.inviteLinks, "user"))
+	s.echo.DELETE(path+"/invitations/:invitation", guard(s.revokeInviteLink))
 }
 
 // restrictionRequest is the request body for a new ban or restriction.

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/service/account"
@@ -24,12 +23,12 @@ const (
 
 // peopleRoutes registers the routes for looking up users, members and invitations.
 func (s *Server) peopleRoutes() {
-	s.echo.POST("/v1/invitation", s.public(withBody(s.invitation)))
-	s.get("/v1/users", s.authenticated(auth.Read, s.profiles, "ids"))
-	s.get("/v1/people", s.authenticated(auth.Read, s.findPeople, "q", "conv", "limit"))
-	s.get("/v1/users/:user/conversations", s.authenticated(auth.Read, s.inCommon))
-	s.get("/v1/conversations/:conv/members", s.authenticated(auth.Read, s.findMembers, "q", "page", "offset", "limit"))
-	s.get("/v1/password", s.unrestricted(s.hasPassword))
+	s.echo.POST("/v1/invitation", s.handle(withBody(s.invitation)))
+	s.get("/v1/users", s.handle(s.profiles, "ids"))
+	s.get("/v1/people", s.handle(s.findPeople, "q", "conv", "limit"))
+	s.get("/v1/users/:user/conversations", s.handle(s.inCommon))
+	s.get("/v1/conversations/:conv/members", s.handle(s.findMembers, "q", "page", "offset", "limit"))
+	s.get("/v1/password", s.handle(s.hasPassword))
 }
 
 // person is a user with their profile.

@@ -14,13 +14,11 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/sniff"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -29,16 +27,16 @@ import (
 // owner's avatar field references it.
 func (s *Server) pictureRoutes() {
 	const ofConv, own = "/v1/conversations/:conv/picture", "/v1/profile/picture"
-	change := func(scope auth.Scopes, serve handler) echo.HandlerFunc {
-		return s.authenticated(scope, s.withPictures(serve))
+	change := func(serve handler) echo.HandlerFunc {
+		return s.handle(s.withPictures(serve))
 	}
 	s.get(ofConv, s.withCookie(s.withPictures(s.convPicture), "v"))
-	s.echo.PUT(ofConv, change(session.ScopeOf(wire.Alter), s.setConvPicture))
-	s.echo.DELETE(ofConv, change(session.ScopeOf(wire.Alter), s.setConvPicture))
+	s.echo.PUT(ofConv, change(s.setConvPicture))
+	s.echo.DELETE(ofConv, change(s.setConvPicture))
 	if s.deps.Accounts != nil {
 		s.get("/v1/users/:user/picture", s.withCookie(s.withPictures(s.userPicture), "v"))
-		s.echo.PUT(own, change(auth.Profile, s.setOwnPicture))
-		s.echo.DELETE(own, change(auth.Profile, s.setOwnPicture))
+		s.echo.PUT(own, change(s.setOwnPicture))
+		s.echo.DELETE(own, change(s.setOwnPicture))
 	}
 }
 

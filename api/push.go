@@ -3,7 +3,6 @@ package api
 import (
 	"net/http"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/push"
@@ -37,9 +36,6 @@ func (s *Server) pushTarget(c *call) error {
 }
 
 func (s *Server) setPushTarget(c *call, t push.Target) error {
-	if err := session.Authorize(&c.who, auth.Read, nil); err != nil { // a subscription receives messages
-		return err
-	}
 	key := s.deps.PushKey()
 	if key == "" {
 		return chat.E("push", chat.Forbidden, "push notifications and webhooks are disabled on this server; an operator can enable them with push.enabled", nil).

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
@@ -14,8 +13,8 @@ import (
 // abuseRoutes registers the routes for reporting a message and for deleting all messages of one user. A user who can only read must be
 // able to report.
 func (s *Server) abuseRoutes(conv, message string) {
-	s.echo.POST(message+"/report", s.authenticated(auth.Read, withBody(s.report)))
-	s.echo.POST(conv+"/erase", s.authenticated(auth.Manage, withBody(s.eraseAll)))
+	s.echo.POST(message+"/report", s.handle(withBody(s.report)))
+	s.echo.POST(conv+"/erase", s.handle(withBody(s.eraseAll)))
 }
 
 // requiredKey returns the request's Idempotency-Key, which must be present.

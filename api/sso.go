@@ -16,7 +16,7 @@ func (s *Server) ssoRoutes() {
 		return
 	}
 	const of = sso.Path + ":provider"
-	s.get("/v1/sign-in", s.public(func(c *call) error { return c.json(http.StatusOK, s.deps.SSO.Methods()) }))
+	s.get("/v1/sign-in", s.handle(func(c *call) error { return c.json(http.StatusOK, s.deps.SSO.Methods()) }))
 	s.echo.GET(of, s.steps((*call).readPath, s.beginSignIn))
 	s.echo.Match([]string{http.MethodGet, http.MethodPost}, of+"/callback", s.steps((*call).readPath, s.finishSignIn))
 	s.echo.POST(of+"/device", s.steps((*call).readPath, readQuery(nil), s.beginDevice))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
@@ -13,17 +12,17 @@ import (
 // threadRoutes registers the routes for listing and following threads and marking them as read. They are idempotent, so they need no
 // Idempotency-Key.
 func (s *Server) threadRoutes(conv, message string) {
-	s.get("/v1/threads", s.authenticated(auth.Read, s.threads, "limit", "page"))
-	s.get(message+"/follow", s.authenticated(auth.Read, func(c *call) error {
+	s.get("/v1/threads", s.handle(s.threads, "limit", "page"))
+	s.get(message+"/follow", s.handle(func(c *call) error {
 		return s.ownThread(c, &wire.ThreadRequest{Target: c.seq})
 	}))
-	s.echo.PUT(message+"/follow", s.authenticated(auth.Read, func(c *call) error {
+	s.echo.PUT(message+"/follow", s.handle(func(c *call) error {
 		return s.ownThread(c, &wire.FollowRequest{Target: c.seq})
 	}))
-	s.echo.DELETE(message+"/follow", s.authenticated(auth.Read, func(c *call) error {
+	s.echo.DELETE(message+"/follow", s.handle(func(c *call) error {
 		return s.ownThread(c, &wire.UnfollowRequest{Target: c.seq})
 	}))
-	s.echo.POST(conv+"/answers/read", s.authenticated(auth.Read, func(c *call) error {
+	s.echo.POST(conv+"/answers/read", s.handle(func(c *call) error {
 		req, err := s.frame(c, wire.MarkThread)
 		if err != nil {
 			return err

@@ -15,10 +15,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/files/gateway"
-	"github.com/chatnode/chatnode/service/session"
 )
 
 // Uploads use the tus 1.0 protocol (https://tus.io/protocols/resumable-upload). A POST that contains the whole file needs no
@@ -158,7 +157,7 @@ func (f *fileAPI) create(c *call) (err error) {
 	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) {
 		if header := r.Header.Get(headerCopy); header != "" {
 			from, err := sourceOf(header, &c.who)
-			mayRead := session.Authorize(&c.who, auth.Read, nil) // without this check, a send-only API key could read files by copying them
+			mayRead := authz.CopyFile.Check(&c.who)
 			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" must not have a body")); err != nil {
 				return gateway.Progress{}, err
 			}

@@ -57,6 +57,8 @@ type Principal struct {
 
 	// Restricted is true for a token with the claim chatnode_can. Such a token allows only what Scopes lists.
 	Restricted bool
+	// Guest is true if the user can use only the conversations that they were added to.
+	Guest bool
 
 	stray   bool // whether the token has an audience although none is configured
 	address bool // whether User consists of an issuer's prefix and a verified email address

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/api"
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/webhooks"
 	"github.com/chatnode/chatnode/shard"
@@ -25,8 +24,7 @@ const (
 // webhookLagHint is the lag from which the cluster status points out a webhook.
 const webhookLagHint = time.Minute
 
-// changeRoutes returns the endpoints of the change stream. Only a full administrator may change a webhook, because the webhook receives
-// every message and outlives the token that created it.
+// changeRoutes returns the endpoints of the change stream.
 func (a *admin) changeRoutes() []api.Route {
 	route := func(path string, h handler, methods ...string) api.Route {
 		timed := func(r *http.Request) (any, error) {
@@ -37,10 +35,10 @@ func (a *admin) changeRoutes() []api.Route {
 		return api.Route{Methods: methods, Path: path, Handler: a.serve(a.guard(asJSON(http.StatusOK, timed))), Always: true}
 	}
 	return []api.Route{
-		allow(auth.RoleRead|auth.RoleApp, route(ChangesPath, a.changeStream, api.ReadMethods()...)),
+		route(ChangesPath, a.changeStream, api.ReadMethods()...),
 		route(ChangesPath+"/enable", a.switchChangeStream(true), http.MethodPost),
 		route(ChangesPath+"/disable", a.switchChangeStream(false), http.MethodPost),
-		allow(auth.RoleRead, route(WebhooksPath, a.listWebhooks, api.ReadMethods()...)),
+		route(WebhooksPath, a.listWebhooks, api.ReadMethods()...),
 		route(WebhooksPath+"/:name", a.putWebhook, http.MethodPut),
 		route(WebhooksPath+"/:name", a.deleteWebhook, http.MethodDelete),
 		route(WebhooksPath+"/:name/rotate-secret", a.rotateWebhookSecret, http.MethodPost),

@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/chatnode/chatnode/api"
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/channels"
 )
@@ -24,9 +23,9 @@ type ChannelRequest struct {
 // needs no access to content.
 func (a *admin) channelRoutes(read func(string, handler) api.Route, post func(string, int, handler) api.Route) []api.Route {
 	return []api.Route{
-		allow(auth.RoleRead|auth.RoleApp, read("channels", a.findChannels)),
-		allow(auth.RoleApp, post("channels/default", http.StatusOK, a.setDefaultChannel)),
-		allow(auth.RoleApp, post("channels/listed", http.StatusOK, a.setListedChannel)),
+		read("channels", a.findChannels),
+		post("channels/default", http.StatusOK, a.setDefaultChannel),
+		post("channels/listed", http.StatusOK, a.setListedChannel),
 	}
 }
 

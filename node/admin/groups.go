@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/api"
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -69,7 +68,7 @@ func (a *admin) groupRoutes(post func(path string, status int, h handler) api.Ro
 		{"resume", just(meta.PauseMoves{})},
 		{"cancel", just(meta.SteerBalance{Action: meta.CancelBalance}, meta.AbortMove{}, meta.PauseMoves{})},
 	} {
-		routes = append(routes, allow(auth.RoleOperate, post("groups/"+v.name, http.StatusAccepted, a.changeGroups(v.verb))))
+		routes = append(routes, post("groups/"+v.name, http.StatusAccepted, a.changeGroups(v.verb)))
 	}
 	return routes
 }

@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/api"
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
@@ -44,14 +43,14 @@ func (a *admin) importRoutes() []api.Route {
 			}
 			return h(w, r)
 		})
-		return allow(auth.RoleApp, api.Route{Methods: []string{method}, Path: path, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		return api.Route{Methods: []string{method}, Path: path, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if method == http.MethodPost {
 				r.Body = http.MaxBytesReader(w, r.Body, importBodyMax)
 			}
 			if err := serve(w, r); err != nil {
 				a.fail(w, r, err)
 			}
-		})})
+		})}
 	}
 	withJSON := func(h func(http.ResponseWriter, *http.Request) (any, error)) endpoint {
 		return func(w http.ResponseWriter, r *http.Request) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/httpgzip"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/files/gateway"
@@ -74,8 +75,7 @@ type Deps struct {
 
 type admin struct{ Deps }
 
-// Routes returns the admin endpoints. A token with the admin scope can call all of them. The endpoints that are marked
-// with [allow] also accept a token that has only a specific role.
+// Routes returns the admin endpoints. Package authz lists the roles that each of them accepts.
 func Routes(d Deps) []api.Route {
 	a := &admin{d}
 	route := func(methods []string, path string, e endpoint) api.Route {
@@ -89,46 +89,46 @@ func Routes(d Deps) []api.Route {
 	}
 	routes := []api.Route{
 		route([]string{http.MethodPost}, "observe", asJSON(http.StatusOK, a.observe)),
-		allow(auth.RoleRead, route(api.ReadMethods(), "status", a.observable(asJSON(http.StatusOK, a.status)))),
-		allow(auth.RoleRead, route(api.ReadMethods(), "series", a.observable(asJSON(http.StatusOK, a.series)))),
-		allow(auth.RoleRead, read("events", a.events)),
-		allow(auth.RoleApp, read("conversations", a.conversations)),
-		allow(auth.RoleRead|auth.RoleApp, read("conversations/:conv", a.conversation)),
+		route(api.ReadMethods(), "status", a.observable(asJSON(http.StatusOK, a.status))),
+		route(api.ReadMethods(), "series", a.observable(asJSON(http.StatusOK, a.series))),
+		read("events", a.events),
+		read("conversations", a.conversations),
+		read("conversations/:conv", a.conversation),
 		post("app-token", http.StatusOK, a.appToken),
-		allow(auth.RoleRead|auth.RoleApp, read("users", a.users)),
-		allow(auth.RoleRead, read("users/sessions", a.sessions)),
-		allow(auth.RoleOperate, read("debug", a.debug)),
-		allow(auth.RoleOperate, post("transfer", http.StatusOK, a.transfer)),
-		allow(auth.RoleOperate, post("remove", http.StatusAccepted, a.remove)),
+		read("users", a.users),
+		read("users/sessions", a.sessions),
+		read("debug", a.debug),
+		post("transfer", http.StatusOK, a.transfer),
+		post("remove", http.StatusAccepted, a.remove),
 		post("join-token", http.StatusOK, a.joinToken),
-		allow(auth.RoleRead, read("join-tokens", a.joinTokens)),
+		read("join-tokens", a.joinTokens),
 		post("join-tokens/create", http.StatusCreated, a.createToken),
 		post("join-tokens/revoke", http.StatusOK, a.revokeToken),
-		allow(auth.RoleRead, read("certs", a.certificates)),
+		read("certs", a.certificates),
 		post("certs/enable", http.StatusAccepted, a.enableTLS),
 		post("certs/rotate-ca", http.StatusAccepted, a.rotateAuthority),
-		allow(auth.RoleRead, read("audit", a.audit)),
-		allow(auth.RoleOperate, post("upgrade", http.StatusOK, a.upgrade)),
-		allow(auth.RoleOperate, post("drain", http.StatusOK, a.drain)),
-		allow(auth.RoleOperate, post("email/test", http.StatusOK, a.testEmail)),
+		read("audit", a.audit),
+		post("upgrade", http.StatusOK, a.upgrade),
+		post("drain", http.StatusOK, a.drain),
+		post("email/test", http.StatusOK, a.testEmail),
 		post("invitations", http.StatusCreated, a.invite),
 		post("invitations/email", http.StatusOK, a.inviteByEmail),
 		post("users", http.StatusCreated, a.onUser(a.addUser, "password", "admin", "roles", "bot", "key_name", "scopes", "ticket")),
-		allow(auth.RoleApp, post("users/disable", http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled"))),
+		post("users/disable", http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled")),
 		route([]string{http.MethodGet}, "export", a.guard(a.export)),
 		post("users/reset", http.StatusOK, a.onUser(a.resetUser, "password", "ticket")),
-		allow(auth.RoleApp, read("users/import", a.importedAccounts)),
+		read("users/import", a.importedAccounts),
 		post("users/link", http.StatusOK, a.renewLink),
 		post("users/admin", http.StatusOK, a.onUser(a.makeAdmin, "admin", "roles")),
-		allow(auth.RoleApp, post("users/delete", http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase"))),
+		post("users/delete", http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase")),
 		post("users/sessions/end", http.StatusOK, a.onUser(a.endSession, "device")),
-		allow(auth.RoleApp, read("reports", a.reports)),
-		allow(auth.RoleApp, post("reports/resolve", http.StatusOK, a.resolveReport)),
-		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup", a.guard(asJSON(http.StatusOK, a.backup)))),
-		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/file", a.guard(a.backupFile))),
-		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/log/:group", a.guard(a.backupLog))),
-		allow(auth.RoleBackup, route([]string{http.MethodPost}, "backup/progress", a.guard(asJSON(http.StatusOK, a.backupProgress)))),
-		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/:group", a.guard(a.backupGroup))),
+		read("reports", a.reports),
+		post("reports/resolve", http.StatusOK, a.resolveReport),
+		route([]string{http.MethodGet}, "backup", a.guard(asJSON(http.StatusOK, a.backup))),
+		route([]string{http.MethodGet}, "backup/file", a.guard(a.backupFile)),
+		route([]string{http.MethodGet}, "backup/log/:group", a.guard(a.backupLog)),
+		route([]string{http.MethodPost}, "backup/progress", a.guard(asJSON(http.StatusOK, a.backupProgress))),
+		route([]string{http.MethodGet}, "backup/:group", a.guard(a.backupGroup)),
 	}
 	routes = append(routes, a.changeRoutes()...)
 	routes = append(routes, a.importRoutes()...)
@@ -138,7 +138,20 @@ func Routes(d Deps) []api.Route {
 	if fsm.LevelOf(fsm.TagProbe) != 0 {
 		routes = append(routes, post("probe", http.StatusOK, a.probe))
 	}
+	for i, r := range routes {
+		routes[i].Handler = withRule(r)
+	}
 	return routes
+}
+
+type ruleKey struct{}
+
+// withRule returns the route's handler, with the route's rule in the context of each request.
+func withRule(route api.Route) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		rule, _ := authz.Route(r.Method, route.Path)
+		route.Handler.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), ruleKey{}, rule)))
+	}
 }
 
 type endpoint func(http.ResponseWriter, *http.Request) error
@@ -153,14 +166,15 @@ func (a *admin) serve(e endpoint) http.HandlerFunc {
 	}
 }
 
-// guard admits only full administrators and callers with the route's role.
+// guard admits only the callers that the route's rule accepts.
 func (a *admin) guard(next endpoint) endpoint {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p, err := a.Verifier.Verify(auth.Bearer(r.Header.Get("Authorization")))
 		if err != nil {
 			return err
 		}
-		if err := permitted(r, p); err != nil {
+		rule, _ := r.Context().Value(ruleKey{}).(authz.Rule)
+		if err := rule.Check(&p); err != nil {
 			return err
 		}
 		if p.IsApp() || p.Restricted {

@@ -48,8 +48,6 @@ func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now ti
 		return forbidden(req, "the server cannot forward an end-to-end encrypted message; send its text as a new message")
 	}
 	switch key, isKey := req.(*wire.KeyRequest); {
-	case isKey && len(key.Changes) > 0 && !who.Allows(auth.Manage):
-		return Authorize(who, auth.Manage, nil)
 	case chat.IsPrivate(id):
 		if err := cmp.Or(checkSealed(req), p.checkPrivate(req, who.User)); err != nil {
 			return err

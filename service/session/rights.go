@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// This file applies the application role and the permissions of restricted tokens to requests.
+// This file carries the application role and the permissions of restricted tokens to the state machine.
 
 // CheckCaller returns an error if the caller's token cannot be used at the cluster's feature level. Nodes of older releases ignore the
 // application role and the permissions of a restricted token, so such tokens are accepted only when no such node can be in the cluster.
@@ -87,37 +87,4 @@ func (b backendWithRights) Propose(key chat.ConvID, cmd []byte, deadline time.Ti
 func actsAsApp(b Backend) bool {
 	with, ok := b.(backendWithRights)
 	return ok && with.rights.App
-}
-
-// ScopeFor is like [ScopeOf], but for a given caller. A restricted token with the permission `direct` can create direct conversations
-// without the permission `manage`. [Sender.Check] checks the kind of conversation once the request has been decoded.
-func ScopeFor(who *auth.Principal, t wire.Type) auth.Scopes {
-	if t == wire.Create && who.Restricted && who.Allows(auth.Direct) {
-		return auth.Direct
-	}
-	return ScopeOf(t)
-}
-
-// checkCreation returns an error if a restricted token may not create the requested kind of conversation.
-func checkCreation(who *auth.Principal, req wire.Request) error {
-	create, ok := req.(*wire.CreateRequest)
-	switch {
-	case !ok || !who.Restricted:
-		return nil
-	case create.Kind == chat.Direct:
-		return Authorize(who, auth.Direct, nil)
-	}
-	return Authorize(who, auth.Manage, nil)
-}
-
-// missingScope returns the error for a caller who does not have all of the given permissions.
-func missingScope(who *auth.Principal, scope auth.Scopes) error {
-	if who.Restricted {
-		name := (scope &^ who.Scopes).Names()[0]
-		return chat.E("receive", chat.Forbidden, `this token does not have the permission "`+name+`": add it to the token's chatnode_can claim`, nil)
-	}
-	if scope&auth.Profile != 0 {
-		scope = auth.Manage // the scope of an API key that includes the permission
-	}
-	return chat.E("receive", chat.Forbidden, "this API key does not have the required scope "+scope.Names()[0], nil)
 }

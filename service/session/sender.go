@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -59,7 +60,7 @@ func NewSender(deps SenderDeps) *Sender {
 
 // Check rejects a request of any type that the caller's token or the operator's settings forbid. Call it before the request is executed.
 func (s *Sender) Check(who *auth.Principal, req wire.Request, now time.Time) error {
-	if err := cmp.Or(checkCreation(who, req), s.checkLink(who, req), s.reports.protect(who, req)); err != nil {
+	if err := cmp.Or(authz.CheckRequest(who, req), s.checkLink(who, req), s.reports.protect(who, req)); err != nil {
 		return err
 	}
 	if s.checkInviter != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -258,20 +258,6 @@ func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, afte
 	return s.state, s.in.objects <= s.cfg.ObjectsPerSecMax, now
 }
 
-// Authorize returns an error if the caller's API key or restricted token lacks the scope, or if a write exceeds the user's rate limit. The
-// application writes on behalf of all its users, so that limit does not apply to it.
-func Authorize(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) error {
-	if !who.Allows(scope) {
-		return missingScope(who, scope)
-	}
-	if scope != auth.Read && !who.IsApp() {
-		if wait := writes.Take(string(who.User)); wait > 0 {
-			return RetryAfter(chat.RateLimited, "too many writes by this user; the rate limit (limits.writes) is "+writes.String(), wait)
-		}
-	}
-	return nil
-}
-
 // handle dispatches one validated request.
 func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	if st == fresh && req.Type() != wire.Hello {
@@ -281,11 +267,9 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	if len(s.writes.creations) > 0 && !checkedConcurrently(req) {
 		s.writes.creations.wait(0)
 	}
-	if scope := ScopeFor(&s.who, req.Type()); scope != 0 {
-		if err := Authorize(&s.who, scope, s.deps.Writes); err != nil {
-			s.failSend(req, err)
-			return
-		}
+	if err := authz.Frame(req.Type()).Admit(&s.who, s.deps.Writes); err != nil {
+		s.failSend(req, err)
+		return
 	}
 	if err := s.deps.Sender.Check(&s.who, req, now); err != nil {
 		s.failSend(req, err)
@@ -334,19 +318,6 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	default:
 		s.change(req, now)
 	}
-}
-
-// ScopeOf returns the scope that an API key or a restricted token needs for a request type.
-func ScopeOf(t wire.Type) auth.Scopes {
-	switch t {
-	case wire.Hello, wire.Ping:
-		return 0
-	case wire.Send, wire.Edit, wire.Erase, wire.React, wire.Draft, wire.Preview, wire.DropPreview, wire.Key:
-		return auth.Send
-	case wire.Create, wire.Members, wire.Alter, wire.Invite, wire.Accept, wire.Pin, wire.Unpin, wire.Delete:
-		return auth.Manage
-	}
-	return auth.Read
 }
 
 // RefuseFrame responds with an error to a frame that cannot be decoded. It ends the session after BadFramesMax such frames.

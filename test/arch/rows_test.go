@@ -59,6 +59,7 @@ var rows = []row{
 	{path: "service/files/reconcile", rank: 31},
 	{path: "node/fileport", rank: 40},
 	{path: "service/session", rank: 32},
+	{path: "service/authz", rank: 30},
 	{path: "service/email", rank: 30},
 	{path: "service/fanout", rank: 30},
 	{path: "service/overload", rank: 30},

@@ -40,6 +40,7 @@ const byReason = {
   invitation_required: () => t("error.invitationRequired"),
   invitation_invalid: () => t("error.invitationInvalid"),
   invitation_expired: () => t("error.invitationExpired"),
+  guest: () => t("error.guest"),
   invitation_used: () => t("error.invitationUsed"),
   invitation_for_existing_users: () => t("error.invitationForExistingUsers"),
 
