@@ -177,8 +177,8 @@ func (w *Worker) newMessage(ctx context.Context, u chat.UserID, r *reads.FeedRow
 	if e.ThreadOnly {
 		n.Thread = e.Thread()
 	}
-	if r.Card != nil && r.Card.Kind != chat.Direct && chat.CleanName(r.Card.Title) != "" {
-		n.Title, n.From = chat.CleanName(r.Card.Title), n.Title
+	if title := w.conversationTitle(ctx, u, r, e.Sender); title != "" {
+		n.Title, n.From = title, n.Title
 	}
 	var attachments []chat.Attachment
 	switch {

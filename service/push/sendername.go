@@ -36,6 +36,15 @@ func (w *Worker) senderName(ctx context.Context, u chat.UserID) string {
 	if name := chat.WebhookDisplayName(u); name != "" {
 		return name
 	}
+	name := w.displayName(ctx, u)
+	if strings.EqualFold(name, string(u)) || !looksForged(name) && w.isUnique(ctx, u, name) {
+		return name
+	}
+	return name + " (" + string(u) + ")"
+}
+
+// displayName returns the name in a user's profile, or else the user ID.
+func (w *Worker) displayName(ctx context.Context, u chat.UserID) string {
 	encoded, err := router.Ask(ctx, w.deps.Router, user.ProfileQuery{User: u})
 	var profile struct {
 		Name string `json:"name"`
@@ -43,11 +52,7 @@ func (w *Worker) senderName(ctx context.Context, u chat.UserID) string {
 	if err != nil || json.Unmarshal(encoded, &profile) != nil {
 		return string(u)
 	}
-	name := cmp.Or(chat.CleanName(profile.Name), string(u)) // older releases stored names without validation
-	if strings.EqualFold(name, string(u)) || !looksForged(name) && w.isUnique(ctx, u, name) {
-		return name
-	}
-	return name + " (" + string(u) + ")"
+	return cmp.Or(chat.CleanName(profile.Name), string(u)) // older releases stored names without validation
 }
 
 // looksForged reports whether a name imitates an appended user ID, or mixes Latin letters with the Cyrillic or Greek ones that resemble them.
