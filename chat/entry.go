@@ -168,6 +168,7 @@ const (
 	ChannelMembersMax = 10_000    // default member limit of a channel, and the highest one that its first entry records
 	MembersPerCommand = 100       // membership changes per request
 	MentionsMax       = 50        // mentioned users per message
+	FeedOthersMax     = 8         // members listed in the conversation list for a group conversation without a title
 	InfoMembersMax    = 500       // members listed in [Info]
 	RejoinsMax        = 64        // how often a user can be added to one conversation; applies only below feature level 3
 	// MembershipsKept is the number of membership periods kept for each user in a conversation; beyond this limit, the user loses access

@@ -54,9 +54,15 @@ type Changes struct {
 	// Archived archives a channel for everyone, or restores it. An archived channel is read-only, and is hidden from conversation lists and
 	// the channel directory. It requires the server feature "archived_channels".
 	Archived *bool `json:"archived,omitempty"`
+
+	// The following fields require the server feature "member_permissions".
+
+	PinMessages *chat.Permission `json:"pin_messages,omitempty"` // who can pin and unpin messages
+	SetTopic    *chat.Permission `json:"set_topic,omitempty"`    // who can change the topic
 }
 
-// Alter updates the settings of a conversation. The caller must be an admin of the conversation.
+// Alter updates the settings of a conversation. The caller must be an admin of the conversation, unless only the topic changes and the
+// conversation lets members set it.
 func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.Ack, error) {
 	req := &wire.AlterRequest{Header: in(conv)}
 	to := &req.Settings
@@ -66,7 +72,9 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 		set(&to.Open, ch.Open, chat.AlterOpen) |
 		set(&to.RetentionMS, ch.RetentionMS, chat.AlterRetention) |
 		set(&to.SlowMS, ch.SlowMS, chat.AlterSlow)
-	req.Permissions = chat.Permissions{Post: valueOf(ch.Post), Invite: valueOf(ch.Invite), Everyone: valueOf(ch.Everyone)}
+	req.Permissions = chat.Permissions{
+		Post: valueOf(ch.Post), Invite: valueOf(ch.Invite), Everyone: valueOf(ch.Everyone), PinMessages: valueOf(ch.PinMessages), SetTopic: valueOf(ch.SetTopic),
+	}
 	req.Listed, req.Policy, req.ShareHistory, req.Data = ch.Listed, valueOf(ch.Policy), ch.ShareHistory, ch.Data
 	if err := c.checkSettings("alter", req.Permissions, req.Data, req.Listed != nil || req.Policy != 0 || req.ShareHistory); err != nil {
 		return chat.Ack{}, err
@@ -100,13 +108,15 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 	return ack, err
 }
 
-// checkSettings returns an error if the server does not support a setting of feature level 4, or if the data is invalid. The argument
-// `others` is whether the request has such a setting other than permissions and data.
+// checkSettings returns an error if the server does not support a setting, or if the data is invalid. The argument `others` is
+// whether the request has a setting of feature level 4 other than permissions and data.
 func (c *Client) checkSettings(op string, p chat.Permissions, data chat.Data, others bool) error {
 	if code, msg := data.Check(); code != chat.OK {
 		return fault(op, code, msg, nil)
 	}
 	switch {
+	case p.PinMessages != "" || p.SetTopic != "":
+		return c.requireFeature(6, op, "member_permissions", "the settings pin_messages and set_topic")
 	case others || data != "" || p.Invite != "" || p.Everyone != "":
 		return c.requireLevel4(op, "channels", "the settings invite, everyone, listed and data, or changing the history policy")
 	case p.Post != "":

@@ -52,6 +52,11 @@ const (
 	TagImportLevel5     Tag = 88
 	TagReact            Tag = 89
 
+	TagWithRightsLevel6 Tag = 94
+	TagCapitalsLevel6   Tag = 95
+	TagAlterLevel6      Tag = 96
+	TagCreateLevel6     Tag = 97
+
 	TagWithRights Tag = 47
 	TagEraseAll   Tag = 48
 	TagEraseBatch Tag = 49
@@ -261,6 +266,11 @@ var commands = [...]struct {
 	TagEmailCursor:     {Level5, wholeGroup},
 	TagSetEmailNotices: {Level5, keyed},
 
+	TagWithRightsLevel6: {Level6, keyed},
+	TagCapitalsLevel6:   {Level6, keyed},
+	TagAlterLevel6:      {Level6, keyed},
+	TagCreateLevel6:     {Level6, keyed},
+
 	TagQueueEmail:     {Level6, keyed},
 	TagDequeueEmail:   {Level6, keyed},
 	TagSaveEmailUsage: {Level6, keyed},
@@ -399,7 +409,7 @@ func (t Tag) Keyed() bool { return LevelOf(t) != 0 && commands[t].about == keyed
 
 // Creates reports whether the command creates an unencrypted conversation, or one with settings.
 func (t Tag) Creates() bool {
-	return t == TagCreate || t == TagCreateWithPermissions || t == TagCreateLevel5
+	return t == TagCreate || t == TagCreateWithPermissions || t == TagCreateLevel5 || t == TagCreateLevel6
 }
 
 // KeyOf returns the routing key of an encoded command: the conversation or user ID that determines the command's Raft group. A

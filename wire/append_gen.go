@@ -97,6 +97,14 @@ func (v *CreateRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"everyone":`...)
 		dst = AppendString(dst, string(v.Permissions.Everyone))
 	}
+	if v.Permissions.PinMessages != "" {
+		dst = append(dst, `,"pin_messages":`...)
+		dst = AppendString(dst, string(v.Permissions.PinMessages))
+	}
+	if v.Permissions.SetTopic != "" {
+		dst = append(dst, `,"set_topic":`...)
+		dst = AppendString(dst, string(v.Permissions.SetTopic))
+	}
 	return dst
 }
 
@@ -370,6 +378,14 @@ func (v *AlterRequest) appendFields(dst []byte) []byte {
 	if v.Permissions.Everyone != "" {
 		dst = append(dst, `,"everyone":`...)
 		dst = AppendString(dst, string(v.Permissions.Everyone))
+	}
+	if v.Permissions.PinMessages != "" {
+		dst = append(dst, `,"pin_messages":`...)
+		dst = AppendString(dst, string(v.Permissions.PinMessages))
+	}
+	if v.Permissions.SetTopic != "" {
+		dst = append(dst, `,"set_topic":`...)
+		dst = AppendString(dst, string(v.Permissions.SetTopic))
 	}
 	if v.Listed != nil {
 		dst = append(dst, `,"listed":`...)
@@ -1232,6 +1248,14 @@ func appendInfo(dst []byte, v *chat.Info) []byte {
 		dst = append(dst, `,"everyone":`...)
 		dst = AppendString(dst, string(v.Permissions.Everyone))
 	}
+	if v.Permissions.PinMessages != "" {
+		dst = append(dst, `,"pin_messages":`...)
+		dst = AppendString(dst, string(v.Permissions.PinMessages))
+	}
+	if v.Permissions.SetTopic != "" {
+		dst = append(dst, `,"set_topic":`...)
+		dst = AppendString(dst, string(v.Permissions.SetTopic))
+	}
 	if len(v.Pinned) > 0 {
 		dst = append(dst, `,"pinned":`...)
 		dst = append(dst, '[')
@@ -1673,6 +1697,18 @@ func appendFeedRow(dst []byte, v *FeedRow) []byte {
 	if v.Data != "" {
 		dst = append(dst, `,"data":`...)
 		dst = append(dst, v.Data...)
+	}
+	if v.Open {
+		dst = append(dst, `,"open":`...)
+		dst = strconv.AppendBool(dst, v.Open)
+	}
+	if len(v.Others) > 0 {
+		dst = append(dst, `,"others":`...)
+		dst = append(dst, '[')
+		for items := v.Others; len(items) > 0; items = items[1:] {
+			dst = append(AppendString(dst, string(items[0])), ',')
+		}
+		dst = closeList(dst)
 	}
 	if v.Last != nil {
 		dst = append(dst, `,"last":`...)

@@ -229,7 +229,8 @@ func (v *AlterRequest) Check() error {
 		v.checkChange(),
 		require(v.Fields != 0 || !v.Permissions.IsZero() || v.Listed != nil || v.Policy != 0 || v.ShareHistory || v.Data != "" ||
 			v.MembersMax != 0 || v.Archived != nil,
-			"specify at least one setting to change: post, invite, everyone, listed, policy, data, members_max, archived, "+chat.SettingNames()),
+			"specify at least one setting to change: post, invite, everyone, pin_messages, set_topic, listed, policy, data, members_max, archived, "+
+				chat.SettingNames()),
 		require(v.MembersMax <= chat.LargeChannelMembersMax, membersMaxRule),
 		require(code == chat.OK, rule),
 		require(kept == 0 || kept >= chat.RetentionMinMS && kept <= chat.RetentionMaxMS,

@@ -574,6 +574,17 @@ func (d *Decoder) readFeedRow(name string, v *FeedRow) {
 			if o.once(d, fData) {
 				v.Data = d.data(key)
 			}
+		case "open":
+			if o.once(d, fOpen) {
+				v.Open = d.bool(key)
+			}
+		case "others":
+			if o.once(d, fOthers) {
+				for l := d.list(key); d.item(&l, 8); {
+					i := grow(&v.Others)
+					v.Others[i] = chat.UserID(d.string(key))
+				}
+			}
 		case "last":
 			if o.once(d, fLast) {
 				v.Last = new(LastMessage)
@@ -1310,6 +1321,14 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 				if o.once(d, fEveryone) {
 					v.Info.Permissions.Everyone = chat.Permission(d.string(key))
 				}
+			case "pin_messages":
+				if o.once(d, fPinMessages) {
+					v.Info.Permissions.PinMessages = chat.Permission(d.string(key))
+				}
+			case "set_topic":
+				if o.once(d, fSetTopic) {
+					v.Info.Permissions.SetTopic = chat.Permission(d.string(key))
+				}
 			case "pinned":
 				if o.once(d, fPinned) {
 					for l := d.list(key); d.item(&l, 1000); {
@@ -1732,6 +1751,16 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Permissions.Everyone = chat.Permission(d.string(key))
 				}
 				continue
+			case "pin_messages":
+				if o.given(d, fPinMessages) {
+					v.Permissions.PinMessages = chat.Permission(d.string(key))
+				}
+				continue
+			case "set_topic":
+				if o.given(d, fSetTopic) {
+					v.Permissions.SetTopic = chat.Permission(d.string(key))
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2085,6 +2114,16 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			case "everyone":
 				if o.given(d, fEveryone) {
 					v.Permissions.Everyone = chat.Permission(d.string(key))
+				}
+				continue
+			case "pin_messages":
+				if o.given(d, fPinMessages) {
+					v.Permissions.PinMessages = chat.Permission(d.string(key))
+				}
+				continue
+			case "set_topic":
+				if o.given(d, fSetTopic) {
+					v.Permissions.SetTopic = chat.Permission(d.string(key))
 				}
 				continue
 			case "listed":
@@ -3051,6 +3090,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			}
 		}
 		return
+	case "pin_messages":
+		if o.given(d, fPinMessages) {
+			var v chat.Permission
+			v = chat.Permission(d.string(key))
+			if v != "" {
+				h.stray.add(fPinMessages)
+			}
+		}
+		return
 	case "pinned":
 		if o.once(d, fPinned) {
 			var v *bool
@@ -3139,6 +3187,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = chat.Seq(d.uint(key))
 			if v != 0 {
 				h.stray.add(fSeq)
+			}
+		}
+		return
+	case "set_topic":
+		if o.given(d, fSetTopic) {
+			var v chat.Permission
+			v = chat.Permission(d.string(key))
+			if v != "" {
+				h.stray.add(fSetTopic)
 			}
 		}
 		return

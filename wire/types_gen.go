@@ -953,9 +953,11 @@ type FeedRow struct {
 	MutedUntilMS    int64
 	Kind            chat.Kind // The kind of conversation. Omitted if the title and members have not changed since the sync token.
 	Title           string
-	Avatar          string       // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
-	Data            chat.Data    // The conversation's custom data, if the request set last. Sent only together with kind.
-	Last            *LastMessage // The last visible message, if the request set last. Omitted if there is none, and for a former member.
+	Avatar          string        // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
+	Data            chat.Data     // The conversation's custom data, if the request set last. Sent only together with kind.
+	Open            bool          // True if the channel is public, and the request set last. Sent only together with kind.
+	Others          []chat.UserID // Up to 8 other members of a group conversation without a title, if the request set last. Sent only together with kind.
+	Last            *LastMessage  // The last visible message, if the request set last. Omitted if there is none, and for a former member.
 }
 
 // FeedPage contains the latest entries of one conversation in the conversation list.
@@ -1095,6 +1097,7 @@ const (
 	fOpen
 	fOperators
 	fOriginalTime
+	fOthers
 	fOwn
 	fOwnOthers
 	fPageBytes
@@ -1103,6 +1106,7 @@ const (
 	fPartial
 	fPath
 	fPeer
+	fPinMessages
 	fPinned
 	fPolicy
 	fPost
@@ -1136,6 +1140,7 @@ const (
 	fSender
 	fSeq
 	fSession
+	fSetTopic
 	fShareHistory
 	fSince
 	fSite

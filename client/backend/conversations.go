@@ -51,6 +51,8 @@ func (c *Client) UpdateConversation(ctx context.Context, conv chat.ConvID, ch cl
 	setField(body, "post", ch.Post)
 	setField(body, "invite", ch.Invite)
 	setField(body, "everyone", ch.Everyone)
+	setField(body, "pin_messages", ch.PinMessages)
+	setField(body, "set_topic", ch.SetTopic)
 	setField(body, "listed", ch.Listed)
 	setField(body, "members_max", ch.MembersMax)
 	setField(body, "archived", ch.Archived)

@@ -19,6 +19,8 @@ type Capitalized struct {
 // with the level of a Raft group.
 func (c Capitalized) Tag() fsm.Tag {
 	switch tag, _, _ := fsm.Split(c.Command); {
+	case fsm.LevelOf(tag) > fsm.Level5:
+		return fsm.TagCapitalsLevel6
 	case fsm.LevelOf(tag) > fsm.Level4:
 		return fsm.TagCapitalsLevel5
 	case fsm.LevelOf(tag) > fsm.Level3:
@@ -28,7 +30,7 @@ func (c Capitalized) Tag() fsm.Tag {
 }
 
 func isCapitalized(tag fsm.Tag) bool {
-	return tag == fsm.TagCapitals || tag == fsm.TagCapitalsLevel4 || tag == fsm.TagCapitalsLevel5
+	return tag == fsm.TagCapitals || tag == fsm.TagCapitalsLevel4 || tag == fsm.TagCapitalsLevel5 || tag == fsm.TagCapitalsLevel6
 }
 
 // AppendBody implements [fsm.Command].
@@ -68,7 +70,7 @@ func readCapitalized(outer fsm.Tag, body []byte) (Capitalized, error) {
 	}
 	tag, inner, _ := fsm.Split(c.Command)
 	key, keyed, _ := fsm.KeyOf(c.Command)
-	if !keyed || key != string(c.Conv) || isCapitalized(tag) || isWithRights(tag) || c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level5 {
+	if !keyed || key != string(c.Conv) || isCapitalized(tag) || isWithRights(tag) || c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level6 {
 		return c, chat.E("decode", chat.Invalid, "the command inside a Capitalized command is malformed, unsupported, or for another conversation", nil)
 	}
 	return c, Check(tag, inner)

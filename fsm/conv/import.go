@@ -302,7 +302,7 @@ func (m *Machine) readAll(h *hot, before chat.MsgNo) error {
 
 // allowedDuringImport lists the commands that append no entry to an existing conversation, and the deletion that abandons an import.
 var allowedDuringImport = []fsm.Tag{
-	fsm.TagImport, fsm.TagImportLevel5, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagCreateLevel5,
+	fsm.TagImport, fsm.TagImportLevel5, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagCreateLevel5, fsm.TagCreateLevel6,
 	fsm.TagMarks, fsm.TagSetMark, fsm.TagSetNotify, fsm.TagFollow, fsm.TagMarkThread, fsm.TagIndexSenders,
 }
 

@@ -13,6 +13,20 @@ import (
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
 
+func checkCardDetails(t *testing.T, c *fsmtest.Conversation, user chat.UserID, got *reads.RowDetails) {
+	t.Helper()
+	var others []chat.UserID
+	for member, s := range c.Standings() {
+		if c.Entries[0].Body.Kind == chat.Group && c.Shown().Title == "" && s.Role != chat.NoRole && member != user {
+			others = append(others, member)
+		}
+	}
+	slices.Sort(others)
+	if others = others[:min(len(others), chat.FeedOthersMax)]; got.Open != c.Shown().Open || !slices.Equal(got.Others, others) {
+		t.Fatalf("%s sees %+v, want open: %t and the others %v", user, got, c.Shown().Open, others)
+	}
+}
+
 // checkLastMessages compares the details of a user's conversation list with the model.
 func checkLastMessages(t *testing.T, model *fsmtest.Model, r *replica, user chat.UserID) {
 	t.Helper()
@@ -26,6 +40,7 @@ func checkLastMessages(t *testing.T, model *fsmtest.Model, r *replica, user chat
 		if row.Role != chat.NoRole {
 			c := model.Convs[row.Conv]
 			data = c.Options().Data
+			checkCardDetails(t, c, user, row.Details)
 			for _, e := range slices.Backward(c.Visible(user)) {
 				if e.Type == chat.Message && !e.Erased() && !e.ThreadOnly {
 					want = e

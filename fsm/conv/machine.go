@@ -140,8 +140,10 @@ var rules = map[fsm.Tag]rule{
 
 	fsm.TagAlterWithPermissions:  ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterWithPermissions),
 	fsm.TagAlterLevel5:           ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterLevel5),
+	fsm.TagAlterLevel6:           ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterLevel6),
 	fsm.TagCreateWithPermissions: ruleForTag((*Machine).createWithPermissions, fsm.TagCreateWithPermissions),
 	fsm.TagCreateLevel5:          ruleForTag((*Machine).createWithPermissions, fsm.TagCreateLevel5),
+	fsm.TagCreateLevel6:          ruleForTag((*Machine).createWithPermissions, fsm.TagCreateLevel6),
 	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),
 
 	fsm.TagRestrict:   ruleOf((*Machine).restrict),

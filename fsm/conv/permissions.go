@@ -29,7 +29,10 @@ type CreateWithPermissions struct {
 
 // Tag implements [fsm.Command].
 func (c AlterWithPermissions) Tag() fsm.Tag {
-	if c.Options.NeedsLevel5() {
+	switch {
+	case rows.HasLevel6Permissions(c.Permissions):
+		return fsm.TagAlterLevel6
+	case c.Options.NeedsLevel5():
 		return fsm.TagAlterLevel5
 	}
 	return fsm.TagAlterWithPermissions
@@ -37,7 +40,10 @@ func (c AlterWithPermissions) Tag() fsm.Tag {
 
 // Tag implements [fsm.Command].
 func (c CreateWithPermissions) Tag() fsm.Tag {
-	if c.Options.NeedsLevel5() {
+	switch {
+	case rows.HasLevel6Permissions(c.Permissions):
+		return fsm.TagCreateLevel6
+	case c.Options.NeedsLevel5():
 		return fsm.TagCreateLevel5
 	}
 	return fsm.TagCreateWithPermissions
@@ -71,6 +77,8 @@ func walkLevel4Settings(f *fsm.Codec, p *chat.Permissions, o *Options) {
 	fsm.Text(f, 30, &p.Post)
 	fsm.Text(f, 31, &p.Invite)
 	fsm.Text(f, 32, &p.Everyone)
+	fsm.Text(f, 33, &p.PinMessages)
+	fsm.Text(f, 34, &p.SetTopic)
 	o.walk(f)
 	if p.IsZero() && *o == (Options{}) {
 		f.Refuse()
@@ -99,6 +107,8 @@ func appendPermissions(fields []string, p chat.Permissions) []string {
 	add("post", p.Post)
 	add("invite", p.Invite)
 	add("everyone", p.Everyone)
+	add("pin_messages", p.PinMessages)
+	add("set_topic", p.SetTopic)
 	return fields
 }
 

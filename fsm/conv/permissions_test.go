@@ -54,6 +54,46 @@ func TestPostPermissionAppliesToEveryMember(t *testing.T) {
 	s.say("invited", 0)
 }
 
+func TestMembersMayPinAndSetTheTopic(t *testing.T) {
+	s := newScene(t, fsm.Level6)
+	message := s.say("ann", 0)
+	s.role(chat.Reader, "reader")
+	s.role(chat.Writer, "muted")
+	s.ok(s.restrict("muted", 60_000))
+	pin := func(user chat.UserID) conv.Pin {
+		return conv.Pin{Conv: s.in, Actor: user, Device: "phone", ClientID: s.id(), Target: message}
+	}
+	alter := func(user chat.UserID, fields chat.AlterFields) conv.Alter {
+		c := s.alter(fields, chat.Settings{Topic: "Tea"})
+		c.Actor = user
+		return c
+	}
+	s.want(chat.Forbidden, pin("bob"))
+	s.want(chat.Forbidden, alter("bob", chat.AlterTopic))
+
+	granted := chat.Permissions{PinMessages: chat.PermitMembers, SetTopic: chat.PermitMembers}
+	grant := s.setPermissions(granted)
+	wrapped := conv.AsApp(s.in, conv.Capitalized{Conv: s.in, Capitals: 1, Command: fsm.Encode(nil, grant)})
+	s.equal("the level of the wrapped command", fsm.LevelOf(wrapped.Tag()), fsm.Level6)
+	s.equal("under the tag of level 4", chat.CodeOf(conv.Check(fsm.TagAlterWithPermissions, grant.AppendBody(nil))), chat.Invalid)
+	s.equal("the entry", s.entry(s.ok(wrapped)).Body.Text, `{"pin_messages":"members","set_topic":"members"}`)
+	s.equal("info", s.infoFor("bob").Permissions, granted)
+	for _, user := range []chat.UserID{"reader", "muted"} {
+		s.want(chat.Forbidden, pin(user))
+		s.want(chat.Forbidden, alter(user, chat.AlterTopic))
+	}
+	s.ok(pin("bob"))
+	s.ok(alter("bob", chat.AlterTopic))
+	s.want(chat.Forbidden, alter("bob", chat.AlterTopic|chat.AlterSlow))
+	s.want(chat.Forbidden, conv.AlterWithPermissions{Alter: alter("bob", chat.AlterTopic), Permissions: adminsOnly})
+
+	s.ok(s.setPermissions(chat.Permissions{SetTopic: chat.PermitAdmins}))
+	s.want(chat.Forbidden, alter("bob", chat.AlterTopic))
+	unpin := pin("bob")
+	unpin.Unpin = true
+	s.ok(unpin)
+}
+
 func TestCreateWithPermissions(t *testing.T) {
 	s := newScene(t, fsm.Level4)
 	s.in = "news"

@@ -22,14 +22,17 @@ type WithRights struct {
 
 // Tag implements [fsm.Command]. The tag has the feature level that the rights and the wrapped command require.
 func (c WithRights) Tag() fsm.Tag {
-	if tag, _, _ := fsm.Split(c.Command); c.Rights.Limited || fsm.LevelOf(tag) > fsm.Level4 {
+	switch tag, _, _ := fsm.Split(c.Command); {
+	case fsm.LevelOf(tag) > fsm.Level5:
+		return fsm.TagWithRightsLevel6
+	case c.Rights.Limited || fsm.LevelOf(tag) > fsm.Level4:
 		return fsm.TagWithRightsLevel5
 	}
 	return fsm.TagWithRights
 }
 
 func isWithRights(tag fsm.Tag) bool {
-	return tag == fsm.TagWithRights || tag == fsm.TagWithRightsLevel5
+	return tag == fsm.TagWithRights || tag == fsm.TagWithRightsLevel5 || tag == fsm.TagWithRightsLevel6
 }
 
 // AppendBody implements [fsm.Command].
@@ -74,7 +77,7 @@ func readWithRights(outer fsm.Tag, body []byte) (WithRights, error) {
 	innermost, _, _ := fsm.Split(unwrapCapitalized(c.Command))
 	// The entry of a Vacate command is recognized by its empty device ID, which the application role would replace.
 	if c.Rights == (Rights{}) || !keyed || key != string(c.Conv) || isWithRights(tag) || innermost == fsm.TagVacate ||
-		c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level5 || Check(tag, inner) != nil {
+		c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level6 || Check(tag, inner) != nil {
 		return c, chat.E("decode", chat.Invalid, "the command inside a WithRights command is malformed, unsupported, or for another conversation", nil)
 	}
 	return c, nil

@@ -38,9 +38,9 @@ func change(c conv.AlterWithPermissions) string {
 			fields = append(fields, fmt.Sprintf("%q:%s", s.Name, b))
 		}
 	}
-	for i, value := range []chat.Permission{c.Permissions.Post, c.Permissions.Invite, c.Permissions.Everyone} {
+	for i, value := range valuesOf(c.Permissions) {
 		if value != "" {
-			fields = append(fields, fmt.Sprintf("%q:%q", []string{"post", "invite", "everyone"}[i], value))
+			fields = append(fields, fmt.Sprintf("%q:%q", []string{"post", "invite", "everyone", "pin_messages", "set_topic"}[i], value))
 		}
 	}
 	return "{" + strings.Join(append(fields, optionFields(c.Options)...), ",") + "}"
@@ -60,6 +60,7 @@ func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, g
 		return res
 	}
 	kind, s := in.Entries[0].Body.Kind, in.acting(c.Actor)
+	onlyTopic := c.Fields == chat.AlterTopic && p.IsZero() && o == conv.Options{}
 	switch {
 	case !s.member():
 		return m.refuse(c, in.membersOnly())
@@ -67,7 +68,7 @@ func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, g
 		return m.refuse(c, chat.Forbidden)
 	case kind == chat.Direct && (c.Fields != 0 || !p.IsZero() || o.Data == ""):
 		return refuse(chat.Invalid)
-	case kind != chat.Direct && s.Role < chat.Admin:
+	case kind != chat.Direct && s.Role < chat.Admin && (!onlyTopic || !in.grants(in.Permissions().SetTopic, ms, c.Actor)):
 		return m.refuse(c, chat.Forbidden)
 	case c.Fields == 0 && p.IsZero() && o == conv.Options{}, !validPermissions(p), !validOptions(o, kind):
 		return refuse(chat.Invalid)

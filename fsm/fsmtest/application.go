@@ -205,7 +205,7 @@ func (g *Generator) withRights(id chat.ConvID, cmd fsm.Command) fsm.Command {
 	modeled := []fsm.Tag{
 		fsm.TagAppend, fsm.TagPost, fsm.TagCompose, fsm.TagAppendLevel4, fsm.TagAct, fsm.TagRevise, fsm.TagEditLevel4, fsm.TagSetPreview, fsm.TagReplacePreview,
 		fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagChangeMembers, fsm.TagAlter, fsm.TagAlterWithPermissions, fsm.TagPin, fsm.TagDelete,
-		fsm.TagRestrict, fsm.TagEraseAll, fsm.TagReact,
+		fsm.TagRestrict, fsm.TagEraseAll, fsm.TagReact, fsm.TagCreateLevel6, fsm.TagAlterLevel6,
 	}
 	if g.r.IntN(6) > 0 || !slices.Contains(modeled, tag) {
 		return cmd

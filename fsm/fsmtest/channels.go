@@ -194,7 +194,7 @@ func (g *Generator) NextInChannel(m *Model) fsm.Command {
 	}
 	switch g.r.IntN(12) {
 	case 0, 1, 2:
-		return g.withPermissions(conv.Alter{Conv: in, Actor: actor, Device: "phone", ClientID: g.id(), Fields: chat.AlterOpen})
+		return g.withPermissions(m, conv.Alter{Conv: in, Actor: actor, Device: "phone", ClientID: g.id(), Fields: chat.AlterOpen})
 	case 3:
 		return Change(in, actor, g.id(), oneOf(g, chat.NoRole, chat.Reader, chat.Writer, chat.Admin), user)
 	case 4:

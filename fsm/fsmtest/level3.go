@@ -19,7 +19,7 @@ func (m *Model) checkCapitalized(ms int64, salt chat.Salt, c conv.Capitalized, g
 	}
 	if in := m.Convs[c.Conv]; in != nil && got.Ack.Seq != 0 && !got.Ack.Dup {
 		last := len(in.Entries) - 1
-		if cmd.Tag() == fsm.TagCreateWithPermissions {
+		if _, ok := cmd.(conv.CreateWithPermissions); ok {
 			last = 0 // the entry that records the permissions has no client ID
 		}
 		in.Entries[last].Capitals = c.Capitals
@@ -66,7 +66,7 @@ func (g *Generator) Vary(m *Model, cmd fsm.Command) fsm.Command {
 		cmd = g.copying(m, g.uploading(c))
 	}
 	if m.level >= fsm.Level4 {
-		cmd = g.withPermissions(g.withMetadata(m, cmd))
+		cmd = g.withPermissions(m, g.withMetadata(m, cmd))
 	}
 	id := origin(cmd).Conv
 	if g.r.IntN(4) == 0 && id != "" {

@@ -29,9 +29,17 @@ func (c *Conversation) mayInvite(role chat.Role) bool {
 	return role >= chat.Admin || role == chat.Writer && c.Permissions().Invite == "members"
 }
 
+// grants reports whether a permission that only admins have by default extends to a user who is not an admin.
+func (c *Conversation) grants(p chat.Permission, ms int64, user chat.UserID) bool {
+	return p == "members" && c.acting(user).Role == chat.Writer && !c.restricted(ms, user)
+}
+
+func valuesOf(p chat.Permissions) []chat.Permission {
+	return []chat.Permission{p.Post, p.Invite, p.Everyone, p.PinMessages, p.SetTopic}
+}
+
 func validPermissions(p chat.Permissions) bool {
-	known := []chat.Permission{"", "admins", "members"}
-	return slices.Contains(known, p.Post) && slices.Contains(known, p.Invite) && slices.Contains(known, p.Everyone)
+	return !slices.ContainsFunc(valuesOf(p), func(value chat.Permission) bool { return value != "" && value != "admins" && value != "members" })
 }
 
 func (m *Model) createWithPermissions(ms int64, salt chat.Salt, c conv.CreateWithPermissions, got fsm.Result) fsm.Result {
@@ -58,11 +66,15 @@ func (m *Model) createWithPermissions(ms int64, salt chat.Salt, c conv.CreateWit
 
 // withPermissions sometimes adds permissions and options to a command that creates or changes a conversation, or replaces a
 // command with one of the channel directory.
-func (g *Generator) withPermissions(cmd fsm.Command) fsm.Command {
+func (g *Generator) withPermissions(m *Model, cmd fsm.Command) fsm.Command {
 	p := chat.Permissions{
 		Post:     oneOf[chat.Permission](g, "", "", "", "admins", "admins", "members", "members", "members", "owners"),
 		Invite:   oneOf[chat.Permission](g, "", "admins", "members", "members"),
 		Everyone: oneOf[chat.Permission](g, "", "admins", "members"),
+	}
+	if m.level >= fsm.Level6 {
+		p.PinMessages = oneOf[chat.Permission](g, "", "admins", "members", "members")
+		p.SetTopic = oneOf[chat.Permission](g, "", "admins", "members", "members")
 	}
 	p, o := oneOf(g, p, p, chat.Permissions{}), oneOf(g, g.options(), g.options(), conv.Options{})
 	switch c := cmd.(type) {
@@ -75,6 +87,10 @@ func (g *Generator) withPermissions(cmd fsm.Command) fsm.Command {
 		}
 	case conv.Alter:
 		bare := conv.Alter{Conv: c.Conv, Actor: c.Actor, Device: c.Device, ClientID: c.ClientID}
+		if m.level >= fsm.Level6 && g.r.IntN(4) == 0 {
+			bare.Fields, bare.Topic = chat.AlterTopic, "news"
+			return bare
+		}
 		public := bare
 		public.Fields, public.Open = chat.AlterOpen, true
 		if o.Listing == conv.Listed {

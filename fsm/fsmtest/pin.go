@@ -45,7 +45,8 @@ func (m *Model) pin(ms int64, salt chat.Salt, c conv.Pin, got fsm.Result) fsm.Re
 	switch {
 	case !s.member():
 		return m.refuse(c, in.outsider(c.Actor))
-	case in.Entries[0].Body.Kind != chat.Direct && s.Role < chat.Admin, in.blocked(c.Actor), in.archived():
+	case in.Entries[0].Body.Kind != chat.Direct && s.Role < chat.Admin && !in.grants(in.Permissions().PinMessages, ms, c.Actor),
+		in.blocked(c.Actor), in.archived():
 		return m.refuse(c, chat.Forbidden)
 	case there != c.Unpin, !c.Unpin && (in.message(c.Actor, c.Target) == nil || in.Entries[c.Target-1].Erased() || len(pins) == rows.PinsMax):
 		return m.refuse(c, chat.Invalid)

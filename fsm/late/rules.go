@@ -27,15 +27,18 @@ var (
 var rules = map[fsm.Tag]rule{
 	fsm.TagWithRights:       wraps(func(c conv.WithRights) []byte { return c.Command }),
 	fsm.TagWithRightsLevel5: wraps(func(c conv.WithRights) []byte { return c.Command }),
+	fsm.TagWithRightsLevel6: wraps(func(c conv.WithRights) []byte { return c.Command }),
 	fsm.TagCapitals:         wraps(func(c conv.Capitalized) []byte { return c.Command }),
 	fsm.TagCapitalsLevel4:   wraps(func(c conv.Capitalized) []byte { return c.Command }),
 	fsm.TagCapitalsLevel5:   wraps(func(c conv.Capitalized) []byte { return c.Command }),
+	fsm.TagCapitalsLevel6:   wraps(func(c conv.Capitalized) []byte { return c.Command }),
 	fsm.TagAudit:            wraps(func(c meta.Audit) []byte { return c.Command }),
 
 	// Conversations.
 	fsm.TagAlter:                overwritesAll[conv.Alter](byCommand, "settings"),
 	fsm.TagAlterWithPermissions: overwritesAll[conv.AlterWithPermissions](byCommand, "settings"),
 	fsm.TagAlterLevel5:          overwritesAll[conv.AlterWithPermissions](byCommand, "settings"),
+	fsm.TagAlterLevel6:          overwritesAll[conv.AlterWithPermissions](byCommand, "settings"),
 	fsm.TagSetPicture:           overwritesAll[conv.SetPicture](byCommand, "settings"),
 	fsm.TagSetDefault:           overwritesAll[conv.SetDefault](byKey, "default"),
 	fsm.TagChangeMembers:        overwrites(byCommand, changedMembers),
@@ -57,7 +60,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagResolveCase:          overwritesAll[conv.ResolveCase](byRouter),
 
 	fsm.TagAppend: adds, fsm.TagPost: adds, fsm.TagCompose: adds, fsm.TagAppendLevel4: adds, fsm.TagPostWebhook: adds, fsm.TagReject: adds,
-	fsm.TagCreate: adds, fsm.TagCreatePrivate: adds, fsm.TagCreateWithPermissions: adds, fsm.TagCreateLevel5: adds, fsm.TagReport: adds, fsm.TagEraseAll: adds,
+	fsm.TagCreate: adds, fsm.TagCreatePrivate: adds, fsm.TagCreateWithPermissions: adds, fsm.TagCreateLevel5: adds, fsm.TagCreateLevel6: adds,
+	fsm.TagReport: adds, fsm.TagEraseAll: adds,
 	fsm.TagInvite: adds, fsm.TagCreateWebhook: adds, // a revoked invitation or webhook keeps its row
 	fsm.TagVacate: versioned, fsm.TagImport: versioned, fsm.TagImportLevel5: versioned, fsm.TagEraseBatch: versioned, fsm.TagReplacePreview: versioned,
 	fsm.TagIndexSenders: versioned, fsm.TagBackfillAuthors: local,

@@ -142,6 +142,10 @@ func permissions() []row {
 			as("Permissions.Invite"),
 		optional("everyone", permission, "Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels.").
 			as("Permissions.Everyone"),
+		optional("pin_messages", permission, "Who can pin and unpin messages. The default is admins. Requires the feature member_permissions.").
+			as("Permissions.PinMessages"),
+		optional("set_topic", permission, "Who can change the topic. The default is admins. Requires the feature member_permissions.").
+			as("Permissions.SetTopic"),
 	}
 }
 
@@ -210,6 +214,9 @@ var feedRow = declared("FeedRow", "is one conversation in a user's conversation 
 	optional("title", text),
 	optional("avatar", text, "The URL path of the conversation's uploaded avatar, if any. Sent only together with kind."),
 	optional("data", customData, "The conversation's custom data, if the request set last. Sent only together with kind."),
+	optional("open", boolean, "True if the channel is public, and the request set last. Sent only together with kind."),
+	optional("others", list(userID, chat.FeedOthersMax),
+		"Up to 8 other members of a group conversation without a title, if the request set last. Sent only together with kind."),
 	optional("last", pointer(nested(lastMessage)), "The last visible message, if the request set last. Omitted if there is none, and for a former member."),
 )
 

@@ -177,6 +177,13 @@ func (c *convComparison) settings() error {
 	change.Permissions = chat.Permissions{
 		Post: tightened(was.Post, is.Post), Invite: tightened(was.Invite, is.Invite), Everyone: tightened(was.Everyone, is.Everyone),
 	}
+	// These two are admins by default. Setting them needlessly would require feature level 6, which the restored cluster may lack.
+	if was.PinMessages == chat.PermitMembers {
+		change.Permissions.PinMessages = tightened(was.PinMessages, is.PinMessages)
+	}
+	if was.SetTopic == chat.PermitMembers {
+		change.Permissions.SetTopic = tightened(was.SetTopic, is.SetTopic)
+	}
 	if c.was.Open && !c.is.Open {
 		change.Fields = chat.AlterOpen
 	}

@@ -21,11 +21,11 @@ func parse(cmd []byte) (w write, ok bool) {
 		if c, err := fsm.Read[fsm.Attempt](body); err == nil {
 			return parse(c.Command)
 		}
-	case fsm.TagWithRights, fsm.TagWithRightsLevel5:
+	case fsm.TagWithRights, fsm.TagWithRightsLevel5, fsm.TagWithRightsLevel6:
 		if c, err := fsm.Read[conv.WithRights](body); err == nil && !c.Rights.App {
 			return parse(c.Command)
 		}
-	case fsm.TagCapitals, fsm.TagCapitalsLevel4, fsm.TagCapitalsLevel5:
+	case fsm.TagCapitals, fsm.TagCapitalsLevel4, fsm.TagCapitalsLevel5, fsm.TagCapitalsLevel6:
 		if c, err := fsm.Read[conv.Capitalized](body); err == nil {
 			return parse(c.Command)
 		}

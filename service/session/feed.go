@@ -168,7 +168,9 @@ func feedRow(r *reads.FeedRow, nowMS int64) wire.FeedRow {
 		row.Avatar = chat.PicturePath(r.Conv, r.Card.Picture)
 	}
 	if d := r.Details; d != nil {
-		row.Data = d.Data
+		if r.Card != nil {
+			row.Data, row.Open, row.Others = d.Data, d.Open, d.Others
+		}
 		if d.Last.Seq != 0 {
 			row.Last = &d.Last
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -21,6 +22,9 @@ func CheckUser(level fsm.Level, user chat.UserID) error {
 // CheckLevel returns an error if a request, or an ID in it, needs a higher feature level than the cluster has. The cluster may
 // still contain nodes of an older release, which could not read the resulting command.
 func CheckLevel(level fsm.Level, req wire.Request) error {
+	if level < fsm.Level6 && rows.HasLevel6Permissions(permissionsOf(req)) {
+		return level.Require(fsm.Level6, req.Type().String(), "setting pin_messages or set_topic")
+	}
 	if level >= fsm.Level5 {
 		return nil
 	}
@@ -79,13 +83,18 @@ func CheckPeer(b Backend, user, to chat.UserID) error {
 
 // hasLevel4Settings reports whether a request sets permissions or options.
 func hasLevel4Settings(req wire.Request) bool {
+	return !permissionsOf(req).IsZero() || optionsOf(req) != conv.Options{}
+}
+
+// permissionsOf returns the permissions that a request sets.
+func permissionsOf(req wire.Request) chat.Permissions {
 	switch req := req.(type) {
 	case *wire.CreateRequest:
-		return !req.Permissions.IsZero() || optionsOf(req) != conv.Options{}
+		return req.Permissions
 	case *wire.AlterRequest:
-		return !req.Permissions.IsZero() || optionsOf(req) != conv.Options{}
+		return req.Permissions
 	}
-	return false
+	return chat.Permissions{}
 }
 
 // level4MessageField describes a field of a send or edit request that requires feature level 4. It returns "" if there is none.

@@ -83,3 +83,28 @@ func TestThreadsAndChoicesNeedLevel3(t *testing.T) {
 		}
 	}
 }
+
+func TestMemberPermissionsNeedLevel6(t *testing.T) {
+	c := sessiontest.New(t)
+	c.Do(t, fsm.RaiseLevel{To: fsm.Level5})
+	ann := sessiontest.Login(t, config(), c.Deps(), "ann", "d")
+	ref := uint64(0)
+	ask := func(fields string) (chat.Code, string) {
+		ref++
+		ann.Send(fmt.Sprintf(`{%s,"ref":%d,"conv":"g","id":%q}`, fields, ref, sessiontest.ID(ref)))
+		a := ann.Answer(ref)
+		return a.Code, a.Message
+	}
+	requests := []string{`"type":"create","kind":"channel","pin_messages":"members"`, `"type":"alter","set_topic":"members"`}
+	for _, fields := range requests {
+		if code, message := ask(fields); code != chat.Invalid || !strings.Contains(message, "chatnode upgrade --finalize") {
+			t.Errorf("%s at level 5 got %v: %s, want invalid and how to upgrade", fields, code, message)
+		}
+	}
+	c.Do(t, fsm.RaiseLevel{To: fsm.Level6})
+	for _, fields := range requests {
+		if code, message := ask(fields); code != chat.OK {
+			t.Errorf("%s at level 6 got %v: %s", fields, code, message)
+		}
+	}
+}

@@ -57,6 +57,7 @@ exceed limits    No         Yes      No          Yes     Yes            Yes
 change content   No         Own      No          Own     Own/No         Own
 delete message   Own        Yes      Own         Own     Own            Yes
 pin              No         Yes      No          No      No             No
+set topic        No         Yes      No          No      No             No
 invite           No         Yes      Yes         No      No             No
 manage link      Own        Own      Own         Own     Own            Own
 promote reader   Yes/No     Yes      Yes/No      Yes/No  Yes/No         Yes/No

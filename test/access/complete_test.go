@@ -40,10 +40,11 @@ var otherRoutes = map[string]string{
 var commandGuards = map[string]string{
 	"the permission table": `
 		Append, Post, Compose, AppendLevel4, Act, React, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
-		AlterLevel5, Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook`,
+		AlterLevel5, AlterLevel6, Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook`,
 	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, ImportLevel5, Retire`,
-	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions, CreateLevel5`,
-	"the wrapped command":                             `Capitals, CapitalsLevel4, CapitalsLevel5, WithRights, WithRightsLevel5, Attempt, Audit`,
+	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions, CreateLevel5, CreateLevel6`,
+	"the wrapped command": `
+		Capitals, CapitalsLevel4, CapitalsLevel5, CapitalsLevel6, WithRights, WithRightsLevel5, WithRightsLevel6, Attempt, Audit`,
 	"it changes only the caller's own state": `
 		Marks, SetMark, SetNotify, Follow, MarkThread, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability,
 		SetEmailNotices, SetSetting, SetContact,

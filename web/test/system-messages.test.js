@@ -43,6 +43,7 @@ test("every reported setting has a sentence for both actors", () => {
     title: ["Tea"], topic: ["Tea", ""], avatar: ["file", ""], listed: [true], open: [true, false], retention_ms: [864e5, 0], slow_ms: [1e4, 0],
     share_history: [true], policy: ["all", "joined"], post: ["admins", "members"], invite: ["admins"], everyone: ["admins"], pin: [2], unpin: [2],
     ban: ["bob"], unban: ["bob"], restrict: ["bob"], unrestrict: ["bob"], erase_all: ["bob"], members_max: [100_000], archived: [true, false],
+    pin_messages: ["members"], set_topic: ["members"],
   };
   for (const [setting, values] of Object.entries(changes))
     for (const value of values) {

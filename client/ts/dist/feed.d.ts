@@ -10,7 +10,7 @@ export interface FeedOptions {
     first?: number;
     /** The number of latest entries to prefetch for each of the `first` conversations. */
     entries?: number;
-    /** Whether rows include the last message and the custom data. The default is true. Servers without the feature `last_message` omit both. */
+    /** Whether rows include `last`, `data`, `open` and `others`. The default is true. Servers without the feature `last_message` omit them. */
     last?: boolean;
     /** Called with the complete rows that changed, and with any prefetched pages. */
     changed?(rows: FeedRow[], pages: Page[]): void;

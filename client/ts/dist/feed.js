@@ -121,17 +121,16 @@ export class Feed {
                 this.named.set(row.conv, row.version);
             else if (newest === old)
                 continue;
-            const { kind, title, member_count, avatar, data } = names ? row : { ...old, ...row };
+            const card = names ? row : { ...old, ...row };
+            const { kind, title, member_count } = card;
             const zero = { msg_no: 0, read: 0, read_no: 0, delivered: 0, unread: 0 }; // frames omit zero values
             const whole = { ...zero, ...newest, ...(kind && { kind }), ...(title && { title }), ...(member_count && { member_count }) };
-            if (avatar)
-                whole.avatar = avatar;
-            else
-                delete whole.avatar;
-            if (data)
-                whole.data = data;
-            else
-                delete whole.data;
+            for (const field of ["avatar", "data", "open", "others"]) {
+                if (card[field])
+                    Object.assign(whole, { [field]: card[field] });
+                else
+                    delete whole[field];
+            }
             this.rows.set(row.conv, whole);
             changed.push(whole);
         }

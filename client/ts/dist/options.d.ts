@@ -106,6 +106,10 @@ export interface CreateOptions {
     invite?: "admins" | "members";
     /** Who can use `@all` and `@here`. By default, admins and the members of small groups can. Requires the server feature `channels`. */
     everyone?: "admins" | "members";
+    /** Who can pin and unpin messages. The default is `admins`. Requires the server feature `member_permissions`. */
+    pin_messages?: "admins" | "members";
+    /** Who can change the topic. The default is `admins`. Requires the server feature `member_permissions`. */
+    set_topic?: "admins" | "members";
     /** Creates a public channel that is in the channel directory. Requires the server feature `channels`. */
     listed?: boolean;
     /** The application's custom data, up to 4 KiB as JSON. Requires the server feature `channels`. */

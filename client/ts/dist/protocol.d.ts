@@ -174,6 +174,10 @@ export interface FeedRow {
     avatar?: string;
     /** The conversation's custom data, if the request set last. Sent only together with kind. */
     data?: Data;
+    /** True if the channel is public, and the request set last. Sent only together with kind. */
+    open?: boolean;
+    /** Up to 8 other members of a group conversation without a title, if the request set last. Sent only together with kind. */
+    others?: string[];
     /** The last visible message, if the request set last. Omitted if there is none, and for a former member. */
     last?: LastMessage;
 }
@@ -227,6 +231,10 @@ export interface Info {
     invite?: "admins" | "members";
     /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
     everyone?: "admins" | "members";
+    /** Who can pin and unpin messages. The default is admins. Requires the feature member_permissions. */
+    pin_messages?: "admins" | "members";
+    /** Who can change the topic. The default is admins. Requires the feature member_permissions. */
+    set_topic?: "admins" | "members";
     /** The sequence numbers of the pinned messages, in the order in which they were pinned. */
     pinned?: number[];
     policy?: Policy;
@@ -441,6 +449,10 @@ export interface Settings {
     invite?: "admins" | "members";
     /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
     everyone?: "admins" | "members";
+    /** Who can pin and unpin messages. The default is admins. Requires the feature member_permissions. */
+    pin_messages?: "admins" | "members";
+    /** Who can change the topic. The default is admins. Requires the feature member_permissions. */
+    set_topic?: "admins" | "members";
     /** Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels. */
     listed?: boolean;
     /** Whether new members can read the entries between this change and their joining. Requires the feature channels. */

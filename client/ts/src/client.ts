@@ -87,12 +87,14 @@ export class Client<S extends Sealer = Sealer> {
         (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
         (type === "react" && object["action"] ? "multiple_reactions" : "") ||
         (operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
+      const ofLevel6 = object["pin_messages"] || object["set_topic"] ? "member_permissions" : "";
       const feature =
+        ofLevel6 ||
         ofLevel5 ||
         (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
         (post ? "permissions" : data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
       if (!feature || this.welcome?.features?.includes(feature)) return this.link.write(object, answer);
-      const message = `${feature} requires feature level ${ofLevel5 ? 5 : 4}: see chatnode upgrade`;
+      const message = `${feature} requires feature level ${ofLevel6 ? 6 : ofLevel5 ? 5 : 4}: see chatnode upgrade`;
       queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
     };
     this.calls = new Calls(write, requestWithin);

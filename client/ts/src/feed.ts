@@ -13,7 +13,7 @@ export interface FeedOptions {
   first?: number;
   /** The number of latest entries to prefetch for each of the `first` conversations. */
   entries?: number;
-  /** Whether rows include the last message and the custom data. The default is true. Servers without the feature `last_message` omit both. */
+  /** Whether rows include `last`, `data`, `open` and `others`. The default is true. Servers without the feature `last_message` omit them. */
   last?: boolean;
   /** Called with the complete rows that changed, and with any prefetched pages. */
   changed?(rows: FeedRow[], pages: Page[]): void;
@@ -135,13 +135,14 @@ export class Feed {
       const newest = old && old.version > row.version ? old : row;
       if (names) this.named.set(row.conv, row.version);
       else if (newest === old) continue;
-      const { kind, title, member_count, avatar, data } = names ? row : { ...old, ...row };
+      const card = names ? row : { ...old, ...row };
+      const { kind, title, member_count } = card;
       const zero = { msg_no: 0, read: 0, read_no: 0, delivered: 0, unread: 0 }; // frames omit zero values
       const whole = { ...zero, ...newest, ...(kind && { kind }), ...(title && { title }), ...(member_count && { member_count }) };
-      if (avatar) whole.avatar = avatar;
-      else delete whole.avatar;
-      if (data) whole.data = data;
-      else delete whole.data;
+      for (const field of ["avatar", "data", "open", "others"] as const) {
+        if (card[field]) Object.assign(whole, { [field]: card[field] });
+        else delete whole[field];
+      }
       this.rows.set(row.conv, whole);
       changed.push(whole);
     }

@@ -17,6 +17,7 @@ const (
 	lastTextRunes = 200 // the length of the excerpt in [RowDetails]
 	lastWindow    = 32  // entries that the search for the last message scans before it skips ahead
 	lastRoundsMax = messagesScanMax / lastWindow
+	othersScanMax = chat.GroupMembersMax // rows of current and former members
 )
 
 // RowDetails is what a row of a conversation list gains with [FeedQuery.Details]. Every change to it also raises [FeedRow.Version].
@@ -25,18 +26,28 @@ const (
 type RowDetails struct {
 	Last wire.LastMessage // Seq is 0 if the user can see no message
 	Data chat.Data
+	Open bool // the channel is public
+
+	// Others lists the members with the lowest IDs, except for the user, if the conversation is a group conversation without a title.
+	Others []chat.UserID
 }
 
 // Bytes returns the total size of the strings.
 func (d *RowDetails) Bytes() int {
 	m := &d.Last
-	return len(m.Sender) + len(m.ID) + len(m.Text) + len(m.ContentType) + len(m.AttachmentType) + len(d.Data)
+	size := len(m.Sender) + len(m.ID) + len(m.Text) + len(m.ContentType) + len(m.AttachmentType) + len(d.Data)
+	for _, user := range d.Others {
+		size += len(user)
+	}
+	return size
 }
 
-// walk encodes or decodes the details. The custom data is included only together with the row's card.
+// walk encodes or decodes the details. All but the last message are included only together with the row's card.
 func (d *RowDetails) walk(c *flat.Codec, hasCard bool) {
 	if hasCard {
 		flat.Str(c, (*string)(&d.Data), chat.DataBytesMax)
+		c.Flags(&d.Open)
+		flat.Str8s(c, &d.Others, chat.FeedOthersMax)
 	}
 	m := &d.Last
 	flat.Uint(c, &m.Seq)
@@ -75,13 +86,18 @@ func addDetails(r fsm.Reader, group uint32, user chat.UserID, list []FeedRow) (e
 	return err
 }
 
-// ReadDetails reads the custom data of a conversation, and the last message that a current member can see in its main timeline.
+// ReadDetails reads the details of a conversation for a current member. The last message is that of the main timeline.
 func ReadDetails(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID) (*RowDetails, error) {
 	in, err := open(opFeed, r, group, conv, user, false)
 	if err != nil {
 		return nil, err
 	}
-	d := &RowDetails{Data: in.row.Data}
+	d := &RowDetails{Data: in.row.Data, Open: in.row.Open}
+	if in.row.Kind == chat.Group && in.row.Title == "" {
+		if d.Others, err = in.others(user); err != nil {
+			return nil, err
+		}
+	}
 	if d.Last, err = in.lastMessage(); err != nil || d.Last.Seq == 0 || d.Last.Seq == in.head.Seq || chat.IsPrivate(conv) {
 		return d, err
 	}
@@ -94,6 +110,19 @@ func ReadDetails(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID)
 		d.Last.Text, d.Last.ContentType = lastText(edit.Text), cmp.Or(string(edit.ContentType), d.Last.ContentType)
 	}
 	return d, err
+}
+
+// others returns [RowDetails.Others]. The list may be incomplete in a conversation that has very many former members.
+func (in *reading) others(user chat.UserID) (list []chat.UserID, err error) {
+	limit, scanned := min(chat.FeedOthersMax, in.row.Members-1), 0
+	err = rows.Each(in.r, &in.prefix, rows.KindMember, func(id []byte, row rows.Member) bool {
+		if row.Role != chat.NoRole && string(id) != string(user) {
+			list = append(list, chat.UserID(id))
+		}
+		scanned++
+		return len(list) < limit && scanned < othersScanMax
+	})
+	return list, err
 }
 
 // lastMessage returns the latest visible message as it was sent, skipping deleted messages and thread-only replies.

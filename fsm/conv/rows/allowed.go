@@ -41,6 +41,7 @@ const (
 	ChangeContent                // change a message or an upload, or the preview of either
 	DeleteMessage                // delete one message
 	PinMessage                   // pin or unpin a message
+	SetTopic                     // change only the topic, which ChangeSettings allows too
 	Invite                       // add a reader or writer, directly or with an invite link
 	ManageLink                   // list or revoke an invite link
 	PromoteReader                // bring a former reader back as a writer
@@ -78,7 +79,8 @@ var permissions = [Actions]struct {
 	ExceedLimits:   {role: chat.Admin, kinds: backend | ByJob | ByWebhook},
 	ChangeContent:  {role: nobody, creator: true, frozen: true},
 	DeleteMessage:  {role: chat.Admin, kinds: backend | ByJob, creator: true},
-	PinMessage:     {role: chat.Admin, kinds: backend, direct: true, speech: true, frozen: true},
+	PinMessage:     {role: chat.Writer, kinds: backend, direct: true, speech: true, frozen: true},
+	SetTopic:       {role: chat.Writer, kinds: backend, speech: true, frozen: true},
 	Invite:         {role: chat.Writer, kinds: backend | ByProvisioner, speech: true, frozen: true},
 	ManageLink:     {role: chat.Admin, kinds: ByApplication, creator: true},
 	PromoteReader:  {role: chat.Admin, kinds: backend, since: fsm.Level5},
@@ -125,6 +127,10 @@ func (v *Conv) permits(action Action, role chat.Role) bool {
 		return v.Permissions.MayPost(role)
 	case MentionAll:
 		return v.Permissions.MayAddressEveryone(v.Kind, role, v.Members)
+	case PinMessage:
+		return v.Permissions.MayPin(role)
+	case SetTopic:
+		return v.Permissions.MaySetTopic(role)
 	case Invite:
 		return v.Permissions.MayInvite(role)
 	default:

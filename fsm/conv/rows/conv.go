@@ -89,9 +89,10 @@ func (v *Conv) walk(c *flat.Codec) {
 		walkSharing(c, &v.Sharing)
 		flat.Str(c, (*string)(&v.Data), chat.DataBytesMax)
 	}
-	if c.More(v.Large()) { // level 5
+	if c.More(v.Large() || HasLevel6Permissions(v.Permissions)) { // level 5
 		v.Indexing.walk(c)
 	}
+	WalkLevel6Permissions(c, &v.Permissions)
 }
 
 // SetMembersMax applies a change of the member limit as of the entry seq. Zero changes nothing.
@@ -102,11 +103,22 @@ func (v *Conv) SetMembersMax(seq chat.Seq, limit uint32) {
 	}
 }
 
-// WalkPermissions encodes or decodes permissions as part of a row or response.
+// WalkPermissions encodes or decodes the permissions of feature level 4 as part of a row or response.
 func WalkPermissions(c *flat.Codec, p *chat.Permissions) {
 	flat.Str8(c, &p.Post)
 	flat.Str8(c, &p.Invite)
 	flat.Str8(c, &p.Everyone)
+}
+
+// HasLevel6Permissions reports whether a permission that requires feature level 6 is set.
+func HasLevel6Permissions(p chat.Permissions) bool { return p.PinMessages != "" || p.SetTopic != "" }
+
+// WalkLevel6Permissions encodes or decodes the permissions of feature level 6 as the optional end of a row or response.
+func WalkLevel6Permissions(c *flat.Codec, p *chat.Permissions) {
+	if c.More(HasLevel6Permissions(*p)) {
+		flat.Str8(c, &p.PinMessages)
+		flat.Str8(c, &p.SetTopic)
+	}
 }
 
 // SetData applies a change of the custom data. The empty string changes nothing, and [chat.EmptyData] removes the data.

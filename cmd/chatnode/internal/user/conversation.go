@@ -117,15 +117,13 @@ func addLevel4Changes(fs *pflag.FlagSet, ch *client.Changes) (err error) {
 	if err != nil {
 		return err
 	}
-	if p.Post != "" {
-		ch.Post = &p.Post
+	given := func(value chat.Permission) *chat.Permission {
+		if value == "" {
+			return nil
+		}
+		return &value
 	}
-	if p.Invite != "" {
-		ch.Invite = &p.Invite
-	}
-	if p.Everyone != "" {
-		ch.Everyone = &p.Everyone
-	}
+	ch.Post, ch.Invite, ch.Everyone, ch.PinMessages, ch.SetTopic = given(p.Post), given(p.Invite), given(p.Everyone), given(p.PinMessages), given(p.SetTopic)
 	if fs.Changed("listed") {
 		listed, _ := fs.GetBool("listed")
 		ch.Listed = &listed
@@ -148,6 +146,8 @@ func sharedSettingFlags(fs *pflag.FlagSet) {
 	fs.String("post", "", "who can send messages: admins or members")
 	fs.String("invite", "", "who can add members and create invite links: admins or members")
 	fs.String("everyone", "", "who can use @all and @here: admins or members")
+	fs.String("pin-messages", "", "who can pin and unpin messages: admins or members")
+	fs.String("set-topic", "", "who can change the topic: admins or members")
 	fs.String("data", "", "custom data for applications, as a JSON object ({} = none)")
 	fs.Int("members-max", 0, "member limit: up to 500 for a group conversation, and up to 100000 for a channel")
 }
@@ -170,7 +170,7 @@ func permissionsOf(fs *pflag.FlagSet) (p chat.Permissions, err error) {
 		}
 		return value
 	}
-	p = chat.Permissions{Post: read("post"), Invite: read("invite"), Everyone: read("everyone")}
+	p = chat.Permissions{Post: read("post"), Invite: read("invite"), Everyone: read("everyone"), PinMessages: read("pin-messages"), SetTopic: read("set-topic")}
 	return p, err
 }
 

@@ -19,7 +19,7 @@ const Select = ({ id, label, value, options, hint, onPick }) => html`<div class=
 export function AccessFields({ model, room, changes, onChange }) {
   const { info } = room;
   if (!info || !model.has("permissions")) return null;
-  const { open, post = "members", invite = "admins", everyone = "" } = { ...info, ...changes };
+  const { open, post = "members", invite = "admins", everyone = "", pin_messages = "admins", set_topic = "admins" } = { ...info, ...changes };
   const pick = (name) => (value) => onChange({ [name]: value || undefined });
   const postField = html`<${Select} id="post" label=${t("create.whoCanPost")} value=${post} options=${permissions} onPick=${pick("post")} />`;
   if (!model.has("channels")) return postField;
@@ -32,7 +32,10 @@ export function AccessFields({ model, room, changes, onChange }) {
       hint=${info.invite === "members" && invite === "admins" && t("details.memberLinksRevoked")} />`}
     <${Select} id="everyone" label=${t("details.whoCanMentionAll")} value=${everyone || (bySize ? "" : "admins")} onPick=${pick("everyone")}
       options=${{ ...(bySize && { "": t("details.allMembersIfSmall") }), ...permissions }}
-      hint=${bySize && !everyone && t("details.allMembersIfSmallHint")} />`;
+      hint=${bySize && !everyone && t("details.allMembersIfSmallHint")} />
+    ${model.has("member_permissions") && html`
+      <${Select} id="pin-messages" label=${t("details.whoCanPin")} value=${pin_messages} options=${permissions} onPick=${pick("pin_messages")} />
+      <${Select} id="set-topic" label=${t("details.whoCanSetTopic")} value=${set_topic} options=${permissions} onPick=${pick("set_topic")} />`}`;
 }
 
 function Visibility({ info, changes, onChange }) {

@@ -15,7 +15,7 @@ import { NotifyRow } from "../notifications/conversation-menu.js";
 import { InCommon, Profile } from "../people/profile.js";
 import { UserPicker } from "../people/user-picker.js";
 import { addressOf } from "../shell/links.js";
-import { mayChangeSettings, mayInvite, mayManage, owns } from "../state/permissions.js";
+import { mayChangeSettings, mayInvite, mayManage, maySetTopic, owns } from "../state/permissions.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
@@ -59,7 +59,8 @@ export function DetailsPanel({ model, room, go, onClose }) {
     ${info?.post === "admins" && html`<p class="soft">${t("details.onlyAdminsPost")}</p>`}
     ${info?.slow_ms > 0 && html`<p class="soft">${t("composer.slowMode", { duration: spanName(info.slow_ms) })}</p>`}
     ${edits && html`<${PictureEditor} model=${model} room=${room} />`}
-    ${edits && html`<button class="btn bare s" onClick=${opens(Rename)}>${t("common.settings")}</button>`}</div>`;
+    ${edits && html`<button class="btn bare s" onClick=${opens(Rename)}>${t("common.settings")}</button>`}
+    ${!edits && maySetTopic(room) && html`<button class="btn bare s" onClick=${opens(EditTopic)}>${t("details.editTopic")}</button>`}</div>`;
   return html`<${Panel} title=${t("details.title")} onClose=${onClose}><div class="scroll">
     ${person ? html`<${Profile} model=${model} user=${room.other} />` : hero}
     ${room.private && html`<${Encryption} part="About" model=${model} room=${room} />`}
@@ -127,12 +128,26 @@ function Rename({ model, room, go, onClose }) {
   return html`<${FormDialog} title=${t("common.settings")} button=${t("common.save")} disabled=${!title?.trim()} run=${run} onClose=${onClose}>
     <${Field} id="title" label=${t("common.name")} value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
     ${!room.private && (typed.title || typed.listed) && html`<${NameHint} model=${model} title=${title ?? ""} except=${room.id} go=${go} onClose=${onClose} />`}
-    <${Field} id="topic" label=${t("common.description")} value=${topic ?? ""} onInput=${typeText("topic")} dir="auto" maxlength="200"
-      hint=${room.private && t("details.titleNotEncrypted")} />
+    <${TopicField} room=${room} value=${topic ?? ""} onInput=${typeText("topic")} />
     <${AccessFields} model=${model} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
     ${room.info?.members_max && html`<${MemberLimit} kind=${kind} members=${room.size} value=${members_max} onChange=${type("members_max")} />`}
     <${Span} id="kept" label=${t("details.autoDelete")} value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />
     <${Span} id="slow" label=${t("details.slowMode")} value=${slow_ms ?? 0} options=${slowFor} onPick=${type("slow_ms")} /><//>`;
+}
+
+const TopicField = ({ room, ...input }) => html`<${Field} id="topic" label=${t("common.description")} dir="auto" maxlength="200" ...${input}
+  hint=${room.private && t("details.titleNotEncrypted")} />`;
+
+// For a member who may change no other setting.
+function EditTopic({ model, room, onClose }) {
+  const [typed, setTyped] = useState(null);
+  const run = async () => {
+    if (typed === null) return;
+    await model.client.alter(room.id, { topic: typed.trim() });
+    await room.loadInfo();
+  };
+  return html`<${FormDialog} title=${t("details.editTopic")} button=${t("common.save")} run=${run} onClose=${onClose}>
+    <${TopicField} room=${room} value=${typed ?? room.info.topic ?? ""} onInput=${({ target }) => setTyped(target.value)} autofocus /><//>`;
 }
 
 // Selects a duration. Zero turns the setting off.

@@ -6,7 +6,7 @@ export const SystemText = lazy(() => import("./system-text.js"), "SystemText", "
 
 // The settings that have a sentence. If an entry changes several, it reports the first one.
 const settings =
-  "archived title topic listed open retention_ms slow_ms share_history policy post invite everyone members_max " +
+  "archived title topic listed open retention_ms slow_ms share_history policy post invite everyone pin_messages set_topic members_max " +
   "ban unban restrict unrestrict erase_all pin unpin avatar";
 const clearable = /^(archived|title|topic|open|avatar)$|_ms/; // an empty value is also a change
 

@@ -158,6 +158,8 @@ function settingChanged(change, context) {
       return mine ? rich("system.youLetMembersPost") : rich("system.letMembersPost", { name });
     case "invite":
     case "everyone":
+    case "pin_messages":
+    case "set_topic":
       return mine ? rich("system.youChangedPermissions") : rich("system.changedPermissions", { name });
     case "members_max":
       return mine ? rich("system.youSetMemberLimit", { limit: value }) : rich("system.setMemberLimit", { name, limit: value });

@@ -35,7 +35,10 @@ export const mayPost = (room) => mayWrite(room) && !(room.info?.post === "admins
 export const isSlowed = (room) => roleIn(room) === "writer";
 
 /** Whether the user may pin and unpin messages. @param {Room} room */
-export const mayPin = (room) => mayWrite(room) && (room.direct || mayManage(room));
+export const mayPin = (room) => mayWrite(room) && (room.direct || mayManage(room) || room.info?.pin_messages === "members");
+
+/** Whether the user may change the topic, even if they may change no other setting. @param {Room} room */
+export const maySetTopic = (room) => mayChangeSettings(room) || (mayWrite(room) && room.info?.set_topic === "members");
 
 /** Whether the user may delete other users' messages. @param {Room} room */
 export const mayDeleteOthers = (room) => mayManage(room) && (mayWrite(room) || room.archived);
