@@ -186,7 +186,8 @@ func (s *Server) me(c *call) error {
 
 		App        bool `json:"app,omitempty"`
 		Restricted bool `json:"restricted,omitempty"`
-	}{c.who.User, c.who.Device, c.who.Admin, c.who.ScopeNames(), c.who.IsApp(), c.who.Restricted})
+		Guest      bool `json:"guest,omitempty"`
+	}{c.who.User, c.who.Device, c.who.Admin, c.who.ScopeNames(), c.who.IsApp(), c.who.Restricted, c.who.Guest})
 }
 
 type passwordChange struct {

@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/httpgzip"
 	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -106,7 +107,7 @@ func (s *Server) recover(next echo.HandlerFunc) echo.HandlerFunc {
 
 // handle serves a route for the callers that its row in package authz accepts. The query may have only the given parameters.
 func (s *Server) handle(serve handler, params ...string) echo.HandlerFunc {
-	return s.steps((*call).authorize, (*call).readPath, readQuery(params), serve)
+	return s.steps((*call).authorize, (*call).readPath, readQuery(params), (*call).confineGuest, serve)
 }
 
 // steps serves a request while there is room for it, up to the first step that fails.
@@ -150,18 +151,30 @@ func (c *call) authorize() (err error) {
 	return cmp.Or(session.CheckCaller(deps.Backend.Level(), &c.who), c.rule.Admit(&c.who, deps.Writes), err)
 }
 
+// confineGuest returns an error if the caller is a guest who cannot use the conversation in the path or in the parameter conv.
+func (c *call) confineGuest() error {
+	conv := cmp.Or(c.conv, chat.ConvID(c.query.Get("conv")))
+	if !chat.ValidConvID(conv) { // the handler reports a malformed parameter
+		return nil
+	}
+	return guest.CheckConv(c.ctx(), c.s.deps.Backend, &c.who, c.rule.Guests, conv)
+}
+
 // reverifyAfter is how long a request may continue without checking its credential again.
 const reverifyAfter = time.Second
 
-// reverify returns an error if the caller's credential has been revoked while the request was in progress. Call it after every wait that
-// the client can prolong.
-func (c *call) reverify() error {
+// reverify returns an error if the caller's credential has been revoked while the request was in progress, or if a guest has lost
+// access. Call it after every wait that the client can prolong.
+func (c *call) reverify() (err error) {
 	deps := &c.s.deps
-	if c.verified.IsZero() || deps.Verifier.Live == nil || deps.Now().Sub(c.verified) < reverifyAfter {
+	if c.verified.IsZero() || deps.Now().Sub(c.verified) < reverifyAfter {
 		return nil
 	}
 	c.verified = deps.Now()
-	return deps.Verifier.Live(c.who)
+	if c.who, err = deps.Verifier.Recheck(c.who); err != nil {
+		return err
+	}
+	return c.confineGuest()
 }
 
 // readPath checks and keeps what the path names.

@@ -56,7 +56,7 @@ func (s *Server) fileRoutes() {
 	s.echo.PUT(file+"/preview", s.handle(f.setPreview))
 
 	asUpload := func(c *call) error { c.rule = authz.UploadStatus; return c.authorize() }
-	download, status := f.withLink(f.download), tus(s.steps(asUpload, (*call).readPath, readQuery(nil), f.status))
+	download, status := f.withLink(f.download), tus(s.steps(asUpload, (*call).readPath, readQuery(nil), (*call).confineGuest, f.status))
 	s.echo.GET(file, download)
 	s.echo.HEAD(file, func(c echo.Context) error {
 		if c.Request().Header.Get(headerTus) != "" {
@@ -140,6 +140,7 @@ type link struct {
 	Key       bool          `json:"k,omitempty"`
 	ExpiresMS int64         `json:"e"`
 	Roles     auth.Roles    `json:"r,omitempty"` // only the application role
+	Guest     bool          `json:"g,omitempty"`
 }
 
 func (f *fileAPI) link(c *call) error {
@@ -147,7 +148,7 @@ func (f *fileAPI) link(c *call) error {
 	if err != nil {
 		return err
 	}
-	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, f.deps.Clock.At(f.deps.Now()).Add(linkLife).UnixMilli(), c.who.Roles & auth.RoleApp}
+	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, f.deps.Clock.At(f.deps.Now()).Add(linkLife).UnixMilli(), c.who.Roles & auth.RoleApp, c.who.Guest}
 	body, err := json.Marshal(l)
 	sealed := f.files.Secret().SignValue(linkKind, f.files.Cluster+filePath(ref), body)
 	return c.ok(map[string]any{"url": filePath(ref) + "?link=" + sealed, "expires": l.ExpiresMS}, err)
@@ -156,7 +157,7 @@ func (f *fileAPI) link(c *call) error {
 // withLink authenticates a request by its signed link, or otherwise by its token or cookie.
 func (f *fileAPI) withLink(serve handler) echo.HandlerFunc {
 	params := []string{"name", "link"}
-	byToken, byLink := f.withCookie(serve, params...), f.steps((*call).readPath, readQuery(params), f.openLink, serve)
+	byToken, byLink := f.withCookie(serve, params...), f.steps((*call).readPath, readQuery(params), f.openLink, (*call).confineGuest, serve)
 	return func(c echo.Context) error {
 		if c.QueryParams().Has("link") {
 			return byLink(c)
@@ -172,12 +173,9 @@ func (f *fileAPI) openLink(c *call) error {
 	if !ok || json.Unmarshal(body, &l) != nil || f.deps.Clock.At(f.deps.Now()).UnixMilli() >= l.ExpiresMS {
 		return cmp.Or[error](err, chat.E("http", chat.Unauthenticated, "this download link has expired or is not valid for this file; request a new link", nil))
 	}
-	c.who = auth.Principal{User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key, Roles: l.Roles}
 	c.verified = f.deps.Now()
-	if live := f.deps.Verifier.Live; live != nil {
-		return live(c.who)
-	}
-	return nil
+	c.who, err = f.deps.Verifier.Recheck(auth.Principal{User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key, Roles: l.Roles, Guest: l.Guest})
+	return err
 }
 
 type usage struct {
@@ -241,7 +239,7 @@ func (c *call) interrupted() func() error {
 			return session.RetryAfter(chat.ShuttingDn, "this node is draining; resume the transfer on another node", time.Millisecond)
 		default:
 		}
-		if err := c.reverify(); chat.CodeOf(err) == chat.Unauthenticated { // a transfer outlasts a leader change
+		if err := c.reverify(); chat.CodeOf(err) == chat.Unauthenticated || chat.CodeOf(err) == chat.NotFound { // a transfer outlasts a leader change
 			return err
 		}
 		return nil

@@ -36,6 +36,7 @@ type offer struct {
 	Policy    string `json:"policy,omitempty"`
 	Role      string `json:"role,omitempty"`
 	Registers bool   `json:"registers,omitempty"`
+	Guest     bool   `json:"guest,omitempty"`
 }
 
 // invitation describes an invitation: its creator and its conversation.
@@ -56,7 +57,7 @@ func (s *Server) offerOf(ctx context.Context, link account.Link, address string)
 	if !o.Ended {
 		shown = offer{
 			Conv: link.Conv, State: "open", Kind: o.Kind.String(), Title: o.Title, Topic: o.Topic, Members: o.Members,
-			Policy: o.Policy.String(), Role: o.Role.String(), Registers: o.Registers,
+			Policy: o.Policy.String(), Role: o.Role.String(), Registers: o.Registers, Guest: o.Guest,
 		}
 		if o.Full {
 			shown.State = "full"

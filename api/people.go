@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 )
@@ -40,6 +41,7 @@ type person struct {
 	Address  string            `json:"address,omitempty"`
 	Unknown  bool              `json:"unknown,omitempty"`
 	Disabled bool              `json:"disabled,omitempty"`
+	Guest    bool              `json:"guest,omitempty"`
 }
 
 func personOf(u chat.UserID, stored []byte) (person, error) {
@@ -60,6 +62,7 @@ func personOf(u chat.UserID, stored []byte) (person, error) {
 func (s *Server) personFor(viewer, u chat.UserID, card account.Card) (person, error) {
 	p, err := personOf(u, card.Profile)
 	p.Address, p.Disabled, p.Data, p.Status = card.Address, card.Disabled, card.Data, card.Status.At(s.deps.Clock.Now())
+	p.Guest = card.Guest
 	p.Unknown = !card.Known && p.Name == "" && u != viewer && s.deps.Accounts.MayTellUnknown(viewer, u)
 	return p, err
 }
@@ -116,7 +119,8 @@ func (q *query) nameText() string {
 func (s *Server) findPeople(c *call) error {
 	q := &c.query
 	search := account.Search{
-		Asker: c.who.User, Text: q.nameText(), Conv: chat.ConvID(q.Get("conv")), Limit: cmp.Or(int(q.number("limit", 1, usersearch.FoundMax)), foundDefault),
+		Asker: c.who.User, Guest: c.who.Guest, Text: q.nameText(), Conv: chat.ConvID(q.Get("conv")),
+		Limit: cmp.Or(int(q.number("limit", 1, usersearch.FoundMax)), foundDefault),
 	}
 	if search.Conv != "" && !chat.ValidConvID(search.Conv) {
 		q.fault("conv", "a valid conversation ID")
@@ -153,14 +157,18 @@ func (s *Server) findMembers(c *call) error {
 		Name     string      `json:"name,omitempty"`
 		Invited  bool        `json:"invited,omitempty"`
 		Disabled bool        `json:"disabled,omitempty"`
+		Guest    bool        `json:"guest,omitempty"`
 	}
 	list := make([]member, 0, len(page.Members))
 	for _, m := range page.Members {
-		list = append(list, member{m.User, m.Role.String(), m.Name, m.Invited, m.Disabled})
+		list = append(list, member{m.User, m.Role.String(), m.Name, m.Invited, m.Status == user.StatusRevoked, m.Status == user.StatusGuest})
 	}
 	body := map[string]any{"members": list, "matches": page.Matches, "member_count": page.Count}
 	if page.Next != "" {
 		body["next"] = page.Next
+	}
+	if page.Guests > 0 {
+		body["guest_count"] = page.Guests
 	}
 	if page.Partial {
 		body["partial"] = true

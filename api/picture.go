@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -56,6 +57,9 @@ func (s *Server) convPicture(c *call) error {
 
 func (s *Server) userPicture(c *call) error {
 	return c.picture(func(ctx context.Context) ([]byte, error) {
+		if visible, err := guest.Visible(ctx, s.deps.Backend, &c.who, []chat.UserID{chat.UserID(c.name)}); err != nil || len(visible) == 0 {
+			return nil, err
+		}
 		return s.deps.Accounts.PictureFor(ctx, &c.who, chat.UserID(c.name), c.query.Get("v"))
 	})
 }

@@ -21,12 +21,9 @@ func (q *query) search() *wire.SearchRequest {
 func (s *Server) search(c *call) error {
 	q := &c.query
 	req := q.search()
-	query, err := session.SearchQuery(req, c.who.User, s.deps.Backend.Level())
+	query, err := session.SearchQuery(req, &c.who, s.deps.Backend.Level())
 	if q.err != nil || err != nil {
 		return cmp.Or(q.err, err)
-	}
-	if req.Conv != "" {
-		query.User = c.reader()
 	}
 	if q.Has("from") {
 		for user := range strings.SplitSeq(q.Get("from"), ",") {

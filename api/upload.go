@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/service/guest"
 )
 
 // Uploads use the tus 1.0 protocol (https://tus.io/protocols/resumable-upload). A POST that contains the whole file needs no
@@ -159,6 +160,9 @@ func (f *fileAPI) create(c *call) (err error) {
 			from, err := sourceOf(header, &c.who)
 			mayRead := authz.CopyFile.Check(&c.who)
 			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" must not have a body")); err != nil {
+				return gateway.Progress{}, err
+			}
+			if err := guest.CheckConv(c.ctx(), f.deps.Backend, &c.who, authz.CopyFile.Guests, from.Conv); err != nil {
 				return gateway.Progress{}, err
 			}
 			return f.files.Copy(c.ctx(), from, ref)

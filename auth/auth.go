@@ -78,6 +78,8 @@ type Verifier struct {
 	// Live, if set, returns an error if the token's session was revoked or its user was disabled or deleted. It is called every
 	// time a token is used, even on a cache hit. Set it before the first call to Verify.
 	Live func(Principal) error
+	// IsGuest, if set, decides [Principal.Guest] every time that Live accepts a token. Set it before the first call to Verify.
+	IsGuest func(Principal) bool
 	// Kept, if set, is called for an API key whose signature matches no current secret. It reports whether the cluster has a record
 	// of that key. Set it before the first call to Verify.
 	Kept func(key string) (bool, error)
@@ -140,7 +142,7 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	p, cached := g.cache.Get(key)
 	g.mu.Unlock()
 	if cached && p.Holds(now) {
-		return p, v.alive(p)
+		return v.Recheck(p)
 	}
 	p, err := g.scheme.Verify(token, now)
 	if errors.Is(err, errForged) {
@@ -168,14 +170,20 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	g.mu.Lock()
 	g.cache.Put(key, p)
 	g.mu.Unlock()
-	return p, v.alive(p)
+	return v.Recheck(p)
 }
 
-func (v *Verifier) alive(p Principal) error {
-	if v.Live == nil {
-		return nil
+// Recheck returns an error if the credential of a principal has been revoked. Otherwise it returns the principal with its current rights.
+func (v *Verifier) Recheck(p Principal) (Principal, error) {
+	if v.Live != nil {
+		if err := v.Live(p); err != nil {
+			return p, err
+		}
 	}
-	return v.Live(p)
+	if v.IsGuest != nil {
+		p.Guest = v.IsGuest(p)
+	}
+	return p, nil
 }
 
 // Holds reports whether the token is still valid at the given time. It accepts the token for [Leeway] after its expiry, in case

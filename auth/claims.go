@@ -18,6 +18,7 @@ type minted struct {
 	Device string `json:"dev,omitempty"`
 	Epoch  uint64 `json:"chatnode_session,omitempty"` // the name is prefixed so that it cannot collide with another issuer's claim
 	Scope  string `json:"scope,omitempty"`
+	Guest  bool   `json:"chatnode_guest,omitempty"` // only with a session; the account overrules it whenever it can be read
 
 	Can []string `json:"chatnode_can,omitzero"` // unlike omitempty, omitzero keeps an empty list, which allows nothing
 }
@@ -129,7 +130,8 @@ func (c *claims) principal() (Principal, error) {
 	if raw, ok := c.raw["chatnode_session"]; ok && json.Unmarshal(raw, &epoch) != nil {
 		return Principal{}, errDevice
 	}
-	return c.restrict(Principal{User: user, Device: chat.DeviceID(device), Admin: admin, Roles: rolesOf(scope), Epoch: epoch, Expires: end})
+	guest := epoch != 0 && c.isTrue("chatnode_guest")
+	return c.restrict(Principal{User: user, Device: chat.DeviceID(device), Admin: admin, Roles: rolesOf(scope), Epoch: epoch, Expires: end, Guest: guest})
 }
 
 // restrict applies the claim chatnode_can to p. It ignores unknown permissions, which a later version may define. A malformed claim

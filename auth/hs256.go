@@ -100,7 +100,7 @@ func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, err
 		RegisteredClaims: jwt.RegisteredClaims{
 			Subject: string(p.User), IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(now.Add(ttl)),
 		},
-		Device: string(p.Device), Epoch: p.Epoch, Scope: p.Roles.Scope(),
+		Device: string(p.Device), Epoch: p.Epoch, Scope: p.Roles.Scope(), Guest: p.Guest,
 	}
 	if s.audience != "" {
 		c.Audience = jwt.ClaimStrings{s.audience}

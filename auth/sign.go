@@ -150,13 +150,17 @@ type Invitation struct {
 	Number  uint64 // a random number that is recorded to prevent reuse
 	EndsMS  int64
 	Session uint64 // the epoch of the session that created it, if any; feature level 6
+	Guest   bool   // it creates a guest; feature level 6
 }
 
 // SignInvitation returns i as a signed token for the given cluster.
 func (s *HS256) SignInvitation(cluster string, i Invitation) string {
 	b := binary.AppendUvarint(binary.BigEndian.AppendUint64(nil, i.Number), uint64(i.EndsMS))
-	if i.Session != 0 {
+	if i.Session != 0 || i.Guest {
 		b = binary.AppendUvarint(b, i.Session)
+	}
+	if i.Guest {
+		b = append(b, 1)
 	}
 	return s.SignValue(kindInvite, cluster, b)
 }
@@ -169,6 +173,6 @@ func (s *HS256) VerifyInvitation(cluster, text string) (i Invitation, ok bool) {
 		return i, false
 	}
 	ends, n := binary.Uvarint(b[8:])
-	session, _ := binary.Uvarint(b[8+n:]) // 0 if it is absent
-	return Invitation{Number: binary.BigEndian.Uint64(b), EndsMS: int64(ends), Session: session}, true
+	session, m := binary.Uvarint(b[8+n:]) // 0 if it is absent
+	return Invitation{Number: binary.BigEndian.Uint64(b), EndsMS: int64(ends), Session: session, Guest: len(b) > 8+n+m}, true
 }

@@ -72,4 +72,6 @@ type InviteLink struct {
 	Role      string `json:"role"`    // the role that it grants: "reader" or "writer"
 	ExpiresMS int64  `json:"expires"` // in Unix milliseconds
 	Uses      uint32 `json:"uses"`    // how many more users can join; 0 if the invitation is used up, revoked or expired
+
+	Guest bool `json:"guest,omitempty"` // the people who register with it become guests
 }

@@ -60,6 +60,7 @@ const (
 	ReasonUserBanned           Reason = "user_banned"             // Args.User is banned from the conversation
 	ReasonUserNotAddable       Reason = "user_not_addable"        // the caller cannot add Args.User
 	ReasonGuest                Reason = "guest"                   // the caller is a guest, and guests cannot do this
+	ReasonGuestAdmin           Reason = "guest_admin"             // a guest cannot have an administrative role
 	ReasonUserDeleted          Reason = "user_deleted"            // the account of Args.User has been deleted
 	ReasonManagedByProvider    Reason = "managed_by_provider"     // an identity provider manages the membership
 	ReasonAbandoned            Reason = "abandoned"               // all members have left, so the next one must be an owner

@@ -189,6 +189,10 @@ type Invitation struct {
 	Role    chat.Role   // role of new members: reader or writer; 0 means writer
 	Uses    int         // how many users can join with it; 0 means 100
 	Expires time.Time   // expiry time; zero means 7 days from now
+
+	// Guest makes the people who register with the invitation guests, who can use only the conversations that they were added to. It does
+	// not change existing accounts. It requires the server feature "guests".
+	Guest bool
 }
 
 // Invite creates an invitation and returns it with its defaults filled in. The caller must be an admin of the
@@ -197,8 +201,13 @@ func (c *Client) Invite(ctx context.Context, i Invitation) (Invitation, error) {
 	if i.Code == "" {
 		i.Code = rand.Text()
 	}
+	if i.Guest {
+		if err := c.requireFeature(6, "invite", "guests", "inviting guests"); err != nil {
+			return Invitation{}, err
+		}
+	}
 	i.Uses = cmp.Or(i.Uses, 100)
-	req := &wire.InviteRequest{Header: in(i.Conv), Code: i.Code, Role: i.Role, Uses: new(uint64(max(i.Uses, 0)))}
+	req := &wire.InviteRequest{Header: in(i.Conv), Code: i.Code, Role: i.Role, Uses: new(uint64(max(i.Uses, 0))), Guest: i.Guest}
 	if !i.Expires.IsZero() {
 		req.ExpiresMS = i.Expires.UnixMilli()
 	}
@@ -207,7 +216,7 @@ func (c *Client) Invite(ctx context.Context, i Invitation) (Invitation, error) {
 		return Invitation{}, err
 	}
 	made := r.Invited
-	return Invitation{Conv: i.Conv, Code: clone(made.Code), Role: made.Role, Uses: int(made.Uses), Expires: time.UnixMilli(made.ExpiresMS)}, nil
+	return Invitation{Conv: i.Conv, Code: clone(made.Code), Role: made.Role, Uses: int(made.Uses), Expires: time.UnixMilli(made.ExpiresMS), Guest: made.Guest}, nil
 }
 
 // TakeBack revokes an invitation. Users who have already accepted it remain members.

@@ -28,6 +28,8 @@ type Profile struct {
 	Address string `json:"address"`
 	// Disabled is true if the user has been disabled or deleted, and therefore receives no messages.
 	Disabled bool `json:"disabled"`
+	// Guest is true if the user can use only the conversations that they were added to.
+	Guest bool `json:"guest"`
 	// Status is the user's custom status. It is the zero value if the user has none, or if it has expired.
 	Status chat.CustomStatus `json:"status,omitzero"`
 }

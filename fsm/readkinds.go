@@ -62,6 +62,8 @@ const (
 	QueryRoles           = 91
 	QueryMemberKeys      = 92
 	QueryBlocked         = 93
+	QueryTie             = 94
+	QueryAcquaintances   = 95
 	QueryMissed          = 97
 	QueryImports         = 105
 	QueryImportLog       = 106

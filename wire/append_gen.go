@@ -433,6 +433,10 @@ func (v *InviteRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"code":`...)
 		dst = AppendString(dst, string(v.Code))
 	}
+	if v.Guest {
+		dst = append(dst, `,"guest":`...)
+		dst = strconv.AppendBool(dst, v.Guest)
+	}
 	return dst
 }
 
@@ -991,6 +995,10 @@ func appendWelcomeBody(dst []byte, v *WelcomeBody) []byte {
 		dst = append(dst, `,"private_member":`...)
 		dst = AppendString(dst, string(v.PrivateMember))
 	}
+	if v.Guest {
+		dst = append(dst, `,"guest":`...)
+		dst = strconv.AppendBool(dst, v.Guest)
+	}
 	return dst
 }
 
@@ -1190,6 +1198,10 @@ func appendInvitation(dst []byte, v *Invitation) []byte {
 	dst = strconv.AppendUint(dst, uint64(v.Uses), 10)
 	dst = append(dst, `,"expires":`...)
 	dst = strconv.AppendUint(dst, uint64(v.ExpiresMS), 10)
+	if v.Guest {
+		dst = append(dst, `,"guest":`...)
+		dst = strconv.AppendBool(dst, v.Guest)
+	}
 	return dst
 }
 

@@ -964,6 +964,10 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 				if o.once(d, fPrivateMember) {
 					v.Hello.PrivateMember = chat.UserID(d.string(key))
 				}
+			case "guest":
+				if o.once(d, fGuest) {
+					v.Hello.Guest = d.bool(key)
+				}
 			case "return_ms":
 				if o.once(d, fReturnMS) {
 					v.ReturnMS = uint64(d.uint(key))
@@ -1227,6 +1231,10 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 			case "expires":
 				if o.once(d, fExpires) {
 					v.Invited.ExpiresMS = int64(d.uint(key))
+				}
+			case "guest":
+				if o.once(d, fGuest) {
+					v.Invited.Guest = d.bool(key)
 				}
 			default:
 				d.replyHeader(o, v)
@@ -2185,6 +2193,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Code = string(d.string(key))
 				}
 				continue
+			case "guest":
+				if o.given(d, fGuest) {
+					v.Guest = d.bool(key)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2870,6 +2883,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = chat.Seq(d.uint(key))
 			if v != 0 {
 				h.stray.add(fFromSize)
+			}
+		}
+		return
+	case "guest":
+		if o.given(d, fGuest) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fGuest)
 			}
 		}
 		return

@@ -550,6 +550,7 @@ type InviteRequest struct {
 	Uses      *uint64 // How many users can accept the invitation. 0 revokes it.
 	ExpiresMS int64
 	Code      string
+	Guest     bool // Set to true to make the people who register with the invitation guests. Requires the feature guests.
 }
 
 // Type implements [Request].
@@ -828,6 +829,7 @@ type WelcomeBody struct {
 	Limits        Limits
 	Features      []string    // The optional features that are available on this cluster.
 	PrivateMember chat.UserID // A user who must be a member of every new end-to-end encrypted conversation.
+	Guest         bool        // True if the user is a guest, who can use only the conversations that they were added to.
 }
 
 // Cursor is the last sequence number that the server wrote to a connection for one subscription.
@@ -849,6 +851,7 @@ type Invitation struct {
 	Role      chat.Role
 	Uses      uint64
 	ExpiresMS int64
+	Guest     bool // True if the people who register with the invitation become guests.
 }
 
 // ThreadState describes whether a user follows a thread and where its unread replies begin.
@@ -1056,6 +1059,7 @@ const (
 	fFrom
 	fFromRoot
 	fFromSize
+	fGuest
 	fHead
 	fHeight
 	fHere

@@ -22,6 +22,7 @@ type User struct {
 	Email     string   `json:"email"`      // an email address; set only by [Client.Users]
 	Admin     bool     `json:"admin"`      // the user is a full administrator
 	Roles     []string `json:"roles"`      // the user's operator roles
+	Guest     bool     `json:"guest"`      // the user can use only the conversations that they were added to
 	Disabled  bool     `json:"disabled"`   // the user cannot connect
 	Deleted   bool     `json:"deleted"`    // only the ID remains reserved
 	Erasure   string   `json:"erasure"`    // "running" or "done" after [Client.EraseUser]; otherwise empty
@@ -73,6 +74,12 @@ func (c *Client) DisableUser(ctx context.Context, user chat.UserID) error {
 // EnableUser reverses [Client.DisableUser].
 func (c *Client) EnableUser(ctx context.Context, user chat.UserID) error {
 	return c.moderateUser(ctx, "/disable", map[string]any{"user": user, "disabled": false})
+}
+
+// SetGuest converts a user to a guest, who can use only the conversations that they were added to, or back to a member. The user need not
+// have connected yet. It requires feature level 6.
+func (c *Client) SetGuest(ctx context.Context, user chat.UserID, guest bool) error {
+	return c.moderateUser(ctx, "/guest", map[string]any{"user": user, "guest": guest})
 }
 
 // DeleteUser permanently deletes a user who is not an administrator. The user's messages remain.

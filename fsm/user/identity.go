@@ -14,6 +14,7 @@ type Identity struct {
 	Address string
 	Avatar  string // the profile's avatar value for the provider's image
 	Admin   bool   // the provider's groups made the user an administrator
+	Guest   bool   // the provider describes the user as a guest; feature level 6
 }
 
 // Walk implements [fsm.Walker].
@@ -23,6 +24,7 @@ func (i *Identity) Walk(f *fsm.Codec) {
 	fsm.Text(f, 3, &i.Address)
 	fsm.Text(f, 4, &i.Avatar)
 	fsm.Bool(f, 5, &i.Admin)
+	fsm.Bool(f, 6, &i.Guest)
 }
 
 // SetIdentity replaces the [Identity] of a user, and creates the account if necessary.
@@ -53,7 +55,10 @@ func (in *change) setIdentity(c SetIdentity) (fsm.Result, error) {
 	case in.Flags&Bot != 0:
 		return fsm.Refuse(chat.Forbidden, "this name belongs to a bot"), nil
 	}
-	_, described, err := get(in.W, in.key(kindIdentity, ""))
+	was, described, err := find[Identity](in.W, in.key(kindIdentity, ""))
+	if err == nil {
+		err = in.followGuest(was.Guest, c.Identity.Guest)
+	}
 	if err == nil && !described {
 		err = in.queueOnboarding()
 	}

@@ -21,6 +21,7 @@ type Exported struct {
 	AsOfMS  int64 // the time of the newest export; at least 1 in a stored row
 	Name    string
 	Address string
+	Guest   bool // feature level 6
 }
 
 // Walk implements [fsm.Walker].
@@ -28,6 +29,7 @@ func (e *Exported) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 1, &e.AsOfMS, math.MaxInt64)
 	fsm.Text(f, 2, &e.Name)
 	fsm.Text(f, 3, &e.Address)
+	fsm.Bool(f, 4, &e.Guest)
 }
 
 // FollowExport replaces the row [Exported] of an imported account, and removes the former address if it differs. The caller frees and claims
@@ -74,6 +76,7 @@ func (in *change) followExport(c FollowExport) (fsm.Result, error) {
 			err = errors.Join(err, in.deleteAll(kindTicket, ""))
 		}
 	}
+	err = errors.Join(err, in.followGuest(was.Exported.Guest, c.Exported.Guest))
 	if c.Vouch != 0 && was.Unclaimed && slices.Contains(was.Handles, address) && len(was.Addresses) < HandlesMax {
 		verified := Address{Address: address, Number: c.Vouch, VerifiedMS: max(in.TimeMS, 1)}
 		err = errors.Join(err, set(in.W, in.key(kindAddress, address), fsm.Write(nil, verified)))

@@ -126,7 +126,7 @@ func (w *watched) slotsChanged(tx *fsm.Tx, c fsm.SlotChange) {
 	}
 }
 
-// revokes reports whether a write may change the result of a [LiveQuery] from true to false. It looks at rows instead of commands, so that
+// revokes reports whether a write may revoke a credential, or convert its user to or from a guest. It looks at rows instead of commands, so that
 // it covers every way to revoke a credential. A deleted row has no valid checksum, and counts as a revocation like any unreadable row.
 func (w *watched) revokes(kind byte, key, val []byte) bool {
 	if kind != kindAccount && kind != kindSession {
@@ -138,7 +138,8 @@ func (w *watched) revokes(kind byte, key, val []byte) bool {
 	}
 	if kind == kindAccount {
 		a, err := readRow[Account](val)
-		return err != nil || a.Flags&(Disabled|Deleted) != 0
+		old, _, oldErr := find[Account](w.Writer, key)
+		return err != nil || oldErr != nil || a.Flags&(Disabled|Deleted) != 0 || (a.Flags^old.Flags)&Guest != 0
 	}
 	old, replaces, oldErr := find[Session](w.Writer, key)
 	s, err := readRow[Session](val)
@@ -148,8 +149,9 @@ func (w *watched) revokes(kind byte, key, val []byte) bool {
 // Login is the credential of one open connection.
 type Login struct {
 	SessionID
-	Slot shard.Slot // the slot of the user
-	Hash uint64     // the user as [Revoked] names it
+	Slot  shard.Slot // the slot of the user
+	Hash  uint64     // the user as [Revoked] names it
+	Guest bool       // the connection has the rights of a guest
 
 	// Confirmed belongs to the goroutine that checks the process's connections. It is true if the credential was valid at or after the
 	// process's [Position] in the user's Raft group.

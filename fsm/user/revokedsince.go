@@ -99,9 +99,20 @@ func (c Comparison) addresses(u chat.UserID) error {
 	return err
 }
 
-// rights removes administrative roles, and replaces a password that may have been changed because it had leaked.
+// rights removes administrative roles, repeats a conversion to a guest, and replaces a password that may have been changed because it had leaked.
 func (c Comparison) rights(then *Known, later *Account) error {
 	change := ChangeAccount{User: later.User, Mask: then.Flags &^ later.Flags & (Admin | Roles)}
+	if then.Exists && later.Flags&^then.Flags&Guest != 0 {
+		level, err := fsm.ReadLevel(c.Then, c.ThenGroup)
+		if err != nil {
+			return err
+		}
+		change.Flags = Guest
+		if level < fsm.Level6 { // the restored cluster would treat the guest as a member
+			change.Flags = Disabled
+		}
+		change.Mask |= change.Flags
+	}
 	if then.Password != "" && then.Password != later.Password {
 		// Without Keep, this would be a reset, which cancels the verification of addresses that the user still has.
 		change.Password, change.Keep = later.Password, "no device" // not a valid ID

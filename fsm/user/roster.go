@@ -40,6 +40,7 @@ type Standing struct {
 	Active  bool
 	Name    string
 	Address string
+	Guest   bool // feature level 6
 }
 
 // Walk implements [fsm.Walker].
@@ -48,6 +49,7 @@ func (s *Standing) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 2, &s.Active)
 	fsm.Text(f, 3, &s.Name)
 	fsm.Text(f, 4, &s.Address)
+	fsm.Bool(f, 5, &s.Guest)
 }
 
 // Record is one user that an identity provider has provisioned through SCIM, as stored in that provider's roster.

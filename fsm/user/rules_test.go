@@ -119,7 +119,11 @@ func (l *log) live(u chat.UserID, sessions ...user.Session) []bool {
 	for _, s := range sessions {
 		q.Sessions = append(q.Sessions, user.SessionID{User: u, Device: s.Device, Epoch: s.Epoch})
 	}
-	return ask(l.t, l.rows, q)
+	var live []bool
+	for _, status := range ask(l.t, l.rows, q) {
+		live = append(live, status != user.StatusRevoked)
+	}
+	return live
 }
 
 func TestANameIsGivenOnce(t *testing.T) {

@@ -20,6 +20,7 @@ const (
 	passwordReset                // by an administrator, or with a link
 	rightsReduced                // an administrative role is removed, or a restore repeats a password change
 	accountDisabled
+	madeGuest
 	unconfirmed // the identity provider has not confirmed a session for too long
 	rejected    // the identity provider has rejected a session, or its user no longer meets the setting `require`
 )
@@ -61,6 +62,7 @@ var effects = [...]struct {
 	passwordReset:   {sessions: everyOne, addresses: everyOne, links: revoked},
 	rightsReduced:   {sessions: allOthers},
 	accountDisabled: {sessions: allOthers, links: revoked},
+	madeGuest:       {links: revoked},
 	unconfirmed:     {sessions: thatOne, provider: true},
 	rejected:        {sessions: thatOne, provider: true, links: suspended},
 }
@@ -90,7 +92,7 @@ func (in *change) endTrust(e event, named string) error {
 		return in.revokeSessionLinks(s.Epoch)
 	case effect.links == suspended:
 		return in.suspendLinks()
-	case effect.links == revoked && (in.Epoch > 0 || e == accountDisabled): // a password that never opened a session has created nothing
+	case effect.links == revoked && (in.Epoch > 0 || e == accountDisabled || e == madeGuest): // a password that never opened a session has created nothing
 		in.Revocations, in.Revoking = in.Revocations+1, true // the caller writes the account
 		return in.queueRevocation()
 	}

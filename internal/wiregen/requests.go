@@ -120,6 +120,7 @@ var requests = []*object{
 		optional("uses", pointer(number.max(limit("UsesMax"))), "How many users can accept the invitation. 0 revokes it."),
 		optional("expires", unixMS),
 		optional("code", inviteCode),
+		optional("guest", boolean, "Set to true to make the people who register with the invitation guests. Requires the feature guests."),
 	),
 	request("accept", "joins a conversation with an invitation code, or a channel of the channel directory. The server responds with ack.",
 		conv, id,

@@ -1,11 +1,13 @@
 package admin
 
 import (
+	"context"
 	"net/http"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
@@ -18,6 +20,7 @@ type UserRequest struct {
 	Admin    *bool       `json:"admin,omitempty"`    // add: if nil, only the first account is an administrator
 	Roles    []string    `json:"roles,omitempty"`    // admin: grant these roles instead of full rights
 	Bot      bool        `json:"bot,omitempty"`      // add: create a bot, which authenticates with an API key
+	Guest    *bool       `json:"guest,omitempty"`    // add, guest: whether the user is a guest
 	Key      string      `json:"key_name,omitempty"` // name of the API key
 	Scopes   []string    `json:"scopes,omitempty"`   // scopes of the API key; empty means all
 	Disabled bool        `json:"disabled,omitempty"`
@@ -35,9 +38,10 @@ type UserAnswer struct {
 	SSO       bool        `json:"sso,omitempty"`   // in lists: the user has no password and can sign in with single sign-on
 	Admin     bool        `json:"admin,omitempty"`
 	Roles     []string    `json:"roles,omitempty"`
+	Guest     bool        `json:"guest,omitempty"`
 	Disabled  bool        `json:"disabled,omitempty"`
 	Deleted   bool        `json:"deleted,omitempty"` // only the reserved name remains
-	New       bool        `json:"new,omitempty"`     // disable, delete: the user was not known before
+	New       bool        `json:"new,omitempty"`     // disable, delete, guest: the user was not known before
 	Erasure   string      `json:"erasure,omitempty"` // "running" or "done" if the user's messages are erased too
 	CreatedMS int64       `json:"created_ms,omitempty"`
 	Key       string      `json:"key,omitempty"`    // a bot's API key, returned only once
@@ -66,6 +70,7 @@ type UsersAnswer struct {
 // InvitationRequest asks for an invitation to register.
 type InvitationRequest struct {
 	TTLSeconds int64 `json:"ttl_seconds"`
+	Guest      bool  `json:"guest,omitempty"`
 }
 
 // EmailInvitationRequest asks to send an invitation to register by email.
@@ -73,11 +78,13 @@ type EmailInvitationRequest struct {
 	To         string `json:"to"`
 	TTLSeconds int64  `json:"ttl_seconds"`
 	Locale     string `json:"locale,omitempty"`
+	Guest      bool   `json:"guest,omitempty"`
 }
 
 // InvitationAnswer contains the new invitation.
 type InvitationAnswer struct {
 	Invitation string `json:"invitation"`
+	Guest      bool   `json:"guest,omitempty"`
 }
 
 // Lifetimes of invitations and sign-in tickets.
@@ -99,7 +106,7 @@ func describeUser(u chat.UserID, s usersearch.State) UserAnswer {
 	return UserAnswer{
 		User: u, Kind: kind, CreatedMS: s.CreatedMS, Roles: account.RolesOf(&user.Account{Flags: s.Flags}).Names(),
 		Admin: s.Flags&user.Admin != 0, Disabled: s.Flags&user.Disabled != 0, Deleted: s.Flags&user.Deleted != 0,
-		Erasure: erasureNames[s.Erasure],
+		Guest: s.Flags&user.Guest != 0, Erasure: erasureNames[s.Erasure],
 	}
 }
 
@@ -139,16 +146,19 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 	if len(req.Roles) > 0 {
 		return nil, chat.E("user", chat.Invalid, "roles cannot be set when adding a user: add the user first, then assign roles with /v1/admin/users/admin", nil)
 	}
+	if req.isGuest() && (req.Bot || req.Admin != nil && *req.Admin) {
+		return nil, chat.E("user", chat.Invalid, "a guest cannot be a bot or an administrator: omit one of the two", nil)
+	}
 	if !req.Bot {
 		if err := req.signsIn(); err != nil {
 			return nil, err
 		}
-		added, err := a.Accounts.Add(r.Context(), string(req.User), req.Password, req.Admin)
+		added, err := a.addAccount(r.Context(), req)
 		if err != nil {
 			return nil, err
 		}
 		answer := answerOf(added)
-		a.by(r).Info("created a user account", "user", string(added.User), "admin", answer.Admin)
+		a.by(r).Info("created a user account", "user", string(added.User), "admin", answer.Admin, "guest", answer.Guest)
 		if req.Ticket {
 			err = a.issueTicket(r, &answer)
 		}
@@ -160,6 +170,34 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 	}
 	key, err := a.Accounts.AddKey(r.Context(), req.User, req.Key, scopes)
 	return UserAnswer{User: req.User, Kind: "bot", Key: key}, err
+}
+
+func (r *UserRequest) isGuest() bool { return r.Guest != nil && *r.Guest }
+
+func (a *admin) addAccount(ctx context.Context, req UserRequest) (*user.Account, error) {
+	if req.isGuest() {
+		return a.Accounts.AddGuest(ctx, string(req.User), req.Password)
+	}
+	return a.Accounts.Add(ctx, string(req.User), req.Password, req.Admin)
+}
+
+// convertUser makes a user a guest or a member. The application can convert a user who has not connected yet.
+func (a *admin) convertUser(r *http.Request, req UserRequest) (_ any, err error) {
+	if req.Guest == nil {
+		return nil, chat.E("user", chat.Invalid, "set guest to true to make the user a guest, or to false to make them a member", nil)
+	}
+	answer := UserAnswer{User: req.User, Guest: *req.Guest}
+	if answer.Guest && callerOf(r).IsApp() && a.Router.Level() >= fsm.Level6 {
+		answer.New, err = a.Accounts.Reserve(r.Context(), req.User)
+	}
+	if err == nil {
+		err = a.Accounts.SetGuest(r.Context(), req.User, answer.Guest)
+	}
+	if err != nil {
+		return nil, err
+	}
+	a.by(r).Info("changed whether a user is a guest", "user", string(req.User), "guest", answer.Guest)
+	return answer, nil
 }
 
 func (a *admin) issueTicket(r *http.Request, to *UserAnswer) (err error) {
@@ -219,8 +257,8 @@ func (a *admin) invite(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	invitation, err := a.Accounts.Invitation(r.Context(), callerOf(r), ttl)
-	return InvitationAnswer{Invitation: invitation}, err
+	invitation, err := a.Accounts.Invitation(r.Context(), callerOf(r), ttl, req.Guest)
+	return InvitationAnswer{Invitation: invitation, Guest: req.Guest}, err
 }
 
 func (a *admin) inviteByEmail(r *http.Request) (any, error) {
@@ -232,7 +270,7 @@ func (a *admin) inviteByEmail(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return struct{}{}, a.Accounts.MailInvitation(r.Context(), callerOf(r), ttl, account.MailRequest{To: req.To, Locale: req.Locale})
+	return struct{}{}, a.Accounts.MailInvitation(r.Context(), callerOf(r), ttl, req.Guest, account.MailRequest{To: req.To, Locale: req.Locale})
 }
 
 func invitationLife(seconds int64) (time.Duration, error) {

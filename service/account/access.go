@@ -56,8 +56,17 @@ type Access struct {
 // verdict is the result of checking a credential.
 type verdict struct {
 	at        time.Time // when the read began; the verdict reflects every revocation before that time if it is confirmed
-	live      bool
+	status    user.Status
 	confirmed bool // the verdict came from the leader of the user's Raft group
+}
+
+func (v verdict) live() bool { return v.status != user.StatusRevoked }
+
+func credentialOf(p auth.Principal) user.SessionID {
+	if p.Epoch == 0 {
+		return user.SessionID{User: p.User}
+	}
+	return user.SessionID{User: p.User, Device: p.Device, Epoch: p.Epoch}
 }
 
 func newAccess(b backend) *Access {
@@ -111,15 +120,13 @@ func (s *Access) MayConnect(p auth.Principal) error {
 
 // liveWithin checks a token, and relies on a cached verdict only if it is younger than `life`.
 func (s *Access) liveWithin(p auth.Principal, life time.Duration) error {
-	id := user.SessionID{User: p.User}
-	if p.Epoch != 0 {
-		id.Device, id.Epoch = p.Device, p.Epoch
-	} else if p.Admin && p.Secret {
+	id := credentialOf(p)
+	if p.Epoch == 0 && p.Admin && p.Secret {
 		s.reserveAdminName(p.User)
 		return nil
 	}
 	v, known := s.cached(id)
-	permanent := known && !v.live && id.Epoch != 0 // a user can be enabled again, but a revoked session never becomes valid
+	permanent := known && !v.live() && id.Epoch != 0 // a user can be enabled again, but a revoked session never becomes valid
 	if !permanent && s.deps.Now().Sub(v.at) >= life {
 		fresh, err, _ := s.reading.Do(fmt.Sprintf("%s %s %d", id.User, id.Device, id.Epoch), func() (any, error) { return s.verify(id, p.Key) })
 		if err != nil {
@@ -128,7 +135,7 @@ func (s *Access) liveWithin(p auth.Principal, life time.Duration) error {
 		v = fresh.(verdict)
 	}
 	switch {
-	case v.live:
+	case v.live():
 	case id.Epoch == 0:
 		return chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil).WithReason(chat.ReasonAccountDisabled)
 	case !sabotage.DeafSession():
@@ -168,11 +175,11 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 	known, err := ask(ctx, s.backend, user.AccountQuery{User: id.User, Level: wire.Leader})
 	switch {
 	case err == nil:
-		v.live, v.confirmed = isLive(&known, id), true
+		v.status, v.confirmed = statusOf(&known, id), true
 	case isKey:
 		return v, errKeyUnverified(err)
 	default:
-		v.live = s.liveWithoutLeader(context.Background(), id)
+		v.status = s.statusWithoutLeader(context.Background(), id)
 	}
 	s.remember(id, v)
 	if id.Epoch == 0 && !known.Exists && user.ValidName(id.User) {
@@ -181,18 +188,33 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 	return v, nil
 }
 
-// liveWithoutLeader reports whether a credential is valid according to every replica that responds. If none does, the last verdict
-// stands, and a credential that this process has never seen is accepted.
-func (s *Access) liveWithoutLeader(ctx context.Context, id user.SessionID) bool {
-	last, seen := s.cached(id)
-	if seen && !last.live { // the replica may not have applied the revocation yet
-		return false
+// statusWithoutLeader returns the least access that a credential has according to the replicas that respond. If none does, the last
+// verdict stands, and a credential that this process has never seen is accepted.
+func (s *Access) statusWithoutLeader(ctx context.Context, id user.SessionID) user.Status {
+	status := user.StatusMember
+	if last, seen := s.cached(id); seen { // the replicas may not have applied the last change yet
+		if status = last.status; !last.live() {
+			return status
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, replicaWait)
 	defer cancel()
-	return !slices.ContainsFunc(askReplicas(ctx, s.backend, user.AccountQuery{User: id.User}), func(known user.Known) bool {
-		return known.Epoch >= id.Epoch && !isLive(&known, id) // a replica may not have applied the sign-in yet
-	})
+	for _, known := range askReplicas(ctx, s.backend, user.AccountQuery{User: id.User}) {
+		switch {
+		case known.Epoch >= id.Epoch && !isLive(&known, id): // a replica may not have applied the sign-in yet
+			return user.StatusRevoked
+		case known.Flags&user.Guest != 0:
+			status = user.StatusGuest
+		}
+	}
+	return status
+}
+
+func statusOf(known *user.Known, id user.SessionID) user.Status {
+	if !isLive(known, id) {
+		return user.StatusRevoked
+	}
+	return known.Status()
 }
 
 func isLive(known *user.Known, id user.SessionID) bool {
@@ -260,7 +282,7 @@ func (s *Access) look(ctx context.Context, u chat.UserID) error {
 	if err != nil {
 		return err
 	}
-	s.remember(id, verdict{at: at, live: isLive(&known, id), confirmed: true})
+	s.remember(id, verdict{at: at, status: statusOf(&known, id), confirmed: true})
 	if known.Exists || !user.ValidName(u) {
 		return nil // the name cannot be registered, so it needs no reservation
 	}

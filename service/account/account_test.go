@@ -469,6 +469,8 @@ func (s *sockets) SignOut(id user.SessionID, _ time.Time) {
 	}
 }
 
+func (s *sockets) Reconnect(l *user.Login, now time.Time) { s.SignOut(l.SessionID, now) }
+
 // TestSocketsOfEndedSessionsAreClosed, and no others.
 func TestSocketsOfEndedSessionsAreClosed(t *testing.T) {
 	require.Long(t)

@@ -10,11 +10,12 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Card is everything that a profile lookup shows about a user. It is the same for every viewer. A front-end caches it for [profileLife],
-// so it must not be used for authorization.
+// Card is everything that a profile lookup shows about a user. It is the same for every viewer, except that it is empty for a guest
+// who may not see the user. A front-end caches it for [profileLife], so it must not be used for authorization.
 type Card struct {
 	Profile  []byte // JSON, or empty if there is none; must not be modified
 	Data     chat.Data
@@ -22,11 +23,15 @@ type Card struct {
 	Address  string            // see [Directory.Addresses]
 	Known    bool              // the user has an account or a profile
 	Disabled bool              // the user has been disabled or deleted
+	Guest    bool              // the user is an enabled guest
 }
 
 // Card returns a user's card in at most one round trip. Unlike [Directory.Cards], it works below feature level 3, and reads the viewer's
 // own profile linearizably.
 func (s *Directory) Card(ctx context.Context, viewer *auth.Principal, u chat.UserID) (Card, error) {
+	if visible, err := guest.Visible(ctx, s.deps.Store, viewer, []chat.UserID{u}); err != nil || len(visible) == 0 {
+		return Card{}, err
+	}
 	if needsFresh(viewer, u) {
 		return s.readCard(ctx, u)
 	}
@@ -36,6 +41,10 @@ func (s *Directory) Card(ctx context.Context, viewer *auth.Principal, u chat.Use
 // Cards returns the cards of many users in at most one round trip.
 func (s *Directory) Cards(ctx context.Context, viewer *auth.Principal, users []chat.UserID) (map[chat.UserID]Card, error) {
 	if err := s.needLevel3("profiles"); err != nil {
+		return nil, err
+	}
+	users, err := guest.Visible(ctx, s.deps.Store, viewer, users)
+	if err != nil {
 		return nil, err
 	}
 	for _, u := range users {
@@ -66,23 +75,25 @@ func (s *Directory) readCard(ctx context.Context, u chat.UserID) (Card, error) {
 		return Card{}, err
 	}
 	card := cards[0]
-	card.Profile, card.Known, card.Disabled = profile, account.Exists || len(profile) > 0, account.Flags&(user.Disabled|user.Deleted) != 0
+	card.Profile, card.Known, card.Disabled = profile, account.Exists || len(profile) > 0, account.Status() == user.StatusRevoked
+	card.Guest = account.Status() == user.StatusGuest
 	return card, nil
 }
 
 func (s *Directory) readCards(ctx context.Context, users []chat.UserID) ([]Card, error) {
 	var profiles map[chat.UserID][]byte
-	var disabled map[chat.UserID]bool
+	var standings map[chat.UserID]user.Status
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) { profiles, err = s.Profiles(ctx, users); return err })
-	group.Go(func() (err error) { disabled, err = s.Disabled(ctx, users); return err })
+	group.Go(func() (err error) { standings, err = s.Standings(ctx, users); return err })
 	cards, err := s.readDetails(ctx, group, users)
 	if err != nil {
 		return nil, err
 	}
 	for i, u := range users {
 		profile, known := profiles[u]
-		cards[i].Profile, cards[i].Known, cards[i].Disabled = bytes.Clone(profile), known, disabled[u] // a slice would retain the whole response
+		cards[i].Profile, cards[i].Known = bytes.Clone(profile), known // a slice would retain the whole response
+		cards[i].Disabled, cards[i].Guest = standings[u] == user.StatusRevoked, standings[u] == user.StatusGuest
 	}
 	return cards, nil
 }

@@ -20,6 +20,7 @@ type ExternalProfile struct {
 	Address string
 	Picture []byte // at most [chat.PictureBytesMax] bytes
 	Admin   *bool  // false revokes administrator rights only if the provider granted them
+	Guest   *bool  // false makes a guest a member only if the provider has described them as a guest
 
 	Unverified bool // the provider does not state that the user owns the address
 }
@@ -46,6 +47,7 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 	// Record that the administrator rights come from the identity provider before granting them, and clear that record only after revoking
 	// them. A failure between the two steps then never leaves rights that the provider cannot revoke.
 	id.Known, id.Admin = true, id.Admin || c.Admin != nil && *c.Admin
+	id.Guest = *cmp.Or(c.Guest, &id.Guest)
 	if err := save(); err != nil {
 		return err
 	}
@@ -54,7 +56,8 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 		if *c.Admin {
 			flags = user.Admin
 		}
-		if err := s.setFlags(ctx, u, user.Admin, flags); err != nil { // only operators give and take operator roles
+		err := s.setFlags(ctx, u, user.Admin, flags)                                        // only operators give and take operator roles
+		if reason, _ := chat.ReasonOf(err); err != nil && reason != chat.ReasonGuestAdmin { // a guest signs in without the role
 			return err
 		}
 		id.Admin = *c.Admin

@@ -30,6 +30,7 @@ const (
 // Search contains the parameters of a user search.
 type Search struct {
 	Asker chat.UserID
+	Guest bool // the caller finds only users with whom they share a conversation
 	Text  string
 	Conv  chat.ConvID // restricts the search to this conversation's members; "" searches all visible users
 	Limit int         // at most [usersearch.FoundMax]
@@ -42,6 +43,9 @@ func (s *Directory) FindPeople(ctx context.Context, search Search) (found []user
 		return nil, false, err
 	}
 	q := usersearch.Query{Text: search.Text, Limit: search.Limit, Reach: s.deps.Findable, Within: search.Conv != ""}
+	if search.Guest {
+		q.Reach = max(q.Reach, usersearch.Shared)
+	}
 	if q.Reach == usersearch.Nobody && !q.Within {
 		return nil, false, nil
 	}

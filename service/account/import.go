@@ -23,6 +23,9 @@ type ImportOptions struct {
 // Import creates a placeholder account, unless its name is in use. From feature level 5, it also updates an account from an earlier import,
 // or records an alias. The cluster must be at feature level 4.
 func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOptions) (state imports.AccountState, err error) {
+	if err := s.needGuests(opImport, a.Guest); err != nil {
+		return state, err
+	}
 	was, err := s.directory.Imported(ctx, a.User)
 	if err != nil {
 		return state, err
@@ -30,6 +33,7 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 	if state, err = s.importStatus(ctx, a, &was); err != nil {
 		return state, err
 	}
+	state.Guest = was.Account.Flags&user.Guest != 0
 	if o.DryRun {
 		if state.EmailOwner, state.EmailVerified, err = s.otherHolder(ctx, a, state.Status); err != nil {
 			return state, err
@@ -56,6 +60,7 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 	}
 	if err == nil && !a.Alias {
 		state.Changes, err = s.followExport(ctx, a, &was, o)
+		state.Guest = was.Account.Flags&user.Guest != 0
 	}
 	if !o.DryRun || state.Status == imports.Imported {
 		// No one has decided to admit this person despite the export.

@@ -51,6 +51,7 @@ func (s *Directory) ImportedAccounts(ctx context.Context, after chat.UserID) (pa
 		page.Next = accounts[user.ListMax-1].User
 	}
 	page.Users, page.Updates = make([]imports.KnownAccount, len(accounts)), s.deps.Store.Level() >= fsm.Level5
+	page.Guests = s.deps.Store.Level() >= fsm.Level6
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(importReadsMax)
 	for n := range accounts {

@@ -36,6 +36,12 @@ func (s *Provisioning) followExport(ctx context.Context, a imports.Account, was 
 	u := exportUpdate{s, o, was, user.FollowExport{User: a.User, Exported: was.Exported}, !a.Latest && a.AsOfMS != 0 && a.AsOfMS < was.Exported.AsOfMS}
 	u.next.Exported.AsOfMS = max(min(a.AsOfMS, s.clusterNow().UnixMilli()), was.Exported.AsOfMS, 1)
 	c.Name = u.name(a.Name)
+	if !u.outdated && a.Guest != was.Exported.Guest { // the state machine converts the account, before it is enabled below
+		u.next.Exported.Guest = a.Guest
+		if !u.privileged() {
+			was.Account.Flags = was.Account.Flags&^user.Guest | guestFlag(a.Guest)
+		}
+	}
 	if c.Email, err = u.address(ctx, strings.TrimSpace(a.Email)); err != nil {
 		return c, err
 	}

@@ -127,7 +127,7 @@ func (s *Provisioning) InvitesNewUsers(ctx context.Context, u chat.UserID) (bool
 		return false, nil
 	}
 	maker, err := s.account(ctx, u)
-	if err != nil || maker.Flags&(user.Disabled|user.Deleted) != 0 {
+	if err != nil || maker.Status() != user.StatusMember {
 		return false, err
 	}
 	if s.deps.Inviters == Everyone || maker.Flags&user.Admin != 0 {
@@ -143,8 +143,10 @@ func (s *Provisioning) onlyHasTokens(a *user.Account) bool {
 }
 
 // admitByLink checks that an invitation link currently allows a new user to register and join.
-func (s *Provisioning) admitByLink(ctx context.Context, link Link, address string) (admission, error) {
-	switch o, err := s.Offer(ctx, link, address); {
+func (s *Provisioning) admitByLink(ctx context.Context, r *Registration, address string) (admission, error) {
+	link := r.Join
+	o, err := s.Offer(ctx, link, address)
+	switch r.guest = o.Guest; {
 	case err != nil:
 		return nil, err
 	case o.Ended:

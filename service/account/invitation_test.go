@@ -47,7 +47,7 @@ func (h *house) invite(id chat.ConvID, by chat.UserID, uses, membersMax uint32) 
 // invitation returns an invitation from an operator who has the auth secret.
 func (h *house) invitation(ttl time.Duration) string {
 	h.t.Helper()
-	text, err := h.Invitation(h.t.Context(), auth.Principal{}, ttl)
+	text, err := h.Invitation(h.t.Context(), auth.Principal{}, ttl, false)
 	h.expect(chat.OK, err)
 	return text
 }

@@ -16,7 +16,7 @@ import (
 const expiryLayout = "2006/01/02\u00a015:04\u00a0MST"
 
 // MailInvitation sends an administrator's [Provisioning.Invitation]. Administrators invite whole teams, so only the limit per address applies.
-func (s *Provisioning) MailInvitation(ctx context.Context, by auth.Principal, ttl time.Duration, r MailRequest) (err error) {
+func (s *Provisioning) MailInvitation(ctx context.Context, by auth.Principal, ttl time.Duration, guest bool, r MailRequest) (err error) {
 	if r.To, err = s.mail.checkRecipient(r.To); err != nil {
 		return err
 	}
@@ -27,7 +27,7 @@ func (s *Provisioning) MailInvitation(ctx context.Context, by auth.Principal, tt
 	if err := s.mail.take(ctx, mailCount{mailsPerAddress, r.To}); err != nil {
 		return err
 	}
-	invitation, err := s.Invitation(ctx, by, ttl)
+	invitation, err := s.Invitation(ctx, by, ttl, guest)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/searchtext"
 )
 
@@ -35,7 +36,7 @@ func (s *Directory) fillNames(ctx context.Context, members []Member) error {
 			missing = append(missing, m.User)
 		}
 	}
-	profiles, disabled, err := s.readNames(ctx, missing)
+	profiles, standings, err := s.readNames(ctx, missing)
 	if err != nil {
 		return err
 	}
@@ -43,7 +44,7 @@ func (s *Directory) fillNames(ctx context.Context, members []Member) error {
 		if m := &members[i]; m.key == "" {
 			var profile struct{ Name string }
 			stored, known := profiles[m.User]
-			m.Invited, m.Disabled = !known && s.registrable(m.User), disabled[m.User]
+			m.Invited, m.Status = !known && s.registrable(m.User), standings[m.User]
 			_ = json.Unmarshal(stored, &profile) // a user without a profile is listed by ID
 			m.Name = chat.CleanName(profile.Name)
 			m.key = searchtext.Fold(strings.TrimSpace(m.Name + " " + string(m.User)))
@@ -55,11 +56,11 @@ func (s *Directory) fillNames(ctx context.Context, members []Member) error {
 	return nil
 }
 
-// readNames returns the results of [Directory.Profiles] and [Directory.Disabled] in one round trip.
-func (s *Directory) readNames(ctx context.Context, users []chat.UserID) (map[chat.UserID][]byte, map[chat.UserID]bool, error) {
+// readNames returns the results of [Directory.Profiles] and [Directory.Standings] in one round trip.
+func (s *Directory) readNames(ctx context.Context, users []chat.UserID) (map[chat.UserID][]byte, map[chat.UserID]user.Status, error) {
 	group, ctx := errgroup.WithContext(ctx)
-	profiles, disabled := readInChunks(ctx, group, users, s.Profiles), readInChunks(ctx, group, users, s.Disabled)
-	return profiles, disabled, group.Wait()
+	profiles, standings := readInChunks(ctx, group, users, s.Profiles), readInChunks(ctx, group, users, s.Standings)
+	return profiles, standings, group.Wait()
 }
 
 // readInChunks starts concurrent reads for the users. The result is complete when the group has finished.
@@ -99,7 +100,7 @@ func (c *nameCache) fill(members []Member, now time.Time) {
 	c.expire(now)
 	for i := range members {
 		known := c.known[members[i].User]
-		members[i].Name, members[i].Invited, members[i].Disabled, members[i].key = known.Name, known.Invited, known.Disabled, known.key
+		members[i].Name, members[i].Invited, members[i].Status, members[i].key = known.Name, known.Invited, known.Status, known.key
 	}
 }
 

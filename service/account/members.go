@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/flat"
 	"github.com/chatnode/chatnode/internal/searchtext"
 	"github.com/chatnode/chatnode/service/account/usersearch"
@@ -27,8 +28,7 @@ type Member struct {
 	Name string
 	// Invited is true if no one has registered this user name yet. A user who registers the name later does not become a member.
 	Invited bool
-	// Disabled is true if the user has been disabled or deleted.
-	Disabled bool
+	Status  user.Status
 
 	key string // the normalized text for searching and sorting
 }
@@ -48,6 +48,7 @@ type MemberPage struct {
 	Members []Member
 	Matches int    // on all pages
 	Count   int    // all members of the conversation
+	Guests  int    // among the matches; not counted in the list of a large channel
 	Next    string // "" on the last page
 	Partial bool   // a large channel may have more matches
 }
@@ -83,6 +84,11 @@ func (s *Directory) FindMembers(ctx context.Context, q MemberSearch) (page Membe
 		found, err = s.matchingMembers(ctx, q, first.Members)
 	}
 	page.Matches = len(found)
+	for _, m := range found {
+		if m.Status == user.StatusGuest {
+			page.Guests++
+		}
+	}
 	found = slices.DeleteFunc(found, func(m Member) bool { return q.Page != "" && compareMembers(m, after) <= 0 })
 	slices.SortFunc(found, compareMembers)
 	page.take(found[min(q.Offset, len(found)):], q.Limit)

@@ -180,7 +180,7 @@ func TestInvitationKeepsItsLimits(t *testing.T) {
 		h.expect(chat.OK, h.RemoveHandle(ctx, "ann", fmt.Sprintf("invite:%016x", i.Number)))
 		register("bob", once, chat.Forbidden)
 
-		byAnn, err := h.Invitation(ctx, ann, time.Hour)
+		byAnn, err := h.Invitation(ctx, ann, time.Hour, false)
 		h.expect(chat.OK, err)
 		register("bob", byAnn, chat.Forbidden)
 		h.expect(chat.OK, h.MakeAdmin(ctx, "ann", true))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
@@ -42,39 +43,48 @@ func (s *Directory) profiles(ctx context.Context, m *shard.Map, users []chat.Use
 	return all, nil
 }
 
-// Disabled returns those of the given users who have been disabled or deleted.
-func (s *Directory) Disabled(ctx context.Context, users []chat.UserID) (map[chat.UserID]bool, error) {
-	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID]bool, error) {
-		parts, batches, err := batchByGroup(m, users, user.ListMax, func(some []chat.UserID) ([]byte, error) { return enabledQuery(some).Request() })
+// Standings returns whether each user is a member, is a guest, or has been disabled or deleted.
+func (s *Directory) Standings(ctx context.Context, users []chat.UserID) (map[chat.UserID]user.Status, error) {
+	query := func(some []chat.UserID) user.LiveQuery {
+		q := user.LiveQuery{Guests: s.deps.Store.Level() >= fsm.Level6}
+		for _, u := range some {
+			q.Sessions = append(q.Sessions, user.SessionID{User: u})
+		}
+		return q
+	}
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID]user.Status, error) {
+		parts, batches, err := batchByGroup(m, users, user.ListMax, func(some []chat.UserID) ([]byte, error) { return query(some).Request() })
 		if err == nil {
 			err = router.ReadAll(ctx, s.deps.Store, parts, proposeWait)
 		}
-		disabled := make(map[chat.UserID]bool)
+		all := make(map[chat.UserID]user.Status, len(users))
 		for i := 0; err == nil && i < len(parts); i++ {
-			var enabled []bool
-			enabled, err = enabledQuery(batches[i]).Decode(parts[i].Answer)
-			for j := range enabled {
-				if !enabled[j] {
-					disabled[batches[i][j]] = true
-				}
+			var statuses []user.Status
+			statuses, err = query(batches[i]).Decode(parts[i].Answer)
+			for j, status := range statuses {
+				all[batches[i][j]] = status
 			}
 		}
-		return disabled, err
+		return all, err
 	})
+}
+
+// Disabled returns those of the given users who have been disabled or deleted.
+func (s *Directory) Disabled(ctx context.Context, users []chat.UserID) (map[chat.UserID]bool, error) {
+	standings, err := s.Standings(ctx, users)
+	disabled := make(map[chat.UserID]bool)
+	for u, status := range standings {
+		if status == user.StatusRevoked {
+			disabled[u] = true
+		}
+	}
+	return disabled, err
 }
 
 // IsDisabled reports whether a user has been disabled or deleted. Unlike [Directory.Disabled], it works below feature level 3.
 func (s *Directory) IsDisabled(ctx context.Context, u chat.UserID) (bool, error) {
 	known, err := ask(ctx, s.backend, user.AccountQuery{User: u, Level: wire.Leader})
 	return known.Flags&(user.Disabled|user.Deleted) != 0, err
-}
-
-// enabledQuery returns the query that asks which of the given users are neither disabled nor deleted.
-func enabledQuery(users []chat.UserID) (q user.LiveQuery) {
-	for _, u := range users {
-		q.Sessions = append(q.Sessions, user.SessionID{User: u})
-	}
-	return q
 }
 
 // batchByGroup splits users into batches of at most `size` users of one Raft group, and returns one read for each batch.

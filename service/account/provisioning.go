@@ -31,6 +31,18 @@ func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Direc
 // password for that user. If password is "", the user cannot sign in with a password yet. If admin is nil, the account is an administrator
 // only if it is the first one that an operator adds.
 func (s *Provisioning) Add(ctx context.Context, name, password string, admin *bool) (*user.Account, error) {
+	return s.addByOperator(ctx, name, password, admin, false)
+}
+
+// AddGuest is like [Provisioning.Add] for a guest.
+func (s *Provisioning) AddGuest(ctx context.Context, name, password string) (*user.Account, error) {
+	if err := s.needGuests("add a guest", true); err != nil {
+		return nil, err
+	}
+	return s.addByOperator(ctx, name, password, nil, true)
+}
+
+func (s *Provisioning) addByOperator(ctx context.Context, name, password string, admin *bool, guest bool) (*user.Account, error) {
 	u := chat.UserID(strings.ToLower(name))
 	known, err := s.account(ctx, u)
 	if err != nil {
@@ -44,18 +56,21 @@ func (s *Provisioning) Add(ctx context.Context, name, password string, admin *bo
 		if err != nil {
 			return nil, err
 		}
-		flags, err := s.initialFlags(ctx, u, admin)
+		flags, err := s.initialFlags(ctx, u, admin, guest)
 		if err != nil {
 			return nil, err
 		}
 		return s.set(ctx, u, hash, flags, flags)
 	}
-	return s.add(ctx, u, Registration{Password: password}, admin, true, nil)
+	return s.add(ctx, u, Registration{Password: password, guest: guest}, admin, true, nil)
 }
 
 // initialFlags returns the flags of an account that an operator adds. The account counts as the first one even if it is explicitly not an
 // administrator, so that a later account does not become an administrator unexpectedly.
-func (s *Provisioning) initialFlags(ctx context.Context, u chat.UserID, admin *bool) (user.Flags, error) {
+func (s *Provisioning) initialFlags(ctx context.Context, u chat.UserID, admin *bool, guest bool) (user.Flags, error) {
+	if guest {
+		return user.Guest, nil
+	}
 	first, err := s.deps.First(ctx, u)
 	if admin == nil {
 		admin = &first

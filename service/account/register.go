@@ -35,6 +35,8 @@ type Registration struct {
 	Email      string // an optional address
 	EmailProof string // from an invitation that was sent to that address
 	Locale     string // the language of the verification email
+
+	guest bool // set from the invitation, or by an operator
 }
 
 // Register creates an account through self-service registration, and signs the device in.
@@ -47,7 +49,7 @@ func (s *Provisioning) Register(ctx context.Context, r Registration, d Device) (
 		return Grant{}, err
 	}
 	u := chat.UserID(strings.ToLower(r.Name))
-	admit, err := s.allows(ctx, r, d.Address)
+	admit, err := s.allows(ctx, &r, d.Address)
 	if err != nil && !s.isRetry(ctx, u, r.Request) { // the first attempt may have used up the invitation
 		return Grant{}, err
 	}
@@ -102,19 +104,19 @@ func (s *Provisioning) isRetry(ctx context.Context, u chat.UserID, request chat.
 // records the use. The function is nil if no invitation is needed.
 type admission func(ctx context.Context, u chat.UserID) (handle string, err error)
 
-// allows checks that a registration is permitted, without consuming its invitation yet.
-func (s *Provisioning) allows(ctx context.Context, r Registration, address string) (admission, error) {
+// allows checks that a registration is permitted, without consuming its invitation yet. It notes in r whether the invitation is for a guest.
+func (s *Provisioning) allows(ctx context.Context, r *Registration, address string) (admission, error) {
 	switch {
 	case s.deps.Registration == Closed:
 		return nil, chat.E("register", chat.Forbidden, "registration is closed on this server; ask an administrator for an account", nil).
 			WithReason(chat.ReasonRegistrationClosed)
 	case r.Join != (Link{}):
-		return s.admitByLink(ctx, r.Join, address)
-	case s.deps.Registration == Open:
-		return nil, nil
+		return s.admitByLink(ctx, r, address)
 	}
 	i, ok := s.deps.Secret().VerifyInvitation(s.deps.Cluster, pasted(r.Invitation))
-	switch {
+	switch r.guest = i.Guest; {
+	case s.deps.Registration == Open && !r.guest:
+		return nil, nil
 	case r.Invitation == "":
 		return nil, chat.E("register", chat.Forbidden, "you need an invitation to register; ask an administrator for one", nil).
 			WithReason(chat.ReasonInvitationRequired)
@@ -175,9 +177,9 @@ func (s *Provisioning) add(ctx context.Context, u chat.UserID, r Registration, a
 	}
 	var flags user.Flags
 	if operator {
-		flags, err = s.initialFlags(ctx, u, admin)
+		flags, err = s.initialFlags(ctx, u, admin, r.guest)
 	} else {
-		err = s.vacate(ctx, u)
+		flags, err = guestFlag(r.guest), s.vacate(ctx, u)
 	}
 	if err != nil {
 		return nil, err
@@ -283,8 +285,11 @@ const InvitationLifeMax = 30 * 24 * time.Hour
 
 // Invitation returns an invitation with which one user can register within ttl. If its creator has signed in to an account, it is valid
 // only while that account is an enabled administrator, and until its links are revoked.
-func (s *Provisioning) Invitation(ctx context.Context, by auth.Principal, ttl time.Duration) (string, error) {
-	i := auth.Invitation{Number: randomNumber(), EndsMS: s.clusterNow().Add(ttl).UnixMilli()}
+func (s *Provisioning) Invitation(ctx context.Context, by auth.Principal, ttl time.Duration, guest bool) (string, error) {
+	if err := s.needGuests(opInvitation, guest); err != nil {
+		return "", err
+	}
+	i := auth.Invitation{Number: randomNumber(), EndsMS: s.clusterNow().Add(ttl).UnixMilli(), Guest: guest}
 	if s.deps.Store.Level() >= fsm.Level6 {
 		i.Session = by.Epoch
 	}

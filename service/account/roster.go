@@ -40,6 +40,7 @@ func (r *Roster) Read(ctx context.Context, q user.RosterQuery) (user.RosterPage,
 // Set adds the SCIM record of a user, or replaces an existing record if that record has not changed since it was read. It also updates the
 // record's Stamp. If Set returns nil, the change has been applied to the account.
 func (r *Roster) Set(ctx context.Context, l *user.Record) error {
+	l.Guest = l.Guest && r.s.deps.Store.Level() >= fsm.Level6 // older nodes would store the record without it
 	stamp, err := r.change(ctx, user.SetRecord{Roster: r.name, Record: *l})
 	if err == nil {
 		l.Stamp, l.CreatedMS = stamp, cmp.Or(l.CreatedMS, int64(stamp))
@@ -100,7 +101,7 @@ func (r *Roster) updateProfile(ctx context.Context, o user.Order) error {
 		return err
 	}
 	if o.Active { // only active users, because providers scramble the names of deactivated users
-		if err := r.s.Provision(ctx, o.User, ExternalProfile{Name: o.Name, Address: o.Address}); err != nil {
+		if err := r.s.Provision(ctx, o.User, ExternalProfile{Name: o.Name, Address: o.Address, Guest: &o.Guest}); err != nil {
 			return err
 		}
 	}

@@ -319,13 +319,13 @@ func (r *Roster) withoutDeleted(ctx context.Context, users []chat.UserID) (kept 
 		byGroup[g] = append(byGroup[g], user.SessionID{User: u})
 	}
 	for _, ids := range byGroup {
-		enabled, err := ask(ctx, r.s.backend, user.LiveQuery{Sessions: ids})
+		statuses, err := ask(ctx, r.s.backend, user.LiveQuery{Sessions: ids})
 		if err != nil {
 			return nil, err
 		}
 		for i, id := range ids {
 			var known user.Known
-			if !enabled[i] {
+			if statuses[i] == user.StatusRevoked {
 				if known, err = r.s.account(ctx, id.User); err != nil {
 					return nil, err
 				}

@@ -90,6 +90,7 @@ func (s backend) checkDevice(d Device) (string, error) {
 func (s *SignIn) grant(a *user.Account, opened user.Session) (Grant, error) {
 	own, now := s.deps.Secret(), s.clusterNow()
 	who := auth.Principal{User: a.User, Device: opened.Device, Admin: a.Flags&user.Admin != 0, Roles: RolesOf(a), Epoch: opened.Epoch}
+	who.Guest = a.Flags&user.Guest != 0
 	token, err := own.Mint(who, now, accessTTL)
 	return Grant{
 		User: a.User, Device: opened.Device, Token: token, EndsMS: now.Add(accessTTL).UnixMilli(),

@@ -43,6 +43,8 @@ type Sockets interface {
 	SignedIn(dst []*user.Login) []*user.Login
 	// SignOut closes the connections of a session.
 	SignOut(id user.SessionID, now time.Time)
+	// Reconnect closes a connection whose user has been converted to or from a guest. Its credential remains valid.
+	Reconnect(login *user.Login, now time.Time)
 }
 
 // watcher is the state of [Access.Watch]. Its slices are reused: on a node with many idle connections, the garbage from each round would
@@ -224,7 +226,7 @@ func (w *watcher) readRevocations(ctx context.Context, m *shard.Map) {
 func (s *Access) externalDue(sockets Sockets, id user.SessionID, revoked time.Time) bool {
 	now := s.deps.Now()
 	switch last, known := s.cached(id); {
-	case known && !last.live:
+	case known && !last.live():
 		sockets.SignOut(id, now)
 	case last.confirmed && last.at.After(revoked) && now.Sub(last.at) < externalEvery:
 	case s.deps.Store.Level() >= fsm.Level3:
@@ -254,19 +256,30 @@ func (w *watcher) closeRevoked(ctx context.Context, late <-chan struct{}, logins
 	})
 	for some := range slices.Chunk(logins, user.ListMax) {
 		at := w.deps.Now()
-		live, err := ask(ctx, w.backend, user.LiveQuery{Sessions: sessionsOf(some), MinIndex: minIndex})
+		q := user.LiveQuery{Sessions: sessionsOf(some), MinIndex: minIndex, Guests: w.deps.Store.Level() >= fsm.Level6}
+		statuses, err := ask(ctx, w.backend, q)
 		if err != nil {
 			return // the connections remain unconfirmed, so the next round tries again
 		}
 		for i, l := range some {
-			w.remember(l.SessionID, verdict{at: at, live: live[i], confirmed: true})
-			l.Confirmed = live[i]
-			if !live[i] {
-				w.sockets.SignOut(l.SessionID, w.deps.Now())
-			}
+			w.remember(l.SessionID, verdict{at: at, status: statuses[i], confirmed: true})
+			l.Confirmed = w.enforce(l, statuses[i])
 		}
 	}
 	cancel() // the leader has decided
+}
+
+// enforce closes a connection unless it has the rights of the given status, and reports whether it stays open.
+func (w *watcher) enforce(l *user.Login, status user.Status) bool {
+	switch {
+	case status == user.StatusRevoked:
+		w.sockets.SignOut(l.SessionID, w.deps.Now())
+	case l.Guest != (status == user.StatusGuest):
+		w.sockets.Reconnect(l, w.deps.Now())
+	default:
+		return true
+	}
+	return false
 }
 
 // closeRevokedWithoutLeader is like closeRevoked, but relies on the other replicas, and confirms nothing.
@@ -274,18 +287,24 @@ func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.
 	for some := range slices.Chunk(logins, user.ListMax) {
 		at, ids := w.deps.Now(), sessionsOf(some)
 		brief, cancel := context.WithTimeout(ctx, replicaWait/2) // without a majority, this read lasts until its deadline
-		replicas := askReplicas(brief, w.backend, user.LiveQuery{Sessions: ids})
+		replicas := askReplicas(brief, w.backend, user.LiveQuery{Sessions: ids, Guests: w.deps.Store.Level() >= fsm.Level6})
 		cancel()
 		var checks errgroup.Group
 		checks.SetLimit(suspectsInFlight * w.deps.RoundTrip.Overlap())
-		for i, id := range ids {
-			if !slices.ContainsFunc(replicas, func(live []bool) bool { return !live[i] }) {
+		for i, l := range some {
+			lost := func(status user.Status) bool {
+				return status == user.StatusRevoked || status == user.StatusGuest && !l.Guest
+			}
+			if !slices.ContainsFunc(replicas, func(statuses []user.Status) bool { return lost(statuses[i]) }) {
 				continue
 			}
 			checks.Go(func() error {
-				if ctx.Err() == nil && !w.liveWithoutLeader(ctx, id) { // which tells a revoked session from a new one
-					w.remember(id, verdict{at: at})
-					w.sockets.SignOut(id, w.deps.Now())
+				if ctx.Err() != nil {
+					return nil
+				}
+				if status := w.statusWithoutLeader(ctx, l.SessionID); lost(status) { // which tells a revoked session from a new one
+					w.remember(l.SessionID, verdict{at: at, status: status})
+					w.enforce(l, status)
 				}
 				return nil
 			})

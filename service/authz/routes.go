@@ -105,7 +105,7 @@ var routes = []struct {
 	{"GET", "/v1/users/:user", Rule{read, Filtered}},
 	{"GET", "/v1/users/:user/picture", Rule{read, Filtered}},
 	{"GET", "/v1/users/:user/conversations", Rule{read, Allowed}}, // only those that the caller is a member of
-	{"GET", "/v1/people", Rule{read, Filtered}},
+	{"GET", "/v1/people", Rule{read, Reads}},
 	{"GET", "/v1/presence", frames[wire.Watch]},
 	{"POST", "/v1/keys", frames[wire.Keys]},
 	{"GET", "/v1/channels", Rule{read, Denied}},
@@ -210,6 +210,7 @@ var routes = []struct {
 	{"POST", admin + "users", fullAdmin},
 	{"POST", admin + "users/disable", role(auth.RoleApp)},
 	{"POST", admin + "users/delete", role(auth.RoleApp)},
+	{"POST", admin + "users/guest", role(auth.RoleApp)},
 	{"POST", admin + "users/reset", fullAdmin},
 	{"POST", admin + "users/link", fullAdmin},
 	{"POST", admin + "users/admin", fullAdmin},

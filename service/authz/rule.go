@@ -49,7 +49,7 @@ const (
 	Denied   GuestAccess = iota
 	Allowed              // the request reveals nothing about other conversations or people
 	Filtered             // the handler omits the conversations and people that the guest may not see
-	Reads                // the guest must be a member of the conversation, if the request names one
+	Reads                // the guest must be a member of the conversation, if the request names one; otherwise like Filtered
 	Writes               // like Reads, but the state machine decides about a former member, whose request may be a retry
 )
 

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 const (
@@ -45,6 +46,11 @@ func (o Onboarding) SignedIn(ctx context.Context, u chat.UserID) {
 	ctx, cancel := context.WithTimeout(ctx, o.RoundTrip.Timeout(signInWait))
 	defer cancel()
 	defaults, err := defaultChannels(ctx, o.Store)
+	if err == nil && len(defaults) > 0 {
+		var known user.Known
+		known, err = router.Ask(ctx, o.Store, user.AccountQuery{User: u})
+		defaults = defaultsFor(&known.Account, defaults)
+	}
 	if err == nil {
 		err = o.onboard(ctx, u, defaults, func(chat.ConvID, chat.UserID, int) bool { return true }) // the job decides who may wait
 	}
@@ -85,18 +91,22 @@ func (o Onboarding) step(ctx context.Context, host leaderjob.Host, g shard.Group
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(onboardWorkers)
 	for _, account := range queued {
-		wanted := defaults
-		if account.Flags&(user.Disabled|user.Deleted) != 0 { // an account that is enabled again is queued by its first sign-in
-			wanted = nil
-		}
 		if ctx.Err() == nil {
-			all.Go(func() error { return o.onboard(ctx, account.User, wanted, waiting.add) })
+			all.Go(func() error { return o.onboard(ctx, account.User, defaultsFor(&account, defaults), waiting.add) })
 		}
 	}
 	if err := all.Wait(); err != nil || len(queued) < onboardAtOnce {
 		return "", err
 	}
 	return queued[len(queued)-1].User, nil
+}
+
+// defaultsFor returns no channels for a guest or a disabled account. An account that is enabled again is queued by its first sign-in.
+func defaultsFor(a *user.Account, defaults []chat.ConvID) []chat.ConvID {
+	if a.Status() != user.StatusMember {
+		return nil
+	}
+	return defaults
 }
 
 // onboard adds a user to the given default channels, and then removes the user from the queue. If a channel is full and its limit can be

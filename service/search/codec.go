@@ -37,6 +37,16 @@ type Query struct {
 	Behind Place // cursor: the position of the last hit that the caller has
 
 	Mentions bool // find messages that mention the user, ignoring the terms
+	Joined   bool // search only the conversations that the user is a member of now; requires peer protocol version 6
+}
+
+// openTexts opens a conversation for the query's user.
+func (q *Query) openTexts(r fsm.Reader, g shard.GroupID, conv chat.ConvID) (*reads.Texts, error) {
+	texts, err := reads.OpenTexts(r, uint32(g), conv, q.User)
+	if err == nil && q.Joined && !texts.Joined() {
+		return nil, chat.E("search", chat.NotFound, "no such conversation, or you are not a member of it", nil)
+	}
+	return texts, err
 }
 
 // Place is the position of a hit in the search results, which are ordered by descending time and then by conversation.
@@ -97,6 +107,9 @@ func (q Query) Request() ([]byte, error) {
 	if len(q.Conditions)+len(q.Languages) > 0 || q.Self != "" {
 		h.Wire = operatorsWire
 	}
+	if q.Joined {
+		h.Wire = uint8(fsm.Level6)
+	}
 	b, err := h.Append(make([]byte, 0, 256))
 	q.Limit = min(max(q.Limit, 1), HitsMax)
 	return fsm.Write(b, q), err
@@ -123,6 +136,7 @@ func (q *Query) Walk(f *fsm.Codec) {
 	})
 	fsm.Texts(f, 12, &q.Languages, 0)
 	fsm.Text(f, 13, &q.Self)
+	fsm.Bool(f, 14, &q.Joined)
 }
 
 // TimeQuery asks for the entry of a conversation that was written first at or after a given time, on behalf of a user.

@@ -226,7 +226,7 @@ func (s *searching) newest(timeMS int64, id chat.ConvID) int64 {
 
 // openTexts opens a conversation for reading, and finds the most recent message that may be a hit.
 func (s *searching) openTexts(w *walk) error {
-	texts, err := reads.OpenTexts(s.view, uint32(s.group), w.conv, s.query.User)
+	texts, err := s.query.openTexts(s.view, s.group, w.conv)
 	if err != nil {
 		return err
 	}

@@ -130,7 +130,7 @@ func (s *searching) stepLate(w *walk) error {
 		return nil
 	}
 	if w.texts == nil {
-		texts, err := reads.OpenTexts(s.view, uint32(s.group), w.conv, s.query.User)
+		texts, err := s.query.openTexts(s.view, s.group, w.conv)
 		if chat.CodeOf(err) == chat.NotFound { // the conversation is being deleted
 			w.next = 0
 			return nil

@@ -24,7 +24,7 @@ func (x *Index) findMentions(v reads.FeedView, g shard.GroupID, q Query) (f Foun
 		if q.Conv != m.Conv && (q.Conv != "" || chat.IsPrivate(m.Conv)) {
 			continue
 		}
-		texts, err := reads.OpenTexts(v, uint32(g), m.Conv, q.User)
+		texts, err := q.openTexts(v, g, m.Conv)
 		if chat.CodeOf(err) == chat.NotFound { // the conversation was deleted
 			continue
 		}

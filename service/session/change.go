@@ -269,9 +269,9 @@ func (c Changes) inviteCommand(req *wire.InviteRequest, user chat.UserID, now ti
 	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, c.Backend.Clock().At(now).Add(invitationLife).UnixMilli())
 	cmd := conv.Invite{Conv: req.Conv, Actor: user, Hash: sha256.Sum256([]byte(code)), Role: req.Role, ExpiresMS: ends, Uses: uint32(*req.Uses)}
 	if c.Backend.Level() >= fsm.Level6 {
-		cmd.Session = c.Session
+		cmd.Session, cmd.Guest = c.Session, req.Guest
 	}
-	return cmd, wire.Invitation{Code: code, Role: req.Role, Uses: *req.Uses, ExpiresMS: ends}
+	return cmd, wire.Invitation{Code: code, Role: req.Role, Uses: *req.Uses, ExpiresMS: ends, Guest: req.Guest}
 }
 
 func setCommand(req *wire.SetRequest, user chat.UserID, device chat.DeviceID) fsm.Command {

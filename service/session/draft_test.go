@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/session"
@@ -27,7 +28,7 @@ func TestPrefixesAreWholeWordsBelowLevel3(t *testing.T) {
 		level           fsm.Level
 		asked, prefixes bool
 	}{{fsm.Level2, true, false}, {fsm.Level3, true, true}, {fsm.Level3, false, false}} {
-		q, err := session.SearchQuery(&wire.SearchRequest{Text: "kett", Prefix: tt.asked}, "ann", tt.level)
+		q, err := session.SearchQuery(&wire.SearchRequest{Text: "kett", Prefix: tt.asked}, &auth.Principal{User: "ann"}, tt.level)
 		if err != nil || slices.Contains(q.Prefixes, "kett") != tt.prefixes || slices.Contains(q.Phrases, "kett") == tt.prefixes {
 			t.Errorf("%+v: %+v, %v", tt, q.Terms, err)
 		}
@@ -36,7 +37,7 @@ func TestPrefixesAreWholeWordsBelowLevel3(t *testing.T) {
 
 func TestSearchOperatorsBelowLevel5(t *testing.T) {
 	for text, works := range map[string]bool{"kettles": true, "from:me": true, "tea in:a": false, "tea -pot": false, "has:file": false} {
-		q, err := session.SearchQuery(&wire.SearchRequest{Text: text, Operators: true, Languages: "en"}, "ann", fsm.Level4)
+		q, err := session.SearchQuery(&wire.SearchRequest{Text: text, Operators: true, Languages: "en"}, &auth.Principal{User: "ann"}, fsm.Level4)
 		if reason, _ := chat.ReasonOf(err); works && err != nil || !works && reason != chat.ReasonUpgradeRequired {
 			t.Errorf("%s: %v", text, err)
 		}

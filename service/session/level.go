@@ -25,6 +25,9 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	if level < fsm.Level6 && rows.HasLevel6Permissions(permissionsOf(req)) {
 		return level.Require(fsm.Level6, req.Type().String(), "setting pin_messages or set_topic")
 	}
+	if invite, ok := req.(*wire.InviteRequest); ok && invite.Guest {
+		return level.Require(fsm.Level6, "invite", "inviting guests")
+	}
 	if level >= fsm.Level5 {
 		return nil
 	}

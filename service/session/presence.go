@@ -58,7 +58,7 @@ func (s *Session) features() []string {
 		all = append(all, "threads", "presence_do_not_disturb", "email_notices")
 	}
 	if s.deps.Backend.Level() >= fsm.Level6 {
-		all = append(all, "last_message", "member_permissions")
+		all = append(all, "last_message", "member_permissions", "guests")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")

@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -19,7 +20,11 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}
 		if req, ok := req.(*wire.FeedRequest); ok {
-			return s.fetchFeed(ctx, req)
+			rep, err := s.fetchFeed(ctx, req)
+			if err != nil {
+				return rep, err
+			}
+			return rep, guest.Filter(ctx, s.deps.Backend, &s.who, rep)
 		}
 		return FetchFor(ctx, s.deps.Backend, &s.who, req)
 	})
@@ -75,27 +80,33 @@ func (s *Session) answer(ref uint64, fetch fetcher, l *readQueue, at readStart) 
 	}
 }
 
-// FetchFor is like [Fetch], but lets the application read conversations that it is not a member of.
+// FetchFor executes a search, or a request for [Fetch], with the caller's rights.
 func FetchFor(ctx context.Context, b Backend, who *auth.Principal, req wire.Request) (*wire.Reply, error) {
 	personal := req.Head().Conv == ""
 	switch req := req.(type) {
 	case *wire.FeedRequest, *wire.DraftsRequest, *wire.KeysRequest, *wire.ThreadRequest:
 		personal = true
 	case *wire.SearchRequest:
-		if personal = personal || req.Mentioned; !personal {
-			found, err := searchAs(ctx, b, req, who.User, ReaderOf(who))
-			return &wire.Reply{Type: wire.Search, Found: found}, err
+		q, err := SearchQuery(req, who, b.Level())
+		if err != nil {
+			return nil, err
 		}
+		found, err := Search(ctx, b, q, req.Place)
+		return &wire.Reply{Type: wire.Search, Found: found}, err
 	case *wire.HistoryRequest:
 		personal = req.View == wire.ViewAnswers
 	}
-	if personal {
-		return Fetch(ctx, b, who.User, req)
+	if !personal {
+		return Fetch(ctx, b, ReaderOf(who), req)
 	}
-	return Fetch(ctx, b, ReaderOf(who), req)
+	rep, err := Fetch(ctx, b, who.User, req)
+	if err != nil {
+		return rep, err
+	}
+	return rep, guest.Filter(ctx, b, who, rep)
 }
 
-// Fetch executes a validated read request: feed, history, thread, search, reactions, keys, drafts, info or proof.
+// Fetch executes a validated read request: feed, history, thread, reactions, keys, drafts, info or proof.
 func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (rep *wire.Reply, err error) {
 	if req, ok := req.(*wire.HistoryRequest); ok {
 		return history(ctx, b, user, req)
@@ -104,8 +115,6 @@ func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (
 	switch req := req.(type) {
 	case *wire.FeedRequest:
 		rep.Feed, err = readFeed(ctx, b, user, req, nil, new(unreadSums))
-	case *wire.SearchRequest:
-		rep.Found, err = searchAs(ctx, b, req, user, user)
 	case *wire.ReactionsRequest:
 		return reactors(ctx, b, user, req)
 	case *wire.KeysRequest:

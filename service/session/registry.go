@@ -93,6 +93,21 @@ func (r *Registry) SignOut(id user.SessionID, now time.Time) {
 	}
 }
 
+// Reconnect closes a connection whose user has been converted to or from a guest, so that the client connects again with its new rights.
+func (r *Registry) Reconnect(login *user.Login, now time.Time) {
+	var found *Session
+	r.mu.Lock()
+	for _, s := range r.sessions {
+		if &s.login == login {
+			found = s
+		}
+	}
+	r.mu.Unlock()
+	if found != nil {
+		found.End(chat.Unavailable, "your account has been converted to or from a guest; connect again", 0, now)
+	}
+}
+
 // When all clients are disconnected together, their reconnects are staggered so that they do not overload the other nodes. The reconnects
 // are endAllStep apart, and are spread over at most endAllMax.
 const (

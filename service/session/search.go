@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/searchquery"
@@ -20,13 +21,16 @@ const searchHits = 20
 // SearchQuery converts a search request to a query. Prefixes are ignored below feature level 3, and word forms below level 5. Any Raft
 // group may then be led by a node that lacks them, and all groups must apply the same rules to one page. An operator that such a node lacks
 // is an error, because ignoring it would return wrong results.
-func SearchQuery(req *wire.SearchRequest, user chat.UserID, level fsm.Level) (search.Query, error) {
-	q := search.Query{Mentions: req.Mentioned, User: user, Conv: req.Conv, Limit: int(req.Limit)}
+func SearchQuery(req *wire.SearchRequest, who *auth.Principal, level fsm.Level) (search.Query, error) {
+	q := search.Query{Mentions: req.Mentioned, User: who.User, Conv: req.Conv, Limit: int(req.Limit), Joined: who.Guest}
+	if req.Conv != "" && !req.Mentioned {
+		q.User = ReaderOf(who)
+	}
 	zone, err := search.ParseZone(req.Zone)
 	if err != nil || req.Mentioned {
 		return q, err
 	}
-	o := searchquery.Options{Zone: zone, Prefix: req.Prefix && level >= fsm.Level3, Operators: req.Operators, Self: user}
+	o := searchquery.Options{Zone: zone, Prefix: req.Prefix && level >= fsm.Level3, Operators: req.Operators, Self: who.User}
 	if level >= fsm.Level5 {
 		o.Languages = req.Languages
 	}
@@ -38,16 +42,6 @@ func SearchQuery(req *wire.SearchRequest, user chat.UserID, level fsm.Level) (se
 	}
 	q.Self = ""
 	return q, nil
-}
-
-// searchAs runs a user's search with the access of `reader`, which differs from the user only for the application.
-func searchAs(ctx context.Context, b Backend, req *wire.SearchRequest, user, reader chat.UserID) (wire.Found, error) {
-	q, err := SearchQuery(req, user, b.Level())
-	if err != nil {
-		return wire.Found{}, err
-	}
-	q.User = reader
-	return Search(ctx, b, q, req.Place)
 }
 
 func inPrivate(c searchquery.Condition) bool {

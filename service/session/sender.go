@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -61,6 +62,9 @@ func NewSender(deps SenderDeps) *Sender {
 // Check rejects a request of any type that the caller's token or the operator's settings forbid. Call it before the request is executed.
 func (s *Sender) Check(who *auth.Principal, req wire.Request, now time.Time) error {
 	if err := cmp.Or(authz.CheckRequest(who, req), s.checkLink(who, req), s.reports.protect(who, req)); err != nil {
+		return err
+	}
+	if err := guest.CheckRequest(context.Background(), s.backend, who, req); err != nil {
 		return err
 	}
 	if s.checkInviter != nil {

@@ -12,6 +12,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -226,6 +228,9 @@ func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, 
 	ctx, cancel := context.WithTimeout(s.reads.ctx, try)
 	defer cancel()
 	page, err = read(ctx)
+	if err == nil { // afterward, because the page of a public channel does not show that a guest has been removed
+		err = guest.CheckConv(ctx, s.deps.Backend, &s.who, authz.Reads, b.conv)
+	}
 	if err != nil && try < left && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		b.tries++
 		return page, true, err

@@ -30,6 +30,8 @@ type Account struct {
 	Alias  bool   `json:"alias,omitempty"`  // only record that Origin also identifies the existing user
 
 	SlackID string `json:"slack_id,omitempty"` // lets incoming webhooks mention the user by this ID, unless another user already has it
+
+	Guest bool `json:"guest,omitempty"` // requires feature level 6
 }
 
 // AccountsResponse has one element for each account of the request, in the same order.
@@ -64,6 +66,8 @@ type AccountState struct {
 	// EmailOwner is, in a dry run, another account that has [Account.Email]. It may belong to the same person. Older servers omit it.
 	EmailOwner    chat.UserID `json:"email_owner,omitempty"`
 	EmailVerified bool        `json:"email_verified,omitempty"` // that account has verified the address
+
+	Guest bool `json:"guest,omitempty"` // the account is a guest
 }
 
 // Changes reports what became, or in a dry run would become, of the values that differ from those of the last import.
@@ -92,7 +96,8 @@ const (
 type AccountsPage struct {
 	Users   []KnownAccount `json:"users"`
 	Next    chat.UserID    `json:"next,omitempty"`    // the query parameter `after` for the next page
-	Updates bool           `json:"updates,omitempty"` // the feature level allows all fields of [Account]
+	Updates bool           `json:"updates,omitempty"` // the feature level allows all fields of [Account] except Guest
+	Guests  bool           `json:"guests,omitempty"`  // the feature level allows [Account.Guest]
 	Issuers []Issuer       `json:"issuers,omitempty"`
 }
 

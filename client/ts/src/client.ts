@@ -87,7 +87,7 @@ export class Client<S extends Sealer = Sealer> {
         (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
         (type === "react" && object["action"] ? "multiple_reactions" : "") ||
         (operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
-      const ofLevel6 = object["pin_messages"] || object["set_topic"] ? "member_permissions" : "";
+      const ofLevel6 = object["pin_messages"] || object["set_topic"] ? "member_permissions" : object["guest"] ? "guests" : "";
       const feature =
         ofLevel6 ||
         ofLevel5 ||
@@ -414,8 +414,8 @@ export class Client<S extends Sealer = Sealer> {
     return this.request({ type: pinned ? "pin" : "unpin", conv, id: newID(), target });
   }
 
-  /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. */
-  invite(conv: string, options: { role?: Role; uses?: number; expires?: number; code?: string } = {}): Promise<Invitation> {
+  /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. With `guest`, new users become guests. */
+  invite(conv: string, options: { role?: Role; uses?: number; expires?: number; code?: string; guest?: boolean } = {}): Promise<Invitation> {
     return this.request({ type: "invite", conv, code: randomHex(16), ...options });
   }
 

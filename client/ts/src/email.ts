@@ -67,7 +67,12 @@ export function previewEmailLink(node: string | Nodes, token: string): Promise<E
 }
 
 /** Creates a single-use invitation to a conversation, and sends it. Revokes the invitation if sending fails. */
-export async function inviteByEmail(client: Pick<Client, "invite">, session: Caller, conv: string, options: Recipient & { role?: Role }): Promise<void> {
+export async function inviteByEmail(
+  client: Pick<Client, "invite">,
+  session: Caller,
+  conv: string,
+  options: Recipient & { role?: Role; guest?: boolean },
+): Promise<void> {
   const { to, locale, ...terms } = options;
   const { code } = await client.invite(conv, { ...terms, uses: 1 });
   try {

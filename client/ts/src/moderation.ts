@@ -33,6 +33,8 @@ export interface InviteLink {
   expires: number;
   /** How many more users can join. It is 0 if the invitation is used up, revoked or expired. */
   uses: number;
+  /** The people who register with it become guests. */
+  guest?: boolean;
 }
 
 interface RestrictionPage {

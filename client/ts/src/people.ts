@@ -30,6 +30,8 @@ export interface Profile {
   unknown?: boolean;
   /** The user has been disabled or deleted, and therefore receives no messages. */
   disabled?: boolean;
+  /** The user is a guest, who can use only the conversations that they were added to. */
+  guest?: boolean;
 }
 
 /**
@@ -59,6 +61,8 @@ export interface Offer {
   role?: Role;
   /** Whether the invitation also allows creating an account; see the `join` option of `Session.register`. */
   registers?: boolean;
+  /** Whether such an account is a guest. */
+  guest?: boolean;
 }
 
 /** The result of {@link findPeople}. */
@@ -78,11 +82,13 @@ export interface FoundMembers {
    * One page of members. `invited` is true if no one has registered that user name yet. The user who registers it still
    * needs an invitation link to join. `disabled` is true if the user has been disabled or deleted.
    */
-  members: { user: string; role: Role; name?: string; invited?: boolean; disabled?: boolean }[];
+  members: { user: string; role: Role; name?: string; invited?: boolean; disabled?: boolean; guest?: boolean }[];
   /** The total number of matches on all pages. */
   matches: number;
   /** The total number of members. */
   member_count: number;
+  /** The number of guests among the matches, if there are any. The list of a large channel omits it. */
+  guest_count?: number;
   /** The cursor to pass as `page` for the next page. It is absent on the last page, and from servers up to release 0.4.0. */
   next?: string;
   /** Whether a search in a large channel may have more matches. A longer text finds them. */

@@ -40,7 +40,7 @@ func (i *Invitation) walk(c *flat.Codec) {
 	flat.Uint(c, &i.ExpiresMS)
 	flat.Count(c, &i.Left, math.MaxUint32)
 	flat.Uint(c, &i.After)
-	c.Flags(&i.ByManages, &i.Full, &i.Limited)
+	c.Flags(&i.ByManages, &i.Full, &i.Limited, &i.Guest)
 	flat.Byte(c, &i.Kind)
 	flat.Byte(c, &i.Policy)
 	flat.Str(c, &i.Title, utf8.UTFMax*chat.TitleRunesMax)

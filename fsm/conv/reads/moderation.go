@@ -3,6 +3,7 @@ package reads
 import (
 	"encoding/hex"
 	"math"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -194,6 +195,11 @@ func walkInviteLinks(list *[]chat.InviteLink, c *flat.Codec) {
 		flat.Uint(c, &link.ExpiresMS)
 		flat.Count(c, &link.Uses, math.MaxUint32)
 	}
+	if c.More(slices.ContainsFunc(*list, func(link chat.InviteLink) bool { return link.Guest })) {
+		for i := range *list {
+			c.Flags(&(*list)[i].Guest)
+		}
+	}
 }
 
 // Request encodes the query.
@@ -226,7 +232,7 @@ func answerInviteLinks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID,
 			i.Left = 0
 		}
 		if q.Admitted != "" || i.Left > 0 && rows.Allowed(fsm.LevelMax, rows.Actor{Role: in.see.Role, Creator: i.By == q.User}, rows.ManageLink, &in.row) {
-			list = append(list, chat.InviteLink{ID: hex.EncodeToString(hash), By: i.By, Role: i.Role.String(), ExpiresMS: i.ExpiresMS, Uses: i.Left})
+			list = append(list, chat.InviteLink{ID: hex.EncodeToString(hash), By: i.By, Role: i.Role.String(), ExpiresMS: i.ExpiresMS, Uses: i.Left, Guest: i.Guest})
 		}
 	}
 	if q.Admitted != "" {

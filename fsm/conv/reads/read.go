@@ -30,6 +30,8 @@ var since = [...]uint8{
 
 	fsm.QueryRoster: 5, fsm.QueryRoles: 5, fsm.QueryMemberKeys: 5, fsm.QueryBlocked: 5,
 	fsm.QueryImports: 5, fsm.QueryImportLog: 5,
+
+	fsm.QueryTie: 6, fsm.QueryAcquaintances: 6,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -130,6 +132,10 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerBlocked(dst, r, group, rest)
 	case h.Kind == fsm.QueryMissed:
 		return answerMissed(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == fsm.QueryTie:
+		return answerTie(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == fsm.QueryAcquaintances:
+		return answerAcquaintances(dst, r, group, rest)
 	case h.Kind == fsm.QueryCommon:
 		return answerCommon(dst, r, group, rest)
 	case h.Kind == fsm.QueryCircle:

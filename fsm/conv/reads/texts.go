@@ -69,6 +69,9 @@ func OpenTexts(r fsm.Reader, group uint32, id chat.ConvID, user chat.UserID) (*T
 	return &Texts{in}, err
 }
 
+// Joined reports whether the reader is a current member.
+func (t *Texts) Joined() bool { return t.in.joined }
+
 // Card returns the conversation's kind and title, as far as the reader may know them.
 func (t *Texts) Card() rows.Card { return rows.Card{Kind: t.in.row.Kind, Title: t.in.row.Title} }
 

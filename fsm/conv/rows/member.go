@@ -90,6 +90,7 @@ type Invitation struct {
 	After     chat.Seq // the latest entry when the invitation was created; 0 below feature level 3
 	Limited   bool     // created with a restricted token or a scoped API key, so it cannot create accounts; feature level 5
 	Session   uint64   // the epoch of the session or API key that created it, if any; feature level 6
+	Guest     bool     // the accounts that it creates are guests; feature level 6
 }
 
 func (i *Invitation) walk(c *flat.Codec) {
@@ -97,11 +98,11 @@ func (i *Invitation) walk(c *flat.Codec) {
 	flat.Byte(c, &i.Role)
 	flat.Uint(c, &i.ExpiresMS)
 	flat.Count(c, &i.Left, math.MaxUint32)
-	if c.More(i.After != 0 || i.Session != 0) {
+	if c.More(i.After != 0 || i.Session != 0 || i.Guest) {
 		flat.Uint(c, &i.After)
 	}
-	if c.More(i.Limited || i.Session != 0) {
-		c.Flags(&i.Limited)
+	if c.More(i.Limited || i.Session != 0 || i.Guest) {
+		c.Flags(&i.Limited, &i.Guest)
 	}
 	if c.More(i.Session != 0) {
 		flat.Uint(c, &i.Session)

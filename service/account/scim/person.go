@@ -170,6 +170,7 @@ func (c *call) fill(l *user.Record, given object) error {
 	}
 	resource["active"] = l.Active
 	l.Key, l.Name, l.Address, l.Terms = strings.ToLower(userName), nameOf(resource), "", nil
+	l.Guest = strings.EqualFold(strings.TrimSpace(textOf(resource["userType"])), "guest")
 	if external != "" {
 		l.Terms = append(l.Terms, termOf(indexExternal, external))
 	}

@@ -17,6 +17,8 @@ export interface User {
   admin?: boolean;
   /** The user's operator roles. */
   roles?: string[];
+  /** The user can use only the conversations that they were added to. */
+  guest?: boolean;
   /** The user cannot connect. */
   disabled?: boolean;
   /** The user has been deleted, and only the ID remains reserved. */
@@ -122,6 +124,11 @@ export class Users {
   /** Reverses {@link disable}. */
   async enable(user: string): Promise<void> {
     await this.api.request("POST", `${users}/disable`, { body: { user, disabled: false }, idempotent: true, asApp: true });
+  }
+
+  /** Converts a user, who need not have connected yet, to a guest or back to a member. It requires feature level 6. */
+  async setGuest(user: string, guest: boolean): Promise<void> {
+    await this.api.request("POST", `${users}/guest`, { body: { user, guest }, idempotent: true, asApp: true });
   }
 
   /** Permanently deletes a user who is not an administrator. With `erase`, the user's messages and reactions are deleted too, in the background. */

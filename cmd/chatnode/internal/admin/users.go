@@ -31,7 +31,7 @@ func (a *app) userCommand() *cobra.Command {
   chatnode user list`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use add, list, reset, links, disable, enable, admin, sessions, delete or invite")
+			return cli.UsageError("missing subcommand: use add, list, reset, links, disable, enable, admin, guest, sessions, delete or invite")
 		},
 	}
 	cmd.AddCommand(
@@ -47,7 +47,7 @@ func (a *app) userCommand() *cobra.Command {
 			Short:   "Allow a disabled user to sign in again",
 			Example: "  chatnode user enable bob",
 		}, "/disable", &admin.UserRequest{}),
-		a.userDeleteCommand(), a.userLinksCommand(),
+		a.userDeleteCommand(), a.userLinksCommand(), a.userGuestCommand(),
 	)
 	return cmd
 }
@@ -70,6 +70,7 @@ Each run of the command creates an additional key.`,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().Bool("admin", false, "grant full administrator rights; --admin=false withholds them from the first user")
+	cmd.Flags().Bool("guest", false, "create a guest, who can use only the conversations that they are added to")
 	cmd.Flags().BoolVar(&req.Bot, "bot", false, "create a bot, which authenticates with an API key")
 	cmd.Flags().StringVar(&req.Key, "key-name", "", "label for the bot's API key")
 	cmd.Flags().StringSliceVar(&req.Scopes, "scopes", nil, "permissions of the bot's API key: read, send or manage, comma-separated (default: all)")
@@ -100,9 +101,15 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 		if full, err := cmd.Flags().GetBool("admin"); err == nil && cmd.Flags().Changed("admin") {
 			req.Admin = &full
 		}
+		if cli.FlagText(cmd, "guest") == "true" {
+			req.Guest = new(true)
+		}
 		var got admin.UserAnswer
 		if err := c.Post(ctx, path, req, &got); err != nil {
 			return err
+		}
+		if req.Guest != nil && !got.Guest {
+			return fmt.Errorf("the node runs an older version that has no guests, and %s is now a member: disable the account, and upgrade the cluster", got.User)
 		}
 		if got.Admin && path == adminclient.UsersPath {
 			fmt.Fprintf(a.Stderr, "%s is an administrator\n", got.User)
@@ -205,6 +212,8 @@ display names and email addresses.`,
 				state = "deleted"
 			case u.Disabled:
 				state = "disabled"
+			case u.Guest:
+				state = "guest"
 			case u.Admin:
 				state = "admin"
 			case len(u.Roles) > 0:
@@ -284,19 +293,43 @@ func (a *app) userInviteCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 	}
 	cmd.Flags().DurationVar(&ttl, "ttl", 72*time.Hour, "how long the invitation stays valid, at most 30d")
+	guest := cmd.Flags().Bool("guest", false, "invite a guest, who can use only the conversations that they are added to")
 	address := cmd.Flags().String("email", "", "send the link to this email address instead of printing it")
 	locale := cmd.Flags().String("locale", "", "language of the email, such as de (default: English)")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
 		if *address != "" {
-			req := admin.EmailInvitationRequest{To: *address, TTLSeconds: int64(ttl / time.Second), Locale: *locale}
+			req := admin.EmailInvitationRequest{To: *address, TTLSeconds: int64(ttl / time.Second), Locale: *locale, Guest: *guest}
 			return c.Post(ctx, "/v1/admin/invitations/email", req, &struct{}{})
 		}
 		var made admin.InvitationAnswer
-		err := c.Post(ctx, "/v1/admin/invitations", admin.InvitationRequest{TTLSeconds: int64(ttl / time.Second)}, &made)
+		err := c.Post(ctx, "/v1/admin/invitations", admin.InvitationRequest{TTLSeconds: int64(ttl / time.Second), Guest: *guest}, &made)
 		if err != nil {
 			return err
 		}
+		if made.Guest != *guest {
+			return errors.New("the node runs an older version that has no guests: upgrade the cluster first")
+		}
 		return a.PrintLink(c.Base, cli.LinkInvite, made.Invitation)
+	})
+}
+
+func (a *app) userGuestCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "guest USER",
+		Short: "Convert a member to a guest, or a guest to a member",
+		Long: `A guest can use only the conversations that they were added to, and can find and
+message only the members of those conversations.
+
+A member who becomes a guest stays in their conversations, including the public
+channels that they have joined. Remove them from those that they must not read.
+Their invite links and incoming webhooks are revoked.`,
+		Example: `  chatnode user guest bob
+  chatnode user guest bob --off`,
+		Args: cobra.ExactArgs(1),
+	}
+	off := cmd.Flags().Bool("off", false, "make the guest a member, who can read all public channels")
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		return c.Post(ctx, adminclient.UsersPath+"/guest", admin.UserRequest{User: chat.UserID(args[0]), Guest: new(!*off)}, &struct{}{})
 	})
 }
 

@@ -40,6 +40,14 @@ type roster struct {
 	unrecorded
 }
 
+// admitGuests keeps the export's guests enabled if the server can limit their access. A dry run without a server assumes that it can.
+func (r *run) admitGuests(_ context.Context, all *roster) error {
+	for _, n := range all.users {
+		n.AsGuest = n.Guest && !n.Bot && (all.Guests || r.Client == nil)
+	}
+	return nil
+}
+
 // chooseAccounts gives each user an account, without changing anything on the server. A user gets an existing account only if the operator
 // has mapped the user to it, or if an earlier run used it for the same person.
 func (r *run) chooseAccounts(ctx context.Context) (*roster, error) {
@@ -53,7 +61,7 @@ func (r *run) chooseAccounts(ctx context.Context) (*roster, error) {
 		}
 	}
 	for _, step := range []func(context.Context, *roster) error{
-		r.recognize, checkSharedAddresses, r.mapToSSO, r.readUnrecorded, r.nameAccounts, r.checkSpellings, r.checkNewcomers,
+		r.recognize, r.admitGuests, checkSharedAddresses, r.mapToSSO, r.readUnrecorded, r.nameAccounts, r.checkSpellings, r.checkNewcomers,
 	} {
 		if err := step(ctx, all); err != nil {
 			return nil, err

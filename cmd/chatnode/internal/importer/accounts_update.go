@@ -15,7 +15,8 @@ import (
 
 var (
 	renamedUser  = source.Changed("users", "the name is in use; given a number")
-	guestUser    = source.Changed("users", "guests; their accounts are disabled")
+	limitedUser  = source.Changed("users", "guests; they can use only their own conversations")
+	guestUser    = source.Changed("users", "guests; their accounts are disabled, because guests require feature level 6")
 	tokenOnly    = source.Changed("users", "mapped to new IDs that are not valid usernames; they cannot sign in with a password")
 	inactiveUser = source.Changed("users", "bots, deactivated or unknown users; their accounts are disabled")
 	outsideUser  = source.Changed("users", "not in the invite-only team; their accounts are disabled")
@@ -116,7 +117,7 @@ func (r *run) describeAccount(all *roster, n *naming) imports.Account {
 	if !all.Updates {
 		return a
 	}
-	a.SlackID = n.slackID()
+	a.SlackID, a.Guest = n.slackID(), n.AsGuest
 	if n.unlisted() { // an export that only mentions a user changes nothing
 		a.Alias, a.Disabled = n.known != nil, n.known == nil
 		return a
@@ -188,11 +189,13 @@ func (r *run) reportUser(n *naming, state imports.AccountState) {
 	switch {
 	case slices.Contains([]imports.Outcome{changes.Name, changes.Email, changes.Disabled}, imports.Outdated):
 		count(olderUser)
+	case n.AsGuest && !disabled && !n.Disabled() && (!existing || changes.Disabled == imports.Updated):
+		count(limitedUser)
 	case changes.Disabled == imports.Updated && disabled:
 		count(nowDisabled)
 	case changes.Disabled == imports.Updated:
 		count(nowEnabled)
-	case !disabled && n.Disabled() && (!existing || n.Guest || n.Outsider):
+	case !disabled && !state.Guest && (n.AsGuest || n.Disabled() && (!existing || n.Guest || n.Outsider)):
 		count(stillEnabled)
 	case disabled && !n.Disabled():
 		count(keptDisabled)

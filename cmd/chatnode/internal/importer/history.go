@@ -291,7 +291,7 @@ func (h *history) chooseMembers() {
 func (h *history) enabledFirst(users []chat.UserID) []chat.UserID {
 	enabled := map[chat.UserID]int{}
 	for _, u := range h.Members {
-		if !u.Disabled() {
+		if !u.Disabled() && !u.Guest {
 			enabled[u.Account] = 1
 		}
 	}

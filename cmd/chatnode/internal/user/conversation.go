@@ -243,7 +243,8 @@ func (a *app) inviteCommand() *cobra.Command {
 		Use:   "invite CONVERSATION",
 		Short: "Create or revoke an invite link to a conversation",
 		Long: `Print an invite link. Anyone who has the link can join the conversation by
-opening it in a browser or by passing it to "chatnode accept".`,
+opening it in a browser or by passing it to "chatnode accept". Without --guest,
+people who register with the link can also read all public channels.`,
 		Example: `  chatnode invite tea --uses 10 --expires 48h
   chatnode invite tea --revoke 'https://chat.example.org/#join=tea/CODE'`,
 		Args: cobra.ExactArgs(1),
@@ -252,6 +253,7 @@ opening it in a browser or by passing it to "chatnode accept".`,
 	cmd.Flags().IntVar(&uses, "uses", 1, "maximum number of users who can join with the link")
 	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the link stays valid")
 	cmd.Flags().BoolVar(&reader, "read-only", false, "give invited users read-only access")
+	guest := cmd.Flags().Bool("guest", false, "make the people who register with the link guests, who cannot read other channels")
 	cmd.Flags().StringVar(&revoke, "revoke", "", "revoke this invite link instead of creating one")
 	cmd.Flags().StringVar(&address, "email", "", "send a single-use link to this email address instead of printing it")
 	cmd.MarkFlagsMutuallyExclusive("email", "uses")
@@ -263,7 +265,7 @@ opening it in a browser or by passing it to "chatnode accept".`,
 		if uses < 1 || expires <= 0 {
 			return cli.UsageError("--uses and --expires must be greater than 0")
 		}
-		i := client.Invitation{Conv: conv, Uses: uses, Expires: time.UnixMilli(c.Welcome().TimeMS).Add(expires)}
+		i := client.Invitation{Conv: conv, Uses: uses, Guest: *guest, Expires: time.UnixMilli(c.Welcome().TimeMS).Add(expires)}
 		if reader {
 			i.Role = chat.Reader
 		}

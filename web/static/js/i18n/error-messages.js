@@ -41,6 +41,7 @@ const byReason = {
   invitation_invalid: () => t("error.invitationInvalid"),
   invitation_expired: () => t("error.invitationExpired"),
   guest: () => t("error.guest"),
+  guest_admin: () => t("error.guestAdmin"),
   invitation_used: () => t("error.invitationUsed"),
   invitation_for_existing_users: () => t("error.invitationForExistingUsers"),
 

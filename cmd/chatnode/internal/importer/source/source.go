@@ -34,6 +34,7 @@ type User struct {
 	Admin    bool // administers the workspace
 	Bot      bool
 	Guest    bool
+	AsGuest  bool // a Guest whom the server can store as one, so that the account need not be disabled
 	Inactive bool // deactivated, or not in the export's list of users
 	Unlisted bool // the export mentions the user, but has no record of their state
 	Outsider bool // active, but not a member of the team whose channels become public
@@ -53,7 +54,7 @@ var ProfilePicture = Omitted("profile pictures", "not imported; users can upload
 
 // Disabled reports whether a new account for the user starts out disabled. That includes guests, because every chatnode user can
 // read all public channels.
-func (u *User) Disabled() bool { return u.Bot || u.Guest || u.Outsider || u.Inactive }
+func (u *User) Disabled() bool { return u.Bot || u.Guest && !u.AsGuest || u.Outsider || u.Inactive }
 
 // Conversation is a channel, a group conversation or a direct conversation.
 type Conversation struct {

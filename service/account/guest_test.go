@@ -1,0 +1,103 @@
+package account_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/accounttest"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+var makeGuest = user.ChangeAccount{User: "ann", Mask: user.Guest, Flags: user.Guest}
+
+func TestConversionClosesConnectionsOnOtherNodes(t *testing.T) {
+	for _, leaderless := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			store := accounttest.NewAt(t, fsm.Level6)
+			must(t, store, append(signUp("ann"), signUp("bob")...)...)
+			other, s := watch(t, store)
+			want := map[user.SessionID]bool{firstSession("ann"): false, {User: "ann"}: false, firstSession("bob"): true}
+			for id := range want {
+				s.connect(id)
+			}
+			time.Sleep(9 * time.Second)
+			must(t, store, makeGuest)
+			store.Fail(leaderless)
+			time.Sleep(5 * time.Second)
+			for id, open := range want {
+				who := auth.Principal{User: id.User, Device: id.Device, Epoch: id.Epoch}
+				if err := other.Live(who); err != nil || s.connected(id) != open || other.IsGuest(who) == open {
+					t.Errorf("leaderless %v, %v: error %v, connected %v, guest %v", leaderless, id, err, s.connected(id), other.IsGuest(who))
+				}
+			}
+		})
+	}
+}
+
+func TestClaimOfGuestCountsOnlyWithoutLeader(t *testing.T) {
+	store := accounttest.NewAt(t, fsm.Level6)
+	must(t, store, signUp("ann")...)
+	who := auth.Principal{User: "ann", Device: "phone", Epoch: 1, Guest: true}
+	for _, leaderless := range []bool{false, true} {
+		store.Fail(leaderless)
+		other := otherNode(store)
+		if err := other.Live(who); err != nil || other.IsGuest(who) != leaderless {
+			t.Errorf("leaderless %v: error %v, guest %v", leaderless, err, other.IsGuest(who))
+		}
+	}
+}
+
+// An identity provider or an export converts an account when its own statement changes, and otherwise leaves an administrator's choice.
+func TestGuestFollowsItsSource(t *testing.T) {
+	for name, describe := range map[string]func(*house, bool) error{
+		"SCIM": func(h *house, guest bool) error {
+			return h.Provision(t.Context(), "ann", account.ExternalProfile{Name: "Ann", Guest: &guest})
+		},
+		"import": func(h *house, guest bool) error {
+			_, err := h.Import(t.Context(), imports.Account{User: "ann", Origin: "slack:U1", Guest: guest}, account.ImportOptions{})
+			return err
+		},
+	} {
+		h := open(t, account.Open)
+		for i, step := range []struct {
+			do   func() error
+			want bool
+		}{
+			{func() error { return describe(h, true) }, true},
+			{func() error { return h.SetGuest(t.Context(), "ann", false) }, false},
+			{func() error { return describe(h, true) }, false},
+			{func() error { return describe(h, false) }, false},
+			{func() error { return describe(h, true) }, true},
+			{func() error { return describe(h, false) }, false},
+			{func() error { return h.SetGuest(t.Context(), "ann", true) }, true},
+			{func() error { return describe(h, false) }, true},
+		} {
+			if err := step.do(); err != nil {
+				t.Fatal(err)
+			}
+			if known, err := h.Known(t.Context(), "ann"); err != nil || (known.Status() == user.StatusGuest) != step.want {
+				t.Errorf("%s, step %d: flags %#x, error %v, want guest %v", name, i, known.Flags, err, step.want)
+			}
+		}
+	}
+}
+
+func TestGuestsRequireLevel6(t *testing.T) {
+	store := accounttest.NewAt(t, fsm.Level5)
+	must(t, store, signUp("ann")...)
+	s := otherNode(store)
+	_, added := s.AddGuest(t.Context(), "gil", "")
+	_, invited := s.Invitation(t.Context(), auth.Principal{}, time.Hour, true)
+	_, imported := s.Import(t.Context(), imports.Account{User: "gil", Origin: "slack:U1", Guest: true}, account.ImportOptions{})
+	for i, err := range []error{s.SetGuest(t.Context(), "ann", true), added, invited, imported} {
+		if reason, _ := chat.ReasonOf(err); reason != chat.ReasonUpgradeRequired {
+			t.Errorf("request %d returned %v", i, err)
+		}
+	}
+}
