@@ -201,12 +201,13 @@ export declare class Client<S extends Sealer = Sealer> {
     removeReaction(conv: string, target: number, emoji: string): Promise<Ack>;
     /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
     pin(conv: string, target: number, pinned?: boolean): Promise<Ack>;
-    /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. */
+    /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. With `guest`, new users become guests. */
     invite(conv: string, options?: {
         role?: Role;
         uses?: number;
         expires?: number;
         code?: string;
+        guest?: boolean;
     }): Promise<Invitation>;
     /** Joins a conversation with an invitation code. */
     accept(conv: string, code: string): Promise<Ack>;

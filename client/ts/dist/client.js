@@ -75,7 +75,7 @@ export class Client {
             const ofLevel5 = (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
                 (type === "react" && object["action"] ? "multiple_reactions" : "") ||
                 (operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
-            const ofLevel6 = object["pin_messages"] || object["set_topic"] ? "member_permissions" : "";
+            const ofLevel6 = object["pin_messages"] || object["set_topic"] ? "member_permissions" : object["guest"] ? "guests" : "";
             const feature = ofLevel6 ||
                 ofLevel5 ||
                 (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
@@ -371,7 +371,7 @@ export class Client {
     pin(conv, target, pinned = true) {
         return this.request({ type: pinned ? "pin" : "unpin", conv, id: newID(), target });
     }
-    /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. */
+    /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. With `guest`, new users become guests. */
     invite(conv, options = {}) {
         return this.request({ type: "invite", conv, code: randomHex(16), ...options });
     }

@@ -49,5 +49,6 @@ export declare function previewEmailLink(node: string | Nodes, token: string): P
 /** Creates a single-use invitation to a conversation, and sends it. Revokes the invitation if sending fails. */
 export declare function inviteByEmail(client: Pick<Client, "invite">, session: Caller, conv: string, options: Recipient & {
     role?: Role;
+    guest?: boolean;
 }): Promise<void>;
 export {};

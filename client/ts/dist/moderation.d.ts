@@ -28,6 +28,8 @@ export interface InviteLink {
     expires: number;
     /** How many more users can join. It is 0 if the invitation is used up, revoked or expired. */
     uses: number;
+    /** The people who register with it become guests. */
+    guest?: boolean;
 }
 /**
  * Removes a user from a group conversation or channel, and prevents the user from reading or joining it until the ban is lifted. The user

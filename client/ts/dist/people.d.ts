@@ -28,6 +28,8 @@ export interface Profile {
     unknown?: boolean;
     /** The user has been disabled or deleted, and therefore receives no messages. */
     disabled?: boolean;
+    /** The user is a guest, who can use only the conversations that they were added to. */
+    guest?: boolean;
 }
 /**
  * The preview of a conversation invitation, which anyone with the code can see. An ended invitation shows only the
@@ -60,6 +62,8 @@ export interface Offer {
     role?: Role;
     /** Whether the invitation also allows creating an account; see the `join` option of `Session.register`. */
     registers?: boolean;
+    /** Whether such an account is a guest. */
+    guest?: boolean;
 }
 /** The result of {@link findPeople}. */
 export interface FoundPeople {
@@ -89,11 +93,14 @@ export interface FoundMembers {
         name?: string;
         invited?: boolean;
         disabled?: boolean;
+        guest?: boolean;
     }[];
     /** The total number of matches on all pages. */
     matches: number;
     /** The total number of members. */
     member_count: number;
+    /** The number of guests among the matches, if there are any. The list of a large channel omits it. */
+    guest_count?: number;
     /** The cursor to pass as `page` for the next page. It is absent on the last page, and from servers up to release 0.4.0. */
     next?: string;
     /** Whether a search in a large channel may have more matches. A longer text finds them. */

@@ -276,6 +276,8 @@ export interface Invitation {
     role: Role;
     uses: number;
     expires: number;
+    /** True if the people who register with the invitation become guests. */
+    guest?: boolean;
 }
 /** KeyLog contains the entries of a log that created a key or changed the members. */
 export interface KeyLog {
@@ -499,6 +501,8 @@ export interface Welcome {
     features?: string[];
     /** A user who must be a member of every new end-to-end encrypted conversation. */
     private_member?: string;
+    /** True if the user is a guest, who can use only the conversations that they were added to. */
+    guest?: boolean;
     /** If this node becomes unreachable, the client should wait this many milliseconds before it fails over. */
     return_ms?: number;
 }

@@ -337,3 +337,24 @@ func TestDescriptions(t *testing.T) {
 	same(t, "the group schema", s.must(200, "GET", "/Schemas/"+groupSchema, "")["name"], `"Group"`)
 	s.must(501, "POST", "/Bulk", "{}")
 }
+
+func TestUserTypeMakesGuests(t *testing.T) {
+	s := start(t, scim.ByExternalID)
+	expect := func(want user.Status) {
+		t.Helper()
+		if known, err := s.accounts.Known(t.Context(), "corp:7"); err != nil || known.Status() != want {
+			t.Errorf("the account has the status %d (%v), want %d", known.Status(), err, want)
+		}
+	}
+	gil := s.add(`{"externalId":"7","userName":"gil","userType":"Guest"}`)
+	expect(user.StatusGuest)
+	s.patch(gil, `{"op":"replace","path":"active","value":false}`)
+	s.patch(gil, `{"op":"replace","path":"active","value":true}`)
+	expect(user.StatusGuest)
+	s.patch(gil, `{"op":"replace","path":"userType","value":"Member"}`)
+	expect(user.StatusMember)
+	s.must(409, "POST", "/Users", `{"externalId":"7","userName":"gil","userType":"Guest"}`)
+	expect(user.StatusMember)
+	s.patch(gil, `{"op":"replace","path":"userType","value":"guest"}`)
+	expect(user.StatusGuest)
+}

@@ -14,6 +14,8 @@ export interface ImportAccount {
     email?: string;
     /** When this description was true, in Unix milliseconds. An older one than the last changes nothing. */
     as_of?: number;
+    /** Whether the user is a guest. Requires feature level 6. */
+    guest?: boolean;
     /** The description is current, whatever its time. */
     latest?: boolean;
     /** Only record that the origin also identifies this existing user. */

@@ -15,6 +15,8 @@ export interface User {
     admin?: boolean;
     /** The user's operator roles. */
     roles?: string[];
+    /** The user can use only the conversations that they were added to. */
+    guest?: boolean;
     /** The user cannot connect. */
     disabled?: boolean;
     /** The user has been deleted, and only the ID remains reserved. */
@@ -78,6 +80,8 @@ export declare class Users {
     disable(user: string): Promise<void>;
     /** Reverses {@link disable}. */
     enable(user: string): Promise<void>;
+    /** Converts a user, who need not have connected yet, to a guest or back to a member. It requires feature level 6. */
+    setGuest(user: string, guest: boolean): Promise<void>;
     /** Permanently deletes a user who is not an administrator. With `erase`, the user's messages and reactions are deleted too, in the background. */
     delete(user: string, { erase }?: {
         erase?: boolean | undefined;

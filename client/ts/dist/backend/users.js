@@ -64,6 +64,10 @@ export class Users {
     async enable(user) {
         await this.api.request("POST", `${users}/disable`, { body: { user, disabled: false }, idempotent: true, asApp: true });
     }
+    /** Converts a user, who need not have connected yet, to a guest or back to a member. It requires feature level 6. */
+    async setGuest(user, guest) {
+        await this.api.request("POST", `${users}/guest`, { body: { user, guest }, idempotent: true, asApp: true });
+    }
     /** Permanently deletes a user who is not an administrator. With `erase`, the user's messages and reactions are deleted too, in the background. */
     async delete(user, { erase = false } = {}) {
         await this.api.request("POST", `${users}/delete`, { body: { user, erase }, idempotent: true, asApp: true });
