@@ -16,6 +16,7 @@ var chunks = map[string][]string{
 	"js/lazy/everyday.js": {
 		"composer/attached-urls.js", "composer/autocomplete.js", "composer/draft-context.js", "composer/formatting.js", "composer/hints.js",
 		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/history-button.js",
+		"conversation/guest-notice.js",
 		"conversation/jump-buttons.js", "conversation/status-line.js", "conversation/timeline-keys.js", "conversation/unknown-user-notice.js",
 		"drafts/sync.js", "list/first-steps.js", "list/list-keys.js", "list/mention-list.js", "list/thread-list.js",
 		"messages/copy-button.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js", "messages/webhook-author.js",

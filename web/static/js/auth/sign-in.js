@@ -170,4 +170,5 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
 /** @param {{offer: import("../invitations/preview.js").Offered}} props */
 const Offer = ({ offer }) => html`<div class="offer"><${InvitationAvatar} picture=${offer.picture} room id=${offer.conv} size="xl" />
   <h1 dir="auto">${titleOf(offer)}</h1>
-  ${offer.topic && html`<p dir="auto">${offer.topic}</p>`}<p class="soft terms">${termsOf(offer)}</p><${Inviter} offer=${offer} /></div>`;
+  ${offer.topic && html`<p dir="auto">${offer.topic}</p>`}<p class="soft terms">${termsOf(offer)}
+    ${offer.guest && offer.registers && html`<span>${t("invitations.joinAsGuest")}</span>`}</p><${Inviter} offer=${offer} /></div>`;

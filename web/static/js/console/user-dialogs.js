@@ -2,6 +2,7 @@
 import { html, useState } from "../ui/view.js";
 import { signInMethods as server } from "../auth/sso.js";
 import { rich, t } from "../i18n/translate.js";
+import { AccountType } from "../invitations/account-type.js";
 import { InviteByEmail } from "../invitations/email-form.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
@@ -22,6 +23,7 @@ export function roleOf(u) {
   if (u.deleted) return "–";
   if (u.admin) return t("consoleUsers.administrator");
   if (u.roles?.length) return rich("consoleUsers.operatorWithRoles", { roles: permissionList(u.roles) });
+  if (u.guest) return t("people.guest");
   return u.kind === "bot" ? t("consoleUsers.bot") : t("consoleUsers.user");
 }
 
@@ -29,6 +31,9 @@ export function statusOf(u) {
   if (u.erasure) return u.erasure === "done" ? t("consoleUsers.erased") : t("consoleUsers.erasing");
   return u.deleted ? t("consoleUsers.deleted") : u.disabled ? t("consoleUsers.disabled") : t("console.active");
 }
+
+/** @param {{level: number}} status */
+const hasGuests = (status) => status.level >= 6;
 
 const signOutWarning = html`<p class="note bad">${t("consoleUsers.ownAccountWarning")}</p>`;
 
@@ -56,22 +61,37 @@ export function UserDetails({ account: u, own, onDone, may, ask, onClose }) {
     <div class="steps">${steps}${full && u.deleted && !u.erasure && step(t("consoleUsers.eraseAction"), Delete, "bad")}</div></>`;
 }
 
-function ChangeRole({ call, user, admin, roles: had = [], sso, own, onDone, onClose }) {
-  const [role, setRole] = useState(admin ? "admin" : had.length ? "operator" : "user");
+function ChangeRole({ status, call, user, admin, guest, roles: had = [], sso, own, onDone, onClose }) {
+  const [role, setRole] = useState(guest ? "guest" : admin ? "admin" : had.length ? "operator" : "user");
   const [chosen, setChosen] = useState(had.length ? had : ["read"]);
   const roles = role === "operator" ? chosen : [];
   const toggle = (name) => (on) => setChosen(on ? [...chosen, name] : chosen.filter((other) => other !== name));
   const loses = role !== "admin" && (admin || had.some((name) => !roles.includes(name)));
-  const flags = { admin: "", user: " --off", operator: ` --role ${roles.join(",")}` };
+  const converts = !!guest !== (role === "guest");
+  const commands = {
+    guest: `guest ${user}`,
+    user: `${guest ? "guest" : "admin"} ${user} --off`,
+    admin: `admin ${user}`,
+    operator: `admin ${user} --role ${roles.join(",")}`,
+  };
+  const run = async () => {
+    // A guest cannot have an administrative role, so whichever the user has must go first.
+    if (converts && guest) await call("POST", "users/guest", { user, guest: false });
+    if (role !== "guest" || loses) await call("POST", "users/admin", { user, admin: role === "admin", roles });
+    if (converts && !guest) await call("POST", "users/guest", { user, guest: true });
+    onDone();
+  };
+  const options = { ...(hasGuests(status) && !own && { guest: t("people.guest") }), ...accountRoles };
   return html`<${FormDialog} title=${t("consoleUsers.changeRoleTitle", { user })} button=${t("common.save")} disabled=${role === "operator" && !roles.length}
-    onClose=${onClose} run=${() => call("POST", "users/admin", { user, admin: role === "admin", roles }).then(onDone)}>
-    <${Choice} id="role" label=${t("console.role")} options=${accountRoles} value=${role} onChoose=${setRole} />
+    onClose=${onClose} run=${run}>
+    <${Choice} id="role" label=${t("console.role")} options=${options} value=${role} onChoose=${setRole} />
     ${role === "operator" &&
       Object.entries(operatorRoles).map(([name, text]) => html`<${Checkbox} label=${text} checked=${chosen.includes(name)} onToggle=${toggle(name)} />`)}
     ${role === "admin" && html`<p>${t("consoleUsers.administratorRights")}</p>`}
+    ${converts && html`<p>${guest ? t("consoleUsers.becomesMember", { user }) : t("consoleUsers.becomesGuest", { user })}</p>`}
     ${sso && html`<p class="soft">${t("consoleUsers.providerOverrides")}</p>`}
     ${loses && (own ? signOutWarning : html`<p>${t("consoleUsers.signOutEffect", { user })}</p>`)}
-    <${Command}>user admin ${user}${flags[role]}</></>`;
+    <${Command}>user ${commands[role]}</></>`;
 }
 
 function Disable({ call, user, disabled, own, onDone, onClose }) {
@@ -134,9 +154,13 @@ const ResetPassword = ({ call, user, kind, onClose }) =>
 
 const invitationDays = 3;
 
-export const Invite = ({ call, onClose }) =>
-  html`<${CreateLink} title=${t("consoleUsers.inviteTitle")} kind="invite" onClose=${onClose}
-    create=${async () => (await call("POST", "invitations", { ttl_seconds: invitationDays * 86400 })).invitation}>
+export function Invite({ status, call, onClose }) {
+  const [guest, setGuest] = useState(false);
+  const terms = { ttl_seconds: invitationDays * 86400, guest: guest || undefined };
+  return html`<${CreateLink} title=${t("consoleUsers.inviteTitle")} kind="invite" onClose=${onClose}
+    create=${async () => (await call("POST", "invitations", terms)).invitation}>
     <p>${t("consoleUsers.inviteEffect", { count: invitationDays })}</p>
-    ${server.email && html`<${InviteByEmail} send=${(to) => call("POST", "invitations/email", { ...to, ttl_seconds: invitationDays * 86400 })} />`}
-    <${Command}>user invite</></>`;
+    <${AccountType} offered=${hasGuests(status)} guest=${guest} onChoose=${setGuest} />
+    ${server.email && html`<${InviteByEmail} send=${(to) => call("POST", "invitations/email", { ...to, ...terms })} />`}
+    <${Command}>user invite${guest && " --guest"}</></>`;
+}

@@ -21,6 +21,7 @@ const ClosedNotice = lazy(() => import("./closed-notice.js"), "ClosedNotice", "i
 const EmptyState = lazy(() => import("./empty-state.js"), "EmptyState", "idle");
 const JumpButton = lazy(() => import("./jump-buttons.js"), null, "idle");
 const StatusLine = lazy(() => import("./status-line.js"), "StatusLine", "idle");
+const GuestNotice = lazy(() => import("./guest-notice.js"), "GuestNotice", "idle");
 const UnknownUserNotice = lazy(() => import("./unknown-user-notice.js"), "UnknownUserNotice", "idle");
 
 const noticesMax = 3; // that leave room for the text of an empty conversation
@@ -80,6 +81,7 @@ export function Conversation({ model, room, go, tell, place, at }) {
     <${Activity} model=${model} room=${room} at=${at} />
     ${room.private && !locked && html`<${Encryption} part="ConversationBanners" model=${model} room=${room} />`}
     <div class="now" role="status"><${StatusLine} model=${model} room=${room} /></div>
+    ${model.has("guests") && !room.asGuest && html`<${GuestNotice} model=${model} room=${room} />`}
     ${room.direct && !room.private && model.people.unknown(room.other) && html`<${UnknownUserNotice} model=${model} room=${room} />`}
     ${!locked && !model.privacy?.statusOf(room)?.outside && html`<${Foot} model=${model} room=${room} opened=${opened} at=${at} onFailure=${setFailure} />`}
     ${over}

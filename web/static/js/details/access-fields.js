@@ -25,7 +25,7 @@ export function AccessFields({ model, room, changes, onChange }) {
   if (!model.has("channels")) return postField;
   const channel = info.kind === "channel";
   const bySize = !channel && !info.everyone; // the default of groups, to which a group cannot return
-  return html`${channel && html`<${Visibility} info=${info} changes=${changes} onChange=${onChange} />`}
+  return html`${channel && !room.asGuest && html`<${Visibility} info=${info} changes=${changes} onChange=${onChange} />`}
     ${!room.private && !open && html`<${History} room=${room} changes=${changes} onChange=${onChange} />`}
     ${postField}
     ${!room.private && html`<${Select} id="invite" label=${t("details.whoCanInvite")} value=${invite} options=${permissions} onPick=${pick("invite")}

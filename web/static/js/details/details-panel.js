@@ -15,7 +15,7 @@ import { NotifyRow } from "../notifications/conversation-menu.js";
 import { InCommon, Profile } from "../people/profile.js";
 import { UserPicker } from "../people/user-picker.js";
 import { addressOf } from "../shell/links.js";
-import { mayChangeSettings, mayInvite, mayManage, maySetTopic, owns } from "../state/permissions.js";
+import { mayChangeSettings, mayInvite, mayModerate, maySetTopic, owns } from "../state/permissions.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
@@ -77,9 +77,9 @@ export function DetailsPanel({ model, room, go, onClose }) {
       ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text=${t("conversation.pinnedMessages")} n=${info.pinned.length}
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
       ${!room.private && mayInvite(room) && html`<${Row} icon="link" text=${t("invitations.title")} onClick=${opens(InviteDialog)} />`}
-      ${mayManage(room) && model.has("moderation") &&
+      ${mayModerate(room) && model.has("moderation") &&
         html`<${Row} icon="ban" text=${t("moderation.restrictionsTitle")} onClick=${opens(Restrictions)} />`}
-      ${!room.private && mayManage(room) && model.has("incoming_webhooks") &&
+      ${!room.private && mayModerate(room) && model.has("incoming_webhooks") &&
         html`<${Row} icon="send" text=${t("webhooks.title")} onClick=${opens(WebhooksDialog)} />`}
     </ul>
     ${person && html`<${InCommon} model=${model} user=${room.other} go=${go} />`}

@@ -8,7 +8,7 @@ import { mayInvite, mayManage, ranks } from "../state/permissions.js";
 import { Avatar } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
 
-/** @typedef {{members: {user: string, role: string, name?: string, invited?: boolean, disabled?: boolean}[], matches: number}} Found */
+/** @typedef {{members: {user: string, role: string, name?: string, invited?: boolean, disabled?: boolean, guest?: boolean}[], matches: number}} Found */
 
 const pageRows = 60;
 const sectionRows = 300; // "Show more" extends the list up to this length, and then starts a new section
@@ -57,6 +57,7 @@ export function Members({ model, room, onAdd }) {
   const answer = remote ? told : null;
   const invited = new Set(told?.members?.filter((member) => member.invited).map(({ user }) => user));
   const disabled = new Set(told?.members?.filter((member) => member.disabled).map(({ user }) => user));
+  const guests = new Set(told?.members?.filter((member) => member.guest).map(({ user }) => user));
   // A long list waits for the service, which spares the page reading every name.
   const waiting = remote && !answer && total > pageRows;
   const { members, matches } = waiting ? { members: [], matches: 0 } : answer?.members ? answer : findHere(model, room, query, section.limit);
@@ -84,6 +85,7 @@ export function Members({ model, room, onAdd }) {
     return html`<li key=${user}><button class="rowb" data-user=${user} aria-haspopup="dialog">
       <${Avatar} id=${user} name=${name} size="s" presence=${user === me ? "on" : model.dot(user)} />
       <span class="grow cut">${user === me ? rich("reactions.ownName", { name: shown }) : shown}</span>
+      ${guests.has(user) && html`<span class="guest-label">${t("people.guest")}</span>`}
       <span class="soft role">${state}</span></button></li>`;
   };
   const said = partial ? t("details.partialMembers", { number: room.info?.members.length ?? 0 }) : query && !waiting && tally(matches, total, answer?.partial);

@@ -9,6 +9,7 @@ import { dateAndTime } from "../lib/date-time.js";
 import { newestOf, useChanges } from "../lib/observable.js";
 import { Dialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
+import { AccountType } from "./account-type.js";
 import { InviteByEmail } from "./email-form.js";
 
 const onlyHere = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(location.hostname);
@@ -26,6 +27,8 @@ export function InviteDialog({ model, room, onClose }) {
   const [failure, setFailure] = useState(null);
   const [busy, setBusy] = useState(false);
   const [copied, setCopied] = useState(false);
+  const [guest, setGuest] = useState(false);
+  const terms = async () => ({ role: await roleForNewMembers(model, room), guest: guest || undefined });
   const failed = (error) => setFailure(errorText(error));
   const [load] = useState(() => newestOf(() => listInviteLinks(client, room.id), (all) => setLinks(all.sort((a, b) => b.expires - a.expires))));
   const reload = () => model.has("moderation") && load().catch(failed);
@@ -38,13 +41,17 @@ export function InviteDialog({ model, room, onClose }) {
     setBusy(false);
   };
   const create = async () => {
-    setInvitation(await client.invite(room.id, { role: await roleForNewMembers(model, room) }));
+    setInvitation(await client.invite(room.id, await terms()));
     setCopied(false);
   };
-  const mail = async (recipient) => inviteByEmail(client, model.session, room.id, { ...recipient, role: await roleForNewMembers(model, room) }).then(reload);
+  const mail = async (recipient) => inviteByEmail(client, model.session, room.id, { ...recipient, ...(await terms()) }).then(reload);
   const revoke = async ({ id, by, expires }) => {
     await revokeInviteLink(client, room.id, id);
     if (by === model.me && expires === invitation?.expires) setInvitation(null);
+  };
+  const choose = (asGuest) => {
+    setGuest(asGuest);
+    setInvitation(null); // the link that is shown would not match the choice
   };
   const link = invitation && `${location.origin}/#join=${encodeURIComponent(room.id)}/${encodeURIComponent(invitation.code)}`;
   const take = () => copy(link).then(() => setCopied(true));
@@ -52,11 +59,13 @@ export function InviteDialog({ model, room, onClose }) {
   const title = model.title(room);
   const nameOf = (user) => html`<bdi translate="no">${people.name(user)}</bdi>`;
   const row = (one) => html`<li key=${one.id}><span class="grow">${rich("invitations.createdBy", { name: nameOf(one.by) })}
+      ${one.guest && " "}${one.guest && html`<span class="guest-label">${t("invitations.forGuests")}</span>`}
       <small>${t("invitations.usesLeft", { count: one.uses, date: dateAndTime(one.expires) })}</small></span>
     <button type="button" class="btn s" disabled=${busy} onClick=${() => update(() => revoke(one))}>${t("common.revoke")}</button></li>`;
   return html`<${Dialog} label=${t("invitations.title")} onClose=${onClose}><form class="dlg" method="dialog"><h2>${t("invitations.title")}</h2>
     ${failure && html`<p class="note bad" role="alert"><${Icon} name="alert" />${failure}</p>`}
     ${!link && html`<p>${t("invitations.intro", { title })}</p>`}
+    <${AccountType} offered=${model.has("guests")} guest=${guest} onChoose=${choose} />
     ${link && html`<div class="field"><label for="link">${t("invitations.linkLabel", { title })}</label>
         <input class="input" id="link" dir="ltr" readonly value=${link} onFocus=${(event) => event.target.select()} /></div>
       <p class="soft" role="status">${t("invitations.created", { count: invitation.uses, date: dateAndTime(invitation.expires) })}</p>`}

@@ -6,6 +6,7 @@ import { useChanges } from "../lib/observable.js";
 import { useTabState } from "../lib/tab-state.js";
 import { Install } from "../pwa/installable.js";
 import { keyName } from "../shell/keyboard.js";
+import { mayBrowse } from "../state/permissions.js";
 import { Avatar } from "../ui/avatar.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
@@ -101,7 +102,7 @@ function Bar({ model, tell }) {
     <button class="meb" title=${t("common.settings")} onClick=${() => tell("settings")}>
       <${Avatar} id=${model.me} name=${name} size="s" /><span class="sr">${t("common.settings")}</span></button>
     <div class="grow"><h2 class="cut" dir="auto" translate="no">${name}</h2>${status && html`<p class="soft">${status}</p>`}</div>
-    ${model.has("channels") && html`<${IconButton} icon="hash" label=${t("channels.browse")} onClick=${() => tell("browse")} />`}
+    ${mayBrowse(model) && html`<${IconButton} icon="hash" label=${t("channels.browse")} onClick=${() => tell("browse")} />`}
     <${IconButton} icon="compose" label=${t("list.newConversation")} onClick=${() => tell("create")} /></header>`;
 }
 

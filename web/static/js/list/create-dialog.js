@@ -8,6 +8,7 @@ import { explain, unreviewed } from "../encryption/error-messages.js";
 import { t } from "../i18n/translate.js";
 import { UserPicker } from "../people/user-picker.js";
 import { addressOf } from "../shell/links.js";
+import { isGuest } from "../state/permissions.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
@@ -50,7 +51,7 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
   const only = model.has("private_only");
   const member = model.client.welcome?.private_member;
   const mayBePrivate = (key) => model.has("private") && (key === "group" || (key === "person" && !member));
-  const offered = Object.entries(kinds).filter(([key]) => !only || key === "channel" || mayBePrivate(key));
+  const offered = Object.entries(kinds).filter(([key]) => (isGuest(model) ? key === "person" : !only || key === "channel" || mayBePrivate(key)));
   const [kind, setKind] = useState(channel ? "channel" : offered[0][0]);
   const [wanted, setWanted] = useState(false);
   const [users, setUsers] = useState([]);
@@ -82,7 +83,7 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
   };
   const pick = (next) => {
     setUsers(next);
-    if (person && next.length > Math.max(1, users.length)) setKind("group"); // a second person makes it one
+    if (person && !isGuest(model) && next.length > Math.max(1, users.length)) setKind("group"); // a second person makes it one
   };
   const later = privately ? t("create.addLater") : t("create.addLaterOrInvite");
   const hint = person ? users.length > 1 && t("create.tooManyRecipients") : later;
@@ -95,7 +96,7 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
 
   return html`<${FormDialog} title=${t("list.newConversation")} button=${button}
     disabled=${person ? users.length !== 1 : !title.trim()} run=${run} onClose=${onClose}>
-    <div class="seg" role="group" aria-label=${t("create.type")}>${offered.map(tab)}</div>
+    ${offered.length > 1 && html`<div class="seg" role="group" aria-label=${t("create.type")}>${offered.map(tab)}</div>`}
     ${!person && html`<${Field} id="title" label=${t("common.name")} value=${title} onInput=${(event) => setTitle(event.target.value)}
       dir="auto" maxlength="80" autocomplete="off" />`}
     ${!person && !privately && html`<${NameHint} model=${model} title=${title} go=${go} onClose=${onClose} />`}

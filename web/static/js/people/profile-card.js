@@ -9,7 +9,7 @@ import { useChanges } from "../lib/observable.js";
 import { Moderation } from "../moderation/loader.js";
 import { notifyActions } from "../notifications/conversation-menu.js";
 import { addressOf } from "../shell/links.js";
-import { mayBan, mayManage, mayRemove, mayRestrict, owns, ranks } from "../state/permissions.js";
+import { mayBan, mayChangeRoles, mayManage, mayRemove, mayRestrict, ranks } from "../state/permissions.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Icon } from "../ui/icons.js";
 import { shortName } from "./names.js";
@@ -95,8 +95,8 @@ function Membership({ model, room, user, onAsk, onFailure }) {
     run=${() => role === has || setRole(model, room, user, role).catch(onFailure)} />`;
   const current = html`${t("people.changeRole")}<small>${roleNames[has]}</small>`;
   return [
-    owns(room) && html`<${Row} icon="user" text=${current} aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
-    choosing && owns(room) && ranks.map(give),
+    mayChangeRoles(room) && html`<${Row} icon="user" text=${current} aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
+    choosing && mayChangeRoles(room) && ranks.map(give),
     mayRestrict(model, room, user, has) && html`<${Row} icon="clock" text=${t("people.restrict")} run=${() => onAsk("restrict")} />`,
     user !== model.me && mayRemove(room, has) &&
       html`<${Row} icon="exit" text=${t("people.removeFrom", { title })} bad run=${() => onAsk("remove")} />`,

@@ -6,6 +6,7 @@ import { ConversationRow } from "../list/conversation-row.js";
 import { folded, printable } from "../people/names.js";
 import { knownAs, merged, Person, usePeople } from "../people/user-search.js";
 import { addressOf } from "../shell/links.js";
+import { mayBrowse } from "../state/permissions.js";
 import { Avatar } from "../ui/avatar.js";
 import { rank, wordsOf } from "./ranking.js";
 import { SearchResults, EncryptedChatsNote } from "./results.js";
@@ -36,7 +37,7 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const listed = rooms.filter(isUsual).map((room) => room.other);
   const others = ranked(merged(knownAs(model, query, [me, ...known]), remote.users, [me, ...listed]), rankOfUser);
   const [found, more] = useSearch(model, query);
-  const directory = useChannels(model, model.has("channels") && query.length <= queryMax ? query.trim() : null, directoryPage);
+  const directory = useChannels(model, mayBrowse(model) && query.length <= queryMax ? query.trim() : null, directoryPage);
   // The results may be those of an earlier text, and Enter must not open one of them.
   const channels = ranked(directory.channels.filter(({ conv, title }) => !model.rooms.get(conv)?.listed && matches(title || conv)), rankOfChannel);
   const noNames = !rooms.length && !others.length && !channels.length && !remote.waiting && !directory.waiting;

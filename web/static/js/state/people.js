@@ -50,6 +50,11 @@ export class People extends Profiles {
     return expires < Date.now() ? "" : `${emoji} ${text}`.trim();
   }
 
+  /** Returns whether the user is a guest, as far as is known. @param {string} user */
+  isGuest(user) {
+    return !!this.profile(user)?.guest;
+  }
+
   /** Returns whether the user's account is disabled or deleted, as far as is known. @param {string} user */
   disabled(user) {
     return !!this.profile(user)?.disabled;

@@ -16,10 +16,16 @@ const roleIn = ({ info, row }) => info?.role ?? row.role;
 /** The conversation list learns of a removal, whereas `info` can no longer be read afterwards. @param {Room} room */
 const listedRoleIn = ({ info, row }) => row.role ?? info?.role;
 
-/** Whether the user is an admin or owner, who moderates members and manages webhooks and archiving. @param {Room} room */
+/** Whether the user is a guest, who cannot create, browse or widen conversations, whatever their role. @param {Model} model */
+export const isGuest = (model) => !!model.client.welcome?.guest;
+
+/** Whether the user may browse, search and join the public channels. @param {Model} model */
+export const mayBrowse = (model) => model.has("channels") && !isGuest(model);
+
+/** Whether the user is an admin or owner, who removes members and manages archiving. @param {Room} room */
 export const mayManage = (room) => !room.direct && isManager(roleIn(room));
 
-/** Whether the user is an owner, who changes roles, shares hidden history and deletes the conversation. @param {Room} room */
+/** Whether the user is an owner, who shares hidden history and deletes the conversation. @param {Room} room */
 export const owns = (room) => !room.direct && roleIn(room) === "owner";
 
 /** Whether the user may react. Posting and pinning require this too. @param {Room} room */
@@ -47,7 +53,14 @@ export const mayDeleteOthers = (room) => mayManage(room) && (mayWrite(room) || r
 export const mayChangeSettings = (room) => mayManage(room) && !room.archived;
 
 /** Whether the user may add members and create invite links. @param {Room} room */
-export const mayInvite = (room) => !room.archived && (mayManage(room) || (roleIn(room) === "writer" && room.info?.invite === "members"));
+export const mayInvite = (room) =>
+  !room.archived && !room.asGuest && (mayManage(room) || (roleIn(room) === "writer" && room.info?.invite === "members"));
+
+/** Whether the user may change the roles of members. @param {Room} room */
+export const mayChangeRoles = (room) => owns(room) && !room.asGuest;
+
+/** Whether the user may list bans and manage incoming webhooks. @param {Room} room */
+export const mayModerate = (room) => mayManage(room) && !room.asGuest;
 
 /** Whether the user may remove a member who has the given role. @param {Room} room @param {string | undefined} role */
 export const mayRemove = (room, role) => owns(room) || (mayManage(room) && !isManager(role));
@@ -57,7 +70,7 @@ export const mayRemove = (room, role) => owns(room) || (mayManage(room) && !isMa
  * @param {Model} model @param {Room} room @param {string} user @param {string} [role] the user's role in the conversation
  */
 export const mayBan = (model, room, user, role = room.info?.members.find((member) => member.user === user)?.role) =>
-  mayRemove(room, role) && user !== model.me && !room.ended && model.has("moderation");
+  mayRemove(room, role) && !room.asGuest && user !== model.me && !room.ended && model.has("moderation");
 
 /** Whether to offer stopping a member from posting for a time. @param {Model} model @param {Room} room @param {string} user @param {string} role */
 export const mayRestrict = (model, room, user, role) => role === "writer" && mayBan(model, room, user, role);

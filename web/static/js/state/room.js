@@ -85,6 +85,10 @@ export class Room extends Observable {
     return !!this.#client.welcome?.features?.includes("notify");
   }
 
+  get asGuest() {
+    return !!this.#client.welcome?.guest;
+  }
+
   async #read(query, view = "") {
     // The features decide the view, and a page without one may have nothing but what the conversation does not show.
     if (!this.#client.welcome) await this.#client.ready();
