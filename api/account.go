@@ -45,6 +45,7 @@ func (s *Server) accountRoutes() {
 	v1.PUT("/contacts/:user", s.handle(withBody(s.setContact)))
 	v1.DELETE("/contacts/:user", s.handle(s.removeContact))
 	s.peopleRoutes()
+	s.workspaceRoutes()
 	s.accountMailRoutes()
 }
 

@@ -35,6 +35,8 @@ const (
 	AreaOutbox     byte = 0x2b // pending account emails: hash64 (slot first) ‖ idhash
 	AreaEmailUsage byte = 0x2c // the cluster's counts of sent emails: hash64 (slot first) ‖ idhash
 
+	AreaWorkspace byte = 0x3c // the workspace's name and logo: hash64 (slot first) ‖ idhash
+
 	AreaListIndex    byte = 0x2d // list indexes: hash64 (slot first) ‖ idhash
 	AreaListTracking byte = 0x2e // the slots whose changes are recorded for list indexes: slot
 	AreaUnindexed    byte = 0x2f // changes that a list index lacks: conversation ‖ 0 ‖ user

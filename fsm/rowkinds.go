@@ -60,6 +60,9 @@ var RowKinds = []RowKind{
 	{AreaOutbox, 0, Level6, UserInPlace, credential, deleted("outbox"), transient}, // pending account emails
 	{AreaEmailUsage, 0, Level6, Nobody, none, none, reverts},                       // counts of sent emails
 
+	// The workspace's name and logo.
+	{AreaWorkspace, 0, Level6, Nobody, none, none, reverts},
+
 	// The list index; see fsm/listindex.
 	{AreaListIndex, 0, Level6, UserInPlace, derived, derived, notRestored},     // a user's index
 	{AreaListTracking, 0, Level6, Nobody, none, none, notRestored},             // tracked slot

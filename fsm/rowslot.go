@@ -42,6 +42,8 @@ var areas = [256]slotRule{
 	AreaOutbox:     {slot: byPlace, placed: true},
 	AreaEmailUsage: {slot: byPlace, placed: true},
 
+	AreaWorkspace: {slot: byPlace, placed: true},
+
 	AreaListIndex:    {slot: byPlace, placed: true},
 	AreaListTracking: {slot: bySlot, placed: true},
 	AreaUnindexed:    {slot: byFirstID},

@@ -81,6 +81,8 @@ const (
 	TagDequeueEmail   Tag = 431
 	TagSaveEmailUsage Tag = 432
 
+	TagSetWorkspace Tag = 510
+
 	TagUseListIndex    Tag = 130
 	TagTrackLists      Tag = 250
 	TagSettleLists     Tag = 251
@@ -274,6 +276,8 @@ var commands = [...]struct {
 	TagQueueEmail:     {Level6, keyed},
 	TagDequeueEmail:   {Level6, keyed},
 	TagSaveEmailUsage: {Level6, keyed},
+
+	TagSetWorkspace: {Level6, keyed},
 
 	TagUseListIndex:    {Level6, wholeGroup},
 	TagTrackLists:      {Level6, wholeGroup},

@@ -115,6 +115,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagSaveWebhook:   versioned,
 	fsm.TagTrimChanges:   local,
 
+	// The workspace.
+	fsm.TagSetWorkspace: overwritesAll[user.SetWorkspace](byKey, "workspace"),
+
 	// The list index.
 	fsm.TagUseListIndex:    overwritesAll[meta.UseListIndex](byRouter, "list index"),
 	fsm.TagUpdateListIndex: versioned, fsm.TagTrackLists: local, fsm.TagSettleLists: local, fsm.TagRestLists: local,

@@ -60,6 +60,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagDequeueEmail:    ofGroup(dequeueEmail),
 	fsm.TagSaveEmailUsage:  ofGroup(saveEmailUsage),
 
+	fsm.TagSetWorkspace: ofGroup(setWorkspace),
+
 	fsm.TagUpdateListIndex: ofGroup(listindex.Apply),
 
 	fsm.TagEraseAccount: ofAnyUser((*change).erase),

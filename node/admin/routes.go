@@ -111,6 +111,7 @@ func Routes(d Deps) []api.Route {
 		post("upgrade", http.StatusOK, a.upgrade),
 		post("drain", http.StatusOK, a.drain),
 		post("email/test", http.StatusOK, a.testEmail),
+		post("workspace", http.StatusOK, a.setWorkspace),
 		post("invitations", http.StatusCreated, a.invite),
 		post("invitations/email", http.StatusOK, a.inviteByEmail),
 		post("users", http.StatusCreated, a.onUser(a.addUser, "password", "admin", "roles", "bot", "guest", "key_name", "scopes", "ticket")),

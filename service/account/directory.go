@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/readcache"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -25,10 +26,13 @@ type Directory struct {
 	lookups auth.Failures // counts the unknown user names that each caller has been told about
 
 	keySearches *ratelimit.Rate // see [Directory.findByKeys]
+	workspace   *readcache.Cache[chat.UserID, user.Workspace]
 }
 
 func newDirectory(b backend) *Directory {
-	return &Directory{backend: b, circles: lru.New[reads.CircleQuery, circle](memlimit.Scale(circlesBytesMax)), keySearches: newKeySearchRate()}
+	return &Directory{
+		backend: b, circles: lru.New[reads.CircleQuery, circle](memlimit.Scale(circlesBytesMax)), keySearches: newKeySearchRate(), workspace: newWorkspaceCache(),
+	}
 }
 
 // Known returns an account and its sessions, or a [chat.NotFound] error.

@@ -59,6 +59,8 @@ var routes = []struct {
 	{"POST", "/hooks/:conv/:secret", anyone},
 	{"GET POST PUT PATCH DELETE", "/scim/v2*", anyone}, // checks the identity provider's SCIM token
 	{"GET", "/v1/ws", anyone},                          // see [frames]
+	{"GET", "/v1/workspace", anyone},
+	{"GET", "/v1/workspace/logo", anyone},
 	{"GET", "/v1/openapi.json", anyone},
 	{"GET", "/v1/asyncapi.json", anyone},
 	{"GET", "/v1/frontends", anyone},
@@ -205,6 +207,7 @@ var routes = []struct {
 	{"POST", admin + "backup/progress", role(auth.RoleBackup)},
 
 	// Administration of users.
+	{"POST", admin + "workspace", fullAdmin},
 	{"POST", admin + "app-token", role(0)}, // accepts a restricted administrator, because the new token keeps the restrictions
 	{"GET", admin + "users", role(auth.RoleRead | auth.RoleApp)},
 	{"POST", admin + "users", fullAdmin},

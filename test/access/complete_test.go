@@ -18,7 +18,7 @@ var otherRoutes = map[string]string{
 		POST register, POST login, POST ticket, POST refresh, POST invitation, GET frontends, GET openapi.json, GET sign-in, GET sign-in/{provider},
 		GET sign-in/{provider}/callback, POST sign-in/{provider}/callback, POST sign-in/{provider}/device, POST sign-in/{provider}/ticket,
 		POST sign-in/{provider}/logout, OPTIONS files/{conv}, OPTIONS files/{conv}/{file}, DELETE files/cookie, POST /hooks/{conv}/{secret},
-		GET unsubscribe/{token}, POST unsubscribe/{token}`,
+		GET unsubscribe/{token}, POST unsubscribe/{token}, GET workspace, GET workspace/logo`,
 	"it concerns only the caller's own data": `
 		GET email/addresses, POST email/verification, POST email/confirm,
 		POST logout, GET me, GET password, POST password, POST unregister, GET sessions, DELETE sessions/{device}, GET devices/{device}/push,
@@ -54,7 +54,7 @@ var commandGuards = map[string]string{
 		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink,
 		AddAddress, VerifyAddress, ResetPassword`,
 	"the role that an admin route requires": `
-		ImportAccount, AddAlias, FollowExport,
+		ImportAccount, AddAlias, FollowExport, SetWorkspace,
 		SetDefault, ResolveCase, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
 		Bootstrap, SetNodeState, RemoveNode, SetToken, CreateToken, RevokeToken, AddAuthority, BeginMove, AbortMove, PauseMoves, AddGroups,
 		ReserveGroup, ReleaseGroup, SteerBalance`,

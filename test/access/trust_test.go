@@ -75,7 +75,7 @@ var trustCommands = map[string]string{
 	"it is a step of SCIM, which ends trust with SetActive": `SetRecord, EndOrder, ChangeGroup, MapGroup, EndSync`,
 	"it neither grants nor ends access to an existing account": `
 		Register, ImportAccount, AddAlias, Onboarded, SetProfile, SetUserPicture, SetProfileData, SetAvailability, SetSetting, SetContact, SetHandle, SaveDraft,
-		SetEmailNotices, Touch, UpdateListIndex`,
+		SetEmailNotices, SetWorkspace, Touch, UpdateListIndex`,
 }
 
 // trustRows lists every kind of row that is stored with an account or is a credential, as area/kind from fsm/rowkinds.go.

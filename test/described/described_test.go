@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"image"
@@ -55,6 +56,7 @@ func TestEveryOperationSucceeds(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := &world{T: t, transport: &conform.Transport{TB: t, Transport: new(http.Transport)}, vars: map[string]any{
+		"logo": base64.StdEncoding.EncodeToString(picture.Bytes()),
 		"site": site.URL, "png": picture.String(), "room": "conversations/room", "password": "correct horse battery", "uuid": uuid.NewString(),
 		"hash": strings.Repeat("ab", 32), "later": time.Now().Add(time.Hour).UnixMilli(), "scim": map[string]any{"token": strings.Repeat("scim", 12)},
 		"tls": strings.Replace(site.URL, "http", "https", 1), // deliveries fail; a push target only has to be stored

@@ -279,6 +279,9 @@ const cluster = `
 	op POST admin/join-tokens/revoke {"id":"${tokens.tokens.0.id}"}
 	op POST admin/join-token {"hash":"$hash"}
 	op POST admin/email/test {"to":"ann@example.org","locale":"de"}
+	op POST admin/workspace {"name":"Acme","logo":"$logo"}
+	- GET workspace
+	- GET workspace/logo
 	op POST admin/certs/enable
 	op POST admin/certs/rotate-ca
 	op GET admin/certs

@@ -16,7 +16,7 @@ func ClusterCommands(shared *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		a.initCommand(), a.statusCommand(), a.nodesCommand(), a.groupsCommand(), a.transferLeadershipCommand(), a.drainCommand(),
 		a.removeCommand(), a.upgradeCommand(), a.joinTokenCommand(), a.certsCommand(), a.auditCommand(), a.debugCommand(),
-		a.changesCommand(), a.clusterWebhookCommand(), a.testEmailCommand(),
+		a.changesCommand(), a.clusterWebhookCommand(), a.testEmailCommand(), a.workspaceCommand(),
 	}
 }
 
