@@ -31,6 +31,8 @@ func TestChannels(t *testing.T) {
 	}{
 		{"directory", browseAndJoin}, {"links", channelLinks}, {"settings", channelSettings}, {"shared history", sharedHistory},
 		{"names", channelNames}, {"archive", archivedChannel},
+		{"header", headerAndReferences}, {"thread width", resizableThread}, {"several people", messageToSeveral}, {"sidebar", sidebarSections},
+		{"workspace", workspaceNameAndLogo},
 	} {
 		t.Run(step.name, func(t *testing.T) { step.run(writer{within(t, ann), c, bob, "design"}) })
 	}
@@ -86,7 +88,7 @@ func channelSettings(w writer) {
 	call[string](w.person, "says", ".who", "Launch")
 	call[bool](w.person, "press", ".who", "")
 	call[bool](w.person, "press", ".hero button", "Settings")
-	w.expects("dialog select", "e.value", "private|all|members|admins|admins|0|0")
+	w.expects("dialog select", "e.value", "private|all|members|admins|admins|admins|admins|0|0")
 	call[bool](w.person, "pick", "#invite", "members")
 	call[bool](w.person, "pick", "#everyone", "members")
 	call[bool](w.person, "pick", "#visibility", "public")

@@ -21,6 +21,7 @@ func tourConsole(s screen) {
 		{"reports", ".report"},
 		{"files", "consoleFiles.stored"},
 		{"email", "consoleEmail.off"},
+		{"workspace", "consoleWorkspace.uploadLogo"},
 		{"events", ".log td"},
 		{"conversations", ".lookup"},
 	} {

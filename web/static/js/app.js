@@ -109,9 +109,11 @@ function Chat({ model, onSignOut }) {
   }, [model.loaded]);
   useEffect(preloadWhenIdle, []);
 
-  const title = room ? model.title(room) : "chatnode";
+  const { name } = model.workspace;
+  const title = room ? model.title(room) : name || "chatnode";
   useEffect(() => {
-    document.title = model.unread ? t("app.titleWithUnread", { unread: model.unread, title }) : title;
+    const whole = room && name ? `${title} · ${name}` : title;
+    document.title = model.unread ? t("app.titleWithUnread", { unread: model.unread, title: whole }) : whole;
   });
   // Until the list has come, the number that a push has set is the newer one.
   useEffect(() => void (model.loaded && showBadge(model.unread)), [model.loaded, model.unread]);

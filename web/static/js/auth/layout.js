@@ -1,6 +1,8 @@
 // The frame of the pages for people who are not signed in. The tiles are the mark of this cluster: decoration, and no proof of anything.
-import { html } from "../ui/view.js";
+import { html, useEffect, useState } from "../ui/view.js";
 import { LanguagePicker } from "../i18n/language-picker.js";
+import { appearance } from "../settings/appearance.js";
+import { loadWorkspace } from "../shell/workspace.js";
 import { quarter } from "../ui/identicon.js";
 
 const across = 8; // tiles of the pattern, which is mirrored twice
@@ -21,9 +23,17 @@ function Wall() {
 }
 const wall = html`<${Wall} />`; // one object, so that typing does not draw it again
 
+function Brand() {
+  const [{ name, logo }, setWorkspace] = useState(appearance().workspace);
+  useEffect(() => void loadWorkspace().then(setWorkspace), []);
+  useEffect(() => void (document.title = name || "chatnode"), [name]);
+  return !!(name || logo) && html`<p class="workspace">${logo && html`<img class="logo" src=${logo} alt="" />`}<bdi translate="no">${name}</bdi></p>`;
+}
+
 /** @param {{inviting?: boolean, onSubmit?: (event: Event) => void, children: unknown}} props */
 export const AuthLayout = ({ inviting, onSubmit, children }) =>
-  html`<div class=${inviting ? "door inviting" : "door"}>${wall}<main><form onSubmit=${onSubmit}>${children}<${LanguagePicker} /></form></main></div>`;
+  html`<div class=${inviting ? "door inviting" : "door"}>${wall}<main>
+    <form onSubmit=${onSubmit}><${Brand} />${children}<${LanguagePicker} /></form></main></div>`;
 
 /** @param {{title: string}} props */
 export const Heading = ({ title }) => html`<h1>${title}</h1><p class="soft"><bdi dir="ltr" translate="no">${location.host}</bdi></p>`;

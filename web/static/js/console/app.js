@@ -30,6 +30,7 @@ import { SCIMGroups } from "./scim-groups.js";
 import { SignIn, signInErrorText } from "./sign-in.js";
 import { Traffic } from "./traffic.js";
 import { Users } from "./users.js";
+import { Workspace } from "./workspace.js";
 
 const icon = new URL("../../icon.svg", import.meta.url).href;
 const filesLevel = 3;
@@ -43,6 +44,7 @@ const pages = {
   conversations: ["thread", t("consoleConversations.title"), Conversations],
   reports: ["flag", t("consoleReports.title"), Reports],
   files: ["file", t("consoleFiles.title"), Files],
+  workspace: ["theme", t("consoleWorkspace.title"), Workspace],
   email: ["at", t("consoleEmail.title"), Email],
   events: ["list", t("consoleEvents.title"), EventsPage],
 };

@@ -1,5 +1,6 @@
 // The bar above a conversation.
 import { html } from "../ui/view.js";
+import { visibilityOf } from "../channels/visibility.js";
 import { t } from "../i18n/translate.js";
 import { clock, day, since } from "../lib/format.js";
 import { RoomAvatar } from "../list/conversation-row.js";
@@ -8,19 +9,23 @@ import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
 
+const Topic = lazy(() => import("./topic.js"), "Topic", "idle");
 const HistoryButton = lazy(() => import("./history-button.js"), "HistoryButton", "idle");
 
 export function Header({ model, room, title, open, panel, onBack }) {
   const tool = (name, icon, label, more) =>
     html`<${IconButton} icon=${icon} label=${label} aria-pressed=${open === name} onClick=${panel(name)} ...${more} />`;
   const { root, state } = room.history ?? {};
+  const visibility = visibilityOf(model, room);
   return html`<header class="bar">
     <${IconButton} class="tool back" icon="back" label=${t("conversation.back")} onClick=${onBack} />
-    <button class="who" title=${t("conversation.details")} onClick=${panel("info")}>
+    <button class="who${room.info?.topic ? " with-topic" : ""}" title=${t("conversation.details")} onClick=${panel("info")}>
       <${RoomAvatar} model=${model} room=${room} size="s" />
       <span class="grow"><b class="cut" dir="auto" translate="no">${title}</b>
-        <small class="soft cut">${room.private && html`<${Icon} name="lock" s />${model.privacy?.headline(room)}`}${about(model, room)}</small></span>
+        <small class="soft cut">${room.private && html`<${Icon} name="lock" s />${model.privacy?.headline(room)}`}
+          ${visibility && html`<${Icon} name=${visibility.name} s />${visibility.label} · `}${about(model, room)}</small></span>
     </button>
+    ${room.info?.topic && html`<${Topic} text=${room.info.topic} />`}
     ${model.has("search") && tool("search", "search", t("common.search"), { hint: `${keyName("Ctrl")} F` })}
     ${room.info?.pinned?.length > 0 && tool("pins", "pin", t("conversation.pinnedMessages"))}
     ${root && html`<${HistoryButton} state=${state} pressed=${open === "history"} onClick=${panel("history")} />`}

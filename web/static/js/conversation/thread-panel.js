@@ -13,6 +13,7 @@ import { Observable, useChanges } from "../lib/observable.js";
 import { isLiving } from "../messages/entries.js";
 import { useMessages } from "../messages/use-messages.js";
 import { Panel } from "../ui/panel.js";
+import { PanelResizer } from "./panel-resizer.js";
 import { Timeline } from "./timeline.js";
 
 /** @import { Model } from "../state/model.js" */
@@ -139,7 +140,7 @@ export function ThreadPanel({ model, room, place, onClose }) {
     state === "open"
       ? html`<${Answers} model=${model} room=${room} thread=${thread} />`
       : state !== "opening" && html`<p class="note bad pad" role="alert">${state}</p>`
-  }<//>`;
+  }<${PanelResizer} /><//>`;
 }
 
 /** @param {{model: Model, room: Room, thread: Thread}} props */

@@ -2,6 +2,7 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { PictureEditor } from "../attachments/optional.js";
 import { NameHint } from "../channels/name-hint.js";
+import { visibilityOf } from "../channels/visibility.js";
 import { explain } from "../encryption/error-messages.js";
 import { Encryption } from "../encryption/loader.js";
 import { errorText, UserError } from "../i18n/error-text.js";
@@ -10,6 +11,7 @@ import { InviteDialog } from "../invitations/invite-dialog.js";
 import { count, spanName } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { RoomAvatar } from "../list/conversation-row.js";
+import { plain } from "../messages/markdown.js";
 import { Moderation } from "../moderation/loader.js";
 import { NotifyRow } from "../notifications/conversation-menu.js";
 import { InCommon, Profile } from "../people/profile.js";
@@ -52,10 +54,10 @@ export function DetailsPanel({ model, room, go, onClose }) {
   const set = (settings) => room.set(settings).catch((error) => setFailure(errorText(error)));
   const hero = html`<div class="hero"><${RoomAvatar} model=${model} room=${room} size="xl" />
     <h3 dir="auto">${title}</h3>
-    ${about && html`<p class="soft" dir="auto">${about}</p>`}
+    ${about && html`<div class="soft" dir="auto">${plain(about, () => [], false)}</div>`}
     ${info?.retention_ms > 0 && html`<p class="soft">${t("details.autoDeleteAfter", { duration: spanName(info.retention_ms) })}</p>`}
     ${room.archived && html`<p class="soft">${t("list.archivedChannel")}</p>`}
-    ${info?.listed && html`<p class="soft">${t("details.publicChannel")}</p>`}
+    ${channel && html`<p class="soft">${visibilityOf(model, room)?.label}</p>`}
     ${info?.post === "admins" && html`<p class="soft">${t("details.onlyAdminsPost")}</p>`}
     ${info?.slow_ms > 0 && html`<p class="soft">${t("composer.slowMode", { duration: spanName(info.slow_ms) })}</p>`}
     ${edits && html`<${PictureEditor} model=${model} room=${room} />`}
@@ -125,7 +127,8 @@ function Rename({ model, room, go, onClose }) {
     await model.client.alter(room.id, { ...Object.fromEntries(changes), ...(typed.share_history && { policy: "all" }) });
     await room.loadInfo();
   };
-  return html`<${FormDialog} title=${t("common.settings")} button=${t("common.save")} disabled=${!title?.trim()} run=${run} onClose=${onClose}>
+  return html`<${FormDialog} title=${t("common.settings")} button=${t("common.save")}
+    disabled=${!!room.info?.title && !title?.trim()} run=${run} onClose=${onClose}>
     <${Field} id="title" label=${t("common.name")} value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
     ${!room.private && (typed.title || typed.listed) && html`<${NameHint} model=${model} title=${title ?? ""} except=${room.id} go=${go} onClose=${onClose} />`}
     <${TopicField} room=${room} value=${topic ?? ""} onInput=${typeText("topic")} />

@@ -36,7 +36,7 @@ export function useInvitation(nodes, value) {
 }
 
 /** @param {Offered} offer */
-export const titleOf = ({ title, conv }) => printable(title) || conv;
+export const titleOf = ({ title, kind, conv }) => printable(title) || (kind === "group" ? t("create.group") : conv);
 
 /** The name with the id, since anybody can take any name. @param {Offered} offer */
 const inviterOf = ({ by }) => (by?.name ? `${isolated(printable(by.name))} (${by.user})` : by?.user);

@@ -2,6 +2,7 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { notifyOf, writtenAt } from "../../sdk/index.js";
 import { describeFiles } from "../attachments/describe.js";
+import { visibilityOf } from "../channels/visibility.js";
 import { rich, t } from "../i18n/translate.js";
 import { count, shortTime } from "../lib/format.js";
 import { inOneLine } from "../messages/markdown.js";
@@ -44,9 +45,15 @@ function preview(model, room, open) {
   return entry ? html`<${SystemText} entry=${entry} model=${model} />` : t("conversation.empty");
 }
 
-const Badge = ({ unread, muted }) => html`<span class=${muted ? "badge quiet" : "badge"} role="img"
-  aria-label=${unread ? t("list.unreadCount", { count: unread }) : t("list.markedUnread")}>
-  ${unread > badgeMax ? `${count(badgeMax)}+` : unread > 0 && count(unread)}</span>`;
+/** The signs of what is unread. @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room}} props */
+export function Badges({ model, room }) {
+  const { unread, marked_unread: marked, mentioned, threads } = room.row;
+  return html`${mentioned && unread > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
+    ${threads > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.newThreadReplies")}><${Icon} name="thread" s /></span>`}
+    ${(unread > 0 || marked) && html`<span class=${room.muted || notifyOf(room.row, model.groups) !== "all" ? "badge quiet" : "badge"} role="img"
+      aria-label=${unread ? t("list.unreadCount", { count: unread }) : t("list.markedUnread")}>
+      ${unread > badgeMax ? `${count(badgeMax)}+` : unread > 0 && count(unread)}</span>`}`;
+}
 
 export function ConversationRow({ model, room, open, go }) {
   const [menu, setMenu] = useState(null); // "row" or "notify"
@@ -63,13 +70,15 @@ export function ConversationRow({ model, room, open, go }) {
   };
   const { last } = room;
   const notify = room.muted ? "none" : notifyOf(room.row, model.groups);
-  const { unread, marked_unread: marked, pinned, mentioned, threads, time } = room.row;
+  const { unread, pinned, time } = room.row;
+  const visibility = visibilityOf(model, room);
   const title = model.title(room);
   const state = last?.sender === model.me ? (last.seq ? room.stateOf(last.seq) : last.state) : null;
   return html`<li><a class="conv" href=${address} aria-current=${open ? "page" : null} onClick=${onClick} onContextMenu=${onContextMenu}>
     <${RoomAvatar} model=${model} room=${room} />
     <span class="line1">
       <b class="cut" dir="auto" translate="no">${title}</b>
+      ${visibility && html`<${Icon} ...${visibility} s />`}
       ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
       ${notify === "none" && html`<${Icon} name="mute" s label=${t("list.muted")} />`}
       ${notify === "mentions" && room.row.notify === notify && html`<${Icon} name="at" s label=${t("list.mentionsOnly")} />`}
@@ -78,10 +87,8 @@ export function ConversationRow({ model, room, open, go }) {
     <span class="line2">
       ${state && (open || !room.draft.begun) && html`<${DeliveryStatus} state=${state} />`}
       <span class="cut" dir="auto">${room.archived ? t("list.archivedChannel") : preview(model, room, open)}</span>
-      ${mentioned && unread > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
-      ${threads > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.newThreadReplies")}><${Icon} name="thread" s /></span>`}
       ${pinned && !unread && html`<${Icon} name="pin" s label=${t("list.pinned")} />`}
-      ${(unread > 0 || marked) && html`<${Badge} unread=${unread} muted=${notify !== "all"} />`}
+      <${Badges} model=${model} room=${room} />
     </span></a>
     ${menu && html`<${RowMenu} model=${model} room=${room} open=${menu} onOpen=${setMenu} />`}</li>`;
 }

@@ -42,6 +42,13 @@ async function createPrivate(model, { users, ...options }) {
   }
 }
 
+/** Finds the group without a title that has exactly these other members, so that writing to them again continues it. */
+function untitledGroupOf(model, users, encrypted) {
+  const fits = ({ kind, title, others = [], member_count }) =>
+    kind === "group" && !title && member_count === users.length + 1 && users.every((user) => others.includes(user));
+  return model.list().find((room) => room.private === encrypted && room.mayPost && fits(room.row));
+}
+
 const PublicSwitch = ({ on, onChange }) => html`<label class="setting-switch"><span class="grow"><b>${t("create.publicChannel")}</b>
   <small>${t("create.publicChannelHint")}</small></span>
   <input id="public" type="checkbox" role="switch" class="switch" checked=${on} onChange=${({ target }) => onChange(target.checked)} /></label>`;
@@ -62,16 +69,21 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
   const [channelLimit, setChannelLimit] = useState(membersMax.channel);
   const listed = kind === "channel" && wantsPublic && model.has("channels");
   const policy = listed ? "all" : (chosenPolicy ?? (kind === "channel" ? "all" : "from_join"));
-  const person = kind === "person";
+  const person = kind === "person" && users.length < 2; // a message to several people is a group without a title
+  const named = kind !== "person";
+  const name = named ? title.trim() : "";
   const privately = mayBePrivate(kind) && (wanted || only);
 
   const run = async () => {
+    const same = !person && !name && untitledGroupOf(model, users, !!privately);
+    if (same) return go(addressOf(same.id));
     if (person) return go(addressOf(privately ? privateID(model.me, users[0]) : model.directID(users[0])));
-    if (privately) return go(addressOf(await createPrivate(model, { title: title.trim(), policy, users })));
+    if (privately) return go(addressOf(await createPrivate(model, { title: name, policy, users })));
     const adminsOnly = kind === "channel" && post === "admins";
     const asReaders = adminsOnly && !model.has("permissions"); // without the setting, only the role prevents posting
     const access = listed ? { listed, post } : adminsOnly && !asReaders && { post };
-    const settings = { kind, title: title.trim(), policy, members_max: kind === "channel" ? channelLimit : membersMax.group, ...access };
+    const shape = kind === "channel" ? { kind, members_max: channelLimit } : { kind: "group", members_max: membersMax.group };
+    const settings = { ...shape, title: name, policy, ...access };
     const members = users.map((user) => ({ user, role: asReaders ? "reader" : "writer" }));
     const first = members.slice(0, membersPerCommand);
     const { conv } = await model.client.create({ ...settings, members: first });
@@ -81,12 +93,8 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
     }
     go(addressOf(conv));
   };
-  const pick = (next) => {
-    setUsers(next);
-    if (person && !isGuest(model) && next.length > Math.max(1, users.length)) setKind("group"); // a second person makes it one
-  };
   const later = privately ? t("create.addLater") : t("create.addLaterOrInvite");
-  const hint = person ? users.length > 1 && t("create.tooManyRecipients") : later;
+  const hint = named && later;
   const button = {
     person: privately ? t("create.startEncrypted") : t("people.message"),
     group: t("create.createGroup"),
@@ -95,16 +103,16 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
   const tab = ([key, text]) => html`<button type="button" aria-pressed=${kind === key} onClick=${() => setKind(key)}>${text}</button>`;
 
   return html`<${FormDialog} title=${t("list.newConversation")} button=${button}
-    disabled=${person ? users.length !== 1 : !title.trim()} run=${run} onClose=${onClose}>
+    disabled=${!name && (kind === "channel" || !users.length)} run=${run} onClose=${onClose}>
     ${offered.length > 1 && html`<div class="seg" role="group" aria-label=${t("create.type")}>${offered.map(tab)}</div>`}
-    ${!person && html`<${Field} id="title" label=${t("common.name")} value=${title} onInput=${(event) => setTitle(event.target.value)}
-      dir="auto" maxlength="80" autocomplete="off" />`}
-    ${!person && !privately && html`<${NameHint} model=${model} title=${title} go=${go} onClose=${onClose} />`}
-    <${UserPicker} model=${model} direct=${person} privately=${privately} label=${person ? t("create.to") : t("common.members")}
-      users=${users} onChange=${pick} without=${[model.me]} max=${(membersMax[kind] ?? membersMax.group) - 1} hint=${hint} />
+    ${named && html`<${Field} id="title" label=${kind === "group" ? t("create.optionalName") : t("common.name")}
+      value=${title} onInput=${(event) => setTitle(event.target.value)} dir="auto" maxlength="80" autocomplete="off" />`}
+    ${named && !privately && html`<${NameHint} model=${model} title=${title} go=${go} onClose=${onClose} />`}
+    <${UserPicker} model=${model} direct=${person} privately=${privately} label=${named ? t("common.members") : t("create.to")}
+      users=${users} onChange=${setUsers} without=${[model.me]} max=${isGuest(model) ? 1 : (membersMax[kind] ?? membersMax.group) - 1} hint=${hint} />
     ${kind === "channel" && model.has("channels") && html`<${PublicSwitch} on=${listed} onChange=${setPublic} />`}
     ${kind === "channel" && html`<${Choice} legend=${t("create.whoCanPost")} name="post" value=${post} onPick=${setPost} options=${writers} />`}
-    ${!person && !listed && html`<${Choice} legend=${t("create.history")} name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
+    ${named && !listed && html`<${Choice} legend=${t("create.history")} name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
     ${kind === "channel" && model.has("large_channels") &&
       html`<${MemberLimit} kind=${kind} members=${users.length + 1} value=${channelLimit} onChange=${setChannelLimit} />`}
     ${mayBePrivate(kind) && html`<${EncryptionSwitch} person=${person} member=${member} on=${privately} fixed=${only} onChange=${setWanted} />`}

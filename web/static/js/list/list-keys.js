@@ -7,7 +7,7 @@ import { useLayoutEffect } from "../ui/view.js";
 export function ListKeys({ list, query, setQuery }) {
   useLayoutEffect(() => {
     const element = list.current;
-    const listed = () => /** @type {any[]} */ ([...element.querySelectorAll(".conv, .finder button")]);
+    const listed = () => /** @type {any[]} */ ([...element.querySelectorAll(".conv, .fold:enabled, .finder button")]);
     const settled = new MutationObserver(() => openFirst());
     const openFirst = () => {
       if (element.querySelector("[data-unsettled]")) return settled.observe(element, { subtree: true, attributeFilter: ["data-unsettled"] });

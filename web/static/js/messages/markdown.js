@@ -10,9 +10,13 @@ import { isErased, textOf, typeOf } from "./entries.js";
 
 /** @typedef {(text: string) => {from: number, to: number, user: string, name: string, me: boolean}[]} Mentions finds those to highlight */
 
+const ChannelReference = lazy(() => import("../channels/references.js"), "ChannelReference", "idle");
 const CopyButton = lazy(() => import("./copy-button.js"), "CopyButton", "idle");
 
 const email = /(?<![\p{sc=Latn}\d_.+@/-])\w[\w.+'-]{0,63}@(?:[a-z\d-]+\.)+[a-z]{2,}(?![\w-]|[:.]\w)/giu;
+
+// #123 is the number of an issue, and C# and &#39; are no references either.
+const channel = /(?<![a-z\d&/#])[#＃](?!\d+(?![\w-]))[\p{L}\p{N}](?:[\p{L}\p{M}\p{N}_-]{0,78}[\p{L}\p{M}\p{N}])?/giu;
 
 // A list has at least two items: one line that begins with a dash or a number is a sentence.
 const list = /^[1-9]?\d\. .+(?:\n[1-9]?\d\. .+)+|^([-*]) (?!\*[ /]).+(?:\n\1 .+)+/gm;
@@ -115,6 +119,9 @@ export function inOneLine(message) {
 
 const anchor = (href, text) => html`<a href=${href} dir="ltr" target="_blank" rel="noopener noreferrer" onClick=${openHere}>${text}</a>`;
 
+/** @param {string} text */
+const withReferences = (text) => weave(text, matches(text, channel), ([name]) => html`<${ChannelReference} fallback=${name} />`, String);
+
 /** A label can claim any destination, so the real one follows it: the host in its ASCII form, or the email address. */
 function labeledLink(whole, label, href, content) {
   let url;
@@ -134,7 +141,7 @@ function spans(text, mentions, isPlain) {
   const pending = [...parseInline(text, isPlain), ...mentions(text)].sort((a, b) => b.from - a.from);
   const words = (from, to, inLabel) => {
     const rest = text.slice(from, to).replace(/^\u200b|\u200b$/g, ""); // the formatting shortcuts put these next to markers
-    return inLabel || !rest.includes("@") ? rest : weave(rest, matches(rest, email), (match) => anchor(`mailto:${match[0]}`, match[0]), String);
+    return inLabel || !/[@#＃]/.test(rest) ? rest : weave(rest, matches(rest, email), (match) => anchor(`mailto:${match[0]}`, match[0]), withReferences);
   };
   const span = ({ kind, from, start, end, to, user, name, me }, inLabel) => {
     const [whole, inner] = [text.slice(from, to), text.slice(start, end)];

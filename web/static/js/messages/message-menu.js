@@ -1,5 +1,5 @@
 // What can be done with a message, in its menu and by single keys.
-import { html } from "../ui/view.js";
+import { html, useLayoutEffect, useRef } from "../ui/view.js";
 import { structureOf, writtenAt } from "../../sdk/index.js";
 import { isolated, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
@@ -10,6 +10,8 @@ import { mayBan, mayDeleteOthers, mayPin } from "../state/permissions.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Menu } from "../ui/menu.js";
 import { isErased, textOf } from "./entries.js";
+
+const edge = 16; // pixels, which include a scrollbar
 
 // common is what use-messages.js says that all messages of a conversation have in common.
 function changesOf(item, { model, conversation: room, draft, writable, openThread, openDialog, pinned: isPinned, failed }) {
@@ -63,10 +65,21 @@ export const MessageMenu = ({ item, room: common, all, onEmoji, onClose }) =>
     foot=${[t("messages.numberAndTime", { number: item.seq, time: exactTime(writtenAt(item)) }), readBy(item, common)]} />`;
 
 /** The buttons that appear on a message under the pointer or the keyboard focus. */
-export function MessageToolbar({ item, menu, setMenu, react, reply }) {
+export function MessageToolbar({ item, menu, setMenu, react, common }) {
+  const posts = react && common.conversation.mayPost;
+  const bar = useRef();
+  useLayoutEffect(() => {
+    // Beside a wide message there is no room, and the bar would make the timeline scroll sideways.
+    const { left, right } = bar.current.getBoundingClientRect();
+    const log = bar.current.closest(".log").getBoundingClientRect();
+    const shift = Math.max(0, log.left + edge - left) + Math.min(0, log.right - edge - right);
+    if (shift) bar.current.style.translate = `${shift}px -8px`; // above the first line of text
+  }, []);
   const opens = (name) => ({ expanded: menu === name, onClick: () => setMenu(menu ? null : name) });
-  return html`<div class="acts" role="toolbar" aria-label=${t("messages.numbered", { number: String(item.seq) })}>
+  return html`<div class="acts" ref=${bar} role="toolbar" aria-label=${t("messages.numbered", { number: String(item.seq) })}>
     ${react && html`<${IconButton} icon="smile" label=${t("messages.react")} hint="+" ...${opens("react")} />`}
-    ${react && reply && html`<${IconButton} icon="reply" label=${t("messages.reply")} hint="R" onClick=${reply} />`}
+    ${posts && html`<${IconButton} icon="reply" label=${t("messages.reply")} hint="R" onClick=${() => common.reply(item)} />`}
+    ${posts && common.openThread &&
+      html`<${IconButton} icon="thread" label=${t("messages.replyInThread")} hint="T" onClick=${() => common.openThread(item)} />`}
     <${IconButton} icon="more" label=${t("messages.more")} ...${opens("more")} /></div>`;
 }

@@ -89,6 +89,7 @@ export function Message({ item, first, last, again, state, room }) {
     block: unfinished || preview?.url || (typeOf(item) === "text/markdown" && endsWithBlock(text)), // the time then stands below it
     tall: !erased && isLong(text),
     wide: !erased && isWide(text),
+    coded: !erased && typeOf(item) === "text/markdown" && text.includes("```"),
     failed: state === "failed",
     open: menu,
     pinned: room.pinned(item),
@@ -129,7 +130,7 @@ export function Message({ item, first, last, again, state, room }) {
           ${mine && html`<${DeliveryStatus} state=${state} />`}</span>
         ${active && item.seq &&
           html`<${MessageToolbar} item=${item} menu=${menu} setMenu=${setMenu}
-            react=${react} reply=${room.conversation.mayPost && (() => room.reply(item))} />`}</div>
+            react=${react} common=${room} />`}</div>
       ${reactions?.length > 0 && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
         ${foldReactions(reactions).map((r) => reaction(r, isOwn(r.text), toggle, room, near && item))}</ul>`}
       ${replies > 0 && room.openThread && html`<${Replies} item=${item} room=${room} />`}

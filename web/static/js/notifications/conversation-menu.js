@@ -76,9 +76,10 @@ export function NotifyRow({ model, room, onFailure }) {
 
 /**
  * What can be done with a conversation without opening it.
- * @param {{model: Model, room: Room, open: "row" | "notify", onOpen: (open: string | null) => void}} props
+ * @param {{model: Model, room: Room, open: "row" | "notify", onOpen: (open: string | null) => void, placement?: object}} props
+ *   `placement` replaces the action that pins the conversation
  */
-export function RowMenu({ model, room, open, onOpen }) {
+export function RowMenu({ model, room, open, onOpen, placement }) {
   const { unread, threads, head, marked_unread: marked, pinned, archived } = room.row;
   const set = (icon, text, settings) => ({ icon, text, run: () => room.set(settings).catch(() => {}) });
   const readAll = () => {
@@ -92,7 +93,7 @@ export function RowMenu({ model, room, open, onOpen }) {
       : set(marked ? "check" : "dot", marked ? t("notifications.markRead") : t("notifications.markUnread"), { marked_unread: !marked });
   const actions = [
     !room.saved && reading,
-    set("pin", pinned ? t("notifications.unpinChat") : t("notifications.pinChat"), { pinned: !pinned }),
+    placement ?? set("pin", pinned ? t("notifications.unpinChat") : t("notifications.pinChat"), { pinned: !pinned }),
     !room.saved && { icon: quiet ? "bell" : "mute", text: quiet ? t("notifications.openSettings") : t("notifications.openMute"), run: () => onOpen("notify") },
     set("list", archived ? t("notifications.unarchive") : t("notifications.archive"), { archived: !archived }),
   ].filter(Boolean);

@@ -5,7 +5,6 @@ import { t } from "../i18n/translate.js";
 import { clock, day, since } from "../lib/format.js";
 import { addressOf } from "../shell/links.js";
 import { Avatar } from "../ui/avatar.js";
-import { printable } from "./names.js";
 
 /** @typedef {{model: import("../state/model.js").Model, user: string}} About */
 
@@ -46,7 +45,7 @@ export function InCommon({ model, user, go }) {
   if (!shared.length) return null;
   const hidden = all ? 0 : Math.max(0, shared.length - commonShown);
   const row = ({ conv, title }, i) => html`<li key=${i}><button class="rowb" onClick=${() => go(addressOf(conv))}>
-    <${Avatar} room id=${conv} size="s" /><span class="grow cut" dir="auto">${printable(title) || conv}</span></button></li>`;
+    <${Avatar} room id=${conv} size="s" /><span class="grow cut" dir="auto">${model.titleOf({ conv, title })}</span></button></li>`;
   // It has the key of the first row that it reveals, which so inherits the focus.
   const more = html`<li key=${commonShown}><button class="rowb further" onClick=${() => setAll(true)}>
     ${t("people.moreInCommon", { count: hidden })}</button></li>`;

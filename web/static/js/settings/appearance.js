@@ -1,6 +1,6 @@
 // How the pages look on this device.
 const key = "chatnode look";
-const standard = { theme: "system", density: "normal", language: "" }; // an empty language follows the browser
+const standard = { theme: "system", density: "normal", language: "", workspace: { name: "", logo: "" } }; // an empty language follows the browser
 
 export function appearance() {
   try {

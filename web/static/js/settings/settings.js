@@ -9,6 +9,7 @@ import { LanguagePicker } from "../i18n/language-picker.js";
 import { rich, t } from "../i18n/translate.js";
 import { dateAndTime } from "../lib/date-time.js";
 import { useChanges } from "../lib/observable.js";
+import { sidebarSettings } from "../list/sidebar-settings.js";
 import { isOpaque } from "../people/names.js";
 import { Avatar } from "../ui/avatar.js";
 import { FormDialog } from "../ui/dialog.js";
@@ -158,16 +159,22 @@ function Password({ model }) {
     <${Field} ...${bind("new_password")} id="new" label=${t("auth.newPassword")} ...${newPassword} /></${Form}>`;
 }
 
-function Look() {
+function Look({ model }) {
+  useChanges(model);
   const [now, setNow] = useState(appearance());
-  const line = (title, name, options) => {
-    const choice = ([value, text]) =>
-      html`<button aria-pressed=${now[name] === value} onClick=${() => setNow(setAppearance({ [name]: value }))}>${text}</button>`;
-    return html`<div class="set"><span class="grow">${title}</span>
+  const layout = model.sidebar.values.layout === "sidebar" ? "sidebar" : "list";
+  const { failure } = sidebarSettings(model);
+  const line = (title, current, options, onPick, hint) => {
+    const choice = ([value, text]) => html`<button aria-pressed=${current === value} onClick=${() => onPick(value)}>${text}</button>`;
+    return html`<div class="set"><span class="grow">${title}${hint && html`<small>${hint}</small>`}</span>
       <div class="seg" role="group" aria-label=${title}>${Object.entries(options).map(choice)}</div></div>`;
   };
+  const local = (title, name, options) => line(title, now[name], options, (value) => setNow(setAppearance({ [name]: value })));
+  const setLayout = (value) => sidebarSettings(model).change({ layout: value === "list" ? null : value });
   return html`<div class="cards">
-    ${line(t("settings.theme"), "theme", { system: t("settings.themeSystem"), light: t("settings.themeLight"), dark: t("settings.themeDark") })}
-    ${line(t("settings.chatList"), "density", { normal: t("settings.densityNormal"), compact: t("settings.densityCompact") })}</div>
+    ${local(t("settings.theme"), "theme", { system: t("settings.themeSystem"), light: t("settings.themeLight"), dark: t("settings.themeDark") })}
+    ${line(t("settings.layout"), layout, { list: t("settings.layoutList"), sidebar: t("settings.layoutSidebar") }, setLayout, t("settings.layoutHint"))}
+    ${layout === "list" && local(t("settings.chatList"), "density", { normal: t("settings.densityNormal"), compact: t("settings.densityCompact") })}</div>
+    ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
     <div class="cards form"><${LanguagePicker} /></div>`;
 }

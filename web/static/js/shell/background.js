@@ -1,10 +1,13 @@
 // Behavior of the whole page that renders nothing, and is therefore not part of the first load.
 import { useEffect, useLayoutEffect } from "../ui/view.js";
+import { references } from "../channels/references.js";
 import { locale } from "../i18n/translate.js";
 import { day } from "../lib/format.js";
+import { sidebarSettings } from "../list/sidebar-settings.js";
 import { watchPermission } from "../notifications/permission.js";
 import { notifyIfAllowed } from "../notifications/push.js";
 import { listenForShortcuts } from "./shortcuts.js";
+import { loadWorkspace } from "./workspace.js";
 
 const tickEvery = 1000; // ms; a timer set for midnight would be late after the device has slept
 
@@ -29,15 +32,25 @@ async function storeLanguage(session) {
   if (settings["email.language"] !== locale) await session.http("PUT", "/v1/settings/email.language", locale);
 }
 
+/** @param {import("../state/model.js").Model} model */
+async function showWorkspace(model) {
+  model.workspace = await loadWorkspace();
+  model.changed();
+}
+
 /** @param {import("./shortcuts.js").Props} props */
 export function Background(props) {
   useLayoutEffect(() => listenForShortcuts(props), [props.room, props.place]);
+  useLayoutEffect(() => references.follow(props.model, props.room), [props.model, props.room]);
+  useEffect(() => sidebarSettings(props.model).start(), [props.model]);
   useEffect(() => watchClock(props.model), [props.model]);
   useEffect(() => {
     const ended = new AbortController();
     watchPermission(() => notifyIfAllowed(props.model), ended.signal);
     return () => ended.abort();
   }, [props.model]);
+  const online = props.model.client.state.phase === "online";
+  useEffect(() => void (online && showWorkspace(props.model)), [props.model, online]);
   const mails = props.model.has("email");
   useEffect(() => void (mails && storeLanguage(props.model.session).catch(() => {})), [props.model, mails]); // the next page load retries
   return null;

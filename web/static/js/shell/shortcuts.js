@@ -1,4 +1,5 @@
 // The keyboard shortcuts that work everywhere in the page.
+import { arrange } from "../list/sections.js";
 import { fields, letterOf, usesPointer } from "./keyboard.js";
 import { addressOf } from "./links.js";
 
@@ -18,6 +19,12 @@ function focusSearch() {
   box?.select();
 }
 
+/** @param {Props["model"]} model @param {Props["room"]} open */
+function inDisplayedOrder(model, open) {
+  if (model.sidebar.values.layout !== "sidebar") return model.list();
+  return arrange(model, model.list().filter((room) => !room.row.archived || room === open), open).flatMap(({ rows }) => rows);
+}
+
 /** Returns a function that removes the listener. @param {Props} props */
 export function listenForShortcuts({ model, room, place, go, tell }) {
   const backToComposer = () => {
@@ -32,7 +39,7 @@ export function listenForShortcuts({ model, room, place, go, tell }) {
     if (command === "g" && searchable) return () => tell("date");
     const step = altKey && { ArrowDown: 1, ArrowUp: -1 }[key];
     if (!step) return null;
-    const rooms = model.list();
+    const rooms = inDisplayedOrder(model, room);
     const at = rooms.indexOf(room) + step;
     const next = shiftKey && step > 0 ? [...rooms.slice(at), ...rooms].find(({ row }) => row.unread) : rooms[at];
     return () => next && go(addressOf(next.id));

@@ -6,6 +6,7 @@ import { onTabMessage } from "../lib/tabs.js";
 import { RenderedRows } from "../list/rendered-rows.js";
 import { isMessage } from "../messages/entries.js";
 import { printable } from "../people/names.js";
+import { appearance } from "../settings/appearance.js";
 import { ConnectionStatus } from "./connection-status.js";
 import { People } from "./people.js";
 import { Room } from "./room.js";
@@ -14,6 +15,7 @@ const previews = 20; // conversations whose newest messages come with the list
 const previewEntries = 30;
 const watchedMax = 100; // users of direct conversations, and contacts
 const recentMax = 50; // conversations that are kept up to date, and on the device, even while no row shows them
+const titleNamesMax = 8; // as many as a row of the list has
 const savePause = 1000; // ms
 
 // What a signed-in user has in this page: conversations, people and the connection.
@@ -38,6 +40,11 @@ export class Model extends Observable {
   recent = new Set(); // the first conversations of the list
   /** @type {import("../../sdk/index.js").Notify | undefined} */
   groups; // the setting that says what notifies in groups without a choice of their own
+  /** @type {{values: Record<string, any>, pending?: Record<string, any>}} the layout and the sections; see list/sidebar-settings.js */
+  sidebar = { values: {}, pending: {} };
+  /** @type {any} */
+  sidebarSettings; // once its code is loaded
+  workspace = appearance().workspace; // its name and logo; see shell/workspace.js
   loaded = false; // the list has been there once
   /** @type {import("../attachments/store.js").FileStore | null} */
   files = null; // once the code for them is loaded
@@ -78,6 +85,7 @@ export class Model extends Observable {
     const [saved, drafts] = await Promise.all([
       this.storage.get("feed").catch(() => null),
       this.storage.list("draft/").catch(() => []),
+      this.storage.get("sidebar").then((kept) => (this.sidebar = kept ?? this.sidebar), () => {}),
       this.people.load().catch(() => {}),
       open && this.room(open).restore(),
     ]);
@@ -90,7 +98,6 @@ export class Model extends Observable {
       token: saved?.token,
       first: previews,
       entries: previewEntries,
-      last: false, // rows show the last message of their room's log
       changed: (rows, pages) => this.#take(rows, pages),
     });
     this.client.on("current", (current) => {
@@ -152,7 +159,17 @@ export class Model extends Observable {
 
   title(room) {
     if (room.saved) return t("list.savedMessages");
-    return room.direct ? this.people.name(room.other) : printable(this.privacy?.statusOf(room)?.title || room.row.title || room.info?.title || room.id);
+    if (room.direct) return this.people.name(room.other);
+    return printable(this.privacy?.statusOf(room)?.title || room.row.title || room.info?.title) || this.#membersTitle(room) || room.id;
+  }
+
+  /** Names a group without a title after its other members, as in "Ann, Bob, Cy +2". @param {Room} room */
+  #membersTitle({ row, info, size }) {
+    if ((row.kind ?? info?.kind) !== "group") return;
+    const others = row.others ?? info?.members.map(({ user }) => user).filter((user) => user !== this.me) ?? [];
+    const names = others.slice(0, titleNamesMax).map((user) => this.people.name(user));
+    if (!names.length) return t("create.group");
+    return names.join(", ") + (size > names.length + 1 ? ` +${size - names.length - 1}` : "");
   }
 
   // Of a conversation that a search has found, and that may not be in the list.
@@ -248,8 +265,8 @@ export class Model extends Observable {
       const room = this.room(row.conv);
       if (this.loaded && room.direct && row.unread > room.row.unread) this.people.doubt(room.other);
       room.setRow(row);
-      // Rows that earlier pages have kept may lack the name.
-      if (room.listed && !room.direct && !row.kind && !room.info) room.loadInfo();
+      // Rows that earlier pages have kept may lack the name, and an older server does not list the members of a group without one.
+      if (room.listed && !room.direct && !room.info && (!row.kind || (row.kind === "group" && !row.title && !row.others))) room.loadInfo();
     }
     // These pages have all entries, and reactions may have pushed the last message out.
     for (const page of pages) if (!page.more || page.entries.some((e) => isMessage(e) && !e.only)) this.room(page.conv).begin(page);
@@ -275,7 +292,7 @@ export class Model extends Observable {
   #save() {
     this.#timers.save = undefined;
     if (this.#feed?.token) {
-      const rows = [...this.#feed.rows.values()];
+      const rows = [...this.#feed.rows.values()].map((row) => ({ ...row, last: undefined })); // rows show the last message of their room's log
       this.storage.set("feed", { rows, token: this.#feed.token, groups: this.groups, cluster: this.#cluster }).catch(() => {});
     }
   }

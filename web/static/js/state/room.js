@@ -40,6 +40,7 @@ export class Room extends Observable {
   #timers = {};
   #stored;
   #subscribedAfter; // from here on, the user sees whom they add or remove, even in a crowded conversation
+  /** @type {any} */
   row = { unread: 0, head: 0, msg_no: 0, read: 0, read_no: 0, time: 0 }; // what the list says of it
   /** @type {Info | null} */
   info = null; // members and settings, once asked for

@@ -37,5 +37,6 @@ Object.assign(paths, {
   nodes: "M4 4h12v4.5H4zM4 11.5h12V16H4zM7 6.2h.01M7 13.7h.01",
   grid: "M4 4h5v5H4zM11 4h5v5h-5zM4 11h5v5H4zM11 11h5v5h-5z",
   list: "M4 5.5h12M4 10h12M4 14.5h8",
+  none: "", // keeps the place of an icon
   plus: "M10 4v12M4 10h12",
 });

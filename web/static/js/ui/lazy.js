@@ -60,7 +60,8 @@ function LoadFailure({ failure, onRetry, onClose }) {
 }
 
 /**
- * Returns a component that imports its module on first use. web/bundle/chunks.go decides which modules are downloaded together.
+ * Returns a component that imports its module on first use, and until then renders its property `fallback`, if any.
+ * web/bundle/chunks.go decides which modules are downloaded together.
  * @template {object} Module
  * @param {() => Promise<Module>} importModule
  * @param {keyof Module | null} name the export to render; if null, the property `part` names it
@@ -81,7 +82,7 @@ export function lazy(importModule, name = null, when = "cluster", standalone = f
     };
     useEffect(() => void (parts ? draw(parts) : load()), []); // they may have come since it was drawn
     if (parts) return html`<${parts[part]} ...${props} />`;
-    if (!failure || !props.onClose) return null; // what the user has not opened does not interrupt them
+    if (!failure || !props.onClose) return props.fallback; // what the user has not opened does not interrupt them
     return html`<${LoadFailure} failure=${failure} onRetry=${load} onClose=${props.onClose} />`;
   };
   return Object.assign(Part, { load: fetchParts, loaded: () => parts });

@@ -1,0 +1,138 @@
+//go:build e2e
+
+package web
+
+import (
+	"fmt"
+
+	"github.com/chromedp/cdproto/input"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+)
+
+// These are steps of [TestChannels]. They use channels of their own, whose names sort after those of the other steps.
+
+func headerAndReferences(w writer) {
+	w.conv = "wiki"
+	ann := []chat.Change{{User: "ann", Role: chat.Writer}}
+	w.must(w.bob.Create(w.t.Context(), client.Conversation{Conv: w.conv, Kind: chat.Channel, Title: "Wiki", Members: ann}))
+	w.must(w.bob.Create(w.t.Context(), client.Conversation{Conv: "unjoined", Kind: chat.Channel, Title: "Yoga club", Listed: true}))
+	w.must(w.bob.Create(w.t.Context(), client.Conversation{Conv: "hidden", Kind: chat.Channel, Title: "hidden"}))
+	w.receives("#hidden #wiki, #yoga-club. x#wiki https://example.org/#wiki")
+	w.load("")
+	w.expects(".log a.at", "e.textContent + e.pathname", "#wiki/c/wiki|#yoga-club/c/unjoined")
+	visibility := func(want string) {
+		w.t.Helper()
+		w.expects(`.conv[href="/c/wiki"] .line1 svg`, "e.ariaLabel", want)
+		call[string](w.person, "says", ".who", want)
+	}
+	visibility("Private channel")
+	members := new(chat.PermitMembers)
+	w.must(w.bob.Alter(w.t.Context(), w.conv, client.Changes{Open: new(true), PinMessages: members, SetTopic: members}))
+	visibility("Public channel")
+
+	call[bool](w.person, "press", ".who", "")
+	call[bool](w.person, "press", ".hero button", "Edit description")
+	call[bool](w.person, "fill", "#topic", "<b>See</b> https://example.org/a")
+	call[bool](w.person, "press", "dialog button", "Save")
+	w.expects(".topic p", "e.textContent + e.querySelector('a').href", "<b>See</b> example.org/ahttps://example.org/a")
+	call[bool](w.person, "menu", "#hidden")
+	call[bool](w.person, "press", ".menu button", "Pin")
+	call[string](w.person, "says", ".system", "You pinned a message")
+}
+
+func resizableThread(w writer) {
+	w.conv = "wiki"
+	w.load("")
+	w.clicks(".talk .msg .meta")
+	w.clicks(`.acts [aria-label="Reply in thread"]`)
+	w.expects(".side", "e.offsetWidth", "344")
+	x := run[float64](w.person, `document.querySelector(".resizer").getBoundingClientRect().x + 4`)
+	for _, event := range []input.DispatchMouseEventParams{{Type: "mousePressed", X: x}, {Type: "mouseMoved", X: x - 100}, {Type: "mouseReleased", X: x - 100}} {
+		event.Y, event.Button = 300, "left"
+		command(w.person, input.DispatchMouseEvent, event)
+	}
+	w.expects(".side", "e.offsetWidth", "444")
+	run[any](w.person, `document.querySelector(".resizer").focus()`)
+	w.presses("ArrowRight")
+	w.load("/thread/2")
+	w.expects(".side", "e.offsetWidth", "412")
+}
+
+func messageToSeveral(w writer) {
+	giveName(w.t, w.cluster, "cas", "Cas")
+	var first string
+	for range 2 { // the second time continues the same group
+		w.load("")
+		call[bool](w.person, "press", `[aria-label="New conversation"]`, "")
+		for _, user := range []string{"bob", "cas"} {
+			call[bool](w.person, "fill", "#people", user)
+			w.clicks("#people")
+			w.presses("Enter")
+			call[string](w.person, "says", ".pills", user[1:])
+		}
+		call[bool](w.person, "press", "dialog .btn.main:enabled", "")
+		w.expects(".who b, .conv[aria-current] b", "e.textContent", "bob, Cas|bob, Cas")
+		path := run[string](w.person, "location.pathname")
+		if first != "" && path != first {
+			w.t.Errorf("the same people got the group %s, want %s", path, first)
+		}
+		first = path
+	}
+}
+
+func sidebarSections(w writer) {
+	for i := range 25 {
+		id := fmt.Sprint("z", i)
+		w.must(w.bob.Create(w.t.Context(), client.Conversation{
+			Conv: chat.ConvID(id), Kind: chat.Channel, Title: id, Members: []chat.Change{{User: "ann", Role: chat.Writer}},
+		}))
+	}
+	w.visit(w.cluster.Nodes[0].URL() + "/#settings/look")
+	call[bool](w.person, "press", ".seg button", "Sections")
+	w.conv = "wiki"
+	w.load("")
+	call[bool](w.person, "press", `[href="/c/z1"] + .tool`, "")
+	call[bool](w.person, "press", ".menu button", "Move to")
+	call[bool](w.person, "press", ".menu button", "New section")
+	call[bool](w.person, "fill", "#section", "Work")
+	call[bool](w.person, "press", "dialog button", "Save")
+	call[bool](w.person, "press", `[href="/c/wiki"] + .tool`, "")
+	call[bool](w.person, "press", ".menu button", "Move to")
+	call[bool](w.person, "press", ".menu button", "Favorites")
+	w.expects(".fold", "e.textContent", "Favorites|Work|Channels|Direct messages")
+	w.expects(".conv:focus", "e.textContent", "Wiki")
+	w.expects(".sections", `e.querySelectorAll(".conv")[24].getBoundingClientRect().bottom <= 768`, "true")
+
+	w.presses("ArrowDown", "ArrowDown", "ArrowDown")
+	w.expects(".fold:focus", "e.textContent", "Channels")
+	w.stroke(input.DispatchKeyEventParams{Key: "Enter", Text: "\r"})
+	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z2", Text: "news"}))
+	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z3", Text: "@ann", Mentions: []chat.UserID{"ann"}}))
+	w.expects(`[data-section="channels"] .conv`, "e.className + e.pathname", "conv fresh/c/z3")
+	accessible(w.person)
+	w.shots("sidebar")
+
+	// A device that has stored nothing gets the same sidebar.
+	other := writer{open(chromium(w.t), w.t, w.cluster.Nodes[0].URL()+"/", laptop()), w.cluster, w.bob, w.conv}
+	call[bool](other.person, "fill", "#user", "ann")
+	call[bool](other.person, "fill", "#password", "correct horse")
+	call[bool](other.person, "press", "form .btn.main", "")
+	other.expects(".fold", "e.textContent + e.ariaExpanded", "Favoritestrue|Worktrue|Channelsfalse|Direct messagestrue")
+}
+
+func workspaceNameAndLogo(w writer) {
+	w.visit(w.cluster.Nodes[0].URL() + "/")
+	run[any](w.person, fmt.Sprintf(`void fetch("/v1/admin/workspace", { method: "POST", headers: { authorization: "Bearer %s" },
+		body: JSON.stringify({ name: "<i>Acme</i>", logo: document.createElement("canvas").toDataURL().split(",")[1] }),
+	}).then(() => document.body.classList.add("named"))`, w.cluster.AdminToken(w.t)))
+	w.expects("body", "e.className", "named")
+	w.conv = "wiki"
+	w.load("")
+	w.expects(".list .bar h2, title", `e.textContent.replace(/^\(\d+\) /, "")`, "Wiki · <i>Acme</i>|<i>Acme</i>")
+	w.expects(".list .logo", "e.naturalWidth", "300")
+	w.signOut()
+	w.expects(".door .workspace, title", "e.textContent", "<i>Acme</i>|<i>Acme</i>")
+	w.expects(".door .logo", "e.naturalWidth", "300")
+}
