@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
@@ -59,11 +60,11 @@ func personOf(u chat.UserID, stored []byte) (person, error) {
 }
 
 // personFor adds to a user's card what depends on the viewer or on the time, and therefore cannot be cached.
-func (s *Server) personFor(viewer, u chat.UserID, card account.Card) (person, error) {
+func (s *Server) personFor(viewer *auth.Principal, u chat.UserID, card account.Card) (person, error) {
 	p, err := personOf(u, card.Profile)
 	p.Address, p.Disabled, p.Data, p.Status = card.Address, card.Disabled, card.Data, card.Status.At(s.deps.Clock.Now())
 	p.Guest = card.Guest
-	p.Unknown = !card.Known && p.Name == "" && u != viewer && s.deps.Accounts.MayTellUnknown(viewer, u)
+	p.Unknown = !card.Known && p.Name == "" && u != viewer.User && !viewer.Guest && s.deps.Accounts.MayTellUnknown(viewer.User, u)
 	return p, err
 }
 
@@ -83,7 +84,7 @@ func (s *Server) profiles(c *call) error {
 	}
 	list := make([]person, len(users))
 	for i, u := range users {
-		if list[i], err = s.personFor(c.who.User, u, cards[u]); err != nil {
+		if list[i], err = s.personFor(&c.who, u, cards[u]); err != nil {
 			return err
 		}
 	}

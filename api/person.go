@@ -33,7 +33,7 @@ func (s *Server) profile(c *call) error {
 	if err != nil {
 		return err
 	}
-	answer, err := s.personFor(c.who.User, u, card)
+	answer, err := s.personFor(&c.who, u, card)
 	answer.Disabled = answer.Disabled && u != c.who.User
 	return c.ok(answer, err)
 }

@@ -14,7 +14,7 @@ import (
 // UserSearch selects the users that [Client.Users] yields. The zero value selects all users.
 type UserSearch struct {
 	Text   string // words that must occur in the user ID, the display name or an email address
-	Filter string // "active", "disabled", "deleted", "admins" or "bots"
+	Filter string // "active", "disabled", "deleted", "admins", "bots" or "guests"
 }
 
 // Users yields the matching users in the order of their IDs, after the user whose ID equals the text. It stops after the first error. It

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/chatnode/chatnode/auth"
@@ -52,7 +53,7 @@ func (s *Directory) Accounts(ctx context.Context) ([]user.Account, error) {
 // SearchAccounts returns a page of accounts for an administrator, and the query for the next page. It fails unless every Raft group
 // responds, because later pages would skip the missing accounts.
 func (s *Directory) SearchAccounts(ctx context.Context, q usersearch.AccountsQuery) (page usersearch.AccountsPage, next usersearch.AccountsQuery, err error) {
-	if err := s.needLevel4("listing users in pages"); err != nil {
+	if err := cmp.Or(s.needLevel4("listing users in pages"), s.needGuests("list users", q.Filter == usersearch.Guests)); err != nil {
 		return page, next, err
 	}
 	parts, err := router.AskAll(ctx, s.deps.Store, q, proposeWait)

@@ -203,7 +203,7 @@ func sweep(t *testing.T) []verb {
 }
 
 // varying matches the parts of a response that differ between two requests.
-var varying = regexp.MustCompile(`"(time|version|token|id|expires|edited|saved|updated|next|added_ms|opened_ms|renewed_ms)":("[^"]*"|\d+)`)
+var varying = regexp.MustCompile(`,?"(time|version|token|id|expires|next|added_ms|return_ms)":("[^"]*"|\d+)`)
 
 // probe returns the responses to a request and to a frame about a conversation and a user, without their IDs.
 func (w *workspace) probe(caller string, exchange func(frame, until string) string, v verb, conv, user string) (all string) {
@@ -267,6 +267,7 @@ func TestGuestWorksWithTheMembersOfTheirConversations(t *testing.T) {
 	w.expect(201, "", "gil", "POST", "/v1/conversations/d~gil~tom/messages", `{"to":"tom","text":"hello"}`)
 	w.expect(201, "", "gil", "POST", "/v1/conversations/d~gil~gil/messages", `{"to":"gil","text":"a note"}`)
 	w.expect(200, `"guest":true`, "tom", "GET", "/v1/users?ids=gil", "")
+	w.expect(200, `{"users":[{"user":"gil"`, "root", "GET", "/v1/admin/users?filter=guests", "")
 	w.expect(200, `"guest_count":1`, "tom", "GET", "/v1/conversations/project/members?limit=1", "")
 
 	// A role in the conversation does not let a guest widen its audience.

@@ -70,7 +70,7 @@ func TestRolesOfRoutes(t *testing.T) {
 	}
 	for _, route := range []string{
 		"GET users/import",
-		"GET conversations", "POST users/disable", "POST users/delete", "POST channels/default", "POST channels/listed",
+		"GET conversations", "POST users/disable", "POST users/delete", "POST users/guest", "POST channels/default", "POST channels/listed",
 		"POST scim/map", "POST scim/unmap", "POST users/import", "POST import/:conv", "PUT import/:conv/files/:file", "GET import", "GET import/:conv",
 	} {
 		open[route] = auth.RoleApp

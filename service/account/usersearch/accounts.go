@@ -35,10 +35,13 @@ const (
 	Deleted
 	Admins // full administrators and operators
 	Bots
+	Guests // requires feature level 6
 )
 
 // Filters returns the names of the filters, in the order of the constants.
-func Filters() []string { return []string{"all", "active", "disabled", "deleted", "admins", "bots"} }
+func Filters() []string {
+	return []string{"all", "active", "disabled", "deleted", "admins", "bots", "guests"}
+}
 
 // needle returns the substring that an entry's text contains if the account passes the filter. Filters therefore use the index too.
 func (f Filter) needle() string { return "\x03" + string(rune('a'+f)) + "\x03" }
@@ -46,7 +49,7 @@ func (f Filter) needle() string { return "\x03" + string(rune('a'+f)) + "\x03" }
 func filtersOf(flags user.Flags) (needles string) {
 	for f, passes := range []bool{
 		Active: flags&(user.Disabled|user.Deleted) == 0, Disabled: flags&user.Disabled != 0, Deleted: flags&user.Deleted != 0,
-		Admins: flags&(user.Admin|user.Roles) != 0, Bots: flags&user.Bot != 0,
+		Admins: flags&(user.Admin|user.Roles) != 0, Bots: flags&user.Bot != 0, Guests: flags&user.Guest != 0,
 	} {
 		if passes {
 			needles += Filter(f).needle()

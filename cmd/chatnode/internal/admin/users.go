@@ -188,7 +188,7 @@ display names and email addresses.`,
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
-	cmd.Flags().StringVar(&search.filter, "filter", "", "list only these accounts: active, disabled, deleted, admins or bots")
+	cmd.Flags().StringVar(&search.filter, "filter", "", "list only these accounts: active, disabled, deleted, admins, bots or guests")
 	cmd.Flags().UintVar(&search.limit, "limit", 0, "maximum number of users to list (0 = unlimited)")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		search.text = strings.Join(args, " ")

@@ -13,6 +13,7 @@ const filters = {
   deleted: t("consoleUsers.deleted"),
   admins: t("consoleUsers.admins"),
   bots: t("consoleUsers.bots"),
+  guests: t("consoleUsers.guests"),
 };
 
 /** @type {[string, (row: any) => unknown, string]} */
