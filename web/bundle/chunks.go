@@ -18,7 +18,7 @@ var chunks = map[string][]string{
 		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/history-button.js",
 		"conversation/guest-notice.js",
 		"conversation/jump-buttons.js", "conversation/status-line.js", "conversation/timeline-keys.js", "conversation/unknown-user-notice.js",
-		"drafts/sync.js", "list/first-steps.js", "list/list-keys.js", "list/mention-list.js", "list/thread-list.js",
+		"conversation/unread-mark.js", "drafts/sync.js", "list/first-steps.js", "list/list-keys.js", "list/mention-list.js", "list/thread-list.js",
 		"messages/copy-button.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js", "messages/webhook-author.js",
 		"channels/references.js", "conversation/topic.js", "list/sidebar.js", "moderation/reports-notice.js",
 		"notifications/conversation-menu.js", "search/quick-switcher.js", "shell/background.js", "state/device-sync.js", "ui/menu.js",

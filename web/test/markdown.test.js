@@ -1,6 +1,7 @@
 import "./english.js";
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Parser } from "commonmark";
 import { blankSigns, directionOf, endsInCode, hasMarkdown, inOneLine, markdown, plain } from "../static/js/messages/markdown.js";
 import { outline, parts } from "./outline.js";
 
@@ -37,6 +38,15 @@ test("Markdown", () => {
     "``a ` b``": "p⟨code⟨a ` b⟩⟩",
     "see\n2. a\n5. b\n5. c\nend": "p⟨see⟩ol⟨li2⟨a⟩li5⟨b⟩li5⟨c⟩⟩p⟨end⟩",
     "- a\n- *b*": "ul⟨li⟨a⟩li⟨em⟨b⟩⟩⟩",
+    "- a\n  - b\n    1. c\n- d": "ul⟨li⟨p⟨a⟩ul⟨li⟨p⟨b⟩ol⟨li1⟨c⟩⟩⟩⟩⟩li⟨d⟩⟩",
+    "1. a\n  - b\n\t- c\n2. d": "ol⟨li1⟨p⟨a⟩ul⟨li⟨b⟩li⟨c⟩⟩⟩li2⟨d⟩⟩",
+    "1. a\n   more\n\n1. b\n\n1. c": "ol⟨li1⟨a\nmore⟩li2⟨b⟩li3⟨c⟩⟩",
+    "99) a\n100) b\n+ c\n+ d": "ol⟨li99⟨a⟩li100⟨b⟩⟩ul⟨li⟨c⟩li⟨d⟩⟩",
+    "1. run\n   ```sh\n   make\n\n     - x\n   ```\n2. done": "ol⟨li1⟨p⟨run⟩pre⟨code⟨make\n\n  - x⟩⟩⟩li2⟨done⟩⟩",
+    "- a\n- b\n```\n- c\n- d\n```": "ul⟨li⟨a⟩li⟨b⟩⟩pre⟨code⟨- c\n- d⟩⟩",
+    "- a\n  > b\n- - 5": "ul⟨li⟨p⟨a⟩blockquote⟨p⟨b⟩⟩⟩li⟨- 5⟩⟩",
+    "> a\n> > b\n> ```\n> *c*\n> ```": "blockquote⟨p⟨a⟩blockquote⟨p⟨b⟩⟩pre⟨code⟨*c*⟩⟩⟩",
+    "a\n\n---\n\nb": "p⟨a⟩hr⟨⟩p⟨b⟩",
     "```c++\n\ta *b*\n```": "pre⟨code⟨\ta *b*⟩⟩",
     "```make test```": "pre⟨code⟨make test⟩⟩",
     "# Release *notes*\nWe shipped.\n\n### fixes\n- a\n- b": "h2⟨Release em⟨notes⟩⟩p⟨We shipped.⟩h2⟨fixes⟩ul⟨li⟨a⟩li⟨b⟩⟩",
@@ -48,6 +58,28 @@ test("Markdown", () => {
     assert.ok(hasMarkdown(text), text);
     assert.equal(outline(markdown(text, nobody)), want);
     assert.equal(blankSigns(text).length, text.length, text);
+  }
+});
+
+test("lists and quotes nest as in CommonMark", () => {
+  const parser = new Parser();
+  const tags = { list: (node) => (node.listType === "bullet" ? "ul" : "ol"), item: () => "li", block_quote: () => "blockquote", code_block: () => "pre" };
+  const reference = (parent) => {
+    let result = "";
+    for (let node = parent.firstChild; node; node = node.next) if (tags[node.type]) result += `${tags[node.type](node)}⟨${reference(node)}⟩`;
+    return result;
+  };
+  const nesting = (tree) =>
+    parts(tree).filter(({ type }) => /^(ul|ol|li|blockquote|pre)$/.test(type)).map((it) => `${it.type}⟨${nesting(it.kids)}⟩`).join("");
+  const item = (marker, text) => marker + text.replaceAll("\n", `\n${" ".repeat(marker.length)}`);
+  const containers = [
+    (text) => `${item("- ", `A\n${text}`)}\n- B`, (text) => `* A\n\n${item("* ", `B\n\n${text}`)}`,
+    (text) => `${item("1. ", `A\n${text}`)}\n2. B`, (text) => `A\n${text}`.replace(/^/gm, "> "),
+  ];
+  let texts = ["C", "```\nc\n\n- d\n- e\n```"];
+  for (let depth = 0; depth < 3; depth++) {
+    texts = texts.flatMap((text) => containers.map((wrap) => wrap(text)));
+    for (const text of texts) assert.equal(nesting(markdown(text, nobody)), reference(parser.parse(text)), text);
   }
 });
 
@@ -93,7 +125,8 @@ test("code blocks", () => {
 });
 
 test("the longest messages of unclosed markers render in bounded time", { timeout: 60_000 }, () => {
-  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) ", "|", "|\n", "|-", "-|-\n", "# A", "# A\n", "#", "\r"]) {
+  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) ", "|", "|\n", "|-", "-|-\n", "# A", "# A\n", "#", "\r",
+    "> ", "- a\n  ", "1. a\n", "- ```a```\n", "1:\n>\n"]) {
     const text = unit.repeat(99_999 / unit.length);
     assert.ok(markdown(text, nobody));
     assert.equal(blankSigns(text).length, text.length);

@@ -22,6 +22,7 @@ func TestThreadsAndChoices(t *testing.T) {
 		run  func(*subscriber, func(client.Message) chat.Seq)
 	}{
 		{"choices", choices}, {"everyone", everyone}, {"answers stay in the thread", answersStay}, {"a long thread", longThread},
+		{"nothing is lost", nothingIsLost},
 	} {
 		ok := t.Run(part.name, func(t *testing.T) {
 			s := *ann

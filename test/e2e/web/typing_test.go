@@ -66,7 +66,7 @@ func searchWhileTyping(w, _ writer) {
 	w.shot("search by prefix")
 	accessible(w.person)
 	w.stroke(input.DispatchKeyEventParams{Key: "k", Code: "KeyK", Modifiers: ctrl}) // the narrow window has hidden the list
-	w.types("tt wat")
+	w.types("kett wat")                                                             // replaces the selected query
 	w.expects(".finder .conv b, .finder mark", "e.textContent", "water|Kettlemaker|kettle|water")
 	w.types(" h")
 	w.expects(".finder mark", "e.textContent", "water|hot|Kettlemaker|kettle|has|water")
@@ -74,6 +74,8 @@ func searchWhileTyping(w, _ writer) {
 	w.expects(".finder mark", "e.textContent", "kettle|has|water")
 	w.presses("Enter")
 	w.expects("body", "location.pathname", "/c/kettles/3")
+	w.expects(".finder mark", "e.textContent", "kettle|has|water")
+	call[bool](w.person, "fill", ".list .seek input", "")
 }
 
 func marksOfWriting(w, _ writer) {

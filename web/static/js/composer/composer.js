@@ -1,9 +1,11 @@
 import { html, useEffect, useRef, useState } from "../ui/view.js";
+import { structureOf } from "../../sdk/index.js";
 import { Attachments } from "../attachments/attachment-list.js";
 import { trimmed } from "../drafts/draft.js";
 import { t } from "../i18n/translate.js";
 import { spanName } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
+import { isErased, isMessage } from "../messages/entries.js";
 import { endsInCode, hasMarkdown } from "../messages/markdown.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
@@ -28,7 +30,7 @@ const touch = matchMedia("(pointer: coarse)");
 
 // The box that a message is written in. It is never locked, and keeps the focus. onSend gets the
 // message; an edit is in the draft.
-export function Composer({ model, room, log = room.log, draft, label, placeholder, onSend, box, onEditLast, threadOnly }) {
+export function Composer({ model, room, log = room.log, draft, label, placeholder, onSend, box, threadOnly }) {
   const { edit, reply } = draft;
   const [{ sent }, draw] = useState({}); // the last message, until the next input
   const text = draft.shown;
@@ -81,9 +83,13 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
   };
   const go = html`<button class="go" aria-label=${edit ? t("common.save") : t("common.send")} disabled=${!sendable} onClick=${send}>
     <${Icon} name=${edit ? "check" : "send"} /></button>`;
+  const editLast = () => {
+    const last = log.newest?.entries.findLast((e) => isMessage(e) && e.sender === model.me && !isErased(e));
+    if (room.lively && last && !structureOf(last).forward) draft.change(last);
+  };
   const actionOf = ({ key, ctrlKey, metaKey }) => {
     if (key === "Escape" && (edit || reply)) return () => draft.cancel();
-    if (key === "ArrowUp" && !text) return onEditLast;
+    if (key === "ArrowUp" && !text) return editLast;
     if (key !== "Enter") return null;
     const addsLine = touch.matches || endsInCode(text.slice(0, box.current.selectionStart));
     return (!addsLine || ctrlKey || metaKey) && send;

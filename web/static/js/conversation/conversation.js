@@ -1,6 +1,6 @@
 // The conversation that is open.
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
-import { structureOf, threadOf } from "../../sdk/index.js";
+import { threadOf } from "../../sdk/index.js";
 import { loadFiles } from "../attachments/attachment-list.js";
 import { filesOf } from "../attachments/describe.js";
 import { Composer } from "../composer/composer.js";
@@ -9,7 +9,6 @@ import { Encryption } from "../encryption/loader.js";
 import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { Skeleton } from "../list/conversation-list.js";
-import { isErased, isMessage } from "../messages/entries.js";
 import { useMessages } from "../messages/use-messages.js";
 import { addressOf } from "../shell/links.js";
 import { lazy } from "../ui/lazy.js";
@@ -33,7 +32,9 @@ export function Conversation({ model, room, go, tell, place, at }) {
   const title = model.title(room);
 
   useLayoutEffect(() => {
-    const opening = place.seq ? room.open().then(() => room.log.show(place.seq)) : room.open();
+    const marked = room.row.marked_unread; // opening removes it
+    const showMark = async () => (await import("./unread-mark.js")).showUnreadMark(model, room, (seq) => go(addressOf(room.id, "thread", seq)));
+    const opening = room.open().then(() => (place.seq ? room.log.show(place.seq) : marked && showMark().catch(() => {})));
     // Images must have their final size when they are first rendered, or the timeline would jump.
     const withFiles = () => !model.files && room.log.entries.flatMap(filesOf).some(({ file }) => file) && loadFiles(model);
     opening.catch((error) => (room.ended = error.code)).then(withFiles).then(() => setOpened(true));
@@ -116,11 +117,7 @@ function Foot({ model, room, opened, at, onFailure }) {
     room.send({ ...message, target: draft.reply?.seq });
     at.current?.newest();
   };
-  const editLast = () => {
-    const last = room.log.newest?.entries.findLast((e) => isMessage(e) && e.sender === model.me && !isErased(e));
-    if (room.lively && last && !structureOf(last).forward) draft.change(last);
-  };
   return html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} draft=${draft}
     label=${t("conversation.messageTo", { title })} placeholder=${room.private ? t("messages.encrypted") : t("conversation.placeholder")}
-    onSend=${send} box=${box} onEditLast=${editLast} />`;
+    onSend=${send} box=${box} />`;
 }

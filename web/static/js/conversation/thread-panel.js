@@ -12,7 +12,10 @@ import { isUserActive } from "../lib/user-activity.js";
 import { Observable, useChanges } from "../lib/observable.js";
 import { isLiving } from "../messages/entries.js";
 import { useMessages } from "../messages/use-messages.js";
+import { usesPointer } from "../shell/keyboard.js";
 import { Panel } from "../ui/panel.js";
+import { LiveAnnouncer } from "./announcer.js";
+import { JumpToLatest } from "./jump-buttons.js";
 import { PanelResizer } from "./panel-resizer.js";
 import { Timeline } from "./timeline.js";
 
@@ -124,8 +127,14 @@ function followReading(thread, at) {
   return () => clearInterval(timer);
 }
 
-/** @param {{model: Model, room: Room, place: {of: number}, onClose: () => void}} props */
-export function ThreadPanel({ model, room, place, onClose }) {
+// Closing the panel removes the focused element, and a keyboard user would have to start again at the top of the page.
+function returnFocus() {
+  const restore = () => document.activeElement === document.body && /** @type {HTMLElement} */ (document.querySelector(".talk textarea"))?.focus();
+  if (!usesPointer()) queueMicrotask(restore);
+}
+
+/** @param {{model: Model, room: Room, place: {of: number}, go: (path: string) => void, onClose: () => void}} props */
+export function ThreadPanel({ model, room, place, go, onClose }) {
   const thread = useMemo(() => new Thread(model, room, place.of), [room, place.of]);
   const [state, setState] = useState("opening");
   useChanges(room, model.people);
@@ -136,17 +145,19 @@ export function ThreadPanel({ model, room, place, onClose }) {
     );
     return () => thread.close();
   }, [thread]);
+  useEffect(() => returnFocus, []);
   return html`<${Panel} title=${t("thread.title")} sub=${model.title(room)} onClose=${onClose}>${
     state === "open"
-      ? html`<${Answers} model=${model} room=${room} thread=${thread} />`
+      ? html`<${Answers} model=${model} room=${room} thread=${thread} leave=${() => go("/")} />`
       : state !== "opening" && html`<p class="note bad pad" role="alert">${state}</p>`
   }<${PanelResizer} /><//>`;
 }
 
-/** @param {{model: Model, room: Room, thread: Thread}} props */
-function Answers({ model, room, thread }) {
+/** @param {{model: Model, room: Room, thread: Thread, leave: () => void}} props */
+function Answers({ model, room, thread, leave }) {
   const { log, draft } = thread;
   const [also, setAlso] = useState(false);
+  const [seen, setSeen] = useState(0); // the newest reply when the reader scrolled up
   const own = useRef(); // the ways to move through the thread
   const box = useRef();
   useChanges(model, room, thread, log, draft, model.people, model.status);
@@ -158,7 +169,7 @@ function Answers({ model, room, thread }) {
     row.current = room.row;
   }, [room.row]);
   const jump = (seq) => own.current.go(seq);
-  const { over, setFailure, render, ...messages } = useMessages({ model, room, log, draft, jump, thread: thread.root, from: thread.unreadFrom });
+  const { over, setFailure, render, ...messages } = useMessages({ model, room, log, draft, jump, leave, thread: thread.root, from: thread.unreadFrom });
   const title = html`<bdi>${model.title(room)}</bdi>`;
   const threadOnly = room.threaded && !also;
   const send = (message) => {
@@ -176,11 +187,18 @@ function Answers({ model, room, thread }) {
     () => room.pending.filter((message) => thread.has(message) && !log.newest?.entries.some(({ id }) => id === message.id)),
     [room.pending, log.version],
   );
+  const moved = (spot) => {
+    log.reading = spot;
+    setSeen(spot ? seen || log.high : 0);
+  };
+  const arrived = () => log.newest?.entries.filter((entry) => entry.seq > seen && isLiving(entry)).length;
   const writable = room.mayPost && !room.row.blocked && !(room.private && model.privacy?.locked);
   const follow = () => thread.follow(!thread.following).catch((error) => setFailure(errorText(error)));
   return html`
     <div class="stage"><${Timeline} log=${log} pending=${pending} ...${messages} render=${withNote} label=${t("thread.title")}
-      start=${thread.start} at=${own} onMoved=${(spot) => (log.reading = spot)} /></div>
+      start=${thread.start} home=${thread.unreadFrom?.seq} at=${own} onMoved=${moved} />
+      ${seen > 0 && html`<${JumpToLatest} newCount=${arrived()} onClick=${() => own.current.newest()} />`}</div>
+    <${LiveAnnouncer} model=${model} room=${room} log=${log} wanted=${(message) => message.only && thread.has(message)} />
     ${writable && html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} log=${log} draft=${draft}
       label=${t("messages.replyInThread")} placeholder=${t("messages.replyInThread")} onSend=${send} box=${box} threadOnly=${threadOnly} />`}
     ${!writable && html`<${UnsentDraft} draft=${draft} />`}

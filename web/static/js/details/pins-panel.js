@@ -1,5 +1,6 @@
 // The messages that were pinned for all.
 import { html, useEffect, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { withNotes } from "../messages/entries.js";
@@ -9,6 +10,7 @@ import { Panel } from "../ui/panel.js";
 export function PinsPanel({ model, room, at, onClose }) {
   useChanges(room, model.people);
   const [entries, setEntries] = useState(null);
+  const [failure, setFailure] = useState("");
   const pinned = room.info?.pinned?.join();
   const [edits, setEdits] = useState(0);
   useEffect(() => {
@@ -20,12 +22,13 @@ export function PinsPanel({ model, room, at, onClose }) {
     let current = true;
     model.client.history(room.id, { view: "pinned" }).then(
       (page) => current && setEntries(withNotes(page).reverse()),
-      () => current && setEntries([]),
+      (error) => current && setFailure(errorText(error)),
     );
     return () => (current = false);
   }, [room, pinned, edits]);
   return html`<${Panel} title=${t("conversation.pinnedMessages")} sub=${model.title(room)} onClose=${onClose}>
     ${entries?.length > 0 && html`<${SearchResults} entries=${entries} model=${model} onPick=${({ seq }) => visit(at, seq, onClose)} />`}
+    ${failure && !entries && html`<p class="note bad pad" role="alert">${failure}</p>`}
     ${entries?.length === 0 && html`<div class="void"><p>${t("details.noPins")}</p></div>`}</${Panel}>`;
 }
 

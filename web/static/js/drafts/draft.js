@@ -43,6 +43,9 @@ export function forgetDrafts() {
   });
 }
 
+/** Returns the first messages of the threads in which the user has begun a reply. @param {import("../state/room.js").Room} room @returns {number[]} */
+export const draftedThreads = (room) => [...room.threadDrafts.keys()].filter((root) => room.threadDraft(root).begun);
+
 /** A text without blank lines around it and spaces at its end. Indentation and empty cells of a table stay. @param {string} text */
 export function trimmed(text) {
   const body = text.trimEnd();

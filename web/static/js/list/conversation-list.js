@@ -100,7 +100,8 @@ export function ConversationList({ model, open, go, tell }) {
       <div class="seg" role="group" aria-label=${t("list.filterLabel")}>${offered.map(filter)}</div>
       ${!model.session.stored && html`<p class="note">${t("list.storageBlocked")}</p>`}
     </div>
-    ${content()}${model.privacy?.inUse && html`<${Encryption} part="AccountBanners" model=${model} />`}<${ReportsNotice} model=${model} /><${Install} /></nav>`;
+    ${content()}${model.privacy?.inUse && html`<${Encryption} part="AccountBanners" model=${model} />`}
+    <${ReportsNotice} model=${model} /><${Install} model=${model} /></nav>`;
 }
 
 function Bar({ model, tell }) {

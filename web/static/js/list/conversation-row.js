@@ -3,6 +3,7 @@ import { html, useEffect, useState } from "../ui/view.js";
 import { notifyOf, writtenAt } from "../../sdk/index.js";
 import { describeFiles } from "../attachments/describe.js";
 import { visibilityOf } from "../channels/visibility.js";
+import { draftedThreads } from "../drafts/draft.js";
 import { rich, t } from "../i18n/translate.js";
 import { count, shortTime } from "../lib/format.js";
 import { inOneLine } from "../messages/markdown.js";
@@ -26,12 +27,14 @@ export function RoomAvatar({ model, room, size }) {
 
 // The line below the name: a draft, else who is typing, else the last message.
 function preview(model, room, open) {
-  const { draft, typing, last, log } = room;
+  const { typing, last, log } = room;
+  const [root] = room.draft.begun ? [] : draftedThreads(room);
+  const draft = root ? room.threadDraft(root) : room.draft;
   const short = (user) => html`<bdi translate="no">${shortName(model.people.name(user))}</bdi>`;
   // The text is passed in a list, which is not isolated, so that it determines the direction of the line.
   if (draft.begun && !open) {
     const text = [draft.text || describeFiles([...draft.uploads, ...draft.files])];
-    return rich("list.draftPreview", { text, label: (label) => html`<bdi class="draft">${label}</bdi>` });
+    return rich("list.draftPreview", { text, label: (label) => html`<bdi class="draft">${root ? t("drafts.inThread") : label}</bdi>` });
   }
   if (typing.length) return html`<i class="typing">${rich("list.typing", { name: short(typing[0]) })}</i>`;
   if (last) {

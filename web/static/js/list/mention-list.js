@@ -3,7 +3,7 @@ import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { withNotes } from "../messages/entries.js";
 import { SearchResults } from "../search/results.js";
-import { says, useFound } from "../search/use-search.js";
+import { caveatOf, says, useFound } from "../search/use-search.js";
 import { addressOf } from "../shell/links.js";
 
 const roomsMax = 20; // whose answers are read, the newest first; the others follow as these are read
@@ -49,6 +49,7 @@ export function MentionList({ model, go }) {
     html`<${SearchResults} model=${model} entries=${entries} where onPick=${({ conv, seq }) => go(addressOf(conv, seq))} onMore=${onMore} />`;
   return html`<div class="scroll finder">
     ${answers.length > 0 && html`<h3>${t("conversation.newReplies")}</h3>${list(answers)}${hits.length > 0 && html`<h3>${t("list.filterMentions")}</h3>`}`}
-    ${hits.length > 0 && list(hits, more)}
+    ${(hits.length > 0 || more) && list(hits, more)}
+    ${hits.length + answers.length > 0 && caveatOf(found) && html`<p class="note warn" role="status">${caveatOf(found)}</p>`}
     ${!hits.length && !answers.length && html`<div class="void"><p>${says(found, t("list.noMentions"))}</p></div>`}</div>`;
 }

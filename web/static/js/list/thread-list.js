@@ -1,6 +1,7 @@
 // The Threads view, which takes the place of the conversations in the sidebar.
 import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { followThread, markThread } from "../../sdk/threads.js";
+import { draftedThreads } from "../drafts/draft.js";
 import { errorText } from "../i18n/error-text.js";
 import { rich, t } from "../i18n/translate.js";
 import { shortTime } from "../lib/format.js";
@@ -57,6 +58,12 @@ function ThreadRow({ model, thread: { conv, root, latest, replies, unread }, go,
     </footer></li>`;
 }
 
+/** A reply that the user has begun. Its thread may have no replies yet, or be one that they do not follow. */
+const DraftRow = ({ model, room, root, go }) => html`<li><button class="summary" onClick=${() => go(addressOf(room.id, "thread", root))}>
+  <span class="line1"><b class="cut" dir="auto" translate="no">${model.title(room)}</b></span>
+  <span class="cut" dir="auto">
+    ${rich("list.draftPreview", { text: [room.threadDraft(root).text], label: (label) => html`<bdi class="draft">${label}</bdi>` })}</span></button></li>`;
+
 /** @param {{model: Model, open: Room | null, go: (path: string) => void}} props */
 export function ThreadList({ model, open, go }) {
   const list = useMemo(() => new FollowedThreads(model), [model]);
@@ -71,11 +78,14 @@ export function ThreadList({ model, open, go }) {
     request.then(() => list.load(), (error) => setFailure(errorText(error)));
   };
   const threads = list.threads?.filter(({ conv }) => model.room(conv).listed);
+  const drafts = model.list().flatMap((room) =>
+    draftedThreads(room).map((root) => html`<${DraftRow} key="${room.id} ${root}" model=${model} room=${room} root=${root} go=${go} />`));
   const problem = failure || list.error || (list.partial && t("thread.partial"));
   const row = (thread) => html`<${ThreadRow} key=${keyOf(thread)} model=${model} thread=${thread} go=${go} onChange=${onChange} />`;
   return html`<div class="scroll finder threads" ref=${area} tabindex="-1" aria-busy=${!threads && !problem}>
     ${problem && html`<p class="note bad" role="alert">${problem}</p>`}
+    ${drafts.length > 0 && html`<ol>${drafts}</ol>`}
     ${threads?.length > 0 && html`<ol>${threads.map(row)}</ol>`}
-    ${threads?.length === 0 && !problem && html`<div class="void"><p>${t("thread.noneFollowed")}</p></div>`}
+    ${threads?.length === 0 && !problem && !drafts.length && html`<div class="void"><p>${t("thread.noneFollowed")}</p></div>`}
     ${list.hasMore && html`<button class="btn bare" onClick=${() => list.showMore()}>${t("common.showMore")}</button>`}</div>`;
 }

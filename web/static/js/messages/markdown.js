@@ -18,8 +18,11 @@ const email = /(?<![\p{sc=Latn}\d_.+@/-])\w[\w.+'-]{0,63}@(?:[a-z\d-]+\.)+[a-z]{
 // #123 is the number of an issue, and C# and &#39; are no references either.
 const channel = /(?<![a-z\d&/#])[#＃](?!\d+(?![\w-]))[\p{L}\p{N}](?:[\p{L}\p{M}\p{N}_-]{0,78}[\p{L}\p{M}\p{N}])?/giu;
 
-// A list has at least two items: one line that begins with a dash or a number is a sentence.
-const list = /^[1-9]?\d\. .+(?:\n[1-9]?\d\. .+)+|^([-*]) (?!\*[ /]).+(?:\n\1 .+)+/gm;
+// The items of a list have the same bullet or delimiter, and continue on indented lines. A number of four digits is a year.
+const list = /^(?:\d{1,3}([.)])|([-*+])(?! \*[ /])) +\S.*(?:\n\n?(?:(?:\d{1,3}(?=[.)])\1|(?=[-*+])\2) +\S| {2}|\t).*)*/gm;
+const itemStart = /^[ \t]*(?:\d+[.)]|[-*+]) /gm;
+const depthMax = 8; // of lists and quotes inside each other
+const rule = /(?<=\n\n)(?:-{3,}|\*{3,})(?=\n\n)/g;
 
 // A single # also starts shell comments and means "number". It is therefore no heading before a lowercase word, next to another such
 // line, or above a line that looks like code.
@@ -31,16 +34,21 @@ const table = /(?<![^\n])[^|\n]*\|.*\n(?=[^|\n]*\|)[ |:-]+$(?:\n[^|\n]*\|.*)*/gm
 // "> 5 degrees" on its own is a comparison.
 const quote = /^> (?!\d.*$(?!\n>)).*\S.*(?:\n>(?: .*)?$)*/gm;
 // In a pasted mail, diff or terminal session the angle brackets are content.
-const pasted = /^(?:> ?>|< |\$ |Subject: |On .{0,40}\d.{0,200} wrote:$|.{0,200}<[^\s@]{1,64}@[^\s>]{1,99}>.{0,40}:$)/m;
+const pasted =
+  /^(?:>>|[^>\n].{0,40}\d.{0,200}:\n(?:>.*\n){0,99}> >|< |\$ |Subject: |On .{0,40}\d.{0,200} wrote:$|.{0,200}<[^\s@]{1,64}@[^\s>]{1,99}>.{0,40}:$)/m;
 
 /** @param {string} text @param {RegExp} pattern */
 const matches = (text, pattern) =>
   [...text.matchAll(pattern)].map((match) => Object.assign(match, { from: match.index, to: match.index + match[0].length }));
 
-// In a diff or in indented text, such as YAML, the dashes are content.
-function listsIn(text) {
-  const literal = /^[+\t ]/m.test(text);
-  return matches(text, list).filter(([, bullet]) => !(bullet && literal));
+/** @param {string} text @param {boolean} inItem */
+function listsIn(text, inItem) {
+  const diff = /^(?:@@| [^ ])/m.test(text) || (/^\+/m.test(text) && /^-/m.test(text));
+  return matches(text, list).filter(({ 0: source, 2: bullet, from }) => {
+    // One line that begins with a dash or a number is a sentence, unless it is below an item. In a diff or in YAML, the dashes are content.
+    const several = matches(source, itemStart).length > 1 || (inItem && from > 0);
+    return several && !(bullet && (diff || /^ +[a-z][\w-]*:(?: |$)/m.test(source)));
+  });
 }
 
 /** Splits the source of a table into rows of cells. A pipe after a backslash is content. @param {string} source */
@@ -54,8 +62,21 @@ const tablesIn = (text) =>
     return header.length === delimiters.length && delimiters.every((cell) => /^:?-+:?$/.test(cell));
   });
 
-/** @param {string} text */
-const quotesIn = (text) => (pasted.test(text) ? [] : matches(text, quote));
+/**
+ * Returns the quotes and lists of a text. They may contain a code block, if all of its lines are quoted or indented, but never a part of one.
+ * @param {string} text @param {string} path
+ */
+function containersIn(text, path) {
+  // The patterns see a code block as one word of its line. One that is not inside a container looks like empty lines, and so ends it.
+  const hide = ({ from, to }) => {
+    const code = text.slice(from, to);
+    const alone = from === 0 || text[from - 1] === "\n";
+    return alone || /\n(?![>\t\n]| {2})/.test(code) ? "\n".repeat(code.length) : "\0".repeat(code.length);
+  };
+  const masked = weave(text, fencesIn(text), hide, String).flat(2).join("");
+  const found = [...(pasted.test(masked) ? [] : matches(masked, quote)), ...listsIn(masked, path.endsWith("-"))];
+  return path.length < depthMax ? found.sort((a, b) => a.from - b.from) : [];
+}
 
 /**
  * Draws some ranges of a text with `inside`, and what lies between them with `outside`.
@@ -92,7 +113,8 @@ export function blankSigns(text) {
 }
 
 /** @param {string} text */
-const blocksIn = (text) => [...fencesIn(text), ...quotesIn(text), ...tablesIn(text), ...matches(text, heading), ...listsIn(text)];
+const blocksIn = (text, path = "") =>
+  [...fencesIn(text), ...containersIn(text, path), ...tablesIn(text), ...matches(text, heading), ...matches(text, rule)];
 
 /** Whether a text says more as Markdown than as it stands. @param {string} text */
 export const hasMarkdown = (text) => blocksIn(text).length > 0 || parseInline(text).some(({ kind }) => kind !== "url");
@@ -166,13 +188,11 @@ function spans(text, mentions, isPlain) {
 /** @param {string} text @param {Mentions} mentions */
 export const plain = (text, mentions, isPlain = true) => html`<p class="plain">${spans(text, mentions, isPlain)}</p>`;
 
-/** @param {string} text @param {Mentions} mentions */
-export function markdown(text, mentions) {
+/** @param {string} text @param {Mentions} mentions @param {string} path has a > for each quote and a - for each list around the text */
+export function markdown(text, mentions, path = "") {
   const paragraph = (lines) => /\S/.test(lines) && plain(lines.replace(/^\n+/, "").trimEnd(), mentions, false);
-  const item = (line) => html`<li value=${line.match(/^\d+/)?.[0]}>${spans(line.replace(/\S+ /, ""), mentions)}</li>`;
-  const items = (match) => html`<${match[1] ? "ul" : "ol"} class=${match[1] === "-" ? "md dashed" : "md"} dir="auto">${match[0].split("\n").map(item)}<//>`;
-  const block = ({ from, start, end }) => {
-    const [language, code] = [text.slice(from, start).replace(/[`\n]/g, ""), text.slice(start, end)];
+  const block = (rest, { from, start, end }) => {
+    const [language, code] = [rest.slice(from, start).replace(/[`\n]/g, ""), rest.slice(start, end)];
     return html`<div class="code-block" dir="ltr">
       <pre class="code" tabindex="0" role="group"
         aria-label=${language ? t("messages.codeIn", { language }) : t("messages.code")}><code>${code}</code></pre>
@@ -186,11 +206,31 @@ export function markdown(text, mentions) {
     return html`<div class="md-table" tabindex="0" role="group" aria-label=${t("messages.table")} dir="auto">
       <table><thead>${row(header, "th")}</thead><tbody>${body.map((cells) => row(cells, "td"))}</tbody></table></div>`;
   };
-  const lines = (rest) => weave(rest, listsIn(rest), items, paragraph);
+  const lines = (rest) => weave(rest, matches(rest, rule), () => html`<hr />`, paragraph);
   const sections = (rest) => weave(rest, matches(rest, heading), title, lines);
   const prose = (rest) => weave(rest, tablesIn(rest), grid, sections);
-  const quoted = (match) => html`<blockquote dir="auto">${prose(match[0].replace(/^> ?/gm, ""))}</blockquote>`;
-  return weave(text, fencesIn(text), block, (rest) => weave(rest, quotesIn(rest), quoted, prose));
+  const leaves = (rest) => weave(rest, fencesIn(rest), (fence) => block(rest, fence), prose);
+  const container = ({ from, to }) => {
+    const source = text.slice(from, to);
+    if (source[0] !== ">") return listOf(source, mentions, `${path}-`);
+    return html`<blockquote dir="auto">${markdown(source.replace(/^> ?/gm, ""), mentions, `${path}>`)}</blockquote>`;
+  };
+  return weave(text, containersIn(text, path), container, leaves);
+}
+
+/** Numbers appear as they were typed, unless they are all the same. @param {string} source @param {Mentions} mentions @param {string} path */
+function listOf(source, mentions, path) {
+  const items = source.split(/\n+(?=[\d*+-])/);
+  const ordered = /^\d/.test(source);
+  const first = parseInt(source, 10);
+  const counts = items.every((item) => parseInt(item, 10) === first);
+  const item = (lines, i) => {
+    const indent = lines.match(/\n([ \t]+)/)?.[1].length ?? 1;
+    const content = lines.replace(/\S+ +/, "").replace(new RegExp(`\n[ \t]{1,${indent}}`, "g"), "\n");
+    return html`<li value=${ordered ? (counts ? first + i : parseInt(lines, 10)) : null}>
+      ${blocksIn(content, path).length ? markdown(content, mentions, path) : spans(content, mentions)}</li>`;
+  };
+  return html`<${ordered ? "ol" : "ul"} class=${source[0] === "-" ? "md dashed" : "md"} dir="auto">${items.map(item)}<//>`;
 }
 
 const emoji =

@@ -1,6 +1,7 @@
 // What can be done with a message, in its menu and by single keys.
 import { html, useLayoutEffect, useRef } from "../ui/view.js";
 import { structureOf, writtenAt } from "../../sdk/index.js";
+import { markUnread } from "../conversation/unread-mark.js";
 import { isolated, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { exactTime, listOf } from "../lib/format.js";
@@ -41,7 +42,7 @@ function actionsOf(item, common) {
   return [
     ...(room.lively && item.seq && !isErased(item) ? changesOf(item, common) : []),
     leave && !room.saved && !room.archived &&
-      { icon: "dot", text: t("messages.markUnread"), key: "U", run: () => room.set({ marked_unread: true }).then(leave, failed) },
+      { icon: "dot", text: t("messages.markUnread"), key: "U", run: () => markUnread(common.model, room, item).then(leave, failed) },
     item.sender !== me && { icon: "user", text: t("messages.viewProfile"), key: "I", run: () => showProfile(item.sender) },
     !isErased(item) && { icon: "copy", text: t("messages.copyText"), key: "C", run: () => copy(textOf(item)) },
     { icon: "link", text: t("common.copyLink"), key: "L", run: () => copy(location.origin + addressOf(room.id, item.seq)) },

@@ -63,6 +63,7 @@ export function Message({ item, first, last, again, state, room }) {
   const erased = isErased(item);
   const files = erased || !room.model.files ? [] : filesOf(item);
   const { edited: updated = 0, streamed, reactions, replies } = item.note ?? {};
+  const drafted = room.conversation.threadDrafts.get(item.seq)?.begun;
   const edited = updated > 0 && !streamed;
   const unfinished = !erased && isUnfinished(item);
   const mine = item.sender === room.me;
@@ -133,7 +134,7 @@ export function Message({ item, first, last, again, state, room }) {
             react=${react} common=${room} />`}</div>
       ${reactions?.length > 0 && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
         ${foldReactions(reactions).map((r) => reaction(r, isOwn(r.text), toggle, room, near && item))}</ul>`}
-      ${replies > 0 && room.openThread && html`<${Replies} item=${item} room=${room} />`}
+      ${(replies > 0 || drafted) && room.openThread && html`<${Replies} item=${item} room=${room} drafted=${drafted} />`}
       ${state === "failed" && html`<${SendFailure} item=${item} room=${room} />`}</div>
     ${menu && html`<${MessageMenu} key=${menu} item=${item} room=${room} all=${menu === "more"} onEmoji=${react} onClose=${() => setMenu(null)} />`}
   </li>`;
@@ -179,9 +180,10 @@ const reaction = ({ text, count: n }, own, toggle, room, near) => html`<li key=$
     <bdi>${text}</bdi> <span class="num">${count(n)}</span>
     ${near && html`<${ReactionTooltip} item=${near} text=${text} n=${n} room=${room} />`}</button></li>`;
 
-const Replies = ({ item, room }) => html`<button class="replies" onClick=${() => room.openThread(item)}>
-  ${item.note.repliers?.map((user) => html`<${Avatar} key=${user} id=${user} name=${room.fullName(user)} size="xs" />`)}
-  <b>${t("messages.replyCount", { count: item.note.replies })}</b></button>`;
+const Replies = ({ item, room, drafted }) => html`<button class="replies" onClick=${() => room.openThread(item)}>
+  ${item.note?.repliers?.map((user) => html`<${Avatar} key=${user} id=${user} name=${room.fullName(user)} size="xs" />`)}
+  ${item.note?.replies > 0 && html`<b>${t("messages.replyCount", { count: item.note.replies })}</b>`}
+  ${drafted && html`<span class="draft">${t("drafts.draft")}</span>`}</button>`;
 
 // The message that is answered, in one line. It is read when it is not here.
 function Quote({ seq, room }) {

@@ -5,6 +5,7 @@ import { structureOf } from "../../sdk/index.js";
 import { audienceOf, findMentions, mentionsMax } from "../../sdk/mention.js";
 import { ownReactions, sameReaction } from "../../sdk/reactions.js";
 import { rosterOf } from "../composer/mentions.js";
+import { draftedThreads } from "../drafts/draft.js";
 import { Encryption } from "../encryption/loader.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
@@ -68,7 +69,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   };
   const version = useMemo(
     () => ({}),
-    [common, from?.seq, status.now, room.receipts, room.quotes],
+    [common, from?.seq, status.now, room.receipts, room.quotes, draftedThreads(room).join()],
   );
   const over = [
     failure &&

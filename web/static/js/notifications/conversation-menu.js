@@ -2,6 +2,7 @@
 import { html, useState } from "../ui/view.js";
 import { notifyOf } from "../../sdk/index.js";
 import { markThread } from "../../sdk/threads.js";
+import { markUnread } from "../conversation/unread-mark.js";
 import { errorText } from "../i18n/error-text.js";
 import { locale, t } from "../i18n/translate.js";
 import { clock, day } from "../lib/format.js";
@@ -90,7 +91,9 @@ export function RowMenu({ model, room, open, onOpen, placement }) {
   const reading =
     unread > 0 || threads > 0
       ? { icon: "check", text: t("notifications.markRead"), run: readAll }
-      : set(marked ? "check" : "dot", marked ? t("notifications.markRead") : t("notifications.markUnread"), { marked_unread: !marked });
+      : marked
+        ? set("check", t("notifications.markRead"), { marked_unread: false })
+        : { icon: "dot", text: t("notifications.markUnread"), run: () => markUnread(model, room).catch(() => {}) };
   const actions = [
     !room.saved && reading,
     placement ?? set("pin", pinned ? t("notifications.unpinChat") : t("notifications.pinChat"), { pinned: !pinned }),

@@ -2,6 +2,7 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { rich, t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
+import { NotificationOffer } from "../notifications/offer.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { installOffer } from "./installable.js";
@@ -21,7 +22,10 @@ function isDue() {
 // Only Safari on iPhones and iPads has this property. It makes no offer that a button could take up.
 const byHand = () => /** @type {any} */ (navigator).standalone === false && navigator.maxTouchPoints > 0;
 
-export function InstallPrompt() {
+/** The card below the conversation list. @param {{model: import("../state/model.js").Model}} props */
+export const Offers = ({ model }) => html`<${NotificationOffer} model=${model}><${InstallPrompt} /><//>`;
+
+function InstallPrompt() {
   useChanges(installOffer);
   const [due, setDue] = useState(isDue);
   const close = () => {

@@ -4,7 +4,7 @@ import { Observable } from "../lib/observable.js";
 import { lazy } from "../ui/lazy.js";
 
 const loadAfter = 2000; // ms; the conversations come first
-const InstallPrompt = lazy(() => import("./install-prompt.js"), "InstallPrompt");
+const Offers = lazy(() => import("./install-prompt.js"), "Offers");
 
 /**
  * Starts the service worker after a short delay, and again after each new connection, which makes up for a failed attempt.
@@ -25,10 +25,10 @@ export function keepPageSoon({ client }) {
   };
 }
 
-export function Install() {
+export function Install({ model }) {
   const [due, setDue] = useState(false);
   useEffect(() => void setTimeout(setDue, loadAfter, true), []);
-  return due && html`<${InstallPrompt} />`;
+  return due && html`<${Offers} model=${model} />`;
 }
 
 /** The browser's offer to install the page. It comes once, early. @type {Observable & {event?: any}} */

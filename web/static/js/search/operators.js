@@ -16,6 +16,33 @@ export function onlyChannelName(text) {
   return named.length === 1 && named[0][3] !== "@" ? lastOperator(named[0])?.value.replace(/["“”„‟«»「」『』]$/, "") : undefined;
 }
 
+/** Parses a from: or in: operator that has a name as its value. `person` tells whether that is a user's. @param {string} part */
+export function namedBy(part) {
+  const [, sign, name, mark, quote, value] = /^(-?)(in|from):([#~@]?)(["“”„‟«»「」『』]?)(.*?)["“”„‟«»「」『』]?$/is.exec(part) ?? [];
+  const operator = name?.toLowerCase();
+  const person = operator === "from" || mark === "@";
+  return value?.trim() && !(person && !quote && /^me$/i.test(value)) ? { sign, operator, value, quoted: !!quote, person } : undefined;
+}
+
+/**
+ * Replaces parts of a query. `replace` gets each part and the plain words after it, and says how many parts its text stands for.
+ * @param {string} text @param {(part: string, following: string[]) => Promise<{text: string, used: number} | undefined>} replace
+ */
+export async function replaceParts(text, replace) {
+  const parts = [...text.matchAll(searchParts(true))];
+  let [result, at] = ["", 0];
+  for (let i = 0; i < parts.length; i++) {
+    const rest = parts.slice(i + 1).map(([part]) => part);
+    const end = rest.findIndex((part) => /^[-"“”„‟«»「」『』]|:/.test(part));
+    const replaced = await replace(parts[i][0], end < 0 ? rest : rest.slice(0, end));
+    if (!replaced) continue;
+    result += text.slice(at, parts[i].index) + replaced.text;
+    i += replaced.used - 1;
+    at = parts[i].index + parts[i][0].length;
+  }
+  return result + text.slice(at);
+}
+
 /** Returns the operator at the end of a query, with the text before it. @param {string} text */
 export function lastOperator(text) {
   const part = partsOf(text).at(-1) ?? "";

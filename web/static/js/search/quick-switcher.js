@@ -11,7 +11,7 @@ import { Avatar } from "../ui/avatar.js";
 import { rank, wordsOf } from "./ranking.js";
 import { SearchResults, EncryptedChatsNote } from "./results.js";
 import { OperatorHints, OperatorValues } from "./suggestions.js";
-import { isQuery, says, useSearch } from "./use-search.js";
+import { caveatOf, says, useSearch } from "./use-search.js";
 
 const roomsMax = 8;
 const directoryPage = 100; // also has the channels that the user has joined
@@ -41,8 +41,8 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
   // The results may be those of an earlier text, and Enter must not open one of them.
   const channels = ranked(directory.channels.filter(({ conv, title }) => !model.rooms.get(conv)?.listed && matches(title || conv)), rankOfChannel);
   const noNames = !rooms.length && !others.length && !channels.length && !remote.waiting && !directory.waiting;
-  const nothing = noNames && !found?.hits.length && (found || !model.has("search") || !isQuery(query));
-  const none = model.has("search") && !isQuery(query) ? t("search.keepTyping") : undefined;
+  const nothing = noNames && !found?.hits.length;
+  const caveat = found && !nothing && caveatOf(found);
   // Opening a conversation ends the search. Opening a message keeps it, because the user may want the next result too.
   const jump = (address) => {
     setQuery("");
@@ -70,7 +70,8 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
     ${sections.map(section)}
     ${(found?.hits.length > 0 || more) && html`<h3>${t("search.messages")}</h3>
       <${SearchResults} model=${model} entries=${found.hits} where onPick=${({ conv, seq }) => go(addressOf(conv, seq))} onMore=${more} />`}
-    ${nothing && html`<div class="void"><p role="status">${says(found ?? { hits: [] }, none)}</p></div>`}
+    ${nothing && html`<div class="void"><p role="status">${found ? says(found) : t("search.keepTyping")}</p></div>`}
+    ${caveat && html`<p class="note warn" role="status">${caveat}</p>`}
     <${OperatorHints} model=${model} query=${query} onChange=${setQuery} />
     <${EncryptedChatsNote} model=${model} /></div>`;
 }

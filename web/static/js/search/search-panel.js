@@ -43,7 +43,6 @@ export function SearchPanel({ model, room, at, go, onClose }) {
     () => [...new Set(from ? [...users, from] : users)].map((user) => [user, people.name(user)]).sort(([, a], [, b]) => a.localeCompare(b, locale)),
     [users, people.version],
   );
-  const idle = text ? t("search.searching") : t("search.onDevice");
   const pick = (hit) => {
     if (hit.conv === room.id) visit(at, hit.seq, onClose);
     else go(addressOf(hit.conv, hit.seq));
@@ -56,7 +55,7 @@ export function SearchPanel({ model, room, at, go, onClose }) {
         ${!elsewhere && html`<button aria-pressed=${here} onClick=${() => setHere(!here)}><span class="cut">${here ? model.title(room) : wide}</span></button>`}
         <${Select} label=${t("search.sender")} value=${from} options=${[["", t("search.anyone")], ...members]} onPick=${setFrom} />
         <${Select} label=${t("search.period")} value=${days} options=${spans} onPick=${setDays} /></div>
-      <p class="soft" role="status">${found ? says(found) : room.private && idle}</p>
+      <p class="soft" role="status">${found ? says(found) : room.private && t("search.onDevice")}</p>
       ${!found?.hits.length && html`<${OperatorHints} model=${model} query=${words} encrypted=${room.private} onChange=${setWords} />`}
       ${!here && !room.private && html`<${EncryptedChatsNote} model=${model} />`}</div>
     ${(found?.hits.length > 0 || more) && html`<${SearchResults} entries=${found.hits} model=${model} where=${!here} onPick=${pick} onMore=${more} />`}<//>`;

@@ -77,19 +77,18 @@ export class Model extends Observable {
   async start(open) {
     this.#deaf = onTabMessage(({ user, draft, left }) => {
       if (user !== this.me) return;
-      const [, conv, root] = draft?.split("/") ?? []; // draft/CONV or thread/CONV/SEQ
-      if (conv) (root ? this.room(conv).threadDraft(Number(root)) : this.room(conv).draft).restore();
+      if (draft) this.#draftAt(draft).restore();
       if (left) this.left();
     });
     if (open && this.room(open).private) this.client.sealed().catch(() => {}); // beside the connection; the first read tells of a failure
     const [saved, drafts] = await Promise.all([
       this.storage.get("feed").catch(() => null),
-      this.storage.list("draft/").catch(() => []),
+      Promise.all([this.storage.list("draft/"), this.storage.list("thread/")]).catch(() => []),
       this.storage.get("sidebar").then((kept) => (this.sidebar = kept ?? this.sidebar), () => {}),
       this.people.load().catch(() => {}),
       open && this.room(open).restore(),
     ]);
-    for (const [key, kept] of drafts) this.room(key.slice(6)).draft.load(kept);
+    for (const [key, kept] of drafts.flat()) this.#draftAt(key).load(kept);
     this.groups = saved?.groups;
     if (saved) this.#take(saved.rows, []);
     for (const message of this.client.outbox()) this.#roomOf(message).outgoing(message);
@@ -254,6 +253,12 @@ export class Model extends Observable {
     if (users.length > 0) this.#watched = ""; // they show only once they have added this user too
     for (const user of this.#contacts) this.people.name(user); // so that they can be found by name
     this.#watch();
+  }
+
+  /** @param {string} key draft/CONV or thread/CONV/SEQ */
+  #draftAt(key) {
+    const [, conv, root] = key.split("/");
+    return root ? this.room(conv).threadDraft(Number(root)) : this.room(conv).draft;
   }
 
   #roomOf(message) {

@@ -36,7 +36,6 @@ export class Room extends Observable {
   #opening = null;
   #recent = false; // among the conversations whose newest entries the device keeps
   #delivered = 0; // what the service was told to be here
-  #threadDrafts = new Map();
   #timers = {};
   #stored;
   #subscribedAfter; // from here on, the user sees whom they add or remove, even in a crowded conversation
@@ -47,6 +46,7 @@ export class Room extends Observable {
   pending = []; // own messages that have no place in the log yet
   /** @type {{seq: number, head: number, count: number, far: boolean} | null} */
   unreadFrom = null; // where the new messages began when it was opened
+  threadDrafts = new Map(); // by the thread's first message
   typing = []; // users who write now
   /** @type {import("../../sdk/state/delivery.js").Receipts} */
   receipts = new Map();
@@ -457,8 +457,9 @@ export class Room extends Observable {
   }
 
   threadDraft(root) {
-    const draft = this.#threadDrafts.get(root) ?? new Draft(this.#storage, `thread/${this.id}/${root}`);
-    this.#threadDrafts.set(root, draft);
+    const draft = this.threadDrafts.get(root) ?? new Draft(this.#storage, `thread/${this.id}/${root}`);
+    if (!this.threadDrafts.has(root)) draft.listen(() => this.changed());
+    this.threadDrafts.set(root, draft);
     return draft;
   }
 

@@ -1,0 +1,48 @@
+// Remembers which message the user has marked as unread. The server has only a flag for the whole conversation, and a read position
+// never moves back, so the message is stored in the setting "unread", which the user's devices share.
+
+/** @import { Model } from "../state/model.js" */
+/** @import { Room } from "../state/room.js" */
+/** @typedef {[conv: string, seq: number, inThread?: boolean]} Mark */
+
+const marksMax = 50; // the oldest give way; their conversations stay marked
+const patience = 2000; // ms that opening a conversation waits for the setting
+
+/** Any program of the user's may have written the setting. @param {Model} model @returns {Promise<Mark[]>} */
+async function load({ session }) {
+  const { unread } = (await session.http("GET", "/v1/settings")).settings;
+  return Array.isArray(unread) ? unread.filter((mark) => Array.isArray(mark) && Number.isSafeInteger(mark[1])) : [];
+}
+
+/** Replaces or removes the mark of a conversation. @param {Model} model @param {Mark[]} marks @param {string} conv @param {Mark} [mark] */
+async function store({ session }, marks, conv, mark) {
+  const others = marks.filter(([id]) => id !== conv);
+  if (mark || others.length < marks.length) await session.http("PUT", "/v1/settings/unread", mark ? [...others, mark].slice(-marksMax) : others);
+}
+
+/**
+ * Marks a conversation as unread, from a message on if there is one.
+ * @param {Model} model @param {Room} room @param {{seq?: number, only?: string}} [message]
+ */
+export async function markUnread(model, room, message) {
+  const remember = async () => store(model, await load(model), room.id, message?.seq ? [room.id, message.seq, !!message.only] : undefined);
+  await remember().catch(() => {}); // the flag alone still reminds the user
+  await room.set({ marked_unread: true });
+}
+
+/**
+ * Puts the line of new messages above the marked message of a conversation that has just been opened, and forgets the mark.
+ * @param {Model} model @param {Room} room @param {(seq: number) => void} openThread called instead for a reply that is only in its thread
+ */
+export async function showUnreadMark(model, room, openThread) {
+  /** @type {Mark[]} */
+  const marks = await Promise.race([load(model), new Promise((done) => setTimeout(done, patience, []))]);
+  const [, seq, inThread] = marks.find(([id]) => id === room.id) ?? [];
+  if (!seq || !room.history) return; // without a history, it has been closed meanwhile
+  store(model, marks, room.id).catch(() => {}); // the next mark replaces it
+  if (inThread) return openThread(seq);
+  if (room.unreadFrom && room.unreadFrom.seq <= seq) return;
+  await room.log.show(seq);
+  const message = room.log.find(seq);
+  if (message) room.unreadFrom = { seq, head: room.row.head, count: 1 + room.log.countAfter(message), far: false };
+}
