@@ -181,6 +181,7 @@ func (s *Server) routes() {
 	s.fileRoutes()
 	s.pictureRoutes()
 	s.draftRoutes()
+	s.scheduledRoutes()
 	s.channelRoutes()
 	for _, r := range s.deps.Routes {
 		s.echo.Match(r.Methods, r.Path, s.direct(r.Handler))

@@ -84,6 +84,14 @@ const (
 	ReasonTooManyPins        Reason = "too_many_pins"        // the conversation already has Args.Limit pinned messages
 )
 
+// Reasons that concern scheduled messages and reminders.
+const (
+	ReasonTimeOutOfRange  Reason = "time_out_of_range" // the time is in the past, or more than 366 days ahead
+	ReasonAlreadySent     Reason = "already_sent"      // the message can no longer be changed or canceled
+	ReasonScheduleRevoked Reason = "schedule_revoked"  // the credential or account that scheduled the message lost its access
+	ReasonScheduleMissed  Reason = "schedule_missed"   // an outage or a restore kept the message from being sent
+)
+
 // Reasons that concern files and search.
 const (
 	ReasonFileTooLarge         Reason = "file_too_large"         // the file is larger than Args.Limit bytes

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -33,25 +34,26 @@ type Client struct {
 	frameBytes int // size of the frame being handled
 
 	// mu guards the fields below. Callbacks, handlers and I/O never run while it is held.
-	mu       sync.Mutex
-	conn     *conn // nil while not connected
-	failed   error // why the client stopped; nil while it is running
-	hello    wire.WelcomeBody
-	returnMS uint64 // the node's latest instruction on how long to wait before failing over
-	leave    func() // ends that wait early; nil if the client is not waiting
-	ids      ids
-	box      outbox
-	waiters  []*waiter   // senders that are waiting for space in the outbox
-	expiry   *time.Timer // fires at the deadline of the oldest send
-	calls    map[uint64]*call
-	callWait []*call // calls that have not been written yet
-	callRef  uint64
-	onWire   int // number of written calls without a response
-	subs     map[chat.ConvID]*Subscription
-	feeds    map[*feedWatch]struct{}
-	screens  map[*screen]struct{}
-	state    wire.PresenceState // presence set by SetPresence; 0 if unset
-	typed    struct {           // the last typing indicator sent
+	mu               sync.Mutex
+	conn             *conn // nil while not connected
+	failed           error // why the client stopped; nil while it is running
+	hello            wire.WelcomeBody
+	returnMS         uint64 // the node's latest instruction on how long to wait before failing over
+	leave            func() // ends that wait early; nil if the client is not waiting
+	ids              ids
+	box              outbox
+	waiters          []*waiter   // senders that are waiting for space in the outbox
+	expiry           *time.Timer // fires at the deadline of the oldest send
+	calls            map[uint64]*call
+	callWait         []*call // calls that have not been written yet
+	callRef          uint64
+	onWire           int // number of written calls without a response
+	subs             map[chat.ConvID]*Subscription
+	feeds            map[*feedWatch]struct{}
+	screens          map[*screen]struct{}
+	scheduledWatches map[wake.Signal]struct{} // of the running WatchScheduled calls
+	state            wire.PresenceState       // presence set by SetPresence; 0 if unset
+	typed            struct {                 // the last typing indicator sent
 		conv chat.ConvID
 		at   time.Time
 	}
@@ -119,7 +121,7 @@ func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Confi
 		box:   newOutbox(cfg.PerConvMax),
 		calls: make(map[uint64]*call),
 		subs:  make(map[chat.ConvID]*Subscription),
-		feeds: make(map[*feedWatch]struct{}), screens: make(map[*screen]struct{}),
+		feeds: make(map[*feedWatch]struct{}), screens: make(map[*screen]struct{}), scheduledWatches: make(map[wake.Signal]struct{}),
 	}
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)

@@ -276,6 +276,7 @@ func (c *Client) detach(cn *conn) {
 	}
 	c.feedsLost()
 	c.screensLost()
+	c.scheduledChanged()
 }
 
 // checkAlive pings an idle node, and closes the connection if the node does not respond.
@@ -414,6 +415,10 @@ func (c *Client) handle(cn *conn, frame string) error {
 			c.returnMS = r.ReturnMS
 			c.mu.Unlock()
 			c.answerCall(&r)
+		case wire.ScheduledChanged:
+			c.mu.Lock()
+			c.scheduledChanged()
+			c.mu.Unlock()
 		case wire.PresenceType, wire.Typing:
 			if r.Ref == 0 {
 				c.onPresence(&r)

@@ -42,6 +42,7 @@ func (c *cluster) plant() {
 	by := chat.Report{Conv: "tea", Seq: 3, Sender: "ann", Text: "hiddenCopy", Reason: "mineReason"}
 	message := fsmtest.Send("tea", lee, c.id(), "mineMessage")
 	message.Attachments = []chat.Attachment{{Name: "mineFile", File: c.id().String(), Size: 3, SHA256: strings.Repeat("ab", 32)}}
+	reminder, remind := c.id(), chat.Scheduled{Kind: chat.ScheduledReminder, DueMS: time.Now().Add(time.Hour).UnixMilli(), Text: "mineReminder"}
 	link := user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte("hiddenRefreshToken")}
 	c.do(
 		user.ImportAccount{User: lee, Origin: "mineOrigin"}, user.AddAlias{User: lee, Origin: "hiddenAlias"},
@@ -56,6 +57,8 @@ func (c *cluster) plant() {
 		user.SetHandle{User: lee, Handle: "mineAddress@example.org"}, user.ClaimHandle{User: lee, Handle: "mineAddress@example.org"},
 		user.AddAddress{User: lee, Address: "minePending@example.org"},
 		user.SaveDraft{User: lee, Conv: "tea", Text: "mineDraft"},
+		user.SaveScheduled{User: lee, ID: reminder, Content: remind}, user.CancelScheduled{User: lee, ID: reminder},
+		user.SaveScheduled{User: lee, ID: c.id(), Content: remind},
 		user.SetIdentity{User: lee, Identity: user.Identity{Known: true, Name: "mineIdentity", Address: "lee@example.org"}},
 		user.NewEmailDue([]user.News{{User: lee, Conv: "hiddenNotice", No: 1}}, false), user.SetEmailNotices{User: lee, Off: true},
 		user.QueueEmail{User: lee, Email: user.QueuedEmail{ID: 1, Data: []byte("hiddenEmail")}},

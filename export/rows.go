@@ -45,6 +45,7 @@ var handlers = fsm.MustHandlers(fsm.StageExport, map[string]func(*Cluster, conte
 	"addresses": (*Cluster).addresses, "settings": (*Cluster).settings, "contacts": (*Cluster).contacts, "drafts": (*Cluster).drafts,
 	"last seen": (*Cluster).lastSeen, "push": (*Cluster).push, "identity": (*Cluster).identity, "origin": (*Cluster).origin, "scim": (*Cluster).scim,
 	"entries": (*Cluster).authorship, "memberships": (*Cluster).memberships, "restrictions": (*Cluster).restrictions, "email notices": (*Cluster).emailNotices,
+	"scheduled": (*Cluster).scheduled,
 })
 
 // account omits the password hash, which is a credential.
@@ -145,6 +146,14 @@ func (c *Cluster) drafts(ctx context.Context, u chat.UserID, to *userData) error
 	all, err := c.Accounts.Drafts(ctx, u)
 	for _, d := range all {
 		to.add("draft", object{"conv": d.Conv, "thread": d.Thread, "text": d.Text, "time_ms": d.TimeMS})
+	}
+	return err
+}
+
+func (c *Cluster) scheduled(ctx context.Context, u chat.UserID, to *userData) error {
+	all, err := c.Accounts.Scheduled(ctx, u)
+	for _, item := range all {
+		to.add("scheduled", item)
 	}
 	return err
 }

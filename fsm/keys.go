@@ -37,6 +37,8 @@ const (
 
 	AreaWorkspace byte = 0x3c // the workspace's name and logo: hash64 (slot first) ‖ idhash
 
+	AreaTimer byte = 0x36 // scheduled messages and reminders by due time: time ‖ user ‖ 0 ‖ ID
+
 	AreaListIndex    byte = 0x2d // list indexes: hash64 (slot first) ‖ idhash
 	AreaListTracking byte = 0x2e // the slots whose changes are recorded for list indexes: slot
 	AreaUnindexed    byte = 0x2f // changes that a list index lacks: conversation ‖ 0 ‖ user

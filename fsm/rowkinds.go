@@ -63,6 +63,11 @@ var RowKinds = []RowKind{
 	// The workspace's name and logo.
 	{AreaWorkspace, 0, Level6, Nobody, none, none, reverts},
 
+	// Scheduled messages and reminders.
+	{AreaUser, 0x44, Level6, UserInPlace, exported("scheduled"), deleted("scheduled"), repeated("scheduled")}, // item
+	{AreaUser, 0x45, Level6, UserInPlace, bookkeeping, deleted("scheduled"), reverts},                         // sent or canceled item
+	{AreaTimer, 0, Level6, UserInKey, derived, deleted("scheduled"), derived},                                 // due time
+
 	// The list index; see fsm/listindex.
 	{AreaListIndex, 0, Level6, UserInPlace, derived, derived, notRestored},     // a user's index
 	{AreaListTracking, 0, Level6, Nobody, none, none, notRestored},             // tracked slot

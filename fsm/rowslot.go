@@ -44,6 +44,8 @@ var areas = [256]slotRule{
 
 	AreaWorkspace: {slot: byPlace, placed: true},
 
+	AreaTimer: {slot: byFirstIDAfterTime},
+
 	AreaListIndex:    {slot: byPlace, placed: true},
 	AreaListTracking: {slot: bySlot, placed: true},
 	AreaUnindexed:    {slot: byFirstID},
@@ -191,6 +193,9 @@ func bySecondID(rest []byte) (shard.Slot, bool) {
 
 // byIDAfterTime returns the slot of a row whose key is a time u64, followed by an ID.
 func byIDAfterTime(rest []byte) (shard.Slot, bool) { return byID(rest[min(len(rest), 8):]) }
+
+// byFirstIDAfterTime returns the slot of a row whose key is a time u64, followed by an ID, a zero byte and more.
+func byFirstIDAfterTime(rest []byte) (shard.Slot, bool) { return byFirstID(rest[min(len(rest), 8):]) }
 
 // byMark returns the slot of a read state row, whose key is place(user) ‖ user str8 ‖ conv. These rows are sorted by
 // user, but belong to the slot of the conversation.

@@ -83,6 +83,11 @@ const (
 
 	TagSetWorkspace Tag = 510
 
+	TagSaveScheduled   Tag = 470
+	TagCancelScheduled Tag = 471
+	TagClaimScheduled  Tag = 472
+	TagSettleScheduled Tag = 473
+
 	TagUseListIndex    Tag = 130
 	TagTrackLists      Tag = 250
 	TagSettleLists     Tag = 251
@@ -278,6 +283,11 @@ var commands = [...]struct {
 	TagSaveEmailUsage: {Level6, keyed},
 
 	TagSetWorkspace: {Level6, keyed},
+
+	TagSaveScheduled:   {Level6, keyed},
+	TagCancelScheduled: {Level6, keyed},
+	TagClaimScheduled:  {Level6, keyed},
+	TagSettleScheduled: {Level6, keyed},
 
 	TagUseListIndex:    {Level6, wholeGroup},
 	TagTrackLists:      {Level6, wholeGroup},

@@ -53,6 +53,7 @@ func (n *Node) startAccountDuties() {
 	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })
 	n.startEmailDuties()
 	n.startIssuerJobs()
+	n.startScheduler()
 }
 
 func (n *base) onboarding() channels.Onboarding {

@@ -75,6 +75,7 @@ type base struct {
 	hub      *fanout.Hub
 	clients  *clientServer
 	sessions *session.Registry
+	sender   *session.Sender
 	routes   []api.Route // client port routes specific to a node or a front-end
 	uploads  uploads
 	changes  changeStream

@@ -87,7 +87,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer,
 		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.Open(id, live, moved) },
 	}
-	n.sessions = deps.Registry
+	n.sessions, n.sender = deps.Registry, sender
 	n.startAccounts(deps.Registry)
 	n.startSSO()
 	allowed, err := origin.ParseRules(n.cfg.Origins)

@@ -32,4 +32,5 @@ control ownclock clock 'timestamp|expired|token'
 control earlyactivate move 'lost|ack|phantom|doubled|fork|final_read'
 control indexskip bridge,transfer 'feed_lost|liveness' --list-index
 control indexearly slow-disk 'feed_lost' --list-index
+control resend kill-leader 'scheduled_once' --scheduled
 echo "Every control was caught."

@@ -693,6 +693,10 @@ func (v *DraftsRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"follow":`...)
 		dst = strconv.AppendBool(dst, v.Follow)
 	}
+	if v.FollowScheduled {
+		dst = append(dst, `,"follow_scheduled":`...)
+		dst = strconv.AppendBool(dst, v.FollowScheduled)
+	}
 	return dst
 }
 
@@ -2080,6 +2084,8 @@ func (v *Reply) appendFields(dst []byte) []byte {
 			dst = append(braces(appendKeyLog(dst, &items[0]), len(dst)), ',')
 		}
 		dst = closeList(dst)
+
+	case ScheduledChanged:
 
 	}
 	return dst

@@ -1637,6 +1637,13 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 				d.replyHeader(o, v)
 			}
 		}
+	case ScheduledChanged:
+		for o.next(d) {
+			switch key := o.key; key {
+			default:
+				d.replyHeader(o, v)
+			}
+		}
 	default:
 		for o.next(d) {
 			d.replyHeader(o, v)
@@ -2501,6 +2508,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Follow = d.bool(key)
 				}
 				continue
+			case "follow_scheduled":
+				if o.given(d, fFollowScheduled) {
+					v.FollowScheduled = d.bool(key)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2858,6 +2870,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = d.bool(key)
 			if v {
 				h.stray.add(fFollow)
+			}
+		}
+		return
+	case "follow_scheduled":
+		if o.given(d, fFollowScheduled) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fFollowScheduled)
 			}
 		}
 		return

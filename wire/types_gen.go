@@ -97,62 +97,64 @@ const (
 	DraftsChanged
 	Reacted
 	Previewed
+	ScheduledChanged
 )
 
 var typeNames = []string{
-	Hello:         "hello",
-	Create:        "create",
-	Send:          "send",
-	Members:       "members",
-	Subscribe:     "subscribe",
-	Unsubscribe:   "unsubscribe",
-	History:       "history",
-	Info:          "info",
-	Proof:         "proof",
-	FeedType:      "feed",
-	MarkType:      "mark",
-	Ping:          "ping",
-	Alter:         "alter",
-	Invite:        "invite",
-	Accept:        "accept",
-	Set:           "set",
-	Thread:        "thread",
-	Follow:        "follow",
-	Unfollow:      "unfollow",
-	MarkThread:    "mark_thread",
-	Edit:          "edit",
-	Erase:         "erase",
-	React:         "react",
-	Pin:           "pin",
-	Unpin:         "unpin",
-	Delete:        "delete",
-	Watch:         "watch",
-	PresenceType:  "presence",
-	Typing:        "typing",
-	Draft:         "draft",
-	Drafts:        "drafts",
-	Search:        "search",
-	Reactions:     "reactions",
-	Preview:       "preview",
-	DropPreview:   "drop_preview",
-	Key:           "key",
-	Keys:          "keys",
-	Welcome:       "welcome",
-	Ack:           "ack",
-	Error:         "error",
-	Entries:       "entries",
-	Page:          "page",
-	Subscribed:    "subscribed",
-	Unsubscribed:  "unsubscribed",
-	Pong:          "pong",
-	Marked:        "marked",
-	Bye:           "bye",
-	MarksType:     "marks",
-	Invited:       "invited",
-	Skip:          "skip",
-	DraftsChanged: "drafts_changed",
-	Reacted:       "reacted",
-	Previewed:     "previewed",
+	Hello:            "hello",
+	Create:           "create",
+	Send:             "send",
+	Members:          "members",
+	Subscribe:        "subscribe",
+	Unsubscribe:      "unsubscribe",
+	History:          "history",
+	Info:             "info",
+	Proof:            "proof",
+	FeedType:         "feed",
+	MarkType:         "mark",
+	Ping:             "ping",
+	Alter:            "alter",
+	Invite:           "invite",
+	Accept:           "accept",
+	Set:              "set",
+	Thread:           "thread",
+	Follow:           "follow",
+	Unfollow:         "unfollow",
+	MarkThread:       "mark_thread",
+	Edit:             "edit",
+	Erase:            "erase",
+	React:            "react",
+	Pin:              "pin",
+	Unpin:            "unpin",
+	Delete:           "delete",
+	Watch:            "watch",
+	PresenceType:     "presence",
+	Typing:           "typing",
+	Draft:            "draft",
+	Drafts:           "drafts",
+	Search:           "search",
+	Reactions:        "reactions",
+	Preview:          "preview",
+	DropPreview:      "drop_preview",
+	Key:              "key",
+	Keys:             "keys",
+	Welcome:          "welcome",
+	Ack:              "ack",
+	Error:            "error",
+	Entries:          "entries",
+	Page:             "page",
+	Subscribed:       "subscribed",
+	Unsubscribed:     "unsubscribed",
+	Pong:             "pong",
+	Marked:           "marked",
+	Bye:              "bye",
+	MarksType:        "marks",
+	Invited:          "invited",
+	Skip:             "skip",
+	DraftsChanged:    "drafts_changed",
+	Reacted:          "reacted",
+	Previewed:        "previewed",
+	ScheduledChanged: "scheduled_changed",
 }
 
 func parseType(name string) Type {
@@ -263,6 +265,8 @@ func parseType(name string) Type {
 		return Reacted
 	case "previewed":
 		return Previewed
+	case "scheduled_changed":
+		return ScheduledChanged
 	}
 	return Unknown
 }
@@ -722,8 +726,9 @@ func (*DraftRequest) Type() Type { return Draft }
 // DraftsRequest lists the user's drafts. The server responds with drafts.
 type DraftsRequest struct {
 	Header
-	Since  uint64 // Return only the drafts that changed after this version.
-	Follow bool   // Set to true to receive drafts_changed frames on this connection.
+	Since           uint64 // Return only the drafts that changed after this version.
+	Follow          bool   // Set to true to receive drafts_changed frames on this connection.
+	FollowScheduled bool   // Set to true to receive scheduled_changed frames on this connection. Requires the feature scheduled.
 }
 
 // Type implements [Request].
@@ -1051,6 +1056,7 @@ const (
 	fFileBytes
 	fFirst
 	fFollow
+	fFollowScheduled
 	fFollowing
 	fFor
 	fForward

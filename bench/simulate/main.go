@@ -55,6 +55,7 @@ func searchCommand(args []string, out io.Writer) error {
 	flags.IntVar(&s.parallel, "parallel", runtime.GOMAXPROCS(0), "how many seeds run at the same time")
 	flags.StringSliceVar(&s.faults, "faults", nil, "the faults to inject (default: each seed chooses some)")
 	flags.BoolVar(&s.listIndex, "list-index", false, "use the list index with every seed (default: with every third)")
+	flags.BoolVar(&s.scheduled, "scheduled", false, "schedule messages with every seed (default: with some)")
 	flags.StringVar(&s.dir, "dir", "test-results/simulate", "directory for the timelines of failed runs")
 	flags.BoolVar(&s.keep, "keep", false, "also keep the timelines of runs without violations")
 	flags.BoolVar(&s.failFast, "fail-fast", false, "stop at the first failed run")

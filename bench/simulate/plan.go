@@ -86,7 +86,15 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	if listIndex || seed%3 == 1 {
 		p.addListIndex(len(only) == 0)
 	}
+	p.features = slices.DeleteFunc(p.features, func(f workload.Feature) bool { return f.Level() > int(p.level) })
 	return p
+}
+
+// addScheduled adds scheduled messages to the workload, and raises the feature level for them.
+func (p *plan) addScheduled() {
+	if !p.beyondModel && !slices.Contains(p.features, workload.Scheduled) {
+		p.level, p.features = fsm.LevelMax, append(p.features, workload.Scheduled)
+	}
 }
 
 // addFocus gives some seeds a subject that random subsets seldom reach.

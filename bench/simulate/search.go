@@ -30,6 +30,7 @@ type search struct {
 	dir          string   // keeps a subdirectory for each failed run
 	keep         bool     // also for the others
 	listIndex    bool     // every seed uses it
+	scheduled    bool     // every seed schedules messages
 	failFast     bool
 	debug        bool
 	profile      bool
@@ -52,7 +53,7 @@ func (s *search) run(ctx context.Context, out io.Writer) (totals, error) {
 	group.SetLimit(s.parallel)
 	all := int(s.seeds) * s.repeat
 	for i := 0; i < all && ctx.Err() == nil; i++ {
-		j := job{Seed: s.first + uint64(i/s.repeat), Faults: s.faults, ListIndex: s.listIndex, Debug: s.debug, Profile: s.profile}
+		j := job{Seed: s.first + uint64(i/s.repeat), Faults: s.faults, ListIndex: s.listIndex, Scheduled: s.scheduled, Debug: s.debug, Profile: s.profile}
 		j.Dir = filepath.Join(s.dir, fmt.Sprint(j.Seed))
 		if s.repeat > 1 {
 			j.Dir += fmt.Sprint("-", i%s.repeat+1)
@@ -127,6 +128,9 @@ func (s *search) printViolations(out io.Writer, j job, res result) {
 	}
 	if j.ListIndex {
 		repeat += " LIST_INDEX=1"
+	}
+	if j.Scheduled {
+		repeat += " SCHEDULED=1"
 	}
 	fmt.Fprintf(out, "  timeline: %s\n  repeat:   %s\n", filepath.Join(j.Dir, timelineFile), repeat)
 }

@@ -34,6 +34,7 @@ type job struct {
 	Seed      uint64
 	Faults    []string
 	ListIndex bool
+	Scheduled bool
 	Dir       string // receives the timeline, and the history of a failed run
 	Debug     bool
 	Profile   bool
@@ -70,7 +71,11 @@ func runJob(encoded string, out io.Writer) error {
 		level = slog.LevelDebug
 	}
 	var r *run
-	if err := inBubble(j.Seed, stoppedMax, func(ctx context.Context) { r = simulate(ctx, newPlan(j.Seed, only, j.ListIndex), timeline, level) }); err != nil {
+	p := newPlan(j.Seed, only, j.ListIndex)
+	if j.Scheduled {
+		p.addScheduled()
+	}
+	if err := inBubble(j.Seed, stoppedMax, func(ctx context.Context) { r = simulate(ctx, p, timeline, level) }); err != nil {
 		return err
 	}
 	res := r.judge(timeline)

@@ -26,6 +26,7 @@ const (
 	Joiners       Feature = "joiners"       // users who join their first conversation
 	Pairs         Feature = "pairs"         // direct conversations with blocking
 	Retention     Feature = "retention"     // retention periods that only a wrong clock can end
+	Scheduled     Feature = "scheduled"     // scheduled messages that are postponed and canceled
 	Search        Feature = "search"        // final searches for words and mentions
 	Sleepers      Feature = "sleepers"      // users who read their list right after a message in a quiet conversation
 	StaleReads    Feature = "stale-reads"   // reads from each node's own replica
@@ -34,12 +35,16 @@ const (
 
 // Features lists all features.
 func Features() []Feature {
-	return []Feature{Accounts, Amend, Bans, Changes, Erasure, Feeds, Files, Guests, Joiners, Pairs, Retention, Search, StaleReads, Subscriptions, Sleepers}
+	return []Feature{
+		Accounts, Amend, Bans, Changes, Erasure, Feeds, Files, Guests, Joiners, Pairs, Retention, Search, StaleReads, Subscriptions, Sleepers, Scheduled,
+	}
 }
 
 // Level returns the lowest feature level at which a cluster supports every request of the feature.
 func (f Feature) Level() int {
 	switch f {
+	case Scheduled:
+		return 6
 	case Amend, Erasure, Pairs: // several reactions per user, and protection against late requests
 		return 5
 	case Bans, Changes:

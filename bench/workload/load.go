@@ -51,6 +51,7 @@ type Workload struct {
 	pairs    []*pair
 	sleepers []*sleeper
 	bans     *bans
+	planners []*planner
 	sharers  []*sharer
 	new      newcomers
 	wg       sync.WaitGroup // operations and loops under way
@@ -64,6 +65,7 @@ type Workload struct {
 	finals []check.Final
 	files  []*check.File
 	banRun check.BanRun
+	plans  []check.ScheduledRun
 
 	mu    sync.Mutex
 	heads map[string]uint64 // highest seq acknowledged, per conversation

@@ -49,6 +49,7 @@ func Start(ctx context.Context, cfg Config, c Cluster, rec *check.Recorder) (*Wo
 		{l.has(Guests), l.newGuests},
 		{l.has(Pairs), l.newPairs},
 		{l.has(Bans), l.newBans},
+		{l.has(Scheduled), l.newPlanners},
 		{l.has(Files), l.newSharers},
 		{l.has(Sleepers), l.newSleepers},
 		{l.has(Subscriptions), l.follow},
@@ -84,6 +85,9 @@ func (l *Workload) Run(ctx context.Context) {
 	}
 	for _, s := range l.sleepers {
 		wg.Go(func() { s.run(ctx) })
+	}
+	for _, p := range l.planners {
+		wg.Go(func() { p.run(ctx) })
 	}
 	if l.has(Bans) {
 		wg.Go(func() { l.bans.run(ctx) })
@@ -180,6 +184,9 @@ func (l *Workload) FinalReads(ctx context.Context, intact bool) []check.Violatio
 		l.banRun, err = l.bans.final(ctx)
 		found.add(RuleFinalRead, err)
 	}
+	for _, p := range l.planners {
+		found.add(RuleFinalRead, p.final(ctx))
+	}
 	if l.has(Changes) {
 		found.add(RuleChangeStream, l.verifyConsumer(ctx))
 	}
@@ -219,6 +226,9 @@ func (l *Workload) Judge(h *check.History, hashes []check.Hashes, budget time.Du
 		rep = check.Sweep(h, l.finals, hashes)
 		check.Files(rep, l.files, l.c.Replicas)
 		check.Bans(rep, l.banRun)
+		for _, run := range l.plans {
+			check.Scheduled(rep, run)
+		}
 		check.Porcupine(h, l.finals, budget, rep, page)
 	} else {
 		rep = check.Observed(h)

@@ -181,7 +181,7 @@ func (m *Machine) writeMessage(h *hot, sender chat.UserID, v *AppendView) (fsm.R
 	if err != nil {
 		return res, err
 	}
-	if err := cmp.Or(m.readOwn(h, v.Sender, v.ThreadOnly), m.call(h, v.Everyone)); err != nil || len(v.Mentions) == 0 {
+	if err := cmp.Or(m.readOwn(h, v), m.call(h, v.Everyone)); err != nil || len(v.Mentions) == 0 {
 		return res, err
 	}
 	return res, m.mention(h, rows.Mention{TimeMS: h.TimeMS, Conv: h.ID, Seq: h.Seq}, v.Sender, v.Mentions, v.ThreadOnly || m.extending)

@@ -36,11 +36,12 @@ func (m *Machine) headChanged(h *hot) {
 
 // readOwn updates the read state of the user who sent the latest message. Sending a message implies that the user has read
 // everything up to that message. A thread-only reply does not advance the sender's read position, and does not count as unread
-// in the conversation for anyone.
-func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
+// in the conversation for anyone. A scheduled message leaves unread messages unread, because its sender is not there.
+func (m *Machine) readOwn(h *hot, v *AppendView) error {
 	if !m.hasFeeds() {
 		return nil
 	}
+	sender, threadOnly := v.Sender, v.ThreadOnly
 	if m.extending {
 		return m.uncountImported(h, sender)
 	}
@@ -64,6 +65,11 @@ func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
 	m.markChanged(h, user, k)
 	if threadOnly {
 		return m.uncount(h, h.MsgNo)
+	}
+	if m.tx.Level >= fsm.Level6 && string(v.Device) == string(chat.ScheduledDevice) {
+		if latest, err := rows.LatestCounted(m.tx.W, &h.Prefix, h.MsgNo-1); err != nil || latest > k.ReadNo {
+			return err
+		}
 	}
 	k.ReadTo(h.Seq, h.MsgNo)
 	k.Flags &^= rows.Mentioned

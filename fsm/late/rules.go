@@ -103,7 +103,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagTouch: advances, fsm.TagDue: advances, fsm.TagBulkDue: advances, fsm.TagPushed: advances, fsm.TagHookCursor: advances, fsm.TagPushCursor: advances,
 	fsm.TagEmailDue: advances, fsm.TagEmailed: advances, fsm.TagEmailCursor: advances,
 	fsm.TagQueueEmail: advances, fsm.TagDequeueEmail: final, fsm.TagSaveEmailUsage: local,
-	fsm.TagBeginCheck: advances,
+	fsm.TagBeginCheck:    advances,
+	fsm.TagSaveScheduled: versioned, fsm.TagClaimScheduled: versioned, fsm.TagSettleScheduled: versioned, fsm.TagCancelScheduled: final,
 	fsm.TagDeleteUser: final, fsm.TagEraseAccount: final, fsm.TagOnboarded: final,
 
 	// The change stream and cluster webhooks.

@@ -62,6 +62,11 @@ var rules = map[fsm.Tag]rule{
 
 	fsm.TagSetWorkspace: ofGroup(setWorkspace),
 
+	fsm.TagSaveScheduled:   ofUser((*change).saveScheduled),
+	fsm.TagCancelScheduled: ofUser((*change).cancelScheduled),
+	fsm.TagClaimScheduled:  ofUser((*change).claimScheduled),
+	fsm.TagSettleScheduled: ofUser((*change).settleScheduled),
+
 	fsm.TagUpdateListIndex: ofGroup(listindex.Apply),
 
 	fsm.TagEraseAccount: ofAnyUser((*change).erase),

@@ -53,15 +53,16 @@ var effects = [...]struct {
 	sessions  reach
 	addresses reach // they lose their verification
 	links     fate
-	provider  bool // the SSO sign-in ends even if it is the user's last one; see [change.endSession]
+	scheduled reach // their unsent scheduled messages fail
+	provider  bool  // the SSO sign-in ends even if it is the user's last one; see [change.endSession]
 }{
 	signedOut:       {sessions: thatOne},
-	sessionRevoked:  {sessions: thatOne, addresses: thatOne, links: withSession},
-	othersRevoked:   {sessions: allOthers, addresses: allOthers},
-	passwordChanged: {sessions: allOthers, addresses: allOthers, links: revoked},
-	passwordReset:   {sessions: everyOne, addresses: everyOne, links: revoked},
+	sessionRevoked:  {sessions: thatOne, addresses: thatOne, links: withSession, scheduled: thatOne},
+	othersRevoked:   {sessions: allOthers, addresses: allOthers, scheduled: allOthers},
+	passwordChanged: {sessions: allOthers, addresses: allOthers, links: revoked, scheduled: allOthers},
+	passwordReset:   {sessions: everyOne, addresses: everyOne, links: revoked, scheduled: everyOne},
 	rightsReduced:   {sessions: allOthers},
-	accountDisabled: {sessions: allOthers, links: revoked},
+	accountDisabled: {sessions: allOthers, links: revoked, scheduled: everyOne},
 	madeGuest:       {links: revoked},
 	unconfirmed:     {sessions: thatOne, provider: true},
 	rejected:        {sessions: thatOne, provider: true, links: suspended},
@@ -84,6 +85,9 @@ func (in *change) endTrust(e event, named string) error {
 	}
 	if effect.addresses != 0 {
 		err = errors.Join(err, in.unverify(effect.addresses, s.Epoch, named))
+	}
+	if effect.scheduled != 0 {
+		err = errors.Join(err, in.stopScheduled(effect.scheduled, s.Epoch))
 	}
 	switch {
 	case err != nil || in.Level < fsm.Level6 || !in.known:

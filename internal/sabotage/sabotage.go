@@ -95,3 +95,6 @@ func ChangeSkip() bool { return chosen == "changeskip" }
 
 // LateRequest injects a bug that applies every attempt of a request, however late it arrives.
 func LateRequest() bool { return chosen == "laterequest" }
+
+// Resend injects a bug that sends a scheduled message a second time, with another client ID.
+func Resend() bool { return chosen == "resend" }

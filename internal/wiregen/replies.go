@@ -117,4 +117,5 @@ var replies = []*object{
 	reply("reacted", "lists the users who reacted to a message. It is the response to reactions.", conv, inline("Reactors", reactors)),
 	reply("previewed", "contains a link preview. It is the response to preview.", inline("Preview", linkPreview)),
 	reply("keys", "contains the requested key logs, in the order of the request.", always("logs", list(nested(keyLog), limit("KeyLogsMax")))),
+	reply("scheduled_changed", "reports that the user's scheduled messages or reminders may have changed."),
 }

@@ -178,6 +178,7 @@ var requests = []*object{
 	request("drafts", "lists the user's drafts. The server responds with drafts.",
 		optional("since", number, "Return only the drafts that changed after this version."),
 		optional("follow", boolean, "Set to true to receive drafts_changed frames on this connection."),
+		optional("follow_scheduled", boolean, "Set to true to receive scheduled_changed frames on this connection. Requires the feature scheduled."),
 	),
 	request("search", "runs a full-text search over messages. The server responds with search.",
 		anyConv,

@@ -208,6 +208,9 @@ func (c *checker) look(g *GroupReport) error {
 		if err := user.VerifyAdmins(v, uint32(g.Group)); err != nil {
 			return err
 		}
+		if err := user.VerifyScheduled(v, uint32(g.Group)); err != nil {
+			return err
+		}
 		g.Conversations, g.Entries = verified.Conversations, int(verified.Entries)
 		hash, err = fsm.Fingerprint(v, uint32(g.Group))
 	}

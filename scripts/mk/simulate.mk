@@ -5,13 +5,14 @@ FIRST  ?= 1
 REPEAT ?= 1
 FAULTS ?=
 LIST_INDEX ?=
+SCHEDULED ?=
 NODES  ?= 8,32,128
 
 .PHONY: simulate simulate-costs simulate-controls
 
 simulate: ## run SEEDS clusters under random faults in virtual time, beginning with the seed FIRST
 	$(GO) build -o $(BIN)/ ./bench/simulate
-	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS)) $(if $(LIST_INDEX),--list-index)
+	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS)) $(if $(LIST_INDEX),--list-index) $(if $(SCHEDULED),--scheduled)
 
 simulate-costs: ## count the cost of each operation in simulated clusters of NODES nodes
 	$(GO) build -o $(BIN)/ ./bench/simulate

@@ -181,3 +181,17 @@ func (s *Directory) Drafts(ctx context.Context, u chat.UserID) (all []wire.Saved
 	}
 	return all, nil
 }
+
+// Scheduled returns a user's scheduled messages and reminders.
+func (s *Directory) Scheduled(ctx context.Context, u chat.UserID) (all []chat.Scheduled, err error) {
+	for q, more := (user.ScheduledQuery{User: u}), s.deps.Store.Level() >= fsm.LevelOf(fsm.TagSaveScheduled); more && err == nil; {
+		var page user.ScheduledPage
+		page, err = ask(ctx, s.backend, q)
+		for i := 0; i < len(page.Items) && err == nil; i++ {
+			all = append(all, page.Items[i].Scheduled)
+			q.After, err = chat.ParseClientID(page.Items[i].ID)
+		}
+		more = page.More
+	}
+	return all, err
+}

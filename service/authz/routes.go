@@ -99,6 +99,10 @@ var routes = []struct {
 	{"PUT DELETE", "/v1/contacts/:user", Rule{profile, Allowed}},
 	{"GET", "/v1/drafts", frames[wire.Drafts]},
 	{"PUT", "/v1/drafts/:conv", frames[wire.Draft]},
+	{"GET", "/v1/scheduled", Rule{read, Allowed}},
+	{"POST", "/v1/scheduled", Rule{send, Allowed}}, // a message is checked like any other when it is due
+	{"GET", "/v1/scheduled/:id", Rule{read, Allowed}},
+	{"PUT DELETE", "/v1/scheduled/:id", Rule{send, Allowed}},
 	{"PUT", "/v1/files/cookie", Rule{read, Allowed}},
 	{"GET", "/v1/account/files", Rule{read, Allowed}},
 

@@ -21,6 +21,7 @@ import (
 var restoreHandlers = fsm.MustHandlers(fsm.StageRestore, map[string]func(*comparison, context.Context) error{
 	"accounts":      func(c *comparison, _ context.Context) error { return c.users().Accounts() },
 	"scim":          func(c *comparison, _ context.Context) error { return c.users().Rosters() },
+	"scheduled":     func(c *comparison, _ context.Context) error { return c.users().Scheduled() },
 	"deleted users": (*comparison).deletedUsers,
 	"webhooks":      (*comparison).webhooks,
 	"messages":      (*comparison).messages,

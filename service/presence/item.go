@@ -26,7 +26,7 @@ const (
 type Item struct {
 	Kind    Kind
 	Group   shard.GroupID
-	Session uint64 // for Watch and Tell items: 0, [visibilityChanged] or [nudged]
+	Session uint64 // for Watch and Tell items: 0, [visibilityChanged] or a [Topic]
 	User    chat.UserID
 	Device  chat.DeviceID // set for Up
 	State   State

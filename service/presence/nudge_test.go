@@ -20,7 +20,7 @@ func TestNudgeReachesOtherTrackers(t *testing.T) {
 		c.addTracker()
 		c.addTracker()
 		var calls atomic.Int64
-		stop := c.trackers[0].Listen("u1", func() { calls.Add(1) })
+		stop := c.trackers[0].Listen("u1", Drafts, func() { calls.Add(1) })
 		for _, step := range []struct {
 			name string
 			do   func()
@@ -28,11 +28,12 @@ func TestNudgeReachesOtherTrackers(t *testing.T) {
 		}{
 			{"the owner begins to pass nudges on", func() {}, true},
 			{"the user comes online", func() { c.trackers[1].Join("u1", "phone") }, false},
-			{"a nudge, long after the listening began", func() { c.trackers[1].Nudge("u1") }, true},
-			{"a nudge of another user", func() { c.trackers[1].Nudge("u9") }, false},
+			{"a nudge, long after the listening began", func() { c.trackers[1].Nudge("u1", Drafts) }, true},
+			{"a nudge of another user", func() { c.trackers[1].Nudge("u9", Drafts) }, false},
+			{"a nudge about another topic", func() { c.trackers[1].Nudge("u1", Scheduled) }, false},
 			{"the owner dies, and may have lost one", func() { c.killStore("s0") }, true},
-			{"a nudge through the new owner", func() { c.trackers[1].Nudge("u1") }, true},
-			{"a nudge after the end", func() { stop(); c.trackers[1].Nudge("u1") }, false},
+			{"a nudge through the new owner", func() { c.trackers[1].Nudge("u1", Drafts) }, true},
+			{"a nudge after the end", func() { stop(); c.trackers[1].Nudge("u1", Drafts) }, false},
 		} {
 			step.do()
 			time.Sleep(3 * keepWatched)

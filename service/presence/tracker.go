@@ -69,10 +69,10 @@ type subject struct {
 	seen       uint64
 	paused     bool // do not disturb is active
 	viewers    map[*Viewer]struct{}
-	listeners  map[*func()]struct{} // see [Tracker.Listen]
-	left       int64                // when the last viewer stopped watching
-	asked      int64                // when the owner was asked to reload the user's visibility; 0 if it was not
-	told       chan struct{}        // closed, and set to nil, when the first state arrives
+	listeners  map[*func()]Topic // see [Tracker.Listen]
+	left       int64             // when the last viewer stopped watching
+	asked      int64             // when the owner was asked to reload the user's visibility; 0 if it was not
+	told       chan struct{}     // closed, and set to nil, when the first state arrives
 }
 
 // NewTracker returns the Tracker for a process. Start it with [Tracker.Run].
@@ -223,8 +223,10 @@ func (f *Tracker) Receive(s Stream, it Item) {
 
 // show stores a user's new state and notifies the user's viewers.
 func (f *Tracker) show(s *subject, it *Item) {
-	if it.Session != 0 || s.told != nil { // a Nudge sent before the owner's first response may have been missed
+	if it.Session == visibilityChanged || s.told != nil { // a Nudge sent before the owner's first response may have been missed
 		s.nudge()
+	} else {
+		s.nudgeAbout(Topic(it.Session))
 	}
 	if it.Session == visibilityChanged {
 		for v := range s.viewers {

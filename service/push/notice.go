@@ -1,6 +1,7 @@
 package push
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -30,6 +31,9 @@ type Notice struct {
 	// messages. Such a notice is sent only to subscriptions that have set Retract.
 	Read bool `json:"read,omitempty"`
 
+	// Scheduled is the ID of the reminder or the failed scheduled message that the notice is about. Seq is then its target, if any.
+	Scheduled string `json:"scheduled,omitempty"`
+
 	// Locale is the locale of the subscription that receives the notice. It selects the language of [Notice.Line].
 	Locale string `json:"-"`
 }
@@ -42,6 +46,9 @@ type Sealed struct {
 	Target chat.Seq    `json:"target"`
 	Seq    chat.Seq    `json:"seq"` // the entry that holds the text; for an edited message, this is the edit entry
 }
+
+// Tag identifies the notifications that replace each other on a device.
+func (n *Notice) Tag() string { return cmp.Or(n.Scheduled, string(n.Conv)) }
 
 // Line returns the text that a device shows below the title.
 func (n *Notice) Line() string {

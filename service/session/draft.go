@@ -9,11 +9,12 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
 
-// draftsPause is how long draft changes are collected into one drafts_changed frame.
+// draftsPause is how long changes are collected into one drafts_changed or scheduled_changed frame.
 const draftsPause = 100 * time.Millisecond
 
 func checkDraftsLevel(b Backend) error {
@@ -29,7 +30,7 @@ func (c Changes) saveDraft(req *wire.DraftRequest, u chat.UserID, now time.Time,
 	cmd := user.SaveDraft{User: u, Conv: req.Conv, Thread: req.Thread, Text: req.Text, Reply: req.Reply, Base: req.Base}
 	c.Backend.Propose(chat.ConvID(u), fsm.Encode(nil, cmd), now.Add(c.Wait), func(r fsm.Result, err error) {
 		if err != nil || !r.Refused() { // the draft may have been stored despite an error
-			c.Presence.Nudge(u)
+			c.Presence.Nudge(u, presence.Drafts)
 		}
 		if err = cmp.Or(err, r.Err("draft")); err != nil {
 			done(nil, err)
@@ -50,25 +51,29 @@ func readDrafts(ctx context.Context, b Backend, u chat.UserID, req *wire.DraftsR
 // drafts handles a drafts request. It starts to watch for changes before it reads, so that no change is missed.
 func (s *Session) drafts(req *wire.DraftsRequest) {
 	if req.Follow && checkDraftsLevel(s.deps.Backend) == nil {
-		s.followDrafts()
+		s.followChanges(&s.presence.followsDrafts, presence.Drafts, wire.DraftsChanged)
+	}
+	if req.FollowScheduled {
+		s.followChanges(&s.presence.followsScheduled, presence.Scheduled, wire.ScheduledChanged)
 	}
 	s.read(req, wire.Linearizable)
 }
 
-// followDrafts notifies the client whenever the user's drafts may have changed, until the session closes.
-func (s *Session) followDrafts() {
+// followChanges sends a frame of the given type whenever the user's data of a topic may have changed, until the session closes. The flag
+// `follows` records that it does.
+func (s *Session) followChanges(follows *bool, topic presence.Topic, frame wire.Type) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.presence.followsDrafts || s.state != live {
+	if *follows || s.state != live {
 		return
 	}
-	s.presence.followsDrafts = true
+	*follows = true
 	var planned atomic.Bool
 	tell := func() {
 		planned.Store(false)
-		s.reply(&wire.Reply{Type: wire.DraftsChanged})
+		s.reply(&wire.Reply{Type: frame})
 	}
-	stop := s.deps.Presence.Listen(s.who.User, func() {
+	stop := s.deps.Presence.Listen(s.who.User, topic, func() {
 		if !planned.Swap(true) {
 			time.AfterFunc(draftsPause, tell)
 		}

@@ -21,7 +21,8 @@ type presenceState struct {
 	hearsTyping bool             // the client receives typing indicators
 	left        bool             // the client closed the connection deliberately, as when a browser tab is closed
 
-	followsDrafts bool // the client receives drafts_changed frames
+	followsDrafts    bool // the client receives drafts_changed frames
+	followsScheduled bool // the client receives scheduled_changed frames
 }
 
 // presenceLife is how long a presence response is valid in a conversation that is too large for live updates.
@@ -58,7 +59,7 @@ func (s *Session) features() []string {
 		all = append(all, "threads", "presence_do_not_disturb", "email_notices")
 	}
 	if s.deps.Backend.Level() >= fsm.Level6 {
-		all = append(all, "last_message", "member_permissions", "guests")
+		all = append(all, "last_message", "member_permissions", "guests", "scheduled")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")

@@ -25,7 +25,8 @@ var otherRoutes = map[string]string{
 		PUT devices/{device}/push, DELETE devices/{device}/push, GET profile, PUT profile, PUT profile/data, PUT profile/picture, PUT profile/status,
 		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},
 		GET drafts, PUT drafts/{conv}, PUT files/cookie, GET account/files, GET addresses, PUT addresses/{address}, DELETE addresses/{address},
-		GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices`,
+		GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices,
+		GET scheduled, POST scheduled, GET scheduled/{id}, PUT scheduled/{id}, DELETE scheduled/{id}`,
 	"the scope of the token": `
 		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes`,
 	"what the caller can read of each conversation": `
@@ -48,7 +49,7 @@ var commandGuards = map[string]string{
 	"it changes only the caller's own state": `
 		Marks, SetMark, SetNotify, Follow, MarkThread, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability,
 		SetEmailNotices, SetSetting, SetContact,
-		SetTarget, SaveDraft`,
+		SetTarget, SaveDraft, SaveScheduled, CancelScheduled`,
 	"the account service, for a user, an operator or an identity provider": `
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
 		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink,
@@ -63,7 +64,7 @@ var commandGuards = map[string]string{
 		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,
 		BulkDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage,
 		LinksRevoked, HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim,
-		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex`,
+		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex, ClaimScheduled, SettleScheduled`,
 }
 
 // checkClassified fails unless the classes list each name exactly once, and nothing else.

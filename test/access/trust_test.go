@@ -16,41 +16,41 @@ import (
 // trustTable says what ends when trust ends. In each row, one session or API key sets up everything in the columns, and then the event
 // happens. A cell has "-" if the thing stops working, "." if that kind of user cannot have it, or else a key of keptBecause.
 const trustTable = `
-                     token refresh socket cookie signed push hook jwt  notices reset verify invite incoming invitation botkey ticket
+                     token refresh socket cookie signed push hook jwt  notices reset verify invite incoming invitation botkey scheduled ticket
 
-nothing              same  same    same   same   same   same same same same    same  same   same   same     same       same   same
-sign-out             -     -       -      -      -      -    -    app  user    user  user   user   user     user       admin  admin
-reused-refresh-token -     -       -      -      -      -    -    app  user    user  user   user   user     user       admin  admin
-revoked-by-user      -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  admin
-revoked-by-admin     -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  admin
-password-change      -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -
-reset-by-email       -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -
-reset-by-admin       -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -
-reset-by-admin-link  -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -
-demotion             -     -       -      -      -      -    -    app  user    user  user   user   user     -          admin  -
-disabling            -     -       -      -      -      -    -    -    -       -     -      -      -        -          admin  -
-enabled-again        -     -       -      -      -      -    -    back back    back  back   -      -        -          admin  -
-deletion             -     -       -      -      -      -    -    -    -       -     -      -      -        -          admin  -
-erasure              -     -       -      -      -      -    -    -    -       -     -      -      -        -          admin  -
+nothing              same  same    same   same   same   same same same same    same  same   same   same     same       same   same      same
+sign-out             -     -       -      -      -      -    -    app  user    user  user   user   user     user       admin  user      admin
+reused-refresh-token -     -       -      -      -      -    -    app  user    user  user   user   user     user       admin  user      admin
+revoked-by-user      -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         admin
+revoked-by-admin     -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         admin
+password-change      -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
+reset-by-email       -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
+reset-by-admin       -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
+reset-by-admin-link  -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
+demotion             -     -       -      -      -      -    -    app  user    user  user   user   user     -          admin  user      -
+disabling            -     -       -      -      -      -    -    -    -       -     -      -      -        -          admin  -         -
+enabled-again        -     -       -      -      -      -    -    back back    back  back   -      -        -          admin  -         -
+deletion             -     -       -      -      -      -    -    -    -       -     -      -      -        -          admin  -         -
+erasure              -     -       -      -      -      -    -    -    -       -     -      -      -        -          admin  -         -
 
-sso-sign-out         -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  admin
-sso-logout           -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  admin
-sso-removal          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  admin
-sso-later-removal    -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  admin
-sso-require          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  admin
-sso-signed-in-again  -     -       -      -      -      -    -    app  back    .     back   back   back     back       admin  admin
-sso-timeout          -     -       -      -      -      -    -    app  -       .     outage outage outage   outage     admin  admin
-sso-scim             -     -       -      -      -      -    -    -    -       .     -      -      -        -          admin  -
-sso-scim-reactivated -     -       -      -      -      -    -    back back    .     back   -      -        -          admin  -
+sso-sign-out         -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  user      admin
+sso-logout           -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  user      admin
+sso-removal          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         admin
+sso-later-removal    -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         admin
+sso-require          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         admin
+sso-signed-in-again  -     -       -      -      -      -    -    app  back    .     back   back   back     back       admin  back      admin
+sso-timeout          -     -       -      -      -      -    -    app  -       .     outage outage outage   outage     admin  outage    admin
+sso-scim             -     -       -      -      -      -    -    -    -       .     -      -      -        -          admin  -         -
+sso-scim-reactivated -     -       -      -      -      -    -    back back    .     back   -      -        -          admin  -         -
 
-key-revoked          -     .       -      -      -      -    -    app  .       .     .      -      -        .          .      .
+key-revoked          -     .       -      -      -      -    -    app  .       .     .      -      -        .          .      -         .
 `
 
 // secretTable is the row of trustTable whose event affects all users: replacing the auth secret, which revokes all tokens.
 const secretTable = `
-                     token refresh socket cookie signed push hook   jwt notices reset verify invite incoming invitation botkey ticket
+                     token refresh socket cookie signed push hook   jwt notices reset verify invite incoming invitation botkey scheduled ticket
 
-secret-replaced      -     -       rotate -      -      -    rotate -   rotate  -     -      rotate rotate   -          rotate -
+secret-replaced      -     -       rotate -      -      -    rotate -   rotate  -     -      rotate rotate   -          rotate rotate    -
 `
 
 var keptBecause = map[string]string{
@@ -69,7 +69,9 @@ var trustCommands = map[string]string{
 	"it causes an event of the table": `
 		EndSession, RenewSession, OpenSession, ChangeAccount, ResetPassword, SetDisabled, SetActive, DeleteUser, EraseAccount, BeginCheck, EndCheck, EndLinked,
 		SupersedeLink, LinksRevoked`,
-	"it sets up a column of the table": `SetTarget, AddAddress, VerifyAddress, MakeTicket, MakeLinkedTicket, SetIdentity, FollowExport, ClaimHandle, FreeHandle`,
+	"it sets up a column of the table": `
+		SetTarget, AddAddress, VerifyAddress, MakeTicket, MakeLinkedTicket, SetIdentity, FollowExport, ClaimHandle, FreeHandle,
+		SaveScheduled, CancelScheduled, ClaimScheduled, SettleScheduled`,
 	"it schedules or records a delivery, whose recipient is read again when it is sent": `
 		Due, BulkDue, Pushed, PushCursor, HookCursor, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage`,
 	"it is a step of SCIM, which ends trust with SetActive": `SetRecord, EndOrder, ChangeGroup, MapGroup, EndSync`,
@@ -80,13 +82,14 @@ var trustCommands = map[string]string{
 
 // trustRows lists every kind of row that is stored with an account or is a credential, as area/kind from fsm/rowkinds.go.
 var trustRows = map[string]string{
-	"it is the state behind an event or a column of the table":                                   `06/01, 06/04, 06/07, 06/08, 06/12, 06/13, 06/31, 02/0b, 02/2b`,
-	"it ends with its webhook":                                                                   `06/0a`,
+	"it is the state behind an event or a column of the table": `
+		06/01, 06/04, 06/07, 06/08, 06/12, 06/13, 06/31, 06/44, 02/0b, 02/2b`,
+	"it ends with its webhook": `06/0a`,
 	"an unverified address receives nothing, and signs in only together with the password":       `06/09`,
 	"it is a pending email, whose link is checked when it is used":                               `2b/00`,
 	"an encryption device fetches nothing without a session, and only its user can sign it away": `02/0e`,
 	"it grants no access and receives no data": `
-		06/02, 06/03, 06/05, 06/06, 06/0e, 06/11, 06/16, 06/21, 06/24, 06/27, 06/30, 06/34, 06/35, 02/28`,
+		06/02, 06/03, 06/05, 06/06, 06/0e, 06/11, 06/16, 06/21, 06/24, 06/27, 06/30, 06/34, 06/35, 06/45, 02/28`,
 }
 
 func TestNoWayToEndTrustIsForgotten(t *testing.T) {

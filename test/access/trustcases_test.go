@@ -152,6 +152,7 @@ var trustColumns = map[string]func(*holder) func() bool{
 	"botkey": func(h *holder) func() bool {
 		return h.try(h.must(h.session.Token, "POST", "/v1/admin/users", `{"user":"b-%s","bot":true}`, h.name).Key, "GET", "/v1/me", "")
 	},
+	"scheduled": (*holder).schedule,
 	"ticket": func(h *holder) func() bool {
 		return h.try("", "POST", "/v1/ticket", `{"ticket":%q}`, h.administer("/reset", `"ticket":true`).Ticket)
 	},
@@ -217,7 +218,7 @@ type holder struct {
 
 // reply has the fields that the test reads from any response.
 type reply struct {
-	Token, Device, Ticket, Key, URL, Path, Invitation, ID, Detail string
+	Token, Device, Ticket, Key, URL, Path, Invitation, ID, Detail, State string
 
 	Refresh     string `json:"refresh_token"`
 	Invitations []struct{}
@@ -269,6 +270,26 @@ func (h *holder) settle() {
 	wait.True(h.t, "the revocation of links", func() bool { // which a new link waits for
 		return h.call(h.mint(secret, h.user, true), "POST", h.conv()+"/invitations", `{}`).status < http.StatusInternalServerError
 	})
+}
+
+// schedule schedules a message for later. The test cannot wait for that, so the result reports whether the message is still pending and
+// whether one that is due now gets sent.
+func (h *holder) schedule() func() bool {
+	create := func(token string, due time.Time) reply {
+		return h.call(token, "POST", "/v1/scheduled", `{"kind":"message","conv":%q,"text":"later","due_ms":%d}`, h.name, due.UnixMilli())
+	}
+	state := func(item reply) string {
+		return h.call(h.mint(secret, h.user, true), "GET", "/v1/scheduled/"+item.ID, "").State
+	}
+	later := create(h.session.Token, time.Now().Add(time.Hour))
+	return func() bool {
+		if state(later) != "pending" {
+			return false
+		}
+		now := create(h.mint(secret, h.user, true), time.Now())
+		wait.True(h.t, "the outcome of a scheduled message", func() bool { s := state(now); return s != "pending" && s != "sending" })
+		return state(now) == "sent"
+	}
 }
 
 func (h *holder) awaitEnd(column string) {

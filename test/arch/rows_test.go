@@ -76,6 +76,7 @@ var rows = []row{
 	{path: "service/push", rank: 33},
 	{path: "service/channels", rank: 32},
 	{path: "service/incoming", rank: 33},
+	{path: "service/scheduler", rank: 33},
 	{path: "service/account", rank: 34},
 	{path: "service/account/issuer", rank: 30},
 	{path: "service/account/sso", rank: 35},

@@ -36,6 +36,7 @@ const lists = `
 	ann GET feed?limit=1
 	ann GET feed?entries=3&sealed=true
 	ann GET drafts
+	ann GET scheduled
 	ann GET search?q=tea
 	ann GET search?q=tea&limit=1
 	ann GET search?q=teas+-has:file&operators=true&languages=en
@@ -139,6 +140,9 @@ const messages = `
 	bob GET conversations/${direct.conv}
 	ann PATCH feed/room {"pinned":true,"notify":"mentions","muted_until":$later}
 	draft = ann PUT drafts/room {"text":"later","reply":${m.seq}}
+	reminder = ann POST scheduled {"kind":"reminder","conv":"room","target":${m.seq},"due_ms":$later}
+	ann PUT scheduled/${reminder.id} {"kind":"message","conv":"room","text":"later","due_ms":$later,"version":1}
+	ann GET scheduled/${reminder.id}
 	ann GET $room/events
 	ann GET $room/entries?after=1000
 	ann GET search?q=tea until green`
@@ -213,7 +217,7 @@ const frames = `
 	"type":"reactions","conv":"room","target":${m.seq}
 	"type":"feed","entries":3
 	"type":"search","text":"tea"
-	"type":"drafts"
+	"type":"drafts","follow_scheduled":true
 	"type":"preview","url":"$site/"
 	"type":"watch","users":["ann","bob"]`
 
@@ -237,6 +241,7 @@ const removals = `
 	ann PUT profile/data {"data":{}}
 	ann PUT do-not-disturb {}
 	ann PUT drafts/room {"base":${draft.drafts.0.version}}
+	ann DELETE scheduled/${reminder.id}
 	ann DELETE conversations/$team
 	root POST password {"password":"$password","new_password":"another $password"}
 	sue POST logout {"refresh_token":"${sue.refresh_token}"}

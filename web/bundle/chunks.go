@@ -20,7 +20,7 @@ var chunks = map[string][]string{
 		"conversation/jump-buttons.js", "conversation/status-line.js", "conversation/timeline-keys.js", "conversation/unknown-user-notice.js",
 		"conversation/unread-mark.js", "drafts/sync.js", "list/first-steps.js", "list/list-keys.js", "list/mention-list.js", "list/thread-list.js",
 		"messages/copy-button.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js", "messages/webhook-author.js",
-		"channels/references.js", "conversation/topic.js", "list/sidebar.js", "moderation/reports-notice.js",
+		"channels/references.js", "conversation/topic.js", "list/sidebar.js", "moderation/reports-notice.js", "scheduled/buttons.js",
 		"notifications/conversation-menu.js", "search/quick-switcher.js", "shell/background.js", "state/device-sync.js", "ui/menu.js",
 	},
 	"js/lazy/sharing.js": {"messages/delete-dialog.js", "messages/forward.js", "messages/link-preview.js", "messages/reactions.js"},

@@ -69,7 +69,7 @@ async function show(notice, privateText) {
   if (notice.badge >= 0) navigator.setAppBadge?.(notice.badge).catch(() => {});
   // Safari gets no retractions, but the counts tell when nothing is unread in other conversations.
   if (notice.badge <= notice.unread) {
-    for (const other of shown) if (other.tag !== options.tag && !(other.data?.time > notice.time)) other.close();
+    for (const other of shown) if (other.tag !== options.tag && !other.data?.scheduled && !(other.data?.time > notice.time)) other.close();
   }
   for (const page of pages) page.postMessage({ shown: true }); // it may have been read meanwhile
 }

@@ -13,6 +13,7 @@ export { contentOf } from "./content.js";
 export { createClient, filesOf, signOut } from "./create.js";
 export { ChatError, Rewound } from "./errors.js";
 export { readDrafts, saveDraft } from "./drafts.js";
+export { cancelScheduled, getScheduled, listScheduled, reschedule, schedule, watchScheduled, } from "./scheduled.js";
 export { confirmEmail, emailAddresses, inviteByEmail, previewEmailLink, removeEmail, requestPasswordReset, verifyEmail } from "./email.js";
 export { Feed } from "./feed.js";
 export { filePath, Files } from "./files.js";

@@ -16,6 +16,9 @@ export { contentOf, type Content } from "./content.js";
 export { createClient, filesOf, signOut, type ClientOptions } from "./create.js";
 export { ChatError, Rewound, type Code, type ErrorArgs } from "./errors.js";
 export { readDrafts, saveDraft, type DraftChange } from "./drafts.js";
+export {
+  cancelScheduled, getScheduled, listScheduled, reschedule, schedule, watchScheduled, type Scheduled, type ScheduledContent, type ScheduledTime,
+} from "./scheduled.js";
 export { confirmEmail, emailAddresses, inviteByEmail, previewEmailLink, removeEmail, requestPasswordReset, verifyEmail } from "./email.js";
 export type { EmailAddress, EmailLink, Recipient } from "./email.js";
 export { Feed, type FeedOptions } from "./feed.js";

@@ -32,6 +32,8 @@
 //	K15 banned: a banned user is not a member, and cannot join, write or read until the ban is lifted. [Bans] checks it.
 //	K16 timestamp, expired, token: even if one node's clock is wrong, timestamps are within 5 seconds of the real time, no
 //	    entry expires before its retention period ends, and no valid token is rejected. [Clocks] checks it.
+//	K17 scheduled_once, scheduled_early, scheduled_canceled: a scheduled message is sent exactly once, never before it is
+//	    due, and never after it was canceled. [Scheduled] checks it.
 //
 // [Sweep] runs these checks. [Porcupine] cross-checks a bounded sample with a general linearizability checker, using
 // only sequence numbers that appeared in responses. If the final logs cannot be read, [Observed] compares the responses

@@ -71,7 +71,8 @@ type Report struct {
 	Marks      int `json:"marks"` // and blocks
 	Accounts   int `json:"accounts"`
 	Bans       int `json:"bans"`
-	Erased     int `json:"erased"` // entries without their text
+	Scheduled  int `json:"scheduled"` // scheduled messages that were sent
+	Erased     int `json:"erased"`    // entries without their text
 	Files      int `json:"files"`
 	Downloads  int `json:"downloads"`
 	Deliveries int `json:"deliveries"`
@@ -103,11 +104,11 @@ func (r *Report) Has(rule Rule) bool { return r.Counts[rule] > 0 }
 func (r *Report) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d conversations, %d entries on %d replica logs, %d operations "+
-		"(%d acknowledged, %d unknown, %d refused, %d reads, %d stale reads, %d feeds, %d marks, %d accounts), %d bans, "+
+		"(%d acknowledged, %d unknown, %d refused, %d reads, %d stale reads, %d feeds, %d marks, %d accounts), %d bans, %d scheduled messages, "+
 		"%d erased texts, %d files, %d downloads, %d deliveries, %d skips, %d state hashes, %d operations by porcupine "+
 		"(%d conversations decided, %d undecided)",
 		r.Convs, r.Entries, r.Logs, r.Ops, r.Acked, r.Unknown, r.Refused, r.Reads, r.StaleReads, r.Feeds,
-		r.Marks, r.Accounts, r.Bans, r.Erased, r.Files, r.Downloads, r.Deliveries, r.Skips, r.Hashes, r.Sampled, r.Decided, r.Undecided)
+		r.Marks, r.Accounts, r.Bans, r.Scheduled, r.Erased, r.Files, r.Downloads, r.Deliveries, r.Skips, r.Hashes, r.Sampled, r.Decided, r.Undecided)
 	rules := make([]string, 0, len(r.Counts))
 	for rule, n := range r.Counts {
 		rules = append(rules, fmt.Sprintf("%s ×%d", rule, n))

@@ -121,6 +121,9 @@ func apnsPayload(n *push.Notice) any {
 		return payload
 	}
 	payload["aps"] = apnsAlert(n)
+	if n.Scheduled != "" {
+		payload["scheduled"] = n.Scheduled
+	}
 	if n.Sealed != nil {
 		payload["sealed"] = n.Sealed
 	}
@@ -165,6 +168,6 @@ func (a *APNS) forget(token string) {
 
 // collapseID returns the ID that makes a conversation's new notification replace its previous one.
 func collapseID(n *push.Notice) string {
-	sum := sha256.Sum256([]byte(string(n.User) + " " + string(n.Conv)))
+	sum := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
 	return hex.EncodeToString(sum[:topicBytes])
 }

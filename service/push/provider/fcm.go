@@ -111,6 +111,9 @@ func (f *FCM) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 
 func fcmMessage(token string, n *push.Notice) map[string]any {
 	data := map[string]string{"user": string(n.User), "conv": string(n.Conv), "seq": fmt.Sprint(n.Seq), "badge": fmt.Sprint(n.Badge)}
+	if n.Scheduled != "" {
+		data["scheduled"] = n.Scheduled
+	}
 	if n.Sealed != nil { // omit "notification", or Android would display it without letting the app decrypt the text
 		sealed, _ := json.Marshal(n.Sealed) // cannot fail
 		data["sealed"], data["title"], data["body"] = string(sealed), n.Title, n.Line()
@@ -129,7 +132,7 @@ func fcmMessage(token string, n *push.Notice) map[string]any {
 	return map[string]any{
 		"token": token, "data": data, "notification": map[string]string{"title": n.Title, "body": n.Line()},
 		// Do not set collapse_key, because FCM keeps only four collapse keys per device.
-		"android": map[string]any{"priority": "HIGH", "ttl": fcmTTL, "notification": map[string]any{"tag": n.Conv, "notification_count": n.Badge}},
+		"android": map[string]any{"priority": "HIGH", "ttl": fcmTTL, "notification": map[string]any{"tag": n.Tag(), "notification_count": n.Badge}},
 		"apns": map[string]any{
 			"headers": map[string]string{"apns-collapse-id": collapseID(n)},
 			"payload": map[string]any{"aps": map[string]any{"badge": n.Badge, "sound": "default", "thread-id": n.Conv}},

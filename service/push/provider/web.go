@@ -52,7 +52,7 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	if err != nil {
 		return push.Outcome{Result: push.Rejected, Err: err}
 	}
-	topic := sha256.Sum256([]byte(string(n.User) + " " + string(n.Conv)))
+	topic := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
 	resp, err := webpush.SendNotificationWithContext(ctx, payload, &webpush.Subscription{
 		Endpoint: t.Endpoint, Keys: webpush.Keys{P256dh: t.Keys.P256DH, Auth: t.Keys.Auth},
 	}, &webpush.Options{

@@ -40,6 +40,7 @@ func TestSearchEmojiAndDrafts(t *testing.T) {
 		{"follow", draftsFollow},
 		{"differ", draftsThatDiffer},
 		{"routes", draftsAndPrefixesOverHTTP},
+		{"later", scheduleAndRemind},
 	} {
 		t.Run(tt.conv, func(t *testing.T) {
 			w := writer{within(t, ann), c, bob, chat.ConvID(tt.conv)}

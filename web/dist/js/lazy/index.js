@@ -13,7 +13,8 @@ start=${n.start} home=${n.unreadFrom?.seq} at=${u} onMoved=${F} />
 ${c>0&&ce`<${ss} newCount=${_()} onClick=${()=>u.current.newest()} />`}</div>
 <${es} model=${e} room=${t} log=${o} wanted=${x=>x.only&&n.has(x)} />
 ${T&&ce`<${Dr} key=${a.edit?.message.seq??"new"} model=${e} room=${t} log=${o} draft=${a}
-label=${Ce("Reply in thread")} placeholder=${Ce("Reply in thread")} onSend=${C} box=${p} threadOnly=${k} />`}
+label=${Ce("Reply in thread")} placeholder=${Ce("Reply in thread")} onSend=${C} box=${p} threadOnly=${k}
+target=${n.target} />`}
 ${!T&&ce`<${Vn} draft=${a} />`}
 ${t.threaded&&t.listed&&ce`<div class="also">
 ${T&&ce`<label><input type="checkbox" checked=${r} onChange=${({target:x})=>i(x.checked)} />

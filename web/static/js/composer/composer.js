@@ -22,6 +22,7 @@ const DraftPreview = lazy(() => import("../messages/link-preview.js"), "DraftPre
 const Formatting = lazy(() => import("./formatting.js"), "Formatting", "idle");
 const Hints = lazy(() => import("./hints.js"), "Hints", "idle");
 const Menu = lazy(() => import("../ui/menu.js"), "Menu", "idle");
+const ScheduleButton = lazy(() => import("../scheduled/buttons.js"), "ScheduleButton", "idle");
 
 const textMax = 99_999; // characters
 const tellFrom = 95_000;
@@ -30,7 +31,7 @@ const touch = matchMedia("(pointer: coarse)");
 
 // The box that a message is written in. It is never locked, and keeps the focus. onSend gets the
 // message; an edit is in the draft.
-export function Composer({ model, room, log = room.log, draft, label, placeholder, onSend, box, threadOnly }) {
+export function Composer({ model, room, log = room.log, draft, label, placeholder, onSend, box, threadOnly, target }) {
   const { edit, reply } = draft;
   const [{ sent }, draw] = useState({}); // the last message, until the next input
   const text = draft.shown;
@@ -61,17 +62,18 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     setTimeout(() => box.current?.focus()); // once the dialog has given the focus back
   };
   const sendable = (text.trim() || files.length > 0 || uploading) && characters <= textMax;
+  const compose = () => ({
+    text: trimmed(text),
+    mentions: mentionsOf(text, room, model.people),
+    everyone: mayCall(room) ? everyoneOf(text, room, model.people) : undefined,
+    preview: link.current,
+    ...(hasMarkdown(text) && { content_type: "text/markdown" }),
+    ...(files.length && { attachments: files }),
+    ...(uploading && { tray }),
+  });
   const send = () => {
     if (!sendable) return;
-    const message = {
-      text: trimmed(text),
-      mentions: mentionsOf(text, room, model.people),
-      everyone: mayCall(room) ? everyoneOf(text, room, model.people) : undefined,
-      preview: link.current,
-      ...(hasMarkdown(text) && { content_type: "text/markdown" }),
-      ...(files.length && { attachments: files }),
-      ...(uploading && { tray }),
-    };
+    const message = compose();
     onSend(message);
     draw({ sent: message });
     if (!edit) draft.clear();
@@ -118,6 +120,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
       <textarea ref=${box} rows="1" dir=${text ? "auto" : null} aria-label=${label}
         placeholder=${room.slow ? t("composer.slowMode", { duration: spanName(room.slow) }) : placeholder}
         onInput=${onInput} onKeyDown=${onKeyDown} enterkeyhint=${touch.matches ? "enter" : "send"}></textarea>
+      ${!!sendable && html`<${ScheduleButton} model=${model} room=${room} draft=${draft} compose=${compose} target=${target} threadOnly=${threadOnly} />`}
       ${tray && !text && !sendable ? html`<${Attachments} part="Microphone" tray=${tray} onSend=${sendVoice}>${go}<//>` : go}
       ${emoji && html`<${Menu} label=${t("emoji.title")} verb="insert"
         onEmoji=${(sign) => replaceText(box.current, sign)} onClose=${() => setEmoji(false)} />`}</div>

@@ -1,6 +1,7 @@
 import { html } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { endsInCode } from "../messages/markdown.js";
+import { ScheduledHint } from "../scheduled/buttons.js";
 import { MentionHints } from "./mention-hints.js";
 
 /**
@@ -9,6 +10,7 @@ import { MentionHints } from "./mention-hints.js";
  */
 export function Hints({ model, room, text, sent, edit, threadOnly, left }) {
   return [
+    html`<${ScheduledHint} model=${model} room=${room} />`,
     endsInCode(text) && html`<p class="left" role="status">${t("composer.inCodeBlock", { fence: "```" })}</p>`,
     /[@＠]/.test(text || sent?.text || "") && html`<${MentionHints} model=${model} room=${room} text=${text} sent=${sent}
       edit=${edit} threadOnly=${threadOnly} />`,

@@ -200,7 +200,8 @@ function Answers({ model, room, thread, leave }) {
       ${seen > 0 && html`<${JumpToLatest} newCount=${arrived()} onClick=${() => own.current.newest()} />`}</div>
     <${LiveAnnouncer} model=${model} room=${room} log=${log} wanted=${(message) => message.only && thread.has(message)} />
     ${writable && html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} log=${log} draft=${draft}
-      label=${t("messages.replyInThread")} placeholder=${t("messages.replyInThread")} onSend=${send} box=${box} threadOnly=${threadOnly} />`}
+      label=${t("messages.replyInThread")} placeholder=${t("messages.replyInThread")} onSend=${send} box=${box} threadOnly=${threadOnly}
+      target=${thread.target} />`}
     ${!writable && html`<${UnsentDraft} draft=${draft} />`}
     ${room.threaded && room.listed && html`<div class="also">
       ${writable && html`<label><input type="checkbox" checked=${also} onChange=${({ target }) => setAlso(target.checked)} />

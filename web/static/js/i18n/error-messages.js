@@ -76,6 +76,11 @@ const byReason = {
   too_many_reactions: ({ limit }) => t("error.tooManyReactions", { count: limit }),
   too_many_pins: ({ limit }) => t("error.tooManyPins", { count: limit }),
 
+  time_out_of_range: () => t("error.timeOutOfRange"),
+  already_sent: () => t("error.alreadySent"),
+  schedule_revoked: () => t("error.scheduleRevoked"),
+  schedule_missed: () => t("error.scheduleMissed"),
+
   file_too_large: ({ limit }) => t("error.fileTooLarge", { size: formatSize(limit) }),
   storage_quota_exceeded: ({ limit }) => t("error.storageQuotaExceeded", { size: formatSize(limit) }),
   too_many_uploads: () => t("error.tooManyUploads"),

@@ -20,6 +20,7 @@ const Sidebar = lazy(() => import("./sidebar.js"), "Sidebar", "idle");
 const ThreadList = lazy(() => import("./thread-list.js"), "ThreadList", "idle");
 const QuickSwitcher = lazy(() => import("../search/quick-switcher.js"), "QuickSwitcher", "idle");
 const ReportsNotice = lazy(() => import("../moderation/reports-notice.js"), "ReportsNotice", "idle");
+const ScheduledEntry = lazy(() => import("../scheduled/buttons.js"), "ScheduledEntry", "idle");
 
 const rowsMore = 60;
 // Rows stay in place for a pointer that moves, but not for one that was left lying there.
@@ -101,7 +102,7 @@ export function ConversationList({ model, open, go, tell }) {
       ${!model.session.stored && html`<p class="note">${t("list.storageBlocked")}</p>`}
     </div>
     ${content()}${model.privacy?.inUse && html`<${Encryption} part="AccountBanners" model=${model} />`}
-    <${ReportsNotice} model=${model} /><${Install} model=${model} /></nav>`;
+    <${ReportsNotice} model=${model} /><${Install} model=${model} /><${ScheduledEntry} model=${model} /></nav>`;
 }
 
 function Bar({ model, tell }) {

@@ -6,6 +6,7 @@ import { isolated, t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { exactTime, listOf } from "../lib/format.js";
 import { showProfile } from "../people/profile-cards.js";
+import { scheduledOf } from "../scheduled/store.js";
 import { addressOf } from "../shell/links.js";
 import { mayBan, mayDeleteOthers, mayPin } from "../state/permissions.js";
 import { IconButton } from "../ui/icon-button.js";
@@ -26,6 +27,10 @@ function changesOf(item, { model, conversation: room, draft, writable, openThrea
     model.has("forward") && { icon: "forward", text: t("messages.forward"), key: "F", run: () => openDialog("forward", item) },
     model.has("saved") && !room.saved && !room.private &&
       { icon: "bookmark", text: t("messages.save"), key: "S", run: () => openDialog("save", item) },
+    model.has("scheduled") && {
+      icon: "clock", text: t("scheduled.remindMe"),
+      run: () => scheduledOf(model).open({ kind: "edit", item: { kind: "reminder", conv: room.id, target: item.seq } }),
+    },
     model.has("reactions") && item.note?.reactions?.length &&
       { icon: "users", text: t("messages.viewReactions"), run: () => openDialog("reactions", item) },
     writable && mayPin(room) &&

@@ -2,6 +2,7 @@
 // It also closes notifications, pushed ones too, once their messages have been read on any device.
 import { isImported, notifyOf, threadOf, wantedOf } from "../../sdk/index.js";
 import { doNotDisturb } from "../../sdk/availability.js";
+import { t } from "../i18n/translate.js";
 import { inOneLine } from "../messages/markdown.js";
 import { workers } from "./push.js";
 import { optionsOf } from "./shared.js";
@@ -166,6 +167,15 @@ export class InPageNotifications {
     const name = profile.name || sender;
     const notice = { conv, seq, thread, time, unread, from: room.direct ? "" : name, text: inOneLine(message) };
     await this.#show(room.direct ? name : this.#model.title(room), { ...optionsOf(notice, choices), silent });
+  }
+
+  /** Notifies of a reminder that is due or a scheduled message that has failed. @param {import("../../sdk/scheduled.js").Scheduled} item */
+  async announceScheduled({ id, version, kind, conv = "", target = 0, text }) {
+    const choices = await this.#choices();
+    if (!choices.tab || !(await claim(`${id} ${version}`)) || (await doNotDisturb(this.#model.session)).active) return;
+    const silent = !choices.sound || (await this.chime.play());
+    const options = optionsOf({ conv, seq: target, text, unread: 0, time: Date.now(), scheduled: id }, choices);
+    await this.#show(kind === "message" ? t("push.scheduledFailed") : t("push.reminder"), { ...options, silent });
   }
 
   /** @param {string} title @param {NotificationOptions} options */

@@ -60,6 +60,11 @@ export class Notifier extends Observable {
     this.#ended.abort();
   }
 
+  /** Notifies of reminders and failed scheduled messages, unless a push does. @param {import("../../sdk/scheduled.js").Scheduled[]} items */
+  async announceScheduled(items) {
+    if (!this.subscribed) await Promise.all(items.map((item) => this.#alerts.announceScheduled(item)));
+  }
+
   /** The choices as far as the browser lets them hold. */
   get choices() {
     return { ...this.#choices, tab: this.#choices.tab && allowed() };

@@ -18,6 +18,7 @@ import { printable } from "../people/names.js";
  * @property {number} unread
  * @property {number} badge
  * @property {boolean} [read]
+ * @property {string} [scheduled] the ID of the reminder or the failed scheduled message that it is about
  */
 
 /**
@@ -58,15 +59,17 @@ export const pushOf = async (session, worker) => new Push(session, worker, { ret
 export const exclusively = (change) => navigator.locks?.request("chatnode push", change) ?? change();
 
 /** @param {Omit<Notice, "user" | "title" | "badge">} notice @param {Choices} choices */
-export function optionsOf({ conv, seq, thread, from, text, unread, time }, choices) {
-  const preview = (choices.text && text) || (unread > 1 ? t("push.newMessages", { count: unread }) : t("push.newMessage"));
+export function optionsOf({ conv, seq, thread, from, text, unread, time, scheduled }, choices) {
+  const hidden = scheduled ? t("push.openToSee") : unread > 1 ? t("push.newMessages", { count: unread }) : t("push.newMessage");
+  const preview = (choices.text && text) || hidden;
+  const place = thread ? `/thread/${seq}` : scheduled ? `/${seq}` : "";
   return {
     body: from ? t("push.withSender", { name: printable(from), text: preview }) : preview,
     lang: catalog.language,
     dir: /** @type {NotificationDirection} */ (catalog.dir === "rtl" ? "rtl" : "auto"),
-    tag: conv || "/", // a newer one takes its place
+    tag: scheduled || conv || "/", // a newer one takes its place
     renotify: true,
     timestamp: time,
-    data: { path: conv ? `/c/${encodeURIComponent(conv)}${thread ? `/thread/${seq}` : ""}` : "/", seq, thread, time },
+    data: { path: conv && (seq || !scheduled) ? `/c/${encodeURIComponent(conv)}${place}` : "/", seq, thread, time, ...(scheduled && { scheduled }) },
   };
 }

@@ -1,11 +1,12 @@
-// Behavior of the whole page that renders nothing, and is therefore not part of the first load.
-import { useEffect, useLayoutEffect } from "../ui/view.js";
+// Behavior of the whole page that the first render does not need, and that is therefore not part of the first load.
+import { html, useEffect, useLayoutEffect } from "../ui/view.js";
 import { references } from "../channels/references.js";
 import { locale } from "../i18n/translate.js";
 import { day } from "../lib/format.js";
 import { sidebarSettings } from "../list/sidebar-settings.js";
 import { watchPermission } from "../notifications/permission.js";
 import { notifyIfAllowed } from "../notifications/push.js";
+import { ScheduledOverlay } from "../scheduled/overlay.js";
 import { listenForShortcuts } from "./shortcuts.js";
 import { loadWorkspace } from "./workspace.js";
 
@@ -53,5 +54,5 @@ export function Background(props) {
   useEffect(() => void (online && showWorkspace(props.model)), [props.model, online]);
   const mails = props.model.has("email");
   useEffect(() => void (mails && storeLanguage(props.model.session).catch(() => {})), [props.model, mails]); // the next page load retries
-  return null;
+  return html`<${ScheduledOverlay} model=${props.model} />`;
 }

@@ -1,0 +1,217 @@
+package scheduler
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/service/presence"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/leaderjob"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+const (
+	pollInterval    = time.Second
+	queuedTimersMax = 1024 // per Raft group; more than one user can have listed
+	workersMax      = 256  // timers that a node handles concurrently
+)
+
+// Job fires the items of the users whose Raft groups this node leads.
+type Job struct {
+	Service
+	Host leaderjob.Host
+	// Notify sends a push notification for a reminder or a failed message, and reports whether that needs no retry.
+	Notify func(ctx context.Context, u chat.UserID, item *chat.Scheduled) (done bool, err error)
+
+	workers chan struct{} // semaphore
+	running sync.WaitGroup
+
+	mu     sync.Mutex // guards the fields below
+	lanes  map[lane][]user.Timer
+	queued map[shard.GroupID]map[user.Timer]bool
+	failed error // the latest failure that no step has reported yet
+}
+
+// lane identifies timers that are handled one after the other, so that a user's messages to a conversation keep their order. A slow
+// conversation delays no other lane.
+type lane struct {
+	group shard.GroupID
+	user  chat.UserID
+	conv  chat.ConvID
+}
+
+// Run fires items until ctx is canceled.
+func (j *Job) Run(ctx context.Context) {
+	j.workers, j.lanes, j.queued = make(chan struct{}, workersMax), map[lane][]user.Timer{}, map[shard.GroupID]map[user.Timer]bool{}
+	defer j.running.Wait()
+	j.Host.Run(ctx, leaderjob.Job{Name: "scheduled messages", Interval: pollInterval, MinLevel: fsm.LevelOf(fsm.TagClaimScheduled), Step: j.step})
+}
+
+// step queues a Raft group's expired timers without waiting for them.
+func (j *Job) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
+	var expired []user.Timer
+	untilMS := j.Host.Clock.Expiry().UnixMilli()
+	err = j.Host.Read(g, func(r fsm.Reader) error {
+		return user.EachTimer(r, uint32(g), untilMS, func(t user.Timer) bool {
+			expired = append(expired, t)
+			return len(expired) < queuedTimersMax
+		})
+	})
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for _, t := range expired {
+		j.enqueue(ctx, g, t)
+	}
+	if err == nil {
+		err, j.failed = j.failed, nil
+	}
+	return len(expired) == queuedTimersMax, err
+}
+
+// enqueue adds a timer to its lane, unless it is there already. The caller holds j.mu.
+func (j *Job) enqueue(ctx context.Context, g shard.GroupID, t user.Timer) {
+	if j.queued[g] == nil {
+		j.queued[g] = map[user.Timer]bool{}
+	}
+	if j.queued[g][t] || len(j.queued[g]) >= queuedTimersMax {
+		return
+	}
+	l := lane{g, t.User, t.Conv}
+	j.queued[g][t], j.lanes[l] = true, append(j.lanes[l], t)
+	if len(j.lanes[l]) == 1 {
+		j.running.Go(func() { j.drain(ctx, l, t) })
+	}
+}
+
+// drain handles the timers of a lane, of which t is the first, until it is empty.
+func (j *Job) drain(ctx context.Context, l lane, t user.Timer) {
+	for more := true; more && ctx.Err() == nil; {
+		j.workers <- struct{}{}
+		err := j.fire(ctx, t)
+		<-j.workers
+
+		j.mu.Lock()
+		if err != nil {
+			j.failed = fmt.Errorf("item %s of the user %s: %w", t.ID, t.User, err)
+		}
+		delete(j.queued[l.group], t)
+		rest := j.lanes[l][1:]
+		if more = len(rest) > 0; more {
+			j.lanes[l], t = rest, rest[0]
+		} else {
+			delete(j.lanes, l)
+		}
+		j.mu.Unlock()
+	}
+}
+
+// fire claims an item, acts on it, and records the outcome. If it returns early, the claim expires and the item is tried again.
+func (j *Job) fire(ctx context.Context, t user.Timer) error {
+	id, err := chat.ParseClientID(t.ID)
+	if err != nil {
+		return err
+	}
+	res, err := j.propose(ctx, chat.ConvID(t.User), user.ClaimScheduled{User: t.User, ID: id, NextMS: t.NextMS, ExpiryMS: j.Host.Clock.Expiry().UnixMilli()})
+	if err != nil || res.Refused() { // the user has just been deleted
+		return err
+	}
+	item, err := user.ReadScheduled(res.Data)
+	if err != nil || item.NextMS == 0 {
+		return err
+	}
+	outcome, done := user.SettleScheduled{User: t.User, ID: id, Version: item.Version}, false
+	if item.State == chat.ScheduledSending {
+		done, err = j.deliver(ctx, &item, &outcome)
+	} else {
+		if item.Attempts == 1 {
+			j.Presence.Nudge(t.User, presence.Scheduled)
+		}
+		done, err = j.Notify(ctx, t.User, &item.Scheduled)
+	}
+	if !done {
+		return err
+	}
+	_, err = j.change(ctx, t.User, outcome)
+	return err
+}
+
+// deliver tries to send a message, and reports whether it has filled in a final outcome.
+func (j *Job) deliver(ctx context.Context, item *user.ScheduledItem, outcome *user.SettleScheduled) (done bool, err error) {
+	id := item.MessageID()
+	if outcome.Failure = item.Failure; outcome.Failure.Code == chat.OK {
+		res, err := j.send(ctx, outcome.User, item, id)
+		code, detail, _ := wire.Explain(err)
+		switch {
+		case err == nil && sabotage.Resend():
+			id[len(id)-1]++
+			_, _ = j.send(ctx, outcome.User, item, id)
+			fallthrough
+		case err == nil:
+			outcome.Seq = res.Ack.Seq
+			return true, nil
+		case code == chat.RateLimited: // slow mode is nothing that an operator must know about
+			return false, nil
+		case wire.FaultOf(code).Retry:
+			return false, err
+		}
+		reason, args := chat.ReasonOf(err)
+		outcome.Failure = chat.ScheduledFailure{Code: code, Detail: detail, Reason: reason, Args: args}
+	}
+	return j.fence(ctx, item, outcome)
+}
+
+// send takes the path of any other message. It has the rights of an ordinary user at most, because nothing could revoke the application
+// role of a token that has long expired.
+func (j *Job) send(ctx context.Context, u chat.UserID, item *user.ScheduledItem, id chat.ClientID) (fsm.Result, error) {
+	who, req := auth.Principal{User: u, Guest: item.Guest}, sendRequest(u, &item.Scheduled, id)
+	if item.Grant.NoDirect {
+		who.Restricted, who.Scopes = true, auth.Send
+	}
+	if err := j.Sender.Check(&who, req, time.Now()); err != nil {
+		return fsm.Result{}, err
+	}
+	res, err := router.Await(ctx, func(done func(fsm.Result, error)) {
+		m := session.NewOutgoing(req, &who, chat.ScheduledDevice, nil, done)
+		if err := j.Sender.Prepare(ctx, m); err != nil {
+			done(fsm.Result{}, err)
+			return
+		}
+		j.Sender.Submit(m, time.Now().Add(wait))
+	})
+	if err != nil {
+		return res, err
+	}
+	return res, res.Err(op)
+}
+
+// fence makes a failure final. Another attempt may have succeeded, or may still be on its way, so the conversation has to reject the
+// message's ID for good. It acknowledges the message instead if it has it.
+func (j *Job) fence(ctx context.Context, item *user.ScheduledItem, outcome *user.SettleScheduled) (done bool, err error) {
+	reject := conv.Reject{Conv: item.Conv, Sender: outcome.User, Device: chat.ScheduledDevice, ClientID: item.MessageID()}
+	// An earlier attempt could still create a direct conversation. Reject then creates it first, if the user may start any.
+	if item.Attempts > 1 && !item.Grant.NoDirect && !item.Guest {
+		reject.Direct = sendRequest(outcome.User, &item.Scheduled, reject.ClientID).To
+	}
+	res, err := j.propose(ctx, item.Conv, reject)
+	switch {
+	case err != nil:
+		return false, err
+	case !res.Refused():
+		outcome.Seq, outcome.Failure = res.Ack.Seq, chat.ScheduledFailure{}
+	case wire.FaultOf(res.Code).Retry:
+		return false, res.Err(op)
+	case res.Code == chat.Expired && item.Attempts > 1:
+		outcome.Failure = chat.ScheduledFailure{Code: res.Code, Detail: "the server can no longer find out whether this message was sent: check the conversation"}
+	}
+	return true, nil
+}

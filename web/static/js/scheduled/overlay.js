@@ -1,0 +1,51 @@
+// What appears above any screen: the dialogs, and the alert about reminders that are due and messages that have failed.
+import { html, useEffect, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
+import { useChanges } from "../lib/observable.js";
+import { Dialog, FormDialog } from "../ui/dialog.js";
+import { IconButton } from "../ui/icon-button.js";
+import { EditDialog } from "./edit-dialog.js";
+import { remove, ScheduledItem } from "./item.js";
+import { needsAttention, scheduledOf, useScheduled } from "./store.js";
+
+/** @typedef {{model: import("./store.js").Model}} Props */
+
+/** @param {Props & {onClose: () => void}} props */
+function ListDialog({ model, onClose }) {
+  const store = scheduledOf(model);
+  const items = [...store.items.filter(needsAttention), ...store.items.filter((item) => !needsAttention(item))];
+  return html`<${Dialog} label=${t("scheduled.title")} onClose=${onClose}><div class="dlg"><h2>${t("scheduled.title")}</h2>
+    ${items.length
+      ? html`<ul class="scheduled-list" role="list">${items.map((item) => html`<${ScheduledItem} key=${item.id} model=${model} item=${item} fromList />`)}</ul>`
+      : html`<p class="soft">${t("scheduled.empty")}</p>`}
+    <div class="row"><button class="btn" onClick=${() => store.open({ kind: "edit", item: { kind: "reminder" }, fromList: true })}>
+      ${t("scheduled.newReminder")}</button><button class="btn main" onClick=${onClose}>${t("common.close")}</button></div></div><//>`;
+}
+
+/** @param {Props & {item: import("./store.js").Item, onClose: () => void}} props */
+const DeleteDialog = ({ model, item, onClose }) =>
+  html`<${FormDialog} title=${t("scheduled.confirmDelete")} button=${t("common.delete")} danger run=${() => remove(model, item.id)} onClose=${onClose}>
+    <p class="scheduled-text" dir="auto">${item.text}</p><//>`;
+
+const dialogs = { list: ListDialog, edit: EditDialog, delete: DeleteDialog };
+
+/** @param {import("./store.js").Item} item */
+const occurrenceOf = ({ id, version }) => `${id} ${version}`;
+
+/** @param {Props} props */
+export function ScheduledOverlay({ model }) {
+  const store = useScheduled(model);
+  const [hidden, setHidden] = useState(/** @type {string[]} */ ([])); // until the page is loaded again
+  useChanges(model, model.people);
+  useEffect(() => store.watch(model), [model]);
+  const { dialog } = store;
+  const alerts = store.items.filter(needsAttention);
+  const shown = alerts.findLast((item) => !hidden.includes(occurrenceOf(item)));
+  const onClose = () => store.open(dialog?.kind !== "list" && dialog?.fromList ? { kind: "list" } : null);
+  return [
+    shown && !dialog && html`<section class="scheduled-alert" aria-label=${t("scheduled.title")}>
+      <div role="alert"><ul role="list"><${ScheduledItem} key=${shown.id} model=${model} item=${shown} /></ul></div>
+      <${IconButton} icon="close" label=${t("common.close")} onClick=${() => setHidden(alerts.map(occurrenceOf))} /></section>`,
+    dialog && html`<${dialogs[dialog.kind]} key=${dialog.kind} model=${model} ...${dialog} onClose=${onClose} />`,
+  ];
+}

@@ -1,0 +1,68 @@
+// The user's scheduled messages and reminders, and the dialog about them that is open.
+import { watchScheduled } from "../../sdk/scheduled.js";
+import { Observable, useChanges } from "../lib/observable.js";
+import { notifierOf } from "../notifications/push.js";
+
+/**
+ * @typedef {import("../state/model.js").Model} Model
+ * @typedef {import("../../sdk/scheduled.js").Scheduled} Item
+ * @typedef {import("../../sdk/scheduled.js").ScheduledContent} Content
+ * @typedef {{kind: "list"} | {kind: "edit" | "delete", item: Content & Partial<Item>, onSaved?: () => void, fromList?: boolean}} OpenDialog
+ */
+
+/** Whether an item is a reminder that is due or a message that has failed. @param {Item} item */
+export const needsAttention = ({ state }) => state === "due" || state === "failed";
+
+class ScheduledStore extends Observable {
+  /** @type {Item[]} earliest first */
+  items = [];
+  /** @type {OpenDialog | null} */
+  dialog = null;
+
+  /** Keeps the items up to date. Returns the function that stops it. @param {Model} model */
+  watch(model) {
+    /** @type {Set<string> | undefined} */
+    let known;
+    return watchScheduled(model.client, (items) => {
+      const alerts = items.filter(needsAttention);
+      const fresh = alerts.filter(({ id }) => known && !known.has(id));
+      if (fresh.length && !document.hasFocus() && globalThis.Notification?.permission === "granted") {
+        notifierOf(model).then((notifier) => notifier.announceScheduled(fresh)).catch(() => {}); // the page shows them anyway
+      }
+      known = new Set(alerts.map(({ id }) => id));
+      this.items = items;
+      this.changed();
+    });
+  }
+
+  /** Shows a change before the server reports it. @param {string} id @param {Item} [saved] omitted if the item was canceled */
+  replace(id, saved) {
+    const shown = this.items.find((item) => item.id === id);
+    if (saved && shown && shown.version >= saved.version) return;
+    this.items = this.items.filter((item) => item !== shown).concat(saved ?? []).sort((a, b) => a.due_ms - b.due_ms);
+    this.changed();
+  }
+
+  /** @param {OpenDialog | null} dialog */
+  open(dialog) {
+    this.dialog = dialog;
+    this.changed();
+  }
+}
+
+/** @type {WeakMap<Model, ScheduledStore>} */
+const stores = new WeakMap();
+
+/** @param {Model} model @returns {ScheduledStore} */
+export function scheduledOf(model) {
+  const store = stores.get(model) ?? new ScheduledStore();
+  stores.set(model, store);
+  return store;
+}
+
+/** Returns the store, and renders the calling component again when it changes. @param {Model} model */
+export function useScheduled(model) {
+  const store = scheduledOf(model);
+  useChanges(store);
+  return store;
+}
