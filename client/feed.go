@@ -23,8 +23,8 @@ type FeedQuery struct {
 	// each of them.
 	Conversations, Entries int
 
-	// Last adds each conversation's last visible message and custom data to its row. A server without the feature "last_message" omits
-	// both. Once a request has set Last, the updates of all watchers on the connection include them.
+	// Last sets the fields Last, Data, Open and Others of each row. A server without the feature "last_message" omits
+	// them. Once a request has set Last, the updates of all watchers on the connection include them.
 	Last bool
 }
 
@@ -72,6 +72,7 @@ func (c *Client) onFeed(f *wire.Feed) {
 			old := w.rows[r.Conv]
 			if r.Kind == 0 { // the update omits unchanged fields, so keep their values from the buffered row
 				r.Kind, r.Title, r.Members, r.Avatar, r.Data = old.Kind, old.Title, old.Members, old.Avatar, old.Data
+				r.Open, r.Others = old.Open, old.Others
 			}
 			if !w.lost && r.Version >= old.Version {
 				w.rows[r.Conv] = r
@@ -94,7 +95,7 @@ func (c *Client) feedsLost() {
 
 // WatchFeed yields the user's conversation list and then its changes, until ctx is done or the caller stops
 // iterating. A row replaces the earlier row of the same conversation unless the new row has a lower Version. If a
-// row's Kind is 0, the conversation's title, members and custom data are unchanged.
+// row's Kind is 0, the conversation's title, members, visibility and custom data are unchanged.
 //
 // Without q.Token, the first result is one page; use [Client.Feed] to read further pages. No change is ever omitted.
 // A set of changes may span several results, and only the last of those results has a Token. If the server is

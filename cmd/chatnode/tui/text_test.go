@@ -26,6 +26,8 @@ func TestTextIsNotBytes(t *testing.T) {
 		{marked("tea", "🔒\ufe0f🔒 Plans"), "Plans"},
 		{dropLast("a👩🏽\u200d🚀"), "a"},
 		{Title(&wire.FeedRow{Conv: "tea", Title: "\u200b"}, "ann"), "tea"},
+		{Title(&wire.FeedRow{Conv: "tea", Others: []chat.UserID{"bob"}, Members: 2}, "ann"), "tea"},
+		{Title(&wire.FeedRow{Conv: "g-0123456789abcdef0123", Others: []chat.UserID{"bob", "cy"}, Members: 5}, "ann"), "bob, cy +2"},
 	} {
 		if tt[0] != tt[1] {
 			t.Errorf("got %+q, want %+q", tt[0], tt[1])

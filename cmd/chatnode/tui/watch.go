@@ -3,6 +3,8 @@ package tui
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -21,7 +23,7 @@ const (
 func (m *model) watch() {
 	for m.ctx.Err() == nil {
 		rows, pause := 0, watchAgain
-		for f, err := range m.o.Client.WatchFeed(m.ctx, client.FeedQuery{Limit: wire.FeedRowsMax}) {
+		for f, err := range m.o.Client.WatchFeed(m.ctx, client.FeedQuery{Limit: wire.FeedRowsMax, Last: true}) {
 			if r, ok := errors.AsType[*client.RewoundError](err); ok {
 				m.tell(r)
 				pause = 0
@@ -33,7 +35,7 @@ func (m *model) watch() {
 			}
 			m.tell(feedMsg(f.Rows))
 			for rows += len(f.Rows); f.Before != "" && rows < rowsMax; rows += len(f.Rows) {
-				if f, err = m.o.Client.Feed(m.ctx, client.FeedQuery{Before: f.Before, Limit: wire.FeedRowsMax}); err != nil {
+				if f, err = m.o.Client.Feed(m.ctx, client.FeedQuery{Before: f.Before, Limit: wire.FeedRowsMax, Last: true}); err != nil {
 					break // keep the conversations loaded so far
 				}
 				m.tell(feedMsg(f.Rows))
@@ -43,10 +45,23 @@ func (m *model) watch() {
 	}
 }
 
+// generatedID matches the random IDs that the SDKs create. A group without a title keeps any other ID as its name, because commands take it.
+var generatedID = regexp.MustCompile(`[0-9a-f]{20}$`)
+
 // Title returns the name of a conversation as it is shown to the user whose ID is `me`.
 func Title(r *wire.FeedRow, me chat.UserID) string {
 	if r.Conv == chat.SavedID(me) || r.Conv == chat.PrivateDirectID(me, me) {
 		return savedTitle
+	}
+	if len(r.Others) > 0 && generatedID.MatchString(string(r.Conv)) {
+		names := make([]string, len(r.Others))
+		for i, u := range r.Others {
+			names[i] = string(u)
+		}
+		if shown := uint64(len(names)) + 1; r.Members > shown {
+			return fmt.Sprintf("%s +%d", strings.Join(names, ", "), r.Members-shown)
+		}
+		return strings.Join(names, ", ")
 	}
 	return cmp.Or(chat.CleanName(r.Title), string(chat.DirectPeer(r.Conv, me)), strings.TrimPrefix(string(r.Conv), string(chat.PrivateID(""))))
 }

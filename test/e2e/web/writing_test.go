@@ -131,7 +131,7 @@ func enterTakesWhatIsShown(w writer) {
 	w.expects("#people", "e.validity.valid", "false")
 	w.presses("Enter")
 	w.clicks(".list")
-	w.expects(".pills bdi, dialog [aria-pressed=true]", "e.textContent", "Group|Bob|dan")
+	w.expects(".pills bdi, dialog [aria-pressed=true]", "e.textContent", "Direct message|Bob|dan")
 	call[string](w.person, "says", "dialog .error", "No one has signed in as dan")
 	call[bool](w.person, "fill", "#people", "st")
 	accessible(w.person)

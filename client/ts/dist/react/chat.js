@@ -7,7 +7,7 @@ import { ConversationList } from "./conversation-list.js";
 import { useChat, useConnection, useInbox, useTimeline } from "./hooks.js";
 import { IconButton } from "./icon-button.js";
 import { MessageList } from "./message-list.js";
-import { useTitle } from "./names.js";
+import { useMembersTitle, useTitle } from "./names.js";
 /** A complete chat: the conversation list, the open conversation and its threads. It fills its parent, and shows one pane if that is narrow. */
 export function Chat({ conv: controlled, onSelect }) {
     const { ConversationList: List = ConversationList } = useComponents();
@@ -55,7 +55,8 @@ export function Header({ conv, onBack }) {
     const format = useFormat();
     const row = useInbox().rows.find((one) => one.conv === conv); // available offline
     const { info } = useTimeline(conv);
-    const title = useTitle(conv, info?.title ?? row?.title);
+    const members = useMembersTitle(row);
+    const title = useTitle(conv, (info?.title ?? row?.title) || members);
     return (_jsxs("div", { className: "chatnode chatnode-header", children: [onBack && _jsx(IconButton, { icon: "back", label: format.text("back"), onClick: onBack }), _jsx("h2", { children: _jsx("span", { dir: "auto", children: title }) })] }));
 }
 /** A message with its replies, and a composer for more. Escape closes it. */

@@ -4,7 +4,7 @@ import { useState } from "react";
 import { isPrivate } from "../message.js";
 import { useComponents, useFormat } from "./config.js";
 import { useConnection, useInbox } from "./hooks.js";
-import { useAuthor, useTitle } from "./names.js";
+import { useAuthor, useMembersTitle, useTitle } from "./names.js";
 const pageRows = 100;
 /** The user's conversations, with previews and unread counts. */
 export function ConversationList({ selected, onSelect }) {
@@ -19,7 +19,8 @@ export function ConversationList({ selected, onSelect }) {
 export function ConversationItem({ row, selected, onSelect }) {
     const { conv, last, unread } = row;
     const format = useFormat();
-    const title = useTitle(conv, row.title);
+    const members = useMembersTitle(row);
+    const title = useTitle(conv, row.title || members);
     const name = useAuthor(last?.sender ?? "");
     const text = isPrivate(conv) ? format.text("encrypted") : last?.text || (last?.attachments && format.text("attachments", { count: last.attachments }));
     return (_jsxs("button", { type: "button", className: "chatnode-item", "aria-current": selected || undefined, onClick: () => onSelect(conv), children: [_jsx("strong", { dir: "auto", children: title }), _jsx("small", { children: format.recent(last?.time ?? row.time) }), _jsxs("span", { className: "chatnode-preview", children: [!!text && last && name !== title && _jsx("span", { children: format.text("author", { name }) }), " ", _jsx("span", { dir: "auto", children: text || "" })] }), unread > 0 && _jsx("span", { className: "chatnode-badge", role: "img", "aria-label": format.text("unread", { count: unread }), children: format.number(unread) })] }));

@@ -1,4 +1,3 @@
-// The display names of conversations and authors.
 import { useFormat } from "./config.js";
 import { useChat, usePerson } from "./hooks.js";
 /** Returns the other user of a direct conversation, or "" for any other kind. */
@@ -10,6 +9,12 @@ export function partnerOf(conv, self) {
 export function useTitle(conv, title) {
     const { name } = usePerson(partnerOf(conv, useChat().user));
     return name || title || conv;
+}
+/** Returns a title such as "Ann, Bob, Cy +2" for a group conversation that has none, and otherwise "". */
+export function useMembersTitle({ others = [], member_count = 0 } = {}) {
+    const names = [usePerson(others[0] ?? ""), usePerson(others[1] ?? ""), usePerson(others[2] ?? "")].map(({ name }) => name).filter(Boolean);
+    const rest = member_count - 1 - names.length;
+    return names.join(", ") + (names.length && rest > 0 ? ` +${rest}` : "");
 }
 /** Returns a user's display name, or "You". */
 export function useAuthor(user) {

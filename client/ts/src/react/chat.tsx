@@ -6,7 +6,7 @@ import { ConversationList } from "./conversation-list.js";
 import { useChat, useConnection, useInbox, useTimeline } from "./hooks.js";
 import { IconButton } from "./icon-button.js";
 import { MessageList } from "./message-list.js";
-import { useTitle } from "./names.js";
+import { useMembersTitle, useTitle } from "./names.js";
 
 /** The props of {@link Chat}. */
 export interface ChatProps {
@@ -97,7 +97,8 @@ export function Header({ conv, onBack }: HeaderProps): ReactElement {
   const format = useFormat();
   const row = useInbox().rows.find((one) => one.conv === conv); // available offline
   const { info } = useTimeline(conv);
-  const title = useTitle(conv, info?.title ?? row?.title);
+  const members = useMembersTitle(row);
+  const title = useTitle(conv, (info?.title ?? row?.title) || members);
   return (
     <div className="chatnode chatnode-header">
       {onBack && <IconButton icon="back" label={format.text("back")} onClick={onBack} />}

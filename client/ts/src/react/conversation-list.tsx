@@ -4,7 +4,7 @@ import { isPrivate } from "../message.js";
 import type { FeedRow } from "../protocol.js";
 import { useComponents, useFormat } from "./config.js";
 import { useConnection, useInbox } from "./hooks.js";
-import { useAuthor, useTitle } from "./names.js";
+import { useAuthor, useMembersTitle, useTitle } from "./names.js";
 
 const pageRows = 100;
 
@@ -48,7 +48,8 @@ export function ConversationList({ selected, onSelect }: ConversationListProps):
 export function ConversationItem({ row, selected, onSelect }: ConversationItemProps): ReactElement {
   const { conv, last, unread } = row;
   const format = useFormat();
-  const title = useTitle(conv, row.title);
+  const members = useMembersTitle(row);
+  const title = useTitle(conv, row.title || members);
   const name = useAuthor(last?.sender ?? "");
   const text = isPrivate(conv) ? format.text("encrypted") : last?.text || (last?.attachments && format.text("attachments", { count: last.attachments }));
   return (

@@ -1,4 +1,5 @@
 // The display names of conversations and authors.
+import type { FeedRow } from "../protocol.js";
 import { useFormat } from "./config.js";
 import { useChat, usePerson } from "./hooks.js";
 
@@ -12,6 +13,13 @@ export function partnerOf(conv: string, self: string): string {
 export function useTitle(conv: string, title: string | undefined): string {
   const { name } = usePerson(partnerOf(conv, useChat().user));
   return name || title || conv;
+}
+
+/** Returns a title such as "Ann, Bob, Cy +2" for a group conversation that has none, and otherwise "". */
+export function useMembersTitle({ others = [], member_count = 0 }: Partial<FeedRow> = {}): string {
+  const names = [usePerson(others[0] ?? ""), usePerson(others[1] ?? ""), usePerson(others[2] ?? "")].map(({ name }) => name).filter(Boolean);
+  const rest = member_count - 1 - names.length;
+  return names.join(", ") + (names.length && rest > 0 ? ` +${rest}` : "");
 }
 
 /** Returns a user's display name, or "You". */

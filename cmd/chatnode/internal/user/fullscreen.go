@@ -57,7 +57,7 @@ func (a *app) runFullScreen(cmd *cobra.Command) error {
 // listConversations prints the conversations of a user, or else their archived channels, the newest first.
 func (a *app) listConversations(cmd *cobra.Command, c *client.Client, archived bool) error {
 	rows := [][]string{{"CONVERSATION", "UNREAD", "LAST", "NAME"}}
-	for q := (client.FeedQuery{Limit: wire.FeedRowsMax}); ; {
+	for q := (client.FeedQuery{Limit: wire.FeedRowsMax, Last: true}); ; {
 		ctx, cancel := requestContext(cmd)
 		f, err := c.Feed(ctx, q)
 		cancel()
