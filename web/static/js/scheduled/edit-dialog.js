@@ -60,5 +60,6 @@ export function EditDialog({ model, item, onSaved, onClose }) {
       html`<button type="button" class="btn" aria-pressed=${time.ms === presets[name]} onClick=${() => setTime(timeOf(presets[name]))}>${label}</button>`)}
     </div>
     <${Field} id="scheduled-time" type="datetime-local" label=${t("scheduled.dateAndTime")} hint=${zoneNameAt(time.ms || client.now())}
-      error=${past && t("error.timeOutOfRange")} value=${time.shown} onInput=${({ target: { value } }) => setTime({ ms: +new Date(value), shown: value })} /><//>`;
+      error=${past && t("error.timeOutOfRange")} value=${time.shown}
+      onInput=${({ target: { value } }) => setTime({ ms: +new Date(value), shown: value })} /><//>`;
 }
