@@ -47,6 +47,7 @@ func (s *Server) accountRoutes() {
 	s.peopleRoutes()
 	s.workspaceRoutes()
 	s.accountMailRoutes()
+	s.emojiRoutes()
 }
 
 // device contains the fields of a sign-in request that describe the device.

@@ -39,6 +39,8 @@ const (
 
 	AreaTimer byte = 0x36 // scheduled messages and reminders by due time: time ‖ user ‖ 0 ‖ ID
 
+	AreaEmoji byte = 0x3d // custom emoji: hash64 (slot first) ‖ idhash ‖ kind ‖ name
+
 	AreaListIndex    byte = 0x2d // list indexes: hash64 (slot first) ‖ idhash
 	AreaListTracking byte = 0x2e // the slots whose changes are recorded for list indexes: slot
 	AreaUnindexed    byte = 0x2f // changes that a list index lacks: conversation ‖ 0 ‖ user

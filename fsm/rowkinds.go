@@ -68,6 +68,9 @@ var RowKinds = []RowKind{
 	{AreaUser, 0x45, Level6, UserInPlace, bookkeeping, deleted("scheduled"), reverts},                         // sent or canceled item
 	{AreaTimer, 0, Level6, UserInKey, derived, deleted("scheduled"), derived},                                 // due time
 
+	// Custom emoji: their usage, names and images.
+	{AreaEmoji, 0, Level6, Nobody, none, none, reverts},
+
 	// The list index; see fsm/listindex.
 	{AreaListIndex, 0, Level6, UserInPlace, derived, derived, notRestored},     // a user's index
 	{AreaListTracking, 0, Level6, Nobody, none, none, notRestored},             // tracked slot

@@ -46,6 +46,8 @@ var areas = [256]slotRule{
 
 	AreaTimer: {slot: byFirstIDAfterTime},
 
+	AreaEmoji: {slot: byPlace, placed: true},
+
 	AreaListIndex:    {slot: byPlace, placed: true},
 	AreaListTracking: {slot: bySlot, placed: true},
 	AreaUnindexed:    {slot: byFirstID},

@@ -72,6 +72,8 @@ const (
 
 	TagSetAvailability Tag = 390
 
+	TagSetEmoji Tag = 520
+
 	TagEmailDue        Tag = 400
 	TagEmailed         Tag = 401
 	TagEmailCursor     Tag = 402
@@ -267,6 +269,8 @@ var commands = [...]struct {
 	TagSetProfileData: {Level4, keyed},
 
 	TagSetAvailability: {Level4, keyed},
+
+	TagSetEmoji: {Level6, keyed},
 
 	TagEmailDue:        {Level5, keyed},
 	TagEmailed:         {Level5, keyed},

@@ -69,6 +69,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagDelete: final, fsm.TagEraseUser: final, fsm.TagDropRestriction: final, fsm.TagRevokeWebhook: final,
 	fsm.TagTrim: local, fsm.TagReclaim: local, fsm.TagMoveFile: local, fsm.TagForgetObject: local, fsm.TagBackfill: local,
 
+	// Custom emoji.
+	fsm.TagSetEmoji: overwrites(byKey, func(c user.SetEmoji) []string { return subject("emoji", c.Name) }),
+
 	// Accounts.
 	fsm.TagChangeAccount:    decided(changeAccount),
 	fsm.TagSetActive:        overwritesAll[user.SetActive](byCommand, "account"),

@@ -69,6 +69,8 @@ var rules = map[fsm.Tag]rule{
 
 	fsm.TagUpdateListIndex: ofGroup(listindex.Apply),
 
+	fsm.TagSetEmoji: ofGroup(setEmoji),
+
 	fsm.TagEraseAccount: ofAnyUser((*change).erase),
 
 	fsm.TagSetIdentity:      ofUser((*change).setIdentity),

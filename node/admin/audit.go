@@ -113,6 +113,7 @@ type target struct {
 	Disabled any `json:"disabled,omitempty"`
 	Erase    any `json:"erase,omitempty"`
 	ID       any `json:"id,omitempty"`
+	Name     any `json:"name,omitempty"`
 	Bot      any `json:"bot,omitempty"`
 	Key      any `json:"key_name,omitempty"`
 	Scopes   any `json:"scopes,omitempty"`
@@ -142,6 +143,9 @@ func targetOf(r *http.Request) string {
 	}
 	if strings.Contains(r.URL.Path, "/email") { // the audit log would keep an address after its user is erased
 		delete(fields, "to")
+	}
+	if !strings.HasPrefix(r.URL.Path, EmojiPath) { // elsewhere, it could be a person's name
+		delete(fields, "name")
 	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(fields)) {

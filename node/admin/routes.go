@@ -135,6 +135,7 @@ func Routes(d Deps) []api.Route {
 	routes = append(routes, a.changeRoutes()...)
 	routes = append(routes, a.importRoutes()...)
 	routes = append(routes, a.scimRoutes(read, post)...)
+	routes = append(routes, a.emojiRoutes(post)...)
 	routes = append(routes, a.groupRoutes(post)...)
 	routes = append(routes, a.channelRoutes(read, post)...)
 	if fsm.LevelOf(fsm.TagProbe) != 0 {
@@ -159,9 +160,11 @@ func withRule(route api.Route) http.HandlerFunc {
 type endpoint func(http.ResponseWriter, *http.Request) error
 
 // serve limits the size of the request body, and converts a returned error to an HTTP response.
-func (a *admin) serve(e endpoint) http.HandlerFunc {
+func (a *admin) serve(e endpoint) http.HandlerFunc { return a.serveUpTo(adminBodyMax, e) }
+
+func (a *admin) serveUpTo(bodyBytesMax int64, e endpoint) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		r.Body = http.MaxBytesReader(w, r.Body, adminBodyMax)
+		r.Body = http.MaxBytesReader(w, r.Body, bodyBytesMax)
 		if err := e(w, r); err != nil {
 			a.fail(w, r, err)
 		}

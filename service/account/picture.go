@@ -19,11 +19,17 @@ func (s *Directory) PictureFor(ctx context.Context, viewer *auth.Principal, u ch
 	if needsFresh(viewer, u) {
 		return s.Picture(ctx, u)
 	}
-	wasCached := s.caches.avatars.Has(u)
-	picture, err := cachedOne(ctx, s.caches.avatars, u, s.Picture)
+	return s.cachedPicture(ctx, u, version, s.Picture)
+}
+
+func (s *Directory) cachedPicture(
+	ctx context.Context, key chat.UserID, version string, read func(context.Context, chat.UserID) ([]byte, error),
+) ([]byte, error) {
+	wasCached := s.caches.avatars.Has(key)
+	picture, err := cachedOne(ctx, s.caches.avatars, key, read)
 	if err == nil && wasCached && version != "" && version != chat.PictureVersion(picture) {
-		s.caches.avatars.Forget(u)
-		return cachedOne(ctx, s.caches.avatars, u, s.Picture)
+		s.caches.avatars.Forget(key)
+		return cachedOne(ctx, s.caches.avatars, key, read)
 	}
 	return picture, err
 }

@@ -59,7 +59,7 @@ func (s *Session) features() []string {
 		all = append(all, "threads", "presence_do_not_disturb", "email_notices")
 	}
 	if s.deps.Backend.Level() >= fsm.Level6 {
-		all = append(all, "last_message", "member_permissions", "guests", "scheduled")
+		all = append(all, "last_message", "member_permissions", "guests", "scheduled", "custom_emoji")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")

@@ -28,7 +28,8 @@ var otherRoutes = map[string]string{
 		GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices,
 		GET scheduled, POST scheduled, GET scheduled/{id}, PUT scheduled/{id}, DELETE scheduled/{id}`,
 	"the scope of the token": `
-		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes`,
+		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes,
+		GET emoji, GET emoji/{emoji}`,
 	"what the caller can read of each conversation": `
 		GET feed, GET search, GET mentions, GET threads, GET users/{user}/conversations, POST keys, GET conversations/{conv}/events, GET conversations/{conv}/picture,
 		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link`,
@@ -56,7 +57,7 @@ var commandGuards = map[string]string{
 		AddAddress, VerifyAddress, ResetPassword`,
 	"the role that an admin route requires": `
 		ImportAccount, AddAlias, FollowExport, SetWorkspace,
-		SetDefault, ResolveCase, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
+		SetEmoji, SetDefault, ResolveCase, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
 		Bootstrap, SetNodeState, RemoveNode, SetToken, CreateToken, RevokeToken, AddAuthority, BeginMove, AbortMove, PauseMoves, AddGroups,
 		ReserveGroup, ReleaseGroup, SteerBalance`,
 	"only nodes propose it": `

@@ -287,6 +287,10 @@ const cluster = `
 	op POST admin/workspace {"name":"Acme","logo":"$logo"}
 	- GET workspace
 	- GET workspace/logo
+	op POST admin/emoji {"name":"shipit","image":"$logo"}
+	op GET emoji?names=shipit
+	op GET emoji/shipit
+	op POST admin/emoji/remove {"name":"shipit"}
 	op POST admin/certs/enable
 	op POST admin/certs/rotate-ca
 	op GET admin/certs

@@ -37,6 +37,7 @@ func TestSearchEmojiAndDrafts(t *testing.T) {
 		{"kettles", searchWhileTyping},
 		{"marks", marksOfWriting},
 		{"emoji", emojiByName},
+		{"custom", customEmoji},
 		{"follow", draftsFollow},
 		{"differ", draftsThatDiffer},
 		{"routes", draftsAndPrefixesOverHTTP},

@@ -20,6 +20,7 @@ func tourConsole(s screen) {
 		{"scim", "consoleScim.empty"},
 		{"reports", ".report"},
 		{"files", "consoleFiles.stored"},
+		{"emoji", "consoleEmoji.empty"},
 		{"email", "consoleEmail.off"},
 		{"workspace", "consoleWorkspace.uploadLogo"},
 		{"events", ".log td"},
@@ -29,6 +30,8 @@ func tourConsole(s screen) {
 	}
 	s.fill(".lookup input", "x1")
 	s.show("consoleConversations.lookUp", ".facts")
+	s.goTo("/console/emoji", "consoleEmoji.empty")
+	s.dialog("consoleEmoji.add", "#image")
 }
 
 func tourConsoleUsers(s screen) {

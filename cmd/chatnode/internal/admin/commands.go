@@ -34,6 +34,6 @@ func UserCommands(shared *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		a.userCommand(), a.tokenCommand(), a.conversationsCommand(),
 		a.reportsCommand(),
-		a.channelCommand(), a.scimCommand(),
+		a.channelCommand(), a.scimCommand(), a.emojiCommand(),
 	}
 }

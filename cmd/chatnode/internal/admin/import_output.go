@@ -55,6 +55,9 @@ func (a *app) printImport(r *importer.Report, withLinks bool) error {
 	line(r.Reactions, "reactions")
 	line(r.Pins, "pins")
 	line(r.Attachments, "attachments")
+	if r.Emoji > 0 {
+		line(r.Emoji, "custom emoji")
+	}
 	section := func(heading string, counts []source.Count) {
 		if len(counts) > 0 {
 			fmt.Fprintf(&out, "%s:\n", heading)

@@ -90,6 +90,10 @@ func Run(ctx context.Context, export *source.Export, tally *source.Tally, o Opti
 	if err := r.importAll(ctx); err != nil {
 		return nil, fmt.Errorf("the import stopped, and the same command continues it: %w", err)
 	}
+	r.Progress.setStage("adding custom emoji")
+	if err := r.importEmoji(ctx); err != nil {
+		return nil, fmt.Errorf("the import stopped at the custom emoji, and the same command continues it: %w", err)
+	}
 	slices.SortFunc(r.report.Conversations, func(a, b ConversationReport) int { return cmp.Compare(a.Conv, b.Conv) })
 	r.report.Omitted, r.report.Changed = tally.Counts()
 	return &r.report, nil

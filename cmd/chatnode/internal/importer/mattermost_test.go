@@ -81,7 +81,6 @@ red-town-square
   13 +9s bob pin ->9
   14 +9s cy message ->9 thread-only "too early"
 1 attachments: not in the export
-1 custom emoji: not supported
 1 headers: direct and group conversations are imported without them
 1 lines: not valid JSON
 1 lines: of an unknown type, or without their required fields
@@ -91,7 +90,7 @@ red-town-square
 1 conversations: public only within an invite-only team; imported as private channels
 1 messages: control characters removed
 1 messages: replies older than their threads; moved after the first message
-1 reactions: custom emoji; shown as :name:`
+1 reactions: custom emoji; shown as :name: unless the image is added`
 
 func TestMattermost(t *testing.T) {
 	got, err := convert(t, mattermost.Open, mattermostExport.folder(t))

@@ -16,7 +16,7 @@ import (
 var (
 	badReaction    = source.Omitted("reactions", "the name is missing, too long or not one word")
 	excessReaction = source.Omitted("reactions", "a message can have 100 different reactions, and a user 50 of them; synonyms such as +1 and thumbsup count once")
-	customReaction = source.Changed("reactions", "custom emoji; shown as :name:")
+	customReaction = source.Changed("reactions", "custom emoji; shown as :name: unless the image is added")
 )
 
 // chooseReactions gives the reactions of a message their final texts, and omits those that the server would reject.

@@ -10,6 +10,7 @@ import (
 type Report struct {
 	DryRun bool `json:"dry_run"`
 	Counts
+	Emoji         int                  `json:"emoji,omitempty"`
 	Added         Added                `json:"added"`
 	Omitted       []source.Count       `json:"omitted"`
 	Changed       []source.Count       `json:"changed"`

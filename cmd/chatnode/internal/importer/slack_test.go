@@ -144,7 +144,7 @@ vacant
 3 messages: time missing or in the future; given the time of another message
 1 messages: older than the export; restored from the copy in a reply
 1 messages: replies to messages that are not in the export; start their threads
-2 reactions: custom emoji; shown as :name:`
+2 reactions: custom emoji; shown as :name: unless the image is added`
 
 func TestSlack(t *testing.T) {
 	got, err := convert(t, slack.Open, slackExport.folder(t))

@@ -1,7 +1,7 @@
 // Emoji by name in the box. A name becomes its emoji in the box and not on the way, so what is sent is what was seen, and undo takes it back.
 import { html, useEffect, useRef } from "../ui/view.js";
 import { countPick, favorites } from "../emoji/favorites.js";
-import { useEmojiNames } from "../emoji/picker.js";
+import { useCustomEmoji, useEmojiNames, viewOf } from "../emoji/picker.js";
 import { mayHaveName } from "../emoji/shortcodes.js";
 import { replaceText } from "./textarea.js";
 
@@ -46,6 +46,7 @@ function expand(area, names, before) {
  */
 export function useEmojiSuggestions(box, text, query) {
   const [names] = useEmojiNames(mayHaveName(text));
+  const custom = useCustomEmoji(mayHaveName(text));
   const checked = useRef("");
   useEffect(() => {
     if (!names || !box.current) return;
@@ -53,11 +54,11 @@ export function useEmojiSuggestions(box, text, query) {
     checked.current = box.current.value;
   }, [text, names]);
   if (!query || !names) return [];
-  return names.find(query, favorites()).map(({ sign, names: all }) => ({
+  return names.find(query, favorites(), custom).map(({ sign, names: all }) => ({
     key: sign,
     text: sign,
     taken: () => countPick(sign),
-    view: () => html`<span class="sign" aria-hidden="true">${sign}</span>
+    view: () => html`<span class="sign" aria-hidden="true">${viewOf(sign)}</span>
       <span class="cut" dir="ltr" translate="no">:${all.find((name) => name.startsWith(query)) ?? all[0]}:</span>`,
   }));
 }

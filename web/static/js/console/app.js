@@ -17,6 +17,7 @@ import { Cluster } from "./cluster.js";
 import { action, ltr, sentences } from "./components.js";
 import { Conversations } from "./conversations.js";
 import { Email } from "./email.js";
+import { Emoji } from "./emoji.js";
 import { EventsPage } from "./events.js";
 import { Files } from "./files.js";
 import { secondOf } from "./format.js";
@@ -45,6 +46,7 @@ const pages = {
   reports: ["flag", t("consoleReports.title"), Reports],
   files: ["file", t("consoleFiles.title"), Files],
   workspace: ["theme", t("consoleWorkspace.title"), Workspace],
+  emoji: ["smile", t("consoleEmoji.title"), Emoji],
   email: ["at", t("consoleEmail.title"), Email],
   events: ["list", t("consoleEvents.title"), EventsPage],
 };

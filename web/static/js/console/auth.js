@@ -1,4 +1,5 @@
 // Who may look at the cluster: an administrator who signed in, or a token from a terminal.
+import { Files } from "../../sdk/files.js";
 import { serviceTime } from "../../sdk/ids.js";
 import { BrowserStorage, Nodes, Session } from "../../sdk/index.js";
 import { scopeOf } from "../auth/token-scope.js";
@@ -57,6 +58,9 @@ class Access {
 
   /** Whether the user may act in a role; without one, as a full administrator. */
   may = (role = "") => !this.roles || this.roles.includes(role);
+
+  /** Makes requests outside of the admin API, such as downloads. */
+  files = new Files(nodes, { token: async () => (await this.#bearer()) ?? "" });
 
   /** Calls a route below /v1/admin/. */
   call = async (method, path, body) => {

@@ -1,4 +1,5 @@
 // The emoji that the user picks most, in the setting "emoji", which all their devices share.
+import { inEncryptedConversation } from "./custom.js";
 
 /** @typedef {[sign: string, score: number][]} Scores the highest first */
 
@@ -25,14 +26,14 @@ export function withPick(scores, picked) {
 
 /** Any program of the user's may have written the setting. @param {unknown} value @returns {Scores} */
 const scoresOf = (value) =>
-  (Array.isArray(value) ? value : []).filter((row) => typeof row?.[0] === "string" && row[0].length <= 32 && row[1] >= 0).slice(0, keptMax);
+  (Array.isArray(value) ? value : []).filter((row) => typeof row?.[0] === "string" && row[0].length <= 64 && row[1] >= 0).slice(0, keptMax);
 
 /** The user's emoji, the most frequent first. There are always six or more. */
 export const favorites = () => [...new Set([...picks.reduce(withPick, shared).map(([sign]) => sign), ...defaults])].slice(0, keptMax);
 
 /** @param {string} sign */
 export function countPick(sign) {
-  if (/^\/c\/d(~|%7e){2}/i.test(location.pathname)) return; // the service must not learn what is picked in a private conversation
+  if (inEncryptedConversation()) return; // the service must not learn what is picked in a private conversation
   picks = [...picks.slice(-100), sign];
   saveSoon();
 }

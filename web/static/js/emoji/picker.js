@@ -2,14 +2,17 @@
 import { html, useEffect, useMemo, useState } from "../ui/view.js";
 import { catalog, t } from "../i18n/translate.js";
 import { Icon } from "../ui/icons.js";
+import { usableEmoji } from "./custom.js";
 import { countPick, favorites } from "./favorites.js";
-import { EmojiNames } from "./shortcodes.js";
+import { EmojiNames, namedCustom } from "./shortcodes.js";
 
 const quickMax = 6;
+const sectionMax = 700; // buttons; the search finds the others
 const columns = 7; // as in writing.css
 
 /** The categories, by their names in emoji.txt. @type {Record<string, string>} */
 const categories = {
+  Custom: t("emoji.custom"),
   "Smileys & emotion": t("emoji.smileys"),
   "People & body": t("emoji.people"),
   "Animals & nature": t("emoji.nature"),
@@ -56,6 +59,20 @@ export function useEmojiNames(needed) {
   return [names, failed];
 }
 
+/** @type {import("./shortcodes.js").Named[]} */
+const noEmoji = [];
+
+/** The custom emoji that can be picked here, which are loaded when they are needed. @param {boolean} needed @returns {typeof noEmoji} */
+export function useCustomEmoji(needed) {
+  const [list, setList] = useState(noEmoji);
+  const source = needed && usableEmoji();
+  useEffect(() => void (source && source.all().then((all) => setList(all.map(namedCustom)), () => {})), [source]); // the standard ones still work
+  return source ? list : noEmoji;
+}
+
+/** Returns what shows an emoji, or undefined for a custom one that is unknown or cannot be used here. @param {string} sign */
+export const viewOf = (sign) => (sign[0] === ":" ? usableEmoji()?.rangesIn(sign)[0]?.view : sign);
+
 /** The button in the next row above or below, or undefined. @param {HTMLElement[]} buttons @param {number} at @param {number} step */
 function acrossRows(buttons, at, step) {
   const section = /** @type {HTMLElement} */ (buttons[at].parentElement);
@@ -94,10 +111,13 @@ function onPickerKey(event) {
   act();
 }
 
-/** @param {EmojiNames | null} all @param {string[]} own @param {string} query @returns {[title: string, list: {sign: string, names?: string[]}[]][]} */
-function sectionsOf(all, own, query) {
-  if (query.trim()) return [["", all?.find(query, own) ?? []]];
-  const known = all?.all ?? [];
+/**
+ * @param {EmojiNames | null} all @param {typeof noEmoji} custom @param {string[]} own @param {string} query
+ * @returns {[title: string, list: {sign: string, names?: string[]}[]][]}
+ */
+function sectionsOf(all, custom, own, query) {
+  if (query.trim()) return [["", all?.find(query, own, custom).slice(0, sectionMax) ?? []]];
+  const known = [...custom.slice(0, sectionMax), ...(all?.all ?? [])];
   const groups = [...new Set(known.map(({ group }) => group))];
   return [
     [t("emoji.frequent"), own.map((sign) => known.find((emoji) => emoji.sign === sign) ?? { sign })],
@@ -108,13 +128,14 @@ function sectionsOf(all, own, query) {
 function Picker({ verb, own, pick }) {
   const [query, setQuery] = useState("");
   const [all, failed] = useEmojiNames(true);
-  const sections = useMemo(() => sectionsOf(all, own, query), [all, query]);
+  const custom = useCustomEmoji(true);
+  const sections = useMemo(() => sectionsOf(all, custom, own, query), [all, custom, query]);
   const first = sections[0][1][0];
   const button = (emoji) => {
     const name = emoji.names?.[0];
     return html`<button key=${emoji.sign} tabindex=${emoji === first ? 0 : -1}
       aria-label=${labelOf(verb, emoji.label ?? name?.replaceAll("_", " ") ?? emoji.sign)}
-      title=${name && `:${name}:`} onClick=${() => pick(emoji.sign)}>${emoji.sign}</button>`;
+      title=${name && `:${name}:`} onClick=${() => pick(emoji.sign)}>${viewOf(emoji.sign)}</button>`;
   };
   const section = ([title, list]) => [title && html`<h2>${title}</h2>`, html`<div class="signs" translate="no">${list.map(button)}</div>`];
   const says = failed ? t("emoji.loadFailed") : all && !first && t("emoji.noResults");
@@ -130,13 +151,13 @@ function Picker({ verb, own, pick }) {
  * @param {{verb: "react" | "insert", onPick: (sign: string) => void, onMore?: () => void}} props
  */
 export function EmojiPicker({ verb, onPick, onMore }) {
-  const [own] = useState(favorites); // they keep their places while the menu is open
+  const [own] = useState(() => favorites().filter(viewOf)); // they keep their places while the menu is open
   const pick = (sign) => {
     countPick(sign);
     onPick(sign);
   };
   if (!onMore) return html`<${Picker} verb=${verb} own=${own} pick=${pick} />`;
-  const button = (sign) => html`<button role="menuitem" aria-label=${labelOf(verb, sign)} onClick=${() => pick(sign)}>${sign}</button>`;
+  const button = (sign) => html`<button role="menuitem" aria-label=${labelOf(verb, sign)} onClick=${() => pick(sign)}>${viewOf(sign)}</button>`;
   return html`<div class="quick">${own.slice(0, quickMax).map(button)}
     <button role="menuitem" aria-label=${t("emoji.more")} onClick=${onMore}>+</button></div>`;
 }

@@ -9,6 +9,9 @@ const code = /```.*?(?:```|$)|`[^`\n]*`?/gs;
 const written = /(?<=^|[\s(\p{So}\ufe0f\p{sc=Han}，。！？、（])(?::[a-z\d_+-]+:)+(?![\w/:])/gu;
 // Two characters, so that :D and :p stay what they are. German nouns add a capital.
 const begun = /(?<=^|[\s(\p{So}\ufe0f，。！？、（]):(?:\p{Lu}?[\p{Ll}\p{Lo}][\p{Ll}\p{Lo}\p{M}\d_+-]+|\p{sc=Han}|[+-]1)$/u;
+// The characters are those of internal/customemoji.
+const customRun = /(?<!:)(?::[\p{Ll}\p{Lo}\p{Lm}\p{Mc}\p{Mn}\d_+-]{1,62}:)+(?!:)/gu;
+const customMax = 100; // in one paragraph
 const nameMax = 60; // characters
 
 /** The text with all code overwritten, so that positions still hold. @param {string} text */
@@ -23,8 +26,22 @@ export function begunName(text, to) {
 /** Whether a text may have a name, finished or not. @param {string} text */
 export const mayHaveName = (text) => /(?<![\w:]):\p{Lu}?[\p{Ll}\p{Lo}\d+-]/u.test(text);
 
+/**
+ * Returns the names in a text that may be custom emoji. Those in code do not count, nor do those in the middle of a word, as in 10:30:45.
+ * @param {string} text
+ */
+export function customNamesIn(text) {
+  const inWord = ({ 0: run, index }) => /^[a-z\d]{2}$/i.test(text.charAt(index - 1) + text.charAt(index + run.length));
+  const namesOf = (run) =>
+    [...run[0].matchAll(/:(.+?):/g)].map(({ 0: whole, 1: name, index }) => ({ from: run.index + index, to: run.index + index + whole.length, name }));
+  return [...withoutCode(text).matchAll(customRun)].filter((run) => !inWord(run)).flatMap(namesOf).slice(0, customMax);
+}
+
 /** Splits a text into the words that are compared: folded, and without the Arabic article. @param {string} text */
 const wordsOf = (text) => fold(text).split(/[\s:_,،]+/).filter(Boolean).map((word) => word.replace(/^ال(?=..)/, ""));
+
+/** Returns a custom emoji in the form that is searched and picked. @param {{name: string}} listed @returns {Named} */
+export const namedCustom = ({ name }) => ({ sign: `:${name}:`, names: [name], words: wordsOf(`${name} ${name.replaceAll("-", " ")}`), group: "Custom" });
 
 /** The emoji that have names. */
 export class EmojiNames {
@@ -55,8 +72,9 @@ export class EmojiNames {
    * those whose name begins so.
    * @param {string} query
    * @param {string[]} favourites
+   * @param {Named[]} [custom]
    */
-  find(query, favourites) {
+  find(query, favourites, custom = []) {
     const parts = wordsOf(query);
     const name = parts.join("_");
     /** @param {Named} emoji */
@@ -68,7 +86,7 @@ export class EmojiNames {
     };
     // Chinese has no spaces, so any part of a word counts.
     const has = (words, part) => words.some(/\p{sc=Han}/u.test(part) ? (word) => word.includes(part) : (word) => word.startsWith(part));
-    const found = this.all.filter(({ sign, words }) => parts.every((part) => has(words, part) || part === fold(sign)));
+    const found = [...custom, ...this.all].filter(({ sign, words }) => parts.every((part) => has(words, part) || part === fold(sign)));
     return found.map((emoji) => ({ emoji, place: rank(emoji) })).sort((a, b) => a.place - b.place).map(({ emoji }) => emoji);
   }
 

@@ -92,6 +92,9 @@ export function weave(text, ranges, inside, outside) {
   return [between(0), ranges.map((range, i) => [inside(range), between(i + 1)])];
 }
 
+/** Puts the images of custom emoji into a text. @param {string} text @param {{from: number, to: number, view: unknown}[]} emoji */
+export const withEmoji = (text, emoji) => weave(text, emoji, ({ view }) => view, String);
+
 /** Returns the direction of the first letter outside of mentions, or else that of the page. @param {string} text @param {Mentions} mentions */
 export function directionOf(text, mentions) {
   const prose = weave(text, mentions(text), () => "", String).flat(2).join("");
@@ -165,7 +168,8 @@ function spans(text, mentions, isPlain) {
     const rest = text.slice(from, to).replace(/^\u200b|\u200b$/g, ""); // the formatting shortcuts put these next to markers
     return inLabel || !/[@#＃]/.test(rest) ? rest : weave(rest, matches(rest, email), (match) => anchor(`mailto:${match[0]}`, match[0]), withReferences);
   };
-  const span = ({ kind, from, start, end, to, user, name, me }, inLabel) => {
+  const span = ({ kind, from, start, end, to, user, name, me, view }, inLabel) => {
+    if (view) return view;
     const [whole, inner] = [text.slice(from, to), text.slice(start, end)];
     if (!kind) return inLabel ? whole : html`<bdi class=${me ? "at me" : "at"} translate="no" data-user=${user}>@${name}</bdi>`;
     if (kind === "url") return inLabel ? whole : anchor(whole.replace(/^www/i, "https://$&"), whole.replace(/^https?:\/\//, ""));

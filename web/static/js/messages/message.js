@@ -13,7 +13,7 @@ import { hash } from "../ui/identicon.js";
 import { lazy } from "../ui/lazy.js";
 import { dayHeading, isUndated, newDay } from "./days.js";
 import { foldReactions, isErased, isUnfinished, previewOf, textOf, typeOf } from "./entries.js";
-import { directionOf, endsWithBlock, inOneLine, markdown, onlyEmoji, plain } from "./markdown.js";
+import { directionOf, endsWithBlock, inOneLine, markdown, onlyEmoji, plain, withEmoji } from "./markdown.js";
 import { SystemText } from "./system-messages.js";
 
 const LinkCard = lazy(() => import("./link-preview.js"), "LinkCard", "idle");
@@ -169,7 +169,7 @@ function Content({ item, room, long }) {
   const files = filesOf(item);
   const draw = typeOf(item) === "text/markdown" ? markdown : plain;
   return html`${files.length > 0 && html`<${AttachmentList} item=${item} files=${files} room=${room} />`}
-    <div class=${long && !open ? "text long" : "text"}>${draw(textOf(item), (text) => room.mentions(item, text))}</div>
+    <div class=${long && !open ? "text long" : "text"}>${draw(textOf(item), (text) => [...room.mentions(item, text), ...room.emojiIn(text)])}</div>
     ${long && html`<button class="more" onClick=${() => setOpen(!open)} aria-expanded=${!!open}>
       ${open ? t("messages.showLess") : t("messages.showAll")}</button>`}`;
 }
@@ -177,7 +177,7 @@ function Content({ item, room, long }) {
 // near is the message while the pointer or the focus is on it.
 const reaction = ({ text, count: n }, own, toggle, room, near) => html`<li key=${text} data-emoji=${text}>
   <button aria-pressed=${own} disabled=${own ? room.conversation.archived : !room.writable} onClick=${() => toggle(text)}>
-    <bdi>${text}</bdi> <span class="num">${count(n)}</span>
+    <bdi>${withEmoji(text, room.emojiIn(text))}</bdi> <span class="num">${count(n)}</span>
     ${near && html`<${ReactionTooltip} item=${near} text=${text} n=${n} room=${room} />`}</button></li>`;
 
 const Replies = ({ item, room, drafted }) => html`<button class="replies" onClick=${() => room.openThread(item)}>

@@ -7,6 +7,7 @@ import { useChanges } from "../lib/observable.js";
 import { Avatar } from "../ui/avatar.js";
 import { InfoDialog } from "../ui/dialog.js";
 import { foldReactions } from "./entries.js";
+import { withEmoji } from "./markdown.js";
 
 const hintNames = 5;
 const pageNames = 50; // each of them may cost a request for the name
@@ -49,15 +50,16 @@ export function ReactionsDialog({ model, room, item, at = "", onClose }) {
     setBefore(undefined);
     setText(next);
   };
+  const shown = (emoji) => withEmoji(emoji, (!room.private && model.emoji?.rangesIn(emoji)) || []);
   const tab = (reaction) => html`<button type="button" aria-pressed=${reaction.text === text} onClick=${() => choose(reaction.text)}>
-    <bdi>${reaction.text || t("reactions.all")}</bdi> <span class="num">${count(reaction.count)}</span></button>`;
+    <bdi>${reaction.text ? shown(reaction.text) : t("reactions.all")}</bdi> <span class="num">${count(reaction.count)}</span></button>`;
   const nameOf = (user) => {
     const name = html`<bdi translate="no">${people.name(user)}</bdi>`;
     return user === me ? rich("reactions.ownName", { name }) : name;
   };
   const row = ({ user, text: emoji }) => html`<li key=${`${user} ${emoji}`}><button type="button" class="rowb" data-user=${user} onClick=${onClose}>
     <${Avatar} id=${user} name=${people.name(user)} size="s" />
-    <span class="grow cut">${nameOf(user)}</span><bdi class="emoji cut">${emoji}</bdi></button></li>`;
+    <span class="grow cut">${nameOf(user)}</span><bdi class="emoji cut">${shown(emoji)}</bdi></button></li>`;
   return html`<${InfoDialog} title=${t("messages.reactions")} onClose=${onClose}>
     <div class="seg reacted" role="group" aria-label=${t("reactions.filter")}>${[all, ...reactions].map(tab)}</div>
     <ul class="picks scroll" tabindex="0" aria-label=${t("reactions.people")}>${list?.who.map(row)}

@@ -1,4 +1,5 @@
 import { startDraftSync } from "../drafts/sync.js";
+import { startCustomEmoji } from "../emoji/custom.js";
 import { syncFavorites } from "../emoji/favorites.js";
 import { LastMessages } from "../list/last-messages.js";
 import { startPolling } from "./polling.js";
@@ -39,6 +40,8 @@ function keepPrepared(model) {
 /** Starts the background work that needs a connection. It runs until the model is closed. @param {import("./model.js").Model} model */
 export function startDeviceSync(model) {
   if (model.client.state.phase === "closed") return;
-  const ends = [startDraftSync(model), syncFavorites(model), keepPrepared(model), startPolling(model), new LastMessages(model).start()];
+  const ends = [
+    startDraftSync(model), syncFavorites(model), startCustomEmoji(model), keepPrepared(model), startPolling(model), new LastMessages(model).start(),
+  ];
   model.client.on("state", ({ phase }) => phase === "closed" && ends.forEach((end) => end()));
 }

@@ -34,6 +34,8 @@ export class Model extends Observable {
   #cluster; // whose messages the device keeps
   /** @type {import("../encryption/privacy.js").Privacy | undefined} */
   privacy; // once the code for private conversations is loaded
+  /** @type {import("../emoji/custom.js").CustomEmoji | undefined} */
+  emoji; // once the page is connected
   restored = false; // another one answers: the model is closed
   rooms = new Map();
   /** @type {Set<Room>} */

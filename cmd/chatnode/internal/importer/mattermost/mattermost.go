@@ -31,7 +31,6 @@ var (
 	badLine         = source.Omitted("lines", "not valid JSON")
 	unknownLine     = source.Omitted("lines", "of an unknown type, or without their required fields")
 	noRecipients    = source.Omitted("messages", "direct messages whose participants are not in the export; upgrade Mattermost and export again")
-	customEmoji     = source.Omitted("custom emoji", "not supported")
 	directHeader    = source.Omitted("headers", "direct and group conversations are imported without them")
 	savedPost       = source.Omitted("saved messages", "the messages are imported, but not who saved them")
 	unlistedChannel = source.Changed("conversations", "not listed in the export; imported as private channels")
@@ -52,7 +51,8 @@ type line struct {
 		Participants []struct{ Username string }
 		Header       string `json:"header"`
 	} `json:"direct_channel"`
-	Info struct { // of the version line
+	Emoji *struct{ Name, Image string } `json:"emoji"`
+	Info  struct {                      // of the version line
 		Created    string
 		Additional struct {
 			Teams string `json:"team_name"`
@@ -244,8 +244,8 @@ func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err err
 			x.latest.Add(created.UnixMilli())
 		}
 	case l.Type == "role", l.Type == "scheme": // settings of the server
-	case l.Type == "emoji":
-		t.Add(customEmoji, 1, "")
+	case l.Emoji != nil:
+		x.out.Emoji = append(x.out.Emoji, source.Emoji{Name: l.Emoji.Name, Image: x.findFile(l.Emoji.Image)})
 	case l.Team != nil:
 		x.teams[l.Team.Name] = *l.Team
 	case l.Channel != nil && l.Channel.Name != "":
@@ -277,6 +277,16 @@ func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err err
 		return false, nil
 	}
 	return true, nil
+}
+
+// findFile returns the file that the export refers to by a path, or nil.
+func (x *export) findFile(reference string) *archive.File {
+	name, err := archive.Clean(reference)
+	if err != nil {
+		return nil
+	}
+	dir := path.Dir(x.file.Name)
+	return cmp.Or(x.archive.Find(path.Join(dir, "data", name)), x.archive.Find(path.Join(dir, name)))
 }
 
 func (x *export) conversation(origin string) (c *conversation, added bool) {

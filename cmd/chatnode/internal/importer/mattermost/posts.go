@@ -132,12 +132,9 @@ func (x *export) convert(p *post) source.Message {
 	for _, r := range p.Reactions {
 		m.Reactions = append(m.Reactions, source.Reaction{User: x.user(r.User), Name: skinTones.Replace(r.Name)})
 	}
-	dir := path.Dir(x.file.Name)
 	for _, a := range p.Attachments {
 		name, _ := archive.Clean(a.Path) // Open has validated the path
-		f := source.File{Name: path.Base(name), Missing: missingFile}
-		f.Content = cmp.Or(x.archive.Find(path.Join(dir, "data", name)), x.archive.Find(path.Join(dir, name)))
-		m.Files = append(m.Files, f)
+		m.Files = append(m.Files, source.File{Name: path.Base(name), Missing: missingFile, Content: x.findFile(a.Path)})
 	}
 	return m
 }

@@ -14,6 +14,7 @@ type Export struct {
 	System        string // "Slack" or "Mattermost"
 	Users         []*User
 	Conversations []*Conversation
+	Emoji         []Emoji
 	Close         func() // releases temporary files
 
 	// AsOfMS is the latest past time that occurs in the export, or 0 if it has no messages. It tells an older export from a newer one.
@@ -21,6 +22,12 @@ type Export struct {
 
 	// NamedSinceMS is the time of the oldest message if the export identifies channels only by their names, and otherwise 0.
 	NamedSinceMS int64
+}
+
+// Emoji is a custom emoji.
+type Emoji struct {
+	Name  string
+	Image *archive.File // nil if the export does not contain it
 }
 
 // User is a person or a bot.
