@@ -129,7 +129,8 @@ func (j *Job) fire(ctx context.Context, t user.Timer) error {
 	if err != nil || item.NextMS == 0 {
 		return err
 	}
-	outcome, done := user.SettleScheduled{User: t.User, ID: id, Version: item.Version}, false
+	var done bool
+	outcome := user.SettleScheduled{User: t.User, ID: id, Version: item.Version}
 	if item.State == chat.ScheduledSending {
 		done, err = j.deliver(ctx, &item, &outcome)
 	} else {
@@ -150,12 +151,12 @@ func (j *Job) deliver(ctx context.Context, item *user.ScheduledItem, outcome *us
 	id := item.MessageID()
 	if outcome.Failure = item.Failure; outcome.Failure.Code == chat.OK {
 		res, err := j.send(ctx, outcome.User, item, id)
-		code, detail, _ := wire.Explain(err)
-		switch {
-		case err == nil && sabotage.Resend():
+		if sabotage.Resend() {
 			id[len(id)-1]++
 			_, _ = j.send(ctx, outcome.User, item, id)
-			fallthrough
+		}
+		code, detail, _ := wire.Explain(err)
+		switch {
 		case err == nil:
 			outcome.Seq = res.Ack.Seq
 			return true, nil

@@ -42,7 +42,7 @@ type view struct{ fsm.Reader }
 
 func (view) Close() error { return nil }
 
-func run(t *testing.T, test func(*testing.T, *cluster)) {
+func run(t *testing.T, test func(*cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{t: t, rows: fsmtest.NewStore()}
@@ -55,7 +55,7 @@ func run(t *testing.T, test func(*testing.T, *cluster)) {
 		var running sync.WaitGroup
 		running.Go(func() { job.Run(t.Context()) })
 		t.Cleanup(running.Wait)
-		test(t, c)
+		test(c)
 	})
 }
 
@@ -150,7 +150,7 @@ func (c *cluster) want(n uint64, state chat.ScheduledState, appended int) {
 var disable = user.ChangeAccount{User: "ann", Mask: user.Disabled, Flags: user.Disabled}
 
 func TestLostAcknowledgmentIsNoFailure(t *testing.T) {
-	run(t, func(_ *testing.T, c *cluster) {
+	run(t, func(c *cluster) {
 		c.setFault(func(key chat.ConvID, _ []byte) (bool, bool) { return true, key != "tea" })
 		c.schedule(1, "tea")
 		time.Sleep(time.Minute)
@@ -163,7 +163,7 @@ func TestLostAcknowledgmentIsNoFailure(t *testing.T) {
 }
 
 func TestFailedMessageCannotArriveLate(t *testing.T) {
-	run(t, func(t *testing.T, c *cluster) {
+	run(t, func(c *cluster) {
 		var delayed []byte
 		c.setFault(func(key chat.ConvID, cmd []byte) (bool, bool) {
 			if key == "tea" {
@@ -179,13 +179,13 @@ func TestFailedMessageCannotArriveLate(t *testing.T) {
 		c.Propose("tea", delayed, time.Now(), func(fsm.Result, error) {})
 		c.want(1, chat.ScheduledFailed, 0)
 		if got := fmt.Sprint(c.notified); got != "[failed failed]" {
-			t.Errorf("the notifications are %s, want one that fails and one that succeeds", got)
+			c.t.Errorf("the notifications are %s, want one that fails and one that succeeds", got)
 		}
 	})
 }
 
 func TestUnavailableConversationDelaysNoOther(t *testing.T) {
-	run(t, func(_ *testing.T, c *cluster) {
+	run(t, func(c *cluster) {
 		c.setFault(func(key chat.ConvID, _ []byte) (bool, bool) { return key != "tea", key != "tea" })
 		for n := range uint64(3) {
 			c.schedule(n+1, "tea")
@@ -231,7 +231,8 @@ func BenchmarkIdleRound(b *testing.B) {
 	}
 	host := leaderjob.Host{View: func(shard.GroupID) (fsm.View, error) { return g.View() }}
 	expired := func(untilMS int64) (n int) {
-		if err := host.Read(1, func(r fsm.Reader) error { return user.EachTimer(r, 1, untilMS, func(user.Timer) bool { n++; return true }) }); err != nil {
+		count := func(user.Timer) bool { n++; return true }
+		if err := host.Read(1, func(r fsm.Reader) error { return user.EachTimer(r, 1, untilMS, count) }); err != nil {
 			b.Fatal(err)
 		}
 		return n
