@@ -193,7 +193,8 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 func (s *Access) statusWithoutLeader(ctx context.Context, id user.SessionID) user.Status {
 	status := user.StatusMember
 	if last, seen := s.cached(id); seen { // the replicas may not have applied the last change yet
-		if status = last.status; !last.live() {
+		status = last.status
+		if !last.live() {
 			return status
 		}
 	}

@@ -146,7 +146,8 @@ func (s *Provisioning) onlyHasTokens(a *user.Account) bool {
 func (s *Provisioning) admitByLink(ctx context.Context, r *Registration, address string) (admission, error) {
 	link := r.Join
 	o, err := s.Offer(ctx, link, address)
-	switch r.guest = o.Guest; {
+	r.guest = o.Guest
+	switch {
 	case err != nil:
 		return nil, err
 	case o.Ended:

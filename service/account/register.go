@@ -114,7 +114,8 @@ func (s *Provisioning) allows(ctx context.Context, r *Registration, address stri
 		return s.admitByLink(ctx, r, address)
 	}
 	i, ok := s.deps.Secret().VerifyInvitation(s.deps.Cluster, pasted(r.Invitation))
-	switch r.guest = i.Guest; {
+	r.guest = i.Guest
+	switch {
 	case s.deps.Registration == Open && !r.guest:
 		return nil, nil
 	case r.Invitation == "":

@@ -46,7 +46,7 @@ export interface UserSearch {
     /** Words that must occur in the user ID, the display name or an email address. */
     text?: string;
     /** Restricts the list to one status or type of account. */
-    filter?: "active" | "disabled" | "deleted" | "admins" | "bots" | "guests";
+    filter?: "active" | "disabled" | "deleted" | "admins" | "bots";
 }
 /** Manages accounts, profiles and sessions. Use it as `backend.users`. */
 export declare class Users {
