@@ -23,6 +23,7 @@ test("the switcher prefers a person to a group that lists them, and an exact nam
   ];
   const first = (query) => [...results].sort((a, b) => rank(query, a) - rank(query, b))[0].names[0];
   for (const query of ["Bob Stone", "bob", "stone", "@u17", "stone bob"]) assert.equal(first(query), "Bob Stone", query);
+  assert.ok(rank("Bob Stone", results[2]) < rank("Bob Stone", { names: ["Bob Stone"] }));
   assert.equal(first("#design"), "Design");
   assert.equal(first("design rev"), "design-reviews");
   assert.equal(first("bob amy"), "Bob Stone, Amy Reed");

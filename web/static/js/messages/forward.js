@@ -10,6 +10,7 @@ import { useChanges } from "../lib/observable.js";
 import { RoomAvatar } from "../list/conversation-row.js";
 import { folded } from "../people/names.js";
 import { knownAs, usePeople } from "../people/user-search.js";
+import { rank, ranked } from "../search/ranking.js";
 import { addressOf, openHere } from "../shell/links.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
@@ -70,7 +71,9 @@ function destinations(model, query) {
   const direct = (user) => model.room(model.directID(user));
   const people = words.length ? knownAs(model, query, [model.me]).filter((user) => !model.people.unknown(user)) : [];
   const all = new Set([direct(model.me), ...model.list(), ...people.map(direct)]);
-  return [...all].filter((room) => room.mayPost && !room.row.blocked && fits(room)).slice(0, offeredMax);
+  const found = [...all].filter((room) => room.mayPost && !room.row.blocked && fits(room));
+  const rankOf = (room) => rank(query, { names: [model.title(room)], person: room.direct, unfamiliar: !room.listed });
+  return words.length ? ranked(found, rankOf, offeredMax) : found.slice(0, offeredMax);
 }
 
 /** The service can copy neither out of a private conversation nor into one, so the device sends the same again, as the user's own. */

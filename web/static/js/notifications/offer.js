@@ -8,11 +8,8 @@ import { notifierOf } from "./push.js";
 
 const key = "notification offer"; // "due" or "closed"
 
-/**
- * `children` are shown while there is no offer, so that one card appears at a time.
- * @param {{model: import("../state/model.js").Model, children?: unknown}} props
- */
-export function NotificationOffer({ model, children }) {
+/** @param {{model: import("../state/model.js").Model}} props */
+export function NotificationOffer({ model }) {
   const [state, setState] = useState("loading");
   const [askable, setAskable] = useState(false);
   const [notifier, setNotifier] = useState(null);
@@ -35,12 +32,12 @@ export function NotificationOffer({ model, children }) {
   const due = state === "due" && askable;
   // Safari shows its prompt only if the click's handler asks at once, so the code is loaded first.
   useEffect(() => void (due && notifierOf(model).then(setNotifier, () => {})), [due]);
-  if (!due || !notifier) return children;
+  if (!due || !notifier) return null;
   const turnOn = () => {
     notifier.choose({ push: true, tab: true });
     keep("closed");
   };
-  return html`<div class="tip install" role="note"><${Icon} name="bell" />
+  return html`<div class="tip ask-notify" role="note"><${Icon} name="bell" />
     <div class="grow"><b>${t("notifications.offerTitle")}</b><p>${t("notifications.offerText")}</p>
       <button class="btn s" onClick=${turnOn}>${t("notifications.turnOn")}</button></div>
     <${IconButton} icon="close" label=${t("common.close")} s onClick=${() => keep("closed")} /></div>`;

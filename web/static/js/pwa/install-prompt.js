@@ -23,9 +23,10 @@ function isDue() {
 const byHand = () => /** @type {any} */ (navigator).standalone === false && navigator.maxTouchPoints > 0;
 
 /** The card below the conversation list. @param {{model: import("../state/model.js").Model}} props */
-export const Offers = ({ model }) => html`<${NotificationOffer} model=${model}><${InstallPrompt} /><//>`;
+export const Offers = ({ model }) => html`<${InstallPrompt}><${NotificationOffer} model=${model} /><//>`;
 
-function InstallPrompt() {
+// `children` are shown while it has nothing to offer, so that one card appears at a time.
+function InstallPrompt({ children }) {
   useChanges(installOffer);
   const [due, setDue] = useState(isDue);
   const close = () => {
@@ -37,7 +38,7 @@ function InstallPrompt() {
     return () => removeEventListener("appinstalled", close);
   }, []);
   const { event } = installOffer;
-  if (!due || !(event || byHand())) return null;
+  if (!due || !(event || byHand())) return children;
   const install = () => {
     close(); // an offer can be taken up only once
     event.prompt();

@@ -8,17 +8,13 @@ import { knownAs, merged, Person, usePeople } from "../people/user-search.js";
 import { addressOf } from "../shell/links.js";
 import { mayBrowse } from "../state/permissions.js";
 import { Avatar } from "../ui/avatar.js";
-import { rank, wordsOf } from "./ranking.js";
+import { rank, ranked, wordsOf } from "./ranking.js";
 import { SearchResults, EncryptedChatsNote } from "./results.js";
 import { OperatorHints, OperatorValues } from "./suggestions.js";
 import { caveatOf, says, useSearch } from "./use-search.js";
 
 const roomsMax = 8;
 const directoryPage = 100; // also has the channels that the user has joined
-
-/** Returns the best items. Equally good ones keep their order. @template T @param {T[]} items @param {(item: T) => number} rankOf */
-const ranked = (items, rankOf) =>
-  items.map((item) => ({ item, key: rankOf(item) })).sort((a, b) => a.key - b.key).slice(0, roomsMax).map(({ item }) => item);
 
 export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const { people, me } = model;
@@ -31,15 +27,16 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const rankOfUser = (user, unfamiliar = true) => rank(query, { names: namesOf(user), person: true, unfamiliar });
   const rankOfRoom = (room) => (room.direct && !room.saved ? rankOfUser(room.other, false) : rank(query, { names: [model.title(room)] }));
   const rankOfChannel = (listed) => rank(query, { names: [listed.title || listed.conv], unfamiliar: true });
-  const rooms = ranked(all.filter(fits), rankOfRoom);
+  const rooms = ranked(all.filter(fits), rankOfRoom, roomsMax);
   const known = all.filter(isUsual).map((room) => room.other);
   const remote = usePeople(model, query);
   const listed = rooms.filter(isUsual).map((room) => room.other);
-  const others = ranked(merged(knownAs(model, query, [me, ...known]), remote.users, [me, ...listed]), rankOfUser);
+  const others = ranked(merged(knownAs(model, query, [me, ...known]), remote.users, [me, ...listed]), rankOfUser, roomsMax);
   const [found, more] = useSearch(model, query);
   const directory = useChannels(model, mayBrowse(model) && query.length <= queryMax ? query.trim() : null, directoryPage);
   // The results may be those of an earlier text, and Enter must not open one of them.
-  const channels = ranked(directory.channels.filter(({ conv, title }) => !model.rooms.get(conv)?.listed && matches(title || conv)), rankOfChannel);
+  const unjoined = directory.channels.filter(({ conv, title }) => !model.rooms.get(conv)?.listed && matches(title || conv));
+  const channels = ranked(unjoined, rankOfChannel, roomsMax);
   const noNames = !rooms.length && !others.length && !channels.length && !remote.waiting && !directory.waiting;
   const nothing = noNames && !found?.hits.length;
   const caveat = found && !nothing && caveatOf(found);

@@ -28,7 +28,14 @@ function distance(query, names) {
  */
 export function rank(query, { names, person, unfamiliar }) {
   const away = distance(query, names);
-  const penalty = unfamiliar ? 2 : 0;
+  const penalty = unfamiliar && !(person && away === 0) ? 2 : 0;
   if (person) return penalty + 2 * (away === 2 ? 1 : away); // a last name is as good as a first name
   return penalty + 2 * (away === 1 && /[,،、]/.test(names[0]) ? 2 : away) + 1;
 }
+
+/**
+ * Returns the best items. Equally good ones keep their order.
+ * @template T @param {T[]} items @param {(item: T) => number} rankOf @param {number} limit
+ */
+export const ranked = (items, rankOf, limit) =>
+  items.map((item) => ({ item, key: rankOf(item) })).sort((a, b) => a.key - b.key).slice(0, limit).map(({ item }) => item);
