@@ -295,13 +295,10 @@ func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.
 			lost := func(status user.Status) bool {
 				return status == user.StatusRevoked || status == user.StatusGuest && !l.Guest
 			}
-			if !slices.ContainsFunc(replicas, func(statuses []user.Status) bool { return lost(statuses[i]) }) {
+			if ctx.Err() != nil || !slices.ContainsFunc(replicas, func(statuses []user.Status) bool { return lost(statuses[i]) }) {
 				continue
 			}
 			checks.Go(func() error {
-				if ctx.Err() != nil {
-					return nil
-				}
 				if status := w.statusWithoutLeader(ctx, l.SessionID); lost(status) { // which tells a revoked session from a new one
 					w.remember(l.SessionID, verdict{at: at, status: status})
 					w.enforce(l, status)

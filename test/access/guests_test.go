@@ -33,6 +33,7 @@ type workspace struct {
 const generalFile = "00000000-0000-4000-8000-0000000000f1"
 
 func newWorkspace(t *testing.T) *workspace {
+	t.Helper()
 	w := &workspace{cluster: start(t, func(cfg *node.Config) { cfg.Auth.Registration = "invite" }), t: t}
 	var err error
 	if w.admin, err = w.scheme.Mint(auth.Principal{User: "root", Admin: true}, time.Now(), time.Hour); err != nil {
@@ -183,6 +184,7 @@ var guestProbes = []verb{
 
 // sweep returns every route and every frame, with valid fields where they matter.
 func sweep(t *testing.T) []verb {
+	t.Helper()
 	var doc struct {
 		Paths map[string]map[string]json.RawMessage
 	}

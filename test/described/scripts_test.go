@@ -249,6 +249,7 @@ const removals = `
 	op POST admin/scim/unmap {"group":"${staff.groups.0.id}","conv":"old"}
 	op POST admin/users/sessions/end {"user":"bob","device":"${bob.device}"}
 	op POST admin/users/admin {"user":"bob","roles":["backup"]}
+	op POST admin/users/guest {"user":"bob","guest":false}
 	op POST admin/users/disable {"user":"bob","disabled":true}
 	op POST admin/users/delete {"user":"ida","erase":true}
 	app POST changes {"cursor":"${start.cursor}"} until "entries"
