@@ -227,7 +227,7 @@ func (w *Worker) deliverConv(ctx context.Context, h *hook, r *reads.FeedRow) (o 
 			return o, ctx.Err()
 		}
 		var next chat.Seq
-		next, o, err = w.deliverPage(ctx, h, r.Conv, after)
+		next, o, err = w.deliverPage(ctx, h, r.Conv, after, r.Head)
 		<-w.pages
 		if next == after {
 			break
@@ -240,24 +240,27 @@ func (w *Worker) deliverConv(ctx context.Context, h *hook, r *reads.FeedRow) (o 
 	return o, err
 }
 
-// deliverPage posts the next page of entries and returns the sequence number of the last one delivered.
-func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after chat.Seq) (chat.Seq, Outcome, error) {
+// deliverPage posts the next page of entries and returns the sequence number of the last one delivered. It stops at the head that the
+// user's conversation list has, because a read of a public channel continues past the user's removal.
+func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after, head chat.Seq) (chat.Seq, Outcome, error) {
 	q := reads.Query{
 		Conv: id, User: h.id.user, Mode: reads.After, Seq: after, Limit: cmp.Or(h.narrowed[id].limit, hookEntries), Bytes: hookBytes,
 		Freshness: reads.Freshness{Level: wire.Leader},
 	}
 	p, err := router.Ask(ctx, w.deps.Router, q)
+	p.Entries = slices.DeleteFunc(p.Entries, func(e chat.Entry) bool { return e.Seq > head })
 	if err != nil || len(p.Entries) == 0 {
 		return after, Outcome{}, err
 	}
 	if there, err := w.readHook(h); err != nil || !there { // delivering a backlog can take much longer than a revocation may
 		return after, Outcome{}, errHookRemoved
 	}
-	page := &wire.Reply{Type: wire.Page, Conv: p.Conv, Head: p.Head, More: p.After, Entries: p.Entries}
+	last := p.Entries[len(p.Entries)-1].Seq
+	page := &wire.Reply{Type: wire.Page, Conv: p.Conv, Head: min(p.Head, head), More: p.After && last < head, Entries: p.Entries}
 	if o, err := w.postPage(ctx, h, page); err != nil || o.Result != Accepted {
 		return after, o, err
 	}
-	after = p.Entries[len(p.Entries)-1].Seq
+	after = last
 	if err := w.deps.Propose(ctx, h.group, user.HookCursor{User: h.id.user, Device: h.device, Conv: id, Seq: after}); err != nil {
 		return after, Outcome{}, err
 	}

@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -48,4 +50,27 @@ func TestHookNarrowsFailures(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A former member can still read a public channel, but a guest must not.
+func TestHookStopsAtRemovalFromPublicChannel(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		channel := fsmtest.Group("tea", "ann", w.id(), chat.Change{User: "gil", Role: chat.Writer})
+		channel.Kind = chat.Channel
+		w.must("tea", channel)
+		w.must("tea", conv.Alter{Conv: "tea", Actor: "ann", Device: "d", ClientID: w.id(), Fields: chat.AlterOpen, Settings: chat.Settings{Open: true}})
+		w.set(func() { w.down = true })
+		w.hook("gil")
+		w.must("tea", fsmtest.Change("tea", "ann", w.id(), chat.NoRole, "gil"))
+		w.say("tea", "ann")
+		w.set(func() { w.down = false })
+		w.wait(10 * time.Minute)
+		w.set(func() {
+			if got := fmt.Sprint(w.posted); got != "map[tea:[1 2 3]]" || !strings.Contains(w.payloads[len(w.payloads)-1], `"head":3`) {
+				t.Errorf("the endpoint got %s in %s", got, w.payloads)
+			}
+		})
+	})
 }
