@@ -102,7 +102,11 @@ func (c Comparison) addresses(u chat.UserID) error {
 // rights removes administrative roles, repeats a conversion to a guest, and replaces a password that may have been changed because it had leaked.
 func (c Comparison) rights(then *Known, later *Account) error {
 	change := ChangeAccount{User: later.User, Mask: then.Flags &^ later.Flags & (Admin | Roles)}
-	if then.Exists && later.Flags&^then.Flags&Guest != 0 {
+	converted, err := c.converted(then, later)
+	if err != nil {
+		return err
+	}
+	if converted {
 		level, err := fsm.ReadLevel(c.Then, c.ThenGroup)
 		if err != nil {
 			return err
@@ -121,6 +125,19 @@ func (c Comparison) rights(then *Known, later *Account) error {
 		return nil
 	}
 	return c.Repeat("the former password or roles of "+string(later.User), change)
+}
+
+// converted reports whether a user has become a guest. A user of externally issued tokens or of an identity provider could return without
+// an account, so it creates one. The name of a user who registered or was imported stays free.
+func (c Comparison) converted(then *Known, later *Account) (bool, error) {
+	if is := later.Flags&^then.Flags&Guest != 0; !is || then.Exists {
+		return is, nil
+	}
+	_, imported, err := get(c.Later, userKey(c.LaterGroup, later.User, kindOrigin, ""))
+	if err != nil || imported || !later.Request.IsZero() {
+		return false, err
+	}
+	return true, c.Repeat("the account of "+string(later.User), Register{User: later.User}) // applied once, although disabled may repeat it
 }
 
 // disabled repeats each origin's decision to disable an account, so that the same origins can enable it again.

@@ -35,7 +35,7 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		for _, w := range must(webhook.All(v, g)) {
 			add(w.Name, w.Settings, w.Secret)
 		}
-		for _, u := range []chat.UserID{"root", "bot", "token-only", "gone", "corp:off", "suspended", "twice", "guest", "careful"} {
+		for _, u := range []chat.UserID{"root", "bot", "token-only", "gone", "corp:off", "suspended", "twice", "guest", "careful", "customer", "expelled"} {
 			k := must(user.ReadAccount(v, g, u))
 			add(u, k.Flags, k.DisabledBy, k.Password, k.Sessions, must(user.ReadTargets(v, g, u)))
 			m := must(user.ReadMailbox(v, g, u))
@@ -140,6 +140,10 @@ func TestLaterRevocations(t *testing.T) {
 		user.ChangeAccount{User: "twice", Mask: user.Disabled, Flags: user.Disabled}, user.SetActive{User: "twice", Stamp: 1},
 		user.ImportAccount{User: "late-guest", Origin: "U2", Disabled: true},
 		conv.SetMark{Conv: "d~ann~stranger", User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+	do(user.Register{User: "customer"}, user.Register{User: "expelled"}, suspend("expelled"), user.Register{User: "invited", Request: newID()})
+	for _, u := range []chat.UserID{"careful", "customer", "expelled", "invited", "late-guest"} {
+		do(user.ChangeAccount{User: u, Mask: user.Guest, Flags: user.Guest})
+	}
 	do(conv.AsApp("club", conv.AlterWithPermissions{Alter: open(false), Options: conv.Options{Archiving: conv.Archive}}))
 	for u, address := range map[chat.UserID]string{"root": "root@example.org", "twice": "twice@example.org"} {
 		do(user.FreeHandle{User: u, Handle: address}, user.SetHandle{User: u, Handle: address, Remove: true})
@@ -159,11 +163,13 @@ func TestLaterRevocations(t *testing.T) {
 	if got, want := accessIn(t, state, groups), accessIn(t, latest, groups); !slices.Equal(got, want) {
 		t.Errorf("the restored access is\n%s\nwant\n%s", got, want)
 	}
-	g := s.GroupOf("late-guest")
-	v := must(must(state.Group(g)).View())
-	defer v.Close()
-	if must(user.ReadAccount(v, uint32(g), "late-guest")).Exists {
-		t.Error("the name of a guest who was imported after the restore point is taken, so the import cannot be repeated")
+	for _, u := range []chat.UserID{"late-guest", "invited"} {
+		g := s.GroupOf(string(u))
+		v := must(must(state.Group(g)).View())
+		defer v.Close()
+		if must(user.ReadAccount(v, uint32(g), u)).Exists {
+			t.Errorf("%s was imported or registered after the restore point, which cannot be repeated because the name is taken", u)
+		}
 	}
 }
 
