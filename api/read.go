@@ -95,6 +95,9 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 			return err
 		}
 		got, err := timed(c, func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) })
+		if err == nil { // the page of a public channel does not show that a guest has been removed
+			err = c.confineGuest()
+		}
 		var again <-chan time.Time
 		switch {
 		case chat.CodeOf(err) == chat.Busy:

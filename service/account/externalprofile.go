@@ -56,7 +56,11 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 		if *c.Admin {
 			flags = user.Admin
 		}
-		err := s.setFlags(ctx, u, user.Admin, flags)                                        // only operators give and take operator roles
+		// Only operators give and take operator roles.
+		err := s.setFlags(ctx, u, user.Admin, flags)
+		if err == nil && id.Guest && !*c.Admin { // the role has prevented the conversion until now
+			err = s.SetGuest(ctx, u, true)
+		}
 		if reason, _ := chat.ReasonOf(err); err != nil && reason != chat.ReasonGuestAdmin { // a guest signs in without the role
 			return err
 		}

@@ -88,6 +88,34 @@ func TestGuestFollowsItsSource(t *testing.T) {
 	}
 }
 
+// The provider's two statements arrive separately: the user type through SCIM, and the groups with the next sign-in.
+func TestProvidersAdministratorBecomesGuest(t *testing.T) {
+	h := open(t, account.Open)
+	for _, c := range []account.ExternalProfile{{Admin: new(true)}, {Guest: new(true)}, {Admin: new(false)}} {
+		if err := h.Provision(t.Context(), "ann", c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if known, err := h.Known(t.Context(), "ann"); err != nil || known.Flags != user.Guest {
+		t.Errorf("flags %#x, error %v, want a guest", known.Flags, err)
+	}
+}
+
+// If a free address became the guest's at once, they could tell it from one that another user has.
+func TestGuestGetsAddressOnlyByVerifyingIt(t *testing.T) {
+	m := openMailing(t)
+	m.want(chat.OK, m.SetGuest(t.Context(), "ann", true))
+	m.want(chat.OK, m.request("ann", annAddress))
+	for want := range 2 {
+		if handles, err := m.Handles(t.Context(), "ann"); err != nil || len(handles) != want {
+			t.Errorf("the guest has the addresses %v, error %v, want %d", handles, err, want)
+		}
+		if want == 0 {
+			m.want(chat.OK, m.confirm("ann", m.nextLink(annAddress)))
+		}
+	}
+}
+
 func TestGuestsRequireLevel6(t *testing.T) {
 	store := accounttest.NewAt(t, fsm.Level5)
 	must(t, store, signUp("ann")...)

@@ -81,7 +81,8 @@ func (s *Mail) RequestVerification(ctx context.Context, who auth.Principal, pass
 // prepareVerification stores an unverified address, and returns the email that verifies it. For `session`, see [user.Address].
 func (s *Mail) prepareVerification(ctx context.Context, a *user.Account, session uint64, r MailRequest) (email.Message, error) {
 	holder, err := ask(ctx, s.backend, user.HandleQuery{Handle: r.To})
-	if err == nil && holder == "" { // otherwise the verification decides whose address it is
+	// Otherwise the verification decides whose address it is. A guest must not learn whether another user has it.
+	if err == nil && holder == "" && a.Flags&user.Guest == 0 {
 		err = s.directory.AddHandle(ctx, a.User, r.To)
 	}
 	if err != nil {

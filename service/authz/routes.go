@@ -75,7 +75,8 @@ var routes = []struct {
 	{"POST", "/v1/unregister", Rule{account, Allowed}},
 	{"GET POST", "/v1/password", Rule{account, Allowed}},
 	{"GET", "/v1/addresses", Rule{account, Allowed}},
-	{"PUT DELETE", "/v1/addresses/:address", Rule{account, Allowed}},
+	{"PUT", "/v1/addresses/:address", Rule{account, Denied}}, // it reports whether another user has the address
+	{"DELETE", "/v1/addresses/:address", Rule{account, Allowed}},
 	{"GET", "/v1/email/addresses", Rule{account, Allowed}},
 	{"POST", "/v1/email/verification", Rule{account, Allowed}},
 	{"POST", "/v1/email/confirm", Rule{account, Allowed}},

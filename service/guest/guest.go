@@ -73,6 +73,10 @@ func CheckRequest(ctx context.Context, s Store, who *auth.Principal, req wire.Re
 		if err := CheckConv(ctx, s, who, authz.Reads, req.Forward.Conv); err != nil {
 			return err
 		}
+	case *wire.ReactRequest:
+		if req.Action == wire.ReactRemove { // even if it changes nothing, the response describes the message
+			return CheckConv(ctx, s, who, authz.Reads, conv)
+		}
 	case *wire.CreateRequest: // of a direct conversation, whose ID may be derived from its members
 		others := []chat.UserID{req.To, chat.DirectPeer(conv, who.User)}
 		for _, m := range req.Members {

@@ -46,14 +46,34 @@ func answerTie(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req []b
 	}
 	p := rows.PrefixOf(group, conv)
 	member, known, err := rows.ReadMember(r, &p, q.User)
+	unseen := false
+	if err == nil && known {
+		unseen, err = unseenDirect(r, group, conv, q.User)
+	}
 	tie := NoTie
 	switch {
+	case unseen:
 	case member.Role != chat.NoRole:
 		tie = CurrentTie
 	case known:
 		tie = FormerTie
 	}
 	return flat.Encode(dst, tie.walk), err
+}
+
+// unseenDirect reports whether conv is a direct conversation that is not in the user's list yet ([Listed.NewAfter]). The other user may
+// have created it only to block this one.
+func unseenDirect(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (bool, error) {
+	if !rows.IsDirect(conv) {
+		return false, nil
+	}
+	mark, _, err := rows.ReadMark(r, group, user, conv)
+	if err != nil || mark.Read != 0 {
+		return false, err
+	}
+	p := rows.PrefixOf(group, conv)
+	head, err := readHead(r, &p)
+	return head.MsgNo == 0, err
 }
 
 // AcquaintancesMax is the maximum number of users in an [AcquaintancesQuery].
@@ -101,6 +121,9 @@ func answerAcquaintances(dst []byte, r fsm.Reader, group uint32, req []byte) ([]
 
 // strengthen raises the ties to those in one conversation.
 func (q *AcquaintancesQuery) strengthen(ties []Tie, r fsm.Reader, group uint32, conv chat.ConvID) error {
+	if unseen, err := unseenDirect(r, group, conv, q.User); err != nil || unseen {
+		return err
+	}
 	in, err := open(opMembers, r, group, conv, q.User, false)
 	if chat.CodeOf(err) == chat.NotFound { // the conversation has been deleted
 		return nil
