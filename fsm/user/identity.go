@@ -31,12 +31,16 @@ func (i *Identity) Walk(f *fsm.Codec) {
 type SetIdentity struct {
 	User     chat.UserID
 	Identity Identity
+
+	// SetsGuest makes Identity.Guest count. A sign-in omits it, so that it cannot undo a concurrent SCIM update. It requires feature level 6.
+	SetsGuest bool
 }
 
 // Walk implements [fsm.Walker].
 func (c *SetIdentity) Walk(f *fsm.Codec) {
 	fsm.Text(f, 1, &c.User)
 	fsm.One(f, 2, &c.Identity)
+	fsm.Bool(f, 3, &c.SetsGuest)
 }
 
 // Tag implements [fsm.Command].
@@ -48,17 +52,20 @@ func (c SetIdentity) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 func (c SetIdentity) user() chat.UserID { return c.User }
 
 func (in *change) setIdentity(c SetIdentity) (fsm.Result, error) {
+	was, described, err := find[Identity](in.W, in.key(kindIdentity, ""))
+	if !c.SetsGuest {
+		c.Identity.Guest = was.Guest
+	}
 	row := fsm.Write(nil, c.Identity)
 	switch {
+	case err != nil:
+		return fsm.Result{}, err
 	case !c.Identity.Known, len(row) > ProfileBytesMax:
 		return fsm.Refuse(chat.Invalid, "the identity from the identity provider is missing or too large"), nil
 	case in.Flags&Bot != 0:
 		return fsm.Refuse(chat.Forbidden, "this name belongs to a bot"), nil
 	}
-	was, described, err := find[Identity](in.W, in.key(kindIdentity, ""))
-	if err == nil {
-		err = in.followGuest(was.Guest, c.Identity.Guest)
-	}
+	err = in.followGuest(was.Guest, c.Identity.Guest)
 	if err == nil && !described {
 		err = in.queueOnboarding()
 	}

@@ -40,8 +40,8 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 		if id == was {
 			return nil
 		}
+		_, err := s.do(ctx, "provision", string(u), user.SetIdentity{User: u, Identity: id, SetsGuest: id.Guest != was.Guest})
 		was = id
-		_, err := s.do(ctx, "provision", string(u), user.SetIdentity{User: u, Identity: id})
 		return err
 	}
 	// Record that the administrator rights come from the identity provider before granting them, and clear that record only after revoking

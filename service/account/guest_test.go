@@ -101,6 +101,17 @@ func TestProvidersAdministratorBecomesGuest(t *testing.T) {
 	}
 }
 
+func TestConcurrentSignInDoesNotUndoConversion(t *testing.T) {
+	h := open(t, account.Open)
+	if err := h.Provision(t.Context(), "ann", account.ExternalProfile{Guest: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	h.apply(user.SetIdentity{User: "ann", Identity: user.Identity{Known: true, Name: "Ann"}}) // the sign-in read the identity earlier
+	if known, err := h.Known(t.Context(), "ann"); err != nil || known.Flags != user.Guest {
+		t.Errorf("flags %#x, error %v, want a guest", known.Flags, err)
+	}
+}
+
 // If a free address became the guest's at once, they could tell it from one that another user has.
 func TestGuestGetsAddressOnlyByVerifyingIt(t *testing.T) {
 	m := openMailing(t)

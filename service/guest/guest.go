@@ -49,6 +49,15 @@ func CheckConv(ctx context.Context, s Store, who *auth.Principal, access authz.G
 	return errNotFound
 }
 
+// CheckSubscription is like [CheckConv] for a subscription. A guest cannot subscribe to another user's key log, because no entry in it
+// would end the subscription when they no longer share a conversation.
+func CheckSubscription(ctx context.Context, s Store, who *auth.Principal, conv chat.ConvID) error {
+	if who.Guest && chat.KeyLogUser(conv) != "" && chat.KeyLogUser(conv) != who.User {
+		return errNotFound
+	}
+	return CheckConv(ctx, s, who, authz.Reads, conv)
+}
+
 var errNotFound = chat.E("authorize", chat.NotFound, "no such conversation, or you are not a member of it", nil)
 
 func checkPerson(ctx context.Context, s Store, who *auth.Principal, other chat.UserID, least reads.Tie) error {

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -229,7 +228,7 @@ func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, 
 	defer cancel()
 	page, err = read(ctx)
 	if err == nil { // afterward, because the page of a public channel does not show that a guest has been removed
-		err = guest.CheckConv(ctx, s.deps.Backend, &s.who, authz.Reads, b.conv)
+		err = guest.CheckSubscription(ctx, s.deps.Backend, &s.who, b.conv)
 	}
 	if err != nil && try < left && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		b.tries++

@@ -24,6 +24,13 @@ func guest(s *scene) {
 	must(ann.ChangeMembers(s.ctx, s.conv, writers(gil)...))
 	gil.say("2")
 
+	must(must(gil.Subscribe(chat.KeyLogID(gil.user), 1)).Next(s.ctx))
+	for _, err := range must(gil.Subscribe(chat.KeyLogID(ann.user), 1)).All(s.ctx) { // the client reads the history of a rejected subscription
+		if err != nil {
+			s.code(err, chat.NotFound)
+		}
+	}
+
 	phone := gil.stranger()
 	s.ok(errors.Join(pair(gil, phone, strings.ToLower)))
 	phone.reads("1", "2")
