@@ -69,7 +69,7 @@ func TestRolesOfRoutes(t *testing.T) {
 		"GET reports": auth.RoleApp, "POST reports/resolve": auth.RoleApp,
 	}
 	for _, route := range []string{
-		"GET users/import",
+		"GET users/import", "POST emoji", "POST emoji/remove",
 		"GET conversations", "POST users/disable", "POST users/delete", "POST users/guest", "POST channels/default", "POST channels/listed",
 		"POST scim/map", "POST scim/unmap", "POST users/import", "POST import/:conv", "PUT import/:conv/files/:file", "GET import", "GET import/:conv",
 	} {
