@@ -55,11 +55,14 @@ func (n *Node) restoreClock() {
 		n.log.Warn("cannot read the time at which this node last ran, so deletions may be postponed; the file is being replaced", "err", err)
 		n.clock.Restore(datadir.EarliestClock(n.dir)) // without a saved time, this node would confirm a wrong clock to its peers
 	case found:
-		n.clock.Restore(saved)
+		n.clock.Restore(saved.After(n.how.Machine.Uptime()))
 	}
 }
 
-func (n *Node) saveClock(saved clustertime.Saved) error { return datadir.WriteClock(n.dir, saved) }
+func (n *Node) saveClock(saved clustertime.Saved) error {
+	saved.Uptime = n.how.Machine.Uptime()
+	return datadir.WriteClock(n.dir, saved)
+}
 
 // Now returns the cluster time.
 func (n *base) Now() time.Time { return n.clock.Now() }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -14,9 +15,13 @@ type Machine struct {
 	Network   network.Network
 	Disk      store.Disk
 	WallClock func(time.Time) time.Time // maps a result of time.Now to this machine's wall clock
+	Uptime    func() clustertime.Uptime
 }
 
 func (m Machine) withDefaults() Machine {
 	m.Network, m.Disk = cmp.Or(m.Network, network.OS), m.Disk.OrLocal()
+	if m.Uptime == nil {
+		m.Uptime = clustertime.SystemUptime
+	}
 	return m
 }

@@ -20,11 +20,13 @@ type Clock struct {
 	neededAt atomic.Int64                  // the monotonic time of the first wait for an unknown time, or 0
 }
 
-// Saved is what a node stores in order to notice a step across a restart. It cannot tell a step forward from an outage.
+// Saved is what a node stores in order to notice a step across a restart. Only [Saved.After] can tell an outage from a step.
 type Saved struct {
 	TrustedMS int64 `json:"trusted_ms"`           // Unix time
 	StepToMS  int64 `json:"step_to_ms,omitempty"` // Unix time
 	WaitMS    int64 `json:"wait_ms,omitempty"`    // until the step is trusted
+
+	Uptime Uptime `json:"uptime,omitzero"`
 }
 
 func monoMS(t time.Time) int64 { return mono.Of(t) / int64(time.Millisecond) }

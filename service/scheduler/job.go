@@ -196,7 +196,7 @@ func (j *Job) send(ctx context.Context, u chat.UserID, item *user.ScheduledItem,
 }
 
 // fence makes a failure final. Another attempt may have succeeded, or may still be on its way, so the conversation has to reject the
-// message's ID for good. It acknowledges the message instead if it has it.
+// message's ID permanently. It acknowledges the message instead if it has it.
 func (j *Job) fence(ctx context.Context, item *user.ScheduledItem, outcome *user.SettleScheduled) (done bool, err error) {
 	reject := conv.Reject{Conv: item.Conv, Sender: outcome.User, Device: chat.ScheduledDevice, ClientID: item.MessageID()}
 	// An earlier attempt could still create a direct conversation. Reject then creates it first, if the user may start any.

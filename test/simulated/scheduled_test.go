@@ -52,6 +52,28 @@ func TestScheduledMessagesSurviveFaults(t *testing.T) {
 	})
 }
 
+func TestScheduledMessagesAfterAnOutage(t *testing.T) {
+	simulate(t, sim.Config{Nodes: 1, Groups: 1}, func(t *testing.T, c *cluster) {
+		c.ctx = t.Context() // the outages exceed the usual time limit
+		c.create("tea", "ann")
+		only := c.Nodes[0]
+		ann := c.dial(token("ann"), only)
+		c.schedule(ann, "tea", "overdue", 5*time.Minute)
+		c.schedule(ann, "tea", "later", 25*time.Minute)
+		restart := func(outage, wrong time.Duration) {
+			only.Kill()
+			mono.Sleep(c.ctx, outage)
+			only.SetClock(wrong)
+			c.start(only)
+			mono.Sleep(c.ctx, 5*time.Second)
+		}
+		restart(10*time.Minute, 0)
+		c.wantTexts(only, "tea", "overdue")
+		restart(6*time.Minute, 15*time.Minute)
+		c.wantTexts(only, "tea", "overdue")
+	})
+}
+
 func TestScheduledMessagesAreJudgedWhenTheyAreSent(t *testing.T) {
 	simulate(t, sim.Config{Nodes: 1, Groups: 2}, func(t *testing.T, c *cluster) {
 		c.create("tea", "ann", "bob")

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node"
@@ -32,6 +34,7 @@ type Machine struct {
 
 	c           *Cluster
 	clockOffset atomic.Int64
+	reboots     atomic.Int64
 
 	mu      sync.Mutex // guards what follows
 	id      string
@@ -85,6 +88,10 @@ func (m *Machine) SetClock(offset time.Duration) { m.clockOffset.Store(int64(off
 
 func (m *Machine) wallClock(t time.Time) time.Time { return t.Add(time.Duration(m.clockOffset.Load())) }
 
+func (m *Machine) uptime() clustertime.Uptime {
+	return clustertime.Uptime{Boot: fmt.Sprint(m.Host, m.reboots.Load()), MS: time.Now().UnixMilli()}
+}
+
 // Kill is kill -9: the connections close, and the disk keeps what was written. It reports whether a process was running.
 func (m *Machine) Kill() bool {
 	p := m.Process()
@@ -95,6 +102,7 @@ func (m *Machine) Kill() bool {
 // partitions the machine first.
 func (m *Machine) LosePower(rnd *rand.Rand, survival float64) bool {
 	wasRunning := m.Kill()
+	m.reboots.Add(1)
 	m.Disk().LosePower(rnd, survival)
 	return wasRunning
 }
