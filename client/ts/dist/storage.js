@@ -77,6 +77,18 @@ export class BrowserStorage {
             request.onerror = () => reject(request.error);
         });
         opening.catch(() => (this.opened = undefined));
+        try {
+            // A page that enters the back/forward cache while it creates the database blocks all other pages from opening it. Browsers discard
+            // a cached page when it gets a message, so every page listens and sends one while it opens the database.
+            const channel = new BroadcastChannel(`opening ${this.name}`);
+            const close = () => channel.close();
+            opening.then(close, close);
+            channel.onmessage = () => { };
+            channel.postMessage(0);
+        }
+        catch {
+            // Older browsers lack BroadcastChannel, and Firefox refuses it where the site may store nothing.
+        }
         return opening;
     }
     get(key) {

@@ -102,6 +102,16 @@ export class BrowserStorage implements Storage {
       request.onerror = () => reject(request.error);
     });
     opening.catch(() => (this.opened = undefined));
+    try {
+      // A page that enters the back/forward cache while it creates the database blocks all other pages from opening it. Browsers discard
+      // a cached page when it gets a message, so every page joins a channel and sends one while it opens the database.
+      const channel = new BroadcastChannel(`opening ${this.name}`);
+      const close = () => channel.close();
+      opening.then(close, close);
+      channel.postMessage(0);
+    } catch {
+      // Older browsers lack BroadcastChannel, and Firefox refuses it where the site may store nothing.
+    }
     return opening;
   }
 
