@@ -79,11 +79,10 @@ export class BrowserStorage {
         opening.catch(() => (this.opened = undefined));
         try {
             // A page that enters the back/forward cache while it creates the database blocks all other pages from opening it. Browsers discard
-            // a cached page when it gets a message, so every page listens and sends one while it opens the database.
+            // a cached page when it gets a message, so every page joins a channel and sends one while it opens the database.
             const channel = new BroadcastChannel(`opening ${this.name}`);
             const close = () => channel.close();
             opening.then(close, close);
-            channel.onmessage = () => { };
             channel.postMessage(0);
         }
         catch {

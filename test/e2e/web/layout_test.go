@@ -114,6 +114,10 @@ func sidebarSections(w writer) {
 	accessible(w.person)
 	w.shots("sidebar")
 
+	run[any](w.person, `document.querySelector(".sections").style.maxHeight = "60px"`)
+	w.clicks(".more-unread.down button")
+	w.expects(".conv:focus", "e.pathname", "/c/z3")
+
 	// A device that has stored nothing gets the same sidebar.
 	other := writer{open(chromium(w.t), w.t, w.cluster.Nodes[0].URL()+"/", laptop()), w.cluster, w.bob, w.conv}
 	call[bool](other.person, "fill", "#user", "ann")

@@ -1,5 +1,5 @@
 // The sidebar: the alternative to the list of recent conversations, with one line for each conversation and sections that keep their order.
-import { html, useState } from "../ui/view.js";
+import { html, useRef, useState } from "../ui/view.js";
 import { notifyOf } from "../../sdk/index.js";
 import { visibilityOf } from "../channels/visibility.js";
 import { errorText, UserError } from "../i18n/error-text.js";
@@ -13,7 +13,8 @@ import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { Menu } from "../ui/menu.js";
 import { Badges, RoomAvatar } from "./conversation-row.js";
-import { arrange, defaultSectionOf, isUnread, sectionOf, sectionsOf } from "./sections.js";
+import { MoreUnread } from "./more-unread.js";
+import { arrange, defaultSectionOf, isAddressed, isUnread, sectionOf, sectionsOf } from "./sections.js";
 import { sidebarSettings } from "./sidebar-settings.js";
 
 /** @import { Model } from "../state/model.js" */
@@ -40,16 +41,19 @@ export function Sidebar({ model, rooms, open, filtered }) {
   const [whole, setWhole] = useState([]);
   const [naming, setNaming] = useState(null); // the section to rename, or the conversation for a new one
   const [failure, setFailure] = useState("");
+  const list = useRef();
   const onMove = (room, id) => move(model, room, id).then(() => setFailure(""), (error) => setFailure(errorText(error)));
   const sections = arrange(model, rooms, open, { filtered, whole }).filter((s) => s.rows.length + s.omitted > 0 || (s.custom && !filtered));
   const problem = failure || sidebarSettings(model).failure;
   const row = (room) => html`<${Row} key=${room.id} model=${model} room=${room} open=${room === open} onMove=${onMove} onName=${setNaming} />`;
   return html`${problem && html`<p class="note bad" role="alert">${problem}</p>`}
-    <div class="scroll sections">${sections.map((section, i) => html`<div key=${section.id} data-section=${section.id}>
+    <${MoreUnread} list=${list} direction="up" />
+    <div class="scroll sections" ref=${list}>${sections.map((section, i) => html`<div key=${section.id} data-section=${section.id}>
       <${Heading} model=${model} section=${section} above=${sections[i - 1]} below=${sections[i + 1]} filtered=${filtered} onName=${setNaming} />
       <ul>${section.rows.map(row)}
         ${!section.closed && section.omitted > 0 &&
           html`<li><button class="conv" onClick=${() => setWhole([...whole, section.id])}>${t("common.showMore")}</button></li>`}</ul></div>`)}</div>
+    <${MoreUnread} list=${list} direction="down" />
     ${naming && html`<${NameDialog} model=${model} ...${naming} onMove=${onMove} onClose=${() => setNaming(null)} />`}`;
 }
 
@@ -96,7 +100,7 @@ function Row({ model, room, open, onMove, onName }) {
     ];
   };
   return html`<li><a class=${isUnread(model, room) ? "conv fresh" : "conv"} href=${addressOf(room.id)} aria-current=${open ? "page" : null}
-      onClick=${openHere} onContextMenu=${onContextMenu}>
+      data-addressed=${isAddressed(room) || null} onClick=${openHere} onContextMenu=${onContextMenu}>
       ${visibility ? html`<${Icon} ...${visibility} />` : html`<${RoomAvatar} model=${model} room=${room} size="xs" />`}
       <span class="cut grow" dir="auto" translate="no" title=${title}>${title}</span>
       ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
