@@ -39,6 +39,7 @@ func TestGuest(t *testing.T) {
 	call[bool](cas, "write", "Hello from outside")
 	call[string](ann, "says", ".guest-notice", "includes guests")
 	call[string](ann, "says", ".members .guest-label", "Guest")
+	call[string](ann, "says", ".msg .guest-label", "Guest")
 	inspect(ann, "a conversation with a guest")
 
 	const browse = `[aria-label="Browse channels"]`

@@ -4,11 +4,13 @@ package web
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/chromedp/cdproto/input"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/wait"
 )
 
 // These are steps of [TestChannels]. They use channels of their own, whose names sort after those of the other steps.
@@ -82,6 +84,15 @@ func messageToSeveral(w writer) {
 	}
 }
 
+// awaitSetting waits until the server has a change of ann's settings. A navigation right after the change could cancel the request.
+func (w writer) awaitSetting(text string) {
+	w.t.Helper()
+	wait.True(w.t, "the setting "+text, func() bool {
+		settings, err := w.cluster.Get(w.cluster.Nodes[0].URL()+"/v1/settings", w.cluster.Token(w.t, "ann"))
+		return err == nil && strings.Contains(string(settings), text)
+	})
+}
+
 func sidebarSections(w writer) {
 	for i := range 25 {
 		id := fmt.Sprint("z", i)
@@ -91,6 +102,7 @@ func sidebarSections(w writer) {
 	}
 	w.visit(w.cluster.Nodes[0].URL() + "/#settings/look")
 	call[bool](w.person, "press", ".seg button", "Sections")
+	w.awaitSetting(`"layout":"sidebar"`)
 	w.conv = "wiki"
 	w.load("")
 	call[bool](w.person, "press", `[href="/c/z1"] + .tool`, "")
@@ -119,6 +131,7 @@ func sidebarSections(w writer) {
 	w.expects(".conv:focus", "e.pathname", "/c/z3")
 
 	// A device that has stored nothing gets the same sidebar.
+	w.awaitSetting(`"closed/channels":true`)
 	other := writer{open(chromium(w.t), w.t, w.cluster.Nodes[0].URL()+"/", laptop()), w.cluster, w.bob, w.conv}
 	call[bool](other.person, "fill", "#user", "ann")
 	call[bool](other.person, "fill", "#password", "correct horse")

@@ -119,7 +119,8 @@ export function Message({ item, first, last, again, state, room }) {
     <div class="stack"><div class="bubble" dir=${directionOf(text, (all) => room.mentions(item, all))}
       style=${edited ? { "--edited": JSON.stringify(t("messages.edited")) } : null}>
         ${bot ? html`<${WebhookAuthor} item=${item} room=${room} />` : faced && first
-          ? html`<div class="name g${hash(item.sender) % 6}" dir="auto" translate="no" data-user=${item.sender}>${room.sender(item.sender)}</div>`
+          ? html`<div class="name g${hash(item.sender) % 6}" dir="auto" translate="no" data-user=${item.sender}>${room.sender(item.sender)}
+              ${room.isGuest(item.sender) && html`<span class="guest-label">${t("people.guest")}</span>`}</div>`
           : html`<span class="sr">${name}: </span>`}
         ${item.target > 0 && item.target !== room.thread && !again && !erased && html`<${Quote} seq=${item.target} room=${room} />`}
         ${copied && html`<${Origin} item=${item} room=${room} />`}

@@ -124,6 +124,7 @@ function shared({ model, room, draft, setFailure, setDialog, leave, takenBack })
         return counts ? { ...mention, name: people.name(user), me: user === me } : [];
       });
     },
+    isGuest: (user) => people.isGuest(user),
     emojiIn: (text) => (room.private ? [] : (model.emoji?.rangesIn(text) ?? [])),
     writable,
     pinned: (item) => pins.has(item.seq),
