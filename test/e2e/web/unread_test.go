@@ -35,12 +35,13 @@ func nothingIsLost(ann *subscriber, say func(client.Message) chat.Seq) {
 
 	call[bool](ann.person, "press", ".side .shut", "")
 	call[bool](ann.person, "write", "Later") // which marks everything as read
+	call[string](ann.person, "says", ".talk .msg[data-seq]", "Later")
 	call[bool](ann.person, "choose", "Please sign this", "Mark as unread")
 	call[bool](ann.person, "gone", ".log")
 	ann.visit(home)
 	call[string](ann.person, "says", ".conv", "Draft reply")
 	call[string](ann.person, "says", `.conv .badge[aria-label*="unread"]`, "")
-	call[bool](ann.person, "open", "tea")
+	ann.visit(home + "c/tea") // the page opens the conversation before it has the current list
 	w.expects(".log .unread + .msg .text", "e.textContent", "Please sign this")
 
 	ann.visit(home)

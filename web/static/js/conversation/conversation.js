@@ -32,9 +32,7 @@ export function Conversation({ model, room, go, tell, place, at }) {
   const title = model.title(room);
 
   useLayoutEffect(() => {
-    const marked = room.row.marked_unread; // opening removes it
-    const showMark = async () => (await import("./unread-mark.js")).showUnreadMark(model, room, (seq) => go(addressOf(room.id, "thread", seq)));
-    const opening = room.open().then(() => (place.seq ? room.log.show(place.seq) : marked && showMark().catch(() => {})));
+    const opening = place.seq ? room.open().then(() => room.log.show(place.seq)) : room.open();
     // Images must have their final size when they are first rendered, or the timeline would jump.
     const withFiles = () => !model.files && room.log.entries.flatMap(filesOf).some(({ file }) => file) && loadFiles(model);
     opening.catch((error) => (room.ended = error.code)).then(withFiles).then(() => setOpened(true));
@@ -43,6 +41,12 @@ export function Conversation({ model, room, go, tell, place, at }) {
   useEffect(() => {
     if (opened && place.seq) at.current?.go(place.seq);
   }, [place, opened]);
+  // The flag "marked as unread" can arrive after the conversation was opened from a stored list.
+  useEffect(() => {
+    if (!opened || !room.wasMarked || place.seq) return;
+    const show = { message: (seq) => at.current?.go(seq, true), thread: (seq) => go(addressOf(room.id, "thread", seq)) };
+    import("./unread-mark.js").then(({ showUnreadMark }) => showUnreadMark(model, room, show)).catch(() => {});
+  }, [opened, room.wasMarked]);
 
   const address = addressOf(room.id);
   const { over, setFailure, ...messages } = useMessages({

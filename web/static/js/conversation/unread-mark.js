@@ -6,7 +6,6 @@
 /** @typedef {[conv: string, seq: number, inThread?: boolean]} Mark */
 
 const marksMax = 50; // the oldest give way; their conversations stay marked
-const patience = 2000; // ms that opening a conversation waits for the setting
 
 /** Any program of the user's may have written the setting. @param {Model} model @returns {Promise<Mark[]>} */
 async function load({ session }) {
@@ -32,17 +31,20 @@ export async function markUnread(model, room, message) {
 
 /**
  * Puts the line of new messages above the marked message of a conversation that has just been opened, and forgets the mark.
- * @param {Model} model @param {Room} room @param {(seq: number) => void} openThread called instead for a reply that is only in its thread
+ * @param {Model} model @param {Room} room
+ * @param {Record<"message" | "thread", (seq: number) => void>} show scrolls to the message, or opens a reply that is only in its thread
  */
-export async function showUnreadMark(model, room, openThread) {
-  /** @type {Mark[]} */
-  const marks = await Promise.race([load(model), new Promise((done) => setTimeout(done, patience, []))]);
+export async function showUnreadMark(model, room, show) {
+  const marks = await load(model);
   const [, seq, inThread] = marks.find(([id]) => id === room.id) ?? [];
-  if (!seq || !room.history) return; // without a history, it has been closed meanwhile
+  if (!seq || !room.wasMarked) return; // it may have been closed meanwhile
   store(model, marks, room.id).catch(() => {}); // the next mark replaces it
-  if (inThread) return openThread(seq);
+  if (inThread) return show.thread(seq);
   if (room.unreadFrom && room.unreadFrom.seq <= seq) return;
   await room.log.show(seq);
   const message = room.log.find(seq);
-  if (message) room.unreadFrom = { seq, head: room.row.head, count: 1 + room.log.countAfter(message), far: false };
+  if (!message) return;
+  room.unreadFrom = { seq, head: room.row.head, count: 1 + room.log.countAfter(message), far: false };
+  room.changed();
+  show.message(seq);
 }

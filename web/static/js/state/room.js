@@ -46,6 +46,7 @@ export class Room extends Observable {
   pending = []; // own messages that have no place in the log yet
   /** @type {{seq: number, head: number, count: number, far: boolean} | null} */
   unreadFrom = null; // where the new messages began when it was opened
+  wasMarked = false; // being open has removed the flag "marked as unread"
   threadDrafts = new Map(); // by the thread's first message
   typing = []; // users who write now
   /** @type {import("../../sdk/state/delivery.js").Receipts} */
@@ -317,7 +318,9 @@ export class Room extends Observable {
 
   // Takes "marked unread" away.
   unmark() {
-    if (this.row.marked_unread) this.set({ marked_unread: false }).catch(() => {});
+    if (!this.row.marked_unread) return;
+    this.wasMarked = this.#opened;
+    this.set({ marked_unread: false }).catch(() => {});
   }
 
   // Many who join at once are one request.
@@ -380,6 +383,7 @@ export class Room extends Observable {
     this.quotes = new Map();
     if (this.info) this.#client.watch([], this.id);
     this.unreadFrom = null;
+    this.wasMarked = false;
     this.log.shrink();
     this.#savePage();
     this.changed();
