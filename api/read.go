@@ -95,7 +95,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 			return err
 		}
 		got, err := timed(c, func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) })
-		if err == nil { // the page of a public channel does not show that a guest has been removed
+		if err == nil { // reading a public channel succeeds even for a guest who has been removed
 			err = c.confineGuest()
 		}
 		var again <-chan time.Time

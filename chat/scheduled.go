@@ -19,7 +19,7 @@ const (
 // ScheduledDevice is the device ID in the entry of a scheduled message.
 const ScheduledDevice DeviceID = "scheduled"
 
-// ScheduledKind says what happens when a [Scheduled] item is due.
+// ScheduledKind determines what happens when a [Scheduled] item is due.
 type ScheduledKind string
 
 // The kinds of scheduled items.

@@ -299,7 +299,7 @@ func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.
 				continue
 			}
 			checks.Go(func() error {
-				if status := w.statusWithoutLeader(ctx, l.SessionID); lost(status) { // which tells a revoked session from a new one
+				if status := w.statusWithoutLeader(ctx, l.SessionID); lost(status) { // the replica may only lack a new session
 					w.remember(l.SessionID, verdict{at: at, status: status})
 					w.enforce(l, status)
 				}

@@ -25,7 +25,7 @@ type callers struct {
 	kind  kind
 	roles auth.Roles  // for operators: the roles that are accepted in addition to a full administrator
 	needs auth.Scopes // the permission that an API key or a restricted token must have
-	also  auth.Scopes // a second permission, for a request that leads to what it protects
+	also  auth.Scopes // a second permission, for a request that sets up later reading or sending
 
 	unrestricted bool // a restricted token is rejected, because it could use the request to escape its restrictions
 	notAdmin     bool // a full administrator needs the role too

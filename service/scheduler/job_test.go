@@ -127,7 +127,7 @@ func (c *cluster) setFault(fault func(key chat.ConvID, cmd []byte) (apply, respo
 	c.fault = fault
 }
 
-// schedule schedules ann's message number n for now.
+// schedule saves ann's message number n, which is due immediately.
 func (c *cluster) schedule(n uint64, to chat.ConvID) {
 	item := chat.Scheduled{Kind: chat.ScheduledMessage, Conv: to, Text: "hi", DueMS: time.Now().UnixMilli()}
 	if _, err := c.Save(c.t.Context(), &auth.Principal{User: "ann"}, fsmtest.IDv4(n), item); err != nil {

@@ -4,8 +4,8 @@
 //
 //	S1  Nothing fires before both the cluster time of the job's node and the time of the user's Raft log have reached its due time.
 //	S2  A message is appended at most once, because all attempts use the same client ID.
-//	S3  A message that is recorded as canceled or failed has not been appended and never will be, unless its error says that it is too old
-//	    to find out.
+//	S3  A message that is recorded as canceled or failed has not been appended and never will be, unless its error reports that it is too
+//	    old to find out.
 //	S4  An item keeps its timer until its outcome is recorded, so the next leader continues it.
 package scheduler
 
@@ -32,7 +32,7 @@ const (
 type Service struct {
 	Backend  session.Backend
 	Sender   *session.Sender
-	Presence *presence.Tracker // tells the user's devices about changes; may be nil
+	Presence *presence.Tracker // notifies the user's devices of changes; may be nil
 }
 
 // Save creates an item if its Version is 0, and otherwise replaces that version.
@@ -112,7 +112,7 @@ func public(s *user.ScheduledItem) chat.Scheduled {
 	return item
 }
 
-// change proposes a command for a user's items, and tells the user's devices.
+// change proposes a command for a user's items, and notifies the user's devices.
 func (s Service) change(ctx context.Context, u chat.UserID, cmd fsm.Command) (fsm.Result, error) {
 	if err := s.checkLevel(); err != nil {
 		return fsm.Result{}, err

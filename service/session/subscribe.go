@@ -227,7 +227,7 @@ func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, 
 	ctx, cancel := context.WithTimeout(s.reads.ctx, try)
 	defer cancel()
 	page, err = read(ctx)
-	if err == nil { // afterward, because the page of a public channel does not show that a guest has been removed
+	if err == nil { // afterward, because reading a public channel succeeds even for a guest who has been removed
 		err = guest.CheckSubscription(ctx, s.deps.Backend, &s.who, b.conv)
 	}
 	if err != nil && try < left && errors.Is(ctx.Err(), context.DeadlineExceeded) {

@@ -40,7 +40,7 @@ func customEmoji(w, phone writer) {
 	command("party_parrot\nshipit\n", "emoji", "list")
 
 	const loaded = "e.alt + e.naturalWidth"
-	w.load("") // the page has read the list for the previous step
+	w.load("") // discards the list that was cached in the previous step
 	w.clicks(talkBox)
 	w.types("`:shipit:` :lost: :shipi")
 	w.expects("#offers img", loaded, ":shipit:8")

@@ -41,7 +41,7 @@ func nothingIsLost(ann *subscriber, say func(client.Message) chat.Seq) {
 	ann.visit(home)
 	call[string](ann.person, "says", ".conv", "Draft reply")
 	call[string](ann.person, "says", `.conv .badge[aria-label*="unread"]`, "")
-	ann.visit(home + "c/tea") // the page opens the conversation before it has the current list
+	ann.visit(home + "c/tea") // the conversation opens before the current list arrives
 	w.expects(".log .unread + .msg .text", "e.textContent", "Please sign this")
 
 	ann.visit(home)

@@ -4,7 +4,7 @@ import { t } from "../i18n/translate.js";
 const crossedEye = "M3 10c3.5-6 10.5-6 14 0-3.5 6-10.5 6-14 0zM4 4l12 12";
 
 /**
- * Returns the icon and the label that say who can read a channel, as properties of an `Icon`. Returns nothing for other conversations, and
+ * Returns the icon and the label for a public or private channel, as properties of an `Icon`. Returns nothing for other conversations, and
  * while it is unknown, because a public channel must never be shown as private.
  * @param {import("../state/model.js").Model} model @param {import("../state/room.js").Room} room
  */

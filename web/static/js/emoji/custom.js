@@ -1,5 +1,5 @@
-// The workspace's custom emoji. The page looks up only the names that it displays, and reads the whole list when the user picks one.
-// They are not used in encrypted conversations, because each lookup and download would tell the server what a message says.
+// The workspace's custom emoji. The web client looks up only the names that it displays, and reads the whole list when the user picks one.
+// They are not used in encrypted conversations, because each lookup and download would reveal a message's content to the server.
 import { html } from "../ui/view.js";
 import { Files } from "../../sdk/files.js";
 import { EmojiImage, EmojiImages } from "./images.js";
@@ -31,7 +31,7 @@ export class CustomEmoji {
     this.#images.close();
   }
 
-  /** Returns the custom emoji in a text as far as they are known. The page is redrawn once more are. @param {string} text */
+  /** Returns the custom emoji in a text that are already known. Messages are redrawn when a lookup finds others. @param {string} text */
   rangesIn(text) {
     const found = customNamesIn(text).flatMap((range) => {
       const url = this.#urlOf(range.name);

@@ -1,4 +1,4 @@
-// The images of custom emoji. They need the user's token, so the page downloads them itself, once each and only when they come into view.
+// The images of custom emoji. They need the user's token, so this module downloads them, once each and only when they come into view.
 import { html, useEffect, useRef, useState } from "../ui/view.js";
 
 export class EmojiImages {

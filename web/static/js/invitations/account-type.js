@@ -2,7 +2,7 @@ import { html } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 
 /**
- * Says what the people who register with an invitation will be able to read, and offers to make them guests if the server has guests.
+ * Explains what the people who register with an invitation will be able to read, and offers to make them guests if the server has guests.
  * @param {{offered: boolean | undefined, guest: boolean, onChoose: (guest: boolean) => void}} props
  */
 export function AccountType({ offered, guest, onChoose }) {

@@ -75,7 +75,7 @@ export function MessageToolbar({ item, menu, setMenu, react, common }) {
   const posts = react && common.conversation.mayPost;
   const bar = useRef();
   useLayoutEffect(() => {
-    // Beside a wide message there is no room, and the bar would make the timeline scroll sideways.
+    // A wide message leaves no room for the bar, which would make the timeline scroll sideways.
     const { left, right } = bar.current.getBoundingClientRect();
     const log = bar.current.closest(".log").getBoundingClientRect();
     const shift = Math.max(0, log.left + edge - left) + Math.min(0, log.right - edge - right);

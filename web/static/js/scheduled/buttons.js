@@ -24,7 +24,7 @@ export function ScheduleButton({ model, room, draft, compose, target, threadOnly
   return html`<${IconButton} icon="clock" label=${t("scheduled.scheduleMessage")} onClick=${onClick} />`;
 }
 
-/** Says that the conversation has scheduled messages. @param {Props} props */
+/** Shows that the conversation has scheduled messages. @param {Props} props */
 export function ScheduledHint({ model, room }) {
   const store = useScheduled(model);
   const waiting = store.items.filter(({ kind, conv, state }) => kind === "message" && conv === room.id && state !== "failed").length;

@@ -27,7 +27,7 @@ class ScheduledStore extends Observable {
       const alerts = items.filter(needsAttention);
       const fresh = alerts.filter(({ id }) => known && !known.has(id));
       if (fresh.length && !document.hasFocus() && globalThis.Notification?.permission === "granted") {
-        notifierOf(model).then((notifier) => notifier.announceScheduled(fresh)).catch(() => {}); // the page shows them anyway
+        notifierOf(model).then((notifier) => notifier.announceScheduled(fresh)).catch(() => {}); // they are also displayed in the web client
       }
       known = new Set(alerts.map(({ id }) => id));
       this.items = items;

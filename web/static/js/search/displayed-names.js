@@ -1,4 +1,4 @@
-// The server compares from: and in: with IDs and stored titles, but users type the names that the page shows. This module translates them.
+// The server compares from: and in: with IDs and stored titles, but users type the names that they see. This module translates them.
 import { comparable } from "../channels/namesake.js";
 import { fromUser, namedBy, replaceParts } from "./operators.js";
 

@@ -16,7 +16,7 @@ export function onlyChannelName(text) {
   return named.length === 1 && named[0][3] !== "@" ? lastOperator(named[0])?.value.replace(/["“”„‟«»「」『』]$/, "") : undefined;
 }
 
-/** Parses a from: or in: operator that has a name as its value. `person` tells whether that is a user's. @param {string} part */
+/** Parses a from: or in: operator that has a name as its value. `person` is true for a user's name. @param {string} part */
 export function namedBy(part) {
   const [, sign, name, mark, quote, value] = /^(-?)(in|from):([#~@]?)(["“”„‟«»「」『』]?)(.*?)["“”„‟«»「」『』]?$/is.exec(part) ?? [];
   const operator = name?.toLowerCase();
@@ -25,7 +25,7 @@ export function namedBy(part) {
 }
 
 /**
- * Replaces parts of a query. `replace` gets each part and the plain words after it, and says how many parts its text stands for.
+ * Replaces parts of a query. `replace` gets each part and the plain words after it, and returns how many parts its text stands for.
  * @param {string} text @param {(part: string, following: string[]) => Promise<{text: string, used: number} | undefined>} replace
  */
 export async function replaceParts(text, replace) {

@@ -116,7 +116,7 @@ export function useSearch(model, text, conv, allPrivate = false) {
 /** Returns why results may be missing, if there is a reason. @param {Record<string, any>} found */
 export const caveatOf = ({ error, partial, stale }) => !stale && (error || (partial && t("search.partial")));
 
-/** Returns the status of a search. It says `none` only if everything was searched. @param {Record<string, any>} found */
+/** Returns the status of a search. It is `none` only if everything was searched. @param {Record<string, any>} found */
 export function says(found, none = t("common.noResults")) {
   const { hits, before, stale, explanation } = found;
   if (stale && !hits.length) return t("search.searching");

@@ -49,7 +49,7 @@ export const maySetTopic = (room) => mayChangeSettings(room) || (mayWrite(room) 
 /** Whether the user may delete other users' messages. @param {Room} room */
 export const mayDeleteOthers = (room) => mayManage(room) && (mayWrite(room) || room.archived);
 
-/** Whether the user may change the name, picture and other settings. @param {Room} room */
+/** Whether the user may change the name, avatar and other settings. @param {Room} room */
 export const mayChangeSettings = (room) => mayManage(room) && !room.archived;
 
 /** Whether the user may add members and create invite links. @param {Room} room */
