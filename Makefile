@@ -1,22 +1,24 @@
 # Common tasks. `make help` lists them, and docs/internals/testing.md describes the test tiers.
 #
-# No target passes its own compiler flags to the go command, so all targets share one build cache
-# with a plain `go run`, `go build` or `go test`. Only release builds (scripts/dist.sh) differ.
+# Every target runs Go through scripts/go.sh, which has the build configuration. Set GO to use another go command.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := build
 
-GO ?= go
 BIN := bin
 
-.PHONY: help build test test-integration test-web test-system slow check check-extended vet lint fmt fuzz bench deps generate sdk demo clean
+.PHONY: help dev build test test-integration test-web test-system slow check check-extended vet lint fmt fuzz bench deps generate sdk demo clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "%-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
+dev: ## build the server, and run a development node with its data in data/dev
+	scripts/go.sh build -o $(BIN)/ ./cmd/chatnode
+	$(BIN)/chatnode dev --data-dir data/dev
+
 build: ## build the server and the load generator into bin/
-	$(GO) build -o $(BIN)/ ./cmd/...
+	scripts/go.sh build -o $(BIN)/ ./cmd/...
 
 test: ## run the fast tests, which need only Go
 	@scripts/test.sh fast
@@ -31,7 +33,7 @@ test-system: ## test with Firefox, WebKit, nginx and injected network, disk and 
 	@scripts/test.sh system
 
 slow: build ## run all Go tests, including the long ones that CI omits
-	CHATNODE_SLOW=1 CHATNODE_EXTENDED=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -tags e2e -count=1 -p 1 -timeout 60m ./...
+	CHATNODE_SLOW=1 CHATNODE_EXTENDED=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode scripts/go.sh test -tags e2e -count=1 -p 1 -timeout 60m ./...
 
 check: test test-integration test-web test-system ## run all test tiers that CI runs
 
@@ -39,7 +41,7 @@ check-extended: ## run what CI omits: more tests with older releases, more brows
 	@scripts/test.sh extended
 
 vet: ## run go vet and check the formatting
-	$(GO) vet -tags e2e ./...
+	scripts/go.sh vet -tags e2e ./...
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'These files need `make fmt`:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
 
 lint: ## run golangci-lint
@@ -52,16 +54,16 @@ fuzz: ## run each fuzz target for FUZZTIME (default 30s)
 	@scripts/fuzz.sh $${FUZZTIME:-30s}
 
 bench: ## run the Go benchmarks of the hot paths
-	$(GO) test -run '^$$' -bench . -benchmem -timeout 30m ./...
+	scripts/go.sh test -run '^$$' -bench . -benchmem -timeout 30m ./...
 
 deps: ## update docs/deps.txt, the list of modules that the server links
-	CGO_ENABLED=1 $(GO) list -deps -f '{{with .Module}}{{.Path}}{{end}}' ./cmd/chatnode | sort -u | grep -v '^github.com/chatnode/chatnode$$' > docs/deps.txt
+	scripts/go.sh list -deps -f '{{with .Module}}{{.Path}}{{end}}' ./cmd/chatnode | sort -u | grep -v '^github.com/chatnode/chatnode$$' > docs/deps.txt
 
 generate: ## regenerate the frame codecs, API schemas, TypeScript types and reference pages
-	$(GO) run ./internal/wiregen
-	$(GO) test ./cmd/chatnode -run TestCLIReference -update
-	$(GO) test ./test/docs -run 'TestEvery(Setting|Metric)IsDocumented' -update
-	$(GO) test ./bench/plan -run TestScalingPage -update
+	scripts/go.sh run ./internal/wiregen
+	scripts/go.sh test ./cmd/chatnode -run TestCLIReference -update
+	scripts/go.sh test ./test/docs -run 'TestEvery(Setting|Metric)IsDocumented' -update
+	scripts/go.sh test ./bench/plan -run TestScalingPage -update
 
 sdk: ## compile the TypeScript SDK into client/ts/dist, and bundle the web client with it
 	cd client/ts && npm ci --prefer-offline --no-audit --no-fund && rm -rf dist && npm run build

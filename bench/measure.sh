@@ -7,7 +7,7 @@ set -eu
 cd "$(dirname "$0")/.."
 out=${1:-results}
 mkdir -p "$out" bin
-go build -o bin/ ./cmd/chatnode ./cmd/chatbench
+scripts/go.sh build -o bin/ ./cmd/chatnode ./cmd/chatbench
 run() { # NAME WORKLOAD FLAGS…
 	name=$1
 	shift
@@ -42,7 +42,7 @@ run sync sync
 run search search
 run connections connections --connections 1000,10000 --duration 20s
 if [ -n "${JETSTREAM:-}" ] && [ -n "${ETCD:-}" ]; then
-	go build -C bench/peers -o ../../bin/peerbench .
+	scripts/go.sh build -C bench/peers -o ../../bin/peerbench .
 	peers="--jetstream $JETSTREAM --peerbench bin/peerbench --turns 5 --duration 3s"
 	bin/chatbench compare $peers --work clients:1,clients:64,clients:1024 \
 		--out "$out/compare.jsonl" >"$out/compare-clients.txt"
@@ -67,7 +67,7 @@ if [ -n "${JETSTREAM:-}" ] && [ -n "${ETCD:-}" ]; then
 		--out "$out/compare.jsonl" >"$out/compare-failover.txt"
 fi
 if [ -n "${CENTRIFUGO:-}" ]; then
-	go build -C bench/peers -o ../../bin/peerbench .
+	scripts/go.sh build -C bench/peers -o ../../bin/peerbench .
 	bin/chatbench compare --centrifugo "$CENTRIFUGO" --peerbench bin/peerbench --work fanout:1000x50 \
 		--out "$out/compare.jsonl" >"$out/compare-fanout.txt"
 fi

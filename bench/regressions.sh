@@ -103,7 +103,7 @@ build_release() { # VERSION COMMIT
 		git archive "$2" | tar -x -C "$tree.$$" || fail "cannot read release $1 from the git history: run \"git fetch --unshallow\""
 		mv "$tree.$$" "$tree"
 	fi
-	[[ -x $tree/bin/chatnode ]] || go build -C "$tree" -o bin/chatnode ./cmd/chatnode >&2
+	[[ -x $tree/bin/chatnode ]] || scripts/go.sh build -C "$tree" -o bin/chatnode ./cmd/chatnode >&2
 	echo "$tree/bin/chatnode"
 }
 

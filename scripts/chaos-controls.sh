@@ -12,7 +12,7 @@ seeds=${CONTROL_SEEDS:-4}
 only=" $* "
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
-go build -tags chaoscontrol -o "$dir/" ./cmd/... # includes chatbench, because some bugs are in the SDK that it uses
+scripts/go.sh build -tags chaoscontrol -o "$dir/" ./cmd/... # includes chatbench, because some bugs are in the SDK that it uses
 
 # control NAME FAULTS PATTERN [FLAGS]: tries seeds until a run reports a violation that matches PATTERN. The first seed usually does.
 control() {

@@ -45,6 +45,8 @@ trap 'rm -rf "$work"' EXIT
 made=$work/made
 mkdir "$made"
 
+go_script=$PWD/scripts/go.sh # releases before 0.7.0 do not have it
+
 # Build from a git export, so that ignored files, local file modes and concurrent edits cannot affect the release.
 source=$work/source
 mkdir "$source"
@@ -54,7 +56,7 @@ cd "$source"
 # Override the Go flags and CPU level of the environment, which would change the binary.
 build() { # OS ARCH FILE
 	local package=github.com/chatnode/chatnode/$cli
-	GOFLAGS=-mod=readonly GOWORK=off CGO_ENABLED=0 GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false -tags grpcnotrace \
+	GOFLAGS=-mod=readonly GOWORK=off GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 "$go_script" build -buildvcs=false \
 		-ldflags "-s -w -X $package.releaseVersion=v$version -X $package.releaseCommit=$commit" -o "$3" ./cmd/chatnode
 }
 

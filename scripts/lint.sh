@@ -22,7 +22,7 @@ build() {
 	new=$(mktemp -d "$cache/build.XXXXXX") # not local: the trap runs after this function has ended
 	local log=$new/log
 	trap 'rm -rf "$new"' EXIT
-	if ! (cd scripts/tools && go build -o "$new/lint" $module/cmd/golangci-lint) >"$log" 2>&1; then
+	if ! (cd scripts/tools && ../go.sh build -o "$new/lint" $module/cmd/golangci-lint) >"$log" 2>&1; then
 		echo "lint: golangci-lint $version cannot be built (it needs the network the first time):" >&2
 		tail -n 3 "$log" >&2
 		exit 1
@@ -32,6 +32,9 @@ build() {
 }
 
 build
+# The linter compiles the packages that it checks. In the project's build configuration, they are already in the build cache.
+GOFLAGS=$(scripts/go.sh env GOFLAGS) CGO_ENABLED=$(scripts/go.sh env CGO_ENABLED)
+export GOFLAGS CGO_ENABLED
 case ${1:-} in
 --build) exit ;;
 '') ;;

@@ -8,7 +8,7 @@ only=" $* "
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 simulate=${SIMULATE:-$dir/simulate}
-[[ -x $simulate ]] || go build -tags chaoscontrol -o "$simulate" ./bench/simulate
+[[ -x $simulate ]] || scripts/go.sh build -tags chaoscontrol -o "$simulate" ./bench/simulate
 
 # control NAME FAULTS PATTERN [FLAG]: runs seeds until one fails, which must be with a violation that matches the pattern.
 control() {

@@ -10,8 +10,6 @@ cd "$(dirname "$0")/.."
 source scripts/steps.sh
 
 export GORACE=atexit_sleep_ms=0
-# The compiler and the linker need a quarter less CPU time if they rarely collect garbage. Their output is the same.
-quick_tools='-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
 
 # Every package that is in none of these three lists belongs to the integration tier, so a new
 # package cannot be left out.
@@ -45,7 +43,7 @@ tags=e2e
 
 # list prints the sorted directories of the packages that match the arguments and have tests.
 list() {
-	go list -tags "$tags" -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@" | sed 's|^github.com/chatnode/chatnode|.|' | sort
+	scripts/go.sh list -tags "$tags" -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@" | sed 's|^github.com/chatnode/chatnode|.|' | sort
 }
 
 # except copies the directories on standard input, except those that match the arguments.
@@ -54,7 +52,7 @@ except() {
 }
 
 go_test() {
-	go test "$quick_tools" -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout 30m "$@" # the linter runs go vet
+	scripts/go.sh test -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout 30m "$@" # the linter runs go vet
 }
 
 race_test() {
@@ -90,7 +88,7 @@ run_selected() {
 
 # The variant is the second binary of test/e2e/clustertest. Tests that waited for its build would time out.
 build() {
-	go build "$quick_tools" -o bin/ ./cmd/... && go build "$quick_tools" -tags nextlevel,chaoscontrol -o bin/chatnode-variant ./cmd/chatnode
+	scripts/go.sh build -o bin/ ./cmd/... && scripts/go.sh build -tags nextlevel,chaoscontrol -o bin/chatnode-variant ./cmd/chatnode
 }
 
 lint() {
@@ -112,7 +110,7 @@ web_check() {
 fast() {
 	local tags=''
 	local packages_at_once=$(($(getconf _NPROCESSORS_ONLN) + 1)) # some tests mostly wait
-	step fast go test "$quick_tools" -short -vet=off -p "$packages_at_once" $(list ./... | except "${later_packages[@]}")
+	step fast scripts/go.sh test -short -vet=off -p "$packages_at_once" $(list ./... | except "${later_packages[@]}")
 }
 
 integration() {
@@ -126,7 +124,7 @@ integration() {
 		tests_with . $(list "${later_packages[@]}" | grep -xFf <(list $without_race))
 	)
 	step lint lint
-	step peerbench go build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
+	step peerbench scripts/go.sh build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
 	step race race_test $(except "${seeded_packages[@]}" <<<"$with_race")
 	step race-seeded race_test -short "${seeded_packages[@]}"
 	step processes run_selected "$unfinished"

@@ -20,7 +20,7 @@ func versionCommand(a *cli.App) *cobra.Command {
 			if asJSON {
 				return json.NewEncoder(a.Stdout).Encode(b)
 			}
-			return a.Printf("chatnode %s (commit %.12s, %s, %s)\n", b.Version, b.Commit, b.Go, b.Platform)
+			return a.Printf("chatnode %s (commit %.12s, %s, %s) %s\n", b.Version, b.Commit, b.Go, b.Platform, b.Configuration)
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")

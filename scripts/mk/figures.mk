@@ -5,7 +5,7 @@ figures: build ## measure throughput, latency and failover
 
 calibrate: build ## measure the figures of chatbench plan, check its predictions, and update docs/operations/scaling.md
 	bin/chatbench calibrate --out bench/plan/figures.json
-	$(GO) test ./bench/plan -run TestScalingPage -update
+	scripts/go.sh test ./bench/plan -run TestScalingPage -update
 
 regressions: build ## compare the performance of the working tree with the latest release, and flag regressions
 	@bench/regressions.sh

@@ -1,7 +1,7 @@
 .PHONY: pages web-check web-times
 
 pages: ## bundle the web client and the SDK into web/dist
-	$(GO) run ./web/bundle
+	scripts/go.sh run ./web/bundle
 
 web/node_modules: web/package-lock.json
 	cd web && npm ci --prefer-offline --no-audit --no-fund
@@ -17,4 +17,4 @@ web-check: web/node_modules site/node_modules ## lint and type-check the JavaScr
 	exit $$failed
 
 web-times: build ## measure the web client in a conversation with 100,000 messages
-	CHATNODE_TIMES=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -tags e2e -count=1 -run TestTimes -v ./test/e2e/web
+	CHATNODE_TIMES=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode scripts/go.sh test -tags e2e -count=1 -run TestTimes -v ./test/e2e/web

@@ -54,8 +54,8 @@ func TestDocumentsLinkToFilesThatExist(t *testing.T) {
 // TestDependenciesAreListed makes a new dependency of the service's binary
 // show up in review: docs/deps.txt names every module that it links.
 func TestDependenciesAreListed(t *testing.T) {
-	cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", "./cmd/chatnode")
-	cmd.Dir, cmd.Env = root(), append(os.Environ(), "CGO_ENABLED=1") // the same list with and without a C compiler
+	cmd := exec.Command("scripts/go.sh", "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", "./cmd/chatnode")
+	cmd.Dir = root()
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)

@@ -45,7 +45,7 @@ func build(name, tags string) (string, error) {
 	if err := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX); err != nil {
 		return "", err
 	}
-	cmd := exec.Command("go", "build", "-tags", tags, "-o", bin, "./cmd/chatnode")
+	cmd := exec.Command(filepath.Join(root, "scripts", "go.sh"), "build", "-tags", tags, "-o", bin, "./cmd/chatnode")
 	cmd.Dir = root
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

@@ -17,7 +17,7 @@ const root = "../../.."
 
 var (
 	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
-	startsNode = regexp.MustCompile(`^\S*( run \S*)?chatnode dev `)
+	startsNode = regexp.MustCompile(`^(make|bin/chatnode) dev\s`)
 )
 
 func TestReadme(t *testing.T) {

@@ -121,6 +121,6 @@ func (m *machine) startNode(block string) (links []string, stop func()) {
 			m.t.Fatalf("the node exited before it was stopped: %v", err)
 		}
 		_, _ = io.Copy(io.Discard, output)
-		_ = cmd.Wait() // go run exits with status 1 after Ctrl-C
+		_ = cmd.Wait() // make reports Ctrl-C as a failure
 	}
 }

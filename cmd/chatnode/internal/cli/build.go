@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 )
 
 // DevelopmentVersion is the version of the source tree: the next release, marked as unfinished. The npm packages have the same version.
@@ -16,6 +17,9 @@ type Build struct {
 	Modified bool   `json:"modified"`
 	Go       string `json:"go"`
 	Platform string `json:"platform"`
+
+	// Configuration lists the build settings that select different code. Releases have only CGO_ENABLED=0.
+	Configuration string `json:"configuration"`
 }
 
 // scripts/dist.sh sets these with linker flags. It also builds earlier releases, so they must keep their names and their package.
@@ -38,8 +42,11 @@ func developmentBuild(info *debug.BuildInfo) Build {
 	if info == nil {
 		return b
 	}
+	var configuration []string
 	for _, s := range info.Settings {
 		switch s.Key {
+		case "CGO_ENABLED", "-race", "-tags":
+			configuration = append(configuration, s.Key+"="+s.Value)
 		case "vcs.revision":
 			b.Commit = s.Value
 			b.Version += fmt.Sprintf("+%.12s", s.Value)
@@ -47,6 +54,7 @@ func developmentBuild(info *debug.BuildInfo) Build {
 			b.Modified = s.Value == "true"
 		}
 	}
+	b.Configuration = strings.Join(configuration, " ")
 	if b.Modified {
 		b.Version += ".dirty"
 	}

@@ -30,3 +30,12 @@ func TestGitTagsDoNotMakeABuildARelease(t *testing.T) {
 		}
 	}
 }
+
+func TestBuildListsTheSettingsThatSelectCode(t *testing.T) {
+	info := &debug.BuildInfo{Settings: []debug.BuildSetting{
+		{Key: "-race", Value: "true"}, {Key: "-tags", Value: "a,b"}, {Key: "-trimpath", Value: "true"}, {Key: "CGO_ENABLED", Value: "1"},
+	}}
+	if got, want := developmentBuild(info).Configuration, "-race=true -tags=a,b CGO_ENABLED=1"; got != want {
+		t.Errorf("the configuration is %q, want %q", got, want)
+	}
+}
