@@ -23,8 +23,9 @@ const (
 	Level3      Level = 3 // released in 0.3.0
 	Level4      Level = 4 // released in 0.4.0
 	Level5      Level = 5 // released in 0.5.0
-	Level6      Level = 6 // not released yet
-	levelNewest       = Level6
+	Level6      Level = 6 // released in 0.6.0
+	Level7      Level = 7 // not released yet
+	levelNewest       = Level7
 
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead
@@ -38,8 +39,12 @@ func (l Level) Brings() string {
 		return ""
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
+	case l == Level7:
+		return "no new features yet"
 	case l == Level6:
-		return "more than 128 nodes, 256 Raft groups and four concurrent slot moves; the list index; " +
+		return "guests; scheduled messages and reminders; custom emoji; the workspace's name and logo; " +
+			"permissions to pin messages and set the topic; last messages in the conversation list; " +
+			"more than 128 nodes, 256 Raft groups and four concurrent slot moves; the list index; " +
 			"password reset emails and the daily email quota that survive restarts; " +
 			"revoking email addresses, invite links and incoming webhooks after a password change or removal at an identity provider"
 	case l == Level5:

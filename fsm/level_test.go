@@ -29,6 +29,9 @@ var releasedCommands = map[fsm.Level][]fsm.Tag{
 	fsm.Level5: {
 		84, 85, 86, 87, 88, 89, 230, 231, 240, 247, 248, 391, 392, 393, 394, 395, 400, 401, 402, 403, 404, 405,
 	},
+	fsm.Level6: {
+		94, 95, 96, 97, 130, 250, 251, 252, 415, 430, 431, 432, 440, 470, 471, 472, 473, 510, 520,
+	},
 }
 
 // releasedRows is like releasedCommands for [fsm.RowKinds]. Each number is an area followed by a kind.
@@ -52,6 +55,9 @@ var releasedRows = map[fsm.Level][]uint16{
 	fsm.Level5: {
 		0x0147, 0x0151, 0x0157, 0x0159, 0x0232, 0x0233, 0x0234, 0x0239, 0x023c, 0x023d, 0x0630, 0x0631, 0x0634, 0x0635, 0x1700, 0x1800,
 		0x1b00,
+	},
+	fsm.Level6: {
+		0x0148, 0x015a, 0x0644, 0x0645, 0x2b00, 0x2c00, 0x2d00, 0x2e00, 0x2f00, 0x3000, 0x3600, 0x3c00, 0x3d00,
 	},
 }
 
