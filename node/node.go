@@ -40,6 +40,7 @@ type Options struct {
 	Peers     []string // where other members may be; with an empty directory the node waits until one has a cluster
 	Dev       bool     // make a secret where there is none
 	AnyID     bool     // nobody has chosen the node id: that of the directory goes before it
+	GrowCache bool     // the operator has not set storage.cache_bytes, so the cache may grow with the stored data
 	Version   string
 	Machine   Machine // the zero value means the real machine
 	MovedFrom string  // a previous peer address at which, as the operator confirms, this node no longer runs

@@ -30,12 +30,13 @@ func (n *Node) openStores() (err error) {
 	n.stores, err = datadir.OpenStores(n.dir, datadir.Options{
 		LogOptions: store.LogOptions{Logger: n.log, OnFatal: n.fatal, Reserve: n.reserve},
 		Kind:       n.cfg.Storage.Log, CacheBytes: n.cfg.Storage.CacheBytes, Files: n.files, OnDamage: n.agentWake.Notify, IOUring: n.triesIOUring(),
-		CacheBytesMax: n.cfg.Storage.cacheBytesMax(), FullDepthPurges: n.cfg.Storage.FullDepthPurges,
+		CacheBytesMax: n.cacheBytesMax(), FullDepthPurges: n.cfg.Storage.FullDepthPurges,
 	})
 	if err != nil {
 		return err
 	}
 	n.run("stores", func(context.Context) error { return n.stores.Close() })
+	n.log.Info("storage cache configured", "bytes", n.cfg.Storage.CacheBytes, "max_bytes", n.cacheBytesMax())
 	if n.cfg.Storage.FullDepthPurges {
 		n.log.Info("purges rewrite the old history around each deleted message", "reason", "storage.full_depth_purges is set")
 	}
@@ -76,12 +77,13 @@ const (
 	cacheMemoryShare  = 8
 )
 
-// cacheBytesMax returns the size up to which the block cache grows with the stored data. A size that the operator has chosen is fixed.
-func (s Storage) cacheBytesMax() int64 {
-	if s.CacheBytes != defaultCacheBytes {
-		return 0
+// cacheBytesMax returns the size up to which the block cache grows with the stored data. The size is fixed if the operator has chosen it,
+// and on a small machine.
+func (n *Node) cacheBytesMax() int64 {
+	if !n.how.GrowCache || memlimit.Small() {
+		return n.cfg.Storage.CacheBytes
 	}
-	return memlimit.Bytes() / cacheMemoryShare
+	return max(n.cfg.Storage.CacheBytes, memlimit.Bytes()/cacheMemoryShare)
 }
 
 // repack converts the tables of earlier releases, one Raft group after another. After a failure, the next start continues.

@@ -105,6 +105,7 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Opt
 		return err
 	}
 	how.AnyID = loaded.From("node_id") == "default"
+	how.GrowCache = loaded.From("storage.cache_bytes") == "default"
 	how.MovedFrom, _ = cmd.Flags().GetString("moved-from") // dev has no such flag
 	how.Version = cli.CurrentBuild().Version
 	var waits sync.Once
