@@ -115,7 +115,7 @@ func (c *call) idempotencyKey() (id chat.ClientID, err error) {
 		return id, nil
 	}
 	if id, err = keyOf(header); err != nil {
-		err = chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID; reuse the same UUID when you retry", err)
+		err = chat.E("http", chat.Invalid, keyRule, err)
 	}
 	return id, err
 }

@@ -253,6 +253,9 @@ func keyOf(header string) (chat.ClientID, error) {
 	return chat.ParseClientID(header)
 }
 
+// keyRule is the error message for a missing or malformed Idempotency-Key. Every version of UUID is accepted.
+const keyRule = "the header " + headerIdempotency + " must be a UUID; reuse the same UUID when you retry"
+
 // WithIdempotencyKey returns r with its Idempotency-Key in the context, so that the changes that r makes are applied only once. A header
 // that is not a UUID is ignored here, because only some routes require one.
 func WithIdempotencyKey(r *http.Request, caller chat.UserID) *http.Request {

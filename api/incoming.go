@@ -34,7 +34,7 @@ type incomingRequest struct {
 func (s *Server) createIncoming(c *call, body incomingRequest) error {
 	key, err := keyOf(cmp.Or(c.Request().Header.Get(headerIdempotency), uuid.NewString()))
 	if err != nil {
-		return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID; reuse the same UUID when you retry", err)
+		return chat.E("http", chat.Invalid, keyRule, err)
 	}
 	created, err := s.deps.Incoming.Create(c.ctx(), &c.who, c.conv, body.Name, key)
 	if err != nil {

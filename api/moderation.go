@@ -48,7 +48,7 @@ func (s *Server) restrict(ban, lift bool) handler {
 		key := c.Request().Header.Get(headerIdempotency)
 		id, err := keyOf(key)
 		if err != nil {
-			return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID (version 7); reuse the same UUID when you retry", err)
+			return chat.E("http", chat.Invalid, keyRule, err)
 		}
 		var body restrictionRequest
 		if !lift && c.Request().ContentLength != 0 {

@@ -20,7 +20,7 @@ func (s *Server) abuseRoutes(conv, message string) {
 // requiredKey returns the request's Idempotency-Key, which must be present.
 func (c *call) requiredKey() (chat.ClientID, error) {
 	id, err := c.idempotencyKey()
-	return id, cmp.Or(err, require(!id.IsZero(), "the header "+headerIdempotency+" must be a UUID (version 7); reuse the same UUID when you retry"))
+	return id, cmp.Or(err, require(!id.IsZero(), keyRule))
 }
 
 type reportRequest struct {

@@ -39,7 +39,7 @@ func (s *Server) listScheduled(c *call) (err error) {
 func (s *Server) createScheduled(c *call, item chat.Scheduled) error {
 	id, err := keyOf(c.Request().Header.Get(headerIdempotency))
 	if err != nil {
-		return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID (version 7); reuse the same UUID when you retry", err)
+		return chat.E("http", chat.Invalid, keyRule, err)
 	}
 	item.Version = 0
 	if item, err = s.scheduler().Save(c.ctx(), &c.who, id, item); err != nil {

@@ -21,7 +21,7 @@ func (s *Server) write(t wire.Type) handler {
 		key := c.Request().Header.Get(headerIdempotency)
 		id, err := keyOf(key)
 		if err != nil {
-			return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID (version 7); reuse the same UUID when you retry", err)
+			return chat.E("http", chat.Invalid, keyRule, err)
 		}
 		req, err := s.frame(c, t)
 		if err != nil {
