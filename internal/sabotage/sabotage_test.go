@@ -1,21 +1,25 @@
+//go:build !chaoscontrol
+
 package sabotage
 
-import "testing"
+import (
+	"os"
+	"os/exec"
+	"testing"
+)
 
-// TestProductIsWhole: a build without the tag breaks nothing, whatever the
-// environment says.
+// TestProductIsWhole checks that a build without the tag chaoscontrol ignores CHATNODE_SABOTAGE. The variable would be read at startup, so
+// the test runs again in a process that starts with it. Every switch depends only on chosen.
 func TestProductIsWhole(t *testing.T) {
-	if Built {
-		t.Skip("built to be sabotaged")
+	if Built || chosen != "" || NoFsync() {
+		t.Fatalf("a build without the tag chaoscontrol can be sabotaged: Built is %t, and the selected bug is %q", Built, chosen)
 	}
-	for _, what := range []string{"nofsync", "nodedup", "staleread", "noaccess", "noorder", "noban", "newfield", "feedskip", "nogate", "laterequest",
-		"feedtoken", "markback", "miscount", "noblock", "twoaccounts", "deafsession", "byversion", "feedearly", "keepbody", "silentskip", "earlyactivate",
-		"filtermiss"} {
-		t.Setenv("CHATNODE_SABOTAGE", what)
-		if NoFsync() || NoDedup() || StaleRead() || NoAccess() || NoOrder() || NoBan() || NoGate() || LateRequest() || NewField() || FeedSkip() || FeedToken() ||
-			MarkBack() || NoBlock() || TwoAccounts() || DeafSession() || ByVersion() || FeedEarly() || KeepBody() || Miscount() || SilentSkip() || EarlyActivate() ||
-			FilterMiss() {
-			t.Errorf("%s is in force in a product build", what)
-		}
+	if os.Getenv("CHATNODE_SABOTAGE") != "" {
+		return
+	}
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), "CHATNODE_SABOTAGE=nofsync")
+	if out, err := child.CombinedOutput(); err != nil {
+		t.Errorf("with CHATNODE_SABOTAGE=nofsync: %v\n%s", err, out)
 	}
 }
