@@ -28,6 +28,8 @@ export function sections(index) {
     return { part: partNamed(name) ?? partNames[0], name, entries };
   });
   const listed = new Set(tables.flatMap((table) => table.entries.map((entry) => entry.target)));
-  const entries = links(introduction).filter((link) => !listed.has(link.target)).map(({ target, text }) => ({ target, text, topics: "" }));
+  const entries = links(introduction)
+    .filter((link) => link.attribute === "href" && !listed.has(link.target))
+    .map(({ target, text }) => ({ target, text, topics: "" }));
   return [{ part: partNames[0], name: "Getting started", entries }, ...tables].filter((section) => section.entries.length > 0);
 }

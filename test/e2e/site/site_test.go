@@ -80,6 +80,11 @@ func TestSearch(t *testing.T) {
 		"environment variables": "operations/configuration.html",
 		"e2ee":                  "guides/end-to-end-encryption.html",
 		"getting started":       "quickstart.html",
+
+		"guest access":          "guides/guests.html",
+		"max message size":      "reference/limits.html",
+		"send a message":        "guides/messages.html",
+		"hardware requirements": "operations/install.html",
 	} {
 		got := evaluate[[]string](t, b, fmt.Sprintf("reader.search(%q)", query))
 		rank := slices.Index(got, b.base+want) + 1
@@ -101,6 +106,9 @@ func TestLayout(t *testing.T) {
 			}
 			if evaluate[bool](t, b, "reader.overflows()") {
 				t.Errorf("%s is wider than a %s", name, device)
+			}
+			if evaluate[bool](t, b, "reader.headerOverflows()") {
+				t.Errorf("the header of %s overflows on a %s", name, device)
 			}
 		}
 		for name, path := range map[string]string{

@@ -37,6 +37,12 @@ const reader = {
   /** Reports whether the page is wider than the window. */
   overflows: () => document.documentElement.scrollWidth > document.documentElement.clientWidth,
 
+  /** Reports whether the header's links extend below it. */
+  headerOverflows() {
+    const header = /** @type {HTMLElement} */ (document.querySelector("body > header"));
+    return header.scrollHeight > header.offsetHeight;
+  },
+
   /** Opens the menu on a phone, and reports whether that made it visible. */
   opensMenu() {
     const visible = () => document.getElementById("menu")?.checkVisibility();
