@@ -16,8 +16,8 @@ func TestNamedFunctionsExist(t *testing.T) {
 	const page = "docs/internals/architecture.md"
 	row := regexp.MustCompile("(?m)^\\| \\d+ \\| `(\\w+)` \\| \\[([^\\]]+)\\]")
 	steps := row.FindAllStringSubmatch(read(t, page), -1)
-	if len(steps) != 11 {
-		t.Errorf("%s follows a message through %d functions, want 11", page, len(steps))
+	if len(steps) != 12 {
+		t.Errorf("%s follows a message through %d functions, want 12", page, len(steps))
 	}
 	for _, m := range steps {
 		if !regexp.MustCompile(`(?m)^func (\([^)]*\) )?` + m[1] + `\(`).MatchString(read(t, m[2])) {
