@@ -1,0 +1,26 @@
+name: Set up the test container
+description: Adds what scripts/install-test-deps.sh cannot get from Debian 12, and restores the build cache.
+
+runs:
+  using: composite
+  steps:
+    # The runner's user owns both directories. Git rejects such a repository, and Firefox rejects such a home directory.
+    - run: chown -R root:root "$GITHUB_WORKSPACE" "$HOME"
+      shell: bash
+    - uses: actions/setup-node@v6
+      with:
+        node-version: 20 # the oldest version that the SDK supports
+    - uses: mamba-org/setup-micromamba@v2 # for rclone and Mailpit
+      with:
+        micromamba-binary-path: /usr/local/bin/micromamba
+        init-shell: none
+    - id: go
+      run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      shell: bash
+    - uses: actions/cache@v5
+      with:
+        key: ${{ github.job }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', 'scripts/go.sh') }}
+        path: |
+          /go/pkg/mod
+          ~/.cache/go-build
+          ~/.cache/chatnode

@@ -1,0 +1,38 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.sha }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 105
+    container:
+      image: golang:1.26-bookworm
+      # The tests create network namespaces, cgroups, FUSE mounts and loop devices. New loop devices appear only in the host's /dev.
+      options: --privileged --init --cgroupns=host --volume /dev:/dev
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the compatibility tests build earlier releases
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: .ci/run
+        timeout-minutes: 90 # allows for a cold cache, and leaves time to upload the results
+      - if: failure()
+        run: tar -czf test-results.tar.gz test-results # artifacts do not allow every file name
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: test-results
+          path: test-results.tar.gz
+          retention-days: 14
