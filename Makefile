@@ -8,7 +8,7 @@ SHELL := /bin/bash
 
 BIN := bin
 
-.PHONY: help dev build test test-integration test-web test-system slow check check-extended vet lint fmt fuzz bench deps generate sdk demo clean
+.PHONY: help dev build test test-services test-integration test-web test-system slow check check-extended vet lint fmt fuzz bench deps generate sdk demo clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "%-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -20,8 +20,11 @@ dev: ## build the server, and run a development node with its data in data/dev
 build: ## build the server and the load generator into bin/
 	scripts/go.sh build -o $(BIN)/ ./cmd/...
 
-test: ## run the fast tests, which need only Go
+test: ## run the fast tests of the core, which need only Go
 	@scripts/test.sh fast
+
+test-services: ## run the short tests of the services, the node and the commands, and the simulator; they need only Go
+	@scripts/test.sh services
 
 test-integration: ## run the linter, the race detector, clusters of real processes and the compatibility tests
 	@scripts/test.sh integration
@@ -35,7 +38,7 @@ test-system: ## test with Firefox, WebKit, nginx and injected network, disk and 
 slow: build ## run all Go tests, including the long ones that CI omits
 	CHATNODE_SLOW=1 CHATNODE_EXTENDED=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode scripts/go.sh test -tags e2e -count=1 -p 1 -timeout 60m ./...
 
-check: test test-integration test-web test-system ## run all test tiers that CI runs
+check: test test-services test-integration test-web test-system ## run all test tiers that CI runs
 
 check-extended: ## run what CI omits: more tests with older releases, more browsers and the packages of the latest release
 	@scripts/test.sh extended

@@ -8,7 +8,7 @@
 set -eu
 
 # Stack traces and profiles do not need DWARF. Collecting garbage less often speeds up the compiler and the linker without changing their output.
-GOFLAGS="$("${GO:-go}" env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=400'"
+GOFLAGS="$("${GO:-go}" env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'"
 CGO_ENABLED=0
 case " $* " in
 *" -race "*) CGO_ENABLED=1 ;; # the race detector needs cgo

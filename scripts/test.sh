@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs test tiers. See docs/internals/testing.md.
 #
-#   scripts/test.sh fast|integration|web|system|extended
+#   scripts/test.sh fast|services|integration|web|system|extended
 #
 # The steps run one after another, because the nodes under test keep their real timeouts and miss
 # them on an overloaded machine. All steps run even if one fails; the last line lists the failures.
@@ -19,7 +19,9 @@ fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in 
 # The tests of ./test/e2e/web that use Firefox or WebKit belong to the system tier.
 system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 
-# The fast tier leaves these packages to the integration tier: the project's own tools, and suites
+# The short tests of these packages form the services tier. Most of them link the storage engine, which makes them slow to build.
+service_packages=(./{bench,cmd,node,service}/... ./export ./shard/{mover,placement})
+# The fast and services tiers leave these packages to the integration tier: the project's own tools, and suites
 # that take much longer to build than their short tests take to run.
 later_packages=(
 	./bench ./bench/{chaos,compare,plan,report,simulate/costs,target,workload} ./cmd/chatbench ./internal/{testkit/...,wiregen} ./service/push/pushtest ./web/bundle
@@ -43,7 +45,7 @@ tags=e2e
 
 # list prints the sorted directories of the packages that match the arguments and have tests.
 list() {
-	scripts/go.sh list -tags "$tags" -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@" | sed 's|^github.com/chatnode/chatnode|.|' | sort
+	scripts/go.sh list -find -tags "$tags" -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@" | sed 's|^github.com/chatnode/chatnode|.|' | sort
 }
 
 # except copies the directories on standard input, except those that match the arguments.
@@ -107,10 +109,19 @@ web_check() {
 	fi
 }
 
+short_test() {
+	local packages_at_once=$(($(getconf _NPROCESSORS_ONLN) + 1)) # some tests mostly wait
+	scripts/go.sh test -short -vet=off -p "$packages_at_once" "$@"
+}
+
 fast() {
 	local tags=''
-	local packages_at_once=$(($(getconf _NPROCESSORS_ONLN) + 1)) # some tests mostly wait
-	step fast scripts/go.sh test -short -vet=off -p "$packages_at_once" $(list ./... | except "${later_packages[@]}")
+	step fast short_test $(list ./... | except "${service_packages[@]}" "${later_packages[@]}")
+}
+
+services() {
+	local tags=''
+	step services short_test $(list "${service_packages[@]}" | except "${later_packages[@]}")
 }
 
 integration() {
@@ -118,7 +129,7 @@ integration() {
 	all=$(list ./... | except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}")
 	with_race=$(except "${no_race_packages[@]}" <<<"$all" | concurrent)
 	without_race="$(except $with_race <<<"$all") ${seeded_packages[*]}"
-	# Of the packages that the fast tier has run, only the tests that it omitted or shortened run again.
+	# Of the packages that the fast and services tiers have run, only the tests that they omitted or shortened run again.
 	unfinished=$(
 		tests_with '^//go:build .*e2e|testing[.]Short[(]|require[.]Long[(]' $without_race
 		tests_with . $(list "${later_packages[@]}" | grep -xFf <(list $without_race))
@@ -149,14 +160,14 @@ extended() {
 }
 
 case ${1:-} in
-fast) ;;
+fast | services) ;;
 integration | web | system | extended)
 	list "${later_packages[@]}" "${no_race_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
 	export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
 	step "build-$1" build
 	;;
 *)
-	echo "usage: scripts/test.sh fast|integration|web|system|extended" >&2
+	echo "usage: scripts/test.sh fast|services|integration|web|system|extended" >&2
 	exit 2
 	;;
 esac

@@ -176,6 +176,9 @@ func TestPackagesOfTheLatestRelease(t *testing.T) {
 	if got := d.run("root/usr/bin/chatnode", "version"); !strings.HasPrefix(got, want) {
 		t.Errorf("the binary prints %q, want %q", got, want)
 	}
+	if got := d.run("go", "version", "-m", "root/usr/bin/chatnode"); !strings.Contains(got, "CGO_ENABLED=0") || strings.Contains(got, "-tags") {
+		t.Errorf("the binary was not built in the configuration of scripts/go.sh:\n%s", got)
+	}
 	if d.run("cat", "root/usr/share/doc/chatnode/README.md") != clone.git("show", latest.commit+":README.md") {
 		t.Error("the package has the README of another commit")
 	}

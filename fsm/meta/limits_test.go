@@ -10,11 +10,13 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 )
 
 // TestLargestCluster reaches the limits on nodes and Raft groups with the longest names, and requires that the map can still be decoded.
 func TestLargestCluster(t *testing.T) {
+	require.Long(t)
 	node := func(i int) shard.Node {
 		name := func(bytes int) string { return fmt.Sprintf("%0*d", bytes, i) }
 		return shard.Node{
