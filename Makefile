@@ -1,6 +1,6 @@
 # Common tasks. `make help` lists them, and docs/internals/testing.md describes the test tiers.
 #
-# Every target runs Go through scripts/go.sh, which has the build configuration. Set GO to use another go command.
+# Every target runs Go through scripts/go.sh, which has the build configuration.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c

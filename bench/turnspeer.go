@@ -45,7 +45,7 @@ func (w Turns) jetStream(ctx context.Context, r *Run, syncMode string, n int) (*
 		err = cmd.Start()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w (build the driver with: go build -C bench/peers -o ../../bin/peerbench .)", err)
+		return nil, fmt.Errorf("%w (build the driver with: scripts/go.sh build -C bench/peers -o ../../bin/peerbench .)", err)
 	}
 	stop := sync.OnceValue(func() error {
 		_ = in.Close() // fails only if peerbench has exited, which Wait reports

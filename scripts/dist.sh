@@ -56,7 +56,7 @@ cd "$source"
 # Override the Go flags and CPU level of the environment, which would change the binary.
 build() { # OS ARCH FILE
 	local package=github.com/chatnode/chatnode/$cli
-	GOFLAGS=-mod=readonly GOWORK=off GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 "$go_script" build -buildvcs=false \
+	GO=go GOFLAGS=-mod=readonly GOWORK=off GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 "$go_script" build -buildvcs=false \
 		-ldflags "-s -w -X $package.releaseVersion=v$version -X $package.releaseCommit=$commit" -o "$3" ./cmd/chatnode
 }
 

@@ -8,7 +8,8 @@
 set -eu
 
 # Stack traces and profiles do not need DWARF. Collecting garbage less often speeds up the compiler and the linker without changing their output.
-GOFLAGS="$("${GO:-go}" env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'"
+# The user's flags come last, so they win: GOFLAGS=-toolexec= builds with less memory.
+GOFLAGS="-trimpath -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=1GiB' $("${GO:-go}" env GOFLAGS)"
 CGO_ENABLED=0
 case " $* " in
 *" -race "*) CGO_ENABLED=1 ;; # the race detector needs cgo

@@ -54,7 +54,7 @@ func (c Config) Validate() error {
 			continue
 		}
 		if _, err := exec.LookPath(path); err != nil {
-			errs.Addf("%s: %w (build the driver with: go build -C bench/peers -o ../../bin/peerbench .)", flag, err)
+			errs.Addf("%s: %w (build the driver with: scripts/go.sh build -C bench/peers -o ../../bin/peerbench .)", flag, err)
 		}
 	}
 	if len(c.Works) == 0 {

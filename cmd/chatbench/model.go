@@ -181,7 +181,7 @@ the results. It starts three processes per system, or one for the fanout workloa
 is also written to --out as a JSON line.
 
 Specify the server binaries with --jetstream, --etcd and --centrifugo. Build the driver for these
-systems with "go build -C bench/peers -o ../../bin/peerbench ." and specify it with --peerbench.
+systems with "scripts/go.sh build -C bench/peers -o ../../bin/peerbench ." and specify it with --peerbench.
 
 --work accepts these workloads:
   clients:N   append messages over N connections, with one request in flight on each, as chat clients do
