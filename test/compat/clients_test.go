@@ -37,6 +37,11 @@ var notForToday = []string{
 	"v0.5.0/TestUpgrade",
 	"v0.5.0/TestNewClustersBeginAtTheNewestLevel",
 	"v0.5.0/TestKeptTextIsNoticed",
+	"v0.6.0/TestUpgrade",
+	"v0.6.0/TestNewClustersBeginAtTheNewestLevel",
+	"v0.6.0/TestKeptTextIsNoticed",
+
+	"v0.6.0/TestPythonClientTypes", // only type-checks the released example
 }
 
 // reworded lists pairs of an old and a new wording. Messages for people may change between releases,
@@ -108,11 +113,18 @@ func repeated(t *testing.T, old release, pkg, test string) bool {
 	return !slices.ContainsFunc(declaration.FindAll(current, -1), func(d []byte) bool { return !bytes.Contains(released, bytes.TrimSpace(d)) })
 }
 
+// unchanged reports whether a file of this tree is as released.
+func unchanged(old release, path string) bool {
+	released, releasedErr := os.ReadFile(filepath.Join(old.tree, path))
+	current, err := os.ReadFile(filepath.Join("../..", path))
+	return releasedErr == nil && err == nil && bytes.Equal(released, current)
+}
+
 // TestOldClients runs the released version's own tests of real processes against today's
 // binary: its SDK, its pages and programs, and what it expects of commands and nodes.
 //
 // Most of these tests are the same in every release. CI therefore runs only those of the newest
-// release, and omits its tests of nodes while this tree has them unchanged or simulated.
+// release, and omits its tests of nodes and of the Python example while this tree has them unchanged or simulated.
 func TestOldClients(t *testing.T) {
 	t.Parallel()
 	const clients, nodes = "./test/e2e/clients", "./test/e2e/node"
@@ -140,7 +152,8 @@ func TestOldClients(t *testing.T) {
 					continue
 				}
 				t.Run(name, func(t *testing.T) { // a process for each: in one they would wait in turn
-					if pkg == nodes && repeated(t, old, pkg, name) {
+					samePython := strings.HasPrefix(name, "TestPython") && unchanged(old, "examples/python/client.py")
+					if (pkg == nodes || samePython) && repeated(t, old, pkg, name) {
 						require.Extended(t)
 					}
 					t.Parallel()

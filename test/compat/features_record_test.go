@@ -48,6 +48,9 @@ func writeFeatures(t *testing.T, old release) {
 	if old.level >= fsm.Level5 {
 		flags = append(flags, emailFlags(smtp)...)
 	}
+	if old.level >= fsm.Level6 {
+		flags = append(flags, level6Flags...)
+	}
 	r.n.Start(t, flags...)
 	r.c.WaitHealthy(t)
 
@@ -67,12 +70,18 @@ func writeFeatures(t *testing.T, old release) {
 	if old.level >= fsm.Level5 {
 		r.writeLevel5(smtp)
 	}
+	if old.level >= fsm.Level6 {
+		r.writeLevel6(smtp)
+	}
 	if old.level >= fsm.Level4 {
 		recorded.IncomingWebhook = r.writeLevel4()
 	}
 	r.run(operator, "backup", filepath.Join(r.dir, "backup"), "--incremental")
 	recorded.Exports = r.writeExports(old.level)
 	recorded.Responses = readFeatures(t, r.c, r.n, old.level)
+	if old.level >= fsm.Level6 {
+		r.leaveWorkPending()
+	}
 	r.n.Stop(t)
 
 	if old.level == fsm.Level5 { // the check of 0.5.0 takes the key log of any user for damage, and then omits the hash
@@ -214,6 +223,9 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 	if level >= fsm.Level5 {
 		sources["large"], sources["extended"] = source{operator, "conversation", "town"}, source{operator, "conversation", "forum"}
 		sources["author"] = source{operator, "user", "yan"}
+	}
+	if level >= fsm.Level6 {
+		sources["permissions"], sources["guest"] = source{operator, "conversation", "studio"}, source{operator, "user", "gil"}
 	}
 	summaries := map[string]any{}
 	for name, e := range sources {

@@ -109,6 +109,9 @@ func readFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, lev
 	if level >= fsm.Level5 {
 		reads = slices.Concat(reads, level5Reads)
 	}
+	if level >= fsm.Level6 {
+		reads = slices.Concat(reads, level6Reads)
+	}
 	for _, r := range reads {
 		text := strings.ReplaceAll(request{r.user, "GET", r.path, ""}.must(t, c, n), n.Client, "chat.example.org")
 		text = strings.ReplaceAll(text, `,"sso":true`, "") // follows from the settings, and only the recording node has the provider
@@ -296,6 +299,9 @@ func checkFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, di
 	if d := cmp.Diff(want.Responses, got); d != "" {
 		t.Errorf("the responses differ (-released +current):\n%s", d)
 	}
+	if want.level >= fsm.Level6 {
+		checkImages(t, c, n)
+	}
 	for _, user := range []chat.UserID{"ann", "bob"} {
 		sdk := dialDevice(t, c, n, user, storedKeys(t, dir, user))
 		for conv, want := range map[chat.ConvID][]string{
@@ -330,5 +336,8 @@ func continueFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node,
 	}
 	if want.level >= fsm.Level5 {
 		continueLevel5(t, c, n)
+	}
+	if want.level >= fsm.Level6 {
+		continueLevel6(t, c, n)
 	}
 }

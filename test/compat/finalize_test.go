@@ -65,8 +65,19 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 // enable the feature, and the older nodes must keep running.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
+	if level >= fsm.Level6 {
+		return // level 7 adds nothing that a client can ask for
+	}
+	for _, r := range []request{
+		{today, "PATCH", "/v1/conversations/tea", `{"pin_messages":"members"}`},
+		{operator, "POST", "/v1/admin/workspace", `{"name":"Tea House"}`},
+	} {
+		if status, answer, err := ask(t, c, n, r.user, r.method, r.path, r.body); status != http.StatusBadRequest || !strings.Contains(answer, "level 6") {
+			t.Errorf("%v on %s at level %d returned %d %s %v, want 400 and the required level", r, n.ID, level, status, answer, err)
+		}
+	}
 	if level >= fsm.Level5 {
-		return // level 6 adds nothing that a client can ask for
+		return
 	}
 	status, answer, err := ask(t, c, n, today, "PATCH", "/v1/conversations/tea", `{"members_max":200}`)
 	if status != http.StatusBadRequest || !strings.Contains(answer, "level 5") {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -59,6 +60,9 @@ func writeDirectories(t *testing.T, old release) {
 			n.Setenv("SSL_CERT_FILE", service.CertFile(t))
 			n.Start(t, "--push-enabled", "--push-allow", "127.0.0.1", "--storage-erase-within", "1m")
 			writeLevel1(t, c, n)
+			if old.level >= fsm.Level6 {
+				writeLevel6(t, c, n)
+			}
 			writeLevel2(t, c, n, service)
 			if old.level >= fsm.Level5 {
 				writeLevel5(t, c, n)
@@ -66,6 +70,7 @@ func writeDirectories(t *testing.T, old release) {
 			if old.level >= fsm.Level4 {
 				writeLevel4(t, c, n)
 			}
+			awaitIdle(t, c, n)
 			if end == "killed" {
 				n.Kill(t)
 			} else {
@@ -85,6 +90,31 @@ func writeDirectories(t *testing.T, old release) {
 			}
 		}
 	}
+}
+
+// awaitIdle waits until the Raft logs have stopped growing. Some jobs, such as revoking a disabled user's links, start after a delay.
+// If one were left pending, the content of the directory would depend on how long a test lets the node run.
+func awaitIdle(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) {
+	t.Helper()
+	const idle = 4 * time.Second
+	last, changed := uint64(0), time.Now()
+	clustertest.Until(t, "the node is idle", func() error {
+		report, err := c.Report(t, n)
+		if err != nil {
+			return err
+		}
+		var entries uint64
+		for _, g := range report.Groups {
+			entries += g.Last
+		}
+		if entries != last {
+			last, changed = entries, time.Now()
+		}
+		if since := time.Since(changed); since < idle {
+			return fmt.Errorf("a log grew %v ago", since)
+		}
+		return nil
+	})
 }
 
 // writeSnapshot has code of the released version write a snapshot stream.

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"sync"
 	"testing"
 
@@ -17,29 +16,20 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
-// eachRelease runs a test with all releases side by side. Their sources and binaries are made
-// once, and kept in the user's cache directory for all clones.
+// eachRelease runs a test with all releases that CI builds, and in make check-extended with the others too. The sample is fixed, so
+// that a new release replaces its predecessor instead of making CI slower.
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
-	eachStoredRelease(t, func(t *testing.T, r release) {
-		t.Helper()
-		r.prepare(t)
-		test(t, r)
-	})
+	sample{fsm.Level1, fsm.Level2, fsm.Level3, fsm.Level4}.eachRelease(t, test)
 }
 
-// sample selects older releases by their feature levels, for a slow test that does much the same with each release.
-type sample []fsm.Level
-
-// eachRelease is like the function [eachRelease] in make check-extended. Otherwise it runs the test only with the newest release and those in s.
+// eachRelease runs a test in parallel with the releases that [sample.skipOthers] leaves. Their sources and binaries are made once, and
+// kept in the user's cache directory for all clones.
 func (s sample) eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
-	all := releases(t)
 	eachStoredRelease(t, func(t *testing.T, r release) {
 		t.Helper()
-		if r != all[len(all)-1] && !slices.Contains(s, r.level) {
-			require.Extended(t)
-		}
+		s.skipOthers(t, r)
 		r.prepare(t)
 		test(t, r)
 	})

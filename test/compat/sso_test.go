@@ -3,6 +3,7 @@ package compat
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -83,7 +84,7 @@ func (p *fakeProvider) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-// memoryGroup is an [account.Store] with a copy of one Raft group's rows. It applies commands at the time now.
+// memoryGroup is an [account.Store] with a copy of a node's rows. It applies commands to one Raft group, at the time now.
 type memoryGroup struct {
 	id    shard.GroupID
 	slots *shard.Map
@@ -93,7 +94,7 @@ type memoryGroup struct {
 	log fsmtest.Log
 }
 
-// loadGroup copies the Raft group that stores a user from a data directory.
+// loadGroup copies the rows of a data directory. Commands go to the Raft group that stores the user.
 func loadGroup(t *testing.T, dataDir string, u chat.UserID) *memoryGroup {
 	t.Helper()
 	slots, err := datadir.ReadMap(disk.OS, dataDir)
@@ -102,17 +103,33 @@ func loadGroup(t *testing.T, dataDir string, u chat.UserID) *memoryGroup {
 	dir, err := datadir.OpenStopped(store.LocalDisk(), dataDir, 1)
 	noError(t, err)
 	defer dir.Close()
-	state, err := dir.State.Group(id)
-	noError(t, err)
-	view, err := state.View()
-	noError(t, err)
-	defer view.Close()
-	copied := fsmtest.NewStore()
-	lower, upper := binary.BigEndian.AppendUint32(nil, uint32(id)), binary.BigEndian.AppendUint32(nil, uint32(id)+1)
-	noError(t, view.Scan(lower, upper, false, func(key, value []byte) (bool, error) {
-		return true, copied.Set(slices.Clone(key), slices.Clone(value))
-	}))
-	return &memoryGroup{id: id, slots: slots, log: fsmtest.Log{Machine: fsm.New(uint32(id), conv.New(), user.New()), Store: copied, Index: view.Index()}}
+	copied, applied := fsmtest.NewStore(), map[shard.GroupID]uint64{}
+	for _, holder := range slots.Holders() {
+		state, err := dir.State.Group(holder)
+		noError(t, err)
+		view, err := state.View()
+		noError(t, err)
+		applied[holder] = view.Index()
+		lower, upper := binary.BigEndian.AppendUint32(nil, uint32(holder)), binary.BigEndian.AppendUint32(nil, uint32(holder)+1)
+		err = view.Scan(lower, upper, false, func(key, value []byte) (bool, error) {
+			return true, copied.Set(slices.Clone(key), slices.Clone(value))
+		})
+		noError(t, errors.Join(err, view.Close()))
+	}
+	return &memoryGroup{id: id, slots: slots, log: fsmtest.Log{Machine: fsm.New(uint32(id), conv.New(), user.New()), Store: copied, Index: applied[id]}}
+}
+
+// home returns the Raft group that stores a user or a conversation.
+func (g *memoryGroup) home(key string) uint32 { return uint32(g.slots.GroupOfKey(key)) }
+
+type memoryView struct{ fsm.Reader }
+
+func (memoryView) Close() error { return nil }
+
+func (g *memoryGroup) View(shard.GroupID) (fsm.View, error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return memoryView{g.log.Store.(*fsmtest.Store).Clone()}, nil
 }
 
 func (g *memoryGroup) Propose(_ string, encoded []byte, _ time.Time, done func(fsm.Result, error)) {
@@ -134,7 +151,11 @@ func (g *memoryGroup) Propose(_ string, encoded []byte, _ time.Time, done func(f
 func (g *memoryGroup) Read(_ context.Context, query []byte) ([]byte, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return user.Answer(nil, g.log.Store, uint32(g.id), query)
+	group := uint32(g.id)
+	if header, _, err := fsm.CutReadHeader(query); err == nil && header.Key != "" {
+		group = g.home(header.Key)
+	}
+	return user.Answer(nil, g.log.Store, group, query)
 }
 
 func (g *memoryGroup) ReadEach(ctx context.Context, parts []router.GroupRead, _ time.Duration) (err error) {

@@ -4,7 +4,7 @@
 // The directory testdata/VERSION holds the API of each release in test/compat/released.txt, one
 // declaration per line. These listings never change. To create them for a new release, run:
 //
-//	go test ./test/stableapi -run TestWriteListings -release VERSION -tree CHECKOUT_OF_THE_RELEASE
+//	scripts/go.sh test ./test/stableapi -run TestWriteListings -release VERSION -tree CHECKOUT_OF_THE_RELEASE
 package stableapi
 
 import (
