@@ -97,7 +97,7 @@ search() {
 
 # build_release builds a release in the cache directory that the compatibility tests also use, and prints the path of its binary.
 build_release() { # VERSION COMMIT
-	local tree=${XDG_CACHE_HOME:-$HOME/.cache}/chatnode/released-$1-${2:0:12}
+	local tree=${XDG_CACHE_HOME:-$HOME/.cache}/chatnode/release-$1-${2:0:12}
 	if [[ ! -d $tree ]]; then
 		mkdir -p "$tree.$$"
 		git archive "$2" | tar -x -C "$tree.$$" || fail "cannot read release $1 from the git history: run \"git fetch --unshallow\""

@@ -14,7 +14,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -24,7 +23,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -164,17 +162,6 @@ func eachStoredRelease(t *testing.T, test func(*testing.T, release)) {
 			t.Parallel()
 			test(t, r)
 		})
-	}
-}
-
-// sample selects older releases by their feature levels, for a slow test that does much the same with each release.
-type sample []fsm.Level
-
-// skipOthers leaves the test to make check-extended, unless r is the newest release or is in s.
-func (s sample) skipOthers(t *testing.T, r release) {
-	t.Helper()
-	if all := releases(t); r.version != all[len(all)-1].version && !slices.Contains(s, r.level) {
-		require.Extended(t)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 
@@ -21,6 +22,17 @@ import (
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
 	sample{fsm.Level1, fsm.Level2, fsm.Level3, fsm.Level4}.eachRelease(t, test)
+}
+
+// sample selects older releases by their feature levels, for a slow test that does much the same with each release.
+type sample []fsm.Level
+
+// skipOthers leaves the test to make check-extended, unless r is the newest release or is in s.
+func (s sample) skipOthers(t *testing.T, r release) {
+	t.Helper()
+	if all := releases(t); r.version != all[len(all)-1].version && !slices.Contains(s, r.level) {
+		require.Extended(t)
+	}
 }
 
 // eachRelease runs a test in parallel with the releases that [sample.skipOthers] leaves. Their sources and binaries are made once, and
@@ -40,7 +52,7 @@ func (r *release) prepare(t *testing.T) {
 	t.Helper()
 	cache, err := os.UserCacheDir()
 	noError(t, err)
-	r.tree = filepath.Join(cache, "chatnode", "released-"+r.version+"-"+r.commit[:12])
+	r.tree = filepath.Join(cache, "chatnode", "release-"+r.version+"-"+r.commit[:12])
 	r.binary = r.build(t, "chatnode", "build", "./cmd/chatnode")
 }
 
@@ -68,7 +80,9 @@ func (r release) build(t *testing.T, name, verb string, args ...string) string {
 	}
 	t.Logf("builds %s, once", binary)
 	own := fmt.Sprintf("%s.%d", binary, os.Getpid()) // whole or not at all, whoever else builds it
-	if err := run(r.tree, "go", append([]string{verb, "-o", own}, args...)...); err != nil {
+	goScript, err := filepath.Abs("../../scripts/go.sh")
+	noError(t, err)
+	if err := run(r.tree, goScript, append([]string{verb, "-o", own}, args...)...); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Rename(own, binary); err != nil {

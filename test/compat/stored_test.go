@@ -42,7 +42,6 @@ func TestStoredDirectories(t *testing.T) {
 			t.Helper()
 			if logKind != "segment" { // not the default
 				require.Long(t)
-				sample{fsm.Level1}.skipOthers(t, old)
 			}
 			n := newLocalNode(t, logKind)
 			unpack(t, stored(old, name+".tgz"), n.Dir)
