@@ -204,7 +204,7 @@ func TestDocumentedLimits(t *testing.T) {
 		fmt.Sprintf("| Size of a client frame | %d KiB |", l.FrameBytes>>10),
 		fmt.Sprintf("| Objects per client frame | %d |", l.FrameObjects),
 		fmt.Sprintf("| JSON nesting depth | %d |", wire.DepthMax),
-		fmt.Sprintf("| Message text | %d,%03d characters and %d KiB |", l.TextRunes/1000, l.TextRunes%1000, l.TextBytes>>10),
+		fmt.Sprintf("| Maximum message size (text) | %d,%03d characters and %d KiB |", l.TextRunes/1000, l.TextRunes%1000, l.TextBytes>>10),
 		fmt.Sprintf("| History page | %d entries and %d MiB |", l.PageEntries, l.PageBytes>>20),
 	} {
 		if !strings.Contains(text, want) {
