@@ -71,9 +71,11 @@ func countDormantRows(t *testing.T, groups int) {
 	index := node.ListIndex{Nodes: 1, Quiet: quiet}
 	simulate(t, sim.Config{Nodes: 1, Groups: groups, Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.ListIndex = index }}, func(t *testing.T, c *cluster) {
 		only, users := c.Nodes[0], map[string]int{"few": 50, "many": 500}
+		var started time.Time
 		restart := func() {
 			c.stop(only)
 			c.start(only)
+			started = time.Now()
 			mono.Sleep(c.ctx, 5*time.Second)
 		}
 		// The conversations of a user have owners of their own, because of the rate limit.
@@ -87,7 +89,8 @@ func countDormantRows(t *testing.T, groups int) {
 			}
 		}
 		count := func(user, query string, rows int) (float64, string) {
-			mono.Sleep(c.ctx, 130*time.Millisecond) // out of step with the background jobs
+			// Background jobs read rows at about whole seconds after the node's start, so the list runs halfway between them.
+			mono.Sleep(c.ctx, time.Second-(time.Since(started)+time.Second/2)%time.Second)
 			before := c.rowsRead(only)
 			got := c.list(only, user, query)
 			if len(got.Rows) != rows || got.Partial || got.Unread < uint64(users[user]/5+active) {
