@@ -189,16 +189,21 @@ func (s *Server) me(c *call) error {
 		App        bool `json:"app,omitempty"`
 		Restricted bool `json:"restricted,omitempty"`
 		Guest      bool `json:"guest,omitempty"`
-	}{c.who.User, c.who.Device, c.who.Admin, c.who.ScopeNames(), c.who.IsApp(), c.who.Restricted, c.who.Guest})
+	}{c.who.User, c.who.Device, c.who.Admin, c.who.ScopeNames(), c.who.IsApp(), c.who.Restricted, c.who.Guest && !c.who.Provisional})
 }
 
 type passwordChange struct {
-	Was      string `json:"password"`
-	Password string `json:"new_password"`
+	Was            string `json:"password"`
+	Password       string `json:"new_password"`
+	RevokeWebhooks bool   `json:"revoke_webhooks"`
 }
 
 func (s *Server) password(c *call, body passwordChange) error {
-	return c.done(s.deps.Accounts.ChangePassword(c.ctx(), c.who, body.Was, body.Password, c.network()))
+	change := s.deps.Accounts.ChangePassword
+	if body.RevokeWebhooks {
+		change = s.deps.Accounts.ReplaceLeakedPassword
+	}
+	return c.done(change(c.ctx(), c.who, body.Was, body.Password, c.network()))
 }
 
 type confirmation struct {

@@ -24,6 +24,8 @@ func (s *Server) incomingRoutes(conv string) {
 	s.echo.POST(conv+"/incoming", s.handle(withSecret(withBody(s.createIncoming))))
 	s.get(conv+"/incoming", s.handle(s.listIncoming))
 	s.echo.DELETE(conv+"/incoming/:webhook", s.handle(s.revokeIncoming))
+	s.echo.POST(conv+"/incoming/:webhook/takeover", s.handle(s.takeOverIncoming))
+	s.get("/v1/account/incoming", s.handle(s.ownIncoming))
 	s.echo.POST(incomingRoute, s.steps(s.postIncoming))
 }
 
@@ -31,10 +33,16 @@ type incomingRequest struct {
 	Name string `json:"name"`
 }
 
+// keyOrNew returns the request's Idempotency-Key, or a new one if it has none.
+func (c *call) keyOrNew() (chat.ClientID, error) {
+	key, err := c.idempotencyKey()
+	return cmp.Or(key, chat.ClientID(uuid.New())), err
+}
+
 func (s *Server) createIncoming(c *call, body incomingRequest) error {
-	key, err := keyOf(cmp.Or(c.Request().Header.Get(headerIdempotency), uuid.NewString()))
+	key, err := c.keyOrNew()
 	if err != nil {
-		return chat.E("http", chat.Invalid, keyRule, err)
+		return err
 	}
 	created, err := s.deps.Incoming.Create(c.ctx(), &c.who, c.conv, body.Name, key)
 	if err != nil {
@@ -50,6 +58,19 @@ func (s *Server) listIncoming(c *call) error {
 
 func (s *Server) revokeIncoming(c *call) error {
 	return c.done(s.deps.Incoming.Revoke(c.ctx(), &c.who, c.conv, c.name))
+}
+
+func (s *Server) takeOverIncoming(c *call) error {
+	key, err := c.keyOrNew()
+	if err != nil {
+		return err
+	}
+	return c.done(s.deps.Incoming.TakeOver(c.ctx(), &c.who, c.device, c.conv, c.name, key))
+}
+
+func (s *Server) ownIncoming(c *call) error {
+	list, err := s.deps.Incoming.Own(c.ctx(), c.who.User)
+	return c.ok(map[string]any{"webhooks": list}, err)
 }
 
 func (s *Server) postIncoming(c *call) error {

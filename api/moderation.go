@@ -63,13 +63,16 @@ func (s *Server) restrict(ban, lift bool) handler {
 		if err := cmd.Check().Err("restrict"); err != nil {
 			return err
 		}
-		var promote fsm.Command
+		var next session.Succession
 		if ban && !lift && c.who.IsApp() {
-			promote = session.Succession(c.ctx(), s.deps.Backend, s.deps.Backend.Level(), c.conv, c.who.User, chat.Change{User: cmd.User})
+			if next, err = session.PlanSuccession(c.ctx(), s.deps.Backend, s.deps.Backend.Level(), c.conv, c.who.User, chat.Change{User: cmd.User}); err != nil {
+				return err
+			}
+			cmd.Successor = next.Successor
 		}
 		res, err := c.apply("restrict", cmd)
-		if err == nil && !res.Ack.Dup && promote != nil {
-			_, _ = c.apply("restrict", promote) // the ban stands even if this fails
+		if err == nil && !res.Ack.Dup && next.Promotion != nil {
+			_, _ = c.apply("restrict", next.Promotion) // the ban stands even if this fails
 		}
 		return c.reply(&wire.Reply{Type: wire.Ack, Conv: c.conv, Ack: res.Ack}, err)
 	}

@@ -59,6 +59,8 @@ type Principal struct {
 	Restricted bool
 	// Guest is true if the user can use only the conversations that they were added to.
 	Guest bool
+	// Provisional is true if Guest is set only because the user's account cannot be read right now.
+	Provisional bool
 
 	stray   bool // whether the token has an audience although none is configured
 	address bool // whether User consists of an issuer's prefix and a verified email address
@@ -80,6 +82,11 @@ type Verifier struct {
 	Live func(Principal) error
 	// IsGuest, if set, decides [Principal.Guest] every time that Live accepts a token. Set it before the first call to Verify.
 	IsGuest func(Principal) bool
+	// Current, if set, does the work of both Live and IsGuest, and returns the principal with its current rights. Set it before the first
+	// call to Verify.
+	Current func(Principal) (Principal, error)
+	// Confine, if set, makes a user a guest when [Issuer.IsGuest] selects one of their tokens. Set it before the first call to Verify.
+	Confine func(context.Context, chat.UserID) error
 	// Kept, if set, is called for an API key whose signature matches no current secret. It reports whether the cluster has a record
 	// of that key. Set it before the first call to Verify.
 	Kept func(key string) (bool, error)
@@ -167,6 +174,16 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 		}
 	}
 	p.address = false
+	if p.Guest && p.Epoch == 0 && v.Confine != nil {
+		switch err := v.Confine(context.Background(), p.User); {
+		case chat.CodeOf(err) == chat.Invalid: // the cluster has no guests yet
+			return Principal{}, v.refuse(now, err)
+		case err != nil: // during an outage, the token alone confines the request, and the next one tries again
+			p, err = v.Recheck(p)
+			p.Guest = true
+			return p, err
+		}
+	}
 	g.mu.Lock()
 	g.cache.Put(key, p)
 	g.mu.Unlock()
@@ -175,6 +192,9 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 
 // Recheck returns an error if the credential of a principal has been revoked. Otherwise it returns the principal with its current rights.
 func (v *Verifier) Recheck(p Principal) (Principal, error) {
+	if v.Current != nil {
+		return v.Current(p)
+	}
 	if v.Live != nil {
 		if err := v.Live(p); err != nil {
 			return p, err

@@ -20,7 +20,8 @@ type Issuer struct {
 	Claim    string   // the name of the claim that identifies the user
 	Prefix   string   // is prepended to the claim's value to form the user ID
 	Keys     Keys
-	Admit    func(claims []byte) error // if not nil, receives the claims as JSON and may reject the token
+	Admit    func(claims []byte) error         // if not nil, receives the claims as JSON and may reject the token
+	IsGuest  func(claims []byte) (bool, error) // like Admit, and reports whether the claims describe a guest
 }
 
 // Keys provides the keys that verify an issuer's signatures.
@@ -66,7 +67,14 @@ func (i *Issuer) Verify(token string, now time.Time) (Principal, error) {
 	if err != nil {
 		return Principal{}, err
 	}
-	return c.restrict(Principal{User: user, Expires: end, address: i.Claim == "email"})
+	p := Principal{User: user, Expires: end, address: i.Claim == "email"}
+	if i.IsGuest != nil {
+		all, _ := json.Marshal(c.raw) // as above
+		if p.Guest, err = i.IsGuest(all); err != nil {
+			return Principal{}, err
+		}
+	}
+	return c.restrict(p)
 }
 
 // isNamed reports whether an iss claim refers to this issuer. Google documents two spellings of its own name.

@@ -26,7 +26,7 @@ type IncomingWebhook struct {
 	ID     string       `json:"id"`     // identifies the webhook within its conversation
 	Name   string       `json:"name"`   // shown as the author of its messages
 	Sender UserID       `json:"sender"` // the sender of its messages
-	By     UserID       `json:"by"`     // the creator
+	By     UserID       `json:"by"`     // the creator, or the admin who took it over
 	TimeMS int64        `json:"time"`   // when it was created, in Unix milliseconds
 	State  WebhookState `json:"state"`  // whether it accepts messages
 	// Path is the secret path of the URL. It is returned only when the webhook is created, because the server stores only a hash.
@@ -39,7 +39,7 @@ type WebhookState string
 // Values of [WebhookState].
 const (
 	WebhookActive         WebhookState = "active"
-	WebhookCreatorRemoved WebhookState = "creator_removed" // its creator stopped being an admin, or was disabled or deleted
+	WebhookCreatorRemoved WebhookState = "creator_removed" // its creator lost access or the admin role; another admin can take it over
 	WebhookRestored       WebhookState = "restored"        // it was created before the cluster was restored from a backup
 )
 

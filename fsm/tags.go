@@ -111,6 +111,8 @@ const (
 	TagImport        Tag = 78
 	TagImportAccount Tag = 385
 
+	TagTakeOverWebhook Tag = 76
+
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
 	TagBootstrap    Tag = 100
@@ -313,6 +315,8 @@ var commands = [...]struct {
 	TagPostWebhook:   {Level4, keyed},
 	TagImport:        {Level4, keyed},
 	TagImportAccount: {Level4, keyed},
+
+	TagTakeOverWebhook: {Level7, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},

@@ -30,7 +30,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	cards, avatars := n.accounts.ProfileCaches()
 	n.manageCache("profiles", cards)
 	n.manageCache("avatars", avatars)
-	n.verifier.Live, n.verifier.IsGuest, n.verifier.Kept = n.accounts.Live, n.accounts.IsGuest, n.accounts.KeyKept
+	n.verifier.Current, n.verifier.Confine, n.verifier.Kept = n.accounts.Current, n.accounts.Confine, n.accounts.KeyKept
 	n.verifier.UserOfAddress = n.accounts.UserOfAddress
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
 	n.background("token user checks", n.accounts.LookAtUsers)

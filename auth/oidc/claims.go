@@ -32,13 +32,15 @@ func (c Claims) Text(name string) string {
 }
 
 // Values returns a claim as a list of strings. It accepts the forms that providers use: a single string for one group, the keys
-// of an object (Zitadel's roles), and a boolean, which becomes "true" or "false".
+// of an object (Zitadel's roles), a number, and a boolean, which becomes "true" or "false".
 func (c Claims) Values(name string) (all []string) {
 	switch v := c.find(name).(type) {
 	case string:
 		return []string{v}
 	case bool:
 		return []string{strconv.FormatBool(v)}
+	case float64:
+		return []string{strconv.FormatFloat(v, 'f', -1, 64)}
 	case map[string]any:
 		return slices.Sorted(maps.Keys(v))
 	case []any:
@@ -108,4 +110,20 @@ func (r Required) Admit(c Claims) error {
 		}
 	}
 	return nil
+}
+
+// AnyOf maps claim names to values. One of the values in one of the claims is a match.
+type AnyOf map[string][]string
+
+// Match reports whether the claims match. It returns an error if that depends on a claim that the provider has withheld.
+func (a AnyOf) Match(c Claims) (_ bool, err error) {
+	for name, values := range a {
+		if c.HasAny(name, values...) {
+			return true, nil
+		}
+		if c.Withheld(name) {
+			err = fmt.Errorf("the claim %s is too large to fit in a token (group overage); use an app role instead", name)
+		}
+	}
+	return false, err
 }

@@ -26,7 +26,8 @@ type action struct {
 	device chat.DeviceID
 	id     chat.ClientID
 
-	unnamed bool // omit the client ID, because a later entry of the same command will carry it
+	unnamed   bool        // omit the client ID, because a later entry of the same command will carry it
+	successor chat.UserID // see [ChangeMembers.Successor]
 }
 
 // walkAction encodes or decodes the leading fields that are common to all commands that are applied as an [action].

@@ -28,7 +28,7 @@ type planned struct {
 //
 //   - No member is banned, and the members do not exceed the conversation's limit.
 //   - A former reader returns as a reader, unless an admin decides otherwise.
-//   - A conversation with members has an owner; see [action.planOwner].
+//   - A conversation with members has an owner, if one of them is eligible; see [action.planOwner].
 func (a *action) plan(p *planned, via entrance) (fsm.Result, error) {
 	res, err := a.checkInvitation(via.link)
 	if err == nil && !res.Refused() {
@@ -154,8 +154,9 @@ func (a *action) planRoles(p *planned, via entrance) fsm.Result {
 	return fsm.Result{}
 }
 
-// planOwner handles changes that would leave members without an owner. If the application removes the last owner, another member succeeds
-// them, because a moderator must be able to ban anyone. Other such changes are rejected, unless the conversation is exempt.
+// planOwner handles changes that would leave members without an owner. The application may remove the last owner, because a moderator must
+// be able to ban anyone. Its command names the successor, because only the accounts show who is a guest, and they are in other Raft groups.
+// Other such changes are rejected, unless the conversation is exempt.
 func (a *action) planOwner(p *planned) (res fsm.Result, err error) {
 	h, level := a.h, a.m.tx.Level
 	switch {
@@ -175,9 +176,22 @@ func (a *action) planOwner(p *planned) (res fsm.Result, err error) {
 	case p.typ == chat.RoleChanged:
 		return lastOwner, nil
 	}
+	if level < fsm.Level7 {
+		return res, a.chooseSuccessor(p)
+	}
+	named, _, err := rows.ReadMember(a.m.tx.W, &h.Prefix, a.successor)
+	if named.Role != chat.NoRole && !slices.Contains(p.changes, chat.Change{User: a.successor}) {
+		p.successor = a.successor
+	}
+	return res, err
+}
+
+// chooseSuccessor is the rule of feature levels 5 and 6, which can choose a guest or a disabled user.
+func (a *action) chooseSuccessor(p *planned) error {
+	h := a.h
 	var best chat.Member // the member who has held the highest role for the longest time
 	left := successorsMax
-	return res, rows.EachMember(a.m.tx.W, &h.Prefix, &h.Conv, chat.Reader, func(m chat.Member) bool {
+	return rows.EachMember(a.m.tx.W, &h.Prefix, &h.Conv, chat.Reader, func(m chat.Member) bool {
 		if (m.Role > best.Role || m.Role == best.Role && m.Seq < best.Seq) && !slices.Contains(p.changes, chat.Change{User: m.User}) {
 			best, p.successor = m, m.User
 		}

@@ -131,6 +131,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagRevokeWebhook: ruleOf((*Machine).revokeWebhook),
 	fsm.TagPostWebhook:   ruleOf((*Machine).postWebhook),
 
+	fsm.TagTakeOverWebhook: ruleOf((*Machine).takeOverWebhook),
+
 	fsm.TagTrackLists:  ruleOf((*Machine).trackLists),
 	fsm.TagSettleLists: ruleOf((*Machine).settleLists),
 	fsm.TagRestLists:   ruleOf((*Machine).restLists),

@@ -35,6 +35,7 @@ func (m *Machine) changeMembers(c *ChangeMembers) (fsm.Result, error) {
 	if res.Refused() {
 		return a.keep(res)
 	}
+	a.successor = c.Successor
 	return a.changeMembers(c.Changes, entrance{})
 }
 
@@ -57,6 +58,15 @@ func (a *action) changeMembers(changes []chat.Change, via entrance) (res fsm.Res
 		p.owners++
 	}
 	stored := p.stored
+	var formerAdmins []chat.UserID
+	for i, ch := range changes {
+		if h.RoleMay(stored[i].Role, rows.ManageWebhooks) && !h.RoleMay(ch.Role, rows.ManageWebhooks) {
+			formerAdmins = append(formerAdmins, ch.User)
+		}
+	}
+	if err := m.stopWebhooks(h, formerAdmins); err != nil { // before the rows below refer to the next entry
+		return res, err
+	}
 	h.Members, h.Owners = p.members, p.owners
 	var inviters []chat.UserID
 	for i, ch := range changes {
@@ -65,11 +75,6 @@ func (a *action) changeMembers(changes []chat.Change, via entrance) (res fsm.Res
 		}
 		if err := cmp.Or(m.forgetAdmission(h, ch.User, &stored[i]), m.trackReader(h, stored[i].Role, ch)); err != nil {
 			return res, err
-		}
-		if h.RoleMay(stored[i].Role, rows.ManageWebhooks) && !h.RoleMay(ch.Role, rows.ManageWebhooks) {
-			if err := m.endWebhooks(h, ch.User); err != nil {
-				return res, err
-			}
 		}
 		if err := m.indexRole(h, stored[i].Role, chat.Member{User: ch.User, Role: ch.Role, Seq: h.Seq + 1}); err != nil {
 			return res, err

@@ -25,6 +25,7 @@ type Restrict struct {
 	Lift       bool  // lift the ban or restriction instead of imposing it
 	DurationMS int64 // of a new restriction; a duration instead of a deadline, so that the admin's clock does not matter
 	Reason     string
+	Successor  chat.UserID // like [ChangeMembers.Successor]
 }
 
 // Tag implements [fsm.Command].
@@ -41,6 +42,7 @@ func (c *Restrict) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 7, &c.Lift)
 	fsm.Uint(f, 8, &c.DurationMS, math.MaxInt64)
 	fsm.Text(f, 9, &c.Reason)
+	fsm.Text(f, 10, &c.Successor)
 }
 
 // text returns the JSON text of the entry that records the change; see [chat.RestrictionChange]. The output must never change, because
@@ -140,6 +142,7 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 		}
 	}
 	if c.Ban && member.Role != chat.NoRole {
+		a.successor = c.Successor
 		a.unnamed = true // only the last entry carries the client ID, so that a retry finds that entry
 		remove := func() (fsm.Result, error) { return a.changeMembers([]chat.Change{{User: c.User}}, entrance{}) }
 		if res, err := m.withOwnSalt(0, remove); err != nil || res.Refused() { // the next entry may use the command's salt as a secret seed

@@ -20,6 +20,8 @@ type Retire struct {
 	Successor chat.UserID // "" to promote no one
 	Seq       chat.Seq    // the latest entry about the successor that the proposer saw
 	Sessions  []uint64    // if not empty, only what these session epochs created is revoked; feature level 6
+
+	KeepsWebhooks bool // revoke only the invitations; feature level 7
 }
 
 // selects reports whether [Retire.Sessions] covers what the given session created.
@@ -43,6 +45,7 @@ func (c *Retire) Walk(f *fsm.Codec) {
 	fsm.Text(f, 3, &c.Successor)
 	fsm.Uint(f, 4, &c.Seq, math.MaxUint64)
 	fsm.List(f, 5, &c.Sessions, 0, func(epoch *uint64, f *fsm.Codec) { fsm.Uint(f, 1, epoch, math.MaxUint64) })
+	fsm.Bool(f, 6, &c.KeepsWebhooks)
 }
 
 // retire applies [Retire]. The promotion needs no new key in an end-to-end encrypted conversation, because it adds no reader.
@@ -54,8 +57,10 @@ func (m *Machine) retire(c *Retire) (res fsm.Result, err error) {
 	if err := m.endInvitations(h, []chat.UserID{c.User}, c.Sessions...); err != nil {
 		return res, err
 	}
-	if err := m.endWebhooks(h, c.User, c.Sessions...); err != nil {
-		return res, err
+	if !c.KeepsWebhooks {
+		if err := m.stopWebhooks(h, []chat.UserID{c.User}, c.Sessions...); err != nil {
+			return res, err
+		}
 	}
 	owner, err := h.role(m.tx.W, []byte(c.User))
 	if err != nil || owner.role != chat.Owner {

@@ -71,13 +71,13 @@ func (a *action) beginAnew() (fsm.Result, error) {
 // history of their membership.
 func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error) {
 	m, h, changes := a.m, a.h, []chat.Change{{User: a.user}}
+	if err := m.stopWebhooks(h, []chat.UserID{a.user}); err != nil {
+		return fsm.Result{}, err
+	}
 	if role != chat.NoRole {
 		h.Members--
 	}
 	h.setRole(a.user, chat.NoRole)
-	if err := m.endWebhooks(h, a.user); err != nil {
-		return fsm.Result{}, err
-	}
 	if err := cmp.Or(m.tx.W.Delete(rows.Named(&h.Prefix, rows.KindMember, a.user)), m.trackReader(h, chat.NoRole, changes[0])); err != nil {
 		return fsm.Result{}, err
 	}

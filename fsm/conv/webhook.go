@@ -178,6 +178,8 @@ func (m *Machine) createWebhook(c *CreateWebhook) (fsm.Result, error) {
 	return res, m.put(webhookKey(h, created.ID()), &created)
 }
 
+var noWebhook = fsm.Refuse(chat.NotFound, "this conversation has no incoming webhook with this ID")
+
 // revokeWebhook applies [RevokeWebhook].
 func (m *Machine) revokeWebhook(c *RevokeWebhook) (fsm.Result, error) {
 	h, res, err := m.manageWebhooks(c.Conv, c.Actor)
@@ -186,30 +188,10 @@ func (m *Machine) revokeWebhook(c *RevokeWebhook) (fsm.Result, error) {
 	}
 	var w rows.Webhook
 	if found, err := rows.Get(m.tx.W, webhookKey(h, c.ID), &w); !found {
-		return fsm.Refuse(chat.NotFound, "this conversation has no incoming webhook with this ID"), err
+		return noWebhook, err
 	}
 	w.DeletedMS = cmp.Or(w.DeletedMS, m.now(h))
 	return res, m.put(webhookKey(h, c.ID), &w)
-}
-
-// endWebhooks revokes the incoming webhooks that a user created, or only those of the given sessions, because the creator knows their URLs.
-func (m *Machine) endWebhooks(h *hot, by chat.UserID, sessions ...uint64) error {
-	if m.tx.Level < fsm.Level4 {
-		return nil
-	}
-	all, err := m.webhooks(h)
-	if err != nil {
-		return err
-	}
-	for _, w := range all {
-		if !w.Revoked() && !w.ByApp && w.By == by && selects(sessions, w.Session) {
-			w.CreatorRemoved = true
-			if err := m.put(webhookKey(h, w.ID()), &w); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 func (m *Machine) webhooks(h *hot) (all []rows.Webhook, err error) {

@@ -93,6 +93,37 @@ func TestWebhookEndsWithItsCreator(t *testing.T) {
 			s.ok(s.postWebhook(2))
 			s.equal("shown as revoked", askScene(s, reads.WebhooksQuery{Conv: s.in, User: "ann"})[0].CreatorRemoved, true)
 		})
+		t.Run(name+" and taken over", func(t *testing.T) {
+			const id, sender = "010000000000", `"hook:Build_bot:010000000000"}`
+			s := newScene(t, fsm.Level7)
+			takeOver := func(by chat.UserID, cluster string) conv.TakeOverWebhook {
+				return conv.TakeOverWebhook{Conv: s.in, Actor: by, Device: "phone", ClientID: s.id(), ID: id, Cluster: cluster}
+			}
+			s.ok(s.createWebhook("abe", 1))
+			s.ok(conv.Retire{Conv: s.in, User: "abe", KeepsWebhooks: true})
+			last := s.ok(s.postWebhook(1))
+			loseAccess(s)
+			s.equal("the notice", s.entry(last+1).Body.Text, `{"webhook_stopped":`+sender)
+			s.want(chat.Forbidden, takeOver("bob", "c"))
+			s.want(chat.Invalid, takeOver("ann", "restored"))
+			s.want(chat.NotFound, s.postWebhook(1))
+
+			first := takeOver("ann", "c")
+			seq := s.ok(first)
+			s.equal("the entry", s.entry(seq).Body.Text, `{"webhook_taken_over":`+sender)
+			s.ok(conv.Retire{Conv: s.in, User: "abe"})
+			s.ok(s.postWebhook(1))
+			s.ok(conv.Retire{Conv: s.in, User: "ann"})
+			s.equal("a late retry", s.ok(first), seq)
+			s.want(chat.NotFound, s.postWebhook(1))
+
+			byApp := takeOver("backend", "c")
+			byApp.App = true
+			s.ok(byApp)
+			s.ok(s.postWebhook(1))
+			s.ok(conv.RevokeWebhook{Conv: s.in, Actor: "ann", ID: id})
+			s.want(chat.NotFound, takeOver("ann", "c"))
+		})
 	}
 }
 

@@ -41,7 +41,7 @@ func (c *Conversation) abandoned() bool {
 }
 
 // succeed promotes a member if the entry e, which comes next, removes the last owner.
-func (m *Model) succeed(ms int64, salt chat.Salt, in *Conversation, e chat.Entry) {
+func (m *Model) succeed(ms int64, salt chat.Salt, in *Conversation, e chat.Entry, named chat.UserID) {
 	if e.Type != chat.MemberRemoved || !in.needsOwner() || !in.hasOwner() {
 		return
 	}
@@ -54,6 +54,12 @@ func (m *Model) succeed(ms int64, salt chat.Salt, in *Conversation, e chat.Entry
 	})
 	if len(rest) == 0 || all[rest[0]].Role == chat.Owner {
 		return
+	}
+	if m.level >= fsm.Level7 {
+		rest[0], in.ownerless = named, all[named] == nil
+		if in.ownerless {
+			return
+		}
 	}
 	e.Type, e.ClientID, e.Body.Changes = chat.RoleChanged, chat.ClientID{}, []chat.Change{{User: rest[0], Role: chat.Owner}}
 	m.endInvitations(in, all, e.Body.Changes)

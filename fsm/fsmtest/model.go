@@ -264,7 +264,7 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.join(ms, salt, c, got)
 	case conv.SetDefault:
 		return m.setDefault(c)
-	case conv.Reject, conv.CreateWebhook, conv.RevokeWebhook, conv.PostWebhook:
+	case conv.Reject, conv.CreateWebhook, conv.RevokeWebhook, conv.PostWebhook, conv.TakeOverWebhook:
 		return m.applyWebhook(ms, salt, c, got)
 	case conv.Invite:
 		return m.invite(ms, c)
@@ -449,7 +449,8 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 		slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
 		return m.refuse(c, chat.Forbidden)
 	}
-	m.succeed(ms, salt, conv, entry(c, typ, 0, chat.Body{Changes: c.Changes}))
+	m.succeed(ms, salt, conv, entry(c, typ, 0, chat.Body{Changes: c.Changes}), c.Successor)
+	conv.stopWebhooks(ms, salt, demotedBy(c.Changes))
 	m.endInvitations(conv, all, c.Changes)
 	return conv.add(ms, salt, entry(c, typ, 0, chat.Body{Changes: c.Changes}))
 }

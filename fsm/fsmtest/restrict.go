@@ -97,7 +97,8 @@ func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Resu
 	if c.Ban && !c.Lift && role != chat.NoRole {
 		removal := entry(c, chat.MemberRemoved, 0, chat.Body{Changes: []chat.Change{{User: c.User}}})
 		removal.ClientID = chat.ClientID{}
-		m.succeed(ms, ownSalt(salt, 0), in, removal)
+		m.succeed(ms, ownSalt(salt, 0), in, removal, c.Successor)
+		in.stopWebhooks(ms, ownSalt(salt, 0), demotedBy(removal.Body.Changes))
 		in.add(ms, ownSalt(salt, 0), removal)
 		in.revokeInvitations(c.User)
 	}
@@ -132,7 +133,9 @@ func (m *Model) retire(ms int64, salt chat.Salt, c conv.Retire) fsm.Result {
 		return fsm.Result{}
 	}
 	in.revokeInvitations(c.User, c.Sessions...)
-	in.retireWebhooks(c.User, c.Sessions)
+	in.stopWebhooks(ms, salt, func(w *webhook) bool {
+		return !c.KeepsWebhooks && w.Actor == c.User && (len(c.Sessions) == 0 || slices.Contains(c.Sessions, w.Session))
+	})
 	owner, successor := in.Standings()[c.User], in.Standings()[c.Successor]
 	if !owner.member() || owner.Role != chat.Owner || !successor.member() || successor.Role != chat.Admin || successor.Seq != c.Seq {
 		return fsm.Result{}
@@ -166,6 +169,9 @@ func (g *Generator) moderate(m *Model) fsm.Command {
 	}
 	if !c.Ban && !c.Lift {
 		c.DurationMS = oneOf(g, 999, 5000, 60_000, 60_000, day)
+	}
+	if m.level >= fsm.Level7 {
+		c.Successor = g.User()
 	}
 	g.sent = append(g.sent, c)
 	return c

@@ -74,6 +74,7 @@ func (m *Model) syncMembers(ms int64, salt chat.Salt, c conv.SyncMembers) fsm.Re
 		e.Body.Changes[i] = in.returning(ch, len(e.Body.Changes))
 	}
 	m.endInvitations(in, all, e.Body.Changes)
+	in.stopWebhooks(ms, salt, demotedBy(e.Body.Changes))
 	res := in.add(ms, salt, e)
 	in.synced.sources[res.Ack.Seq] = c.Source
 	return res

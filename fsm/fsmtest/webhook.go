@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -24,15 +26,48 @@ func webhookID(hash chat.Hash) string { return hex.EncodeToString(hash[:6]) }
 
 // revoked reports whether a webhook was revoked, or whether its creator has been anything less than an admin since it was created.
 func (c *Conversation) revoked(w *webhook) bool {
-	return w.retired || w.deletedMS != 0 || slices.ContainsFunc(c.Entries[w.after:], func(e chat.Entry) bool {
-		return slices.ContainsFunc(e.Body.Changes, func(ch chat.Change) bool { return ch.User == w.Actor && ch.Role < chat.Admin })
-	})
+	return w.retired || w.deletedMS != 0 || slices.ContainsFunc(c.Entries[w.after:], func(e chat.Entry) bool { return demotedBy(e.Body.Changes)(w) })
 }
 
-func (c *Conversation) retireWebhooks(by chat.UserID, sessions []uint64) {
-	for _, w := range c.webhooks {
-		w.retired = w.retired || w.Actor == by && (len(sessions) == 0 || slices.Contains(sessions, w.Session))
+// demotedBy selects the webhooks whose creators are not admins after the changes.
+func demotedBy(changes []chat.Change) func(*webhook) bool {
+	return func(w *webhook) bool {
+		return slices.ContainsFunc(changes, func(ch chat.Change) bool { return ch.User == w.Actor && ch.Role < chat.Admin })
 	}
+}
+
+func (w *webhook) event(name string) string {
+	return fmt.Sprintf(`{%q:"hook:%s:%s"}`, name, w.Name, webhookID(w.Hash))
+}
+
+func (c *Conversation) stopWebhooks(ms int64, salt chat.Salt, selected func(*webhook) bool) {
+	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(c.webhooks)), func(id string) bool { return !selected(c.webhooks[id]) || c.revoked(c.webhooks[id]) })
+	for i, id := range ids {
+		w := c.webhooks[id]
+		w.retired = true
+		if c.level >= fsm.Level7 {
+			body := chat.Body{ContentType: "application/json", Text: w.event("webhook_stopped")}
+			c.add(ms, ownSalt(salt, 2+i), chat.Entry{Conv: w.Conv, Sender: "chatnode", Device: chat.AppDevice, Type: chat.Edit, Target: 1, Body: body})
+		}
+	}
+}
+
+func (m *Model) takeOverWebhook(ms int64, salt chat.Salt, c conv.TakeOverWebhook, got fsm.Result) fsm.Result {
+	in := m.Convs[c.Conv]
+	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return !strings.HasSuffix(e.Body.Text, c.ID+`"}`) }); done {
+		return res
+	}
+	w := in.webhooks[c.ID]
+	switch code := in.mayManageWebhooks(c.Actor); {
+	case code != chat.OK:
+		return m.refuse(c, code)
+	case in.archived():
+		return m.refuse(c, chat.Forbidden)
+	case w == nil || w.deletedMS != 0:
+		return m.refuse(c, chat.NotFound)
+	}
+	w.Actor, w.Session, w.retired, w.after = c.Actor, c.Session, false, chat.Seq(len(in.Entries))
+	return in.add(ms, salt, altered(c, w.event("webhook_taken_over")))
 }
 
 func (m *Model) applyWebhook(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result) fsm.Result {
@@ -43,6 +78,8 @@ func (m *Model) applyWebhook(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.
 		return m.createWebhook(ms, c)
 	case conv.PostWebhook:
 		return m.postWebhook(ms, salt, c, got)
+	case conv.TakeOverWebhook:
+		return m.takeOverWebhook(ms, salt, c, got)
 	case conv.RevokeWebhook:
 		in := m.Convs[c.Conv]
 		if code := in.mayManageWebhooks(c.Actor); code != chat.OK {
@@ -168,6 +205,10 @@ func (g *Generator) webhookCommand(m *Model, cmd fsm.Command) fsm.Command {
 		return conv.CreateWebhook{Conv: id, Actor: actor, Hash: hash, Cluster: "c", Name: oneOf(g, "CI", "CI", "CI", "Alerts", "")}
 	case n == 6:
 		return conv.PostWebhook{Conv: id, Hash: hash, ClientID: IDv4(uint64(g.r.IntN(8))), Rejected: true}
+	case n < 10 && m.level >= fsm.Level7:
+		return conv.TakeOverWebhook{Conv: id, Actor: actor, Device: "phone", ClientID: g.id(), ID: webhookID(hash), Cluster: "c"}
+	case n < 12 && m.level >= fsm.Level7:
+		return conv.Retire{Conv: id, User: actor, KeepsWebhooks: n == 10}
 	}
 	return conv.PostWebhook{
 		Conv: id, Hash: hash, ClientID: oneOf(g, g.id(), g.id(), IDv4(uint64(g.r.IntN(8)))), Text: g.text(), Username: oneOf(g, "", "bot"),

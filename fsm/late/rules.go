@@ -61,7 +61,7 @@ var rules = map[fsm.Tag]rule{
 
 	fsm.TagAppend: adds, fsm.TagPost: adds, fsm.TagCompose: adds, fsm.TagAppendLevel4: adds, fsm.TagPostWebhook: adds, fsm.TagReject: adds,
 	fsm.TagCreate: adds, fsm.TagCreatePrivate: adds, fsm.TagCreateWithPermissions: adds, fsm.TagCreateLevel5: adds, fsm.TagCreateLevel6: adds,
-	fsm.TagReport: adds, fsm.TagEraseAll: adds,
+	fsm.TagReport: adds, fsm.TagEraseAll: adds, fsm.TagTakeOverWebhook: adds,
 	fsm.TagInvite: adds, fsm.TagCreateWebhook: adds, // a revoked invitation or webhook keeps its row
 	fsm.TagVacate: versioned, fsm.TagImport: versioned, fsm.TagImportLevel5: versioned, fsm.TagEraseBatch: versioned, fsm.TagReplacePreview: versioned,
 	fsm.TagIndexSenders: versioned, fsm.TagBackfillAuthors: local,

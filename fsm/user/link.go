@@ -186,6 +186,21 @@ func (in *change) dropLink(device chat.DeviceID) error {
 	return in.passOnToken(&l)
 }
 
+// linkToKeep returns the preferred device if it has a [Link], and otherwise the device whose refresh token was confirmed last, or "".
+func (in *change) linkToKeep(preferred chat.DeviceID) (chat.DeviceID, error) {
+	all, err := in.links()
+	var latest Link
+	for _, l := range all {
+		if l.Device == preferred {
+			return preferred, err
+		}
+		if len(l.Token) > 0 && l.ConfirmedMS >= latest.ConfirmedMS {
+			latest = l
+		}
+	}
+	return latest.Device, err
+}
+
 // dropLinks deletes all of the user's SSO links, except the link of the given device.
 func (in *change) dropLinks(but chat.DeviceID) error {
 	all, err := in.links()
@@ -230,6 +245,7 @@ type EndLinked struct {
 	User    chat.UserID
 	Name    []byte
 	IssuedS int64 // the time of the logout, by the provider's clock, or [Ineligible]
+	Lapsed  bool  // with Ineligible: a restore repeats [Account.Lapsed]
 }
 
 // Ineligible is the IssuedS of an [EndLinked] for a user who may no longer sign in.
@@ -240,6 +256,7 @@ func (c *EndLinked) Walk(f *fsm.Codec) {
 	fsm.Text(f, 1, &c.User)
 	fsm.Bytes(f, 2, &c.Name)
 	fsm.Uint(f, 3, &c.IssuedS, math.MaxInt64)
+	fsm.Bool(f, 4, &c.Lapsed)
 }
 
 // Tag implements [fsm.Command].
@@ -255,8 +272,10 @@ func (in *change) endLinked(c EndLinked) (fsm.Result, error) {
 		return fsm.Refuse(chat.Invalid, "the identifier of the single sign-on login is malformed"), nil
 	}
 	e := signedOut
-	if c.IssuedS == Ineligible {
+	if c.Lapsed {
 		e = rejected
+	} else if c.IssuedS == Ineligible {
+		e = ineligible
 	}
 	all, err := in.links()
 	for _, l := range all {

@@ -153,6 +153,8 @@ type Login struct {
 	Hash  uint64     // the user as [Revoked] names it
 	Guest bool       // the connection has the rights of a guest
 
+	Provisional bool // it has those rights only because the account could not be read
+
 	// Confirmed belongs to the goroutine that checks the process's connections. It is true if the credential was valid at or after the
 	// process's [Position] in the user's Raft group.
 	Confirmed bool

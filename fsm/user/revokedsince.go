@@ -46,7 +46,7 @@ func (c Comparison) rejection(later *Account) error {
 		if err != nil {
 			return false, err
 		}
-		return false, c.Repeat("the SSO sign-ins of "+string(later.User), EndLinked{User: later.User, Name: l.Subject, IssuedS: Ineligible})
+		return false, c.Repeat("the SSO sign-ins of "+string(later.User), EndLinked{User: later.User, Name: l.Subject, IssuedS: Ineligible, Lapsed: later.Lapsed})
 	})
 }
 

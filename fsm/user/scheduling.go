@@ -265,7 +265,8 @@ func (in *change) claimScheduled(c ClaimScheduled) (fsm.Result, error) {
 
 // obstacle returns why a message must not be sent any more, or the zero value.
 func (in *change) obstacle(s *ScheduledItem, late bool) (why chat.ScheduledFailure, err error) {
-	live := !in.Rejected && in.Flags&Disabled == 0
+	gone, err := in.presumedGone()
+	live := !gone
 	if live && in.Flags&Bot != 0 { // a user's message outlasts a sign-out, but an API key never ends without being revoked
 		live, err = in.hasSession(s.Grant.Session)
 	}

@@ -13,16 +13,20 @@ import (
 type event uint8
 
 const (
-	signedOut       event = iota // the session ends itself, expires or is evicted, or its provider reports a logout
-	sessionRevoked               // from elsewhere, so the session or API key may have been stolen
-	othersRevoked                // every session except the one that is named, if any
-	passwordChanged              // by the user
-	passwordReset                // by an administrator, or with a link
-	rightsReduced                // an administrative role is removed, or a restore repeats a password change
+	signedOut         event = iota // the session ends itself, expires or is evicted, or its provider reports a logout
+	deviceRemoved                  // the user revokes a session from another one
+	sessionRevoked                 // by an administrator, so the session or API key may have been stolen
+	othersRevoked                  // every session except the one that is named, if any
+	passwordChanged                // by the user
+	passwordLeaked                 // like passwordChanged, but the user asks to revoke everything
+	passwordForgotten              // the user resets it with an emailed link
+	passwordReset                  // by an administrator, or with an administrator's link
+	rightsReduced                  // an administrative role is removed, or a restore repeats a password change
 	accountDisabled
 	madeGuest
 	unconfirmed // the identity provider has not confirmed a session for too long
-	rejected    // the identity provider has rejected a session, or its user no longer meets the setting `require`
+	rejected    // the identity provider has rejected a refresh token, because it has expired or the user was removed
+	ineligible  // the user no longer meets the setting `require`
 )
 
 // reach selects sessions, or the email addresses that they added, relative to the session that an event names.
@@ -53,24 +57,30 @@ var effects = [...]struct {
 	sessions  reach
 	addresses reach // they lose their verification
 	links     fate
+	routine   bool  // from feature level 7, the incoming webhooks do not share that fate, because they belong to their conversations
 	scheduled reach // their unsent scheduled messages fail
 	provider  bool  // the SSO sign-in ends even if it is the user's last one; see [change.endSession]
 }{
-	signedOut:       {sessions: thatOne},
-	sessionRevoked:  {sessions: thatOne, addresses: thatOne, links: withSession, scheduled: thatOne},
-	othersRevoked:   {sessions: allOthers, addresses: allOthers, scheduled: allOthers},
-	passwordChanged: {sessions: allOthers, addresses: allOthers, links: revoked, scheduled: allOthers},
-	passwordReset:   {sessions: everyOne, addresses: everyOne, links: revoked, scheduled: everyOne},
-	rightsReduced:   {sessions: allOthers},
-	accountDisabled: {sessions: allOthers, links: revoked, scheduled: everyOne},
-	madeGuest:       {links: revoked},
-	unconfirmed:     {sessions: thatOne, provider: true},
-	rejected:        {sessions: thatOne, provider: true, links: suspended},
+	signedOut:         {sessions: thatOne},
+	deviceRemoved:     {sessions: thatOne, addresses: thatOne, links: withSession, scheduled: thatOne, routine: true},
+	sessionRevoked:    {sessions: thatOne, addresses: thatOne, links: withSession, scheduled: thatOne},
+	othersRevoked:     {sessions: allOthers, addresses: allOthers, scheduled: allOthers},
+	passwordChanged:   {sessions: allOthers, addresses: allOthers, links: revoked, scheduled: allOthers, routine: true},
+	passwordLeaked:    {sessions: allOthers, addresses: allOthers, links: revoked, scheduled: allOthers},
+	passwordForgotten: {sessions: everyOne, addresses: everyOne, links: revoked, scheduled: everyOne, routine: true},
+	passwordReset:     {sessions: everyOne, addresses: everyOne, links: revoked, scheduled: everyOne},
+	rightsReduced:     {sessions: allOthers},
+	accountDisabled:   {sessions: allOthers, links: revoked, scheduled: everyOne},
+	madeGuest:         {links: revoked},
+	unconfirmed:       {sessions: thatOne, provider: true},
+	rejected:          {sessions: thatOne, provider: true, links: suspended, routine: true},
+	ineligible:        {sessions: thatOne, provider: true, links: suspended},
 }
 
 // endTrust applies the [effects] of an event. The parameter `named` is a device, or for a password reset the address that received the link.
 func (in *change) endTrust(e event, named string) error {
 	effect, device := effects[e], chat.DeviceID(named)
+	routine, keepChecking := in.Level >= fsm.Level7 && effect.routine, in.Level >= fsm.Level7 && e != accountDisabled
 	s, _, err := in.session(device)
 	if effect.provider {
 		err = errors.Join(err, in.dropLink(device))
@@ -79,9 +89,9 @@ func (in *change) endTrust(e event, named string) error {
 	case thatOne:
 		err = errors.Join(err, in.endSession(device))
 	case allOthers:
-		err = errors.Join(err, in.endSessions(device))
+		err = errors.Join(err, in.endSessions(device, keepChecking))
 	case everyOne:
-		err = errors.Join(err, in.endSessions(""))
+		err = errors.Join(err, in.endSessions("", keepChecking))
 	}
 	if effect.addresses != 0 {
 		err = errors.Join(err, in.unverify(effect.addresses, s.Epoch, named))
@@ -93,27 +103,27 @@ func (in *change) endTrust(e event, named string) error {
 	case err != nil || in.Level < fsm.Level6 || !in.known:
 		return err
 	case effect.links == withSession:
-		return in.revokeSessionLinks(s.Epoch)
+		if err = in.revokeLinks(routine, s.Epoch); err == nil {
+			_, err = in.keep()
+		}
+		return err
 	case effect.links == suspended:
-		return in.suspendLinks()
+		return in.suspendLinks(routine)
 	case effect.links == revoked && (in.Epoch > 0 || e == accountDisabled || e == madeGuest): // a password that never opened a session has created nothing
-		in.Revocations, in.Revoking = in.Revocations+1, true // the caller writes the account
-		return in.queueRevocation()
+		return in.revokeLinks(routine) // the caller writes the account
 	}
 	return nil
 }
 
-// revokeSessionLinks begins to revoke the links that one session created.
-func (in *change) revokeSessionLinks(epoch uint64) error {
-	in.RevokingSessions = append(in.RevokingSessions, epoch)
-	if len(in.RevokingSessions) > revokingSessionsMax {
-		in.Revocations, in.Revoking, in.RevokingSessions = in.Revocations+1, true, nil
+// revokeLinks begins to revoke the user's links, or only those of the given sessions. The caller writes the account.
+func (in *change) revokeLinks(routine bool, sessions ...uint64) error {
+	in.KeepsWebhooks = routine && (in.KeepsWebhooks || !in.RevocationPending())
+	if in.RevokingSessions = append(in.RevokingSessions, sessions...); len(in.RevokingSessions) > revokingSessionsMax {
+		in.RevokingSessions, sessions = nil, nil
 	}
-	_, err := in.keep()
-	return errors.Join(err, in.queueRevocation())
-}
-
-func (in *change) queueRevocation() error {
+	if len(sessions) == 0 {
+		in.Revocations, in.Revoking = in.Revocations+1, true
+	}
 	return set(in.W, revokingKey(in.Group, in.User), fsm.Write(nil, count{uint64(in.TimeMS)}))
 }
 
@@ -137,11 +147,16 @@ func (in *change) unverify(which reach, session uint64, mailedTo string) error {
 
 // suspendLinks marks the user as rejected, unless another sign-in remains. It also deletes the push subscriptions and webhooks that were
 // registered with the provider's own tokens, which have no session.
-func (in *change) suspendLinks() error {
+func (in *change) suspendLinks(routine bool) error {
 	if remains, err := hasSignIn(in.W, in.Group, in.User); err != nil || remains {
 		return err
 	}
-	in.Rejected = true
+	in.Rejected, in.Lapsed = true, routine
+	if in.Level >= fsm.Level7 && !routine { // only a revocation tells the conversations
+		if err := in.revokeLinks(false); err != nil {
+			return err
+		}
+	}
 	_, err := in.keep()
 	return errors.Join(err, in.dropTargets(""))
 }
@@ -156,10 +171,32 @@ func hasSignIn(r fsm.Reader, group uint32, u chat.UserID) (has bool, err error) 
 	return has, err
 }
 
-// LinksSuspended reports whether the invite links and incoming webhooks that a session epoch created are currently refused.
-func (a *Account) LinksSuspended(session uint64) bool {
-	return a.Rejected || a.Revoking || slices.Contains(a.RevokingSessions, session)
+// presumedGone reports whether nothing may be sent in the user's name. A refused refresh token counts unless SCIM would have reported the
+// user's removal.
+func (in *change) presumedGone() (bool, error) {
+	if in.Flags&Disabled != 0 || !in.Lapsed {
+		return in.Flags&Disabled != 0 || in.Rejected, nil
+	}
+	last, _, err := find[lastOrder](in.W, in.key(kindLastOrder, ""))
+	return last.stamp == 0, err
 }
+
+// LinksSuspended reports whether the invite links that a session epoch created are currently refused.
+func (a *Account) LinksSuspended(session uint64) bool {
+	return a.Rejected || a.revoking(session)
+}
+
+// WebhooksSuspended is like [Account.LinksSuspended] for incoming webhooks.
+func (a *Account) WebhooksSuspended(session uint64) bool {
+	return a.Rejected && !a.Lapsed || a.revoking(session) && !a.KeepsWebhooks
+}
+
+func (a *Account) revoking(session uint64) bool {
+	return a.Revoking || slices.Contains(a.RevokingSessions, session)
+}
+
+// RevocationPending reports whether the revocation of some links has not reached all conversations yet.
+func (a *Account) RevocationPending() bool { return a.Revoking || len(a.RevokingSessions) > 0 }
 
 // revokingKey returns the key of the row that lists a user in [PendingRevocations]. The row holds the time of the latest revocation.
 func revokingKey(group uint32, user chat.UserID) []byte {
@@ -171,6 +208,8 @@ type LinksRevoked struct {
 	User        chat.UserID
 	Revocations uint64   // the command has no effect if [Account.Revocations] has changed
 	Sessions    []uint64 // if not empty, only the links of these session epochs have been revoked
+
+	KeepsWebhooks bool // like Revocations, for [Account.KeepsWebhooks]; feature level 7
 }
 
 // Walk implements [fsm.Walker].
@@ -178,6 +217,7 @@ func (c *LinksRevoked) Walk(f *fsm.Codec) {
 	fsm.Text(f, 1, &c.User)
 	fsm.Uint(f, 2, &c.Revocations, math.MaxUint64)
 	fsm.List(f, 3, &c.Sessions, revokingSessionsMax, walkEpoch)
+	fsm.Bool(f, 4, &c.KeepsWebhooks)
 }
 
 // Tag implements [fsm.Command].
@@ -189,12 +229,13 @@ func (c LinksRevoked) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 func (c LinksRevoked) user() chat.UserID { return c.User }
 
 func (in *change) linksRevoked(c LinksRevoked) (fsm.Result, error) {
-	if c.Revocations != in.Revocations {
+	if c.Revocations != in.Revocations || c.KeepsWebhooks != in.KeepsWebhooks {
 		return fsm.Result{}, nil
 	}
 	in.Revoking = in.Revoking && len(c.Sessions) > 0
 	in.RevokingSessions = slices.DeleteFunc(in.RevokingSessions, func(epoch uint64) bool { return slices.Contains(c.Sessions, epoch) })
-	if !in.Revoking && len(in.RevokingSessions) == 0 {
+	if !in.RevocationPending() {
+		in.KeepsWebhooks = false
 		if err := in.W.Delete(revokingKey(in.Group, in.User)); err != nil || !in.known {
 			return fsm.Result{}, err
 		}
@@ -220,7 +261,7 @@ func PendingRevocations(r fsm.Reader, group uint32, after chat.UserID, most int,
 	for i := 0; i < len(list) && err == nil; i++ {
 		var a Account
 		a, _, err = findAccount(r, group, list[i].User)
-		list[i].Revocations = a.Revocations
+		list[i].Revocations, list[i].KeepsWebhooks = a.Revocations, a.KeepsWebhooks
 		if !a.Revoking { // otherwise the sessions follow in the next round
 			list[i].Sessions = a.RevokingSessions
 		}

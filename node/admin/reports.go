@@ -216,12 +216,17 @@ func (m moderation) stopSender(action chat.ReportAction) error {
 		}
 	}
 	if action == chat.ActionBan {
-		promote := session.Succession(m.r.Context(), m.Router, m.Router.Level(), c.Conv, by, chat.Change{User: c.Sender})
-		err := m.asApp(conv.Restrict{Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender, Ban: true, Reason: m.reason})
-		if err != nil || promote == nil {
+		next, err := session.PlanSuccession(m.r.Context(), m.Router, m.Router.Level(), c.Conv, by, chat.Change{User: c.Sender})
+		if err != nil {
 			return err
 		}
-		return m.asApp(promote)
+		err = m.asApp(conv.Restrict{
+			Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender, Ban: true, Reason: m.reason, Successor: next.Successor,
+		})
+		if err != nil || next.Promotion == nil {
+			return err
+		}
+		return m.asApp(next.Promotion)
 	}
 	_, err := m.exceptAdmins(m.disableUser)(m.r, UserRequest{User: c.Sender, Disabled: true})
 	return err

@@ -43,6 +43,11 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 	for i, found := range page.Accounts {
 		u := describeUser(found.User, found.State)
 		u.Name, u.Email, u.SSO = found.Name, found.Address, u.Kind == "token" && a.UsesSSO(found.User)
+		if q.Filter == usersearch.Guests && q.Addresses {
+			if u.Manages, err = a.Accounts.Managed(r.Context(), u.User); err != nil {
+				return nil, err
+			}
+		}
 		answer.Users[i] = u
 	}
 	if page.More {

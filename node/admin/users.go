@@ -56,6 +56,9 @@ type UserAnswer struct {
 	// Unverified lists, in the response to a reset, the email addresses that the user must verify again once the password has changed.
 	Unverified []string `json:"unverified,omitempty"`
 
+	// Manages lists, in a page of guests, the conversations in which the guest is an owner or admin.
+	Manages []chat.ConvID `json:"manages,omitempty"`
+
 	// Ownerless lists, in the response to a disable request, the user's conversations that have no enabled owner and no admin to promote.
 	Ownerless []chat.ConvID `json:"ownerless,omitempty"`
 }

@@ -58,6 +58,7 @@ type verdict struct {
 	at        time.Time // when the read began; the verdict reflects every revocation before that time if it is confirmed
 	status    user.Status
 	confirmed bool // the verdict came from the leader of the user's Raft group
+	assumed   bool // no replica has ever told this process about the credential
 }
 
 func (v verdict) live() bool { return v.status != user.StatusRevoked }
@@ -104,10 +105,25 @@ func (s *Access) ended(u chat.UserID, err error) {
 	}
 }
 
-// Live returns an error if a token's session was revoked, or its user was disabled or deleted. It is the Live function of
-// [auth.Verifier]. An administrator's token that is signed with the cluster's secret and has no session is always accepted, so that
-// operators can regain access.
-func (s *Access) Live(p auth.Principal) error { return s.liveWithin(p, verdictLife) }
+// Live returns an error if a token's session was revoked, or its user was disabled or deleted. An administrator's token that is signed
+// with the cluster's secret and has no session is always accepted, so that operators can regain access.
+func (s *Access) Live(p auth.Principal) error {
+	_, err := s.Current(p)
+	return err
+}
+
+// Current is like [Access.Live], and also decides whether the caller is a guest. It is the Current function of [auth.Verifier].
+//
+// While the leader of the user's Raft group does not respond, the claim in a session's token counts too. An external token has no such
+// claim, so its user is confined until a replica responds.
+func (s *Access) Current(p auth.Principal) (auth.Principal, error) {
+	v, err := s.liveWithin(p, verdictLife)
+	guest := v.status == user.StatusGuest || p.Guest && !p.Provisional && !v.confirmed
+	possible := !p.Admin && p.Roles == 0
+	p.Provisional = possible && !guest && v.assumed && p.Epoch == 0 && s.deps.Store.Level() >= fsm.Level6
+	p.Guest = possible && guest || p.Provisional
+	return p, err
+}
 
 // MayConnect is an additional check for a token that [Access.Live] has accepted, and that opens a connection. Far from the nodes,
 // [Access.Watch] needs up to two round trips longer to close the connection, so the verdict must be that much younger.
@@ -115,33 +131,34 @@ func (s *Access) MayConnect(p auth.Principal) error {
 	if !s.deps.RoundTrip.Far() {
 		return nil
 	}
-	return s.liveWithin(p, verdictLife-s.deps.RoundTrip.Timeout(0))
+	_, err := s.liveWithin(p, verdictLife-s.deps.RoundTrip.Timeout(0))
+	return err
 }
 
 // liveWithin checks a token, and relies on a cached verdict only if it is younger than `life`.
-func (s *Access) liveWithin(p auth.Principal, life time.Duration) error {
+func (s *Access) liveWithin(p auth.Principal, life time.Duration) (verdict, error) {
 	id := credentialOf(p)
 	if p.Epoch == 0 && p.Admin && p.Secret {
 		s.reserveAdminName(p.User)
-		return nil
+		return verdict{}, nil
 	}
 	v, known := s.cached(id)
 	permanent := known && !v.live() && id.Epoch != 0 // a user can be enabled again, but a revoked session never becomes valid
 	if !permanent && s.deps.Now().Sub(v.at) >= life {
 		fresh, err, _ := s.reading.Do(fmt.Sprintf("%s %s %d", id.User, id.Device, id.Epoch), func() (any, error) { return s.verify(id, p.Key) })
 		if err != nil {
-			return err
+			return v, err
 		}
 		v = fresh.(verdict)
 	}
 	switch {
 	case v.live():
 	case id.Epoch == 0:
-		return chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil).WithReason(chat.ReasonAccountDisabled)
+		return v, chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil).WithReason(chat.ReasonAccountDisabled)
 	case !sabotage.DeafSession():
-		return errSessionEnded
+		return v, errSessionEnded
 	}
-	return nil
+	return v, nil
 }
 
 var errSessionEnded = chat.E("authenticate", chat.Unauthenticated, "this session is no longer valid; sign in again", nil)
@@ -179,7 +196,7 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 	case isKey:
 		return v, errKeyUnverified(err)
 	default:
-		v.status = s.statusWithoutLeader(context.Background(), id)
+		v.status, v.assumed = s.statusWithoutLeader(context.Background(), id)
 	}
 	s.remember(id, v)
 	if id.Epoch == 0 && !known.Exists && user.ValidName(id.User) {
@@ -189,26 +206,27 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 }
 
 // statusWithoutLeader returns the least access that a credential has according to the replicas that respond. If none does, the last
-// verdict stands, and a credential that this process has never seen is accepted.
-func (s *Access) statusWithoutLeader(ctx context.Context, id user.SessionID) user.Status {
-	status := user.StatusMember
+// verdict stands, and a credential that this process has never seen is assumed to be valid.
+func (s *Access) statusWithoutLeader(ctx context.Context, id user.SessionID) (status user.Status, assumed bool) {
+	status, assumed = user.StatusMember, true
 	if last, seen := s.cached(id); seen { // the replicas may not have applied the last change yet
-		status = last.status
+		status, assumed = last.status, last.assumed
 		if !last.live() {
-			return status
+			return status, false
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, replicaWait)
 	defer cancel()
 	for _, known := range askReplicas(ctx, s.backend, user.AccountQuery{User: id.User}) {
+		assumed = false
 		switch {
 		case known.Epoch >= id.Epoch && !isLive(&known, id): // a replica may not have applied the sign-in yet
-			return user.StatusRevoked
+			return user.StatusRevoked, false
 		case known.Flags&user.Guest != 0:
 			status = user.StatusGuest
 		}
 	}
-	return status
+	return status, assumed
 }
 
 func statusOf(known *user.Known, id user.SessionID) user.Status {

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/erasure"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 	"github.com/chatnode/chatnode/shard/router"
@@ -215,34 +216,28 @@ func (s *Provisioning) leaveOne(ctx context.Context, u chat.UserID, id chat.Conv
 	return chat.E(opDelete, chat.Conflict, "could not remove the user from a conversation because its members keep changing; try again", nil)
 }
 
-// handOver makes another member an owner. It chooses the member who has held the highest role for the longest time. A disabled
-// user is chosen only as a last resort, and deleted users are removed instead.
+// handOver makes another member an owner. It chooses the member who has held the highest role for the longest time. Deleted users
+// are removed instead. If only guests remain, none succeeds the user, except below feature level 7.
 func (s *Provisioning) handOver(ctx context.Context, u chat.UserID, id chat.ConvID) error {
 	ranking, err := s.ranking(ctx, u, id)
 	if err != nil {
 		return err
 	}
 	others := slices.DeleteFunc(ranking, func(m chat.Member) bool { return m.User == u })
-	var disabled chat.UserID
-	for _, m := range others {
-		known, err := ask(ctx, s.backend, user.AccountQuery{User: m.User})
-		switch {
-		case err != nil:
+	c, err := guest.FindCandidates(ctx, s.deps.Store, others)
+	for _, deleted := range c.Deleted {
+		if err := s.change(ctx, u, id, chat.Change{User: deleted}); err != nil && chat.CodeOf(err) != chat.NotMember {
 			return err
-		case known.Flags&user.Deleted != 0:
-			if err := s.change(ctx, u, id, chat.Change{User: m.User}); err != nil && chat.CodeOf(err) != chat.NotMember {
-				return err
-			}
-		case known.Flags&user.Disabled != 0:
-			disabled = cmp.Or(disabled, m.User)
-		default:
-			return s.change(ctx, u, id, chat.Change{User: m.User, Role: chat.Owner})
 		}
 	}
-	if disabled == "" {
-		return nil // no other member is left
+	switch {
+	case err != nil, len(c.Deleted) == len(others):
+		return err
+	case c.Successor() != "":
+		return s.change(ctx, u, id, chat.Change{User: c.Successor(), Role: chat.Owner})
 	}
-	return s.change(ctx, u, id, chat.Change{User: disabled, Role: chat.Owner})
+	_, err = s.do(ctx, "leave", string(id), conv.AsApp(id, leavingChange(u, id, chat.Change{User: u}))) // only that role can remove a last owner
+	return err
 }
 
 // ranking returns the members of one of the user's conversations in the order of succession. Below feature level 4, it considers only the
@@ -257,7 +252,10 @@ func (s *Provisioning) ranking(ctx context.Context, u chat.UserID, id chat.ConvI
 }
 
 func (s *Provisioning) change(ctx context.Context, u chat.UserID, id chat.ConvID, to chat.Change) error {
-	c := conv.ChangeMembers{Conv: id, Actor: u, Device: leaveDevice, ClientID: randomID(), Changes: []chat.Change{to}}
-	_, err := s.do(ctx, "leave", string(id), c)
+	_, err := s.do(ctx, "leave", string(id), leavingChange(u, id, to))
 	return err
+}
+
+func leavingChange(u chat.UserID, id chat.ConvID, to chat.Change) conv.ChangeMembers {
+	return conv.ChangeMembers{Conv: id, Actor: u, Device: leaveDevice, ClientID: randomID(), Changes: []chat.Change{to}}
 }

@@ -2,11 +2,15 @@ package account
 
 import (
 	"context"
+	"slices"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // needGuests returns an error if a request concerns a guest, and the cluster may have nodes that would treat the guest as a member.
@@ -34,12 +38,69 @@ func (s *Provisioning) SetGuest(ctx context.Context, u chat.UserID, guest bool) 
 	return s.setFlags(ctx, u, user.Guest, guestFlag(guest))
 }
 
-// IsGuest reports whether a token that [Access.Live] has just accepted belongs to a guest. It is the IsGuest function of [auth.Verifier].
-// While the leader of the user's Raft group does not respond, the claim in a session's token counts too.
-func (s *Access) IsGuest(p auth.Principal) bool {
-	if p.Admin || p.Roles != 0 {
-		return false
+// Confine makes a user a guest because their identity provider describes them as one, and creates the account if necessary. A user with an
+// administrative role remains a member.
+func (s *Provisioning) Confine(ctx context.Context, u chat.UserID) error {
+	brief, cancel := context.WithTimeout(ctx, liveWait) // a request with a bearer token waits for it
+	defer cancel()
+	known, err := s.account(brief, u)
+	if err != nil || known.Flags&(user.Guest|user.Deleted|user.Admin|user.Roles) != 0 {
+		return err
 	}
-	v, _ := s.cached(credentialOf(p))
-	return v.status == user.StatusGuest || p.Guest && !v.confirmed
+	if err := s.createGuest(ctx, u); chat.CodeOf(err) != chat.Exists {
+		return err
+	}
+	return s.SetGuest(ctx, u, true)
+}
+
+// createGuest creates the account of a guest who signs in elsewhere. It fails with [chat.Exists] if the user has an account.
+func (s *Provisioning) createGuest(ctx context.Context, u chat.UserID) error {
+	const op = "add a guest"
+	if err := s.needGuests(op, true); err != nil {
+		return err
+	}
+	_, err := s.do(ctx, op, string(u), user.Register{User: u, Flags: user.Guest})
+	s.access.forget(u)
+	return err
+}
+
+// InvitesGuest reports whether a link to a conversation or an administrator's invitation may have been made for guests, even if it has
+// ended. That includes one that is damaged or no longer stored. Either may be "".
+func (s *Provisioning) InvitesGuest(ctx context.Context, join, invitation, address string) (bool, error) {
+	if join+invitation == "" || s.deps.Store.Level() < fsm.Level6 {
+		return false, nil
+	}
+	if join == "" {
+		i, ok := s.deps.Secret().VerifyInvitation(s.deps.Cluster, pasted(invitation))
+		return i.Guest || !ok, nil
+	}
+	var o Offer
+	link, err := ParseLink(join)
+	if err == nil {
+		o, err = s.Offer(ctx, link, address)
+	}
+	if code := chat.CodeOf(err); code == chat.NotFound || code == chat.Invalid {
+		return true, nil
+	}
+	return o.Guest, err
+}
+
+// Managed returns the conversations in which a user is an owner or admin.
+func (s *Directory) Managed(ctx context.Context, u chat.UserID) ([]chat.ConvID, error) {
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (all []chat.ConvID, err error) {
+		collect := func(f *reads.Feed) {
+			for i := range f.Rows {
+				if row := &f.Rows[i]; row.Role >= chat.Admin && !rows.IsDirect(row.Conv) {
+					all = append(all, row.Conv)
+				}
+			}
+		}
+		for _, g := range router.Locate(ctx, s.deps.Store, m, u).Groups(nil) {
+			if err := s.eachFeedPage(ctx, g, reads.FeedQuery{User: u}, collect); err != nil {
+				return nil, err
+			}
+		}
+		slices.Sort(all)
+		return all, nil
+	})
 }

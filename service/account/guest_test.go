@@ -1,6 +1,8 @@
 package account_test
 
 import (
+	"context"
+	"log/slog"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +13,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
+	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/wire"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -32,8 +36,8 @@ func TestConversionClosesConnectionsOnOtherNodes(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			for id, open := range want {
 				who := auth.Principal{User: id.User, Device: id.Device, Epoch: id.Epoch}
-				if err := other.Live(who); err != nil || s.connected(id) != open || other.IsGuest(who) == open {
-					t.Errorf("leaderless %v, %v: error %v, connected %v, guest %v", leaderless, id, err, s.connected(id), other.IsGuest(who))
+				if who, err := other.Current(who); err != nil || s.connected(id) != open || who.Guest == open {
+					t.Errorf("leaderless %v, %v: error %v, connected %v, guest %v", leaderless, id, err, s.connected(id), who.Guest)
 				}
 			}
 		})
@@ -47,8 +51,8 @@ func TestClaimOfGuestCountsOnlyWithoutLeader(t *testing.T) {
 	for _, leaderless := range []bool{false, true} {
 		store.Fail(leaderless)
 		other := otherNode(store)
-		if err := other.Live(who); err != nil || other.IsGuest(who) != leaderless {
-			t.Errorf("leaderless %v: error %v, guest %v", leaderless, err, other.IsGuest(who))
+		if who, err := other.Current(who); err != nil || who.Guest != leaderless {
+			t.Errorf("leaderless %v: error %v, guest %v", leaderless, err, who.Guest)
 		}
 	}
 }
@@ -138,5 +142,39 @@ func TestGuestsRequireLevel6(t *testing.T) {
 		if reason, _ := chat.ReasonOf(err); reason != chat.ReasonUpgradeRequired {
 			t.Errorf("request %d returned %v", i, err)
 		}
+	}
+}
+
+// isolated is a store whose other replicas do not respond.
+type isolated struct{ *accounttest.Store }
+
+func (isolated) ReadReplicas(context.Context, []byte) [][]byte { return nil }
+
+func TestUnknownUserIsConfinedUntilAReplicaResponds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := accounttest.New(t)
+		s := account.New(account.Deps{Store: isolated{store}, Now: time.Now, Log: slog.New(slog.DiscardHandler)})
+		for i, step := range []struct{ down, confined bool }{{true, true}, {true, true}, {false, false}, {true, false}} {
+			store.Fail(step.down)
+			who, err := s.Current(auth.Principal{User: "ann"})
+			if err != nil || who.Guest != step.confined || who.Provisional != step.confined {
+				t.Fatalf("step %d: got %+v, error %v, want confined %v", i, who, err, step.confined)
+			}
+			if err := authz.Frame(wire.Invite).Check(&who); (chat.CodeOf(err) == chat.Unavailable) != step.confined {
+				t.Errorf("step %d: inviting returned %v", i, err)
+			}
+			time.Sleep(3 * time.Second)
+		}
+	})
+}
+
+func TestDamagedInvitationCreatesNoMember(t *testing.T) {
+	h := open(t, account.Open)
+	invitation, err := h.Invitation(t.Context(), auth.Principal{}, time.Hour, true)
+	if err == nil {
+		_, err = h.Register(t.Context(), account.Registration{Name: "gil", Password: "correct horse", Invitation: invitation[:20]}, account.Device{})
+	}
+	if reason, _ := chat.ReasonOf(err); reason != chat.ReasonInvitationInvalid {
+		t.Errorf("registering returned %v", err)
 	}
 }

@@ -20,18 +20,49 @@ var errAddressImported = chat.E("address", chat.Exists, "an imported account has
 
 // checkNotAwaited fails if an address belongs to an imported account that its owner can still claim. Disabling the account lifts that.
 func (s backend) checkNotAwaited(ctx context.Context, address string) error {
-	if address == "" || s.deps.NoPasswords || s.deps.Store.Level() < fsm.Level5 {
+	if s.deps.NoPasswords {
 		return nil
 	}
-	holder, err := ask(ctx, s, user.HandleQuery{Handle: address})
-	if err != nil || holder == "" {
-		return err
-	}
-	i, err := ask(ctx, s, user.ImportedQuery{User: holder})
-	if err == nil && i.Claimable() && i.Exported.Address == address {
+	i, err := s.importedWith(ctx, address)
+	if i.Claimable() {
 		return errAddressImported
 	}
 	return err
+}
+
+// IsNew reports whether a user has neither signed in nor been imported, and has written nothing with an external token.
+func (s *Provisioning) IsNew(ctx context.Context, u chat.UserID) (bool, error) {
+	i, err := s.directory.Imported(ctx, u)
+	if err != nil || i.Account.Epoch > 0 || i.Origin != "" || len(i.Aliases) > 0 {
+		return false, err
+	}
+	used, err := s.used(ctx, u)
+	return !used, err
+}
+
+// ImportedWith returns the enabled account to which an import gave an email address, or "".
+func (s *Provisioning) ImportedWith(ctx context.Context, address string) (chat.UserID, error) {
+	i, err := s.importedWith(ctx, strings.ToLower(address))
+	if err != nil || i.Account.Status() == user.StatusRevoked {
+		return "", err
+	}
+	return i.Account.User, nil
+}
+
+// importedWith returns the account to which an import gave an address in lowercase, or the zero value.
+func (s backend) importedWith(ctx context.Context, address string) (none user.Imported, err error) {
+	if address == "" || len(address) > user.HandleBytesMax || s.deps.Store.Level() < fsm.Level5 {
+		return none, nil
+	}
+	holder, err := ask(ctx, s, user.HandleQuery{Handle: address})
+	if err != nil || holder == "" {
+		return none, err
+	}
+	i, err := ask(ctx, s, user.ImportedQuery{User: holder})
+	if err != nil || i.Exported.Address != address {
+		return none, err
+	}
+	return i, nil
 }
 
 // UserOfAddress returns the user for an ID that consists of an issuer's prefix and a verified email address.

@@ -12,7 +12,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // Profiles reads the profiles of many users, with one request to each node. Users without an account are left out.
@@ -79,12 +78,6 @@ func (s *Directory) Disabled(ctx context.Context, users []chat.UserID) (map[chat
 		}
 	}
 	return disabled, err
-}
-
-// IsDisabled reports whether a user has been disabled or deleted. Unlike [Directory.Disabled], it works below feature level 3.
-func (s *Directory) IsDisabled(ctx context.Context, u chat.UserID) (bool, error) {
-	known, err := ask(ctx, s.backend, user.AccountQuery{User: u, Level: wire.Leader})
-	return known.Flags&(user.Disabled|user.Deleted) != 0, err
 }
 
 // batchByGroup splits users into batches of at most `size` users of one Raft group, and returns one read for each batch.

@@ -116,7 +116,7 @@ func (s *Provisioning) allows(ctx context.Context, r *Registration, address stri
 	i, ok := s.deps.Secret().VerifyInvitation(s.deps.Cluster, pasted(r.Invitation))
 	r.guest = i.Guest
 	switch {
-	case s.deps.Registration == Open && !r.guest:
+	case s.deps.Registration == Open && !r.guest && (ok || r.Invitation == ""): // a damaged invitation may have been for a guest
 		return nil, nil
 	case r.Invitation == "":
 		return nil, chat.E("register", chat.Forbidden, "you need an invitation to register; ask an administrator for one", nil).

@@ -209,20 +209,24 @@ func (s *SignIn) checkSuspended(ctx context.Context, t auth.SessionToken) error 
 
 // End revokes the session of a device, or all of the user's sessions if device is "".
 func (s *SignIn) End(ctx context.Context, u chat.UserID, device chat.DeviceID, epoch uint64) error {
-	if device != "" && epoch == 0 { // revoked from elsewhere, so the credential may have been stolen
-		if err := s.removeUnattributedTargets(ctx, u, device); err != nil {
+	return s.end(ctx, user.EndSession{User: u, Device: device, Epoch: epoch})
+}
+
+func (s *SignIn) end(ctx context.Context, c user.EndSession) error {
+	if c.Device != "" && c.Epoch == 0 { // revoked from elsewhere, so the credential may have been stolen
+		if err := s.removeUnattributedTargets(ctx, c.User, c.Device); err != nil {
 			return err
 		}
 	}
 	end := func() error {
-		_, err := s.do(ctx, "sign out", string(u), user.EndSession{User: u, Device: device, Epoch: epoch})
-		s.access.ended(u, err)
+		_, err := s.do(ctx, "sign out", string(c.User), c)
+		s.access.ended(c.User, err)
 		return err
 	}
-	if epoch != 0 {
+	if c.Epoch != 0 {
 		return end()
 	}
-	return s.mail.alertUnverified(ctx, u, end)
+	return s.mail.alertUnverified(ctx, c.User, end)
 }
 
 // EndOwn revokes one of the caller's sessions or API keys. An API key cannot revoke a key that allows more than itself.
@@ -241,7 +245,7 @@ func (s *SignIn) EndOwn(ctx context.Context, who auth.Principal, device chat.Dev
 	if device == who.Device && !who.Key { // a sign-out
 		return s.End(ctx, who.User, device, who.Epoch)
 	}
-	return s.End(ctx, who.User, device, 0)
+	return s.end(ctx, user.EndSession{User: who.User, Device: device, ByUser: !who.Key && s.deps.Store.Level() >= fsm.Level7})
 }
 
 // EndByToken revokes the session of a refresh token.
@@ -269,6 +273,18 @@ func (s *SignIn) HasPassword(ctx context.Context, u chat.UserID) (bool, error) {
 // yet can omit the old one. A user who signed in with an externally issued token cannot omit it, because the new password would outlive
 // that token.
 func (s *SignIn) ChangePassword(ctx context.Context, who auth.Principal, was, password, address string) error {
+	return s.changePassword(ctx, who, was, password, address, false)
+}
+
+// ReplaceLeakedPassword is like [SignIn.ChangePassword], and also stops the user's incoming webhooks.
+func (s *SignIn) ReplaceLeakedPassword(ctx context.Context, who auth.Principal, was, password, address string) error {
+	if err := s.deps.Store.Level().Require(fsm.Level6, "password", "revoking webhooks with a password change"); err != nil {
+		return err
+	}
+	return s.changePassword(ctx, who, was, password, address, s.deps.Store.Level() >= fsm.Level7) // level 6 always stops them
+}
+
+func (s *SignIn) changePassword(ctx context.Context, who auth.Principal, was, password, address string, leaked bool) error {
 	if may, err := s.MayHavePassword(ctx, who.User); !may {
 		return cmp.Or[error](err, errNoPasswords)
 	}
@@ -285,7 +301,7 @@ func (s *SignIn) ChangePassword(ctx context.Context, who auth.Principal, was, pa
 		return err
 	}
 	return s.mail.alertUnverified(ctx, who.User, func() error {
-		_, err := s.do(ctx, "password", string(who.User), user.ChangeAccount{User: who.User, Was: a.Password, Password: hash, Keep: who.Device})
+		_, err := s.do(ctx, "password", string(who.User), user.ChangeAccount{User: who.User, Was: a.Password, Password: hash, Keep: who.Device, Leaked: leaked})
 		s.access.forget(who.User)
 		return err
 	})

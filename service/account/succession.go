@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 	"github.com/chatnode/chatnode/shard/router"
@@ -40,7 +41,7 @@ func (s *Provisioning) Retire(ctx context.Context, u chat.UserID) (r Retirement,
 	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagRetire) {
 		return r, nil
 	}
-	duties, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]reads.Duty, error) { return s.duties(ctx, m.Holders(), u) })
+	duties, err := s.Duties(ctx, u)
 	if err != nil || len(duties) == 0 {
 		return r, err
 	}
@@ -54,6 +55,11 @@ func (s *Provisioning) Retire(ctx context.Context, u chat.UserID) (r Retirement,
 	}
 	slices.Sort(r.Ownerless)
 	return r, err
+}
+
+// Duties returns the conversations that a user owns, or in which they have invite links or incoming webhooks.
+func (s *Provisioning) Duties(ctx context.Context, u chat.UserID) ([]reads.Duty, error) {
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]reads.Duty, error) { return s.duties(ctx, m.Holders(), u) })
 }
 
 func (s *Provisioning) duties(ctx context.Context, groups []shard.GroupID, u chat.UserID) (all []reads.Duty, err error) {
@@ -98,12 +104,8 @@ func (s *Provisioning) firstEnabledAdmin(ctx context.Context, id chat.ConvID) (c
 	if err != nil {
 		return chat.Member{}, err
 	}
-	for _, m := range ranking {
-		if disabled, err := s.directory.IsDisabled(ctx, m.User); err != nil || !disabled {
-			return m, err
-		}
-	}
-	return chat.Member{}, nil
+	c, err := guest.FindCandidates(ctx, s.deps.Store, ranking)
+	return c.Enabled, err
 }
 
 // RetirementJob returns the job that calls [Provisioning.Retire] for every disabled user, however the user was disabled.

@@ -32,20 +32,29 @@ const (
 	revokePoll  = 100 * time.Millisecond
 )
 
-// LinksSuspended reports whether the invite links and incoming webhooks of a user's session must be refused. Like [Access.Live], it
+// LinksSuspended reports whether the invite links of a user's session must be refused. Like [Access.Live], it
 // relies on any replica if there is no leader, and accepts them if none responds.
 func (s *Access) LinksSuspended(u chat.UserID, session uint64) bool {
+	return slices.ContainsFunc(s.readCreator(u), func(k user.Known) bool { return k.LinksSuspended(session) })
+}
+
+// WebhooksSuspended is like [Access.LinksSuspended] for incoming webhooks.
+func (s *Access) WebhooksSuspended(u chat.UserID, session uint64) bool {
+	return slices.ContainsFunc(s.readCreator(u), func(k user.Known) bool { return k.WebhooksSuspended(session) })
+}
+
+// readCreator is like [Access.readAccount], but returns nothing if the user has recently had nothing suspended.
+func (s *Access) readCreator(u chat.UserID) []user.Known {
 	id, at := user.SessionID{User: u, Device: linksVerdict}, s.deps.Now()
 	if v, _ := s.cached(id); s.deps.Store.Level() < fsm.Level6 || at.Sub(v.at) < verdictLife {
-		return false
+		return nil
 	}
 	copies := s.readAccount(u)
-	suspended := slices.ContainsFunc(copies, func(k user.Known) bool { return k.LinksSuspended(session) })
 	// The verdict covers all sessions. A suspension is not cached, so that a new link works at once.
-	if !suspended && !slices.ContainsFunc(copies, func(k user.Known) bool { return len(k.RevokingSessions) > 0 }) {
+	if !slices.ContainsFunc(copies, func(k user.Known) bool { return k.Rejected || k.RevocationPending() }) {
 		s.remember(id, verdict{at: at})
 	}
-	return suspended
+	return copies
 }
 
 // readAccount returns the leader's copy of an account, or else the copies of the replicas that respond.
@@ -131,10 +140,10 @@ func (s *Provisioning) RevocationJob(host leaderjob.Host) leaderjob.Job {
 func (s *Provisioning) revokeLinks(ctx context.Context, done user.LinksRevoked) error {
 	ctx, cancel := context.WithTimeout(ctx, leaveAtMost)
 	defer cancel()
-	duties, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]reads.Duty, error) { return s.duties(ctx, m.Holders(), done.User) })
+	duties, err := s.Duties(ctx, done.User)
 	for _, d := range duties {
 		if d.Invites {
-			_, failed := s.do(ctx, "retire", string(d.Conv), conv.Retire{Conv: d.Conv, User: done.User, Sessions: done.Sessions})
+			_, failed := s.do(ctx, "retire", string(d.Conv), conv.Retire{Conv: d.Conv, User: done.User, Sessions: done.Sessions, KeepsWebhooks: done.KeepsWebhooks})
 			err = errors.Join(err, failed)
 		}
 	}

@@ -274,7 +274,7 @@ func (w *watcher) enforce(l *user.Login, status user.Status) bool {
 	switch {
 	case status == user.StatusRevoked:
 		w.sockets.SignOut(l.SessionID, w.deps.Now())
-	case l.Guest != (status == user.StatusGuest):
+	case l.Guest != (status == user.StatusGuest), l.Provisional:
 		w.sockets.Reconnect(l, w.deps.Now())
 	default:
 		return true
@@ -299,7 +299,7 @@ func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.
 				continue
 			}
 			checks.Go(func() error {
-				if status := w.statusWithoutLeader(ctx, l.SessionID); lost(status) { // the replica may only lack a new session
+				if status, _ := w.statusWithoutLeader(ctx, l.SessionID); lost(status) { // the replica may only lack a new session
 					w.remember(l.SessionID, verdict{at: at, status: status})
 					w.enforce(l, status)
 				}

@@ -69,7 +69,7 @@ var (
 // CheckRequest returns an error if the fields of a request ask for more than the rule of its type has checked.
 func CheckRequest(who *auth.Principal, req wire.Request) error {
 	if action := notForGuests(who, req); action != "" {
-		return GuestError(action)
+		return guestError(who, action)
 	}
 	switch req := req.(type) {
 	case *wire.CreateRequest:
@@ -108,6 +108,13 @@ func notForGuests(who *auth.Principal, req wire.Request) string {
 	case *wire.AlterRequest:
 		if req.Listed != nil && *req.Listed || req.Fields&chat.AlterOpen != 0 && req.Settings.Open {
 			return "make a channel public"
+		}
+		if req.ShareHistory || req.Policy == chat.AllHistory || req.Fields&chat.AlterRetention != 0 {
+			return "share a conversation's history or change its retention"
+		}
+	case *wire.DeleteRequest:
+		if chat.DirectPeer(req.Conv, who.User) == "" {
+			return "delete groups or channels"
 		}
 	case *wire.MembersRequest:
 		changes = req.Changes

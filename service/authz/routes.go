@@ -147,6 +147,8 @@ var routes = []struct {
 	{"GET", conv + "/restrictions", Rule{read, Reads}},
 	{"POST", conv + "/erase", Rule{manage, Denied}},
 	{"POST", conv + "/incoming", Rule{callers{kind: users, needs: auth.Manage, also: auth.Send}, Denied}}, // the URL sends messages
+	{"POST", conv + "/incoming/:webhook/takeover", Rule{callers{kind: users, needs: auth.Manage, also: auth.Send}, Denied}},
+	{"GET", "/v1/account/incoming", Rule{manage, Allowed}},
 	{"GET", conv + "/incoming", Rule{manage, Denied}},
 	{"DELETE", conv + "/incoming/:webhook", Rule{manage, Denied}},
 

@@ -64,7 +64,7 @@ func (r Rule) Check(who *auth.Principal) error {
 	case r.kind == operators && !who.Has(r.roles) && (!who.Admin || r.notAdmin):
 		return forbidden(r.missingRole(who))
 	case who.Guest && r.Guests == Denied:
-		return GuestError("do this")
+		return guestError(who, "do this")
 	case r.unrestricted && who.Restricted:
 		return forbidden("a restricted token cannot make this request: use a token without the chatnode_can claim")
 	case r.orDirect && who.Restricted && who.Allows(auth.Direct):
@@ -119,8 +119,14 @@ func missingScope(who *auth.Principal, scope auth.Scopes) error {
 
 func forbidden(why string) error { return chat.E("authorize", chat.Forbidden, why, nil) }
 
-// GuestError returns the error for an action that guests cannot perform.
-func GuestError(action string) error {
+// ErrProvisional replaces the rejection of a caller who may not be a guest after all; see [auth.Principal.Provisional].
+var ErrProvisional = chat.E("authorize", chat.Unavailable, "your account cannot be read right now, so only your own conversations work; try again", nil)
+
+// guestError returns the error for an action that guests cannot perform.
+func guestError(who *auth.Principal, action string) error {
+	if who.Provisional {
+		return ErrProvisional
+	}
 	return chat.E("authorize", chat.Forbidden, "guests cannot "+action+": ask a member to do it, or an administrator to make you a member", nil).
 		WithReason(chat.ReasonGuest)
 }

@@ -46,24 +46,30 @@ func CheckConv(ctx context.Context, s Store, who *auth.Principal, access authz.G
 	if peer := chat.DirectPeer(conv, who.User); peer != "" { // the request may begin the direct conversation
 		return checkPerson(ctx, s, who, peer, reads.CurrentTie)
 	}
-	return errNotFound
+	return hidden(who)
 }
 
 // CheckSubscription is like [CheckConv] for a subscription. A guest cannot subscribe to another user's key log, because no entry in it
 // would end the subscription when they no longer share a conversation.
 func CheckSubscription(ctx context.Context, s Store, who *auth.Principal, conv chat.ConvID) error {
 	if who.Guest && chat.KeyLogUser(conv) != "" && chat.KeyLogUser(conv) != who.User {
-		return errNotFound
+		return hidden(who)
 	}
 	return CheckConv(ctx, s, who, authz.Reads, conv)
 }
 
-var errNotFound = chat.E("authorize", chat.NotFound, "no such conversation, or you are not a member of it", nil)
+// hidden returns the error for something that the caller may not see.
+func hidden(who *auth.Principal) error {
+	if who.Provisional {
+		return authz.ErrProvisional
+	}
+	return chat.E("authorize", chat.NotFound, "no such conversation, or you are not a member of it", nil)
+}
 
 func checkPerson(ctx context.Context, s Store, who *auth.Principal, other chat.UserID, least reads.Tie) error {
 	ties, err := tiesOf(ctx, s, who.User, []chat.UserID{other})
 	if err == nil && ties[other] < least {
-		return errNotFound
+		return hidden(who)
 	}
 	return err
 }
@@ -106,7 +112,11 @@ func Visible(ctx context.Context, s Store, who *auth.Principal, users []chat.Use
 		return users, nil
 	}
 	ties, err := tiesOf(ctx, s, who.User, users)
-	return slices.DeleteFunc(slices.Clone(users), func(u chat.UserID) bool { return ties[u] == reads.NoTie }), err
+	visible := slices.DeleteFunc(slices.Clone(users), func(u chat.UserID) bool { return ties[u] == reads.NoTie })
+	if err == nil && who.Provisional && len(visible) < len(users) { // clients would cache that the others have no profile or keys
+		err = authz.ErrProvisional
+	}
+	return visible, err
 }
 
 // tiesOf returns a user's ties to at most [reads.AcquaintancesMax] others.

@@ -38,7 +38,8 @@ const (
 // Creators checks whether a user may create and use incoming webhooks.
 type Creators interface {
 	MayCreateLink(who *auth.Principal) error
-	LinksSuspended(u chat.UserID, session uint64) bool
+	WebhooksSuspended(u chat.UserID, session uint64) bool
+	Duties(ctx context.Context, u chat.UserID) ([]reads.Duty, error)
 }
 
 // Deps contains the dependencies of a [Service].
@@ -129,11 +130,11 @@ func (s *Service) describe(w *rows.Webhook, cluster string) chat.IncomingWebhook
 	return chat.IncomingWebhook{ID: w.ID(), Name: w.Name, Sender: w.Sender(), By: w.By, TimeMS: w.CreatedMS, State: state}
 }
 
-// creatorDisabled reports whether the creator's account has been disabled or deleted, or its links are suspended. A background job
+// creatorDisabled reports whether the creator's account has been disabled or deleted, or its webhooks are suspended. A background job
 // revokes a disabled user's webhooks, but only in conversations of which the user is a member.
 func (s *Service) creatorDisabled(w *rows.Webhook) bool {
 	return chat.CodeOf(s.deps.Live(auth.Principal{User: w.By})) == chat.Unauthenticated ||
-		!w.ByApp && s.deps.Creators != nil && s.deps.Creators.LinksSuspended(w.By, w.Session)
+		!w.ByApp && s.deps.Creators != nil && s.deps.Creators.WebhooksSuspended(w.By, w.Session)
 }
 
 // Revoke revokes a webhook. Its messages remain.
@@ -142,6 +143,54 @@ func (s *Service) Revoke(ctx context.Context, who *auth.Principal, id chat.ConvI
 		return err
 	}
 	return errorOf(propose(ctx, session.BackendFor(s.deps.Backend, who), id, conv.RevokeWebhook{Conv: id, Actor: who.User, ID: webhook}))
+}
+
+// TakeOver makes the caller responsible for a webhook in its creator's place, so that it works for as long as the caller has access.
+func (s *Service) TakeOver(ctx context.Context, who *auth.Principal, device chat.DeviceID, id chat.ConvID, webhook string, key chat.ClientID) error {
+	cluster, err := s.cluster()
+	if err == nil {
+		err = s.deps.Backend.Level().Require(fsm.LevelOf(fsm.TagTakeOverWebhook), op, "taking over an incoming webhook")
+	}
+	if err == nil && s.deps.Creators != nil {
+		err = s.deps.Creators.MayCreateLink(who)
+	}
+	if err != nil {
+		return err
+	}
+	return errorOf(propose(ctx, s.deps.Backend, id, conv.TakeOverWebhook{
+		Conv: id, Actor: who.User, Device: device, ClientID: key, ID: webhook, Cluster: cluster, Session: who.Epoch, App: who.IsApp(),
+	}))
+}
+
+// OwnWebhook is an item in the result of [Service.Own].
+type OwnWebhook struct {
+	Conv   chat.ConvID `json:"conv"`
+	ID     string      `json:"id"`
+	Name   string      `json:"name"`
+	TimeMS int64       `json:"time"`
+}
+
+// Own returns the working webhooks that a user has created or taken over, in all conversations.
+func (s *Service) Own(ctx context.Context, u chat.UserID) ([]OwnWebhook, error) {
+	own := []OwnWebhook{}
+	cluster, err := s.cluster()
+	if err != nil || s.deps.Creators == nil {
+		return own, err
+	}
+	duties, err := s.deps.Creators.Duties(ctx, u)
+	for _, d := range slices.DeleteFunc(duties, func(d reads.Duty) bool { return !d.Invites }) {
+		stored, err := read(ctx, s.deps.Backend, reads.WebhooksQuery{Conv: d.Conv, User: reads.App})
+		if err != nil && chat.CodeOf(err) != chat.NotFound {
+			return nil, err
+		}
+		for _, w := range stored {
+			if w.By == u && !w.ByApp && s.describe(&w, cluster).State == chat.WebhookActive {
+				own = append(own, OwnWebhook{d.Conv, w.ID(), w.Name, w.CreatedMS})
+			}
+		}
+	}
+	slices.SortStableFunc(own, func(a, b OwnWebhook) int { return cmp.Compare(a.TimeMS, b.TimeMS) })
+	return own, err
 }
 
 // Request is a request to the URL of a webhook.

@@ -71,11 +71,11 @@ func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceI
 
 // memberCheck is the result of checking the users whom a request adds to a conversation.
 type memberCheck struct {
-	deleted chat.UserID // a user whose account has been deleted
-	blocker chat.UserID // a user who has blocked the caller
-	refusal fsm.Result  // see [checkUnfinalized]
-	promote fsm.Command // see [Succession]
-	err     error
+	deleted    chat.UserID // a user whose account has been deleted
+	blocker    chat.UserID // a user who has blocked the caller
+	refusal    fsm.Result  // see [checkUnfinalized]
+	succession Succession
+	err        error
 }
 
 func checkMembers(b Backend, req wire.Request, caller chat.UserID) (check memberCheck) {
@@ -90,8 +90,8 @@ func checkMembers(b Backend, req wire.Request, caller chat.UserID) (check member
 	check.deleted, check.err = deletedMember(b, req, caller)
 	blocks.Wait()
 	check.refusal = checkUnfinalized(b, req, caller)
-	if req, ok := req.(*wire.MembersRequest); ok && actsAsApp(b) {
-		check.promote = Succession(context.Background(), b, b.Level(), req.Conv, caller, req.Changes...)
+	if req, ok := req.(*wire.MembersRequest); ok && actsAsApp(b) && check.err == nil {
+		check.succession, check.err = PlanSuccession(context.Background(), b, b.Level(), req.Conv, caller, req.Changes...)
 	}
 	return check
 }
@@ -126,7 +126,7 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 	case *wire.MarkThreadRequest:
 		cmd, rep.Type = conv.MarkThread{Conv: req.Conv, User: user, Target: req.Target, Read: req.Read}, wire.Marked
 	default:
-		cmd = command(req, user, device)
+		cmd = command(req, user, device, check.succession.Successor)
 	}
 	if cmd == nil {
 		done(nil, chat.E(req.Type().String(), chat.UnknownType, "", nil))
@@ -150,8 +150,8 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 			c.Presence.Blocked(user)
 		}
 		rep.Ack = r.Ack
-		if err == nil && !r.Ack.Dup && check.promote != nil { // the removal stands even if this fails
-			c.Backend.Propose(id, fsm.Encode(nil, check.promote), now.Add(c.Wait), func(fsm.Result, error) { done(rep, nil) })
+		if err == nil && !r.Ack.Dup && check.succession.Promotion != nil { // the removal stands even if this fails
+			c.Backend.Propose(id, fsm.Encode(nil, check.succession.Promotion), now.Add(c.Wait), func(fsm.Result, error) { done(rep, nil) })
 			return
 		}
 		if err != nil || twin == nil {
@@ -168,7 +168,7 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 }
 
 // command builds the command for a request whose response is a plain ack. It returns nil for other requests.
-func command(req wire.Request, user chat.UserID, device chat.DeviceID) fsm.Command {
+func command(req wire.Request, user chat.UserID, device chat.DeviceID, successor chat.UserID) fsm.Command {
 	c, id := req.Head().Conv, req.Head().ID
 	act := func(t chat.EntryType, target chat.Seq, text string) conv.Act {
 		return conv.Act{Conv: c, Sender: user, Device: device, ClientID: id, Type: t, Target: target, Text: text}
@@ -194,7 +194,7 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID) fsm.Comma
 		if device == conv.DeletedDevice { // the state machine lets this device remove members whom SCIM added
 			device += "-client"
 		}
-		return conv.ChangeMembers{Conv: c, Actor: user, Device: device, ClientID: id, Changes: req.Changes}
+		return conv.ChangeMembers{Conv: c, Actor: user, Device: device, ClientID: id, Changes: req.Changes, Successor: successor}
 	case *wire.AlterRequest:
 		alter := conv.Alter{Conv: c, Actor: user, Device: device, ClientID: id, Fields: req.Fields, Settings: req.Settings}
 		if !hasLevel4Settings(req) {

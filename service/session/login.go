@@ -58,7 +58,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 	case !who.Admin || !who.Secret:
 		s.login = user.NewLogin(user.SessionID{User: who.User})
 	}
-	s.login.Guest = who.Guest
+	s.login.Guest, s.login.Provisional = who.Guest, who.Provisional
 	s.mu.Lock()
 	entered := s.state == fresh
 	if entered {
@@ -109,7 +109,7 @@ func (s *Session) welcome(ref uint64, now time.Time) *wire.Reply {
 	return &wire.Reply{Type: wire.Welcome, Ref: ref, ReturnMS: s.deps.Registry.returnMS(), Hello: wire.WelcomeBody{
 		User: s.who.User, Device: s.device, Session: s.id, Node: s.deps.Node, Cluster: ClusterOf(s.deps.Backend), Version: wire.Version,
 		TimeMS: s.deps.Clock.At(now).UnixMilli(), ExpiresMS: s.expiresMS(),
-		Limits: limits, Features: s.features(), PrivateMember: s.deps.Sender.privacy.Member, Guest: s.who.Guest,
+		Limits: limits, Features: s.features(), PrivateMember: s.deps.Sender.privacy.Member, Guest: s.who.Guest && !s.who.Provisional,
 	}}
 }
 

@@ -61,6 +61,9 @@ func (s *Session) features() []string {
 	if s.deps.Backend.Level() >= fsm.Level6 {
 		all = append(all, "last_message", "member_permissions", "guests", "scheduled", "custom_emoji")
 	}
+	if s.deps.Backend.Level() >= fsm.Level7 {
+		all = append(all, "webhook_takeover")
+	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")
 		if s.deps.Sender.reports != nil {

@@ -104,7 +104,7 @@ func (r *Registry) Reconnect(login *user.Login, now time.Time) {
 	}
 	r.mu.Unlock()
 	if found != nil {
-		found.End(chat.Unavailable, "your account has been converted to or from a guest; connect again", 0, now)
+		found.End(chat.Unavailable, "the rights of this connection have changed; connect again", 0, now)
 	}
 }
 

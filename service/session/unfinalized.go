@@ -5,8 +5,6 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"github.com/google/uuid"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
@@ -47,32 +45,6 @@ func checkUnfinalized(b Backend, req wire.Request, caller chat.UserID) fsm.Resul
 		}
 	}
 	return fsm.Result{}
-}
-
-// Succession returns the command that the application must propose after its changes have removed a conversation's last owner, or nil.
-// Call it before proposing the changes. From feature level 5, the state machine appoints the successor itself.
-func Succession(ctx context.Context, r router.Reader, level fsm.Level, id chat.ConvID, by chat.UserID, changes ...chat.Change) fsm.Command {
-	if level != fsm.Level4 || len(changes) == 0 || changes[0].Role != chat.NoRole || chat.IsPrivate(id) {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, 3*accountWait) // for three reads in sequence
-	defer cancel()
-	page, _ := router.Ask(ctx, r, reads.Query{Conv: id, User: reads.App, Mode: reads.Before, Seq: 2})
-	if len(page.Entries) != 1 || page.Entries[0].Device == chat.AppDevice {
-		return nil
-	}
-	stays := func(m chat.Member) bool { return !slices.Contains(changes, chat.Change{User: m.User}) }
-	if owners, _ := router.Ask(ctx, r, reads.RankingQuery{Conv: id, MinRole: chat.Owner}); len(owners) == 0 || slices.ContainsFunc(owners, stays) {
-		return nil
-	}
-	ranking, _ := router.Ask(ctx, r, reads.RankingQuery{Conv: id})
-	i := slices.IndexFunc(ranking, stays)
-	if i < 0 {
-		return nil
-	}
-	c := conv.ChangeMembers{Conv: id, Actor: by, Device: "succession", Changes: []chat.Change{{User: ranking[i].User, Role: chat.Owner}}}
-	c.ClientID = chat.ClientID(uuid.New())
-	return c
 }
 
 // edge checks one request of a caller.

@@ -25,7 +25,7 @@ var otherRoutes = map[string]string{
 		PUT devices/{device}/push, DELETE devices/{device}/push, GET profile, PUT profile, PUT profile/data, PUT profile/picture, PUT profile/status,
 		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},
 		GET drafts, PUT drafts/{conv}, PUT files/cookie, GET account/files, GET addresses, PUT addresses/{address}, DELETE addresses/{address},
-		GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices,
+		GET account/incoming, GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices,
 		GET scheduled, POST scheduled, GET scheduled/{id}, PUT scheduled/{id}, DELETE scheduled/{id}`,
 	"the scope of the token": `
 		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes,
@@ -35,14 +35,14 @@ var otherRoutes = map[string]string{
 		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link`,
 	"rows.ChangeContent":  `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview`,
 	"rows.Write":          `POST conversations/{conv}/keys`,
-	"rows.ManageWebhooks": `DELETE conversations/{conv}/incoming/{webhook}`,
+	"rows.ManageWebhooks": `DELETE conversations/{conv}/incoming/{webhook}, POST conversations/{conv}/incoming/{webhook}/takeover`,
 }
 
 // commandGuards lists every Raft log command by what decides who may cause it.
 var commandGuards = map[string]string{
 	"the permission table": `
 		Append, Post, Compose, AppendLevel4, Act, React, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
-		AlterLevel5, AlterLevel6, Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook`,
+		AlterLevel5, AlterLevel6, Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook, TakeOverWebhook`,
 	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, ImportLevel5, Retire`,
 	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions, CreateLevel5, CreateLevel6`,
 	"the wrapped command": `

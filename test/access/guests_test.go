@@ -32,9 +32,9 @@ type workspace struct {
 
 const generalFile = "00000000-0000-4000-8000-0000000000f1"
 
-func newWorkspace(t *testing.T) *workspace {
+func newWorkspace(t *testing.T, settings ...func(*node.Config)) *workspace {
 	t.Helper()
-	w := &workspace{cluster: start(t, func(cfg *node.Config) { cfg.Auth.Registration = "invite" }), t: t}
+	w := &workspace{cluster: start(t, append(settings, func(cfg *node.Config) { cfg.Auth.Registration = "invite" })...), t: t}
 	var err error
 	if w.admin, err = w.scheme.Mint(auth.Principal{User: "root", Admin: true}, time.Now(), time.Hour); err != nil {
 		t.Fatal(err)

@@ -21,10 +21,11 @@ const trustTable = `
 nothing              same  same    same   same   same   same same same same    same  same   same   same     same       same   same      same
 sign-out             -     -       -      -      -      -    -    app  user    user  user   user   user     user       admin  user      admin
 reused-refresh-token -     -       -      -      -      -    -    app  user    user  user   user   user     user       admin  user      admin
-revoked-by-user      -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         admin
+revoked-by-user      -     -       -      -      -      -    -    app  -       -     -      -      team     -          admin  -         admin
 revoked-by-admin     -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         admin
-password-change      -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
-reset-by-email       -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
+password-change      -     -       -      -      -      -    -    app  -       -     -      -      team     -          admin  -         -
+password-leaked      -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
+reset-by-email       -     -       -      -      -      -    -    app  -       -     -      -      team     -          admin  -         -
 reset-by-admin       -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
 reset-by-admin-link  -     -       -      -      -      -    -    app  -       -     -      -      -        -          admin  -         -
 demotion             -     -       -      -      -      -    -    app  user    user  user   user   user     -          admin  user      -
@@ -35,10 +36,12 @@ erasure              -     -       -      -      -      -    -    -    -       -
 
 sso-sign-out         -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  user      admin
 sso-logout           -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  user      admin
-sso-removal          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         admin
-sso-later-removal    -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         admin
+sso-removal          -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         admin
+sso-later-removal    -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         admin
+sso-demoted-removal  -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         -
+sso-scim-expired     -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  active    admin
 sso-require          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         admin
-sso-signed-in-again  -     -       -      -      -      -    -    app  back    .     back   back   back     back       admin  back      admin
+sso-signed-in-again  -     -       -      -      -      -    -    app  back    .     back   back   team     back       admin  back      admin
 sso-timeout          -     -       -      -      -      -    -    app  -       .     outage outage outage   outage     admin  outage    admin
 sso-scim             -     -       -      -      -      -    -    -    -       .     -      -      -        -          admin  -         -
 sso-scim-reactivated -     -       -      -      -      -    -    back back    .     back   -      -        -          admin  -         -
@@ -56,6 +59,8 @@ secret-replaced      -     -       rotate -      -      -    rotate -   rotate  
 var keptBecause = map[string]string{
 	"same":   "nothing has happened, so this row shows that the checks see what still works",
 	"user":   "it belongs to the user, who still has access, and the event is no sign that someone else has set it up",
+	"team":   "it belongs to its conversation and receives nothing, and the event is routine or looks like an expired session",
+	"active": "SCIM would have reported the user's removal, so the session has only expired",
 	"app":    "an application signed it, and only disabling the user overrules the application",
 	"admin":  "an administrator made it for someone else, and the audit log records that",
 	"back":   "it was only suspended, and the user has access again",

@@ -33,6 +33,7 @@ const (
 	scimToken   = "a-scim-token-for-tests-of-at-least-32-characters"
 	oldPassword = `"password":"correct horse"`
 	newPassword = `"new_password":"another horse"`
+	inviteCode  = "a-code-of-16-characters"
 	news        = "confidential"
 )
 
@@ -49,9 +50,10 @@ var trustEvents = map[string]func(*holder){
 	},
 	"revoked-by-user":  (*holder).revokeFromAnotherSession, // also "sign out everywhere else"
 	"revoked-by-admin": (*holder).revoke,
-	"password-change": func(h *holder) {
+	"password-change":  func(h *holder) { h.must(h.signIn().Token, "POST", "/v1/password", `{%s,%s}`, oldPassword, newPassword) },
+	"password-leaked": func(h *holder) {
 		owner := h.signIn().Token
-		h.must(owner, "POST", "/v1/password", `{%s,%s}`, oldPassword, newPassword)
+		h.must(owner, "POST", "/v1/password", `{%s,%s,"revoke_webhooks":true}`, oldPassword, newPassword)
 		created := h.must(owner, "POST", h.conv()+"/incoming", `{"name":"new"}`)
 		h.settle()
 		h.must("", "POST", created.Path, `{"text":"a webhook that is created right after the change works"}`)
@@ -77,10 +79,12 @@ var trustEvents = map[string]func(*holder){
 		ssotest.NewBrowser(h.t, nil).Post(h.url+"/v1/sign-in/staff/logout", url.Values{"logout_token": {h.provider.LogoutToken(h.t, h.name, "")}})
 		h.awaitCheck()
 	},
-	"sso-removal":         func(h *holder) { h.provider.Disable(h.name); h.awaitEnd("incoming") },
-	"sso-later-removal":   func(h *holder) { h.signOut(); h.awaitCheck(); h.provider.Disable(h.name); h.awaitEnd("incoming") },
+	"sso-removal":         (*holder).reject,
+	"sso-later-removal":   func(h *holder) { h.signOut(); h.awaitCheck(); h.reject() },
+	"sso-demoted-removal": func(h *holder) { h.administer("/admin", `"admin":false`); h.awaitCheck(); h.reject() },
+	"sso-scim-expired":    (*holder).reject,
 	"sso-require":         func(h *holder) { h.describe("other"); h.awaitEnd("incoming") },
-	"sso-signed-in-again": func(h *holder) { h.describe("other"); h.awaitEnd("incoming"); h.describe("chat"); h.signIn() },
+	"sso-signed-in-again": func(h *holder) { h.reject(); h.provider.RefuseRefresh(h.name, false); h.signIn() },
 	"sso-timeout":         func(h *holder) { h.provider.Down(true) },
 	"sso-scim":            func(h *holder) { h.provision(false) },
 	"sso-scim-reactivated": func(h *holder) {
@@ -132,7 +136,7 @@ var trustColumns = map[string]func(*holder) func() bool{
 		return h.confirm(h.mint(secret, h.user, false), h.verificationLink(h.session.Token, "pending-"+h.address()))
 	},
 	"invite": func(h *holder) func() bool {
-		const code = "a-code-of-16-characters"
+		const code = inviteCode
 		h.must(h.session.Token, "POST", h.conv()+"/invitations", `{"code":%q,"uses":2}`, code)
 		return func() bool {
 			registers := h.try("", "POST", "/v1/register", `{"user":"j-%s",%s,"join":"%[1]s/%[3]s"}`, h.name, oldPassword, code)()
@@ -294,6 +298,14 @@ func (h *holder) schedule() func() bool {
 
 func (h *holder) awaitEnd(column string) {
 	wait.True(h.t, "the end of the column "+column, func() bool { return !h.works[column]() })
+}
+
+// reject makes the provider refuse the user's refresh tokens, and waits until that has suspended the invite link. sam is already a member.
+func (h *holder) reject() {
+	h.provider.RefuseRefresh(h.name, true)
+	wait.True(h.t, "the suspension of links", func() bool {
+		return h.call(h.mint(secret, "sam", false), "POST", h.conv()+"/accept", `{"code":%q}`, inviteCode).status == http.StatusNotFound
+	})
 }
 
 func (h *holder) awaitCheck() {

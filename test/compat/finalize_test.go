@@ -65,8 +65,14 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 // enable the feature, and the older nodes must keep running.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
+	if level >= fsm.Level4 {
+		status, answer, err := ask(t, c, n, today, "POST", "/v1/conversations/tea/incoming/5f0c2a9e41b7/takeover", "")
+		if status != http.StatusBadRequest || !strings.Contains(answer, "level 7") {
+			t.Errorf("taking over a webhook on %s at level %d returned %d %s %v, want 400 and the required level", n.ID, level, status, answer, err)
+		}
+	}
 	if level >= fsm.Level6 {
-		return // level 7 adds nothing that a client can ask for
+		return
 	}
 	for _, r := range []request{
 		{today, "PATCH", "/v1/conversations/tea", `{"pin_messages":"members"}`},

@@ -228,6 +228,8 @@ const removals = `
 	ann DELETE $room/messages/${m.seq}/follow
 	ann DELETE $room/messages/${m.seq}
 	ann DELETE $room/picture
+	ann POST $room/incoming/${hook.id}/takeover
+	ann GET account/incoming
 	ann DELETE $room/incoming/${hook.id}
 	links = ann GET $room/invitations
 	ann DELETE $room/invitations/${links.invitations.0.id}

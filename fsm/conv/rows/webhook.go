@@ -16,12 +16,12 @@ type Webhook struct {
 	Hash      chat.Hash // of the secret; see package service/incoming
 	Cluster   string    // the ID of the cluster that the secret is valid for
 	Name      string
-	By        chat.UserID
+	By        chat.UserID // the creator, or the admin who took it over
 	CreatedMS int64
 	Session   uint64 // like [Invitation.Session]
 
 	ByApp          bool  // created with the application role, so it does not depend on the creator's membership
-	CreatorRemoved bool  // revoked because its creator lost access; admins still see it
+	CreatorRemoved bool  // stopped because By lost access; admins still see it, and can take it over
 	DeletedMS      int64 // when an admin revoked it; the row is kept for a while, so that a delayed retry cannot create it again
 }
 

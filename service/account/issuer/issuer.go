@@ -32,6 +32,8 @@ type Config struct {
 	JWKSURL   string   `json:"jwks_url"`
 	Keys      []Key    `json:"keys"`
 	Require   []string `json:"require"` // required claims as CLAIM=VALUE; if a claim is listed twice, either value is accepted
+
+	GuestClaims []string `json:"guest_claims"` // CLAIM=VALUE; any of them makes the user a guest
 }
 
 // Key is a key that verifies an issuer's tokens.
@@ -51,6 +53,12 @@ func (c Config) Claim() string { return cmp.Or(c.UserClaim, "sub") }
 func (c Config) Required() oidc.Required {
 	required, _ := ParsePairs("require", c.Require)
 	return required
+}
+
+// Guests returns the conditions of the setting `guest_claims`, which must be valid.
+func (c Config) Guests() oidc.AnyOf {
+	guests, _ := ParsePairs("guest_claims", c.GuestClaims)
+	return guests
 }
 
 // ParsePairs parses a list of NAME=VALUE strings.
@@ -108,6 +116,9 @@ func (c Config) Validate(env Environment) (errs []error) {
 	if _, err := ParsePairs("require", c.Require); err != nil {
 		errs = append(errs, err)
 	}
+	if _, err := ParsePairs("guest_claims", c.GuestClaims); err != nil {
+		errs = append(errs, err)
+	}
 	if err := c.validateKeys(env.Insecure); err != nil {
 		errs = append(errs, err)
 	}
@@ -161,6 +172,15 @@ func New(c Config, deps Deps) (*auth.Issuer, error) {
 				return err
 			}
 			return required.Admit(claims)
+		}
+	}
+	if guests := c.Guests(); len(guests) > 0 {
+		verifier.IsGuest = func(encoded []byte) (bool, error) {
+			var claims oidc.Claims
+			if err := json.Unmarshal(encoded, &claims); err != nil {
+				return false, err
+			}
+			return guests.Match(claims)
 		}
 	}
 	if len(c.Keys) == 0 {

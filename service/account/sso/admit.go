@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -16,10 +17,16 @@ import (
 
 const ticketTTL = 5 * time.Minute
 
-// admit verifies a provider's tokens, provisions the account, and returns a sign-in ticket. The argument `name` is a fallback display name
-// for providers that send it outside the tokens.
-func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, nonce, name string) (ticket string, err error) {
-	id, err := p.client.VerifyID(tokens.ID, nonce, s.deps.Now())
+// arrival is what a browser's sign-in adds to the provider's tokens.
+type arrival struct {
+	nonce   string
+	name    string // a fallback display name, for providers that send it outside the tokens
+	asGuest bool   // see [Destination.Guest]
+}
+
+// admit verifies a provider's tokens, provisions the account, and returns a sign-in ticket.
+func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, a arrival) (ticket string, err error) {
+	id, err := p.client.VerifyID(tokens.ID, a.nonce, s.deps.Now())
 	if err != nil {
 		return "", err
 	}
@@ -39,11 +46,11 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, no
 			return "", err
 		}
 	}
-	if known, err := s.deps.Accounts.Known(ctx, u); err == nil && known.Flags&(user.Disabled|user.Deleted) != 0 {
-		return "", reasonError{Disabled, fmt.Errorf("the account %s has been disabled or deleted", u)}
+	if err := s.prepare(ctx, p, u, claims, incomplete, a.asGuest); err != nil {
+		return "", fmt.Errorf("%s: %w", u, err)
 	}
 	who := account.ExternalProfile{
-		Name: cmp.Or(claims.Name(), name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access),
+		Name: cmp.Or(claims.Name(), a.name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access),
 		Unverified: !claims.AddressVerified(),
 	}
 	if admin := claims.HasAny(p.GroupsClaim, p.AdminGroups...); admin || incomplete == nil {
@@ -67,6 +74,62 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, no
 	s.deps.Count(p.ID, "signed_in")
 	s.deps.Log.InfoContext(ctx, "user signed in with SSO", "user", u, "issuer", p.Issuer)
 	return ticket, nil
+}
+
+// prepare decides whether a user may have an account, and makes it a guest's before anything could create a member's.
+func (s *Service) prepare(ctx context.Context, p *provider, u chat.UserID, claims oidc.Claims, incomplete error, invitedAsGuest bool) error {
+	known, err := s.deps.Accounts.Known(ctx, u)
+	if err != nil && chat.CodeOf(err) != chat.NotFound {
+		return err
+	}
+	if known.Status() == user.StatusRevoked {
+		return reasonError{Disabled, fmt.Errorf("the account %s has been disabled or deleted", u)}
+	}
+	first := known.Epoch == 0
+	if first {
+		if err := s.checkNotImported(ctx, u, claims.Address()); err != nil {
+			return err
+		}
+	}
+	guest, withheld := p.Guests.Match(claims)
+	switch doubt := errors.Join(withheld, incomplete); {
+	case guest:
+		return s.confine(ctx, u)
+	case first && len(p.Guests) > 0 && doubt != nil:
+		return fmt.Errorf("cannot tell whether guest_claims makes this new user a guest: %w", doubt)
+	case known.Exists || !invitedAsGuest: // an invitation never changes an account
+		return nil
+	}
+	if isNew, err := s.deps.Accounts.IsNew(ctx, u); err != nil || !isNew {
+		return err
+	}
+	return s.deps.Accounts.Confine(ctx, u)
+}
+
+// confine makes a user a guest, even if the provider's groups have made them an administrator.
+func (s *Service) confine(ctx context.Context, u chat.UserID) error {
+	was, err := s.deps.Accounts.Identity(ctx, u)
+	if err == nil && was.Admin {
+		err = s.deps.Accounts.Provision(ctx, u, account.ExternalProfile{Admin: new(false)})
+	}
+	if err != nil {
+		return err
+	}
+	return s.deps.Accounts.Confine(ctx, u)
+}
+
+// checkNotImported rejects a new user whose history is in an account that was imported for password sign-in. History cannot be moved, and
+// that account cannot take its place, because session checks and SCIM find a provider's users by the prefix of their IDs.
+func (s *Service) checkNotImported(ctx context.Context, u chat.UserID, address string) error {
+	other, err := s.deps.Accounts.ImportedWith(ctx, address)
+	if err != nil || other == "" {
+		return err
+	}
+	if isNew, err := s.deps.Accounts.IsNew(ctx, u); err != nil || !isNew {
+		return err
+	}
+	return reasonError{Imported, fmt.Errorf("the imported account %s has this user's email address; give it to them with chatnode user reset %[1]s --link, "+
+		"or disable it to let single sign-on create an account without the history", other)}
 }
 
 // userOf derives the user ID in the same way as [auth.Issuer] does for bearer tokens, so that both identify the same user.

@@ -15,12 +15,15 @@ import (
 
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 )
 
 const (
 	attemptTTL   = 30 * time.Minute // long enough for the user to set up a second factor
 	attemptsMax  = 4                // the maximum concurrent sign-ins per browser; each adds a cookie to every request
 	cookiePrefix = "chatnode_sign_in_"
+
+	invitationCookie = "chatnode_invitation" // the web client sends the parameters join and invite in it, which keeps them out of URLs
 )
 
 var (
@@ -34,12 +37,15 @@ type Destination struct {
 	Next      string `json:",omitempty"` // the path in the web client
 	Port      uint16 `json:",omitempty"` // the native application's port on 127.0.0.1
 	Challenge string `json:",omitempty"` // the native application's PKCE challenge
+
+	// Guest makes a new account a guest's. It only narrows what the provider allows, so it needs no proof.
+	Guest bool `json:",omitempty"`
 }
 
 // ParseDestination parses the query parameters of the request that starts a sign-in.
 func ParseDestination(q url.Values) (Destination, error) {
 	port, err := strconv.ParseUint(q.Get("port"), 10, 16)
-	d := Destination{Next: q.Get("next"), Port: uint16(port), Challenge: q.Get("challenge")}
+	d := Destination{Next: q.Get("next"), Port: uint16(port), Challenge: q.Get("challenge"), Guest: q.Get("guest") == "true"}
 	switch {
 	case d.Next != "" && (!nextForm.MatchString(d.Next) || len(d.Next) > 512):
 		return Destination{}, chat.E(op, chat.Invalid, "the next parameter must be a path on this server, such as /c/tea", nil)
@@ -115,16 +121,33 @@ func (s *Service) Begin(r *http.Request, id string) (Step, error) {
 		s.refuse(r.Context(), p, fmt.Errorf("the sign-in link has an invalid redirect target: %w", err))
 		return Step{}, err
 	}
+	if !to.Guest {
+		if to.Guest, err = s.invitedAsGuest(r); err != nil {
+			return to.refused(p, s.refuse(r.Context(), p, err)), nil
+		}
+	}
 	// The cookie must be set on the host that receives the provider's response. Redirect only once, because a proxy may hide the
 	// requested host.
 	if _, host, _ := strings.Cut(origin, "://"); p.PublicURL != "" && host != r.Host && !q.Has("moved") {
 		q.Set("moved", "1")
+		if to.Guest {
+			q.Set("guest", "true")
+		}
 		return Step{URL: origin + Path + id + "?" + q.Encode()}, nil
 	}
 	if err := s.deps.Accounts.AllowsProviders(); err != nil {
 		return to.refused(p, s.refuse(r.Context(), p, err)), nil
 	}
 	return s.authorize(r, p, to, p.needsConsent.Load()), nil
+}
+
+// invitedAsGuest reports whether the request that starts a sign-in has an invitation for guests.
+func (s *Service) invitedAsGuest(r *http.Request) (bool, error) {
+	q := r.URL.Query()
+	if c := r.CookiesNamed(invitationCookie); len(c) > 0 && !q.Has("join") && !q.Has("invite") {
+		q, _ = url.ParseQuery(c[0].Value) // a malformed value is no invitation
+	}
+	return s.deps.Accounts.InvitesGuest(r.Context(), q.Get("join"), q.Get("invite"), ratelimit.Network(ratelimit.Host(r)))
 }
 
 // authorize starts a sign-in attempt, and returns the redirect to the identity provider.
@@ -194,6 +217,9 @@ func (s *Service) Finish(r *http.Request, id string, answer url.Values, address 
 		step.URL = a.with("code", s.wrap("program", signInCode{Ticket: ticket, Challenge: a.Challenge}))
 	default:
 		step.URL = a.with("ticket", ticket)
+		if a.Guest { // the invitation was not for the next person who uses this browser
+			step.Cookies = []*http.Cookie{{Name: invitationCookie, Path: Path, MaxAge: -1}}
+		}
 	}
 	step.Cookies = append([]*http.Cookie{c}, step.Cookies...)
 	return step, nil
@@ -221,5 +247,5 @@ func (s *Service) finish(ctx context.Context, p *provider, a *attempt, answer ur
 	case !a.Consent && tokens.Refresh == "" && p.client.ConsentMayHelp(ctx):
 		return "", errAskConsent
 	}
-	return s.admit(ctx, p, tokens, a.Nonce, appleName(answer.Get("user")))
+	return s.admit(ctx, p, tokens, arrival{nonce: a.Nonce, name: appleName(answer.Get("user")), asGuest: a.Guest})
 }

@@ -264,11 +264,11 @@ func (s *Service) warnTokenless(p *provider) {
 // review revokes the rights and sessions that the identity provider's latest token claims for a user no longer justify. It acts only if the
 // claims are complete, and never grants rights.
 func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link user.Link, tokens oidc.Tokens) {
-	if len(p.Require)+len(p.AdminGroups) == 0 {
+	if len(p.Require)+len(p.AdminGroups)+len(p.Guests) == 0 {
 		return
 	}
 	if tokens.ID == "" {
-		s.warnIncomplete(p, "a token refresh returned no ID token, so the settings admin_groups and require are checked only at sign-in")
+		s.warnIncomplete(p, "a token refresh returned no ID token, so the settings admin_groups, guest_claims and require are checked only at sign-in")
 		return
 	}
 	claims, err := p.client.VerifyID(tokens.ID, "", s.deps.Now())
@@ -276,14 +276,14 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 	if err == nil && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
 		was, err = s.deps.Accounts.Identity(ctx, u)
 	}
-	if err == nil && (was.Admin || p.Require.Admit(claims) != nil) {
+	if err == nil && (was.Admin || p.Require.Admit(claims) != nil || lacksAny(claims, p.Guests)) {
 		claims, err = p.client.WithUserInfo(ctx, claims, tokens.Access)
 	}
 	if err != nil {
 		s.warnIncomplete(p, "failed to check the groups of a user: "+err.Error())
 		return
 	}
-	if unfit := p.Require.Admit(claims); unfit != nil { // first, because a demotion ends the sign-ins by which EndLinked finds the user
+	if unfit := p.Require.Admit(claims); unfit != nil { // first, because a demotion can end the sign-ins by which EndLinked finds the user
 		_, err = s.deps.Accounts.EndLinked(ctx, link.Subject, user.Ineligible)
 		s.deps.Log.InfoContext(ctx, "a user no longer meets the requirements for SSO sign-in", "user", u, "reason", unfit.Error(), "err", err)
 	}
@@ -291,4 +291,19 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 		err = s.deps.Accounts.Provision(ctx, u, account.ExternalProfile{Admin: new(false)})
 		s.deps.Log.InfoContext(ctx, "an administrator is no longer in admin_groups and must sign in again", "user", u, "err", err)
 	}
+	if guest, _ := p.Guests.Match(claims); guest {
+		if err := s.confine(ctx, u); err != nil {
+			s.deps.Log.WarnContext(ctx, "failed to make a user who matches guest_claims a guest; the next check tries again", "user", u, "err", err)
+		}
+	}
+}
+
+// lacksAny reports whether an ID token omits one of the wanted claims, which some providers send only from their UserInfo endpoint.
+func lacksAny(claims oidc.Claims, wanted oidc.AnyOf) bool {
+	for name := range wanted {
+		if claims.Values(name) == nil {
+			return true
+		}
+	}
+	return false
 }

@@ -103,14 +103,14 @@ func NewProvider(c Config, i issuer.Config, keys auth.Keys, deps issuer.Deps) (P
 	p := Provider{
 		Config: oidc.Config{
 			Issuer: i.Issuer, ClientID: c.ClientID, Scopes: c.Scopes, Parameters: parameters, Keys: keys,
-			Groups: len(c.AdminGroups) > 0 || required["groups"] != nil, Plain: deps.Insecure,
+			Groups: len(c.AdminGroups) > 0 || required["groups"] != nil || i.Guests()["groups"] != nil, Plain: deps.Insecure,
 			Transport: &http.Transport{ // session checks are frequent, so connections are reused
 				Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: concurrentChecksMax, IdleConnTimeout: 20 * time.Second,
 				TLSHandshakeTimeout: 10 * time.Second, MaxResponseHeaderBytes: 32 << 10,
 			},
 		},
 		ID: cmp.Or(strings.TrimSuffix(i.Prefix, ":"), "company"), Name: chat.CleanName(c.Name), Prefix: i.Prefix,
-		UserClaim: i.Claim(), GroupsClaim: cmp.Or(c.GroupsClaim, "groups"), AdminGroups: c.AdminGroups, Require: required,
+		UserClaim: i.Claim(), GroupsClaim: cmp.Or(c.GroupsClaim, "groups"), AdminGroups: c.AdminGroups, Require: required, Guests: i.Guests(),
 		PublicURL: strings.ToLower(strings.TrimSuffix(c.PublicURL, "/")), CheckEvery: cmp.Or(c.CheckEvery, checkEvery),
 		UnconfirmedTimeout: c.UnconfirmedTimeout,
 	}

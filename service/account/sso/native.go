@@ -84,7 +84,7 @@ func (s *Service) Redeem(ctx context.Context, id, code, verifier, address string
 	}
 	var ticket string
 	if err == nil {
-		ticket, err = s.admit(ctx, p, tokens, "", "")
+		ticket, err = s.admit(ctx, p, tokens, arrival{})
 	}
 	if err != nil {
 		return Redeemed{}, s.refuse(ctx, p, err).Err(p.Name)

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/account/sso/ssotest"
+	"github.com/chatnode/chatnode/wire/imports"
 )
 
 const (
@@ -256,4 +257,17 @@ func TestOnlyVerifiedAddressGetsEmail(t *testing.T) {
 			t.Errorf("%s gets email: %v, %v, want %v", name, got, err, want)
 		}
 	}
+}
+
+func TestNoSecondAccountAfterAnImportForPasswords(t *testing.T) {
+	o, _ := withProvider(t, nil)
+	if _, err := o.accounts.Import(t.Context(), imports.Account{User: "ann", Origin: "slack:U1", Email: "ann@example.org"}, account.ImportOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	o.wantRefused(o.try("ann"), sso.Imported, "chatnode user reset ann --link")
+	o.signIn("bob")
+	if err := o.accounts.Disable(t.Context(), "ann", true); err != nil {
+		t.Fatal(err)
+	}
+	o.signIn("ann")
 }

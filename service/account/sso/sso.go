@@ -47,6 +47,7 @@ type Provider struct {
 	GroupsClaim string
 	AdminGroups []string
 	Require     oidc.Required
+	Guests      oidc.AnyOf
 	PublicURL   string // the origin of the web client; "" derives it from each request
 	CheckEvery  time.Duration
 
@@ -176,6 +177,7 @@ type Reason string
 const (
 	Denied      Reason = "denied"      // the provider, or the require setting, denied access
 	Disabled    Reason = "disabled"    // the chatnode account is disabled or deleted
+	Imported    Reason = "imported"    // the person has an imported account, which signs in with a password
 	Expired     Reason = "expired"     // the sign-in took too long, or was not started in this browser
 	Unavailable Reason = "unavailable" // the provider or the cluster is unavailable
 	Failed      Reason = "failed"      // any other failure; the log has the details
@@ -188,6 +190,8 @@ func (r Reason) Err(providerName string) error {
 		return chat.E(op, chat.Forbidden, providerName+" denied the sign-in; try again, or contact the administrator of your account there", nil)
 	case Disabled:
 		return chat.E(op, chat.Forbidden, "your account is disabled; contact an administrator", nil)
+	case Imported:
+		return chat.E(op, chat.Forbidden, "your messages were imported into another account; sign in with its password, or ask an administrator for a link", nil)
 	case Expired:
 		return chat.E(op, chat.Unauthenticated, "the sign-in took too long; start it again", nil)
 	case Unavailable:

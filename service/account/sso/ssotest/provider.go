@@ -54,6 +54,7 @@ type store struct {
 	*storage.Storage
 	people    map[string]Claims
 	disabled  map[string]bool
+	expired   map[string]bool
 	redirects []string
 	key       key
 	signIns   map[string]string // the sid of each user's last sign-in
@@ -68,6 +69,7 @@ type store struct {
 func Start(tb testing.TB) *Provider {
 	tb.Helper()
 	s := &store{people: map[string]Claims{}, disabled: map[string]bool{}, signIns: map[string]string{}, refreshes: map[string]int{}}
+	s.expired = map[string]bool{}
 	s.newest = map[string]string{}
 	s.Storage = storage.NewStorageWithClients(people{s}, map[string]*storage.Client{ClientID: storage.WebClient(ClientID, ClientSecret)})
 	p := &Provider{Mux: http.NewServeMux(), store: s}
@@ -137,6 +139,11 @@ func (p *Provider) Set(name string, c Claims) { p.change(func(s *store) { s.peop
 
 // Disable makes the provider reject a user's sign-ins and refresh tokens.
 func (p *Provider) Disable(name string) { p.change(func(s *store) { s.disabled[name] = true }) }
+
+// RefuseRefresh decides whether the provider rejects a user's refresh tokens. Unlike [Provider.Disable], it leaves their claims.
+func (p *Provider) RefuseRefresh(name string, refuse bool) {
+	p.change(func(s *store) { s.expired[name] = refuse })
+}
 
 // Imitate makes the provider behave like another product. It also replaces the signing key.
 func (p *Provider) Imitate(tb testing.TB, b Behavior) {
@@ -275,6 +282,8 @@ func (s *store) TokenRequestByRefreshToken(ctx context.Context, token string) (o
 	case err != nil:
 		s.reused++
 		return nil, err
+	case s.expired[r.GetSubject()]:
+		return nil, errors.New("the token has expired")
 	case s.disabled[r.GetSubject()] && !s.behavior.RefreshesRemoved:
 		return nil, errors.New("this person is disabled")
 	}

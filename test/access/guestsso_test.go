@@ -1,0 +1,77 @@
+package access
+
+import (
+	"encoding/json"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/internal/testkit/wait"
+	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/service/account/sso/ssotest"
+)
+
+func TestGuestsWithSSO(t *testing.T) {
+	t.Parallel()
+	provider, secretFile := ssotest.Start(t), filepath.Join(t.TempDir(), "secret")
+	os.WriteFile(secretFile, []byte(ssotest.ClientSecret), 0o600)
+	w := newWorkspace(t, func(cfg *node.Config) {
+		cfg.Auth.Issuers = []node.Issuer{{
+			IssuerTokens: node.IssuerTokens{Issuer: provider.URL, Prefix: "staff:", Audience: []string{"api"}, GuestClaims: []string{"groups=agency", "acct=1"}},
+			IssuerSSO: node.IssuerSSO{
+				ClientID: ssotest.ClientID, ClientSecretFile: secretFile, Name: "Example", CheckEvery: time.Second, AdminGroups: []string{"it"},
+			},
+		}}
+	})
+	provider.Allow(w.url + "/v1/sign-in/staff/callback")
+	var made struct{ Code, Invitation, Token string }
+	kindOf := func(token string) string {
+		if strings.Contains(w.must(token, "GET", "/v1/me", ""), `"guest":true`) {
+			return "guest"
+		}
+		return "member"
+	}
+	signIn := func(name, query string, claims ssotest.Claims) string {
+		provider.Set(name, claims)
+		b := ssotest.NewBrowser(t, nil)
+		ticket, ok := strings.CutPrefix(b.Follow(b.LogIn(b.Follow(w.url+"/v1/sign-in/staff?"+query), name).String()).Fragment, "ticket=")
+		if !ok {
+			return ticket
+		}
+		json.Unmarshal([]byte(w.must("", "POST", "/v1/ticket", `{"ticket":%q}`, ticket)), &made)
+		return kindOf(made.Token)
+	}
+	json.Unmarshal([]byte(w.must("tom", "POST", "/v1/conversations/project/invitations", `{"guest":true}`)), &made)
+	json.Unmarshal([]byte(w.must("root", "POST", "/v1/admin/invitations", `{"ttl_seconds":600,"guest":true}`)), &made)
+	link, none, agency := "join=project/"+made.Code, ssotest.Claims{}, ssotest.Claims{"groups": []string{"agency", "it"}}
+	for _, step := range []struct {
+		name, query string
+		claims      ssotest.Claims
+		want        string
+	}{
+		{"linked", link, none, "guest"},
+		{"linked", "", ssotest.Claims{"groups": []string{"it"}}, "guest"},
+		{"invited", "invite=" + url.QueryEscape(made.Invitation), none, "guest"},
+		{"truncated", link[:len(link)-3], none, "guest"},
+		{"grouped", "", agency, "guest"},
+		{"grouped", "", none, "guest"},
+		{"numbered", "", ssotest.Claims{"acct": 1}, "guest"},
+		{"overage", "", ssotest.Claims{"hasgroups": true}, "refused=staff/failed"},
+		{"admin", "", ssotest.Claims{"groups": []string{"it"}}, "member"},
+		{"admin", "", agency, "guest"},
+		{"employee", "", none, "member"},
+		{"employee", link, none, "member"},
+	} {
+		if got := signIn(step.name, step.query, step.claims); got != step.want {
+			t.Errorf("%+v: got %s", step, got)
+		}
+	}
+	provider.Set("employee", agency)
+	wait.True(t, "a check to confine the employee", func() bool { return kindOf(made.Token) == "guest" })
+
+	bearer := provider.Sign(t, ssotest.Claims{"iss": provider.URL, "aud": "api", "sub": "program", "exp": time.Now().Add(time.Hour).Unix(), "acct": 1})
+	w.expect(404, "", bearer, "GET", "/v1/conversations/general", "")
+}
