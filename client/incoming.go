@@ -36,10 +36,23 @@ func (c *Client) IncomingWebhooks(ctx context.Context, conv chat.ConvID) ([]chat
 
 // RevokeIncomingWebhook permanently revokes the incoming webhook with the given ID. Its messages remain.
 func (c *Client) RevokeIncomingWebhook(ctx context.Context, conv chat.ConvID, id string) error {
+	return c.changeIncoming(ctx, "revoke webhook", conv, id, request{method: http.MethodDelete})
+}
+
+// TakeOverIncomingWebhook puts the caller in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL
+// works again, also for the creator. This requires the server feature "webhook_takeover".
+func (c *Client) TakeOverIncomingWebhook(ctx context.Context, conv chat.ConvID, id string) error {
+	r := request{method: http.MethodPost, path: "/takeover", header: http.Header{"Idempotency-Key": {NewID().String()}}}
+	return c.changeIncoming(ctx, "take over webhook", conv, id, r)
+}
+
+// changeIncoming calls a route of one incoming webhook.
+func (c *Client) changeIncoming(ctx context.Context, op string, conv chat.ConvID, id string, r request) error {
 	if !chat.ValidID(id) {
-		return fault("revoke webhook", chat.Invalid, "the webhook ID is malformed: use an ID from the list of the conversation's webhooks", nil)
+		return fault(op, chat.Invalid, "the webhook ID is malformed: use an ID from the list of the conversation's webhooks", nil)
 	}
-	return c.callIncoming(ctx, "revoke webhook", conv, request{method: http.MethodDelete, path: "/" + id}, nil)
+	r.path = "/" + id + r.path
+	return c.callIncoming(ctx, op, conv, r, nil)
 }
 
 // callIncoming calls a route below the conversation's incoming webhooks, on any available node.

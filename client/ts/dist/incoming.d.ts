@@ -11,11 +11,11 @@ export interface IncomingWebhook {
     name: string;
     /** The `sender` of its messages. */
     sender: string;
-    /** The creator. */
+    /** The creator, or the admin who took it over. */
     by: string;
     /** When it was created, in Unix milliseconds. */
     time: number;
-    /** A webhook permanently stops working when its creator is no longer an admin, or when the cluster is restored from a backup. */
+    /** A webhook stops when its creator is no longer an admin, until another one takes it over. A restore from a backup stops it permanently. */
     state: "active" | "creator_removed" | "restored";
 }
 /** Creates an incoming webhook. Its URL is the server's public address followed by `path`, which is secret and cannot be retrieved again. */
@@ -26,3 +26,8 @@ export declare function createIncomingWebhook(client: Client, conv: string, name
 export declare function incomingWebhooks(client: Client, conv: string): Promise<IncomingWebhook[]>;
 /** Permanently revokes an incoming webhook. Its messages remain. */
 export declare function revokeIncomingWebhook(client: Client, conv: string, id: string): Promise<void>;
+/**
+ * Puts the user in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL works again, also for
+ * the creator. Requires the server feature `webhook_takeover`.
+ */
+export declare function takeOverIncomingWebhook(client: Client, conv: string, id: string): Promise<void>;

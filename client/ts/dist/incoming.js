@@ -10,10 +10,20 @@ export function createIncomingWebhook(client, conv, name) {
 export async function incomingWebhooks(client, conv) {
     return (await call(client, "GET", conv)).webhooks;
 }
-/** Permanently revokes an incoming webhook. Its messages remain. */
-export async function revokeIncomingWebhook(client, conv, id) {
+function pathOf(id) {
     // A URL parser would resolve the ID "..", and the request would then delete the conversation.
     if (!/^\w+$/.test(id))
         throw new ChatError("invalid", "the webhook ID is malformed");
-    await call(client, "DELETE", conv, `/${id}`);
+    return `/${id}`;
+}
+/** Permanently revokes an incoming webhook. Its messages remain. */
+export async function revokeIncomingWebhook(client, conv, id) {
+    await call(client, "DELETE", conv, pathOf(id));
+}
+/**
+ * Puts the user in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL works again, also for
+ * the creator. Requires the server feature `webhook_takeover`.
+ */
+export async function takeOverIncomingWebhook(client, conv, id) {
+    await call(client, "POST", conv, `${pathOf(id)}/takeover`, { key: newID() });
 }

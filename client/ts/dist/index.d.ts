@@ -21,7 +21,7 @@ export { Feed, type FeedOptions } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export type { History, Root } from "./history.js";
 export { isOtherCluster, newID, setRandomSource } from "./ids.js";
-export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, type IncomingWebhook } from "./incoming.js";
+export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, takeOverIncomingWebhook, type IncomingWebhook } from "./incoming.js";
 export type { State } from "./link.js";
 export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";
 export { unmatchedMentions } from "./unmatched.js";

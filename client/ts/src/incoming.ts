@@ -16,11 +16,11 @@ export interface IncomingWebhook {
   name: string;
   /** The `sender` of its messages. */
   sender: string;
-  /** The creator. */
+  /** The creator, or the admin who took it over. */
   by: string;
   /** When it was created, in Unix milliseconds. */
   time: number;
-  /** A webhook permanently stops working when its creator is no longer an admin, or when the cluster is restored from a backup. */
+  /** A webhook stops when its creator is no longer an admin, until another one takes it over. A restore from a backup stops it permanently. */
   state: "active" | "creator_removed" | "restored";
 }
 
@@ -37,9 +37,21 @@ export async function incomingWebhooks(client: Client, conv: string): Promise<In
   return (await call<{ webhooks: IncomingWebhook[] }>(client, "GET", conv)).webhooks;
 }
 
-/** Permanently revokes an incoming webhook. Its messages remain. */
-export async function revokeIncomingWebhook(client: Client, conv: string, id: string): Promise<void> {
+function pathOf(id: string): string {
   // A URL parser would resolve the ID "..", and the request would then delete the conversation.
   if (!/^\w+$/.test(id)) throw new ChatError("invalid", "the webhook ID is malformed");
-  await call(client, "DELETE", conv, `/${id}`);
+  return `/${id}`;
+}
+
+/** Permanently revokes an incoming webhook. Its messages remain. */
+export async function revokeIncomingWebhook(client: Client, conv: string, id: string): Promise<void> {
+  await call(client, "DELETE", conv, pathOf(id));
+}
+
+/**
+ * Puts the user in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL works again, also for
+ * the creator. Requires the server feature `webhook_takeover`.
+ */
+export async function takeOverIncomingWebhook(client: Client, conv: string, id: string): Promise<void> {
+  await call(client, "POST", conv, `${pathOf(id)}/takeover`, { key: newID() });
 }

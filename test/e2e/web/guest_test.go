@@ -26,8 +26,7 @@ func TestGuest(t *testing.T) {
 	ann.visit(n.URL() + "/c/project/info")
 	call[bool](ann, "press", ".side button", "Invite links")
 	call[string](ann, "says", "dialog", "New members can read all public channels")
-	call[bool](ann, "press", `dialog input[value="guest"]`, "")
-	call[bool](ann, "press", "dialog button", "Create link")
+	call[bool](ann, "press", "dialog button", "Create link") // for guests, because the channel is private
 	link := call[string](ann, "filled", "#link")
 	call[string](ann, "says", "dialog .records", "For guests")
 	inspect(ann, "invite a guest")
@@ -61,4 +60,30 @@ func TestGuest(t *testing.T) {
 	confirm(ann, "Save")
 	call[bool](cas, "press", browse, "") // without a reload
 	call[string](cas, "says", "dialog", "General")
+}
+
+// TestGuestLinkWithSSO also has the console show the guest once an owner has made them an admin.
+func TestGuestLinkWithSSO(t *testing.T) {
+	t.Parallel()
+	f := newSSOCluster(t, 2, false)
+	ida := program(t, f.Cluster, "ida")
+	defer func() { _ = ida.Close() }()
+	if _, err := ida.Create(t.Context(), client.Conversation{Conv: "project", Kind: chat.Channel, Title: "Project"}); err != nil {
+		t.Fatal(err)
+	}
+	link, err := ida.Invite(t.Context(), client.Invitation{Conv: "project", Guest: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	bob := open(chromium(t), t, f.url+"/#join=project/"+link.Code, laptop())
+	bob.continueAs("eve", ".note.bad") // the second attempt starts from a page without the link
+	bob.continueAs("bob", ".list")
+	if _, err := ida.ChangeMembers(t.Context(), "project", chat.Change{User: "staff:bob", Role: chat.Admin}); err != nil {
+		t.Fatal(err)
+	}
+	operator := open(chromium(t), t, f.Nodes[0].URL()+"/console/people", laptop())
+	signInWithToken(operator, f.AdminToken(t))
+	pick(operator, ".lookup select", "guests")
+	call[string](operator, "says", "table a", "project")
+	inspect(operator, "guests who are admins")
 }

@@ -113,7 +113,7 @@ func TestWebhooks(t *testing.T) {
 	call[bool](ann, "fill", "#webhook-name", "Alertmanager")
 	call[bool](ann, "press", "dialog .btn.main", "Create webhook")
 	url := call[string](ann, "filled", "#webhook-url")
-	call[string](ann, "says", ".webhooks li", "Created by ann")
+	call[string](ann, "says", ".webhooks li", "Managed by ann")
 	accessible(ann)
 	ann.shot("webhook dialog")
 	ann.resize(dark)
@@ -144,4 +144,45 @@ func TestWebhooks(t *testing.T) {
 	call[bool](ann, "press", ".webhooks button", "Revoke")
 	call[bool](ann, "press", "dialog .btn.stop", "Revoke")
 	call[bool](ann, "gone", ".webhooks")
+}
+
+// TestWebhookTakeover has an admin take over the webhook of a colleague who has left, and then stop it with a password change.
+func TestWebhookTakeover(t *testing.T) {
+	t.Parallel()
+	c, n, ann := withAnn(t)
+	cas := program(t, c, "cas")
+	defer func() { _ = cas.Close() }()
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(cas.Create(t.Context(), client.Conversation{Conv: "ops", Title: "Operations", Members: []chat.Change{{User: "ann", Role: chat.Owner}}}))
+	must(cas.CreateIncomingWebhook(t.Context(), "ops", "Alerts"))
+	must(cas.ChangeMembers(t.Context(), "ops", chat.Change{User: "cas"}))
+
+	ann.visit(n.URL() + "/c/ops/info")
+	call[string](ann, "says", ".system", "stopped because its creator lost access")
+	call[bool](ann, "press", ".rowb", "Incoming webhooks")
+	call[string](ann, "says", ".webhooks li", "Stopped working")
+	inspect(ann, "a stopped webhook")
+	call[bool](ann, "press", ".webhooks button", "Take over")
+	call[bool](ann, "press", "dialog .btn.main", "Take over")
+	call[string](ann, "says", ".webhooks li", "Managed by ann")
+	call[string](ann, "says", ".system", "You took over the webhook")
+
+	ann.visit(n.URL() + "/")
+	call[bool](ann, "press", ".meb", "")
+	call[bool](ann, "press", `a[href$="/password"]`, "")
+	call[string](ann, "says", ".records", "Alerts")
+	call[bool](ann, "fill", "#old", "correct horse")
+	call[bool](ann, "fill", "#new", "battery staple")
+	call[bool](ann, "press", "#stop-webhooks", "")
+	inspect(ann, "webhooks in the password form")
+	call[bool](ann, "press", ".page .btn.main", "")
+	call[string](ann, "says", ".page", "incoming webhooks no longer work")
+	ann.visit(n.URL() + "/c/ops")
+	ann.once("the second notice", `document.querySelector(".talk")?.textContent.split("stopped because").length === 3`)
+	ann.shot("notices about a webhook")
 }

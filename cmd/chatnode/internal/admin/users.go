@@ -219,6 +219,9 @@ display names and email addresses.`,
 			case len(u.Roles) > 0:
 				state = "admin:" + strings.Join(u.Roles, ",")
 			}
+			for _, conv := range u.Manages {
+				fmt.Fprintf(a.Stderr, "warning: the guest %s is an owner or admin of %s; change that in the console unless it is intended\n", u.User, conv)
+			}
 			if u.SSO {
 				u.Kind = "sso"
 			}

@@ -2,12 +2,14 @@ package user
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/url"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
@@ -21,11 +23,12 @@ func (a *app) passwordCommand() *cobra.Command {
 the new one. If standard input is not a terminal, it reads them from the first
 two lines.
 
-This also revokes your invitations and incoming webhooks. Email addresses that
-other devices added must be verified again.`,
+This also revokes your invitations. Email addresses that other devices added must
+be verified again. The command lists your incoming webhooks that keep working.`,
 		Example: "  chatnode password",
 		Args:    cobra.NoArgs,
 	}
+	revoke := cmd.Flags().Bool("revoke-webhooks", false, "also stop your incoming webhooks, in case someone else has used your account")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
 		stdin := a.lines()
 		was, err := a.password(cmd, stdin, "current password: ")
@@ -36,8 +39,30 @@ other devices added must be verified again.`,
 		if err != nil {
 			return err
 		}
-		return c.Post(ctx, "/v1/password", map[string]string{"password": was, "new_password": password}, &struct{}{})
+		body := map[string]any{"password": was, "new_password": password}
+		if *revoke { // older nodes reject the field
+			body["revoke_webhooks"] = true
+		}
+		if err := c.Post(ctx, "/v1/password", body, &struct{}{}); err != nil {
+			return err
+		}
+		a.listKeptWebhooks(ctx, c)
+		return nil
 	})
+}
+
+// listKeptWebhooks tells the user which incoming webhooks have outlasted a password change.
+func (a *app) listKeptWebhooks(ctx context.Context, c *adminclient.Client) {
+	var own struct {
+		Webhooks []struct{ Conv, ID, Name string }
+	}
+	err := c.Get(ctx, "/v1/account/incoming", &own)
+	if code := chat.CodeOf(err); err != nil && code != chat.NotFound && code != chat.Invalid { // older clusters have no such list
+		fmt.Fprintf(a.Stderr, "warning: the password was changed, but your incoming webhooks could not be listed: %v\n", err)
+	}
+	for _, w := range own.Webhooks {
+		fmt.Fprintf(a.Stderr, "Your webhook %q keeps working. If you do not recognize it, run: chatnode incoming-webhook revoke %s %s\n", w.Name, w.Conv, w.ID)
+	}
 }
 
 func (a *app) deleteAccountCommand() *cobra.Command {

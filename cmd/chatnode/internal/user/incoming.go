@@ -28,6 +28,16 @@ conversation can manage its webhooks.`,
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		return c.RevokeIncomingWebhook(ctx, conv, args[0])
+	}), a.conversationCommand(&cobra.Command{
+		Use:   "take-over CONVERSATION ID",
+		Short: "Take the place of an incoming webhook's creator",
+		Long: `Make a webhook depend on your access instead of its creator's. If it has stopped,
+its URL works again, also for anyone who has kept a copy. Create a new webhook
+instead if you do not trust them.`,
+		Example: `  chatnode incoming-webhook take-over ops 5f0c2a9e41b7`,
+		Args:    cobra.ExactArgs(2),
+	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
+		return c.TakeOverIncomingWebhook(ctx, conv, args[0])
 	}))
 	return cmd
 }
@@ -38,7 +48,7 @@ func (a *app) createIncomingCommand() *cobra.Command {
 		Short: "Create an incoming webhook and print its URL",
 		Long: `Create an incoming webhook whose messages show NAME as their author. The URL is
 printed only once. It stops working when you are no longer an admin of the
-conversation, or when your password changes.`,
+conversation, until another admin takes it over.`,
 		Example: `  chatnode incoming-webhook create ops Alertmanager`,
 		Args:    cobra.ExactArgs(2),
 	}

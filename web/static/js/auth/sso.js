@@ -1,6 +1,6 @@
 // "Continue with …": signing in by an account at the company's identity provider. The node does the rest, and sends the
 // browser back with a ticket or with the reason why not.
-import { html } from "../ui/view.js";
+import { html, useEffect } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import "../ui/extra-icons.js";
 import { Icon } from "../ui/icons.js";
@@ -13,6 +13,7 @@ const refusals = {
   denied: (name) => t("auth.ssoDenied", { name }),
   disabled: () => t("auth.ssoDisabled"),
   expired: () => t("auth.ssoExpired"),
+  imported: () => t("auth.ssoImported"),
   unavailable: (name) => t("auth.ssoUnavailable", { name }),
   failed: (name) => t("auth.ssoFailed", { name }),
 };
@@ -26,8 +27,15 @@ export function SignInError({ value }) {
   return html`<p class="note bad" role="alert"><${Icon} name="alert" /><span>${text}</span></p>`;
 }
 
+/** Lets the server see whether the invitation is for a guest before it creates an account. @param {{kind: string, value: string} | null} [link] */
+function showToServer(link) {
+  if (!signInMethods.providers.length || (link?.kind !== "join" && link?.kind !== "invite")) return;
+  document.cookie = `chatnode_invitation=${link.kind}=${encodeURIComponent(link.value)}; path=/v1/sign-in/; samesite=lax`;
+}
+
 /** An invitation is a secret, so it waits in this tab instead of going to the provider. @param {{kind: string, value: string} | null} [link] */
 function keep(link) {
+  showToServer(link);
   try {
     if (link?.kind === "join" || link?.kind === "verify") sessionStorage.setItem("link", `#${link.kind}=${link.value}`);
   } catch {
@@ -37,6 +45,7 @@ function keep(link) {
 
 /** @param {{link?: {kind: string, value: string} | null}} props */
 export function Providers({ link }) {
+  useEffect(() => showToServer(link), [link]); // the button can also be opened in a new tab
   const next = location.pathname === "/" ? "" : `?next=${encodeURIComponent(location.pathname)}`;
   const button = ({ id, name }) =>
     html`<a class="btn wide ${signInMethods.passwords ? "" : "main"}" href="/v1/sign-in/${id}${next}" onClick=${() => keep(link)}><${Icon} name="key" s />

@@ -1,7 +1,7 @@
 import { html, useState } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { CreateKey } from "./api-keys.js";
-import { action, Card, Choice, ErrorNote, hasLevel4, ltr, named, SearchField, table } from "./components.js";
+import { action, Card, channelURL, Choice, ErrorNote, hasLevel4, ltr, named, SearchField, table } from "./components.js";
 import { dateOf } from "./format.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
 import { Invite, roleOf, signInMethodOf, statusOf, UserDetails } from "./user-dialogs.js";
@@ -18,6 +18,13 @@ const filters = {
 
 /** @type {[string, (row: any) => unknown, string]} */
 const emailColumn = [t("consoleUsers.email"), (u) => ltr(u.email ?? "–"), "lo wrap"];
+
+/** @type {[string, (row: {manages?: string[]}) => unknown, string]} */
+const managesColumn = [
+  t("consoleUsers.manages"),
+  (u) => u.manages?.map((conv) => html`<div><a href=${channelURL(conv)} dir="ltr">${conv}</a></div>`) ?? "–",
+  "wrap",
+];
 
 // Below feature level 4, the server can only return all users.
 async function searchLocally(call, text, cursor) {
@@ -42,7 +49,7 @@ export function Users({ cluster: { call, status, access }, ask }) {
   const list = table(page?.users ?? [], [
     [t("consoleUsers.user"), (u) => named(u.name, u.user), "wrap"],
     ...(full && indexed ? [emailColumn] : []),
-    [t("console.role"), roleOf, "lo"],
+    full && filter === "guests" ? managesColumn : [t("console.role"), roleOf, "lo"],
     [t("consoleUsers.signInMethod"), signInMethodOf, "lo"],
     [t("console.created"), (u) => (u.created_ms ? dateOf(u.created_ms) : "–"), "lo"],
     [t("console.status"), statusOf],

@@ -26,7 +26,7 @@ export function AccessFields({ model, room, changes, onChange }) {
   const channel = info.kind === "channel";
   const bySize = !channel && !info.everyone; // the default of groups, to which a group cannot return
   return html`${channel && !room.asGuest && html`<${Visibility} info=${info} changes=${changes} onChange=${onChange} />`}
-    ${!room.private && !open && html`<${History} room=${room} changes=${changes} onChange=${onChange} />`}
+    ${!room.private && !open && !room.asGuest && html`<${History} room=${room} changes=${changes} onChange=${onChange} />`}
     ${postField}
     ${!room.private && html`<${Select} id="invite" label=${t("details.whoCanInvite")} value=${invite} options=${permissions} onPick=${pick("invite")}
       hint=${info.invite === "members" && invite === "admins" && t("details.memberLinksRevoked")} />`}

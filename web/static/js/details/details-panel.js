@@ -134,7 +134,8 @@ function Rename({ model, room, go, onClose }) {
     <${TopicField} room=${room} value=${topic ?? ""} onInput=${typeText("topic")} />
     <${AccessFields} model=${model} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
     ${room.info?.members_max && html`<${MemberLimit} kind=${kind} members=${room.size} value=${members_max} onChange=${type("members_max")} />`}
-    <${Span} id="kept" label=${t("details.autoDelete")} value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />
+    ${!room.asGuest &&
+      html`<${Span} id="kept" label=${t("details.autoDelete")} value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />`}
     <${Span} id="slow" label=${t("details.slowMode")} value=${slow_ms ?? 0} options=${slowFor} onPick=${type("slow_ms")} /><//>`;
 }
 

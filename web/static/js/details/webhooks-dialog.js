@@ -1,6 +1,6 @@
-// The dialog in which admins create, list and revoke the incoming webhooks of a conversation.
+// The dialog in which admins create, list, take over and revoke the incoming webhooks of a conversation.
 import { html, useEffect, useState } from "../ui/view.js";
-import { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook } from "../../sdk/incoming.js";
+import { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, takeOverIncomingWebhook } from "../../sdk/incoming.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
@@ -21,6 +21,7 @@ export function WebhooksDialog({ model, room, onClose }) {
   const [name, setName] = useState("");
   const [created, setCreated] = useState(null);
   const [revoking, setRevoking] = useState(null);
+  const [taking, setTaking] = useState(null);
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState(null);
   const fail = (error) => setFailure(errorText(error));
@@ -45,9 +46,14 @@ export function WebhooksDialog({ model, room, onClose }) {
     if (created?.id === revoking.id) setCreated(null);
     await load();
   };
+  const takeOver = () => takeOverIncomingWebhook(model.client, room.id, taking.id).then(load);
+  const mayTakeOver = (/** @type {{state: string, by: string}} */ { state, by }) =>
+    model.has("webhook_takeover") && (state === "creator_removed" || (state === "active" && by !== model.me));
   const row = (webhook) => html`<li key=${webhook.id}>
     <span class="grow"><b dir="auto" translate="no">${webhook.name}</b>
-      <small class="soft">${stopped[webhook.state] ?? t("invitations.createdBy", { name: model.people.name(webhook.by) })}</small></span>
+      <small class="soft">${stopped[webhook.state] ?? t("webhooks.managedBy", { name: model.people.name(webhook.by) })}</small></span>
+    ${mayTakeOver(webhook) && html`<button type="button" class="btn bare s" aria-label=${t("webhooks.takeOverLabel", { name: webhook.name })}
+      onClick=${() => setTaking(webhook)}>${t("webhooks.takeOver")}</button>`}
     <button type="button" class="btn bare s bad" aria-label=${t("webhooks.revokeLabel", { name: webhook.name })} onClick=${() => setRevoking(webhook)}>
       ${t("common.revoke")}</button></li>`;
 
@@ -60,6 +66,9 @@ export function WebhooksDialog({ model, room, onClose }) {
     ${failure && html`<p class="note bad" role="alert"><${Icon} name="alert" />${failure}</p>`}
     <div class="row"><button type="button" class="btn" onClick=${onClose}>${t("common.done")}</button>
       <button class="btn main" disabled=${busy || !name.trim()}>${t("webhooks.create")}</button></div></form><//>
+    ${taking && html`<${FormDialog} title=${t("webhooks.takeOverLabel", { name: taking.name })} button=${t("webhooks.takeOver")} run=${takeOver}
+      onClose=${() => setTaking(null)}>
+      <p>${t("webhooks.takeOverWarning", { name: model.people.name(taking.by) })}</p><//>`}
     ${revoking && html`<${FormDialog} title=${t("webhooks.revokeTitle", { name: revoking.name })} button=${t("common.revoke")} danger run=${revoke}
       onClose=${() => setRevoking(null)}>
       <p>${t("webhooks.revokeWarning")}</p><//>`}`;

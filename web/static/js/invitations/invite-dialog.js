@@ -27,7 +27,8 @@ export function InviteDialog({ model, room, onClose }) {
   const [failure, setFailure] = useState(null);
   const [busy, setBusy] = useState(false);
   const [copied, setCopied] = useState(false);
-  const [guest, setGuest] = useState(false);
+  const [chosen, setGuest] = useState(/** @type {boolean | null} */ (null));
+  const guest = chosen ?? (model.has("guests") && (room.info ?? room.row).kind === "channel" && !room.info?.open);
   const terms = async () => ({ role: await roleForNewMembers(model, room), guest: guest || undefined });
   const failed = (error) => setFailure(errorText(error));
   const [load] = useState(() => newestOf(() => listInviteLinks(client, room.id), (all) => setLinks(all.sort((a, b) => b.expires - a.expires))));

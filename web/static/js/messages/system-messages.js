@@ -7,7 +7,7 @@ export const SystemText = lazy(() => import("./system-text.js"), "SystemText", "
 // The settings that have a sentence. If an entry changes several, it reports the first one.
 const settings =
   "archived title topic listed open retention_ms slow_ms share_history policy post invite everyone pin_messages set_topic members_max " +
-  "ban unban restrict unrestrict erase_all pin unpin avatar";
+  "ban unban restrict unrestrict erase_all pin unpin avatar webhook_stopped webhook_taken_over";
 const clearable = /^(archived|title|topic|open|avatar)$|_ms/; // an empty value is also a change
 
 /** Returns the changes of an entry that edits a conversation, and as `setting` the name of the one to report. @param {{text: string}} entry */

@@ -167,6 +167,11 @@ function settingChanged(change, context) {
       return mine ? rich("system.youPinned") : rich("system.pinned", { name });
     case "unpin":
       return mine ? rich("system.youUnpinned") : rich("system.unpinned", { name });
+    case "webhook_stopped":
+      return rich("system.webhookStopped", { webhook: context.person(value) });
+    case "webhook_taken_over":
+      if (mine) return rich("system.youTookOverWebhook", { webhook: context.person(value) });
+      return rich("system.tookOverWebhook", { name, webhook: context.person(value) });
     default:
       return moderated(change, value, context);
   }

@@ -23,6 +23,7 @@ import { BlockedUsers } from "./blocked.js";
 import { Availability } from "./availability.js";
 import { Discoverability } from "./discoverability.js";
 import { Form } from "./form.js";
+import { OwnWebhooks } from "./own-webhooks.js";
 import { NotificationSettings } from "./notifications.js";
 
 /** @type {Record<string, [icon: string, title: string, Page: Function]>} */
@@ -138,16 +139,22 @@ function Devices({ model, letIn }) {
 }
 
 function Password({ model }) {
+  useChanges(model);
   const [form, bind, clear] = useForm({});
   const [first, setFirst] = useState(null); // whether the user came by a link and has none yet; null until that is known
   const [elsewhere, setElsewhere] = useState(false);
+  const [revoke, setRevoke] = useState(false);
+  const [revoked, setRevoked] = useState(false);
+  const optional = model.has("webhook_takeover"); // otherwise the feature level decides about the webhooks
   const learn = ({ set, allowed = true }) => (allowed ? setFirst(!set) : setElsewhere(true));
   useEffect(() => void model.session.http("GET", "/v1/password").then(learn, () => setFirst(false)), []);
   const save = async () => {
-    await model.session.http("POST", "/v1/password", form);
+    await model.session.http("POST", "/v1/password", { ...form, revoke_webhooks: revoke || undefined });
+    setRevoked(revoked || revoke);
     clear();
     setFirst(false);
-    return first ? t("settings.passwordSaved") : t("settings.passwordChanged");
+    if (first) return t("settings.passwordSaved");
+    return optional && !revoke ? t("settings.passwordChangedKeepingWebhooks") : t("settings.passwordChanged");
   };
   if (elsewhere) return html`<p class="soft">${t("settings.passwordManaged")}</p>`;
   if (first === null) return null;
@@ -156,7 +163,8 @@ function Password({ model }) {
     ${first
       ? html`<p>${rich("settings.noPassword", { user: html`<b dir="ltr" translate="no">${model.me}</b>` })}</p>`
       : html`<${Field} ...${bind("password")} id="old" label=${t("settings.currentPassword")} ...${oldPassword} />`}
-    <${Field} ...${bind("new_password")} id="new" label=${t("auth.newPassword")} ...${newPassword} /></${Form}>`;
+    <${Field} ...${bind("new_password")} id="new" label=${t("auth.newPassword")} ...${newPassword} />
+    ${optional && !first && !revoked && html`<${OwnWebhooks} model=${model} revoke=${revoke} onToggle=${setRevoke} />`}</${Form}>`;
 }
 
 function Look({ model }) {

@@ -26,7 +26,7 @@ export const mayBrowse = (model) => model.has("channels") && !isGuest(model);
 export const mayManage = (room) => !room.direct && isManager(roleIn(room));
 
 /** Whether the user is an owner, who shares hidden history and deletes the conversation. @param {Room} room */
-export const owns = (room) => !room.direct && roleIn(room) === "owner";
+export const owns = (room) => !room.direct && !room.asGuest && roleIn(room) === "owner";
 
 /** Whether the user may react. Posting and pinning require this too. @param {Room} room */
 export function mayWrite(room) {
@@ -56,8 +56,8 @@ export const mayChangeSettings = (room) => mayManage(room) && !room.archived;
 export const mayInvite = (room) =>
   !room.archived && !room.asGuest && (mayManage(room) || (roleIn(room) === "writer" && room.info?.invite === "members"));
 
-/** Whether the user may change the roles of members. @param {Room} room */
-export const mayChangeRoles = (room) => owns(room) && !room.asGuest;
+/** Whether the user may change the roles of members. */
+export const mayChangeRoles = owns;
 
 /** Whether the user may list bans and manage incoming webhooks. @param {Room} room */
 export const mayModerate = (room) => mayManage(room) && !room.asGuest;
