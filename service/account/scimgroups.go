@@ -78,18 +78,26 @@ type GroupEdit struct {
 	Replace bool
 }
 
-// EditGroup applies an edit. If a member cannot be added to an existing group, it changes nothing and returns a [RejectedMembers] error. A
-// new group is created without such members, and the result lists them. A large edit takes several commands, so an outage can leave it
+// GroupResult describes what an edit of a SCIM group left out.
+type GroupResult struct {
+	user.GroupChange
+	Removes    bool  // the edit removes members
+	NotRenamed error // why the name and the external ID were kept
+}
+
+// EditGroup applies an edit. One that creates a group or removes members skips the parts that are impossible, and the result lists them.
+// Another edit can fail with [RejectedMembers], and has then changed nothing. A large edit takes several commands, so an outage can leave it
 // partly applied. Even then, a user who is a member before and after the edit is never removed. EditGroup is idempotent.
-func (r *Roster) EditGroup(ctx context.Context, id chat.ClientID, edit GroupEdit) (done user.GroupChange, err error) {
+func (r *Roster) EditGroup(ctx context.Context, id chat.ClientID, edit GroupEdit) (done GroupResult, err error) {
 	for try := 1; ; try++ {
-		if done, err = r.editGroup(ctx, id, edit); chat.CodeOf(err) != chat.Conflict || try == groupTries {
+		check := try == 1 && !edit.Create // an earlier try may have applied a part
+		if err = r.editGroup(ctx, id, edit, check, &done); chat.CodeOf(err) != chat.Conflict || try == groupTries {
 			return done, err
 		}
 	}
 }
 
-func (r *Roster) editGroup(ctx context.Context, id chat.ClientID, edit GroupEdit) (done user.GroupChange, err error) {
+func (r *Roster) editGroup(ctx context.Context, id chat.ClientID, edit GroupEdit, check bool, done *GroupResult) (err error) {
 	c := user.ChangeGroup{Roster: r.name, ID: id, Create: edit.Create, Name: edit.Name, SetsExternalID: edit.ExternalID != nil}
 	if c.SetsExternalID {
 		c.ExternalID = *edit.ExternalID
@@ -97,7 +105,7 @@ func (r *Roster) editGroup(ctx context.Context, id chat.ClientID, edit GroupEdit
 	changes, replaces := edit.Members, edit.Replace && !edit.Create
 	if replaces {
 		if changes, c.Stamp, err = r.difference(ctx, id, edit.Members); err != nil {
-			return done, err
+			return err
 		}
 	}
 	var add, remove []chat.ClientID
@@ -108,23 +116,34 @@ func (r *Roster) editGroup(ctx context.Context, id chat.ClientID, edit GroupEdit
 			remove = append(remove, record)
 		}
 	}
-	if !edit.Create && len(add) > 0 {
-		if err := r.checkAdditions(ctx, id, changes); err != nil {
-			return done, err
-		}
+	*done = GroupResult{Removes: done.Removes || len(remove) > 0 && !edit.Create}
+	switch {
+	case !check, len(add) == 0:
+	case !done.Removes:
+		err = r.checkAdditions(ctx, id, add, replaces)
+	case replaces:
+		err = r.checkReplacement(ctx, add, changes)
+	}
+	if err != nil {
+		return err
 	}
 	for {
 		c.Remove, remove = cutBatch(remove)
 		c.Add, add = cutBatch(add)
 		res, err := r.s.do(ctx, opGroup, r.name, c)
+		if code := chat.CodeOf(err); done.Removes && (code == chat.Exists || code == chat.TooLarge) {
+			done.NotRenamed = err
+			c.Name, c.ExternalID, c.SetsExternalID = "", "", false
+			res, err = r.s.do(ctx, opGroup, r.name, c)
+		}
 		if err != nil {
-			return done, err
+			return err
 		}
 		batch, err := fsm.Read[user.GroupChange](res.Data)
 		done.Unknown, done.OverLimit = append(done.Unknown, batch.Unknown...), append(done.OverLimit, batch.OverLimit...)
 		done.Stamp = batch.Stamp
 		if err != nil || len(add)+len(remove) == 0 {
-			return done, err
+			return err
 		}
 		c = user.ChangeGroup{Roster: r.name, ID: id}
 		if replaces {

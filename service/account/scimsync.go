@@ -43,6 +43,8 @@ type groupSync struct {
 	// turns orders the conversations whose last synchronization involved at least syncChangesMax users. The others have no entry.
 	turns map[chat.ConvID]uint64
 	turn  uint64
+
+	unreadable map[shard.GroupID]error // the Raft groups whose accounts the current step could not read, and does not wait for again
 }
 
 // SyncJob returns the background job that keeps the members of conversations in line with the SCIM groups that are mapped to them. It runs
@@ -60,12 +62,13 @@ func (s *groupSync) step(ctx context.Context, g shard.GroupID) (more bool, err e
 	if err != nil {
 		return false, err
 	}
+	s.unreadable = make(map[shard.GroupID]error)
 	unavailable := make(map[shard.GroupID]bool) // skipped, so that conversations in other Raft groups are not delayed
 	try := func(id chat.ConvID, work func(context.Context, chat.ConvID) error) bool {
 		owner, failed := s.s.deps.Store.GroupOf(string(id))
 		if failed == nil && !unavailable[owner] {
 			failed = work(ctx, id)
-			unavailable[owner] = chat.CodeOf(failed) == chat.Unavailable || chat.CodeOf(failed) == chat.Timeout
+			unavailable[owner] = isOutage(failed) && !errors.Is(failed, errAccounts)
 		}
 		if err == nil && failed != nil {
 			err = fmt.Errorf("conversation %s: %w", id, failed)
@@ -161,7 +164,7 @@ func (s *groupSync) syncConv(ctx context.Context, id chat.ConvID) error {
 	if err != nil || m.Version == 0 {
 		return err
 	}
-	pass := syncPass{Roster: s.Roster, m: m}
+	pass := syncPass{groupSync: s, m: m}
 	err = pass.apply(ctx)
 	delete(s.turns, id)
 	if pass.users >= syncChangesMax {
@@ -182,15 +185,25 @@ func (s *groupSync) syncConv(ctx context.Context, id chat.ConvID) error {
 		s.s.deps.Log.Warn("a conversation has reached its member limit, so some members of its SCIM groups were not added",
 			"conv", id, "not_added", end.Skipped.OverLimit, "advice", humanize.MemberLimit(id, s.MemberLimit(ctx, id)))
 	}
+	if end.Skipped.LastOwner > m.Skipped.LastOwner && err == nil {
+		s.s.deps.Log.Warn("a conversation's only owner has left its SCIM groups, but stays until you make another member an owner", "conv", id)
+	}
 	_, err = s.s.do(ctx, opGroup, s.name, end)
 	return err
 }
 
-var errUnfinished = errors.New("the conversation needs another synchronization")
+var (
+	errUnfinished = errors.New("the conversation needs another synchronization")
+	errAccounts   = errors.New("cannot read the accounts of new members") // says nothing about the conversation's own Raft group
+)
+
+func isOutage(err error) bool {
+	return chat.CodeOf(err) == chat.Unavailable || chat.CodeOf(err) == chat.Timeout
+}
 
 // syncPass is one synchronization of a conversation.
 type syncPass struct {
-	*Roster
+	*groupSync
 	m       user.Mapping
 	users   int // the users in the groups and the users to remove
 	changed int // the members who were added or removed
@@ -286,7 +299,7 @@ func (r *syncPass) propose(ctx context.Context, c conv.SyncMembers, users []chat
 		}
 		if !c.Remove {
 			if c.Users, err = r.withoutDeleted(ctx, c.Users); err != nil {
-				return err
+				return fmt.Errorf("%w: %w", errAccounts, err)
 			}
 		}
 		res, err := r.s.do(ctx, opGroup, string(c.Conv), c)
@@ -309,7 +322,7 @@ func (r *syncPass) propose(ctx context.Context, c conv.SyncMembers, users []chat
 }
 
 // withoutDeleted omits the accounts that were deleted in chatnode, although the identity provider still lists them.
-func (r *Roster) withoutDeleted(ctx context.Context, users []chat.UserID) (kept []chat.UserID, err error) {
+func (r *syncPass) withoutDeleted(ctx context.Context, users []chat.UserID) (kept []chat.UserID, err error) {
 	byGroup := make(map[shard.GroupID][]user.SessionID)
 	for _, u := range users {
 		g, err := r.s.deps.Store.GroupOf(string(u))
@@ -318,9 +331,13 @@ func (r *Roster) withoutDeleted(ctx context.Context, users []chat.UserID) (kept 
 		}
 		byGroup[g] = append(byGroup[g], user.SessionID{User: u})
 	}
-	for _, ids := range byGroup {
+	for g, ids := range byGroup {
+		if err := r.unreadable[g]; isOutage(err) {
+			return nil, err
+		}
 		statuses, err := ask(ctx, r.s.backend, user.LiveQuery{Sessions: ids})
 		if err != nil {
+			r.unreadable[g] = err
 			return nil, err
 		}
 		for i, id := range ids {

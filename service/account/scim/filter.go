@@ -13,6 +13,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
 )
 
 // condition is a compiled filter.
@@ -205,7 +206,7 @@ func termOf(index, value string) string {
 	case indexUserName:
 		return user.KeyTerm(strings.ToLower(value))
 	case indexExternal:
-		return "x" + value
+		return account.ExternalIDTerm(value)
 	case indexEmail:
 		return user.EmailTerm(value)
 	case indexGroupID, indexGroupName:

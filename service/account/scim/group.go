@@ -72,9 +72,7 @@ func (c *call) createGroup() (object, error) {
 	}
 	c.log.Info("provisioned a group through SCIM", "scim_group", g.id.String())
 	// An error status would hide the new group's ID from the provider. The response shows which members the group has.
-	if reason := edit.notAdded(done); reason != "" {
-		c.log.Warn("a new SCIM group lists members that could not be added", "scim_group", g.id.String(), "reason", reason)
-	}
+	g.logSkipped(edit, done)
 	c.status = http.StatusCreated
 	c.header.Set("Location", c.location("/Groups/"+g.id.String()))
 	return g.get()
@@ -151,7 +149,7 @@ func (g *group) patch() (object, error) {
 	return nil, nil
 }
 
-// store applies an edit, unless one of its members is invalid (invariant S5).
+// store applies an edit, or rejects all of it (invariant S5).
 func (g *group) store(edit *groupEdit) error {
 	if len(edit.malformed) > 0 {
 		return invalid(invalidValue, "nothing was changed, because %s", edit.notAdded(user.GroupChange{}))
@@ -160,10 +158,24 @@ func (g *group) store(edit *groupEdit) error {
 	if rejected, ok := errors.AsType[*account.RejectedMembers](err); ok {
 		return invalid(invalidValue, "nothing was changed, because %s", edit.notAdded(rejected.GroupChange))
 	}
-	if err == nil && len(done.OverLimit) > 0 { // a user who was deleted in the meantime needs no error, because deletion ends the membership
+	if err != nil {
+		return groupError(err)
+	}
+	if !done.Removes && len(done.OverLimit) > 0 {
 		return refuse(http.StatusServiceUnavailable, "a concurrent request reached a limit, so some members were not added; repeat the request")
 	}
-	return groupError(err)
+	g.logSkipped(edit, done)
+	return nil
+}
+
+// logSkipped tells the operator what a successful request left out, because SCIM has no way to tell the provider.
+func (g *group) logSkipped(edit *groupEdit, done account.GroupResult) {
+	if reason := edit.notAdded(done.GroupChange); reason != "" {
+		g.log.Warn("a SCIM group lists members that could not be added", "scim_group", g.id.String(), "reason", reason)
+	}
+	if done.NotRenamed != nil {
+		g.log.Warn("changed the members of a SCIM group, but not its displayName or externalId", "scim_group", g.id.String(), "reason", done.NotRenamed)
+	}
 }
 
 func (g *group) remove() (object, error) {
@@ -178,20 +190,18 @@ func (g *group) remove() (object, error) {
 // notAdded explains which members the edit cannot add. It returns "" if there are none.
 func (e *groupEdit) notAdded(done user.GroupChange) string {
 	const named = 5
-	ids, reason := e.malformed, "are not the SCIM IDs of provisioned users; provision them or remove them (nested groups are not supported)"
-	for _, id := range done.Unknown {
-		ids = append(ids, id.String())
-	}
-	if len(ids) == 0 {
-		reason = fmt.Sprintf("exceed the limit of %d members per group or %d groups per user", user.GroupMembersMax, user.GroupsPerUserMax)
-		for _, id := range done.OverLimit {
+	var reasons []string
+	explain := func(ids []string, records []chat.ClientID, reason string) {
+		for _, id := range records {
 			ids = append(ids, id.String())
 		}
+		if len(ids) > 0 {
+			reasons = append(reasons, fmt.Sprintf("%d of the members, including %.300q, %s", len(ids), strings.Join(ids[:min(len(ids), named)], ", "), reason))
+		}
 	}
-	if len(ids) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%d of the members, including %.300q, %s", len(ids), strings.Join(ids[:min(len(ids), named)], ", "), reason)
+	explain(e.malformed, done.Unknown, "are not the SCIM IDs of provisioned users; provision them or remove them (nested groups are not supported)")
+	explain(nil, done.OverLimit, fmt.Sprintf("exceed the limit of %d members per group or %d groups per user", user.GroupMembersMax, user.GroupsPerUserMax))
+	return strings.Join(reasons, ", and ")
 }
 
 // groupResource returns the resource of a group, without its members.

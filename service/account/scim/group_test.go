@@ -29,7 +29,12 @@ type company struct {
 
 func newCompany(tb testing.TB) *company {
 	tb.Helper()
-	c := &company{service: start(tb, scim.ByUserName), ids: map[string]string{}}
+	return newCompanyAt(tb, fsm.LevelMax)
+}
+
+func newCompanyAt(tb testing.TB, level fsm.Level) *company {
+	tb.Helper()
+	c := &company{service: startAt(tb, level, scim.ByUserName), ids: map[string]string{}}
 	for _, name := range []string{"ann", "bob", "cy", "dee"} {
 		c.ids[name] = strings.TrimPrefix(c.add(`{"userName":"`+name+`"}`), "/Users/")
 	}
@@ -109,7 +114,7 @@ func TestGroupPatchForms(t *testing.T) {
 		"a nested group":              {`{"op":"add","path":"members","value":[{"value":"<eng>"},{"value":"no ID"}]}`, 400, "ann bob"},
 		"a member without a value":    {`{"op":"replace","path":"members","value":[{"display":"Bob"}]}`, 400, "ann bob"},
 		"an unsupported filter":       {`{"op":"remove","path":"members"},{"op":"remove","path":"members[display eq \"Bob\"]"}`, 400, "ann bob"},
-		"a name that is taken":        {`{"op":"remove","path":"members"},{"op":"replace","path":"displayName","value":"SALES"}`, 409, "ann bob"},
+		"a name that is taken":        {`{"op":"add","value":{"members":["<cy>"],"displayName":"SALES"}}`, 409, "ann bob"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCompany(t)
@@ -174,28 +179,6 @@ func TestGroupLargerThanOneCommand(t *testing.T) {
 	}
 	c.send(200, "PUT", "/Groups/<all>", `{"displayName":"all","members":`+memberList("ann cy")+`}`)
 	c.wantGroup("all", "ann cy")
-}
-
-func TestRejectedMemberChangesNothing(t *testing.T) {
-	c := newCompany(t)
-	c.group("eng", "ann bob")
-	c.ids["deleted"], c.ids["malformed"] = c.ids["dee"], "no ID"
-	c.send(204, "DELETE", "/Users/<dee>", "")
-	c.ids["busy"] = strings.TrimPrefix(c.add(`{"userName":"busy"}`), "/Users/")
-	busy, _ := chat.ParseClientID(c.ids["busy"])
-	for i := range user.GroupsPerUserMax {
-		c.propose(chat.OK, user.ChangeGroup{Roster: user.RosterName("corp:"), ID: c.id(), Create: true, Name: fmt.Sprint(i), Add: []chat.ClientID{busy}})
-	}
-	for _, members := range []string{"deleted", "ann cy deleted", "cy malformed", "cy busy"} {
-		list := memberList(members)
-		c.unchanged(400, "PUT", "/Groups/<eng>", `{"displayName":"New","members":`+list+`}`)
-		c.unchanged(400, "PATCH", "/Groups/<eng>", operations(`{"op":"replace","path":"members","value":`+list+`}`))
-		c.unchanged(400, "PATCH", "/Groups/<eng>", operations(`{"op":"remove","path":"members[value eq \"<bob>\"]"},`+
-			`{"op":"replace","path":"displayName","value":"New"},{"op":"add","path":"members","value":`+list+`}`))
-	}
-	c.send(204, "PATCH", "/Groups/<eng>", operations(`{"op":"remove","path":"members","value":`+memberList("bob deleted")+`},`+
-		`{"op":"add","path":"members","value":`+memberList("cy")+`}`))
-	c.wantGroup("eng", "ann cy")
 }
 
 func FuzzGroupPatch(f *testing.F) {
@@ -320,6 +303,8 @@ func TestMappedGroups(t *testing.T) {
 		c := withRoom(t, 0)
 		c.propose(chat.OK, fsmtest.Change("room", "zoe", c.id(), chat.Owner, "corp:ann"))
 		c.propose(chat.OK, fsmtest.Change("room", "zoe", c.id(), chat.NoRole, "zoe"))
+		c.setMembers("eng", "")
+		c.wantRoom("ann", user.Skipped{LastOwner: 1})
 		c.setMembers("eng", "bob")
 		c.wantRoom("ann bob", user.Skipped{LastOwner: 1})
 		c.propose(chat.OK, fsmtest.Change("room", "corp:ann", c.id(), chat.Owner, "corp:bob"))

@@ -129,12 +129,15 @@ func (e *groupEdit) changeMembers(op string, value any) error {
 }
 
 func (e *groupEdit) setMember(value string, isMember bool) {
-	if id, err := chat.ParseClientID(value); err == nil && !id.IsZero() {
+	if id, err := chat.ParseClientID(value); err == nil && !id.IsZero() && (!isMember || issuable(id)) {
 		e.Members[id] = isMember
 	} else {
 		e.malformed = append(e.malformed, value)
 	}
 }
+
+// issuable reports whether this server can have issued an ID. Users have UUIDs of version 4, and groups of version 7.
+func issuable(id chat.ClientID) bool { return (id[6]>>4 == 4 || id[6]>>4 == 7) && id[8]>>6 == 2 }
 
 // equalValues returns the values of a filter such as `value eq "A" or value eq "B"`. ok is false for any other filter.
 func equalValues(e filter.Expression) (values []string, ok bool) {

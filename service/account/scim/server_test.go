@@ -43,8 +43,13 @@ type service struct {
 
 func start(tb testing.TB, idFrom string, others ...*scim.Provider) *service {
 	tb.Helper()
+	return startAt(tb, fsm.LevelMax, idFrom, others...)
+}
+
+func startAt(tb testing.TB, level fsm.Level, idFrom string, others ...*scim.Provider) *service {
+	tb.Helper()
 	log := slog.New(slog.DiscardHandler)
-	s := &service{t: tb, store: accounttest.New(tb), provider: &scim.Provider{Prefix: "corp:", IDFrom: idFrom}, token: token}
+	s := &service{t: tb, store: accounttest.NewAt(tb, level), provider: &scim.Provider{Prefix: "corp:", IDFrom: idFrom}, token: token}
 	s.accounts = account.New(account.Deps{Store: s.store, Now: time.Now, Log: log})
 	if err := s.provider.UseTokens([]byte(token)); err != nil {
 		tb.Fatal(err)
