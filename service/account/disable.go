@@ -41,8 +41,15 @@ func (s *Provisioning) enable(ctx context.Context, by user.Origin, u chat.UserID
 			return cmp.Or[error](err, errStaysDisabled)
 		}
 	}
-	if known, err := s.account(ctx, u); err != nil || known.DisabledBy&^by.Undoes() != 0 {
+	known, err := s.account(ctx, u)
+	if err != nil || known.DisabledBy&^by.Undoes() != 0 {
 		return cmp.Or[error](err, errStaysDisabled)
+	}
+	maybeInactive := known.DisabledBy&user.ByProvider != 0 || known.Flags&user.Disabled != 0 && known.DisabledBy == 0
+	if maybeInactive && s.deps.Store.Level() >= fsm.Level6 { // releases up to 0.6.0 did not convert inactive guests
+		if err := s.eachRecord(ctx, u, func(r *Roster, _ *user.Record) error { return r.convert(ctx, u, true) }); err != nil {
+			return err
+		}
 	}
 	return s.setDisabled(ctx, by, u, false)
 }

@@ -72,8 +72,13 @@ func (r *Roster) change(ctx context.Context, c user.SetRecord) (stamp uint64, er
 }
 
 // apply applies a pending SCIM change to the user's account. It is idempotent.
-func (r *Roster) apply(ctx context.Context, o user.Order) error {
-	_, err := r.s.do(ctx, opRoster, string(o.User), user.SetActive{User: o.User, Active: o.Active, Stamp: o.Stamp})
+func (r *Roster) apply(ctx context.Context, o user.Order) (err error) {
+	if o.Guest { // first, because SetActive would create or enable a member
+		err = r.convert(ctx, o.User, true)
+	}
+	if err == nil {
+		_, err = r.s.do(ctx, opRoster, string(o.User), user.SetActive{User: o.User, Active: o.Active, Stamp: o.Stamp})
+	}
 	if !o.Active {
 		r.s.access.ended(o.User, err)
 	}
@@ -100,8 +105,13 @@ func (r *Roster) updateProfile(ctx context.Context, o user.Order) error {
 	if err != nil {
 		return err
 	}
+	if o.Active && was.Guest && !o.Guest {
+		if err := r.convert(ctx, o.User, false); err != nil {
+			return err
+		}
+	}
 	if o.Active { // only active users, because providers scramble the names of deactivated users
-		if err := r.s.Provision(ctx, o.User, ExternalProfile{Name: o.Name, Address: o.Address, Guest: &o.Guest}); err != nil {
+		if err := r.s.Provision(ctx, o.User, ExternalProfile{Name: o.Name, Address: o.Address}); err != nil {
 			return err
 		}
 	}
@@ -166,7 +176,7 @@ func (r *Roster) Finish(ctx context.Context) error {
 			g, err := r.s.deps.Store.GroupOf(string(o.User))
 			if err == nil && o.Active == active && !unavailable[g] {
 				err = r.apply(ctx, o)
-				unavailable[g] = chat.CodeOf(err) == chat.Unavailable || chat.CodeOf(err) == chat.Timeout
+				unavailable[g] = isOutage(err)
 			}
 			failed = cmp.Or(failed, err)
 		}

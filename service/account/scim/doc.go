@@ -8,12 +8,13 @@
 //	    claim.
 //	S2  A 2xx response to a change of a user means that the change has been applied to the account. A change of a group reaches its
 //	    conversations later.
-//	S3  Unknown and read-only attributes are ignored, and the attribute for the user ID is not required when a user is being disabled. A
+//	S3  Unknown and read-only attributes are ignored, and so are invalid or conflicting ones when a user is being disabled. A
 //	    provider sends all changes to a user in one request, so a rejection would leave the account of a user who has left the organization
 //	    active.
 //	S4  Passwords in requests are never stored.
-//	S5  A 2xx response to a PUT or PATCH of a group means that every change of its members has been stored. After a 400 response,
-//	    none has.
+//	S5  After a 2xx response to a PUT or PATCH of a group, every removal has been stored, and whatever was skipped has been logged. After a
+//	    400 or 409 response, nothing has changed.
 //	S6  A missing, mistyped or misspelled value never means "all", and a misspelling of active, members or filter is not ignored as an
 //	    unknown attribute. Such a request is rejected, unless it disables a user.
+//	S7  Only a userType other than Guest makes a guest a member. A missing userType or a new user ID does not.
 package scim

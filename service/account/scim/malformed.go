@@ -1,7 +1,6 @@
 package scim
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -11,18 +10,6 @@ import (
 
 // This file recognizes requests that would remove data or leave access in place if they were taken literally (invariant S6).
 
-// ambiguity is the error for such a request. It is detected before the faulty operation has changed anything.
-type ambiguity struct{ error }
-
-// Unwrap returns the SCIM error.
-func (a ambiguity) Unwrap() error { return a.error }
-
-func ambiguous(kind, format string, args ...any) error {
-	return ambiguity{invalid(kind, format, args...)}
-}
-
-func isAmbiguous(err error) bool { return errors.As(err, new(ambiguity)) }
-
 // checkOperation rejects a PATCH operation whose value seems to have been lost.
 func checkOperation(o object, op, path string) error {
 	if field(o, "value") != nil || op == opRemove && strings.Contains(path, "[") {
@@ -30,7 +17,7 @@ func checkOperation(o object, op, path string) error {
 	}
 	if op != opRemove {
 		if !has(o, "value") {
-			return ambiguous(invalidValue, "the operation %s requires a value; use remove to clear an attribute", op)
+			return invalid(invalidValue, "the operation %s requires a value; use remove to clear an attribute", op)
 		}
 		return nil
 	}
@@ -39,10 +26,10 @@ func checkOperation(o object, op, path string) error {
 		case "op", "path", "name", "schemas": // Microsoft's examples give operations a name
 		case "value":
 			if name := attributeName(path); name == "members" || name == "emails" {
-				return ambiguous(invalidValue, "the value must list the %s to remove; omit it to remove all of them", name)
+				return invalid(invalidValue, "the value must list the %s to remove; omit it to remove all of them", name)
 			}
 		default:
-			return ambiguous(invalidSyntax, "a remove operation has the unknown field %.64q; list what to remove in the field value", key)
+			return invalid(invalidSyntax, "a remove operation has the unknown field %.64q; list what to remove in the field value", key)
 		}
 	}
 	return nil
@@ -63,7 +50,7 @@ func checkUnknown(path string, names ...string) error {
 	given := attributeName(path)
 	for _, name := range names {
 		if spelling.Resembles(given, name) || name == "active" && slices.Contains([]string{"inactive", "enabled", "disabled"}, given) {
-			return ambiguous(invalidPath, "%.200q is unknown; use %s", path, name)
+			return invalid(invalidPath, "%.200q is unknown; use %s", path, name)
 		}
 	}
 	return nil
@@ -84,7 +71,7 @@ func checkSpelling(o object, names ...string) error {
 func (a *attribute) checkValue(value any) error {
 	if a.name == "active" {
 		if cleaned, _ := a.clean(value); cleaned == nil {
-			return ambiguous(invalidValue, "the attribute active must be true or false")
+			return invalid(invalidValue, "the attribute active must be true or false")
 		}
 	}
 	if !a.multi {
@@ -98,7 +85,7 @@ func (a *attribute) checkValue(value any) error {
 		o, _ := element.(object)
 		known := slices.ContainsFunc(a.sub, func(sub *attribute) bool { return has(o, sub.name) })
 		if !known && textOf(element) == "" || checkSpelling(o, "value") != nil {
-			return ambiguous(invalidValue, "each element of %s must have a value; send an empty list to remove all of them", a.name)
+			return invalid(invalidValue, "each element of %s must have a value; send an empty list to remove all of them", a.name)
 		}
 	}
 	return nil
@@ -110,16 +97,22 @@ func checkChange(way []*attribute, op string, value any) error {
 	case op == opRemove && a.name == "active":
 		return a.checkValue(nil)
 	case op == opRemove && a.multi && len(way) > 1 && value != nil:
-		return ambiguous(invalidPath, `select the elements to change with a filter, as in %s[value eq "VALUE"]`, a.name)
+		return invalid(invalidPath, `select the elements to change with a filter, as in %s[value eq "VALUE"]`, a.name)
 	case len(way) == 1 && (op == opReplace || !a.multi):
 		return a.checkValue(value)
 	}
 	return nil
 }
 
+// deactivates reports whether a resource sets active to false. Its other attributes may be invalid.
+func deactivates(root *attribute, given object) bool {
+	active, _ := root.child("active").clean(field(given, "active"))
+	return active == false
+}
+
 // checkUser rejects a complete user in which a mistake would leave the user active, or would drop one of the stored attributes.
 func checkUser(root *attribute, stored, given object) error {
-	if active, _ := root.child("active").clean(field(given, "active")); active == false {
+	if deactivates(root, given) {
 		return nil // invariant S3
 	}
 	names := append(slices.Sorted(maps.Keys(stored)), "active")

@@ -1,6 +1,7 @@
 package scim
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -17,23 +18,19 @@ const (
 )
 
 // patch applies the operations of a request to a normalized resource. The caller must normalize the result again.
-// If the request disables the user, its ambiguous operations are skipped instead of rejected (invariant S3).
+// Even after an error, the resource has the effects of all valid operations, which may disable the user (invariant S3).
 func patch(root *attribute, resource, request object) error {
 	delete(resource, "active") // the record has the current state, so the attribute now shows what the request has set
-	err := eachOperation(request, operationsMax, func(op, path string, value any) error {
+	return eachOperation(request, operationsMax, func(op, path string, value any) error {
 		if path == "" {
 			return patchEach(root, resource, op, value)
 		}
 		return patchPath(root, resource, op, path, value)
 	})
-	if isAmbiguous(err) && resource["active"] == false {
-		return nil
-	}
-	return err
 }
 
 // eachOperation validates the operations of a PATCH request, and calls apply for each of them in order. It continues after an
-// [ambiguity], and returns it at the end.
+// error, and returns the first one at the end.
 func eachOperation(request object, most int, apply func(op, path string, value any) error) (skipped error) {
 	operations, _ := field(request, "Operations").([]any)
 	if len(operations) == 0 || len(operations) > most {
@@ -43,23 +40,18 @@ func eachOperation(request object, most int, apply func(op, path string, value a
 		o, _ := one.(object)
 		op := strings.ToLower(textOf(field(o, "op")))
 		path, isText := field(o, "path").(string)
+		err := checkOperation(o, op, path)
 		switch {
 		case op != opAdd && op != opReplace && op != opRemove:
-			return invalid(invalidSyntax, "the op field must be add, replace or remove")
+			err = invalid(invalidSyntax, "the op field must be add, replace or remove")
 		case !isText && field(o, "path") != nil:
-			return invalid(invalidPath, "the path of a PATCH operation must be a string")
+			err = invalid(invalidPath, "the path of a PATCH operation must be a string")
 		case path == "" && op == opRemove:
-			return invalid(noTarget, "a remove operation requires a path")
-		}
-		err := checkOperation(o, op, path)
-		if err == nil {
+			err = invalid(noTarget, "a remove operation requires a path")
+		case err == nil:
 			err = apply(op, path, field(o, "value"))
 		}
-		if isAmbiguous(err) {
-			skipped = err
-		} else if err != nil {
-			return err
-		}
+		skipped = cmp.Or(skipped, err)
 	}
 	return skipped
 }
@@ -74,11 +66,8 @@ func patchEach(root *attribute, resource object, op string, value any) (skipped 
 		if a := root.child(path); a != nil && a.multi && values[path] == nil { // serializers write null for a list that was not set
 			continue
 		}
-		if err := patchPath(root, resource, op, path, values[path]); isAmbiguous(err) {
-			skipped = err
-		} else if err != nil {
-			return err
-		}
+		err := patchPath(root, resource, op, path, values[path])
+		skipped = cmp.Or(skipped, err)
 	}
 	return skipped
 }
@@ -170,10 +159,10 @@ func change(in object, way []*attribute, op string, value any) error {
 				had = append(had, v)
 			}
 		}
-		in[a.name] = had
 		if len(had) > valuesMax {
 			return invalid(invalidValue, "the attribute %s must have at most %d values", a.name, valuesMax)
 		}
+		in[a.name] = had
 	}
 	return nil
 }

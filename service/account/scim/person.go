@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -53,7 +54,10 @@ func (c *call) store(l *user.Record, was user.Standing) error {
 				"used again; give the user a different %s at the identity provider", l.User, c.provider.IDFrom)}
 		}
 	}
-	err := c.roster.Set(ctx, l)
+	err := c.roster.PrepareGuest(ctx, l, was.User)
+	if err == nil {
+		err = c.roster.Set(ctx, l)
+	}
 	if chat.CodeOf(err) == chat.Exists {
 		f := faultOf(err)
 		f.detail += "; update or reactivate that user instead, or delete that user first with DELETE " + Path + "/Users/ID"
@@ -113,14 +117,13 @@ func (p *person) change(edit func(resource, request object) (object, error)) (ob
 		}
 		was := l.Standing
 		resource, err := resourceOf(&l)
-		if err == nil {
-			resource, err = edit(resource, request)
+		if err != nil {
+			return nil, err
 		}
-		if err == nil {
-			err = p.fill(&l, resource)
-		}
-		if err == nil {
-			err = p.store(&l, was)
+		if resource, err = edit(resource, request); deactivates(p.root, resource) {
+			err = p.deactivate(&l, resource, err)
+		} else if err == nil {
+			err = p.update(&l, resource)
 		}
 		if err == nil {
 			p.tell(was, l.Standing)
@@ -130,6 +133,41 @@ func (p *person) change(edit func(resource, request object) (object, error)) (ob
 			return nil, err
 		}
 	}
+}
+
+// update stores a new resource in a record. It changes l only if it succeeds.
+func (p *person) update(l *user.Record, resource object) error {
+	next := *l
+	if err := p.fill(&next, resource); err != nil {
+		return err
+	}
+	if err := p.store(&next, l.Standing); err != nil {
+		return err
+	}
+	*l = next
+	return nil
+}
+
+// deactivate stores a resource that disables the user. If it is rejected, the user is disabled with the previous attributes (invariant S3).
+// skipped is the error of an operation that the resource already lacks.
+func (p *person) deactivate(l *user.Record, resource object, skipped error) error {
+	err := p.update(l, resource)
+	if err != nil && slices.Contains([]int{http.StatusBadRequest, http.StatusConflict}, faultOf(err).status) {
+		skipped = err
+		userType := textOf(field(resource, "userType"))
+		if resource, err = resourceOf(l); err != nil {
+			return err
+		}
+		resource["active"] = false
+		if account.IsGuestType(userType) {
+			resource["userType"] = strings.TrimSpace(userType)
+		}
+		err = p.update(l, resource)
+	}
+	if err == nil && skipped != nil {
+		p.log.Warn("deactivated a user through SCIM, but skipped other changes in the request", "user", l.User, "reason", skipped)
+	}
+	return err
 }
 
 func (p *person) tell(was, is user.Standing) {
@@ -153,8 +191,8 @@ func (p *person) remove() (object, error) {
 	return nil, err
 }
 
-// fill updates the stored record of a user from a SCIM User resource. Whether the user is active stays unchanged unless the resource
-// specifies it.
+// fill updates the stored record of a user from a SCIM User resource. Whether the user is active or a guest stays unchanged unless the
+// resource specifies it.
 func (c *call) fill(l *user.Record, given object) error {
 	cleaned, err := c.root.clean(given)
 	if err != nil {
@@ -170,7 +208,10 @@ func (c *call) fill(l *user.Record, given object) error {
 	}
 	resource["active"] = l.Active
 	l.Key, l.Name, l.Address, l.Terms = strings.ToLower(userName), nameOf(resource), "", nil
-	l.Guest = strings.EqualFold(strings.TrimSpace(textOf(resource["userType"])), "guest")
+	if stored := account.UserType(l); account.IsGuestType(stored) && strings.TrimSpace(textOf(resource["userType"])) == "" {
+		resource["userType"] = stored
+	}
+	l.Guest = account.IsGuestType(textOf(resource["userType"]))
 	if external != "" {
 		l.Terms = append(l.Terms, termOf(indexExternal, external))
 	}
