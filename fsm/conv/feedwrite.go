@@ -36,7 +36,8 @@ func (m *Machine) headChanged(h *hot) {
 
 // readOwn updates the read state of the user who sent the latest message. Sending a message implies that the user has read
 // everything up to that message. A thread-only reply does not advance the sender's read position, and does not count as unread
-// in the conversation for anyone. A scheduled message leaves unread messages unread, because its sender is not there.
+// in the conversation for anyone. A scheduled message leaves unread messages unread, because its sender is not there. One to the
+// sender alone is a reminder, and stays unread itself.
 func (m *Machine) readOwn(h *hot, v *AppendView) error {
 	if !m.hasFeeds() {
 		return nil
@@ -67,6 +68,9 @@ func (m *Machine) readOwn(h *hot, v *AppendView) error {
 		return m.uncount(h, h.MsgNo)
 	}
 	if m.tx.Level >= fsm.Level6 && string(v.Device) == string(chat.ScheduledDevice) {
+		if m.tx.Level >= fsm.Level7 && h.ID == chat.DirectID(user, user) {
+			return nil
+		}
 		if latest, err := rows.LatestCounted(m.tx.W, &h.Prefix, h.MsgNo-1); err != nil || latest > k.ReadNo {
 			return err
 		}

@@ -139,7 +139,8 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 				return nil, nil
 			}
 			at := slices.IndexFunc(p.Notes, func(n chat.Note) bool { return n.Seq == e.Seq })
-			if e.Type != chat.Message || e.Sender == u || blocked[e.Sender] || e.Erased() || at >= 0 && p.Notes[at].Erased {
+			own := e.Sender == u && (e.Device != chat.ScheduledDevice || n.Conv != chat.DirectID(u, u))
+			if e.Type != chat.Message || own || blocked[e.Sender] || e.Erased() || at >= 0 && p.Notes[at].Erased {
 				continue
 			}
 			if at < 0 || p.Notes[at].Edit == 0 {

@@ -179,9 +179,10 @@ func (s *missedSearch) addMentions(list []rows.Mention, personal bool, most int)
 	return nil
 }
 
-// add adds an entry if it is an unread message from someone else.
+// add adds an entry if it is an unread message from someone else, or one that the user scheduled to themselves.
 func (s *missedSearch) add(e *rows.Stored, personal bool) {
-	if e.Type != chat.Message || e.Erased() || !s.in.see.Sees(e.Seq) || string(e.Sender) == string(s.User) || e.Imported() {
+	own := string(e.Sender) == string(s.User) && (string(e.Device) != string(chat.ScheduledDevice) || s.Conv != chat.DirectID(s.User, s.User))
+	if e.Type != chat.Message || e.Erased() || !s.in.see.Sees(e.Seq) || own || e.Imported() {
 		return
 	}
 	unread := e.Seq > s.mark.Read

@@ -143,10 +143,11 @@ export class InPageNotifications {
     if (!addressed && !all) return undefined;
     const view = !addressed && this.#model.room(row.conv).threaded ? "timeline" : "messages";
     const { entries, notes = [] } = await client.history(row.conv, { view, before: (addressed ?? row.head) + 1, limit: addressed ? 1 : newestMax });
+    const notesToSelf = row.conv === this.#model.directID(me); // only scheduled messages are unread there
     const message = entries
       .filter((entry) => !isImported(entry))
       .map((entry) => ({ ...entry, ...notes.find(({ seq }) => seq === entry.seq) }))
-      .findLast(({ type, seq, sender, erased }) => type === "message" && seq > after && sender !== me && !erased && !isBlocked(sender));
+      .findLast(({ type, seq, sender, erased }) => type === "message" && seq > after && (sender !== me || notesToSelf) && !erased && !isBlocked(sender));
     return !all && addressed === row.here && client.now() - message?.time > hereFor ? undefined : message;
   }
 
