@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -44,6 +45,7 @@ type ScheduledItem struct {
 	NextMS   int64 // the item's place in the index; 0 if nothing is left to do
 	Attempts int   // the claims since the item was saved or has failed
 	Guest    bool  // the user was a guest at the latest claim
+	NoticeMS int64 // its number in the record [ScheduledNotices], or 0; requires feature level 7
 }
 
 // Walk implements [fsm.Walker].
@@ -58,6 +60,7 @@ func (s *ScheduledItem) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 8, &s.NextMS, math.MaxInt64)
 	fsm.Uint(f, 9, &s.Attempts, math.MaxInt32)
 	fsm.Bool(f, 10, &s.Guest)
+	fsm.Uint(f, 11, &s.NoticeMS, math.MaxInt64)
 }
 
 // content encodes the fields of an item that its user chooses.
@@ -103,6 +106,11 @@ func (s *ScheduledItem) MessageID() chat.ClientID {
 	return id
 }
 
+// Unsent reports whether the item is pending or being sent.
+func (s *ScheduledItem) Unsent() bool {
+	return s.State == chat.ScheduledPending || s.State == chat.ScheduledSending
+}
+
 func (s *ScheduledItem) finished() bool {
 	return s.State == chat.ScheduledSent || s.State == chat.ScheduledCanceled
 }
@@ -131,6 +139,19 @@ func allScheduled(r fsm.Reader, group uint32, u chat.UserID, kind byte) (all []S
 		return true, err
 	})
 	return all, err
+}
+
+// SelectScheduled returns those of a user's listed items that keep accepts, in the order of their due times and IDs. It may change them.
+func SelectScheduled(r fsm.Reader, group uint32, u chat.UserID, keep func(*ScheduledItem) bool) (kept []ScheduledItem, err error) {
+	err = each(r, group, u, kindScheduled, "\x00", func(_ string, val []byte) (bool, error) {
+		s, err := ReadScheduled(val)
+		if err == nil && keep(&s) {
+			kept = append(kept, s)
+		}
+		return true, err
+	})
+	slices.SortStableFunc(kept, func(a, b ScheduledItem) int { return cmp.Compare(a.DueMS, b.DueMS) })
+	return kept, err
 }
 
 // replaceScheduled replaces an item together with its index row, and keeps the count. An item without an ID stands for none.

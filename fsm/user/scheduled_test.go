@@ -202,10 +202,12 @@ func TestRevocationReachesAMessageThatIsBeingSent(t *testing.T) {
 
 func TestRestoreRepeatsChangesOfScheduledMessages(t *testing.T) {
 	then, later := scheduleLog(t), scheduleLog(t)
-	for n := range uint64(4) {
+	for n := range uint64(5) {
 		then.do(then.later(n+1), chat.OK)
 		later.do(later.later(n+1), chat.OK)
 	}
+	then.do(then.later(6), chat.OK) // its later record has expired
+	later.do(user.SettleScheduled{User: "ann", ID: fsmtest.IDv4(5), Version: 1, Seq: 3}, chat.OK)
 	postponed := later.later(3)
 	postponed.Base = 1
 	then.claim(1)
@@ -218,8 +220,21 @@ func TestRestoreRepeatsChangesOfScheduledMessages(t *testing.T) {
 	if err := c.Scheduled(); err != nil {
 		t.Fatal(err)
 	}
-	for n, want := range []chat.ScheduledState{chat.ScheduledCanceled, chat.ScheduledCanceled, chat.ScheduledFailed, chat.ScheduledPending} {
+	for n, want := range []chat.ScheduledState{
+		chat.ScheduledSending, chat.ScheduledCanceled, chat.ScheduledFailed, chat.ScheduledPending, chat.ScheduledFailed, chat.ScheduledFailed,
+	} {
 		then.wantState(uint64(n+1), want)
+	}
+}
+
+func TestTimerWithALeadFiresNothingEarly(t *testing.T) {
+	l := scheduleLog(t)
+	l.do(fsm.RaiseLevel{To: fsm.Level7}, chat.OK)
+	c := l.later(1)
+	c.LeadMS = 2 * hourMS
+	l.do(c, chat.OK)
+	if s := l.claim(1); s.State != chat.ScheduledPending || s.NextMS != s.DueMS-c.LeadMS {
+		t.Errorf("before its due time, the item is %+v", s)
 	}
 }
 
@@ -243,6 +258,7 @@ b21d480a03616e6e1210f4000000000040008000000000000001180122270a016b10ac021a037465
 ba1d170a03616e6e1210f4000000000040008000000000000001
 c21d1d0a03616e6e1210f400000000004000800000000000000118ac0220ad02
 ca1d320a03616e6e1210f4000000000040008000000000000001180120022a150a01631201641a0172200128023203626f623a0174
+c21d0a0a03616e6e28ac023001
 00000000-012c-7beb-93a5-dbb996140607
 `
 
@@ -259,6 +275,7 @@ func TestGoldenScheduling(t *testing.T) {
 		user.SettleScheduled{User: "ann", ID: id, Version: 1, Seq: 2, Failure: chat.ScheduledFailure{
 			Code: "c", Detail: "d", Reason: "r", Args: chat.Args{Limit: 1, UntilMS: 2, User: "bob", Text: "t"},
 		}},
+		user.ClaimScheduled{User: "ann", PostponeMS: 300, Email: true},
 	} {
 		got = append(got, hex.EncodeToString(fsm.Encode(nil, c)))
 		if back, err := user.Decode(fsm.Encode(nil, c)); err != nil || !cmp.Equal(c, back) {

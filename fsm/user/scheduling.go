@@ -24,6 +24,10 @@ const (
 	atOnce = 1 // a value of [ScheduledItem.NextMS] that has expired by every clock
 )
 
+// ScheduledNotices takes the place of a conversation in the [DueItem] of email notices that covers a user's due reminders and failed
+// messages. That record is numbered by time.
+const ScheduledNotices chat.ConvID = ""
+
 // SaveScheduled creates a scheduled item if Base is 0. Otherwise it replaces that version of the item, which is then pending again.
 type SaveScheduled struct {
 	User    chat.UserID
@@ -31,6 +35,7 @@ type SaveScheduled struct {
 	Base    uint64
 	Content chat.Scheduled // without the fields that the server sets, and with the time in DueMS
 	Grant   Grant
+	LeadMS  int64 // sets the timer this much earlier, because timers run behind after a step of the clock; requires feature level 7
 }
 
 // CancelScheduled cancels a scheduled item, or dismisses one that is due or has failed.
@@ -46,6 +51,10 @@ type ClaimScheduled struct {
 	ID       chat.ClientID
 	NextMS   int64 // the command has no effect unless the timer still has this time
 	ExpiryMS int64 // see [fsm.Tx.Expiry]
+
+	// These fields require feature level 7.
+	PostponeMS int64 // if set, the command only moves the timer forward to this time
+	Email      bool  // a due reminder or a failed message gets an email notice
 }
 
 // SettleScheduled records that a message was sent as Seq, that it has failed, or, without either, that the user has been notified.
@@ -64,6 +73,7 @@ func (c *SaveScheduled) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &c.Base, wire.RefMax)
 	fsm.One(f, 4, (*content)(&c.Content))
 	fsm.One(f, 5, &c.Grant)
+	fsm.Uint(f, 6, &c.LeadMS, math.MaxInt64)
 }
 
 // Walk implements [fsm.Walker].
@@ -78,6 +88,8 @@ func (c *ClaimScheduled) Walk(f *fsm.Codec) {
 	fsm.ID(f, 2, &c.ID)
 	fsm.Uint(f, 3, &c.NextMS, math.MaxInt64)
 	fsm.Uint(f, 4, &c.ExpiryMS, math.MaxInt64)
+	fsm.Uint(f, 5, &c.PostponeMS, math.MaxInt64)
+	fsm.Bool(f, 6, &c.Email)
 }
 
 // Walk implements [fsm.Walker].
@@ -139,7 +151,7 @@ var (
 		Code: chat.Expired, Reason: chat.ReasonScheduleMissed, Detail: "the server could not send this message in time: schedule it again",
 	}
 	changedAfterBackup = chat.ScheduledFailure{
-		Code: chat.Expired, Reason: chat.ReasonScheduleMissed, Detail: "a restore from backup undid a change to this message: check it and schedule it again",
+		Code: chat.Expired, Reason: chat.ReasonScheduleMissed, Detail: "a restore undid this message or a change to it: check it and schedule it again",
 	}
 )
 
@@ -150,6 +162,9 @@ func (in *change) saveScheduled(c SaveScheduled) (fsm.Result, error) {
 	}
 	next := ScheduledItem{Scheduled: c.Content, Grant: c.Grant, NextMS: c.Content.DueMS}
 	next.ID, next.Version, next.State = c.ID.String(), c.Base+1, chat.ScheduledPending
+	if in.Level >= fsm.Level7 {
+		next.NextMS = max(next.DueMS-c.LeadMS, atOnce)
+	}
 	sameContent := bytes.Equal(fsm.Write(nil, content(old.Scheduled)), fsm.Write(nil, content(c.Content)))
 	retry := old.Version == next.Version && sameContent || c.Base == 0 && (old.Version > 1 || old.finished())
 	res := fsm.Result{Data: fsm.Write(nil, old)}
@@ -246,6 +261,10 @@ func (in *change) claimScheduled(c ClaimScheduled) (fsm.Result, error) {
 		return fsm.Result{}, in.replaceScheduled(&old, new(ScheduledItem))
 	}
 	next, late := old, nowMS-old.DueMS > scheduledLateMS
+	if in.Level >= fsm.Level7 && (c.PostponeMS != 0 || old.State == chat.ScheduledPending && in.TimeMS < old.DueMS) {
+		next.NextMS = max(old.NextMS, c.PostponeMS)
+		return fsm.Result{}, in.replaceScheduled(&old, &next)
+	}
 	next.NextMS, next.Attempts = nowMS+min(int64(claimMinMS)<<min(old.Attempts, 8), claimMaxMS), old.Attempts+1
 	switch {
 	case old.State == chat.ScheduledPending && old.Kind == chat.ScheduledReminder:
@@ -260,7 +279,26 @@ func (in *change) claimScheduled(c ClaimScheduled) (fsm.Result, error) {
 			next.Failure, err = in.obstacle(&old, late)
 		}
 	}
+	if in.Level >= fsm.Level7 && c.Email && !next.Unsent() && next.NoticeMS == 0 {
+		next.NoticeMS, err = in.noteEmail()
+	}
 	return fsm.Result{Data: fsm.Write(nil, next)}, errors.Join(err, in.replaceScheduled(&old, &next))
+}
+
+// noteEmail advances the record [ScheduledNotices], and returns its new number.
+func (in *change) noteEmail() (noticeMS int64, err error) {
+	records, _, err := ReadEmailDue(in.W, in.Group, in.User)
+	if err != nil {
+		return 0, err
+	}
+	noticeMS = in.TimeMS
+	for _, r := range records {
+		if r.Conv == ScheduledNotices {
+			noticeMS = max(noticeMS, int64(r.No)+1)
+		}
+	}
+	_, err = emailDue(in.Tx, EmailDue{Due: Due{in.User, []News{{in.User, ScheduledNotices, chat.MsgNo(noticeMS)}}}})
+	return noticeMS, err
 }
 
 // obstacle returns why a message must not be sent any more, or the zero value.
@@ -284,7 +322,7 @@ func (in *change) settleScheduled(c SettleScheduled) (fsm.Result, error) {
 	if err != nil || old.ID == "" || old.Version != c.Version || old.finished() {
 		return fsm.Result{}, err
 	}
-	next, unsent := old, old.State == chat.ScheduledPending || old.State == chat.ScheduledSending
+	next, unsent := old, old.Unsent()
 	switch {
 	case c.Seq != 0:
 		return fsm.Result{}, in.finish(&old, chat.ScheduledSent, c.Seq)
@@ -315,7 +353,8 @@ func (in *change) stopScheduled(which reach, session uint64) error {
 	return err
 }
 
-// Scheduled keeps a restored cluster from repeating what was sent, canceled or changed after the restore point.
+// Scheduled keeps a restored cluster from repeating what was sent, canceled or changed after the restore point. The restore has undone the
+// sending, so such a message fails and keeps its text. Sending it again could publish what its author has deleted since.
 func (c Comparison) Scheduled() error {
 	return eachAccountIn(c.Later, c.LaterGroup, c.Slots, func(a *Account) error {
 		all, err := allScheduled(c.Then, c.ThenGroup, a.User, kindScheduled)
@@ -332,11 +371,15 @@ func (c Comparison) scheduledItem(u chat.UserID, then *ScheduledItem) error {
 	if err = errors.Join(readErr, err); err != nil {
 		return err
 	}
-	what, gone := "the scheduled item "+then.ID+" of "+string(u), later.ID == "" || later.finished()
-	if then.Kind == chat.ScheduledMessage && (gone || later.Version != then.Version || later.Failure != then.Failure) {
+	if then.State == chat.ScheduledSending && later.State == chat.ScheduledSent && later.Version == then.Version {
+		return nil // the restored conversation may have the message, and only the next attempt can find out
+	}
+	what, message := "the scheduled item "+then.ID+" of "+string(u), then.Kind == chat.ScheduledMessage
+	if message && (later.finished() || later.Version != then.Version || later.Failure != then.Failure) {
 		err = c.Repeat(what, SettleScheduled{User: u, ID: id, Version: then.Version, Failure: changedAfterBackup})
 	}
-	if gone && err == nil { // after the command above, because a message that is being sent cannot be canceled
+	// A message whose record has expired may have been sent. One that is being sent can be canceled only after the command above.
+	if err == nil && (later.State == chat.ScheduledCanceled || later.ID == "" && !message) {
 		err = c.Repeat(what, CancelScheduled{User: u, ID: id})
 	}
 	return err
