@@ -28,9 +28,10 @@ var errPartialFeed = errors.New("a Raft group did not return its part of the con
 
 // digest lists the messages of one email notice.
 type digest struct {
-	convs    []missed    // those with personal messages come first
-	oldestMS int64       // the time of the earliest message, or 0 if there are too many to tell
-	covered  []user.News // the pending records that the notice settles
+	convs     []missed             // those with personal messages come first
+	scheduled []user.ScheduledItem // due reminders and failed messages
+	oldestMS  int64                // the time of the earliest message, or 0 if there are too many to tell
+	covered   []user.News          // the pending records that the notice settles
 }
 
 // missed holds the messages of one conversation that are to be mailed.
@@ -40,8 +41,13 @@ type missed struct {
 }
 
 // includes reports whether the messages of an earlier digest are still to be mailed, as far as d lists them.
-func (d *digest) includes(earlier []missed) bool {
-	for _, old := range earlier {
+func (d *digest) includes(earlier *digest) bool {
+	for _, old := range earlier.scheduled {
+		if !slices.ContainsFunc(d.scheduled, func(s user.ScheduledItem) bool { return s.ID == old.ID && s.Version == old.Version }) {
+			return false
+		}
+	}
+	for _, old := range earlier.convs {
 		at := slices.IndexFunc(d.convs, func(m missed) bool { return m.row.Conv == old.row.Conv })
 		dropped := func(one reads.MissedMessage) bool {
 			return !slices.ContainsFunc(d.convs[at].Messages, func(m reads.MissedMessage) bool { return m.Seq == one.Seq })
@@ -61,7 +67,10 @@ func (e emailer) collect(ctx context.Context, u chat.UserID, s *emailState) (d d
 			return d, failure
 		}
 	}
-	d.oldestMS = math.MaxInt64
+	d.oldestMS, d.scheduled = math.MaxInt64, s.scheduled
+	for i := range d.scheduled {
+		d.oldestMS = min(d.oldestMS, d.scheduled[i].NoticeMS)
+	}
 	var bulk []missed
 	for _, item := range s.items {
 		m, err := e.missedIn(ctx, u, s, &all, item)
@@ -91,7 +100,7 @@ func (e emailer) collect(ctx context.Context, u chat.UserID, s *emailState) (d d
 // missedIn applies the user's preferences and blocks to the conversation of a pending record.
 func (e emailer) missedIn(ctx context.Context, u chat.UserID, s *emailState, all *feed, item user.DueItem) (m missed, err error) {
 	at := slices.IndexFunc(all.rows, func(r reads.FeedRow) bool { return r.Conv == item.Conv })
-	if at < 0 && all.partial {
+	if at < 0 && all.partial && item.Conv != user.ScheduledNotices {
 		return m, errPartialFeed
 	}
 	if at < 0 || s.rule().wanted(&all.rows[at]) == 0 {
@@ -125,7 +134,7 @@ func (m *missed) quoted() (list []reads.MissedMessage) {
 }
 
 // compose reads the current content of the messages and writes the email. The email has no items if no message is left.
-func (e emailer) compose(ctx context.Context, to *user.Mailbox, convs []missed) (email.Message, error) {
+func (e emailer) compose(ctx context.Context, to *user.Mailbox, d *digest) (email.Message, error) {
 	p, site := locales.NewPrinter(to.Language), e.Mailer.Site()
 	unsubscribe := e.Mailer.Link(UnsubscribePath + Unsubscription{to.Account.User, to.To()}.Token(e.Secret()))
 	msg := email.Message{
@@ -137,7 +146,15 @@ func (e emailer) compose(ctx context.Context, to *user.Mailbox, convs []missed) 
 			{Label: p.Text("mail.unsubscribe", nil), URL: unsubscribe},
 		},
 	}
-	shown, more := 0, 0
+	for i := range min(len(d.scheduled), quotedConvsMax) {
+		n := e.scheduledNotice(to.Account.User, &d.scheduled[i].Scheduled, to.Language)
+		item := email.Item{Title: n.Title, URL: e.Mailer.Link("/"), Quotes: []email.Quote{{Text: n.Text}}}
+		if n.Seq != 0 {
+			item.URL = e.linkTo(&n)
+		}
+		msg.Items = append(msg.Items, item)
+	}
+	convs, shown, more := d.convs, len(msg.Items), len(d.scheduled)-len(msg.Items)
 	for i := range convs {
 		more += len(convs[i].Messages)
 		if i >= quotedConvsMax {
@@ -157,7 +174,14 @@ func (e emailer) compose(ctx context.Context, to *user.Mailbox, convs []missed) 
 		msg.Items = append(msg.Items, email.Item{Note: p.Text("mail.noticeMore", locales.Values{"number": more})})
 	}
 	msg.Subject = p.Text("mail.noticeSubject", locales.Values{"messages": p.Text("push.newMessages", locales.Values{"count": shown + more}), "site": site})
+	if len(convs) == 0 && len(d.scheduled) > 0 {
+		msg.Subject, msg.Footer = p.Text("push.withSender", locales.Values{"name": site, "text": msg.Items[0].Title}), nil
+	}
 	return msg, nil
+}
+
+func (e emailer) linkTo(n *Notice) string {
+	return e.Mailer.Link(fmt.Sprintf("/c/%s/%d", url.QueryEscape(string(n.Conv)), n.Seq))
 }
 
 // quote returns one linked item for each mention, and for each run of direct messages in the same thread.
@@ -175,7 +199,7 @@ func (e emailer) quote(ctx context.Context, to *user.Mailbox, m *missed) (items 
 		content := e.newMessage(ctx, u, &m.row, entry)
 		n := content.localized(to.Language)
 		if len(items) == 0 || !rows.IsDirect(n.Conv) || n.Thread != thread {
-			items = append(items, email.Item{Title: n.Title, URL: e.Mailer.Link(fmt.Sprintf("/c/%s/%d", url.QueryEscape(string(n.Conv)), n.Seq))})
+			items = append(items, email.Item{Title: n.Title, URL: e.linkTo(n)})
 		}
 		if from := entry.Structure().Forward; from != nil && n.Text != "" { // the words are not the sender's
 			n.From = p.Text("mail.noticeForwarded", locales.Values{"name": e.senderName(ctx, from.Sender)})

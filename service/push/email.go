@@ -55,8 +55,9 @@ func NewEmail(cfg Config, deps Deps, mail EmailDeps) *Service {
 // emailState is a user's state for email notices. Its items are the pending ones.
 type emailState struct {
 	state
-	mailbox user.Mailbox
-	sinceMS int64
+	mailbox   user.Mailbox
+	sinceMS   int64
+	scheduled []user.ScheduledItem // the due reminders and failed messages that have not been mailed or dismissed
 }
 
 func (e emailer) readState(t *task) (s emailState, err error) {
@@ -72,6 +73,13 @@ func (e emailer) readState(t *task) (s emailState, err error) {
 		return s, err
 	}
 	s.index, s.items = v.Index(), slices.DeleteFunc(s.items, func(i user.DueItem) bool { return !i.Waits() })
+	if at := slices.IndexFunc(s.items, func(i user.DueItem) bool { return i.Conv == user.ScheduledNotices }); at >= 0 && s.mailbox.To() != "" {
+		fromMS := max(int64(s.items[at].Pushed)+1, s.sinceMS)
+		s.scheduled, err = user.SelectScheduled(v, uint32(t.group), t.user, func(i *user.ScheduledItem) bool { return i.NoticeMS >= fromMS })
+		if err != nil {
+			return s, err
+		}
+	}
 	err = s.readPreferences(v, t.group, t.user, e.deps.Clock)
 	return s, err
 }
@@ -109,16 +117,16 @@ func (e emailer) mail(ctx context.Context, t *task) time.Duration {
 	if incomplete != nil && t.retries < failuresMax { // an election should not split the notice, but a lost Raft group must not block it
 		return e.retry(t, incomplete)
 	}
-	if wait := e.Delay - e.deps.Clock.Since(time.UnixMilli(d.oldestMS)); len(d.convs) > 0 && wait > 0 && wait <= e.Delay {
+	if wait := e.Delay - e.deps.Clock.Since(time.UnixMilli(d.oldestMS)); len(d.convs)+len(d.scheduled) > 0 && wait > 0 && wait <= e.Delay {
 		e.postponed(t, nil)
 		return wait
 	}
-	msg, err := e.compose(ctx, &s.mailbox, d.convs)
+	msg, err := e.compose(ctx, &s.mailbox, &d)
 	if err != nil {
 		return e.retry(t, err)
 	}
 	if len(msg.Items) > 0 {
-		msg.Outdated = func() bool { return e.outdated(ctx, t, d.convs, &msg) }
+		msg.Outdated = func() bool { return e.outdated(ctx, t, &d, &msg) }
 		msg.Priority = email.Announcement
 		if t.urgent {
 			msg.Priority = email.Normal
@@ -138,15 +146,15 @@ func (e emailer) mail(ctx context.Context, t *task) time.Duration {
 
 // outdated reports whether the recipient, the unread messages or the quotes of a notice have changed while it waited, or cannot be read.
 // It ignores newer messages, so that a busy conversation cannot postpone the notice forever.
-func (e emailer) outdated(ctx context.Context, t *task, convs []missed, msg *email.Message) bool {
+func (e emailer) outdated(ctx context.Context, t *task, earlier *digest, msg *email.Message) bool {
 	s, err := e.readState(t)
 	if err != nil || s.paused || s.mailbox.To() != msg.To {
 		return true
 	}
-	if d, _ := e.collect(ctx, t.user, &s); !d.includes(convs) { // it lacks the conversations that could not be read
+	if d, _ := e.collect(ctx, t.user, &s); !d.includes(earlier) { // it lacks the conversations that could not be read
 		return true
 	}
-	now, err := e.compose(ctx, &s.mailbox, convs)
+	now, err := e.compose(ctx, &s.mailbox, earlier)
 	return err != nil || !slices.EqualFunc(now.Items, msg.Items, func(a, b email.Item) bool { return slices.Equal(a.Quotes, b.Quotes) })
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
@@ -13,9 +14,28 @@ import (
 	"github.com/chatnode/chatnode/web/locales"
 )
 
+const alertsBytesMax = 8 << 20
+
+// alert identifies the notification of one device about one version of a scheduled item.
+type alert struct {
+	user    chat.UserID
+	device  chat.DeviceID
+	id      string
+	version uint64
+}
+
+// alertAttempt is the outcome of the latest attempt to send an [alert]. As with other notifications, a new leader does not know it.
+type alertAttempt struct {
+	done  bool
+	until time.Time // the provider has asked for a pause
+}
+
+// Bytes implements [lru.Sized].
+func (alertAttempt) Bytes() int { return 256 }
+
 // NotifyScheduled notifies all of a user's push subscriptions of a reminder, or of a scheduled message that has failed. The user's Raft
 // group is g, which this node must lead. If the result `done` is false, the caller must try again later: a provider has failed, or do not
-// disturb is active.
+// disturb is active. The devices that were notified are skipped then.
 func (s *Service) NotifyScheduled(ctx context.Context, g shard.GroupID, u chat.UserID, item *chat.Scheduled) (done bool, err error) {
 	if s == nil {
 		return true, nil
@@ -34,10 +54,25 @@ func (s *Service) NotifyScheduled(ctx context.Context, g shard.GroupID, u chat.U
 	errs := make([]error, len(st.targets))
 	for i := range st.targets {
 		to := &st.targets[i]
+		key := alert{u, to.device, item.ID, item.Version}
+		last, tried := w.alerts.Get(key)
+		if last.done {
+			continue
+		}
+		if time.Now().Before(last.until) {
+			postponed.Store(true)
+			continue
+		}
 		n := w.scheduledNotice(u, item, to.Locale)
 		n.Badge = st.badge(&all)
 		sending.Go(func() {
-			switch w.sendOne(ctx, &w.urgent, to, &n, false).Result {
+			o := w.sendOne(ctx, &w.urgent, to, &n, tried)
+			w.alerts.Put(key, alertAttempt{done: o.Result == Accepted || o.Result == Rejected, until: time.Now().Add(o.After)})
+			switch o.Result {
+			case Rejected:
+				if held, ok := w.refused.Now(time.Now()); ok {
+					w.deps.Logger.Warn("a push service rejected a notification", "user", u, "scheduled", item.ID, "host", to.Host(), "err", o.Err, "not_logged", held)
+				}
 			case Later, Denied:
 				postponed.Store(true)
 			case Gone:

@@ -3,11 +3,13 @@ package push
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
@@ -36,5 +38,63 @@ func TestReminderWaitsForItsProviderAndForDoNotDisturb(t *testing.T) {
 		if !slices.Equal(w.payloads, []string{"Buy tea"}) {
 			t.Errorf("the notifications have the texts %q", w.payloads)
 		}
+	})
+}
+
+func TestFailingDeviceRepeatsNoReminderOnAnother(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.answers = func(to *Target, _ chat.ConvID) Outcome {
+			if strings.HasSuffix(to.Endpoint, "tablet") {
+				return Outcome{Result: Later, OfTarget: true}
+			}
+			return Outcome{}
+		}
+		w.subscribe("bob", "phone")
+		w.subscribe("bob", "tablet")
+		for _, version := range []uint64{1, 1, 2, 2} {
+			reminder := &chat.Scheduled{Kind: chat.ScheduledReminder, Conv: "tea", Target: chat.Seq(version), Version: version}
+			if done, err := w.service.NotifyScheduled(t.Context(), w.m.GroupOfKey("bob"), "bob", reminder); done || err != nil {
+				t.Errorf("done is %v, %v", done, err)
+			}
+		}
+		w.heard(map[string][]chat.Seq{"bob tea": {1, 2}})
+	})
+}
+
+func TestEmailCoversScheduledItemsOnce(t *testing.T) {
+	withEmail(t, func(w *mailCluster) {
+		fire := func(kind chat.ScheduledKind, text string) chat.ClientID {
+			id, nowMS := w.id(), time.Now().UnixMilli()
+			w.must("bob", user.SaveScheduled{User: "bob", ID: id, Content: chat.Scheduled{Kind: kind, Conv: "tea", Text: text, DueMS: nowMS}})
+			w.must("bob", user.ClaimScheduled{User: "bob", ID: id, NextMS: nowMS, Email: true})
+			return id
+		}
+		fire(chat.ScheduledReminder, "due")
+		dismissed, failed := fire(chat.ScheduledReminder, "dismissed"), fire(chat.ScheduledMessage, "failed")
+		w.expect(10 * time.Minute)
+		w.must("bob", user.CancelScheduled{User: "bob", ID: dismissed})
+		w.restart()
+		if m := w.expect(6*time.Minute, "bob> due")[0]; m.Subject != "Example Chat: Reminder" {
+			w.Errorf("subject = %q", m.Subject)
+		}
+		w.must("bob", user.SettleScheduled{User: "bob", ID: failed, Version: 1, Failure: chat.ScheduledFailure{Code: chat.Forbidden}})
+		w.must("bob", user.ClaimScheduled{User: "bob", ID: failed, NextMS: 1, Email: true})
+		w.mention("tea", "hello", "bob")
+		w.expect(3*noticeTime, "bob> failed> hello")
+	})
+}
+
+func TestScheduledMessageToOneselfNotifies(t *testing.T) {
+	withEmail(t, func(w *mailCluster) {
+		w.subscribe("bob", "phone")
+		self := chat.DirectID("bob", "bob")
+		for _, device := range []chat.DeviceID{"laptop", chat.ScheduledDevice} {
+			w.wait(time.Minute)
+			w.must(string(self), conv.Append{Conv: self, Direct: "bob", Sender: "bob", Device: device, ClientID: w.id(), Text: string(device)})
+		}
+		w.expect(noticeTime, "bob> scheduled")
+		w.heard(map[string][]chat.Seq{"bob " + string(self): {3}})
 	})
 }

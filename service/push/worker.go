@@ -41,6 +41,7 @@ type Worker struct {
 	medium       *medium
 	urgent, bulk lane
 	namesakes    *lru.Cache[usersearch.NameHash, namesakes]
+	alerts       *lru.Cache[alert, alertAttempt]
 	attempts     *prometheus.CounterVec
 	posts        *Breaker // for webhook requests
 	wake         wake.Signal
@@ -99,7 +100,7 @@ func newWorker(cfg Config, deps Deps, m *medium, concurrency int) *Worker {
 		posts:  NewBreaker(postsMax, hookLook, deps.Logger), load: wake.New(),
 		wake: wake.New(), pages: make(chan struct{}, postsMax), screens: make(map[chat.UserID]*screens),
 		tasks: make(map[chat.UserID]*task), looking: make(map[shard.GroupID]*scan), hooks: make(map[hookID]time.Time),
-		homes: make(map[hookID]shard.GroupID),
+		homes: make(map[hookID]shard.GroupID), alerts: lru.New[alert, alertAttempt](alertsBytesMax),
 	}
 }
 
