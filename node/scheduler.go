@@ -12,6 +12,7 @@ func (n *Node) startScheduler() {
 	job := &scheduler.Job{
 		Service: scheduler.Service{Backend: backend{n.router}, Sender: n.sender, Presence: n.present},
 		Host:    n.leaderJobs(),
+		Email:   n.sendsEmailNotices(),
 		Notify: func(ctx context.Context, u chat.UserID, item *chat.Scheduled) (bool, error) {
 			g, err := n.router.GroupOf(string(u))
 			if err != nil {

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,7 +24,7 @@ import (
 const (
 	pollInterval    = time.Second
 	queuedTimersMax = 1024 // per Raft group; more than one user can have listed
-	workersMax      = 256  // timers that a node handles concurrently
+	workersMax      = 256  // lanes that a node handles concurrently
 )
 
 // Job fires the items of the users whose Raft groups this node leads.
@@ -32,6 +33,8 @@ type Job struct {
 	Host leaderjob.Host
 	// Notify sends a push notification for a reminder or a failed message, and reports whether that needs no retry.
 	Notify func(ctx context.Context, u chat.UserID, item *chat.Scheduled) (done bool, err error)
+	// Email adds those items to the email notices too.
+	Email bool
 
 	workers chan struct{} // semaphore
 	running sync.WaitGroup
@@ -89,45 +92,107 @@ func (j *Job) enqueue(ctx context.Context, g shard.GroupID, t user.Timer) {
 	l := lane{g, t.User, t.Conv}
 	j.queued[g][t], j.lanes[l] = true, append(j.lanes[l], t)
 	if len(j.lanes[l]) == 1 {
-		j.running.Go(func() { j.drain(ctx, l, t) })
+		j.running.Go(func() { j.drain(ctx, l) })
 	}
 }
 
-// drain handles the timers of a lane, of which t is the first, until it is empty.
-func (j *Job) drain(ctx context.Context, l lane, t user.Timer) {
+// drain handles the timers of a lane until it is empty.
+func (j *Job) drain(ctx context.Context, l lane) {
 	for more := true; more && ctx.Err() == nil; {
 		j.workers <- struct{}{}
-		err := j.fire(ctx, t)
+		j.mu.Lock()
+		batch := j.lanes[l]
+		j.mu.Unlock()
+		err := j.fireInOrder(ctx, l, slices.Clone(batch))
 		<-j.workers
 
 		j.mu.Lock()
 		if err != nil {
-			j.failed = fmt.Errorf("item %s of the user %s: %w", t.ID, t.User, err)
+			j.failed = fmt.Errorf("user %s: %w", l.user, err)
 		}
-		delete(j.queued[l.group], t)
-		rest := j.lanes[l][1:]
-		if more = len(rest) > 0; more {
-			j.lanes[l], t = rest, rest[0]
-		} else {
+		for _, t := range batch {
+			delete(j.queued[l.group], t)
+		}
+		j.lanes[l] = j.lanes[l][len(batch):]
+		if more = len(j.lanes[l]) > 0; !more {
 			delete(j.lanes, l)
 		}
 		j.mu.Unlock()
 	}
 }
 
-// fire claims an item, acts on it, and records the outcome. If it returns early, the claim expires and the item is tried again.
-func (j *Job) fire(ctx context.Context, t user.Timer) error {
-	id, err := chat.ParseClientID(t.ID)
+// fireInOrder handles expired timers of a lane. Unsent items come first, in the order of their due times, which retries do not change.
+func (j *Job) fireInOrder(ctx context.Context, l lane, expired []user.Timer) (failed error) {
+	unsent, err := j.unsent(l)
 	if err != nil {
 		return err
 	}
-	res, err := j.propose(ctx, chat.ConvID(t.User), user.ClaimScheduled{User: t.User, ID: id, NextMS: t.NextMS, ExpiryMS: j.Host.Clock.Expiry().UnixMilli()})
-	if err != nil || res.Refused() { // the user has just been deleted
+	fire := func(t user.Timer, postponeMS int64) (retryMS int64) {
+		retryMS, err := j.fire(ctx, t, postponeMS)
+		if err != nil {
+			failed = fmt.Errorf("item %s: %w", t.ID, err)
+		}
+		return retryMS
+	}
+	var blockedMS int64 // the latest timer of the earlier messages that are not finished
+	for i := 0; i < len(unsent) && ctx.Err() == nil; i++ {
+		s := &unsent[i]
+		t := user.Timer{NextMS: s.NextMS, User: l.user, ID: s.ID, Conv: l.conv}
+		ordered, pending := s.Kind == chat.ScheduledMessage && j.Host.Level() >= fsm.Level7, s.State == chat.ScheduledPending
+		expiryMS, leftMS := j.Host.Clock.Expiry().UnixMilli(), s.DueMS-j.Host.Clock.Now().UnixMilli()
+		retryMS := s.NextMS
+		switch {
+		case !slices.Contains(expired, t):
+			if s.NextMS == s.DueMS && s.DueMS > expiryMS { // it may wait a day for the clock to be trusted
+				retryMS = 0
+			}
+		case pending && leftMS > 0 && s.NextMS < s.DueMS: // the timer no longer needs its lead
+			retryMS = fire(t, min(expiryMS+leftMS, s.DueMS))
+		case pending && ordered && blockedMS != 0:
+			retryMS = fire(t, blockedMS)
+		default:
+			retryMS = fire(t, 0)
+		}
+		if ordered {
+			blockedMS = max(blockedMS, retryMS)
+		}
+		expired = slices.DeleteFunc(expired, func(t user.Timer) bool { return t.ID == s.ID })
+	}
+	for i := 0; i < len(expired) && ctx.Err() == nil; i++ {
+		fire(expired[i], 0)
+	}
+	return failed
+}
+
+// unsent reads the unsent items of a lane, without their content.
+func (j *Job) unsent(l lane) (items []user.ScheduledItem, err error) {
+	err = j.Host.Read(l.group, func(r fsm.Reader) (err error) {
+		items, err = user.SelectScheduled(r, uint32(l.group), l.user, func(s *user.ScheduledItem) bool {
+			s.Text, s.Data = "", ""
+			return s.Conv == l.conv && s.Unsent()
+		})
 		return err
+	})
+	return items, err
+}
+
+// fire claims an item and acts on it, or only moves its timer if postponeMS is set. It returns the earliest time of the next attempt, or 0
+// if none is needed.
+func (j *Job) fire(ctx context.Context, t user.Timer, postponeMS int64) (retryMS int64, err error) {
+	id, err := chat.ParseClientID(t.ID)
+	if err != nil || postponeMS != 0 && postponeMS <= t.NextMS {
+		return t.NextMS, err
+	}
+	res, err := j.propose(ctx, chat.ConvID(t.User), user.ClaimScheduled{
+		User: t.User, ID: id, NextMS: t.NextMS, ExpiryMS: j.Host.Clock.Expiry().UnixMilli(),
+		PostponeMS: postponeMS, Email: j.Email && j.Host.Level() >= fsm.Level7,
+	})
+	if err != nil || res.Refused() { // the user has just been deleted
+		return t.NextMS, err
 	}
 	item, err := user.ReadScheduled(res.Data)
 	if err != nil || item.NextMS == 0 {
-		return err
+		return max(t.NextMS, postponeMS), err
 	}
 	var done bool
 	outcome := user.SettleScheduled{User: t.User, ID: id, Version: item.Version}
@@ -140,10 +205,10 @@ func (j *Job) fire(ctx context.Context, t user.Timer) error {
 		done, err = j.Notify(ctx, t.User, &item.Scheduled)
 	}
 	if !done {
-		return err
+		return item.NextMS, err
 	}
 	_, err = j.change(ctx, t.User, outcome)
-	return err
+	return 0, err
 }
 
 // deliver tries to send a message, and reports whether it has filled in a final outcome.

@@ -13,8 +13,11 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/scheduler"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
@@ -48,7 +51,7 @@ func run(t *testing.T, test func(*cluster)) {
 		c := &cluster{t: t, rows: fsmtest.NewStore()}
 		c.log = fsmtest.Log{Machine: fsm.New(1, conv.New(), user.New()), Store: c.rows}
 		c.Service = scheduler.Service{Backend: c, Sender: session.NewSender(session.SenderDeps{Backend: c})}
-		c.do(fsm.RaiseLevel{To: fsm.Level6}, fsmtest.Group("tea", "ann", fsmtest.IDv4(1)), fsmtest.Group("soup", "ann", fsmtest.IDv4(2)))
+		c.do(fsm.RaiseLevel{To: fsm.Level7}, fsmtest.Group("tea", "ann", fsmtest.IDv4(1)), fsmtest.Group("soup", "ann", fsmtest.IDv4(2)))
 		job := &scheduler.Job{Service: c.Service, Notify: c.notify, Host: leaderjob.Host{
 			Level: c.Level, Led: func() []shard.GroupID { return []shard.GroupID{1} }, View: c.view, Logger: slog.New(slog.DiscardHandler),
 		}}
@@ -59,7 +62,11 @@ func run(t *testing.T, test func(*cluster)) {
 	})
 }
 
-func (*cluster) Level() fsm.Level { return fsm.Level6 }
+func (*cluster) Level() fsm.Level { return fsm.Level7 }
+
+func (*cluster) Clock() *clustertime.Clock { return nil }
+
+func (*cluster) RoundTrip() *rtt.Estimate { return new(rtt.Estimate) }
 
 func (c *cluster) view(shard.GroupID) (fsm.View, error) {
 	c.mu.Lock()
@@ -69,6 +76,9 @@ func (c *cluster) view(shard.GroupID) (fsm.View, error) {
 
 func (c *cluster) Read(_ context.Context, req []byte) ([]byte, error) {
 	v, _ := c.view(1)
+	if h, _, _ := fsm.CutReadHeader(req); h.Kind == fsm.QueryAccesses {
+		return reads.Answer(nil, v, 1, req)
+	}
 	return user.Answer(nil, v, 1, req)
 }
 
@@ -197,6 +207,43 @@ func TestUnavailableConversationDelaysNoOther(t *testing.T) {
 		c.setFault(nil)
 		time.Sleep(5 * time.Minute)
 		c.want(3, chat.ScheduledSent, 4)
+	})
+}
+
+func TestRetriedMessageIsNotOvertaken(t *testing.T) {
+	run(t, func(c *cluster) {
+		c.setFault(func(key chat.ConvID, _ []byte) (bool, bool) { return key != "tea", key != "tea" })
+		c.schedule(3, "tea")
+		time.Sleep(time.Minute)
+		c.setFault(nil)
+		for _, n := range []uint64{2, 1} {
+			c.schedule(n, "tea")
+			time.Sleep(2 * time.Second)
+			c.want(n, chat.ScheduledPending, 0)
+		}
+		time.Sleep(time.Minute)
+		for i, n := range []uint64{3, 2, 1} {
+			if item, err := c.Get(c.t.Context(), "ann", fsmtest.IDv4(n)); err != nil || item.Seq != chat.Seq(i+2) {
+				c.t.Errorf("message %d is %+v, %v", i+1, item, err)
+			}
+		}
+	})
+}
+
+func TestMistypedConversationIsRejected(t *testing.T) {
+	run(t, func(c *cluster) {
+		c.do(fsmtest.Group("secret", "bob", fsmtest.IDv4(3)))
+		answers := map[string]bool{}
+		for _, kind := range []chat.ScheduledKind{chat.ScheduledMessage, chat.ScheduledReminder} {
+			for _, to := range []chat.ConvID{"tae", "secret", "d~bob~ann", "d~bob~cy"} {
+				item := chat.Scheduled{Kind: kind, Conv: to, Text: "hi", DueMS: time.Now().UnixMilli()}
+				_, err := c.Save(c.t.Context(), &auth.Principal{User: "ann"}, fsmtest.IDv4(1), item)
+				answers[fmt.Sprint(err)] = true
+				if chat.CodeOf(err) != chat.NotFound || len(answers) > 1 {
+					c.t.Errorf("a %s for %s: %v", kind, to, err)
+				}
+			}
+		}
 	})
 }
 

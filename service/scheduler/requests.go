@@ -7,6 +7,7 @@
 //	S3  A message that is recorded as canceled or failed has not been appended and never will be, unless its error reports that it is too
 //	    old to find out.
 //	S4  An item keeps its timer until its outcome is recorded, so the next leader continues it.
+//	S5  From feature level 7, a message waits while an earlier one of its user to the same conversation is being retried.
 package scheduler
 
 import (
@@ -16,7 +17,11 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard/router"
@@ -24,8 +29,9 @@ import (
 )
 
 const (
-	op   = "schedule"
-	wait = 10 * time.Second // for one read or proposal
+	op       = "schedule"
+	wait     = 10 * time.Second // for one read or proposal
+	convWait = 2 * time.Second  // for a check that can be skipped
 )
 
 // Service serves the requests of users. Every node and front-end has one.
@@ -50,13 +56,53 @@ func (s Service) Save(ctx context.Context, who *auth.Principal, id chat.ClientID
 			return item, err
 		}
 	}
+	if err := s.checkConv(ctx, who, &item); err != nil {
+		// A retry gets its original result, and an existing item can be changed, although the user has left its conversation.
+		if old, _ := s.Get(ctx, who.User, id); old.Conv != item.Conv {
+			return item, err
+		}
+	}
 	grant := user.Grant{Session: who.Epoch, NoDirect: who.Restricted && !who.Allows(auth.Direct)}
-	res, err := s.change(ctx, who.User, user.SaveScheduled{User: who.User, ID: id, Base: min(item.Version, wire.RefMax), Content: item, Grant: grant})
+	res, err := s.change(ctx, who.User, user.SaveScheduled{
+		User: who.User, ID: id, Base: min(item.Version, wire.RefMax), Content: item, Grant: grant, LeadMS: s.lead(item.Kind, due).Milliseconds(),
+	})
 	if err != nil {
 		return item, err
 	}
 	saved, err := user.ReadScheduled(res.Data)
 	return public(&saved), err
+}
+
+// checkConv rejects a conversation that does not exist or is closed to the user, with the same error for both. It grants nothing, so an
+// unavailable conversation passes.
+func (s Service) checkConv(ctx context.Context, who *auth.Principal, item *chat.Scheduled) error {
+	if err := s.checkLevel(); err != nil || item.Conv == "" || chat.DirectPeer(item.Conv, who.User) != "" { // its first message creates it
+		return err
+	}
+	if err := guest.CheckConv(ctx, s.Backend, who, authz.Reads, item.Conv); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.Backend.RoundTrip().Timeout(convWait))
+	defer cancel()
+	access, err := router.Ask(ctx, s.Backend, reads.AccessesQuery{Conv: item.Conv, Users: []chat.UserID{who.User}})
+	if err == nil && (access.Head == 0 || access.Since[0] == 0 && item.Kind == chat.ScheduledMessage) {
+		return chat.E(op, chat.NotFound, "no such conversation, or you are not a member of it", nil)
+	}
+	return nil
+}
+
+// lead returns how far timers run behind while a step of the clock is not trusted, if a due time was chosen by the later clock. A message
+// cannot be recalled, so it qualifies only if its time is so close to that clock that it confirms it.
+func (s Service) lead(kind chat.ScheduledKind, due time.Time) time.Duration {
+	clock := s.Backend.Clock()
+	lag, ahead := clock.Since(clock.Expiry()), -clock.Since(due)
+	switch {
+	case s.Backend.Level() < fsm.Level7, lag < clustertime.LargeStep:
+	case ahead > lag: // the step is trusted by then
+	case kind == chat.ScheduledReminder, ahead <= clustertime.LargeStep:
+		return lag
+	}
+	return 0
 }
 
 // Cancel cancels an item, or dismisses one that is due or has failed.

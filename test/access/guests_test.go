@@ -176,6 +176,7 @@ var guestProbes = []verb{
 	{"POST", "/v1/conversations/project/messages", "", `{"forward":{"conv":"CONV","seq":6}}`, ""},
 	{"POST", "/v1/conversations/project/members", "", `{"changes":[{"user":"USER","role":"writer"}]}`, ""},
 	{"PUT", "/v1/drafts/CONV", "draft", `{"text":"draft"}`, ""},
+	{"POST", "/v1/scheduled", "", `{"kind":"reminder","conv":"CONV","target":6,"due_ms":1}`, ""},
 	{"POST", "/v1/scheduled", "", `{"kind":"message","conv":"CONV","text":"later","due_ms":1}`, ""},
 	{"POST", "/v1/scheduled", "", `{"kind":"message","conv":"d~USER~gil","text":"later","due_ms":1}`, ""},
 	{"", "", "typing", `{}`, ""},

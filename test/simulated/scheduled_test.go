@@ -74,6 +74,35 @@ func TestScheduledMessagesAfterAnOutage(t *testing.T) {
 	})
 }
 
+func TestScheduledItemsWhileAStepIsNotTrusted(t *testing.T) {
+	simulate(t, sim.Config{Nodes: 1, Groups: 1}, func(t *testing.T, c *cluster) {
+		const step = 10 * time.Minute
+		c.ctx = t.Context() // the wait exceeds the usual time limit
+		c.create("tea", "ann")
+		only := c.Nodes[0]
+		ann := c.dial(token("ann"), only)
+		c.schedule(ann, "tea", "before the step", step-time.Minute)
+		only.SetClock(step)
+		mono.Sleep(c.ctx, 10*time.Second)
+		c.schedule(ann, "tea", "soon", step+time.Minute)
+		c.schedule(ann, "tea", "by either clock", step+6*time.Minute)
+		remind := func(after time.Duration) {
+			t.Helper()
+			item := must(ann.Schedule(c.ctx, chat.Scheduled{Kind: chat.ScheduledReminder, Text: "tea", DueMS: time.Now().Add(step + after).UnixMilli()}))
+			mono.Sleep(c.ctx, after-time.Second)
+			before := must(ann.GetScheduled(c.ctx, item.ID)).State
+			mono.Sleep(c.ctx, 4*time.Second)
+			if now := must(ann.GetScheduled(c.ctx, item.ID)).State; before != chat.ScheduledPending || now != chat.ScheduledDue {
+				t.Errorf("the reminder is %s before its time, and %s after it", before, now)
+			}
+		}
+		remind(7 * time.Minute)
+		c.wantTexts(only, "tea", "soon")
+		remind(4 * time.Minute) // the step is trusted in the meantime
+		c.wantTexts(only, "tea", "soon", "before the step", "by either clock")
+	})
+}
+
 func TestScheduledMessagesAreJudgedWhenTheyAreSent(t *testing.T) {
 	simulate(t, sim.Config{Nodes: 1, Groups: 2}, func(t *testing.T, c *cluster) {
 		c.create("tea", "ann", "bob")
@@ -140,6 +169,7 @@ func TestPendingScheduledMessagesCostNothing(t *testing.T) {
 			_, after := c.work()
 			return after - before
 		}
+		c.create("tea", "ann")
 		ann := c.dial(token("ann"), c.Nodes...)
 		without := idle()
 		for range chat.ScheduledMax {
