@@ -6,6 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/uring"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/jobs"
@@ -40,7 +41,10 @@ func (n *Node) openStores() (err error) {
 	if n.cfg.Storage.FullDepthPurges {
 		n.log.Info("purges rewrite the old history around each deleted message", "reason", "storage.full_depth_purges is set")
 	}
-	n.background("repack", n.repack)
+	n.background("repack", func(ctx context.Context) {
+		n.purgeForgotten(ctx)
+		n.repack(ctx)
+	})
 	n.scrub = &jobs.Scrub{Every: n.cfg.Storage.ScrubEvery, State: n.stores.State, Dir: n.dir, Logger: n.log}
 	n.background("scrub", n.scrub.Run)
 	return nil
@@ -84,6 +88,17 @@ func (n *Node) cacheBytesMax() int64 {
 		return n.cfg.Storage.CacheBytes
 	}
 	return max(n.cfg.Storage.CacheBytes, memlimit.Bytes()/cacheMemoryShare)
+}
+
+// purgeForgotten purges the deleted data that an earlier release may have left in the state store.
+func (n *Node) purgeForgotten(ctx context.Context) {
+	for more := true; more && ctx.Err() == nil; {
+		var err error
+		if more, err = n.stores.State.PurgeForgotten(ctx); err != nil && ctx.Err() == nil {
+			n.log.Warn("failed to purge the table files of an earlier release, which may contain deleted messages; will retry", "err", err)
+			mono.Sleep(ctx, min(n.cfg.Storage.EraseWithin/8, 5*time.Minute))
+		}
+	}
 }
 
 // repack converts the tables of earlier releases, one Raft group after another. After a failure, the next start continues.

@@ -32,10 +32,13 @@ type Scrub struct {
 func (s *Scrub) Run(ctx context.Context) {
 	text, _ := s.Dir.ReadFile(scrubFile) // without a valid position, the pass starts at the first table
 	position, _ := strconv.ParseUint(string(text), 10, 64)
+	complete := true // the last pass could read every table
 	for wait := min(scrubFirst, s.Every); mono.Sleep(ctx, wait); {
 		began := mono.Now()
 		saved := began
-		s.due.Store(began + int64(s.Every))
+		if complete {
+			s.due.Store(began + int64(s.Every))
+		}
 		done := s.State.Scrub(ctx, store.ScrubOptions{Within: s.Every - s.Every/4, After: position, Verified: func(table uint64) {
 			if mono.Since(saved) < scrubSaveEvery {
 				return
@@ -45,12 +48,16 @@ func (s *Scrub) Run(ctx context.Context) {
 				s.Logger.Warn("failed to save the position of the scan for corruption, so a restart will repeat part of it", "err", err)
 			}
 		}})
+		if complete = done.Unread == 0; complete {
+			s.due.Store(began + int64(s.Every))
+		}
 		s.Logger.Debug("scanned the stored data for corruption", "bytes", done.Bytes, "took_ms", mono.Since(began).Milliseconds(), "direct_io", done.Direct)
 		wait = s.Every - mono.Since(began)
 	}
 }
 
-// Overdue returns how far the current pass has exceeded its period.
+// Overdue returns how far the current pass has exceeded its period. After a read error, a pass counts as unfinished until a later one
+// has read every table.
 func (s *Scrub) Overdue() time.Duration {
 	due := s.due.Load()
 	if due == 0 {

@@ -202,7 +202,7 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	defer x.keepCollecting(ctx, local)()
 	begun, all := mono.Now(), len(local)+len(others) > 0
 	for _, g := range others {
-		x.note(g, x.drop(g))
+		all = x.note(g, x.drop(g)) && all
 	}
 	for _, g := range local {
 		left, err := x.Follow(ctx, g)
@@ -211,6 +211,7 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 		more = more || left
 		all = x.note(g, x.purge(ctx, g)) && all
 	}
+	all = x.purgeForgotten(ctx) && all
 	if all {
 		x.followed.Store(begun)
 	}
@@ -252,6 +253,19 @@ func (x *Index) purge(ctx context.Context, g shard.GroupID) error {
 		return nil
 	}
 	return s.Purge(ctx, e.Index)
+}
+
+// purgeForgotten spends a few seconds on the postings that an earlier release may have failed to purge. It returns false after an error.
+func (x *Index) purgeForgotten(ctx context.Context) bool {
+	for began := mono.Now(); ; {
+		more, err := x.state.PurgeForgotten(ctx)
+		if err != nil && ctx.Err() == nil {
+			x.Logger.Info("cannot purge the search index of an earlier release; will retry", "err", err)
+		}
+		if err != nil || !more || mono.Since(began) >= lookEvery {
+			return err == nil
+		}
+	}
 }
 
 // renew replaces a corrupt index with an empty one.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"runtime/pprof"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -156,4 +158,36 @@ func Compression(s *State, area byte) (all string) {
 		all += t.Properties.CompressionStats + " "
 	}
 	return all
+}
+
+// ForgetErasures empties the pending list without purging, as release 0.6.0 did after a read error.
+func ForgetErasures(g *GroupState) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.erased, g.dirty = nil, true
+}
+
+// CloseAfterFailure also closes the database of a store that has failed, as the end of the process would. It waits for the calls that
+// [Fatal.Outlast] has left behind in any store, so the test must not be parallel.
+func CloseAfterFailure(s *State) error {
+	await := func() {
+		for s.fatal.Err() != nil {
+			var stacks strings.Builder
+			if pprof.Lookup("goroutine").WriteTo(&stacks, 1); !strings.Contains(stacks.String(), ".Outlast") {
+				return
+			}
+			runtime.Gosched()
+		}
+	}
+	await()
+	_ = s.Close() // repeats the failure
+	await()
+	return s.engine.closeDB()
+}
+
+// AwaitTableStats returns when Pebble no longer reads tables in the background.
+func AwaitTableStats(s *State) {
+	for m := s.db.Metrics(); !m.Table.InitialStatsCollectionComplete || m.Table.PendingStatsCollectionCount > 0; m = s.db.Metrics() {
+		runtime.Gosched()
+	}
 }

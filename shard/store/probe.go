@@ -1,8 +1,10 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -12,6 +14,10 @@ const (
 	noLevel = -1
 	// probeBytesMax is the size from which a range is compacted completely, because probing it would cost almost as much.
 	probeBytesMax = 16 << 20
+	// probeTargetsMax is the number of neighboring ranges for which a table is opened once.
+	probeTargetsMax = 64
+	// probeKeysMax limits the memory of a probe. Beyond it, every row counts as overwritten.
+	probeKeysMax = 1 << 18
 )
 
 // target is an erased range, with the level to which the purge has compacted it.
@@ -21,68 +27,101 @@ type target struct {
 }
 
 // deepen returns the targets that must be compacted to a deeper level than they have been, with that level.
-func (s *State) deepen(ctx context.Context, all []target, l *levels) ([]target, error) {
-	deeper := all[:0]
-	for _, t := range all {
-		level, err := lastLevel, ctx.Err()
-		if err == nil && t.level < lastLevel && l.bytesWithin(t.keySpan) < probeBytesMax {
-			level, err = s.probe(ctx, t, l)
+func (s *State) deepen(ctx context.Context, all []target) (deeper []target, _ error) {
+	slices.SortFunc(all, func(a, b target) int { return bytes.Compare(a.first, b.first) })
+	for some := range slices.Chunk(all, probeTargetsMax) {
+		depths, err := s.probe(ctx, some)
+		for errors.Is(err, errReplaced) {
+			depths, err = s.probe(ctx, some)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if level > t.level {
-			t.level = level
-			deeper = append(deeper, t)
+		for i, t := range some {
+			if depths[i] > t.level {
+				t.level = depths[i]
+				deeper = append(deeper, t)
+			}
 		}
 	}
 	return deeper, nil
 }
 
-// probe returns the deepest level that has an overwritten version of the target's rows, or noLevel. A deletion marker contains its key,
-// and only a compaction into the last level is certain to drop it.
-func (s *State) probe(ctx context.Context, t target, l *levels) (level int, _ error) {
-	stats, err := s.db.ScanStatistics(ctx, t.first, t.end(), pebble.ScanStatisticsOptions{})
+// probe returns, for each of the sorted targets, the deepest level that has an overwritten version of its rows, or noLevel.
+//
+// It reads the table files itself, because Pebble's ScanStatistics and ScanInternal stop at a read error and report success.
+func (s *State) probe(ctx context.Context, targets []target) (depths []int, _ error) {
+	last := slices.MaxFunc(targets, func(a, b target) int { return bytes.Compare(a.last, b.last) })
+	all, err := s.tablesIn(targets[0].first, last.end())
 	if err != nil {
-		return noLevel, err
+		return nil, err
 	}
-	if stats.Accumulated.KindsCount[pebble.InternalKeyKindDelete] > 0 && (s.opaqueKeys == nil || !s.opaqueKeys(t.first, t.last)) {
-		return lastLevel, nil
+	l, overlaps := byLevel(all), map[*tableSpan][]int{}
+	depths = slices.Repeat([]int{lastLevel}, len(targets))
+	for i, t := range targets {
+		if t.level < lastLevel && l.bytesWithin(t.keySpan) < probeBytesMax {
+			depths[i] = noLevel
+			for table := range l.overlapping(rewrite{t.keySpan, lastLevel}) {
+				overlaps[table] = append(overlaps[table], i)
+			}
+		}
 	}
-	level = lastLevel
-	for level > noLevel && stats.Levels[level].KindsCount == stats.Levels[level].LatestKindsCount {
-		level--
+	seen := seenKeys{}
+	for table := range l.overlapping(rewrite{keySpan{targets[0].first, last.last}, lastLevel}) {
+		open := slices.DeleteFunc(overlaps[table], func(i int) bool { return depths[i] == lastLevel })
+		if len(open) == 0 {
+			continue
+		}
+		err := s.readTable(ctx, table.number, func(it sstable.Iterator) error {
+			for _, i := range open {
+				depth, err := s.probeTable(it, table, targets[i], seen)
+				if err != nil {
+					return err
+				}
+				depths[i] = max(depths[i], depth)
+			}
+			return ctx.Err()
+		})
+		if err != nil {
+			return nil, s.tableError(table.number, err)
+		}
 	}
-	for level > 0 && t.contains != nil && !s.mayContain(ctx, t, level, l) {
-		level--
-	}
-	return level, nil
+	return depths, ctx.Err()
 }
 
-// mayContain reports whether a level has a row that satisfies the target's predicate, or a table that cannot be read. A table may have
-// been replaced since `l` was listed, and a compaction reports any other error.
-func (s *State) mayContain(ctx context.Context, t target, level int, l *levels) bool {
-	for table := range l.overlapping(rewrite{t.keySpan, level}) {
-		if table.level == level && s.readTable(ctx, s.tablePath(table.number), t.find) != nil {
-			return true
+// probeTable returns the level to which the rows of one table require a target to be compacted. The higher levels must have been probed.
+func (s *State) probeTable(it sstable.Iterator, table *tableSpan, t target, seen seenKeys) (depth int, _ error) {
+	depth = noLevel
+	for row := it.SeekGE(t.first, 0); row != nil && bytes.Compare(row.K.UserKey, t.last) <= 0; row = it.Next() {
+		marker := row.Kind() == pebble.InternalKeyKindDelete
+		if marker && (s.opaqueKeys == nil || !s.opaqueKeys(t.first, t.last)) {
+			return lastLevel, nil // the marker contains its key, and only a compaction into the last level is certain to drop it
 		}
+		if !seen.overwritten(row.K.UserKey, table) || depth == table.level {
+			continue
+		}
+		val, _, err := row.Value(nil)
+		if err != nil {
+			return noLevel, err
+		}
+		depth = 0 // the predicate never spares level 0, whose tables are not probed in order of age
+		if t.contains == nil || !marker && t.contains(row.K.UserKey, val) {
+			depth = table.level
+		}
+	}
+	return depth, it.Error()
+}
+
+// seenKeys maps each key to the first table in which a probe has found it.
+type seenKeys map[string]*tableSpan
+
+// overwritten records a row, and reports whether a table that was probed earlier may have the same key.
+func (k seenKeys) overwritten(key []byte, table *tableSpan) bool {
+	if first, ok := k[string(key)]; ok || len(k) >= probeKeysMax {
+		return first != table
+	}
+	if table.level < lastLevel {
+		k[string(key)] = table
 	}
 	return false
-}
-
-var errFound = errors.New("the table contains erased data")
-
-// find returns errFound if a table has a row that satisfies the target's predicate.
-func (t target) find(r *sstable.Reader) error {
-	it, err := r.NewIter(sstable.NoTransforms, nil, t.end(), sstable.AssertNoBlobHandles)
-	if err != nil {
-		return err
-	}
-	for row := it.SeekGE(t.first, 0); row != nil && err == nil; row = it.Next() {
-		var val []byte
-		if val, _, err = row.Value(nil); err == nil && row.Kind() != pebble.InternalKeyKindDelete && t.contains(row.K.UserKey, val) {
-			err = errFound
-		}
-	}
-	return errors.Join(err, it.Error(), it.Close())
 }

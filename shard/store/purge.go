@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/chatnode/chatnode/shard"
 )
 
 // Purge is [GroupState.PurgePaced] at full speed.
@@ -36,8 +38,7 @@ func (g *GroupState) PurgePaced(ctx context.Context, index uint64, paced time.Du
 	return g.Barrier()
 }
 
-// compactErased compacts each erased range down to the deepest level that has an old version of its rows. Another compaction may move
-// an old version deeper in the meantime, so every range is probed again until it needs no deeper compaction than it has had.
+// compactErased compacts the ranges that were erased up to the given log index.
 func (g *GroupState) compactErased(ctx context.Context, index uint64) error {
 	var spans []target
 	g.mu.Lock()
@@ -48,16 +49,21 @@ func (g *GroupState) compactErased(ctx context.Context, index uint64) error {
 		}
 	}
 	g.mu.Unlock()
+	return g.s.compactTargets(ctx, g.id, spans)
+}
+
+// compactTargets compacts each range down to the deepest level that has an old version of its rows. Another compaction may move
+// an old version deeper in the meantime, so every range is probed again until it needs no deeper compaction than it has had.
+func (s *State) compactTargets(ctx context.Context, g shard.GroupID, spans []target) (err error) {
 	for len(spans) > 0 {
-		all, err := g.s.tablesIn(groupSpan(g.id))
+		if spans, err = s.deepen(ctx, spans); err != nil {
+			return err
+		}
+		all, err := s.tablesIn(groupSpan(g))
 		if err != nil {
 			return err
 		}
-		levels := byLevel(all)
-		if spans, err = g.s.deepen(ctx, spans, levels); err != nil {
-			return err
-		}
-		if err := g.s.rewrite(ctx, levels.plan(spans, groupKey(g.id))); err != nil {
+		if err := s.rewrite(ctx, byLevel(all).plan(spans, groupKey(g))); err != nil {
 			return err
 		}
 	}

@@ -108,6 +108,11 @@ func (h *purgeModel) purge() int64 {
 	h.ok(h.g.Purge(h.t.Context(), h.g.Erasures().Index))
 	store.HoldMerges(h.s) // they would finish what the purge has missed
 	after, _ := store.TableBytes(h.s)
+	h.check()
+	return after - before
+}
+
+func (h *purgeModel) check() {
 	wait.True(h.t, "no file has an erased text", func() bool {
 		files, err := filescan.Find(h.dir, func(b []byte) bool {
 			return slices.ContainsFunc(bytes.Split(b, []byte(textMark))[1:], func(rest []byte) bool {
@@ -132,7 +137,6 @@ func (h *purgeModel) purge() int64 {
 	if len(want) > 0 {
 		h.t.Fatalf("%d rows are lost", len(want))
 	}
-	return after - before
 }
 
 func TestPurgeCost(t *testing.T) {

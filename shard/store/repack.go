@@ -44,22 +44,28 @@ func (g *GroupState) Repack(ctx context.Context) error {
 				continue
 			}
 			r := rewrite{keySpan{clampLower(t.Smallest.UserKey, lower), clampUpper(t.Largest.UserKey, upper)}, lastLevel}
-			began := mono.Now()
-			if err := s.repack(ctx, r, uint64(t.BackingSSTNum)); err != nil {
+			if err := s.inBackground(ctx, func() error { return s.repack(ctx, r, uint64(t.BackingSSTNum)) }); err != nil {
 				return readError("repack", err)
-			}
-			if s.layers() > mergeLayers { // ordinary compactions get half of the time
-				mono.Sleep(ctx, mono.Since(began))
 			}
 		}
 	}
 	return nil
 }
 
+// inBackground runs one step of a long series of rewrites between two purges.
+func (s *State) inBackground(ctx context.Context, step func() error) error {
+	s.purgeMu.Lock()
+	began := mono.Now()
+	err := step()
+	s.purgeMu.Unlock()
+	if err == nil && s.layers() > mergeLayers { // ordinary compactions get half of the time
+		mono.Sleep(ctx, mono.Since(began))
+	}
+	return err
+}
+
 // repack runs a rewrite, unless a compaction has already replaced the table with the given number.
 func (s *State) repack(ctx context.Context, r rewrite, table uint64) error {
-	s.purgeMu.Lock()
-	defer s.purgeMu.Unlock()
 	all, err := s.tablesIn(r.first, r.end())
 	if err != nil || !slices.ContainsFunc(all, func(t tableSpan) bool { return t.number == table }) {
 		return err

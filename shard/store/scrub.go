@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"io"
-	"io/fs"
 	"slices"
 	"syscall"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/sstable/block"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -35,6 +33,7 @@ type ScrubOptions struct {
 type Scrubbed struct {
 	Bytes  uint64
 	Direct bool // every read bypassed the page cache
+	Unread int  // tables that could not be verified because of a read error
 }
 
 // Scrub verifies the checksums of all tables, bypassing the block cache and, where possible, the page cache. Nothing else reads a
@@ -51,22 +50,22 @@ func (s *State) Scrub(ctx context.Context, o ScrubOptions) Scrubbed {
 	if o.Within > 0 {
 		rate = max(rate, int64(float64(total)/o.Within.Seconds()))
 	}
+	unread := 0
 	limit := ratelimit.NewBytes(rate)
 	file := &scrubFile{direct: true, window: make([]byte, 0, scrubReadBytes), wait: func(n int) error { return limit.Wait(ctx, n) }}
 	for _, t := range slices.CompactFunc(tables, func(a, b tableInUse) bool { return a.number == b.number }) { // virtual tables share files
-		switch err := s.verifyTable(ctx, t.file, file); {
+		switch err := s.tableError(t.number, s.verifyTable(ctx, t.file, file)); {
 		case ctx.Err() != nil:
 			return Scrubbed{}
-		case pebble.IsCorruptionError(err):
-			s.engine.found(t.file, err)
-		case err != nil && !errors.Is(err, fs.ErrNotExist): // a missing file has been compacted in the meantime
+		case err != nil && !errors.Is(err, errReplaced) && !errors.Is(err, ErrCorrupt):
+			unread++
 			s.log.Warn("failed to verify the checksums of a table file in the state store", "file", t.file, "err", err)
 		}
 		if o.Verified != nil {
 			o.Verified(t.number)
 		}
 	}
-	return Scrubbed{Bytes: total, Direct: file.direct}
+	return Scrubbed{Bytes: total, Direct: file.direct, Unread: unread}
 }
 
 func (s *State) verifyTable(ctx context.Context, name string, file *scrubFile) (err error) {

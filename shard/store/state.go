@@ -61,6 +61,8 @@ type State struct {
 
 	purgeMu     wake.Mutex               // one purge runs at a time; taken before flushMu
 	purgeSplits atomic.Pointer[[][]byte] // the sorted keys at which its compactions start a new table, nil if there is none
+
+	forgottenPurged atomic.Bool // [State.PurgeForgotten] has nothing left to do
 }
 
 // OpenState opens or makes the state in dir.
@@ -109,6 +111,9 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	if err := s.removeOrphans(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open state: %w", err), db.Close())
 	}
+	if s.tableBytes() == 0 { // after a failure, PurgeForgotten writes the file or reports the error
+		s.forgottenPurged.Store(s.writeCursor([]byte(cursorEnd)) == nil)
+	}
 	s.cache.fit(s.tableBytes())
 	s.engine.Begin()
 	s.wg.Go(s.flusher)
@@ -122,7 +127,7 @@ func (s *State) removeOrphans() error {
 		return err
 	}
 	for _, name := range names {
-		if !strings.HasPrefix(name, installPrefix) && !strings.HasPrefix(name, flushPrefix) {
+		if name == cursorFile || !strings.HasPrefix(name, installPrefix) && !strings.HasPrefix(name, flushPrefix) {
 			continue
 		}
 		if err := s.fs.Remove(s.fs.PathJoin(s.dir, name)); err != nil {

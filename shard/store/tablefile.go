@@ -2,10 +2,14 @@ package store
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"slices"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/objstorage"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -53,9 +57,9 @@ func (s *State) tablePath(number uint64) string {
 	return s.fs.PathJoin(s.dir, fmt.Sprintf("%06d.sst", number))
 }
 
-// readTable calls fn with a reader of a table file that bypasses the block cache.
-func (s *State) readTable(ctx context.Context, path string, fn func(*sstable.Reader) error) error {
-	f, err := s.fs.Open(path)
+// readTable calls fn with an iterator over a table file that bypasses the block cache.
+func (s *State) readTable(ctx context.Context, number uint64, fn func(sstable.Iterator) error) error {
+	f, err := s.fs.Open(s.tablePath(number))
 	if err != nil {
 		return err
 	}
@@ -67,5 +71,25 @@ func (s *State) readTable(ctx context.Context, path string, fn func(*sstable.Rea
 	if err != nil {
 		return errors.Join(err, readable.Close())
 	}
-	return errors.Join(fn(r), r.Close())
+	it, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
+	if err != nil {
+		return errors.Join(err, r.Close())
+	}
+	return cmp.Or(fn(it), it.Close(), r.Close()) // closing repeats the iterator's error
+}
+
+var errReplaced = errors.New("a compaction has replaced the table")
+
+// tableError classifies the result of reading a table file without Pebble's database, and records corruption. A missing file is
+// errReplaced only if the database no longer uses it.
+func (s *State) tableError(number uint64, err error) error {
+	missing := errors.Is(err, fs.ErrNotExist)
+	if missing && !slices.ContainsFunc(s.tablesInUse(), func(t tableInUse) bool { return t.number == number }) {
+		return cmp.Or(s.usable(), errReplaced)
+	}
+	if missing || pebble.IsCorruptionError(err) {
+		s.engine.found(s.tablePath(number), err)
+		return Corrupt(s.tablePath(number), err)
+	}
+	return err
 }
