@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -123,27 +124,38 @@ type readCloser struct {
 
 func (d *directory) stat(_ context.Context, name string) (*object, error) {
 	info, err := os.Stat(d.locate(name))
-	if errors.Is(err, fs.ErrNotExist) || err == nil && info.IsDir() {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
+	if err != nil || info.IsDir() {
+		return nil, d.unlessAbsent(name, err)
 	}
 	return &object{name, info.Size(), info.ModTime()}, nil
+}
+
+// unlessAbsent returns nil if the error means that nothing has the given name. A broken symbolic link remains an error: its disk may not be
+// mounted, and pruning would remove the attachments of the backups on it.
+func (d *directory) unlessAbsent(name string, err error) error {
+	if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if target, err := os.Readlink(d.locate(name)); err == nil {
+		return fmt.Errorf("%s links to %s, which does not exist: mount its disk, or remove the link", d.locate(name), target)
+	}
+	return nil
 }
 
 // list follows symbolic links, so that operators can put part of a repository on another disk.
 func (d *directory) list(ctx context.Context, prefix string) (all []object, err error) {
 	entries, err := os.ReadDir(d.locate(prefix))
-	if err = cmp.Or(ctx.Err(), err); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err = cmp.Or(ctx.Err(), d.unlessAbsent(prefix, err)); err != nil {
 		return nil, err
 	}
 	for _, e := range entries {
 		name := prefix + e.Name()
 		switch info, err := os.Stat(d.locate(name)); {
-		case errors.Is(err, fs.ErrNotExist), e.Name() == lostFound:
+		case e.Name() == lostFound:
 		case err != nil:
-			return nil, err
+			if err := d.unlessAbsent(name, err); err != nil {
+				return nil, err
+			}
 		case info.IsDir():
 			below, err := d.list(ctx, name+"/")
 			if err != nil {
@@ -157,14 +169,13 @@ func (d *directory) list(ctx context.Context, prefix string) (all []object, err 
 	return all, nil
 }
 
-func (d *directory) findConfig(context.Context) (config *object, others bool, err error) {
-	if info, err := os.Stat(d.locate(configFile)); err == nil {
-		return &object{configFile, info.Size(), info.ModTime()}, false, nil
+func (d *directory) findConfig(ctx context.Context) (config *object, others bool, err error) {
+	config, errConfig := d.stat(ctx, configFile)
+	if config != nil {
+		return config, false, nil
 	}
 	entries, err := os.ReadDir(d.root)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, false, nil
-	}
+	err = cmp.Or(d.unlessAbsent("", err), errConfig)
 	return nil, slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != lostFound && !strings.HasPrefix(e.Name(), configFile) }), err
 }
 

@@ -162,8 +162,13 @@ func (b *s3Backend) stat(ctx context.Context, name string) (found *object, err e
 		}
 		return err
 	})
-	if errors.Is(err, s3.ErrRejected) { // S3 returns 403 for a missing object if the credentials may list only some prefixes
+	if chat.CodeOf(err) == chat.NotFound {
 		return nil, nil
+	}
+	// S3 returns 403 for a missing object if the credentials may list only some prefixes, but also if they have expired.
+	if errors.Is(err, s3.ErrRejected) {
+		list, err := b.list(ctx, name)
+		return first(slices.DeleteFunc(list, func(o object) bool { return o.name != name })), err
 	}
 	return found, err
 }
