@@ -272,6 +272,9 @@ func (d *Dir) dropIf(key Key, due func(*upload) bool) error {
 	if !due(u) {
 		return nil
 	}
+	if err := ignoreAbsent(d.disk.Remove(d.uploadPath(key, partSuffix))); err != nil {
+		return err // the upload stays listed, so that the next sweep tries again
+	}
 	return d.remove(u)
 }
 

@@ -92,7 +92,7 @@ func (rc *Reconciler) follow(id shard.GroupID, events fileSet, resets int) error
 		rc.settle(id, key, f, erased[key], keep)
 	}
 	for slot := range stale {
-		_, err := rc.prune(slot, func(n files.Name) bool {
+		_, err := rc.prune(id, slot, func(n files.Name) bool {
 			_, concerned := events[n.FileKey]
 			return keep[n] || !concerned
 		})
@@ -152,13 +152,14 @@ func (rc *Reconciler) obtain(id shard.GroupID, c files.Copy, timeMS int64) {
 }
 
 // prune deletes each stored copy of a slot unless the function `keep` returns true for that copy. It returns the remaining copies.
-func (rc *Reconciler) prune(slot uint16, keep func(files.Name) bool) (kept []files.Name, err error) {
+func (rc *Reconciler) prune(id shard.GroupID, slot uint16, keep func(files.Name) bool) (kept []files.Name, err error) {
 	names, err := rc.dir.Stored(slot)
 	for _, n := range names {
 		if keep(n) || sabotage.FileStays() {
 			kept = append(kept, n)
-		} else {
-			rc.report(rc.dir.Remove(n))
+		} else if err := rc.dir.Remove(n); err != nil {
+			rc.report(err)
+			rc.with(id, func(g *group) { g.add(n.FileKey) }) // for the next round
 		}
 	}
 	return kept, err
@@ -170,7 +171,7 @@ func (rc *Reconciler) pruneGroup(m *shard.Map, id shard.GroupID, keep func(files
 	for _, slot := range slots {
 		if err == nil && settled(m, id, shard.Slot(slot)) {
 			var names []files.Name
-			names, err = rc.prune(slot, keep)
+			names, err = rc.prune(id, slot, keep)
 			kept = append(kept, names...)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/clockstep"
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/service/files"
@@ -32,6 +33,7 @@ type rig struct {
 	*testing.T
 	*Reconciler
 	root   string
+	disk   stubbornDisk
 	others [2]*files.Dir
 	m      atomic.Pointer[shard.Map]
 
@@ -68,7 +70,7 @@ func withRig(t *testing.T, test func(*rig)) {
 func withSerialRig(t *testing.T, test func(*rig)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := &rig{T: t, root: t.TempDir(), rows: fsmtest.NewStore()}
+		r := &rig{T: t, root: t.TempDir(), disk: stubbornDisk{FS: disk.OS}, rows: fsmtest.NewStore()}
 		for i := range r.others {
 			r.others[i] = must(files.Open(t.TempDir(), files.Options{}))
 		}
@@ -77,7 +79,7 @@ func withSerialRig(t *testing.T, test func(*rig)) {
 			Groups: []shard.Group{{ID: 0, Epoch: 1, Replicas: []shard.NodeID{"n"}}, {ID: 1, Epoch: 1, Replicas: []shard.NodeID{"n"}}},
 		}, shard.Spread(1))))
 		clock := clockstep.New()
-		r.Reconciler = New(must(files.Open(r.root, files.Options{Clock: clock})), Deps{
+		r.Reconciler = New(must(files.Open(r.root, files.Options{Clock: clock, Disk: &r.disk})), Deps{
 			Clock: clock, Map: r.m.Load, Logger: slog.New(slog.DiscardHandler),
 			Holds: func(g shard.GroupID) bool { return g == 1 && !r.is(&r.gone) },
 			CatchUp: func(context.Context, shard.GroupID) error {
@@ -208,6 +210,35 @@ func TestDeletionIsRetriedWhenItsDirectoryCannotBeListed(t *testing.T) {
 		r.pass(time.Minute)
 		r.want("after the directory is readable again,", "a canary", "")
 	})
+}
+
+func TestFailedDeletionIsRetried(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.upload("a canary", r.dir)
+		r.upload("unsent canary", r.dir)
+		r.write("a canary", rows.OnNodes, true)
+		r.pass(time.Minute)
+		r.disk.broken.Store(true)
+		r.write("a canary", 0, true)
+		r.write("unsent canary", 0, true)
+		r.pass(time.Minute)
+		r.disk.broken.Store(false)
+		r.pass(sweepInterval)
+		r.want("after the disk has recovered,", "canary", "")
+	})
+}
+
+// stubbornDisk cannot remove files while it is broken.
+type stubbornDisk struct {
+	disk.FS
+	broken atomic.Bool
+}
+
+func (d *stubbornDisk) Remove(name string) error {
+	if d.broken.Load() {
+		return os.ErrPermission
+	}
+	return d.FS.Remove(name)
 }
 
 // A slow replica may get an upload only after the others have sent and erased it.

@@ -43,7 +43,7 @@ func (rc *Reconciler) scrub(ctx context.Context, slot uint16) error {
 	id := m.GroupOf(shard.Slot(slot))
 	limit := ratelimit.NewBytes(scrubBytesPerSecond)
 	paced := func(r io.Reader) io.Reader { return io.TeeReader(r, limit.Writer(ctx, io.Discard)) }
-	list, err := rc.rowsOf(id, slot)
+	list, failed := rc.rowsOf(id, slot)
 	for _, f := range list {
 		for _, c := range files.Wanted(&f) {
 			switch err := rc.dir.Verify(c, paced); chat.CodeOf(err) {
@@ -54,11 +54,13 @@ func (rc *Reconciler) scrub(ctx context.Context, slot uint16) error {
 				rc.deps.Logger.Warn("an attachment is corrupt on this node; fetching it again from another replica", "file", c.Name().Path())
 				rc.want(id, c, f.TimeMS, true)
 			default:
-				return err
+				if failed = err; ctx.Err() != nil { // one unreadable file must not hide the corruption of the others
+					return failed
+				}
 			}
 		}
 	}
-	return err
+	return failed
 }
 
 func (rc *Reconciler) rowsOf(id shard.GroupID, slot uint16) (list []rows.File, err error) {
