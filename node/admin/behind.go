@@ -28,7 +28,7 @@ func (r *ClusterReport) addLateJobs(answers map[shard.NodeID]answer) {
 	for _, n := range r.Nodes {
 		s := answers[n.Node].status
 		late(s.ScrubOverdueMS, lateScrubAfter,
-			"the scan for corrupt data on node %s has exceeded storage.scrub_every by %v: check the node's log and disk throughput, or raise the setting", n.Node)
+			"the scan for corrupt data on node %s has exceeded storage.scrub_every by %v: check the node's log and disk, or raise the setting", n.Node)
 		if !s.IndexAtRisk {
 			late(s.IndexBehindMS, lateIndexAfter,
 				"the search index of node %s has been behind for %v, which slows searches: unless it is being rebuilt, add CPU cores or nodes", n.Node)
