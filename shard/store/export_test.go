@@ -173,7 +173,8 @@ func CloseAfterFailure(s *State) error {
 	await := func() {
 		for s.fatal.Err() != nil {
 			var stacks strings.Builder
-			if pprof.Lookup("goroutine").WriteTo(&stacks, 1); !strings.Contains(stacks.String(), ".Outlast") {
+			pprof.Lookup("goroutine").WriteTo(&stacks, 1)
+			if !strings.Contains(stacks.String(), ".Outlast") {
 				return
 			}
 			runtime.Gosched()

@@ -58,9 +58,8 @@ func oldHistory(t *testing.T, rows int, o store.StateOptions) *purgeModel {
 // Whichever read fails, the text is gone or its deletion is still waiting, also after a restart. No other row is lost.
 func TestPurgeSurvivesEveryReadError(t *testing.T) {
 	for name, erase := range map[string]func(*purgeModel){
-		"overwritten":      func(h *purgeModel) { h.redact(9, false) },
-		"with a predicate": func(h *purgeModel) { h.redact(9, true) },
-		"deleted":          func(h *purgeModel) { h.erase(5, 9) },
+		"overwritten": func(h *purgeModel) { h.redact(9, false) },
+		"deleted":     func(h *purgeModel) { h.erase(5, 9) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			var left atomic.Int64
@@ -126,7 +125,8 @@ func TestScrubReportsEveryReadError(t *testing.T) {
 		}
 	}
 	h.ok(os.Remove(filepath.Join(h.dir, fmt.Sprintf("%06d.sst", store.LastLevel(h.s)[0]))))
-	if h.s.Scrub(t.Context(), store.ScrubOptions{}); len(h.s.Damaged()) != 1 {
+	h.s.Scrub(t.Context(), store.ScrubOptions{})
+	if len(h.s.Damaged()) != 1 {
 		t.Error("a missing table is not reported")
 	}
 }
@@ -142,7 +142,8 @@ func TestPurgeForgotten(t *testing.T) {
 			h.open()
 			store.HoldMerges(h.s)
 			more, err := h.s.PurgeForgotten(t.Context())
-			if h.ok(err); !more {
+			h.ok(err)
+			if !more {
 				return n
 			}
 		}

@@ -54,7 +54,8 @@ func (rc *Reconciler) scrub(ctx context.Context, slot uint16) error {
 				rc.deps.Logger.Warn("an attachment is corrupt on this node; fetching it again from another replica", "file", c.Name().Path())
 				rc.want(id, c, f.TimeMS, true)
 			default:
-				if failed = err; ctx.Err() != nil { // one unreadable file must not hide the corruption of the others
+				failed = err
+				if ctx.Err() != nil { // one unreadable file must not hide the corruption of the others
 					return failed
 				}
 			}
