@@ -26,6 +26,9 @@ func (m *Machine) importBatch(c *Import) (fsm.Result, error) {
 	if res := c.check(); res.Refused() {
 		return res, nil
 	}
+	if m.tx.Level < fsm.Level7 && c.NeedsLevel7() { // the level of a Raft group rises shortly after that of the cluster
+		return fsm.Refuse(chat.Unavailable, "importing permissions requires feature level 7, which this Raft group has not reached: try again"), nil
+	}
 	h, taken, err := m.find([]byte(c.Conv))
 	if err != nil {
 		return fsm.Result{}, err
@@ -239,7 +242,7 @@ func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID
 
 // settings adds the changes of an [ImportSettings] entry to a command.
 func (e *ImportEntry) settings(base Alter) *AlterWithPermissions {
-	c := &AlterWithPermissions{Alter: base, Options: Options{MembersMax: e.MembersMax}}
+	c := &AlterWithPermissions{Alter: base, Permissions: e.Permissions, Options: Options{MembersMax: e.MembersMax}}
 	if e.Set&ImportSetTitle != 0 {
 		c.Fields, c.Title = chat.AlterTitle, e.Title
 	}

@@ -30,7 +30,7 @@ type ImportOp uint8
 const (
 	ImportCreate   ImportOp = 1 // Kind, Changes, and the title in Text
 	ImportMembers  ImportOp = 2 // Changes
-	ImportSettings ImportOp = 3 // Public, AdminsOnly, MembersMax, Archived, Set, Title, and the topic in Text
+	ImportSettings ImportOp = 3 // Public, AdminsOnly, MembersMax, Archived, Permissions, Set, Title, and the topic in Text
 	ImportMessage  ImportOp = 4
 	ImportReact    ImportOp = 5 // Target and Text
 	ImportErase    ImportOp = 6 // Target
@@ -78,6 +78,8 @@ type ImportEntry struct {
 	Set        ImportSet
 	Title      string
 	Ref        uint64
+
+	Permissions chat.Permissions // without Post; requires feature level 7
 }
 
 func (e ImportEntry) needsLevel5() bool {
@@ -128,6 +130,15 @@ func (e *ImportEntry) walk(f *fsm.Codec) {
 	fsm.Uint(f, 16, &e.Set, importSetAll)
 	fsm.Text(f, 17, &e.Title)
 	fsm.Uint(f, 18, &e.Ref, imports.RefMax)
+	fsm.Text(f, 19, &e.Permissions.Invite)
+	fsm.Text(f, 20, &e.Permissions.Everyone)
+	fsm.Text(f, 21, &e.Permissions.PinMessages)
+	fsm.Text(f, 22, &e.Permissions.SetTopic)
+}
+
+// NeedsLevel7 reports whether the command has fields that its tag does not account for.
+func (c *Import) NeedsLevel7() bool {
+	return slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return !e.Permissions.IsZero() })
 }
 
 // Walk implements [fsm.Walker].

@@ -127,7 +127,7 @@ func (m *Model) importEntry(salt chat.Salt, id chat.ConvID, e conv.ImportEntry, 
 }
 
 func importedSettings(base conv.Alter, e conv.ImportEntry) conv.AlterWithPermissions {
-	c := conv.AlterWithPermissions{Alter: base, Options: conv.Options{MembersMax: e.MembersMax}}
+	c := conv.AlterWithPermissions{Alter: base, Permissions: e.Permissions, Options: conv.Options{MembersMax: e.MembersMax}}
 	if e.Text != "" || e.Set&conv.ImportSetTopic != 0 {
 		c.Fields, c.Topic = chat.AlterTopic, e.Text
 	}

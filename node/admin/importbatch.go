@@ -46,7 +46,10 @@ func importEntry(in *imports.Entry) (conv.ImportEntry, error) {
 	e := conv.ImportEntry{
 		Op: importOps[in.Type], TimeMS: max(in.TimeMS, 0), Sender: in.Sender, Target: in.Target, Text: in.Text, ContentType: in.ContentType,
 		ThreadOnly: in.ThreadOnly, Mentions: in.Mentions, Attachments: in.Attachments, Public: in.Public, AdminsOnly: in.AdminsOnly,
-		MembersMax: in.MembersMax, Archived: in.Archived, Ref: in.Ref,
+		MembersMax: in.MembersMax, Archived: in.Archived, Ref: in.Ref, Permissions: in.Permissions,
+	}
+	if in.Permissions.Post != "" || !in.Permissions.IsZero() && e.Op != conv.ImportSettings {
+		return e, errors.New("permissions is allowed only in an entry of the type settings, and without post: use admins_only for that")
 	}
 	if (in.MembersMax != 0 || in.Archived || len(in.Set) > 0) && e.Op != conv.ImportSettings {
 		return e, errors.New("members_max, archived and set are allowed only in an entry of the type settings")

@@ -61,6 +61,9 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 	if err == nil && !a.Alias {
 		state.Changes, err = s.followExport(ctx, a, &was, o)
 		state.Guest = was.Account.Flags&user.Guest != 0
+		if state.Status == imports.Available { // enabling a new guest is part of creating them
+			state.Changes.Disabled = ""
+		}
 	}
 	if !o.DryRun || state.Status == imports.Imported {
 		// No one has decided to admit this person despite the export.
@@ -99,9 +102,11 @@ func (s *Provisioning) claimSlackID(ctx context.Context, a imports.Account) erro
 	return nil
 }
 
-// createImported returns the state of the new account, even in a dry run.
+// createImported returns the state of the new account, even in a dry run. A guest starts out disabled, and [Provisioning.followExport]
+// enables them once they are a guest, so that an interruption leaves no member behind.
 func (s *Provisioning) createImported(ctx context.Context, a imports.Account, dryRun bool) (i user.Imported, err error) {
 	i.Account.User, i.Unclaimed = a.User, true
+	a.Disabled = a.Disabled || a.Guest
 	if a.Disabled {
 		i.Account.Flags, i.Account.DisabledInExport = user.Disabled, true
 	}

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/wire/imports"
 )
@@ -84,4 +86,16 @@ func TestRateLimitKeepsTheLastEmailedLink(t *testing.T) {
 	_, err := m.RenewLink(t.Context(), imports.LinkRequest{User: "lee", Email: true})
 	m.want(chat.RateLimited, err)
 	m.want(chat.OK, m.reset(last, 1))
+}
+
+func TestInterruptedImportLeavesNoMember(t *testing.T) {
+	h := open(t, account.Open)
+	for _, lost := range []fsm.Tag{fsm.TagFollowExport, fsm.TagSetDisabled, 0} {
+		h.store.Lose(lost)
+		_, failed := h.Import(t.Context(), imports.Account{User: "gus", Origin: "U1", Guest: true}, account.ImportOptions{})
+		known, err := h.Known(t.Context(), "gus")
+		if status := known.Status(); err != nil || status == user.StatusMember || (status == user.StatusGuest) != (lost == 0) {
+			t.Errorf("without the command %d: flags %#x, errors %v and %v", lost, known.Flags, failed, err)
+		}
+	}
 }

@@ -51,7 +51,7 @@ func (s *Directory) ImportedAccounts(ctx context.Context, after chat.UserID) (pa
 		page.Next = accounts[user.ListMax-1].User
 	}
 	page.Users, page.Updates = make([]imports.KnownAccount, len(accounts)), s.deps.Store.Level() >= fsm.Level5
-	page.Guests = s.deps.Store.Level() >= fsm.Level6
+	page.Guests, page.Permissions = s.deps.Store.Level() >= fsm.Level6, s.deps.Store.Level() >= fsm.Level7
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(importReadsMax)
 	for n := range accounts {
@@ -60,6 +60,7 @@ func (s *Directory) ImportedAccounts(ctx context.Context, after chat.UserID) (pa
 			page.Users[n] = imports.KnownAccount{
 				User: i.Account.User, Origin: i.Origin, Aliases: i.Aliases, Name: profileName(i.Profile),
 				Tracked: i.Exported.AsOfMS != 0, Claimable: i.Claimable(), Deleted: i.Account.Flags&user.Deleted != 0,
+				Guest: new(i.Exported.Guest), Dormant: i.Unclaimed && i.DisabledBy&user.ByImport != 0,
 			}
 			if slices.Contains(i.Handles, i.Exported.Address) {
 				page.Users[n].Email = i.Exported.Address

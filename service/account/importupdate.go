@@ -57,6 +57,9 @@ func (u *exportUpdate) save(ctx context.Context) error {
 		return nil
 	}
 	_, err := u.do(ctx, opImport, string(u.next.User), u.next)
+	if u.next.Exported.Guest != u.was.Exported.Guest {
+		u.access.ended(u.next.User, err)
+	}
 	u.directory.names.forget(u.next.User)
 	u.was.Exported = u.next.Exported
 	return err

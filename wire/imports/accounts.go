@@ -99,6 +99,8 @@ type AccountsPage struct {
 	Updates bool           `json:"updates,omitempty"` // the feature level allows all fields of [Account] except Guest
 	Guests  bool           `json:"guests,omitempty"`  // the feature level allows [Account.Guest]
 	Issuers []Issuer       `json:"issuers,omitempty"`
+
+	Permissions bool `json:"permissions,omitempty"` // the feature level allows [Entry.Permissions]
 }
 
 // KnownAccount is an account that an import has created or used.
@@ -111,6 +113,11 @@ type KnownAccount struct {
 	Tracked   bool        `json:"tracked,omitempty"` // an import has described the account at feature level 5 or later
 	Claimable bool        `json:"claimable,omitempty"`
 	Deleted   bool        `json:"deleted,omitempty"`
+
+	// Guest is the last imported value of [Account.Guest]. Repeating it does not convert the account. Older servers omit it.
+	Guest *bool `json:"guest,omitempty"`
+	// Dormant means that an import has disabled the account, and that no one has claimed it.
+	Dormant bool `json:"dormant,omitempty"`
 }
 
 // OriginHash returns the form of an origin that outlasts the deletion of its account.

@@ -43,7 +43,7 @@ type Type string
 const (
 	Create   Type = "create"   // the first entry; uses Kind, Title and Members
 	Members  Type = "members"  // adds members, removes members or changes roles
-	Settings Type = "settings" // uses Topic, Public, AdminsOnly, MembersMax, Archived and Set, and Title if Set names it
+	Settings Type = "settings" // uses Topic, Public, AdminsOnly, MembersMax, Archived, Permissions and Set, and Title if Set names it
 	Message  Type = "message"  // uses Text, ContentType, Target, ThreadOnly, Mentions and Attachments
 	React    Type = "react"    // adds the reaction Text to the message Target
 	Erase    Type = "erase"    // deletes the message Target
@@ -96,6 +96,8 @@ type Entry struct {
 
 	Set []Setting `json:"set,omitempty"` // the settings to change even if their values are empty or false; requires feature level 5
 	Ref uint64    `json:"ref,omitempty"` // identifies a message in the other system, even after its deletion; requires feature level 5
+
+	Permissions chat.Permissions `json:"permissions,omitzero"` // except Post, which AdminsOnly sets; requires feature level 7
 }
 
 // Member assigns a role to a user.

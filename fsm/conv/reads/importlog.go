@@ -227,9 +227,9 @@ func (l *importLog) addRare(e *rows.Stored, ref uint64, rec imports.Entry) error
 // alteration converts the text of an entry that changes settings or pins. The result has no type if an import cannot express the change.
 func alteration(text []byte) (rec imports.Entry, err error) {
 	var change struct {
+		chat.Permissions
 		Title, Topic   *string
 		Open, Archived *bool
-		Post           chat.Permission
 		MembersMax     uint32 `json:"members_max"`
 		Pin, Unpin     chat.Seq
 	}
@@ -256,7 +256,9 @@ func alteration(text []byte) (rec imports.Entry, err error) {
 	if change.Archived != nil {
 		rec.Archived, rec.Set = *change.Archived, append(rec.Set, imports.SetArchived)
 	}
-	if rec.MembersMax = change.MembersMax; rec.MembersMax != 0 || rec.Set != nil {
+	rec.Permissions = change.Permissions
+	rec.Permissions.Post = ""
+	if rec.MembersMax = change.MembersMax; rec.MembersMax != 0 || rec.Set != nil || !rec.Permissions.IsZero() {
 		rec.Type = imports.Settings
 	}
 	return rec, nil
