@@ -4,7 +4,6 @@ package customemoji
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"regexp"
 	"strings"
 
@@ -42,10 +41,4 @@ func Check(name string, image []byte) error {
 		return chat.E(op, chat.Invalid, "the image must be a JPEG, PNG, GIF or WebP file", nil)
 	}
 	return nil
-}
-
-// ReadImage reads and closes an image. It reads no more of a large one than [Check] needs to reject it.
-func ReadImage(r io.ReadCloser) ([]byte, error) {
-	defer r.Close()
-	return io.ReadAll(io.LimitReader(r, chat.PictureBytesMax+1))
 }

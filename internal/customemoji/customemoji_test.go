@@ -2,8 +2,12 @@ package customemoji_test
 
 import (
 	"bytes"
+	"crypto/rand"
 	"image"
+	"image/color/palette"
+	"image/gif"
 	"image/png"
+	"io"
 	"strings"
 	"testing"
 
@@ -39,5 +43,28 @@ func TestCheck(t *testing.T) {
 		if err := customemoji.Check("shipit", []byte(content)); chat.CodeOf(err) != want {
 			t.Errorf("the image %.20q: %v, want %v", content, err, want)
 		}
+	}
+}
+
+func TestLargeAnimationStaysAnimated(t *testing.T) {
+	all := gif.GIF{Delay: make([]int, 30)}
+	for i := range all.Delay {
+		frame := image.NewPaletted(image.Rect(i, i, 200, 100), palette.Plan9)
+		rand.Read(frame.Pix)
+		all.Image = append(all.Image, frame)
+	}
+	var large bytes.Buffer
+	if err := gif.EncodeAll(&large, &all); err != nil {
+		t.Fatal(err)
+	}
+	small, err := customemoji.ReadImage(io.NopCloser(&large))
+	if err != nil || customemoji.Check("noise", small) != nil {
+		t.Fatalf("got %d bytes, %v", len(small), err)
+	}
+	if got, err := gif.DecodeAll(bytes.NewReader(small)); err != nil || len(got.Image) != 30 || got.Config.Width != 2*got.Config.Height {
+		t.Errorf("the animation has lost frames or its shape: %v", err)
+	}
+	if _, err := customemoji.ReadImage(io.NopCloser(rand.Reader)); chat.CodeOf(err) != chat.TooLarge {
+		t.Errorf("an endless file: %v", err)
 	}
 }

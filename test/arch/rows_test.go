@@ -222,7 +222,7 @@ var owners = []struct {
 	{"golang.org/x/net/html", []string{"service/linkpreview"}},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}},
 	{"github.com/minio/minio-go", []string{"internal/s3"}},
-	{"golang.org/x/image", []string{"client/preview", "service/account/sso"}},
+	{"golang.org/x/image", []string{"client/preview", "internal/customemoji", "service/account/sso"}},
 	{"github.com/anishathalye/porcupine", []string{"internal/testkit/check", "bench"}},
 }
 

@@ -62,7 +62,7 @@ stop the others.`,
 	name := cmd.Flags().String("name", "", "name of the emoji, for a single file")
 	replace := cmd.Flags().Bool("replace", false, "replace the images of existing emoji")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
-		files, err := imageFiles(args)
+		files, err := a.imageFiles(args)
 		if err != nil {
 			return err
 		}
@@ -106,8 +106,10 @@ func addEmoji(ctx context.Context, c *adminclient.Client, req admin.EmojiRequest
 	return c.Post(ctx, admin.EmojiPath, req, new(struct{}))
 }
 
-// imageFiles replaces each directory with the images in it.
-func imageFiles(paths []string) (files []string, _ error) {
+var imageExtensions = []string{".png", ".apng", ".gif", ".jpg", ".jpeg", ".jpe", ".jfif", ".pjpeg", ".pjp", ".webp"}
+
+// imageFiles replaces each directory with the images in it, and names what it skips.
+func (a *app) imageFiles(paths []string) (files []string, _ error) {
 	for _, path := range paths {
 		if info, err := os.Stat(path); err != nil || !info.IsDir() {
 			files = append(files, path)
@@ -119,10 +121,12 @@ func imageFiles(paths []string) (files []string, _ error) {
 		}
 		before := len(files)
 		for _, e := range entries {
-			isImage := slices.Contains([]string{".png", ".gif", ".jpg", ".jpeg", ".webp"}, strings.ToLower(filepath.Ext(e.Name())))
-			if isImage && !strings.HasPrefix(e.Name(), ".") {
-				files = append(files, filepath.Join(path, e.Name()))
+			file := filepath.Join(path, e.Name())
+			if e.IsDir() || strings.HasPrefix(e.Name(), ".") || !slices.Contains(imageExtensions, strings.ToLower(filepath.Ext(file))) {
+				fmt.Fprintf(a.Stderr, "chatnode: skipped %s, which is hidden, a directory or not named like an image: pass its path to add it\n", cli.OneLine(file))
+				continue
 			}
+			files = append(files, file)
 		}
 		if len(files) == before {
 			return nil, fmt.Errorf("%s contains no JPEG, PNG, GIF or WebP files", path)
