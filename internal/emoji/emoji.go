@@ -67,8 +67,8 @@ func plain(sign string) string {
 var (
 	// piece matches either Markdown code (even if unterminated) or a sequence of shortcodes at the start of a word.
 	// Times and URLs do not match, because other characters precede their colons.
-	piece = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`?|" + `(?:^|[\s(\p{So}\x{fe0f}\p{Han}，。！？、（])(?::[a-z\d_+-]+:)+[\w/:]?`)
-	name  = regexp.MustCompile(`:[a-z\d_+-]+:`)
+	piece = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`?|" + `(?:^|[\s(\p{So}\x{fe0f}\p{Han}，。！？、（])(?::[\w+-]+:)+[\w/:]?`)
+	name  = regexp.MustCompile(`:[\w+-]+:`)
 )
 
 // Expand replaces the shortcodes in text with emoji, except inside Markdown code.

@@ -57,6 +57,9 @@ func TestReleasedImportsContinue(t *testing.T) {
 		expect(current, n.URL(), later, "complete-", "run chatnode upgrade --finalize, and repeat the import\nexit 1")
 		raise(t, c)
 		expect(current, n.URL(), first, "late-", "exit 0")
+		for _, prefix := range []string{"complete-", "early-"} { // the permissions
+			expect(current, n.URL(), first, prefix, "New in this run: 1 settings change.")
+		}
 		for _, prefix := range []string{"complete-", "early-", "late-"} {
 			expect(current, n.URL(), first, prefix, "New in this run: no changes")
 			expect(current, n.URL(), later, prefix, "New in this run: 10 messages")
@@ -67,6 +70,46 @@ func TestReleasedImportsContinue(t *testing.T) {
 		if info, err := app.Conversation(t.Context(), "late-channel-0"); err != nil || info.MsgNo != 1010 || info.MemberCount != 110 {
 			t.Errorf("the finished import has %d messages and %d members: %v", info.MsgNo, info.MemberCount, err)
 		}
+		n.Stop(t)
+		check(t, n)
+	})
+}
+
+// TestReleasedImportIsCorrected repeats an import of release 0.6.0, which let a guest own a channel, set no permissions, gave group messages
+// a title and kept the capitals of reactions.
+func TestReleasedImportIsCorrected(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, func(t *testing.T, old release) {
+		t.Helper()
+		if old.level != fsm.Level6 {
+			return
+		}
+		c, n := single(t, "segment", old.binary)
+		n.Start(t)
+		c.WaitHealthy(t)
+		file := filepath.Join(t.TempDir(), "import.jsonl")
+		noError(t, os.WriteFile(file, []byte(`{"type":"channel","channel":{"team":"t","name":"a","type":"O"}}
+			{"type":"user","user":{"username":"gus","roles":"system_guest","teams":[{"name":"t","channels":[{"name":"a"}]}]}}
+			{"type":"user","user":{"username":"ann","teams":[{"name":"t","channels":[{"name":"a"}]}]}}
+			{"type":"post","post":{"team":"t","channel":"a","user":"ann","message":"hi","create_at":1,"reactions":[{"user":"ann","emoji_name":"Blob"}]}}
+			{"type":"direct_post","direct_post":{"channel_members":["ann","gus","gone"],"user":"ann","message":"hi","create_at":1}}`), 0o600))
+		expect := func(binary, want string) {
+			t.Helper()
+			stdout, stderr, code := clustertest.RunBinary(t, binary, "import", "mattermost", file, "--addr", n.URL(), "--token", c.AdminToken(t))
+			if code != 0 || !strings.Contains(stdout+stderr, want) {
+				t.Errorf("exit code %d, want %q in:\n%s%s", code, want, stdout, stderr)
+			}
+		}
+		expect(old.binary, "")
+		expect(clustertest.Binary(t), "New in this run: 2 reaction changes, 2 membership changes, 1 settings change.")
+		n.Stop(t)
+		n.Binary = now
+		n.Start(t)
+		expect(clustertest.Binary(t), "require feature level 7")
+		raise(t, c)
+		expect(clustertest.Binary(t), "New in this run: 2 settings changes.")
+		expect(clustertest.Binary(t), "New in this run: no changes")
+		expect(old.binary, "2  messages")
 		n.Stop(t)
 		check(t, n)
 	})

@@ -87,7 +87,8 @@ func TestAccountsAndAttachments(t *testing.T) {
 
 		users := filepath.Join(folder(t, map[string]string{"users.csv": "anna@example.org,ann\r\n"}), "users.csv")
 		capital := filepath.Join(folder(t, map[string]string{"users.csv": "anna,Ann"}), "users.csv")
-		contains(t, c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", capital, "--dry-run"), "not valid usernames")
+		contains(t, c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", capital, "--dry-run", "--exact-ids"), "not valid usernames")
+		contains(t, c.run(t, 1, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", capital), "anna@example.org,ann\n")
 		c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", users)
 		c.reads(t, c.Token(t, "ann"), "mapped")
 		if downloads.Load() != 0 {

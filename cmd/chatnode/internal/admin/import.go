@@ -82,6 +82,7 @@ func (a *app) importFrom(format exportFormat, f *importFlags, cmd *cobra.Command
 	cli.ConnectionFlags(fs)
 	fs.BoolVar(&f.DryRun, "dry-run", false, "report what would be imported and omitted, and change nothing")
 	fs.StringVar(&f.users, "users", "", "CSV file that maps users (ID, username or email address) to chatnode user IDs")
+	fs.BoolVar(&f.ExactIDs, "exact-ids", false, "accept capital letters in new user IDs")
 	fs.StringVar(&f.SSOPrefix, "sso-prefix", "", "map each user to the SSO account that consists of this prefix and the user's email address")
 	fs.BoolVar(&f.RenameTaken, "rename-taken", false, "add a number to a username that belongs to an existing account, instead of stopping")
 	fs.StringVar(&f.links, "links", "", "write a CSV file with links that let the users choose their passwords; the links are valid for one day")

@@ -49,7 +49,7 @@ func (s *sender) checkAccess(j job) error {
 
 // related reports whether the stored conversation can be the exported one. Two Mattermost servers can have channels with the same names.
 func (s *sender) related(j job) bool {
-	if s.kind == chat.Direct {
+	if s.kind == chat.Direct || s.kind == chat.Group && s.export.NamedSinceMS != 0 && s.stored.Done { // the members of these never change
 		return !slices.ContainsFunc(s.members, func(m chat.Change) bool { return !s.stored.members[m.User].known })
 	}
 	strangers := false

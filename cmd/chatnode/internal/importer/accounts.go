@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -25,6 +26,8 @@ type naming struct {
 	bySSO   bool // that choice was made with --sso-prefix
 	fresh   bool // the account does not exist yet
 	attempt int
+
+	presumedGuest bool // see [run.presumeGuests]
 
 	known     *imports.KnownAccount // the account that an earlier import used for this person
 	successor bool                  // that import knew the person by another origin
@@ -48,6 +51,32 @@ func (r *run) admitGuests(_ context.Context, all *roster) error {
 	return nil
 }
 
+// presumeGuests decides about the users whom the export describes as neither members nor guests. A guest stays one. An account that has
+// had no access becomes one, so that enabling it does not open all public channels to an outsider.
+func (r *run) presumeGuests(ctx context.Context, all *roster) (err error) {
+	var stored map[string][]admin.UserAnswer
+	if all.Guests && len(all.Users) > 0 && all.Users[0].Guest == nil { // release 0.6.0
+		if stored, err = r.listSpellings(ctx); err != nil {
+			return err
+		}
+	}
+	supported := all.Guests || r.Client == nil
+	for _, n := range all.users {
+		switch k := n.known; {
+		case n.Guest, n.Bot, n.Member && !n.Outsider, !supported && n.Disabled():
+			continue
+		case k == nil:
+			n.Guest = n.fresh && (n.Disabled() || n.Foreign)
+		case k.Guest == nil:
+			n.Guest = slices.ContainsFunc(stored[strings.ToLower(string(k.User))], func(a admin.UserAnswer) bool { return a.User == k.User && a.Guest })
+		default:
+			n.Guest = *k.Guest || k.Dormant
+		}
+		n.presumedGuest, n.AsGuest = n.Guest, n.Guest && supported
+	}
+	return nil
+}
+
 // chooseAccounts gives each user an account, without changing anything on the server. A user gets an existing account only if the operator
 // has mapped the user to it, or if an earlier run used it for the same person.
 func (r *run) chooseAccounts(ctx context.Context) (*roster, error) {
@@ -61,7 +90,7 @@ func (r *run) chooseAccounts(ctx context.Context) (*roster, error) {
 		}
 	}
 	for _, step := range []func(context.Context, *roster) error{
-		r.recognize, r.admitGuests, checkSharedAddresses, r.mapToSSO, r.readUnrecorded, r.nameAccounts, r.checkSpellings, r.checkNewcomers,
+		r.recognize, r.admitGuests, checkSharedAddresses, r.mapToSSO, r.readUnrecorded, r.nameAccounts, r.presumeGuests, r.checkSpellings, r.checkNewcomers,
 	} {
 		if err := step(ctx, all); err != nil {
 			return nil, err
@@ -165,7 +194,10 @@ func mapLine(n *naming, account chat.UserID) string { return label(n.User) + ","
 // postAccounts sends accounts to the server, or only checks them. Without a server, it assumes that all names are available.
 func (r *run) postAccounts(ctx context.Context, list []imports.Account, onlyCheck bool) (states []imports.AccountState, err error) {
 	if r.Client == nil {
-		return slices.Repeat([]imports.AccountState{{Status: imports.Available}}, len(list)), nil
+		for _, a := range list {
+			states = append(states, imports.AccountState{Status: imports.Available, Guest: a.Guest})
+		}
+		return states, nil
 	}
 	for some := range slices.Chunk(list, imports.AccountsMax) {
 		req := imports.AccountsRequest{Users: some, DryRun: onlyCheck}

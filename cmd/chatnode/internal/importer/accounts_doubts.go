@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -84,31 +86,43 @@ func (all *roster) checkHeldAddresses(users []*naming, states []imports.AccountS
 	return doubt(heldFormat, lines)
 }
 
-const spellingFormat = `nothing was imported, because --users names new SSO accounts that differ from existing ones only in letter case.
-Use these lines instead:
+const spellingFormat = `nothing was imported, because --users names new accounts that differ only in letter case from the IDs with which people sign in.
+Use these lines instead, or pass --exact-ids if your application's tokens have those spellings:
   %s`
 
-// checkSpellings fails if the user map misspells the ID of an SSO account.
-func (r *run) checkSpellings(ctx context.Context, all *roster) error {
-	chosen := slices.DeleteFunc(slices.Clone(all.users), func(n *naming) bool {
-		return !n.fresh || n.bySSO || !slices.ContainsFunc(all.Issuers, func(i imports.Issuer) bool {
-			return strings.HasPrefix(strings.ToLower(string(n.Account)), strings.ToLower(i.Prefix))
-		})
-	})
-	if len(chosen) == 0 {
-		return nil
-	}
-	spellings, err := r.listSpellings(ctx)
-	if err != nil {
-		return err
+// checkSpellings fails if the user map seems to misspell a user ID, as spreadsheets do when they capitalize words.
+func (r *run) checkSpellings(ctx context.Context, all *roster) (err error) {
+	chosen := slices.DeleteFunc(slices.Clone(all.users), func(n *naming) bool { return !n.fresh || !n.mapped || n.bySSO || r.ExactIDs })
+	var spellings map[string][]admin.UserAnswer
+	if len(chosen) > 0 && r.Client != nil {
+		if spellings, err = r.listSpellings(ctx); err != nil {
+			return err
+		}
 	}
 	var lines []string
 	for _, n := range chosen {
-		for _, a := range spellings[strings.ToLower(string(n.Account))] {
+		existing := spellings[strings.ToLower(string(n.Account))]
+		for _, a := range existing {
 			lines = append(lines, mapLine(n, a.User))
+		}
+		if id := all.signInSpelling(n.Account); len(existing) == 0 && id != n.Account {
+			lines = append(lines, mapLine(n, id))
 		}
 	}
 	return doubt(spellingFormat, lines)
+}
+
+// signInSpelling corrects the letter case of a username, or of an issuer's prefix.
+func (all *roster) signInSpelling(id chat.UserID) chat.UserID {
+	if name := chat.UserID(strings.ToLower(string(id))); user.ValidName(name) {
+		return name
+	}
+	for _, i := range all.Issuers {
+		if n := len(i.Prefix); n > 0 && len(id) > n && strings.EqualFold(string(id[:n]), i.Prefix) {
+			return chat.UserID(i.Prefix) + id[n:]
+		}
+	}
+	return id
 }
 
 // doubt returns an error that lists lines for a user map, or nil if there are none.

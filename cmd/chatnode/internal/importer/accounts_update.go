@@ -16,6 +16,7 @@ import (
 var (
 	renamedUser  = source.Changed("users", "the name is in use; given a number")
 	limitedUser  = source.Changed("users", "guests; they can use only their own conversations")
+	unclearUser  = source.Changed("users", "not known to be full members; they are guests until you run chatnode user guest NAME --off")
 	guestUser    = source.Changed("users", "guests; their accounts are disabled, because guests require feature level 6")
 	tokenOnly    = source.Changed("users", "mapped to new IDs that are not valid usernames; they cannot sign in with a password")
 	inactiveUser = source.Changed("users", "bots, deactivated or unknown users; their accounts are disabled")
@@ -66,6 +67,7 @@ func (r *run) createAccounts(ctx context.Context, all *roster) error {
 	for _, n := range all.users {
 		state := states[n.Account]
 		if !n.Deleted {
+			n.GuestHere = state.Guest
 			r.reportUser(n, state)
 			state.Claimable, state.Changes = false, imports.Changes{} // once for each account
 			states[n.Account] = state
@@ -120,6 +122,9 @@ func (r *run) describeAccount(all *roster, n *naming) imports.Account {
 	a.SlackID, a.Guest = n.slackID(), n.AsGuest
 	if n.unlisted() { // an export that only mentions a user changes nothing
 		a.Alias, a.Disabled = n.known != nil, n.known == nil
+		if a.Alias && a.Guest && n.known.Dormant { // an earlier run may have stopped before it made them a guest
+			a.Alias, a.Disabled, a.Name = false, true, ""
+		}
 		return a
 	}
 	if n.known != nil && n.Name == unnamedBot(n.User) {
@@ -189,7 +194,7 @@ func (r *run) reportUser(n *naming, state imports.AccountState) {
 	switch {
 	case slices.Contains([]imports.Outcome{changes.Name, changes.Email, changes.Disabled}, imports.Outdated):
 		count(olderUser)
-	case n.AsGuest && !disabled && !n.Disabled() && (!existing || changes.Disabled == imports.Updated):
+	case n.AsGuest && !n.presumedGuest && !disabled && !n.Disabled() && (!existing || changes.Disabled == imports.Updated):
 		count(limitedUser)
 	case changes.Disabled == imports.Updated && disabled:
 		count(nowDisabled)
@@ -207,6 +212,9 @@ func (r *run) reportUser(n *naming, state imports.AccountState) {
 		count(inactiveUser)
 	case !existing && !user.ValidName(n.Account) && !strings.Contains(string(n.Account), ":"): // such as "Ann"; a colon indicates SSO
 		count(tokenOnly)
+	}
+	if n.presumedGuest && state.Guest {
+		count(unclearUser)
 	}
 	if why, ok := nameOutcomes[changes.Name]; ok {
 		count(why)

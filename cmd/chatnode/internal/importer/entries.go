@@ -30,6 +30,7 @@ type writer struct {
 	stored   *stored
 	kind     chat.Kind
 	age      age
+	level7   bool
 	accounts map[chat.UserID]bool
 	tally    *source.Tally
 
@@ -50,7 +51,7 @@ type writer struct {
 func (s *sender) newWriter(t *source.Tally) *writer {
 	return &writer{
 		history: s.history, stored: &s.stored, kind: s.kind, age: s.ageOf(&s.stored), accounts: s.accounts, tally: t,
-		seq: s.stored.Head, timeMS: s.CreatedMS, threads: map[int64]chat.Seq{},
+		seq: s.stored.Head, timeMS: s.CreatedMS, threads: map[int64]chat.Seq{}, level7: s.level7,
 	}
 }
 

@@ -26,6 +26,7 @@ var (
 	tooManyPins     = source.Omitted("pins", "a conversation can have only 50; the latest were kept")
 	tooManyMembers  = source.Omitted("memberships", "a channel can have only 100,000 members, and a group conversation 500")
 	noMembers       = source.Changed("conversations", "private and without members; nobody can read them until the application role adds members")
+	onlyGuests      = source.Changed("conversations", "all active members are guests; the import appoints no owner")
 	longDescription = source.Changed("titles and topics", "too long; shortened")
 )
 
@@ -249,10 +250,14 @@ func (h *history) chooseMembers() {
 	if h.Kind == chat.Channel { // other conversations have no owner, so that no one can show their history to a new member
 		most = chat.LargeChannelMembersMax
 		for _, u := range h.Admins {
-			roles[u.Account] = chat.Admin
+			if !isGuest(u) {
+				roles[u.Account] = chat.Admin
+			}
 		}
 		if owner := h.owner(); owner != nil {
 			roles[owner.Account], h.creator = chat.Owner, owner.Account
+		} else if slices.ContainsFunc(h.Members, func(u *source.User) bool { return !u.Disabled() }) {
+			h.count(onlyGuests, 1)
 		}
 	}
 	rank := func(u chat.UserID) int {
@@ -301,10 +306,17 @@ func (h *history) enabledFirst(users []chat.UserID) []chat.UserID {
 // unknownCreator is the sender of the first entry of a channel that has no known users. No one can register this ID.
 const unknownCreator chat.UserID = "system:import"
 
+func isGuest(u *source.User) bool { return u.Guest || u.GuestHere }
+
+// candidates returns the members whom an import may make the owner.
+func (h *history) candidates() []*source.User {
+	return slices.DeleteFunc(slices.Clone(h.Members), func(u *source.User) bool { return u.Disabled() || isGuest(u) })
+}
+
 // owner returns the member who becomes a channel's owner: its creator, one of its admins, an administrator of the workspace, or its first
-// member. It returns nil if no member can sign in.
+// member. It returns nil if there is no candidate.
 func (h *history) owner() *source.User {
-	members := slices.DeleteFunc(slices.Clone(h.Members), (*source.User).Disabled)
+	members := h.candidates()
 	admins := map[*source.User]bool{}
 	for _, u := range h.Admins {
 		admins[u] = true

@@ -33,6 +33,7 @@ type Options struct {
 	Client      *adminclient.Client // may be nil in a dry run
 	DryRun      bool
 	RenameTaken bool         // a user whose name belongs to an existing account gets another name
+	ExactIDs    bool         // the letter case of the IDs in the user map is intended
 	Latest      bool         // the export describes the present, even if an earlier import had newer messages
 	SSOPrefix   string       // precedes the email address in the account of each person whom no user map lists
 	Prefix      string       // precedes the IDs of channels and group conversations
@@ -66,6 +67,7 @@ type run struct {
 	accounts    map[chat.UserID]bool // of the export's users, except deleted ones
 	earlier     map[chat.ConvID]imports.Conversation
 	belowLevel5 bool // the cluster cannot extend an import
+	level7      bool // the cluster can import permissions
 	logs        logDecoder
 
 	mu      sync.Mutex // guards the following fields while conversations are imported
@@ -87,7 +89,10 @@ func Run(ctx context.Context, export *source.Export, tally *source.Tally, o Opti
 	if err := r.createAccounts(ctx, users); err != nil {
 		return nil, err
 	}
-	if err := r.importAll(ctx); err != nil {
+	if r.level7 = users.Permissions; !r.level7 && r.Client != nil {
+		tally.Add(noPermissions, 1, "")
+	}
+	if err := r.importAll(ctx, users); err != nil {
 		return nil, fmt.Errorf("the import stopped, and the same command continues it: %w", err)
 	}
 	r.Progress.setStage("adding custom emoji")
@@ -109,8 +114,8 @@ type job struct {
 	earlier     imports.Conversation // zero unless it was imported before
 }
 
-func (r *run) importAll(ctx context.Context) error {
-	earlier, err := r.findEarlier(ctx)
+func (r *run) importAll(ctx context.Context, users *roster) error {
+	earlier, err := r.findEarlier(ctx, users)
 	if err != nil {
 		return err
 	}
@@ -175,6 +180,9 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	err = s.begin(ctx, j)
 	if err == nil {
 		err = s.sendUntilDone(ctx, j)
+	}
+	if err == nil {
+		err = s.makeDefault(ctx)
 	}
 	out := ConversationReport{
 		Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Members: len(h.members) + len(h.overflow), Counts: s.counts,

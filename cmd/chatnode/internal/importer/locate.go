@@ -3,7 +3,11 @@ package importer
 import (
 	"context"
 	"errors"
+	"fmt"
+	"maps"
+	"math"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -51,8 +55,11 @@ func (r *run) listEarlier(ctx context.Context) (all []imports.Conversation, _ er
 
 // findEarlier finds the conversations of the export that were imported before, even if they have been renamed. An anchor takes precedence,
 // because another channel can have taken over the old name, and its members must not get the old history.
-func (r *run) findEarlier(ctx context.Context) (map[*source.Conversation]imports.Conversation, error) {
+func (r *run) findEarlier(ctx context.Context, users *roster) (map[*source.Conversation]imports.Conversation, error) {
 	list, err := r.listEarlier(ctx)
+	if err != nil {
+		return nil, err
+	}
 	r.earlier = map[chat.ConvID]imports.Conversation{}
 	byOrigin, byAnchor, anchors := map[string][]imports.Conversation{}, map[string][]imports.Conversation{}, map[string]int{}
 	for _, c := range list {
@@ -71,6 +78,9 @@ func (r *run) findEarlier(ctx context.Context) (map[*source.Conversation]imports
 			found[c], claimed[same[0].Conv] = same[0], true
 		}
 	}
+	if err := r.findRenamedGroups(ctx, users, found, claimed); err != nil {
+		return nil, err
+	}
 	for _, c := range r.export.Conversations {
 		for _, same := range byOrigin[r.originOf(c)] {
 			if best, ok := found[c]; !claimed[same.Conv] && (!ok || best.Deleted && !claimed[best.Conv]) {
@@ -84,7 +94,46 @@ func (r *run) findEarlier(ctx context.Context) (map[*source.Conversation]imports
 			}
 		}
 	}
-	return found, err
+	return found, nil
+}
+
+// findRenamedGroups finds group conversations by their members' accounts, if a new username has changed their origin.
+func (r *run) findRenamedGroups(ctx context.Context, users *roster, found map[*source.Conversation]imports.Conversation, claimed map[chat.ConvID]bool) error {
+	accounts, renamed := map[*source.User]chat.UserID{}, map[*source.User]bool{}
+	for _, n := range users.users {
+		if n.known != nil {
+			accounts[n.User], renamed[n.User] = n.known.User, n.successor
+		}
+	}
+	wanted := map[string]*source.Conversation{}
+	for _, c := range r.export.Conversations {
+		if found[c].Conv != "" || c.Kind == chat.Channel || !slices.ContainsFunc(c.Members, func(u *source.User) bool { return renamed[u] }) {
+			continue
+		}
+		if id, _ := conversationID(c, "", 0); c.Kind == chat.Direct && r.earlier[id].Conv != "" { // otherwise it may have become a group
+			continue
+		}
+		members := map[chat.UserID]bool{}
+		for _, u := range c.Members {
+			members[accounts[u]] = true
+		}
+		wanted[fmt.Sprint(slices.Sorted(maps.Keys(members)))] = c
+	}
+	for _, id := range slices.Sorted(maps.Keys(r.earlier)) {
+		old, s := r.earlier[id], &sender{run: r, id: id}
+		if len(wanted) == 0 || claimed[id] || old.Deleted || !strings.HasPrefix(string(id), r.Prefix+"group-") {
+			continue
+		}
+		if err := s.load(ctx, math.MaxUint64); err != nil {
+			return err
+		}
+		maps.DeleteFunc(s.stored.members, func(_ chat.UserID, f fact[chat.Role]) bool { return !f.known })
+		c := wanted[fmt.Sprint(slices.Sorted(maps.Keys(s.stored.members)))]
+		if c != nil && s.kind == chat.Group && (found[c].Conv == "" || strings.HasPrefix(old.Source, r.originOf(c))) {
+			found[c], claimed[id] = old, true
+		}
+	}
+	return nil
 }
 
 // begin finds the conversation's ID, and creates the conversation unless it was imported before.

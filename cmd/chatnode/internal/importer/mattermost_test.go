@@ -58,7 +58,7 @@ d~ann~jira
   1 +0s jira create direct "" [{jira writer} {ann writer}]
   2 +0s jira message "assigned"
 group-520078b68f9f
-  1 +0s cy create group "Ann, Bob, cy"
+  1 +0s cy create group ""
   2 +0s cy members [{cy writer} {ann writer} {bob writer}]
   3 +0s cy message "group"
 red-404

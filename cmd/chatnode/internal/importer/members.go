@@ -96,7 +96,11 @@ func (w *writer) keepOneOwner(exported map[chat.UserID]chat.Role) []chat.Change 
 	if slices.ContainsFunc(w.Admins, func(u *source.User) bool { return u.Account == chosen }) {
 		members[0].Role = chat.Admin
 	}
-	if i := slices.IndexFunc(members, func(m chat.Change) bool { return !w.stored.members[m.User].local }); !stays && i >= 0 {
+	eligible := map[chat.UserID]bool{}
+	for _, u := range w.candidates() {
+		eligible[u.Account] = !w.stored.members[u.Account].local
+	}
+	if i := slices.IndexFunc(members, func(m chat.Change) bool { return eligible[m.User] }); !stays && i >= 0 {
 		members[i].Role, exported[members[i].User] = chat.Owner, chat.Owner
 	}
 	exported[chosen] = members[0].Role

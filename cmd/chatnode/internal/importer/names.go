@@ -91,7 +91,7 @@ func describe(c *source.Conversation, t *source.Tally) {
 	if c.Kind == chat.Direct && (len(c.Members) == 0 || len(c.Members) > chat.DirectMembers) {
 		c.Kind = chat.Group
 	}
-	if c.Kind != chat.Channel {
+	if c.Kind == chat.Direct { // in case it becomes a group conversation; clients recognize a group message by its lack of a title
 		var names []string
 		for _, u := range c.Members {
 			names = append(names, cmp.Or(u.Name, string(u.Account)))

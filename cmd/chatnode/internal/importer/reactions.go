@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/customemoji"
 	"github.com/chatnode/chatnode/internal/slackmsg"
 	"github.com/chatnode/chatnode/wire/imports"
 )
@@ -26,11 +27,8 @@ func (h *history) chooseReactions(m *source.Message) {
 	}
 	valid := m.Reactions[:0]
 	for _, r := range m.Reactions {
-		text, standard := slackmsg.Emoji(r.Name)
-		if !standard {
-			text = ":" + r.Name + ":"
-		}
-		if standard || r.Name != "" && len(text) <= chat.ReactionBytesMax && chat.CleanName(text) == text && !strings.Contains(text, " ") {
+		text, standard := reactionText(r.Name)
+		if standard || text != "::" && len(text) <= chat.ReactionBytesMax && chat.CleanName(text) == text && !strings.Contains(text, " ") {
 			valid = append(valid, source.Reaction{User: r.User, Name: text})
 		}
 	}
@@ -47,6 +45,15 @@ func (h *history) chooseReactions(m *source.Message) {
 		h.count(level4Reaction, len(m.Reactions)-len(fewer))
 		m.Reactions = fewer
 	}
+}
+
+// reactionText returns a standard emoji, or the shortcode under which a custom one is stored.
+func reactionText(name string) (text string, standard bool) {
+	name = customemoji.Normalize(name)
+	if text, standard = slackmsg.Emoji(name); !standard {
+		text = ":" + name + ":"
+	}
+	return text, standard
 }
 
 // limitReactions returns the first reactions that fit the limits, without repetitions.
@@ -83,9 +90,18 @@ func (w *writer) updateReactions(m *source.Message, old *storedMessage) {
 	for _, r := range m.Reactions {
 		exported[keyOfReaction(r.User.Account, r.Name)] = true
 	}
+	settled := map[reactionKey]bool{} // removed or changed here under another spelling
 	for key, f := range old.reactions {
 		withdrawn := !exported[key] && !m.Quoted && !m.MoreReactions && w.accounts[key.user]
-		if withdrawn && acceptsFlag(w, "reactions", f, false) {
+		respelled := false
+		if f.known && !exported[key] && strings.HasPrefix(key.text, ":") { // releases up to 0.6.0 did not normalize names
+			text, _ := reactionText(key.text)
+			if normal := keyOfReaction(key.user, text); exported[normal] {
+				respelled, withdrawn = f.now && !f.local, false
+				settled[normal] = !respelled
+			}
+		}
+		if respelled || withdrawn && acceptsFlag(w, "reactions", f, false) {
 			w.write(imports.Entry{Type: imports.Unreact, Sender: key.user, Target: old.seq, Text: key.text})
 		} else if f.now {
 			byUser[key.user], kinds[key.text] = byUser[key.user]+1, true
@@ -96,7 +112,7 @@ func (w *writer) updateReactions(m *source.Message, old *storedMessage) {
 		switch f := old.reactions[key]; {
 		case f.now:
 			w.present.Reactions++
-		case !acceptsFlag(w, "reactions", f, true):
+		case settled[key], !acceptsFlag(w, "reactions", f, true):
 		case byUser[key.user] >= chat.OwnReactionsMax, !kinds[key.text] && len(kinds) >= chat.ReactionKindsMax:
 			w.count(excessReaction, 1)
 		default:

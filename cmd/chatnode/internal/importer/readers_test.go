@@ -135,6 +135,11 @@ func TestSlackUsersOutsideTheWorkspace(t *testing.T) {
 	} {
 		checkReader(t, slack.Open, export, fmt.Sprintf(want, state))
 	}
+	for organization, state := range map[string]string{"E1": "", "E2": " guest", "": " guest"} {
+		const in = `,"enterprise_user":{"enterprise_id":%q}`
+		grid := strings.NewReplacer(`"T1"`, fmt.Sprintf(`"T1"`+in, "E1"), `"T2"`, fmt.Sprintf(`"T2"`+in, organization)).Replace(users)
+		checkReader(t, slack.Open, files{"org_users.json": grid, "channels.json": channels}, fmt.Sprintf(want, state))
+	}
 }
 
 func TestMattermostConcatenatedExports(t *testing.T) {

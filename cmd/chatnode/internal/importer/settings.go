@@ -1,12 +1,21 @@
 package importer
 
 import (
+	"context"
+	"fmt"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
-var staysPrivate = source.Omitted("settings", "public in the export, but people have written in the private channel here")
+var (
+	staysPrivate  = source.Omitted("settings", "public in the export, but people have written in the private channel here")
+	noPermissions = source.Omitted("settings", "the rights of members to pin, invite, set topics and use @all require feature level 7; "+finalize)
+	nowDefault    = source.Changed("conversations", "made default channels, to which new accounts are added")
+)
 
 // changeSettings writes one entry with the settings that the export changes.
 func (w *writer) changeSettings() {
@@ -16,6 +25,11 @@ func (w *writer) changeSettings() {
 	want := imports.Entry{Title: w.Title}
 	if w.kind == chat.Channel {
 		want.Topic, want.Public, want.AdminsOnly, want.Archived = w.Topic, w.Public, w.Archived && w.level4, w.Archived && !w.level4
+		// Level 4 restricts archived channels, but sets no other permission. Any other restriction lasts until an export lifts it.
+		moderated := w.stored.settings[imports.SetAdminsOnly].imported != "" && w.stored.settings["pin_messages"].known
+		if w.level7 && (w.Permissions.Post == chat.PermitAdmins || moderated && w.Assumed) {
+			want.AdminsOnly = true
+		}
 	}
 	e := imports.Entry{Type: imports.Settings}
 	set := func(name imports.Setting) bool {
@@ -37,15 +51,64 @@ func (w *writer) changeSettings() {
 		e.Public = set(imports.SetPublic) && want.Public
 	}
 	// At feature level 4, admins_only stands for archiving. If someone has lifted it here, the channel is in use again.
-	if restricted := w.stored.settings[imports.SetAdminsOnly]; restricted.imported == "" || !restricted.local {
+	if restricted := w.stored.settings[imports.SetAdminsOnly]; restricted.imported == "" || !restricted.local || want.AdminsOnly {
 		e.AdminsOnly = set(imports.SetAdminsOnly) && want.AdminsOnly
 		e.Archived = set(imports.SetArchived) && want.Archived
 	}
-	changed := len(e.Set) > 0
+	e.Permissions = w.changedPermissions()
+	changed := len(e.Set) > 0 || !e.Permissions.IsZero()
 	if w.level4 {
 		e.Set = nil
 	}
 	if changed {
 		w.write(e)
 	}
+}
+
+// permissionFields returns the permissions of an [imports.Entry] by name.
+func permissionFields(p *chat.Permissions) map[imports.Setting]*chat.Permission {
+	return map[imports.Setting]*chat.Permission{"invite": &p.Invite, "everyone": &p.Everyone, "pin_messages": &p.PinMessages, "set_topic": &p.SetTopic}
+}
+
+// changedPermissions returns the permissions that the export changes.
+func (w *writer) changedPermissions() (want chat.Permissions) {
+	switch {
+	case !w.level7:
+	case w.kind == chat.Group: // an invitation would reveal its history
+		want = chat.Permissions{PinMessages: chat.PermitMembers, SetTopic: chat.PermitMembers}
+	case !w.Unlisted:
+		want = w.Permissions
+		want.Post = ""
+	}
+	if len(w.overflow) > 0 { // too many people for anyone to notify
+		want.Everyone = ""
+	}
+	for name, p := range permissionFields(&want) {
+		stored := w.stored.settings[name]
+		lifts := w.Assumed && stored.imported == string(chat.PermitAdmins)
+		if *p != "" && (lifts || !stored.accepts(w, "settings", string(*p))) {
+			*p = ""
+		}
+	}
+	return want
+}
+
+// makeDefault makes a new channel a default channel if it was one. A later run cannot tell whether an administrator has undone that.
+func (s *sender) makeDefault(ctx context.Context) (err error) {
+	if !s.Default || !s.Public || s.Archived || s.wasDone {
+		return nil
+	}
+	if !s.DryRun {
+		req := admin.ChannelRequest{Conv: s.id, Default: new(true)}
+		err = retry(ctx, func() error { return s.Client.Post(ctx, admin.ChannelsPath+"/default", req, new(struct{})) })
+	}
+	switch {
+	case err == nil:
+		s.count(nowDefault, 1)
+	case rejected(err), chat.CodeOf(err) == chat.NotFound:
+		s.count(source.Omitted("default channels", humanize.Of(err)), 1)
+	default:
+		return fmt.Errorf("run chatnode channel default %s, because the import could not: %w", s.id, err)
+	}
+	return nil
 }

@@ -116,6 +116,11 @@ func (st *stored) apply(r *imports.Record, bySeq map[chat.Seq]*storedMessage) {
 		for _, name := range r.Set {
 			record(st.settings, name, settingOf(&r.Entry, name), r.Local)
 		}
+		for name, p := range permissionFields(&r.Permissions) {
+			if *p != "" {
+				record(st.settings, name, string(*p), r.Local)
+			}
+		}
 	case imports.Message:
 		if !r.Local {
 			bySeq[r.Seq] = st.addMessage(r, target)

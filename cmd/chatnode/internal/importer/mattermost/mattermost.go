@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/customemoji"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
@@ -40,6 +41,8 @@ var (
 // line is one line of the export. Exactly one of the pointers is set.
 type line struct {
 	Type          string   `json:"type"`
+	Role          *role    `json:"role"`
+	Scheme        *scheme  `json:"scheme"`
 	Team          *team    `json:"team"`
 	Channel       *channel `json:"channel"`
 	User          *user    `json:"user"`
@@ -63,6 +66,7 @@ type line struct {
 type team struct {
 	Name        string `json:"name"`
 	DisplayName string `json:"display_name"`
+	Scheme      string `json:"scheme"`
 	OpenInvite  bool   `json:"allow_open_invite"`
 }
 
@@ -73,6 +77,7 @@ type channel struct {
 	Type        string         `json:"type"`
 	Header      string         `json:"header"`
 	Purpose     string         `json:"purpose"`
+	Scheme      string         `json:"scheme"`
 	DeletedAt   source.Decimal `json:"deleted_at"`
 }
 
@@ -93,6 +98,8 @@ type export struct {
 	file          *archive.File
 	posts         *spill
 	teams         map[string]team
+	schemes       map[string][]string // the permissions of channel members; the system scheme has no name
+	emoji         map[string]bool     // the normalized names of the custom emoji
 	users         map[string]*source.User
 	conversations map[string]*conversation
 	memberships   []member
@@ -110,7 +117,7 @@ type export struct {
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
 	x := &export{
 		archive: a, teams: map[string]team{}, users: map[string]*source.User{}, conversations: map[string]*conversation{}, inTeam: map[teamMember]bool{},
-		latest: source.NewLatest(), lastPart: map[*source.User]int{},
+		latest: source.NewLatest(), lastPart: map[*source.User]int{}, schemes: map[string][]string{}, emoji: map[string]bool{},
 	}
 	var err error
 	if x.file, err = findLines(a); err != nil {
@@ -243,8 +250,13 @@ func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err err
 		if created, err := time.Parse(time.RFC3339, l.Info.Created); err == nil {
 			x.latest.Add(created.UnixMilli())
 		}
+	case l.Role != nil && l.Role.Name == "channel_user":
+		x.schemes[""] = l.Role.Permissions
+	case l.Scheme != nil && l.Scheme.Name != "":
+		x.schemes[l.Scheme.Name] = l.Scheme.Member.Permissions
 	case l.Type == "role", l.Type == "scheme": // settings of the server
 	case l.Emoji != nil:
+		x.emoji[customemoji.Normalize(l.Emoji.Name)] = true
 		x.out.Emoji = append(x.out.Emoji, source.Emoji{Name: l.Emoji.Name, Image: x.findFile(l.Emoji.Image)})
 	case l.Team != nil:
 		x.teams[l.Team.Name] = *l.Team
@@ -378,6 +390,8 @@ func (x *export) describe(c *conversation, t *source.Tally) {
 	c.Name, c.Title, c.Topic = ch.Name, cmp.Or(ch.DisplayName, ch.Name), source.Join("\n", ch.Header, ch.Purpose)
 	c.RedactTopic = func() { c.Topic, _ = x.mentions(c.Topic, true) }
 	c.Public, c.Archived = ch.Type == "O", ch.DeletedAt != 0
+	c.Permissions, c.Assumed = x.permissions(ch)
+	c.Default = len(x.teams) == 1 && (ch.Name == "town-square" || ch.Name == "off-topic")
 	if c.Records == 0 { // exports do not say when a channel was created
 		c.CreatedMS = x.firstMS
 	}

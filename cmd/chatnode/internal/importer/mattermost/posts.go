@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/customemoji"
 	"github.com/chatnode/chatnode/internal/emoji"
 	"github.com/chatnode/chatnode/internal/slackmsg"
 )
@@ -124,7 +125,7 @@ func (x *export) convert(p *post) source.Message {
 		m.Text = source.Join("\n\n", m.Text, p.Props.Cards[i].markdown())
 	}
 	if strings.Count(m.Text, ":") > 1 {
-		m.Text = emoji.ExpandWith(m.Text, func(name string) (string, bool) { return slackmsg.Emoji(skinTones.Replace(name)) })
+		m.Text = emoji.ExpandWith(m.Text, x.emojiText)
 	}
 	if strings.Contains(m.Text, "@") {
 		m.Text, m.Mentions = x.mentions(m.Text, false)
@@ -137,6 +138,15 @@ func (x *export) convert(p *post) source.Message {
 		m.Files = append(m.Files, source.File{Name: path.Base(name), Missing: missingFile, Content: x.findFile(a.Path)})
 	}
 	return m
+}
+
+// emojiText returns a standard emoji, or the shortcode of a custom one in the spelling that clients recognize.
+func (x *export) emojiText(name string) (string, bool) {
+	if sign, ok := slackmsg.Emoji(skinTones.Replace(name)); ok {
+		return sign, true
+	}
+	name = customemoji.Normalize(name)
+	return ":" + name + ":", x.emoji[name]
 }
 
 // skinTones converts the suffixes of emoji names to Slack's spelling.

@@ -35,6 +35,8 @@ type channelMembership struct {
 // who have left, but no settings for them.
 func (m channelMembership) actual() bool { return m.Notifications != nil }
 
+func (m channelMembership) asGuest() bool { return strings.Contains(m.Roles, "channel_guest") }
+
 // user returns the user with the given username. A user without a line of their own has been deleted permanently, or is a bot that an
 // older version did not export.
 func (x *export) user(username string) *source.User {
@@ -63,14 +65,15 @@ func (x *export) addUser(in *user, tally *source.Tally) *source.User {
 	if name := cmp.Or(in.DisplayName, strings.TrimSpace(in.FirstName+" "+in.LastName), in.Nickname); name != "" {
 		u.Name = name
 	}
-	u.Inactive, u.Admin, u.Guest = in.DeleteAt != 0, strings.Contains(in.Roles, "system_admin"), strings.Contains(in.Roles, "system_guest")
+	u.Inactive, u.Admin, u.Member = in.DeleteAt != 0, strings.Contains(in.Roles, "system_admin"), strings.Contains(in.Roles, "system_user")
+	u.Guest = u.Guest && !u.Member || strings.Contains(in.Roles, "system_guest")
 	x.lastPart[u] = x.parts
 	for _, t := range in.Teams {
+		u.Guest = u.Guest || strings.Contains(t.Roles, "team_guest") || slices.ContainsFunc(t.Channels, channelMembership.asGuest)
 		if x.scoped && !slices.ContainsFunc(t.Channels, channelMembership.actual) {
 			continue
 		}
 		x.inTeam[teamMember{u, t.Name, x.parts}] = true
-		u.Guest = u.Guest || strings.Contains(t.Roles, "team_guest")
 		u.Admin = u.Admin || strings.Contains(t.Roles, "team_admin")
 		for _, membership := range t.Channels {
 			x.memberships = append(x.memberships, member{teamMember{u, t.Name, x.parts}, membership.Name, strings.Contains(membership.Roles, "channel_admin")})

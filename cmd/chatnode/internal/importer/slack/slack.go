@@ -57,6 +57,7 @@ type listing struct {
 	Created  source.Decimal `json:"created"`
 	Creator  string         `json:"creator"`
 	Archived bool           `json:"is_archived"`
+	General  bool           `json:"is_general"`
 	Private  bool           `json:"is_private"`
 	IM       bool           `json:"is_im"`
 	MPIM     bool           `json:"is_mpim"`
@@ -248,7 +249,9 @@ func (x *export) describe(c *conversation) *source.Conversation {
 		if match := commentSection.FindStringSubmatch(l.Name); match != nil {
 			out.Name = "Comments on " + cmp.Or(match[1], "a canvas")
 		}
-		out.Title = out.Name
+		out.Title, out.Default = out.Name, l.General
+		all := chat.PermitMembers // Slack's defaults, because exports lack the workspace's settings
+		out.Permissions = chat.Permissions{Invite: all, Everyone: all, PinMessages: all, SetTopic: all}
 		out.RedactTopic = func() { out.Topic = source.Join("\n", x.plain(l.Topic.Value), x.plain(l.Purpose.Value)) }
 		out.RedactTopic()
 	}

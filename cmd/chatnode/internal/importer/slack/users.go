@@ -2,6 +2,7 @@ package slack
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 
@@ -30,7 +31,7 @@ type account struct {
 	Deleted    bool    `json:"deleted"`
 	Admin      bool    `json:"is_admin"`
 	Bot        bool    `json:"is_bot"`
-	Restricted bool    `json:"is_restricted"`
+	Restricted *bool   `json:"is_restricted"`
 	OneChannel bool    `json:"is_ultra_restricted"`
 	External   bool    `json:"is_stranger"`
 
@@ -43,10 +44,12 @@ type account struct {
 }
 
 func (a *account) user() source.User {
+	guest := a.Restricted != nil && *a.Restricted || a.OneChannel || a.External
 	return source.User{
 		Origin: "slack:" + a.ID, ID: a.ID, Username: a.Name, Email: a.Profile.Email,
 		Name:  cmp.Or(a.Profile.RealName, a.RealName, a.Profile.DisplayName, a.Name),
-		Admin: a.Admin, Bot: a.Bot || a.ID == slackbot, Guest: a.Restricted || a.OneChannel || a.External, Inactive: a.Deleted,
+		Admin: a.Admin, Bot: a.Bot || a.ID == slackbot, Guest: guest, Inactive: a.Deleted,
+		Member: !guest && a.Restricted != nil && !a.Deleted, // Slack drops the flags of a deactivated user, and other tools then write false
 	}
 }
 
@@ -55,7 +58,7 @@ func (x *export) readUsers(lists []*archive.File, workspaces int, t *source.Tall
 	updated, inAWorkspace := map[*source.User]source.Decimal{}, map[*source.User]bool{}
 	grid := slices.ContainsFunc(lists, func(f *archive.File) bool { return inWorkspace(f) || path.Base(f.Name) == "org_users.json" })
 	for _, f := range lists {
-		teams, owned := map[*source.User]string{}, map[string]bool{}
+		people := map[*source.User]account{}
 		err := each(f, func(a *account) {
 			if a.ID == "" {
 				t.Add(badListing, 1, f.Name)
@@ -66,13 +69,14 @@ func (x *export) readUsers(lists []*archive.File, workspaces int, t *source.Tall
 			}
 			u := x.users.add(a.ID, a.user())
 			if !grid && a.Updated > updated[u] { // the folder may hold several exports
+				wasGuest := u.Guest
 				*u, updated[u] = a.user(), a.Updated
+				u.Guest = u.Guest || wasGuest && !u.Member
 			}
 			x.latest.Add(millis(a.Updated))
 			x.users.bots.add(a.Profile.BotID, inProfile, u.Name)
-			teams[u] = a.Team
-			if a.Owner && a.Team != "" && !a.External {
-				owned[a.Team], grid = true, grid || a.Grid.ID != ""
+			if a.Team != "" && !a.External && !u.Bot {
+				people[u], grid = *a, grid || a.Owner && a.Grid.ID != ""
 			}
 			if inWorkspace(f) {
 				inAWorkspace[u] = true
@@ -81,14 +85,41 @@ func (x *export) readUsers(lists []*archive.File, workspaces int, t *source.Tall
 		if err != nil {
 			return err
 		}
-		for u, team := range teams { // through Slack Connect, people of other organizations see only the channels that are shared with them
-			u.Guest = u.Guest || !grid && !u.Bot && len(owned) > 0 && team != "" && !owned[team]
-		}
+		markExternal(people, grid)
 	}
 	for _, u := range x.users.all { // with several workspaces, their channels become private instead
 		u.Outsider = workspaces == 1 && len(inAWorkspace) > 0 && !inAWorkspace[u] && !u.Disabled()
 	}
 	return nil
+}
+
+// markExternal finds the people of other organizations, who see only the channels that are shared with them through Slack Connect.
+func markExternal(people map[*source.User]account, grid bool) {
+	home, sizes := map[string]bool{}, map[string]int{} // by the ID of a workspace or a Grid organization
+	for _, a := range people {
+		if !grid || a.Grid.ID != "" {
+			id := cmp.Or(a.Grid.ID, a.Team)
+			sizes[id]++
+			if a.Owner {
+				home[id] = true
+			}
+		}
+	}
+	certain, largest := len(home) > 0, slices.SortedFunc(maps.Keys(sizes), func(a, b string) int { return sizes[b] - sizes[a] })
+	switch {
+	case len(largest) == 0:
+		return
+	case !certain && (len(largest) == 1 || sizes[largest[0]] > sizes[largest[1]]):
+		home[largest[0]] = true
+	}
+	for _, a := range people {
+		home[a.Team] = home[a.Team] || home[a.Grid.ID]
+	}
+	for u, a := range people {
+		if !home[a.Team] && (certain || !a.Admin) {
+			u.Guest, u.Foreign, u.Member = u.Guest || certain, true, false
+		}
+	}
 }
 
 // unknownUser describes a user who is not in users.json, such as a member of another organization in a shared channel.

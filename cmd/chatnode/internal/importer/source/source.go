@@ -45,12 +45,15 @@ type User struct {
 	Inactive bool // deactivated, or not in the export's list of users
 	Unlisted bool // the export mentions the user, but has no record of their state
 	Outsider bool // active, but not a member of the team whose channels become public
+	Member   bool // the export states that the user is not a guest; with neither this nor Guest, it does not say
+	Foreign  bool // seems to belong to another organization
 
 	Account chat.UserID // set by the importer before it reads any messages
 	Deleted bool        // likewise: the account from an earlier import has been deleted
 
 	SharesEmail   bool // likewise: another person in the export has the same address
 	MappedExactly bool // likewise: the user map names the user by their most specific identifier
+	GuestHere     bool // likewise: the account is a guest, whatever the export says
 }
 
 // DeletedName replaces the name in a mention of a user who is [User.Deleted]. The brackets keep it from matching an account.
@@ -77,6 +80,10 @@ type Conversation struct {
 	Members   []*User
 	Admins    []*User
 	Unlisted  bool // the export does not describe the conversation, so its members and settings are guesses
+
+	Permissions chat.Permissions // of a channel; those that are unknown are not set
+	Assumed     bool             // the export lacks some of the Permissions, so they lift no restriction of an earlier import
+	Default     bool             // the system adds new users to the channel
 
 	// Anchor identifies the conversation after a renaming, if that changes its Origin. It contains no text of a message, and may be empty.
 	Anchor string
