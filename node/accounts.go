@@ -42,6 +42,7 @@ func (n *Node) startAccountDuties() {
 	n.background("user deletion", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.DeletionJob()) })
 	n.background("disabled users", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RetirementJob()) })
 	n.background("link revocation", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RevocationJob(n.leaderJobs())) })
+	n.background("push endpoints", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.PushEndpointJob(n.leaderJobs())) })
 	n.background("user erasure", erasure.Users{Host: n.leaderJobs(), Store: n.router, Grace: n.cfg.Storage.ErasureGrace, Clean: n.accounts.CleanDeleted}.Run)
 	n.background("message erasure", erasure.Conversations{Host: n.leaderJobs()}.Run)
 	n.background("sender index", erasure.Index{Host: n.leaderJobs()}.Run)

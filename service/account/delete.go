@@ -62,7 +62,11 @@ func (s *Provisioning) Reserve(ctx context.Context, u chat.UserID) (created bool
 }
 
 func (s *Provisioning) deleteBy(ctx context.Context, u chat.UserID, deletion fsm.Command) error {
-	err := s.unlessLastAdmin(ctx, u, func(ctx context.Context) error {
+	subscriptions, err := ask(ctx, s.backend, user.TargetsQuery{User: u})
+	if err != nil {
+		return err
+	}
+	err = s.unlessLastAdmin(ctx, u, func(ctx context.Context) error {
 		_, err := s.do(ctx, opDelete, string(u), deletion)
 		s.access.ended(u, err)
 		s.directory.names.forget(u)
@@ -71,6 +75,7 @@ func (s *Provisioning) deleteBy(ctx context.Context, u chat.UserID, deletion fsm
 	if err != nil {
 		return err
 	}
+	s.releaseEndpoints(ctx, u, subscriptions)
 	if err := s.CleanDeleted(ctx, u); err != nil {
 		s.deps.Log.Info("failed to remove a deleted user from their conversations; will retry", "user", u, "err", err)
 	}

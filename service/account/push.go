@@ -11,20 +11,38 @@ import (
 )
 
 // SetPushTarget stores a device's push subscription or webhook, or deletes it if t is nil. The subscription is revoked together with the
-// caller's credential.
+// caller's credential. It replaces any other user's subscription to the same endpoint.
 func (s *SignIn) SetPushTarget(ctx context.Context, who auth.Principal, device chat.DeviceID, t *push.Target) error {
+	before, owner, err := s.targets(ctx, who.User)
+	if err != nil {
+		return err
+	}
 	c := user.SetTarget{User: who.User, Device: device}
 	if t != nil {
-		var err error
 		if c.Target, err = t.EncodeFor(who); err != nil {
 			return chat.E("push", chat.Internal, "", err)
 		}
-		if err := s.removeTargets(ctx, who.User, push.Revoked); err != nil { // they would count against the user's limit
-			return err
+	}
+	var deleted []user.Target
+	for _, old := range before {
+		revoked := push.Revoked(old, &owner)
+		if revoked { // it would count against the user's limit
+			if err := s.removeTarget(ctx, who.User, old); err != nil {
+				return err
+			}
+		}
+		if (revoked || old.Device == device) && endpointHandle(old.JSON) != endpointHandle(c.Target) {
+			deleted = append(deleted, old)
 		}
 	}
-	_, err := s.do(ctx, "push", string(who.User), c)
-	return err
+	if _, err := s.do(ctx, "push", string(who.User), c); err != nil {
+		return err
+	}
+	defer s.releaseEndpoints(ctx, who.User, deleted)
+	// Finish even if the client disconnects, because the device now receives the notifications of both users.
+	settling, cancel := context.WithTimeout(context.WithoutCancel(ctx), proposeWait)
+	defer cancel()
+	return s.settleEndpoint(settling, endpointUse{who.User, endpointHandle(c.Target)}, true)
 }
 
 // PushTarget returns a device's push subscription or webhook, or nil if it has none or if it has been revoked.
@@ -47,21 +65,20 @@ func (s *SignIn) targets(ctx context.Context, u chat.UserID) (all []user.Target,
 	return all, owner, err
 }
 
-// removeTargets deletes those of a user's push subscriptions and webhooks for which `matches` returns true.
-func (s *SignIn) removeTargets(ctx context.Context, u chat.UserID, matches func(user.Target, *user.Known) bool) error {
+// removeUnattributedTargets deletes the push subscriptions and webhooks that a device's session or API key may have registered before
+// creators were recorded.
+func (s *SignIn) removeUnattributedTargets(ctx context.Context, u chat.UserID, device chat.DeviceID) error {
 	all, owner, err := s.targets(ctx, u)
 	for _, t := range all {
-		if err == nil && matches(t, &owner) {
-			_, err = s.do(ctx, "push", string(u), user.SetTarget{User: u, Device: t.Device, Was: t.JSON})
+		if err == nil && slices.ContainsFunc(push.PossibleCreators(t, &owner), func(one user.Session) bool { return one.Device == device }) {
+			err = s.removeTarget(ctx, u, t)
 		}
 	}
 	return err
 }
 
-// removeUnattributedTargets deletes the push subscriptions and webhooks that a device's session or API key may have registered before
-// creators were recorded.
-func (s *SignIn) removeUnattributedTargets(ctx context.Context, u chat.UserID, device chat.DeviceID) error {
-	return s.removeTargets(ctx, u, func(t user.Target, owner *user.Known) bool {
-		return slices.ContainsFunc(push.PossibleCreators(t, owner), func(one user.Session) bool { return one.Device == device })
-	})
+// removeTarget deletes a push subscription or webhook, unless it has been replaced.
+func (s backend) removeTarget(ctx context.Context, u chat.UserID, t user.Target) error {
+	_, err := s.do(ctx, "push", string(u), user.SetTarget{User: u, Device: t.Device, Was: t.JSON})
+	return err
 }
