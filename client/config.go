@@ -14,7 +14,8 @@ import (
 )
 
 // TokenSource returns a bearer token. The client calls it before every connection attempt and for HTTP requests,
-// possibly concurrently, so it can return a renewed token.
+// possibly concurrently, so it can return a renewed token. A token of another user than the first fails the HTTP request, or
+// stops a client that is reconnecting, with the code [chat.Invalid].
 //
 // If the TokenSource fails, the client calls it again later. Two consecutive failures stop the client in two cases:
 // if their code is [chat.Unauthenticated] or [chat.Forbidden], or if [Dial] has not connected yet.

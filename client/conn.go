@@ -84,6 +84,9 @@ func (c *Client) connect(ctx context.Context, address string, patience time.Dura
 	if err != nil {
 		return nil, tokenError(err)
 	}
+	if err := c.checkUser("dial", userIn(token)); err != nil { // a handshake could replace that user's connection
+		return nil, err
+	}
 	// The WebSocket dialer honors the deadline of ctx but not its cancellation. Close the socket on
 	// cancellation, or a node that accepts the connection and never responds would block Close.
 	release := func() bool { return true }
@@ -121,6 +124,7 @@ func (c *Client) connect(ctx context.Context, address string, patience time.Dura
 		cn.kill(err)
 		return nil, err
 	}
+	c.greeted.Store(&token)
 	ws.SetReadLimit(c.cfg.ReadBytesMax)
 	cn.lastRead.Store(mono.Now())
 	ws.SetPingHandler(func(data string) error {
@@ -182,7 +186,7 @@ func (c *Client) greet(cn *conn, token string) (wire.Reply, error) {
 			}
 			switch r.Type {
 			case wire.Welcome:
-				return r, nil
+				return r, c.checkUser("dial", r.Hello.User)
 			case wire.Error, wire.Bye:
 				return none, replyError("dial", &r)
 			default: // no other frames are expected before the welcome

@@ -166,6 +166,7 @@ func (t *transfer) persist(ctx context.Context, attempt func() error) error {
 type request struct {
 	method, path string
 	header       http.Header
+	token        *string           // nil for the token source's
 	body         *io.SectionReader // nil for none
 	sent         func(bytes int64) // called with the number of body bytes sent so far; may be nil
 }
@@ -178,7 +179,7 @@ var (
 // exchange sends one request and passes a successful response to the function `read`. Reads from the body fail if the
 // node stops sending data.
 func (t *transfer) exchange(ctx context.Context, r request, read func(*http.Response, io.Reader) error) error {
-	token, err := t.bearer(ctx)
+	token, err := t.bearer(ctx, r)
 	if err != nil {
 		return err
 	}
@@ -250,8 +251,8 @@ func bodyOf(b []byte) *io.SectionReader {
 	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
 }
 
-func (t *transfer) bearer(ctx context.Context) (string, error) {
-	if token := t.token.Load(); token != nil {
+func (t *transfer) bearer(ctx context.Context, r request) (string, error) {
+	if token := cmp.Or(r.token, t.token.Load()); token != nil {
 		return *token, nil
 	}
 	token, err := t.c.tokens(ctx)
@@ -259,6 +260,9 @@ func (t *transfer) bearer(ctx context.Context) (string, error) {
 		return "", fault(t.op, code, "cannot get a token from the token source", err)
 	} else if err != nil {
 		return "", fault(t.op, chat.Unavailable, "cannot get a token from the token source", err)
+	}
+	if err := t.checkToken(ctx, token); err != nil {
+		return "", err
 	}
 	t.token.Store(&token)
 	return token, nil

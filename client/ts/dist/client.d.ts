@@ -32,7 +32,8 @@ export declare class Client<S extends Sealer = Sealer> {
     readonly sealed: () => Promise<S>;
     /** The nodes that HTTP requests go to. */
     readonly nodes: Nodes;
-    private userID;
+    private readonly userID;
+    private readonly session;
     private readonly storage;
     private readonly listeners;
     private readonly subscriptions;
@@ -227,7 +228,7 @@ export declare class Client<S extends Sealer = Sealer> {
      * `Session` in functions such as `profiles` and `setStatus`.
      */
     http<T>(method: string, path: string, body?: unknown, request?: HttpRequest): Promise<T>;
-    /** Returns the client's access token. Set `refused` to get another one after a rejection. */
+    /** Returns the client's access token. Set `refused` to get another one after a rejection. Rejects if the token is another user's. */
     token(refused?: boolean): Promise<string>;
     /** Returns the current time according to the server's clock, in Unix milliseconds. */
     now(): number;

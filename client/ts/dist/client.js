@@ -36,6 +36,7 @@ export class Client {
     /** The nodes that HTTP requests go to. */
     nodes;
     userID;
+    session; // set if it supplies the tokens
     storage;
     listeners = new Map();
     subscriptions;
@@ -53,6 +54,7 @@ export class Client {
     constructor(urls, options, outbox) {
         const { session, device, storage, sealed, requestWithin = 60_000, sendWithin = 24 * 3600_000 } = options;
         this.userID = options.user ?? session?.user ?? "";
+        this.session = options.token ? undefined : session;
         this.nodes = urls instanceof Nodes ? urls : new Nodes(urls.map((url) => url.replace(/\/v1\/ws$/, "")), { discover: false });
         this.storage = storage ?? new MemoryStorage();
         const token = options.token ?? ((refused) => session.token(refused));
@@ -100,7 +102,7 @@ export class Client {
         this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
         const hello = { device: device === null ? undefined : (device ?? `js-${randomHex(8)}`), sealed: sealed && true };
         const source = typeof token === "function" ? token : () => token;
-        this.link = new Link({ urls, hello, token: source, WebSocket, user: () => this.userID, sending: () => this.outgoing.sending }, {
+        this.link = new Link({ urls, hello, token: source, WebSocket, user: this.userID, sending: () => this.outgoing.sending }, {
             connected: (welcome) => this.connected(welcome),
             disconnected: () => this.disconnected(),
             stopped: (error) => {
@@ -403,10 +405,14 @@ export class Client {
         const call = async (refused) => this.nodes.http(method, path, { body, ...request, token: await this.token(refused) });
         return call(false).catch((error) => (error.code === "unauthenticated" ? call(true) : Promise.reject(error)));
     }
-    /** Returns the client's access token. Set `refused` to get another one after a rejection. */
-    token(refused = false) {
-        const token = this.link.tokens.get(refused).catch((cause) => Promise.reject(asChatError(cause, "unavailable", "cannot get an access token")));
-        return withTimeout(token, 2 * tokenWithin, "the token function");
+    /** Returns the client's access token. Set `refused` to get another one after a rejection. Rejects if the token is another user's. */
+    async token(refused = false) {
+        const { tokens } = this.link;
+        const pending = tokens.get(refused).catch((cause) => Promise.reject(asChatError(cause, "unavailable", "cannot get an access token")));
+        const token = await withTimeout(pending, 2 * tokenWithin, "the token function");
+        if (token !== tokens.checked)
+            tokens.check(token, (this.session ?? (await this.nodes.http("GET", "/v1/me", { token }))).user);
+        return token;
     }
     /** Returns the current time according to the server's clock, in Unix milliseconds. */
     now() {
@@ -468,7 +474,6 @@ export class Client {
         this.emit("outbox", message);
     }
     connected(welcome) {
-        this.userID = welcome.user;
         const was = this.cluster;
         const now = (this.cluster = welcome.cluster ?? was ?? "");
         if (isOtherCluster(was, now))

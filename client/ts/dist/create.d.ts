@@ -29,5 +29,7 @@ export declare const filesOf: (client: Client) => Files;
 /**
  * Closes a client from {@link createClient}, deletes the user's cache and unsent messages from its storage, and ends its `session`. If the
  * server cannot be reached to end the session, the promise rejects after the data has been deleted.
+ *
+ * It also removes the push subscription of the client's device if it can. Otherwise that remains until another user registers it.
  */
 export declare function signOut(client: Client): Promise<void>;

@@ -11,6 +11,7 @@ import { perClient } from "./state/store.js";
 import { FileOutboxStorage, uploadFiles } from "./state/unsent-files.js";
 import { clearCache } from "./storage.js";
 const clearWithin = 60_000; // ms
+const unregisterWithin = 3000; // ms
 const created = new WeakMap();
 /**
  * Creates a client without any side effect, so it is safe to call while rendering, also on a server. The client connects on `start` and
@@ -38,10 +39,16 @@ export const filesOf = /* @__PURE__ */ perClient((client) => new Files(client.no
 /**
  * Closes a client from {@link createClient}, deletes the user's cache and unsent messages from its storage, and ends its `session`. If the
  * server cannot be reached to end the session, the promise rejects after the data has been deleted.
+ *
+ * It also removes the push subscription of the client's device if it can. Otherwise that remains until another user registers it.
  */
 export async function signOut(client) {
     client.close();
     const { options, outbox } = created.get(client) ?? {};
+    const device = options?.device || client.device;
+    const unregister = () => client.http("DELETE", `/v1/devices/${encodeURIComponent(device)}/push`, undefined, { timeout: unregisterWithin });
+    // A session's subscription ends with the session.
+    const unregistered = device && !options?.session && withTimeout(unregister(), unregisterWithin, "unregistering").catch(() => { });
     const clear = async (storage, unsent) => {
         await clearCache(storage);
         for (const [key, row] of await unsent.list(outboxPrefix))
@@ -55,6 +62,7 @@ export async function signOut(client) {
             await withTimeout(clear(options.storage, outbox), clearWithin, "clearing the storage");
     }
     finally {
+        await unregistered;
         await options?.session?.signOut();
     }
 }

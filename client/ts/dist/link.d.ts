@@ -20,8 +20,8 @@ export interface LinkOptions {
     hello: Record<string, unknown>;
     token(refused: boolean): string | Promise<string>;
     WebSocket: SocketClass;
-    /** Returns the expected user ID, or "" if it is not known yet. */
-    user(): string;
+    /** The expected user ID, or "" if it is not known yet. */
+    user: string;
     /** Returns whether a message is waiting to be sent. */
     sending(): boolean;
 }

@@ -42,7 +42,7 @@ export class Link {
     constructor(options, events) {
         this.options = options;
         this.events = events;
-        this.tokens = new Tokens(options.token);
+        this.tokens = new Tokens(options.token, options.user);
     }
     /** Starts connecting, unless the link is running or closed. */
     start() {
@@ -161,11 +161,11 @@ export class Link {
         try {
             const connection = new Connection(url, WebSocket, { ...hello, token }, {
                 welcome: (welcome) => {
-                    const user = this.options.user();
-                    if (user && user !== welcome.user) {
-                        // Never send one user's messages as another user.
-                        connection.close(new ChatError("invalid", `the token belongs to ${welcome.user}, not to ${user}`));
-                        return;
+                    try {
+                        this.tokens.check(token, welcome.user);
+                    }
+                    catch (error) {
+                        return connection.close(error);
                     }
                     this.refusals = 0;
                     this.endStay();

@@ -1,14 +1,26 @@
 import { ChatError } from "./errors.js";
 import { serviceTime } from "./ids.js";
 const renewBefore = 50_000; // ms; a Session has a new token a little earlier
-/** Reuses an access token until shortly before it expires. */
+/** Reuses an access token until shortly before it expires, and rejects the tokens of any user but the first. */
 export class Tokens {
     source;
+    user;
     /** When the current token is due for renewal, in Unix milliseconds. A token without a readable expiry is never reused. */
     due = 0;
+    /** The latest token that is known to be the user's. */
+    checked = "";
     token = "";
-    constructor(source) {
+    constructor(source, user) {
         this.source = source;
+        this.user = user;
+    }
+    /** Throws unless `owner`, the user of `token`, is the client's user. */
+    check(token, owner) {
+        if (owner !== (this.user ||= owner)) {
+            this.due = 0;
+            throw new ChatError("invalid", `the token belongs to ${owner}, not to ${this.user}`);
+        }
+        this.checked = token;
     }
     /** Returns a token. `refused` is true if the server rejected the previous one. */
     async get(refused) {
@@ -19,16 +31,19 @@ export class Tokens {
         const token = await this.source(refused);
         if (!token || typeof token !== "string")
             throw new ChatError("unavailable", "the token function must return a string that is not empty");
-        const expires = expiryOf(token);
+        const { exp = 0, iss, sub } = claimsOf(token);
+        if (typeof sub === "string" && !iss)
+            this.check(token, sub); // only the server can map an issuer's claims to a user ID
+        const expires = exp * 1000 || 0;
         this.due = expires - Math.min(renewBefore, Math.max(0, expires - serviceTime()) / 3);
         return (this.token = token);
     }
 }
-function expiryOf(token) {
+function claimsOf(token) {
     try {
-        return JSON.parse(atob(token.split(".")[1].replace(/-/g, "+").replace(/_/g, "/"))).exp * 1000 || 0;
+        return JSON.parse(atob(token.split(".")[1].replace(/-/g, "+").replace(/_/g, "/"))) ?? {};
     }
     catch {
-        return 0; // not a JSON Web Token
+        return {}; // not a JSON Web Token
     }
 }

@@ -47,7 +47,8 @@ export class Client<S extends Sealer = Sealer> {
   /** The nodes that HTTP requests go to. */
   readonly nodes: Nodes;
 
-  private userID: string;
+  private readonly userID: string;
+  private readonly session: Options["session"]; // set if it supplies the tokens
   private readonly storage: Storage;
   private readonly listeners = new Map<keyof Events, Set<(event: never) => void>>();
   private readonly subscriptions: Subscriptions;
@@ -66,6 +67,7 @@ export class Client<S extends Sealer = Sealer> {
   constructor(urls: string[] | Nodes, options: Options<S>, outbox?: (...args: ConstructorParameters<typeof Outbox>) => Outbox) {
     const { session, device, storage, sealed, requestWithin = 60_000, sendWithin = 24 * 3600_000 } = options;
     this.userID = options.user ?? session?.user ?? "";
+    this.session = options.token ? undefined : session;
     this.nodes = urls instanceof Nodes ? urls : new Nodes(urls.map((url) => url.replace(/\/v1\/ws$/, "")), { discover: false });
     this.storage = storage ?? new MemoryStorage();
     const token = options.token ?? ((refused: boolean) => session!.token(refused));
@@ -111,7 +113,7 @@ export class Client<S extends Sealer = Sealer> {
     this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });
     const hello = { device: device === null ? undefined : (device ?? `js-${randomHex(8)}`), sealed: sealed && true };
     const source = typeof token === "function" ? token : () => token;
-    this.link = new Link({ urls, hello, token: source, WebSocket, user: () => this.userID, sending: () => this.outgoing.sending }, {
+    this.link = new Link({ urls, hello, token: source, WebSocket, user: this.userID, sending: () => this.outgoing.sending }, {
       connected: (welcome) => this.connected(welcome),
       disconnected: () => this.disconnected(),
       stopped: (error) => {
@@ -449,10 +451,13 @@ export class Client<S extends Sealer = Sealer> {
     return call(false).catch((error: ChatError) => (error.code === "unauthenticated" ? call(true) : Promise.reject(error)));
   }
 
-  /** Returns the client's access token. Set `refused` to get another one after a rejection. */
-  token(refused = false): Promise<string> {
-    const token = this.link.tokens.get(refused).catch((cause) => Promise.reject(asChatError(cause, "unavailable", "cannot get an access token")));
-    return withTimeout(token, 2 * tokenWithin, "the token function");
+  /** Returns the client's access token. Set `refused` to get another one after a rejection. Rejects if the token is another user's. */
+  async token(refused = false): Promise<string> {
+    const { tokens } = this.link;
+    const pending = tokens.get(refused).catch((cause) => Promise.reject(asChatError(cause, "unavailable", "cannot get an access token")));
+    const token = await withTimeout(pending, 2 * tokenWithin, "the token function");
+    if (token !== tokens.checked) tokens.check(token, (this.session ?? (await this.nodes.http<{ user: string }>("GET", "/v1/me", { token }))).user);
+    return token;
   }
 
   /** Returns the current time according to the server's clock, in Unix milliseconds. */
@@ -512,7 +517,6 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   private connected(welcome: Welcome): void {
-    this.userID = welcome.user;
     const was = this.cluster;
     const now = (this.cluster = welcome.cluster ?? was ?? "");
     if (isOtherCluster(was, now)) this.restored(now);

@@ -24,6 +24,7 @@ export interface ClientOptions<S extends Sealer = Sealer> extends Options<S> {
 }
 
 const clearWithin = 60_000; // ms
+const unregisterWithin = 3000; // ms
 
 const created = new WeakMap<Client, { options: ClientOptions; outbox: FileOutboxStorage }>();
 
@@ -54,10 +55,16 @@ export const filesOf: (client: Client) => Files = /* @__PURE__ */ perClient((cli
 /**
  * Closes a client from {@link createClient}, deletes the user's cache and unsent messages from its storage, and ends its `session`. If the
  * server cannot be reached to end the session, the promise rejects after the data has been deleted.
+ *
+ * It also removes the push subscription of the client's device if it can. Otherwise that remains until another user registers it.
  */
 export async function signOut(client: Client): Promise<void> {
   client.close();
   const { options, outbox } = created.get(client) ?? {};
+  const device = options?.device || client.device;
+  const unregister = () => client.http("DELETE", `/v1/devices/${encodeURIComponent(device)}/push`, undefined, { timeout: unregisterWithin });
+  // A session's subscription ends with the session.
+  const unregistered = device && !options?.session && withTimeout(unregister(), unregisterWithin, "unregistering").catch(() => {});
   const clear = async (storage: Storage, unsent: Storage) => {
     await clearCache(storage);
     for (const [key, row] of await unsent.list(outboxPrefix)) if (!client.user || (row as Row).user === client.user) await unsent.delete(key);
@@ -66,6 +73,7 @@ export async function signOut(client: Client): Promise<void> {
   try {
     if (options?.storage) await withTimeout(clear(options.storage, outbox!), clearWithin, "clearing the storage");
   } finally {
+    await unregistered;
     await options?.session?.signOut();
   }
 }

@@ -25,8 +25,8 @@ export interface LinkOptions {
   hello: Record<string, unknown>;
   token(refused: boolean): string | Promise<string>;
   WebSocket: SocketClass;
-  /** Returns the expected user ID, or "" if it is not known yet. */
-  user(): string;
+  /** The expected user ID, or "" if it is not known yet. */
+  user: string;
   /** Returns whether a message is waiting to be sent. */
   sending(): boolean;
 }
@@ -87,7 +87,7 @@ export class Link {
     readonly options: LinkOptions,
     private readonly events: LinkEvents,
   ) {
-    this.tokens = new Tokens(options.token);
+    this.tokens = new Tokens(options.token, options.user);
   }
 
   /** Starts connecting, unless the link is running or closed. */
@@ -204,11 +204,10 @@ export class Link {
     try {
       const connection: Connection = new Connection(url, WebSocket, { ...hello, token }, {
         welcome: (welcome) => {
-          const user = this.options.user();
-          if (user && user !== welcome.user) {
-            // Never send one user's messages as another user.
-            connection.close(new ChatError("invalid", `the token belongs to ${welcome.user}, not to ${user}`));
-            return;
+          try {
+            this.tokens.check(token, welcome.user);
+          } catch (error) {
+            return connection.close(error as ChatError);
           }
           this.refusals = 0;
           this.endStay();

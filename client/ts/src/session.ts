@@ -126,8 +126,9 @@ export class Session {
 
   /** Signs out in all tabs, and clears the offline cache. If the server cannot be reached, it rejects, but still does both on this device. */
   async signOut(): Promise<void> {
-    const { refresh_token } = await this.saved().catch(() => this.grant);
-    await this.unstore();
+    const saved = await this.saved().catch(() => undefined);
+    const { refresh_token } = saved ?? this.grant;
+    await (saved ? this.unstore() : clearCache(this.storage).catch(() => {})); // the stored session may be another user's by now
     await call(this.address, "POST", "/v1/logout", { body: { refresh_token } });
   }
 
@@ -147,6 +148,7 @@ export class Session {
       const grant = await call<Grant>(this.address, "POST", "/v1/refresh", { body: { refresh_token } });
       if (grant.user !== this.user) throw new ChatError("unauthenticated", `the token belongs to ${grant.user}, not to ${this.user}`);
       this.grant = grant;
+      await this.saved(); // throws if the user has signed out, or another has signed in, during the request
       await this.store();
     } catch (error) {
       if (!(error instanceof ChatError) || error.code !== "unauthenticated") throw error;

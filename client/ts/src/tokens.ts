@@ -3,13 +3,27 @@ import { serviceTime } from "./ids.js";
 
 const renewBefore = 50_000; // ms; a Session has a new token a little earlier
 
-/** Reuses an access token until shortly before it expires. */
+/** Reuses an access token until shortly before it expires, and rejects the tokens of any user but the first. */
 export class Tokens {
   /** When the current token is due for renewal, in Unix milliseconds. A token without a readable expiry is never reused. */
   due = 0;
+  /** The latest token that is known to be the user's. */
+  checked = "";
   private token = "";
 
-  constructor(private readonly source: (refused: boolean) => string | Promise<string>) {}
+  constructor(
+    private readonly source: (refused: boolean) => string | Promise<string>,
+    private user: string,
+  ) {}
+
+  /** Throws unless `owner`, the user of `token`, is the client's user. */
+  check(token: string, owner: string): void {
+    if (owner !== (this.user ||= owner)) {
+      this.due = 0;
+      throw new ChatError("invalid", `the token belongs to ${owner}, not to ${this.user}`);
+    }
+    this.checked = token;
+  }
 
   /** Returns a token. `refused` is true if the server rejected the previous one. */
   async get(refused: boolean): Promise<string> {
@@ -17,16 +31,18 @@ export class Tokens {
     if (serviceTime() < this.due) return this.token;
     const token = await this.source(refused);
     if (!token || typeof token !== "string") throw new ChatError("unavailable", "the token function must return a string that is not empty");
-    const expires = expiryOf(token);
+    const { exp = 0, iss, sub } = claimsOf(token);
+    if (typeof sub === "string" && !iss) this.check(token, sub); // only the server can map an issuer's claims to a user ID
+    const expires = exp * 1000 || 0;
     this.due = expires - Math.min(renewBefore, Math.max(0, expires - serviceTime()) / 3);
     return (this.token = token);
   }
 }
 
-function expiryOf(token: string): number {
+function claimsOf(token: string): { exp?: number; iss?: unknown; sub?: unknown } {
   try {
-    return JSON.parse(atob(token.split(".")[1]!.replace(/-/g, "+").replace(/_/g, "/"))).exp * 1000 || 0;
+    return JSON.parse(atob(token.split(".")[1]!.replace(/-/g, "+").replace(/_/g, "/"))) ?? {};
   } catch {
-    return 0; // not a JSON Web Token
+    return {}; // not a JSON Web Token
   }
 }

@@ -23,6 +23,6 @@ export declare function deviceID(store: DeviceStore): Promise<string>;
  * is a client or a session.
  */
 export declare function registerPush(caller: Caller, device: string, { kind, token, locale, retract }: PushToken): Promise<void>;
-/** Stops a device's push notifications. Without a `Session`, call it before signing out, or the device keeps receiving the user's messages. */
+/** Stops a device's push notifications. `signOut` also tries this for the client's device, but does not report a failure. */
 export declare function unregisterPush(caller: Caller, device: string): Promise<void>;
 export {};

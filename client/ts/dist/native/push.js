@@ -32,7 +32,7 @@ export async function registerPush(caller, device, { kind, token, locale, retrac
     const translates = locale && (await caller.http("GET", path)).locales; // older nodes reject unknown fields
     await caller.http("PUT", path, { kind, token, retract, locale: translates ? locale : undefined });
 }
-/** Stops a device's push notifications. Without a `Session`, call it before signing out, or the device keeps receiving the user's messages. */
+/** Stops a device's push notifications. `signOut` also tries this for the client's device, but does not report a failure. */
 export async function unregisterPush(caller, device) {
     await caller.http("DELETE", pathOf(device));
 }

@@ -53,7 +53,7 @@ export async function registerPush(caller: Caller, device: string, { kind, token
   await caller.http("PUT", path, { kind, token, retract, locale: translates ? locale : undefined });
 }
 
-/** Stops a device's push notifications. Without a `Session`, call it before signing out, or the device keeps receiving the user's messages. */
+/** Stops a device's push notifications. `signOut` also tries this for the client's device, but does not report a failure. */
 export async function unregisterPush(caller: Caller, device: string): Promise<void> {
   await caller.http("DELETE", pathOf(device));
 }
