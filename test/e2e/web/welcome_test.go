@@ -9,6 +9,23 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
+// TestSignOutAfterAnotherSignIn checks that a tab's sign-out spares the user who has since signed in from a second tab.
+func TestSignOutAfterAnotherSignIn(t *testing.T) {
+	t.Parallel()
+	browser := chromium(t)
+	n := clustertest.New(t, clustertest.Config{}).AddWith(t, "dev")
+	n.Start(t)
+	links := regexp.MustCompile(`\S+#ticket=\S+`).FindAllString(n.Log(), -1)
+	ann := open(browser, t, links[0], laptop())
+	call[bool](ann, "press", ".meb", "")
+	bob := ann.tab(links[1])
+	call[string](bob, "says", ".meb", "")
+	call[bool](ann, "press", ".rowb", "Sign out")
+	call[bool](ann, "press", "dialog button", "Sign out")
+	call[string](ann, "says", "h1", "Sign in")
+	call[string](bob.tab(n.URL()), "says", ".meb", "")
+}
+
 // TestDevWelcome follows the two links that chatnode dev prints.
 func TestDevWelcome(t *testing.T) {
 	t.Parallel()

@@ -4,7 +4,6 @@ import { html, render, useEffect, useLayoutEffect, useRef, useState } from "./ui
 import { BrowserStorage, connect, isPrivate, MemoryStorage, Nodes, Session } from "../sdk/index.js";
 import { Attachments } from "./attachments/attachment-list.js";
 import { Conversation } from "./conversation/conversation.js";
-import { forgetDrafts } from "./drafts/draft.js";
 import { Encryption } from "./encryption/loader.js";
 import { errorText } from "./i18n/error-text.js";
 import { rich, t } from "./i18n/translate.js";
@@ -12,16 +11,15 @@ import { clock } from "./lib/format.js";
 import { useChanges } from "./lib/observable.js";
 import { scoped } from "./lib/storage.js";
 import { forgetTabState } from "./lib/tab-state.js";
-import { postToTabs } from "./lib/tabs.js";
 import "./lib/user-activity.js";
 import { FirstSteps, ConversationList } from "./list/conversation-list.js";
 import { SystemText } from "./messages/system-messages.js";
-import { endPush, followPush } from "./notifications/push.js";
+import { followPush } from "./notifications/push.js";
 import { ProfileCards } from "./people/profile-cards.js";
 import { keepPageSoon, showBadge } from "./pwa/installable.js";
 import "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
-import { addressOf, isEmailedReset, resumeLink, takeLink } from "./shell/links.js";
+import { addressOf, isEmailedReset, takeLink } from "./shell/links.js";
 import { Model } from "./state/model.js";
 import { Avatar } from "./ui/avatar.js";
 import { lazy, preloadAll, preloadWhenIdle } from "./ui/lazy.js";
@@ -170,7 +168,7 @@ function App({ taken }) {
     const next = await begin(session, () => end({ keep: false, why: t("app.signedOut") }));
     setReason(null);
     if (!linkDialogs[left?.kind]) dropLink();
-    if (left?.kind === "ticket") resumeLink();
+    if (left?.kind === "ticket") (await import("./auth/ticket.js").catch(() => null))?.resumeLink();
     setModel(next);
   };
   const end = ({ keep, why = "" }) => {
@@ -182,16 +180,9 @@ function App({ taken }) {
       return null;
     });
   };
-  const signOut = async () => {
-    model.client.setPresence("offline");
-    postToTabs({ user: model.me, left: true });
-    await endPush().catch(() => {});
-    await model.session.signOut().catch(() => {}); // here it has ended all the same
+  const signOut = () => {
     end({ keep: false });
-    await new Promise((done) => setTimeout(done)); // what was open has written its last
-    forgetDrafts();
-    await Promise.allSettled([storage.clear(), memory.clear()]);
-    history.replaceState(null, "", "/");
+    return [storage, memory];
   };
   useEffect(() => {
     document.documentElement.style.setProperty("--clock", clock(new Date(2000, 0, 1, 12)).length);

@@ -16,3 +16,14 @@ export async function signInWithTicket(nodes, ticket, storage) {
     throw error;
   }
 }
+
+// Opens the link that has waited in this tab while its user signed in at the company.
+export function resumeLink() {
+  try {
+    const hash = sessionStorage.getItem("link");
+    sessionStorage.removeItem("link");
+    if (hash) location.replace(hash);
+  } catch {
+    // Where the browser stores nothing, none has waited.
+  }
+}

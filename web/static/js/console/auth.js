@@ -83,7 +83,8 @@ class Access {
     if (this.token || !this.session) return this.token;
     /** @type {any} */
     const grant = await this.storage?.get("session");
-    if (grant?.expires_ms - serviceTime() < renewSoon) this.token = await askForPass({ refresh_token: grant.refresh_token }).catch(() => {});
+    const own = grant?.user === this.session.user; // another user may have signed in from another tab
+    if (own && grant.expires_ms - serviceTime() < renewSoon) this.token = await askForPass({ refresh_token: grant.refresh_token }).catch(() => {});
     return this.token ?? this.session.token();
   }
 

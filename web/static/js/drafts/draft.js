@@ -3,10 +3,10 @@ import { postToTabs } from "../lib/tabs.js";
 import { textOf } from "../messages/entries.js";
 
 const savePause = 300; // ms from a key until it is saved, whatever follows it
-const rescuePrefix = "unsaved/";
+export const rescuePrefix = "unsaved/";
 
 /** @type {Set<Draft>} those with changes that the storage has not confirmed */
-const unsaved = new Set();
+export const unsaved = new Set();
 
 function rescueAll() {
   for (const draft of unsaved) draft.rescue();
@@ -27,20 +27,12 @@ export function onDraftChange(run) {
 const referenceTo = (message) => message && { seq: message.seq, time: message.time, sender: message.sender };
 
 /** @param {(local: Storage) => void} use */
-function locally(use) {
+export function locally(use) {
   try {
     use(localStorage);
   } catch {
     // It is blocked or full.
   }
-}
-
-/** Deletes what was rescued, at sign-out. */
-export function forgetDrafts() {
-  unsaved.clear();
-  locally((local) => {
-    for (const key of Object.keys(local)) if (key.startsWith(rescuePrefix)) local.removeItem(key);
-  });
 }
 
 /** Returns the first messages of the threads in which the user has begun a reply. @param {import("../state/room.js").Room} room @returns {number[]} */

@@ -4,7 +4,7 @@ import { startWorker } from "../pwa/register-worker.js";
 import { InPageNotifications } from "./in-page.js";
 import { watchPermission } from "./permission.js";
 import { workers } from "./push.js";
-import { exclusively, loadChoices, pushOf, saveChoices, usualChoices } from "./shared.js";
+import { exclusively, isSuperseded, loadChoices, pushOf, saveChoices, usualChoices } from "./shared.js";
 
 /** @typedef {"insecure" | "iphone" | "private" | "refused" | "unanswered" | "unreachable" | "disabled" | "full" | "offline"} Obstacle */
 
@@ -103,6 +103,7 @@ export class Notifier extends Observable {
   }
 
   async #subscribe(off) {
+    if (await isSuperseded(this.#session)) return false;
     const push = await pushOf(this.#session, await startWorker());
     if (!off && !(await this.#load()).push) {
       const on = await push.isOn();

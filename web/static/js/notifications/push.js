@@ -54,10 +54,3 @@ export function workers() {
     return undefined; // the site may store nothing
   }
 }
-
-/** Ends the subscription of a user who signs out. */
-export async function endPush() {
-  const worker = await workers()?.getRegistration();
-  const subscription = await worker?.pushManager?.getSubscription();
-  await subscription?.unsubscribe();
-}

@@ -73,3 +73,9 @@ export function optionsOf({ conv, seq, thread, from, text, unread, time, schedul
     data: { path: conv && (seq || !scheduled) ? `/c/${encodeURIComponent(conv)}${place}` : "/", seq, thread, time, ...(scheduled && { scheduled }) },
   };
 }
+
+/** Returns whether another user has signed in since, and so owns the browser's subscription. @param {import("../../sdk/session.js").Session} session */
+export async function isSuperseded(session) {
+  const stored = /** @type {{user: string} | undefined} */ (await kept.get("session").catch(() => undefined));
+  return session.stored && !!stored && stored.user !== session.user;
+}

@@ -25,6 +25,7 @@ import { Discoverability } from "./discoverability.js";
 import { Form } from "./form.js";
 import { OwnWebhooks } from "./own-webhooks.js";
 import { NotificationSettings } from "./notifications.js";
+import { signOut } from "./sign-out.js";
 
 /** @type {Record<string, [icon: string, title: string, Page: Function]>} */
 const pages = {
@@ -79,7 +80,7 @@ function SignOut({ model, onSignOut, onClose }) {
   const run = async () => {
     // What opens private conversations lies in a storage of its own.
     if (!stay && (await isPrepared())) await model.client.sealed().then((sealed) => sealed.signOut(model.me)).catch(() => {});
-    await onSignOut();
+    await signOut(model, onSignOut);
   };
   const text = unsent ? t("settings.signOutUnsent", { count: unsent }) : t("settings.signOutWarning");
   return html`<${FormDialog} title=${t("settings.signOutTitle")} button=${t("common.signOut")} danger=${unsent > 0} run=${run} onClose=${onClose}>

@@ -21,17 +21,6 @@ export function takeLink() {
 /** An emailed password link also works for a user who is still signed in. @param {{kind: string, value: string} | null} link */
 export const isEmailedReset = (link) => link?.kind === "reset" && link.value.startsWith("cnp_");
 
-// Opens the link that has waited in this tab while its user signed in at the company.
-export function resumeLink() {
-  try {
-    const hash = sessionStorage.getItem("link");
-    sessionStorage.removeItem("link");
-    if (hash) location.replace(hash);
-  } catch {
-    // Where the browser stores nothing, none has waited.
-  }
-}
-
 // The address of a conversation, or of a message or panel in it.
 export const addressOf = (conv, ...rest) => ["/c", encodeURIComponent(conv), ...rest].join("/");
 

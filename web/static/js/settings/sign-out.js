@@ -1,0 +1,46 @@
+import { locally, rescuePrefix, unsaved } from "../drafts/draft.js";
+import { scoped } from "../lib/storage.js";
+import { postToTabs } from "../lib/tabs.js";
+import { workers } from "../notifications/push.js";
+import { isSuperseded } from "../notifications/shared.js";
+
+/** @typedef {import("../../sdk/index.js").Storage} Storage */
+
+/**
+ * Ends the session and deletes what the browser has stored. If another user has since signed in from another tab, their session, push
+ * subscription and unsent messages remain. `close` takes the chat off the screen, and returns the storages.
+ * @param {import("../state/model.js").Model} model @param {() => Storage[]} close
+ */
+export async function signOut(model, close) {
+  model.client.setPresence("offline");
+  postToTabs({ user: model.me, left: true });
+  const superseded = await isSuperseded(model.session);
+  if (!superseded) await endPush().catch(() => {});
+  await model.session.signOut().catch(() => {}); // it has ended on this device anyway
+  const storages = close();
+  await new Promise((done) => setTimeout(done)); // closing components may still write
+  forgetDrafts();
+  await Promise.allSettled(storages.map((storage) => (superseded ? forgetUser(storage, model.me) : storage.clear())));
+  history.replaceState(null, "", "/");
+}
+
+function forgetDrafts() {
+  unsaved.clear();
+  locally((local) => {
+    for (const key of Object.keys(local)) if (key.startsWith(rescuePrefix)) local.removeItem(key);
+  });
+}
+
+async function endPush() {
+  const worker = await workers()?.getRegistration();
+  const subscription = await worker?.pushManager?.getSubscription();
+  await subscription?.unsubscribe();
+}
+
+/** @param {Storage} storage @param {string} user */
+async function forgetUser(storage, user) {
+  const own = scoped(storage, user);
+  for (const [key] of await own.list("")) await own.delete(key);
+  for (const [key] of await storage.list(`history/${user}/`)) await storage.delete(key);
+  for (const [key, row] of await storage.list("outbox/")) if (/** @type {any} */ (row).user === user) await storage.delete(key);
+}
