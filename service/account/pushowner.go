@@ -63,7 +63,8 @@ func (s backend) settleEndpoint(ctx context.Context, e endpointUse, registering 
 		if err != nil || (owner == e.user) == (len(own) > 0) {
 			return err
 		}
-		switch other := (endpointUse{owner, e.handle}); {
+		other := endpointUse{owner, e.handle}
+		switch {
 		case owner == e.user:
 			_, err = s.do(ctx, "push", e.handle, user.FreeHandle{Handle: e.handle, User: e.user})
 		case owner == "":
