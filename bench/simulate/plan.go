@@ -59,6 +59,9 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 		duration:         60 * time.Second, gap: pick(rnd, 150*time.Millisecond, 250*time.Millisecond, 600*time.Millisecond),
 		beyondModel: seed%4 == 0,
 	}
+	if p.level == fsm.LevelMax && seed%4 == 1 {
+		p.level = fsm.Level6
+	}
 	p.patience = p.gap.Seconds() * pick(rnd, 0.5, 0.75, 1.25) // about two faults are active at a time, so the cluster also makes progress
 	if rnd.IntN(8) == 0 {
 		p.logStore = "pebble"
