@@ -62,6 +62,10 @@ export interface ImportedAccount {
     claimable?: boolean;
     /** The account has been deleted. */
     deleted?: boolean;
+    /** The last imported value of `guest`. */
+    guest?: boolean;
+    /** An import has disabled the account, and no one has claimed it. */
+    dormant?: boolean;
 }
 /** A new password link of an imported account. */
 export interface PasswordLink {
@@ -113,6 +117,8 @@ export interface ImportEntry {
     archived?: boolean;
     /** The settings to change even if their values are empty or false. A new title must be named here. Requires feature level 5. */
     set?: ("title" | "topic" | "public" | "admins_only" | "archived")[];
+    /** The permissions to change, in a settings entry. Requires feature level 7. */
+    permissions?: Partial<Record<"invite" | "everyone" | "pin_messages" | "set_topic", "members" | "admins">>;
     /** Identifies a message in the other system, even after its deletion. Requires feature level 5. */
     ref?: number;
 }

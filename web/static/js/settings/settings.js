@@ -23,8 +23,8 @@ import { BlockedUsers } from "./blocked.js";
 import { Availability } from "./availability.js";
 import { Discoverability } from "./discoverability.js";
 import { Form } from "./form.js";
-import { OwnWebhooks } from "./own-webhooks.js";
 import { NotificationSettings } from "./notifications.js";
+import { OwnWebhooks } from "./own-webhooks.js";
 import { signOut } from "./sign-out.js";
 
 /** @type {Record<string, [icon: string, title: string, Page: Function]>} */
