@@ -42,7 +42,7 @@ func (l Level) Brings() string {
 	case l == Level7:
 		return "incoming webhooks that outlast password changes and expired sessions, and that admins can take over; " +
 			"no guests as successors of owners; continued SSO checks of demoted administrators; " +
-			"email notices of reminders; scheduled messages that keep their order; permissions in imports"
+			"email notices of reminders; scheduled messages that keep their order; permissions in imports; one user per push endpoint"
 	case l == Level6:
 		return "guests; scheduled messages and reminders; custom emoji; the workspace's name and logo; " +
 			"permissions to pin messages and set the topic; last messages in the conversation list; " +

@@ -57,7 +57,7 @@ func (m *Machine) appendBatch(h *hot, c *Import, row rows.Import) (fsm.Result, e
 	if h != nil {
 		before, m.extending = h.HeadInfo, !h.Importing
 	}
-	defer func() { m.extending = false }()
+	defer func() { m.extending, m.stoppedByImport = false, nil }()
 	if m.extending && row.Extended == 0 { // edits in this batch already depend on it
 		row.Extended = row.Head + 1
 		if err := m.put(h.Prefix.Numbered(rows.KindImport), &row); err != nil {
@@ -78,6 +78,9 @@ func (m *Machine) appendBatch(h *hot, c *Import, row rows.Import) (fsm.Result, e
 	err = cmp.Or(m.put(h.Prefix.Numbered(rows.KindImport), &row), m.putRefs(h, c.Entries[:h.Seq-before.Seq]), m.setConv(h))
 	if err == nil && (c.Last || slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.Op == ImportMessage })) {
 		err = m.readAll(h, before.MsgNo)
+	}
+	if err == nil {
+		err = m.announceStopped(h, m.stoppedByImport, len(c.Entries))
 	}
 	if res.Refused() {
 		m.eraseUnapplied(h, c)

@@ -25,6 +25,7 @@ type Machine struct {
 	extending  bool  // that entry is added to a completed import
 
 	importedAuthors map[chat.UserID]bool // the senders that the current import batch has indexed; nil for other commands
+	stoppedByImport []rows.Webhook       // the webhooks whose creators that batch has removed
 
 	capitals chat.Capitals // of the client id of the present command
 

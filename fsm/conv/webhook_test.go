@@ -164,3 +164,15 @@ func TestGoldenWebhookRow(t *testing.T) {
 		t.Errorf("encoding = %s, want %s", got, want)
 	}
 }
+
+func TestImportThatStopsAWebhookTellsTheConversation(t *testing.T) {
+	s := newImportedScene(t)
+	s.ok(fsm.RaiseLevel{To: fsm.Level7})
+	s.extend(chat.OK, lateMember("eve", chat.Admin))
+	s.ok(s.createWebhook("eve", 1))
+	last := s.ok(s.postWebhook(1))
+	s.extend(chat.OK, lateMember("eve", chat.NoRole), lateMessage("ann", 0))
+	s.equal("the entry after the batch", s.entry(last+3).Body.Text, `{"webhook_stopped":"hook:Build_bot:010000000000"}`)
+	s.extend(chat.OK, lateMessage("ann", 0))
+	s.equal("the next entry", s.say("ann", 0), last+5)
+}

@@ -95,18 +95,25 @@ func (m *Machine) stopWebhooks(h *hot, by []chat.UserID, sessions ...uint64) err
 	all = slices.DeleteFunc(all, func(w rows.Webhook) bool {
 		return w.Revoked() || w.ByApp || !slices.Contains(by, w.By) || !selects(sessions, w.Session)
 	})
-	announce := m.tx.Level >= fsm.Level7 && m.kind != rows.ByImporter // an importer has numbered its entries in advance
-	defer m.actAs(rows.ByJob, chat.AppDevice)()
-	server := action{m: m, h: h, user: ServerUser, role: chat.Owner}
-	for i, w := range all {
+	for _, w := range all {
 		w.CreatorRemoved = true
-		if err = m.put(webhookKey(h, w.ID()), &w); err == nil && announce {
-			const taken = 2 // the salts of a ban's removal, and of a successor's promotion
-			_, err = m.withOwnSalt(taken+i, func() (fsm.Result, error) { return server.alter(webhookEvent("webhook_stopped", &w)) })
-		}
-		if err != nil {
+		if err := m.put(webhookKey(h, w.ID()), &w); err != nil {
 			return err
 		}
 	}
-	return nil
+	if m.kind == rows.ByImporter { // the entries of a batch must be consecutive
+		m.stoppedByImport = append(m.stoppedByImport, all...)
+		return nil
+	}
+	return m.announceStopped(h, all, 2) // a ban's removal and a successor's promotion come first
+}
+
+// announceStopped appends the entries about stopped webhooks. The command's other entries have taken that many salts.
+func (m *Machine) announceStopped(h *hot, stopped []rows.Webhook, taken int) (err error) {
+	defer m.actAs(rows.ByJob, chat.AppDevice)()
+	server := action{m: m, h: h, user: ServerUser, role: chat.Owner}
+	for i := 0; i < len(stopped) && err == nil && m.tx.Level >= fsm.Level7; i++ {
+		_, err = m.withOwnSalt(taken+i, func() (fsm.Result, error) { return server.alter(webhookEvent("webhook_stopped", &stopped[i])) })
+	}
+	return err
 }
