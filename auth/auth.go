@@ -178,6 +178,9 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 		switch err := v.Confine(context.Background(), p.User); {
 		case chat.CodeOf(err) == chat.Invalid: // the cluster has no guests yet
 			return Principal{}, v.refuse(now, err)
+		case chat.CodeOf(err) == chat.Conflict: // an administrative role prevents it, but may end before the token does
+			p.Guest = false
+			return v.Recheck(p)
 		case err != nil: // during an outage, the token alone confines the request, and the next one tries again
 			p, err = v.Recheck(p)
 			p.Guest = true

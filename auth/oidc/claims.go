@@ -45,8 +45,9 @@ func (c Claims) Values(name string) (all []string) {
 		return slices.Sorted(maps.Keys(v))
 	case []any:
 		for _, item := range v {
-			if s, ok := item.(string); ok {
-				all = append(all, s)
+			switch item.(type) {
+			case string, float64:
+				all = append(all, Claims{name: item}.Values(name)...)
 			}
 		}
 	}

@@ -39,13 +39,16 @@ func (s *Provisioning) SetGuest(ctx context.Context, u chat.UserID, guest bool) 
 }
 
 // Confine makes a user a guest because their identity provider describes them as one, and creates the account if necessary. A user with an
-// administrative role remains a member.
+// administrative role remains a member, and the error has the code [chat.Conflict].
 func (s *Provisioning) Confine(ctx context.Context, u chat.UserID) error {
 	brief, cancel := context.WithTimeout(ctx, liveWait) // a request with a bearer token waits for it
 	defer cancel()
 	known, err := s.account(brief, u)
-	if err != nil || known.Flags&(user.Guest|user.Deleted|user.Admin|user.Roles) != 0 {
+	if err != nil || known.Flags&(user.Guest|user.Deleted) != 0 {
 		return err
+	}
+	if known.Flags&(user.Admin|user.Roles) != 0 {
+		return chat.E("convert an account", chat.Conflict, "a user with an administrative role cannot be a guest", nil)
 	}
 	if err := s.createGuest(ctx, u); chat.CodeOf(err) != chat.Exists {
 		return err

@@ -2,6 +2,7 @@ package account_test
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"testing"
 	"testing/synctest"
@@ -176,5 +177,29 @@ func TestDamagedInvitationCreatesNoMember(t *testing.T) {
 	}
 	if reason, _ := chat.ReasonOf(err); reason != chat.ReasonInvitationInvalid {
 		t.Errorf("registering returned %v", err)
+	}
+}
+
+func TestDemotedAdministratorBecomesTheGuestThatSCIMDescribed(t *testing.T) {
+	h, ctx := open(t, account.Open), t.Context()
+	for _, u := range []chat.UserID{"ann", "bob"} {
+		h.apply(user.Register{User: u, Password: "hash", Flags: user.Admin})
+	}
+	if err := errors.Join(h.Provision(ctx, "ann", account.ExternalProfile{Guest: new(true)}), h.MakeAdmin(ctx, "ann", false)); err != nil {
+		t.Fatal(err)
+	}
+	if known, err := h.Known(ctx, "ann"); err != nil || known.Flags != user.Guest {
+		t.Errorf("flags %#x, error %v, want a guest", known.Flags, err)
+	}
+}
+
+func TestImportedGuestWithAnUnusedSCIMAccount(t *testing.T) {
+	h, ctx := open(t, account.Open), t.Context()
+	err := h.Provision(ctx, "staff:gil", account.ExternalProfile{})
+	if err == nil {
+		_, err = h.Import(ctx, imports.Account{User: "staff:gil", Origin: "slack:U1", Guest: true, Alias: true}, account.ImportOptions{})
+	}
+	if known, _ := h.Known(ctx, "staff:gil"); err != nil || known.Flags != user.Guest {
+		t.Errorf("flags %#x, error %v, want a guest", known.Flags, err)
 	}
 }

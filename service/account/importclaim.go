@@ -40,13 +40,10 @@ func (s *Provisioning) IsNew(ctx context.Context, u chat.UserID) (bool, error) {
 	return !used, err
 }
 
-// ImportedWith returns the enabled account to which an import gave an email address, or "".
-func (s *Provisioning) ImportedWith(ctx context.Context, address string) (chat.UserID, error) {
+// ImportedWith returns the account to which an import gave an email address, or the zero value.
+func (s *Provisioning) ImportedWith(ctx context.Context, address string) (user.Account, error) {
 	i, err := s.importedWith(ctx, strings.ToLower(address))
-	if err != nil || i.Account.Status() == user.StatusRevoked {
-		return "", err
-	}
-	return i.Account.User, nil
+	return i.Account, err
 }
 
 // importedWith returns the account to which an import gave an address in lowercase, or the zero value.

@@ -60,7 +60,7 @@ func (s *Directory) ImportedAccounts(ctx context.Context, after chat.UserID) (pa
 			page.Users[n] = imports.KnownAccount{
 				User: i.Account.User, Origin: i.Origin, Aliases: i.Aliases, Name: profileName(i.Profile),
 				Tracked: i.Exported.AsOfMS != 0, Claimable: i.Claimable(), Deleted: i.Account.Flags&user.Deleted != 0,
-				Guest: new(i.Exported.Guest), Dormant: i.Unclaimed && i.DisabledBy&user.ByImport != 0,
+				Guest: new(i.Exported.Guest), Dormant: i.Unclaimed && i.DisabledBy&user.ByImport != 0 && i.Account.Flags&user.Guest == 0,
 			}
 			if slices.Contains(i.Handles, i.Exported.Address) {
 				page.Users[n].Email = i.Exported.Address

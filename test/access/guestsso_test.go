@@ -46,6 +46,9 @@ func TestGuestsWithSSO(t *testing.T) {
 	}
 	json.Unmarshal([]byte(w.must("tom", "POST", "/v1/conversations/project/invitations", `{"guest":true}`)), &made)
 	json.Unmarshal([]byte(w.must("root", "POST", "/v1/admin/invitations", `{"ttl_seconds":600,"guest":true}`)), &made)
+	for _, disabled := range []bool{true, false} {
+		w.must("root", "POST", "/v1/admin/users/disable", `{"user":"staff:unused","disabled":%v}`, disabled)
+	}
 	link, none, agency := "join=project/"+made.Code, ssotest.Claims{}, ssotest.Claims{"groups": []string{"agency", "it"}}
 	for _, step := range []struct {
 		name, query string
@@ -59,6 +62,8 @@ func TestGuestsWithSSO(t *testing.T) {
 		{"grouped", "", agency, "guest"},
 		{"grouped", "", none, "guest"},
 		{"numbered", "", ssotest.Claims{"acct": 1}, "guest"},
+		{"listed", "", ssotest.Claims{"acct": []int{7, 1}}, "guest"},
+		{"unused", link, none, "guest"},
 		{"overage", "", ssotest.Claims{"hasgroups": true}, "refused=staff/failed"},
 		{"admin", "", ssotest.Claims{"groups": []string{"it"}}, "member"},
 		{"admin", "", agency, "guest"},
@@ -73,5 +78,14 @@ func TestGuestsWithSSO(t *testing.T) {
 	wait.True(t, "a check to confine the employee", func() bool { return kindOf(made.Token) == "guest" })
 
 	bearer := provider.Sign(t, ssotest.Claims{"iss": provider.URL, "aud": "api", "sub": "program", "exp": time.Now().Add(time.Hour).Unix(), "acct": 1})
+	w.expect(404, "", bearer, "GET", "/v1/conversations/general", "")
+
+	signIn("boss", "", none)
+	for _, u := range []string{"tom", "staff:boss"} {
+		w.must("root", "POST", "/v1/admin/users/admin", `{"user":%q,"admin":true}`, u)
+	}
+	bearer = provider.Sign(t, ssotest.Claims{"iss": provider.URL, "aud": "api", "sub": "boss", "exp": time.Now().Add(time.Hour).Unix(), "acct": 1})
+	w.expect(200, "", bearer, "GET", "/v1/conversations/general", "")
+	w.must("root", "POST", "/v1/admin/users/admin", `{"user":"staff:boss","admin":false}`)
 	w.expect(404, "", bearer, "GET", "/v1/conversations/general", "")
 }

@@ -116,7 +116,7 @@ type KnownAccount struct {
 
 	// Guest is the last imported value of [Account.Guest]. Repeating it does not convert the account. Older servers omit it.
 	Guest *bool `json:"guest,omitempty"`
-	// Dormant means that an import has disabled the account, and that no one has claimed it.
+	// Dormant means that an import has disabled the account of a member, and that no one has claimed it.
 	Dormant bool `json:"dormant,omitempty"`
 }
 

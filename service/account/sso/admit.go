@@ -85,25 +85,21 @@ func (s *Service) prepare(ctx context.Context, p *provider, u chat.UserID, claim
 	if known.Status() == user.StatusRevoked {
 		return reasonError{Disabled, fmt.Errorf("the account %s has been disabled or deleted", u)}
 	}
-	first := known.Epoch == 0
-	if first {
-		if err := s.checkNotImported(ctx, u, claims.Address()); err != nil {
+	guest, withheld := p.Guests.Match(claims)
+	if known.Epoch == 0 { // SCIM may have created the account, but nobody has signed in to it
+		confined, err := s.checkNewcomer(ctx, u, claims.Address(), invitedAsGuest)
+		if err != nil {
 			return err
 		}
+		guest = guest || confined
+		if doubt := errors.Join(withheld, incomplete); !guest && len(p.Guests) > 0 && doubt != nil {
+			return fmt.Errorf("cannot tell whether guest_claims makes this new user a guest: %w", doubt)
+		}
 	}
-	guest, withheld := p.Guests.Match(claims)
-	switch doubt := errors.Join(withheld, incomplete); {
-	case guest:
-		return s.confine(ctx, u)
-	case first && len(p.Guests) > 0 && doubt != nil:
-		return fmt.Errorf("cannot tell whether guest_claims makes this new user a guest: %w", doubt)
-	case known.Exists || !invitedAsGuest: // an invitation never changes an account
+	if !guest {
 		return nil
 	}
-	if isNew, err := s.deps.Accounts.IsNew(ctx, u); err != nil || !isNew {
-		return err
-	}
-	return s.deps.Accounts.Confine(ctx, u)
+	return s.confine(ctx, u)
 }
 
 // confine makes a user a guest, even if the provider's groups have made them an administrator.
@@ -115,21 +111,29 @@ func (s *Service) confine(ctx context.Context, u chat.UserID) error {
 	if err != nil {
 		return err
 	}
-	return s.deps.Accounts.Confine(ctx, u)
+	if err := s.deps.Accounts.Confine(ctx, u); chat.CodeOf(err) != chat.Conflict { // a role from an operator stands
+		return err
+	}
+	return nil
 }
 
-// checkNotImported rejects a new user whose history is in an account that was imported for password sign-in. History cannot be moved, and
-// that account cannot take its place, because session checks and SCIM find a provider's users by the prefix of their IDs.
-func (s *Service) checkNotImported(ctx context.Context, u chat.UserID, address string) error {
+// checkNewcomer reports whether a user without any history was invited or imported as a guest.
+//
+// It rejects one whose history is in an account that was imported for password sign-in. History cannot be moved, and that account cannot
+// take its place, because session checks and SCIM find a provider's users by the prefix of their IDs.
+func (s *Service) checkNewcomer(ctx context.Context, u chat.UserID, address string, invitedAsGuest bool) (guest bool, err error) {
 	other, err := s.deps.Accounts.ImportedWith(ctx, address)
-	if err != nil || other == "" {
-		return err
+	if err != nil || other.User == "" && !invitedAsGuest {
+		return false, err
 	}
 	if isNew, err := s.deps.Accounts.IsNew(ctx, u); err != nil || !isNew {
-		return err
+		return false, err
 	}
-	return reasonError{Imported, fmt.Errorf("the imported account %s has this user's email address; give it to them with chatnode user reset %[1]s --link, "+
-		"or disable it to let single sign-on create an account without the history", other)}
+	if other.User != "" && other.Status() != user.StatusRevoked {
+		return false, reasonError{Imported, fmt.Errorf("the imported account %s has this user's email address; give it to them with "+
+			"chatnode user reset %[1]s --link, or disable it to let single sign-on create an account without the history", other.User)}
+	}
+	return invitedAsGuest || other.Flags&user.Guest != 0, nil
 }
 
 // userOf derives the user ID in the same way as [auth.Issuer] does for bearer tokens, so that both identify the same user.

@@ -145,7 +145,9 @@ func (s *Service) Begin(r *http.Request, id string) (Step, error) {
 func (s *Service) invitedAsGuest(r *http.Request) (bool, error) {
 	q := r.URL.Query()
 	if c := r.CookiesNamed(invitationCookie); len(c) > 0 && !q.Has("join") && !q.Has("invite") {
-		q, _ = url.ParseQuery(c[0].Value) // a malformed value is no invitation
+		if q, _ = url.ParseQuery(c[0].Value); len(q) == 0 {
+			q.Set("join", c[0].Value) // a damaged invitation
+		}
 	}
 	return s.deps.Accounts.InvitesGuest(r.Context(), q.Get("join"), q.Get("invite"), ratelimit.Network(ratelimit.Host(r)))
 }

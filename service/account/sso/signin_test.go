@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/account/sso/ssotest"
@@ -261,7 +262,8 @@ func TestOnlyVerifiedAddressGetsEmail(t *testing.T) {
 
 func TestNoSecondAccountAfterAnImportForPasswords(t *testing.T) {
 	o, _ := withProvider(t, nil)
-	if _, err := o.accounts.Import(t.Context(), imports.Account{User: "ann", Origin: "slack:U1", Email: "ann@example.org"}, account.ImportOptions{}); err != nil {
+	ann := imports.Account{User: "ann", Origin: "slack:U1", Email: "ann@example.org", Guest: true}
+	if _, err := o.accounts.Import(t.Context(), ann, account.ImportOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	o.wantRefused(o.try("ann"), sso.Imported, "chatnode user reset ann --link")
@@ -269,5 +271,7 @@ func TestNoSecondAccountAfterAnImportForPasswords(t *testing.T) {
 	if err := o.accounts.Disable(t.Context(), "ann", true); err != nil {
 		t.Fatal(err)
 	}
-	o.signIn("ann")
+	if known, err := o.accounts.Known(t.Context(), o.signIn("ann").User); err != nil || known.Status() != user.StatusGuest {
+		t.Errorf("the new account has the flags %#x, error %v, want a guest", known.Flags, err)
+	}
 }

@@ -77,7 +77,7 @@ func TestGuestLinkWithSSO(t *testing.T) {
 	}
 	bob := open(chromium(t), t, f.url+"/#join=project/"+link.Code, laptop())
 	bob.continueAs("eve", ".note.bad") // the second attempt starts from a page without the link
-	bob.continueAs("bob", ".list")
+	bob.continueAs("bob", "dialog[open] .btn.main")
 	if _, err := ida.ChangeMembers(t.Context(), "project", chat.Change{User: "staff:bob", Role: chat.Admin}); err != nil {
 		t.Fatal(err)
 	}

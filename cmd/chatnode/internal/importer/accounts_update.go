@@ -103,7 +103,7 @@ func (r *run) recordAliases(ctx context.Context, all *roster, unrecorded bool) e
 			continue
 		}
 		for _, alias := range n.aliases() {
-			list = append(list, imports.Account{User: account, Origin: alias, Alias: true, SlackID: n.slackID()})
+			list = append(list, imports.Account{User: account, Origin: alias, Alias: true, SlackID: n.slackID(), Guest: n.AsGuest && !n.presumedGuest})
 		}
 	}
 	_, err := r.postAccounts(ctx, list, false)

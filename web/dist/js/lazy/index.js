@@ -146,7 +146,7 @@ ${R("Revoke")}</button></li>`;return ke`<${pe} label=${R("Incoming webhooks")} o
 ${s.length>0&&ke`<ul class="webhooks">${s.map(_)}</ul>`}
 ${i&&ke`<${hl} key=${i.id} webhook=${i} />`}
 <${N} id="webhook-name" label=${R("Name of a new webhook")} value=${a} onInput=${T=>r(T.target.value)} dir="auto"
-maxlength="40" autocomplete="off" autofocus hint=${R("A webhook stops working when its creator is no longer an admin, has a new password, or revokes the session that created it.")} />
+maxlength="40" autocomplete="off" autofocus hint=${R("A webhook stops working when its creator loses access or is no longer an admin.")} />
 ${$&&ke`<p class="note bad" role="alert"><${dl} name="alert" />${$}</p>`}
 <div class="row"><button type="button" class="btn" onClick=${n}>${R("Done")}</button>
 <button class="btn main" disabled=${d||!a.trim()}>${R("Create webhook")}</button></div></form><//>

@@ -30,7 +30,8 @@ export function SignInError({ value }) {
 /** Lets the server see whether the invitation is for a guest before it creates an account. @param {{kind: string, value: string} | null} [link] */
 function showToServer(link) {
   if (!signInMethods.providers.length || (link?.kind !== "join" && link?.kind !== "invite")) return;
-  document.cookie = `chatnode_invitation=${link.kind}=${encodeURIComponent(link.value)}; path=/v1/sign-in/; samesite=lax`;
+  const value = link.value.replace(/[^\w%]+/g, encodeURIComponent); // the escapes of a link to a conversation are still in it
+  document.cookie = `chatnode_invitation=${link.kind}=${value}; path=/v1/sign-in/; samesite=lax`;
 }
 
 /** An invitation is a secret, so it waits in this tab instead of going to the provider. @param {{kind: string, value: string} | null} [link] */

@@ -23,7 +23,7 @@ const emailColumn = [t("consoleUsers.email"), (u) => ltr(u.email ?? "–"), "lo 
 const managesColumn = [
   t("consoleUsers.manages"),
   (u) => u.manages?.map((conv) => html`<div><a href=${channelURL(conv)} dir="ltr">${conv}</a></div>`) ?? "–",
-  "wrap",
+  "lo wrap",
 ];
 
 // Below feature level 4, the server can only return all users.
