@@ -52,14 +52,10 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 		return err
 	}
 	if c.Admin != nil && id.Admin {
-		var flags user.Flags
 		if *c.Admin {
-			flags = user.Admin
-		}
-		// Only operators give and take operator roles.
-		err := s.setFlags(ctx, u, user.Admin, flags)
-		if err == nil && id.Guest && !*c.Admin { // the role has prevented the conversion until now
-			err = s.SetGuest(ctx, u, true)
+			err = s.setFlags(ctx, u, user.Admin, user.Admin)
+		} else {
+			err = s.demote(ctx, u, user.Admin) // only operators give and take operator roles
 		}
 		if reason, _ := chat.ReasonOf(err); err != nil && reason != chat.ReasonGuestAdmin { // a guest signs in without the role
 			return err
@@ -205,6 +201,11 @@ func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, addre
 	if unverified {
 		if proven, err := s.mail.SelfVerified(ctx, owner); err != nil || slices.Contains(proven, address) {
 			return cmp.Or[error](err, errAddressTaken)
+		}
+	}
+	if known.Flags&user.Guest != 0 { // probably the same person under a new ID
+		if _, err := s.ConfineNewcomer(ctx, u); err != nil {
+			return err
 		}
 	}
 	origin, err := s.directory.addressOrigin(ctx, owner, address)

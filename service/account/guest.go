@@ -56,6 +56,36 @@ func (s *Provisioning) Confine(ctx context.Context, u chat.UserID) error {
 	return s.SetGuest(ctx, u, true)
 }
 
+// ConfineNewcomer makes a user a guest because they were invited, imported or formerly known as one, and reports whether it did. It leaves
+// a user who has a history or an administrative role, or whom SCIM describes as something else.
+func (s *Provisioning) ConfineNewcomer(ctx context.Context, u chat.UserID) (bool, error) {
+	undecided, err := s.IsNew(ctx, u)
+	if err == nil && undecided {
+		err = s.eachRecord(ctx, u, func(_ *Roster, l *user.Record) error {
+			undecided = undecided && UserType(l) == ""
+			return nil
+		})
+	}
+	if err != nil || !undecided {
+		return false, err
+	}
+	if err = s.Confine(ctx, u); chat.CodeOf(err) == chat.Conflict {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// demote removes administrative roles. They may have kept SCIM or an import from making the user a guest, which neither would repeat.
+func (s *Provisioning) demote(ctx context.Context, u chat.UserID, roles user.Flags) error {
+	i, err := s.directory.Imported(ctx, u)
+	if err != nil {
+		return err
+	}
+	held := i.Account.Flags & (user.Admin | user.Roles)
+	guest := guestFlag(held != 0 && held&^roles == 0 && (i.Identity.Guest || i.Exported.Guest))
+	return s.setFlags(ctx, u, roles|guest, guest)
+}
+
 // createGuest creates the account of a guest who signs in elsewhere. It fails with [chat.Exists] if the user has an account.
 func (s *Provisioning) createGuest(ctx context.Context, u chat.UserID) error {
 	const op = "add a guest"

@@ -203,3 +203,16 @@ func TestImportedGuestWithAnUnusedSCIMAccount(t *testing.T) {
 		t.Errorf("flags %#x, error %v, want a guest", known.Flags, err)
 	}
 }
+
+func TestGuestsAddressUnderANewID(t *testing.T) {
+	for resource, want := range map[string]user.Status{`{}`: user.StatusGuest, `{"userType":"Employee"}`: user.StatusMember} {
+		h, ctx := open(t, account.Open), t.Context()
+		const address = "gil@example.org"
+		standing := user.Standing{User: "staff:new", Active: true, Address: address}
+		err := errors.Join(h.Provision(ctx, "staff:old", account.ExternalProfile{Address: address, Guest: new(true)}), h.Disable(ctx, "staff:old", true),
+			h.Roster("staff:").Set(ctx, &user.Record{ID: chat.ClientID{1}, Key: address, Standing: standing, Resource: []byte(resource)}))
+		if known, _ := h.Known(ctx, "staff:new"); err != nil || known.Status() != want {
+			t.Errorf("%s: flags %#x, error %v, want the status %d", resource, known.Flags, err, want)
+		}
+	}
+}

@@ -45,11 +45,8 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 		if err := s.claimSlackID(ctx, a); err != nil { // first, because an importer does not repeat an alias that is stored
 			return state, err
 		}
-		if a.Guest && !state.Guest && was.Identity.Known && was.Account.Flags&^user.Disabled == 0 { // SCIM often omits that someone is a guest
-			if state.Guest, err = s.IsNew(ctx, a.User); err == nil && state.Guest {
-				err = s.SetGuest(ctx, a.User, true)
-			}
-			if err != nil {
+		if a.Guest && !state.Guest && was.Identity.Known { // SCIM often omits that someone is a guest
+			if state.Guest, err = s.ConfineNewcomer(ctx, a.User); err != nil {
 				return state, err
 			}
 		}

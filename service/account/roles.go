@@ -31,13 +31,7 @@ func (s *Provisioning) MakeAdmin(ctx context.Context, u chat.UserID, admin bool)
 	if s.deps.Store.Level() >= fsm.Level3 {
 		mask |= user.Roles
 	}
-	i, err := s.directory.Imported(ctx, u)
-	if err != nil {
-		return err
-	}
-	// The role may have kept SCIM or an import from making the user a guest, and they do not repeat that.
-	guest := guestFlag(i.Account.Flags&mask != 0 && (i.Identity.Guest || i.Exported.Guest))
-	return s.unlessLastAdmin(ctx, u, func(ctx context.Context) error { return s.setFlags(ctx, u, mask|guest, guest) })
+	return s.unlessLastAdmin(ctx, u, func(ctx context.Context) error { return s.demote(ctx, u, mask) })
 }
 
 // SetRoles replaces all administrative rights of an account with the given roles. If the account loses any rights, its sessions

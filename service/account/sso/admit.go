@@ -117,7 +117,7 @@ func (s *Service) confine(ctx context.Context, u chat.UserID) error {
 	return nil
 }
 
-// checkNewcomer reports whether a user without any history was invited or imported as a guest.
+// checkNewcomer confines a user without any history who was invited or imported as a guest, and reports whether it did.
 //
 // It rejects one whose history is in an account that was imported for password sign-in. History cannot be moved, and that account cannot
 // take its place, because session checks and SCIM find a provider's users by the prefix of their IDs.
@@ -133,7 +133,10 @@ func (s *Service) checkNewcomer(ctx context.Context, u chat.UserID, address stri
 		return false, reasonError{Imported, fmt.Errorf("the imported account %s has this user's email address; give it to them with "+
 			"chatnode user reset %[1]s --link, or disable it to let single sign-on create an account without the history", other.User)}
 	}
-	return invitedAsGuest || other.Flags&user.Guest != 0, nil
+	if !invitedAsGuest && other.Flags&user.Guest == 0 {
+		return false, nil
+	}
+	return s.deps.Accounts.ConfineNewcomer(ctx, u)
 }
 
 // userOf derives the user ID in the same way as [auth.Issuer] does for bearer tokens, so that both identify the same user.
