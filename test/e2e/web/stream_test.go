@@ -16,9 +16,13 @@ new MutationObserver((changes) => {
   for (const { target, addedNodes } of changes) if (target.matches?.("p.sr[aria-live]")) announced.push(...[...addedNodes].map((n) => n.textContent));
 }).observe(document.body, { childList: true, subtree: true }); 0`
 
-// skipAMinute makes the next timer of almost a minute fire immediately, and advances the page's clocks by that time.
+// skipAMinute makes the next timer of almost a minute fire immediately, and advances the page's clocks by that time
+// until restoreClocks is called. It hides Date headers, from which the SDK would correct the time.
 const skipAMinute = `{
   const { setTimeout: later } = window, [wall, monotonic] = [Date.now, performance.now.bind(performance)];
+  const { get } = Headers.prototype;
+  Headers.prototype.get = function (name) { return /^date$/i.test(name) ? null : get.call(this, name); };
+  window.restoreClocks = () => void ([Date.now, performance.now] = [wall, monotonic]);
   window.setTimeout = (run, ms, ...rest) => {
     if (!(ms > 30000 && ms < 65000) || ms === 60000) return later(run, ms, ...rest);
     Object.assign(window, { setTimeout: later });
@@ -71,8 +75,15 @@ func TestStreamedMessage(t *testing.T) {
 	}
 
 	run[any](ann, skipAMinute)
-	_, err = bot.Send(t.Context(), client.Message{Conv: conv, Text: "Black tea", More: true})
+	ack, err = bot.Send(t.Context(), client.Message{Conv: conv, Text: "Black tea", More: true})
 	noError(t, err)
 	call[string](ann, "says", ".stream-status", "Interrupted")
 	ann.shot("interrupted")
+
+	// After the time is corrected backward, the next render shows "Writing…" and must start a new timer.
+	run[any](ann, "restoreClocks();"+skipAMinute)
+	_, err = bot.React(t.Context(), conv, ack.Seq, "👍")
+	noError(t, err)
+	call[string](ann, "says", ".reactions", "👍")
+	call[string](ann, "says", ".stream-status", "Interrupted")
 }

@@ -12,7 +12,7 @@ export function StreamStatus({ updated, client }) {
     if (left <= 0) return;
     const timer = setTimeout(() => setChecks(checks + 1), left);
     return () => clearTimeout(timer);
-  }, [updated, checks]);
+  }, [updated, checks, left > 0]); // a correction of the clock can make `left` positive again
   return left > 0
     ? html`<span class="stream-status writing">${t("messages.streaming")}</span>`
     : html`<span class="stream-status" title=${t("messages.interruptedHint")}>${t("messages.interrupted")}</span>`;
