@@ -68,7 +68,7 @@ func (m *Machine) readOwn(h *hot, v *AppendView) error {
 		return m.uncount(h, h.MsgNo)
 	}
 	if m.tx.Level >= fsm.Level6 && string(v.Device) == string(chat.ScheduledDevice) {
-		if m.tx.Level >= fsm.Level7 && h.ID == chat.DirectID(user, user) {
+		if m.tx.Level >= fsm.Level7 && rows.ScheduledToSelf(h.ID, user, v.Device) {
 			return nil
 		}
 		if latest, err := rows.LatestCounted(m.tx.W, &h.Prefix, h.MsgNo-1); err != nil || latest > k.ReadNo {

@@ -152,7 +152,7 @@ func (in *change) suspendLinks(routine bool) error {
 		return err
 	}
 	in.Rejected, in.Lapsed = true, routine
-	if in.Level >= fsm.Level7 && !routine { // only a revocation tells the conversations
+	if in.Level >= fsm.Level7 && !routine { // a suspension alone would stop the webhooks without a notice
 		if err := in.revokeLinks(false); err != nil {
 			return err
 		}

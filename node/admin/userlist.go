@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"encoding/base64"
 	"fmt"
 	"net/http"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/account/usersearch"
@@ -43,17 +46,31 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 	for i, found := range page.Accounts {
 		u := describeUser(found.User, found.State)
 		u.Name, u.Email, u.SSO = found.Name, found.Address, u.Kind == "token" && a.UsesSSO(found.User)
-		if q.Filter == usersearch.Guests && q.Addresses {
-			if u.Manages, err = a.Accounts.Managed(r.Context(), u.User); err != nil {
-				return nil, err
-			}
-		}
 		answer.Users[i] = u
+	}
+	if q.Filter == usersearch.Guests && q.Addresses {
+		if err := a.addManaged(r.Context(), answer.Users); err != nil {
+			return nil, err
+		}
 	}
 	if page.More {
 		answer.Next = base64.RawURLEncoding.EncodeToString([]byte(userCursorPrefix + next.After))
 	}
 	return answer, nil
+}
+
+// addManaged sets [UserAnswer.Manages], which can take one read per user and Raft group.
+func (a *admin) addManaged(ctx context.Context, users []UserAnswer) error {
+	const concurrentMax = 16
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(concurrentMax)
+	for i := range users {
+		all.Go(func() (err error) {
+			users[i].Manages, err = a.Accounts.Managed(ctx, users[i].User)
+			return err
+		})
+	}
+	return all.Wait()
 }
 
 func accountsQueryOf(r *http.Request) (q usersearch.AccountsQuery, err error) {

@@ -58,7 +58,7 @@ type verdict struct {
 	at        time.Time // when the read began; the verdict reflects every revocation before that time if it is confirmed
 	status    user.Status
 	confirmed bool // the verdict came from the leader of the user's Raft group
-	assumed   bool // no replica has ever told this process about the credential
+	assumed   bool // this process has never been able to read the credential from a replica
 }
 
 func (v verdict) live() bool { return v.status != user.StatusRevoked }

@@ -97,8 +97,8 @@ func (s *Provisioning) createGuest(ctx context.Context, u chat.UserID) error {
 	return err
 }
 
-// InvitesGuest reports whether a link to a conversation or an administrator's invitation may have been made for guests, even if it has
-// ended. That includes one that is damaged or no longer stored. Either may be "".
+// InvitesGuest reports whether a link to a conversation or an administrator's invitation may be intended for guests, even if it has
+// expired or was revoked. That includes one that is damaged or no longer stored. Both join and invitation may be "".
 func (s *Provisioning) InvitesGuest(ctx context.Context, join, invitation, address string) (bool, error) {
 	if join+invitation == "" || s.deps.Store.Level() < fsm.Level6 {
 		return false, nil

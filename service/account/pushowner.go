@@ -24,7 +24,7 @@ const (
 	settleWait     = 2 * time.Second // for work that the next sweep can repeat
 )
 
-// endpointUse says that a user has, or once had, a subscription to the endpoint with the given handle.
+// endpointUse identifies a user who has, or once had, a subscription to the endpoint with the given handle.
 type endpointUse struct {
 	user   chat.UserID
 	handle string
@@ -48,7 +48,7 @@ func endpointHandle(stored []byte) string {
 }
 
 // settleEndpoint makes a handle agree with a user's subscriptions, by claiming or freeing it. If another user has the endpoint too, the
-// older subscription is deleted. With `registering`, this user's counts as the newer one, whatever the clocks say.
+// older subscription is deleted. With `registering`, this user's counts as the newer one, regardless of the timestamps.
 func (s backend) settleEndpoint(ctx context.Context, e endpointUse, registering bool) error {
 	if e.handle == "" || s.deps.Store.Level() < fsm.Level7 {
 		return nil

@@ -22,7 +22,7 @@ const (
 	endpointsPerStep   = 10
 )
 
-// endpointSweep is one pass over a Raft group's push subscriptions, and then over its handles.
+// endpointSweep is the progress of one scan, which reads a Raft group's push subscriptions and then its handles.
 type endpointSweep struct {
 	start      time.Time
 	afterUser  chat.UserID

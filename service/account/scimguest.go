@@ -23,8 +23,8 @@ func IsGuestType(userType string) bool {
 	return strings.EqualFold(strings.TrimSpace(userType), "guest")
 }
 
-// convert makes a user a guest or a member, if their current SCIM record explicitly says so and the provider said otherwise before. An
-// order is not enough, because it may be outdated and does not distinguish a member from a missing userType.
+// convert makes a user a guest or a member, if the userType in their current SCIM record has changed to that. It reads the record,
+// because a [user.Order] may be outdated and does not distinguish a member from a missing userType.
 func (r *Roster) convert(ctx context.Context, u chat.UserID, guest bool) error {
 	if id, err := r.s.directory.Identity(ctx, u); err != nil || id.Guest == guest {
 		return err
@@ -52,7 +52,7 @@ func (r *Roster) PrepareGuest(ctx context.Context, l *user.Record, former chat.U
 	if err := r.checkRecord(ctx, l); err != nil {
 		return err
 	}
-	_, err = r.s.do(ctx, opRoster, string(l.User), user.Register{User: l.User, Flags: user.Guest})
+	err = r.s.createGuest(ctx, l.User)
 	switch code := chat.CodeOf(err); {
 	case code == chat.Exists && stays:
 		return r.demote(ctx, l)

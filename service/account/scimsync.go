@@ -194,7 +194,7 @@ func (s *groupSync) syncConv(ctx context.Context, id chat.ConvID) error {
 
 var (
 	errUnfinished = errors.New("the conversation needs another synchronization")
-	errAccounts   = errors.New("cannot read the accounts of new members") // says nothing about the conversation's own Raft group
+	errAccounts   = errors.New("cannot read the accounts of new members") // the conversation's own Raft group may still be available
 )
 
 func isOutage(err error) bool {

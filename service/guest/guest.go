@@ -58,12 +58,15 @@ func CheckSubscription(ctx context.Context, s Store, who *auth.Principal, conv c
 	return CheckConv(ctx, s, who, authz.Reads, conv)
 }
 
+// ErrNotFound does not reveal whether a conversation is missing or hidden from the caller.
+var ErrNotFound = chat.E("authorize", chat.NotFound, "no such conversation, or you are not a member of it", nil)
+
 // hidden returns the error for something that the caller may not see.
 func hidden(who *auth.Principal) error {
 	if who.Provisional {
 		return authz.ErrProvisional
 	}
-	return chat.E("authorize", chat.NotFound, "no such conversation, or you are not a member of it", nil)
+	return ErrNotFound
 }
 
 func checkPerson(ctx context.Context, s Store, who *auth.Principal, other chat.UserID, least reads.Tie) error {

@@ -139,7 +139,7 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 				return nil, nil
 			}
 			at := slices.IndexFunc(p.Notes, func(n chat.Note) bool { return n.Seq == e.Seq })
-			own := e.Sender == u && (e.Device != chat.ScheduledDevice || n.Conv != chat.DirectID(u, u))
+			own := e.Sender == u && !rows.ScheduledToSelf(n.Conv, u, e.Device)
 			if e.Type != chat.Message || own || blocked[e.Sender] || e.Erased() || at >= 0 && p.Notes[at].Erased {
 				continue
 			}

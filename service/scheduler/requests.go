@@ -86,7 +86,7 @@ func (s Service) checkConv(ctx context.Context, who *auth.Principal, item *chat.
 	defer cancel()
 	access, err := router.Ask(ctx, s.Backend, reads.AccessesQuery{Conv: item.Conv, Users: []chat.UserID{who.User}})
 	if err == nil && (access.Head == 0 || access.Since[0] == 0 && item.Kind == chat.ScheduledMessage) {
-		return chat.E(op, chat.NotFound, "no such conversation, or you are not a member of it", nil)
+		return guest.ErrNotFound
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func PlanSuccession(ctx context.Context, r router.Reader, level fsm.Level, id ch
 	defer cancel()
 	successor, err := findSuccessor(ctx, r, level, id, changes)
 	switch {
-	case err != nil && chat.CodeOf(err) != chat.NotFound: // the state machine words that rejection
+	case err != nil && chat.CodeOf(err) != chat.NotFound: // the state machine rejects an unknown conversation itself
 		return Succession{}, chat.E("members", chat.Unavailable, "the conversation's owners cannot be looked up right now; try again", err)
 	case successor == "" || level >= fsm.Level7:
 		return Succession{Successor: successor}, nil

@@ -181,7 +181,7 @@ func (s *missedSearch) addMentions(list []rows.Mention, personal bool, most int)
 
 // add adds an entry if it is an unread message from someone else, or one that the user scheduled to themselves.
 func (s *missedSearch) add(e *rows.Stored, personal bool) {
-	own := string(e.Sender) == string(s.User) && (string(e.Device) != string(chat.ScheduledDevice) || s.Conv != chat.DirectID(s.User, s.User))
+	own := string(e.Sender) == string(s.User) && !rows.ScheduledToSelf(s.Conv, s.User, e.Device)
 	if e.Type != chat.Message || e.Erased() || !s.in.see.Sees(e.Seq) || own || e.Imported() {
 		return
 	}

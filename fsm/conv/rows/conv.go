@@ -215,6 +215,11 @@ const directPrefix = "d~"
 // IsReserved reports whether an ID has the reserved prefix, which unencrypted groups and channels may not use.
 func IsReserved(conv chat.ConvID) bool { return strings.HasPrefix(string(conv), directPrefix) }
 
+// ScheduledToSelf reports whether a message was scheduled to its sender alone. Unlike their other messages, it notifies them.
+func ScheduledToSelf[D ~string | ~[]byte](conv chat.ConvID, sender chat.UserID, device D) bool {
+	return string(device) == string(chat.ScheduledDevice) && conv == chat.DirectID(sender, sender)
+}
+
 // IsDirect reports whether conv is the ID of a direct conversation, encrypted or not.
 func IsDirect(conv chat.ConvID) bool { return IsReserved(conv) && !chat.IsPrivateGroup(conv) }
 

@@ -168,7 +168,7 @@ func (g *group) store(edit *groupEdit) error {
 	return nil
 }
 
-// logSkipped tells the operator what a successful request left out, because SCIM has no way to tell the provider.
+// logSkipped logs what a successful request left out, because a SCIM response cannot carry warnings.
 func (g *group) logSkipped(edit *groupEdit, done account.GroupResult) {
 	if reason := edit.notAdded(done.GroupChange); reason != "" {
 		g.log.Warn("a SCIM group lists members that could not be added", "scim_group", g.id.String(), "reason", reason)

@@ -93,7 +93,7 @@ func (w *writer) changedPermissions() (want chat.Permissions) {
 	return want
 }
 
-// makeDefault makes a new channel a default channel if it was one. A later run cannot tell whether an administrator has undone that.
+// makeDefault copies a channel's default status on its first import only, because an administrator may remove it afterwards.
 func (s *sender) makeDefault(ctx context.Context) (err error) {
 	if !s.Default || !s.Public || s.Archived || s.wasDone {
 		return nil

@@ -51,7 +51,7 @@ be verified again. The command lists your incoming webhooks that keep working.`,
 	})
 }
 
-// listKeptWebhooks tells the user which incoming webhooks have outlasted a password change.
+// listKeptWebhooks prints the incoming webhooks that still work after a password change.
 func (a *app) listKeptWebhooks(ctx context.Context, c *adminclient.Client) {
 	var own struct {
 		Webhooks []struct{ Conv, ID, Name string }

@@ -45,7 +45,7 @@ type User struct {
 	Inactive bool // deactivated, or not in the export's list of users
 	Unlisted bool // the export mentions the user, but has no record of their state
 	Outsider bool // active, but not a member of the team whose channels become public
-	Member   bool // the export states that the user is not a guest; with neither this nor Guest, it does not say
+	Member   bool // the export states that the user is not a guest; with neither this nor Guest, the status is unknown
 	Foreign  bool // seems to belong to another organization
 
 	Account chat.UserID // set by the importer before it reads any messages
@@ -53,7 +53,7 @@ type User struct {
 
 	SharesEmail   bool // likewise: another person in the export has the same address
 	MappedExactly bool // likewise: the user map names the user by their most specific identifier
-	GuestHere     bool // likewise: the account is a guest, whatever the export says
+	GuestHere     bool // likewise: the account is a guest, regardless of the export
 }
 
 // DeletedName replaces the name in a mention of a user who is [User.Deleted]. The brackets keep it from matching an account.
