@@ -29,6 +29,8 @@ import (
 
 // Deps is what the routes stand on.
 type Deps struct {
+	CutOff func() bool // reports whether this process reaches no quorum; may be nil
+
 	Backend   session.Backend
 	Marks     *session.Marks                                                              // of the whole node
 	Follow    func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func()) // as [session.Deps] has it

@@ -17,6 +17,9 @@ func (s *Server) fail(err error, c echo.Context) {
 		return
 	}
 	h, p := c.Response().Header(), problemOf(err)
+	if p.Code == chat.Unavailable && s.deps.CutOff != nil && s.deps.CutOff() {
+		p.Code = chat.ShuttingDn // some released SDKs try another server only after this code
+	}
 	p.RequestID = h.Get(echo.HeaderXRequestID)
 	p.NoToken = bearer(c) == ""
 	if wire.FaultOf(p.Code).OfService() {

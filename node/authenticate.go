@@ -69,3 +69,12 @@ func (n *base) openAuth(secret string) (err error) {
 	n.secrets.Trust(n.cluster, n.issuers.verifiers)
 	return nil
 }
+
+// verifySocket verifies the token of a WebSocket client.
+func (n *base) verifySocket(token string) (auth.Principal, error) {
+	who, err := n.verifier.Verify(token)
+	if err != nil {
+		return who, err
+	}
+	return who, n.accounts.MayConnect(who)
+}

@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/credentials"
 	"github.com/chatnode/chatnode/node/fdbudget"
+	"github.com/chatnode/chatnode/node/health"
 	"github.com/chatnode/chatnode/node/metrics"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/reload"
@@ -67,6 +68,8 @@ type base struct {
 	files    fdbudget.Shares
 
 	view     view
+	health   *health.View
+	network  *peer.Routes // for connections to peer ports
 	pool     *peer.Pool
 	router   *router.Router
 	follows  *fanout.Follows
@@ -114,10 +117,11 @@ func newBase(cfg Config, how Options, log *slog.Logger) base {
 	events, registry := admin.RememberEvents(log.Handler(), clock), obs.NewRegistry(how.Version)
 	log = slog.New(events)
 	verifier := auth.NewVerifier(&auth.Schemes{}, clock.Stamp, log)
+	routes := &peer.Routes{Network: how.Machine.Network}
 	return base{
 		cfg: cfg, how: how, log: log, self: shard.NodeID(cfg.NodeID), started: time.Now(), failed: make(chan error, 1), serving: make(chan struct{}),
 		verifier: verifier, secrets: credentials.NewSecrets(cfg.Auth.Audience, verifier),
-		certs:    credentials.NewCertificates(cfg.TLS, how.Machine.Network, clock),
+		certs: credentials.NewCertificates(cfg.TLS, routes, clock), network: routes,
 		reloader: reload.NewWatcher(log), metrics: metrics.Registry{Registry: registry}, files: fdbudget.Share(fdbudget.Limit()),
 		past: admin.History{Events: events, Samples: admin.NewSamples(registry, log, clock), Settings: cfg.shareable}, clock: clock,
 	}

@@ -22,7 +22,6 @@ import (
 	"github.com/chatnode/chatnode/node/metrics"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
-	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/web"
 	"github.com/chatnode/chatnode/wire"
 	"github.com/chatnode/chatnode/wire/imports"
@@ -102,6 +101,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	sockets.PingEvery = n.cfg.Presence.PingInterval()
 	socket, err := ws.New(base, sockets, ws.Deps{
 		Session: deps, SessionConfig: &sessions, Origins: pages, Logger: n.log, Upgrades: limits.upgrades, BadTokens: limits.badTokens,
+		SendsAway: n.sendsAway,
 	})
 	if err != nil {
 		return err
@@ -179,9 +179,7 @@ func (n *base) handler(
 	} {
 		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Handler: h, Always: true})
 	}
-	nodes := frontends.StoreNodes{Map: n.view.Map, URL: n.addrs.socketOf, Available: func(s shard.Node) bool {
-		return s.ID == n.self && !n.draining.Load() || s.State == shard.Active && n.pool.Up(s.ID)
-	}}
+	nodes := frontends.StoreNodes{Map: n.view.Map, URL: n.addrs.socketOf, Available: n.offered}
 	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: nodes.All, Frontends: operators.Frontends, RoundTrip: n.router.RoundTrip()}
 	n.background("cluster origins", failover.Run)
 	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: frontends.Path, Handler: failover.Handler(nodes.AsFallback(failover.Refresh))})
@@ -202,7 +200,7 @@ func (n *base) handler(
 		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
 		EmailNotices: n.sendsEmailNotices(),
-		Files:        n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso,
+		Files:        n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso, CutOff: func() bool { return n.health.Own().CutOff },
 	})
 }
 
@@ -213,8 +211,8 @@ func (n *base) serveReady(w http.ResponseWriter, _ *http.Request) {
 	}
 	why := "waiting for the Raft groups to elect their leaders"
 	switch {
-	case n.router.Unreachable() != nil:
-		why = "this front-end cannot reach any cluster node"
+	case n.sendsAway() != nil:
+		why = cutOffText
 	case n.stopping.Load():
 		why = "stopping"
 	case n.draining.Load():

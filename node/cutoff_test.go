@@ -37,7 +37,7 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	n := startAt(peers[0])
 	own := c
 	own.NodeID, own.DataDir = "f1", ""
-	f, err := NewFrontend(t.Context(), own, Options{Peers: peers[:1], patience: 200 * time.Millisecond}, quiet)
+	f, err := NewFrontend(t.Context(), own, Options{Peers: peers[:1]}, quiet)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,22 +68,22 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	if err := n.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	wait.True(t, "the log", logged("cannot reach any cluster node"))
-	wait.True(t, "readiness", says("GET", "/readyz", "", "cannot reach any cluster node"))
+	wait.True(t, "the log", logged("cannot reach a quorum"))
+	wait.True(t, "readiness", says("GET", "/readyz", "", "cannot reach a quorum"))
 	wait.True(t, "the metric", says("GET", "/metrics", "", "\nchatnode_members_reached 0\n"))
-	wait.True(t, "a write", says("POST", "/v1/conversations", `{"conv":"room","kind":"group"}`, "cannot reach any cluster node"))
-	wait.True(t, "a read", says("GET", "/v1/feed", "", "cannot reach any cluster node"))
+	wait.True(t, "a write", says("POST", "/v1/conversations", `{"conv":"room","kind":"group"}`, "cannot reach a quorum"))
+	wait.True(t, "a read", says("GET", "/v1/feed", "", "cannot reach a quorum"))
 	for err == nil {
 		_, _, err = socket.ReadMessage()
 	}
-	if !websocket.IsCloseError(err, 4005) {
-		t.Errorf("the socket ends with %v, want the code of unavailable", err)
+	if !websocket.IsCloseError(err, 4001) {
+		t.Errorf("the socket ends with %v, want the code of shutting_down", err)
 	}
 	if res, _ := ann.do("POST", frontends.MovedPath, `{"peer":"`+peers[1]+`","proof":"AAAA"}`); res.StatusCode != http.StatusForbidden {
 		t.Errorf("an address without a proof is answered by %s", res.Status)
 	}
 
 	startAt(peers[1])
-	wait.True(t, "the log", logged("reconnected to the cluster"))
+	wait.True(t, "the log", logged("accepting clients again"))
 	wait.True(t, "a write", says("POST", "/v1/conversations", `{"kind":"direct","to":"bob"}`, `"seq":1`))
 }

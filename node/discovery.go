@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,7 @@ func (f *Frontend) reports(ctx context.Context) {
 			ID: f.self, Client: f.addrs.Client, URL: f.addrs.socketOf(f.addrs.Client), Zone: f.cfg.Zone, Version: f.how.Version, Level: uint32(fsm.LevelMax),
 			Connections: f.clients.ws.Len(), Limit: f.clients.limit, Draining: f.draining.Load() || f.stopping.Load(), KeyIDs: f.secrets.KeyIDs(),
 			Trust: f.attached.Followed(), BeforeSend: f.beforeSend.Fingerprint(), ClockOffsetMS: f.clock.Status().OffsetMS, Email: f.mailer.Status(),
+			Unreachable: f.health.Own().Unreachable,
 		}
 		own.Load = max(min(1, float64(own.Connections)/float64(max(1, own.Limit))), cpu.Share())
 		f.pool.Report(own.Encode())
@@ -55,6 +57,9 @@ type others struct {
 func (f *Frontend) frontends(ctx context.Context) []frontends.Frontend {
 	f.others.mu.Lock()
 	defer f.others.mu.Unlock()
+	if f.sendsAway() != nil {
+		return slices.DeleteFunc(slices.Clone(f.others.list), func(other frontends.Frontend) bool { return other.ID == f.self })
+	}
 	if f.others.at != 0 && mono.Since(f.others.at) < frontends.Every {
 		return f.others.list
 	}

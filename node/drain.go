@@ -39,7 +39,7 @@ func (n *Node) Drain(over time.Duration) {
 }
 
 // giveLeadershipsAway repeatedly transfers the leadership of this node's Raft groups to other nodes while the node is
-// draining. One transfer is not enough, because an election can make the node a leader again.
+// draining or unfit to lead. One transfer is not enough, because an election can make the node a leader again.
 //
 // It does the same while the system clock is far off. Leaders call webhooks, push services and S3, and libraries check and sign those
 // requests with the system clock.
@@ -50,8 +50,12 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 			return
 		case <-n.drains:
 		}
-		for n.draining.Load() || n.clock.Status().Outvoted && !sabotage.OwnClock() {
-			n.host.HandOver(ctx)
+		for n.draining.Load() || n.health.Own().Unfit() || n.clock.Status().Outvoted && !sabotage.OwnClock() {
+			if n.health.Own().SlowDisk {
+				n.host.Abandon()
+			} else {
+				n.host.HandOver(ctx)
+			}
 			if !mono.Sleep(ctx, time.Second) {
 				return
 			}

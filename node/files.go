@@ -114,7 +114,7 @@ func (n *base) fileLocator() attachments.Locator {
 // serveFiles serves the attachment directory to other processes, and starts the jobs that keep the directory consistent
 // with the replicas.
 func (n *Node) serveFiles(peers *peer.Server) {
-	server := &fileport.Server{Dir: n.uploads.dir, Admit: peers.AdmitFiles, Logger: n.log}
+	server := &fileport.Server{Dir: n.uploads.dir, Admit: peers.Admit, Logger: n.log}
 	n.background("file port", func(ctx context.Context) {
 		defer context.AfterFunc(ctx, func() { n.uploads.port.Close() })()
 		server.Serve(ctx, n.uploads.port)

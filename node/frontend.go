@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/frontends"
+	"github.com/chatnode/chatnode/node/health"
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/fanout"
@@ -97,6 +98,7 @@ func (f *Frontend) start(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+	f.watchHealth(func(*health.Sample) {}, func(_, _ shard.Health) { f.report() })
 	f.serveDebug(bound.debug)
 	f.background("file watcher", f.reloader.Run)
 	if f.dir != nil {
@@ -109,7 +111,6 @@ func (f *Frontend) start(ctx context.Context) error {
 	}
 	f.background("cache life", func(ctx context.Context) { f.limitCacheLife(ctx, f.caches...) })
 	f.background("reports", f.reports)
-	f.background("node reachability watcher", f.watchNodes)
 	f.log.Info("front-end started", "ready", f.Ready(), "node", f.self, "cluster", f.cluster, "client",
 		f.addrs.Client, "took_ms", time.Since(f.started).Milliseconds())
 	return nil

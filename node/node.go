@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -15,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/membership"
+	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
@@ -45,7 +47,7 @@ type Options struct {
 	Machine   Machine // the zero value means the real machine
 	MovedFrom string  // a previous peer address at which, as the operator confirms, this node no longer runs
 
-	patience time.Duration // in tests: the waits of cutoff.go
+	patience time.Duration // in tests: the interval of the address announcer
 
 	Waiting func(at Addresses, why string) // told while the node waits for a cluster; may be nil
 }
@@ -61,6 +63,8 @@ type Node struct {
 	reserve        *store.Reserve
 	scrub          *jobs.Scrub
 	host           *raftgroup.Host
+	peers          *peer.Server
+	tunnels        net.Listener
 	copies         *admin.Copies
 	archives       *admin.Archives
 	bus            *fanout.Bus
@@ -206,6 +210,7 @@ func (n *Node) start(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+	n.watchHealth(n.sampleHealth, n.healthChanged)
 	n.startAccountDuties()
 	n.startAddressAnnouncer()
 	n.serveDebug(bound.debug)

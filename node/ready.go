@@ -17,7 +17,7 @@ const (
 // Ready reports whether the process should receive clients: it has finished starting, can reach at least one
 // conversation group, and is neither draining nor stopping.
 func (n *base) Ready() bool {
-	return n.ready.Load() && !n.stopping.Load() && !n.draining.Load() && n.view.Reaches() && n.router.Unreachable() == nil
+	return n.ready.Load() && !n.stopping.Load() && !n.draining.Load() && n.view.Reaches() && n.sendsAway() == nil
 }
 
 // Serving returns a channel that is closed when the process first becomes ready.
@@ -41,7 +41,7 @@ func (n *base) awaitService(ctx context.Context) error {
 		default:
 		}
 		switch {
-		case n.view.Serves():
+		case n.view.Serves() && n.sendsAway() == nil:
 			n.becomeReady()
 			return nil
 		case mono.Sleep(limited, servicePoll):

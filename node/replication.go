@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/node/health"
 	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
@@ -58,9 +59,9 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 		return nil, nil, err
 	}
 	listener = n.seats(listener, "peer", n.files.Limit, n.files.Unproven)
-	split, raft, files, enrolments := peer.Split(listener, peer.DefaultConfig(), n.certs.Guard())
-	n.onStop("peer port", func() { split.Close(); raft.Close(); files.Close(); enrolments.Close() })
-	n.uploads.port = files
+	split, raft, files, enrolments, tunnels := peer.Split(listener, peer.DefaultConfig(), n.certs.Guard())
+	n.onStop("peer port", func() { split.Close(); raft.Close(); files.Close(); enrolments.Close(); tunnels.Close() })
+	n.uploads.port, n.tunnels = files, tunnels
 
 	if err := n.openHost(raft); err != nil {
 		return nil, nil, err
@@ -128,8 +129,10 @@ type pingHandler interface {
 
 // connectPeers opens the connections to other nodes, and the router between those and the local replicas.
 func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, local router.Local, answer answerFunc, irrelevant irrelevantFunc) (err error) {
+	n.health = health.New(n.self, max(time.Second, n.cfg.Raft.ElectionTimeout))
+	n.metrics.RegisterHealth(n.health)
 	n.pool = peer.NewPool(cfg, peer.PoolDeps{
-		Identity: id, Dial: n.certs.Dialer(peer.ALPN), Guard: n.certs.Guard(), Heard: h.Heard, Logger: n.log, Tracer: n.tracer,
+		Identity: id, Dial: n.certs.Dialer(peer.ALPN), Guard: n.certs.Guard(), Routes: n.network, Heard: h.Heard, Logger: n.log, Tracer: n.tracer,
 		Follows: func() *fanout.Follows { return n.follows }, Presence: func() *presence.Tracker { return n.present },
 	})
 	n.onStop("peer connections", n.pool.Close)
@@ -199,8 +202,9 @@ func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener,
 	server := peer.NewServer(peer.DefaultConfig(), peer.ServerDeps{
 		Identity: n.identity(), Guard: n.certs.Guard(), Backend: n.router, Feed: n.bus, Moves: n.moves, Presence: n.presenceOwners, Typing: n.tellTyping,
 		Control: n.agent.Control(), Copies: n.copies, Archives: n.archives, Frontends: n.frontends, Meet: n.agent.Meet, Recall: n.past.Recall,
-		Clock: n.clock.Reading, Logger: n.log, Tracer: n.tracer,
+		Clock: n.clock.Reading, Health: n.health.Own, Logger: n.log, Tracer: n.tracer,
 	})
+	n.peers = server
 	n.metrics.RegisterPeerRequests(server.Requests())
 	served := make(chan struct{})
 	go func() {
@@ -210,6 +214,7 @@ func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener,
 		}
 	}()
 	n.onStop("peer server", func() { server.Close(); <-served })
+	n.background("tunnels", func(ctx context.Context) { n.pool.ServeTunnels(ctx, n.tunnels, server.Admit) })
 	n.background("finder", n.agent.Find)
 	if err := n.agent.Admit(ctx, m); err != nil {
 		return err
@@ -341,6 +346,7 @@ func (n *Node) status() shard.NodeStatus {
 		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()), Email: n.mailer.Status(),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 		IndexBehindMS: n.search.Behind().Milliseconds(), ScrubOverdueMS: n.scrub.Overdue().Milliseconds(), Backup: n.archives.Continuous(),
+		Health: *n.health.Own(),
 	}
 }
 

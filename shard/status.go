@@ -12,6 +12,7 @@ type GroupStatus struct {
 	Last      uint64   `json:"last"`
 	Commit    uint64   `json:"commit"`
 	Applied   uint64   `json:"applied"`
+	Due       uint64   `json:"due,omitempty"`       // committed several seconds ago, so a replica that lacks it is not keeping up
 	Level     uint32   `json:"level,omitempty"`     // of commands that the group takes
 	Voters    []NodeID `json:"voters,omitempty"`    // by this replica's configuration
 	Nonvoters []NodeID `json:"nonvoters,omitempty"` // by this replica's configuration
@@ -61,6 +62,7 @@ type NodeStatus struct {
 	ScrubOverdueMS int64         `json:"scrub_overdue_ms,omitempty"` // how far the running scan has exceeded storage.scrub_every
 	Backup         *BackupStatus `json:"backup,omitempty"`           // nil unless a continuous backup has reported since the node started
 
+	Health Health       `json:"health,omitzero"`
 	Bucket BucketStatus `json:"bucket,omitzero"`
 	Late   LateRequests `json:"late,omitzero"`
 	Clock  ClockStatus  `json:"clock,omitzero"`

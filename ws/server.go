@@ -32,6 +32,9 @@ type Deps struct {
 
 	Upgrades  *ratelimit.Rate // of each address; nil for any
 	BadTokens *ratelimit.Rate // likewise
+
+	// SendsAway returns an error while clients must use another server. It may be nil. The handshake itself fails, so that a proxy notices.
+	SendsAway func() error
 }
 
 // Server serves WebSockets. It is an http.Handler.

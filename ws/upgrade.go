@@ -30,6 +30,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, status, err)
 		return
 	}
+	if s.deps.SendsAway != nil {
+		if err := s.deps.SendsAway(); err != nil {
+			refuse(w, http.StatusServiceUnavailable, err)
+			return
+		}
+	}
 	if err := s.tooSoon(r); err != nil {
 		refuse(w, http.StatusTooManyRequests, err)
 		return

@@ -266,3 +266,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The cluster webhook {{ $labels.webhook }} has stopped, and delivers again only after an operator resumes it."
+
+  # The servers have already confirmed these conditions, so the alerts fire at once.
+  - name: chatnode-partial-failures
+    interval: 5s
+    rules:
+      - alert: ChatnodeLinkRelayed
+        expr: chatnode_link_relayed == 1
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reaches node {{ $labels.member }} only through another node."
+
+      - alert: ChatnodeIsolated
+        expr: chatnode_cut_off == 1
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is cut off from the cluster."
+
+      - alert: ChatnodeDiskSlow
+        expr: chatnode_disk_slow == 1
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is much slower than those of its peers."

@@ -44,6 +44,42 @@ tests:
           - exp_labels: {job: chat, instance: n1, member: n2, severity: warning}
             exp_annotations: {summary: "n1 cannot reach node n2, although that node is running."}
 
+  - name: LinkRelayed
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_link_relayed{job="chat",instance="n1",member="n2"}', values: _ 1}
+    alert_rule_test:
+      - {alertname: ChatnodeLinkRelayed, eval_time: 0m}
+      - alertname: ChatnodeLinkRelayed
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: chat, instance: n1, member: n2, severity: warning}
+            exp_annotations: {summary: "n1 reaches node n2 only through another node."}
+
+  - name: Isolated
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_cut_off{job="chat",instance="n1"}', values: 0 1}
+    alert_rule_test:
+      - {alertname: ChatnodeIsolated, eval_time: 0m}
+      - alertname: ChatnodeIsolated
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: chat, instance: n1, severity: warning}
+            exp_annotations: {summary: "n1 is cut off from the cluster."}
+
+  - name: DiskSlow
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_disk_slow{job="chat",instance="n1"}', values: 0 1}
+    alert_rule_test:
+      - {alertname: ChatnodeDiskSlow, eval_time: 0m}
+      - alertname: ChatnodeDiskSlow
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: chat, instance: n1, severity: warning}
+            exp_annotations: {summary: "The disk of n1 is much slower than those of its peers."}
+
   - name: NotReady
     interval: 1m
     input_series:

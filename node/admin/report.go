@@ -41,6 +41,7 @@ type ReplicaReport struct {
 	Applied uint64       `json:"applied"`
 	Lag     uint64       `json:"lag"` // entries committed and not applied here
 	Bytes   int64        `json:"bytes"`
+	Stalled bool         `json:"stalled,omitempty"` // it votes and runs, but does not keep up with the leader
 }
 
 // NodeReport is one member of the cluster.
@@ -60,6 +61,7 @@ type NodeReport struct {
 	Leads         int          `json:"leads"`
 	FreeBytes     int64        `json:"free_bytes"`
 	DiskFull      bool         `json:"disk_full"` // free space is below the reserve: appends are refused
+	SlowDisk      bool         `json:"slow_disk,omitempty"`
 	LogBytes      int64        `json:"log_bytes"`
 	Erasures      uint64       `json:"erasures"`                  // deleted messages whose texts may still be in files
 	ErasureMS     int64        `json:"erasure_ms"`                // how long ago the first of them was deleted
@@ -109,7 +111,8 @@ type ClusterReport struct {
 	Groups  []GroupReport `json:"groups"`
 	Slots   SlotsReport   `json:"slots"`
 
-	Survives *Survives `json:"survives,omitempty"` // nil while the cluster is down
+	BrokenLinks []BrokenLink `json:"broken_links,omitempty"`
+	Survives    *Survives    `json:"survives,omitempty"` // nil while the cluster is down
 
 	Frontends []frontends.Frontend `json:"frontends"`
 	Webhooks  []webhooks.Status    `json:"webhooks,omitempty"`
@@ -156,6 +159,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.addDiverged(n.Node, answers[n.Node].status.Diverged)
 		out.Nodes = append(out.Nodes, n)
 	}
+	out.addPartialFailures(answers)
 	for i := range out.Groups {
 		out.judge(m, &out.Groups[i], wanted)
 	}
@@ -227,6 +231,8 @@ func (r *ClusterReport) judge(m *shard.Map, g *GroupReport, wanted int) {
 		switch {
 		case !p.Voter:
 			waiting = append(waiting, p)
+		case p.Stalled:
+			r.worsen(Degraded, "the replica of Raft group %d on node %s is not keeping up with its leader: keep the other nodes running", g.Group, p.Node)
 		case p.Role != unreachable && p.Role != absent && p.Role != diverged:
 			reached++
 		}
@@ -266,7 +272,7 @@ func nodeReport(n *shard.Node, a answer) NodeReport {
 		return out
 	}
 	s := a.status
-	out.Reachable = s.Node == n.ID
+	out.Reachable, out.SlowDisk = s.Node == n.ID, s.Health.SlowDisk
 	out.Level, out.KeyIDs, out.BeforeSend, out.ClockOffsetMS, out.Email = s.Level, s.KeyIDs, s.BeforeSend, s.Clock.OffsetMS, s.Email
 	out.Version, out.UptimeMS, out.FreeBytes, out.DiskFull, out.LogBytes = s.Version, s.UptimeMS, s.FreeBytes, s.DiskFull, s.LogBytes
 	out.Replicas, out.Draining, out.Erasures, out.ErasureMS = len(s.Groups), s.Stopping, s.Erasures, s.ErasureMS
@@ -282,7 +288,7 @@ func levelOf(s *shard.GroupStatus) uint32 { return max(s.Level, uint32(fsm.Level
 
 func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) GroupReport {
 	out := GroupReport{Group: g.ID, Slots: slots, Replicas: []ReplicaReport{}}
-	var commit uint64
+	var commit, due uint64
 	var voters []shard.NodeID
 	for _, id := range g.Replicas {
 		a := answers[id]
@@ -304,6 +310,7 @@ func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) Gro
 			// serving while its members change.
 			if (s.Leads || s.Changing) && s.Term >= out.Term {
 				out.Leader, out.Term, out.Last, out.Applied, out.Level, voters = id, s.Term, s.Last, s.Applied, levelOf(s), s.Voters
+				due = s.Due
 			}
 		}
 		commit, out.Bytes = max(commit, r.Commit), max(out.Bytes, r.Bytes)
@@ -312,6 +319,7 @@ func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) Gro
 	for i := range out.Replicas {
 		r := &out.Replicas[i]
 		r.Voter = slices.Contains(voters, r.Node)
+		r.Stalled = r.Voter && r.stalled(due)
 		if r.Role != unreachable && r.Role != diverged && commit > r.Applied {
 			r.Lag = commit - r.Applied
 		}

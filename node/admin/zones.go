@@ -57,7 +57,7 @@ func (r *ClusterReport) addZones(v *placement.View, rules placement.Rules) {
 			}
 		}
 	}
-	r.Survives = survives(v, votersOf)
+	r.Survives = survives(v, votersOf, r.dependable())
 	exposures, unavoidable := placement.Exposures(v, rules, votersOf), false
 	for _, g := range slices.Sorted(maps.Keys(exposures)) {
 		e := exposures[g]
@@ -76,12 +76,12 @@ func (r *ClusterReport) addZones(v *placement.View, rules placement.Rules) {
 	r.Hints = append(r.Hints, r.zoneHints(rules.Replicas, unavoidable)...)
 }
 
-func survives(v *placement.View, votersOf map[shard.GroupID][]shard.NodeID) *Survives {
+func survives(v *placement.View, votersOf, dependable map[shard.GroupID][]shard.NodeID) *Survives {
 	s := &Survives{Nodes: len(v.Map.Nodes), Zones: []string{}, CriticalZones: []string{}, MisplacedGroups: []shard.GroupID{}}
 	critical := map[string]bool{}
 	for g, voters := range votersOf {
 		spare, inZone := -(len(voters)/2 + 1), map[string]int{} // spare counts the running voters beyond the quorum
-		for _, id := range voters {
+		for _, id := range dependable[g] {
 			if _, runs := v.Nodes[id].Runs[g]; runs {
 				n, _ := v.Map.Node(id)
 				spare++

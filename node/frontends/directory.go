@@ -46,6 +46,8 @@ type Frontend struct {
 
 	ClockOffsetMS int64 `json:"clock_offset_ms,omitempty"` // as in [shard.ClockStatus]
 
+	Unreachable []shard.NodeID `json:"unreachable,omitempty"` // as in [shard.Health]
+
 	Email shard.EmailStatus `json:"email,omitzero"`
 }
 

@@ -119,7 +119,7 @@ func (c Control) Status(context.Context) (shard.NodeStatus, error) {
 func groupStatus(g shard.GroupID, st raftgroup.GroupStatus, bytes int64) shard.GroupStatus {
 	one := shard.GroupStatus{
 		Group: g, Leader: st.Leader, Leads: st.Ready && st.PeersCommitted, Changing: st.Ready && !st.PeersCommitted, Term: st.Term, State: st.State,
-		First: st.First, Last: st.Last, Commit: st.Commit, Applied: st.Applied, Level: st.Level, Bytes: bytes,
+		First: st.First, Last: st.Last, Commit: st.Commit, Due: st.Due, Applied: st.Applied, Level: st.Level, Bytes: bytes,
 	}
 	for _, p := range st.Peers {
 		if p.Voter {

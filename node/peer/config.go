@@ -20,7 +20,8 @@ type Config struct {
 	BytesMax      int           // waiting to be sent, per stream
 	FeedBytesMax  int           // waiting to be sent, per feed
 	AttachMax     int           // conversations per feed
-	PingEvery     time.Duration // while calls are outstanding; see idlePings
+	PingEvery     time.Duration // while calls are outstanding; see linkPings
+	FeedPings     uint64        // intervals of PingEvery between two pings of a feed that is in use
 	SilentAfter   time.Duration // without any frame after a ping: calls fail over
 	BreakAfter    time.Duration // without any frame after a ping: the connection is opened anew
 	ReconnectMax  time.Duration // longest pause between attempts
@@ -42,6 +43,7 @@ func DefaultConfig() Config {
 		FeedBytesMax:  8 << 20,
 		AttachMax:     200_000,
 		PingEvery:     250 * time.Millisecond,
+		FeedPings:     4,
 		SilentAfter:   time.Second,
 		BreakAfter:    3 * time.Second,
 		ReconnectMax:  500 * time.Millisecond,
@@ -59,7 +61,7 @@ func DefaultConfig() Config {
 // open than a store node.
 func FrontendConfig() Config {
 	c := DefaultConfig()
-	c.PingEvery, c.AttachMax = time.Second, attachMaxFrontend
+	c.FeedPings, c.AttachMax = 16, attachMaxFrontend
 	return c
 }
 

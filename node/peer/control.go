@@ -29,6 +29,7 @@ type controlCall struct {
 	Arg     int64         `json:"arg,omitempty"`
 
 	Progress  json.RawMessage `json:"progress,omitempty"`  // of a backup
+	Padding   string          `json:"padding,omitempty"`   // ignored
 	Signature []byte          `json:"signature,omitempty"` // of the caller's map; see [shard.Chunked]
 }
 

@@ -22,7 +22,8 @@ func nodeAt(t *testing.T, conf *tls.Config) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rpc, raft, files, enrol := Split(l, DefaultConfig(), Guard{Own: func() *tls.Config { return conf }})
+	rpc, raft, files, enrol, tunnels := Split(l, DefaultConfig(), Guard{Own: func() *tls.Config { return conf }})
+	tunnels.Close()
 	enrol.Close()
 	files.Close()
 	s := NewServer(DefaultConfig(), ServerDeps{Identity: identity("s", "test"), Backend: &backend{}, Control: &backend{}})

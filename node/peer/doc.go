@@ -21,4 +21,5 @@
 //	    A process without a certificate can only request one.
 //	N7  An idle link is closed only while its node responds and no call or subscription uses it. A member without
 //	    a link is not reported as down (ADR 0128).
+//	N8  All connections from a process to a node take the same route, which has at most one relay (ADR 0132).
 package peer

@@ -144,15 +144,34 @@ func say(c secured, side string, message any, p Prover) error {
 	if err != nil {
 		return err
 	}
-	var out, proof []byte
+	var proof []byte
 	if p != nil {
 		proof = p.Prove(text)
 	}
-	for _, part := range [][]byte{body, proof} {
-		out = append(binary.BigEndian.AppendUint32(out, uint32(len(part))), part...)
-	}
-	_, err = c.Write(out)
+	_, err = c.Write(appendParts(nil, body, proof))
 	return err
+}
+
+// appendParts appends each part after its length.
+func appendParts(dst []byte, parts ...[]byte) []byte {
+	for _, part := range parts {
+		dst = append(binary.BigEndian.AppendUint32(dst, uint32(len(part))), part...)
+	}
+	return dst
+}
+
+// readPart reads one of the parts of [appendParts].
+func readPart(r io.Reader, bytesMax uint32) ([]byte, error) {
+	var size uint32
+	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
+		return nil, err
+	}
+	if size > bytesMax {
+		return nil, errFrame
+	}
+	b := make([]byte, size)
+	_, err := io.ReadFull(r, b)
+	return b, err
 }
 
 // hear reads a message of the certificate request protocol. The caller must authenticate the message, by verifying that
@@ -169,20 +188,8 @@ func hear(c secured, side string, bytesMax uint32, message any) (text, proof []b
 }
 
 func readMessage(r io.Reader, bytesMax uint32) (body, proof []byte, err error) {
-	part := func(most uint32) ([]byte, error) {
-		var size uint32
-		if err := binary.Read(r, binary.BigEndian, &size); err != nil {
-			return nil, err
-		}
-		if size > most {
-			return nil, errFrame
-		}
-		b := make([]byte, size)
-		_, err := io.ReadFull(r, b)
-		return b, err
-	}
-	if body, err = part(bytesMax); err == nil {
-		proof, err = part(proofBytesMax)
+	if body, err = readPart(r, bytesMax); err == nil {
+		proof, err = readPart(r, proofBytesMax)
 	}
 	return body, proof, err
 }
@@ -190,19 +197,24 @@ func readMessage(r io.Reader, bytesMax uint32) (body, proof []byte, err error) {
 // ServeEnrolments serves certificate requests on the enrolment listener from [Split] until ctx is canceled, and then
 // closes the listener.
 func ServeEnrolments(ctx context.Context, l net.Listener, decide Registrar) {
+	serveEach(ctx, l, enrolmentsMax, func(c net.Conn) { serveEnrolment(ctx, c.(secured), decide) })
+}
+
+// serveEach serves up to limit connections at a time until ctx is canceled, and then closes the listener.
+func serveEach(ctx context.Context, l net.Listener, limit int, serve func(net.Conn)) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() { <-ctx.Done(); l.Close() })
-	places := make(chan struct{}, enrolmentsMax)
+	places := make(chan struct{}, limit)
 	for c, err := l.Accept(); err == nil; c, err = l.Accept() {
 		select {
 		case places <- struct{}{}:
 			wg.Go(func() {
 				defer func() { <-places }()
-				serveEnrolment(ctx, c.(secured), decide)
+				serve(c)
 			})
 		default:
-			c.Close() // the applicant retries
+			c.Close() // the caller retries
 		}
 	}
 }

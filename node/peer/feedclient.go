@@ -197,7 +197,7 @@ func (f *feedLink) tick(cfg *Config, now time.Time, nth uint64) {
 	if f.out == nil {
 		return
 	}
-	if nth%idlePings(len(f.subs) > 0 || f.presence.Load()) == 0 && f.out.insist(kindPing, f.out.pingID(), nil, nil) {
+	if nth%cfg.idlePings(len(f.subs) > 0 || f.presence.Load()) == 0 && f.out.insist(kindPing, f.out.pingID(), nil, nil) {
 		f.pinged.CompareAndSwap(0, mono.Of(now))
 	}
 	if first := f.pinged.Load(); first != 0 && mono.Of(now)-first > int64(cfg.BreakAfter) {

@@ -23,17 +23,22 @@ const (
 // DialFiles opens a connection for transferring attachments between nodes. The dialer must have been created for the
 // protocol [ALPNFiles].
 func DialFiles(ctx context.Context, dial Dialer, addr string) (net.Conn, error) {
+	return dialProtocol(ctx, dial, addr, firstByteFiles)
+}
+
+// dialProtocol opens a connection, and identifies its protocol by the byte first unless TLS has done so.
+func dialProtocol(ctx context.Context, dial Dialer, addr string, first byte) (net.Conn, error) {
 	c, err := dial(ctx, addr)
 	if _, named := c.(withTLS); err != nil || named {
 		return c, err
 	}
-	if _, err := c.Write([]byte{firstByteFiles}); err != nil {
+	if _, err := c.Write([]byte{first}); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
 }
 
-// Greeting returns the first message of a file protocol connection. The message contains the same headers as a gRPC
+// Greeting returns the first message of a file connection or a tunnel. The message contains the same headers as a gRPC
 // stream, encoded as JSON.
 func (id *Identity) Greeting(to shard.NodeID) []byte {
 	md, _ := metadata.FromOutgoingContext(id.outgoing(context.Background(), id.Cluster(), to))
@@ -41,8 +46,8 @@ func (id *Identity) Greeting(to shard.NodeID) []byte {
 	return b
 }
 
-// AdmitFiles authenticates an [Identity.Greeting] with the same rules as a gRPC stream.
-func (s *Server) AdmitFiles(c net.Conn, greeting []byte) error {
+// Admit authenticates an [Identity.Greeting] with the same rules as a gRPC stream.
+func (s *Server) Admit(c net.Conn, greeting []byte) error {
 	var md metadata.MD
 	own := s.deps.Identity.Cluster()
 	switch err := json.Unmarshal(greeting, &md); {

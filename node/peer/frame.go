@@ -41,6 +41,7 @@ const (
 	kindTrace    byte = 30 // traceparent of the call with the same id, which follows
 
 	kindFailReason byte = 31 // fsm.WalkReason as str ‖ the body of kindFail
+	kindHealth     byte = 32 // shard.Health as JSON; precedes a pong
 )
 
 // Limits of what goes between nodes.

@@ -135,7 +135,8 @@ func TestFrontendCertificate(t *testing.T) {
 	t.Parallel()
 	server, own := certificatesOf(t, pkix.Name{OrganizationalUnit: []string{UnitFrontend}})
 	l := listen(t)
-	rpc, raft, files, enrol := Split(l, DefaultConfig(), Guard{Own: func() *tls.Config { return server }})
+	rpc, raft, files, enrol, tunnels := Split(l, DefaultConfig(), Guard{Own: func() *tls.Config { return server }})
+	tunnels.Close()
 	enrol.Close()
 	files.Close()
 	defer raft.Close() // the test is over

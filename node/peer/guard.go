@@ -109,7 +109,7 @@ func (g Guard) server() *tls.Config {
 		if slices.Contains(hello.SupportedProtos, ALPNEnrol) {
 			conf.NextProtos, conf.ClientAuth = []string{ALPNEnrol}, tls.RequestClientCert
 		} else {
-			conf.NextProtos, conf.ClientAuth, conf.VerifyConnection = []string{ALPN, ALPNRaft, ALPNFiles}, tls.RequireAnyClientCert, g.verifyClient
+			conf.NextProtos, conf.ClientAuth, conf.VerifyConnection = []string{ALPN, ALPNRaft, ALPNFiles, alpnTunnel}, tls.RequireAnyClientCert, g.verifyClient
 		}
 		return conf, nil
 	}}

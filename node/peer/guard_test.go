@@ -58,7 +58,8 @@ func (i *issuer) guard(name certs.Name, in time.Duration) Guard {
 func guarded(t *testing.T, g Guard, decide Registrar) string {
 	t.Helper()
 	l := listen(t)
-	rpc, raft, files, enrol := Split(l, DefaultConfig(), g)
+	rpc, raft, files, enrol, tunnels := Split(l, DefaultConfig(), g)
+	tunnels.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() { ServeEnrolments(ctx, enrol, decide) })

@@ -26,6 +26,15 @@ type link struct {
 
 	idle     idleCount
 	controls atomic.Int32 // unary calls in progress
+
+	route      atomic.Pointer[route]
+	broken     atomic.Bool  // the route has a relay, and the latest probe of the direct route has failed
+	downTicks  atomic.Int64 // consecutive ping intervals in which the node did not respond
+	fellSilent atomic.Bool  // the latest stream has timed out, as opposed to being closed
+
+	routing atomic.Bool    // a goroutine is choosing the route, and owns the fields below
+	direct  backoff.Damper // of the direct route
+	retried int64          // when it was last probed, as mono.Now
 }
 
 // openLocked starts a link with its connection for calls; its goroutines end with cancel. If the link is opened on demand, its node gets
@@ -33,6 +42,7 @@ type link struct {
 func (p *Pool) openLocked(node shard.NodeID, addr string, onDemand bool) *link {
 	l := &link{node: node, addr: addr}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
+	l.route.Store(p.newRoute(nil))
 	l.calls = &channel{p: p, link: l, hears: true}
 	l.reads = &channel{p: p, link: l}
 	l.feed = newFeedLink(p, node, nil, nil)

@@ -430,7 +430,8 @@ func TestSplit(t *testing.T) {
 				ours := func() *tls.Config { return client }
 				rpcDial, raftDial = TLSDialer(nil, ours, ALPN), TLSDialer(nil, ours, ALPNRaft)
 			}
-			rpc, raft, files, enrol := Split(l, DefaultConfig(), Guard{Own: conf})
+			rpc, raft, files, enrol, tunnels := Split(l, DefaultConfig(), Guard{Own: conf})
+			tunnels.Close()
 			enrol.Close()
 			files.Close()
 			s := NewServer(DefaultConfig(), ServerDeps{Identity: identity("s", "test"), Backend: &backend{}, Control: &backend{}})

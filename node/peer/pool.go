@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/fanout"
@@ -31,7 +32,8 @@ type Heard func(node shard.NodeID, epoch uint64, led []shard.GroupID)
 type PoolDeps struct {
 	Identity Identity
 	Dial     Dialer
-	Guard    Guard // checks who answers
+	Guard    Guard   // checks who answers
+	Routes   *Routes // the network of Dial and Guard; nil if they use the real one directly
 	Heard    Heard
 	// Follows is who follows feeds here, and is told when they may have changed; nil for
 	// nobody.
@@ -70,10 +72,14 @@ func NewPool(cfg Config, deps PoolDeps) *Pool {
 	if deps.Logger == nil {
 		deps.Logger = slog.New(slog.DiscardHandler)
 	}
+	if deps.Routes == nil {
+		deps.Routes = &Routes{Network: network.OS}
+	}
 	p := &Pool{cfg: cfg, deps: deps}
 	p.ctx, p.cancel = context.WithCancel(context.Background()) // ends with Close
 	p.links.Store(&map[shard.NodeID]*link{})
 	p.topology.Store(&topology{})
+	deps.Routes.pool.Store(p)
 	p.wg.Go(p.ping)
 	return p
 }
@@ -291,6 +297,8 @@ func (p *Pool) ping() {
 			l.calls.tick(&p.cfg, now, nth)
 			l.reads.tick(&p.cfg, now, nth)
 			l.feed.tick(&p.cfg, now, nth)
+			l.observe()
+			p.checkRoute(l)
 		}
 		p.updateRoundTrip()
 		if mono.Since(swept) >= p.cfg.IdleAfter/idleSweeps {
@@ -301,15 +309,16 @@ func (p *Pool) ping() {
 	}
 }
 
-// idlePings is how many ticks pass between two pings of a stream on which no
-// call is outstanding. One that is relied on for what it brings by itself (who
-// leads, new entries) is asked often; any other only so that routers on the way do not
-// forget it, for each ping wakes two nodes, and a call on it is watched anyway.
-func idlePings(relied bool) uint64 {
+// linkPings is the number of ticks between two pings of a link's idle stream of calls. It decides how soon a process notices a broken link or
+// a new leader.
+const linkPings = 4
+
+// idlePings is the same for a link's other streams. One on which nothing relies is pinged only so that firewalls do not forget it.
+func (c *Config) idlePings(relied bool) uint64 {
 	if relied {
-		return 4
+		return c.FeedPings
 	}
-	return 40
+	return 10 * c.FeedPings
 }
 
 func connectParams(pauseMax time.Duration) grpc.ConnectParams {

@@ -59,6 +59,8 @@ type ServerDeps struct {
 	Meet func(from shard.Node) []shard.Node
 	// Recall gives what this node remembers of its recent past, as JSON.
 	Recall func(kind string, arg int64) ([]byte, error)
+	// Health returns this node's health, as the same pointer until it changes. It may be nil.
+	Health func() *shard.Health
 	// Clock returns this node's time.
 	Clock  func() clustertime.Reading
 	Logger *slog.Logger
@@ -75,6 +77,8 @@ type Server struct {
 	controls chan struct{} // tokens of running unary calls
 	requests requestCounts
 	served   servedMap
+
+	nodeFrames atomic.Uint64
 }
 
 // NewServer makes a server; Serve starts it.
@@ -172,6 +176,7 @@ type serverStream struct {
 	reads  *router.Room    // for running reads
 	wg     sync.WaitGroup  // of them
 	traced traceItem       // of the receiver
+	health *shard.Health   // as last sent by the receiver
 }
 
 func (s *Server) serveCalls(st grpc.ServerStream) error {
@@ -203,6 +208,9 @@ func (s *Server) serveCalls(st grpc.ServerStream) error {
 
 func (c *serverStream) receive(b []byte) error {
 	c.received(b)
+	if !c.from.frontend {
+		c.s.nodeFrames.Add(1)
+	}
 	return eachItem(b, func(it item) error {
 		c.s.requests.countItem(it.kind)
 		switch it.kind {
@@ -228,6 +236,7 @@ func (c *serverStream) fail(id uint64, err error) {
 }
 
 func (c *serverStream) sayPong() {
+	c.sayHealth()
 	p := pong{epoch: c.s.deps.Identity.Epoch(), led: c.s.deps.Backend.Led(nil)}
 	c.insist(kindPong, 0, p.encode(), nil)
 }

@@ -34,6 +34,9 @@ type session struct {
 	due    []answer // scratch of the receiver, as is:
 	heard  *pong
 
+	leads  atomic.Bool // the latest pong named a Raft group
+	health atomic.Pointer[shard.Health]
+
 	trip     *rtt.Filter  // shared by the sessions of a link
 	measured func()       // called after each sample
 	timed    atomic.Int64 // when the ping in flight was sent, as mono.Now; 0 for none
@@ -155,6 +158,7 @@ func (s *session) receive(b []byte) error {
 	s.due, s.heard = s.due[:0], nil
 	err := s.decode(b[1:])
 	if s.heard != nil {
+		s.leads.Store(len(s.heard.led) > 0)
 		s.sample()
 	}
 	for i := range s.due {
@@ -188,6 +192,10 @@ func (s *session) decode(b []byte) error {
 			a.err, err = readFailReason(it.body)
 		case kindData:
 			a.body = append([]byte(nil), it.body...)
+		case kindHealth:
+			if err = s.readHealth(it.body); err == nil {
+				continue
+			}
 		case kindPong:
 			if s.heard, err = readPong(it.body); err == nil {
 				continue
@@ -264,7 +272,7 @@ func (s *session) tick(cfg *Config, now time.Time, nth uint64) (broken bool) {
 	calls := s.busy
 	s.mu.Unlock()
 	extra := s.trip.Timeout(0).Round(cfg.PingEvery) // otherwise a few milliseconds would cost a whole tick
-	if calls > 0 || nth%idlePings(s.pong != nil) == 0 {
+	if calls > 0 || s.pong != nil && nth%linkPings == 0 || nth%cfg.idlePings(false) == 0 {
 		s.pinged.CompareAndSwap(0, mono.Of(now))
 		s.probe()
 		if sent := s.timed.Load(); sent != 0 && mono.Since(sent) >= cfg.SilentAfter/2+extra { // a full outbox may have dropped the ping or its pong

@@ -17,19 +17,20 @@ import (
 )
 
 // Split divides the connections of the peer port between gRPC, the Raft
-// transport, files and enrolment. With TLS the protocol that the handshake agreed on decides
+// transport, files, enrolment and tunnels. With TLS the protocol that the handshake agreed on decides
 // ([ALPN], [ALPNRaft], [ALPNFiles], [ALPNEnrol]); without, the first byte: gRPC's
-// connections begin with 'P', those of files with 'F', and the Raft transport's with neither.
-// g is asked for each connection. l is closed when all four are.
-func Split(l net.Listener, cfg Config, g Guard) (rpc, raft, files, enrol net.Listener) {
-	s := &splitter{l: l, cfg: cfg, guard: g, tokens: make(chan struct{}, cfg.HandshakesMax), open: 4}
+// connections begin with 'P', those of files with 'F', tunnels with 'T', and the Raft transport's with none of these.
+// g is asked for each connection. l is closed when all five are.
+func Split(l net.Listener, cfg Config, g Guard) (rpc, raft, files, enrol, tunnels net.Listener) {
+	s := &splitter{l: l, cfg: cfg, guard: g, tokens: make(chan struct{}, cfg.HandshakesMax), open: 5}
 	s.ctx, s.cancel = context.WithCancel(context.Background()) // ends with the listeners
 	s.rpc = &part{s: s, conns: make(chan net.Conn), closed: make(chan struct{})}
 	s.raft = &part{s: s, conns: make(chan net.Conn), closed: make(chan struct{})}
 	s.files = &part{s: s, conns: make(chan net.Conn), closed: make(chan struct{})}
 	s.enrol = &part{s: s, conns: make(chan net.Conn), closed: make(chan struct{})}
+	s.tunnels = &part{s: s, conns: make(chan net.Conn), closed: make(chan struct{})}
 	s.wg.Go(s.accept)
-	return s.rpc, s.raft, s.files, s.enrol
+	return s.rpc, s.raft, s.files, s.enrol, s.tunnels
 }
 
 // TLSDialer dials peer ports with TLS for one protocol of the port. conf is asked for
@@ -70,6 +71,7 @@ type splitter struct {
 	rpc, raft *part
 	files     *part
 	enrol     *part
+	tunnels   *part
 	tokens    chan struct{}   // of running handshakes
 	ctx       context.Context // ends handshakes with the listeners
 	cancel    context.CancelFunc
@@ -141,7 +143,7 @@ var errProtocol = errors.New("unrecognized protocol on the peer port")
 
 func (s *splitter) sort(c net.Conn) (*part, net.Conn, error) {
 	if conf := s.guard.own(); conf != nil {
-		t := secure(tls.Server, c, speaking(conf, ALPN, ALPNRaft, ALPNFiles))
+		t := secure(tls.Server, c, speaking(conf, ALPN, ALPNRaft, ALPNFiles, alpnTunnel))
 		to, err := s.handshake(t)
 		return to, t, err
 	}
@@ -168,6 +170,8 @@ func (s *splitter) sort(c net.Conn) (*part, net.Conn, error) {
 	switch p.first[0] {
 	case firstByteFiles:
 		return s.files, c, nil
+	case firstByteTunnel:
+		return s.tunnels, c, nil
 	case 'P':
 		return s.rpc, p, nil
 	}
@@ -183,6 +187,8 @@ func (s *splitter) handshake(t secured) (*part, error) {
 		return s.rpc, nil
 	case ALPNFiles:
 		return s.files, nil
+	case alpnTunnel:
+		return s.tunnels, nil
 	case ALPNEnrol:
 		return s.enrol, nil
 	case ALPNRaft:

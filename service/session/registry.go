@@ -112,7 +112,7 @@ func (r *Registry) Reconnect(login *user.Login, now time.Time) {
 // are endAllStep apart, and are spread over at most endAllMax.
 const (
 	endAllStep = 4 * time.Millisecond
-	endAllMax  = 30 * time.Second
+	endAllMax  = time.Second
 )
 
 // EndAll ends all authenticated sessions.

@@ -25,6 +25,8 @@ type NodeView struct {
 	FreeBytes int64 // free disk space; 0 if not reported
 	Full      bool  // free disk space is below the reserve
 
+	Probation bool // as in [shard.Health]
+
 	Load shard.Load
 }
 
@@ -46,7 +48,10 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 	for i := range m.Nodes {
 		id := m.Nodes[i].ID
 		s, up := answers[id]
-		n := NodeView{Up: up, Ending: s.Stopping || s.Clock.Outvoted, Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load}
+		n := NodeView{
+			Up: up, Ending: s.Stopping || s.Clock.Outvoted || s.Health.Unfit(), Probation: s.Health.Probation,
+			Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load,
+		}
 		for j := range s.Groups {
 			g := &s.Groups[j]
 			if g.Damaged == "" { // a corrupt replica must not become a voter or the leader

@@ -232,7 +232,7 @@ func testConfig() Config {
 	c := DefaultConfig()
 	c.CommitTimeout = 50 * time.Millisecond
 	c.QueueWaitMax = patience
-	c.SlowWrite, c.StuckWrite = time.Minute, 2*time.Minute
+	c.StuckWrite = 2 * time.Minute
 	return c
 }
 

@@ -35,8 +35,7 @@ type Config struct {
 	BacklogBytesMax   int64 // bounds the time to verify the logs at startup
 	BacklogEntriesMax int64 // bounds the memory for their index
 
-	SlowWrite  time.Duration // a log write this slow moves leaderships away
-	StuckWrite time.Duration // and this slow ends the process
+	StuckWrite time.Duration // a log write this slow ends the process
 }
 
 // DefaultConfig is right for a cluster in one place.
@@ -54,7 +53,6 @@ func DefaultConfig() Config {
 		InstallBytesPerSec: 256 << 20,
 		BacklogBytesMax:    16 << 30,
 		BacklogEntriesMax:  4 << 20,
-		SlowWrite:          2 * time.Second,
 		StuckWrite:         15 * time.Second,
 	}
 }
@@ -76,10 +74,7 @@ func (c Config) Validate() error {
 	atLeast("log_bytes_max", c.LogBytesMax, 1)
 	atLeast("log_bytes_keep", c.LogBytesKeep, 0)
 	atLeast("log_age_max", int64(c.LogAgeMax), int64(time.Second))
-	atLeast("slow_write", int64(c.SlowWrite), int64(10*time.Millisecond))
-	if c.StuckWrite < c.SlowWrite {
-		errs = append(errs, fmt.Errorf("stuck_write (%v) must not be less than slow_write (%v)", c.StuckWrite, c.SlowWrite))
-	}
+	atLeast("stuck_write", int64(c.StuckWrite), int64(10*time.Millisecond))
 	return errors.Join(errs...)
 }
 

@@ -47,6 +47,9 @@ type group struct {
 	promised        atomic.Bool   // it is on record that this replica votes
 	mark            uint64        // of the log; set before Raft runs
 
+	due     atomic.Uint64 // see [GroupStatus]
+	dueNext uint64        // owned by upkeep
+
 	historySaved  atomic.Uint64 // the committed index of the stored history
 	savingHistory atomic.Bool
 	tieAudits     int // consecutive audits that found a tie; owned by upkeep
@@ -195,7 +198,7 @@ func (g *group) launch() error {
 		Heard:          g.heard.Store,
 		Refused:        g.outvoted,
 		PreVoteRefused: g.preVoteRefused,
-		Retired:        g.host.retired.Load,
+		Retired:        g.host.avoidsLeading,
 		Abstains:       g.abstains,
 		Wanted:         g.wants,
 		Stranger:       g.stranger,

@@ -22,11 +22,16 @@ const (
 // and stand for election only after the other voters have had a chance to.
 func (h *Host) Retire() { h.retired.Store(true) }
 
-// abstains reports whether a replica on a node that is shutting down (see [Host.Retire]) is still waiting for another
+// SetUnfit is like [Host.Retire], but can be reversed.
+func (h *Host) SetUnfit(unfit bool) { h.unfit.Store(unfit) }
+
+func (h *Host) avoidsLeading() bool { return h.retired.Load() || h.unfit.Load() }
+
+// abstains reports whether a replica on a node that avoids leading (see [Host.Retire]) is still waiting for another
 // replica to be elected. The wait is limited, because this replica may be the only one with a complete log.
 func (g *group) abstains() bool {
 	r := g.raft.Load()
-	return g.host.retired.Load() && r != nil && time.Since(r.LastContact()) < abstainFor*g.host.cfg.Heartbeat
+	return g.host.avoidsLeading() && r != nil && time.Since(r.LastContact()) < abstainFor*g.host.cfg.Heartbeat
 }
 
 // HandOver concurrently transfers the leadership of all groups that this node leads, while the node still serves
@@ -63,10 +68,10 @@ func (h *Host) HandOver(ctx context.Context) {
 	}
 }
 
-// abandonAll asks another voter of every group that this node leads to start an election. It is used when the disk is
+// Abandon asks another voter of every group that this node leads to start an election. It is used when the disk is
 // slow or hung. A regular Raft leadership transfer would stall, because it waits for the target node to acknowledge the
 // log entries, and those acknowledgements wait for this node's disk.
-func (h *Host) abandonAll() {
+func (h *Host) Abandon() {
 	var wg sync.WaitGroup
 	for g := range h.running {
 		wg.Go(g.abandon)

@@ -44,6 +44,7 @@ type Host struct {
 	diverged [shard.GroupsMax + 1]atomic.Pointer[string] // the reason, for each replica that must not run
 	started  atomic.Pointer[[]*group]                    // the elements of groups that are not nil; replaced under mu
 	retired  atomic.Bool                                 // see Retire
+	unfit    atomic.Bool                                 // see SetUnfit
 
 	archives atomic.Pointer[[]Archive] // see KeepLogsFor
 

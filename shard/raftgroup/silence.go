@@ -64,7 +64,7 @@ func (g *group) checkLeaderContact() time.Duration {
 // leader, so this replica can safely skip that wait.
 func (g *group) preVoteRefused(requester transport.Candidate) {
 	r, trans := g.raft.Load(), g.trans.Load()
-	if r == nil || trans == nil || r.State() != raft.Candidate || g.host.retired.Load() {
+	if r == nil || trans == nil || r.State() != raft.Candidate || g.host.avoidsLeading() {
 		return
 	}
 	if all := voters(r); len(all) > 3 || !slices.Contains(all, requester.ID) {

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // GroupStatus is a sample of the local replica.
@@ -19,6 +20,7 @@ type GroupStatus struct {
 	Last           uint64
 	Durable        uint64
 	Commit         uint64
+	Due            uint64 // was applied here five to ten seconds ago
 	Applied        uint64 // with the entries after it that no machine sees
 	Level          uint32 // of commands that the group takes
 	LogBytes       int64  // of the entries in the log
@@ -37,7 +39,7 @@ func (h *Host) Status(g shard.GroupID) (s GroupStatus, ok bool) {
 	s = GroupStatus{
 		Group: g, State: "stopped", Leader: gr.leader(), Ready: gr.leads(),
 		First: gr.logs.log.FirstIndex(), Last: gr.logs.log.LastIndex(), Durable: gr.logs.log.DurableIndex(),
-		Applied: gr.machine.applied.Load(), Level: gr.machine.level.Load(),
+		Applied: gr.machine.applied.Load(), Level: gr.machine.level.Load(), Due: gr.due.Load(),
 	}
 	s.LogBytes, _ = gr.logs.size.held()
 	s.Queued = gr.proposer.depth()
@@ -84,4 +86,13 @@ func serversOf(r *raft.Raft) (out []Server) {
 		out = append(out, Server{ID: shard.NodeID(s.ID), Voter: s.Suffrage == raft.Voter})
 	}
 	return out
+}
+
+// LogStats returns the statistics of the Raft logs. SyncRunning includes writes that are still waiting for their sync to begin.
+func (h *Host) LogStats() store.LogStats {
+	stats := h.deps.Logs.Stats()
+	for g := range h.running {
+		stats.SyncRunning = max(stats.SyncRunning, g.logs.waiting())
+	}
+	return stats
 }

@@ -20,7 +20,7 @@ func TestTransferInVain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c, disks := heldCluster(t, 3)
-			c.cfg.Heartbeat, c.cfg.SlowWrite, c.cfg.StuckWrite = 5*time.Second, time.Hour, time.Hour // the leader's lease is as long as a transfer
+			c.cfg.Heartbeat, c.cfg.StuckWrite = 5*time.Second, time.Hour // the leader's lease is as long as a transfer
 			c.bootLed(1)
 			c.put(1, "before")
 			c.same(1, 1)

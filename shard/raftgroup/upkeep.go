@@ -10,8 +10,9 @@ import (
 
 const (
 	upkeepEvery  = 500 * time.Millisecond
-	lookEvery    = 2 // rounds of upkeep between looks at who leads, and between audits
-	compactEvery = 2 // rounds of upkeep between looks at the logs' sizes
+	lookEvery    = 2  // rounds of upkeep between looks at who leads, and between audits
+	compactEvery = 2  // rounds of upkeep between looks at the logs' sizes
+	dueEvery     = 10 // rounds of upkeep that a replica gets to receive a committed entry
 )
 
 // upkeep looks after all groups: commands and readers that have waited too long,
@@ -19,7 +20,6 @@ const (
 func (h *Host) upkeep() {
 	tick := time.NewTicker(upkeepEvery)
 	defer tick.Stop()
-	var leaving bool
 	var compacting atomic.Bool
 	for n := 0; ; n++ {
 		select {
@@ -27,13 +27,16 @@ func (h *Host) upkeep() {
 			return
 		case <-tick.C:
 		}
-		slow := h.deps.Logs.Stats().SyncRunning // whichever group it is for
+		slow := h.LogStats().SyncRunning
 		groups := len(h.Groups())
 		for g := range h.running {
 			g.proposer.expire(upkeepEvery)
 			g.proposer.tick(groups)
 			g.readers.expire(2*h.cfg.Heartbeat, false)
-			slow = max(slow, g.logs.waiting())
+			if n%dueEvery == 0 {
+				g.due.Store(g.dueNext)
+				g.dueNext = g.machine.applied.Load()
+			}
 			if n%lookEvery == lookEvery-1 {
 				g.lookAgain()
 				g.audit()
@@ -52,15 +55,8 @@ func (h *Host) upkeep() {
 				}
 			})
 		}
-		switch {
-		case min(slow, h.deps.Reserve.SinceWait()) > h.cfg.StuckWrite: // a full disk is no hanging one
+		if min(slow, h.deps.Reserve.SinceWait()) > h.cfg.StuckWrite { // a full disk is no hanging one
 			h.fatal.fail(fmt.Errorf("a write to the Raft log has been blocked for %v: check the disk", slow.Round(time.Millisecond)))
-		case slow > h.cfg.SlowWrite && !leaving:
-			leaving = true
-			h.log.Error("Raft log writes are slow; transferring leadership to other nodes", "waiting_ms", slow.Milliseconds())
-			h.wg.Go(h.abandonAll)
-		case slow < h.cfg.SlowWrite/2:
-			leaving = false
 		}
 	}
 }

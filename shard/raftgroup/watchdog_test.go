@@ -39,8 +39,9 @@ func TestSlowWriteMovesLeaderships(t *testing.T) {
 	disks[lead.id].hold()
 	answered := make(chan error, 1)
 	lead.host.Propose(1, command("held"), func(_ fsm.Result, err error) { answered <- err })
+	wait.True(t, "a waiting write", func() bool { return lead.host.LogStats().SyncRunning > 0 })
+	lead.host.Abandon()
 	wait.True(t, "another leader", func() bool {
-		lead.ageWrite(c.cfg.SlowWrite)
 		for _, m := range c.others(lead) {
 			if m.host.IsLeader(1) {
 				return true

@@ -1,7 +1,6 @@
 package router
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -62,7 +61,7 @@ func (r *Router) parseRead(req []byte) (q read, err error) {
 // It tries again over leader changes and moves of the slot until ctx ends, at most Config.Deadline.
 func (r *Router) Read(ctx context.Context, req []byte) ([]byte, error) {
 	q, err := r.parseRead(req)
-	if err = cmp.Or(err, r.Unreachable()); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	if !r.reads.Take(q.group, 1) {
@@ -75,6 +74,9 @@ func (r *Router) Read(ctx context.Context, req []byte) ([]byte, error) {
 		if b, served, err := r.readOwn(&q); served {
 			return b, err
 		}
+	}
+	if err := r.Unreachable(); err != nil {
+		return nil, err
 	}
 	for try := 0; ; try++ {
 		node := r.readNode(&q, try)
@@ -187,6 +189,6 @@ func (r *Router) pauseRead(ctx context.Context, d time.Duration) error {
 	case <-r.stop:
 		return errStopping()
 	case <-time.After(d):
-		return nil
+		return r.Unreachable()
 	}
 }

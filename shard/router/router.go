@@ -120,7 +120,7 @@ func (r *Router) SetMap(m *shard.Map) {
 	}
 }
 
-// CutOff makes new requests fail at once with an error, for a process that reaches no node; nil ends that.
+// CutOff makes all requests that need a leader fail at once, for a process that reaches no quorum; nil ends that.
 func (r *Router) CutOff(err *chat.Error) { r.cutOff.Store(err) }
 
 // Unreachable gives that error, nil while requests are routed.

@@ -108,6 +108,9 @@ func (r *Router) pollLeaders() {
 // sweep ends what is due, re-routes from a node that no longer leads, and sends
 // what waits when there is a leader. It returns when to look again.
 func (g *group) sweep(now int64) time.Duration {
+	if g.r.Unreachable() != nil {
+		g.expire(math.MaxInt64)
+	}
 	g.expire(now)
 	g.mu.Lock()
 	idle := g.rest()

@@ -101,6 +101,7 @@ var rows = []row{
 	{path: "service/webhooks", rank: 41},
 	{path: "node/fdbudget", rank: 41},
 	{path: "node/frontends", rank: 41},
+	{path: "node/health", rank: 41},
 	{path: "node/reload", rank: 41},
 	{path: "node/datadir", rank: 42},
 	{path: "node/credentials", rank: 43},

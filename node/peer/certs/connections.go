@@ -27,10 +27,13 @@ type connection struct {
 	other  *x509.Certificate // the remote certificate; nil without TLS
 }
 
-func (c connection) closed() bool {
-	s, ok := c.socket.(syscall.Conn)
+func (c connection) closed() bool { return Closed(c.socket) }
+
+// Closed reports whether a TCP connection has been closed locally.
+func Closed(c net.Conn) bool {
+	s, ok := c.(syscall.Conn)
 	if !ok {
-		_, err := c.socket.Write(nil)
+		_, err := c.Write(nil)
 		return errors.Is(err, net.ErrClosed)
 	}
 	raw, err := s.SyscallConn()

@@ -44,7 +44,7 @@ function stopped(lost, all) {
  * Summarizes the cluster's health. `reason` is the server's English explanation, for a cause that the console does not recognize.
  * @returns {{level: string, short: string, title: string, text: string[], reason?: string}}
  */
-export function verdict({ health, groups, nodes, reasons, survives }) {
+export function verdict({ health, groups, nodes, reasons, survives, broken_links: links }) {
   const lost = groups.filter(isLost);
   if (lost.length) {
     const available = groups.length - lost.length;
@@ -58,7 +58,7 @@ export function verdict({ health, groups, nodes, reasons, survives }) {
   const thin = groups.filter((g) => !g.replicas.every(answers)).length;
   if (thin) return { ...degraded, text: [leaders, t("consoleHealth.underReplicated", { count: thin, total: groups.length })] };
   if (nodes.some((n) => n.disk_full)) return { ...degraded, text: [leaders, t("consoleHealth.someDiskFull")] };
-  if (survives?.misplaced_groups.length) return { ...degraded, text: [leaders] }; // a recommendation explains it
+  if (survives?.misplaced_groups.length || links || nodes.some((n) => n.slow_disk)) return { ...degraded, text: [leaders] }; // a recommendation explains it
   return { ...degraded, text: [leaders], reason: reasons[0] };
 }
 
@@ -200,8 +200,12 @@ function nodeAdvice(status, events, now) {
   const silent = down.length > alikeMax ? [silentNodes(down, status)] : down.map(({ node }) => silentNode(node, status, events, now));
   const full = alike(status.nodes.filter((n) => n.disk_full), ({ node }) =>
     ({ title: t("consoleHealth.diskFull", { node }), text: [t("consoleHealth.diskFullAdvice")], open: node }));
+  const slow = alike(status.nodes.filter((n) => n.slow_disk), ({ node }) =>
+    ({ title: t("consoleHealth.diskSlow", { node }), text: [t("consoleHealth.diskSlowAdvice")], open: node }));
+  const links = alike(status.broken_links ?? [], ({ from, to }) =>
+    ({ title: t("consoleHealth.linkBroken", { from, to }), text: [t("consoleHealth.linkBrokenAdvice")], open: to }));
   const position = ({ open }) => status.nodes.findIndex((n) => n.node === open);
-  return [...unusable, ...silent, ...full].sort((a, b) => position(a) - position(b));
+  return [...unusable, ...silent, ...full, ...slow, ...links].sort((a, b) => position(a) - position(b));
 }
 
 // A node of an older version says nothing of slots.

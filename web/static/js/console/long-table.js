@@ -50,7 +50,11 @@ export const ofProcesses = {
   label: t("consoleNodes.filter"),
   terms: (p) => [p.node ?? p.id, p.zone, p.version],
   // Unreachable nodes come after the rarer faults, which a lost zone would otherwise hide.
-  faults: (p) => [p.outdated || p.disk_full || p.files_lost || p.clock_offset_ms, p.reachable === false || p.load >= 0.9, p.draining || p.state === "leaving"],
+  faults: (p) => [
+    p.outdated || p.disk_full || p.slow_disk || p.files_lost || p.clock_offset_ms,
+    p.reachable === false || p.load >= 0.9,
+    p.draining || p.state === "leaving",
+  ],
 };
 
 /** The properties of a LongTable whose rows are Raft groups. */

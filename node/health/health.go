@@ -1,0 +1,182 @@
+// Package health decides from a process's links and disk whether it can serve clients and lead Raft groups. Readiness, discovery, routing,
+// leader placement, the metrics and chatnode status all follow that decision (ADR 0132).
+package health
+
+import (
+	"reflect"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/node/peer"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// Every is the interval at which [View.Update] must be called. Durations are counted in calls, so a pause of the process proves nothing.
+const Every = 250 * time.Millisecond
+
+const (
+	unheardAfter = 3 * time.Second  // every other node pings once per second
+	shedFor      = 2 * time.Second  // long enough for the clients to try another server
+	aloneAfter   = 10 * time.Second // the request timeout, so that a front-end's clients do not notice a quick restart of the only node
+)
+
+// Service says how a process treats its clients.
+type Service uint8
+
+const (
+	// Serving is the normal state. It also applies if no other server could do better.
+	Serving Service = iota
+	// Shedding briefly sends the clients away. The other nodes seem to have stopped, but a firewall that resets connections looks the same.
+	Shedding
+	// CutOff sends the clients away and fails their requests, because a quorum may exist elsewhere.
+	CutOff
+)
+
+// Sample is what a process observes at one moment. A front-end sets only Map and Links.
+type Sample struct {
+	Map   *shard.Map
+	Links map[shard.NodeID]peer.LinkState
+
+	Leads      bool   // this node leads a Raft group
+	NodeFrames uint64 // received from other nodes so far
+	Log        store.LogStats
+}
+
+// View is a process's view of its own health and that of its peers. One goroutine updates it, and any may read it.
+type View struct {
+	self  shard.NodeID
+	grace time.Duration
+
+	current atomic.Pointer[verdict]
+
+	isolated, alone, unheard streak
+	nodeFrames               uint64
+	connected                bool // it has reached a quorum since it started
+	disk                     disk
+	recovery                 backoff.Damper
+}
+
+type verdict struct {
+	own     *shard.Health
+	service Service
+	links   map[shard.NodeID]peer.LinkState
+}
+
+// streak is for how long a condition has held.
+type streak time.Duration
+
+func (s *streak) observe(holds bool) time.Duration {
+	*s += streak(Every)
+	if !holds {
+		*s = 0
+	}
+	return time.Duration(*s)
+}
+
+// New returns the view of a healthy process, which keeps its clients for the duration grace after it has lost the cluster.
+func New(self shard.NodeID, grace time.Duration) *View {
+	v := &View{self: self, grace: grace}
+	v.current.Store(&verdict{own: new(shard.Health)})
+	return v
+}
+
+// Own returns the health of this process. The result is immutable, and the pointer stays the same until the health changes.
+func (v *View) Own() *shard.Health { return v.current.Load().own }
+
+// Service returns how the process must treat its clients. A nil View is [Serving].
+func (v *View) Service() Service {
+	if v == nil {
+		return Serving
+	}
+	return v.current.Load().service
+}
+
+// Relayed returns the nodes that this process reaches only through another node.
+func (v *View) Relayed() (nodes []shard.NodeID) {
+	for id, l := range v.current.Load().links {
+		if l.Up && l.Broken {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}
+
+// PeerCutOff reports whether another node says that it rejects clients.
+func (v *View) PeerCutOff(node shard.NodeID) bool {
+	h := v.current.Load().links[node].Health
+	return h != nil && h.CutOff
+}
+
+// Update judges a new sample.
+func (v *View) Update(s Sample) {
+	own, reached := new(shard.Health), 0
+	for id, l := range s.Links {
+		if l.Broken {
+			own.Unreachable = append(own.Unreachable, id)
+		}
+		if l.Up {
+			reached++
+		}
+	}
+	slices.Sort(own.Unreachable)
+	own.Unreachable = own.Unreachable[:min(len(own.Unreachable), shard.UnreachableMax)]
+
+	_, member := s.Map.Node(v.self)
+	service := v.judgeService(s)
+	if v.alone.observe(!member && reached == 0) >= aloneAfter {
+		service = CutOff
+	}
+	own.CutOff = service == CutOff
+	if member {
+		// With a single peer, the fault could as well be that peer's.
+		own.Unheard = v.unheard.observe(reached >= 2 && s.NodeFrames == v.nodeFrames) >= unheardAfter
+		v.nodeFrames = s.NodeFrames
+		own.SyncMS, own.SlowDisk = v.disk.judge(s, v.self)
+		own.Probation = v.connected && !v.recovery.Observe(!own.Unfit() && v.isolated == 0)
+	}
+	if old := v.Own(); reflect.DeepEqual(own, old) {
+		own = old
+	}
+	v.current.Store(&verdict{own, service, s.Links})
+}
+
+func (v *View) judgeService(s Sample) Service {
+	isolated := v.isolated.observe(!v.reachesQuorum(s))
+	v.connected = v.connected || isolated == 0
+	switch {
+	case isolated <= v.grace:
+		return Serving
+	case anyMajority(s.Map, func(id shard.NodeID) bool { return id != v.self && !s.Links[id].Up && !s.Links[id].Stopped }):
+		return CutOff
+	case v.connected && len(s.Map.Nodes) > 1 && isolated <= v.grace+shedFor:
+		return Shedding
+	}
+	return Serving
+}
+
+// reachesQuorum reports whether the process reaches a leader, or enough replicas of a Raft group to elect one.
+func (v *View) reachesQuorum(s Sample) bool {
+	for _, l := range s.Links {
+		if l.Leads {
+			return true
+		}
+	}
+	return s.Leads || anyMajority(s.Map, func(id shard.NodeID) bool { return id == v.self || s.Links[id].Up })
+}
+
+func anyMajority(m *shard.Map, counts func(shard.NodeID) bool) bool {
+	return slices.ContainsFunc(m.Groups, func(g shard.Group) bool { return majority(g.Replicas, counts) })
+}
+
+func majority(nodes []shard.NodeID, counts func(shard.NodeID) bool) bool {
+	n := 0
+	for _, id := range nodes {
+		if counts(id) {
+			n++
+		}
+	}
+	return n > len(nodes)/2
+}
