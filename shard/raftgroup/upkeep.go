@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -21,6 +22,8 @@ func (h *Host) upkeep() {
 	tick := time.NewTicker(upkeepEvery)
 	defer tick.Stop()
 	var compacting atomic.Bool
+	writes := stall.Meter{Every: upkeepEvery}
+	writes.Observe(0) // to notice a pause before the first round
 	for n := 0; ; n++ {
 		select {
 		case <-h.ctx.Done():
@@ -55,6 +58,7 @@ func (h *Host) upkeep() {
 				}
 			})
 		}
+		slow = writes.Observe(slow)
 		if min(slow, h.deps.Reserve.SinceWait()) > h.cfg.StuckWrite { // a full disk is no hanging one
 			h.fatal.fail(fmt.Errorf("a write to the Raft log has been blocked for %v: check the disk", slow.Round(time.Millisecond)))
 		}
