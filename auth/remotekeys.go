@@ -62,7 +62,10 @@ func NewRemoteKeySet(issuer, url string, plain bool, forget func(), log *slog.Lo
 		wake: wake.New(), round: make(chan struct{}),
 	}
 	p.http = &http.Client{
-		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true, MaxResponseHeaderBytes: headerBytesMax},
+		Transport: &http.Transport{
+			Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true, MaxResponseHeaderBytes: headerBytesMax,
+			TLSHandshakeTimeout: fetchTimeout, // a handshake outlives a canceled request
+		},
 		CheckRedirect: func(r *http.Request, via []*http.Request) error {
 			if len(via) > redirectsMax {
 				return errors.New("too many redirects")

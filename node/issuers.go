@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
@@ -144,6 +145,7 @@ func (n *base) startSSO() {
 		Accounts: n.accounts, Secret: n.secrets.Signer, Cluster: n.cluster, Now: n.clock.Now, Log: n.log, Count: n.metrics.SSOEvents(),
 		Internet: &http.Transport{
 			DialContext: safedial.PublicOnly().Via(n.how.Machine.Network).DialContext, DisableKeepAlives: true, MaxResponseHeaderBytes: headerBytesMax,
+			TLSHandshakeTimeout: 10 * time.Second, // a handshake outlives a canceled request
 		},
 	}, n.issuers.sso)
 	n.onStop("connections to identity providers", n.sso.Close)

@@ -84,7 +84,7 @@ func TestRenewedCertificate(t *testing.T) {
 	}
 	look := func(times int, asked bool) {
 		for range times {
-			n.reloader.Check(asked)
+			n.reloader.Check(t.Context(), asked)
 		}
 	}
 	take := func(name string) { a.write("live.pem", a.read(name+".pem")); a.write("live.key", a.read(name+".key")) }
@@ -189,8 +189,8 @@ func TestCertificateBehindLinks(t *testing.T) {
 	}
 	n, log := renewed(t, TLS{ClientCert: a.path("tls.crt"), ClientKey: a.path("tls.key")})
 	link(".second")
-	n.reloader.Check(false)
-	n.reloader.Check(false)
+	n.reloader.Check(t.Context(), false)
+	n.reloader.Check(t.Context(), false)
 	if got := presented(t, n).Leaf.Subject.CommonName; got != "second" {
 		t.Errorf("shows %s, want second\n%s", got, log)
 	}
@@ -208,7 +208,7 @@ func TestRenewedAuthority(t *testing.T) {
 	if err := n.certs.VerifyPeer("127.0.0.1:7401"); err != nil {
 		t.Fatal(err)
 	}
-	look := func() { n.reloader.Check(true) }
+	look := func() { n.reloader.Check(t.Context(), true) }
 	signer := func() *authority {
 		if err := n.certs.PeerTLS().Certificates[0].Leaf.CheckSignatureFrom(old.cert); err == nil {
 			return old

@@ -23,6 +23,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/stall"
 )
 
 const (
@@ -43,6 +44,7 @@ type Config struct {
 type Bucket struct {
 	at           Address
 	keys         *credentials.Credentials
+	refreshes    stall.Caller[credentials.Value]
 	transport    *http.Transport
 	client       *minio.Core
 	stallTimeout time.Duration
@@ -61,9 +63,10 @@ func Open(cfg Config) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	at := cfg.Address
-	b := &Bucket{at: at, keys: keys, stallTimeout: cmp.Or(cfg.StallTimeout, defaultStallTimeout), transport: &http.Transport{
-		DialContext: cmp.Or(cfg.Network, network.OS).DialContext, ForceAttemptHTTP2: true,
+	at, timeout := cfg.Address, cmp.Or(cfg.StallTimeout, defaultStallTimeout)
+	b := &Bucket{at: at, keys: keys, refreshes: stall.NewCaller[credentials.Value](), stallTimeout: timeout, transport: &http.Transport{
+		DialContext: network.Dialer(cfg.Network, 2*timeout), TLSHandshakeTimeout: 2 * timeout, // both outlive a canceled request
+		ForceAttemptHTTP2: true, HTTP2: stall.Pings(timeout),
 		Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: idleConnsMax, IdleConnTimeout: time.Minute, DisableCompression: true,
 	}}
 	b.client, err = minio.NewCore(at.Endpoint.Host, &minio.Options{

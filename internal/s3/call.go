@@ -44,12 +44,21 @@ type callKey struct{}
 // begin starts a call. The caller must stop its watchdog.
 func (b *Bucket) begin(ctx context.Context, verb string) (*call, error) {
 	c := &call{bucket: b, verb: verb, ctx: ctx}
-	// Refresh expired credentials here, because the library would do so without a timeout.
-	if _, err := b.keys.GetWithContext(&credentials.CredContext{Client: &http.Client{Transport: b.transport, Timeout: b.stallTimeout}}); err != nil {
+	if err := b.refreshKeys(ctx); err != nil {
 		return nil, c.explain(fmt.Errorf("cannot get S3 credentials: %s", humanize.Reason(err)))
 	}
 	c.ctx, c.watchdog = stall.Watch(context.WithValue(ctx, callKey{}, c), b.stallTimeout, errStalled)
 	return c, nil
+}
+
+// refreshKeys renews expired credentials. The library would do so without a timeout or a context, and under a lock for which all calls queue.
+func (b *Bucket) refreshKeys(ctx context.Context) error {
+	ctx, watchdog := stall.Watch(ctx, b.stallTimeout, errors.New("their source is not responding"))
+	defer watchdog.Stop()
+	_, err := b.refreshes.Do(ctx, func() (credentials.Value, error) {
+		return b.keys.GetWithContext(&credentials.CredContext{Client: &http.Client{Transport: b.transport, Timeout: b.stallTimeout}})
+	})
+	return err
 }
 
 // do runs a call that is complete when the function `use` returns.

@@ -5,12 +5,14 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/wake"
 )
@@ -18,6 +20,14 @@ import (
 // pollInterval is the time between two checks. A change is applied only when two checks have seen it, so that an operator has time to
 // replace both a certificate and its key.
 const pollInterval = time.Second
+
+// readTimeout keeps a file on a hung network file system from blocking the other settings.
+const readTimeout = 5 * time.Second
+
+var (
+	errReadHangs = errors.New("the file system is not responding")
+	errPipe      = errors.New("a pipe cannot be read again")
+)
 
 // Watcher reloads the files of settings. Add all settings before calling [Watcher.Run].
 type Watcher struct {
@@ -31,6 +41,7 @@ type source struct {
 	setting string
 	files   []string
 	apply   func(contents [][]byte) error
+	reads   stall.Caller[[][]byte]
 
 	used     fingerprint // the contents that are in use
 	seen     fingerprint // the contents at the previous check
@@ -66,7 +77,7 @@ func (w *Watcher) Load(setting string, files []string, apply func(contents [][]b
 // Watch is like [Watcher.Load] for files whose contents the caller has already read and applied.
 func (w *Watcher) Watch(setting string, files []string, contents [][]byte, apply func(contents [][]byte) error) {
 	if len(files) > 0 {
-		w.sources = append(w.sources, &source{setting: setting, files: files, apply: apply, used: fingerprintOf(contents...)})
+		w.sources = append(w.sources, &source{setting: setting, files: files, apply: apply, reads: stall.NewCaller[[][]byte](), used: fingerprintOf(contents...)})
 	}
 }
 
@@ -86,25 +97,37 @@ func (w *Watcher) Run(ctx context.Context) {
 			return
 		case <-w.requested:
 			w.log.Info("reloading certificates and secrets on request", "settings", len(w.sources))
-			w.Check(true)
+			w.Check(ctx, true)
 		case <-tick.C:
-			w.Check(false)
+			w.Check(ctx, false)
 		}
 	}
 }
 
 // Check applies the files that have changed. If requested is true, Check does not wait for a second check to confirm a change, and it
 // logs errors that it has logged before. It must not be called concurrently.
-func (w *Watcher) Check(requested bool) {
+func (w *Watcher) Check(ctx context.Context, requested bool) {
 	for _, s := range w.sources {
-		if rereadable(s.files) {
-			s.check(w.log, requested)
-		}
+		s.check(ctx, w.log, requested)
 	}
 }
 
-func (s *source) check(log *slog.Logger, requested bool) {
-	contents, err := ReadFiles(s.files)
+func (s *source) reread(ctx context.Context) ([][]byte, error) {
+	ctx, watchdog := stall.Watch(ctx, readTimeout, errReadHangs)
+	defer watchdog.Stop()
+	return s.reads.Do(ctx, func() ([][]byte, error) {
+		if !rereadable(s.files) {
+			return nil, errPipe
+		}
+		return ReadFiles(s.files)
+	})
+}
+
+func (s *source) check(ctx context.Context, log *slog.Logger, requested bool) {
+	contents, err := s.reread(ctx)
+	if ctx.Err() != nil || errors.Is(err, errPipe) {
+		return
+	}
 	found := fingerprintOf(contents...)
 	if err != nil {
 		found = fingerprintOf([]byte(err.Error()))

@@ -26,6 +26,7 @@ import (
 	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/webhooksig"
 	"github.com/chatnode/chatnode/service/session"
@@ -63,6 +64,7 @@ type keys struct {
 func New(cfg Config, level func() fsm.Level, via network.Network, clock *clustertime.Clock, log *slog.Logger) *Webhook {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.DialContext = network.Dialer(via, cfg.Timeout) // a dial outlives its request
+	transport.HTTP2 = stall.Pings(max(cfg.Timeout, 5*time.Second))
 	transport.MaxIdleConns, transport.MaxIdleConnsPerHost = cfg.MaxCalls, cfg.MaxCalls
 	return &Webhook{
 		cfg: cfg, level: level, log: log, clock: clock, slots: make(chan struct{}, max(cfg.MaxCalls, 0)),

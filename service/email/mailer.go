@@ -29,6 +29,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -75,6 +76,7 @@ func New(cfg Config, deps Deps) (*Mailer, error) {
 	s.server.dial = cmp.Or(deps.Network, network.OS).DialContext
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.DialContext = network.Dialer(deps.Network, 30*time.Second)
+	transport.HTTP2 = stall.Pings(setupTimeout)
 	s.server.transport = transport
 	m := &Mailer{settings: s, config: cfg, paused: deps.Paused, cluster: deps.Cluster, limiter: Limiter{Clock: deps.Clock}, attempts: newAttempts()}
 	m.password.Store(new(""))

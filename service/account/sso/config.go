@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/service/account/issuer"
 )
@@ -106,7 +107,7 @@ func NewProvider(c Config, i issuer.Config, keys auth.Keys, deps issuer.Deps) (P
 			Groups: len(c.AdminGroups) > 0 || required["groups"] != nil || i.Guests()["groups"] != nil, Plain: deps.Insecure,
 			Transport: &http.Transport{ // session checks are frequent, so connections are reused
 				Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: concurrentChecksMax, IdleConnTimeout: 20 * time.Second,
-				TLSHandshakeTimeout: 10 * time.Second, MaxResponseHeaderBytes: 32 << 10,
+				TLSHandshakeTimeout: 10 * time.Second, MaxResponseHeaderBytes: 32 << 10, HTTP2: stall.Pings(10 * time.Second),
 			},
 		},
 		ID: cmp.Or(strings.TrimSuffix(i.Prefix, ":"), "company"), Name: chat.CleanName(c.Name), Prefix: i.Prefix,
