@@ -21,15 +21,20 @@ import (
 // run executes one command line and returns the exit status.
 func run(ctx context.Context, a *cli.App, args []string) int {
 	a.EscapeOutput()
+	defer func() { _ = cli.Flush(a.Stdout, a.Stderr) }() // there is nowhere to report a failure
 	root := rootCommand(a)
 	started := false
 	root.PersistentPreRun = func(cmd *cobra.Command, _ []string) {
 		started = true
-		if !a.Nohup && !runsNode(cmd) {
+		if runsNode(cmd) {
+			return
+		}
+		if !a.Nohup {
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGHUP)
 			context.AfterFunc(ctx, stop)
 			cmd.SetContext(ctx)
 		}
+		a.InterruptOutput(cmd.Context())
 	}
 	ctx, done := context.WithCancel(ctx)
 	defer done()

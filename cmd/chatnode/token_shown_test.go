@@ -175,3 +175,16 @@ func TestNodeOutlivesTheReaderOfItsLog(t *testing.T) {
 		t.Errorf("the node ended with %v", err)
 	}
 }
+
+func TestNodeStartsAndStopsWhileNobodyReadsItsLog(t *testing.T) {
+	ctx, stop := context.WithTimeout(t.Context(), clustertest.Patience)
+	defer stop()
+	unread, log := io.Pipe()
+	defer unread.Close()
+	late := time.AfterFunc(clustertest.Patience, func() { unread.Close() })
+	a := &cli.App{Stdout: &watched{word: "ready ", seen: stop}, Stderr: log, Environ: []string{"HOME=" + t.TempDir()}}
+	code := run(ctx, a, append(nodeLine(t, "start", filepath.Join(t.TempDir(), "n1")), "--bootstrap"))
+	if inTime := late.Stop(); !inTime || code != cli.ExitOK {
+		t.Errorf("code %d, stopped in time: %v", code, inTime)
+	}
+}

@@ -121,6 +121,11 @@ func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 }
 
 func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error {
+	if f.follow {
+		a.QueueOutput(func(n int) {
+			a.noteBackup(fmt.Sprintf("%d messages were dropped because standard error did not accept them", n))
+		})
+	}
 	o := backup.Options{Rate: int64(f.rate), AdaptRate: !cmd.Flags().Changed("rate"), FullEvery: f.fullEvery, WithoutFiles: f.withoutFiles}
 	for _, key := range f.recipients {
 		if err := o.Recipients.Add(key); err != nil {

@@ -87,6 +87,7 @@ consumers and stops all cluster webhooks, even if you enable the stream again.`)
 			return err
 		}
 		if *follow {
+			a.QueueStderr(nil)
 			return c.Node.RetryAfterClockJump(ctx, func() error { return p.follow(ctx, stream) })
 		}
 		return p.catchUp(ctx, stream)

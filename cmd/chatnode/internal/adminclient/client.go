@@ -30,7 +30,7 @@ const UsersPath = "/v1/admin/users"
 
 // HTTP follows a redirect only within a server, or to HTTPS on the same host. Go's default client would resend a request's password or
 // refresh token to any host.
-var HTTP = &http.Client{CheckRedirect: func(next *http.Request, earlier []*http.Request) error {
+var HTTP = &http.Client{Transport: transport, CheckRedirect: func(next *http.Request, earlier []*http.Request) error {
 	from, to := earlier[len(earlier)-1].URL, next.URL
 	upgrades := from.Scheme == "http" && to.Scheme == "https" && to.Hostname() == from.Hostname()
 	if len(earlier) < redirectsMax && (upgrades || to.Scheme == from.Scheme && to.Host == from.Host) {
@@ -40,6 +40,12 @@ var HTTP = &http.Client{CheckRedirect: func(next *http.Request, earlier []*http.
 }}
 
 const redirectsMax = 10
+
+var transport = func() *http.Transport {
+	t := http.DefaultTransport.(*http.Transport).Clone()
+	t.HTTP2 = stall.Pings(Timeout)
+	return t
+}()
 
 // Client sends requests to the client port of one node.
 type Client struct {
@@ -95,23 +101,39 @@ func (c *Client) Fetch(ctx context.Context, method, path string, body any) ([]by
 	return b, nil
 }
 
-// Open sends a GET request without a timeout and returns the response body, which the caller must close.
-func (c *Client) Open(ctx context.Context, path string) (io.ReadCloser, error) {
-	return c.send(ctx, http.MethodGet, path, nil)
+// Open sends a GET request and returns the response body, which the caller must close. It has no deadline, but fails if the node sends
+// nothing for idleTimeout.
+func (c *Client) Open(ctx context.Context, path string, idleTimeout time.Duration) (io.ReadCloser, error) {
+	ctx, watchdog := stall.Watch(ctx, idleTimeout, fmt.Errorf("the node sent no data for %v", idleTimeout))
+	body, err := c.send(ctx, http.MethodGet, path, nil)
+	if err != nil {
+		watchdog.Stop()
+		return nil, err
+	}
+	return watchedBody{watchdog.Reader(body), body, watchdog}, nil
 }
 
-// Download copies the response to a GET request into w. It has no deadline, but fails if the node sends nothing for idleTimeout.
-// Errors from w are returned unchanged.
+type watchedBody struct {
+	io.Reader
+	body     io.Closer
+	watchdog *stall.Watchdog
+}
+
+// Close implements [io.Closer].
+func (b watchedBody) Close() error {
+	defer b.watchdog.Stop()
+	return b.body.Close()
+}
+
+// Download is like [Client.Open], but copies the response into w. Errors from w are returned unchanged.
 func (c *Client) Download(ctx context.Context, path string, idleTimeout time.Duration, w io.Writer) error {
-	ctx, watchdog := stall.Watch(ctx, idleTimeout, fmt.Errorf("the node sent no data for %v", idleTimeout))
-	defer watchdog.Stop()
-	body, err := c.Open(ctx, path)
+	body, err := c.Open(ctx, path, idleTimeout)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
-	for source, buf := watchdog.Reader(body), make([]byte, 256<<10); ; {
-		n, err := source.Read(buf)
+	for buf := make([]byte, 256<<10); ; {
+		n, err := body.Read(buf)
 		if _, err := w.Write(buf[:n]); err != nil {
 			return err
 		}

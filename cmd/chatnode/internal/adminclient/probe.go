@@ -19,6 +19,7 @@ import (
 var (
 	probeBackoff = backoff.Policy{Min: 50 * time.Millisecond, Max: time.Second}
 	probeClient  = &http.Client{
+		Transport:     transport,
 		Timeout:       5 * time.Second,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}

@@ -43,7 +43,9 @@ func NewDownloader(networks []string) (*http.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	transport, err := safedial.NewProxyTransport(dialer, &http.Transport{ForceAttemptHTTP2: true, MaxIdleConnsPerHost: workersMax * uploadsMax})
+	transport, err := safedial.NewProxyTransport(dialer, &http.Transport{
+		ForceAttemptHTTP2: true, HTTP2: stall.Pings(transferStall / 2), TLSHandshakeTimeout: transferStall, MaxIdleConnsPerHost: workersMax * uploadsMax,
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"os/signal"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -154,7 +152,10 @@ type service interface {
 // serve calls begin to start a service, and runs it until ctx is canceled or the service fails. If begin returns both a
 // service and an error, serve stops that service.
 func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, begin func(context.Context, *slog.Logger) (service, error)) error {
-	signal.Ignore(syscall.SIGPIPE) // keep running if the reader of standard output exits
+	var log *slog.Logger
+	a.QueueOutput(func(n int) {
+		log.Error("log messages were dropped because standard error did not accept them; check the log collector", "messages", n)
+	})
 	log, err := obs.NewLogger(a.Stderr, cfg.Log)
 	if err != nil {
 		return err
@@ -244,7 +245,8 @@ func stopWithin(ctx context.Context, n stoppable, limit time.Duration) error {
 // because other nodes need it to join.
 func (a *app) announce(ctx context.Context, n *node.Node, how node.Options, cfg *node.Config) error {
 	if token := n.JoinToken(); token != "" && !how.Dev {
-		if err := a.Printf("join token (shown once; other nodes need it): %s\n", token); err != nil {
+		fmt.Fprintf(a.Stdout, "join token (shown once; other nodes need it): %s\n", token)
+		if err := cli.Flush(a.Stdout); err != nil {
 			return fmt.Errorf("cannot print the join token (it will be printed at the next start): %w", err)
 		}
 		if err := n.TokenShown(); err != nil {

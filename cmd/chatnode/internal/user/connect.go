@@ -154,11 +154,19 @@ func convID(arg string) (chat.ConvID, error) {
 
 // requestContext returns a context for one request, limited by --timeout.
 func requestContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(cmd.Context(), requestTimeout(cmd))
+}
+
+func requestTimeout(cmd *cobra.Command) time.Duration {
 	timeout, err := cmd.Flags().GetDuration("timeout")
 	if err != nil {
-		timeout = adminclient.Timeout
+		return adminclient.Timeout
 	}
-	return context.WithTimeout(cmd.Context(), timeout)
+	return timeout
+}
+
+func errSilent(timeout time.Duration) error {
+	return fmt.Errorf("the node has not responded for %v (use --addr to select another node)", timeout)
 }
 
 // terminal reports whether to use colors: standard output is a terminal and NO_COLOR is not set.

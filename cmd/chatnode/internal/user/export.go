@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/internal/atomicfile"
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/node/admin"
 )
 
@@ -154,7 +155,16 @@ func (a *app) printExport(s *export.Summary, asJSON bool) error {
 
 // downloadExport streams an export into a writer and verifies it as it arrives.
 func downloadExport(ctx context.Context, c *adminclient.Client, query url.Values, to io.Writer) (s export.Summary, err error) {
-	body, err := c.Open(ctx, admin.ExportPath+"?"+query.Encode())
+	idleTimeout := admin.BackupStill
+	if query.Has("user") { // the node sends nothing while it searches for the user's data
+		alive, stop := stall.WhileAlive(ctx, idleTimeout, errSilent(idleTimeout), func(ctx context.Context) error {
+			_, err := adminclient.Probe(ctx, c.Base)
+			return err
+		})
+		defer stop()
+		ctx, idleTimeout = alive, time.Hour
+	}
+	body, err := c.Open(ctx, admin.ExportPath+"?"+query.Encode(), idleTimeout)
 	if chat.CodeOf(err) == chat.NotFound && lacksExportRoute(ctx, c) {
 		return s, humanize.New("export", chat.UnsupportedVer,
 			"the node at "+c.Base+" runs an older version that does not support exports: use --addr to select an upgraded node", nil)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -19,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -80,13 +82,24 @@ func (a *app) plaintextExport(cmd *cobra.Command, choose func(*cobra.Command, *c
 			if err := a.unlocked(cmd, c, conv); err != nil {
 				return err
 			}
+			silent := errSilent(requestTimeout(cmd))
+			ctx, stop := stall.WhileAlive(cmd.Context(), requestTimeout(cmd), silent, func(ctx context.Context) error {
+				_, err := c.Ping(ctx)
+				return err
+			})
+			defer stop()
+			defer cmd.SetContext(cmd.Context())
+			cmd.SetContext(ctx)
 			chosen, err := choose(cmd, c, conv, args[2:])
 			if err != nil {
 				return err
 			}
 			var s export.Summary
 			fill := func(to io.Writer) (err error) {
-				s, err = (&export.Member{Device: c, Now: time.Now}).Private(cmd.Context(), to, conv, chosen)
+				s, err = (&export.Member{Device: c, Now: time.Now}).Private(ctx, to, conv, chosen)
+				if err != nil && errors.Is(context.Cause(ctx), silent) {
+					return silent
+				}
 				return err
 			}
 			if args[1] != "-" {

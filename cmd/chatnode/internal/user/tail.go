@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -49,7 +50,7 @@ func (a *app) tailCommand() *cobra.Command {
 			if follow {
 				return p.follow(cmd.Context(), c, conv, from)
 			}
-			return p.stretch(cmd.Context(), c, conv, from, to)
+			return p.stretch(cmd.Context(), c, conv, from, to, requestTimeout(cmd))
 		})
 	}
 	fs := cmd.Flags()
@@ -129,18 +130,26 @@ func (p *printer) follow(ctx context.Context, c *client.Client, conv chat.ConvID
 }
 
 // stretch prints the entries in an inclusive range of sequence numbers.
-func (p *printer) stretch(ctx context.Context, c *client.Client, conv chat.ConvID, from, to chat.Seq) error {
+func (p *printer) stretch(ctx context.Context, c *client.Client, conv chat.ConvID, from, to chat.Seq, timeout time.Duration) error {
 	if from > to {
 		return nil
 	}
+	silent := errSilent(timeout)
+	ctx, watchdog := stall.Watch(ctx, timeout, silent)
+	defer watchdog.Stop()
 	var failed error
 	err := c.ReadAll(ctx, conv, from-1, func(e chat.Entry) bool {
 		if e.Seq > to {
 			return false
 		}
+		watchdog.Pause()
+		defer watchdog.Progress()
 		failed = p.entry(&e)
 		return failed == nil && e.Seq < to
 	})
+	if err != nil && errors.Is(context.Cause(ctx), silent) {
+		return silent
+	}
 	return cmp.Or(err, failed)
 }
 
