@@ -3,6 +3,7 @@ package api
 import (
 	"errors"
 	"net/http"
+	"strings"
 
 	"github.com/labstack/echo/v4"
 
@@ -17,8 +18,9 @@ func (s *Server) fail(err error, c echo.Context) {
 		return
 	}
 	h, p := c.Response().Header(), problemOf(err)
-	if p.Code == chat.Unavailable && s.deps.CutOff != nil && s.deps.CutOff() {
-		p.Code = chat.ShuttingDn // some released SDKs try another server only after this code
+	// Some released SDKs try another server only after shutting_down, whereas released admin commands retry only after unavailable.
+	if p.Code == chat.Unavailable && s.deps.CutOff != nil && s.deps.CutOff() && !strings.HasPrefix(c.Path(), "/v1/admin/") {
+		p.Code = chat.ShuttingDn
 	}
 	p.RequestID = h.Get(echo.HeaderXRequestID)
 	p.NoToken = bearer(c) == ""

@@ -30,12 +30,21 @@ var tellsID = regexp.MustCompile(`--id ([0-9a-f-]{36})`)
 func TestSendsAreRepeatedSafely(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1})
 	talk(t, c, "ann", "", "send", "room", "first", "--create")
-	for _, n := range c.Nodes[1:] {
-		n.Signal(t, syscall.SIGSTOP)
-		clustertest.Until(t, n.ID+" stands still", func() error { // its threads go on until one of them takes the signal
-			_, err := syscall.Wait4(n.PID(), nil, syscall.WUNTRACED, nil)
-			return err
-		})
+	// The quorum is away for one command at a time, because the node soon rejects connections.
+	pauseQuorum := func() (resume func()) {
+		for _, n := range c.Nodes[1:] {
+			n.Signal(t, syscall.SIGSTOP)
+			clustertest.Until(t, n.ID+" stands still", func() error { // its threads go on until one of them takes the signal
+				_, err := syscall.Wait4(n.PID(), nil, syscall.WUNTRACED, nil)
+				return err
+			})
+		}
+		return func() {
+			for _, n := range c.Nodes[1:] {
+				n.Signal(t, syscall.SIGCONT)
+			}
+			c.AwaitHealthy(t)
+		}
 	}
 	a := &cli.App{Environ: []string{"CHATNODE_ADDR=" + c.Nodes[0].URL(), "CHATNODE_AUTH_SECRET_FILE=" + c.SecretFile(), "CHATNODE_USER=ann"}}
 	runs := []struct {
@@ -50,6 +59,7 @@ func TestSendsAreRepeatedSafely(t *testing.T) {
 	for i := range runs {
 		r := &runs[i]
 		clustertest.Until(t, r.name+" without a quorum gets an id to repeat it with", func() error {
+			defer pauseQuorum()()
 			r.errs.Reset()
 			a.Stdin, a.Stdout, a.Stderr = strings.NewReader(r.stdin), io.Discard, &r.errs
 			if code := run(t.Context(), a, append(r.args, "--timeout", "1s")); code != cli.ExitFailure {
@@ -60,9 +70,6 @@ func TestSendsAreRepeatedSafely(t *testing.T) {
 			}
 			return nil
 		})
-	}
-	for _, n := range c.Nodes[1:] {
-		n.Signal(t, syscall.SIGCONT)
 	}
 	var seqs []string // which of the first attempts have got into the log is open
 	for i := range runs {

@@ -4,7 +4,10 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/placement"
 )
+
+const reconnectMS = 5000
 
 // BrokenLink is a pair of running processes of which the first cannot connect directly to the second. The reverse may also be true.
 type BrokenLink struct {
@@ -17,7 +20,11 @@ func (r *ClusterReport) addPartialFailures(answers map[shard.NodeID]answer) {
 	listed := make(map[BrokenLink]bool)
 	addLinks := func(kind string, from shard.NodeID, unreachable []shard.NodeID) {
 		for _, to := range unreachable {
-			if answers[to].status.Node == to && !listed[BrokenLink{to, from}] {
+			switch target := answers[to].status; {
+			case target.Node != to, listed[BrokenLink{to, from}]:
+			case target.UptimeMS < reconnectMS:
+				r.worsen(Degraded, "%s %s has not connected to node %s yet, which has just started", kind, from, to)
+			default:
 				listed[BrokenLink{from, to}] = true
 				r.BrokenLinks = append(r.BrokenLinks, BrokenLink{from, to})
 				r.worsen(Degraded, "the link between %s %s and node %s is broken: check the network and the firewalls between them", kind, from, to)
@@ -39,28 +46,14 @@ func (r *ClusterReport) addPartialFailures(answers map[shard.NodeID]answer) {
 	}
 }
 
-// stalled reports whether a running replica has lost its leader, or lacks an entry that was committed several seconds ago.
-func (p *ReplicaReport) stalled(due uint64) bool {
-	return p.Role == "candidate" || p.Role == "stopped" || p.Role == "follower" && max(p.Last, p.Applied) < due
-}
-
-// dependable returns, for each Raft group, voters of which any majority could commit an entry promptly and without a relay.
-func (r *ClusterReport) dependable() map[shard.GroupID][]shard.NodeID {
-	slow, broken := make(map[shard.NodeID]bool), make(map[BrokenLink]bool)
-	for _, n := range r.Nodes {
-		slow[n.Node] = n.SlowDisk
-	}
-	for _, l := range r.BrokenLinks {
-		broken[l], broken[BrokenLink{l.To, l.From}] = true, true
-	}
-	voters := make(map[shard.GroupID][]shard.NodeID)
+// addStalled reports the voters that run, but do not keep up with their leader.
+func (r *ClusterReport) addStalled(v *placement.View) {
 	for _, g := range r.Groups {
-		for _, p := range g.Replicas {
-			apart := func(other shard.NodeID) bool { return broken[BrokenLink{p.Node, other}] }
-			if p.Voter && !p.Stalled && !slow[p.Node] && !slices.ContainsFunc(voters[g.Group], apart) {
-				voters[g.Group] = append(voters[g.Group], p.Node)
+		for i := range g.Replicas {
+			p := &g.Replicas[i]
+			if p.Stalled = p.Voter && slices.Contains(v.Nodes[p.Node].Stalled, g.Group); p.Stalled {
+				r.worsen(Degraded, "the replica of Raft group %d on node %s is not keeping up with its leader: keep the other nodes running", g.Group, p.Node)
 			}
 		}
 	}
-	return voters
 }

@@ -24,6 +24,7 @@ func TestToleranceCountsOnlyDependableVoters(t *testing.T) {
 		m, answers := testMap(t, nodes...), make(map[shard.NodeID]answer)
 		for _, id := range nodes {
 			a := status(id)
+			a.status.UptimeMS = reconnectMS
 			for g := range shard.GroupID(2) {
 				a.status.Groups = append(a.status.Groups, shard.GroupStatus{Group: g, State: "follower", Leads: id == "a", Last: 90, Due: 50, Voters: nodes})
 			}

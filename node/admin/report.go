@@ -160,6 +160,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.Nodes = append(out.Nodes, n)
 	}
 	out.addPartialFailures(answers)
+	out.addStalled(viewOf(m, answers))
 	for i := range out.Groups {
 		out.judge(m, &out.Groups[i], wanted)
 	}
@@ -231,8 +232,6 @@ func (r *ClusterReport) judge(m *shard.Map, g *GroupReport, wanted int) {
 		switch {
 		case !p.Voter:
 			waiting = append(waiting, p)
-		case p.Stalled:
-			r.worsen(Degraded, "the replica of Raft group %d on node %s is not keeping up with its leader: keep the other nodes running", g.Group, p.Node)
 		case p.Role != unreachable && p.Role != absent && p.Role != diverged:
 			reached++
 		}
@@ -288,7 +287,7 @@ func levelOf(s *shard.GroupStatus) uint32 { return max(s.Level, uint32(fsm.Level
 
 func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) GroupReport {
 	out := GroupReport{Group: g.ID, Slots: slots, Replicas: []ReplicaReport{}}
-	var commit, due uint64
+	var commit uint64
 	var voters []shard.NodeID
 	for _, id := range g.Replicas {
 		a := answers[id]
@@ -310,7 +309,6 @@ func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) Gro
 			// serving while its members change.
 			if (s.Leads || s.Changing) && s.Term >= out.Term {
 				out.Leader, out.Term, out.Last, out.Applied, out.Level, voters = id, s.Term, s.Last, s.Applied, levelOf(s), s.Voters
-				due = s.Due
 			}
 		}
 		commit, out.Bytes = max(commit, r.Commit), max(out.Bytes, r.Bytes)
@@ -319,7 +317,6 @@ func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) Gro
 	for i := range out.Replicas {
 		r := &out.Replicas[i]
 		r.Voter = slices.Contains(voters, r.Node)
-		r.Stalled = r.Voter && r.stalled(due)
 		if r.Role != unreachable && r.Role != diverged && commit > r.Applied {
 			r.Lag = commit - r.Applied
 		}

@@ -57,7 +57,7 @@ func (r *ClusterReport) addZones(v *placement.View, rules placement.Rules) {
 			}
 		}
 	}
-	r.Survives = survives(v, votersOf, r.dependable())
+	r.Survives = survives(v, votersOf)
 	exposures, unavoidable := placement.Exposures(v, rules, votersOf), false
 	for _, g := range slices.Sorted(maps.Keys(exposures)) {
 		e := exposures[g]
@@ -76,16 +76,19 @@ func (r *ClusterReport) addZones(v *placement.View, rules placement.Rules) {
 	r.Hints = append(r.Hints, r.zoneHints(rules.Replicas, unavoidable)...)
 }
 
-func survives(v *placement.View, votersOf, dependable map[shard.GroupID][]shard.NodeID) *Survives {
+func survives(v *placement.View, votersOf map[shard.GroupID][]shard.NodeID) *Survives {
 	s := &Survives{Nodes: len(v.Map.Nodes), Zones: []string{}, CriticalZones: []string{}, MisplacedGroups: []shard.GroupID{}}
 	critical := map[string]bool{}
 	for g, voters := range votersOf {
-		spare, inZone := -(len(voters)/2 + 1), map[string]int{} // spare counts the running voters beyond the quorum
-		for _, id := range dependable[g] {
-			if _, runs := v.Nodes[id].Runs[g]; runs {
-				n, _ := v.Map.Node(id)
+		spare, inZone := -(len(voters)/2 + 1), map[string]int{} // spare counts the dependable voters beyond the quorum
+		dependable := v.Dependable(g, voters)
+		for _, id := range voters {
+			n, _ := v.Map.Node(id)
+			if slices.Contains(dependable, id) {
 				spare++
 				inZone[n.Zone]++
+			} else if len(dependable) <= len(voters)/2 { // the group needs even those that only partly work
+				critical[n.Zone] = true
 			}
 		}
 		s.Nodes = max(min(s.Nodes, spare), 0)

@@ -47,8 +47,13 @@ func (d *disk) judge(s Sample, self shard.NodeID) (syncMS int64, slow bool) {
 	return latency.Milliseconds(), d.left > 0
 }
 
-// othersAreFaster reports whether at least half of this node's replicated Raft groups have a quorum of much faster replicas. Otherwise
-// another leader would gain nothing.
+// WantsSync reports whether the verdict on an idle disk needs another sync. Only the goroutine that updates the view may call it.
+func (v *View) WantsSync() bool {
+	return v.disk.lagging > 0 && v.disk.last.SyncRunning == 0 && v.disk.left <= slowMemory/2
+}
+
+// othersAreFaster reports whether one of this node's Raft groups has a quorum of much faster replicas, and none is slow as a whole. The
+// replicas of idle groups would not have noticed that all disks are slow.
 func othersAreFaster(s Sample, self shard.NodeID, latency time.Duration) bool {
 	faster := func(id shard.NodeID) bool {
 		l, theirs := s.Links[id], unreportedSync
@@ -57,14 +62,15 @@ func othersAreFaster(s Sample, self shard.NodeID, latency time.Duration) bool {
 		}
 		return l.Up && theirs <= latency/slowFactor
 	}
-	groups, gaining := 0, 0
+	up, gains := func(id shard.NodeID) bool { return s.Links[id].Up }, false
 	for i := range s.Map.Groups {
-		if g := &s.Map.Groups[i]; len(g.Replicas) > 1 && g.Has(self) {
-			groups++
-			if majority(g.Replicas, faster) {
-				gaining++
+		if g := &s.Map.Groups[i]; g.Has(self) {
+			fast := count(g.Replicas, faster)
+			if fast == 0 && count(g.Replicas, up) > 0 {
+				return false
 			}
+			gains = gains || 2*fast > len(g.Replicas)
 		}
 	}
-	return gaining > 0 && 2*gaining >= groups
+	return gains
 }

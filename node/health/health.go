@@ -146,12 +146,14 @@ func (v *View) Update(s Sample) {
 func (v *View) judgeService(s Sample) Service {
 	isolated := v.isolated.observe(!v.reachesQuorum(s))
 	v.connected = v.connected || isolated == 0
+	missing := func(id shard.NodeID) bool { return id != v.self && !s.Links[id].Up && !s.Links[id].Stopped }
 	switch {
-	case isolated <= v.grace:
+	case isolated <= v.grace, len(s.Map.Nodes) == 1:
 		return Serving
-	case anyMajority(s.Map, func(id shard.NodeID) bool { return id != v.self && !s.Links[id].Up && !s.Links[id].Stopped }):
+	// With an even number of replicas, one may not vote.
+	case slices.ContainsFunc(s.Map.Groups, func(g shard.Group) bool { return 2*count(g.Replicas, missing) >= len(g.Replicas) }):
 		return CutOff
-	case v.connected && len(s.Map.Nodes) > 1 && isolated <= v.grace+shedFor:
+	case v.connected && isolated <= v.grace+shedFor:
 		return Shedding
 	}
 	return Serving
@@ -164,19 +166,15 @@ func (v *View) reachesQuorum(s Sample) bool {
 			return true
 		}
 	}
-	return s.Leads || anyMajority(s.Map, func(id shard.NodeID) bool { return id == v.self || s.Links[id].Up })
+	reached := func(id shard.NodeID) bool { return id == v.self || s.Links[id].Up }
+	return s.Leads || slices.ContainsFunc(s.Map.Groups, func(g shard.Group) bool { return 2*count(g.Replicas, reached) > len(g.Replicas) })
 }
 
-func anyMajority(m *shard.Map, counts func(shard.NodeID) bool) bool {
-	return slices.ContainsFunc(m.Groups, func(g shard.Group) bool { return majority(g.Replicas, counts) })
-}
-
-func majority(nodes []shard.NodeID, counts func(shard.NodeID) bool) bool {
-	n := 0
+func count(nodes []shard.NodeID, counts func(shard.NodeID) bool) (n int) {
 	for _, id := range nodes {
 		if counts(id) {
 			n++
 		}
 	}
-	return n > len(nodes)/2
+	return n
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -47,8 +48,9 @@ type Agent struct {
 	failed  map[shard.GroupID]string  // last error logged for each group, to avoid repeats
 	present atomic.Pointer[shard.Map] // the latest map, with the addresses at which nodes were found
 
-	blockedAt time.Time // when corruption began to block compaction or applying log entries; zero if not blocked
-	flushed   uint64    // trust version last flushed by [Agent.flushTrust]
+	blockedFor stall.Meter
+	blockedAt  time.Time // when corruption began to block compaction or applying log entries; zero if not blocked
+	flushed    uint64    // trust version last flushed by [Agent.flushTrust]
 
 	mapWatcher
 	metaIdx atomic.Uint64 // latest log index applied by the local meta group replica

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -44,7 +45,7 @@ func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 			continue // the rest of the replica can still be read and written
 		}
 		blocked = true
-		if len(g.Replicas) < copiesMin || !a.blockedAt.IsZero() && time.Since(a.blockedAt) > blockedMax {
+		if len(g.Replicas) < copiesMin || !a.blockedAt.IsZero() && a.blockedFor.Observe(time.Since(a.blockedAt)) > blockedMax {
 			a.fatal(permanent.Error(store.Corrupt(d.File, nil)))
 		}
 	}
@@ -52,7 +53,8 @@ func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 	case !blocked:
 		a.blockedAt = time.Time{}
 	case a.blockedAt.IsZero():
-		a.blockedAt = time.Now()
+		a.blockedAt, a.blockedFor = time.Now(), stall.Meter{Every: blockedMax / 4} // longer than a failed attempt
+		a.blockedFor.Observe(0)
 	}
 	return len(damaged) == 0
 }

@@ -29,7 +29,7 @@ type controlCall struct {
 	Arg     int64         `json:"arg,omitempty"`
 
 	Progress  json.RawMessage `json:"progress,omitempty"`  // of a backup
-	Padding   string          `json:"padding,omitempty"`   // ignored
+	Padding   string          `json:"padding,omitempty"`   // returned with the clock
 	Signature []byte          `json:"signature,omitempty"` // of the caller's map; see [shard.Chunked]
 }
 
@@ -44,7 +44,8 @@ type controlAnswer struct {
 	Frontends []byte            `json:"frontends,omitempty"` // see [Directory]
 	Recalled  json.RawMessage   `json:"recalled,omitempty"`
 
-	Clock clustertime.Reading `json:"clock,omitzero"`
+	Clock   clustertime.Reading `json:"clock,omitzero"`
+	Padding string              `json:"padding,omitempty"`
 }
 
 const (
@@ -119,7 +120,7 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 			out.Frontends = s.deps.Frontends.Listing()
 		}
 	case opClock:
-		out.Clock = s.deps.Clock()
+		out.Clock, out.Padding = s.deps.Clock(), call.Padding
 		return nil
 	case opMap:
 		m, err = s.deps.Control.Map(ctx)

@@ -83,7 +83,7 @@ func TestRoundTripFollowsDistanceButNotPauses(t *testing.T) {
 
 		for _, pause := range []time.Duration{900 * time.Millisecond, 2500 * time.Millisecond, 8 * time.Second} {
 			for end := time.Now().Add(pause); time.Since(end) < 5*time.Second; time.Sleep(10 * time.Millisecond) {
-				delay.Set(max(time.Until(end), time.Millisecond))
+				delay.Set(max(time.Until(end), 0) + time.Millisecond) // held writes arrive once the delay is back to normal
 				readBriefly()
 				expect("around a pause of "+pause.String(), time.Millisecond)
 			}

@@ -35,6 +35,16 @@ func (l *link) state() LinkState {
 	return LinkState{Broken: l.broken.Load() || l.downTicks.Load() > downTicksMax, Stopped: l.route.Load().refused.Load() && !l.fellSilent.Load()}
 }
 
+// works reports whether all of the link's streams are open. A network that drops only large packets may spare some of them.
+func (l *link) works() bool {
+	if !l.calls.up() || !l.reads.started.Load() || l.reads.opening() {
+		return l.calls.up() || l.calls.opening()
+	}
+	l.feed.mu.Lock()
+	defer l.feed.mu.Unlock()
+	return l.reads.up() && l.feed.out != nil
+}
+
 // observe is called in each ping interval.
 func (l *link) observe() {
 	if s := l.calls.cur.Load(); s != nil && s.ready.Load() {

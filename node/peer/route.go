@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/network"
@@ -104,13 +105,13 @@ func (r *route) abandon() {
 
 // checkRoute looks for a better route in the background, unless the link is direct and works.
 func (p *Pool) checkRoute(l *link) {
-	if l.downTicks.Load() == 0 && l.route.Load().relay == nil || !l.routing.CompareAndSwap(false, true) {
+	if l.works() && l.route.Load().relay == nil || !l.routing.CompareAndSwap(false, true) {
 		return
 	}
 	p.wg.Go(func() {
 		defer l.routing.Store(false)
 		pause := backoff.Policy{Min: p.cfg.PingEvery, Max: routeProbeTime}
-		for round := 1; l.ctx.Err() == nil && !l.calls.up(); round++ {
+		for round := 1; l.ctx.Err() == nil && !l.works(); round++ {
 			p.findRoute(l)
 			mono.Sleep(l.ctx, pause.Delay(round))
 		}
@@ -120,7 +121,7 @@ func (p *Pool) checkRoute(l *link) {
 	})
 }
 
-// findRoute switches a link that is down to a route that works, if there is one.
+// findRoute switches a link that does not work to a route that works, if there is one.
 func (p *Pool) findRoute(l *link) {
 	relays := p.relaysTo(l)
 	if len(relays) == 0 && l.route.Load().relay == nil {
@@ -139,7 +140,7 @@ func (p *Pool) findRoute(l *link) {
 			}
 			first.Do(func() {
 				cancel()
-				if !l.calls.up() {
+				if !l.works() {
 					p.switchRoute(l, relay)
 				}
 			})
@@ -178,9 +179,9 @@ func (p *Pool) relaysTo(l *link) (relays []*link) {
 func (p *Pool) probeRoute(ctx context.Context, l, relay *link) bool {
 	ctx, cancel := context.WithTimeout(ctx, routeProbeTime+8*p.farthest.Get()) // two handshakes and the call
 	defer cancel()
-	call := &controlCall{Op: opStatus, Cluster: p.deps.Identity.Cluster(), To: l.node, Padding: strings.Repeat(" ", routeProbeBytes)}
+	call := &controlCall{Op: opClock, Cluster: p.deps.Identity.Cluster(), To: l.node, Padding: strings.Repeat(" ", routeProbeBytes)}
 	_, err := invokeAt(p.outgoing(ctx, l.node), p.dialerOn(p.newRoute(relay), ALPN, l.node), l.addr, call)
-	return err == nil
+	return !slices.Contains([]chat.Code{chat.Unavailable, chat.NotFound, chat.WrongClust}, chat.CodeOf(err)) // other errors come from the node
 }
 
 func (p *Pool) switchRoute(l, relay *link) {

@@ -21,7 +21,7 @@ func Spread(v *View, r Rules) (Step, bool) {
 		}
 		for _, to := range c.Voters {
 			d := p.leads[c.Leader] - p.leads[to]
-			if d > gain && !v.Nodes[to].Full && !v.Nodes[to].Probation && slices.Contains(p.active, to) && p.mayLead(to, g, &c) {
+			if d > gain && !v.Nodes[to].Full && !v.Nodes[to].Health.Probation && slices.Contains(p.active, to) && p.mayLead(to, g, &c) {
 				best, gain = Step{Kind: Transfer, Group: g, Node: to}, d
 			}
 		}

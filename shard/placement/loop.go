@@ -87,6 +87,7 @@ type Loop struct {
 	up      map[shard.NodeID]bool
 	changed time.Time // when a leader or the life of a node changed last
 	spread  time.Time // when a leader was moved last
+	turned  time.Time // when the latest round began
 	stuck   int       // rounds in a row in which every step was put off
 	slots   slotMemory
 }
@@ -121,12 +122,19 @@ func (l *Loop) Run(ctx context.Context) {
 	}
 }
 
+// turnTimeMax exceeds the sum of the timeouts in a round.
+const turnTimeMax = time.Minute
+
 // turn does what there is to do now and says when to look again.
 func (l *Loop) turn(ctx context.Context) time.Duration {
 	if !l.cluster.LeadsMeta() {
 		l.forget()
 		return l.cfg.Idle
 	}
+	if time.Since(l.turned) > l.cfg.Idle+turnTimeMax { // this process was paused, and has not watched the other nodes
+		l.forget()
+	}
+	l.turned = time.Now()
 	next, err := l.Round(ctx)
 	if err != nil && ctx.Err() == nil {
 		l.log.DebugContext(ctx, "a round of replica rebalancing failed", "err", err)

@@ -285,6 +285,11 @@ func (p *planner) quorate(voters []shard.NodeID) bool {
 	return up > len(voters)/2
 }
 
+// weakens reports whether a change of voters would make a Raft group rely on a replica that only partly works.
+func (p *planner) weakens(g shard.GroupID, before, after []shard.NodeID) bool {
+	return len(p.v.Dependable(g, before)) > len(before)/2 && len(p.v.Dependable(g, after)) <= len(after)/2
+}
+
 // drop takes out of the configuration what is not kept, as soon as the group
 // does without it.
 func (p *planner) drop(g *shard.Group, c *GroupView, keep []shard.NodeID) (Step, bool) {
@@ -314,7 +319,7 @@ func (p *planner) drop(g *shard.Group, c *GroupView, keep []shard.NodeID) (Step,
 	})
 	for _, id := range victims {
 		rest := except(c.Voters, id)
-		if !p.quorate(rest) || (early || fetching || p.detour(c.Voters, rest, keep)) && p.up(id) {
+		if !p.quorate(rest) || (early || fetching || p.weakens(g.ID, c.Voters, rest) || p.detour(c.Voters, rest, keep)) && p.up(id) {
 			continue
 		}
 		if id != c.Leader {

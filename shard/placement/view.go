@@ -25,7 +25,8 @@ type NodeView struct {
 	FreeBytes int64 // free disk space; 0 if not reported
 	Full      bool  // free disk space is below the reserve
 
-	Probation bool // as in [shard.Health]
+	Health  shard.Health
+	Stalled []shard.GroupID // groups whose replica on this node has lost its leader, or lacks an entry that is due
 
 	Load shard.Load
 }
@@ -44,18 +45,26 @@ type GroupView struct {
 // DownFor of zero.
 func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 	v := &View{Map: m, Nodes: map[shard.NodeID]NodeView{}, Group: map[shard.GroupID]GroupView{}}
-	terms := map[shard.GroupID]uint64{}
+	terms, due := map[shard.GroupID]uint64{}, map[shard.GroupID]uint64{}
+	for _, s := range answers {
+		for _, g := range s.Groups {
+			due[g.Group] = max(due[g.Group], g.Due)
+		}
+	}
 	for i := range m.Nodes {
 		id := m.Nodes[i].ID
 		s, up := answers[id]
 		n := NodeView{
-			Up: up, Ending: s.Stopping || s.Clock.Outvoted || s.Health.Unfit(), Probation: s.Health.Probation,
+			Up: up, Ending: s.Stopping || s.Clock.Outvoted || s.Health.Unfit(), Health: s.Health,
 			Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load,
 		}
 		for j := range s.Groups {
 			g := &s.Groups[j]
 			if g.Damaged == "" { // a corrupt replica must not become a voter or the leader
 				n.Runs[g.Group] = g.Applied
+			}
+			if g.State == "candidate" || g.State == "stopped" || max(g.Last, g.Applied) < due[g.Group] {
+				n.Stalled = append(n.Stalled, g.Group)
 			}
 			if g.FilesMissing > 0 || g.FilesUnknown {
 				n.Fetches = append(n.Fetches, g.Group)
@@ -71,4 +80,19 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 		v.Nodes[id] = n
 	}
 	return v
+}
+
+// Dependable returns those voters of a Raft group that could form a quorum now. They run, keep up, have no slow disk, and reach each other
+// without a relay.
+func (v *View) Dependable(g shard.GroupID, voters []shard.NodeID) (dependable []shard.NodeID) {
+	for _, id := range voters {
+		n := v.Nodes[id]
+		apart := func(other shard.NodeID) bool {
+			return slices.Contains(n.Health.Unreachable, other) || slices.Contains(v.Nodes[other].Health.Unreachable, id)
+		}
+		if _, runs := n.Runs[g]; runs && !n.Health.Unfit() && !slices.Contains(n.Stalled, g) && !slices.ContainsFunc(dependable, apart) {
+			dependable = append(dependable, id)
+		}
+	}
+	return dependable
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
@@ -238,8 +237,8 @@ func TestListIndexIsBehind(t *testing.T) {
 		mono.Sleep(a.ctx, dormant)
 		token = a.list(a.front, "ann", "token="+token).Token
 
-		// Both groups work, but the update cannot be delivered.
-		heal := a.Net.Impair(simnet.Rule{Match: simnet.Between(a.source.Host, a.home.Host), Drop: true})
+		// Both groups work, but the update cannot be delivered, not even through a relay.
+		heal := a.cutLinks(a.source, a.Nodes...)
 		page := a.wantMessage(5*time.Second, token, 3)
 		if page = a.wantMessage(50*time.Millisecond, page.Token, 4); page.Partial {
 			t.Error("the list is partial although all Raft groups respond")

@@ -98,11 +98,8 @@ func (c *chatting) chat(lasting, limit time.Duration) time.Duration {
 	return slices.Max(slowest)
 }
 
-// cut drops the packets between a server and others, by default all other servers.
-func (c *chatting) cut(m *sim.Machine, others ...*sim.Machine) (heal func()) {
-	if others == nil {
-		others = c.servers
-	}
+// cutLinks drops the packets between a server and others.
+func (c *cluster) cutLinks(m *sim.Machine, others ...*sim.Machine) (heal func()) {
 	var hosts []netip.Addr
 	for _, other := range others {
 		hosts = append(hosts, other.Host)
@@ -159,7 +156,7 @@ func TestIsolatedServerReleasesItsClients(t *testing.T) {
 			m := c.servers[i]
 			c.create("tea", m.ID())
 			c.chat(2*time.Second, time.Second)
-			heal := c.cut(m)
+			heal := c.cutLinks(m, c.servers...)
 			c.chat(8*time.Second, pauseMax)
 			c.wantResponse(m, "/readyz", http.StatusServiceUnavailable, "cannot reach a quorum")
 			c.wantResponse(m, "/v1/conversations/tea/entries", http.StatusServiceUnavailable, "shutting_down")
@@ -182,7 +179,7 @@ func TestBrokenLinkIsBypassed(t *testing.T) {
 		simulateChat(t, fmt.Sprint("nodes with TLS ", tls), cfg, func(t *testing.T, c *chatting) {
 			t.Helper()
 			defer c.limitChurn(0, 0)()
-			heal := c.cut(c.Nodes[0], c.Nodes[1])
+			heal := c.cutLinks(c.Nodes[0], c.Nodes[1])
 			c.chat(6*time.Second, pauseMax)
 			c.chat(time.Second, 100*time.Millisecond)
 			for _, from := range c.servers {
@@ -200,17 +197,30 @@ func TestBrokenLinkIsBypassed(t *testing.T) {
 	simulateChat(t, "front-end, and then its relay", sim.Config{}, func(_ *testing.T, c *chatting) {
 		defer c.limitChurn(0, 0)()
 		front, relay := c.Frontends[0], c.Nodes[1]
-		c.cut(front, c.Nodes[0])
+		c.cutLinks(front, c.Nodes[0])
 		c.chat(6*time.Second, pauseMax)
 		c.wantStatus(relay, 1, "the link between front-end "+front.ID()+" and node n1 is broken")
 		if strings.Contains(c.log(front), "through=n3") {
 			relay = c.Nodes[2]
 		}
-		c.cut(front, relay)
+		c.cutLinks(front, relay)
 		c.chat(6*time.Second, pauseMax)
 	})
+	simulateChat(t, "removal of the relay", sim.Config{}, func(t *testing.T, c *chatting) {
+		t.Helper()
+		heal := c.cutLinks(c.Nodes[0], c.Nodes[1])
+		c.chat(5*time.Second, pauseMax)
+		ctx, cancel := context.WithTimeout(c.ctx, 10*time.Second)
+		defer cancel()
+		if err := c.Remove(ctx, "n3"); ctx.Err() == nil {
+			t.Fatalf("the removal did not wait for the link: %v", err)
+		}
+		c.chat(time.Second, time.Second)
+		heal()
+		<-c.Nodes[2].Process().Exited()
+	})
 	simulateChat(t, "restart", sim.Config{}, func(_ *testing.T, c *chatting) {
-		c.cut(c.Nodes[0], c.Nodes[1])
+		c.cutLinks(c.Nodes[0], c.Nodes[1])
 		c.chat(5*time.Second, pauseMax)
 		c.Nodes[0].Kill()
 		c.Nodes[0].Start()
@@ -226,7 +236,9 @@ func TestSlowDiskLosesItsLeaders(t *testing.T) {
 			heal := c.slowDisk(c.Nodes[0], delay)
 			c.chat(10*time.Second, 10*time.Second)
 			c.wantStatus(c.Nodes[1], 0, "node n1 has a slow disk")
-			c.chat(20*time.Second, 2*usual)
+			c.chat(10*time.Second, 2*usual)
+			mono.Sleep(c.ctx, 20*time.Second) // without writes
+			c.wantStatus(c.Nodes[1], 0, "node n1 has a slow disk")
 			heal()
 			c.until("n1 leads again", func() error { return contains(fmt.Sprint(must(c.report(c.Nodes[1])).Nodes[0].Leads), "1") })
 		})
@@ -259,7 +271,7 @@ func TestCureCausesNoOutage(t *testing.T) {
 	})
 	flap := func(c *chatting, others ...*sim.Machine) {
 		for range 6 {
-			heal := c.cut(c.Nodes[0], others...)
+			heal := c.cutLinks(c.Nodes[0], others...)
 			c.chat(4*time.Second, pauseMax)
 			heal()
 			mono.Sleep(c.ctx, 12*time.Second)
@@ -275,6 +287,6 @@ func TestCureCausesNoOutage(t *testing.T) {
 	})
 	simulateChat(t, "flapping node", sim.Config{}, func(_ *testing.T, c *chatting) {
 		defer c.limitChurn(8, 1)()
-		flap(c)
+		flap(c, c.servers...)
 	})
 }

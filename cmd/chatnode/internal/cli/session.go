@@ -191,7 +191,8 @@ func refresh(ctx context.Context, base string, s client.Grant) (client.Grant, er
 			return s, humanize.New("sign in", code,
 				fmt.Sprintf("your session has expired or was revoked; sign in again with: chatnode login %s --addr %s", s.User, base), err)
 		}
-		if code != chat.Unavailable && code != chat.Timeout || attempt == refreshAttempts || !mono.Sleep(ctx, refreshBackoff.Delay(attempt)) {
+		temporary := code == chat.Unavailable || code == chat.ShuttingDn || code == chat.Timeout
+		if !temporary || attempt == refreshAttempts || !mono.Sleep(ctx, refreshBackoff.Delay(attempt)) {
 			return next, err
 		}
 	}

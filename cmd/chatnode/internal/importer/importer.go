@@ -238,7 +238,7 @@ func retry(ctx context.Context, fn func() error) error {
 			deadline = time.Now().Add(patience)
 		}
 		code := chat.CodeOf(err) // a response from a proxy has the code internal
-		temporary := slices.Contains([]chat.Code{chat.Unavailable, chat.Busy, chat.Timeout, chat.RateLimited, chat.Internal}, code)
+		temporary := slices.Contains([]chat.Code{chat.Unavailable, chat.ShuttingDn, chat.Busy, chat.Timeout, chat.RateLimited, chat.Internal}, code)
 		if !temporary || errors.Is(err, errUnreadable) || time.Now().After(deadline) || !mono.Sleep(ctx, policy.Delay(failures)) {
 			return err
 		}

@@ -95,7 +95,7 @@ func (a *app) ticketByDevice(ctx context.Context, c *adminclient.Client, p sso.B
 		switch err := c.Post(ctx, path+"/ticket", map[string]string{"code": d.Code}, &r); {
 		case r.Ticket != "":
 			return r.Ticket, nil
-		case r.Slower, slices.Contains([]chat.Code{chat.Unavailable, chat.RateLimited, chat.Busy}, chat.CodeOf(err)):
+		case r.Slower, slices.Contains([]chat.Code{chat.Unavailable, chat.ShuttingDn, chat.RateLimited, chat.Busy}, chat.CodeOf(err)):
 			every += sso.SlowerBy
 		case err != nil:
 			return "", cmp.Or(context.Cause(ctx), err)

@@ -11,6 +11,7 @@ import { commandLine } from "./components.js";
 const errors = {
   timeout: t("consoleSignIn.accountUnreachable"),
   unavailable: t("consoleSignIn.accountUnreachable"),
+  shutting_down: t("consoleSignIn.accountUnreachable"),
   unauthenticated: t("consoleSignIn.wrongPassword"),
   forbidden: t("consoleSignIn.notAdministrator"),
   rate_limited: t("consoleSignIn.tooManyAttempts"),
