@@ -46,7 +46,7 @@ type read struct {
 	group shard.GroupID
 	req   []byte
 
-	declined []shard.NodeID // the nodes that have refused the read without naming the leader
+	declined []shard.NodeID // the nodes that have refused the read because they did not lead the group
 }
 
 func (r *Router) parseRead(req []byte) (q read, err error) {
@@ -88,7 +88,7 @@ func (r *Router) Read(ctx context.Context, req []byte) ([]byte, error) {
 			if err == nil || !r.readAgain(q.group, node, err) {
 				return b, err
 			}
-			if chat.CodeOf(err) == chat.NotLeader {
+			if code := chat.CodeOf(err); code == chat.NotLeader || code == chat.Moved {
 				q.declined = append(q.declined, node)
 			}
 		}

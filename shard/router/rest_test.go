@@ -300,3 +300,26 @@ func TestReadLeavesAFormerReplica(t *testing.T) {
 		}
 	})
 }
+
+// A new leader refuses reads until it is ready, while its followers already name it.
+func TestReadReturnsToANewLeader(t *testing.T) {
+	t.Parallel()
+	virtually(t, func(t *testing.T) {
+		s, r := newScript(t, Metrics{}, "c")
+		ready := false
+		s.read = func(node shard.NodeID) ([]byte, error) {
+			switch {
+			case node != "c":
+				return nil, MovedTo("c")
+			case !ready:
+				ready = true
+				return nil, MovedTo("")
+			}
+			return nil, chat.E("read", chat.NotFound, "", nil)
+		}
+		r.LeaderChanged(1, "c")
+		if _, err := Ask(t.Context(), r, room("room", wire.Linearizable)); chat.CodeOf(err) != chat.NotFound {
+			t.Errorf("the read has not reached the leader: %v", err)
+		}
+	})
+}
