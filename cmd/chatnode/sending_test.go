@@ -43,7 +43,7 @@ func TestSendsAreRepeatedSafely(t *testing.T) {
 			for _, n := range c.Nodes[1:] {
 				n.Signal(t, syscall.SIGCONT)
 			}
-			c.AwaitHealthy(t)
+			c.WaitHealthy(t)
 		}
 	}
 	a := &cli.App{Environ: []string{"CHATNODE_ADDR=" + c.Nodes[0].URL(), "CHATNODE_AUTH_SECRET_FILE=" + c.SecretFile(), "CHATNODE_USER=ann"}}

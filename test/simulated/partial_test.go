@@ -217,7 +217,7 @@ func TestBrokenLinkIsBypassed(t *testing.T) {
 		}
 		c.chat(time.Second, time.Second)
 		heal()
-		<-c.Nodes[2].Process().Exited()
+		check(t, c.Remove(c.ctx, "n3"))
 	})
 	simulateChat(t, "restart", sim.Config{}, func(_ *testing.T, c *chatting) {
 		c.cutLinks(c.Nodes[0], c.Nodes[1])
