@@ -17,7 +17,8 @@ import (
 type Replicas interface {
 	Groups() []shard.GroupID
 	Erasures(g shard.GroupID) store.Erasures
-	CutBehind(g shard.GroupID, index uint64, patient bool) error
+	LastErasure(g shard.GroupID, match func(index uint64, at time.Time) bool) uint64
+	CutBehind(g shard.GroupID, index, due, old uint64) (uint64, error)
 	Purge(ctx context.Context, g shard.GroupID, index uint64, paced time.Duration) error
 }
 
@@ -72,7 +73,7 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 	if !logsDue && !p.waiting(p.Within/2) {
 		return false, nil
 	}
-	patient := !p.waiting(3 * p.Within / 4)
+	late := p.waiting(3 * p.Within / 4)
 	type part struct {
 		group shard.GroupID
 		index uint64
@@ -81,14 +82,16 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 	var errs []error
 	for _, g := range p.Replicas.Groups() {
 		e := p.Replicas.Erasures(g)
-		if e.Waiting == 0 {
+		// Rounds repeat while one group waits for a replica or a backup. The other groups must not be compacted each time.
+		if e.Waiting == 0 || !logsDue && p.Clock.Since(e.Oldest).Abs() < p.Within/4 {
 			continue
 		}
-		if err := p.Replicas.CutBehind(g, e.Index, patient); err != nil {
+		index, err := p.truncate(g, e.Index, late)
+		if err != nil {
 			errs = append(errs, err)
 			continue
 		}
-		cut = append(cut, part{g, e.Index})
+		cut = append(cut, part{g, index})
 	}
 	if len(cut) == 0 && !logsDue {
 		return false, errors.Join(errs...)
@@ -103,6 +106,32 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 		errs = append(errs, p.Replicas.Purge(ctx, c.group, c.index, max(paced, 0)))
 	}
 	return true, errors.Join(errs...)
+}
+
+var errLogNeeded = errors.New("a replica or a backup has not received the Raft log entries with the deletions yet")
+
+// truncate removes as many deletions as possible from a Raft log, and returns the index of the last one. Only a late purge takes entries
+// from a replica or a backup, and only from one that is at least half a period behind.
+func (p *Purge) truncate(g shard.GroupID, newest uint64, late bool) (uint64, error) {
+	var due, old uint64
+	if late {
+		due, old = p.lastOlder(g, p.Within/2), p.lastOlder(g, p.Within/4)
+	}
+	reached, err := p.Replicas.CutBehind(g, newest, due, old)
+	if err != nil {
+		return 0, err
+	}
+	last := p.Replicas.LastErasure(g, func(index uint64, _ time.Time) bool { return index <= reached })
+	if last == 0 {
+		return 0, errLogNeeded
+	}
+	return last, nil
+}
+
+// lastOlder returns the log index of the last deletion that has been pending for at least the duration `age`, or 0.
+func (p *Purge) lastOlder(g shard.GroupID, age time.Duration) uint64 {
+	now := p.Clock.Now()
+	return p.Replicas.LastErasure(g, func(_ uint64, at time.Time) bool { return now.Sub(at).Abs() >= age })
 }
 
 // waiting reports whether a deletion has been pending for at least the duration `age`.

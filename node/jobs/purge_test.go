@@ -35,14 +35,21 @@ func (d *disk) note(format string, args ...any) {
 func (d *disk) Groups() []shard.GroupID                 { return []shard.GroupID{0, 1, 2} }
 func (d *disk) Erasures(g shard.GroupID) store.Erasures { return d.waiting[g] }
 
-func (d *disk) CutBehind(g shard.GroupID, index uint64, patient bool) error {
-	if patient && g == d.lagging {
-		return errors.New("a member lags")
+func (d *disk) LastErasure(g shard.GroupID, match func(uint64, time.Time) bool) uint64 {
+	if e := d.waiting[g]; match(e.Index, e.Oldest) {
+		return e.Index
+	}
+	return 0
+}
+
+func (d *disk) CutBehind(g shard.GroupID, index, due, _ uint64) (uint64, error) {
+	if due == 0 && g == d.lagging {
+		return 1, nil
 	}
 	if d.hours() >= d.full {
 		d.note("cut %d behind %d", g, index)
 	}
-	return nil
+	return index, nil
 }
 
 func (d *disk) purgeLogs() error {

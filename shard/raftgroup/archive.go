@@ -41,19 +41,14 @@ func (g *group) archives(yield func(has uint64, follows bool) bool) {
 	}
 	clock := g.host.deps.Clock
 	for _, a := range *all {
-		if int(g.id) <= len(a.Indexes) && !a.Gone(clock.Expiry()) && !yield(a.Indexes[g.id-1], clock.Since(a.Heard).Abs() < archiveAway) {
+		var has uint64 // the backup lists a new group only after it has copied the group's snapshot
+		if int(g.id) <= len(a.Indexes) {
+			has = a.Indexes[g.id-1]
+		}
+		if !a.Gone(clock.Expiry()) && !yield(has, clock.Since(a.Heard).Abs() < archiveAway) {
 			return
 		}
 	}
-}
-
-// archived returns the highest log index that every continuous backup has stored.
-func (g *group) archived() uint64 {
-	all := uint64(math.MaxUint64)
-	for has := range g.archives {
-		all = min(all, has)
-	}
-	return all
 }
 
 // archiveFloor returns the first log entry that truncation should keep for backups. The minimum is higher on the leader,

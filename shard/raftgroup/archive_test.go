@@ -31,8 +31,8 @@ func TestLogIsKeptForABackup(t *testing.T) {
 	c.put(1, "not saved")
 	c.same(1, 2)
 	for _, m := range c.nodes {
-		if err := m.host.CutBehind(1, m.host.Applied(1), true); chat.CodeOf(err) != chat.Busy {
-			t.Errorf("a patient cut on %s gave %v", m.id, err)
+		if reached, err := m.host.CutBehind(1, has.Index+1, 0, 0); reached > has.Index {
+			t.Errorf("a patient cut on %s reached %d: %v", m.id, reached, err)
 		}
 		if n, err := read(m, has); n != 1 || err != nil {
 			t.Errorf("%s gives %d batches, want 1: %v", m.id, n, err)

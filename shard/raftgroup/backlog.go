@@ -11,7 +11,7 @@ func (g *group) backlogFloor(has uint64, minimum int64) uint64 {
 	if has >= short {
 		return has
 	}
-	truncated := has != 0 && has < g.logs.log.FirstIndex()
+	truncated := has != 0 && has+1 < g.logs.log.FirstIndex()
 	if truncated || g.logs.size.from(has) > g.machine.state.Bytes() || !g.host.logsFit() {
 		return short
 	}

@@ -98,7 +98,7 @@ func TestForkStopsTheReturningReplica(t *testing.T) {
 			c.put(1, "other")
 			if tt.compact {
 				n1.awaitHistorySaved()
-				must(t, n1.host.CutBehind(1, n1.host.Applied(1), false))
+				must(t, n1.forceCut(n1.host.Applied(1)))
 				restart(n3)
 			}
 

@@ -20,6 +20,14 @@ func (h *Host) Erasures(g shard.GroupID) store.Erasures {
 	return store.Erasures{}
 }
 
+// LastErasure calls [store.GroupState.LastErasure] for the local replica of g.
+func (h *Host) LastErasure(g shard.GroupID, match func(index uint64, at time.Time) bool) uint64 {
+	if gr := h.group(g); gr != nil {
+		return gr.machine.state.LastErasure(match)
+	}
+	return 0
+}
+
 // Purge removes the data that was erased up to the given log index from the local replica's tables. The caller must
 // first truncate and purge the Raft log. After the duration `paced`, compactions run at full speed.
 func (h *Host) Purge(ctx context.Context, g shard.GroupID, index uint64, paced time.Duration) error {
@@ -29,43 +37,72 @@ func (h *Host) Purge(ctx context.Context, g shard.GroupID, index uint64, paced t
 	return nil
 }
 
-// CutBehind truncates the local replica's log up to and including the given index, even if the group is idle. A replica
-// that is missing one of those entries will need a snapshot. To avoid that, set `patient` to true: CutBehind then fails
-// with the code `busy` while a replica or a backup still needs those entries.
-func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
+// CutBehind truncates the local replica's log up to and including the given index, even if the group is idle, but keeps the entries that
+// another replica or a backup still needs. It returns the index that it has reached.
+//
+// The entries up to `due` are removed in any case. Whoever lacks one of them needs a snapshot and the log that follows it, so only the
+// entries after `old` are kept for them.
+func (h *Host) CutBehind(g shard.GroupID, index, due, old uint64) (uint64, error) {
 	gr := h.group(g)
 	if gr == nil {
-		return nil
+		return index, nil
 	}
-	log, r := gr.logs.log, gr.raft.Load()
-	switch {
+	log := gr.logs.log
+	if log.FirstIndex() > index || log.LastIndex() == 0 {
+		return index, nil
+	}
+	if err := gr.extendBeyond(index); err != nil {
+		return 0, err
+	}
+	for _, unneeded := range gr.unneeded() {
+		if unneeded < due {
+			unneeded = max(due, old)
+		}
+		index = min(index, max(unneeded, log.FirstIndex()-1))
+	}
+	if log.FirstIndex() > index {
+		return index, nil
+	}
+	if err := gr.compact(index + 1); err != nil || log.FirstIndex() > index {
+		return index, err
+	}
+	return index, gr.cutResting(index)
+}
+
+// unneeded returns the last entry that each backup and each other replica can do without. A replica's own last entry is still needed,
+// because the leader reads its term in order to send the next one.
+func (g *group) unneeded() (indexes []uint64) {
+	for has := range g.archives {
+		indexes = append(indexes, has)
+	}
+	others := g.others()
+	if others == nil {
+		return append(indexes, max(g.heard.Load(), 1)-1)
+	}
+	for _, p := range others {
+		indexes = append(indexes, max(p.Has(), 1)-1)
+	}
+	return indexes
+}
+
+// extendBeyond ensures that the log has an entry after the given index, because Raft requires at least one entry to remain.
+func (g *group) extendBeyond(index uint64) error {
+	switch r := g.raft.Load(); {
 	case r == nil:
 		return errStopping
-	case log.FirstIndex() > index || log.LastIndex() == 0:
-		return nil
-	case patient && gr.shared() < index:
-		return chat.E("truncate log", chat.Busy, "a replica of the Raft group has not received all log entries yet", nil)
-	case patient && gr.archived() < index:
-		return chat.E("truncate log", chat.Busy, "a backup has not read all log entries yet", nil)
-	case log.LastIndex() > index:
-	case r.State() == raft.Leader: // Raft requires at least one entry to remain, so append one
-		if err := gr.appendEmpty(r, 0); err != nil {
+	case g.logs.log.LastIndex() > index:
+	case r.State() == raft.Leader:
+		if err := g.appendEmpty(r, 0); err != nil {
 			return proposeError(err)
 		}
 	default:
 		// The leader may have nothing left to purge: a deletion has the last index of its batch, and replicas apply different batches.
-		if leader, trans := gr.leader(), gr.trans.Load(); leader != "" && trans != nil {
+		if leader, trans := g.leader(), g.trans.Load(); leader != "" && trans != nil {
 			trans.Tell(leader, binary.BigEndian.AppendUint64([]byte{memoAppend}, index))
 		}
 		return chat.E("truncate log", chat.Busy, "the Raft log cannot be truncated until the leader appends a newer entry", nil)
 	}
-	if err := gr.compact(index + 1); err != nil {
-		return err
-	}
-	if log.FirstIndex() > index {
-		return nil
-	}
-	return gr.cutResting(index)
+	return nil
 }
 
 // appendAfter appends an empty entry if this replica leads, and its log ends at the given index. It does not block.

@@ -12,6 +12,11 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
+func (m *member) forceCut(index uint64) error {
+	_, err := m.host.CutBehind(1, index, index, index)
+	return err
+}
+
 // cutAll cuts the logs of all nodes behind what is applied, as soon as that is possible.
 func cutAll(t *testing.T, c *cluster) {
 	t.Helper()
@@ -19,7 +24,7 @@ func cutAll(t *testing.T, c *cluster) {
 	index := lead.host.Applied(1)
 	for _, m := range append([]*member{lead}, c.others(lead)...) { // the others need the entry that its cut appends
 		wait.True(t, "the log of "+string(m.id)+" to be cut", func() bool {
-			err := m.host.CutBehind(1, index, true)
+			_, err := m.host.CutBehind(1, index, 0, 0)
 			deposed := errors.Is(err, errNotLeader) || errors.Is(err, errLost)
 			if err != nil && chat.CodeOf(err) != chat.Busy && !errors.Is(err, errInstalling) && !deposed {
 				t.Fatal(err)
@@ -72,18 +77,48 @@ func TestCutWaitsForWhoLags(t *testing.T) {
 	away.kill()
 	c.put(1, "b")
 	index := lead.host.Applied(1)
-	if err := lead.host.CutBehind(1, index, true); chat.CodeOf(err) != chat.Busy {
-		t.Errorf("a patient cut gave %v", err)
+	// The leader needs the last entry that the member has, too.
+	if reached, err := lead.host.CutBehind(1, index, 0, 0); err != nil || reached >= index-1 || lead.host.group(1).logs.log.FirstIndex() >= index {
+		t.Errorf("a patient cut behind %d reached %d: %v", index, reached, err)
 	}
-	if err := lead.host.CutBehind(1, index, false); err != nil {
-		t.Fatal(err)
-	}
+	must(t, lead.forceCut(index))
 	if first := lead.host.group(1).logs.log.FirstIndex(); first <= index {
 		t.Errorf("the log begins at %d, want it behind %d", first, index)
 	}
 	away.start(1)
 	c.put(1, "c")
 	c.same(1, 3)
+}
+
+func TestCutSparesBackups(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, testConfig())
+	m := c.bootLed(1)
+	for i := range 20 {
+		c.put(1, fmt.Sprint(i))
+	}
+	for _, tt := range []struct {
+		name           string
+		backups        [][]uint64
+		due, old, want uint64
+	}{
+		{"the backup does not list the group yet", [][]uint64{{}}, 0, 0, 0},
+		{"nothing is due", [][]uint64{{4}}, 0, 0, 4},
+		{"the backup has what is due", [][]uint64{{6}}, 6, 9, 6},
+		{"another backup has stopped", [][]uint64{{6}, {9}}, 8, 12, 9},
+		{"the backup is taking its snapshot", [][]uint64{{0}}, 10, 14, 14},
+		{"the entries are gone already", [][]uint64{{6}}, 0, 0, 14},
+	} {
+		var archives []Archive
+		for _, indexes := range tt.backups {
+			archives = append(archives, Archive{Indexes: indexes, Heard: time.Now()})
+		}
+		m.host.KeepLogsFor(archives)
+		reached, err := m.host.CutBehind(1, 18, tt.due, tt.old)
+		if first := m.host.group(1).logs.log.FirstIndex(); err != nil || reached != tt.want || first != tt.want+1 {
+			t.Errorf("%s: reached %d, want %d; the log begins at %d: %v", tt.name, reached, tt.want, first, err)
+		}
+	}
 }
 
 func TestFollowerCutsTheLastEntryOfAnIdleGroup(t *testing.T) {
@@ -95,7 +130,7 @@ func TestFollowerCutsTheLastEntryOfAnIdleGroup(t *testing.T) {
 	follower := c.others(c.leader(1))[0]
 	index := follower.host.Applied(1)
 	wait.True(t, "the truncation", func() bool {
-		return follower.host.CutBehind(1, index, false) == nil && follower.host.group(1).logs.log.FirstIndex() > index
+		return follower.forceCut(index) == nil && follower.host.group(1).logs.log.FirstIndex() > index
 	})
 }
 
@@ -111,7 +146,7 @@ func TestIdleGroupServesReadsAfterACut(t *testing.T) {
 		if !byLeader {
 			cutter = c.others(lead)[0]
 		}
-		wait.True(t, "the truncation", func() bool { return cutter.host.CutBehind(1, index, false) == nil })
+		wait.True(t, "the truncation", func() bool { return cutter.forceCut(index) == nil })
 		wait.True(t, "the commit of the empty entry", func() bool { return lead.host.group(1).raft.Load().CommitIndex() > index })
 		var err error
 		wait.True(t, "a read without an election", func() bool {

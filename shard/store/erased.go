@@ -112,6 +112,18 @@ func (g *GroupState) Erasures() (e Erasures) {
 	return e
 }
 
+// LastErasure returns the highest log index of the pending erasures that match, or 0 if none does. The function must not call the store.
+func (g *GroupState) LastErasure(match func(index uint64, at time.Time) bool) (last uint64) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, e := range slices.Backward(g.erased) {
+		if e.index > last && match(e.index, time.UnixMilli(e.sinceMS)) {
+			last = e.index
+		}
+	}
+	return last
+}
+
 // appendErased encodes the row of pending purges, which exists only while there is something to purge. Its layout is
 // crc32c u32 | format u8 | { count | since_ms | index | first | last } …, where numbers are uvarints and each key is
 // preceded by its length.
