@@ -54,18 +54,42 @@ func (m *member) wantDiverged(t *testing.T, reason string) {
 	}
 }
 
+// rebuildAndLead gives m an empty directory and a snapshot from the leader. It then restarts m before the next audit, and elects it.
+func (c *cluster) rebuildAndLead(t *testing.T, m, leader *member) {
+	t.Helper()
+	c.put(1, "beyond the other history")
+	must(t, leader.forceCut(leader.host.Applied(1)))
+	index := leader.host.Applied(1)
+	m.kill()
+	must(t, errors.Join(os.RemoveAll(m.dir), os.MkdirAll(m.dir, 0o700)))
+	m.start(1)
+	c.put(1, "after the snapshot")
+	wait.True(t, "the snapshot", func() bool { return m.host.Applied(1) >= index })
+	if h := m.host.group(1).logs.history.get(); h.termAt(1) == 0 {
+		t.Errorf("after the snapshot, the history is %v", h)
+	}
+	leader.kill()
+	m.kill()
+	leader.start(1)
+	m.start(1)
+	m.leadWith(leader)
+}
+
 // TestForkStopsTheReturningReplica rolls n1 back while n2, the only other node with its latest entries, is down.
 func TestForkStopsTheReturningReplica(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		name                     string
 		sameTerm, crash, compact bool
+		rebuilt                  bool // the last leader got its data from a snapshot
 		reason                   string
 	}{
 		{name: "later term", reason: "was committed in both term 2 and term 3"},
 		{name: "same term", sameTerm: true, reason: "two leaders were elected in term 3"},
 		{name: "the state was not flushed", crash: true, reason: "was committed in both"},
 		{name: "only a snapshot is left", compact: true, reason: "was committed in both"},
+		{name: "the leader was built from a snapshot", rebuilt: true, reason: "was committed in both"},
+		{name: "the same, in one term", rebuilt: true, sameTerm: true, reason: "two leaders were elected in term 3"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -96,6 +120,9 @@ func TestForkStopsTheReturningReplica(t *testing.T) {
 			}
 			restart(n3)
 			c.put(1, "other")
+			if tt.rebuilt {
+				c.rebuildAndLead(t, n3, n1)
+			}
 			if tt.compact {
 				n1.awaitHistorySaved()
 				must(t, n1.forceCut(n1.host.Applied(1)))
@@ -235,6 +262,25 @@ func TestHistoriesOfOneGroupDoNotConflict(t *testing.T) {
 	} {
 		if reason := fmt.Sprint(leader.conflict(&other), other.conflict(&leader)); reason != "" {
 			t.Errorf("%v: %s", other, reason)
+		}
+	}
+}
+
+func TestInheritTerms(t *testing.T) {
+	t.Parallel()
+	whole := []termStart{{1, 1, 0}, {2, 2, 20}, {5, 10, 50}, {6, 18, 60}}
+	for _, tt := range []struct{ own, leader, want []termStart }{
+		{[]termStart{{5, 15, 0}}, whole, whole[:3]},
+		{[]termStart{{5, 15, 0}, {6, 18, 60}}, whole[:3], whole},
+		{whole[2:], whole, whole},
+		{whole, whole, whole},
+		{whole[2:], []termStart{{5, 10, 0}}, whole[2:]}, // the leader knows less
+		{whole[2:], whole[:2], whole[2:]},               // terms 3 and 4 may have entries
+		{nil, whole, nil},
+	} {
+		h := history{15, tt.own}
+		if grew := h.inherit(&history{9, tt.leader}); !slices.Equal(h.terms, tt.want) || grew == slices.Equal(tt.own, tt.want) {
+			t.Errorf("%v and %v give %v, %v", tt.own, tt.leader, h.terms, grew)
 		}
 	}
 }

@@ -51,6 +51,7 @@ type group struct {
 	dueNext uint64        // owned by upkeep
 
 	historySaved  atomic.Uint64 // the committed index of the stored history
+	historyGrew   atomic.Bool   // it has inherited terms that are not stored yet
 	savingHistory atomic.Bool
 	tieAudits     int // consecutive audits that found a tie; owned by upkeep
 
@@ -154,6 +155,9 @@ func (g *group) durable(index uint64) {
 func (g *group) installing(c raft.Configuration) error {
 	g.logs.voters.Store(unknownVoters)
 	if err := g.promiseIn(c); err != nil {
+		return err
+	}
+	if err := g.logs.history.saveSender(g.logs.log); err != nil {
 		return err
 	}
 	count(g.host.deps.Metrics.Installed)

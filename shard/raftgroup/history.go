@@ -15,6 +15,9 @@ import (
 // can be an hour behind the log.
 var historyKey = []byte("chatnode/history")
 
+// senderKey is the stable value that holds the history of the leader that last sent a snapshot. It is stored before the snapshot is installed.
+var senderKey = []byte("chatnode/sender")
+
 const historyTermsMax = 32
 
 // termStart identifies a term by its first log entry. Raft assumes that a term has one leader, but nodes that were rolled back forget
@@ -65,15 +68,32 @@ func (h *history) append(e *store.LogEntry) {
 	}
 }
 
-// commit records a committed entry. If that entry came with a snapshot, the terms before it may be unknown.
-func (h *history) commit(index, term uint64) {
+// commit records a committed entry. It reports whether the terms before that entry are now unknown, because it came with a snapshot.
+func (h *history) commit(index, term uint64) (skipped bool) {
 	if index <= h.committed {
-		return
+		return false
 	}
 	h.committed = index
-	if h.termAt(index) != term {
+	if skipped = h.termAt(index) != term; skipped {
 		h.terms = []termStart{{Term: term, Index: index}}
 	}
+	return skipped
+}
+
+// inherit completes the beginning of the history from a leader's, and reports whether that added anything. Two logs that have entries of
+// one term are equal up to the start of that term.
+func (h *history) inherit(leader *history) bool {
+	if len(h.terms) == 0 || h.terms[0].Index > h.committed || h.conflict(leader) != "" {
+		return false
+	}
+	first := h.terms[0]
+	i := slices.IndexFunc(leader.terms, func(t termStart) bool { return t.Term == first.Term && t.Index <= first.Index })
+	if i < 0 || first.AppendedNS != 0 && leader.terms[i] != first {
+		return false
+	}
+	all := slices.Concat(leader.terms[:i+1], h.terms[1:])
+	h.terms = all[max(0, len(all)-historyTermsMax):]
+	return h.terms[0] != first
 }
 
 // truncate forgets the uncommitted entries from an index on.
@@ -103,17 +123,28 @@ func decodeList[T any](b []byte, limit int) ([]T, bool) {
 	return list, err == nil && n == len(b)
 }
 
+// storedHistory reads a history from a stable value. It is empty if there is none.
+func storedHistory(log store.GroupLog, key []byte) (history, error) {
+	stored, err := log.Get(key)
+	if errors.Is(err, store.ErrNotFound) {
+		return history{}, nil
+	}
+	h, ok := decodeHistory(stored)
+	if err == nil && !ok {
+		return history{}, store.Corrupt("the summary of a Raft log has an invalid size", nil)
+	}
+	return h, err
+}
+
 // readHistory completes the stored history from the state, and from the log up to the index last.
-func readHistory(log store.GroupLog, state *store.GroupState, last uint64) (h history, err error) {
-	switch stored, err := log.Get(historyKey); {
-	case errors.Is(err, store.ErrNotFound):
-	case err != nil:
+func readHistory(log store.GroupLog, state *store.GroupState, last uint64) (history, error) {
+	h, err := storedHistory(log, historyKey)
+	if err != nil {
 		return h, err
-	default:
-		var ok bool
-		if h, ok = decodeHistory(stored); !ok {
-			return history{}, store.Corrupt("the summary of a Raft log has an invalid size", nil)
-		}
+	}
+	sender, err := storedHistory(log, senderKey)
+	if err != nil {
+		return h, err
 	}
 	applied, appliedTerm := state.Applied()
 	var e store.LogEntry
@@ -140,13 +171,31 @@ func readHistory(log store.GroupLog, state *store.GroupState, last uint64) (h hi
 		h.append(&e)
 	}
 	h.commit(applied, appliedTerm)
+	h.inherit(&sender)
 	return h, err
 }
 
 // liveHistory is the history of a running replica.
 type liveHistory struct {
-	mu sync.Mutex
-	h  history
+	mu     sync.Mutex
+	h      history
+	leader history // the latest one that a leader has sent
+}
+
+// follow records a leader's history, and reports whether it had earlier terms for this one.
+func (l *liveHistory) follow(leader history) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.leader = leader
+	return l.h.inherit(&leader)
+}
+
+// saveSender stores the leader's history, from which a replica learns the terms within a snapshot even if it crashes after installing it.
+func (l *liveHistory) saveSender(log store.GroupLog) error {
+	l.mu.Lock()
+	encoded := l.leader.encode(nil)
+	l.mu.Unlock()
+	return log.Set(senderKey, encoded)
 }
 
 func (l *liveHistory) get() history {
@@ -172,7 +221,9 @@ func (l *liveHistory) append(entries []store.LogEntry) {
 func (l *liveHistory) commit(index, term uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.h.commit(index, term)
+	if l.h.commit(index, term) {
+		l.h.inherit(&l.leader)
+	}
 }
 
 func (l *liveHistory) truncate(from uint64) {

@@ -119,6 +119,9 @@ func (g *group) rebuild(m *raft.InstallSnapshotRequest, in *store.Install) error
 	g.halt()
 	have, err := g.holds(m.LastLogIndex, m.LastLogTerm)
 	if err == nil && !have {
+		err = g.logs.history.saveSender(g.logs.log)
+	}
+	if err == nil && !have {
 		g.log.Warn("the Raft log conflicts with the received snapshot; restarting the replica from the snapshot")
 		if err = g.machine.install(in); err == nil {
 			err = g.logs.DeleteRange(g.logs.log.FirstIndex(), g.logs.log.LastIndex())
