@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -26,7 +27,11 @@ const logReadsMax = 8
 
 // BackupLogURL returns the path and query that request a log segment from the given cluster.
 func BackupLogURL(cluster string, ask tail.Ask) string {
-	return fmt.Sprintf("%s/%d?cluster=%s&after=%d&term=%d&bytes=%d", BackupLogPath, ask.Group, url.QueryEscape(cluster), ask.After, ask.Term, ask.Bytes)
+	path := fmt.Sprintf("%s/%d?cluster=%s&after=%d&term=%d&bytes=%d", BackupLogPath, ask.Group, url.QueryEscape(cluster), ask.After, ask.Term, ask.Bytes)
+	if ask.TermNS != nil {
+		path += fmt.Sprintf("&term_ns=%d", *ask.TermNS)
+	}
+	return path
 }
 
 func parseAsk(u *url.URL) (ask tail.Ask, err error) {
@@ -42,6 +47,9 @@ func parseAsk(u *url.URL) (ask tail.Ask, err error) {
 	ask.Group = shard.GroupID(number(strings.TrimPrefix(u.Path, BackupLogPath+"/"), shard.GroupsMax))
 	ask.After, ask.Term = number(query.Get("after"), 1<<63), number(query.Get("term"), 1<<63)
 	ask.Bytes = int(number(query.Get("bytes"), tail.AskBytesMax))
+	if query.Has("term_ns") {
+		ask.TermNS = new(int64(number(query.Get("term_ns"), 1<<63-1)))
+	}
 	return ask, err
 }
 
@@ -92,8 +100,11 @@ func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if position == ask.After {
+	if position == ask.After && (ask.TermNS == nil || c.Router.Level() < fsm.Level6) { // older nodes keep no history to compare
 		return (&tail.Segment{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term, Current: true}).Encode(), nil
+	}
+	if position == ask.After || ask.Bytes == 0 {
+		slices.Reverse(sources) // there are no entries to read, and the leader need not catch up first
 	}
 	call := logCall{ask, position}
 	var cut error
@@ -136,15 +147,25 @@ func (a *Archives) readLog(ctx context.Context, call logCall) ([]byte, error) {
 	}
 	s := tail.Segment{Group: call.Group, After: call.After}
 	room := min(call.Bytes, tail.AskBytesMax)
-	last, all, err := host.ReadLog(call.Group, raftgroup.Mark{Index: call.After, Term: call.Term}, func(at raftgroup.Mark, batch []byte) bool {
+	visit := func(at raftgroup.Mark, batch []byte) bool {
 		s.Entries = append(s.Entries, tail.Entry{Index: at.Index, Term: at.Term, Batch: batch})
 		room -= len(batch)
 		return room > 0
-	})
+	}
+	after := raftgroup.Mark{Index: call.After, Term: call.Term}
+	if call.TermNS != nil {
+		if after.TermNS = *call.TermNS; room == 0 {
+			visit = nil
+		}
+	}
+	last, all, err := host.ReadLog(call.Group, after, visit)
 	if err != nil {
 		return nil, err
 	}
 	s.Last, s.Term, s.Current = last.Index, last.Term, all || last.Index >= call.Position
+	if call.TermNS != nil {
+		s.TermNS = last.TermNS
+	}
 	return s.Encode(), nil
 }
 

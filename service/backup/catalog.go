@@ -169,7 +169,7 @@ func (c *Catalog) newest() *Full {
 // Timestamps only give a starting point for the search, because the backups may come from machines with different clocks.
 func (p *Repository) firstIncrementAfter(ctx context.Context, c *Catalog, f *Full) (int, error) {
 	i, _ := slices.BinarySearchFunc(c.Increments, f.Started, func(inc Increment, t time.Time) int { return inc.Time.Compare(t) })
-	for ; i > 0; i-- {
+	for byTime := i; i > 0; i-- {
 		h, err := p.readHeader(ctx, c.config, c.Increments[i-1])
 		if isCorruption(err) { // if this increment is needed, the restore will detect the gap
 			break
@@ -177,11 +177,28 @@ func (p *Repository) firstIncrementAfter(ctx context.Context, c *Catalog, f *Ful
 		if err != nil {
 			return 0, err
 		}
+		if h.contradicts(f) { // the cluster was rolled back before the full backup
+			return byTime, nil
+		}
 		if !h.extends(f) {
 			break
 		}
 	}
 	return i, nil
+}
+
+// contradicts reports whether an incremental backup belongs to another history than the full backup f (ADR 0122).
+func (h *header) contradicts(f *Full) bool {
+	return slices.ContainsFunc(h.Groups[:min(len(h.Groups), len(f.Groups))], func(s section) bool {
+		switch g := &f.Groups[s.Group-1]; {
+		case s.Term < g.Term:
+			return s.Last >= g.Index
+		case s.Term > g.Term:
+			return s.Last <= g.Index
+		default:
+			return s.TermNS != 0 && g.TermNS != 0 && s.TermNS != g.TermNS
+		}
+	})
 }
 
 // extends reports whether an incremental backup reaches beyond the full backup f.

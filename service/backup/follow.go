@@ -181,7 +181,7 @@ func (f *follower) resume(ctx context.Context) (ok bool, err error) {
 func (f *follower) startAt(full *Full) {
 	var at []section
 	for _, g := range full.Groups {
-		at = append(at, section{Group: g.Group, Last: g.Index, Term: g.Term})
+		at = append(at, section{Group: g.Group, Last: g.Index, Term: g.Term, TermNS: g.TermNS})
 	}
 	f.sawFull(full)
 	f.advance(at)

@@ -343,3 +343,59 @@ func TestGroupsThatAreBehindGetMoreOfARound(t *testing.T) {
 		}
 	}
 }
+
+// termSource reports when the term began, or behaves like release 0.6.0 if startNS is 0.
+type termSource struct {
+	Source
+	startNS int64
+}
+
+func (s termSource) Log(ctx context.Context, ask tail.Ask, to io.Writer) error {
+	if s.startNS != 0 && *ask.TermNS != 0 && *ask.TermNS != s.startNS {
+		return chat.E("read log", chat.Conflict, "another leader", nil)
+	}
+	segment := must(fetchLog(ctx, s.Source, ask))
+	segment.TermNS = s.startNS
+	_, err := to.Write(segment.Encode())
+	return err
+}
+
+func TestStartOfTermSurvivesOlderNodes(t *testing.T) {
+	s := newScene(t, 1, t.TempDir(), Options{})
+	s.increment()
+	for _, startNS := range []int64{7, 0} {
+		s.talk("more")
+		must(s.Increment(t.Context(), termSource{s.Cluster, startNS}, nil))
+	}
+	_, err := s.Increment(t.Context(), termSource{s.Cluster, 8}, nil)
+	wantError(t, err, chat.Conflict, "another leader")
+	for _, stored := range must(s.Point(t.Context(), newest)).groups[0].sections {
+		if must(s.readSegment(t.Context(), &stored)).TermNS != 0 {
+			t.Error("released versions cannot decode a stored segment")
+		}
+	}
+}
+
+func TestRestoreDoesNotMixTwoHistories(t *testing.T) {
+	s := newScene(t, 1, t.TempDir(), Options{})
+	original := termSource{s.Cluster, 7}
+	must(s.Take(t.Context(), original))
+	rolledBack := newScene(t, 1, t.TempDir(), Options{})
+	rolledBack.talk("other")
+	err := s.following(t.Context(), original, nil, func(f *follower) error {
+		s.talk("one")
+		s.talk("two")
+		must(f.catchUp(t.Context()))
+		s.pass(time.Minute)
+		must(s.Take(t.Context(), termSource{rolledBack.Cluster, 8}))
+		s.wantRestored(newest, s.content(rolledBack.State))
+
+		s.talk("three")
+		_, err := f.catchUp(t.Context())
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.wantRestored(newest, s.content(s.State))
+}

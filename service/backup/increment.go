@@ -76,6 +76,8 @@ type section struct {
 	Bytes   int64         `json:"bytes,omitempty"`  // stored segment size
 	SHA256  string        `json:"sha256,omitempty"` // hash of the stored segment
 
+	TermNS int64 `json:"term_ns,omitempty"` // see [tail.Segment.TermNS]
+
 	// Gap is set if the log entries up to this index were skipped. The section is then usable only with a snapshot that includes them.
 	Gap uint64 `json:"gap,omitempty"`
 

@@ -57,6 +57,8 @@ type Group struct {
 	Rows   uint64        `json:"rows"`
 	Bytes  uint64        `json:"bytes"` // total size of the rows
 	Parts  []Part        `json:"parts"`
+
+	TermNS int64 `json:"term_ns,omitempty"` // the timestamp of the first entry of Term; 0 if unknown
 }
 
 // Part is an object that holds one chunk of a stream.

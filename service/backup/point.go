@@ -206,6 +206,9 @@ func (p *Repository) checkSections(ctx context.Context, h *header) error {
 // add adds the next incremental backup to the restore point. If `late` is set, that backup was written after the requested time, but it may
 // still contain entries from before that time.
 func (pt *Point) add(inc Increment, h *header, late bool) error {
+	if h.contradicts(pt.Base) {
+		return corruptf("%s does not continue the backup %s, because a data directory was rolled back", inc.name, pt.Base.Name)
+	}
 	for len(pt.groups) < len(h.Groups) { // a new group owned no slots at the time of the previous incremental backup
 		pt.groups = append(pt.groups, groupPoint{until: pt.reached()})
 	}

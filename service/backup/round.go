@@ -51,7 +51,8 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 		r.changed = r.changed || s.Snapshot != nil && !s.Current // an increment must record that the group has caught up
 	}
 	asks := logRequests(f.at)
-	err := inOrder(ctx, groupsInFlight, asks, f.fetchLog, func(ask tail.Ask, segment tail.Segment, err error) error { return r.add(ctx, ask, segment, err) })
+	fetch := func(ctx context.Context, ask tail.Ask) (tail.Segment, error) { return fetchLog(ctx, f.src, ask) }
+	err := inOrder(ctx, groupsInFlight, asks, fetch, func(ask tail.Ask, segment tail.Segment, err error) error { return r.add(ctx, ask, segment, err) })
 	if err == nil {
 		err = r.addGroups(ctx)
 	}
@@ -103,7 +104,7 @@ func logRequests(at []section) (asks []tail.Ask) {
 		if !s.Current {
 			sharing = behind
 		}
-		asks = append(asks, tail.Ask{Group: s.Group, After: s.Last, Term: s.Term, Bytes: min(roundBytes/sharing, tail.AskBytesMax)})
+		asks = append(asks, tail.Ask{Group: s.Group, After: s.Last, Term: s.Term, TermNS: &s.TermNS, Bytes: min(roundBytes/sharing, tail.AskBytesMax)})
 	}
 	return asks
 }
@@ -117,14 +118,14 @@ func retryOnce(do func() error) error {
 	return err
 }
 
-func (f *follower) fetchLog(ctx context.Context, ask tail.Ask) (s tail.Segment, err error) {
+func fetchLog(ctx context.Context, src Source, ask tail.Ask) (s tail.Segment, err error) {
 	if ask.After == 0 {
 		return s, errNoSnapshot
 	}
 	var answer bytes.Buffer
 	err = retryOnce(func() error {
 		answer.Reset()
-		return f.src.Log(ctx, ask, writerFunc(func(p []byte) (int, error) {
+		return src.Log(ctx, ask, writerFunc(func(p []byte) (int, error) {
 			if answer.Len()+len(p) > tail.SegmentBytesMax {
 				return 0, chat.E(opTake, chat.TooLarge, "a Raft log segment received from a node exceeds the maximum segment size", nil)
 			}
@@ -143,6 +144,9 @@ func (f *follower) fetchLog(ctx context.Context, ask tail.Ask) (s tail.Segment, 
 // add processes the response to a log request for one Raft group.
 func (r *round) add(ctx context.Context, ask tail.Ask, segment tail.Segment, err error) error {
 	s := section{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term, Gap: r.openGap(ask.Group)}
+	if ask.TermNS != nil {
+		s.TermNS = *ask.TermNS
+	}
 	switch _, isHeld := r.held[ask.Group]; {
 	case isHeld:
 		err = nil
@@ -173,12 +177,17 @@ func (r *round) addSegment(s *section, segment *tail.Segment) error {
 			return newError(opTake, chat.UnsupportedVer,
 				"this version of chatnode does not support the cluster's feature level %d: back up with the version that the cluster runs", r.Level)
 		}
-		plain := segment.Encode()
+		portable := *segment
+		portable.TermNS = 0
+		plain := portable.Encode()
 		packed, err := r.pack(nil, plain, true)
 		if err != nil {
 			return err
 		}
 		s.Plain, s.Bytes, s.SHA256, r.packed = int64(len(plain)), int64(len(packed)), hexSum(packed), append(r.packed, packed)
+	}
+	if segment.Term != s.Term || s.TermNS == 0 && segment.TermNS != 0 { // not every replica knows when a term began
+		s.TermNS, r.changed = segment.TermNS, true
 	}
 	s.Last, s.Term, s.Current, r.behind = segment.Last, segment.Term, segment.Current, r.behind || !segment.Current
 	return nil
@@ -270,7 +279,7 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	if r.o.AdaptRate {
 		files.within = snapshotTimeMax
 	}
-	copied, h, referenced, err := (&snapshotter{fileCopier: files, dir: snap.dir(), accept: r.skipIfLarge(s)}).snapshot(ctx, s.Group)
+	copied, h, referenced, err := (&snapshotter{fileCopier: files, dir: snap.dir(), level: r.Level, accept: r.skipIfLarge(s)}).snapshot(ctx, s.Group)
 	if errors.Is(err, errTooLarge) {
 		r.moves, r.behind = true, true // the skipped entries may have moved slots
 		return nil
@@ -293,7 +302,7 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	}
 	r.saw(m)
 	snap.Group, snap.Files, r.Level = copied, files.count, max(r.Level, m.Level)
-	taken := section{Group: s.Group, After: snap.Index, Last: snap.Index, Term: snap.Term, Current: h == nil, Gap: s.Gap, Snapshot: snap}
+	taken := section{Group: s.Group, After: snap.Index, Last: snap.Index, Term: snap.Term, TermNS: snap.TermNS, Current: h == nil, Gap: s.Gap, Snapshot: snap}
 	r.copied, r.behind = r.copied || h != nil, r.behind || h != nil
 	if h != nil && s.After > 0 {
 		r.holdBack(taken, h, m)

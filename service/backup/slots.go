@@ -19,7 +19,7 @@ const copyRoundsMax = 8
 // snapshot (invariant B8).
 func (t *fullBackup) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, files *fileCopier) (*shard.Map, error) {
 	var shown []shard.SlotSet // the slots that each snapshot contains
-	due, s := m.ConvGroups(), snapshotter{fileCopier: files, dir: t.dir}
+	due, s := m.ConvGroups(), snapshotter{fileCopier: files, dir: t.dir, level: m.Level}
 	for range copyRoundsMax {
 		added := max(len(m.Groups)-1-len(shown), 0)
 		shown, out.Groups = append(shown, make([]shard.SlotSet, added)...), append(out.Groups, make([]Group, added)...)

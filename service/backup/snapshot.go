@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -17,6 +18,7 @@ import (
 type snapshotter struct {
 	*fileCopier
 	dir    string
+	level  uint32                   // the cluster's feature level
 	accept func(store.Header) error // can abort a copy as soon as its header has arrived; may be nil
 }
 
@@ -32,6 +34,12 @@ func (s *snapshotter) snapshot(ctx context.Context, g shard.GroupID) (out Group,
 			}
 		}
 	})
+	if err == nil && fsm.Level(s.level) >= fsm.Level7 {
+		// The snapshot is valid even if this fails, and the next incremental backup asks again.
+		if segment, failed := fetchLog(ctx, s.src, tail.Ask{Group: g, After: out.Index, Term: out.Term, TermNS: new(int64)}); failed == nil {
+			out.TermNS = segment.TermNS
+		}
+	}
 	return out, h, referenced, err
 }
 

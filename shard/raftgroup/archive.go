@@ -66,14 +66,22 @@ func (g *group) archiveFloor(leads bool) uint64 {
 }
 
 // Mark identifies a Raft log entry by its index and term.
-type Mark struct{ Index, Term uint64 }
+type Mark struct {
+	Index, Term uint64
+	TermNS      int64 // the timestamp of the term's first entry, which tells two leaders of one term apart; 0 if unknown
+}
 
-var errLogCut = chat.E("read log", chat.Expired, "the requested entries have been truncated from the Raft log", nil)
+var (
+	errLogCut = chat.E("read log", chat.Expired, "the requested entries have been truncated from the Raft log", nil)
+	errForked = chat.E("read log", chat.Conflict, "the backup contains Raft log entries that this cluster does not have, "+
+		"so a data directory must have been rolled back: use a new backup destination", nil)
+)
 
 // ReadLog calls the function `visit` for each batch that the local replica of g has applied after the given entry. It
 // stops when `visit` returns false. The function `visit` may retain the batch. The result `last` is the last entry that
 // was read, and the result `all` reports whether that entry is the last applied one. An error with the code `expired`
-// means that the requested entries have been truncated.
+// means that the requested entries have been truncated, and `conflict` that the given entry belongs to another history. If `visit` is nil,
+// ReadLog only checks that entry and completes its mark.
 func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []byte) bool) (last Mark, all bool, err error) {
 	gr := h.group(g)
 	if gr == nil {
@@ -86,8 +94,13 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 		return e, err
 	}
 	applied, term := gr.machine.state.Applied()
-	if applied <= after.Index {
-		return after, true, nil
+	known := gr.logs.history.get()
+	if known.excludes(after) {
+		return after, false, errForked
+	}
+	after.TermNS = known.startOf(after.Term)
+	if all = applied <= after.Index; all || visit == nil {
+		return after, all, nil
 	}
 	// Right after a snapshot was installed, the log may still contain entries that were never committed. If the log
 	// contains the last entry that was applied to the state, then all earlier log entries match the state too.
@@ -95,8 +108,7 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 		return after, false, errLogCut
 	}
 	if e, err := read(after.Index); err == nil && e.Term != after.Term {
-		return after, false, chat.E("read log", chat.Conflict, "the backup contains Raft log entries that this cluster does not have, "+
-			"so a data directory must have been rolled back: use a new backup destination", nil)
+		return after, false, errForked
 	}
 	last = after
 	for more := true; more && last.Index < applied; {
@@ -104,7 +116,7 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 		if err != nil {
 			return after, false, err
 		}
-		last = Mark{e.Index, e.Term}
+		last = Mark{e.Index, e.Term, known.startOf(e.Term)}
 		if raft.LogType(e.Type) == raft.LogCommand {
 			more = visit(last, e.Data)
 		}

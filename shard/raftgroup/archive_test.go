@@ -37,13 +37,13 @@ func TestLogIsKeptForABackup(t *testing.T) {
 		if n, err := read(m, has); n != 1 || err != nil {
 			t.Errorf("%s gives %d batches, want 1: %v", m.id, n, err)
 		}
-		if _, err := read(m, Mark{has.Index, has.Term + 1}); chat.CodeOf(err) != chat.Conflict {
+		if _, err := read(m, Mark{Index: has.Index, Term: has.Term + 1}); chat.CodeOf(err) != chat.Conflict {
 			t.Errorf("%s gives a backup of another history %v", m.id, err)
 		}
 	}
 
 	g := c.leader(1).host.group(1)
-	if first := g.floor(); first > has.Index {
+	if first := g.floor(); first > max(has.Index, g.logs.log.FirstIndex()) {
 		t.Errorf("a compaction would begin the log at %d, behind %d", first, has.Index)
 	}
 	size := logSize{} // of a log with four times what it may have
@@ -69,6 +69,11 @@ func TestLogIsKeptForABackup(t *testing.T) {
 	for _, m := range c.nodes {
 		if _, err := read(m, has); chat.CodeOf(err) != chat.Expired {
 			t.Errorf("%s has cut its log, and gives %v", m.id, err)
+		}
+		for _, forked := range []Mark{{has.Index, has.Term + 1, 0}, {has.Index, has.Term, 1}} {
+			if _, err := read(m, forked); chat.CodeOf(err) != chat.Conflict {
+				t.Errorf("%s has cut its log, and gives %v for %v", m.id, err, forked)
+			}
 		}
 	}
 }

@@ -47,6 +47,20 @@ func (h *history) termAt(index uint64) uint64 {
 	return 0
 }
 
+// startOf returns the timestamp of a term's first entry, or 0 if that is unknown.
+func (h *history) startOf(term uint64) int64 {
+	if i := slices.IndexFunc(h.terms, func(t termStart) bool { return t.Term == term }); i >= 0 {
+		return h.terms[i].AppendedNS
+	}
+	return 0
+}
+
+// excludes reports whether a committed entry must belong to another history.
+func (h *history) excludes(m Mark) bool {
+	term, start := h.termAt(m.Index), h.startOf(m.Term)
+	return m.Index <= h.committed && term != 0 && term != m.Term || start != 0 && m.TermNS != 0 && start != m.TermNS
+}
+
 // conflict describes why two replicas cannot belong to one correct Raft group. It returns "" if they can.
 func (h *history) conflict(other *history) string {
 	for _, t := range h.terms {

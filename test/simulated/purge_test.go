@@ -42,7 +42,7 @@ func TestPurgesSpareAPunctualBackup(t *testing.T) {
 				saved = must(tail.Decode(request(http.MethodGet, admin.BackupLogURL(view.Cluster, ask), nil)))
 				request(http.MethodPost, admin.BackupProgressPath, tail.Progress{Cluster: view.Cluster, Archive: "a", Indexes: []uint64{saved.Last}})
 			}
-			c.call(via, "ann", http.MethodDelete, fmt.Sprint("/v1/conversations/tea/messages/", seq), nil, nil)
+			c.call(via, "ann", http.MethodDelete, fmt.Sprint("/v1/conversations/tea/messages/", seq), struct{}{}, nil)
 			mono.Sleep(c.ctx, step)
 			if age := c.metric(c.Nodes[i%2], "chatnode_erasures_oldest_seconds"); age > within.Seconds()*7/8 {
 				t.Fatalf("step %d: a deletion has waited for %v seconds", i, age)

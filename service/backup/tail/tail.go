@@ -23,6 +23,10 @@ type Ask struct {
 	After uint64        `json:"after"` // index of the last entry that the backup has
 	Term  uint64        `json:"term"`  // term of the entry at index After
 	Bytes int           `json:"bytes"`
+
+	// TermNS is the [Segment.TermNS] of Term, or 0 if that is unknown. It is nil if the backup cannot decode that field, as in release 0.6.0
+	// and earlier. If it is set and Bytes is 0, the request is for that field alone.
+	TermNS *int64 `json:"term_ns,omitempty"`
 }
 
 // Entry is a Raft log entry that contains commands.
@@ -44,6 +48,10 @@ type Segment struct {
 	Term        uint64 // term of the entry at index Last
 	Current     bool   // true if it includes every write acknowledged before it was requested
 	Entries     []Entry
+
+	// TermNS is the timestamp of the first entry of Term, or 0 if that is unknown. It tells apart two leaders that were elected in one term
+	// after a rollback (ADR 0122). A stored segment never has it, so that every release can restore the segment.
+	TermNS int64
 }
 
 const (
@@ -51,13 +59,16 @@ const (
 	headerBytes = len(magic) + 4 + 3*8 + 1
 	entryBytes  = 8 + 8 + 4
 	sumBytes    = 4
+
+	flagCurrent = 1
+	flagTermNS  = 2 // the header is followed by TermNS
 )
 
 func sum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
 // Encode returns the bytes of the segment.
 func (s *Segment) Encode() []byte {
-	size := headerBytes + sumBytes
+	size := headerBytes + 8 + sumBytes
 	for _, e := range s.Entries {
 		size += entryBytes + len(e.Batch)
 	}
@@ -67,7 +78,11 @@ func (s *Segment) Encode() []byte {
 	}
 	b = append(b, 0)
 	if s.Current {
-		b[len(b)-1] = 1
+		b[len(b)-1] = flagCurrent
+	}
+	if s.TermNS != 0 {
+		b[len(b)-1] |= flagTermNS
+		b = binary.BigEndian.AppendUint64(b, uint64(s.TermNS))
 	}
 	for _, e := range s.Entries {
 		b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, e.Index), e.Term)
@@ -80,20 +95,26 @@ func (s *Segment) Encode() []byte {
 func Decode(b []byte) (Segment, error) {
 	damaged := chat.E("read log", chat.Corrupt, "cannot decode backup data: a Raft log segment is corrupt", nil)
 	end := len(b) - sumBytes
-	if end < headerBytes || string(b[:len(magic)]) != magic || binary.BigEndian.Uint32(b[end:]) != sum(b[:end]) || b[headerBytes-1] > 1 {
+	if end < headerBytes || string(b[:len(magic)]) != magic || binary.BigEndian.Uint32(b[end:]) != sum(b[:end]) || b[headerBytes-1] > flagCurrent|flagTermNS {
 		return Segment{}, damaged
 	}
 	h := b[len(magic):]
 	group := binary.BigEndian.Uint32(h)
 	s := Segment{
-		Group: shard.GroupID(group), Current: b[headerBytes-1] == 1,
+		Group: shard.GroupID(group), Current: b[headerBytes-1]&flagCurrent != 0,
 		After: binary.BigEndian.Uint64(h[4:]), Last: binary.BigEndian.Uint64(h[12:]), Term: binary.BigEndian.Uint64(h[20:]),
 	}
 	if group > shard.GroupsMax || s.Last < s.After {
 		return Segment{}, damaged
 	}
-	before := Entry{Index: s.After}
-	for rest := b[headerBytes:end]; len(rest) > 0; {
+	rest := b[headerBytes:end]
+	if b[headerBytes-1]&flagTermNS != 0 {
+		if len(rest) < 8 || binary.BigEndian.Uint64(rest) == 0 {
+			return Segment{}, damaged
+		}
+		s.TermNS, rest = int64(binary.BigEndian.Uint64(rest)), rest[8:]
+	}
+	for before := (Entry{Index: s.After}); len(rest) > 0; {
 		if len(rest) < entryBytes || uint64(binary.BigEndian.Uint32(rest[16:])) > uint64(len(rest)-entryBytes) {
 			return Segment{}, damaged
 		}

@@ -41,6 +41,8 @@ func TestGolden(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	s := example()
 	f.Add(s.Encode()[:len(s.Encode())-sumBytes])
+	s.TermNS = 5
+	f.Add(s.Encode()[:len(s.Encode())-sumBytes])
 	f.Fuzz(func(t *testing.T, body []byte) {
 		b := binary.BigEndian.AppendUint32(bytes.Clone(body), sum(body))
 		if s, err := Decode(b); err == nil && !bytes.Equal(s.Encode(), b) {
