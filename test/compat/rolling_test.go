@@ -17,7 +17,7 @@ import (
 // TestRollingUpgrade takes a cluster of a released version to today's node by node, back, and
 // there again, while people write. A node joins and leaders are killed while both versions
 // run. At the end the newest level is put to use. Nothing gets lost or doubled, the counts
-// of unread messages are right, and all replicas are equal.
+// of unread messages are right, and all replicas are equal. The second half uses the list index, if the release has it.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	sample{fsm.Level1}.eachRelease(t, func(t *testing.T, old release) {
@@ -58,10 +58,18 @@ func TestRollingUpgrade(t *testing.T) {
 		killLeader()
 		talk.end(t)
 		equalReplicas(t, c) // of two versions
+		indexed := old.level >= fsm.Level6
+		if indexed {
+			c.EnableListIndex()
+		}
 		for _, n := range c.Nodes {
 			n.Launch(t)
 		}
 		c.WaitHealthy(t)
+		if indexed {
+			c.WaitListIndex(t, c.Nodes[0])
+			c.WaitListIndex(t, c.Nodes[1]) // the released version
+		}
 		talk = startTalk(t, c, old, "cake", "plans")
 		exchange(now, c.Nodes[1:3]...)
 		exchange(old.binary, c.Nodes[:2]...)
@@ -72,6 +80,9 @@ func TestRollingUpgrade(t *testing.T) {
 		finalize(t, c, talk, old.level)
 		searchesWithPrefixes(t, c, fsm.LevelMax, "ol")
 		talk.end(t)
+		if indexed {
+			c.WaitListIndex(t, c.Nodes[1])
+		}
 		equalReplicas(t, c)
 		staysOut(t, c.Nodes[2], old)
 	})

@@ -29,6 +29,7 @@ func TestFeaturesOverMoves(t *testing.T) {
 		{"messages and feeds", messagesAndFeeds}, {"presence", presence}, {"files and deletions", filesAndDeletions},
 		{"channel directory", channelDirectory},
 		{"unfinished work", unfinishedWork}, {"accounts", accounts}, {"push", notices}, {"backup", backup},
+		{"list index", listIndex},
 	} {
 		t.Run(part.name, func(t *testing.T) {
 			c.t = t
@@ -293,5 +294,30 @@ func backup(t *testing.T, c *cluster) {
 	c.run("backup", dir)
 	if out, errs, code := clustertest.Run(t, "backup", "verify", dir, "--deep"); code != 0 {
 		t.Errorf("%s%s", out, errs)
+	}
+}
+
+// listIndex builds the index over existing conversations, and then moves a user's index to the other node.
+func listIndex(t *testing.T, c *cluster) {
+	t.Helper()
+	ann, lea := c.dial("ann", c.front), c.dial("lea", c.front)
+	group(c, ann, "indexed", "lea")
+	c.EnableListIndex()
+	for _, n := range c.Nodes {
+		n.Stop(t)
+		n.Start(t)
+	}
+	c.WaitHealthy(t)
+	for i, moved := range [][]string{nil, {"lea"}} {
+		c.move(true, moved...)
+		c.WaitListIndex(t, c.front)
+		must(ann.Send(c.ctx, client.Message{Conv: "indexed", Text: "hello"}))
+		f := whole(t, func() (wire.Feed, bool) {
+			f := must(lea.Feed(c.ctx, client.FeedQuery{}))
+			return f, f.Partial
+		})
+		if len(f.Rows) != 1 || int(f.TotalUnread) != i+1 {
+			t.Errorf("after %d messages, the list is %+v", i+1, f)
+		}
 	}
 }
