@@ -154,7 +154,8 @@ func (a *Archives) readLog(ctx context.Context, call logCall) ([]byte, error) {
 	}
 	after := raftgroup.Mark{Index: call.After, Term: call.Term}
 	if call.TermNS != nil {
-		if after.TermNS = *call.TermNS; room == 0 {
+		after.TermNS = *call.TermNS
+		if room == 0 {
 			visit = nil
 		}
 	}

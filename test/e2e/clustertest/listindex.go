@@ -41,7 +41,8 @@ func (c *Cluster) WaitListIndex(tb testing.TB, via *Node) {
 		var asked []uint64
 		for rest, isGroup := token[min(headBytes, len(token)):], true; len(rest) > 0; isGroup = !isGroup {
 			number, size := binary.Uvarint(rest)
-			if rest = rest[max(size, 1):]; isGroup && number != uint64(shard.Meta) {
+			rest = rest[max(size, 1):]
+			if isGroup && number != uint64(shard.Meta) {
 				asked = append(asked, number)
 			}
 		}
