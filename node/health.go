@@ -7,7 +7,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/health"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -83,24 +82,11 @@ func (n *base) offered(s shard.Node) bool {
 	return s.State == shard.Active && n.pool.Up(s.ID) == serving && !n.health.PeerCutOff(s.ID)
 }
 
-func (n *Node) startHealth() {
-	probes := wake.New()
-	n.background("disk probe", func(ctx context.Context) {
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-probes:
-				n.host.ProbeDisk()
-			}
-		}
-	})
-	n.watchHealth(func(s *health.Sample) {
-		s.Leads, s.NodeFrames, s.Log = slices.ContainsFunc(n.host.Groups(), n.host.IsLeader), n.peers.NodeFrames(), n.host.LogStats()
-		if n.health.WantsSync() {
-			probes.Notify()
-		}
-	}, n.healthChanged)
+func (n *Node) sampleHealth(s *health.Sample) {
+	s.Leads, s.NodeFrames, s.Log = slices.ContainsFunc(n.host.Groups(), n.host.IsLeader), n.peers.NodeFrames(), n.host.LogStats()
+	if n.health.WantsSync() {
+		n.host.ProbeDisk()
+	}
 }
 
 func (n *Node) healthChanged(was, now shard.Health) {

@@ -210,7 +210,7 @@ func (n *Node) start(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	n.startHealth()
+	n.watchHealth(n.sampleHealth, n.healthChanged)
 	n.startAccountDuties()
 	n.startAddressAnnouncer()
 	n.serveDebug(bound.debug)

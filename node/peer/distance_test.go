@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,14 +21,14 @@ const ocean = 330 * time.Millisecond
 // delayedConn delivers its writes in order, each after the current delay.
 type delayedConn struct {
 	net.Conn
-	delay    *rtt.Estimate
+	delay    func() time.Duration
 	previous chan struct{} // closed when the previous write has been delivered
 }
 
 func (c *delayedConn) Write(b []byte) (int, error) {
 	data, previous, done := string(b), c.previous, make(chan struct{})
 	c.previous = done
-	time.AfterFunc(c.delay.Get(), func() {
+	time.AfterFunc(c.delay(), func() {
 		if previous != nil {
 			<-previous
 		}
@@ -38,7 +39,7 @@ func (c *delayedConn) Write(b []byte) (int, error) {
 }
 
 // connectFar connects a front-end to a node in virtual time, and waits until the node responds.
-func connectFar(t *testing.T, delay *rtt.Estimate) *Pool {
+func connectFar(t *testing.T, delay func() time.Duration) *Pool {
 	t.Helper()
 	t.Cleanup(func() { time.Sleep(time.Minute) }) // for the writes in flight
 	l, bus := bufconn.Listen(1<<20), fanout.NewBus(func(chat.ConvID) bool { return true })
@@ -64,7 +65,8 @@ func connectFar(t *testing.T, delay *rtt.Estimate) *Pool {
 func TestRoundTripFollowsDistanceButNotPauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		delay := rtt.Of(ocean)
-		p := connectFar(t, delay)
+		var pausedUntil atomic.Int64
+		p := connectFar(t, func() time.Duration { return max(delay.Get(), time.Until(time.Unix(0, pausedUntil.Load()))) })
 		expect := func(when string, want time.Duration) {
 			t.Helper()
 			if got := p.RoundTrip().Get(); got != want {
@@ -83,7 +85,7 @@ func TestRoundTripFollowsDistanceButNotPauses(t *testing.T) {
 
 		for _, pause := range []time.Duration{900 * time.Millisecond, 2500 * time.Millisecond, 8 * time.Second} {
 			for end := time.Now().Add(pause); time.Since(end) < 5*time.Second; time.Sleep(10 * time.Millisecond) {
-				delay.Set(max(time.Until(end), 0) + time.Millisecond) // held writes arrive once the delay is back to normal
+				pausedUntil.Store(end.UnixNano())
 				readBriefly()
 				expect("around a pause of "+pause.String(), time.Millisecond)
 			}
@@ -98,7 +100,7 @@ func TestRoundTripFollowsDistanceButNotPauses(t *testing.T) {
 
 func TestBusyDistantStreamTakesOneRoundTrip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := connectFar(t, rtt.Of(ocean))
+		p := connectFar(t, rtt.Of(ocean).Get)
 		var reads sync.WaitGroup
 		for range 500 {
 			time.Sleep(time.Millisecond) // each read gets its own frame

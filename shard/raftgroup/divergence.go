@@ -95,7 +95,7 @@ func (g *group) hear(from shard.NodeID, memo []byte) {
 		if leaders, ok := decodeHistory(memo[1:]); ok && own.conflict(&leaders) != "" {
 			g.diverge(fmt.Sprintf("its log conflicts with that of node %s, because %s", from, own.conflict(&leaders)))
 		} else if ok && g.logs.history.follow(leaders) {
-			g.historyGrew.Store(true)
+			g.historyDirty.Store(true)
 		}
 	}
 }
@@ -114,7 +114,7 @@ func (g *group) audit() {
 			}
 		}
 	}
-	if (g.logs.history.committed() > g.historySaved.Load() || g.historyGrew.Load()) && g.savingHistory.CompareAndSwap(false, true) {
+	if (g.logs.history.committed() > g.historySaved.Load() || g.historyDirty.Load()) && g.savingHistory.CompareAndSwap(false, true) {
 		g.host.wg.Go(g.saveHistory)
 	}
 	tied := false
@@ -148,7 +148,7 @@ func (g *group) saveHistory() {
 	if g.stopped {
 		return
 	}
-	g.historyGrew.Store(false)
+	g.historyDirty.Store(false)
 	h := g.logs.history.get()
 	h.truncate(0)
 	if err := g.logs.log.Set(historyKey, h.encode(nil)); err != nil {

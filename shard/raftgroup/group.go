@@ -51,7 +51,7 @@ type group struct {
 	dueNext uint64        // owned by upkeep
 
 	historySaved  atomic.Uint64 // the committed index of the stored history
-	historyGrew   atomic.Bool   // it has inherited terms that are not stored yet
+	historyDirty  atomic.Bool   // it must be stored even if nothing was committed
 	savingHistory atomic.Bool
 	tieAudits     int // consecutive audits that found a tie; owned by upkeep
 

@@ -97,20 +97,10 @@ func (h *Host) LogStats() store.LogStats {
 	return stats
 }
 
-// probeKey is a key in a Raft group's stable store that is never read.
-var probeKey = []byte("Probe")
-
-// ProbeDisk makes the Raft log sync once, which shows in [Host.LogStats].
+// ProbeDisk makes the Raft log sync within a second, which shows in [Host.LogStats].
 func (h *Host) ProbeDisk() {
 	for g := range h.running {
-		g.life.Lock()
-		runs := !g.stopped
-		if runs {
-			_ = g.logs.set(probeKey, []byte{0}) // set reports a failure as fatal
-		}
-		g.life.Unlock()
-		if runs {
-			return
-		}
+		g.historyDirty.Store(true)
+		break
 	}
 }

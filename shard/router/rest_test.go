@@ -305,7 +305,7 @@ func TestReadLeavesAFormerReplica(t *testing.T) {
 func TestReadReturnsToANewLeader(t *testing.T) {
 	t.Parallel()
 	virtually(t, func(t *testing.T) {
-		s, r := newScript(t, Metrics{}, "c")
+		s, r := newScript(t, Metrics{}, "b", "c")
 		ready := false
 		s.read = func(node shard.NodeID) ([]byte, error) {
 			switch {

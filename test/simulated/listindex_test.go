@@ -234,11 +234,17 @@ func TestListIndexIsBehind(t *testing.T) {
 			t.Errorf("the Raft group of a dormant conversation has read %v rows", rows)
 		}
 		token = a.wantMessage(50*time.Millisecond, token, 2).Token
+		relays := slices.DeleteFunc(slices.Clone(a.Nodes), func(m *sim.Machine) bool { return m == a.source || m == a.home })
+		if relays[0] == a.leader(shard.Meta) {
+			slices.Reverse(relays)
+		}
+		a.cutLinks(a.source, relays[0])
+		a.cutLinks(a.home, relays[1])
 		mono.Sleep(a.ctx, dormant)
 		token = a.list(a.front, "ann", "token="+token).Token
 
 		// Both groups work, but the update cannot be delivered, not even through a relay.
-		heal := a.cutLinks(a.source, a.Nodes...)
+		heal := a.cutLinks(a.source, a.home)
 		page := a.wantMessage(5*time.Second, token, 3)
 		if page = a.wantMessage(50*time.Millisecond, page.Token, 4); page.Partial {
 			t.Error("the list is partial although all Raft groups respond")
