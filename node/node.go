@@ -210,10 +210,15 @@ func (n *Node) start(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+	return n.finishStart(ctx, bound.debug)
+}
+
+// finishStart starts what needs the client port, and waits until the node can serve.
+func (n *Node) finishStart(ctx context.Context, debug net.Listener) error {
 	n.watchHealth(n.sampleHealth, n.healthChanged)
 	n.startAccountDuties()
 	n.startAddressAnnouncer()
-	n.serveDebug(bound.debug)
+	n.serveDebug(debug)
 	n.background("file watcher", n.reloader.Run)
 	if n.how.Dev {
 		if err := n.agent.UseLevel(ctx, fsm.LevelMax); err != nil {

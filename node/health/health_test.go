@@ -55,7 +55,8 @@ func TestNodeThatNobodyReachesIsUnfit(t *testing.T) {
 		t.Errorf("the health is %+v, and the service %d", v.Own(), v.Service())
 	}
 	s.NodeFrames++
-	if v.Update(s); v.Own().Unfit() || !v.Own().Probation {
+	v.Update(s)
+	if v.Own().Unfit() || !v.Own().Probation {
 		t.Errorf("after a ping, the health is %+v", v.Own())
 	}
 }

@@ -212,7 +212,7 @@ func TestBrokenLinkIsBypassed(t *testing.T) {
 		c.chat(5*time.Second, pauseMax)
 		ctx, cancel := context.WithTimeout(c.ctx, 10*time.Second)
 		defer cancel()
-		if err := c.Remove(ctx, "n3"); ctx.Err() == nil {
+		if err := c.Remove(ctx, "n3"); err == nil || ctx.Err() == nil {
 			t.Fatalf("the removal did not wait for the link: %v", err)
 		}
 		c.chat(time.Second, time.Second)
