@@ -171,6 +171,9 @@ func (n *Node) identity() peer.Identity {
 func (n *Node) openHost(listener net.Listener) error {
 	cfg := raftgroup.DefaultConfig()
 	cfg.Heartbeat = n.cfg.Raft.ElectionTimeout
+	if size := n.dir.Disk().Sizes.Log; size > 0 {
+		cfg.LogBytesMax, cfg.LogBytesKeep = size, size/8
+	}
 	var err error
 	n.host, err = raftgroup.Open(cfg, raftgroup.Deps{
 		Clock:   n.clock,

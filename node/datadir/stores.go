@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -81,8 +82,8 @@ func openAt(on store.Disk, path func(name string) string, o Options) (s Stores, 
 		s.Logs, err = boltlog.Open(at, o.LogOptions)
 	default:
 		s.Logs, err = seglog.Open(at, seglog.Options{
-			LogOptions: o.LogOptions, FilesMax: o.Files.Segments, CacheBytes: memlimit.Scale[int64](seglog.DefaultCacheBytes),
-			FS: seglog.On(on.FS), IOUring: o.IOUring && on.FS == disk.OS,
+			LogOptions: o.LogOptions, FilesMax: o.Files.Segments, CacheBytes: cmp.Or(on.Sizes.Cache, memlimit.Scale[int64](seglog.DefaultCacheBytes)),
+			FS: seglog.On(on.FS), IOUring: o.IOUring && on.FS == disk.OS, SegmentBytes: on.Sizes.Segment,
 		})
 	}
 	if err != nil {
@@ -90,7 +91,8 @@ func openAt(on store.Disk, path func(name string) string, o Options) (s Stores, 
 	}
 	s.State, err = store.OpenState(path(stateDir), store.StateOptions{
 		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Reserve: o.Reserve, FS: on.Pebble,
-		CacheBytes: o.CacheBytes, BufferBytes: memlimit.Scale[int64](store.DefaultBufferBytes), TablesMax: o.Files.Tables, Number: rows.EntryNumber,
+		CacheBytes: cmp.Or(on.Sizes.Cache, o.CacheBytes), BufferBytes: cmp.Or(on.Sizes.Buffer, memlimit.Scale[int64](store.DefaultBufferBytes)),
+		LevelBytes: on.Sizes.Level, TableBytes: on.Sizes.Table, TablesMax: o.Files.Tables, Number: rows.EntryNumber,
 		CacheBytesMax: o.CacheBytesMax, OpaqueKeys: rows.OpaqueKeys, FullDepthPurges: o.FullDepthPurges,
 	})
 	if err != nil {

@@ -11,6 +11,18 @@ import (
 type Disk struct {
 	disk.FS
 	Pebble vfs.FS
+	Sizes  Sizes
+}
+
+// Sizes are the thresholds of the stores on a disk, in bytes. A zero selects the default. With small ones, little data is enough to fill
+// caches, rotate files and build several levels of tables.
+type Sizes struct {
+	Log     int64 // the Raft log of one group
+	Segment int64 // a file of the Raft log
+	Cache   int64 // the cache of log entries, and the block cache
+	Buffer  int64 // the rows that are in no table yet
+	Level   int64 // the level into which level 0 is compacted
+	Table   int64 // a table in that level
 }
 
 // LocalDisk returns the real file system. Pebble's attempts to open a file wait for a brief shortage of file descriptors to end.

@@ -69,7 +69,7 @@ func (s *State) shieldLastLevel(batch []rewrite) (base int, _ error) {
 		base++
 	}
 	recent := slices.ContainsFunc(batch, func(r rewrite) bool { return r.level == 0 })
-	if base < lastLevel || !recent || levels[lastLevel].TablesSize < 2*baseTableBytes {
+	if base < lastLevel || !recent || levels[lastLevel].TablesSize < 2*s.baseTableBytes {
 		return base, nil
 	}
 	s.engine.baseBytes.Store(s.tableBytes() / 2)

@@ -45,6 +45,8 @@ type State struct {
 	rowsRead atomic.Uint64 // by views that are closed
 	loaded   atomic.Int64  // when a large table was last flushed, as mono.Now; 0 before the first
 
+	levelBytes, baseTableBytes int64 // see [Sizes]
+
 	readers      readers
 	changeBudget changeBudget
 	opaqueKeys   func(first, last []byte) bool // see [StateOptions]
@@ -86,6 +88,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 		return nil, fmt.Errorf("open state: buffer size of %d bytes must be between 0 and %d", o.BufferBytes, int64(bufferBytesMax))
 	}
 	s.mem.init(o.BufferBytes)
+	s.levelBytes, s.baseTableBytes = cmp.Or(o.LevelBytes, lBaseMax), cmp.Or(o.TableBytes, baseTableBytes)
 	if s.fs == nil {
 		s.fs = LocalDisk().Pebble
 	}

@@ -18,6 +18,8 @@ type StateOptions struct {
 	// CacheBytesMax, if it exceeds CacheBytes, is the size up to which the block cache grows with the tables.
 	CacheBytesMax int64
 
+	LevelBytes, TableBytes int64 // see [Sizes]
+
 	// Compactions is the number of compactions that may run at once. 0 derives it from the number of cores.
 	Compactions int
 

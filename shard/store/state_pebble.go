@@ -67,12 +67,12 @@ func (s *State) pebbleOptions() *pebble.Options {
 		MemTableSize:          1 << 20,
 		L0CompactionThreshold: l0Compact,
 		L0StopWritesThreshold: 2 * l0Stop,
-		LBaseMaxBytes:         lBaseMax,
+		LBaseMaxBytes:         s.levelBytes,
 		BytesPerSync:          bytesPerSync,
 	}
-	opts.TargetFileSizes[1] = baseTableBytes
+	opts.TargetFileSizes[1] = s.baseTableBytes
 	s.engine.Configure(opts)
-	s.engine.baseBytes.Store(lBaseMax)
+	s.engine.baseBytes.Store(s.levelBytes)
 	s.pacer = &pacer{layers: s.layers, slots: s.engine.merging.slots, quit: s.stop, fatal: s.fatal}
 	opts.FS = pacedFS{opts.FS, s.pacer}
 	opts.EventListener.CompactionEnd = func(i pebble.CompactionInfo) {
@@ -81,7 +81,7 @@ func (s *State) pebbleOptions() *pebble.Options {
 	}
 	for i := range opts.Levels {
 		l := &opts.Levels[i]
-		l.BlockSize = blockBytes
+		l.BlockSize = min(blockBytes, int(s.baseTableBytes/4))
 		l.IndexBlockSize = 64 << 10
 		l.FilterPolicy = bloom.FilterPolicy(10)
 		l.FilterType = pebble.TableFilter
@@ -100,6 +100,9 @@ func (s *State) pebbleOptions() *pebble.Options {
 
 // packing is asked for each table of a merge.
 func (s *State) packing() *sstable.CompressionProfile {
+	if s.baseTableBytes < baseTableBytes { // setting up zstd for each small table would take most of the time
+		return lightly
+	}
 	if at := s.loaded.Load(); at != 0 && mono.Since(at) < mergeAfter {
 		return lightly
 	}
@@ -127,7 +130,7 @@ func (s *State) mergeIn(l *layer) time.Duration {
 			break
 		}
 		if below == 0 {
-			below = min(level.TablesSize, lBaseMax)
+			below = min(level.TablesSize, s.levelBytes)
 		}
 	}
 	return putOff(int(levels[0].Sublevels)+1, top, below)
