@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"net/http"
@@ -75,7 +74,7 @@ func (r *run) runRounds(ctx context.Context) {
 	for round := range beyondRounds {
 		active, cancel := context.WithCancel(ctx)
 		defer cancel()
-		if rnd.IntN(6) > 0 {
+		if rnd.IntN(6) > 0 && len(r.plan.faults) > 0 {
 			outage := pick(rnd, r.plan.faults...)
 			x := r.newInjection(active, ctx, outage, rnd.Uint64())
 			outages.Go(func() { x.inject(outage) })
@@ -239,9 +238,7 @@ func (r *run) checkRecovery(ctx context.Context) {
 	m.Install("recovered", simdisk.New())
 	ctx, cancel := context.WithTimeout(ctx, settleMax)
 	defer cancel()
-	_, err = rebuild.Build(ctx, survivors, rebuild.Options{
-		Disk: m.Disk().Store(), DataDir: sim.DataDir, Node: "recovered", Log: r.plan.logStore, Logger: slog.New(slog.DiscardHandler),
-	})
+	_, err = rebuild.Build(ctx, survivors, r.rebuildOptions(m, 0))
 	if err == nil {
 		err = m.Start().AwaitReady(ctx)
 	}

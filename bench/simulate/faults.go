@@ -17,6 +17,7 @@ const (
 	rightClocks                   // no other clock is wrong
 	alone                         // the cluster is healthy, and no other fault is active
 	beyondModel                   // see [plan.beyondModel]
+	lasting                       // it belongs to the liveness phase instead of the schedule
 )
 
 // fault is one kind of fault. Those that chatbench chaos has too have the same name there.
@@ -43,6 +44,8 @@ func faults() []fault {
 		{"restart-all", "restart all nodes gracefully", 0, onSeveral(nodesMax, restart)},
 		{"power", "cut the power of one node", 0, onNode(power)},
 		{"power-all", "cut the power of all nodes at the same time", 0, onSeveral(nodesMax, power)},
+		{"power-ack", "the same just after an acknowledgment, with slow syncs", 0, powerAfterAck},
+		{"power-vote", "cut the power of one node just after it has voted", segmentLog, onNode(powerAfterVote)},
 		{"crash-point", "kill a node or cut its power between two file operations", 0, onNode(crashPoint)},
 		{"crash-start", "the same while the node starts or stops", 0, onNode(crashDuringRestart)},
 
@@ -64,6 +67,7 @@ func faults() []fault {
 
 		{"fsync", "fail one sync", segmentLog, onNode(failSync)},
 		{"torn", "tear one write", segmentLog, onNode(tearWrite)},
+		{"read-error", "fail one read", segmentLog, onNode(failRead)},
 		{"enospc", "fail the writes of one node with ENOSPC", segmentLog, onNode(noSpace)},
 		{"full", "fill the disk of one node", segmentLog, onNode(full)},
 		{"slow-disk", "delay the log syncs of one node by 50 to 500 ms", segmentLog, onNode(slowDisk)},
@@ -92,6 +96,14 @@ func faults() []fault {
 		{"add-groups", "add a Raft group", slotMoves, addGroup},
 		{"finalize", "finalize the upgrade to the latest feature level", 0, finalize},
 		{"rotate-ca", "replace the certificate authority of the nodes", 0, rotateAuthority},
+
+		{"stay-cut", "permanently cut a node off from its peers, in one or both directions", lasting, onLeader(stayCutOff)},
+		{"stay-cut-front", "the same for a front-end", lasting | frontends, onFront(stayCutOff)},
+		{"stay-link", "permanently break the link between two nodes, in one or both directions", lasting, onLeader(stayUnlinked)},
+		{"stay-link-front", "the same between a front-end and a node", lasting | frontends, onFront(stayUnlinked)},
+		{"stay-slow", "permanently delay the log syncs of one node by 0.2 to 3 s", lasting | segmentLog, onLeader(staySlow)},
+		{"stay-down", "kill a node, and do not restart it", lasting, onLeader(stayDown)},
+		{"stay-silent", "let a node hang without closing its connections", lasting, onLeader(staySilent)},
 	}
 }
 

@@ -64,6 +64,29 @@ func (x *injection) failOnce(p *place, kind simdisk.Op) error {
 	return nil
 }
 
+// failRead fails one read of a table or of the Raft log with EIO. The process may exit, but must not take the error for missing data.
+func failRead(x *injection, p *place) error {
+	var left atomic.Int64
+	left.Store(x.rnd.Int64N(pick[int64](x.rnd, 5, 100)))
+	disk := p.Disk()
+	hook := func(path string) error {
+		if !strings.HasSuffix(path, ".sst") && !sim.IsLog(path) || disk != p.Disk() || left.Add(-1) != -1 {
+			return nil
+		}
+		x.note("%s: read %s fails", p.ID(), path)
+		p.harm()
+		return syscall.EIO
+	}
+	if !p.Serving() || !disk.ReadHook.CompareAndSwap(nil, &hook) {
+		return errIdle
+	}
+	defer disk.ReadHook.Store(nil)
+	if mono.Sleep(x.active, diskFaultMax); left.Load() >= 0 {
+		return errIdle
+	}
+	return nil
+}
+
 // during intercepts the disk operations of a place for a while. The fault is idle unless the hook reports that it has acted.
 func (x *injection) during(p *place, hook func(op simdisk.Op, path string) (acted bool, err error)) error {
 	var injected atomic.Bool

@@ -42,6 +42,7 @@ func (r *run) runSchedule(ctx context.Context) {
 	active, remove := context.WithCancel(ctx)
 	repair, giveUp := context.WithCancel(ctx)
 	defer giveUp()
+	defer r.watchSyncs(ctx)()
 	var injections sync.WaitGroup
 	injections.Go(func() { r.load.Run(active) })
 	began := time.Now()

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -58,6 +59,7 @@ func (r *run) inspect(ctx context.Context) {
 		r.checkLogs()
 		if round%compareEvery == 0 && !r.plan.beyondModel {
 			r.compareStates()
+			r.checkDisk(r.nodes[round/compareEvery%len(r.nodes)])
 		}
 	}
 }
@@ -75,14 +77,20 @@ func (r *run) eachReplica(fn func(*place, replica, store.GroupLog, *store.GroupS
 	r.inspecting.Lock()
 	defer r.inspecting.Unlock()
 	r.eachNode(func(p *place, n *node.Node) {
-		for _, g := range n.Stores().Logs.Groups() {
-			log, errLog := n.Stores().Logs.Group(g)
-			state, errState := n.Stores().State.Group(g)
-			if errors.Join(errLog, errState) == nil {
-				_ = fn(p, replica{n, g}, log, state)
-			}
-		}
+		eachGroup(n.Stores(), func(g shard.GroupID, log store.GroupLog, state *store.GroupState) {
+			_ = fn(p, replica{n, g}, log, state)
+		})
 	})
+}
+
+func eachGroup(stores datadir.Stores, fn func(shard.GroupID, store.GroupLog, *store.GroupState)) {
+	for _, g := range stores.Logs.Groups() {
+		log, errLog := stores.Logs.Group(g)
+		state, errState := stores.State.Group(g)
+		if errors.Join(errLog, errState) == nil {
+			fn(g, log, state)
+		}
+	}
 }
 
 // checkLogs requires that an applied entry never changes. Each time it reads the last entry that it has checked, and those applied since.

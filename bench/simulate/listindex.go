@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -10,7 +9,6 @@ import (
 	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/rebuild"
@@ -72,12 +70,13 @@ func (r *run) checkRestoredLists(ctx context.Context, paths []string, disks stor
 	defer survivors.Close() //nolint:errcheck // the directories are not used again
 	m := r.cluster.AddMachine()
 	m.Install("recovered", simdisk.New())
-	_, err = rebuild.Build(ctx, survivors, rebuild.Options{
-		Disk: m.Disk().Store(), DataDir: sim.DataDir, Node: "recovered", Log: r.plan.logStore, Logger: slog.New(slog.DiscardHandler),
-		Groups: int(r.plan.seed % 4), // 0 keeps the groups
-	})
+	_, err = rebuild.Build(ctx, survivors, r.rebuildOptions(m, int(r.plan.seed%4)))
 	if err == nil {
 		err = m.Start().AwaitReady(ctx)
+	}
+	defer m.Kill()
+	if err == nil {
+		err = r.load.CheckCopy(ctx, m.Client(), r.headsAt(time.Now()), time.Time{})
 	}
 	for i := 0; i < 2 && err == nil; i++ {
 		err = r.load.CheckSleepers(ctx, "http://"+m.Client())

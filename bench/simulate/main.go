@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -54,6 +55,7 @@ func searchCommand(args []string, out io.Writer) error {
 	flags.IntVar(&s.repeat, "repeat", 1, "how often to run each seed")
 	flags.IntVar(&s.parallel, "parallel", runtime.GOMAXPROCS(0), "how many seeds run at the same time")
 	flags.StringSliceVar(&s.faults, "faults", nil, "the faults to inject (default: each seed chooses some)")
+	flags.StringSliceVar(&s.skip, "skip", nil, "the faults to leave out")
 	flags.BoolVar(&s.listIndex, "list-index", false, "use the list index with every seed (default: with every third)")
 	flags.BoolVar(&s.scheduled, "scheduled", false, "schedule messages with every seed (default: with some)")
 	flags.StringVar(&s.dir, "dir", "test-results/simulate", "directory for the timelines of failed runs")
@@ -65,7 +67,7 @@ func searchCommand(args []string, out io.Writer) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	switch _, unknown := findFaults(s.faults...); {
+	switch _, unknown := findFaults(slices.Concat(s.faults, s.skip)...); {
 	case unknown != nil:
 		return unknown
 	case flags.NArg() > 0:

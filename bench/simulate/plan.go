@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 const (
@@ -38,6 +39,14 @@ type plan struct {
 	duration time.Duration
 	gap      time.Duration // the mean time between the starts of two faults
 	patience float64       // scales how long faults last
+
+	duringPurge []fault // follow the final deletions
+	lasting     []fault // of the liveness phase
+
+	sizes           store.Sizes
+	webhooks        bool          // and push notifications, with the feature Sleepers
+	fullBackupEvery time.Duration // 0 for no backups
+	backupDir       string        // on the real disk
 }
 
 func pick[T any](rnd *rand.Rand, from ...T) T { return from[rnd.IntN(len(from))] }
@@ -78,7 +87,8 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	} else {
 		p.addFocus(rnd)
 	}
-	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return !p.allows(f) })
+	p.addFinalFaults(only)
+	p.remove(func(f fault) bool { return !p.allows(f) })
 	if p.needs(slotMoves) {
 		p.groups = max(p.groups, 2)
 	}
@@ -90,7 +100,50 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 		p.addListIndex(len(only) == 0)
 	}
 	p.features = slices.DeleteFunc(p.features, func(f workload.Feature) bool { return f.Level() > int(p.level) })
+	p.addSizesAndServices()
 	return p
+}
+
+// addFinalFaults chooses the faults that follow the schedule.
+func (p *plan) addFinalFaults(only []fault) {
+	isLasting := func(f fault) bool { return f.needs&lasting != 0 }
+	p.faults = slices.DeleteFunc(p.faults, isLasting)
+	if len(only) > 0 {
+		p.lasting = slices.DeleteFunc(slices.Clone(only), func(f fault) bool { return !isLasting(f) })
+		return
+	}
+	rnd := rand.New(rand.NewPCG(p.seed, 8))
+	p.duringPurge = subset(rnd, named("restart", "power", "read-error"), 0.2)
+	if p.nodes > 1 {
+		partial := slices.DeleteFunc(named("stay-cut", "stay-cut-front", "stay-link", "stay-link-front", "stay-slow"), func(f fault) bool { return !p.allows(f) })
+		p.lasting = append(subset(rnd, named("stay-down", "stay-silent"), 0.25), pick(rnd, partial...))
+	}
+}
+
+// remove takes faults out of all phases.
+func (p *plan) remove(unwanted func(fault) bool) {
+	for _, list := range []*[]fault{&p.faults, &p.duringPurge, &p.lasting} {
+		*list = slices.DeleteFunc(*list, unwanted)
+	}
+}
+
+func (p *plan) addSizesAndServices() {
+	rnd := rand.New(rand.NewPCG(p.seed, 11))
+	p.fullBackupEvery, p.webhooks = pick(rnd, 0, 25*time.Second, time.Hour), rnd.IntN(4) == 0
+	kib := func(from ...int64) int64 { return pick(rnd, from...) << 10 }
+	if rnd.IntN(10) > 0 {
+		p.sizes = store.Sizes{
+			Log: kib(4, 16, 0), Segment: kib(16, 64, 256), Cache: kib(32, 1024), Buffer: kib(128, 1024) * int64(p.groups+1), Level: kib(1, 4, 16), Table: kib(4, 16),
+		}
+	}
+	if p.beyondModel { // its rules need to see every entry in a log
+		p.sizes.Log = 0
+	}
+}
+
+// scaled extends a time limit in proportion to the longest election timeout.
+func (p *plan) scaled(limit time.Duration) time.Duration {
+	return time.Duration(float64(limit) * slices.Max(p.electionTimeouts).Seconds())
 }
 
 // addScheduled adds scheduled messages to the workload, and raises the feature level for them.
@@ -110,7 +163,7 @@ func (p *plan) addFocus(rnd *rand.Rand) {
 	case 5: // no other replica can hide what a single node loses
 		p.nodes, p.frontends, p.logStore = 1, 0, "segment"
 		p.faults = append(named("power", "crash-point"), subset(rnd, named("kill", "restart", "crash-start", "reset", "late", "fsync", "torn", "enospc",
-			"full", "slow-disk", "stall-disk", "move", "move-kill", "move-cancel", "add-groups", "finalize"), 0.5)...)
+			"power-ack", "read-error", "full", "slow-disk", "stall-disk", "move", "move-kill", "move-cancel", "add-groups", "finalize"), 0.5)...)
 	case 7: // purges create the tables that can be corrupted
 		p.faults, p.features = append(p.faults, named("corrupt", "rot", "transfer")...), append(p.features, workload.Amend)
 	}
@@ -126,8 +179,9 @@ func (p *plan) needs(n needs) bool {
 
 func (p *plan) String() string {
 	return fmt.Sprintf("seed %d: %d nodes, %d front-ends, %d Raft groups, level %d, %s log, zones %t, TLS %t, list index from %d nodes, "+
-		"election timeouts %v, features %v, faults %v",
-		p.seed, p.nodes, p.frontends, p.groups, p.level, p.logStore, p.zones, p.tls, p.listIndexNodes, p.electionTimeouts, p.features, p.faults)
+		"election timeouts %v, features %v, faults %v, then %v and %v, sizes %+v, webhooks %t, full backups every %v",
+		p.seed, p.nodes, p.frontends, p.groups, p.level, p.logStore, p.zones, p.tls, p.listIndexNodes, p.electionTimeouts, p.features, p.faults,
+		p.duringPurge, p.lasting, p.sizes, p.webhooks, p.fullBackupEvery)
 }
 
 func (p *plan) zone(m *sim.Machine) string {
@@ -141,6 +195,7 @@ func (p *plan) configure(m *sim.Machine, cfg *node.Config) {
 	cfg.Zone, cfg.TLS.PeerAuto, cfg.Auth.Registration = p.zone(m), p.tls, "open"
 	cfg.Raft.ElectionTimeout = p.electionTimeouts[m.Index%len(p.electionTimeouts)]
 	cfg.Storage.Log, cfg.Storage.EraseWithin = p.logStore, eraseWithin
+	cfg.Push.Allow = []string{sim.OutsideHost}
 	p.configureListIndex(cfg)
 	if p.needs(scrubbing) {
 		cfg.Storage.ScrubEvery = scrubEvery
@@ -170,7 +225,7 @@ const (
 func (p *plan) schedule() (steps []step) {
 	rnd := rand.New(rand.NewPCG(p.seed, 2))
 	for at, end := time.Duration(0), p.duration; ; {
-		if at += time.Duration(rnd.ExpFloat64() * float64(p.gap)); at > end {
+		if at += time.Duration(rnd.ExpFloat64() * float64(p.gap)); at > end || len(p.faults) == 0 {
 			return steps
 		}
 		next := step{at: at, fault: pick(rnd, p.faults...), seed: rnd.Uint64()}

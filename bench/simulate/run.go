@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -35,6 +36,12 @@ const (
 	ruleHistories   check.Rule = "histories"   // running nodes serve two histories
 	ruleRecover     check.Rule = "recover"     // chatnode recover fails, or omits a message that a data directory contains
 	ruleCrash       check.Rule = "crash"       // a goroutine panics, or virtual time stops
+
+	ruleAvailability check.Rule = "availability" // a client pauses for too long although a majority is healthy
+	ruleTolerance    check.Rule = "tolerance"    // the cluster does not survive a loss that its status allows
+	ruleDurable      check.Rule = "durable"      // a power cut would lose a committed entry, a term or a vote
+	ruleBackup       check.Rule = "backup"       // a backup fails without a fault, or a restore differs from the history
+	ruleDelivery     check.Rule = "delivery"     // a webhook or a push notification does not arrive
 )
 
 const (
@@ -62,8 +69,11 @@ type run struct {
 	spare            *place // joins and leaves
 	stopSupervisors  func()
 
-	load    *workload.Workload // nil beyond the fault model
-	history bytes.Buffer
+	load         *workload.Workload // nil beyond the fault model
+	history      bytes.Buffer
+	acknowledged chan struct{}      // wakes a fault that is waiting for the next acknowledgment
+	backups      *backup.Repository // may be nil
+	receiver     *receiver          // may be nil
 
 	inspecting sync.Mutex
 	checked    map[replica]uint64       // the last index that checkLogs has read
@@ -71,7 +81,46 @@ type run struct {
 
 	mu        sync.Mutex // guards what follows
 	result    result
+	acks      []ack
 	exclusive map[*injection]needs // of the active faults; see [injection.take]
+}
+
+// ack is an acknowledgment that a client has received.
+type ack struct {
+	conv string
+	seq  uint64
+	at   time.Time
+}
+
+func (r *run) recordAck(conv string, seq uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.acks = append(r.acks, ack{conv, seq, time.Now()})
+	select {
+	case r.acknowledged <- struct{}{}:
+	default:
+	}
+}
+
+// headsAt returns the highest seq of each conversation that was acknowledged before a time.
+func (r *run) headsAt(t time.Time) map[string]uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	heads := map[string]uint64{}
+	for _, a := range r.acks {
+		if a.at.Before(t) {
+			heads[a.conv] = max(heads[a.conv], a.seq)
+		}
+	}
+	return heads
+}
+
+// require reports err as a violation, and returns whether it is nil.
+func (r *run) require(rule check.Rule, err error) bool {
+	if err != nil {
+		r.violate(rule, "%v", err)
+	}
+	return err == nil
 }
 
 func (r *run) violate(rule check.Rule, format string, args ...any) {
@@ -114,7 +163,9 @@ func simulate(ctx context.Context, p plan, timeline io.Writer, level slog.Level)
 	r := &run{plan: p, result: result{Injected: map[string]int{}}, exclusive: map[*injection]needs{}, terms: map[shard.GroupID]uint64{}}
 	r.cluster = sim.New(sim.Config{
 		Seed: p.seed, Nodes: p.nodes, Frontends: p.frontends, Groups: p.groups, Level: p.level, Configure: p.configure, Timeline: timeline, LogLevel: level,
+		Sizes: p.sizes,
 	})
+	r.acknowledged = make(chan struct{})
 	began := time.Now()
 	r.cluster.Note("PLAN", "%s", &p)
 	if err := r.cluster.Start(ctx); err != nil {
@@ -160,13 +211,19 @@ func (r *run) startSupervisors(ctx context.Context) {
 func (r *run) runWithinModel(ctx context.Context) {
 	recorder := check.NewRecorder(&r.history)
 	defer recorder.Flush() //nolint:errcheck // writing to a buffer cannot fail
+	if r.plan.webhooks && !r.require(ruleSetup, r.startWebhook(ctx)) {
+		return
+	}
 	var err error
 	r.load, err = workload.Start(ctx, r.plan.workload(), workload.Cluster{
 		Dial: r.cluster.Dial, Secret: []byte(sim.Secret), Replicas: r.cluster.Replicas(), Nodes: locate(r.nodes), Frontends: locate(r.frontends),
-		Deposed: r.deposed, ListIndex: r.plan.listIndexNodes > 0,
+		Deposed: r.deposed, ListIndex: r.plan.listIndexNodes > 0, Acknowledged: r.recordAck,
 	}, recorder)
-	if err != nil {
-		r.violate(ruleSetup, "%v", err)
+	if !r.require(ruleSetup, err) || r.plan.webhooks && !r.require(ruleSetup, r.subscribeToPush(ctx)) {
+		return
+	}
+	finishBackup, err := r.startBackup(ctx)
+	if !r.require(ruleSetup, err) {
 		return
 	}
 	r.cluster.Note("PHASE", "start the load and the faults; the history counts from %.4f s before this line", time.Duration(r.load.Now()).Seconds())
@@ -176,13 +233,24 @@ func (r *run) runWithinModel(ctx context.Context) {
 		r.awaitHealth(ctx)
 	}
 	r.report(r.load.Settle(ctx)...)
+	if !r.failed() {
+		r.runIdle(ctx)
+	}
 	r.cluster.Note("PHASE", "final reads")
 	r.report(r.load.FinalReads(ctx, !r.failed())...)
 	r.load.Close()
+	r.require(ruleBackup, finishBackup())
+	if !r.failed() && r.plan.webhooks {
+		r.require(ruleDelivery, r.awaitDeliveries(ctx))
+	}
+	r.runLiveness(ctx)
 	r.checkLogs()
 	r.compareStates()
 	if !r.failed() {
 		r.checkDirectories(ctx)
+	}
+	if !r.failed() && r.backups != nil {
+		r.require(ruleBackup, r.checkBackups(ctx))
 	}
 }
 

@@ -27,6 +27,7 @@ type search struct {
 	repeat       int // runs of each seed
 	parallel     int
 	faults       []string // empty lets each seed choose
+	skip         []string // faults to leave out
 	dir          string   // keeps a subdirectory for each failed run
 	keep         bool     // also for the others
 	listIndex    bool     // every seed uses it
@@ -54,7 +55,7 @@ func (s *search) run(ctx context.Context, out io.Writer) (totals, error) {
 	all := int(s.seeds) * s.repeat
 	for i := 0; i < all && ctx.Err() == nil; i++ {
 		j := job{Seed: s.first + uint64(i/s.repeat), Faults: s.faults, ListIndex: s.listIndex, Scheduled: s.scheduled, Debug: s.debug, Profile: s.profile}
-		j.Dir = filepath.Join(s.dir, fmt.Sprint(j.Seed))
+		j.Dir, j.Skip = filepath.Join(s.dir, fmt.Sprint(j.Seed)), s.skip
 		if s.repeat > 1 {
 			j.Dir += fmt.Sprint("-", i%s.repeat+1)
 		}
@@ -97,7 +98,8 @@ func runChild(ctx context.Context, j job) (res result, cpu time.Duration, err er
 	// The caller's variables come later, and take precedence.
 	child.Env = append([]string{"GOGC=400", "GOTRACEBACK=all", "GORACE=halt_on_error=1"}, os.Environ()...)
 	// One processor without preemption by signals keeps the order of goroutines as repeatable as the runtime allows.
-	child.Env = append(child.Env, jobVariable+"="+string(encoded), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,gcshrinkstackoff=1,randseednop=0")
+	// The post-quantum key exchange would only cost CPU time.
+	child.Env = append(child.Env, jobVariable+"="+string(encoded), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,gcshrinkstackoff=1,randseednop=0,tlsmlkem=0")
 	err = child.Run()
 	switch {
 	case ctx.Err() != nil:
@@ -125,6 +127,9 @@ func (s *search) printViolations(out io.Writer, j job, res result) {
 	repeat := fmt.Sprintf("make simulate SEEDS=1 FIRST=%d", j.Seed)
 	if len(j.Faults) > 0 {
 		repeat += " FAULTS=" + strings.Join(j.Faults, ",")
+	}
+	if len(j.Skip) > 0 {
+		repeat += " SKIP=" + strings.Join(j.Skip, ",")
 	}
 	if j.ListIndex {
 		repeat += " LIST_INDEX=1"

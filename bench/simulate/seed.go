@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/pprof"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -33,6 +34,7 @@ const (
 type job struct {
 	Seed      uint64
 	Faults    []string
+	Skip      []string
 	ListIndex bool
 	Scheduled bool
 	Dir       string // receives the timeline, and the history of a failed run
@@ -72,6 +74,8 @@ func runJob(encoded string, out io.Writer) error {
 	}
 	var r *run
 	p := newPlan(j.Seed, only, j.ListIndex)
+	p.backupDir = filepath.Join(j.Dir, "backup")
+	p.remove(func(f fault) bool { return slices.Contains(j.Skip, f.name) })
 	if j.Scheduled {
 		p.addScheduled()
 	}

@@ -67,6 +67,9 @@ func TestSeedsCoverEveryFault(t *testing.T) {
 		for _, s := range p.schedule() {
 			scheduled[s.fault.name] = true
 		}
+		for _, f := range p.lasting {
+			scheduled[f.name] = true
+		}
 	}
 	for _, f := range faults() {
 		if !scheduled[f.name] {

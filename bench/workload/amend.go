@@ -40,6 +40,9 @@ func markOf(text string) string {
 func (l *Workload) wrote(conv string, m *written) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if m.seq >= 2<<len(l.samples[conv]) {
+		l.samples[conv] = append(l.samples[conv], m)
+	}
 	all := append(l.written[conv], m)
 	l.written[conv] = all[max(0, len(all)-writtenKept):]
 }

@@ -21,6 +21,8 @@ type Cluster struct {
 	// Deposed reports whether a former leader may still be serving reads. If it is nil, lists are strictly checked only after the faults.
 	Deposed func() bool
 
+	Acknowledged func(conv string, seq uint64) // is told of each acknowledgment; may be nil
+
 	ListIndex bool // the cluster uses the list index, or may start to
 }
 

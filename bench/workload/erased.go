@@ -4,14 +4,61 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"net/http"
+	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/wire"
 )
 
+// DeleteOld stops the remaining load, and deletes a few messages of all ages. Call it after [Workload.Settle].
+func (l *Workload) DeleteOld(ctx context.Context) {
+	l.stopFeeds()
+	_ = l.drain(ctx) // FinalReads reports operations that never return
+	for i, conv := range l.convs {
+		l.mu.Lock()
+		old := slices.DeleteFunc(slices.Clone(l.samples[conv]), func(m *written) bool { return m.erased })
+		for _, m := range old {
+			m.touched, m.erased = true, true
+		}
+		l.mu.Unlock()
+		for _, m := range old {
+			op := &check.Op{Kind: check.Amend, Conv: conv, User: m.user, MsgID: client.NewID().String()}
+			op.Sum = amendSum(chat.Redact, m.user, op.MsgID, m.seq, "")
+			path := fmt.Sprintf("/v1/conversations/%s/messages/%d", conv, m.seq)
+			if l.insist(ctx, op, i, http.MethodDelete, path, launch.Token(l.c.Secret, m.user, ""), struct{}{}); op.Outcome == check.OK {
+				l.amended(m, chat.Redact, m.seq, "")
+			}
+		}
+	}
+}
+
+// Rest writes nothing for [Config.EraseWithin]. Deleted text must then be gone from all disks, and reads must work without a write before
+// them. It makes no allowance for a busy machine, so it needs virtual time.
+func (l *Workload) Rest(ctx context.Context) []check.Violation {
+	var found violations
+	mono.Sleep(ctx, l.cfg.EraseWithin)
+	found.add(check.KeptText, l.awaitErased(ctx, 0))
+	ctx, cancel := context.WithTimeout(ctx, readTimeout/2)
+	defer cancel()
+	for _, conv := range l.convs {
+		op := &check.Op{Kind: check.Read, Conv: conv, User: l.workers[0].user, Device: device, Limit: 1}
+		if l.read(ctx, l.workers[0].cl, op, wire.Linearizable); op.Outcome != check.OK {
+			found.add(RuleLiveness, fmt.Errorf("after an idle period, a read of %s fails with %s", conv, op.Code))
+		}
+	}
+	return found
+}
+
 // awaitErased waits until no node has deleted text in any file.
-func (l *Workload) awaitErased(ctx context.Context) error {
-	end := time.Now().Add(l.cfg.EraseWithin + l.cfg.Liveness) // for a busy machine, and for tables that a reader holds
+func (l *Workload) awaitErased(ctx context.Context, limit time.Duration) error {
+	end := time.Now().Add(limit)
 	for _, n := range l.c.Nodes() {
 		for {
 			files, err := filescan.FindFS(n.Data, l.hasErased)
@@ -21,7 +68,7 @@ func (l *Workload) awaitErased(ctx context.Context) error {
 			if len(files) == 0 {
 				break
 			}
-			if time.Now().After(end) || ctx.Err() != nil {
+			if !time.Now().Before(end) || ctx.Err() != nil {
 				return fmt.Errorf("an erased text is in %q of %s", files, n.Node)
 			}
 			l.backOff(ctx, time.Second)

@@ -71,6 +71,7 @@ type Workload struct {
 	heads map[string]uint64 // highest seq acknowledged, per conversation
 
 	written map[string][]*written // the newest messages, per conversation
+	samples map[string][]*written // a few of all ages
 	gone    map[string]bool       // marks of texts that were erased
 
 	rejections []check.Rejection
@@ -258,6 +259,9 @@ func outcome(err error) check.Outcome {
 }
 
 func (l *Workload) acknowledged(conv string, seq uint64) {
+	if l.c.Acknowledged != nil {
+		l.c.Acknowledged(conv, seq)
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.heads[conv] = max(l.heads[conv], seq)

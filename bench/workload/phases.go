@@ -31,7 +31,7 @@ const (
 func Start(ctx context.Context, cfg Config, c Cluster, rec *check.Recorder) (*Workload, error) {
 	l := &Workload{
 		cfg: cfg, c: c, rec: rec, start: time.Now(), stopFeeds: func() {},
-		heads: map[string]uint64{}, written: map[string][]*written{}, gone: map[string]bool{},
+		heads: map[string]uint64{}, written: map[string][]*written{}, samples: map[string][]*written{}, gone: map[string]bool{},
 	}
 	l.Operator = launch.Operator{
 		HTTP:  &http.Client{Transport: &http.Transport{DialContext: l.dial, DisableKeepAlives: true}},
@@ -194,7 +194,7 @@ func (l *Workload) FinalReads(ctx context.Context, intact bool) []check.Violatio
 		return found
 	}
 	if l.has(Erasure) {
-		found.add(check.KeptText, l.awaitErased(ctx))
+		found.add(check.KeptText, l.awaitErased(ctx, l.cfg.EraseWithin+l.cfg.Liveness)) // for a busy machine, and for tables that a reader holds
 	}
 	if l.has(Files) {
 		l.files, err = l.finalFiles(ctx)

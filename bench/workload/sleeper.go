@@ -102,6 +102,15 @@ func (s *sleeper) caughtUp(ctx context.Context) error {
 	})
 }
 
+// Sleepers maps the users of the feature Sleepers to their conversations, which they never mark as read.
+func (l *Workload) Sleepers() map[string]string {
+	all := map[string]string{}
+	for _, s := range l.sleepers {
+		all[s.user] = s.conv
+	}
+	return all
+}
+
 // CheckSleepers requires that a cluster with the data of this workload lists every message of the feature Sleepers, and counts it as unread.
 func (l *Workload) CheckSleepers(ctx context.Context, url string) error {
 	for _, s := range l.sleepers {

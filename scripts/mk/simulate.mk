@@ -12,7 +12,8 @@ NODES  ?= 8,32,128
 
 simulate: ## run SEEDS clusters under random faults in virtual time, beginning with the seed FIRST
 	scripts/go.sh build -o $(BIN)/ ./bench/simulate
-	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS)) $(if $(LIST_INDEX),--list-index) $(if $(SCHEDULED),--scheduled)
+	$(BIN)/simulate --seeds $(SEEDS) --first $(FIRST) --repeat $(REPEAT) $(if $(FAULTS),--faults $(FAULTS)) $(if $(SKIP),--skip $(SKIP)) \
+		$(if $(LIST_INDEX),--list-index) $(if $(SCHEDULED),--scheduled)
 
 simulate-costs: ## count the cost of each operation in simulated clusters of NODES nodes
 	scripts/go.sh build -o $(BIN)/ ./bench/simulate

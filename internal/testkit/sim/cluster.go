@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Secret is the auth secret of every simulated cluster.
@@ -41,6 +42,7 @@ type Config struct {
 	Frontends int
 	Groups    int
 	Level     fsm.Level // the initial feature level; 0 is the latest
+	Sizes     store.Sizes
 
 	// Configure may change the default settings before each start of a process.
 	Configure func(*Machine, *node.Config)
@@ -104,6 +106,9 @@ func (c *Cluster) AddMachine() *Machine {
 	return m
 }
 
+// ID returns the cluster ID.
+func (c *Cluster) ID() string { return fmt.Sprintf("c-%016x", c.cfg.Seed) }
+
 // NewID returns a node ID that has not been used.
 func (c *Cluster) NewID() string {
 	c.mu.Lock()
@@ -117,7 +122,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startMax)
 	defer cancel()
 	first := c.Nodes[0].Disk()
-	plan := datadir.Plan{Cluster: fmt.Sprintf("c-%016x", c.cfg.Seed), Groups: c.cfg.Groups, Token: joinToken, Given: true, Level: c.cfg.Level}
+	plan := datadir.Plan{Cluster: c.ID(), Groups: c.cfg.Groups, Token: joinToken, Given: true, Level: c.cfg.Level}
 	if err := errors.Join(first.MkdirAll(DataDir, 0o700), plan.Write(first, DataDir)); err != nil { // a plan can select the feature level
 		return err
 	}

@@ -83,6 +83,11 @@ func (f *file) Read(b []byte) (int, error) {
 }
 
 func (f *file) ReadAt(b []byte, offset int64) (n int, err error) {
+	if hook := f.disk.ReadHook.Load(); hook != nil {
+		if err := (*hook)(f.name); err != nil {
+			return 0, pathError("read", f.name, err)
+		}
+	}
 	err = f.use("read", func() error {
 		switch {
 		case f.flag&os.O_WRONLY != 0:

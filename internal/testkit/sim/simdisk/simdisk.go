@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -39,6 +40,9 @@ type Hook func(op Op, path string) error
 // Disk is a file system. It implements [disk.FS].
 type Disk struct {
 	Hook Hook // may be nil; set it before the disk is used
+
+	// ReadHook, if set, runs before each read of a file, which fails if it returns an error. Clones do not inherit it.
+	ReadHook atomic.Pointer[func(path string) error]
 
 	mu     sync.Mutex // guards the disk, its inodes and its open files
 	root   *inode
