@@ -17,6 +17,7 @@ const (
 	rightClocks                   // no other clock is wrong
 	alone                         // the cluster is healthy, and no other fault is active
 	beyondModel                   // see [plan.beyondModel]
+	bursts                        // it pauses half of the time; see [burstTime]
 	lasting                       // it belongs to the liveness phase instead of the schedule
 )
 
@@ -36,18 +37,18 @@ func (f fault) String() string { return f.name }
 func faults() []fault {
 	onNode, onLeader, onFront := on((*injection).anyNode), on((*injection).leader), on((*injection).frontend)
 	return []fault{
-		{"kill", "kill one node", 0, onNode(kill)},
-		{"kill-leader", "kill the leader of a Raft group", 0, onLeader(kill)},
-		{"kill-two", "kill two nodes at the same time", 0, onSeveral(2, kill)},
-		{"kill-all", "kill all nodes at the same time", 0, onSeveral(nodesMax, kill)},
-		{"restart", "restart one node gracefully", 0, onNode(restart)},
-		{"restart-all", "restart all nodes gracefully", 0, onSeveral(nodesMax, restart)},
-		{"power", "cut the power of one node", 0, onNode(power)},
-		{"power-all", "cut the power of all nodes at the same time", 0, onSeveral(nodesMax, power)},
-		{"power-ack", "the same just after an acknowledgment, with slow syncs", 0, powerAfterAck},
+		{"kill", "kill one node", bursts, onNode(kill)},
+		{"kill-leader", "kill the leader of a Raft group", bursts, onLeader(kill)},
+		{"kill-two", "kill two nodes at the same time", bursts, onSeveral(2, kill)},
+		{"kill-all", "kill all nodes at the same time", bursts, onSeveral(nodesMax, kill)},
+		{"restart", "restart one node gracefully", bursts, onNode(restart)},
+		{"restart-all", "restart all nodes gracefully", bursts, onSeveral(nodesMax, restart)},
+		{"power", "cut the power of one node", bursts, onNode(power)},
+		{"power-all", "cut the power of all nodes at the same time", bursts, onSeveral(nodesMax, power)},
+		{"power-ack", "the same just after an acknowledgment, with slow syncs", bursts, powerAfterAck},
 		{"power-vote", "cut the power of one node just after it has voted", segmentLog, onNode(powerAfterVote)},
 		{"crash-point", "kill a node or cut its power between two file operations", 0, onNode(crashPoint)},
-		{"crash-start", "the same while the node starts or stops", 0, onNode(crashDuringRestart)},
+		{"crash-start", "the same while the node starts or stops", bursts, onNode(crashDuringRestart)},
 
 		{"isolate", "partition one node from all others", 0, onNode(isolate)},
 		{"isolate-leader", "partition the leader of a Raft group from all others", 0, onLeader(isolate)},
@@ -101,7 +102,7 @@ func faults() []fault {
 		{"stay-cut-front", "the same for a front-end", lasting | frontends, onFront(stayCutOff)},
 		{"stay-link", "permanently break the link between two nodes, in one or both directions", lasting, onLeader(stayUnlinked)},
 		{"stay-link-front", "the same between a front-end and a node", lasting | frontends, onFront(stayUnlinked)},
-		{"stay-slow", "permanently delay the log syncs of one node by 0.2 to 3 s", lasting | segmentLog, onLeader(staySlow)},
+		{"stay-slow", "permanently delay the log syncs of one node by 0.2 to 3 s", lasting | segmentLog, on((*injection).dataLeader)(staySlow)},
 		{"stay-down", "kill a node, and do not restart it", lasting, onLeader(stayDown)},
 		{"stay-silent", "let a node hang without closing its connections", lasting, onLeader(staySilent)},
 	}

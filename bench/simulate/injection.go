@@ -175,6 +175,9 @@ func (x *injection) otherNode(than *place) *place {
 // leader returns the leader of a random Raft group, or any node if that group has none.
 func (x *injection) leader() *place { return x.leaderOf(x.rnd.IntN(x.plan.groups + 1)) }
 
+// dataLeader is like leader, but leaves out the meta group, which a send does not need.
+func (x *injection) dataLeader() *place { return x.leaderOf(1 + x.rnd.IntN(x.plan.groups)) }
+
 func (x *injection) leaderOf(group int) *place {
 	fallback := x.anyNode()
 	if p := x.findLeader(group); p != nil && p.available() {

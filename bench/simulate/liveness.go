@@ -105,7 +105,7 @@ func stayCutOff(x *injection, p *place) error {
 }
 
 func stayUnlinked(x *injection, p *place) error {
-	other := x.leader()
+	other := x.dataLeader()
 	if other == p || other == nil {
 		other = x.otherNode(p)
 	}

@@ -61,7 +61,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	p := plan{
 		seed: seed, nodes: pick(rnd, 3, 3, 3, 3, 3, 3, 4, 5), frontends: pick(rnd, 0, 0, 0, 1, 2), groups: pick(rnd, 1, 2, 2, 3),
-		zones: rnd.IntN(2) == 0, tls: rnd.IntN(10) == 0, logStore: "segment", level: pick(rnd, fsm.Level5, fsm.LevelMax, fsm.LevelMax),
+		zones: rnd.IntN(2) == 0, tls: seed%10 == 9, logStore: "segment", level: pick(rnd, fsm.Level5, fsm.LevelMax, fsm.LevelMax),
 		electionTimeouts: []time.Duration{time.Second},
 		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
 		faults:           subset(rnd, faults(), pick(rnd, 0.15, 0.3, 0.6)),
@@ -94,6 +94,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	}
 	if p.beyondModel {
 		p.nodes, p.frontends, p.groups, p.features = 3, 0, pick(rnd, 1, 1, 2), nil
+		p.duringPurge, p.lasting = nil, nil
 		p.faults, p.patience = named("kill", "restart", "power", "isolate"), 1e6 // each lasts until the end of its round
 	}
 	if listIndex || seed%3 == 1 {
@@ -137,7 +138,7 @@ func (p *plan) addSizesAndServices() {
 		}
 	}
 	if p.beyondModel { // its rules need to see every entry in a log
-		p.sizes.Log = 0
+		p.sizes.Log, p.fullBackupEvery, p.webhooks = 0, 0, false
 	}
 }
 
@@ -222,6 +223,10 @@ const (
 	quietAfter  = 10 * time.Second
 )
 
+// burstTime is how long the faults that restart nodes pause, and then how long they occur. Without pauses, a run would spend its CPU time on
+// starting processes, and none would live long enough for a purge, a backup or a slot move.
+const burstTime = 10 * time.Second
+
 func (p *plan) schedule() (steps []step) {
 	rnd := rand.New(rand.NewPCG(p.seed, 2))
 	for at, end := time.Duration(0), p.duration; ; {
@@ -229,6 +234,9 @@ func (p *plan) schedule() (steps []step) {
 			return steps
 		}
 		next := step{at: at, fault: pick(rnd, p.faults...), seed: rnd.Uint64()}
+		if next.fault.needs&bursts != 0 && at/burstTime%2 == 0 {
+			continue
+		}
 		if next.fault.needs&alone != 0 {
 			if end > p.duration { // one per run, because the quiet time finds little
 				continue
