@@ -142,15 +142,17 @@ func (p *place) beforeLogSync(fn func()) (remove func()) {
 	})
 }
 
-// runIdle deletes old messages, sometimes disturbs their purge, and then lets the cluster rest.
+// runIdle deletes old messages, sometimes disturbs their purge, and then lets the cluster rest. During a second purge, clients only read.
 func (r *run) runIdle(ctx context.Context) {
 	r.cluster.Note("PHASE", "delete old messages, rest, and then only read")
-	r.load.DeleteOld(ctx)
+	r.load.DeleteOld(ctx, 2)
 	for _, f := range r.plan.duringPurge {
 		x := r.newInjection(ctx, ctx, f, r.plan.seed)
 		mono.Sleep(ctx, x.between(0, eraseWithin/2))
 		x.inject(f)
 		r.awaitHealth(ctx)
 	}
-	r.report(r.load.Rest(ctx)...)
+	r.report(r.load.Rest(ctx, eraseWithin)...)
+	r.load.DeleteOld(ctx, 4)
+	r.report(r.load.Rest(ctx, time.Second)...)
 }

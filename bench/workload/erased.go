@@ -17,13 +17,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// DeleteOld stops the remaining load, and deletes a few messages of all ages. Call it after [Workload.Settle].
-func (l *Workload) DeleteOld(ctx context.Context) {
+// DeleteOld stops the remaining load, and deletes up to count old messages per conversation. Call it after [Workload.Settle].
+func (l *Workload) DeleteOld(ctx context.Context, count int) {
 	l.stopFeeds()
 	_ = l.drain(ctx) // FinalReads reports operations that never return
 	for i, conv := range l.convs {
 		l.mu.Lock()
 		old := slices.DeleteFunc(slices.Clone(l.samples[conv]), func(m *written) bool { return m.erased })
+		old = old[:min(count, len(old))]
 		for _, m := range old {
 			m.touched, m.erased = true, true
 		}
@@ -39,20 +40,21 @@ func (l *Workload) DeleteOld(ctx context.Context) {
 	}
 }
 
-// Rest writes nothing for [Config.EraseWithin]. Deleted text must then be gone from all disks, and reads must work without a write before
-// them. It makes no allowance for a busy machine, so it needs virtual time.
-func (l *Workload) Rest(ctx context.Context) []check.Violation {
+// Rest writes nothing for [Config.EraseWithin], after which deleted text must be gone from all disks. It reads at the given interval, and no
+// read may wait for a write. It makes no allowance for a busy machine, so it needs virtual time.
+func (l *Workload) Rest(ctx context.Context, readEvery time.Duration) []check.Violation {
+	const readMax = 2 * time.Second
 	var found violations
-	mono.Sleep(ctx, l.cfg.EraseWithin)
-	found.add(check.KeptText, l.awaitErased(ctx, 0))
-	ctx, cancel := context.WithTimeout(ctx, readTimeout/2)
-	defer cancel()
-	for _, conv := range l.convs {
-		op := &check.Op{Kind: check.Read, Conv: conv, User: l.workers[0].user, Device: device, Limit: 1}
-		if l.read(ctx, l.workers[0].cl, op, wire.Linearizable); op.Outcome != check.OK {
-			found.add(RuleLiveness, fmt.Errorf("after an idle period, a read of %s fails with %s", conv, op.Code))
+	for end := time.Now().Add(l.cfg.EraseWithin); time.Now().Before(end) && mono.Sleep(ctx, readEvery); {
+		for _, conv := range l.convs {
+			op := &check.Op{Kind: check.Read, Conv: conv, User: l.workers[0].user, Device: device, Limit: 1}
+			l.read(ctx, l.workers[0].cl, op, wire.Linearizable)
+			if took := time.Duration(op.Return - op.Call); op.Outcome != check.OK || took > readMax {
+				found.add(RuleLiveness, fmt.Errorf("in an idle cluster, a read of %s takes %v and returns the code %q", conv, took, op.Code))
+			}
 		}
 	}
+	found.add(check.KeptText, l.awaitErased(ctx, 0))
 	return found
 }
 
