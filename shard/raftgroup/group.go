@@ -240,7 +240,9 @@ func newRaft(c *raft.Config, m *machine, l *logStore, s *snapshotStore, t *trans
 			err = fmt.Errorf("start raft: %v", p)
 		}
 	}()
-	return raft.NewRaft(c, m, l, raftStable{l}, s, t)
+	entries := &raftEntries{logStore: l}
+	defer entries.started.Store(true)
+	return raft.NewRaft(c, m, entries, raftStable{l}, s, t)
 }
 
 // currentTerm is what Verify answers with: no confirmation without a Raft.

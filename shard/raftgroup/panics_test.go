@@ -33,12 +33,14 @@ func TestCorruptConfigurationIsAnError(t *testing.T) {
 	}
 }
 
-// brokenLog fails to store any term or vote.
+// brokenLog fails to store any term or vote, and to read any entry.
 type brokenLog struct{ store.GroupLog }
 
 var errBrokenLog = errors.New("the disk is broken")
 
 func (brokenLog) Set(_, _ []byte) error { return errBrokenLog }
+
+func (brokenLog) Entry(uint64, *store.LogEntry) error { return errBrokenLog }
 
 func TestLowerTermStopsTheNode(t *testing.T) {
 	t.Parallel()
@@ -50,8 +52,21 @@ func TestLowerTermStopsTheNode(t *testing.T) {
 	}
 }
 
-// The goroutine that fails to store a term never ends, so the test runs in a process of its own.
 func TestFailedTermWriteNeverReturns(t *testing.T) {
+	neverReturns(t, func(s *logStore) error { return raftStable{s}.SetUint64(termKey, 2) })
+}
+
+func TestFailedEntryReadNeverReturns(t *testing.T) {
+	neverReturns(t, func(s *logStore) error {
+		entries := &raftEntries{logStore: s}
+		entries.started.Store(true)
+		return entries.GetLog(1, new(raft.Log))
+	})
+}
+
+// The goroutine of the call never ends, so the test runs in a process of its own.
+func neverReturns(t *testing.T, call func(*logStore) error) {
+	t.Helper()
 	const child, passed = "CHATNODE_TEST_TERM_WRITE", "the goroutine is blocked"
 	if os.Getenv(child) == "" {
 		t.Parallel()
@@ -65,7 +80,7 @@ func TestFailedTermWriteNeverReturns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var fatal error
 		s := newLogStore(brokenLog{}, "n1", func(err error) { fatal = err })
-		go func() { t.Errorf("the write returned %v", raftStable{s}.SetUint64(termKey, 2)) }()
+		go func() { t.Errorf("the call returned %v", call(s)) }()
 		<-s.left
 		synctest.Wait()
 		if !errors.Is(fatal, errBrokenLog) {

@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -42,10 +45,30 @@ type raftStable struct{ *logStore }
 func (s raftStable) SetUint64(key []byte, v uint64) error {
 	err := s.logStore.SetUint64(key, v)
 	if err != nil && bytes.Equal(key, termKey) {
-		s.leaving.Do(func() { close(s.left) })
-		select {}
+		s.park()
 	}
 	return err
+}
+
+// raftEntries is the log as Raft has it. Raft also panics when it cannot read a committed entry.
+type raftEntries struct {
+	*logStore
+	started atomic.Bool // until then, an error fails the start
+}
+
+// GetLog implements raft.LogStore. It never returns a disk error to a running Raft.
+func (s *raftEntries) GetLog(index uint64, l *raft.Log) error {
+	err := s.logStore.GetLog(index, l)
+	if err != nil && !errors.Is(err, raft.ErrLogNotFound) && s.started.Load() {
+		s.park()
+	}
+	return err
+}
+
+// park blocks a goroutine of Raft forever, after a fatal error has been reported.
+func (s *logStore) park() {
+	s.leaving.Do(func() { close(s.left) })
+	select {}
 }
 
 // Get implements raft.StableStore. Raft compares the text of the error for an
