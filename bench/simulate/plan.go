@@ -131,6 +131,9 @@ func (p *plan) remove(unwanted func(fault) bool) {
 func (p *plan) addSizesAndServices() {
 	rnd := rand.New(rand.NewPCG(p.seed, 11))
 	p.fullBackupEvery, p.webhooks = pick(rnd, 0, 25*time.Second, time.Hour), rnd.IntN(4) == 0
+	if p.seed%10 == 3 && (p.webhooks || slices.Contains(p.features, workload.Changes)) { // each slot move reloads the whole change index
+		p.gap = max(p.gap, 600*time.Millisecond)
+	}
 	kib := func(from ...int64) int64 { return pick(rnd, from...) << 10 }
 	if rnd.IntN(10) > 0 {
 		p.sizes = store.Sizes{
@@ -195,7 +198,7 @@ func (p *plan) zone(m *sim.Machine) string {
 func (p *plan) configure(m *sim.Machine, cfg *node.Config) {
 	cfg.Zone, cfg.TLS.PeerAuto, cfg.Auth.Registration = p.zone(m), p.tls, "open"
 	cfg.Raft.ElectionTimeout = p.electionTimeouts[m.Index%len(p.electionTimeouts)]
-	cfg.Storage.Log, cfg.Storage.EraseWithin = p.logStore, eraseWithin
+	cfg.Storage.Log, cfg.Storage.EraseWithin = p.logStore, eraseWithin-time.Duration(m.Index%3)*eraseWithin/5 // replicas purge at different times
 	cfg.Push.Allow = []string{sim.OutsideHost}
 	p.configureListIndex(cfg)
 	if p.needs(scrubbing) {
