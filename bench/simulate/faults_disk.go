@@ -33,16 +33,34 @@ func isPebbleLog(path string) bool { return strings.HasSuffix(path, ".log") && !
 func failSync(x *injection, p *place) error  { return x.failOnce(p, simdisk.Sync) }
 func tearWrite(x *injection, p *place) error { return x.failOnce(p, simdisk.Write) }
 
+// failedIndex is the process whose search index has had a disk error. It stops indexing, and asks the operator for a restart.
+type failedIndex struct{ atomic.Pointer[sim.Process] }
+
+func (f *failedIndex) note(p *place, path string) {
+	if strings.HasPrefix(path, sim.DataDir+"/search") {
+		f.Store(p.Process())
+	}
+}
+
+func (f *failedIndex) restart(x *injection, p *place) {
+	if f.Load() == p.Process() && p.available() {
+		_ = restart(x, p) // idle if the process has just exited
+	}
+}
+
 // failOnce fails one operation with EIO. If that was in the Raft log or the state, the process must exit (G10).
 func (x *injection) failOnce(p *place, kind simdisk.Op) error {
 	var left atomic.Int64
 	left.Store(x.rnd.Int64N(20))
 	var doomed atomic.Pointer[sim.Process]
+	var index failedIndex
+	defer index.restart(x, p)
 	remove := p.Intercept(func(op simdisk.Op, path string) error {
 		if op != kind || isPebbleLog(path) || left.Add(-1) != -1 {
 			return nil
 		}
 		x.note("%s: %s %s fails", p.ID(), op, path)
+		index.note(p, path)
 		process, spare := p.harm(), strings.Contains(path, "/spare-") // a spare segment has no entries yet
 		if sim.IsLog(path) && !spare || strings.HasPrefix(path, sim.DataDir+"/state") {
 			doomed.Store(process)
@@ -68,12 +86,15 @@ func (x *injection) failOnce(p *place, kind simdisk.Op) error {
 func failRead(x *injection, p *place) error {
 	var left atomic.Int64
 	left.Store(x.rnd.Int64N(pick[int64](x.rnd, 5, 100)))
+	var index failedIndex
+	defer index.restart(x, p)
 	disk := p.Disk()
 	hook := func(path string) error {
 		if !strings.HasSuffix(path, ".sst") && !sim.IsLog(path) || disk != p.Disk() || left.Add(-1) != -1 {
 			return nil
 		}
 		x.note("%s: read %s fails", p.ID(), path)
+		index.note(p, path)
 		p.harm()
 		return syscall.EIO
 	}

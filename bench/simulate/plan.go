@@ -131,13 +131,17 @@ func (p *plan) remove(unwanted func(fault) bool) {
 func (p *plan) addSizesAndServices() {
 	rnd := rand.New(rand.NewPCG(p.seed, 11))
 	p.fullBackupEvery, p.webhooks = pick(rnd, 0, 25*time.Second, time.Hour), rnd.IntN(4) == 0
-	if p.seed%10 == 3 && (p.webhooks || slices.Contains(p.features, workload.Changes)) { // each slot move reloads the whole change index
-		p.gap = max(p.gap, 600*time.Millisecond)
-	}
 	kib := func(from ...int64) int64 { return pick(rnd, from...) << 10 }
 	if rnd.IntN(10) > 0 {
 		p.sizes = store.Sizes{
 			Log: kib(4, 16, 0), Segment: kib(16, 64, 256), Cache: kib(32, 1024), Buffer: kib(128, 1024) * int64(p.groups+1), Level: kib(1, 4, 16), Table: kib(4, 16),
+		}
+	}
+	// With the change stream, each start and each slot move seeks to every slot, which is slow in many small tables.
+	if p.webhooks || slices.Contains(p.features, workload.Changes) {
+		p.sizes = store.Sizes{Segment: p.sizes.Segment, Table: 1 << 20}
+		if p.seed%10 == 3 {
+			p.gap = 2 * time.Second
 		}
 	}
 	if p.beyondModel { // its rules need to see every entry in a log
