@@ -22,7 +22,7 @@ control() {
 	echo "$1: $(grep -m1 FAILED "$dir/out") after $(grep -Eo '[0-9ms]+ of CPU time,' "$dir/out") with$(grep -Em1 "^  ($3)" "$dir/out" | cut -c2-120)"
 }
 
-control nofsync power,power-all 'lost|ack|overwritten|exit: .*(corrupt|missing data)'
+control nofsync power,power-all 'durable|lost|ack|overwritten|exit: .*(corrupt|missing data)'
 control nodedup kill-leader,isolate-leader,reset 'doubled'
 control noorder late,reset,isolate-leader 'order'
 control staleread isolate-leader 'stale'

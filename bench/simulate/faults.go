@@ -17,7 +17,7 @@ const (
 	rightClocks                   // no other clock is wrong
 	alone                         // the cluster is healthy, and no other fault is active
 	beyondModel                   // see [plan.beyondModel]
-	bursts                        // it pauses half of the time; see [burstTime]
+	bursts                        // it pauses half of the time; see [plan.burstTime]
 	lasting                       // it belongs to the liveness phase instead of the schedule
 )
 

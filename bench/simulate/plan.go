@@ -40,6 +40,10 @@ type plan struct {
 	gap      time.Duration // the mean time between the starts of two faults
 	patience float64       // scales how long faults last
 
+	// These are 0 if the faults were chosen by name.
+	burstTime time.Duration // restarts pause and occur in turn for this long, or no process would live long enough for a purge or a backup
+	moveGap   time.Duration // the least time between two slot moves, which take much CPU time
+
 	duringPurge []fault // follow the final deletions
 	lasting     []fault // of the liveness phase
 
@@ -86,6 +90,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 		}
 	} else {
 		p.addFocus(rnd)
+		p.burstTime, p.moveGap = 10*time.Second, 1500*time.Millisecond
 	}
 	p.addFinalFaults(only)
 	p.remove(func(f fault) bool { return !p.allows(f) })
@@ -140,9 +145,7 @@ func (p *plan) addSizesAndServices() {
 	// With the change stream, each start and each slot move seeks to every slot, which is slow in many small tables.
 	if p.webhooks || slices.Contains(p.features, workload.Changes) {
 		p.sizes = store.Sizes{Segment: p.sizes.Segment, Table: 1 << 20}
-		if p.seed%10 == 3 {
-			p.gap = 2 * time.Second
-		}
+		p.moveGap *= 3
 	}
 	if p.beyondModel { // its rules need to see every entry in a log
 		p.sizes.Log, p.fullBackupEvery, p.webhooks = 0, 0, false
@@ -230,19 +233,22 @@ const (
 	quietAfter  = 10 * time.Second
 )
 
-// burstTime is how long the faults that restart nodes pause, and then how long they occur. Without pauses, a run would spend its CPU time on
-// starting processes, and none would live long enough for a purge, a backup or a slot move.
-const burstTime = 10 * time.Second
-
 func (p *plan) schedule() (steps []step) {
 	rnd := rand.New(rand.NewPCG(p.seed, 2))
+	var nextMove time.Duration
 	for at, end := time.Duration(0), p.duration; ; {
 		if at += time.Duration(rnd.ExpFloat64() * float64(p.gap)); at > end || len(p.faults) == 0 {
 			return steps
 		}
 		next := step{at: at, fault: pick(rnd, p.faults...), seed: rnd.Uint64()}
-		if next.fault.needs&bursts != 0 && at/burstTime%2 == 0 {
+		if next.fault.needs&bursts != 0 && p.burstTime > 0 && at/p.burstTime%2 == 0 {
 			continue
+		}
+		if next.fault.needs&slotMoves != 0 {
+			if at < nextMove {
+				continue
+			}
+			nextMove = at + p.moveGap
 		}
 		if next.fault.needs&alone != 0 {
 			if end > p.duration { // one per run, because the quiet time finds little
