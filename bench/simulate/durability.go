@@ -37,7 +37,7 @@ func (r *run) watchSyncs(ctx context.Context) (stop func()) {
 	ctx, stop = context.WithCancel(ctx)
 	for _, p := range r.nodes {
 		context.AfterFunc(ctx, p.beforeLogSync(func() {
-			rnd := rand.New(rand.NewPCG(r.plan.seed+uint64(p.Index), uint64(time.Now().UnixNano())))
+			rnd := rand.New(rand.NewPCG(r.plan.seed+uint64(p.Index), uint64(mono.Now())))
 			if rnd.IntN(4) > 0 || !mono.Sleep(ctx, time.Duration(rnd.Int64N(int64(10*time.Millisecond)))) || r.failed() {
 				return
 			}
@@ -116,7 +116,7 @@ func (r *run) checkDisk(p *place) {
 	if disk == nil {
 		return
 	}
-	rnd := rand.New(rand.NewPCG(r.plan.seed, uint64(time.Now().UnixNano())))
+	rnd := rand.New(rand.NewPCG(r.plan.seed, uint64(mono.Now())))
 	disk.LosePower(rnd, pick(rnd, 0, 0, 0.5))
 	if err := r.verifyClaims(disk, claims); err != nil {
 		r.violate(ruleDurable, "if %s lost power now: %v", p.ID(), err)

@@ -102,7 +102,8 @@ func failRead(x *injection, p *place) error {
 		return errIdle
 	}
 	defer disk.ReadHook.Store(nil)
-	if mono.Sleep(x.active, diskFaultMax); left.Load() >= 0 {
+	mono.Sleep(x.active, diskFaultMax)
+	if left.Load() >= 0 {
 		return errIdle
 	}
 	return nil

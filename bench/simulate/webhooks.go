@@ -34,7 +34,8 @@ func (e *receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	var events []backend.Event
 	var notice client.Notice
 	var err error
-	if secret, _ := e.secret.Load().(string); req.URL.Path == "/events" {
+	secret, _ := e.secret.Load().(string)
+	if req.URL.Path == "/events" {
 		events, err = backend.ReadEvents(req, secret)
 	} else {
 		notice, err = client.ReadNotice(req, pushSecret)

@@ -33,7 +33,8 @@ func (l *Workload) DeleteOld(ctx context.Context, count int) {
 			op := &check.Op{Kind: check.Amend, Conv: conv, User: m.user, MsgID: client.NewID().String()}
 			op.Sum = amendSum(chat.Redact, m.user, op.MsgID, m.seq, "")
 			path := fmt.Sprintf("/v1/conversations/%s/messages/%d", conv, m.seq)
-			if l.insist(ctx, op, i, http.MethodDelete, path, launch.Token(l.c.Secret, m.user, ""), struct{}{}); op.Outcome == check.OK {
+			l.insist(ctx, op, i, http.MethodDelete, path, launch.Token(l.c.Secret, m.user, ""), struct{}{})
+			if op.Outcome == check.OK {
 				l.amended(m, chat.Redact, m.seq, "")
 			}
 		}
