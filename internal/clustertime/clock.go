@@ -101,7 +101,10 @@ func (c *Clock) Await() {
 		return
 	}
 	if s := c.state.Load(); s.isolated || s.jumpedAlone() || c.recheck.Load() {
-		c.awaitComparison()
+		// Raft may reach the peers a moment before the comparison does.
+		for began, again := mono.Now(), true; again; {
+			again = c.awaitComparison() && c.recheck.Load() && c.state.Load().unheard && mono.Since(began) < majorityWait
+		}
 		c.recheck.Store(false)
 	}
 	for !c.state.Load().known {

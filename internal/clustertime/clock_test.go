@@ -394,7 +394,7 @@ func TestNewLeaderComparesAClockThatDecidedAlone(t *testing.T) {
 		all[2].silent.Store(true)
 		all[0].start()
 		all[0].want(-time.Minute, -time.Minute)
-		all[1].silent.Store(false)
+		time.AfterFunc(majorityWait-askTimeout-comparePause, func() { all[1].silent.Store(false) }) // later than Raft has reconnected
 		all[0].clock.Load().Recheck()
 		all[0].want(0, 0)
 	})
