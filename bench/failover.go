@@ -67,7 +67,9 @@ func DefaultFailover() Failover {
 // Validate reports every fault at once.
 func (w Failover) Validate() error {
 	var errs valid.Errors
-	if _, ok := FailoverFaults[w.Fault]; !ok {
+	if PermanentFaults[w.Fault].Help != "" {
+		errs.Addf("fault: %q requires --permanent", w.Fault)
+	} else if _, ok := FailoverFaults[w.Fault]; !ok {
 		errs.Addf("fault: %q is not one of %s", w.Fault,
 			strings.Join(slices.Sorted(maps.Keys(FailoverFaults)), ", "))
 	}
@@ -182,7 +184,7 @@ func (p *probes) breakNode(ctx context.Context, victim int, rnd *rand.Rand) erro
 		}
 		return p.repair(ctx, fault, "continue "+n.ID, func() error { return n.Signal(syscall.SIGCONT) })
 	case "partition", "one-way":
-		if err := p.r.Target.Cut(n, p.w.Fault == "one-way"); err != nil {
+		if err := p.r.Target.Cut(n, p.r.Target.Nodes, true, p.w.Fault == "partition"); err != nil {
 			return err
 		}
 		return p.repair(ctx, fault, "heal "+n.ID, p.r.Target.Heal)

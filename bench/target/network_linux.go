@@ -2,7 +2,6 @@ package target
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -12,7 +11,7 @@ import (
 )
 
 // network is the hosts of a spawned cluster whose network is to be broken: one
-// for each node, and the last for the load.
+// for each node and front-end, and the last for the load.
 type network struct {
 	lab   *netlab.Lab
 	nodes []*netlab.Host
@@ -42,21 +41,8 @@ func (n *network) dial(ctx context.Context, network, address string) (net.Conn, 
 	return n.load.Dial(ctx, network, address)
 }
 
-// cut parts the node at a place from the other nodes; the load reaches all. With
-// oneWay the node does not hear the others, but they hear it.
-func (n *network) cut(place int, oneWay bool) error {
-	at := n.nodes[place]
-	if !oneWay {
-		return n.lab.Isolate(at, n.nodes...)
-	}
-	var errs []error
-	for _, from := range n.nodes {
-		if from != at {
-			errs = append(errs, n.lab.CutOneWay(at, from))
-		}
-	}
-	return errors.Join(errs...)
-}
+// drop discards the packets from the server at one place to the server at another.
+func (n *network) drop(from, to int) error { return n.lab.CutOneWay(n.nodes[to], n.nodes[from]) }
 
 func (n *network) heal() error  { return n.lab.Heal() }
 func (n *network) close() error { return n.lab.Close() }

@@ -22,7 +22,21 @@ type Node struct {
 	process *launch.Process // nil when the node is not ours to start
 	pid     int             // of one that is not, 0 when it is unknown
 	place   int             // its position in a spawned cluster
+	client  string          // HOST:PORT for clients
 	peer    string          // HOST:PORT for the other nodes
+
+	// These are nil without [Config.SlowDisks].
+	delaySyncs func(time.Duration)
+	unmount    func() error
+}
+
+// DelaySyncs adds d to every later sync of the node's files.
+func (n *Node) DelaySyncs(d time.Duration) error {
+	if n.delaySyncs == nil {
+		return fmt.Errorf("%s was not started on a disk that can be slowed", n.ID)
+	}
+	n.delaySyncs(d)
+	return nil
 }
 
 // Start launches a spawned node and waits until it serves.

@@ -5,16 +5,26 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"golang.org/x/sync/errgroup"
 )
 
-// Cut parts a node from the other nodes of a cluster that was spawned with a
-// network of its own. With oneWay it does not hear them, but they hear it. The
-// load reaches every node meanwhile.
-func (t *Target) Cut(n *Node, oneWay bool) error {
+// Cut drops the packets that a server receives from its peers (in), those that it sends to them (out), or both. It requires
+// [Config.Network]. The load still reaches every server.
+func (t *Target) Cut(n *Node, peers []*Node, in, out bool) error {
 	if t.network == nil {
 		return errors.New("the cluster was not started in network namespaces")
 	}
-	return t.network.cut(n.place, oneWay)
+	var cuts errgroup.Group // concurrent, so that the links fail at nearly the same time
+	for _, peer := range peers {
+		if in && peer != n {
+			cuts.Go(func() error { return t.network.drop(peer.place, n.place) })
+		}
+		if out && peer != n {
+			cuts.Go(func() error { return t.network.drop(n.place, peer.place) })
+		}
+	}
+	return cuts.Wait()
 }
 
 // Heal takes back every cut.

@@ -29,7 +29,8 @@ type Config struct {
 	Network  bool     // each node on a host of its own, so that the network can be cut; needs root
 	Push     bool     // let the nodes send push notifications to a receiver on loopback; see [Target.PushTLS]
 
-	Frontends int // all clients connect to these; with 0 to the nodes. Not with Network
+	Frontends int  // all clients connect to these; with 0 to the nodes
+	SlowDisks bool // the nodes' data is on FUSE mounts, for [Node.DelaySyncs]; needs root
 }
 
 // Spawn starts a cluster and waits until it is healthy.
@@ -37,8 +38,8 @@ func Spawn(ctx context.Context, cfg Config) (*Target, error) {
 	if cfg.Nodes < 1 || cfg.Nodes > 16 {
 		return nil, fmt.Errorf("spawn: %d nodes, want 1 to 16", cfg.Nodes)
 	}
-	if cfg.Frontends < 0 || cfg.Frontends > 64 || cfg.Frontends > 0 && cfg.Network {
-		return nil, fmt.Errorf("spawn: %d front-ends, want 0 to 64, or 0 with network faults", cfg.Frontends)
+	if cfg.Frontends < 0 || cfg.Frontends > 64 {
+		return nil, fmt.Errorf("spawn: %d front-ends, want 0 to 64", cfg.Frontends)
 	}
 	binary, err := FindBinary(cfg.Binary)
 	if err != nil {
@@ -94,7 +95,7 @@ func (t *Target) prepare() (err error) {
 		return err
 	}
 	if t.spawned.Network {
-		if t.network, err = newNetwork(t.spawned.Nodes); err != nil {
+		if t.network, err = newNetwork(t.spawned.Nodes + t.spawned.Frontends); err != nil {
 			return err
 		}
 	}
@@ -124,10 +125,8 @@ func (t *Target) prepare() (err error) {
 	return nil
 }
 
-// newNode says how a node that was never there is started.
-func (t *Target) newNode(place int, verb ...string) (*Node, error) {
-	t.named++
-	id := fmt.Sprintf("n%d", t.named)
+// newServer prepares the process and the addresses of a node or front-end on the host at a place.
+func (t *Target) newServer(id string, place int) (*Node, error) {
 	p := &launch.Process{Name: id, Path: t.binary, Log: filepath.Join(t.Dir, id+".log")}
 	host, on := "127.0.0.1", func(do func() error) error { return do() }
 	if t.network != nil {
@@ -141,8 +140,7 @@ func (t *Target) newNode(place int, verb ...string) (*Node, error) {
 			return nil, err
 		}
 	}
-	n := &Node{ID: id, URL: "http://" + addrs[0], Data: filepath.Join(t.Dir, id), process: p, place: place, peer: addrs[1]}
-	p.Args = append(verb, t.keys.Flags(id, n.Data, addrs[0], n.peer)...)
+	n := &Node{ID: id, URL: "http://" + addrs[0], process: p, place: place, client: addrs[0], peer: addrs[1]}
 	if t.network != nil {
 		p.Args = append(p.Args, "--insecure") // nobody else is on that network
 	}
@@ -150,6 +148,24 @@ func (t *Target) newNode(place int, verb ...string) (*Node, error) {
 		n.Debug = addrs[2]
 		p.Args = append(p.Args, "--listen-debug", n.Debug)
 	}
+	return n, nil
+}
+
+// newNode says how a node that was never there is started.
+func (t *Target) newNode(place int, verb ...string) (*Node, error) {
+	t.named++
+	n, err := t.newServer(fmt.Sprintf("n%d", t.named), place)
+	if err != nil {
+		return nil, err
+	}
+	n.Data = filepath.Join(t.Dir, n.ID)
+	if t.spawned.SlowDisks {
+		if err := n.mountDisk(); err != nil {
+			return nil, err
+		}
+	}
+	p := n.process
+	p.Args = slices.Concat(verb, t.keys.Flags(n.ID, n.Data, n.client, n.peer), p.Args)
 	if t.spawned.Groups > 0 {
 		p.Args = append(p.Args, "--groups", strconv.Itoa(t.spawned.Groups))
 	}
@@ -177,7 +193,12 @@ func (t *Target) boot(ctx context.Context) error {
 	if err := t.startFrontends(ctx); err != nil {
 		return err
 	}
-	// A cluster where leaders are not spread in time is measured as it is.
+	t.WaitSpread(ctx)
+	return nil
+}
+
+// WaitSpread waits until the leaders are spread evenly. A cluster where that takes too long is measured as it is.
+func (t *Target) WaitSpread(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, spreadMax)
 	defer cancel()
 	_ = launch.Until(ctx, "leaders are spread", func() error {
@@ -187,7 +208,6 @@ func (t *Target) boot(ctx context.Context) error {
 		}
 		return err
 	})
-	return nil
 }
 
 // spreadMax is how long leaders may take to be spread evenly.

@@ -162,6 +162,9 @@ func (t *Target) Close() error {
 		if n != nil && n.process != nil {
 			n.process.Kill()
 		}
+		if n != nil && n.unmount != nil {
+			errs = append(errs, n.unmount())
+		}
 	}
 	if t.network != nil {
 		errs = append(errs, t.network.close())
@@ -184,15 +187,12 @@ func (t *Target) Alive() error {
 // Terms is the sum of the groups' terms: it grows by one with each election.
 func (t *Target) Terms(ctx context.Context) (sum uint64, err error) {
 	s, err := t.Status(ctx)
-	for _, g := range s.Groups {
-		sum += g.Term
-	}
-	return sum, err
+	return s.Terms(), err
 }
 
-// WaitAnswers waits until every node answers: a client would try for ever.
+// WaitAnswers waits until every server answers: a client would try for ever.
 func (t *Target) WaitAnswers(ctx context.Context) error {
-	for _, n := range t.Nodes {
+	for _, n := range t.all() {
 		err := launch.Until(ctx, n.URL+": "+n.ID+" is not ready", func() error {
 			return errors.Join(n.alive(), t.Call(ctx, http.MethodGet, n.URL+"/readyz", nil, nil))
 		})

@@ -162,8 +162,8 @@ func (a *app) failoverCommand() *cobra.Command {
 repetition. These faults are available:
 ` + list.String() + `
 For each conversation, the reported gap is the longest wait for an acknowledgement, measured from
-the fault or from a later send. Conversations whose Raft group was not affected are excluded.`,
-		Example: "  chatbench failover --spawn 3 --fault kill,pause --text",
+the fault or from a later send. Conversations whose Raft group was not affected are excluded.` + permanentHelp(),
+		Example: "  chatbench failover --spawn 3 --fault kill,pause --text\n  chatbench failover --spawn 3 --permanent --fault partition,link --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
@@ -174,7 +174,23 @@ the fault or from a later send. Conversations whose Raft group was not affected 
 	flag(fs, &w.Calm, "calm", "minimum time between recovery and the next fault")
 	flag(fs, &w.Pause, "pause", "duration of the pause, partition, one-way and transfer faults")
 	flag(fs, &w.Recovery, "recovery", "maximum time to wait for recovery from a fault")
+	p := bench.DefaultPermanent()
+	permanent := fs.Bool("permanent", false, "do not repair the fault, and measure the pauses of SDK clients on every server")
+	flag(fs, &p.Observe, "observe", "with --permanent: duration of the load after the fault begins")
+	flag(fs, &p.SyncDelay, "sync-delay", "with --permanent: time that the slow-disk fault adds to each sync")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *permanent {
+			all, err := c.permanentWorkloads(fs, p, w, *faults)
+			if err != nil {
+				return err
+			}
+			return c.with(cmd.Context(), a, all...)
+		}
+		for _, name := range []string{"observe", "sync-delay"} {
+			if fs.Changed(name) {
+				return fmt.Errorf("--%s requires --permanent", name)
+			}
+		}
 		var all []bench.Workload
 		for fault := range strings.SplitSeq(*faults, ",") {
 			one := w

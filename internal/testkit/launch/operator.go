@@ -120,6 +120,14 @@ func (s *Status) AtRest(epoch uint64) error {
 	return nil
 }
 
+// Terms returns the sum of the Raft groups' terms, which grows with each election.
+func (s *Status) Terms() (sum uint64) {
+	for _, g := range s.Groups {
+		sum += g.Term
+	}
+	return sum
+}
+
 // Group is one Raft group. Group 0 is the meta group.
 type Group struct {
 	Group    int
@@ -144,6 +152,13 @@ func (o *Operator) Status(ctx context.Context) (s Status, err error) {
 // StatusFrom returns the cluster status from the node with the given URL.
 func (o *Operator) StatusFrom(ctx context.Context, url string) (s Status, err error) {
 	return s, o.Call(ctx, http.MethodGet, url+statusPath, nil, &s)
+}
+
+// GroupOf returns the Raft group that stores a conversation.
+func (o *Operator) GroupOf(ctx context.Context, conv string) (int, error) {
+	var found struct{ Group int }
+	err := o.ask(ctx, callMax, http.MethodGet, "/v1/admin/conversations/"+conv, nil, &found, "")
+	return found.Group, err
 }
 
 // Transfer moves the leadership of a group to another node.
