@@ -50,7 +50,7 @@ spec:
             failureThreshold: 1800
           readinessProbe:
             httpGet: {path: /readyz, port: client}
-            periodSeconds: 2
+            periodSeconds: 1
             timeoutSeconds: 2
           livenessProbe:
             httpGet: {path: /healthz, port: client}

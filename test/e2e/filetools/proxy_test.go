@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/gorilla/websocket"
@@ -36,17 +38,75 @@ func startNginx(t *testing.T, address, conf string) {
 // shippedNginx runs deploy/proxy/nginx.conf without TLS in front of a cluster, and returns its address.
 func shippedNginx(t *testing.T, c *clustertest.Cluster) string {
 	t.Helper()
+	var servers []string
+	for _, n := range c.Nodes {
+		servers = append(servers, n.Client)
+	}
+	return shippedNginxFor(t, servers)
+}
+
+func shippedNginxFor(t *testing.T, servers []string) string {
+	t.Helper()
 	file, err := os.ReadFile("../../../deploy/proxy/nginx.conf")
 	if err != nil {
 		t.Fatal(err)
 	}
 	address := clustertest.Addr(t)
 	conf := strings.Replace(regexp.MustCompile(`ssl_.*;`).ReplaceAllString(string(file), ""), "443 ssl", address, 1)
-	for i, n := range c.Nodes {
-		conf = strings.ReplaceAll(conf, fmt.Sprintf("chat%d:7400", i+1), n.Client)
+	for i, server := range servers {
+		conf = strings.ReplaceAll(conf, fmt.Sprintf("chat%d:7400", i+1), server)
 	}
 	startNginx(t, address, conf)
 	return address
+}
+
+// TestShippedNginxRepeatsSafeWrites checks which writes nginx passes to the next node after a 503, and that they arrive unchanged.
+func TestShippedNginxRepeatsSafeWrites(t *testing.T) {
+	t.Parallel()
+	const key, messages = "0b9e4d52-3c7a-4f16-8d2e-5a6b7c8d9e0f", "/v1/conversations/tea/messages"
+	var seen sync.Map
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		size, _ := io.Copy(io.Discard, r.Body)
+		request := fmt.Sprintf("%s %s %d %s", r.Method, r.URL, size, r.Header.Get("Idempotency-Key"))
+		if _, repeated := seen.LoadOrStore(request, true); !repeated {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+		fmt.Fprint(w, request)
+	}))
+	t.Cleanup(node.Close)
+	at := node.Listener.Addr().String()
+	address := shippedNginxFor(t, []string{at, at, at})
+	for _, tt := range []struct {
+		method, path, key, wantKey string
+		size, want                 int
+	}{
+		{"POST", messages, key, key, 50_000, 200},
+		{"PATCH", messages + "/2", `"` + key + `"`, `"` + key + `"`, 10, 200},
+		{"PUT", "/v1/conversations/tea/draft", "", "", 50_000, 200},
+		{"POST", "/v1/login", "", "", 10, 200},
+		{"POST", "/hooks/tea/secret", "", "[0-9a-f]{32}", 200_000, 200},
+		{"POST", "/hooks/tea/secret", "own", "own", 10, 200},
+		{"POST", "/v1/admin/groups/add", "", "", 10, 503},
+		{"POST", "/v1/files/tea", key, key, 200_000, 503}, // uploads are streamed
+	} {
+		req, err := http.NewRequestWithContext(t.Context(), tt.method, "http://"+address+tt.path, strings.NewReader(strings.Repeat("x", tt.size)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if tt.key != "" {
+			req.Header.Set("Idempotency-Key", tt.key)
+		}
+		resp, err := http.DefaultClient.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, _ := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		want := fmt.Sprintf("^%s %s %d %s$", tt.method, tt.path, tt.size, tt.wantKey)
+		if resp.StatusCode != tt.want || !regexp.MustCompile(want).Match(got) {
+			t.Errorf("status %d for %q, want %d for %s", resp.StatusCode, got, tt.want, want)
+		}
+	}
 }
 
 // TestShippedNginxFailover checks that nginx avoids a node that is draining or down, but keeps serving when only one user's requests fail.
