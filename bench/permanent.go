@@ -125,7 +125,10 @@ func (w Permanent) repeat(ctx context.Context, r *Run, load *pauseLoad) (map[str
 	t := r.Target
 	setup, cancel := context.WithTimeout(ctx, w.Recovery)
 	defer cancel()
-	if err := errors.Join(t.WaitHealthy(setup), t.WaitAnswers(setup)); err != nil {
+	if err := t.WaitHealthy(setup); err != nil {
+		return nil, err
+	}
+	if err := t.WaitAnswers(setup); err != nil {
 		return nil, err
 	}
 	t.WaitSpread(setup)
@@ -161,11 +164,12 @@ func (w Permanent) repeat(ctx context.Context, r *Run, load *pauseLoad) (map[str
 // inject starts the fault. The first of the nodes leads the most Raft groups.
 func (w Permanent) inject(ctx context.Context, t *target.Target, nodes []*target.Node) (repair func() error, _ error) {
 	victim, peers := nodes[0], slices.Concat(nodes[1:], t.Frontends)
+	restart := func() error { return errors.Join(victim.Kill(), whole(ctx, t, victim, w.Recovery)) }
 	switch w.Fault {
 	case "kill":
-		return func() error { return whole(ctx, t, victim, w.Recovery) }, victim.Kill()
+		return restart, victim.Kill()
 	case "pause":
-		return func() error { return victim.Signal(syscall.SIGCONT) }, victim.Signal(syscall.SIGSTOP)
+		return restart, victim.Signal(syscall.SIGSTOP) // older releases can exit when they resume after a long pause
 	case "slow-disk":
 		return func() error { return victim.DelaySyncs(0) }, victim.DelaySyncs(w.SyncDelay)
 	}
