@@ -35,7 +35,7 @@ func (r *ClusterReport) addPartialFailures(answers map[shard.NodeID]answer) {
 		h := answers[n.Node].status.Health
 		addLinks("node", n.Node, h.Unreachable)
 		if h.CutOff {
-			r.worsen(Degraded, "node %s cannot reach a quorum, and sends its clients to other servers: check its network", n.Node)
+			r.worsen(Degraded, "node %s cannot reach a quorum, and sends its clients to other servers: check its network, and ask another node", n.Node)
 		}
 		if h.SlowDisk {
 			r.worsen(Degraded, "node %s has a slow disk, so it avoids leading Raft groups: check or replace the disk", n.Node)
