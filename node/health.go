@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"runtime"
 	"slices"
 	"time"
 
@@ -23,8 +24,9 @@ var (
 // observes, and changed is called when the process's own health has changed.
 func (n *base) watchHealth(sample func(*health.Sample), changed func(was, now shard.Health)) {
 	n.background("health", func(ctx context.Context) {
-		for range mono.Ticks(ctx, health.Every) {
-			s := health.Sample{Map: n.view.Map(), Links: n.pool.Links()}
+		for due := range mono.Ticks(ctx, health.Every) {
+			runtime.Gosched() // to queue like a goroutine that returns from a sync
+			s := health.Sample{CPUWait: time.Since(due), Map: n.view.Map(), Links: n.pool.Links()}
 			if s.Map == nil {
 				continue
 			}

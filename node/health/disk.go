@@ -14,6 +14,10 @@ const (
 	slowSyncs   = 3                      // within that time or later, unless a single sync is still running
 	slowMemory  = 10 * time.Second       // for which a verdict outlasts the latest slow sync
 
+	// The duration of a sync includes several waits for a processor. Without this allowance, overload would pass the leaderships around,
+	// because the node that has them is always the busiest.
+	waitsPerSync = 10
+
 	// unreportedSync is assumed for a peer that runs release 0.6.0 or earlier. It yields that release's fixed threshold of two seconds.
 	unreportedSync = 2 * time.Second / slowFactor
 )
@@ -22,6 +26,7 @@ const (
 type disk struct {
 	last    store.LogStats
 	took    time.Duration // the mean of the latest interval in which a sync has ended
+	cpuWait time.Duration // a moving average over about four seconds
 	lagging streak
 	syncs   uint64        // during that streak
 	left    time.Duration // of the verdict
@@ -34,8 +39,10 @@ func (d *disk) judge(s Sample, self shard.NodeID) (syncMS int64, slow bool) {
 	}
 	d.last, d.syncs, d.left = s.Log, d.syncs+ended, max(d.left-Every, 0)
 
+	d.cpuWait += (min(s.CPUWait, time.Second) - d.cpuWait) / 16
+
 	latency := max(d.took, s.Log.SyncRunning)
-	switch lagged := d.lagging.observe(latency >= slowSyncMin && othersAreFaster(s, self, latency)); {
+	switch lagged := d.lagging.observe(latency >= slowSyncMin+waitsPerSync*d.cpuWait && othersAreFaster(s, self, latency)); {
 	case lagged == 0:
 		d.syncs = 0
 	case lagged >= slowFor && (s.Log.SyncRunning >= slowFor || ended > 0 && d.syncs >= slowSyncs):

@@ -35,7 +35,7 @@ const (
 	CutOff
 )
 
-// Sample is what a process observes at one moment. A front-end sets only Map and Links.
+// Sample is what a process observes at one moment. Only Map and Links matter on a front-end.
 type Sample struct {
 	Map   *shard.Map
 	Links map[shard.NodeID]peer.LinkState
@@ -43,6 +43,7 @@ type Sample struct {
 	Leads      bool   // this node leads a Raft group
 	NodeFrames uint64 // received from other nodes so far
 	Log        store.LogStats
+	CPUWait    time.Duration // how long the sampling goroutine had to wait for a processor
 }
 
 // View is a process's view of its own health and that of its peers. One goroutine updates it, and any may read it.

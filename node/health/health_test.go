@@ -90,3 +90,16 @@ func TestSlowDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestOverloadIsNoSlowDisk(t *testing.T) {
+	v, s := New("a", time.Second), threeNodes(syncing(0), syncing(0))
+	for _, wait := range []time.Duration{200 * time.Millisecond, time.Millisecond} {
+		for range 10 * time.Second / Every {
+			s.CPUWait, s.Log.Syncs, s.Log.SyncTime = wait, s.Log.Syncs+1, s.Log.SyncTime+500*time.Millisecond
+			v.Update(s)
+		}
+		if v.Own().SlowDisk != (wait == time.Millisecond) {
+			t.Errorf("with waits of %v for a processor, the health is %+v", wait, v.Own())
+		}
+	}
+}
