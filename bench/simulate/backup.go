@@ -10,10 +10,12 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/jsonapi"
@@ -56,7 +58,30 @@ func (r *run) startBackup(ctx context.Context) (finish func() error, err error) 
 	}, nil
 }
 
-// checkBackups restores the latest state and two earlier points in time. The cluster must be stopped.
+// backUpDuringMoves takes one full backup, during which each conversation moves to the first Raft group just before its own group is copied.
+func (r *run) backUpDuringMoves(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, settleMax)
+	defer cancel()
+	m, err := r.placement()
+	if err != nil || len(m.ConvGroups()) < 2 {
+		return err
+	}
+	if r.backups, err = backup.Open(r.plan.backupDir, backup.Options{Note: func(text string) { r.cluster.Note("BACKUP", "%s", text) }}); err != nil {
+		return err
+	}
+	r.cluster.Note("PHASE", "move slots during a full backup")
+	moved := make([]atomic.Bool, r.plan.workload().Conversations)
+	_, err = r.backups.Take(ctx, &backupSource{cluster: r.cluster, beforeCopy: func(g shard.GroupID) {
+		for i := range moved {
+			if room := workload.Room(i); g > 1 && m.GroupOfKey(room) == g && !moved[i].Swap(true) {
+				r.require(ruleFault, errors.Join(r.requestMove(ctx, room, 1), r.cluster.SettleSlots(ctx)))
+			}
+		}
+	}})
+	return err
+}
+
+// checkBackups restores the latest state, a random time, and the time of a message that was deleted later. The cluster must be stopped.
 func (r *run) checkBackups(ctx context.Context) error {
 	verified, errVerify := r.backups.Verify(ctx)
 	catalog, errList := r.backups.List(ctx)
@@ -65,9 +90,12 @@ func (r *run) checkBackups(ctx context.Context) error {
 	}
 	times, rnd := []time.Time{{}}, rand.New(rand.NewPCG(r.plan.seed, 10))
 	for _, full := range catalog.Fulls {
-		if full.Complete() && len(times) == 1 && !r.plan.needs(rightClocks) { // a point in time follows the leaders' clocks
+		if full.Complete() && len(times) == 1 && r.plan.fullBackupEvery > 0 && !r.plan.needs(rightClocks) { // a point in time follows the leaders' clocks
 			span := float64(max(0, verified.Until.Sub(full.Time())))
-			times = append(times, full.Time().Add(time.Duration(span*rnd.Float64()/2)), full.Time().Add(time.Duration(span*rnd.Float64())))
+			times = append(times, full.Time().Add(time.Duration(span*rnd.Float64()/2)))
+			if sent := slices.DeleteFunc(r.load.DeletedTimes(), full.Time().After); len(sent) > 0 {
+				times = append(times, pick(rnd, sent...))
+			}
 		}
 	}
 	for _, at := range times {
@@ -118,8 +146,9 @@ func (r *run) rebuildOptions(m *sim.Machine, groups int) rebuild.Options {
 
 // backupSource implements [backup.Source] over the admin API. After an error, it turns to the next node.
 type backupSource struct {
-	cluster  *sim.Cluster
-	failures atomic.Int64
+	cluster    *sim.Cluster
+	failures   atomic.Int64
+	beforeCopy func(shard.GroupID) // may be nil
 }
 
 func (s *backupSource) call(ctx context.Context, method, path string, in any, to io.Writer) (err error) {
@@ -166,6 +195,9 @@ func (s *backupSource) Map(ctx context.Context) (*shard.Map, error) {
 }
 
 func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) error {
+	if s.beforeCopy != nil {
+		s.beforeCopy(g)
+	}
 	return s.call(ctx, http.MethodGet, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, s.cluster.ID()), nil, to)
 }
 

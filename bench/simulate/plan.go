@@ -43,6 +43,7 @@ type plan struct {
 	// These are 0 if the faults were chosen by name.
 	burstTime time.Duration // restarts pause and occur in turn for this long, or no process would live long enough for a purge or a backup
 	moveGap   time.Duration // the least time between two slot moves, which take much CPU time
+	drills    float64       // the probability of each [drill]
 
 	duringPurge []fault // follow the final deletions
 	lasting     []fault // of the liveness phase
@@ -90,7 +91,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 		}
 	} else {
 		p.addFocus(rnd)
-		p.burstTime, p.moveGap = 10*time.Second, 1500*time.Millisecond
+		p.burstTime, p.moveGap, p.drills = 10*time.Second, 1500*time.Millisecond, 0.6
 	}
 	p.addFinalFaults(only)
 	p.remove(func(f fault) bool { return !p.allows(f) })

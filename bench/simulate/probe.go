@@ -14,7 +14,6 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/wake"
-	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -37,9 +36,9 @@ type probes []*probe
 func (r *run) connectProbes(ctx context.Context) (all probes, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, settleMax)
 	defer cancel()
-	m, err := datadir.ReadMap(r.nodes[0].Disk(), sim.DataDir)
-	if m == nil {
-		return nil, errors.Join(errors.New("the placement map is missing"), err)
+	m, err := r.placement()
+	if err != nil {
+		return nil, err
 	}
 	servers, slots := slices.Concat(r.nodes, r.frontends), m.SlotTable()
 	for i, server := range servers {

@@ -235,13 +235,20 @@ func (r *run) runWithinModel(ctx context.Context) {
 	r.report(r.load.Settle(ctx)...)
 	if !r.failed() {
 		r.runIdle(ctx)
+		r.runDrills(ctx)
 	}
 	r.cluster.Note("PHASE", "final reads")
 	r.report(r.load.FinalReads(ctx, !r.failed())...)
+	if !r.failed() {
+		r.require(check.FeedLost, r.load.CheckPages(ctx))
+	}
 	r.load.Close()
 	r.require(ruleBackup, finishBackup())
 	if !r.failed() && r.plan.webhooks {
 		r.require(ruleDelivery, r.awaitDeliveries(ctx))
+	}
+	if !r.failed() && r.backups == nil {
+		r.require(ruleBackup, r.backUpDuringMoves(ctx))
 	}
 	r.runLiveness(ctx)
 	r.checkLogs()

@@ -7,6 +7,18 @@ import (
 	"time"
 )
 
+// DeletedTimes returns when the messages were sent that the final reads found deleted.
+func (l *Workload) DeletedTimes() (times []time.Time) {
+	for _, f := range l.finals {
+		for _, e := range f.Replicas[l.c.Nodes()[0].Node] {
+			if e.Message && e.Erased {
+				times = append(times, time.UnixMilli(e.TimeMS))
+			}
+		}
+	}
+	return times
+}
+
 // CheckCopy compares a restored cluster with the final reads. It must have the same entries up to the given heads, and no text that was
 // deleted. Unless until is zero, it must have no later message.
 func (l *Workload) CheckCopy(ctx context.Context, address string, heads map[string]uint64, until time.Time) error {

@@ -24,20 +24,24 @@ func (l *Workload) DeleteOld(ctx context.Context, count int) {
 	for i, conv := range l.convs {
 		l.mu.Lock()
 		old := slices.DeleteFunc(slices.Clone(l.samples[conv]), func(m *written) bool { return m.erased })
-		old = old[:min(count, len(old))]
-		for _, m := range old {
-			m.touched, m.erased = true, true
-		}
 		l.mu.Unlock()
-		for _, m := range old {
-			op := &check.Op{Kind: check.Amend, Conv: conv, User: m.user, MsgID: client.NewID().String()}
-			op.Sum = amendSum(chat.Redact, m.user, op.MsgID, m.seq, "")
-			path := fmt.Sprintf("/v1/conversations/%s/messages/%d", conv, m.seq)
-			l.insist(ctx, op, i, http.MethodDelete, path, launch.Token(l.c.Secret, m.user, ""), struct{}{})
-			if op.Outcome == check.OK {
-				l.amended(m, chat.Redact, m.seq, "")
-			}
+		for _, m := range old[:min(count, len(old))] {
+			l.deleteMessage(ctx, i, conv, m)
 		}
+	}
+}
+
+// deleteMessage begins with the server that has the index `at`.
+func (l *Workload) deleteMessage(ctx context.Context, at int, conv string, m *written) {
+	l.mu.Lock()
+	m.touched, m.erased = true, true
+	l.mu.Unlock()
+	op := &check.Op{Kind: check.Amend, Conv: conv, User: m.user, MsgID: client.NewID().String()}
+	op.Sum = amendSum(chat.Redact, m.user, op.MsgID, m.seq, "")
+	path := fmt.Sprintf("/v1/conversations/%s/messages/%d", conv, m.seq)
+	l.insist(ctx, op, at, http.MethodDelete, path, launch.Token(l.c.Secret, m.user, ""), struct{}{})
+	if op.Outcome == check.OK {
+		l.amended(m, chat.Redact, m.seq, "")
 	}
 }
 

@@ -98,6 +98,8 @@ func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (
 			MsgNo  uint64 `json:"msg_no"`
 			Read   uint64
 			ReadNo uint64 `json:"read_no"`
+
+			Version uint64
 		}
 	}
 	err = r.as.Call(context.WithoutCancel(ctx), http.MethodGet, at+"/v1/feed?"+query.Encode(), nil, &answer)

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -27,6 +28,7 @@ const (
 type sleeper struct {
 	*reader
 	conv   string
+	absent *reader
 	writer *worker
 	live   *client.Client
 
@@ -42,6 +44,7 @@ func (l *Workload) newSleepers(ctx context.Context) (err error) {
 			writer: &worker{l: l, user: fmt.Sprint("waker", i), rnd: rnd, sent: map[string]int64{}},
 		}
 		s.as.Token = launch.Token(l.c.Secret, user, "")
+		s.absent = &reader{l: l, user: user, device: "laptop", as: s.as, rnd: rand.New(rand.NewPCG(l.cfg.Seed, uint64(4100+i))), known: []synced{{}}}
 		if s.writer.cl, err = l.connect(ctx, s.writer.user, device, from(i, l.c.addresses()), patient); err != nil {
 			return err
 		}
@@ -64,6 +67,7 @@ func (l *Workload) newSleepers(ctx context.Context) (err error) {
 func (s *sleeper) run(ctx context.Context) {
 	for mono.Sleep(ctx, Quiet+time.Duration(s.rnd.Int64N(int64(4*Quiet)))) {
 		s.list(ctx)
+		s.catchUp(ctx)
 		if s.writer.sendOne(ctx, s.conv) == nil {
 			s.list(ctx)
 		}
@@ -78,6 +82,19 @@ func (s *sleeper) list(ctx context.Context) {
 	}
 	if nodes := s.l.c.serving(); len(nodes) > 0 {
 		_, _ = s.sync(ctx, nodes[s.rnd.IntN(len(nodes))].URL, since, true) // a read without a response proves nothing
+	}
+}
+
+// catchUp syncs a second device, which has missed the previous message. After a partial response, it asks again with that response's token.
+func (s *sleeper) catchUp(ctx context.Context) {
+	for range 4 {
+		r, nodes := s.absent, s.l.c.serving()
+		if len(nodes) == 0 {
+			return
+		}
+		if _, err := r.sync(ctx, nodes[r.rnd.IntN(len(nodes))].URL, r.known[len(r.known)-1], true); !errors.Is(err, errPartial) || !mono.Sleep(ctx, Quiet/2) {
+			return
+		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 // the log, but are never ahead of it. The function `seen` may be nil.
 func (l *Workload) watchFeed(ctx context.Context, cl *client.Client, user string, seen func(*wire.FeedRow)) {
 	for ctx.Err() == nil {
-		for f, err := range cl.WatchFeed(ctx, client.FeedQuery{Limit: wire.FeedRowsMax}) {
+		for f, err := range cl.WatchFeed(ctx, wholeList()) {
 			if err == nil {
 				l.told(user, f.Rows)
 			}
@@ -29,7 +29,9 @@ func (l *Workload) told(user string, rows []wire.FeedRow) {
 	op := l.invoke(&check.Op{Kind: check.Feed, User: user, Device: device, Weak: true, Indexed: l.c.ListIndex})
 	for i := range rows {
 		r := &rows[i]
-		op.Rows = append(op.Rows, check.Row{Conv: string(r.Conv), Head: uint64(r.Head), MsgNo: uint64(r.MsgNo), Read: uint64(r.Read), ReadNo: uint64(r.ReadNo)})
+		op.Rows = append(op.Rows, check.Row{
+			Conv: string(r.Conv), Head: uint64(r.Head), MsgNo: uint64(r.MsgNo), Read: uint64(r.Read), ReadNo: uint64(r.ReadNo), Version: r.Version,
+		})
 	}
 	op.Return, op.Outcome = l.Now(), check.OK
 	l.rec.Return(op)

@@ -23,6 +23,7 @@
 //	    up to the last entry that was confirmed before the call. A weakly consistent response only has to reach as
 //	    far as the response that issued the token. A later read finds everything that the feed showed. A feed shows
 //	    nothing from after the user's removal. With the list index, only an acknowledgment confirms an entry.
+//	    A row with a later head never has a lower version.
 //	K11 mark_lost, unread: a user's read position never moves backward on any device, and the unread count is the
 //	    number of messages after it.
 //	K12 blocked: no one can send a message to a user who has blocked them.

@@ -66,6 +66,23 @@ func (c *conv) feedRows() {
 		}
 	}
 	c.readsBehind(steps, shown)
+	c.rowVersions()
+}
+
+// rowVersions requires that a row with a later head has no lower version, because clients would ignore it.
+func (c *conv) rowVersions() {
+	held := map[string]Row{} // by user
+	for _, f := range c.feeds {
+		for _, row := range f.op.Rows {
+			switch was := held[f.op.User]; {
+			case row.Conv != c.name:
+			case row.Version >= was.Version:
+				held[f.op.User] = row
+			case row.Head > was.Head:
+				c.bad(FeedLost, "feed %d of %s has head %d with version %d, but head %d had version %d", f.op.ID, f.op.User, row.Head, row.Version, was.Head, was.Version)
+			}
+		}
+	}
 }
 
 // acknowledged is like certain, but considers only the responses to writes.

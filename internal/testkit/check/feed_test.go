@@ -129,6 +129,7 @@ func TestPlantedInFeeds(t *testing.T) {
 			late.Call += 1 << 20 // long behind the change
 			late.Return = late.Call + 1
 		}},
+		{"a version goes back", FeedLost, func(w *world) { w.pick(synced("u0")).Rows[0].Version = 1 }},
 		{"a head that never was", FeedAhead, func(w *world) { w.pick(synced("u0")).Rows[0].Head += 10_000 }},
 		{"a head before it was sent", FeedAhead, func(w *world) {
 			op := w.pick(synced("u0"))

@@ -129,6 +129,8 @@ type Row struct {
 	MsgNo  uint64 `json:"n"`            // messages up to Head
 	Read   uint64 `json:"r,omitempty"`  // how far the user has read
 	ReadNo uint64 `json:"rn,omitempty"` // messages up to Read
+
+	Version uint64 `json:"v,omitempty"`
 }
 
 // Delivery is one entry pushed to a subscriber at a time.
