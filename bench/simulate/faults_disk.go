@@ -61,8 +61,9 @@ func (x *injection) failOnce(p *place, kind simdisk.Op) error {
 		}
 		x.note("%s: %s %s fails", p.ID(), op, path)
 		index.note(p, path)
-		process, spare := p.harm(), strings.Contains(path, "/spare-") // a spare segment has no entries yet
-		if sim.IsLog(path) && !spare || strings.HasPrefix(path, sim.DataDir+"/state") {
+		process := p.harm()
+		harmless := strings.Contains(path, "/spare-") || strings.Contains(path, "purge-cursor") // neither has entries or rows
+		if !harmless && (sim.IsLog(path) || strings.HasPrefix(path, sim.DataDir+"/state")) {
 			doomed.Store(process)
 		}
 		return syscall.EIO
