@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/workload"
@@ -29,7 +30,7 @@ type drill struct {
 }
 
 func (r *run) runDrills(ctx context.Context) {
-	all := []func(drill) error{drill.restart, drill.holdViews, drill.cutOffLeader, drill.cancelMoves}
+	all := []func(drill) error{drill.restart, drill.holdViews, drill.cutOffLeader, drill.cancelMoves, drill.queueSyncs}
 	x := r.newInjection(ctx, ctx, fault{name: "drill"}, r.plan.seed)
 	for _, disturb := range subset(rand.New(rand.NewPCG(r.plan.seed, 12)), all, r.plan.drills) {
 		m, err := r.placement()
@@ -65,6 +66,22 @@ func (d drill) restart() error {
 	}
 	mono.Sleep(d.active, d.between(0, eraseWithin/8))
 	return onSeveral(nodesMax, pick(d.rnd, restart, restart, power))(d.injection)
+}
+
+// queueSyncs lets entries arrive during the syncs of a slow disk, and checks what a power cut would leave before each sync ends.
+func (d drill) queueSyncs() (err error) {
+	const syncTime = 30 * time.Millisecond
+	for _, p := range d.nodes {
+		d.note("a log sync of %s takes %v", p.ID(), syncTime)
+		remove := p.beforeLogSync(func() {
+			mono.Sleep(d.active, syncTime)
+			d.checkDisk(p)
+		})
+		err = errors.Join(err, d.erase())
+		mono.Sleep(d.active, 3*syncTime)
+		remove()
+	}
+	return err
 }
 
 // holdViews prolongs a purge as a slow reader would, and deletes more messages in the meantime.
@@ -111,10 +128,13 @@ func (d drill) cutOffLeader() error {
 	links := simnet.Between(p.Host, peers...)
 	defer d.cluster.Net.Impair(simnet.Rule{Match: links, Drop: true})()
 	defer time.AfterFunc(d.between(0, 500*time.Millisecond), func() { d.cluster.Net.Disconnect(links) }).Stop()
-	served := make(chan bool)
-	go func() { served <- d.load.ServesRead(d.active, p.Client(), d.room) }()
+	var served bool
+	var readers sync.WaitGroup
+	readers.Go(func() { served = d.load.ServesRead(d.active, p.Client(), d.room) })
+	readers.Go(func() { d.load.SyncAbsent(d.active) })
 	err := d.erase()
-	if <-served {
+	readers.Wait()
+	if served {
 		return fmt.Errorf("%s has served a linearizable read of %s without a quorum", p.ID(), d.room)
 	}
 	mono.Sleep(d.active, d.between(eraseWithin/2, 3*eraseWithin/2))

@@ -110,6 +110,9 @@ func (l *Workload) startFeeds(ctx context.Context) {
 		l.reading.Go(func() { s.watch(ctx) })
 	}
 	if !l.has(Feeds) {
+		if l.cfg.SlotMoves { // the versions of rows must survive them
+			l.reading.Go(func() { l.watchFeed(ctx, l.owner, owner, nil) })
+		}
 		return
 	}
 	l.newReaders()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
@@ -38,6 +39,15 @@ func (l *Workload) SendAndDelete(ctx context.Context, conv string) error {
 		l.deleteMessage(ctx, i, conv, m)
 	}
 	return nil
+}
+
+// SyncAbsent syncs the devices of the feature Sleepers that have missed the latest message.
+func (l *Workload) SyncAbsent(ctx context.Context) {
+	var devices sync.WaitGroup
+	for _, s := range l.sleepers {
+		devices.Go(func() { s.catchUp(ctx) })
+	}
+	devices.Wait()
 }
 
 // ServesRead reports whether the server at an address responds to a linearizable read within two seconds.
