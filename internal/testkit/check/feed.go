@@ -79,7 +79,8 @@ func (c *conv) rowVersions() {
 			case row.Version >= was.Version:
 				held[f.op.User] = row
 			case row.Head > was.Head:
-				c.bad(FeedLost, "feed %d of %s has head %d with version %d, but head %d had version %d", f.op.ID, f.op.User, row.Head, row.Version, was.Head, was.Version)
+				c.bad(FeedLost, "feed %d of %s has head %d with version %d, but head %d had version %d",
+					f.op.ID, f.op.User, row.Head, row.Version, was.Head, was.Version)
 			}
 		}
 	}
