@@ -81,7 +81,7 @@ func (r *run) backUpDuringMoves(ctx context.Context) error {
 	return err
 }
 
-// checkBackups restores the latest state, a random time, and the time of a message that was deleted later. The cluster must be stopped.
+// checkBackups restores the latest state, a random time, and times at and just before messages that were deleted later. The cluster must be stopped.
 func (r *run) checkBackups(ctx context.Context) error {
 	verified, errVerify := r.backups.Verify(ctx)
 	catalog, errList := r.backups.List(ctx)
@@ -93,8 +93,8 @@ func (r *run) checkBackups(ctx context.Context) error {
 		if full.Complete() && len(times) == 1 && r.plan.fullBackupEvery > 0 && !r.plan.needs(rightClocks) { // a point in time follows the leaders' clocks
 			span := float64(max(0, verified.Until.Sub(full.Time())))
 			times = append(times, full.Time().Add(time.Duration(span*rnd.Float64()/2)))
-			if sent := slices.DeleteFunc(r.load.DeletedTimes(), full.Time().After); len(sent) > 0 {
-				times = append(times, pick(rnd, sent...))
+			if sent := slices.DeleteFunc(r.load.DeletedTimes(), full.Time().Add(time.Millisecond).After); len(sent) > 0 {
+				times = append(times, pick(rnd, sent...), pick(rnd, sent...).Add(-time.Millisecond))
 			}
 		}
 	}
