@@ -8,11 +8,11 @@ import (
 )
 
 const (
-	slowSyncMin = 100 * time.Millisecond // a faster disk is never slow
-	slowFactor  = 4                      // relative to the other replicas
-	slowFor     = 2 * time.Second        // longer than the peers need to report that they have become slow too
-	slowSyncs   = 3                      // within that time or later, unless a single sync is still running
-	slowMemory  = 10 * time.Second       // for which a verdict outlasts the latest slow sync
+	syncFloor  = 100 * time.Millisecond // a faster disk is never slow
+	slowFactor = 4                      // relative to the other replicas
+	slowFor    = 2 * time.Second        // longer than the peers need to report that they have become slow too
+	slowSyncs  = 3                      // within that time or later, unless a single sync is still running
+	slowMemory = 10 * time.Second       // for which a verdict outlasts the latest slow sync
 
 	// The duration of a sync includes several waits for a processor. Without this allowance, overload would pass the leaderships around,
 	// because the node that has them is always the busiest.
@@ -42,13 +42,13 @@ func (d *disk) judge(s Sample, self shard.NodeID) (syncMS int64, slow bool) {
 	d.cpuWait += (min(s.CPUWait, time.Second) - d.cpuWait) / 16
 
 	latency := max(d.took, s.Log.SyncRunning)
-	switch lagged := d.lagging.observe(latency >= slowSyncMin+waitsPerSync*d.cpuWait && othersAreFaster(s, self, latency)); {
+	switch lagged := d.lagging.observe(latency >= syncFloor+waitsPerSync*d.cpuWait && othersAreFaster(s, self, latency)); {
 	case lagged == 0:
 		d.syncs = 0
 	case lagged >= slowFor && (s.Log.SyncRunning >= slowFor || ended > 0 && d.syncs >= slowSyncs):
 		d.left = slowMemory
 	}
-	if latency < slowSyncMin/slowFactor { // it cannot change a peer's verdict, so it is not worth a message
+	if latency < syncFloor/slowFactor { // it cannot change a peer's verdict, so it is not worth a message
 		latency = 0
 	}
 	return latency.Milliseconds(), d.left > 0

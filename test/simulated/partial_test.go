@@ -120,7 +120,7 @@ func (c *chatting) slowDisk(m *sim.Machine, delay time.Duration) (heal func()) {
 func (c *chatting) limitChurn(electionsMax, reconnectsMax int) (verify func()) {
 	count := func() (elections, reconnects int) {
 		for _, sdk := range c.clients {
-			reconnects += int(sdk.Stats().Connects)
+			reconnects += sdk.Stats().Connects
 		}
 		return strings.Count(c.timeline.of(""), "leading group="), reconnects
 	}
