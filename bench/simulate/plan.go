@@ -138,9 +138,9 @@ func (p *plan) addSizesAndServices() {
 	rnd := rand.New(rand.NewPCG(p.seed, 11))
 	p.fullBackupEvery, p.webhooks = pick(rnd, 0, 25*time.Second, time.Hour), rnd.IntN(4) == 0
 	kib := func(from ...int64) int64 { return pick(rnd, from...) << 10 }
-	if rnd.IntN(10) > 0 {
+	if rnd.IntN(10) > 0 { // a segment begins with up to 2 KiB per Raft group, and is cleaned forever if that is half of it
 		p.sizes = store.Sizes{
-			Log: kib(4, 16, 0), Segment: kib(16, 64, 256), Cache: kib(32, 1024), Buffer: kib(128, 1024) * int64(p.groups+1), Level: kib(1, 4, 16), Table: kib(4, 16),
+			Log: kib(4, 16, 0), Segment: kib(48, 64, 256), Cache: kib(32, 1024), Buffer: kib(128, 1024) * int64(p.groups+1), Level: kib(1, 4, 16), Table: kib(4, 16),
 		}
 	}
 	// With the change stream, each start and each slot move seeks to every slot, which is slow in many small tables.

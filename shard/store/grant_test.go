@@ -201,7 +201,7 @@ func TestMergingHasToPay(t *testing.T) {
 func TestLoadIsPackedLightly(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := new(State)
+		s := &State{baseTableBytes: baseTableBytes}
 		if s.packing() != tightly {
 			t.Error("what a start merges is not packed tightly")
 		}
