@@ -68,7 +68,7 @@ func faults() []fault {
 
 		{"fsync", "fail one sync", segmentLog, onNode(failSync)},
 		{"torn", "tear one write", segmentLog, onNode(tearWrite)},
-		{"read-error", "fail one read", segmentLog, onNode(failRead)},
+		{"read-error", "fail one read", segmentLog | intactPeers, onNode(failRead)},
 		{"enospc", "fail the writes of one node with ENOSPC", segmentLog, onNode(noSpace)},
 		{"full", "fill the disk of one node", segmentLog, onNode(full)},
 		{"slow-disk", "delay the log syncs of one node by 50 to 500 ms", segmentLog, onNode(slowDisk)},

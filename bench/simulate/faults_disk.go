@@ -89,6 +89,7 @@ func failRead(x *injection, p *place) error {
 	left.Store(x.rnd.Int64N(pick[int64](x.rnd, 5, 100)))
 	var index failedIndex
 	defer index.restart(x, p)
+	var damaged atomic.Bool
 	disk := p.Disk()
 	hook := func(path string) error {
 		if !strings.HasSuffix(path, ".sst") && !sim.IsLog(path) || disk != p.Disk() || left.Add(-1) != -1 {
@@ -97,15 +98,22 @@ func failRead(x *injection, p *place) error {
 		x.note("%s: read %s fails", p.ID(), path)
 		index.note(p, path)
 		p.harm()
+		if sim.IsLog(path) { // a node treats an unreadable entry as corrupt
+			damaged.Store(true)
+			p.allowFailure(true)
+		}
 		return syscall.EIO
 	}
-	if !p.Serving() || !disk.ReadHook.CompareAndSwap(nil, &hook) {
+	if p == x.spare || !p.Serving() || !disk.ReadHook.CompareAndSwap(nil, &hook) {
 		return errIdle
 	}
 	defer disk.ReadHook.Store(nil)
 	mono.Sleep(x.active, diskFaultMax)
 	if left.Load() >= 0 {
 		return errIdle
+	}
+	if damaged.Load() {
+		return x.awaitRepair(p)
 	}
 	return nil
 }
