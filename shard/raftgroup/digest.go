@@ -83,7 +83,8 @@ type dispute struct {
 	agree, differ []shard.NodeID // the other replicas that have reported the span
 }
 
-// disputes compares the spans of this replica with those of the others.
+// disputes compares the spans of this replica with those of the others. A dispute marks them as unsent, because a replica that has missed
+// them would stop for lack of a majority.
 func (d *digests) disputes() (all []dispute) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -99,7 +100,7 @@ func (d *digests) disputes() (all []dispute) {
 			}
 		}
 		if len(one.differ) > 0 {
-			all = append(all, one)
+			all, d.unsent = append(all, one), true
 		}
 	}
 	return all

@@ -293,3 +293,15 @@ func FuzzDecodeHistory(f *testing.F) {
 		}
 	})
 }
+
+func TestDigestsAreRepeatedDuringADispute(t *testing.T) {
+	t.Parallel()
+	for theirs, want := range map[uint64]bool{1: false, 2: true} {
+		d := digests{own: []span{{1, 1, 1}}}
+		d.hear("n2", []span{{1, 1, theirs}})
+		d.disputes()
+		if _, repeated := d.takeUnsent(nil); repeated != want {
+			t.Errorf("with the digests 1 and %d, repeated = %t", theirs, repeated)
+		}
+	}
+}
