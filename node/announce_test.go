@@ -85,3 +85,19 @@ func TestOlderCopyCannotTakeAnAddress(t *testing.T) {
 	halt(t, n2)
 	wait.True(t, "a stopped node may move", func() bool { return !refused("n2") })
 }
+
+// A node must not mistake one of its own ports for a paused process at its previous peer address.
+func TestPreviousPeerPortHasAnotherUse(t *testing.T) {
+	require.Long(t)
+	t.Parallel()
+	c := valid(t)
+	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
+	a, b, d := freeAddress(t), freeAddress(t), freeAddress(t)
+	for _, c.Listen = range []Listen{{Peer: a, Client: b, Debug: d}, {Peer: b, Client: a, Debug: d}, {Peer: d, Client: a, Debug: b}} {
+		n := start(t, c)
+		wait.True(t, "the placement map has the new address", func() bool { return n.agent.Map().Peer(n.self) == c.Listen.Peer })
+		if err := n.Stop(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

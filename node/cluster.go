@@ -17,9 +17,10 @@ func (n *Node) memberDeps() membership.Deps {
 	return membership.Deps{
 		Clock: n.clock,
 		Dir:   n.dir, Peers: slices.Concat(n.how.JoinPeers, n.how.Peers), Dial: n.certs.Dialer(peer.ALPN), TLS: n.certs.PeerTLS() != nil,
-		Secret: n.secrets.KeyID, Wakeup: n.agentWake, Logger: n.log, MovedFrom: n.how.MovedFrom, Network: n.how.Machine.Network,
+		Secret: n.secrets.KeyID, Wakeup: n.agentWake, Logger: n.log, Network: n.how.Machine.Network,
 		Node: shard.Node{ID: n.self, Client: n.addrs.Client, Peer: n.addrs.Peer, Zone: n.cfg.Zone, State: shard.Active, Level: uint32(fsm.LevelMax)},
 		Keys: n.certs.Keyring, CertificateLife: n.cfg.TLS.PeerLife, Prover: n.secrets.Prover, JoinTokens: n.cfg.Cluster.joinToken,
+		RuledOut: []string{n.how.MovedFrom, n.addrs.Client, n.addrs.Debug},
 	}
 }
 

@@ -33,13 +33,13 @@ const (
 type Admission struct {
 	Gate *transport.Gate
 
-	own       shard.Node
-	movedFrom string
-	current   func() *shard.Map
-	network   network.Network
-	log       *slog.Logger
-	waiting   func(cause error)
-	vacated   string // the address in the placement map that this process is known to replace, or ""
+	own      shard.Node
+	ruledOut []string // see [Deps.RuledOut]
+	current  func() *shard.Map
+	network  network.Network
+	log      *slog.Logger
+	waiting  func(cause error)
+	vacated  string // the address in the placement map that this process is known to replace, or ""
 }
 
 // NewAdmission reads the data directory's ledger. current returns the latest placement map, with the addresses at which nodes were
@@ -53,7 +53,7 @@ func NewAdmission(d Deps, guard peer.Guard, current func() *shard.Map, fatal fun
 		return nil, permanent.Error(ledger.Outdated)
 	}
 	id, _ := d.Dir.Identity()
-	a := &Admission{own: d.Node, movedFrom: d.MovedFrom, current: current, network: d.Network, log: d.Logger, waiting: d.waiting}
+	a := &Admission{own: d.Node, ruledOut: d.RuledOut, current: current, network: d.Network, log: d.Logger, waiting: d.waiting}
 	a.Gate = transport.NewGate(transport.GateConfig{
 		Cluster: id.Cluster, NodeID: d.Node.ID, Peer: d.Node.Peer, Dial: guard.Dialer(peer.ALPNRaft), VerifyPeer: guard.Verify,
 		Address: a.address, Ledger: ledger, Logger: d.Logger,
@@ -181,7 +181,7 @@ func (a *Admission) checkPrevious(ctx context.Context, addr string) (unsure bool
 	switch _, rejected := errors.AsType[*transport.Rejected](err); {
 	case rejected:
 		return false, permanent.Error(err)
-	case err == nil, errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, transport.ErrOtherNode), addr == a.movedFrom:
+	case err == nil, errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, transport.ErrOtherNode), slices.Contains(a.ruledOut, addr):
 		return false, nil
 	case paused, errors.Is(err, transport.ErrNotAdmitted):
 		return false, fmt.Errorf("a process at %s is starting or paused, and may be node %s: stop it, or stop this process. %s", addr, a.own.ID, override(addr))

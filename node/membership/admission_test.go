@@ -180,7 +180,7 @@ func TestMove(t *testing.T) {
 				ended, cancel := context.WithCancel(t.Context())
 				cancel()
 				wantError(t, moved.Await(ended), false, "interrupted")
-				moved.movedFrom = c.nodes[2].own.Peer
+				moved.ruledOut = []string{c.nodes[2].own.Peer}
 			}
 			c.must(moved.Await(t.Context()))
 			if !moved.holdsIdentity(t.Context(), c.m) {

@@ -38,7 +38,9 @@ type Deps struct {
 
 	Waiting func(cause error) // told why an attempt to join, attach or be admitted failed; may be nil
 
-	MovedFrom string // a previous peer address at which, as the operator confirms, this node no longer runs
+	// RuledOut lists addresses at which no earlier process of this node can be running: this process's other ports, and the address that
+	// the operator has confirmed with --moved-from.
+	RuledOut []string
 
 	Keys            *certs.Keyring           // cluster-issued certificates; nil with operator-supplied ones
 	CertificateLife time.Duration            // validity of the certificates that this node signs
