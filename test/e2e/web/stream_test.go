@@ -17,11 +17,13 @@ new MutationObserver((changes) => {
 }).observe(document.body, { childList: true, subtree: true }); 0`
 
 // skipAMinute makes the next timer of almost a minute fire immediately, and advances the page's clocks by that time
-// until restoreClocks is called. It hides Date headers, from which the SDK would correct the time.
+// until restoreClocks is called. It hides the server's time in Date headers and frames, from which the SDK would correct the time.
 const skipAMinute = `{
   const { setTimeout: later } = window, [wall, monotonic] = [Date.now, performance.now.bind(performance)];
   const { get } = Headers.prototype;
   Headers.prototype.get = function (name) { return /^date$/i.test(name) ? null : get.call(this, name); };
+  const { parse } = JSON;
+  JSON.parse = (text) => parse(text, (_, value) => (["pong", "welcome"].includes(value?.type) ? { ...value, time: 0 } : value));
   window.restoreClocks = () => void ([Date.now, performance.now] = [wall, monotonic]);
   window.setTimeout = (run, ms, ...rest) => {
     if (!(ms > 30000 && ms < 65000) || ms === 60000) return later(run, ms, ...rest);
