@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -25,7 +26,7 @@ type Config struct {
 // DefaultConfig returns the limits that are documented in docs/reference/limits.md.
 func DefaultConfig() Config {
 	return Config{
-		FrameBytesMax: wire.FrameBytesMax, ConnectionsMax: 100_000, GreetingsMax: 8192 * runtime.GOMAXPROCS(0),
+		FrameBytesMax: wire.FrameBytesMax, ConnectionsMax: memlimit.Connections(memlimit.Bytes()), GreetingsMax: 8192 * runtime.GOMAXPROCS(0),
 		Shards:    min(max(4, runtime.GOMAXPROCS(0)), 64),
 		PingEvery: 25 * time.Second, PongWait: 60 * time.Second, WriteWait: 45 * time.Second,
 		CloseWait: 2 * time.Second, TickEvery: time.Second,

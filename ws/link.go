@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"bytes"
 	"errors"
 	"runtime"
 	"slices"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/stack"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -33,6 +35,8 @@ type link struct {
 	seen   uint64 // pieces of large frames that had gone out at the last tick
 	pingAt int64  // when the next ping is due, as mono.Now; for tick only
 
+	sentAt   int64 // when the last send arrived, from mono.Now; used only by the goroutine that reads
+	busy     bool  // likewise; see [link.isBusy]
 	welcomed bool  // of the goroutine that reads
 	greeting bool  // it is counted among those; guarded by the server's lock, as is
 	since    int64 // when that began, as mono.Now
@@ -194,22 +198,32 @@ func (l *link) received(frame []byte) {
 		l.mu.Unlock()
 		return
 	}
-	if l.welcomed {
-		l.s.Receive(frame, time.Now())
+	now := time.Now()
+	if l.welcomed && l.isBusy(frame, mono.Of(now)) {
+		l.s.Receive(frame, now)
 		return
 	}
-	// To log in takes a large stack. A goroutine keeps that as long as it lives, and this
-	// one lives as long as the connection.
+	// A request needs a large stack, which this goroutine would keep for as long as the connection lasts.
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		l.s.Receive(frame, time.Now())
+		stack.Grow()
+		l.s.Receive(frame, now)
 	}()
 	<-done
-	if l.s.User() != "" {
+	if !l.welcomed && l.s.User() != "" {
 		l.welcomed = true
 		l.srv.greeted(l)
 	}
+}
+
+// isBusy reports whether the client has ever sent two messages within a second. It is then probably a program, and a goroutine for each frame
+// would cost more than the memory that it saves. A wrong guess affects only the cost.
+func (l *link) isBusy(frame []byte, now int64) bool {
+	if !l.busy && bytes.Contains(frame[:min(len(frame), 64)], []byte(`"send"`)) {
+		l.busy, l.sentAt = time.Duration(now-l.sentAt) < time.Second, now
+	}
+	return l.busy
 }
 
 func (l *link) receivedBinary() {

@@ -3,6 +3,8 @@ package ws
 import (
 	"testing"
 	"time"
+
+	"github.com/chatnode/chatnode/wire"
 )
 
 func TestMemoryIsReleasedOnceWhenConnectionsHaveCome(t *testing.T) {
@@ -25,5 +27,24 @@ func TestMemoryIsReleasedOnceWhenConnectionsHaveCome(t *testing.T) {
 	}
 	if len(at) != 1 || at[0] != 50 {
 		t.Errorf("memory is released at %v s, want once, 30 s after second 20", at)
+	}
+}
+
+func TestOnlyBusyConnectionsKeepALargeStack(t *testing.T) {
+	l := new(link)
+	for i, tt := range []struct {
+		request wire.Request
+		at      time.Duration
+		want    bool
+	}{
+		{new(wire.SendRequest), time.Hour, false},
+		{new(wire.HistoryRequest), time.Hour, false},
+		{new(wire.SendRequest), 2 * time.Hour, false},
+		{new(wire.SendRequest), 2 * time.Hour, true},
+		{new(wire.PingRequest), 3 * time.Hour, true},
+	} {
+		if got := l.isBusy(wire.AppendRequest(nil, tt.request), int64(tt.at)); got != tt.want {
+			t.Errorf("after frame %d, busy = %v", i, got)
+		}
 	}
 }

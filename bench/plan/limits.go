@@ -3,14 +3,16 @@ package plan
 import (
 	"fmt"
 	"math"
+
+	"github.com/chatnode/chatnode/internal/memlimit"
 )
 
 // The limits of the product.
 const (
-	groupsPerCluster      = 1024
-	nodesPerCluster       = 2048
-	frontendsPerCluster   = 5000 // shard.FrontendsMax
-	connectionsPerProcess = 100_000
+	groupsPerCluster    = 1024
+	nodesPerCluster     = 2048
+	frontendsPerCluster = 5000    // shard.FrontendsMax
+	socketsPerProcess   = 930_000 // that clients get of the open file limit in the systemd units
 )
 
 // overheadShare is the part of a machine's usable cores and memory that the costs which grow with the cluster may take.
@@ -116,7 +118,12 @@ func (l Load) frontends(f Figures, r Row, nodes float64) (cores, count float64) 
 	count = math.Ceil(max(
 		math.Ceil(clients)/max(l.usableCores()-links, l.usableCores()*(1-overheadShare)),
 		r.MemoryBytes/max(l.usableMemory(f)-nodes*f.FrontLinkBytes, l.usableMemory(f)*(1-overheadShare)),
-		r.Connections/(connectionsPerProcess*l.UtilisationMax),
+		r.Connections/l.usableConnections(),
 	))
 	return math.Ceil(clients + count*links), count
+}
+
+// usableConnections returns how many connections one process should hold.
+func (l Load) usableConnections() float64 {
+	return float64(min(memlimit.Connections(int64(min(l.NodeMemoryBytes, 1<<40))), socketsPerProcess)) * l.UtilisationMax
 }

@@ -51,7 +51,7 @@ type Load struct {
 func DefaultLoad() Load {
 	return Load{
 		DailyUsers: 50e6, MessagesPerUser: 40, MessageBytes: 256, MembersOnline: 2, OnlineShare: 0.2,
-		DevicesPerUser: 1.2, PeakFactor: 3, CommandsPerSend: 1, Replicas: 3, RetentionDays: 365, HeartbeatSecs: 30,
+		DevicesPerUser: 1.2, PeakFactor: 3, CommandsPerSend: 1, Replicas: 3, RetentionDays: 365, HeartbeatSecs: 10,
 		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 10, Conversations: 50, UncachedShare: 1,
 		ActiveConversations: 7, WakesPerUser: 3, ConnectsPerUser: 10, SearchesPerUser: 1, FirstListShare: 0.1,
 		DeletedShare: 0.001, ErasedShare: 0.0001, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, BackupEvery: 24 * time.Hour, BackupCores: 32,
@@ -230,7 +230,7 @@ func (l Load) withFrontends(f Figures) (Row, []need) {
 	r := l.demand(f)
 	byDisk := need{"disk", r.DiskBytes / (l.NodeDiskBytes * l.UtilisationMax)}
 	byMemory := need{"memory", r.MemoryBytes / (l.NodeMemoryBytes*l.UtilisationMax - f.NodeBaseBytes)}
-	byConnections := need{"connections", r.Connections / (connectionsPerProcess * l.UtilisationMax)}
+	byConnections := need{"connections", r.Connections / l.usableConnections()}
 	follows := r.Connections * (1 + min(l.ActiveConversations, l.Conversations)) * f.FollowBytes
 	byFollows := need{"memory", follows / (l.usableMemory(f) * (1 - overheadShare))}
 	most := l.ceilings(f)
@@ -381,7 +381,8 @@ func Formulas() []string {
 		"disk          = disk/day × retention-days",
 		"memory        = connections × connection_bytes",
 		"u             = utilisation",
-		"holders       = max(memory ÷ (node-memory × u − node_base_bytes), connections ÷ (100,000 × u)): processes that hold the connections",
+		"holders       = max(memory ÷ (node-memory × u − node_base_bytes), connections ÷ (min(node-memory ÷ 48 KiB, 930,000) × u)):",
+		"                processes that hold the connections",
 		"nodes         = max(replicas, cores ÷ (node-cores × u), disk ÷ (node-disk × u), holders)",
 		"store nodes   = max(replicas, store cores ÷ (node-cores × u), disk ÷ (node-disk × u)), where front-ends serve all clients",
 		"                and enough that connections × (1 + active-conversations) × follow_bytes fit in half of their usable memory",

@@ -40,13 +40,13 @@ func TestComputeByHand(t *testing.T) {
 	want := Row{
 		DailyUsers: 86.4e6, SendsPerDay: 864e6, SendsPerSec: 20_000, CommandsPerSec: 30_000, Deliveries: 60_000,
 		UsersOnline: 43.2e6, Connections: 86.4e6, Heartbeats: 8.64e6, Groups: 11, Clusters: 1, StoreCores: 23, FrontCores: 87,
-		DiskPerDay: 864e6 * 900, DiskBytes: 864e6 * 9000, MemoryBytes: 864e9, Nodes: 864, Bound: "connections", StoreNodes: 8, Frontends: 864,
+		DiskPerDay: 864e6 * 900, DiskBytes: 864e6 * 9000, MemoryBytes: 864e9, Nodes: 93, Bound: "connections", StoreNodes: 8, Frontends: 93,
 		ClustersBound: "nodes", ClustersOfNodes: 1, Requests: Requests{List: 8, FirstList: 8, Search: 8, Push: 8, Connect: 23},
 		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 987, NodeDiskBytesMin: 864e6 * 9000 / 768,
 		Jobs: Jobs{Memberships: 43.2e6 / 11}, FirstLimit: "front-ends", LastLimit: "front-ends",
 		FirstLimitUsers: got.LastLimitUsers, LastLimitUsers: got.LastLimitUsers, ceiling: got.ceiling, lastCeiling: got.lastCeiling,
 	}
-	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/500e6-1) > 0.03 {
+	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/(5000*930e3)-1) > 0.03 {
 		t.Errorf("Compute =\n%+v, want\n%+v", got, want)
 	}
 }
@@ -185,7 +185,7 @@ func TestClustersKeepTheLimits(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r.StoreNodes/r.Clusters > 2048 || r.Nodes/r.ClustersOfNodes > 2048 || r.Groups/r.Clusters > 1024 ||
-			r.Frontends/r.Clusters > 10_000 || r.Connections/r.Frontends > 100_000 {
+			r.Frontends/r.Clusters > 10_000 || r.Connections/r.Frontends > socketsPerProcess || one && r.Frontends > 400 {
 			t.Errorf("%v users: %+v", users, r)
 		}
 		if text := several([]Row{r}); (text == "") != one {

@@ -77,7 +77,7 @@ func TestGrowingCostsAreNamed(t *testing.T) {
 		"206 nodes (links between servers)":       func(f *Figures) { f.NodeLinkBytes = 100e6 },
 	} {
 		l := DefaultLoad()
-		l.DailyUsers, l.RetentionDays = 1e9, 1000
+		l.DailyUsers, l.RetentionDays, l.DevicesPerUser = 1e9, 1000, 11 // about 4,000 front-ends
 		f := Figures{AppendCPUMicros: 1, DeliveryCPUMicros: 1, HeartbeatMicros: 1, GroupAppendsMax: 1e6, EntryDiskBytes: 1, ConnectionBytes: 1, NodeBaseBytes: 1}
 		tighten(&f)
 		if text := summary([]Row{mustCompute(t, l, f)}); !strings.Contains(text, "a cluster has at most "+want) ||

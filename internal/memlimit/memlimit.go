@@ -21,3 +21,12 @@ func Scale[T int | int64 | uint64](bytes T) T {
 	}
 	return min(bytes, T(max(int64(bytes)*Bytes()/Ample, 1<<20)))
 }
+
+// Connections returns how many WebSocket connections a process with the given result of [Bytes] accepts.
+func Connections(memory int64) int {
+	const each = 48 << 10 // with TLS, the kernel's socket and room for the garbage collector
+	if memory <= 0 {
+		return 100_000
+	}
+	return int(memory / each)
+}

@@ -30,7 +30,7 @@ const (
 	peersMost    = perNode*shard.NodesMax + perFrontend*shard.FrontendsMax
 	unprovenMost = 64
 	clientsLeast = 8
-	limitAmple   = 1 << 18 // far more than the clients of one process can use
+	limitAmple   = 1 << 18 // a part of the descriptors beyond this number goes to the store
 )
 
 // Share divides the given open file limit.

@@ -111,7 +111,7 @@ var rows = []row{
 	{path: "node/rebuild", rank: 50},
 	{path: "node/metrics", rank: 51},
 	{path: "node", rank: 52},
-	{path: "bench/plan", rank: 50, only: []string{}},
+	{path: "bench/plan", rank: 50, only: []string{"internal/memlimit"}},
 	{path: "bench", rank: 51, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
 	{path: "bench/datagen", rank: 53},
 	{path: "internal/testkit/sim", rank: 60},
