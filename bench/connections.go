@@ -20,6 +20,7 @@ type Connections struct {
 	Connections []int
 	AtOnce      int     // connects under way at a time
 	Active      float64 // share of the connections that send once a second
+	Lists       bool    // each idle connection has its own user, and follows that user's conversation list
 	Idle        time.Duration
 	Duration    time.Duration
 	Hold        time.Duration // after all this the last ones stay open for so long while other processes end; 0 for not
@@ -79,9 +80,13 @@ func (w Connections) point(ctx context.Context, r *Run, n int, base memoryUse, l
 	if w.Hold > 0 {
 		fronts = 1
 	}
+	shared := n
+	if w.Lists {
+		shared = w.speakers(n)
+	}
 	start := r.Target.Usage()
 	begin := time.Now()
-	clients, took, err := r.open(ctx, fronts, n, w.AtOnce)
+	clients, took, err := r.open(ctx, fronts, n, w.AtOnce, shared)
 	defer closeAll(clients)
 	if err != nil {
 		return err
@@ -108,7 +113,7 @@ func (w Connections) point(ctx context.Context, r *Run, n int, base memoryUse, l
 	}
 	active := r.Target.Usage()
 	res := r.result(ctx, "connections", fmt.Sprintf("%d connections", n), map[string]any{
-		"connections": n, "at_once": w.AtOnce, "active": w.Active, "idle_s": w.Idle.Seconds(),
+		"connections": n, "at_once": w.AtOnce, "active": w.Active, "lists": w.Lists, "idle_s": w.Idle.Seconds(),
 	})
 	res.count(acks.Count(), w.Duration)
 	res.Latency["connect"], res.Latency["ack"] = took.Latency(), acks.Latency()

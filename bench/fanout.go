@@ -146,7 +146,7 @@ func (w Fanout) point(ctx context.Context, r *Run, n int) error {
 	for i := range a.hist {
 		a.hist[i].h = NewHistogram()
 	}
-	clients, _, err := r.open(ctx, len(r.Target.Serving()), n, 64)
+	clients, _, err := r.open(ctx, len(r.Target.Serving()), n, 64, n)
 	defer closeAll(clients)
 	if err != nil {
 		return err
@@ -240,13 +240,20 @@ func (w Fanout) send(ctx context.Context, r *Run, c *client.Client, conv chat.Co
 	}
 }
 
-// open makes n lean connections to the first fronts addresses in turn, limit at a time, and gives how long each took.
-func (r *Run) open(ctx context.Context, fronts, n, limit int) ([]*client.Client, *Histogram, error) {
+// open makes n lean connections to the first fronts addresses in turn, limit at a time, and gives how long each took. The first
+// `shared` belong to the load user. Each of the others has its own user, and follows that user's conversation list.
+func (r *Run) open(ctx context.Context, fronts, n, limit, shared int) ([]*client.Client, *Histogram, error) {
 	clients, took := make([]*client.Client, n), newSharedHist()
 	return clients, took.h, each(n, limit, func(i int) (err error) {
-		start := time.Now()
-		clients[i], err = r.dialOne(ctx, i%fronts, loadUser, lean)
+		start, user := time.Now(), loadUser
+		if i >= shared {
+			user = fmt.Sprint("idle", i)
+		}
+		clients[i], err = r.dialOne(ctx, i%fronts, user, lean)
 		took.record(time.Since(start))
+		if err == nil && i >= shared {
+			_, err = clients[i].Feed(ctx, client.FeedQuery{})
+		}
 		return err
 	})
 }

@@ -86,7 +86,7 @@ func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed fun
 		u.mu.Unlock()
 		for _, page := range feed.Pages {
 			if r := u.room(page.Conv); r != nil {
-				u.receive(r, page.Entries)
+				u.receiveLatest(ctx, c, r, page.Entries)
 			}
 		}
 		listed()
@@ -102,7 +102,7 @@ func (u *mixedUser) refresh(ctx context.Context, c *client.Client, r *room) {
 	behind, open := int(r.head)-int(r.have), r == u.open
 	u.mu.Unlock()
 	if behind > 0 && !open {
-		u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: max(listEntries, 2*behind), Level: wire.Leader}))
+		u.receiveLatest(ctx, c, r, u.history(ctx, c, client.Query{Conv: r.id, Limit: max(listEntries, 2*behind), Level: wire.Leader}))
 	}
 }
 
@@ -117,7 +117,7 @@ func (u *mixedUser) history(ctx context.Context, c *client.Client, q client.Quer
 // enter loads the open conversation, subscribes to it, and marks it as read.
 func (u *mixedUser) enter(ctx context.Context) {
 	c, r := u.conn, u.open
-	u.receive(r, u.history(ctx, c, client.Query{Conv: r.id, Limit: openEntries}))
+	u.receiveLatest(ctx, c, r, u.history(ctx, c, client.Query{Conv: r.id, Limit: openEntries}))
 	u.mu.Lock()
 	from := r.have + 1
 	u.mu.Unlock()
@@ -143,6 +143,25 @@ func (u *mixedUser) enter(ctx context.Context) {
 func (u *mixedUser) watchPresence(ctx context.Context, c *client.Client, conv chat.ConvID, users []chat.UserID) {
 	for _, err := range c.WatchPresence(ctx, conv, users...) {
 		u.p.check(ctx, err)
+	}
+}
+
+// receiveLatest receives a page of a conversation's latest entries. If the client is more than that page behind, it first reads the rest.
+func (u *mixedUser) receiveLatest(ctx context.Context, c *client.Client, r *room, entries []chat.Entry) {
+	for len(entries) > 0 {
+		u.mu.Lock()
+		have := r.have
+		u.mu.Unlock()
+		if entries[0].Seq <= have+1 {
+			u.receive(r, entries)
+			return
+		}
+		u.p.gaps.Add(1)
+		earlier := u.history(ctx, c, client.Query{Conv: r.id, Page: wire.After, At: have, Limit: openEntries})
+		if len(earlier) == 0 {
+			return
+		}
+		u.receive(r, earlier)
 	}
 }
 

@@ -3,8 +3,6 @@ package bench
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"time"
@@ -207,17 +205,9 @@ func (s *scaled) mixed(ctx context.Context) error {
 	w := DefaultMixed()
 	w.Users, w.Duration = s.w.Users, 2*s.w.Window
 	measure := func(name string) error {
-		pushes, err := startPushReceiver(s.Target.PushTLS)
-		if err != nil {
-			return err
-		}
-		defer pushes.close()
-		res, err := w.point(ctx, &Run{Target: s.Target, Sink: NewLines(io.Discard), Progress: s.Progress, Seed: s.Seed}, pushes, w.Users)
+		res, err := s.measureMixed(ctx, w)
 		s.add(name+"_p99_ms", res.Latency["delivery"].P99, 1)
 		s.add(name+"_node_cores", res.Values["node_cores"], 1)
-		if err == nil && len(res.Errors) > 0 {
-			err = fmt.Errorf("the workload had errors: %v", res.Errors)
-		}
 		return err
 	}
 	if err := s.restart(ctx); err != nil {
@@ -244,17 +234,12 @@ func (s *scaled) startMaintenance(ctx context.Context) (stop func() error) {
 	repeat := func(job func(round int) error) {
 		jobs.Go(func() error {
 			mono.Sleep(running, maintenanceStart-2*time.Second)
-			for round := 0; running.Err() == nil; round++ {
-				if err := job(round); running.Err() == nil && err != nil {
-					return err
-				}
-			}
-			return nil
+			return repeatJob(running, job)
 		})
 	}
 	jobs.Go(func() error { return s.eraseOld(ctx) })
 	repeat(func(int) error { _, err := s.takeBackup(running); return err })
-	repeat(func(round int) error { return s.Target.MoveSlots(ctx, movedSlots, movedSlots, 2-round%2) }) // there and back; a move is never interrupted
+	repeat(func(round int) error { return s.moveBackAndForth(ctx, round) }) // a move is never interrupted
 	return func() error {
 		cancel()
 		return jobs.Wait()

@@ -42,6 +42,7 @@ func (c *centrifugo) start(ctx context.Context, dir string) error {
 	// do.
 	conf, err := json.Marshal(map[string]any{
 		"http_server": map[string]any{"address": host, "port": port},
+		"usage_stats": map[string]any{"disabled": true}, // it would contact its maker
 		"client":      map[string]any{"insecure": true, "allowed_origins": []string{"*"}},
 		"channel": map[string]any{"without_namespace": map[string]any{
 			"allow_publish_for_client": true, "allow_subscribe_for_client": true, "history_size": 1000, "history_ttl": "300s", "force_recovery": true,

@@ -141,6 +141,7 @@ memory, which includes garbage and therefore depends on when the nodes last coll
 	c.liveMemory = true
 	fs.IntSliceVar(&w.Connections, "connections", w.Connections, "numbers of connections, in ascending order; each number is a separate measurement")
 	flag(fs, &w.AtOnce, "at-once", "number of concurrent connection attempts")
+	fs.BoolVar(&w.Lists, "lists", false, "give each idle connection its own user, and follow that user's conversation list")
 	flag(fs, &w.Active, "active", "fraction of connections that send one message per second (0 to 1)")
 	flag(fs, &w.Idle, "idle", "how long to measure the cost of idle connections")
 	flag(fs, &w.Duration, "duration", "how long the active connections send messages")
