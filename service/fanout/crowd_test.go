@@ -137,7 +137,7 @@ func (h *hall) reached(t *testing.T) time.Duration {
 	return time.Since(began)
 }
 
-// TestCrowdIsPaced: the writer never has more than a slice before it, and is left most of its time, however fast it is.
+// TestCrowdIsPaced: the writer is never idle during a round, and has at most a slice and a half before it, however fast it is.
 func TestCrowdIsPaced(t *testing.T) {
 	for _, cost := range []time.Duration{time.Microsecond, 5 * time.Microsecond} {
 		synctest.Test(t, func(t *testing.T) {
@@ -148,14 +148,27 @@ func TestCrowdIsPaced(t *testing.T) {
 				took = h.reached(t)
 				h.wait(roundMax)
 			}
-			if want := min(paceFactor*cost*time.Duration(len(h.viewers)), roundMax); took < want*3/4 || took > want*5/4 {
+			if want := cost * time.Duration(len(h.viewers)); took < want*3/4 || took > want*5/4 {
 				t.Errorf("at %v for a write a round takes %v, want about %v", cost, took, want)
 			}
-			if h.queued > hallSlice {
-				t.Errorf("%d viewers waited for the writer at once, want at most %d", h.queued, hallSlice)
+			if h.queued > hallSlice*3/2 {
+				t.Errorf("%d viewers waited for the writer at once, want at most %d", h.queued, hallSlice*3/2)
 			}
 		})
 	}
+}
+
+func TestStalledViewersDoNotHoldUpARound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHall(t, 5*time.Microsecond)
+		for range 3 * len(h.viewers) {
+			h.hub.Open("c", true, func() {})
+		}
+		h.say(1)
+		if took := h.reached(t); took > roundMax+10*time.Millisecond {
+			t.Errorf("the round took %v", took)
+		}
+	})
 }
 
 // TestBurstAfterAQuietHour: nothing runs while nothing is said, and nothing has to be fetched again afterwards.

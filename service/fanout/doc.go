@@ -33,9 +33,9 @@
 // conversation share one encoded frame. The first new entry of a conversation that was quiet is delivered without delay.
 //
 // Delivery to a large number of subscribers is spread over time (pace.go), so that other conversations do not wait behind thousands of
-// writes. If a conversation has more than 1,024 subscribed connections per CPU core, the node delivers to them in batches of 16 connections
-// per core. The node pauses between the batches, so that one conversation uses at most an eighth of the time of the goroutines that write
-// to sockets. The pauses add up to at most one second for each round, but delivery takes longer on a node that cannot write that fast. We
+// writes. If a conversation has more than 1,024 subscribed connections per CPU core, the node delivers to them in batches of 128 connections
+// per core. A batch follows as soon as the previous one is nearly written and the process has nothing else to do. On a busy process, the
+// batches grow so that a round finishes within one second, but delivery takes longer on a node that cannot write that fast. We
 // rejected a low-priority delivery queue for conversations with many subscribers, because the acknowledgments of a subscriber's own
 // messages would have had to overtake that queue.
 //

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/rtt"
 )
 
@@ -34,7 +35,8 @@ type Deps struct {
 	Removed func(conv chat.ConvID, user chat.UserID) // called for each removed member; may be nil
 	Lost    func()                                   // called before reattaching, because the placement map may be stale; may be nil
 
-	RoundTrip *rtt.Estimate // to the leaders
+	RoundTrip *rtt.Estimate     // to the leaders
+	CPU       *cpubudget.Budget // may be nil
 }
 
 // Hub tracks the conversations that this node's clients have open, and delivers new entries to them.

@@ -8,15 +8,16 @@ import (
 )
 
 // Notifying a subscribed session only queues its connection for a writer goroutine, and all other writes wait behind the queued
-// connections. A conversation with many subscribers therefore notifies them in batches (called slices), with a pause after each batch.
+// connections. A conversation with many subscribers therefore notifies them in batches (called slices), each when the writers have
+// nearly finished the previous one.
 const (
-	slicePerProc = 16 // watchers in one slice, for each CPU core
-	slicesAtOnce = 64 // an audience of up to this many slices is notified without pauses, which takes a few milliseconds
-	paceFactor   = 8  // a larger audience may use at most 1/paceFactor of the writers' time
+	slicePerProc = 128 // watchers in one slice, for each CPU core
+	slicesAtOnce = 8   // an audience of up to this many slices is notified without pauses, which takes a few milliseconds
+	stallFactor  = 8   // watchers that take this many times as long as expected are not waited for
 
-	// paceFactorAtOnce replaces paceFactor for an audience that is notified without pauses. Such an audience delays other writes only
-	// briefly, so the pause between its rounds serves only to save CPU time by delivering several entries together.
-	paceFactorAtOnce = 3
+	// A conversation uses at most 1/roundFactor of the writers' time. The pause between its rounds saves CPU time, because a round delivers
+	// several entries together.
+	roundFactor = 3
 
 	// Bounds on the estimated time to serve one subscriber. The upper bound keeps conversations with few subscribers from being delayed
 	// when the node is slow for unrelated reasons.
@@ -33,6 +34,7 @@ type pace struct {
 	calledAt int64 // when the last slice was notified, from mono.Now
 	called   int   // number of watchers in that slice
 	served   int   // number of watchers that have fetched entries since calledAt
+	queued   int   // number of notified watchers that are still expected to fetch entries
 }
 
 func newPace(now int64) pace {
@@ -49,33 +51,41 @@ func (p *pace) call(n int, now int64) {
 	if p.measures() && p.served < p.called/2 {
 		p.learn(costMost) // the writers have not kept up
 	}
-	p.calledAt, p.called, p.served = now, n, 0
+	if p.queued > p.slice/2 {
+		p.queued = 0
+	}
+	p.calledAt, p.called, p.served, p.queued = now, n, 0, p.queued+n
 }
 
 // serve records that a notified subscriber has fetched its entries. Only the first half of each batch of subscribers is timed, because
-// stalled clients fetch late or never.
-func (p *pace) serve() {
+// stalled clients fetch late or never. It reports whether the next slice has become due.
+func (p *pace) serve() (due bool) {
 	if p.served++; p.measures() && p.served == p.called/2 {
 		p.learn(mono.Since(p.calledAt) / time.Duration(p.served))
 	}
+	p.queued = max(p.queued-1, 0)
+	return p.queued == p.slice/2
 }
 
 // measures reports whether the last batch of notified subscribers was large enough to estimate the time needed per subscriber.
-func (p *pace) measures() bool { return p.called >= slicePerProc }
+func (p *pace) measures() bool { return p.called >= roundsFrom }
 
 func (p *pace) learn(cost time.Duration) {
 	p.cost += (min(max(cost, costLeast), costMost) - p.cost) / 8
 }
 
-// nextAt returns when the next batch of subscribers may be notified, given the total number of subscribers.
-func (p *pace) nextAt(watchers int) int64 {
-	if watchers < roundsFrom {
+// sliceAt returns when the next slice of a round may be notified, given the total number of watchers.
+func (p *pace) sliceAt(watchers int) int64 {
+	if p.queued <= p.slice/2 {
 		return p.calledAt
 	}
-	each := paceFactor * p.cost
-	if watchers <= p.atOnce() {
-		each = paceFactorAtOnce * p.cost
+	return p.calledAt + int64(time.Duration(p.called)*min(stallFactor*p.cost, roundMax/time.Duration(watchers)))
+}
+
+// period returns the minimum time between the starts of two rounds.
+func (p *pace) period(watchers int) time.Duration {
+	if watchers < roundsFrom {
+		return 0
 	}
-	each = min(each, roundMax/time.Duration(watchers))
-	return p.calledAt + int64(min(time.Duration(p.called)*each, roundMax))
+	return min(time.Duration(watchers)*roundFactor*p.cost, roundMax)
 }

@@ -54,8 +54,11 @@ func (a *audience) behind(last chat.Seq) bool { return len(a.uncalled) > 0 || a.
 
 // dueAt returns when the current round of deliveries to these subscribers continues, or when the next round starts.
 func (a *audience) dueAt() int64 {
-	at := a.pace.nextAt(a.size)
-	if a.live != nil && len(a.uncalled) == 0 {
+	if len(a.uncalled) > 0 {
+		return a.pace.sliceAt(a.size)
+	}
+	at := a.roundAt + int64(a.pace.period(a.size))
+	if a.live != nil {
 		at = max(at, a.roundAt+int64(a.live.pause()))
 	}
 	return at
@@ -132,7 +135,21 @@ func join(a, b []func()) []func() {
 	return append(slices.Clip(a), b...)
 }
 
+// served records that a watcher of the audience has fetched its entries. The caller must hold t.mu.
+func (t *topic) served(a *audience) {
+	if a.pace.serve() && len(a.uncalled) > 0 {
+		now := mono.Now()
+		t.plan(now, now)
+	}
+}
+
 func (t *topic) plannedRound() {
+	t.mu.Lock()
+	continues := slices.ContainsFunc(t.audiences, func(a *audience) bool { return len(a.uncalled) > 0 })
+	t.mu.Unlock()
+	if continues {
+		t.hub.deps.CPU.Yield()
+	}
 	t.mu.Lock()
 	t.planned = false
 	var moved []func()

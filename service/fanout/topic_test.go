@@ -80,13 +80,13 @@ func TestTailIsLongForRoundsOnly(t *testing.T) {
 			top.deliver(&chat.Entry{Seq: seq, Type: chat.Message, Conv: "c", Body: chat.Body{Text: "x"}})
 		}
 	}
-	everybody.pace.calledAt = mono.Now() + int64(time.Hour)
+	everybody.roundAt = mono.Now() + int64(time.Hour)
 	say(3 * TailEntriesMax)
 	if n := len(top.tail); n != 3*TailEntriesMax {
 		t.Errorf("the tail holds %d entries before their round, want all %d", n, 3*TailEntriesMax)
 	}
 	for range 3 {
-		everybody.pace.calledAt = 0
+		everybody.roundAt = 0
 		say(1)
 	}
 	if n := len(top.tail); n > TailEntriesMax {

@@ -80,7 +80,7 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 	}
 	// Entries are immutable, so only taking the slice needs the lock.
 	run, reader := w.pending(after), w.reader
-	w.a.pace.serve()
+	t.served(w.a)
 	t.mu.Unlock()
 	last = after
 	for i := range run {
@@ -166,7 +166,7 @@ func (w *Watch) Frame(after, since chat.Seq, user chat.UserID, bytesMax int) (te
 	if t.edit > after && w.mayHide(after) {
 		return nil, after, false
 	}
-	a.pace.serve()
+	t.served(a)
 	for i := range a.frames {
 		if f := &a.frames[i]; f.after == after && (f.last == a.told || f.full) {
 			return f.text, f.last, f.last < a.told
