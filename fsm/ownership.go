@@ -150,6 +150,8 @@ type SlotChange struct {
 	Move  uint64
 	Step  Step
 	Slots *shard.SlotSet // the moving slots; read-only
+
+	Indexed bool // at [Activated]: the slots arrive with a complete author index
 }
 
 // SlotPart is a [Part] that must be notified of slot moves, because it maintains counters or caches rows.
@@ -188,7 +190,10 @@ func (b *Tx) EraseCommand() {
 
 // Hold stores h as the record of which slots the Raft group serves, and notifies each state machine component that implements
 // [SlotPart].
-func (b *Tx) Hold(h *SlotOwnership) error {
+func (b *Tx) Hold(h *SlotOwnership) error { return b.HoldIndexed(h, false) }
+
+// HoldIndexed is [Tx.Hold] with a value for [SlotChange.Indexed].
+func (b *Tx) HoldIndexed(h *SlotOwnership, indexed bool) error {
 	if err := b.end(); err != nil { // flush the parts' pending writes, which belong to the previous step
 		return err
 	}
@@ -200,7 +205,7 @@ func (b *Tx) Hold(h *SlotOwnership) error {
 	b.writeTo(b.journal.Writer)
 	for _, p := range b.parts {
 		if p, ok := p.(SlotPart); ok {
-			if err := p.SlotsChanged(b, SlotChange{Group: b.Group, Index: b.Index, Move: h.Move, Step: h.Step, Slots: &h.Slots}); err != nil {
+			if err := p.SlotsChanged(b, SlotChange{Group: b.Group, Index: b.Index, Move: h.Move, Step: h.Step, Slots: &h.Slots, Indexed: indexed}); err != nil {
 				return err
 			}
 		}

@@ -67,8 +67,8 @@ func (m *Machine) skipAuthorBackfill() error {
 }
 
 // restartAuthorBackfill is called when slots arrive, because their previous Raft group may not have finished.
-func (m *Machine) restartAuthorBackfill() error {
-	if m.tx.Level < fsm.Level5 {
+func (m *Machine) restartAuthorBackfill(c fsm.SlotChange) error {
+	if m.tx.Level < fsm.Level5 || c.Indexed {
 		return nil
 	}
 	return m.tx.W.Delete(rows.AuthorBackfillKey(m.tx.Group))

@@ -153,6 +153,20 @@ func TestAuthorBackfillPausesForSlotMovesAndRestarts(t *testing.T) {
 		s.equal("the steps after a move", s.runIndex(), 1)
 		held = held.Union(arriving)
 	}
+	for i, tt := range []struct {
+		level fsm.Level
+		steps int
+	}{{fsm.Level6, 1}, {fsm.Level7, 0}} {
+		s.ok(fsm.RaiseLevel{To: tt.level})
+		indexed, err := move.AuthorsIndexed(s.log.Store, group)
+		s.equal("the error of AuthorsIndexed", err, nil)
+		var arriving shard.SlotSet
+		arriving.Add(shard.Slot(i + 2))
+		s.ok(move.Begin{Move: uint64(i + 3), Step: fsm.Receiving, Slots: arriving, Held: held})
+		s.ok(move.Activate{Move: uint64(i + 3), Indexed: indexed})
+		s.equal("the steps after a move from a complete index", s.runIndex(), tt.steps)
+		held = held.Union(arriving)
+	}
 }
 
 func TestIndexRowsAreVerifiedAndDeleted(t *testing.T) {

@@ -20,6 +20,7 @@ type Machine struct {
 
 	files     FileWatcher      // may be nil
 	directory DirectoryWatcher // may be nil
+	appended  func()           // may be nil
 
 	importedMS int64 // the original time of the entry that is being imported; 0 for other commands
 	extending  bool  // that entry is added to a completed import
@@ -44,6 +45,12 @@ type Machine struct {
 
 // New makes the part for one group.
 func New() *Machine { return new(Machine) }
+
+// WatchAppends makes the machine call fn for each entry that it appends, on every replica. fn must not block.
+func (m *Machine) WatchAppends(fn func()) *Machine {
+	m.appended = fn
+	return m
+}
 
 var _ fsm.Part = (*Machine)(nil)
 

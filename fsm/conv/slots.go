@@ -22,7 +22,7 @@ func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	}
 	switch c.Step {
 	case fsm.Activated:
-		return cmp.Or(m.countFilesOf(c.Slots, +1), m.listingsMoved(c.Slots), m.restartAuthorBackfill())
+		return cmp.Or(m.countFilesOf(c.Slots, +1), m.listingsMoved(c.Slots), m.restartAuthorBackfill(c))
 	case fsm.Released:
 		m.hot.forget(c.Slots) // the cached state would be stale if the slots moved back
 		return cmp.Or(m.countFilesOf(c.Slots, -1), m.listingsMoved(c.Slots))

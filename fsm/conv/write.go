@@ -25,6 +25,9 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 		return fsm.Result{}, err
 	}
 	v.TimeMS, v.MsgNo, v.Salt = m.stamp(h), h.MsgNo, salt
+	if m.appended != nil {
+		m.appended()
+	}
 	if v.Type == chat.Message {
 		v.MsgNo++
 	}

@@ -46,6 +46,8 @@ type Activate struct {
 	Move  uint64
 	Sum   Sum
 	Clock uint64 // the source's [fsm.SlotOwnership.Base] plus a Raft log index of the source at or after the freeze
+
+	Indexed bool // the result of [AuthorsIndexed] for the source
 }
 
 // Drop deletes rows that are hidden from readers: the records of a slot move's change journal, or rows of slots that the group
@@ -140,6 +142,7 @@ func (c *Activate) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 1, &c.Move, math.MaxUint64)
 	fsm.One(f, 2, &c.Sum)
 	fsm.Uint(f, 3, &c.Clock, math.MaxInt64)
+	fsm.Bool(f, 4, &c.Indexed)
 }
 
 // Walk implements [fsm.Walker].

@@ -30,6 +30,7 @@ var golden = []struct {
 		Move: 7, To: move.Position{Pages: 1, Index: 300, Row: []byte("r"), Journal: []byte("j")}, Rows: []move.Row{{Key: []byte("k"), Value: []byte("v")}},
 	}, "a20d17" + "0807" + "120b" + "0801" + "10ac02" + "1a0172" + "22016a" + "1a06" + "0a016b" + "120176"},
 	{move.Activate{Move: 7, Sum: move.Sum{Rows: 1, Bytes: 2, Hash: 3}, Clock: 300}, "aa0d0d" + "0807" + "1206080110021803" + "18ac02"},
+	{move.Activate{Move: 7, Sum: move.Sum{Rows: 1, Bytes: 2, Hash: 3}, Indexed: true}, "aa0d0c" + "0807" + "1206080110021803" + "2001"},
 	{move.Drop{Move: 7, Keys: []string{"a", "b"}}, "b20d08" + "0807" + "120161" + "120162"},
 }
 

@@ -161,7 +161,7 @@ func (s step) activate(c *Activate) (fsm.Result, error) {
 	if c.Clock >= s.Index {
 		h.Base = max(h.Base, c.Clock-s.Index+1)
 	}
-	return res, s.Hold(&h)
+	return res, s.HoldIndexed(&h, c.Indexed)
 }
 
 // stampHeads updates the head row (the current state) of each conversation that a slot move has imported. It sets the Raft log

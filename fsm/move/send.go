@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
 // Limits for one read from a [Source].
@@ -224,4 +225,14 @@ func (s Source) Leftovers(from []byte, most int) (c Drop, next []byte, err error
 		return true, nil
 	})
 	return c, next, err
+}
+
+// AuthorsIndexed reports whether a Raft group has completed its author index, so that a group that receives its slots need not search
+// them. It returns false below feature level 7, where [Activate] cannot carry the result.
+func AuthorsIndexed(r fsm.Reader, group uint32) (bool, error) {
+	if level, err := fsm.ReadLevel(r, group); err != nil || level < fsm.Level7 {
+		return false, err
+	}
+	at, err := rows.ReadAuthorBackfill(r, group)
+	return at.Done, err
 }
