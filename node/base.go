@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/readcache"
 	"github.com/chatnode/chatnode/internal/trace"
@@ -66,6 +67,7 @@ type base struct {
 	tracer   *trace.Tracer // nil if tracing is disabled
 	past     admin.History // monitoring history for the admin console
 	files    fdbudget.Shares
+	cpu      *cpubudget.Budget
 
 	view     view
 	health   *health.View
@@ -121,7 +123,7 @@ func newBase(cfg Config, how Options, log *slog.Logger) base {
 	return base{
 		cfg: cfg, how: how, log: log, self: shard.NodeID(cfg.NodeID), started: time.Now(), failed: make(chan error, 1), serving: make(chan struct{}),
 		verifier: verifier, secrets: credentials.NewSecrets(cfg.Auth.Audience, verifier),
-		certs: credentials.NewCertificates(cfg.TLS, routes, clock), network: routes,
+		certs: credentials.NewCertificates(cfg.TLS, routes, clock), network: routes, cpu: cpubudget.New(how.Machine.CPU),
 		reloader: reload.NewWatcher(log), metrics: metrics.Registry{Registry: registry}, files: fdbudget.Share(fdbudget.Limit()),
 		past: admin.History{Events: events, Samples: admin.NewSamples(registry, log, clock), Settings: cfg.shareable}, clock: clock,
 	}

@@ -55,7 +55,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	b, conf := backend{n.router}, n.certs.ClientTLS()
 	base := context.WithoutCancel(ctx)
 	n.hub = fanout.NewHub(base, fanout.DefaultConfig(), fanout.Deps{
-		Leaders: n.liveLeaders(), Feeds: feeds, Log: b, Removed: n.present.Removed, Lost: n.router.DoubtMap, RoundTrip: n.router.RoundTrip(),
+		Leaders: n.liveLeaders(), Feeds: feeds, Log: b, Removed: n.present.Removed, Lost: n.router.DoubtMap, RoundTrip: n.router.RoundTrip(), CPU: n.cpu,
 	})
 	n.onStop("fan-out hub", n.hub.Close)
 
@@ -83,7 +83,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Email:   n.mailer != nil,
 		Backend: b, Marks: marks, Follow: n.follows.OpenAfter, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: session.NewRegistry(), Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
-		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer,
+		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu,
 		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.Open(id, live, moved) },
 	}
 	n.sessions, n.sender = deps.Registry, sender
@@ -108,6 +108,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	}
 	n.endWait()
 	port, requests := n.clientSeats(client)
+	n.metrics.RegisterBudget(n.cpu)
 	n.metrics.RegisterClients(metrics.Clients{
 		Cluster: metrics.Cluster{Self: n.self, Map: n.view.Map, Reach: n.pool.Reach}, Port: port, Sockets: socket, Hub: n.hub, Router: n.router,
 		Files: n.uploads.service, Ready: n.Ready,
@@ -119,7 +120,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		return err
 	}
 	f := &clientServer{
-		limit: port.Stats().Max, perSecond: n.cfg.Drain.PerSecond, api: handler, ws: socket, done: make(chan struct{}),
+		limit: min(port.Stats().Max, sockets.ConnectionsMax), perSecond: n.cfg.Drain.PerSecond, api: handler, ws: socket, done: make(chan struct{}),
 		http: newHTTPServer(limits.behind(handler), conf, n.log),
 	}
 	n.clients = f

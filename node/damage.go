@@ -49,6 +49,9 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 	} else if user.IsRevocationsRead(req) {
 		return n.revocations.Answer(dst, r, g, req)
 	}
+	if g != shard.Meta {
+		n.cpu.Served()
+	}
 	dst, err := answer(dst, n.lists.Over(r), g, req)
 	if errors.Is(err, store.ErrCorrupt) && membership.Replaceable(n.agent.Map(), n.self) {
 		err = chat.E("read", chat.Unavailable, "this node's replica is corrupt: retry the request", nil)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -14,12 +15,16 @@ import (
 type Machine struct {
 	Network   network.Network
 	Disk      store.Disk
+	CPU       cpubudget.CPU
 	WallClock func(time.Time) time.Time // maps a result of time.Now to this machine's wall clock
 	Uptime    func() clustertime.Uptime
 }
 
 func (m Machine) withDefaults() Machine {
 	m.Network, m.Disk = cmp.Or(m.Network, network.OS), m.Disk.OrLocal()
+	if m.CPU == nil {
+		m.CPU = cpubudget.OS{}
+	}
 	if m.Uptime == nil {
 		m.Uptime = clustertime.SystemUptime
 	}

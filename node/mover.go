@@ -16,9 +16,10 @@ func (n *Node) openMover() {
 	attachments := mover.Attachments{Map: n.agent.Map, Status: n.agent.Cluster().Status}
 	cfg := mover.DefaultConfig()
 	cfg.BytesPerSecond = cmp.Or(n.cfg.Storage.MoveBytesPerSecond, cfg.BytesPerSecond)
+	cfg.CleanWithin = n.cfg.Storage.EraseWithin / 16
 	n.mover = mover.New(cfg, mover.Deps{
 		Map: n.agent.Map, Leads: n.host.IsLeader, View: n.wholeView, Local: n.proposeLed, Propose: n.router.ProposeTo, Logger: n.log,
-		MayFreeze: attachments.MayFreeze, MayEnd: attachments.MayEnd,
+		MayFreeze: attachments.MayFreeze, MayEnd: attachments.MayEnd, CPU: n.cpu,
 		CurrentMap: func(ctx context.Context) (*shard.Map, error) { return router.Ask(ctx, n.router, meta.MapQuery{}) },
 	})
 }

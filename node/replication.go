@@ -179,7 +179,7 @@ func (n *Node) openHost(listener net.Listener) error {
 		Clock:   n.clock,
 		Cluster: n.cluster, NodeID: n.self, Logs: n.stores.Logs, State: n.stores.State, Machine: n.machine,
 		Listener: listener, Dial: n.certs.Dialer(peer.ALPNRaft), Addresses: n.agent.Address, Placed: n.agent.Placed, VerifyPeer: n.certs.Guard().Verify,
-		Gate: n.admission.Gate, Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.Raft(), Tracer: n.tracer,
+		Gate: n.admission.Gate, Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.Raft(n.cpu.Proposed), Tracer: n.tracer,
 	})
 	if err != nil {
 		return err
@@ -194,7 +194,7 @@ func (n *Node) machine(g shard.GroupID) fsm.Machine {
 		return n.agent.WatchMeta(fsm.New(uint32(shard.Meta), meta.New()))
 	}
 	files := n.uploads.reconciler.Watcher(g)
-	convs := conv.New().WatchFiles(files).WatchDirectory(n.channels.Watcher(g))
+	convs := conv.New().WatchFiles(files).WatchDirectory(n.channels.Watcher(g)).WatchAppends(n.cpu.Served)
 	users := user.New().Watch(n.people.Watcher(g)).Track(n.revocations.Record(g))
 	slots := move.New().Watch(n.slotsChanged).WatchFiles(files.FileChanged).WatchMembers(n.moves.Imported)
 	return fsm.New(uint32(g), convs, users, slots, webhook.New())
@@ -331,8 +331,8 @@ func (n *Node) leaderChanged(c raftgroup.Change) {
 		n.listIndex.Resign(c.Group)
 		n.bus.Resign()
 		n.presenceOwners.Resign()
-		n.push.Resign()
-		n.emailNotices.Resign()
+		n.push.Resign(c.Group)
+		n.emailNotices.Resign(c.Group)
 	}
 	if c.Group == shard.Meta {
 		n.agent.Wake()
@@ -349,7 +349,7 @@ func (n *Node) status() shard.NodeStatus {
 		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()), Email: n.mailer.Status(),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 		IndexBehindMS: n.search.Behind().Milliseconds(), ScrubOverdueMS: n.scrub.Overdue().Milliseconds(), Backup: n.archives.Continuous(),
-		Health: *n.health.Own(),
+		Health: *n.health.Own(), LateJobs: n.cpu.Late(),
 	}
 }
 

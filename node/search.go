@@ -18,8 +18,8 @@ func (n *Node) openSearch() {
 		Clock: n.clock,
 		Dir:   n.dir.Join(datadir.SearchDir), Groups: n.agent.ConversationGroups, Reserve: n.reserve, Within: n.cfg.Storage.EraseWithin, Logger: n.log,
 		Disk: n.dir.Disk(), Tables: n.files.Tables / 2, Workers: runtime.GOMAXPROCS(0) / 2,
-		View:     func(g shard.GroupID) (search.View, error) { return n.host.View(g) },
-		Proposed: func() (commands, entries uint64) { return n.host.Proposed() }, // the host does not exist yet
+		View: func(g shard.GroupID) (search.View, error) { return n.host.View(g) },
+		CPU:  n.cpu,
 	})
 	n.run("search index", func(context.Context) error { return n.search.Close() })
 }

@@ -31,7 +31,7 @@ func (n *Node) openStores() (err error) {
 	n.stores, err = datadir.OpenStores(n.dir, datadir.Options{
 		LogOptions: store.LogOptions{Logger: n.log, OnFatal: n.fatal, Reserve: n.reserve},
 		Kind:       n.cfg.Storage.Log, CacheBytes: n.cfg.Storage.CacheBytes, Files: n.files, OnDamage: n.agentWake.Notify, IOUring: n.triesIOUring(),
-		CacheBytesMax: n.cacheBytesMax(), FullDepthPurges: n.cfg.Storage.FullDepthPurges,
+		CacheBytesMax: n.cacheBytesMax(), FullDepthPurges: n.cfg.Storage.FullDepthPurges, CPU: n.cpu,
 	})
 	if err != nil {
 		return err

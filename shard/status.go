@@ -58,6 +58,8 @@ type NodeStatus struct {
 	EraseWithinMS int64 `json:"erase_within_ms,omitempty"` // storage.erase_within; 0 if the node is too old to report it
 	IndexAtRisk   bool  `json:"index_at_risk,omitempty"`   // the search index is too far behind to meet that deadline safely
 
+	LateJobs []string `json:"late_jobs,omitempty"` // background jobs that exceed the CPU budget in order to meet a deadline
+
 	IndexBehindMS  int64         `json:"index_behind_ms,omitempty"`  // since the search index was last up to date
 	ScrubOverdueMS int64         `json:"scrub_overdue_ms,omitempty"` // how far the running scan has exceeded storage.scrub_every
 	Backup         *BackupStatus `json:"backup,omitempty"`           // nil unless a continuous backup has reported since the node started

@@ -20,7 +20,7 @@ type Fault struct {
 // faults has one row per code. Only append to it, because released clients depend on the HTTP statuses and close codes.
 var faults = [...]Fault{
 	{chat.Internal, 500, 4000, true, "internal server error"},
-	{chat.ShuttingDn, 503, 4001, true, "the node is shutting down or draining; connect to another node"},
+	{chat.ShuttingDn, 503, 4001, true, "the node is shutting down, draining or isolated; connect to another node"},
 	{chat.SlowReader, 429, 4002, true, "the client is reading too slowly; reconnect and resume from the last sequence number"},
 	{chat.Busy, 503, 4003, true, "the server is busy; try again later"},
 	{chat.RateLimited, 429, 4004, true, "rate limit exceeded; try again later"},

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/shard"
@@ -29,6 +30,10 @@ func (r *ClusterReport) addLateJobs(answers map[shard.NodeID]answer) {
 		s := answers[n.Node].status
 		late(s.ScrubOverdueMS, lateScrubAfter,
 			"the scan for corrupt data on node %s has exceeded storage.scrub_every by %v: check the node's log and disk, or raise the setting", n.Node)
+		if len(s.LateJobs) > 0 {
+			r.Hints = append(r.Hints, fmt.Sprintf("node %s gives background work (%s) priority over messages in order to meet a deadline: "+
+				"if messages are slow, add CPU cores or raise storage.erase_within", n.Node, strings.Join(s.LateJobs, ", ")))
+		}
 		if !s.IndexAtRisk {
 			late(s.IndexBehindMS, lateIndexAfter,
 				"the search index of node %s has been behind for %v, which slows searches: unless it is being rebuilt, add CPU cores or nodes", n.Node)

@@ -20,6 +20,7 @@ func TestLateJobs(t *testing.T) {
 		"a missed report": {a: backup(shard.BackupStatus{SilentMS: hour}), b: backup(shard.BackupStatus{})},
 		"scrub":           {b: shard.NodeStatus{ScrubOverdueMS: hour}, want: "on node b has exceeded storage.scrub_every by 1h0m0s"},
 		"index":           {a: shard.NodeStatus{IndexBehindMS: hour}, want: "index of node a has been behind for 1h0m0s"},
+		"deadline":        {a: shard.NodeStatus{LateJobs: []string{"index", "purge"}}, want: "node a gives background work (index, purge) priority"},
 		"silent backup":   {a: backup(shard.BackupStatus{SilentMS: hour, OverdueMS: hour}), want: "has not reported for 1h0m0s"},
 		"late increment":  {a: backup(shard.BackupStatus{OverdueMS: hour}), b: backup(shard.BackupStatus{OverdueMS: hour}), want: "is 1h0m0s behind"},
 		"late full":       {a: backup(shard.BackupStatus{FullOverdueMS: hour}), want: "exceeded --full-every by 1h0m0s"},

@@ -24,6 +24,9 @@ const (
 	copyChunk = 128 << 10
 )
 
+// copyAllWithin is how long the CPU budget may stretch the snapshots of all local Raft groups.
+const copyAllWithin = 4 * time.Hour
+
 // CopiesDeps are the dependencies of [Copies].
 type CopiesDeps struct {
 	Self    shard.NodeID
@@ -91,6 +94,7 @@ func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.
 	if err != nil {
 		return err
 	}
+	snap.InBackground(copyAllWithin / time.Duration(max(len(c.Host.Groups()), 1)))
 	buf := make([]byte, copyChunk)
 	for err == nil {
 		var read int

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/node/fdbudget"
@@ -26,6 +27,7 @@ type Options struct {
 	FullDepthPurges bool   // see [store.StateOptions]
 	IOUring         bool   // see [seglog.Options]
 	Files           fdbudget.Shares
+	CPU             *cpubudget.Budget
 	OnDamage        func() // see [store.StateOptions]
 }
 
@@ -93,7 +95,7 @@ func openAt(on store.Disk, path func(name string) string, o Options) (s Stores, 
 		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Reserve: o.Reserve, FS: on.Pebble,
 		CacheBytes: cmp.Or(on.Sizes.Cache, o.CacheBytes), BufferBytes: cmp.Or(on.Sizes.Buffer, memlimit.Scale[int64](store.DefaultBufferBytes)),
 		LevelBytes: on.Sizes.Level, TableBytes: on.Sizes.Table, TablesMax: o.Files.Tables, Number: rows.EntryNumber,
-		CacheBytesMax: o.CacheBytesMax, OpaqueKeys: rows.OpaqueKeys, FullDepthPurges: o.FullDepthPurges,
+		CacheBytesMax: o.CacheBytesMax, OpaqueKeys: rows.OpaqueKeys, FullDepthPurges: o.FullDepthPurges, CPU: o.CPU,
 	})
 	if err != nil {
 		return s, errors.Join(fmt.Errorf("open the state store: %w", err), s.Logs.Close())

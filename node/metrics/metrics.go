@@ -22,8 +22,8 @@ var commitBuckets = []float64{.0005, .001, .002, .004, .008, .016, .032, .064, .
 // Registry holds the metrics of a process.
 type Registry struct{ *prometheus.Registry }
 
-// Raft registers the metrics of the Raft host.
-func (m Registry) Raft() raftgroup.Metrics {
+// Raft registers the metrics of the Raft host. The function proposed is called for each log entry, with its number of commands.
+func (m Registry) Raft(proposed func(commands int)) raftgroup.Metrics {
 	counter := m.Counter
 	commands := counter("chatnode_proposed_commands_total", "Number of commands proposed to the Raft groups that this node leads.")
 	bytes := counter("chatnode_proposed_bytes_total", "Total size in bytes of the Raft log entries that this node proposed.")
@@ -43,6 +43,7 @@ func (m Registry) Raft() raftgroup.Metrics {
 	m.MustRegister(commit)
 	return raftgroup.Metrics{
 		Proposed: func(c, b int) {
+			proposed(c)
 			entries.Inc()
 			commands.Add(float64(c))
 			bytes.Add(float64(b))

@@ -47,6 +47,7 @@ type testCluster struct {
 	stop      func()
 	level     fsm.Level
 	perSecond int
+	change    func(*Deps) // applied by start; may be nil
 
 	sweepDelay atomic.Int64 // nanoseconds that each command of the sweeper takes
 
@@ -104,6 +105,9 @@ func (w *testCluster) start() {
 			return w.active[u]
 		},
 		Router: w, Sender: w, Post: w.post, Follow: w.follow, Logger: slog.New(slog.NewTextHandler(logWriter{w}, &slog.HandlerOptions{Level: slog.LevelWarn})),
+	}
+	if w.change != nil {
+		w.change(&deps)
 	}
 	service := &Service{worker: newWorker(Config{Preview: true, PerSecond: w.perSecond}, deps, byPush, 64)}
 	service.notify = service.worker.notify

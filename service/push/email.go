@@ -94,8 +94,10 @@ func (e emailer) mail(ctx context.Context, t *task) time.Duration {
 	}
 	s, err := e.readState(t)
 	switch {
-	case err != nil || e.deps.Router.Map().GroupOfKey(string(t.user)) != t.group:
+	case e.deps.Router.Map().GroupOfKey(string(t.user)) != t.group:
 		return 0 // the new leader of the user's slot takes over
+	case err != nil:
+		return e.retryIfLeader(t, err)
 	case e.lags(t, s.index):
 		return lagWait
 	case len(s.items) == 0:

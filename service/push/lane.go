@@ -15,13 +15,16 @@ type lane struct {
 	free  int // number of additional tasks that may run concurrently
 }
 
-// ready reports whether a task can start now. If not, it returns the time until one is due, or 0 if the lane is empty or full.
-func (l *lane) ready() (ok bool, wait time.Duration) {
+// ready reports whether a task has been due for the duration delay. If not, it returns when to ask again, or 0 if the lane is empty or full.
+func (l *lane) ready(delay time.Duration) (ok bool, wait time.Duration) {
 	if len(l.queue) == 0 || l.free == 0 {
 		return false, 0
 	}
 	wait = time.Until(l.queue[0].at)
-	return wait <= 0, wait
+	if wait > 0 {
+		return false, wait
+	}
+	return wait+delay <= 0, min(wait+delay, lagWait) // the delay may end sooner
 }
 
 func (w *Worker) lane(bulk bool) *lane {

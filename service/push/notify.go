@@ -67,7 +67,7 @@ func (s *state) summaryOf(u chat.UserID) summaryQuery {
 func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 	s, err := w.read(t.group, t.user)
 	if err != nil {
-		return 0 // the group's new leader takes over
+		return w.retryIfLeader(t, err)
 	}
 	if w.lags(t, s.index) {
 		return lagWait
@@ -266,7 +266,15 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 func (w *Worker) retry(t *task, err error) time.Duration {
 	t.retries++
 	w.deps.Logger.Debug("cannot send a user's push notifications; will retry", "user", t.user, "err", err)
-	return retryDelay(t.retries)
+	return backoff.Policy{Min: retryLeast, Max: clusterRetryMost, Jitter: true}.Delay(t.retries)
+}
+
+// retryIfLeader is like retry, but leaves the user to the new leader if the Raft group has one.
+func (w *Worker) retryIfLeader(t *task, err error) time.Duration {
+	if !w.mustRetry(t.group, err) {
+		return 0
+	}
+	return w.retry(t, err)
 }
 
 // retryDelay returns the delay after the given number of consecutive failures of a push notification.

@@ -171,7 +171,7 @@ func TestPerSecond(t *testing.T) {
 		w := newWorker(Config{PerSecond: 10}, Deps{View: func(shard.GroupID) (View, error) {
 			looks.Add(1)
 			return nil, errors.New("the group is led elsewhere")
-		}}, byPush, 4)
+		}, Led: func() []shard.GroupID { return nil }}, byPush, 4)
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { defer close(done); w.run(ctx, w.notify) }()

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
@@ -20,7 +21,6 @@ import (
 
 const (
 	scanPause          = time.Second      // pause between two passes over the changes, so that changes are batched
-	scanShare          = 10               // passes use at most 1/scanShare of a CPU core, to leave CPU time for writes
 	scanRetryDelay     = 5 * time.Second  // delay after a pass fails
 	countInterval      = 5 * time.Second  // how long changes are ignored after finding that no push subscription exists
 	recountInterval    = time.Hour        // how long a push subscription is assumed to exist after finding one
@@ -47,9 +47,9 @@ type Scanner struct {
 
 	// These fields are used only by the goroutine of run.
 	recipients *recipients
-	examined   []examined    // the conversations whose users are in recipients
-	took       time.Duration // time that the last pass spent reading, excluding waits
-	counted    time.Time     // when the subscriptions were last counted; zero if they must be counted before the next pass
+	examined   []examined // the conversations whose users are in recipients
+	task       *cpubudget.Task
+	counted    time.Time // when the subscriptions were last counted; zero if they must be counted before the next pass
 	progress   map[shard.GroupID]*progress
 }
 
@@ -83,7 +83,7 @@ type examined struct {
 
 func newScanner(deps Deps, m *medium) *Scanner {
 	return &Scanner{
-		deps: deps, medium: m, wake: wake.New(), moved: make(map[shard.GroupID]*moved),
+		deps: deps, medium: m, task: deps.scanTask(), wake: wake.New(), moved: make(map[shard.GroupID]*moved),
 		sweeper: newSweeper(deps, m), recipients: newRecipients(deps, m), progress: make(map[shard.GroupID]*progress),
 	}
 }
@@ -97,10 +97,10 @@ func (s *Scanner) markChanged(g shard.GroupID, index uint64, id chat.ConvID) {
 	defer s.mu.Unlock()
 	m := s.of(g)
 	if len(m.convs) >= movedMax {
-		m.all = true
+		m.all, m.from = true, max(m.from, index)
 		return
 	}
-	m.convs[id] = index
+	m.convs[id] = max(m.convs[id], index)
 	s.wake.Notify()
 }
 
@@ -140,13 +140,13 @@ func (s *Scanner) run(ctx context.Context) {
 				continue
 			}
 		}
-		pause := s.medium.pause
+		pause := s.medium.pause + s.deps.CPU.Delay()
 		if s.anySubscribed(ctx) && !s.pass(ctx) {
 			pause = scanRetryDelay
 		} else if s.rescanning() {
 			pause = scanPause
 		}
-		if !mono.Sleep(ctx, max(pause, (scanShare-1)*s.took)) {
+		if !mono.Sleep(ctx, pause) {
 			return
 		}
 	}
@@ -208,7 +208,6 @@ func (s *Scanner) anySubscribed(ctx context.Context) bool {
 func (s *Scanner) pass(ctx context.Context) bool {
 	led := make(map[shard.GroupID]bool)
 	ok := true
-	s.took = 0
 	for _, g := range s.deps.Led() {
 		led[g] = true
 		if g == shard.Meta {
@@ -225,7 +224,11 @@ func (s *Scanner) pass(ctx context.Context) bool {
 	}
 	maps.DeleteFunc(s.progress, func(g shard.GroupID, _ *progress) bool { return !led[g] })
 	s.mu.Lock()
-	maps.DeleteFunc(s.moved, func(g shard.GroupID, _ *moved) bool { return !led[g] })
+	for g, m := range s.moved {
+		if !led[g] && !m.all { // the node may have been elected during the pass
+			delete(s.moved, g)
+		}
+	}
 	s.mu.Unlock()
 	s.sweeper.retain(led)
 	limits := s.sweeper.cursorLimits()
@@ -248,9 +251,9 @@ func (s *Scanner) pass(ctx context.Context) bool {
 // group examines the changes in one Raft group. It keeps no state snapshot open while it waits for other Raft groups, because an open
 // snapshot keeps old state on disk.
 func (s *Scanner) group(ctx context.Context, g shard.GroupID) error {
-	began := time.Now()
+	s.task.Resume()
 	p, convs, index, err := s.take(g)
-	s.took += time.Since(began)
+	s.task.Pace()
 	if err != nil {
 		return err
 	}
@@ -259,9 +262,7 @@ func (s *Scanner) group(ctx context.Context, g shard.GroupID) error {
 		mono.Sleep(ctx, lagWait)
 	}
 	for ids := range slices.Chunk(slices.Collect(maps.Keys(convs)), readAtOnce) {
-		began = time.Now()
 		heads, readErr := s.read(g, p, ids, convs)
-		s.took += time.Since(began)
 		p.complete, err = p.complete && readErr == nil, cmp.Or(err, readErr)
 		for _, id := range ids {
 			if head, ok := heads[id]; ok {
@@ -304,7 +305,9 @@ func (s *Scanner) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs ma
 	}
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	heads := make(map[chat.ConvID]rows.HeadInfo, len(ids))
+	s.task.Resume()
 	for _, id := range ids {
+		s.task.Pace()
 		if convs[id] > v.Index() {
 			continue
 		}

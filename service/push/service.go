@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -28,6 +29,12 @@ type Deps struct {
 	Post    func(ctx context.Context, t *Target, body []byte) Outcome // sends a webhook request
 	Logger  *slog.Logger
 	Clock   *clustertime.Clock // nil means the system clock
+	CPU     *cpubudget.Budget  // may be nil
+}
+
+// scanTask returns the task of a goroutine that searches for users to notify. It gets at least a tenth of a core.
+func (d *Deps) scanTask() *cpubudget.Task {
+	return d.CPU.Task(cpubudget.Notify, func() float64 { return 0.1 })
 }
 
 // View is a snapshot of a Raft group's rows that also reports its applied log index.
@@ -94,8 +101,8 @@ func (s *Service) Gained(g shard.GroupID, index uint64) {
 }
 
 // Resign reports that this node has lost the leadership of a Raft group.
-func (s *Service) Resign() {
+func (s *Service) Resign(g shard.GroupID) {
 	if s != nil {
-		s.worker.resign()
+		s.worker.resign(g)
 	}
 }

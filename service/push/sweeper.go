@@ -10,7 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -108,6 +108,7 @@ func (s *sweeper) cursorLimits() map[shard.GroupID]uint64 {
 
 // run sweeps until ctx is canceled.
 func (s *sweeper) run(ctx context.Context) {
+	task := s.deps.scanTask()
 	for {
 		round := s.nextRound()
 		if len(round) == 0 {
@@ -119,9 +120,8 @@ func (s *sweeper) run(ctx context.Context) {
 			}
 		}
 		for len(round) > 0 {
-			n, took := s.step(ctx, round)
-			round = round[n:]
-			if !mono.Sleep(ctx, (scanShare-1)*took) {
+			round = round[s.step(ctx, round, task):]
+			if ctx.Err() != nil {
 				return
 			}
 		}
@@ -150,9 +150,9 @@ func (s *sweeper) nextRound() []*sweep {
 	return slices.Collect(maps.Values(s.running))
 }
 
-// step advances the first n sweeps by one page each, where n is enough to fill a batch. It also returns the time that it spent reading.
-func (s *sweeper) step(ctx context.Context, sweeps []*sweep) (n int, took time.Duration) {
-	began := time.Now()
+// step advances the first n sweeps by one page each, where n is enough to fill a batch.
+func (s *sweeper) step(ctx context.Context, sweeps []*sweep, task *cpubudget.Task) (n int) {
+	task.Resume()
 	for total := 0; n < len(sweeps) && total < pageRows; n++ {
 		one := sweeps[n]
 		examined, err := s.readPage(one)
@@ -163,7 +163,7 @@ func (s *sweeper) step(ctx context.Context, sweeps []*sweep) (n int, took time.D
 		}
 		total += max(examined, 1)
 	}
-	took = time.Since(began)
+	task.Pace()
 	failed, _, err := s.recipients.record(ctx)
 	if err != nil {
 		s.deps.Logger.Debug("failed to queue push notifications for a channel's members; will retry", "err", err)
@@ -171,7 +171,7 @@ func (s *sweeper) step(ctx context.Context, sweeps []*sweep) (n int, took time.D
 	for _, one := range sweeps[:n] {
 		one.failed = one.failed || failed[one.conv]
 	}
-	return n, took
+	return n
 }
 
 // readPage adds the next page of a sweep to the recipients, and returns the number of rows that it examined.

@@ -120,7 +120,11 @@ func (w *Worker) follow(ctx context.Context, h *hook) {
 	moved, stop := w.moves(h.id.user)
 	defer stop()
 	for {
-		if there, err := w.readHook(h); err != nil || !there {
+		there, err := w.readHook(h)
+		if w.mustRetry(h.group, err) && mono.Sleep(ctx, retryLeast) {
+			continue
+		}
+		if !there {
 			return
 		}
 		wait := w.deliver(ctx, h)

@@ -4,6 +4,7 @@ import (
 	"container/heap"
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -29,6 +30,12 @@ const (
 	retryLeast = 5 * time.Second
 	retryMost  = 5 * time.Minute
 	rowsAtOnce = 1000
+
+	// clusterRetryMost replaces retryMost if the cluster itself has failed. Each new message causes an attempt, so a short surge reaches it.
+	clusterRetryMost = 15 * time.Second
+
+	// An overloaded node postpones notifications this many times as long as other work, so that each covers more messages.
+	overloadFactor = 8
 
 	// MaxAge is the age at which a message no longer triggers a notification.
 	MaxAge = user.NoticeAgeMS * time.Millisecond
@@ -148,21 +155,13 @@ func (w *Worker) rescan(g shard.GroupID) {
 	w.load.Notify()
 }
 
-// resign stops processing notifications for the users of Raft groups that this node no longer leads.
-func (w *Worker) resign() {
-	led := make(map[shard.GroupID]bool)
-	for _, g := range w.deps.Led() {
-		led[g] = true
-	}
+// resign stops processing notifications for the users of a Raft group that this node no longer leads.
+func (w *Worker) resign(g shard.GroupID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for g := range w.looking {
-		if !led[g] {
-			delete(w.looking, g)
-		}
-	}
+	delete(w.looking, g)
 	for u, t := range w.tasks {
-		if !led[t.home] && t.place >= 0 {
+		if t.home == g && t.place >= 0 {
 			heap.Remove(&w.lane(t.bulk).queue, t.place)
 			delete(w.tasks, u)
 		}
@@ -173,12 +172,16 @@ func (w *Worker) resign() {
 func (w *Worker) run(ctx context.Context, notify func(context.Context, *task) time.Duration) {
 	defer w.busy.Wait()
 	w.busy.Go(func() { // loading is not rate-limited, because an urgent record may be stored after many bulk records
+		var retry <-chan time.Time
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-w.load:
-				w.continueScans()
+			case <-retry:
+			}
+			if w.continueScans() {
+				retry = time.After(retryLeast)
 			}
 		}
 	})
@@ -223,12 +226,17 @@ func (w *Worker) start(ctx context.Context, notify func(context.Context, *task) 
 }
 
 // continueScans continues the scans for stored records of pending notifications that were written before this node became the leader.
-func (w *Worker) continueScans() {
+// It reports whether a read must be retried.
+func (w *Worker) continueScans() (failed bool) {
 	w.mu.Lock()
 	looking := maps.Clone(w.looking)
 	w.mu.Unlock()
 	for g, s := range looking {
 		users, next, err := w.waiting(g, s.place)
+		if w.mustRetry(g, err) {
+			failed = true
+			continue
+		}
 		for _, u := range users {
 			w.due(g, 0, u.User, u.Bulk)
 		}
@@ -243,6 +251,12 @@ func (w *Worker) continueScans() {
 		}
 		w.mu.Unlock()
 	}
+	return failed
+}
+
+// mustRetry reports whether a read has failed although no other leader takes over its work.
+func (w *Worker) mustRetry(g shard.GroupID, err error) bool {
+	return err != nil && chat.CodeOf(err) != chat.Moved && slices.Contains(w.deps.Led(), g)
 }
 
 func (w *Worker) waiting(g shard.GroupID, place []byte) ([]user.Waiting, []byte, error) {
@@ -256,10 +270,11 @@ func (w *Worker) waiting(g shard.GroupID, place []byte) ([]user.Waiting, []byte,
 
 // next returns the next task that is due. If none is due, it returns the time until one will be.
 func (w *Worker) next() (*task, time.Duration) {
+	delay := overloadFactor * w.deps.CPU.Delay()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	urgent, urgentWait := w.urgent.ready()
-	bulk, bulkWait := w.bulk.ready()
+	urgent, urgentWait := w.urgent.ready(delay)
+	bulk, bulkWait := w.bulk.ready(delay)
 	if !urgent && !bulk {
 		return nil, sooner(urgentWait, bulkWait)
 	}
@@ -285,7 +300,7 @@ func (w *Worker) lags(t *task, index uint64) bool {
 func (w *Worker) done(t *task, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if t.again && (!t.waited || t.home != t.group) {
+	if t.again && (!t.waited || t.home != t.group || after == 0) {
 		after = sooner(after, max(time.Until(t.at), time.Millisecond))
 	}
 	w.lane(t.bulk).free++

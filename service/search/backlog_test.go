@@ -111,7 +111,7 @@ func TestWorkersIndexTogether(t *testing.T) {
 	r.create(conversations)
 	r.write(conversations, func(i int) fsm.Command { return fsmtest.Send(numbered(i), "ann", r.id(), "kettle") })
 	r.index.Close()
-	r.deps.Workers, r.deps.Hurry = 4, true
+	r.deps.Workers = 4
 	r.index = search.Open(r.deps)
 	r.follow()
 	for i := range conversations {

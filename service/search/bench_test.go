@@ -125,7 +125,7 @@ func processorTime(b *testing.B) time.Duration {
 func BenchmarkSearch(b *testing.B) {
 	g, bytes := filled(b, benchMessages)
 	deps := search.Deps{
-		Dir: b.TempDir(), Logger: slog.New(slog.DiscardHandler), Hurry: true,
+		Dir: b.TempDir(), Logger: slog.New(slog.DiscardHandler),
 		View: func(shard.GroupID) (search.View, error) { return g.View() },
 	}
 	x := search.Open(deps)

@@ -131,7 +131,10 @@ func (f *following) newer(ctx context.Context) error {
 	}
 	f.taken, f.retry = to, nil
 	for some := range slices.Chunk(places, movedMax) {
-		if err := f.followListed(ctx, func(v View) ([]moved, error) { return f.headsOf(v, some), nil }); err != nil {
+		f.keepingUp.Store(true)
+		err := f.followListed(ctx, func(v View) ([]moved, error) { return f.headsOf(v, some), nil })
+		f.keepingUp.Store(false)
+		if err != nil {
 			return err
 		}
 	}

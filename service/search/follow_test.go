@@ -1,7 +1,6 @@
 package search_test
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"os"
@@ -18,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -118,14 +118,11 @@ func TestTitleOfBefore(t *testing.T) {
 
 // pauses calls a function whenever somebody waits.
 type pauses struct {
-	context.Context
+	cpubudget.Virtual
 	begins func()
 }
 
-func (p pauses) Done() <-chan struct{} {
-	p.begins()
-	return p.Context.Done()
-}
+func (p pauses) Park(time.Duration) { p.begins() }
 
 type countedView struct {
 	search.View
@@ -143,21 +140,21 @@ func TestNoViewInPauses(t *testing.T) {
 	r.write(1, func(int) fsm.Command { return fsmtest.Group("tea", "ann", r.id()) })
 	r.write(2000, func(int) fsm.Command { return fsmtest.Send("tea", "ann", r.id(), "kettle") })
 	open, paused := 0, 0
-	r.deps.Hurry, r.deps.Dir, r.deps.Proposed = false, t.TempDir(), func() (commands, entries uint64) { return 0, 0 }
-	r.deps.View = func(shard.GroupID) (search.View, error) {
-		v, err := r.state.View()
-		open++
-		return countedView{v, &open}, err
-	}
-	index := search.Open(r.deps)
-	defer index.Close()
-	ctx := pauses{t.Context(), func() {
+	r.deps.Dir, r.deps.CPU = t.TempDir(), cpubudget.New(pauses{begins: func() {
 		paused++
 		if open > 0 {
 			t.Error("a view is open in a pause")
 		}
-	}}
-	if _, err := index.Follow(ctx, group); err != nil || paused == 0 {
+	}})
+	r.deps.View = func(shard.GroupID) (search.View, error) {
+		v, err := r.state.View()
+		open++
+		r.deps.CPU.Served()
+		return countedView{v, &open}, err
+	}
+	index := search.Open(r.deps)
+	defer index.Close()
+	if _, err := index.Follow(t.Context(), group); err != nil || paused == 0 {
 		t.Errorf("%d pauses, %v", paused, err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -37,12 +38,10 @@ type Deps struct {
 	Within  time.Duration  // deadline for purging deleted text from the index files
 	Tables  int            // table files to keep open
 	Workers int            // conversations that may be indexed at the same time; 0 means 1
-	Hurry   bool           // index at full speed, without pauses
 	Logger  *slog.Logger
 
-	// Proposed returns how many commands this node has proposed as a leader, and in how many Raft log entries. It is not used if Hurry is set.
-	Proposed func() (commands, entries uint64)
-	Clock    *clustertime.Clock // nil means the system clock
+	CPU   *cpubudget.Budget  // nil means full speed
+	Clock *clustertime.Clock // nil means the system clock
 }
 
 // View is a read-only snapshot of a Raft group's state.
@@ -63,6 +62,8 @@ type Index struct {
 	damaged atomic.Bool // the index must be rebuilt
 	anew    bool        // a rebuild is in progress, so a corruption error may come from a message, not from the index
 	stuck   atomic.Bool // a write has failed, so indexing has stopped
+
+	keepingUp atomic.Bool // the workers are indexing new entries, and not a backlog
 
 	current  atomic.Int64 // everything written before this time is indexed; from mono.Now
 	followed atomic.Int64 // like current, but older history may still be missing
@@ -97,7 +98,7 @@ func Open(d Deps) *Index {
 	x := &Index{Deps: d, summaries: lru.New[reads.Place, summary](memlimit.Scale(summariesBytesMax)), late: lru.New[reads.Place, lateRange](lateBytesMax)}
 	x.slice, x.workers = backlogSlice, make([]*worker, max(d.Workers, 1))
 	for i := range x.workers {
-		x.workers[i] = &worker{Index: x, pace: pace{proposed: d.Proposed, workers: len(x.workers), urgent: x.purgeUrgent}}
+		x.workers[i] = &worker{Index: x, task: d.CPU.Task(cpubudget.Index, x.minimum)}
 	}
 	x.current.Store(mono.Now())
 	x.followed.Store(mono.Now())
@@ -119,7 +120,7 @@ func (x *Index) open() {
 		}
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
 			Logger: x.Logger, OnFatal: x.failed, CacheBytes: memlimit.Scale[int64](cacheBytes), BufferBytes: memlimit.Scale[int64](bufferBytes),
-			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin),
+			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin), CPU: x.CPU,
 			OpaqueKeys: func(_, _ []byte) bool { return true }, // words are only in the values
 			OnDamage:   func() {},                              // keep writing despite a corrupt table; the next pass detects it
 		})
@@ -164,6 +165,7 @@ func (x *Index) Close() error {
 const (
 	lookEvery    = 2 * time.Second
 	lookEveryMax = 14 * time.Second
+	busyCores    = 0.05 // several times as much as an idle node uses
 )
 
 // Run keeps the index up to date with the replicas until ctx is canceled.
@@ -179,7 +181,7 @@ func (x *Index) Run(ctx context.Context) {
 // rest waits for the next pass, and reports whether ctx is still active. It leaves most of the deadline for deleted text to the passes.
 func (x *Index) rest(ctx context.Context) bool {
 	for rested := lookEvery; mono.Sleep(ctx, lookEvery); rested += lookEvery {
-		if rested+lookEvery > min(lookEveryMax, x.Within/16) || x.Hurry || !x.workers[0].pace.busy() {
+		if rested+lookEvery > min(lookEveryMax, x.Within/16) || x.CPU.Foreground() < busyCores {
 			return true
 		}
 		local, _ := x.Groups()
@@ -236,8 +238,16 @@ func (x *Index) PurgeAtRisk() bool {
 	return x.Enabled() && mono.Since(x.followed.Load()) > max(3*x.Within/8, time.Minute)
 }
 
-// purgeUrgent reports whether deletions have waited so long that the indexer must not pause.
-func (x *Index) purgeUrgent() bool { return x.Within > 0 && mono.Since(x.followed.Load()) > x.Within/4 }
+// minimum returns the fraction of a core that a worker needs. Searches return the same results with a late index, so only deletions are urgent.
+func (x *Index) minimum() float64 {
+	if x.Within > 0 && mono.Since(x.followed.Load()) > x.Within/4 {
+		return cpubudget.Late
+	}
+	if x.keepingUp.Load() && x.Behind() > lookEveryMax+lookEvery && !x.CPU.Saturated() {
+		return 0.7 // this work grows with the load, so with less the index would fall further and further behind
+	}
+	return 0.01
+}
 
 // Entries returns the number of entries indexed since startup.
 func (x *Index) Entries() int64 { return x.entries.Load() }
@@ -249,10 +259,11 @@ func (x *Index) purge(ctx context.Context, g shard.GroupID) error {
 		return err
 	}
 	e := s.Erasures()
-	if e.Waiting == 0 || x.Clock.Since(e.Oldest).Abs() < x.Within/2 {
+	overdue := x.Clock.Since(e.Oldest).Abs() - x.Within/2
+	if e.Waiting == 0 || overdue < 0 {
 		return nil
 	}
-	return s.Purge(ctx, e.Index)
+	return s.PurgePaced(ctx, e.Index, x.Within/64-overdue)
 }
 
 // purgeForgotten spends a few seconds on the postings that an earlier release may have failed to purge. It returns false after an error.

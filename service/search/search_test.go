@@ -52,7 +52,7 @@ func newReplica(t *testing.T) *replica {
 	}
 	r := &replica{t: t, state: g, log: fsmtest.Log{Machine: fsm.New(group, conv.New())}, model: fsmtest.NewModel(), ms: fsmtest.Epoch}
 	r.deps = search.Deps{
-		Dir: t.TempDir(), Logger: slog.New(slog.DiscardHandler), Hurry: true,
+		Dir: t.TempDir(), Logger: slog.New(slog.DiscardHandler),
 		View: func(shard.GroupID) (search.View, error) { return r.state.View() },
 	}
 	r.index, r.lists = search.Open(r.deps), feedcache.New()

@@ -5,17 +5,21 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
+// lateAfter is the lag from which all workers run.
+const lateAfter = 3 * time.Second
+
 // worker is the state of one goroutine that indexes conversations.
 type worker struct {
 	*Index
-	pace     pace
+	task     *cpubudget.Task
 	split    splitter
 	postings []posting
 	packer   packer
@@ -32,20 +36,21 @@ func (x *Index) each(ctx context.Context, n int, fn func(w *worker, i int)) {
 		}
 	}
 	var others sync.WaitGroup
-	for i := 1; i < min(n, len(x.workers)) && (x.Hurry || x.Behind() > lateAfter); i++ {
+	for i := 1; i < min(n, len(x.workers)) && (x.CPU == nil || x.Behind() > lateAfter); i++ {
 		others.Go(func() { run(x.workers[i]) })
 	}
 	run(x.workers[0])
 	others.Wait()
 }
 
-// work runs fn with a view of a Raft group, and then pauses to limit the worker's CPU use.
+// work runs fn with a view of a Raft group, and then waits for the CPU budget.
 func (w *worker) work(ctx context.Context, g shard.GroupID, fn func(v View) error) error {
-	begun := mono.Now()
-	if err := w.look(g, fn); err != nil || w.Hurry {
+	w.task.Resume()
+	if err := w.look(g, fn); err != nil {
 		return err
 	}
-	return w.pace.pause(ctx, mono.Since(begun), w.Behind)
+	w.task.Pace()
+	return context.Cause(ctx)
 }
 
 func (x *Index) look(g shard.GroupID, fn func(v View) error) error {

@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/presence"
@@ -60,13 +61,14 @@ type Deps struct {
 	Backend  Backend
 	Tails    Tails
 	Verify   func(token string) (auth.Principal, error)
-	Registry *Registry       // shared by all sessions of the node
-	Sender   *Sender         // shared by all sessions of the node, and by the HTTP API
-	Meter    Meter           // nil records no metrics
-	Tracer   *trace.Tracer   // nil if tracing is disabled
-	Accesses *Accesses       // shared by all sessions of the node
-	Sharing  *Sharing        // shared by all sessions of the node
-	Writes   *ratelimit.Rate // the rate limit for each user's writes; nil means unlimited
+	Registry *Registry         // shared by all sessions of the node
+	Sender   *Sender           // shared by all sessions of the node, and by the HTTP API
+	Meter    Meter             // nil records no metrics
+	Tracer   *trace.Tracer     // nil if tracing is disabled
+	Accesses *Accesses         // shared by all sessions of the node
+	Sharing  *Sharing          // shared by all sessions of the node
+	Writes   *ratelimit.Rate   // the rate limit for each user's writes; nil means unlimited
+	CPU      *cpubudget.Budget // nil means that the process is never overloaded
 	Node     string
 	Logger   *slog.Logger
 	Clock    *clustertime.Clock // nil means the system clock

@@ -133,7 +133,7 @@ func (s *Session) pushFeed() {
 		}
 	}
 	s.unlockAndWake()
-	time.AfterFunc(feedPause, func() {
+	time.AfterFunc(feedPause+s.deps.CPU.Delay(), func() {
 		s.mu.Lock()
 		s.feed.reading = false
 		again := s.feed.moved

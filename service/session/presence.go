@@ -145,7 +145,7 @@ func (s *Session) typing(req *wire.TypingRequest) {
 		s.expectMessage(req.Conv)
 	}
 	s.mu.Unlock()
-	if tell && !s.presence.member.Hidden() {
+	if tell && !s.presence.member.Hidden() && !s.deps.CPU.Overloaded() {
 		s.deps.Typing(req.Conv, s.who.User)
 	}
 	if req.Ref != 0 {

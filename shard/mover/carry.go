@@ -1,6 +1,7 @@
 package mover
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -134,6 +135,7 @@ const dropRowBytes = 64
 // clean deletes the rows that the local Raft group no longer needs after the slot move.
 func (j *job) clean(ctx context.Context) error {
 	j.enter(stepCleaning)
+	j.urgent, j.cleaningSince = false, cmp.Or(j.cleaningSince, mono.Now())
 	for from := []byte(nil); ; {
 		s, v, err := j.read()
 		if err != nil {
@@ -180,7 +182,7 @@ func (j *job) read() (move.Source, View, error) {
 	if err != nil {
 		return move.Source{}, nil, errors.Join(err, v.Close())
 	}
-	return move.Source{View: v, Group: uint32(j.group), Holding: h}, v, nil
+	return move.Source{View: pacedView{v, j.task}, Group: uint32(j.group), Holding: h}, v, nil
 }
 
 func (j *job) aborting() bool { return isAborting(j.deps.Map(), j.Move) }

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/wake"
@@ -28,6 +29,7 @@ type Config struct {
 	FrozenRowsMax  int           // rows that may be added to it while the slots are frozen; 0 = unlimited
 	Look           time.Duration // polling interval while a move is waiting
 	RetryMax       time.Duration // maximum delay between attempts
+	CleanWithin    time.Duration // after this time, deleting the old rows exceeds the CPU budget, because they may include deleted messages
 }
 
 // JournalRowsMax is the default backlog at which a slot move is aborted.
@@ -67,6 +69,7 @@ type Deps struct {
 	// while data outside the rows is not ready. MayEnd may be nil.
 	MayEnd func(ctx context.Context, mv shard.Move) error
 
+	CPU    *cpubudget.Budget // may be nil
 	Logger *slog.Logger
 }
 
@@ -90,9 +93,12 @@ type jobKey struct {
 type job struct {
 	*Mover
 	shard.Move
-	group  shard.GroupID
-	cancel context.CancelFunc
-	status shard.MoveStatus
+	group         shard.GroupID
+	cancel        context.CancelFunc
+	status        shard.MoveStatus
+	task          *cpubudget.Task
+	urgent        bool  // writes to the slots are paused or about to be, or the journal is growing
+	cleaningSince int64 // from mono.Now; 0 before
 }
 
 // New returns a Mover. Call [Mover.Run] to start it.
@@ -157,7 +163,9 @@ func (m *Mover) assign(ctx context.Context, running *sync.WaitGroup) bool {
 }
 
 func (m *Mover) newJob(mv shard.Move, g shard.GroupID) *job {
-	return &job{Mover: m, Move: mv, group: g, status: shard.MoveStatus{ID: mv.ID, From: mv.From, To: mv.To, Slots: mv.Slots.Len(), Step: stepBeginning}}
+	j := &job{Mover: m, Move: mv, group: g, status: shard.MoveStatus{ID: mv.ID, From: mv.From, To: mv.To, Slots: mv.Slots.Len(), Step: stepBeginning}}
+	j.task = m.deps.CPU.Task(cpubudget.Move, j.minimum)
+	return j
 }
 
 // run retries the job with exponential backoff until an attempt succeeds or ctx is canceled.

@@ -237,7 +237,11 @@ func (t *transfer) rest(ctx context.Context) error {
 }
 
 func (t *transfer) activate(ctx context.Context) error {
-	state, err := t.ask(ctx, t.To, move.Activate{Move: t.ID, Sum: t.sum, Clock: t.clock})
+	indexed, err := move.AuthorsIndexed(t.view, uint32(t.From))
+	if err != nil {
+		return err
+	}
+	state, err := t.ask(ctx, t.To, move.Activate{Move: t.ID, Sum: t.sum, Clock: t.clock, Indexed: indexed})
 	if err == nil {
 		t.target = state
 	}
@@ -275,6 +279,7 @@ func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	if err != nil {
 		return page, err
 	}
+	t.urgent = t.urgent || t.cleared || t.source == fsm.Frozen
 	err = t.count(s)
 	t.forget()
 	t.view, t.clock = v, s.Holding.Base+v.Index()
@@ -284,6 +289,7 @@ func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	if err == nil {
 		err = t.deliver(ctx, &page)
 	}
+	t.urgent = !page.Current
 	// The target may have accepted a delayed page from a former leader instead of the page that was just sent.
 	page.Complete = page.Complete && move.AtEnd(t.counted) && (page.Empty || t.target.At.Index == page.To.Index && move.AtEnd(t.target.At.Row))
 	t.tell(func(s *shard.MoveStatus) {

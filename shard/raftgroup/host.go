@@ -48,8 +48,6 @@ type Host struct {
 
 	archives atomic.Pointer[[]Archive] // see KeepLogsFor
 
-	proposedCommands, proposedEntries atomic.Uint64
-
 	mu     wake.Mutex // one start or stop of a group at a time; guards closed
 	closed bool
 
@@ -57,11 +55,6 @@ type Host struct {
 	sink     func(shard.GroupID) fsm.Sink
 	watchers map[int]func(Change)
 	nextID   int
-}
-
-// Proposed returns how many commands the node has proposed as the leader of any Raft group, and in how many log entries.
-func (h *Host) Proposed() (commands, entries uint64) {
-	return h.proposedCommands.Load(), h.proposedEntries.Load()
 }
 
 // onceFatal passes on the first fatal error.

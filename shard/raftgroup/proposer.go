@@ -171,8 +171,6 @@ func (w *worker) round() bool {
 	if m := p.g.host.deps.Metrics.Proposed; m != nil {
 		m(len(w.batch), len(payload))
 	}
-	p.g.host.proposedCommands.Add(uint64(len(w.batch)))
-	p.g.host.proposedEntries.Add(1)
 	p.g.awaiting.Add(1)
 	var f raft.ApplyFuture
 	if gone, r := p.g.gone.Load(), p.g.raft.Load(); r != nil {

@@ -161,14 +161,14 @@ func (t *tables) putLayer(l *layer, own storeRows) error {
 	if l != nil {
 		lower, upper := groupSpan(t.group)
 		snap := l.buf.At(l.end)
-		r := rests{s: t.s, since: mono.Now()}
+		task := t.s.flushTask()
 		var c rowbuf.Cursor
 		for c.Reset(&snap, lower, upper, false); c.Valid(); c.Next() {
 			val, deleted := c.Val()
 			if err := t.put(c.Key(), val, deleted); err != nil {
 				return err
 			}
-			r.wrote(len(c.Key()) + len(val))
+			task.Row()
 		}
 	}
 	return t.close()

@@ -1,91 +1,94 @@
 package store
 
 import (
-	"sync"
+	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 )
 
-// Merging what much load has left behind would take a processor and the disk for
-// minutes, also from the little load that comes after. It has all the time that
-// there is, so it is slow, and faster the more tables lie over each other. When they are so many
-// that reads suffer, it goes as fast as it can (ADR 0006).
+// The fractions of a core that the store's background work gets at any load.
 const (
-	paceBytes  = 512 << 10 // of merged tables a second, for each that lies over others
-	paceLeast  = 4 << 20   // a second, however few they are
-	paceBurst  = 50 * time.Millisecond
-	paceLayers = 24 // from so many tables over each other on it is not paced
-	paceLook   = 250 * time.Millisecond
+	flushMinimum      = 0.25
+	compactionMinimum = 0.15
+	backupMinimum     = 0.1
 )
 
-// pacer spreads writes over time.
-type pacer struct {
-	layers func() int // how many tables lie over each other
-	slots  int        // the number of compactions that may run at once, each at the usual rate
-	quit   <-chan struct{}
-	fatal  *Fatal
+const (
+	urgentLayers     = 24 // with this many overlapping tables, reads suffer and writes will soon be throttled (ADR 0006)
+	countLayersEvery = 250 * time.Millisecond
 
-	mu     sync.Mutex // guards what follows
-	free   int64      // when the bytes so far have had their time, as mono.Now
-	looked int64      // when layers was asked last, as mono.Now
-	pace   float64    // bytes a second as of then, 0 for no limit
-	lifted int64      // the mono.Now time from which there is no limit, 0 for never
+	compactionBytesPerSec = 8 << 20 // for each concurrent compaction, because the Raft log's syncs wait behind their writes
+)
+
+// flushTask paces a flush until writes may have to wait for the memory that it frees.
+func (s *State) flushTask() *cpubudget.Task {
+	return s.cpu.Task(cpubudget.Flush, func() float64 {
+		if s.mem.scarce() {
+			return cpubudget.Blocking
+		}
+		return flushMinimum
+	})
 }
 
-// liftAfter removes the limit after the duration d, until restore is called.
-func (p *pacer) liftAfter(d time.Duration) (restore func()) {
-	set := func(at int64) {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.lifted = at
-	}
-	set(mono.Now() + int64(max(d, 1)))
-	return func() { set(0) }
+// InBackground makes the snapshot use the process's CPU budget, except while it is too slow to finish within the given time, or a late
+// purge is waiting for it.
+func (s *Snapshot) InBackground(within time.Duration) {
+	began := mono.Now()
+	s.task = s.g.s.cpu.Task(cpubudget.Backup, func() float64 {
+		due, u := 2*mono.Since(began).Seconds()/within.Seconds()-1, &s.g.s.urgency
+		if float64(s.sent) < due*float64(s.header.Size) || u.awaitsReaders.Load() && u.purgeLate() {
+			return cpubudget.Late
+		}
+		return backupMinimum
+	})
 }
 
-// wait returns when n bytes more may be written.
-func (p *pacer) wait(n int) {
-	d := p.book(n, mono.Now())
-	if d <= 0 {
-		return
-	}
-	select {
-	case <-time.After(d):
-	case <-p.quit:
-	case <-p.fatal.Failed():
-	}
+// compactionUrgency decides how much CPU time compactions need.
+type compactionUrgency struct {
+	countLayers       func() int // takes Pebble's mutex
+	layers, countedAt atomic.Int64
+	purgeLateAt       atomic.Int64 // from mono.Now; 0 while no purge is running
+	awaitsReaders     atomic.Bool  // the purge is waiting for views and snapshots to be closed
 }
 
-// book gives n bytes their time and says how long to wait for it.
-func (p *pacer) book(n int, now int64) time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if time.Duration(now-p.looked) >= paceLook {
-		p.looked, p.pace = now, paceOf(p.layers())*float64(max(p.slots, 1))
-	}
-	if p.pace == 0 || p.lifted != 0 && now >= p.lifted {
-		p.free = now
-		return 0
-	}
-	p.free = max(p.free, now-int64(paceBurst)) + int64(float64(n)/p.pace*float64(time.Second))
-	return time.Duration(p.free - now)
+// purging records that a purge is running until done is called, and is late after the duration d.
+func (u *compactionUrgency) purging(d time.Duration) (done func()) {
+	u.purgeLateAt.Store(mono.Now() + int64(d))
+	return func() { u.purgeLateAt.Store(0) }
 }
 
-// paceOf is how many bytes a second are merged, 0 for no limit.
-func paceOf(layers int) float64 {
-	if layers >= paceLayers {
-		return 0
-	}
-	return float64(max(layers*paceBytes, paceLeast))
+func (u *compactionUrgency) purgeLate() bool {
+	at := u.purgeLateAt.Load()
+	return at != 0 && mono.Now() >= at
 }
 
-// pacedFS is a file system in which compactions write at the pacer's speed.
+func (u *compactionUrgency) minimum() float64 {
+	if at := u.countedAt.Load(); at == 0 || mono.Since(at) >= countLayersEvery {
+		u.countedAt.Store(mono.Now())
+		u.layers.Store(int64(u.countLayers()))
+	}
+	layers := u.layers.Load()
+	if layers >= urgentLayers {
+		return cpubudget.Blocking
+	}
+	if u.purgeLate() {
+		return cpubudget.Late
+	}
+	return max(compactionMinimum, float64(layers)/(2*urgentLayers))
+}
+
+// pacedFS is a file system in which compactions leave CPU time and disk bandwidth to users.
 type pacedFS struct {
 	vfs.FS
-	pacer *pacer
+	cpu     *cpubudget.Budget
+	urgency *compactionUrgency
+	disk    *ratelimit.Bytes
 }
 
 // Unwrap implements [vfs.FS].
@@ -94,25 +97,28 @@ func (f pacedFS) Unwrap() vfs.FS { return f.FS }
 // Create implements [vfs.FS].
 func (f pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := f.FS.Create(name, category)
-	if err == nil && category == mergeCategory {
-		file = pacedFile{file, f.pacer}
+	if err != nil || category != mergeCategory {
+		return file, err
 	}
-	return file, err
+	job := cpubudget.Compaction
+	if f.urgency.purgeLateAt.Load() != 0 {
+		job = cpubudget.Purge
+	}
+	return pacedFile{file, f, f.cpu.Task(job, f.urgency.minimum)}, nil
 }
 
 type pacedFile struct {
 	vfs.File
-	pacer *pacer
+	fs   pacedFS
+	task *cpubudget.Task
 }
 
 // Write implements [vfs.File].
 func (f pacedFile) Write(b []byte) (int, error) {
-	f.pacer.wait(len(b))
+	f.task.Pace()
+	if f.fs.cpu.Serving() && f.fs.urgency.minimum() < cpubudget.Late {
+		_ = f.fs.disk.Wait(context.Background(), len(b)) // only a canceled context causes an error
+		f.task.Resume()
+	}
 	return f.File.Write(b)
-}
-
-// WriteAt implements [vfs.File].
-func (f pacedFile) WriteAt(b []byte, at int64) (int, error) {
-	f.pacer.wait(len(b))
-	return f.File.WriteAt(b, at)
 }

@@ -17,17 +17,19 @@ func (g *GroupState) Purge(ctx context.Context, index uint64) error {
 // pending list. The caller must first truncate the Raft log past that index and purge the log. It waits until
 // earlier views and snapshots are closed, because they keep the old tables on disk.
 //
-// The rate limit of compactions applies only for the duration `paced`. It is then lifted, also for a compaction that the purge waits for.
+// The purge stays within the CPU budget only for the duration `paced`. So does a compaction that it waits for.
 func (g *GroupState) PurgePaced(ctx context.Context, index uint64, paced time.Duration) error {
 	g.s.purgeMu.Lock()
 	defer g.s.purgeMu.Unlock()
-	defer g.s.pacer.liftAfter(paced)()
+	defer g.s.urgency.purging(paced)()
 	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
 		return err
 	}
 	if err := g.compactErased(ctx, index); err != nil {
 		return readError("purge", err)
 	}
+	g.s.urgency.awaitsReaders.Store(true)
+	defer g.s.urgency.awaitsReaders.Store(false)
 	if err := g.s.readers.wait(ctx); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 )
 
 // Snapshot is the state of a group at one moment, as a stream that an [Install]
@@ -30,6 +31,7 @@ type Snapshot struct {
 	rows  uint64
 	bytes uint64
 	stage stage
+	task  *cpubudget.Task // see [Snapshot.InBackground]
 	err   error
 }
 
@@ -212,6 +214,7 @@ func (s *Snapshot) fill() error {
 }
 
 func (s *Snapshot) fillRows() error {
+	s.task.Resume()
 	var ok bool
 	if s.stage == atRowsStart {
 		s.stage = atRows
@@ -228,6 +231,7 @@ func (s *Snapshot) fillRows() error {
 		s.buf = appendRow(s.buf, key, val)
 		s.rows++
 		s.bytes += rowBytes(len(key), len(val))
+		s.task.Row()
 		ok = s.it.Next()
 	}
 	return readError("snapshot", s.it.Error())

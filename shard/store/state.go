@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -37,7 +38,8 @@ type State struct {
 	cache    *blockCache
 	reserve  *Reserve
 	engine   *Engine
-	pacer    *pacer
+	cpu      *cpubudget.Budget
+	urgency  compactionUrgency
 	mem      budget
 	merges   sync.Pool     // of *merge
 	overlays sync.Pool     // of *overlay
@@ -75,6 +77,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 		numbers:    numbers{o.Number},
 		opaqueKeys: o.OpaqueKeys,
 		reserve:    o.Reserve,
+		cpu:        o.CPU,
 		log:        o.Logger,
 		fatal:      NewFatal(o.OnFatal),
 		merges:     sync.Pool{New: func() any { return new(merge) }},

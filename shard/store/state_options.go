@@ -4,6 +4,8 @@ import (
 	"log/slog"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/chatnode/chatnode/internal/cpubudget"
 )
 
 // StateOptions configure [OpenState]. The zero value is usable.
@@ -14,6 +16,9 @@ type StateOptions struct {
 	TablesMax   int         // that are kept open; 0 means DefaultTablesMax
 	BufferBytes int64       // of rows in memory that are in no table yet; 0 means DefaultBufferBytes
 	FS          vfs.FS      // nil means the real file system
+
+	// CPU paces flushes, compactions and backups. With nil, they run at full speed.
+	CPU *cpubudget.Budget
 
 	// CacheBytesMax, if it exceeds CacheBytes, is the size up to which the block cache grows with the tables.
 	CacheBytesMax int64

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 )
 
 // formatMajor is Pebble's own ratchet. Raising it makes the directory unreadable
@@ -73,8 +74,8 @@ func (s *State) pebbleOptions() *pebble.Options {
 	opts.TargetFileSizes[1] = s.baseTableBytes
 	s.engine.Configure(opts)
 	s.engine.baseBytes.Store(s.levelBytes)
-	s.pacer = &pacer{layers: s.layers, slots: s.engine.merging.slots, quit: s.stop, fatal: s.fatal}
-	opts.FS = pacedFS{opts.FS, s.pacer}
+	s.urgency.countLayers = s.layers
+	opts.FS = pacedFS{opts.FS, s.cpu, &s.urgency, ratelimit.NewBytes(int64(s.engine.merging.slots) * compactionBytesPerSec)}
 	opts.EventListener.CompactionEnd = func(i pebble.CompactionInfo) {
 		s.engine.mergeEnds(i)
 		s.compacted.Notify()

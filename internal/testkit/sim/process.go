@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
 )
@@ -61,7 +62,7 @@ func (m *Machine) Start() *Process {
 	}
 	m.process, m.disk.Hook = p, p.intercept
 	cfg, how := m.settings()
-	how.Machine = node.Machine{Network: p.Net, Disk: m.disk.Store(), WallClock: m.wallClock, Uptime: m.uptime}
+	how.Machine = node.Machine{Network: p.Net, Disk: m.disk.Store(), WallClock: m.wallClock, Uptime: m.uptime, CPU: cpubudget.Virtual{Cores: 2}}
 	how.Machine.Disk.Sizes = m.c.cfg.Sizes
 	m.c.running.Go(func() { p.exit(p.run(ctx, cfg, how)) })
 	return p
