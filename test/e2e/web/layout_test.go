@@ -50,6 +50,7 @@ func resizableThread(w writer) {
 	w.clicks(".talk .msg .meta")
 	w.clicks(`.acts [aria-label="Reply in thread"]`)
 	w.expects(".side", "e.offsetWidth", "344")
+	w.expects(".side textarea", "e === document.activeElement", "true") // or it would take the focus from the resizer later
 	x := run[float64](w.person, `document.querySelector(".resizer").getBoundingClientRect().x + 4`)
 	for _, event := range []input.DispatchMouseEventParams{{Type: "mousePressed", X: x}, {Type: "mouseMoved", X: x - 100}, {Type: "mouseReleased", X: x - 100}} {
 		event.Y, event.Button = 300, "left"
@@ -58,6 +59,7 @@ func resizableThread(w writer) {
 	w.expects(".side", "e.offsetWidth", "444")
 	run[any](w.person, `document.querySelector(".resizer").focus()`)
 	w.presses("ArrowRight")
+	w.expects(".side", "e.offsetWidth", "412")
 	w.load("/thread/2")
 	w.expects(".side", "e.offsetWidth", "412")
 }
