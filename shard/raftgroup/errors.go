@@ -24,10 +24,12 @@ var (
 	errTooLarge  = chat.E("propose", chat.TooLarge, "the command exceeds the maximum size of a Raft log entry", nil)
 	errNoGroup   = chat.E("raft group", chat.NotLeader, "this node has no replica of the Raft group", nil)
 	errEmpty     = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group has not received any data yet", nil)
-	errStopping  = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group is stopping", nil)
-	errOutcome   = errors.New("the number of results from applying a Raft log entry differs from the number of commands in the entry")
-	errReadLost  = chat.E("read", chat.NotLeader, "a quorum did not confirm that this node is still the leader", nil)
-	errReadBusy  = &chat.Error{Op: "read", Code: chat.Busy, Msg: "too many reads are queued for the Raft group: try again later", RetryAfter: busyRetry}
+
+	errHaltedLeader = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group has halted, and its data is outdated", nil)
+	errStopping     = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group is stopping", nil)
+	errOutcome      = errors.New("the number of results from applying a Raft log entry differs from the number of commands in the entry")
+	errReadLost     = chat.E("read", chat.NotLeader, "a quorum did not confirm that this node is still the leader", nil)
+	errReadBusy     = &chat.Error{Op: "read", Code: chat.Busy, Msg: "too many reads are queued for the Raft group: try again later", RetryAfter: busyRetry}
 )
 
 // proposeError sorts what Raft says of an entry: in no log, or not known.

@@ -23,14 +23,11 @@ func TestHaltedLeaderConfirmsNoReads(t *testing.T) {
 	wait.True(t, "the new leader", func() bool { return halted.host.IsLeader(1) })
 
 	if err := halted.host.ReadIndex(t.Context(), 1); err == nil {
-		t.Errorf("a read of %q is confirmed as linearizable", halted.rows(1))
+		t.Error("a read is confirmed as linearizable")
 	}
 	view, err := halted.host.View(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer view.Close()
-	if view.Covers(view.Index() + 1) {
-		t.Error("the view claims to contain an entry that was not applied")
+	if err == nil {
+		defer view.Close()
+		t.Error("the leader serves reads from a state that lacks an acknowledged entry")
 	}
 }

@@ -285,6 +285,10 @@ func (h *Host) View(g shard.GroupID) (*store.View, error) {
 		return nil, errEmpty
 	}
 	lead := gr.lead.Load() // before the view, which then has all commands up to the barrier
+
+	if lead != nil && lead.halted && g != shard.Meta { // the node's own repair reads the meta group
+		return nil, errHaltedLeader
+	}
 	v, err := gr.machine.state.View()
 	if err == nil && lead != nil && !lead.halted {
 		v.Extend(lead.barrier)
@@ -296,6 +300,9 @@ func (h *Host) View(g shard.GroupID) (*store.View, error) {
 func (h *Host) LacksUser(g shard.GroupID, u fsm.UserKey, index uint64) (holding *fsm.SlotOwnership, lacks bool) {
 	gr := h.group(g)
 	if gr == nil {
+		return nil, false
+	}
+	if lead := gr.lead.Load(); lead != nil && lead.halted {
 		return nil, false
 	}
 	return gr.machine.state.LacksUser(u, index)
