@@ -64,7 +64,20 @@ var reworded = []string{
 	`you share: tea`, `groups in common: tea`,
 }
 
-// testBinary builds the tests of a package of the release, with the replacements in [reworded].
+// stabilized applies the fixes for races in released tests that this tree's copies have. They change no assertion.
+var stabilized = strings.NewReplacer(`	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`,
+	`	for range 50 { // whether a message is in flight behind a rejected one depends on when the client reads its input
+		if n, _ := network.count("predecessor_missing"); n > 0 {
+			break
+		}
+		p.send(t, 1)
+		must(fmt.Fprintln(p.input))(t)
+		p.send(t, 2)
+		p.receivesAll(t)
+	}
+	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`)
+
+// testBinary builds the tests of a package of the release, with the replacements in [reworded] and [stabilized].
 func testBinary(t *testing.T, old release, pkg string) string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
@@ -73,7 +86,7 @@ func testBinary(t *testing.T, old release, pkg string) string {
 	for _, file := range files {
 		source, err := os.ReadFile(file)
 		noError(t, err)
-		if changed := strings.NewReplacer(reworded...).Replace(string(source)); changed != string(source) {
+		if changed := strings.NewReplacer(reworded...).Replace(stabilized.Replace(string(source))); changed != string(source) {
 			replace[file] = filepath.Join(dir, filepath.Base(file))
 			noError(t, os.WriteFile(replace[file], []byte(changed), 0o600))
 			fmt.Fprint(sum, changed)
@@ -109,7 +122,7 @@ func repeated(t *testing.T, old release, pkg, test string) bool {
 	if current == nil {
 		return find("../simulated") != nil
 	}
-	released := find(filepath.Join(old.tree, pkg))
+	released := []byte(stabilized.Replace(string(find(filepath.Join(old.tree, pkg)))))
 	return !slices.ContainsFunc(declaration.FindAll(current, -1), func(d []byte) bool { return !bytes.Contains(released, bytes.TrimSpace(d)) })
 }
 

@@ -166,6 +166,15 @@ func TestPythonClientAfterErrors(t *testing.T) {
 		p.send(t, 8)
 	}
 	p.receivesAll(t)
+	for range 50 { // whether a message is in flight behind a rejected one depends on when the client reads its input
+		if n, _ := network.count("predecessor_missing"); n > 0 {
+			break
+		}
+		p.send(t, 1)
+		must(fmt.Fprintln(p.input))(t)
+		p.send(t, 2)
+		p.receivesAll(t)
+	}
 	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")
 	network.sees(t, `"code":"rate_limited"`, 1)
 	network.sees(t, `"code":"predecessor_missing"`, 1)
