@@ -133,7 +133,7 @@ func TestQueuedTime(t *testing.T) {
 
 func TestParkLetsOtherWorkGoFirst(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("needs timer descriptors")
+		t.Skip("only Linux has timer descriptors; elsewhere, Park sleeps and gives no priority")
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	const rounds = 100

@@ -41,6 +41,7 @@ func (s *State) flushTask() *cpubudget.Task {
 func (s *Snapshot) InBackground(within time.Duration) {
 	began := mono.Now()
 	s.task = s.g.s.cpu.Task(cpubudget.Backup, func() float64 {
+		// Nothing is due in the first half of the time, and everything at its end.
 		due, u := 2*mono.Since(began).Seconds()/within.Seconds()-1, &s.g.s.urgency
 		if float64(s.sent) < due*float64(s.header.Size) || u.awaitsReaders.Load() && u.purgeLate() {
 			return cpubudget.Late
