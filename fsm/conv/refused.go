@@ -1,6 +1,7 @@
 package conv
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -34,17 +35,32 @@ func (m *Machine) checkNewID(h *hot, user []byte, id *chat.ClientID) (fsm.Result
 		h.roles[at].clean = !found // saves this read for the member's next messages
 	}
 	i := slices.IndexFunc(list, func(r rows.Refusal) bool { return r.ID == *id })
-	if err != nil || i < 0 {
+	if err != nil || i < 0 && !m.mayBeEvicted(list, id) {
 		return res, err
 	}
 	if m.tx.Level >= fsm.Level2 { // it may be an edit of a deleted message
 		m.tx.EraseCommand()
+	}
+	if i < 0 {
+		return m.mask(h, user, fsm.Refuse(chat.Expired, "too many later requests were rejected, so this one may have been too: send it again with a new client ID"))
 	}
 	if list[i].Code == chat.NotFound { // in the words of a conversation that does not exist
 		return notFound, nil
 	}
 	return fsm.Refuse(list[i].Code, "an earlier request with this client ID was rejected: send it again with a new client ID").
 		WithReason(list[i].Reason).WithArgs(list[i].Args), nil
+}
+
+// mayBeEvicted reports whether a rejection of id may have been displaced from the list. A client that keeps sending fills the list within
+// seconds, while a copy of an earlier request can wait behind a broken link for minutes.
+func (m *Machine) mayBeEvicted(list rows.Refusals, id *chat.ClientID) bool {
+	if _, timed := id.TimeMS(); !timed || len(list) < rows.RefusalsMax || m.tx.Level < fsm.Level7 || m.extending {
+		return false
+	}
+	return !slices.ContainsFunc(list, func(r rows.Refusal) bool {
+		_, timed := r.ID.TimeMS()
+		return !timed || bytes.Compare(r.ID[:], id[:]) < 0
+	})
 }
 
 // mask hides a refusal from a user who never was a member, who could tell by it that the conversation exists (V8).

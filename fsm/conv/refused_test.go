@@ -107,6 +107,26 @@ func TestRefusalIsFinal(t *testing.T) {
 	}
 }
 
+func TestLateCopyOfAnEvictedRejection(t *testing.T) {
+	for level, want := range map[fsm.Level]chat.Code{fsm.Level6: chat.OK, fsm.Level7: chat.Expired} {
+		l, _ := room(t)
+		l.Must(t, now+4, fsm.RaiseLevel{To: level})
+		for n := range rows.RefusalsMax + 1 {
+			once(t, l, fsmtest.Send("g", "dee", id(uint64(100+n)), "x"))
+			once(t, l, fsmtest.Send("g", "eve", id(uint64(100+n)), "x"))
+		}
+		if got := once(t, l, fsmtest.Send("g", "eve", id(100), "x")); got.Code != chat.NotFound && !got.Masked {
+			t.Errorf("level %d: a stranger gets %+v, which reveals the conversation", level, got)
+		}
+		once(t, l, fsmtest.Change("g", "ann", id(99), chat.Writer, "dee"))
+		for clientID, want := range map[chat.ClientID]chat.Code{id(100): want, id(101): chat.NotFound, id(999): chat.OK, fsmtest.IDv4(1): chat.OK} {
+			if got := once(t, l, fsmtest.Send("g", "dee", clientID, "x")); got.Code != want {
+				t.Errorf("level %d: %s gets %+v, want code %q", level, clientID, got, want)
+			}
+		}
+	}
+}
+
 // What is kept is bounded: of one user, and in users.
 func TestRefusalsAreBounded(t *testing.T) {
 	t.Run("of one user", func(t *testing.T) {
