@@ -128,6 +128,14 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 	return n, nil
 }
 
+// abort stops Raft before the other components. After a storage failure they may be stuck, and this node must lead nothing meanwhile.
+func (n *Node) abort(ctx context.Context, cause error) error {
+	if n.host != nil {
+		n.run("raft", func(context.Context) error { return n.host.Close() })
+	}
+	return n.base.abort(ctx, cause)
+}
+
 func newNode(cfg Config, how Options, log *slog.Logger) *Node {
 	n := &Node{
 		base: newBase(cfg, how, log), free: how.Machine.Disk.OrLocal().FreeBytes, frontends: frontends.New(),

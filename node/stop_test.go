@@ -185,3 +185,21 @@ func TestOneLostRaftGroupDoesNotKeepARestartedNodeUnready(t *testing.T) {
 		}
 	})
 }
+
+func TestAbortStopsRaftFirst(t *testing.T) {
+	t.Parallel()
+	c := valid(t)
+	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
+	n, err := New(t.Context(), c, Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
+	if err != nil || !n.Leads(1) {
+		t.Fatalf("New = %v, want a leader", err)
+	}
+	n.onStop("a component that may be stuck", func() {
+		if n.Leads(1) {
+			t.Error("the node still leads")
+		}
+	})
+	if err := n.abort(t.Context(), nil); err != nil {
+		t.Error(err)
+	}
+}
