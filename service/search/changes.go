@@ -24,6 +24,7 @@ const (
 type changes struct {
 	mu       sync.Mutex // guards the fields below
 	from, to uint64     // places has every conversation that changed in the log entries (from, to]
+	lost     bool       // places also lacks conversations that were written before `from`, and not only those that a slot move has brought
 	places   map[reads.Place]struct{}
 }
 
@@ -35,9 +36,13 @@ func (c *changes) collect(v View) {
 		return
 	}
 	places, ok := v.ActiveSince(c.to)
+	if !ok {
+		c.from = v.Index()
+		places, ok = v.WrittenSince(c.to)
+	}
 	c.to = v.Index()
 	if !ok || len(c.places) > memlimit.Scale(changesMax) {
-		c.from, c.places = c.to, nil
+		c.from, c.places, c.lost = c.to, nil, true
 		return
 	}
 	if c.places == nil {
@@ -49,14 +54,14 @@ func (c *changes) collect(v View) {
 }
 
 // take returns the collected conversations together with `also`, in key order, and forgets them.
-func (c *changes) take(also []reads.Place) (places []reads.Place, from, to uint64) {
+func (c *changes) take(also []reads.Place) (places []reads.Place, from, to uint64, lost bool) {
 	c.mu.Lock()
-	set, from, to := c.places, c.from, c.to
-	c.from, c.places = c.to, nil
+	set, from, to, lost := c.places, c.from, c.to, c.lost
+	c.from, c.places, c.lost = c.to, nil, false
 	c.mu.Unlock()
 	places = slices.AppendSeq(also, maps.Keys(set))
 	slices.SortFunc(places, func(a, b reads.Place) int { return bytes.Compare(a[:], b[:]) })
-	return slices.Compact(places), from, to
+	return slices.Compact(places), from, to, lost
 }
 
 func (x *Index) collect(g shard.GroupID) error {

@@ -97,3 +97,6 @@ func (x *Index) ShortenSlices() { x.slice = 0 }
 
 // Collect collects the changes of a Raft group, as the background goroutine of a pass does.
 func (x *Index) Collect(g shard.GroupID) error { return x.collect(g) }
+
+// KnowsDeletions reports whether the backlog of a Raft group can wait.
+func (x *Index) KnowsDeletions(g shard.GroupID) bool { return x.groups.of(g).knowsDeletions() }

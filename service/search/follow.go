@@ -25,8 +25,8 @@ const (
 	partEntries = 4 * blockEntries // entries of one conversation
 )
 
-// backlogSlice is how long one pass works on a Raft group's backlog. Rebuilding a large index takes many hours, during which deletions
-// must still be indexed and purged.
+// backlogSlice limits how long one pass works on a Raft group's backlog. Rebuilding a large index takes many hours, during which deletions
+// must still be indexed and purged. With many groups or a short deadline, the limit is lower.
 const backlogSlice = time.Minute
 
 // progress is the indexing state of a Raft group that is kept in memory. Losing it costs a scan of the group's conversations.
@@ -38,7 +38,7 @@ type progress struct {
 	covered, since, taken uint64
 	retry                 []reads.Place
 	scan                  *headScan // nil unless a scan is in progress
-	fresh                 bool      // the index was empty before the gap, so no deletion in the gap can affect it
+	harmless              bool      // the gap hides no deletion of indexed text, because the index was empty before or slots have only moved
 
 	unfinished atomic.Bool  // the next round through the unindexed history may find some
 	round      *reads.Place // the position of the current round; nil between rounds
@@ -46,6 +46,9 @@ type progress struct {
 
 	kept holding // the group's slots at the last purge of slots that had moved away
 }
+
+// knowsDeletions reports whether the indexer has seen all deletions of indexed text up to `taken`.
+func (p *progress) knowsDeletions() bool { return p.covered == p.taken || p.harmless }
 
 // headScan is a search through all conversations for those that have changed up to a log index.
 type headScan struct {
@@ -91,7 +94,7 @@ func (x *Index) Follow(ctx context.Context, g shard.GroupID) (more bool, err err
 	}
 	if p == nil || fresh {
 		index, _ := s.Applied()
-		p = &progress{changes: changes{from: index, to: index}, covered: index, since: index, taken: index, fresh: fresh}
+		p = &progress{changes: changes{from: index, to: index}, covered: index, since: index, taken: index, harmless: fresh}
 		p.unfinished.Store(true)
 		x.groups.Store(g, p)
 	}
@@ -125,9 +128,9 @@ func (f *following) newer(ctx context.Context) error {
 	if err := f.collect(f.group); err != nil {
 		return err
 	}
-	places, from, to := f.changes.take(f.retry)
+	places, from, to, lost := f.changes.take(f.retry)
 	if from > f.taken { // some changes are unknown
-		f.since, f.fresh = from, f.fresh && f.taken == 0
+		f.since, f.harmless = from, f.harmless && f.taken == 0 || !lost && f.knowsDeletions()
 	}
 	f.taken, f.retry = to, nil
 	for some := range slices.Chunk(places, movedMax) {
@@ -144,7 +147,7 @@ func (f *following) newer(ctx context.Context) error {
 		}
 	}
 	if f.covered >= f.since {
-		f.covered, f.fresh = f.taken, false
+		f.covered, f.harmless = f.taken, false
 	}
 	if stored, _ := f.state.Applied(); stored == f.covered || len(f.retry) > 0 {
 		return nil

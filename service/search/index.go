@@ -48,6 +48,7 @@ type Deps struct {
 type View interface {
 	reads.FeedView
 	ActiveSince(after uint64) (places [][16]byte, ok bool) // see [store.View.ActiveSince]
+	WrittenSince(after uint64) (places [][16]byte, ok bool)
 	Close() error
 }
 
@@ -201,6 +202,9 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 		return false, false
 	}
 	local, others := x.Groups()
+	if x.Within > 0 {
+		x.slice = min(backlogSlice, x.Within/16/time.Duration(max(len(local), 1)))
+	}
 	defer x.keepCollecting(ctx, local)()
 	begun, all := mono.Now(), len(local)+len(others) > 0
 	for _, g := range others {
@@ -209,7 +213,7 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	for _, g := range local {
 		left, err := x.Follow(ctx, g)
 		p := x.groups.of(g)
-		all = x.note(g, err) && (p.covered == p.taken || p.fresh) && all
+		all = x.note(g, err) && p.knowsDeletions() && all
 		more = more || left
 		all = x.note(g, x.purge(ctx, g)) && all
 	}

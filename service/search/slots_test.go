@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/move"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -37,4 +38,43 @@ func TestSlotThatHasLeft(t *testing.T) {
 	do(move.Advance{Move: 2, From: fsm.Frozen, To: fsm.Released})
 	check("tea", false)
 	check("cake", true)
+}
+
+func TestSlotMoveHidesNoDeletionDuringARebuild(t *testing.T) {
+	const conversations = 6500
+	require.Long(t)
+	t.Parallel()
+	r := newReplica(t)
+	r.log.Machine = fsm.New(group, conv.New(), move.New())
+	do := func(c fsm.Command) { r.write(1, func(int) fsm.Command { return c }) }
+	do(fsm.RaiseLevel{To: fsm.Level3})
+	r.create(conversations)
+	writeToAll := func() {
+		r.write(conversations, func(i int) fsm.Command { return fsmtest.Send(numbered(i), "ann", r.id(), "kettle") })
+	}
+	step := func(wantKnown bool) {
+		t.Helper()
+		if more, err := r.index.Follow(t.Context(), group); !more || err != nil || r.index.KnowsDeletions(group) != wantKnown {
+			t.Fatalf("more = %v (%v), want a backlog whose deletions are known: %v", more, err, wantKnown)
+		}
+	}
+	writeToAll()
+	r.index.ShortenSlices()
+	step(true)
+	i := 0
+	for !r.knows(numbered(i), "kettle") {
+		i++
+	}
+	var all shard.SlotSet
+	for slot := range shard.Slot(shard.Slots) {
+		all.Add(slot)
+	}
+	do(conv.Act{Conv: numbered(i), Sender: "ann", Device: "phone", ClientID: r.id(), Type: chat.Redact, Target: 2})
+	do(move.Begin{Move: 2, Step: fsm.Sending, Slots: shard.SlotSetOf(shard.Slots - 1), Held: all})
+	step(true)
+	if r.knows(numbered(i), "kettle") {
+		t.Error("the deletion waits for the end of the rebuild")
+	}
+	writeToAll() // more changes than the replica remembers
+	step(false)
 }

@@ -12,7 +12,7 @@ import (
 const activityMax = 3000
 
 // activity remembers which conversations of a Raft group have changed recently, so that background jobs can skip the others. It is
-// replaced whenever rows appear or disappear without being written: at a snapshot installation, and at each step of a slot move.
+// replaced at a snapshot installation.
 type activity struct {
 	mu           sync.Mutex
 	newer, older map[[16]byte]uint64 // by key prefix, the log index of the conversation's latest change
@@ -68,6 +68,14 @@ func (a *activity) since(after uint64) (places [][16]byte, ok bool) {
 // If ok is false, the changes are not known and the caller must scan. That happens after a restart, a snapshot installation or a step of
 // a slot move, and when thousands of conversations have changed.
 func (v *View) ActiveSince(after uint64) (places [][16]byte, ok bool) {
+	if after < v.mem.heldAt {
+		return nil, false
+	}
+	return v.WrittenSince(after)
+}
+
+// WrittenSince is like [View.ActiveSince], but ignores that a slot move makes rows appear and disappear without writing them.
+func (v *View) WrittenSince(after uint64) (places [][16]byte, ok bool) {
 	if after > v.Index() {
 		return nil, false
 	}

@@ -187,7 +187,7 @@ func (g *GroupState) committed(index, term uint64, b *Batch, end rowbuf.Mark) {
 		g.cfg = *b.cfg
 	}
 	if b.held != nil {
-		g.holding, g.activity = b.held, newActivity(index)
+		g.holding, g.heldAt = b.held, index
 		g.dropChanges()
 	}
 	if end != 0 {

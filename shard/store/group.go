@@ -30,6 +30,7 @@ type GroupState struct {
 	pos       position
 	cfg       configuration
 	holding   *fsm.SlotOwnership // as the rows have it
+	heldAt    uint64             // the log index at which a batch last changed holding
 	activity  *activity          // set with writeMu held as well
 	users     *userFilter        // nil until a reader needs it
 	changes   *changeLog         // nil unless readers use it
@@ -94,7 +95,7 @@ func (g *GroupState) load() error {
 	g.gen++
 	g.revision++
 	g.dropChanges()
-	g.activity, g.users = newActivity(pos.index), nil
+	g.activity, g.heldAt, g.users = newActivity(pos.index), 0, nil
 	g.mu.Unlock()
 	return nil
 }

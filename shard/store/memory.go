@@ -32,6 +32,7 @@ type memory struct {
 
 	revision uint64
 	holding  *fsm.SlotOwnership
+	heldAt   uint64
 	activity *activity
 	users    *userFilter
 }
@@ -40,7 +41,7 @@ type memory struct {
 func (g *GroupState) memory() memory {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	m := memory{seq: g.frozenSeq, index: g.pos.index, revision: g.revision, holding: g.holding, activity: g.activity, users: g.users}
+	m := memory{seq: g.frozenSeq, index: g.pos.index, revision: g.revision, holding: g.holding, heldAt: g.heldAt, activity: g.activity, users: g.users}
 	if g.active != nil {
 		m.snaps[0] = g.active.buf.At(g.end)
 	}
