@@ -46,6 +46,7 @@ type load struct {
 	spent        float64 // seconds, by all jobs
 
 	foreground float64 // cores that the process uses for anything but jobs
+	mostlyJobs bool    // jobs use over a quarter of the cores, and everything else less
 	share      float64 // cores that the jobs share while users are served
 	delay      time.Duration
 }
@@ -146,6 +147,7 @@ func (b *Budget) sample(last *load) *load {
 
 	cores, used, jobs := l.usage.Cores, rate(l.usage.Used-last.usage.Used), rate(l.spent-last.spent)
 	l.foreground = used - 1.4*jobs // garbage collection adds to the cost of jobs
+	l.mostlyJobs = jobs > cores/4 && l.foreground < cores/4
 
 	l.delay = max(last.delay-elapsed, 0)
 	if rate(l.usage.Queued-last.usage.Queued) > runQueueMax*cores {

@@ -33,6 +33,10 @@ func TestShares(t *testing.T) {
 		"a follower":          {cpu: saturated, commands: -1, minimums: []float64{.01}, want: []float64{.5}},
 		"requests are queued": {cpu: saturated, commands: 50, minimums: []float64{.01, .25, Blocking}, want: []float64{.01, .25, 1}},
 		"a deadline":          {cpu: saturated, commands: 2, minimums: []float64{Late, .01}, want: []float64{1, .01}, late: []string{"backup"}},
+		"late tasks wait for each other": {
+			cpu: oversleeping{Virtual{Cores: 2, Used: 1.5}, time.Millisecond}, commands: 1,
+			minimums: []float64{Late, Late}, want: []float64{.5, .5}, late: []string{"backup", "compaction"},
+		},
 		"slow wake-ups": {
 			cpu: oversleeping{saturated, 10 * time.Millisecond}, commands: 50,
 			minimums: []float64{Late, .25}, want: []float64{Late, .25}, late: []string{"backup"},

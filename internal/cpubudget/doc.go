@@ -8,6 +8,6 @@
 //	B1  Jobs never wait while the process serves no users.
 //	B2  Otherwise they share half of the CPU time that requests leave, and at least a quarter of the cores. On a saturated machine, they
 //	    share nothing while requests are queuing or a job is late.
-//	B3  A task gets the minimum that it asks for, whatever the load and the other tasks.
+//	B3  A task gets the minimum that it asks for, however many requests there are. While mostly jobs run, late tasks take turns.
 //	B4  A nil Budget or Task imposes no limit.
 package cpubudget

@@ -108,6 +108,10 @@ func (t *Task) Pace() {
 	}
 	b.cpu.Park(wait)
 	t.since = mono.Now()
+	if b.current().mostlyJobs { // tasks that made up for waiting for each other would leave requests no gaps
+		t.owed = 0
+		return
+	}
 	earned := time.Duration(float64(t.since-now) * workPerWait) // on a busy process, the wait is much longer than requested
 	t.owed = max(min(t.owed-earned, 0), -time.Second)
 }
