@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/trace"
@@ -29,7 +30,8 @@ import (
 
 // Deps is what the routes stand on.
 type Deps struct {
-	CutOff func() bool // reports whether this process reaches no quorum; may be nil
+	CutOff func() bool       // reports whether this process reaches no quorum; may be nil
+	CPU    *cpubudget.Budget // nil means that the process is never overloaded
 
 	Backend   session.Backend
 	Marks     *session.Marks                                                              // of the whole node
@@ -99,7 +101,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s := &Server{
 		cfg: cfg, deps: deps, echo: echo.New(), eventsConfig: session.DefaultConfig(),
 		eventsDeps: session.Deps{
-			Clock:   deps.Clock,
+			Clock: deps.Clock, CPU: deps.CPU,
 			Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Tails: deps.Tails, Registry: deps.Registry, Logger: deps.Logger,
 		},
 		changes: session.Changes{Backend: deps.Backend, Presence: deps.Presence, Wait: cfg.ProposeWait},

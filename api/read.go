@@ -29,9 +29,9 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 
 // fetch answers a request as the WebSocket would.
 func (c *call) fetch(req wire.Request) (*wire.Reply, error) {
-	return timed(c, func(ctx context.Context) (*wire.Reply, error) {
+	return timed(c, c.s.eventsDeps.Shedding(func(ctx context.Context) (*wire.Reply, error) {
 		return session.FetchFor(ctx, c.s.deps.Backend, &c.who, req)
-	})
+	}))
 }
 
 func (s *Server) info(c *call) error {

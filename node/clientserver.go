@@ -195,7 +195,7 @@ func (n *base) handler(
 	}
 	routes = append(routes, n.scimRoute())
 	return api.New(api.DefaultConfig(), api.Deps{
-		Clock:   n.clock,
+		Clock: n.clock, CPU: n.cpu,
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Registry: deps.Registry,
 		Sender: deps.Sender, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,

@@ -15,7 +15,7 @@ import (
 
 // read queues a read request, so that it does not block the goroutine that receives frames.
 func (s *Session) read(req wire.Request, level wire.Level) {
-	s.enqueueRequest(req, level, s.shedding(func(ctx context.Context) (*wire.Reply, error) {
+	s.enqueueRequest(req, level, s.deps.Shedding(func(ctx context.Context) (*wire.Reply, error) {
 		if err := ctx.Err(); err != nil { // the request timed out while it was queued
 			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}

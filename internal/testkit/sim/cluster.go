@@ -44,6 +44,8 @@ type Config struct {
 	Level     fsm.Level // the initial feature level; 0 is the latest
 	Sizes     store.Sizes
 
+	Overloaded bool // every process sees no idle CPU time and a long run queue
+
 	// Configure may change the default settings before each start of a process.
 	Configure func(*Machine, *node.Config)
 

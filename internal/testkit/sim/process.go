@@ -62,7 +62,11 @@ func (m *Machine) Start() *Process {
 	}
 	m.process, m.disk.Hook = p, p.intercept
 	cfg, how := m.settings()
-	how.Machine = node.Machine{Network: p.Net, Disk: m.disk.Store(), WallClock: m.wallClock, Uptime: m.uptime, CPU: cpubudget.Virtual{Cores: 2}}
+	cpu := cpubudget.Virtual{Cores: 2}
+	if m.c.cfg.Overloaded {
+		cpu.Used, cpu.Queued = cpu.Cores, 1000
+	}
+	how.Machine = node.Machine{Network: p.Net, Disk: m.disk.Store(), WallClock: m.wallClock, Uptime: m.uptime, CPU: cpu}
 	how.Machine.Disk.Sizes = m.c.cfg.Sizes
 	m.c.running.Go(func() { p.exit(p.run(ctx, cfg, how)) })
 	return p
