@@ -22,7 +22,7 @@
 //	V7  A rejected command appends nothing. If the rejection depends on the conversation's state and not
 //	    only on the command, it is stored, and every retry with the same client ID gets the same
 //	    rejection. A conversation stores the latest [rows.RefusalsMax] rejections of each user, for up
-//	    to [rows.RefusersMax] users. From level 7, a UUIDv7 that is older than all IDs in a full list is rejected too.
+//	    to [rows.RefusersMax] users. From level 7, a UUIDv7 that is older than those in a full list is rejected too.
 //	V8  A user who has never been a member of a conversation gets the same response to every request as
 //	    if the conversation did not exist.
 //	V9  A message in an end-to-end encrypted conversation uses the latest key that precedes it, and no

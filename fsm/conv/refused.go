@@ -57,10 +57,15 @@ func (m *Machine) mayBeEvicted(list rows.Refusals, id *chat.ClientID) bool {
 	if _, timed := id.TimeMS(); !timed || len(list) < rows.RefusalsMax || m.tx.Level < fsm.Level7 || m.extending {
 		return false
 	}
-	return !slices.ContainsFunc(list, func(r rows.Refusal) bool {
-		_, timed := r.ID.TimeMS()
-		return !timed || bytes.Compare(r.ID[:], id[:]) < 0
-	})
+	later := false
+	for _, r := range list {
+		if ms, timed := r.ID.TimeMS(); timed && ms <= m.tx.TimeMS { // a device whose clock is ahead must not lock the others out
+			if later = bytes.Compare(r.ID[:], id[:]) > 0; !later {
+				break
+			}
+		}
+	}
+	return later
 }
 
 // mask hides a refusal from a user who never was a member, who could tell by it that the conversation exists (V8).

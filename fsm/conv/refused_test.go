@@ -114,12 +114,17 @@ func TestLateCopyOfAnEvictedRejection(t *testing.T) {
 		for n := range rows.RefusalsMax + 1 {
 			once(t, l, fsmtest.Send("g", "dee", id(uint64(100+n)), "x"))
 			once(t, l, fsmtest.Send("g", "eve", id(uint64(100+n)), "x"))
+			once(t, l, fsmtest.Send("g", "fay", fsmtest.ID(now+3_600_000, uint64(n)), "x"))
 		}
+		once(t, l, fsmtest.Send("g", "dee", fsmtest.IDv4(2), "x"))
 		if got := once(t, l, fsmtest.Send("g", "eve", id(100), "x")); got.Code != chat.NotFound && !got.Masked {
 			t.Errorf("level %d: a stranger gets %+v, which reveals the conversation", level, got)
 		}
-		once(t, l, fsmtest.Change("g", "ann", id(99), chat.Writer, "dee"))
-		for clientID, want := range map[chat.ClientID]chat.Code{id(100): want, id(101): chat.NotFound, id(999): chat.OK, fsmtest.IDv4(1): chat.OK} {
+		once(t, l, fsmtest.Change("g", "ann", id(99), chat.Writer, "dee", "fay"))
+		if got := once(t, l, fsmtest.Send("g", "fay", id(100), "x")); got.Code != chat.OK {
+			t.Errorf("level %d: after rejected IDs from the future, a current one gets %+v", level, got)
+		}
+		for clientID, want := range map[chat.ClientID]chat.Code{id(100): want, id(102): chat.NotFound, id(999): chat.OK, fsmtest.IDv4(1): chat.OK} {
 			if got := once(t, l, fsmtest.Send("g", "dee", clientID, "x")); got.Code != want {
 				t.Errorf("level %d: %s gets %+v, want code %q", level, clientID, got, want)
 			}

@@ -200,7 +200,7 @@ func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fs
 // actOrReact is like act. If the command is a [conv.React], edit is derived from it.
 func (m *Model) actOrReact(ms int64, salt chat.Salt, edit conv.Edit, react conv.React, got fsm.Result) fsm.Result {
 	c, in := edit.Act, m.Convs[edit.Conv]
-	if res, done := in.retried(ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := in.retried(m.level, ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != c.Type || e.Target != c.Target || !e.Erased() && !m.repeatsAct(edit, e) || react.Remove && !m.sameEmoji(react.Text, e.Body.Title)
 	}); done {
 		return res

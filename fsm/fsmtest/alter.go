@@ -54,7 +54,7 @@ func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, g
 	c, p, o := cmd.Alter, cmd.Permissions, cmd.Options
 	in := m.Convs[c.Conv]
 	text := change(cmd)
-	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := in.retried(m.level, ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != chat.Edit || e.Body.Text != text
 	}); done {
 		return res
@@ -150,7 +150,7 @@ func (m *Model) invite(ms int64, c conv.Invite) fsm.Result {
 
 func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) fsm.Result {
 	in := m.Convs[c.Conv]
-	if res, done := in.retried(ms, c.User, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := in.retried(m.level, ms, c.User, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != chat.MemberAdded || len(e.Body.Changes) != 1 || e.Body.Changes[0].User != c.User
 	}); done {
 		return res

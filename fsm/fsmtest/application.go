@@ -86,7 +86,7 @@ func (c *Conversation) startErasure(user, by chat.UserID) {
 
 func (m *Model) eraseAll(ms int64, salt chat.Salt, c conv.EraseAll, got fsm.Result) fsm.Result {
 	in, text := m.Convs[c.Conv], fmt.Sprintf(`{"erase_all":%q}`, c.User)
-	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return e.Type != chat.Edit || e.Body.Text != text }); done {
+	if res, done := in.retried(m.level, ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return e.Type != chat.Edit || e.Body.Text != text }); done {
 		return res
 	}
 	switch actor, author := in.acting(c.Actor), in.Standings()[c.User]; {

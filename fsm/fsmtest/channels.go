@@ -128,7 +128,7 @@ func (m *Model) setDefault(c conv.SetDefault) fsm.Result {
 
 func (m *Model) join(ms int64, salt chat.Salt, c conv.Join, got fsm.Result) fsm.Result {
 	in := m.Convs[c.Conv]
-	if res, done := in.retried(ms, c.User, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := in.retried(m.level, ms, c.User, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != chat.MemberAdded || len(e.Body.Changes) != 1 || e.Body.Changes[0].User != c.User
 	}); done {
 		return res

@@ -13,7 +13,7 @@ func (m *Model) delete(ms int64, salt chat.Salt, c conv.Delete, got fsm.Result) 
 			return gone.ack(last.Seq, true)
 		}
 	}
-	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(*chat.Entry) bool { return true }); done {
+	if res, done := in.retried(m.level, ms, c.Actor, c.ClientID, got, func(*chat.Entry) bool { return true }); done {
 		return res
 	}
 	s := in.acting(c.Actor)

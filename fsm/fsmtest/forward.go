@@ -86,7 +86,7 @@ func (c *Conversation) edited(msg *chat.Entry, cmd conv.Edit) editStructure {
 
 func (m *Model) setPreview(ms int64, salt chat.Salt, c conv.SetPreview, requestedBy chat.Seq, got fsm.Result) fsm.Result {
 	in := m.Convs[c.Conv]
-	if res, done := in.retried(ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := in.retried(m.level, ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != chat.Edit || e.Target != c.Target || !e.Erased() && e.Structure().Preview == nil
 	}); done {
 		return res

@@ -324,7 +324,7 @@ func (m *Model) append(ms int64, salt chat.Salt, c conv.Append, got fsm.Result) 
 	if conv == nil {
 		return m.first(ms, salt, c, message)
 	}
-	if res, done := conv.retried(ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := conv.retried(m.level, ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != chat.Message || e.Target != c.Target || !e.Erased() && !conv.repeats(e, c)
 	}); done {
 		return res
@@ -397,7 +397,7 @@ func sameBody(a, b chat.Body) bool {
 
 func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, got fsm.Result) fsm.Result {
 	conv := m.Convs[c.Conv]
-	if res, done := conv.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := conv.retried(m.level, ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type == chat.Message || e.Type == chat.Created || !slices.Equal(e.Body.Changes, c.Changes)
 	}); done {
 		return res

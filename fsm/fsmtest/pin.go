@@ -35,7 +35,7 @@ func (m *Model) pin(ms int64, salt chat.Salt, c conv.Pin, got fsm.Result) fsm.Re
 	if c.Unpin {
 		text = fmt.Sprintf(`{"unpin":%d}`, c.Target)
 	}
-	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := in.retried(m.level, ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != chat.Edit || e.Body.Text != text
 	}); done {
 		return res

@@ -21,6 +21,8 @@ type Refusal struct {
 	Args   chat.Args
 }
 
+const refusalsPerUser = 64
+
 // storedRejection is the message with which the model marks the result of a retry whose rejection was stored.
 const storedRejection = "stored rejection"
 
@@ -35,7 +37,7 @@ func checkRetryReason(got, want fsm.Result) error {
 
 // refuse refuses a command for what the conversation is now, for good.
 func (m *Model) refuse(cmd fsm.Command, code chat.Code) fsm.Result {
-	const perUser, users = 64, 1024
+	const users = 1024
 	e := origin(cmd)
 	c, user, id := m.Convs[e.Conv], e.Sender, e.ClientID
 	if !m.user(user) {
@@ -54,7 +56,7 @@ func (m *Model) refuse(cmd fsm.Command, code chat.Code) fsm.Result {
 		stored.Reason, stored.Args = m.got.Reason()
 	}
 	list := append(c.Refused[user], stored)
-	c.Refused[user] = list[max(0, len(list)-perUser):]
+	c.Refused[user] = list[max(0, len(list)-refusalsPerUser):]
 	return refuse(code)
 }
 
@@ -121,7 +123,9 @@ func entry(cmd fsm.Command, typ chat.EntryType, target chat.Seq, body chat.Body)
 }
 
 // retried answers a command whose conversation is missing, or whose client id is known or unusable.
-func (c *Conversation) retried(ms int64, user chat.UserID, id chat.ClientID, got fsm.Result, differs func(*chat.Entry) bool) (fsm.Result, bool) {
+func (c *Conversation) retried(
+	level fsm.Level, ms int64, user chat.UserID, id chat.ClientID, got fsm.Result, differs func(*chat.Entry) bool,
+) (fsm.Result, bool) {
 	if c == nil {
 		return refuse(chat.NotFound), true
 	}
@@ -132,10 +136,18 @@ func (c *Conversation) retried(ms int64, user chat.UserID, id chat.ClientID, got
 		return c.ack(e.Seq, true), true
 	}
 	code := c.badID(id, ms)
+	var past []string // the rejected IDs that have a time, which is not in the future
 	for _, r := range c.Refused[user] {
+		if at, timed := r.ID.TimeMS(); timed && at <= ms {
+			past = append(past, r.ID.String())
+		}
 		if r.ID == id && code == chat.OK {
 			return fsm.Refuse(r.Code, storedRejection).WithReason(r.Reason).WithArgs(r.Args), true
 		}
+	}
+	_, timed := id.TimeMS()
+	if code == chat.OK && level >= fsm.Level7 && timed && len(c.Refused[user]) == refusalsPerUser && past != nil && id.String() < slices.Min(past) {
+		code = chat.Expired
 	}
 	return refuse(code), code != chat.OK
 }

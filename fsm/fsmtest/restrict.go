@@ -61,7 +61,7 @@ func restrictionText(c conv.Restrict) string {
 
 func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Result) fsm.Result {
 	in, text := m.Convs[c.Conv], restrictionText(c)
-	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return e.Type != chat.Edit || e.Body.Text != text }); done {
+	if res, done := in.retried(m.level, ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return e.Type != chat.Edit || e.Body.Text != text }); done {
 		return res
 	}
 	actor, old, role := in.acting(c.Actor), in.Restriction(c.User), chat.NoRole

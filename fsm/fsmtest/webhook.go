@@ -54,7 +54,7 @@ func (c *Conversation) stopWebhooks(ms int64, salt chat.Salt, selected func(*web
 
 func (m *Model) takeOverWebhook(ms int64, salt chat.Salt, c conv.TakeOverWebhook, got fsm.Result) fsm.Result {
 	in := m.Convs[c.Conv]
-	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return !strings.HasSuffix(e.Body.Text, c.ID+`"}`) }); done {
+	if res, done := in.retried(m.level, ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return !strings.HasSuffix(e.Body.Text, c.ID+`"}`) }); done {
 		return res
 	}
 	w := in.webhooks[c.ID]
@@ -105,7 +105,7 @@ func (m *Model) reject(ms int64, salt chat.Salt, c conv.Reject, got fsm.Result) 
 	differs := func(e *chat.Entry) bool {
 		return e.Type != chat.Message && e.EditedMessage() == 0 && (e.Type != chat.React || m.level < fsm.Level5)
 	}
-	if res, done := in.retried(ms, c.Sender, c.ClientID, got, differs); done {
+	if res, done := in.retried(m.level, ms, c.Sender, c.ClientID, got, differs); done {
 		return res
 	}
 	if !in.Standings()[c.Sender].member() {
@@ -168,7 +168,7 @@ func (m *Model) postWebhook(ms int64, salt chat.Salt, c conv.PostWebhook, got fs
 		Conv: c.Conv, Sender: chat.UserID("hook:" + name + ":" + id), Device: "hook", ClientID: c.ClientID,
 		Text: c.Text, Mentions: c.Mentions, Everyone: c.Everyone, Rewritten: c.Rewritten,
 	}
-	if res, done := in.retried(ms, message.Sender, c.ClientID, got, func(e *chat.Entry) bool {
+	if res, done := in.retried(m.level, ms, message.Sender, c.ClientID, got, func(e *chat.Entry) bool {
 		return !c.Rejected && !c.Rewritten && !e.Erased() && !e.Structure().Rewritten && e.Body.Text != c.Text
 	}); done {
 		return res
