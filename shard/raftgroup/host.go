@@ -231,6 +231,9 @@ func (h *Host) Remove(g shard.GroupID) error {
 	h.Stop(g)
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if h.closed { // the replica may still be stopping
+		return errStopping
+	}
 	if h.groups[g].Load() != nil {
 		return fmt.Errorf("the local replica of group %d was restarted while it was being removed", g)
 	}
