@@ -23,15 +23,19 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 	}
 	ctx, cancel := context.WithTimeout(c.ctx(), c.s.cfg.ReadWait)
 	defer cancel()
-	v, err = read(ctx)
+	if c.query.Has("wait") { // a long poll is a delivery
+		v, err = read(ctx)
+	} else {
+		v, err = session.ReadOrShed(ctx, &c.s.eventsDeps, read)
+	}
 	return v, ended(ctx, err)
 }
 
 // fetch answers a request as the WebSocket would.
 func (c *call) fetch(req wire.Request) (*wire.Reply, error) {
-	return timed(c, c.s.eventsDeps.Shedding(func(ctx context.Context) (*wire.Reply, error) {
+	return timed(c, func(ctx context.Context) (*wire.Reply, error) {
 		return session.FetchFor(ctx, c.s.deps.Backend, &c.who, req)
-	}))
+	})
 }
 
 func (s *Server) info(c *call) error {

@@ -15,7 +15,7 @@ import (
 
 // read queues a read request, so that it does not block the goroutine that receives frames.
 func (s *Session) read(req wire.Request, level wire.Level) {
-	s.enqueueRequest(req, level, s.deps.Shedding(func(ctx context.Context) (*wire.Reply, error) {
+	fetch := func(ctx context.Context) (*wire.Reply, error) {
 		if err := ctx.Err(); err != nil { // the request timed out while it was queued
 			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}
@@ -27,7 +27,8 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 			return rep, guest.Filter(ctx, s.deps.Backend, &s.who, rep)
 		}
 		return FetchFor(ctx, s.deps.Backend, &s.who, req)
-	}))
+	}
+	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) { return ReadOrShed(ctx, s.deps, fetch) })
 }
 
 // fetcher performs the read for a request. It is called again if the output queue had no space for its result.

@@ -16,6 +16,7 @@ import (
 )
 
 func TestOverloadedCluster(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // the limit on reads depends on it
 	const within = 16 * time.Second
 	cfg := sim.Config{Overloaded: true, Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.Storage.EraseWithin = within }}
 	simulateChat(t, "keeps its leaders and purges in time", cfg, func(t *testing.T, c *chatting) {
@@ -46,7 +47,7 @@ func TestOverloadedCluster(t *testing.T) {
 		c.Net.Impair(simnet.Rule{Match: simnet.Between(front.Host, c.Nodes[0].Host, c.Nodes[1].Host, c.Nodes[2].Host), Delay: 100 * time.Millisecond})
 		var served, rejected atomic.Int64
 		var reads sync.WaitGroup
-		for range 100 * runtime.GOMAXPROCS(0) {
+		for range 200 {
 			reads.Go(func() {
 				switch status, body, err := c.try(front, token("ann"), http.MethodGet, "/v1/conversations/tea", "", nil); {
 				case status == http.StatusOK:
