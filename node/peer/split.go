@@ -115,8 +115,9 @@ func (s *splitter) end(err error) {
 
 // handle finds out what a connection is and hands it over.
 func (s *splitter) handle(raw net.Conn) {
-	stop := context.AfterFunc(s.ctx, func() { raw.SetDeadline(time.Unix(1, 0)) }) //nolint:errcheck // a closed one needs none
+	// In the other order, this deadline could replace that of a cancellation.
 	raw.SetDeadline(time.Now().Add(s.cfg.HandshakeTime))                          //nolint:errcheck // reading tells
+	stop := context.AfterFunc(s.ctx, func() { raw.SetDeadline(time.Unix(1, 0)) }) //nolint:errcheck // a closed one needs none
 	to, c, err := s.sort(raw)
 	if err == nil && stop() {
 		err = c.SetDeadline(time.Time{})
