@@ -68,6 +68,9 @@ func (g *Group) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress) (r
 
 // AppendEntries sends m; it waits while too many are in flight.
 func (pl *pipeline) AppendEntries(m *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	if pl.g.deposed(m.Term) {
+		return nil, raft.ErrLeadershipLost
+	}
 	trim(m)
 	if len(m.Entries) >= RequestEntriesMax {
 		pl.g.widen(m) // there may be more than Raft sends at a time

@@ -120,6 +120,9 @@ func (g *Group) AppendEntries(id raft.ServerID, _ raft.ServerAddress, m *raft.Ap
 	if err != nil {
 		return err
 	}
+	if g.deposed(m.Term) {
+		return raft.ErrLeadershipLost
+	}
 	trim(m)
 	resend := backoff.Policy{Min: 10 * time.Millisecond, Max: 160 * time.Millisecond}
 	for failures := 1; ; failures++ {
@@ -133,6 +136,10 @@ func (g *Group) AppendEntries(id raft.ServerID, _ raft.ServerAddress, m *raft.Ap
 		}
 	}
 }
+
+// deposed reports whether the replica has seen a later term than that of a request which Raft has just built. The request may then have
+// entries and a commit index of the next leader, because Raft's replication keeps reading the log for a while after it has stepped down.
+func (g *Group) deposed(term uint64) bool { return g.opts.CurrentTerm() > term }
 
 // exchange sends entries once, when the peer can be reached, and takes the
 // answer. What the log has gained meanwhile goes with them.

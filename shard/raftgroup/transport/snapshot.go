@@ -83,6 +83,9 @@ func decodeSnapshotHead(b []byte, from shard.NodeID) (shard.GroupID, *raft.Insta
 func (g *Group) InstallSnapshot(
 	id raft.ServerID, _ raft.ServerAddress, m *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
+	if g.deposed(m.Term) {
+		return raft.ErrLeadershipLost
+	}
 	to := shard.NodeID(id)
 	p, err := g.hub.peer(to)
 	if err != nil {

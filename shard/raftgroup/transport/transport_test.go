@@ -761,3 +761,28 @@ func fastIn7(term uint64, answer func()) bool {
 	}
 	return term == 7
 }
+
+func TestDeposedLeaderSendsNothing(t *testing.T) {
+	t.Parallel()
+	all := &ends{at: make(map[shard.NodeID]string)}
+	a, b := open(t, all, "a", nil), open(t, all, "b", nil)
+	m := request()
+	a.term = m.Term + 1
+	go b.serve()
+	a.connect(t, "b")
+	pipe, err := a.group.AppendEntriesPipeline("b", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pipe.Close()
+	_, piped := pipe.AppendEntries(m, new(raft.AppendEntriesResponse))
+	for name, err := range map[string]error{
+		"pipelined entries": piped,
+		"entries":           a.group.AppendEntries("b", "", m, new(raft.AppendEntriesResponse)),
+		"a snapshot":        a.group.InstallSnapshot("b", "", &raft.InstallSnapshotRequest{Term: m.Term}, new(raft.InstallSnapshotResponse), nil),
+	} {
+		if !errors.Is(err, raft.ErrLeadershipLost) {
+			t.Errorf("sending %s returned %v", name, err)
+		}
+	}
+}
