@@ -216,7 +216,7 @@ func (n *Node) serveAndFollow(ctx context.Context, rpc, enrolments net.Listener,
 			n.log.Debug("peer port closed", "err", err)
 		}
 	}()
-	n.onStop("peer server", func() { server.Close(); <-served })
+	n.onStop("peer server", func() { rpc.Close(); server.Close(); <-served }) // gRPC would wait for the listener while holding a lock
 	n.background("tunnels", func(ctx context.Context) { n.pool.ServeTunnels(ctx, n.tunnels, server.Admit) })
 	n.background("finder", n.agent.Find)
 	if err := n.agent.Admit(ctx, m); err != nil {

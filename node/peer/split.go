@@ -253,18 +253,19 @@ func (p *part) Accept() (net.Conn, error) {
 // Close implements net.Listener. The last of them closes the port and
 // waits.
 func (p *part) Close() (err error) {
+	last := false
 	p.once.Do(func() {
 		close(p.closed)
 		p.s.mu.Lock()
 		p.s.open--
-		last := p.s.open == 0
+		last = p.s.open == 0
 		p.s.mu.Unlock()
-		if last {
-			p.s.cancel()
-			err = p.s.l.Close()
-			p.s.wg.Wait()
-		}
 	})
+	if last {
+		p.s.cancel()
+		err = p.s.l.Close()
+		p.s.wg.Wait()
+	}
 	return err
 }
 
