@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
 )
 
@@ -191,9 +192,10 @@ func TestAbortStopsRaftFirst(t *testing.T) {
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
 	n, err := New(t.Context(), c, Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
-	if err != nil || !n.Leads(1) {
-		t.Fatalf("New = %v, want a leader", err)
+	if err != nil {
+		t.Fatal(err)
 	}
+	wait.True(t, "the node leads", func() bool { return n.Leads(1) })
 	n.onStop("a component that may be stuck", func() {
 		if n.Leads(1) {
 			t.Error("the node still leads")

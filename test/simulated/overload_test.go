@@ -26,6 +26,9 @@ func TestOverloadedCluster(t *testing.T) {
 		c.create("tea", "ann")
 		seq := c.send(c.Nodes[0], "tea", "ann", secret).Seq
 		c.chat(within, time.Second)
+		if len(filesWith(dataDir(c.Nodes[0], ""), secret)) == 0 {
+			t.Fatal("the text is not on disk, so its absence would prove nothing")
+		}
 		c.call(c.Nodes[0], "ann", http.MethodDelete, fmt.Sprint("/v1/conversations/tea/messages/", seq), struct{}{}, nil)
 		c.chat(within, time.Second)
 		for _, m := range c.Nodes {
