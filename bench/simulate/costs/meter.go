@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/node"
 )
 
 // idleSeconds is a multiple of the intervals of pings and frequent jobs, so that the background work repeats with this period.
@@ -73,19 +74,13 @@ type meter struct {
 	began   time.Time
 	second  int     // at which the last window ended
 	totals  counts  // at that time
-	ownRows float64 // that the nodes read in order to report their metrics once
+	ownRows float64 // that the nodes have read in order to report their metrics
 	idle    [idleSeconds]counts
 }
 
-func newMeter(ctx context.Context, c *sim.Cluster) (*meter, error) {
-	m := &meter{cluster: c}
-	first, err := m.read(ctx)
-	if err != nil {
-		return nil, err
-	}
-	m.began = time.Now()
+func newMeter(ctx context.Context, c *sim.Cluster) (m *meter, err error) {
+	m = &meter{cluster: c, began: time.Now()}
 	m.totals, err = m.read(ctx)
-	m.ownRows = m.totals[keyRows] - first[keyRows]
 	return m, err
 }
 
@@ -103,7 +98,6 @@ func (m *meter) observe(ctx context.Context, tail time.Duration, fn func(context
 	m.second = w.to
 	m.totals, err = m.read(ctx)
 	w.counts.add(m.totals, 1)
-	w.counts[keyRows] -= m.ownRows
 	return w, err
 }
 
@@ -141,19 +135,31 @@ func (m *meter) idleCost() Cost {
 
 // read returns the current totals.
 func (m *meter) read(ctx context.Context) (counts, error) {
-	totals := counts{keyBytes: float64(m.cluster.Net.Bytes(sim.PeerPort))}
+	rows := m.rowsRead()
+	totals := counts{keyBytes: float64(m.cluster.Net.Bytes(sim.PeerPort)), keyRows: rows - m.ownRows}
 	var mu sync.Mutex
-	errs := launch.Together(m.cluster.Nodes, func(node *sim.Machine) error {
-		c, err := scrape(ctx, m.cluster.HTTP, node.Client())
+	errs := launch.Together(m.cluster.Nodes, func(machine *sim.Machine) error {
+		c, err := scrape(ctx, m.cluster.HTTP, machine.Client())
 		if err != nil {
-			return fmt.Errorf("read the metrics of %s: %w", node.ID(), err)
+			return fmt.Errorf("read the metrics of %s: %w", machine.ID(), err)
 		}
 		mu.Lock()
 		defer mu.Unlock()
 		totals.add(c, 1)
 		return nil
 	})
+	m.ownRows += m.rowsRead() - rows
 	return totals, errors.Join(errs...)
+}
+
+// rowsRead asks the stores directly. The metric includes an unpredictable part of the rows that its own request reads.
+func (m *meter) rowsRead() (rows float64) {
+	for _, machine := range m.cluster.Nodes {
+		if p := machine.Process(); p != nil { // otherwise the request for its metrics fails
+			p.Inspect(func(n *node.Node) { rows += float64(n.Stores().State.RowsRead()) })
+		}
+	}
+	return rows
 }
 
 func scrape(ctx context.Context, client *http.Client, address string) (counts, error) {
@@ -172,15 +178,13 @@ func scrape(ctx context.Context, client *http.Client, address string) (counts, e
 		series, value, _ := strings.Cut(lines.Text(), " ")
 		if kind, ok := strings.CutPrefix(series, `chatnode_peer_requests_total{kind="`); ok {
 			c[strings.TrimSuffix(kind, `"}`)], err = strconv.ParseFloat(value, 64)
-		} else if series == "chatnode_state_rows_read_total" {
-			c[keyRows], err = strconv.ParseFloat(value, 64)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	if _, ok := c[keyRows]; !ok || len(c) == 1 {
-		return nil, errors.Join(fmt.Errorf("the response (%s) lacks the counters of rows or peer requests", resp.Status), lines.Err())
+	if len(c) == 0 {
+		return nil, errors.Join(fmt.Errorf("the response (%s) lacks the counters of peer requests", resp.Status), lines.Err())
 	}
 	return c, lines.Err()
 }
