@@ -11,9 +11,9 @@ import (
 // connections. A conversation with many subscribers therefore notifies them in batches (called slices), each when the writers have
 // nearly finished the previous one.
 const (
-	slicePerProc = 128 // watchers in one slice, for each CPU core
-	slicesAtOnce = 8   // an audience of up to this many slices is notified without pauses, which takes a few milliseconds
-	stallFactor  = 8   // watchers that take this many times as long as expected are not waited for
+	slicePerProc = 32 // watchers in one slice, for each CPU core; other messages wait for a slice at each step of their way
+	slicesAtOnce = 32 // an audience of up to this many slices is notified without pauses, which takes a few milliseconds
+	stallFactor  = 8  // watchers that take this many times as long as expected are not waited for
 
 	// A conversation uses at most 1/roundFactor of the writers' time. The pause between its rounds saves CPU time, because a round delivers
 	// several entries together.
@@ -40,7 +40,7 @@ type pace struct {
 func newPace(now int64) pace {
 	procs := runtime.GOMAXPROCS(0)
 	const write = 10 * time.Microsecond // initial estimate, used for the first slices
-	return pace{slice: slicePerProc * procs, cost: max(write/time.Duration(procs), costLeast), calledAt: now}
+	return pace{slice: max(slicePerProc*procs, roundsFrom), cost: max(write/time.Duration(procs), costLeast), calledAt: now}
 }
 
 // atOnce returns the maximum number of subscribed sessions that are notified without a pause.
