@@ -399,3 +399,25 @@ func TestNewLeaderComparesAClockThatDecidedAlone(t *testing.T) {
 		all[0].want(0, 0)
 	})
 }
+
+// A front-end has no saved time, so nothing tells it that its clock is wrong until the nodes respond.
+func TestStartWithoutWitnessesIsInDoubt(t *testing.T) {
+	for _, wrong := range []time.Duration{years, -years} {
+		synctest.Test(t, func(t *testing.T) {
+			all := newCluster(t, 3)
+			frontend := &machine{t: t, voters: all}
+			frontend.set(wrong)
+			frontend.start()
+			frontend.want(wrong, wrong)
+			frontend.wantStatus(Status{}, true)
+			all[0].start()
+			settle()
+			frontend.wantStatus(Status{}, true)
+			all[1].start()
+			all[2].start()
+			settle()
+			frontend.want(0, 0)
+			frontend.wantStatus(Status{OffsetMS: wrong.Milliseconds(), Outvoted: true}, false)
+		})
+	}
+}

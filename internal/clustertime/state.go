@@ -101,12 +101,15 @@ func (s *state) expiry(system offset) offset {
 // inDoubt reports whether now may be wrong.
 func (s *state) inDoubt(system offset) bool {
 	switch now := s.now(system); {
-	case !s.known, s.jumpedAlone(), now != s.current(system):
+	case !s.known, s.unchecked(), s.jumpedAlone(), now != s.current(system):
 		return true
 	default:
 		return now != system && (s.vote != confirmed || !system.within(Tolerance, s.system))
 	}
 }
+
+// unchecked reports whether the process uses its own clock only because too few others have responded.
+func (s *state) unchecked() bool { return s.unheard || !s.verified && s.vote == noMajority }
 
 // jumpedAlone reports whether the process has started far from its saved time, and uses its own clock because too few others responded.
 func (s *state) jumpedAlone() bool {
