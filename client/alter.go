@@ -61,6 +61,13 @@ type Changes struct {
 	SetTopic    *chat.Permission `json:"set_topic,omitempty"`    // who can change the topic
 }
 
+// Permissions returns the permissions that ch changes.
+func (ch Changes) Permissions() chat.Permissions {
+	return chat.Permissions{
+		Post: valueOf(ch.Post), Invite: valueOf(ch.Invite), Everyone: valueOf(ch.Everyone), PinMessages: valueOf(ch.PinMessages), SetTopic: valueOf(ch.SetTopic),
+	}
+}
+
 // Alter updates the settings of a conversation. The caller must be an admin of the conversation, unless only the topic changes and the
 // conversation lets members set it.
 func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.Ack, error) {
@@ -72,9 +79,7 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 		set(&to.Open, ch.Open, chat.AlterOpen) |
 		set(&to.RetentionMS, ch.RetentionMS, chat.AlterRetention) |
 		set(&to.SlowMS, ch.SlowMS, chat.AlterSlow)
-	req.Permissions = chat.Permissions{
-		Post: valueOf(ch.Post), Invite: valueOf(ch.Invite), Everyone: valueOf(ch.Everyone), PinMessages: valueOf(ch.PinMessages), SetTopic: valueOf(ch.SetTopic),
-	}
+	req.Permissions = ch.Permissions()
 	req.Listed, req.Policy, req.ShareHistory, req.Data = ch.Listed, valueOf(ch.Policy), ch.ShareHistory, ch.Data
 	if err := c.checkSettings("alter", req.Permissions, req.Data, req.Listed != nil || req.Policy != 0 || req.ShareHistory); err != nil {
 		return chat.Ack{}, err
@@ -114,9 +119,9 @@ func (c *Client) checkSettings(op string, p chat.Permissions, data chat.Data, ot
 	if code, msg := data.Check(); code != chat.OK {
 		return fault(op, code, msg, nil)
 	}
-	switch {
-	case p.PinMessages != "" || p.SetTopic != "":
-		return c.requireFeature(6, op, "member_permissions", "the settings pin_messages and set_topic")
+	switch f := p.Newest(); {
+	case f.Level > 4:
+		return c.requireFeature(f.Level, op, f.Feature, "the settings "+chat.PermissionNames(f.Level, "and"))
 	case others || data != "" || p.Invite != "" || p.Everyone != "":
 		return c.requireLevel4(op, "channels", "the settings invite, everyone, listed and data, or changing the history policy")
 	case p.Post != "":

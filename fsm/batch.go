@@ -61,9 +61,7 @@ func (w *BatchWriter) Add(salt chat.Salt, cmd []byte) {
 		w.Reset()
 		w.buf = append(w.buf, make([]byte, batchHeader)...)
 	}
-	if v, n := consumeVarint(cmd); n > 0 {
-		w.level = max(w.level, LevelOf(Tag(v>>3)))
-	}
+	w.level = max(w.level, Needs(cmd))
 	w.buf = binary.LittleEndian.AppendUint32(w.buf, uint32(len(cmd)))
 	w.buf = append(w.buf, salt[:]...)
 	w.buf = append(w.buf, cmd...)

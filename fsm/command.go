@@ -46,8 +46,8 @@ func Encode(dst []byte, c Command) []byte {
 // Deferrable reports whether an encoded command may wait for a fraction of a second to share a Raft log entry with others. No user waits for
 // the result of such a command, and no sender proposes them one after another.
 func Deferrable(cmd []byte) bool {
-	v, _ := consumeVarint(cmd)
-	return Tag(v>>3) == TagMarks || Tag(v>>3) == TagPushed
+	tag := tagOf(cmd)
+	return tag == TagMarks || tag == TagPushed
 }
 
 const opDecode = "decode command"
@@ -69,7 +69,7 @@ func CheckCommand(holds Level, b []byte, body ...func(Tag, []byte) error) error 
 	if err != nil {
 		return err
 	}
-	if need := LevelOf(tag); need > holds {
+	if need := Needs(b); need > holds {
 		return holds.tooLow(need)
 	}
 	switch tag {

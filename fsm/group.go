@@ -156,7 +156,7 @@ func (g *group) apply(cmd []byte) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if LevelOf(tag) > g.tx.Level {
+	if Needs(cmd) > g.tx.Level {
 		return Refuse(chat.UnsupportedVer, "this operation requires a higher feature level than the Raft group has: see `chatnode upgrade`"), nil
 	}
 	switch tag {

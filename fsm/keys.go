@@ -8,45 +8,10 @@ import (
 )
 
 // Every key of a group begins with the group (u32, big-endian) and one byte
-// that says whose rows follow, so that no two owners can collide.
+// that says whose rows follow, so that no two owners can collide. The file rowkinds.go declares the other areas.
 const (
-	AreaStore   byte = 0x00 // the store's own: applied index, configuration, …
-	AreaGroup   byte = 0x01 // rows of the machine about the whole group: level
-	AreaConv    byte = 0x02 // conversations: hash64 (slot first) ‖ idhash ‖ kind ‖ …
-	AreaMeta    byte = 0x03 // rows of the meta machine
-	AreaFeed    byte = 0x04 // what lists show of conversations: hash64 (slot first) ‖ idhash ‖ kind ‖ …
-	AreaMark    byte = 0x05 // how far users have read, by user: hash64 ‖ idhash ‖ user ‖ conversation
-	AreaUser    byte = 0x06 // users: hash64 (slot first) ‖ idhash ‖ kind ‖ …
-	AreaHandle  byte = 0x07 // handles: hash64 (slot first) ‖ idhash
-	AreaDue     byte = 0x08 // of what users are to be told: hash64 (slot first) ‖ idhash
-	AreaMove    byte = 0x09 // of a move of slots that is under way: letter ‖ …
-	AreaMention byte = 0x0c // messages that mention users, by user: hash64 ‖ idhash ‖ user ‖ time ‖ …
-	AreaFile    byte = 0x0d // uploaded files: hash64 (slot first) ‖ idhash ‖ file id
-	AreaSummary byte = 0x0f // what an append needs of a conversation that is not in memory: hash64 (slot first) ‖ idhash
-	AreaRoster  byte = 0x11 // the people whom an identity provider pushes: hash64 (slot first) ‖ idhash ‖ kind ‖ …
-	AreaListing byte = 0x15 // the channels in the channel directory: hash64 (slot first) ‖ idhash
-	AreaChange  byte = 0x12 // the change index: slot ‖ padding ‖ offset
-	AreaWebhook byte = 0x13 // cluster webhooks: hash64 (slot first) ‖ idhash
-	AreaRequest byte = 0x17 // remembered requests: slot ‖ bucket
-	AreaAuthor  byte = 0x18 // conversations by author: user ‖ 0 ‖ conversation
-
-	AreaEmailDue byte = 0x1b // pending email notices: hash64 (slot first) ‖ idhash
-
-	AreaOutbox     byte = 0x2b // pending account emails: hash64 (slot first) ‖ idhash
-	AreaEmailUsage byte = 0x2c // the cluster's counts of sent emails: hash64 (slot first) ‖ idhash
-
-	AreaWorkspace byte = 0x3c // the workspace's name and logo: hash64 (slot first) ‖ idhash
-
-	AreaTimer byte = 0x36 // scheduled messages and reminders by due time: time ‖ user ‖ 0 ‖ ID
-
-	AreaEmoji byte = 0x3d // custom emoji: hash64 (slot first) ‖ idhash ‖ kind ‖ name
-
-	AreaListIndex    byte = 0x2d // list indexes: hash64 (slot first) ‖ idhash
-	AreaListTracking byte = 0x2e // the slots whose changes are recorded for list indexes: slot
-	AreaUnindexed    byte = 0x2f // changes that a list index lacks: conversation ‖ 0 ‖ user
-	AreaAwake        byte = 0x30 // conversations that may become dormant: time ‖ conversation
-
-	AreaEnd byte = 0xff // behind all areas
+	AreaStore byte = 0x00 // the store's own: applied index, configuration, …
+	AreaEnd   byte = 0xff // behind all areas
 )
 
 // GroupBytes is the length of the group's prefix of every key. Checksums cover

@@ -16,7 +16,7 @@ type Level uint32
 
 // The feature levels. A released level is frozen: its commands, rows and results never change.
 // New commands, rows and peer messages belong to the newest level. Give a new command that level
-// in the table in tags.go, and describe the feature in [Level.Brings].
+// in tags.go, and describe the feature in [Level.Brings].
 const (
 	Level1      Level = 1 // released in 0.1.0
 	Level2      Level = 2 // released in 0.2.0
@@ -102,8 +102,7 @@ func (l Level) Allow(cmd []byte) error {
 	if l >= LevelMax {
 		return nil // this binary cannot encode a command of a higher level
 	}
-	v, _ := consumeVarint(cmd)
-	if need := LevelOf(Tag(v >> 3)); need > l {
+	if need := Needs(cmd); need > l {
 		return l.tooLow(need)
 	}
 	return nil

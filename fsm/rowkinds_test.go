@@ -1,7 +1,6 @@
 package fsm_test
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -31,7 +30,7 @@ func declaredKinds(t *testing.T) map[rowKind]string {
 		{fsm.AreaRoster, "user/*.go", `\broster[A-Z]\w* +byte += ` + value},
 		{fsm.AreaMeta, "meta/*.go", `\brow[A-Z]\w* +byte += ` + value},
 		{fsm.AreaGroup, "*.go */*.go conv/*/*.go", `(?:AreaGroup\)?,|GroupKey\([\w.]+,|\w +=) ('[A-Z]')`},
-		{fsm.AreaGroup, "rowslot.go", `('\w'): `},
+		{fsm.AreaGroup, "rowkinds.go", `kind\{('\w'),`},
 	} {
 		pattern := regexp.MustCompile(in.pattern)
 		for glob := range strings.FieldsSeq(in.files) {
@@ -56,13 +55,13 @@ func declaredKinds(t *testing.T) map[rowKind]string {
 
 // TestEveryRowKindHasPolicies compares the registry with the source code. [fsm.MustHandlers] checks that the handlers exist.
 func TestEveryRowKindHasPolicies(t *testing.T) {
-	declared, registered, areas := declaredKinds(t), map[rowKind]bool{}, map[byte]bool{}
+	declared, registered := declaredKinds(t), map[rowKind]bool{}
 	for _, k := range fsm.RowKinds {
 		id := rowKind{k.Area, k.Kind}
 		if registered[id] || k.Kind != 0 && declared[id] == "" || k.Level == 0 || k.Subject == 0 {
 			t.Errorf("the kind %x is registered twice, is not declared, or lacks its level or subject", id)
 		}
-		registered[id], areas[k.Area] = true, true
+		registered[id] = true
 		decided := func(p fsm.Policy, stages ...fsm.Stage) bool {
 			return p.Reason != "" || slices.Contains(stages, p.Stage)
 		}
@@ -80,10 +79,19 @@ func TestEveryRowKindHasPolicies(t *testing.T) {
 			t.Errorf("%s declares a kind of row: add it to fsm/rowkinds.go", where)
 		}
 	}
-	for area := range fsm.AreaEnd { // TestEveryRowHasASlot requires a slot rule for every area
-		if _, _, err := fsm.SlotOfRow(append([]byte{area}, bytes.Repeat([]byte{1}, 64)...)); err == nil && !areas[area] {
-			t.Errorf("add the area %#02x to fsm/rowkinds.go", area)
+}
+
+// The order follows from the initialization of package variables, which a new dependency between them could change.
+func TestOrderOfRestoreHandlers(t *testing.T) {
+	var got []string
+	want := []string{"accounts", "deleted users", "scheduled", "scim", "messages", "settings", "invitations", "members", "restrictions", "webhooks"}
+	for _, k := range fsm.RowKinds {
+		if name := k.Restore.Handler; slices.Contains(want, name) && !slices.Contains(got, name) {
+			got = append(got, name)
 		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("a restore runs its handlers in the order %q, want %q", got, want)
 	}
 }
 

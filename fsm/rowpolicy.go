@@ -7,12 +7,47 @@ import (
 
 // RowKind describes one kind of row, and what an export, the erasure of a user and a restore do with it. [RowKinds] lists all of them.
 type RowKind struct {
-	Area    byte
+	Area byte
+	kind
+}
+
+type kind struct {
 	Kind    byte // the byte that identifies the kind within the area; 0 if the area has only one kind
 	Level   Level
 	Subject Subject
 
 	Export, Erasure, Restore Policy
+}
+
+type kinds []kind
+
+// letter is a kind in [AreaGroup], where each kind has its own slot rule.
+type letter struct {
+	rule slotRule
+	kind
+}
+
+// RowKinds lists the kinds of rows that rowkinds.go declares.
+var RowKinds []RowKind
+
+// area declares a key area.
+func area(id byte, rule slotRule, list kinds) byte {
+	if len(list) == 0 || slices.ContainsFunc(RowKinds, func(k RowKind) bool { return k.Area == id }) {
+		panic(fmt.Sprintf("fsm: the key area %#02x is declared twice, or has no kind of row", id))
+	}
+	areas[id] = rule
+	for _, k := range list {
+		RowKinds = append(RowKinds, RowKind{id, k})
+	}
+	return id
+}
+
+func lettered(id byte, list []letter) byte {
+	var all kinds
+	for _, l := range list {
+		letters[l.Kind], all = l.rule, append(all, l.kind)
+	}
+	return area(id, slotRule{}, all)
 }
 
 // Subject tells where to find the user whom a row describes.

@@ -17,73 +17,11 @@ type slotRule struct {
 	stays  bool                                         // the row describes the group itself and never moves
 }
 
-// areas holds the [slotRule] for each key area (section of the key space) of a Raft group that stores conversations, except
-// [AreaGroup].
-var areas = [256]slotRule{
-	AreaConv:    {slot: byPlace, placed: true},
-	AreaFeed:    {slot: byPlace, placed: true},
-	AreaMark:    {slot: byMark},
-	AreaUser:    {slot: byPlace, placed: true},
-	AreaRoster:  {slot: byPlace, placed: true},
-	AreaHandle:  {slot: byPlace, placed: true},
-	AreaChange:  {slot: bySlot, placed: true},
-	AreaRequest: {slot: bySlot, placed: true},
-	AreaWebhook: {slot: byPlace, placed: true},
-	AreaDue:     {slot: byPlace, placed: true},
-	AreaListing: {slot: byPlace, placed: true},
-	AreaMove:    {stays: true},
-	AreaMention: {slot: byMention},
-	AreaAuthor:  {slot: bySecondID},
-	AreaFile:    {slot: byPlace, placed: true},
-	AreaSummary: {slot: byPlace, placed: true},
+// spread returns the rule of rows that are not sorted by slot.
+func spread(slot func([]byte) (shard.Slot, bool)) slotRule { return slotRule{slot: slot} }
 
-	AreaEmailDue: {slot: byPlace, placed: true},
-
-	AreaOutbox:     {slot: byPlace, placed: true},
-	AreaEmailUsage: {slot: byPlace, placed: true},
-
-	AreaWorkspace: {slot: byPlace, placed: true},
-
-	AreaTimer: {slot: byFirstIDAfterTime},
-
-	AreaEmoji: {slot: byPlace, placed: true},
-
-	AreaListIndex:    {slot: byPlace, placed: true},
-	AreaListTracking: {slot: bySlot, placed: true},
-	AreaUnindexed:    {slot: byFirstID},
-	AreaAwake:        {slot: byIDAfterTime},
-}
-
-// letters holds the [slotRule] for each kind of row in [AreaGroup], indexed by the letter in the key that identifies the kind.
-var letters = [256]slotRule{
-	'D': {slot: byID},     // a deleted user
-	'E': {slot: byID},     // a deleted conversation
-	'G': {slot: byID},     // a deleted conversation whose entries are to be removed
-	'H': {slot: byID},     // an enabled administrator
-	'O': {slot: byID},     // a disabled user
-	'R': {slot: byID},     // a conversation with limited retention
-	'F': {slot: byPlace},  // a file to be deleted from the bucket
-	'I': {slot: bySignIn}, // the indexes of SSO sign-ins
-	'V': {slot: byID},     // the storage usage of a conversation
-	'J': {slot: byID},     // an account that is queued for the default channels
-	'Z': {slot: byID},     // a user whose invite links and incoming webhooks are being revoked
-	'C': {stays: true},    // the version of the channel directory
-	'K': {slot: bySlot},   // the state of a slot's change index
-	'U': {stays: true},    // the storage usage of a user in this group
-	'Q': {stays: true},    // the remembered requests that have no routing key
-	'L': {stays: true},    // the feature level
-	'M': {stays: true},    // the slot ownership
-	'B': {stays: true},    // the progress of the backfill job
-	'W': {stays: true},    // the progress of the author backfill
-	'T': {stays: true},    // the number of push subscriptions
-	'P': {stays: true},    // the log position of push notifications
-	'Y': {stays: true},    // the log position of email notices
-
-	'A': {slot: byFirstID}, // a running job that deletes one user's messages in a conversation
-	'X': {slot: byID},      // a deleted user whose messages are being erased
-
-	'N': {slot: bySecondID}, // a user's ban or restriction in a conversation
-}
+// The slot rules by key area, and by letter within [AreaGroup]. They follow from the declarations in rowkinds.go.
+var areas, letters [256]slotRule
 
 // SlotOfRow returns the slot of a row, given its key without the group prefix. The result `moves` is false for a row that
 // describes the group itself. SlotOfRow returns an error if this version does not know the kind of row.

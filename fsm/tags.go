@@ -1,475 +1,181 @@
 package fsm
 
-import (
-	"google.golang.org/protobuf/encoding/protowire"
+// This file declares every command: its number, its feature level, how it is routed, and what a late copy of it can do (see [Lateness]).
+// [Split] rejects any other number. A number is never changed or reused.
 
-	"github.com/chatnode/chatnode/chat"
+// Conversations; see fsm/conv.
+var (
+	TagAppend                = declare(1, Level1, keyed, adds).also(6, Level2).also(14, Level3).also(54, Level4)
+	TagCreate                = declare(2, Level1, keyed, adds)
+	TagChangeMembers         = declare(3, Level1, keyed, overwritesSubjects(ByCommand))
+	TagMarks                 = declare(4, Level2, keyed, advances)
+	TagSetMark               = declare(5, Level2, keyed, overwritesSubjects(ByKey))
+	TagAct                   = declare(7, Level2, keyed, overwritesSubjects(ByCommand))
+	TagAlter                 = declare(8, Level2, keyed, overwrites(ByCommand, "settings"))
+	TagTrim                  = declare(9, Level2, keyed, local)
+	TagInvite                = declare(10, Level2, keyed, adds) // a revoked invitation keeps its row
+	TagAccept                = declare(11, Level2, keyed, overwritesSubjects(ByCommand))
+	TagPin                   = declare(12, Level2, keyed, overwritesSubjects(ByCommand))
+	TagDelete                = declare(13, Level2, keyed, final)
+	TagFollow                = declare(15, Level3, keyed, overwritesSubjects(ByKey))
+	TagSetPreview            = declare(17, Level3, keyed, overwritesSubjects(ByCommand))
+	TagRevise                = declare(18, Level3, keyed, overwritesSubjects(ByCommand))
+	TagCapitals              = declare(19, Level3, keyed, wraps(3)).also(45, Level4).also(85, Level5).also(95, Level6)
+	TagMoveFile              = declare(21, Level3, wholeGroup, local)
+	TagForgetObject          = declare(22, Level3, wholeGroup, local)
+	TagSetPicture            = declare(23, Level3, keyed, overwrites(ByCommand, "settings"))
+	TagKey                   = declare(30, Level3, keyed, overwritesSubjects(ByCommand))
+	TagCreatePrivate         = declare(31, Level3, keyed, adds)
+	TagMarkThread            = declare(40, Level3, keyed, advances)
+	TagSetNotify             = declare(41, Level3, keyed, overwritesSubjects(ByKey))
+	TagVacate                = declare(42, Level3, keyed, versioned)
+	TagAlterWithPermissions  = declare(43, Level4, keyed, overwrites(ByCommand, "settings")).also(86, Level5).also(96, Level6)
+	TagCreateWithPermissions = declare(44, Level4, keyed, adds).also(87, Level5).also(97, Level6)
+	TagReplacePreview        = declare(46, Level4, keyed, versioned)
+	TagWithRights            = declare(47, Level4, keyed, wraps(4)).also(84, Level5).also(94, Level6)
+	TagEraseAll              = declare(48, Level4, keyed, adds)
+	TagEraseBatch            = declare(49, Level4, keyed, versioned)
+	TagEraseUser             = declare(50, Level4, keyed, final)
+	TagReport                = declare(51, Level4, keyed, adds)
+	TagEditLevel4            = declare(55, Level4, keyed, overwritesSubjects(ByCommand))
+	TagJoin                  = declare(58, Level4, keyed, overwritesSubjects(ByCommand))
+	TagSetDefault            = declare(59, Level4, keyed, overwrites(ByKey, "default"))
+	TagRestrict              = declare(65, Level4, keyed, overwritesSubjects(ByCommand))
+	TagRetire                = declare(66, Level4, keyed, once)
+	TagResolveCase           = declare(67, Level4, keyed, once)
+	TagDropRestriction       = declare(68, Level4, keyed, final)
+	TagReject                = declare(72, Level4, keyed, adds)
+	TagCreateWebhook         = declare(73, Level4, keyed, adds) // a revoked webhook keeps its row
+	TagRevokeWebhook         = declare(74, Level4, keyed, final)
+	TagPostWebhook           = declare(75, Level4, keyed, adds)
+	TagTakeOverWebhook       = declare(76, Level7, keyed, adds)
+	TagImport                = declare(78, Level4, keyed, versioned).also(88, Level5)
+	TagSyncMembers           = declare(83, Level4, keyed, overwritesSubjects(ByCommand))
+	TagReact                 = declare(89, Level5, keyed, overwritesSubjects(ByCommand))
+	TagProbe                 = declare(99, (levelNewest+1)*levelsAhead, keyed, advances) // only for tests of upgrades; see conv.Probe
+	TagBackfill              = declare(201, Level2, wholeGroup, local)
+	TagEnableChanges         = declare(220, Level4, wholeGroup, overwrites(ByKey, "changes"))
+	TagTrimChanges           = declare(221, Level4, wholeGroup, local)
+	TagReclaim               = declare(240, Level5, keyed, local)
+	TagIndexSenders          = declare(247, Level5, keyed, versioned)
+	TagBackfillAuthors       = declare(248, Level5, wholeGroup, local)
+	TagTrackLists            = declare(250, Level6, wholeGroup, local)
+	TagSettleLists           = declare(251, Level6, wholeGroup, local)
+	TagRestLists             = declare(252, Level6, wholeGroup, local)
 )
 
-// Tag identifies the type of a command. It is the command's field number in the protobuf oneof that wraps every command. The
-// command structs are defined in the packages of the state machines that apply them.
-type Tag uint32
-
-// The tags of all commands.
-const (
-	TagAppend        Tag = 1
-	TagCreate        Tag = 2
-	TagChangeMembers Tag = 3
-	TagMarks         Tag = 4
-	TagSetMark       Tag = 5
-	TagPost          Tag = 6
-	TagAct           Tag = 7
-	TagAlter         Tag = 8
-	TagTrim          Tag = 9
-	TagReclaim       Tag = 240
-	TagInvite        Tag = 10
-	TagAccept        Tag = 11
-	TagPin           Tag = 12
-	TagDelete        Tag = 13
-	TagCompose       Tag = 14
-	TagSetPreview    Tag = 17
-	TagFollow        Tag = 15
-	TagRevise        Tag = 18
-	TagCapitals      Tag = 19
-	TagMoveFile      Tag = 21
-	TagForgetObject  Tag = 22
-	TagSetPicture    Tag = 23
-	TagKey           Tag = 30
-	TagCreatePrivate Tag = 31
-	TagMarkThread    Tag = 40
-	TagSetNotify     Tag = 41
-	TagVacate        Tag = 42
-
-	TagAlterWithPermissions  Tag = 43
-	TagCreateWithPermissions Tag = 44
-	TagCapitalsLevel4        Tag = 45
-	TagReplacePreview        Tag = 46
-
-	TagWithRightsLevel5 Tag = 84
-	TagCapitalsLevel5   Tag = 85
-	TagAlterLevel5      Tag = 86
-	TagCreateLevel5     Tag = 87
-	TagImportLevel5     Tag = 88
-	TagReact            Tag = 89
-
-	TagWithRightsLevel6 Tag = 94
-	TagCapitalsLevel6   Tag = 95
-	TagAlterLevel6      Tag = 96
-	TagCreateLevel6     Tag = 97
-
-	TagWithRights Tag = 47
-	TagEraseAll   Tag = 48
-	TagEraseBatch Tag = 49
-	TagEraseUser  Tag = 50
-	TagReport     Tag = 51
-
-	TagRestrict       Tag = 65
-	TagRetire         Tag = 66
-	TagResolveCase    Tag = 67
-	TagAppendLevel4   Tag = 54
-	TagEditLevel4     Tag = 55
-	TagSetProfileData Tag = 366
-
-	TagSetAvailability Tag = 390
-
-	TagSetEmoji Tag = 520
-
-	TagEmailDue        Tag = 400
-	TagEmailed         Tag = 401
-	TagEmailCursor     Tag = 402
-	TagSetEmailNotices Tag = 403
-
-	TagQueueEmail     Tag = 430
-	TagDequeueEmail   Tag = 431
-	TagSaveEmailUsage Tag = 432
-
-	TagSetWorkspace Tag = 510
-
-	TagSaveScheduled   Tag = 470
-	TagCancelScheduled Tag = 471
-	TagClaimScheduled  Tag = 472
-	TagSettleScheduled Tag = 473
-
-	TagUseListIndex    Tag = 130
-	TagTrackLists      Tag = 250
-	TagSettleLists     Tag = 251
-	TagRestLists       Tag = 252
-	TagUpdateListIndex Tag = 440
-
-	TagAddAlias     Tag = 404
-	TagFollowExport Tag = 405
-	TagJoin         Tag = 58
-	TagSetDefault   Tag = 59
-	TagOnboarded    Tag = 367
-
-	TagDropRestriction Tag = 68
-
-	TagReject        Tag = 72
-	TagCreateWebhook Tag = 73
-	TagRevokeWebhook Tag = 74
-	TagPostWebhook   Tag = 75
-	TagImport        Tag = 78
-	TagImportAccount Tag = 385
-
-	TagTakeOverWebhook Tag = 76
-
-	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
-
-	TagBootstrap    Tag = 100
-	TagJoinNode     Tag = 101
-	TagUpdateNode   Tag = 102
-	TagSetNodeState Tag = 103
-	TagRemoveNode   Tag = 104
-	TagSetReplicas  Tag = 105
-	TagSetToken     Tag = 106
-	TagClaimAdmin   Tag = 107
-	TagAudit        Tag = 108
-	TagCreateToken  Tag = 109
-	TagRevokeToken  Tag = 110
-	TagAddAuthority Tag = 111
-	TagAdvanceTrust Tag = 115
-
-	TagBeginMove    Tag = 120
-	TagAbortMove    Tag = 121
-	TagSwitchMove   Tag = 122
-	TagEndMove      Tag = 123
-	TagPauseMoves   Tag = 124
-	TagAddGroups    Tag = 126
-	TagReserveGroup Tag = 127
-	TagReleaseGroup Tag = 128
-	TagSteerBalance Tag = 129
-
-	TagRaiseLevel Tag = 200
-	TagBackfill   Tag = 201
-	TagPushCursor Tag = 202
-
-	TagAttempt        Tag = 230
-	TagForgetRequests Tag = 231
-
-	TagBeginSlots    Tag = 210
-	TagAdvanceSlots  Tag = 211
-	TagImportRows    Tag = 212
-	TagActivateSlots Tag = 213
-	TagDropRows      Tag = 214
-
-	TagIndexSenders    Tag = 247
-	TagBackfillAuthors Tag = 248
-
-	TagEnableChanges Tag = 220
-	TagTrimChanges   Tag = 221
-	TagPutWebhook    Tag = 380
-	TagDeleteWebhook Tag = 381
-	TagRotateWebhook Tag = 382
-	TagResumeWebhook Tag = 383
-	TagSaveWebhook   Tag = 384
-
-	TagRegister       Tag = 300
-	TagChangeAccount  Tag = 301
-	TagSetProfile     Tag = 302
-	TagSetSetting     Tag = 303
-	TagOpenSession    Tag = 304
-	TagRenewSession   Tag = 305
-	TagEndSession     Tag = 306
-	TagSetContact     Tag = 307
-	TagDeleteUser     Tag = 308
-	TagMakeTicket     Tag = 309
-	TagTouch          Tag = 310
-	TagSetTarget      Tag = 311
-	TagDue            Tag = 312
-	TagBulkDue        Tag = 392
-	TagPushed         Tag = 313
-	TagSetHandle      Tag = 314
-	TagHookCursor     Tag = 315
-	TagClaimHandle    Tag = 320
-	TagFreeHandle     Tag = 321
-	TagSetUserPicture Tag = 340
-	TagSaveDraft      Tag = 326
-	TagSetRecord      Tag = 360
-	TagEndOrder       Tag = 361
-	TagSetActive      Tag = 362
-
-	TagEraseAccount Tag = 363
-	TagSyncMembers  Tag = 83
-	TagChangeGroup  Tag = 370
-	TagMapGroup     Tag = 371
-	TagEndSync      Tag = 372
-
-	TagAddAddress    Tag = 393
-	TagVerifyAddress Tag = 394
-	TagResetPassword Tag = 395
-
-	TagSetIdentity      Tag = 350
-	TagMakeLinkedTicket Tag = 351
-	TagBeginCheck       Tag = 352
-	TagEndCheck         Tag = 353
-	TagEndLinked        Tag = 354
-	TagSupersedeLink    Tag = 355
-	TagSetDisabled      Tag = 391
-	TagLinksRevoked     Tag = 415
+// Users; see fsm/user.
+var (
+	TagPushCursor       = declare(202, Level2, wholeGroup, advances)
+	TagRegister         = declare(300, Level2, keyed, adds)
+	TagChangeAccount    = declare(301, Level2, keyed, overwrites(ByKey, "account"))
+	TagSetProfile       = declare(302, Level2, keyed, overwrites(ByKey, "profile"))
+	TagSetSetting       = declare(303, Level2, keyed, overwritesSubjects(ByKey))
+	TagOpenSession      = declare(304, Level2, keyed, overwritesSubjects(ByRouter))
+	TagRenewSession     = declare(305, Level2, keyed, once) // a late copy would look like a stolen refresh token
+	TagEndSession       = declare(306, Level2, keyed, overwritesSubjects(ByKey))
+	TagSetContact       = declare(307, Level2, keyed, overwrites(ByKey, "contacts"))
+	TagDeleteUser       = declare(308, Level2, keyed, final)
+	TagMakeTicket       = declare(309, Level2, keyed, overwrites(ByRouter, "ticket")) // a late copy would restore a used or replaced ticket
+	TagTouch            = declare(310, Level2, keyed, advances)
+	TagSetTarget        = declare(311, Level2, keyed, overwritesSubjects(ByKey))
+	TagDue              = declare(312, Level2, keyed, advances)
+	TagPushed           = declare(313, Level2, keyed, advances)
+	TagSetHandle        = declare(314, Level2, keyed, overwrites(ByRouter, "handles"))
+	TagHookCursor       = declare(315, Level2, keyed, advances)
+	TagClaimHandle      = declare(320, Level2, keyed, overwritesSubjects(ByRouter))
+	TagFreeHandle       = declare(321, Level2, keyed, overwritesSubjects(ByRouter))
+	TagSaveDraft        = declare(326, Level3, keyed, versioned)
+	TagSetUserPicture   = declare(340, Level3, keyed, overwrites(ByKey, "profile"))
+	TagSetIdentity      = declare(350, Level3, keyed, overwrites(ByRouter, "identity"))
+	TagMakeLinkedTicket = declare(351, Level3, keyed, once)
+	TagBeginCheck       = declare(352, Level3, keyed, advances)
+	TagEndCheck         = declare(353, Level3, keyed, versioned)
+	TagEndLinked        = declare(354, Level3, keyed, versioned)
+	TagSupersedeLink    = declare(355, Level4, keyed, versioned)
+	TagSetRecord        = declare(360, Level3, keyed, overwritesSubjects(ByRouter))
+	TagEndOrder         = declare(361, Level3, keyed, versioned)
+	TagSetActive        = declare(362, Level3, keyed, overwrites(ByCommand, "account"))
+	TagEraseAccount     = declare(363, Level4, keyed, final)
+	TagSetProfileData   = declare(366, Level4, keyed, overwrites(ByKey, "profile data"))
+	TagOnboarded        = declare(367, Level4, keyed, final)
+	TagChangeGroup      = declare(370, Level4, keyed, overwritesSubjects(ByRouter))
+	TagMapGroup         = declare(371, Level4, keyed, overwritesSubjects(ByKey))
+	TagEndSync          = declare(372, Level4, keyed, versioned)
+	TagImportAccount    = declare(385, Level4, keyed, adds)
+	TagSetAvailability  = declare(390, Level4, keyed, overwritesSubjects(ByKey))
+	TagSetDisabled      = declare(391, Level5, keyed, overwrites(ByKey, "account"))
+	TagBulkDue          = declare(392, Level5, keyed, advances)
+	TagAddAddress       = declare(393, Level5, keyed, overwrites(ByRouter, "handles"))
+	TagVerifyAddress    = declare(394, Level5, keyed, versioned)
+	TagResetPassword    = declare(395, Level5, keyed, overwritesSubjects(ByRouter))
+	TagEmailDue         = declare(400, Level5, keyed, advances)
+	TagEmailed          = declare(401, Level5, keyed, advances)
+	TagEmailCursor      = declare(402, Level5, wholeGroup, advances)
+	TagSetEmailNotices  = declare(403, Level5, keyed, overwrites(ByKey, "email notices"))
+	TagAddAlias         = declare(404, Level5, keyed, adds)
+	TagFollowExport     = declare(405, Level5, keyed, overwrites(ByRouter, "export"))
+	TagLinksRevoked     = declare(415, Level6, keyed, versioned)
+	TagQueueEmail       = declare(430, Level6, keyed, advances)
+	TagDequeueEmail     = declare(431, Level6, keyed, final)
+	TagSaveEmailUsage   = declare(432, Level6, keyed, local)
+	TagUpdateListIndex  = declare(440, Level6, wholeGroup, versioned)
+	TagSaveScheduled    = declare(470, Level6, keyed, versioned)
+	TagCancelScheduled  = declare(471, Level6, keyed, final)
+	TagClaimScheduled   = declare(472, Level6, keyed, versioned)
+	TagSettleScheduled  = declare(473, Level6, keyed, versioned)
+	TagSetWorkspace     = declare(510, Level6, keyed, overwrites(ByKey, "workspace"))
+	TagSetEmoji         = declare(520, Level6, keyed, overwritesSubjects(ByKey))
 )
 
-// commands lists every command with its feature level and its scope, which determines how the command is routed. If a tag is
-// missing here, or has no level or no scope, [Split] rejects the tag as unknown, and so no other code accepts it. Every command must
-// also be classified in package fsm/late.
-var commands = [...]struct {
-	since Level // the feature level that introduced the command
-	about scope // how the command is routed to a Raft group
-}{
-	TagAppend:        {Level1, keyed},
-	TagCreate:        {Level1, keyed},
-	TagChangeMembers: {Level1, keyed},
-	TagMarks:         {Level2, keyed},
-	TagSetMark:       {Level2, keyed},
-	TagPost:          {Level2, keyed},
-	TagAct:           {Level2, keyed},
-	TagAlter:         {Level2, keyed},
-	TagTrim:          {Level2, keyed},
-	TagReclaim:       {Level5, keyed},
-	TagReact:         {Level5, keyed},
-	TagInvite:        {Level2, keyed},
-	TagAccept:        {Level2, keyed},
-	TagPin:           {Level2, keyed},
-	TagDelete:        {Level2, keyed},
-	TagCompose:       {Level3, keyed},
-	TagSetPreview:    {Level3, keyed},
-	TagFollow:        {Level3, keyed},
-	TagRevise:        {Level3, keyed},
-	TagCapitals:      {Level3, keyed},
-	TagMoveFile:      {Level3, wholeGroup},
-	TagForgetObject:  {Level3, wholeGroup},
-	TagSetPicture:    {Level3, keyed},
-	TagKey:           {Level3, keyed},
-	TagCreatePrivate: {Level3, keyed},
-	TagMarkThread:    {Level3, keyed},
-	TagSetNotify:     {Level3, keyed},
-	TagVacate:        {Level3, keyed},
-	TagProbe:         {(levelNewest + 1) * levelsAhead, keyed},
-
-	TagAlterWithPermissions:  {Level4, keyed},
-	TagCreateWithPermissions: {Level4, keyed},
-	TagCapitalsLevel4:        {Level4, keyed},
-	TagReplacePreview:        {Level4, keyed},
-
-	TagWithRightsLevel5: {Level5, keyed},
-	TagCapitalsLevel5:   {Level5, keyed},
-	TagImportLevel5:     {Level5, keyed},
-	TagAlterLevel5:      {Level5, keyed},
-	TagCreateLevel5:     {Level5, keyed},
-
-	TagWithRights:   {Level4, keyed},
-	TagEraseAll:     {Level4, keyed},
-	TagEraseBatch:   {Level4, keyed},
-	TagEraseUser:    {Level4, keyed},
-	TagReport:       {Level4, keyed},
-	TagEraseAccount: {Level4, keyed},
-
-	TagRestrict:       {Level4, keyed},
-	TagRetire:         {Level4, keyed},
-	TagResolveCase:    {Level4, keyed},
-	TagAppendLevel4:   {Level4, keyed},
-	TagEditLevel4:     {Level4, keyed},
-	TagSetProfileData: {Level4, keyed},
-
-	TagSetAvailability: {Level4, keyed},
-
-	TagSetEmoji: {Level6, keyed},
-
-	TagEmailDue:        {Level5, keyed},
-	TagEmailed:         {Level5, keyed},
-	TagEmailCursor:     {Level5, wholeGroup},
-	TagSetEmailNotices: {Level5, keyed},
-
-	TagWithRightsLevel6: {Level6, keyed},
-	TagCapitalsLevel6:   {Level6, keyed},
-	TagAlterLevel6:      {Level6, keyed},
-	TagCreateLevel6:     {Level6, keyed},
-
-	TagQueueEmail:     {Level6, keyed},
-	TagDequeueEmail:   {Level6, keyed},
-	TagSaveEmailUsage: {Level6, keyed},
-
-	TagSetWorkspace: {Level6, keyed},
-
-	TagSaveScheduled:   {Level6, keyed},
-	TagCancelScheduled: {Level6, keyed},
-	TagClaimScheduled:  {Level6, keyed},
-	TagSettleScheduled: {Level6, keyed},
-
-	TagUseListIndex:    {Level6, wholeGroup},
-	TagTrackLists:      {Level6, wholeGroup},
-	TagSettleLists:     {Level6, wholeGroup},
-	TagRestLists:       {Level6, wholeGroup},
-	TagUpdateListIndex: {Level6, wholeGroup},
-
-	TagAddAlias:     {Level5, keyed},
-	TagFollowExport: {Level5, keyed},
-	TagJoin:         {Level4, keyed},
-	TagSetDefault:   {Level4, keyed},
-	TagOnboarded:    {Level4, keyed},
-
-	TagDropRestriction: {Level4, keyed},
-
-	TagReject:        {Level4, keyed},
-	TagCreateWebhook: {Level4, keyed},
-	TagRevokeWebhook: {Level4, keyed},
-	TagPostWebhook:   {Level4, keyed},
-	TagImport:        {Level4, keyed},
-	TagImportAccount: {Level4, keyed},
-
-	TagTakeOverWebhook: {Level7, keyed},
-
-	TagBootstrap:    {Level1, wholeGroup},
-	TagJoinNode:     {Level1, wholeGroup},
-	TagUpdateNode:   {Level1, wholeGroup},
-	TagSetNodeState: {Level1, wholeGroup},
-	TagRemoveNode:   {Level1, wholeGroup},
-	TagSetReplicas:  {Level1, wholeGroup},
-	TagSetToken:     {Level1, wholeGroup},
-	TagClaimAdmin:   {Level2, wholeGroup},
-	TagAudit:        {Level3, wholeGroup},
-	TagCreateToken:  {Level3, wholeGroup},
-	TagRevokeToken:  {Level3, wholeGroup},
-	TagAddAuthority: {Level3, wholeGroup},
-	TagAdvanceTrust: {Level3, wholeGroup},
-
-	TagBeginMove:    {Level3, wholeGroup},
-	TagAbortMove:    {Level3, wholeGroup},
-	TagSwitchMove:   {Level3, wholeGroup},
-	TagEndMove:      {Level3, wholeGroup},
-	TagPauseMoves:   {Level3, wholeGroup},
-	TagAddGroups:    {Level3, wholeGroup},
-	TagReserveGroup: {Level3, wholeGroup},
-	TagReleaseGroup: {Level3, wholeGroup},
-	TagSteerBalance: {Level3, wholeGroup},
-
-	TagRaiseLevel: {Level1, wholeGroup},
-	TagBackfill:   {Level2, wholeGroup},
-	TagPushCursor: {Level2, wholeGroup},
-
-	TagAttempt:        {Level5, wholeGroup}, // [KeyOf] returns the routing key of the command inside it
-	TagForgetRequests: {Level5, wholeGroup},
-
-	TagBeginSlots:    {Level3, wholeGroup},
-	TagAdvanceSlots:  {Level3, wholeGroup},
-	TagImportRows:    {Level3, wholeGroup},
-	TagActivateSlots: {Level3, wholeGroup},
-	TagDropRows:      {Level3, wholeGroup},
-
-	TagIndexSenders:    {Level5, keyed},
-	TagBackfillAuthors: {Level5, wholeGroup},
-
-	TagEnableChanges: {Level4, wholeGroup},
-	TagTrimChanges:   {Level4, wholeGroup},
-	TagPutWebhook:    {Level4, keyed},
-	TagDeleteWebhook: {Level4, keyed},
-	TagRotateWebhook: {Level4, keyed},
-	TagResumeWebhook: {Level4, keyed},
-	TagSaveWebhook:   {Level4, keyed},
-
-	TagRegister:       {Level2, keyed},
-	TagChangeAccount:  {Level2, keyed},
-	TagSetProfile:     {Level2, keyed},
-	TagSetSetting:     {Level2, keyed},
-	TagOpenSession:    {Level2, keyed},
-	TagRenewSession:   {Level2, keyed},
-	TagEndSession:     {Level2, keyed},
-	TagSetContact:     {Level2, keyed},
-	TagDeleteUser:     {Level2, keyed},
-	TagMakeTicket:     {Level2, keyed},
-	TagSetHandle:      {Level2, keyed},
-	TagTouch:          {Level2, keyed},
-	TagSetTarget:      {Level2, keyed},
-	TagDue:            {Level2, keyed},
-	TagBulkDue:        {Level5, keyed},
-	TagPushed:         {Level2, keyed},
-	TagHookCursor:     {Level2, keyed},
-	TagClaimHandle:    {Level2, keyed},
-	TagFreeHandle:     {Level2, keyed},
-	TagSetUserPicture: {Level3, keyed},
-	TagSaveDraft:      {Level3, keyed},
-	TagSetRecord:      {Level3, keyed},
-	TagEndOrder:       {Level3, keyed},
-	TagSetActive:      {Level3, keyed},
-	TagSetDisabled:    {Level5, keyed},
-
-	TagSyncMembers: {Level4, keyed},
-	TagChangeGroup: {Level4, keyed},
-	TagMapGroup:    {Level4, keyed},
-	TagEndSync:     {Level4, keyed},
-
-	TagAddAddress:    {Level5, keyed},
-	TagVerifyAddress: {Level5, keyed},
-	TagResetPassword: {Level5, keyed},
-
-	TagSetIdentity:      {Level3, keyed},
-	TagMakeLinkedTicket: {Level3, keyed},
-	TagBeginCheck:       {Level3, keyed},
-	TagEndCheck:         {Level3, keyed},
-	TagEndLinked:        {Level3, keyed},
-	TagSupersedeLink:    {Level4, keyed},
-	TagLinksRevoked:     {Level6, keyed},
-}
-
-// scope determines how a command is routed to a Raft group.
-type scope uint8
-
-const (
-	keyed      scope = 1 // field 1 of the command is a conversation or user ID, whose slot determines the Raft group
-	wholeGroup scope = 2 // the command has no routing key and applies to the Raft group that it is sent to
+// Cluster webhooks; see fsm/webhook.
+var (
+	TagPutWebhook    = declare(380, Level4, keyed, overwrites(ByRouter, "webhook")) // each attempt has a new secret
+	TagDeleteWebhook = declare(381, Level4, keyed, overwrites(ByKey, "webhook"))
+	TagRotateWebhook = declare(382, Level4, keyed, overwrites(ByKey, "webhook"))
+	TagResumeWebhook = declare(383, Level4, keyed, overwrites(ByKey, "webhook"))
+	TagSaveWebhook   = declare(384, Level4, keyed, versioned)
 )
 
-// LevelOf returns the feature level that introduced a command tag, or 0 if this binary does not know the tag.
-func LevelOf(tag Tag) Level {
-	if tag >= Tag(len(commands)) || commands[tag].about == 0 {
-		return 0
-	}
-	return commands[tag].since
-}
+// The cluster; see fsm/meta.
+var (
+	TagBootstrap    = declare(100, Level1, wholeGroup, adds)
+	TagJoinNode     = declare(101, Level1, wholeGroup, overwritesSubjects(ByCommand))
+	TagUpdateNode   = declare(102, Level1, wholeGroup, overwritesSubjects(ByRouter))
+	TagSetNodeState = declare(103, Level1, wholeGroup, overwritesSubjects(ByKey))
+	TagRemoveNode   = declare(104, Level1, wholeGroup, final)
+	TagSetReplicas  = declare(105, Level1, wholeGroup, versioned)
+	TagSetToken     = declare(106, Level1, wholeGroup, overwrites(ByKey, "shared token"))
+	TagClaimAdmin   = declare(107, Level2, wholeGroup, final)
+	TagAudit        = declare(108, Level3, wholeGroup, wraps(2))
+	TagCreateToken  = declare(109, Level3, wholeGroup, overwritesSubjects(ByRouter))
+	TagRevokeToken  = declare(110, Level3, wholeGroup, overwritesSubjects(ByKey))
+	TagAddAuthority = declare(111, Level3, wholeGroup, versioned)
+	TagAdvanceTrust = declare(115, Level3, wholeGroup, versioned)
+	TagBeginMove    = declare(120, Level3, wholeGroup, overwrites(ByRouter, "moves"))
+	TagAbortMove    = declare(121, Level3, wholeGroup, overwrites(ByKey, "moves"))
+	TagSwitchMove   = declare(122, Level3, wholeGroup, versioned)
+	TagEndMove      = declare(123, Level3, wholeGroup, versioned)
+	TagPauseMoves   = declare(124, Level3, wholeGroup, overwrites(ByKey, "pause"))
+	TagAddGroups    = declare(126, Level3, wholeGroup, adds)
+	TagReserveGroup = declare(127, Level3, wholeGroup, overwritesSubjects(ByKey))
+	TagReleaseGroup = declare(128, Level3, wholeGroup, overwritesSubjects(ByKey))
+	TagSteerBalance = declare(129, Level3, wholeGroup, overwrites(ByKey, "balance"))
+	TagUseListIndex = declare(130, Level6, wholeGroup, overwrites(ByRouter, "list index"))
+)
 
-// Keyed reports whether field 1 of the command is the conversation or user ID that routes it.
-func (t Tag) Keyed() bool { return LevelOf(t) != 0 && commands[t].about == keyed }
+// Slot moves; see fsm/move.
+var (
+	TagBeginSlots    = declare(210, Level3, wholeGroup, versioned)
+	TagAdvanceSlots  = declare(211, Level3, wholeGroup, versioned)
+	TagImportRows    = declare(212, Level3, wholeGroup, versioned)
+	TagActivateSlots = declare(213, Level3, wholeGroup, versioned)
+	TagDropRows      = declare(214, Level3, wholeGroup, versioned)
+)
 
-// Creates reports whether the command creates an unencrypted conversation, or one with settings.
-func (t Tag) Creates() bool {
-	return t == TagCreate || t == TagCreateWithPermissions || t == TagCreateLevel5 || t == TagCreateLevel6
-}
-
-// KeyOf returns the routing key of an encoded command: the conversation or user ID that determines the command's Raft group. A
-// command that applies to a whole Raft group has no routing key, and isKeyed is then false.
-func KeyOf(cmd []byte) (key string, isKeyed bool, err error) {
-	tag, body, err := Split(cmd)
-	if tag == TagAttempt {
-		c, err := readAttempt(body)
-		if err != nil {
-			return "", false, err
-		}
-		return KeyOf(c.Command)
-	}
-	if err != nil || commands[tag].about == wholeGroup {
-		return "", false, err
-	}
-	f := ReadFields(body)
-	if !f.Next() || f.Num != 1 || f.varint {
-		return "", false, malformed("the conversation or user ID that routes the command is missing")
-	}
-	return string(f.val), true, nil
-}
-
-// Split splits an encoded command into its tag and its body. The returned body shares memory with cmd.
-func Split(cmd []byte) (tag Tag, body []byte, err error) {
-	if len(cmd) > CommandBytesMax {
-		return 0, nil, chat.E(opDecode, chat.TooLarge, "the command is too large: the limit is 1 MiB", nil)
-	}
-	v, n := consumeVarint(cmd)
-	if n <= 0 || v&7 != uint64(protowire.BytesType) || v>>3 == 0 || v>>3 > uint64(protowire.MaxValidNumber) {
-		return 0, nil, malformed("the command tag is invalid")
-	}
-	size, m := consumeVarint(cmd[n:])
-	if m <= 0 || size != uint64(len(cmd)-n-m) {
-		return 0, nil, malformed("the declared length is invalid or does not match the size of the command")
-	}
-	if tag = Tag(v >> 3); LevelOf(tag) == 0 {
-		return 0, nil, UnknownTag(tag)
-	}
-	return tag, cmd[n+m:], nil
-}
+// Commands that every Raft group applies itself.
+var (
+	TagRaiseLevel     = declare(200, Level1, wholeGroup, advances)
+	TagAttempt        = declare(230, Level5, wholeGroup, local) // [KeyOf] returns the routing key of the command inside it
+	TagForgetRequests = declare(231, Level5, wholeGroup, local)
+)

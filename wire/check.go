@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
@@ -221,6 +222,14 @@ func (v *MarkRequest) Check() error {
 // Check implements [Request].
 func (v *PingRequest) Check() error { return nil }
 
+var noSettingRule = func() string {
+	var names []string
+	for _, f := range chat.PermissionFields {
+		names = append(names, f.Name)
+	}
+	return "specify at least one setting to change: " + strings.Join(names, ", ") + ", listed, policy, data, members_max, archived, " + chat.SettingNames()
+}()
+
 // Check implements [Request].
 func (v *AlterRequest) Check() error {
 	kept := v.Settings.RetentionMS
@@ -228,9 +237,7 @@ func (v *AlterRequest) Check() error {
 	err := cmp.Or(
 		v.checkChange(),
 		require(v.Fields != 0 || !v.Permissions.IsZero() || v.Listed != nil || v.Policy != 0 || v.ShareHistory || v.Data != "" ||
-			v.MembersMax != 0 || v.Archived != nil,
-			"specify at least one setting to change: post, invite, everyone, pin_messages, set_topic, listed, policy, data, members_max, archived, "+
-				chat.SettingNames()),
+			v.MembersMax != 0 || v.Archived != nil, noSettingRule),
 		require(v.MembersMax <= chat.LargeChannelMembersMax, membersMaxRule),
 		require(code == chat.OK, rule),
 		require(kept == 0 || kept >= chat.RetentionMinMS && kept <= chat.RetentionMaxMS,

@@ -48,11 +48,12 @@ func (c *Client) UpdateConversation(ctx context.Context, conv chat.ConvID, ch cl
 	setField(body, "open", ch.Open)
 	setField(body, "retention_ms", ch.RetentionMS)
 	setField(body, "slow_ms", ch.SlowMS)
-	setField(body, "post", ch.Post)
-	setField(body, "invite", ch.Invite)
-	setField(body, "everyone", ch.Everyone)
-	setField(body, "pin_messages", ch.PinMessages)
-	setField(body, "set_topic", ch.SetTopic)
+	permissions := ch.Permissions()
+	for _, f := range chat.PermissionFields {
+		if value := *f.In(&permissions); value != "" {
+			body[f.Name] = value
+		}
+	}
 	setField(body, "listed", ch.Listed)
 	setField(body, "members_max", ch.MembersMax)
 	setField(body, "archived", ch.Archived)

@@ -40,7 +40,7 @@ func (v *AppendView) ofLevel4() bool { return v.Data != "" || v.More || v.Rewrit
 func ReadAppend(body []byte) (AppendView, error) { return readMessage(fsm.TagAppend, body) }
 
 func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
-	if tag != fsm.TagAppend && tag != fsm.TagPost && tag != fsm.TagCompose && tag != fsm.TagAppendLevel4 {
+	if tag.Base() != fsm.TagAppend {
 		return v, fsm.UnknownTag(tag)
 	}
 	f := fsm.ReadFields(body)
@@ -101,11 +101,11 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 	switch {
 	case f.Num < 9: // fields are in ascending order, and those from 9 on require feature level 2
 	case v.ofLevel4():
-		want = fsm.TagAppendLevel4
+		want = fsm.TagAppend.At(fsm.Level4)
 	case v.ofLevel3():
-		want = fsm.TagCompose
+		want = fsm.TagAppend.At(fsm.Level3)
 	default:
-		want = fsm.TagPost
+		want = fsm.TagAppend.At(fsm.Level2)
 	}
 	if tag != want {
 		f.Refuse()

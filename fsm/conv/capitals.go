@@ -15,23 +15,10 @@ type Capitalized struct {
 	Command  []byte // the encoded command, which must be for the same conversation
 }
 
-// Tag implements [fsm.Command]. The tag has the feature level of the wrapped command, because only the outer tag is compared
-// with the level of a Raft group.
-func (c Capitalized) Tag() fsm.Tag {
-	switch tag, _, _ := fsm.Split(c.Command); {
-	case fsm.LevelOf(tag) > fsm.Level5:
-		return fsm.TagCapitalsLevel6
-	case fsm.LevelOf(tag) > fsm.Level4:
-		return fsm.TagCapitalsLevel5
-	case fsm.LevelOf(tag) > fsm.Level3:
-		return fsm.TagCapitalsLevel4
-	}
-	return fsm.TagCapitals
-}
+// Tag implements [fsm.Command].
+func (c Capitalized) Tag() fsm.Tag { return fsm.TagCapitals.At(fsm.Needs(c.Command)) }
 
-func isCapitalized(tag fsm.Tag) bool {
-	return tag == fsm.TagCapitals || tag == fsm.TagCapitalsLevel4 || tag == fsm.TagCapitalsLevel5 || tag == fsm.TagCapitalsLevel6
-}
+func isCapitalized(tag fsm.Tag) bool { return tag.Base() == fsm.TagCapitals }
 
 // AppendBody implements [fsm.Command].
 func (c Capitalized) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -70,7 +57,7 @@ func readCapitalized(outer fsm.Tag, body []byte) (Capitalized, error) {
 	}
 	tag, inner, _ := fsm.Split(c.Command)
 	key, keyed, _ := fsm.KeyOf(c.Command)
-	if !keyed || key != string(c.Conv) || isCapitalized(tag) || isWithRights(tag) || c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level6 {
+	if !keyed || key != string(c.Conv) || isCapitalized(tag) || isWithRights(tag) || c.Tag() != outer {
 		return c, chat.E("decode", chat.Invalid, "the command inside a Capitalized command is malformed, unsupported, or for another conversation", nil)
 	}
 	return c, Check(tag, inner)

@@ -31,6 +31,9 @@ type SetDefault struct {
 // Tag implements [fsm.Command].
 func (Join) Tag() fsm.Tag { return fsm.TagJoin }
 
+// Subjects implements [fsm.Overwriter].
+func (c Join) Subjects() []string { return memberSubjects(c.User) }
+
 // Tag implements [fsm.Command].
 func (SetDefault) Tag() fsm.Tag { return fsm.TagSetDefault }
 

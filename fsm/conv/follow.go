@@ -28,6 +28,9 @@ type MarkThread struct {
 // Tag implements [fsm.Command].
 func (Follow) Tag() fsm.Tag { return fsm.TagFollow }
 
+// Subjects implements [fsm.Overwriter].
+func (c Follow) Subjects() []string { return fsm.SubjectOf("threads", c.User) }
+
 // Tag implements [fsm.Command].
 func (MarkThread) Tag() fsm.Tag { return fsm.TagMarkThread }
 

@@ -26,8 +26,8 @@ func (m *Machine) importBatch(c *Import) (fsm.Result, error) {
 	if res := c.check(); res.Refused() {
 		return res, nil
 	}
-	if m.tx.Level < fsm.Level7 && c.NeedsLevel7() { // the level of a Raft group rises shortly after that of the cluster
-		return fsm.Refuse(chat.Unavailable, "importing permissions requires feature level 7, which this Raft group has not reached: try again"), nil
+	if m.tx.Level < c.PermissionsLevel() { // the level of a Raft group rises shortly after that of the cluster
+		return fsm.Refuse(chat.Unavailable, "importing permissions requires a feature level that this Raft group has not reached: try again"), nil
 	}
 	h, taken, err := m.find([]byte(c.Conv))
 	if err != nil {
@@ -308,7 +308,7 @@ func (m *Machine) readAll(h *hot, before chat.MsgNo) error {
 
 // allowedDuringImport lists the commands that append no entry to an existing conversation, and the deletion that abandons an import.
 var allowedDuringImport = []fsm.Tag{
-	fsm.TagImport, fsm.TagImportLevel5, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagCreateLevel5, fsm.TagCreateLevel6,
+	fsm.TagImport, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions,
 	fsm.TagMarks, fsm.TagSetMark, fsm.TagSetNotify, fsm.TagFollow, fsm.TagMarkThread, fsm.TagIndexSenders,
 }
 
@@ -316,7 +316,7 @@ var allowedDuringImport = []fsm.Tag{
 // could not follow it. [Machine.append] checks messages itself.
 func (m *Machine) rejectDuringImport(tag fsm.Tag, body []byte) (fsm.Result, error) {
 	f := fsm.ReadFields(body)
-	if m.tx.Level < fsm.Level4 || !tag.Keyed() || slices.Contains(allowedDuringImport, tag) || !f.Next() {
+	if m.tx.Level < fsm.Level4 || !tag.Keyed() || slices.Contains(allowedDuringImport, tag.Base()) || !f.Next() {
 		return fsm.Result{}, nil
 	}
 	h, err := m.findAny(f.Bytes())

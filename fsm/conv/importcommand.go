@@ -92,7 +92,7 @@ type ImportState imports.State
 // Tag implements [fsm.Command].
 func (c Import) Tag() fsm.Tag {
 	if c.Extend || c.AsOfMS != 0 || slices.ContainsFunc(c.Entries, ImportEntry.needsLevel5) {
-		return fsm.TagImportLevel5
+		return fsm.TagImport.At(fsm.Level5)
 	}
 	return fsm.TagImport
 }
@@ -130,15 +130,19 @@ func (e *ImportEntry) walk(f *fsm.Codec) {
 	fsm.Uint(f, 16, &e.Set, importSetAll)
 	fsm.Text(f, 17, &e.Title)
 	fsm.Uint(f, 18, &e.Ref, imports.RefMax)
-	fsm.Text(f, 19, &e.Permissions.Invite)
-	fsm.Text(f, 20, &e.Permissions.Everyone)
-	fsm.Text(f, 21, &e.Permissions.PinMessages)
-	fsm.Text(f, 22, &e.Permissions.SetTopic)
+	for i, field := range chat.PermissionFields[1:] { // AdminsOnly stands for the first
+		fsm.Text(f, 19+i, field.In(&e.Permissions))
+	}
 }
 
-// NeedsLevel7 reports whether the command has fields that its tag does not account for.
-func (c *Import) NeedsLevel7() bool {
-	return slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return !e.Permissions.IsZero() })
+// PermissionsLevel returns the feature level that the command's permissions require, which its tag does not account for.
+func (c *Import) PermissionsLevel() (level fsm.Level) {
+	for i := range c.Entries {
+		if need := c.Entries[i].Permissions.Newest().Level; need != 0 {
+			level = max(level, fsm.Level7, fsm.Level(need))
+		}
+	}
+	return level
 }
 
 // Walk implements [fsm.Walker].

@@ -42,6 +42,12 @@ type Statement struct {
 // Tag implements [fsm.Command].
 func (Key) Tag() fsm.Tag { return fsm.TagKey }
 
+// Subjects implements [fsm.Overwriter].
+func (c Key) Subjects() []string { return ChangeMembers{Changes: c.Changes}.Subjects() }
+
+// Harmless implements [fsm.SometimesHarmless]. The key itself is versioned, but a change of the members' roles is not.
+func (c Key) Harmless() bool { return len(c.Changes) == 0 }
+
 // Tag implements [fsm.Command].
 func (CreatePrivate) Tag() fsm.Tag { return fsm.TagCreatePrivate }
 

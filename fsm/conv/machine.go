@@ -1,8 +1,6 @@
 package conv
 
 import (
-	"cmp"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/changes"
@@ -94,110 +92,62 @@ func (m *Machine) End(tx *fsm.Tx) error {
 }
 
 // rules has the method that applies each command. Messages are not in it: they are read without a copy.
-var rules = map[fsm.Tag]rule{
-	fsm.TagImport:       ruleForTag((*Machine).importBatch, fsm.TagImport),
-	fsm.TagImportLevel5: ruleForTag((*Machine).importBatch, fsm.TagImportLevel5),
-
-	fsm.TagCreate:        ruleOf((*Machine).create),
-	fsm.TagChangeMembers: ruleOf((*Machine).changeMembers),
-	fsm.TagKey:           ruleOf((*Machine).makeKey),
-	fsm.TagCreatePrivate: ruleOf((*Machine).createPrivate),
-	fsm.TagMarks:         ruleOf((*Machine).readMarks),
-	fsm.TagSetMark:       ruleOf((*Machine).changeMark),
-	fsm.TagSetNotify:     ruleOf((*Machine).setNotify),
-	fsm.TagFollow:        ruleOf((*Machine).follow),
-	fsm.TagMarkThread:    ruleOf((*Machine).markThread),
-	fsm.TagAct:           ruleOf((*Machine).act),
-	fsm.TagReact:         ruleOf((*Machine).react),
-	fsm.TagRevise:        ruleOf((*Machine).revise),
-	fsm.TagSetPreview:    ruleOf((*Machine).setPreview),
-	fsm.TagAlter:         ruleOf((*Machine).alter),
-	fsm.TagSetPicture:    ruleOf((*Machine).setPicture),
-	fsm.TagPin:           ruleOf((*Machine).pin),
-	fsm.TagDelete:        ruleOf((*Machine).delete),
-	fsm.TagInvite:        ruleOf((*Machine).invite),
-	fsm.TagAccept:        ruleOf((*Machine).accept),
-	fsm.TagVacate:        ruleOf((*Machine).vacate),
-	fsm.TagSyncMembers:   ruleOf((*Machine).syncMembers),
-	fsm.TagTrim:          ruleOf((*Machine).trim),
-	fsm.TagReclaim:       ruleOf((*Machine).reclaim),
-	fsm.TagMoveFile:      ruleOf((*Machine).moveFile),
-	fsm.TagForgetObject:  ruleOf((*Machine).forgetObject),
-	fsm.TagBackfill:      ruleOf((*Machine).backfill),
-	fsm.TagProbe:         ruleOf((*Machine).probe),
-
-	fsm.TagEraseAll:   ruleOf((*Machine).eraseAll),
-	fsm.TagEraseBatch: ruleOf((*Machine).eraseBatch),
-	fsm.TagEraseUser:  ruleOf((*Machine).eraseUser),
-	fsm.TagReport:     ruleOf((*Machine).report),
-
-	fsm.TagIndexSenders:    ruleOf((*Machine).indexSenders),
-	fsm.TagBackfillAuthors: ruleOf((*Machine).backfillAuthors),
-
-	fsm.TagReject:        ruleOf((*Machine).reject),
-	fsm.TagCreateWebhook: ruleOf((*Machine).createWebhook),
-	fsm.TagRevokeWebhook: ruleOf((*Machine).revokeWebhook),
-	fsm.TagPostWebhook:   ruleOf((*Machine).postWebhook),
-
-	fsm.TagTakeOverWebhook: ruleOf((*Machine).takeOverWebhook),
-
-	fsm.TagTrackLists:  ruleOf((*Machine).trackLists),
-	fsm.TagSettleLists: ruleOf((*Machine).settleLists),
-	fsm.TagRestLists:   ruleOf((*Machine).restLists),
-
-	fsm.TagEnableChanges: ruleOf((*Machine).enableChanges),
-	fsm.TagTrimChanges:   ruleOf((*Machine).trimChanges),
-
-	fsm.TagAlterWithPermissions:  ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterWithPermissions),
-	fsm.TagAlterLevel5:           ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterLevel5),
-	fsm.TagAlterLevel6:           ruleForTag((*Machine).alterWithPermissions, fsm.TagAlterLevel6),
-	fsm.TagCreateWithPermissions: ruleForTag((*Machine).createWithPermissions, fsm.TagCreateWithPermissions),
-	fsm.TagCreateLevel5:          ruleForTag((*Machine).createWithPermissions, fsm.TagCreateLevel5),
-	fsm.TagCreateLevel6:          ruleForTag((*Machine).createWithPermissions, fsm.TagCreateLevel6),
-	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),
-
-	fsm.TagRestrict:   ruleOf((*Machine).restrict),
-	fsm.TagRetire:     ruleOf((*Machine).retire),
-	fsm.TagEditLevel4: ruleOf((*Machine).applyEdit),
-	fsm.TagJoin:       ruleOf((*Machine).joinChannel),
-	fsm.TagSetDefault: ruleOf((*Machine).setDefault),
-
-	fsm.TagResolveCase:     ruleOf((*Machine).resolveCase),
-	fsm.TagDropRestriction: ruleOf((*Machine).dropRestriction),
-}
-
-type rule struct {
-	decode func(body []byte) (fsm.Command, error)
-	apply  func(m *Machine, body []byte) (fsm.Result, error)
-}
-
-func ruleOf[T fsm.Command, P fsm.Walker[T]](apply func(*Machine, *T) (fsm.Result, error)) rule {
-	return newRule(fsm.Read[T, P], apply)
-}
-
-// ruleForTag is like [ruleOf] for a command whose tag depends on its fields. The tag of one feature level must not carry the fields of another.
-func ruleForTag[T fsm.Command, P fsm.Walker[T]](apply func(*Machine, *T) (fsm.Result, error), tag fsm.Tag) rule {
-	return newRule(func(body []byte) (T, error) {
-		c, err := fsm.Read[T, P](body)
-		if err == nil && c.Tag() != tag {
-			err = chat.E("decode", chat.Invalid, "the command's fields do not match the feature level of its tag", nil)
-		}
-		return c, err
-	}, apply)
-}
-
-func newRule[T fsm.Command](read func([]byte) (T, error), apply func(*Machine, *T) (fsm.Result, error)) rule {
-	return rule{
-		decode: func(body []byte) (fsm.Command, error) { return read(body) },
-		apply: func(m *Machine, body []byte) (fsm.Result, error) {
-			c, err := read(body)
-			if err := cmp.Or(err, m.writeFeeds()); err != nil {
-				return fsm.Result{}, err
-			}
-			return apply(m, &c)
-		},
-	}
-}
+var rules = fsm.MustRules(
+	fsm.RuleOfPointer((*Machine).importBatch),
+	fsm.RuleOfPointer((*Machine).create),
+	fsm.RuleOfPointer((*Machine).changeMembers),
+	fsm.RuleOfPointer((*Machine).makeKey),
+	fsm.RuleOfPointer((*Machine).createPrivate),
+	fsm.RuleOfPointer((*Machine).readMarks),
+	fsm.RuleOfPointer((*Machine).changeMark),
+	fsm.RuleOfPointer((*Machine).setNotify),
+	fsm.RuleOfPointer((*Machine).follow),
+	fsm.RuleOfPointer((*Machine).markThread),
+	fsm.RuleOfPointer((*Machine).act),
+	fsm.RuleOfPointer((*Machine).react),
+	fsm.RuleOfPointer((*Machine).revise),
+	fsm.RuleOfPointer((*Machine).setPreview),
+	fsm.RuleOfPointer((*Machine).alter),
+	fsm.RuleOfPointer((*Machine).setPicture),
+	fsm.RuleOfPointer((*Machine).pin),
+	fsm.RuleOfPointer((*Machine).delete),
+	fsm.RuleOfPointer((*Machine).invite),
+	fsm.RuleOfPointer((*Machine).accept),
+	fsm.RuleOfPointer((*Machine).vacate),
+	fsm.RuleOfPointer((*Machine).syncMembers),
+	fsm.RuleOfPointer((*Machine).trim),
+	fsm.RuleOfPointer((*Machine).reclaim),
+	fsm.RuleOfPointer((*Machine).moveFile),
+	fsm.RuleOfPointer((*Machine).forgetObject),
+	fsm.RuleOfPointer((*Machine).backfill),
+	fsm.RuleOfPointer((*Machine).probe),
+	fsm.RuleOfPointer((*Machine).eraseAll),
+	fsm.RuleOfPointer((*Machine).eraseBatch),
+	fsm.RuleOfPointer((*Machine).eraseUser),
+	fsm.RuleOfPointer((*Machine).report),
+	fsm.RuleOfPointer((*Machine).indexSenders),
+	fsm.RuleOfPointer((*Machine).backfillAuthors),
+	fsm.RuleOfPointer((*Machine).reject),
+	fsm.RuleOfPointer((*Machine).createWebhook),
+	fsm.RuleOfPointer((*Machine).revokeWebhook),
+	fsm.RuleOfPointer((*Machine).postWebhook),
+	fsm.RuleOfPointer((*Machine).takeOverWebhook),
+	fsm.RuleOfPointer((*Machine).trackLists),
+	fsm.RuleOfPointer((*Machine).settleLists),
+	fsm.RuleOfPointer((*Machine).restLists),
+	fsm.RuleOfPointer((*Machine).enableChanges),
+	fsm.RuleOfPointer((*Machine).trimChanges),
+	fsm.RuleOfPointer((*Machine).alterWithPermissions),
+	fsm.RuleOfPointer((*Machine).createWithPermissions),
+	fsm.RuleOfPointer((*Machine).replacePreview),
+	fsm.RuleOfPointer((*Machine).restrict),
+	fsm.RuleOfPointer((*Machine).retire),
+	fsm.RuleOfPointer((*Machine).applyEdit),
+	fsm.RuleOfPointer((*Machine).joinChannel),
+	fsm.RuleOfPointer((*Machine).setDefault),
+	fsm.RuleOfPointer((*Machine).resolveCase),
+	fsm.RuleOfPointer((*Machine).dropRestriction),
+)
 
 // Apply implements [fsm.Part].
 func (m *Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
@@ -208,11 +158,14 @@ func (m *Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error
 	if isCapitalized(tag) {
 		return m.applyCapitalized(tag, body)
 	}
-	if tag != fsm.TagAppend && rules[tag].apply != nil {
+	if tag.Base() != fsm.TagAppend && rules.Has(tag) {
 		if res, err := m.rejectDuringImport(tag, body); err != nil || res.Refused() {
 			return res, err
 		}
-		return rules[tag].apply(m, body)
+		if err := m.writeFeeds(); err != nil {
+			return fsm.Result{}, err
+		}
+		return rules.Apply(m, tag, body)
 	}
 	v, err := readMessage(tag, body)
 	if err != nil {

@@ -29,24 +29,19 @@ type CreateWithPermissions struct {
 
 // Tag implements [fsm.Command].
 func (c AlterWithPermissions) Tag() fsm.Tag {
-	switch {
-	case rows.HasLevel6Permissions(c.Permissions):
-		return fsm.TagAlterLevel6
-	case c.Options.NeedsLevel5():
-		return fsm.TagAlterLevel5
-	}
-	return fsm.TagAlterWithPermissions
+	return fsm.TagAlterWithPermissions.At(settingsLevel(c.Permissions, c.Options))
 }
 
 // Tag implements [fsm.Command].
 func (c CreateWithPermissions) Tag() fsm.Tag {
-	switch {
-	case rows.HasLevel6Permissions(c.Permissions):
-		return fsm.TagCreateLevel6
-	case c.Options.NeedsLevel5():
-		return fsm.TagCreateLevel5
+	return fsm.TagCreateWithPermissions.At(settingsLevel(c.Permissions, c.Options))
+}
+
+func settingsLevel(p chat.Permissions, o Options) fsm.Level {
+	if o.NeedsLevel5() {
+		return max(rows.PermissionsLevel(p), fsm.Level5)
 	}
-	return fsm.TagCreateWithPermissions
+	return rows.PermissionsLevel(p)
 }
 
 // AppendBody implements [fsm.Command].
@@ -71,14 +66,12 @@ func (c *CreateWithPermissions) Walk(f *fsm.Codec) {
 	}
 }
 
-// walkLevel4Settings encodes or decodes permissions and options. Field numbers from 30 are reserved for them. At least one
+// walkLevel4Settings encodes or decodes permissions and options. Their field numbers are 30 to 39, and from 40. At least one
 // must be set, because otherwise the command would be a second encoding of an older command.
 func walkLevel4Settings(f *fsm.Codec, p *chat.Permissions, o *Options) {
-	fsm.Text(f, 30, &p.Post)
-	fsm.Text(f, 31, &p.Invite)
-	fsm.Text(f, 32, &p.Everyone)
-	fsm.Text(f, 33, &p.PinMessages)
-	fsm.Text(f, 34, &p.SetTopic)
+	for i, field := range chat.PermissionFields {
+		fsm.Text(f, 30+i, field.In(p))
+	}
 	o.walk(f)
 	if p.IsZero() && *o == (Options{}) {
 		f.Refuse()
@@ -99,16 +92,11 @@ func checkLevel4Settings(id chat.ConvID, kind chat.Kind, p chat.Permissions, o *
 // appendPermissions appends the JSON fields that record a change of permissions in an entry. The output must never change,
 // because it is stored and hashed.
 func appendPermissions(fields []string, p chat.Permissions) []string {
-	add := func(name string, value chat.Permission) {
-		if value != "" {
-			fields = append(fields, `"`+name+`":`+string(wire.AppendString(nil, string(value))))
+	for _, f := range chat.PermissionFields {
+		if value := *f.In(&p); value != "" {
+			fields = append(fields, `"`+f.Name+`":`+string(wire.AppendString(nil, string(value))))
 		}
 	}
-	add("post", p.Post)
-	add("invite", p.Invite)
-	add("everyone", p.Everyone)
-	add("pin_messages", p.PinMessages)
-	add("set_topic", p.SetTopic)
 	return fields
 }
 

@@ -94,6 +94,41 @@ func TestMembersMayPinAndSetTheTopic(t *testing.T) {
 	s.ok(unpin)
 }
 
+func TestEveryPermissionIsStoredFromItsLevel(t *testing.T) {
+	for _, f := range chat.PermissionFields {
+		t.Run(f.Name, func(t *testing.T) {
+			var p chat.Permissions
+			*f.In(&p) = chat.PermitAdmins
+			level := fsm.Level(f.Level)
+			s := newScene(t, level)
+			change := s.setPermissions(p)
+			if fsm.LevelOf(change.Tag()) != level || fsm.LevelOf(conv.CreateWithPermissions{Permissions: p}.Tag()) != level {
+				t.Fatalf("%s: give AlterWithPermissions and CreateWithPermissions a version of level %d in fsm/tags.go", f.Name, level)
+			}
+			change.Options.Data = `{"a":1}` // the field numbers of the options follow those of the permissions
+			s.equal("the entry", s.entry(s.ok(conv.AsApp(s.in, change))).Body.Text, `{"`+f.Name+`":"admins","data":{"a":1}}`)
+			s.equal("info", s.infoFor("bob").Permissions, p)
+		})
+	}
+}
+
+func TestWrappersHaveTheLevelOfTheirContent(t *testing.T) {
+	s := newScene(t, fsm.Level6)
+	inner := conv.TakeOverWebhook{Conv: s.in, Actor: "ann", Device: "phone", ClientID: s.id(), ID: "missing"}
+	wrapped := conv.AsApp(s.in, conv.Capitalized{Conv: s.in, Capitals: 1, Command: fsm.Encode(nil, inner)})
+	cmd := fsm.Encode(nil, wrapped)
+	s.equal("proposed at level 6", chat.CodeOf(fsm.Level6.Allow(cmd)), chat.Busy)
+	s.equal("checked at level 6", chat.CodeOf(fsm.CheckCommand(fsm.Level6, cmd, conv.Check)), chat.Busy)
+	s.equal("checked at level 7", chat.CodeOf(fsm.CheckCommand(fsm.Level7, cmd, conv.Check)), chat.OK)
+	var w fsm.BatchWriter
+	w.Add(chat.Salt{}, cmd)
+	batch, _ := fsm.ReadBatch(w.Finish(fsm.Stamp{}))
+	s.equal("the level of its batch", batch.Level, fsm.Level7)
+	s.want(chat.UnsupportedVer, wrapped)
+	s.ok(fsm.RaiseLevel{To: fsm.Level7})
+	s.want(chat.NotFound, wrapped)
+}
+
 func TestCreateWithPermissions(t *testing.T) {
 	s := newScene(t, fsm.Level4)
 	s.in = "news"

@@ -28,6 +28,12 @@ type SetPreview struct {
 // Tag implements [fsm.Command].
 func (SetPreview) Tag() fsm.Tag { return fsm.TagSetPreview }
 
+// Subjects implements [fsm.Overwriter].
+func (c SetPreview) Subjects() []string { return fsm.SubjectOf("text", c.Target) }
+
+// Harmless implements [fsm.SometimesHarmless]. Only a removal needs protection, because a later edit can request a new preview.
+func (c SetPreview) Harmless() bool { return c.Preview != chat.LinkPreview{} }
+
 // AppendBody implements [fsm.Command].
 func (c SetPreview) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

@@ -25,6 +25,9 @@ type React struct {
 // Tag implements [fsm.Command].
 func (React) Tag() fsm.Tag { return fsm.TagReact }
 
+// Subjects implements [fsm.Overwriter].
+func (c React) Subjects() []string { return fsm.SubjectOf("reaction", c.Target, c.Sender) }
+
 // AppendBody implements [fsm.Command].
 func (c React) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

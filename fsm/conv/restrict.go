@@ -31,6 +31,9 @@ type Restrict struct {
 // Tag implements [fsm.Command].
 func (Restrict) Tag() fsm.Tag { return fsm.TagRestrict }
 
+// Subjects implements [fsm.Overwriter].
+func (c Restrict) Subjects() []string { return memberSubjects(c.User) }
+
 // AppendBody implements [fsm.Command].
 func (c Restrict) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

@@ -20,20 +20,16 @@ type WithRights struct {
 	Command []byte // the encoded command, which must be for the same conversation
 }
 
-// Tag implements [fsm.Command]. The tag has the feature level that the rights and the wrapped command require.
+// Tag implements [fsm.Command].
 func (c WithRights) Tag() fsm.Tag {
-	switch tag, _, _ := fsm.Split(c.Command); {
-	case fsm.LevelOf(tag) > fsm.Level5:
-		return fsm.TagWithRightsLevel6
-	case c.Rights.Limited || fsm.LevelOf(tag) > fsm.Level4:
-		return fsm.TagWithRightsLevel5
+	level := fsm.Needs(c.Command)
+	if c.Rights.Limited {
+		level = max(level, fsm.Level5)
 	}
-	return fsm.TagWithRights
+	return fsm.TagWithRights.At(level)
 }
 
-func isWithRights(tag fsm.Tag) bool {
-	return tag == fsm.TagWithRights || tag == fsm.TagWithRightsLevel5 || tag == fsm.TagWithRightsLevel6
-}
+func isWithRights(tag fsm.Tag) bool { return tag.Base() == fsm.TagWithRights }
 
 // AppendBody implements [fsm.Command].
 func (c WithRights) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -77,7 +73,7 @@ func readWithRights(outer fsm.Tag, body []byte) (WithRights, error) {
 	innermost, _, _ := fsm.Split(unwrapCapitalized(c.Command))
 	// The entry of a Vacate command is recognized by its empty device ID, which the application role would replace.
 	if c.Rights == (Rights{}) || !keyed || key != string(c.Conv) || isWithRights(tag) || innermost == fsm.TagVacate ||
-		c.Tag() != outer || fsm.LevelOf(tag) > fsm.Level6 || Check(tag, inner) != nil {
+		c.Tag() != outer || Check(tag, inner) != nil {
 		return c, chat.E("decode", chat.Invalid, "the command inside a WithRights command is malformed, unsupported, or for another conversation", nil)
 	}
 	return c, nil

@@ -27,6 +27,9 @@ type SyncMembers struct {
 // Tag implements [fsm.Command].
 func (SyncMembers) Tag() fsm.Tag { return fsm.TagSyncMembers }
 
+// Subjects implements [fsm.Overwriter].
+func (c SyncMembers) Subjects() []string { return memberSubjects(c.Users...) }
+
 // AppendBody implements [fsm.Command].
 func (c SyncMembers) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

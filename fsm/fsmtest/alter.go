@@ -38,10 +38,9 @@ func change(c conv.AlterWithPermissions) string {
 			fields = append(fields, fmt.Sprintf("%q:%s", s.Name, b))
 		}
 	}
-	for i, value := range valuesOf(c.Permissions) {
-		if value != "" {
-			fields = append(fields, fmt.Sprintf("%q:%q", []string{"post", "invite", "everyone", "pin_messages", "set_topic"}[i], value))
-		}
+	if !c.Permissions.IsZero() {
+		b, _ := json.Marshal(c.Permissions)
+		fields = append(fields, strings.Trim(string(b), "{}"))
 	}
 	return "{" + strings.Join(append(fields, optionFields(c.Options)...), ",") + "}"
 }

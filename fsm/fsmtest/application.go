@@ -203,11 +203,11 @@ func (g *Generator) erasing(m *Model) fsm.Command {
 func (g *Generator) withRights(id chat.ConvID, cmd fsm.Command) fsm.Command {
 	tag, _, _ := fsm.Split(conv.Unwrap(fsm.Encode(nil, cmd)))
 	modeled := []fsm.Tag{
-		fsm.TagAppend, fsm.TagPost, fsm.TagCompose, fsm.TagAppendLevel4, fsm.TagAct, fsm.TagRevise, fsm.TagEditLevel4, fsm.TagSetPreview, fsm.TagReplacePreview,
+		fsm.TagAppend, fsm.TagAct, fsm.TagRevise, fsm.TagEditLevel4, fsm.TagSetPreview, fsm.TagReplacePreview,
 		fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagChangeMembers, fsm.TagAlter, fsm.TagAlterWithPermissions, fsm.TagPin, fsm.TagDelete,
-		fsm.TagRestrict, fsm.TagEraseAll, fsm.TagReact, fsm.TagCreateLevel6, fsm.TagAlterLevel6,
+		fsm.TagRestrict, fsm.TagEraseAll, fsm.TagReact,
 	}
-	if g.r.IntN(6) > 0 || !slices.Contains(modeled, tag) {
+	if g.r.IntN(6) > 0 || !slices.Contains(modeled, tag.Base()) {
 		return cmd
 	}
 	rights := oneOf(g, conv.Rights{App: true}, conv.Rights{App: true}, conv.Rights{NoDirect: true}, conv.Rights{App: true, NoDirect: true})

@@ -176,5 +176,5 @@ func (c *Conversation) readAll() {
 // waitsForImport reports whether a command would append to a conversation whose import is incomplete.
 func (m *Model) waitsForImport(cmd fsm.Command) bool {
 	in := m.Convs[origin(cmd).Conv]
-	return in != nil && in.importing && !slices.Contains([]fsm.Tag{fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagCreateLevel6, fsm.TagDelete}, cmd.Tag())
+	return in != nil && in.importing && !slices.Contains([]fsm.Tag{fsm.TagCreate, fsm.TagCreateWithPermissions, fsm.TagDelete}, cmd.Tag().Base())
 }

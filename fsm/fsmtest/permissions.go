@@ -34,12 +34,10 @@ func (c *Conversation) grants(p chat.Permission, ms int64, user chat.UserID) boo
 	return p == "members" && c.acting(user).Role == chat.Writer && !c.restricted(ms, user)
 }
 
-func valuesOf(p chat.Permissions) []chat.Permission {
-	return []chat.Permission{p.Post, p.Invite, p.Everyone, p.PinMessages, p.SetTopic}
-}
-
 func validPermissions(p chat.Permissions) bool {
-	return !slices.ContainsFunc(valuesOf(p), func(value chat.Permission) bool { return value != "" && value != "admins" && value != "members" })
+	return !slices.ContainsFunc(chat.PermissionFields, func(f chat.PermissionField) bool {
+		return !slices.Contains([]chat.Permission{"", "admins", "members"}, *f.In(&p))
+	})
 }
 
 func (m *Model) createWithPermissions(ms int64, salt chat.Salt, c conv.CreateWithPermissions, got fsm.Result) fsm.Result {
@@ -72,9 +70,10 @@ func (g *Generator) withPermissions(m *Model, cmd fsm.Command) fsm.Command {
 		Invite:   oneOf[chat.Permission](g, "", "admins", "members", "members"),
 		Everyone: oneOf[chat.Permission](g, "", "admins", "members"),
 	}
-	if m.level >= fsm.Level6 {
-		p.PinMessages = oneOf[chat.Permission](g, "", "admins", "members", "members")
-		p.SetTopic = oneOf[chat.Permission](g, "", "admins", "members", "members")
+	for _, f := range chat.PermissionFields {
+		if level := fsm.Level(f.Level); level > fsm.Level4 && level <= m.level {
+			*f.In(&p) = oneOf[chat.Permission](g, "", "admins", "members", "members")
+		}
 	}
 	p, o := oneOf(g, p, p, chat.Permissions{}), oneOf(g, g.options(), g.options(), conv.Options{})
 	switch c := cmd.(type) {

@@ -15,10 +15,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-func TestEveryCommandIsClassified(t *testing.T) {
+// A command that no decoder knows would go unprotected.
+func TestEveryProtectedCommandHasADecoder(t *testing.T) {
 	for tag := range fsm.Tag(1 << 12) {
-		if r := rules[tag]; fsm.LevelOf(tag) != 0 && r.plan == nil && r.inside == nil && r.safe == "" {
-			t.Errorf("command %d is missing from the table in fsm/late/rules.go: decide whether a late copy of it can undo a later change", tag)
+		knows := func(decode func([]byte) (fsm.Command, error)) bool {
+			_, err := decode(fsmtest.Wrap(tag, nil))
+			return chat.CodeOf(err) != chat.UnknownType
+		}
+		if tag.Lateness().Retries != 0 && !slices.ContainsFunc(decoders, knows) {
+			t.Errorf("command %d has no rule in its state machine, or that machine is missing from decoders", tag)
 		}
 	}
 }

@@ -69,8 +69,14 @@ func (AddGroups) Tag() fsm.Tag { return fsm.TagAddGroups }
 // Tag implements [fsm.Command].
 func (Reserve) Tag() fsm.Tag { return fsm.TagReserveGroup }
 
+// Subjects implements [fsm.Overwriter].
+func (c Reserve) Subjects() []string { return fsm.SubjectOf("reservation", c.Slot) }
+
 // Tag implements [fsm.Command].
 func (Release) Tag() fsm.Tag { return fsm.TagReleaseGroup }
+
+// Subjects implements [fsm.Overwriter].
+func (c Release) Subjects() []string { return fsm.SubjectOf("reservation", c.Slot) }
 
 // Tag implements [fsm.Command].
 func (SteerBalance) Tag() fsm.Tag { return fsm.TagSteerBalance }

@@ -73,44 +73,11 @@ func (Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
 }
 
 // apply applies a command to a cluster that is bootstrapped.
-func apply(tx *fsm.Tx, cmd fsm.Command, c cluster) (res fsm.Result, err error) {
-	w, changed := tx.W, false
-	switch d := cmd.(type) {
-	case JoinNode:
-		res, changed, err = applyJoin(tx, d, c)
-	case UpdateNode:
-		res, changed, err = applyUpdate(w, tx.Level, d)
-	case SetNodeState:
-		res, changed, err = applyState(w, d)
-	case RemoveNode:
-		res, changed, err = applyRemove(w, d)
-	case SetReplicas:
-		res, changed, err = applyReplicas(w, d)
-	case BeginMove, AbortMove, SwitchMove, EndMove, PauseMoves:
-		res, changed, err = applyMoves(w, d)
-	case AddGroups, Reserve, Release, SteerBalance:
-		res, changed, err = applyGrowth(w, cmd)
-	case SetToken:
-		changed, c.token = d.Token != c.token, d.Token
-	case UseListIndex:
-		changed = c.useListIndex(d)
-	case AddAuthority:
-		res, changed, err = applyAuthority(w, d)
-	case AdvanceTrust:
-		res, changed, err = applyAdvance(w, d)
-	case ClaimAdmin: // no part of the map, nor is what follows
-		return applyClaim(w, d)
-	case CreateToken:
-		return applyCreateToken(tx, d)
-	case RevokeToken:
-		return applyRevokeToken(w, d)
-	case Audit:
+func apply(tx *fsm.Tx, cmd fsm.Command, c cluster) (fsm.Result, error) {
+	if d, ok := cmd.(Audit); ok {
 		return applyAudit(tx, d, c)
 	}
-	if err != nil || !changed {
-		return res, err
-	}
-	return res, c.changed(w)
+	return rules.Run(&step{tx, c}, cmd)
 }
 
 func applyClaim(w fsm.Writer, d ClaimAdmin) (fsm.Result, error) {

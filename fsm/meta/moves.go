@@ -38,6 +38,9 @@ func (BeginMove) Tag() fsm.Tag { return fsm.TagBeginMove }
 // Tag implements [fsm.Command].
 func (AbortMove) Tag() fsm.Tag { return fsm.TagAbortMove }
 
+// Harmless implements [fsm.SometimesHarmless]. Without an ID, it aborts all slot moves, whenever they began.
+func (c AbortMove) Harmless() bool { return c.ID != 0 }
+
 // Tag implements [fsm.Command].
 func (SwitchMove) Tag() fsm.Tag { return fsm.TagSwitchMove }
 

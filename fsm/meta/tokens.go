@@ -48,8 +48,14 @@ type RevokeToken struct {
 // Tag implements [fsm.Command].
 func (CreateToken) Tag() fsm.Tag { return fsm.TagCreateToken }
 
+// Subjects implements [fsm.Overwriter].
+func (c CreateToken) Subjects() []string { return fsm.SubjectOf("token", c.Token.ID()) }
+
 // Tag implements [fsm.Command].
 func (RevokeToken) Tag() fsm.Tag { return fsm.TagRevokeToken }
+
+// Subjects implements [fsm.Overwriter].
+func (c RevokeToken) Subjects() []string { return fsm.SubjectOf("token", c.ID) }
 
 // AppendBody implements [fsm.Command].
 func (c CreateToken) AppendBody(b []byte) []byte { return fsm.Write(b, c) }

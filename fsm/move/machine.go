@@ -73,50 +73,23 @@ type step struct {
 	*fsm.Tx
 }
 
-var rules = map[fsm.Tag]rule{
-	fsm.TagBeginSlots:    ruleOf(step.begin),
-	fsm.TagAdvanceSlots:  ruleOf(step.advance),
-	fsm.TagImportRows:    ruleOf(step.importRows),
-	fsm.TagActivateSlots: ruleOf(step.activate),
-	fsm.TagDropRows:      ruleOf(step.drop),
-}
-
-type rule struct {
-	check func(body []byte) error
-	apply func(s step, body []byte) (fsm.Result, error)
-}
-
-func ruleOf[C any, P fsm.Walker[C]](apply func(step, *C) (fsm.Result, error)) rule {
-	return rule{
-		check: func(body []byte) error {
-			_, err := fsm.Read[C, P](body)
-			return err
-		},
-		apply: func(s step, body []byte) (fsm.Result, error) {
-			c, err := fsm.Read[C, P](body)
-			if err != nil {
-				return fsm.Result{}, err
-			}
-			return apply(s, &c)
-		},
-	}
-}
+var rules = fsm.MustRules(
+	fsm.RuleOfPointer(step.begin),
+	fsm.RuleOfPointer(step.advance),
+	fsm.RuleOfPointer(step.importRows),
+	fsm.RuleOfPointer(step.activate),
+	fsm.RuleOfPointer(step.drop),
+)
 
 // Check returns an error unless body is a valid encoding of the slot move command with the given tag.
 func Check(tag fsm.Tag, body []byte) error {
-	if r, ok := rules[tag]; ok {
-		return r.check(body)
-	}
-	return fsm.UnknownTag(tag)
+	_, err := rules.Decode(tag, body)
+	return err
 }
 
 // Apply implements [fsm.Part].
 func (m Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
-	r, ok := rules[tag]
-	if !ok {
-		return fsm.Result{}, fsm.UnknownTag(tag)
-	}
-	res, err := r.apply(step{m, tx}, body)
+	res, err := rules.Apply(step{m, tx}, tag, body)
 	if err != nil || res.Refused() {
 		return res, err
 	}

@@ -40,6 +40,9 @@ func (c *SetAvailability) Walk(f *fsm.Codec) {
 // Tag implements [fsm.Command].
 func (SetAvailability) Tag() fsm.Tag { return fsm.TagSetAvailability }
 
+// Subjects implements [fsm.Overwriter].
+func (c SetAvailability) Subjects() []string { return fsm.SubjectOf("availability", c.Name) }
+
 // AppendBody implements [fsm.Command].
 func (c SetAvailability) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

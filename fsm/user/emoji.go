@@ -76,6 +76,9 @@ func (c *SetEmoji) Walk(f *fsm.Codec) {
 // Tag implements [fsm.Command].
 func (SetEmoji) Tag() fsm.Tag { return fsm.TagSetEmoji }
 
+// Subjects implements [fsm.Overwriter].
+func (c SetEmoji) Subjects() []string { return fsm.SubjectOf("emoji", c.Name) }
+
 // AppendBody implements [fsm.Command].
 func (c SetEmoji) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

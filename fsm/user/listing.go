@@ -109,10 +109,10 @@ type watched struct {
 
 var _ fsm.Eraser = (*watched)(nil)
 
-func (w *watched) apply(tx *fsm.Tx, r rule, body []byte) (fsm.Result, error) {
+func (w *watched) apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
 	w.Writer, w.index, tx.W = tx.W, tx.Index, w
 	defer func() { tx.W, w.Writer = w.Writer, nil }()
-	return r.apply(tx, body)
+	return rules.Apply(tx, tag, body)
 }
 
 // Set implements [fsm.Writer].

@@ -26,6 +26,12 @@ func (c *SetPicture) Walk(f *fsm.Codec) {
 // Tag implements [fsm.Command].
 func (SetPicture) Tag() fsm.Tag { return fsm.TagSetUserPicture }
 
+// Identity implements [fsm.Varying]. Each attempt derives the profile from the current one.
+func (c SetPicture) Identity() fsm.Command {
+	c.Profile = nil
+	return c
+}
+
 // AppendBody implements [fsm.Command].
 func (c SetPicture) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

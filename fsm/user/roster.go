@@ -142,6 +142,9 @@ func (c *SetRecord) Walk(f *fsm.Codec) {
 // Tag implements [fsm.Command].
 func (SetRecord) Tag() fsm.Tag { return fsm.TagSetRecord }
 
+// Subjects implements [fsm.Overwriter].
+func (c SetRecord) Subjects() []string { return fsm.SubjectOf("record", c.Record.ID) }
+
 // AppendBody implements [fsm.Command].
 func (c SetRecord) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

@@ -96,6 +96,9 @@ func (c *ChangeGroup) Walk(f *fsm.Codec) {
 // Tag implements [fsm.Command].
 func (ChangeGroup) Tag() fsm.Tag { return fsm.TagChangeGroup }
 
+// Subjects implements [fsm.Overwriter].
+func (c ChangeGroup) Subjects() []string { return fsm.SubjectOf("group", c.ID) }
+
 // AppendBody implements [fsm.Command].
 func (c ChangeGroup) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

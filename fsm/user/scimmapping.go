@@ -67,6 +67,9 @@ func (c *MapGroup) Walk(f *fsm.Codec) {
 // Tag implements [fsm.Command].
 func (MapGroup) Tag() fsm.Tag { return fsm.TagMapGroup }
 
+// Subjects implements [fsm.Overwriter].
+func (c MapGroup) Subjects() []string { return fsm.SubjectOf("mapping", c.Group, c.Conv) }
+
 // AppendBody implements [fsm.Command].
 func (c MapGroup) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

@@ -76,6 +76,12 @@ type Resume struct {
 // Tag implements [fsm.Command].
 func (Resume) Tag() fsm.Tag { return fsm.TagResumeWebhook }
 
+// Identity implements [fsm.Varying]. Each attempt skips to the current end of the change stream.
+func (c Resume) Identity() fsm.Command {
+	c.SkipTo = make([]changes.Offset, len(c.SkipTo))
+	return c
+}
+
 // AppendBody implements [fsm.Command].
 func (c Resume) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 

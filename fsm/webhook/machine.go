@@ -42,40 +42,26 @@ func notify(tx *fsm.Tx) {
 	}
 }
 
-// command is a decoded command of this state machine.
-type command interface {
-	apply(tx *fsm.Tx) (fsm.Result, error)
-}
+var rules = fsm.MustRules(fsm.RuleOf(applyPut), fsm.RuleOf(applyDelete), fsm.RuleOf(applyRotate), fsm.RuleOf(applyResume), fsm.RuleOf(applySave))
 
-func decodeCommand(tag fsm.Tag, body []byte) (command, error) {
-	switch tag {
-	case fsm.TagPutWebhook:
-		return fsm.Read[Put](body)
-	case fsm.TagDeleteWebhook:
-		return fsm.Read[Delete](body)
-	case fsm.TagRotateWebhook:
-		return fsm.Read[Rotate](body)
-	case fsm.TagResumeWebhook:
-		return fsm.Read[Resume](body)
-	case fsm.TagSaveWebhook:
-		return fsm.Read[Save](body)
+// Decode decodes a command of this package.
+func Decode(b []byte) (fsm.Command, error) {
+	tag, body, err := fsm.Split(b)
+	if err != nil {
+		return nil, err
 	}
-	return nil, fsm.UnknownTag(tag)
+	return rules.Decode(tag, body)
 }
 
 // Check returns an error unless body is a valid encoding of the webhook command with the given tag.
 func Check(tag fsm.Tag, body []byte) error {
-	_, err := decodeCommand(tag, body)
+	_, err := rules.Decode(tag, body)
 	return err
 }
 
 // Apply implements [fsm.Part].
 func (Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
-	c, err := decodeCommand(tag, body)
-	if err != nil {
-		return fsm.Result{}, err
-	}
-	return c.apply(tx)
+	return rules.Apply(tx, tag, body)
 }
 
 var (
@@ -93,7 +79,7 @@ func revise(tx *fsm.Tx, w *Webhook) error {
 	return write(tx.W, tx.Group, w)
 }
 
-func (c Put) apply(tx *fsm.Tx) (res fsm.Result, err error) {
+func applyPut(tx *fsm.Tx, c Put) (res fsm.Result, err error) {
 	w, exists, err := read(tx.W, tx.Group, c.Name)
 	switch {
 	case err != nil:
@@ -112,7 +98,7 @@ func (c Put) apply(tx *fsm.Tx) (res fsm.Result, err error) {
 	return res, revise(tx, &w)
 }
 
-func (c Delete) apply(tx *fsm.Tx) (fsm.Result, error) {
+func applyDelete(tx *fsm.Tx, c Delete) (fsm.Result, error) {
 	if _, exists, err := read(tx.W, tx.Group, c.Name); err != nil || !exists {
 		return fsm.Result{}, err
 	}
@@ -120,7 +106,7 @@ func (c Delete) apply(tx *fsm.Tx) (fsm.Result, error) {
 	return fsm.Result{Data: []byte{1}}, tx.W.Delete(keyOf(tx.Group, c.Name))
 }
 
-func (c Rotate) apply(tx *fsm.Tx) (fsm.Result, error) {
+func applyRotate(tx *fsm.Tx, c Rotate) (fsm.Result, error) {
 	w, exists, err := read(tx.W, tx.Group, c.Name)
 	switch {
 	case err != nil || !exists:
@@ -137,7 +123,7 @@ func (c Rotate) apply(tx *fsm.Tx) (fsm.Result, error) {
 	return fsm.Result{}, revise(tx, &w)
 }
 
-func (c Resume) apply(tx *fsm.Tx) (fsm.Result, error) {
+func applyResume(tx *fsm.Tx, c Resume) (fsm.Result, error) {
 	w, exists, err := read(tx.W, tx.Group, c.Name)
 	if err != nil || !exists {
 		return notFound, err
@@ -148,7 +134,7 @@ func (c Resume) apply(tx *fsm.Tx) (fsm.Result, error) {
 	return fsm.Result{}, revise(tx, &w)
 }
 
-func (c Save) apply(tx *fsm.Tx) (fsm.Result, error) {
+func applySave(tx *fsm.Tx, c Save) (fsm.Result, error) {
 	w, exists, err := read(tx.W, tx.Group, c.Name)
 	switch {
 	case err != nil || !exists || w.ID != c.ID:

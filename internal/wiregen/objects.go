@@ -134,19 +134,17 @@ func settings() (rows []row) {
 	return rows
 }
 
-// permissions has a row for each field of [chat.Permissions].
-func permissions() []row {
-	return []row{
-		optional("post", permission, "Who can send and edit messages. The default is members. Requires the feature permissions.").as("Permissions.Post"),
-		optional("invite", permission, "Who can add members and create invitations. The default is admins. Requires the feature channels.").
-			as("Permissions.Invite"),
-		optional("everyone", permission, "Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels.").
-			as("Permissions.Everyone"),
-		optional("pin_messages", permission, "Who can pin and unpin messages. The default is admins. Requires the feature member_permissions.").
-			as("Permissions.PinMessages"),
-		optional("set_topic", permission, "Who can change the topic. The default is admins. Requires the feature member_permissions.").
-			as("Permissions.SetTopic"),
+// permissions has a row for each of [chat.PermissionFields], which are in the order of the fields of [chat.Permissions].
+func permissions() (rows []row) {
+	for i, f := range chat.PermissionFields {
+		byDefault := "The default is " + string(f.Default)
+		if f.Default == "" {
+			byDefault = "By default, admins and the members of small groups can"
+		}
+		doc := "Who can " + f.Action + ". " + byDefault + ". Requires the feature " + f.Feature + "."
+		rows = append(rows, optional(f.Name, permission, doc).as("Permissions."+reflect.TypeFor[chat.Permissions]().Field(i).Name))
 	}
+	return rows
 }
 
 var member = existing("chat.Member", "", user, always("role", role), always("seq", seqOf))

@@ -104,10 +104,8 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 	if err := a.Router.Level().Require(fsm.LevelOf(c.Tag()), opImport, feature); err != nil {
 		return nil, err
 	}
-	if c.NeedsLevel7() {
-		if err := a.Router.Level().Require(fsm.Level7, opImport, "a batch with permissions"); err != nil {
-			return nil, err
-		}
+	if err := a.Router.Level().Require(c.PermissionsLevel(), opImport, "a batch with permissions"); err != nil {
+		return nil, err
 	}
 	if (c.After == 0 || c.Extend && c.Last) && len(c.Entries) > 0 { // one record per conversation, because a large import has thousands of batches
 		a.record(r.Context(), recordOf(r))

@@ -3,9 +3,6 @@ package rebuild
 import (
 	"bytes"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"os"
 	"regexp"
 	"slices"
@@ -145,7 +142,7 @@ func TestRegroupRefuses(t *testing.T) {
 	}
 }
 
-// TestEveryRowHasASlot fails when an area, or a row of the whole group, is added without its line in fsm/rowslot.go.
+// TestEveryRowHasASlot fails when an area, or a row of the whole group, is added without a slot rule.
 func TestEveryRowHasASlot(t *testing.T) {
 	t.Parallel()
 	hasRule := func(begin ...byte) bool {
@@ -158,16 +155,8 @@ func TestEveryRowHasASlot(t *testing.T) {
 			t.Errorf("area %#02x of %s is not in the table areas", area, where)
 		}
 	}
-	file, err := parser.ParseFile(token.NewFileSet(), "../../fsm/keys.go", nil, 0)
-	check(t, err)
-	seen := 0
-	for n := range ast.Preorder(file) {
-		if spec, ok := n.(*ast.ValueSpec); ok && strings.HasPrefix(spec.Names[0].Name, "Area") {
-			area, err := strconv.ParseUint(spec.Values[0].(*ast.BasicLit).Value, 0, 8)
-			check(t, err)
-			known(area, "fsm/keys.go")
-			seen++
-		}
+	for _, k := range fsm.RowKinds {
+		known(uint64(k.Area), "fsm/rowkinds.go")
 	}
 	doc, err := os.ReadFile("../../docs/internals/key-layout.md")
 	check(t, err)
@@ -188,8 +177,8 @@ func TestEveryRowHasASlot(t *testing.T) {
 			t.Errorf("row %s of docs/internals/key-layout.md is not in the table letters", m[1])
 		}
 	}
-	if seen < 15 || len(documented) < 15 || len(found) < 10 {
-		t.Errorf("found only %d areas in the code, and %d areas and %d letters in the page: this test reads the wrong places", seen, len(documented), len(found))
+	if len(documented) < 15 || len(found) < 10 {
+		t.Errorf("found only %d areas and %d letters in the page: this test reads the wrong places", len(documented), len(found))
 	}
 }
 

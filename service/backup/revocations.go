@@ -167,23 +167,12 @@ func (c *convComparison) settings() error {
 			return err
 		}
 	}
-	tightened := func(was, is chat.Permission) chat.Permission {
-		if is == chat.PermitAdmins && was != is {
-			return is
-		}
-		return ""
-	}
 	var change conv.AlterWithPermissions
-	was, is := c.was.Permissions, c.is.Permissions
-	change.Permissions = chat.Permissions{
-		Post: tightened(was.Post, is.Post), Invite: tightened(was.Invite, is.Invite), Everyone: tightened(was.Everyone, is.Everyone),
-	}
-	// These two are admins by default. Setting them needlessly would require feature level 6, which the restored cluster may lack.
-	if was.PinMessages == chat.PermitMembers {
-		change.Permissions.PinMessages = tightened(was.PinMessages, is.PinMessages)
-	}
-	if was.SetTopic == chat.PermitMembers {
-		change.Permissions.SetTopic = tightened(was.SetTopic, is.SetTopic)
+	for _, f := range chat.PermissionFields {
+		// Setting a permission to its default could require a feature level that the restored cluster lacks.
+		if is := *f.In(&c.is.Permissions); is == chat.PermitAdmins && is != cmp.Or(*f.In(&c.was.Permissions), f.Default) {
+			*f.In(&change.Permissions) = is
+		}
 	}
 	if c.was.Open && !c.is.Open {
 		change.Fields = chat.AlterOpen

@@ -199,18 +199,21 @@ func (r *round) scan(payload []byte) {
 	batch, _ := fsm.ReadBatch(payload) // tail.Decode has validated the batch
 	for _, cmd, ok := batch.Next(); ok; _, cmd, ok = batch.Next() {
 		cmd = conv.Unwrap(cmd)
-		switch tag, body, _ := fsm.Split(cmd); tag {
+		switch tag, body, _ := fsm.Split(cmd); tag.Base() {
 		case fsm.TagRaiseLevel:
 			raise, _ := fsm.Read[fsm.RaiseLevel](body)
 			r.Level = max(r.Level, uint32(raise.To))
 		case fsm.TagBeginSlots, fsm.TagAdvanceSlots:
 			r.moves = true
-		case fsm.TagImport, fsm.TagImportLevel5:
+		case fsm.TagImport:
 			batch, _ := fsm.Read[conv.Import](body)
 			for i := 0; i < len(batch.Entries) && !r.o.WithoutFiles; i++ {
 				r.uploads = append(r.uploads, uploadsOf(filesOf(&conv.Append{Conv: batch.Conv, Attachments: batch.Entries[i].Attachments}))...)
 			}
-		case fsm.TagCompose, fsm.TagAppendLevel4:
+		case fsm.TagAppend:
+			if fsm.LevelOf(tag) < fsm.Level3 { // it cannot have uploads
+				continue
+			}
 			decoded, _ := conv.Decode(cmd)
 			if message, ok := decoded.(conv.Append); ok && !r.o.WithoutFiles {
 				r.uploads = append(r.uploads, uploadsOf(filesOf(&message))...)

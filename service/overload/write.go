@@ -16,21 +16,18 @@ type write struct {
 
 // parse reports whether a command is a [write]. Malformed commands are left to the state machine.
 func parse(cmd []byte) (w write, ok bool) {
-	switch tag, body, _ := fsm.Split(cmd); tag {
+	switch tag, body, _ := fsm.Split(cmd); tag.Base() {
 	case fsm.TagAttempt:
 		if c, err := fsm.Read[fsm.Attempt](body); err == nil {
 			return parse(c.Command)
 		}
-	case fsm.TagWithRights, fsm.TagWithRightsLevel5, fsm.TagWithRightsLevel6:
+	case fsm.TagWithRights:
 		if c, err := fsm.Read[conv.WithRights](body); err == nil && !c.Rights.App {
 			return parse(c.Command)
 		}
-	case fsm.TagCapitals, fsm.TagCapitalsLevel4, fsm.TagCapitalsLevel5, fsm.TagCapitalsLevel6:
-		if c, err := fsm.Read[conv.Capitalized](body); err == nil {
-			return parse(c.Command)
-		}
-	case fsm.TagAppend, fsm.TagPost, fsm.TagCompose, fsm.TagAppendLevel4, fsm.TagAct, fsm.TagReact, fsm.TagRevise, fsm.TagEditLevel4,
-		fsm.TagChangeMembers, fsm.TagJoin, fsm.TagAccept:
+	case fsm.TagCapitals:
+		return parse(fsm.Inner(cmd))
+	case fsm.TagAppend, fsm.TagAct, fsm.TagReact, fsm.TagRevise, fsm.TagEditLevel4, fsm.TagChangeMembers, fsm.TagJoin, fsm.TagAccept:
 		w = write{joins: tag == fsm.TagJoin || tag == fsm.TagAccept, cost: 1 + len(body)/writeBytes}
 		f := fsm.ReadFields(body) // all of these begin with the conversation and the user
 		if f.Next() {

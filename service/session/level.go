@@ -22,8 +22,8 @@ func CheckUser(level fsm.Level, user chat.UserID) error {
 // CheckLevel returns an error if a request, or an ID in it, needs a higher feature level than the cluster has. The cluster may
 // still contain nodes of an older release, which could not read the resulting command.
 func CheckLevel(level fsm.Level, req wire.Request) error {
-	if level < fsm.Level6 && rows.HasLevel6Permissions(permissionsOf(req)) {
-		return level.Require(fsm.Level6, req.Type().String(), "setting pin_messages or set_topic")
+	if need := rows.PermissionsLevel(permissionsOf(req)); need > max(level, fsm.Level4) {
+		return level.Require(need, req.Type().String(), "setting "+chat.PermissionNames(int(need), "or"))
 	}
 	if invite, ok := req.(*wire.InviteRequest); ok && invite.Guest {
 		return level.Require(fsm.Level6, "invite", "inviting guests")

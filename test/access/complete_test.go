@@ -5,10 +5,14 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/api"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
 )
 
 // otherRoutes lists, by what guards them, the routes that have no row in the access tables. TestRolesOfRoutes covers every admin route.
@@ -41,12 +45,11 @@ var otherRoutes = map[string]string{
 // commandGuards lists every Raft log command by what decides who may cause it.
 var commandGuards = map[string]string{
 	"the permission table": `
-		Append, Post, Compose, AppendLevel4, Act, React, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
-		AlterLevel5, AlterLevel6, Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook, TakeOverWebhook`,
-	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, ImportLevel5, Retire`,
-	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions, CreateLevel5, CreateLevel6`,
-	"the wrapped command": `
-		Capitals, CapitalsLevel4, CapitalsLevel5, CapitalsLevel6, WithRights, WithRightsLevel5, WithRightsLevel6, Attempt, Audit`,
+		Append, Act, React, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
+		Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook, TakeOverWebhook`,
+	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, Retire`,
+	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions`,
+	"the wrapped command":                             `Capitals, WithRights, Attempt, Audit`,
 	"it changes only the caller's own state": `
 		Marks, SetMark, SetNotify, Follow, MarkThread, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability,
 		SetEmailNotices, SetSetting, SetContact,
@@ -106,14 +109,27 @@ func TestNoRouteIsForgotten(t *testing.T) {
 	checkClassified(t, routes, otherRoutes)
 }
 
-func TestNoCommandIsForgotten(t *testing.T) {
+// commandsOf returns the names of the commands that fsm/tags.go declares and the function selects.
+func commandsOf(t *testing.T, selects func(fsm.Tag) bool) (names []string) {
+	t.Helper()
 	source, err := os.ReadFile("../../fsm/tags.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var tags []string
-	for _, match := range regexp.MustCompile(`(?m)^\tTag(\w+): +\{`).FindAllStringSubmatch(string(source), -1) {
-		tags = append(tags, match[1])
+	for _, match := range regexp.MustCompile(`Tag(\w+) += declare\((\d+)`).FindAllStringSubmatch(string(source), -1) {
+		if tag, _ := strconv.Atoi(match[2]); selects(fsm.Tag(tag)) {
+			names = append(names, match[1])
+		}
 	}
-	checkClassified(t, tags, commandGuards)
+	return names
+}
+
+func TestNoCommandIsForgotten(t *testing.T) {
+	checkClassified(t, commandsOf(t, func(fsm.Tag) bool { return true }), commandGuards)
+}
+
+// userCommands returns the names of the commands that the user state machine applies.
+func userCommands(t *testing.T) []string {
+	t.Helper()
+	return commandsOf(t, func(tag fsm.Tag) bool { return chat.CodeOf(user.Check(tag, nil)) != chat.UnknownType })
 }

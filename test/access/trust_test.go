@@ -2,8 +2,6 @@ package access
 
 import (
 	"fmt"
-	"os"
-	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -99,15 +97,8 @@ var trustRows = map[string]string{
 }
 
 func TestNoWayToEndTrustIsForgotten(t *testing.T) {
-	source, err := os.ReadFile("../../fsm/user/rules.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var commands, kinds []string
-	for _, match := range regexp.MustCompile(`(?m)^\tfsm\.Tag(\w+):`).FindAllStringSubmatch(string(source), -1) {
-		commands = append(commands, match[1])
-	}
-	checkClassified(t, commands, trustCommands)
+	checkClassified(t, userCommands(t), trustCommands)
+	var kinds []string
 	for _, k := range fsm.RowKinds {
 		if k.Area == fsm.AreaUser || strings.Contains(k.Export.Reason, "credential") {
 			kinds = append(kinds, fmt.Sprintf("%02x/%02x", k.Area, k.Kind))

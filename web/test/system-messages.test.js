@@ -54,6 +54,11 @@ test("every reported setting has a sentence for both actors", () => {
     }
 });
 
+test("only a permission is reported as a change of permissions", () => {
+  for (const setting of ["ban", "title", "webhook_stopped"]) assert.doesNotMatch(sentence(edit({ [setting]: "admins" })), /permissions/);
+  assert.match(sentence(edit({ of_a_later_release: "admins" })), /permissions/);
+});
+
 test("entries without a sentence are hidden", () => {
   for (const entry of [
     edit({ unknown: true }), edit({ listed: false }), edit(null), { ...edit({}), text: "{" }, { ...edit({ title: "Tea" }), target: 2 },

@@ -96,7 +96,7 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	// In peer protocol version 1, the encoding ends here. In versions 2 and 3, it ends after the settings. The fields of
 	// feature level 4 are sent only if one is set, and at that level the cluster can no longer contain older nodes.
 	s := in.Settings()
-	ofLevel5 := in.MembersMax != 0 || in.Archived || rows.HasLevel6Permissions(in.Permissions)
+	ofLevel5 := in.MembersMax != 0 || in.Archived || rows.PermissionsLevel(in.Permissions) > fsm.Level5
 	ofLevel4 := ofLevel5 || !in.Permissions.IsZero() || in.Listed || in.NonMember || in.HistoryFrom != 0 || in.Data != "" || in.RestrictedUntilMS != 0
 	if !c.More(s != chat.Settings{Title: s.Title} || len(in.Pinned) > 0 || ofLevel4) {
 		return
@@ -119,7 +119,7 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	}
 	in.SetSettings(s)
 	if c.More(ofLevel4) {
-		rows.WalkPermissions(c, &in.Permissions)
+		rows.WalkPermissions(c, &in.Permissions, fsm.Level4)
 		c.Flags(&in.Listed, &in.NonMember, &in.Archived)
 		flat.Uint(c, &in.HistoryFrom)
 		flat.Str(c, (*string)(&in.Data), chat.DataBytesMax)
@@ -128,5 +128,5 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	if c.More(ofLevel5) {
 		flat.Count(c, &in.MembersMax, chat.LargeChannelMembersMax)
 	}
-	rows.WalkLevel6Permissions(c, &in.Permissions)
+	rows.WalkLaterPermissions(c, &in.Permissions)
 }

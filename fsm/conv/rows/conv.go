@@ -84,15 +84,15 @@ func (v *Conv) walk(c *flat.Codec) {
 		c.Flags(&v.Keys.Closed)
 	}
 	if c.More(hasOptions) { // level 4
-		WalkPermissions(c, &v.Permissions)
+		WalkPermissions(c, &v.Permissions, fsm.Level4)
 		c.Flags(&v.Listed, &v.Archived)
 		walkSharing(c, &v.Sharing)
 		flat.Str(c, (*string)(&v.Data), chat.DataBytesMax)
 	}
-	if c.More(v.Large() || HasLevel6Permissions(v.Permissions)) { // level 5
+	if c.More(v.Large() || PermissionsLevel(v.Permissions) > fsm.Level5) { // level 5
 		v.Indexing.walk(c)
 	}
-	WalkLevel6Permissions(c, &v.Permissions)
+	WalkLaterPermissions(c, &v.Permissions)
 }
 
 // SetMembersMax applies a change of the member limit as of the entry seq. Zero changes nothing.
@@ -103,21 +103,22 @@ func (v *Conv) SetMembersMax(seq chat.Seq, limit uint32) {
 	}
 }
 
-// WalkPermissions encodes or decodes the permissions of feature level 4 as part of a row or response.
-func WalkPermissions(c *flat.Codec, p *chat.Permissions) {
-	flat.Str8(c, &p.Post)
-	flat.Str8(c, &p.Invite)
-	flat.Str8(c, &p.Everyone)
+// PermissionsLevel returns the feature level that the permissions require, or 0 if none is set.
+func PermissionsLevel(p chat.Permissions) fsm.Level { return fsm.Level(p.Newest().Level) }
+
+// WalkPermissions encodes or decodes the permissions of one feature level as part of a row or response.
+func WalkPermissions(c *flat.Codec, p *chat.Permissions, level fsm.Level) {
+	for _, f := range chat.PermissionFields {
+		if fsm.Level(f.Level) == level {
+			flat.Str8(c, f.In(p))
+		}
+	}
 }
 
-// HasLevel6Permissions reports whether a permission that requires feature level 6 is set.
-func HasLevel6Permissions(p chat.Permissions) bool { return p.PinMessages != "" || p.SetTopic != "" }
-
-// WalkLevel6Permissions encodes or decodes the permissions of feature level 6 as the optional end of a row or response.
-func WalkLevel6Permissions(c *flat.Codec, p *chat.Permissions) {
-	if c.More(HasLevel6Permissions(*p)) {
-		flat.Str8(c, &p.PinMessages)
-		flat.Str8(c, &p.SetTopic)
+// WalkLaterPermissions encodes or decodes the optional end of a row or response, which has a section for each feature level from 6.
+func WalkLaterPermissions(c *flat.Codec, p *chat.Permissions) {
+	for level, last := fsm.Level6, PermissionsLevel(*p); level <= fsm.LevelMax && c.More(level <= last); level++ {
+		WalkPermissions(c, p, level)
 	}
 }
 

@@ -67,7 +67,11 @@ func (w *writer) changeSettings() {
 
 // permissionFields returns the permissions of an [imports.Entry] by name.
 func permissionFields(p *chat.Permissions) map[imports.Setting]*chat.Permission {
-	return map[imports.Setting]*chat.Permission{"invite": &p.Invite, "everyone": &p.Everyone, "pin_messages": &p.PinMessages, "set_topic": &p.SetTopic}
+	fields := map[imports.Setting]*chat.Permission{}
+	for _, f := range chat.PermissionFields[1:] { // AdminsOnly stands for the first
+		fields[imports.Setting(f.Name)] = f.In(p)
+	}
+	return fields
 }
 
 // changedPermissions returns the permissions that the export changes.

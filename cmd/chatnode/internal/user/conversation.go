@@ -117,13 +117,10 @@ func addLevel4Changes(fs *pflag.FlagSet, ch *client.Changes) (err error) {
 	if err != nil {
 		return err
 	}
-	given := func(value chat.Permission) *chat.Permission {
-		if value == "" {
-			return nil
-		}
-		return &value
+	given, _ := json.Marshal(p) // both types have the same names in JSON
+	if err := json.Unmarshal(given, ch); err != nil {
+		return err
 	}
-	ch.Post, ch.Invite, ch.Everyone, ch.PinMessages, ch.SetTopic = given(p.Post), given(p.Invite), given(p.Everyone), given(p.PinMessages), given(p.SetTopic)
 	if fs.Changed("listed") {
 		listed, _ := fs.GetBool("listed")
 		ch.Listed = &listed
@@ -143,11 +140,9 @@ func addLevel4Changes(fs *pflag.FlagSet, ch *client.Changes) (err error) {
 
 // sharedSettingFlags adds the flags that [permissionsOf], [memberLimit] and [conversationData] read.
 func sharedSettingFlags(fs *pflag.FlagSet) {
-	fs.String("post", "", "who can send messages: admins or members")
-	fs.String("invite", "", "who can add members and create invite links: admins or members")
-	fs.String("everyone", "", "who can use @all and @here: admins or members")
-	fs.String("pin-messages", "", "who can pin and unpin messages: admins or members")
-	fs.String("set-topic", "", "who can change the topic: admins or members")
+	for _, f := range chat.PermissionFields {
+		fs.String(permissionFlag(f), "", "who can "+f.Action+": admins or members")
+	}
 	fs.String("data", "", "custom data for applications, as a JSON object ({} = none)")
 	fs.Int("members-max", 0, "member limit: up to 500 for a group conversation, and up to 100000 for a channel")
 }
@@ -163,16 +158,18 @@ func memberLimit(fs *pflag.FlagSet) (int, error) {
 
 // permissionsOf returns the permissions whose flags were given.
 func permissionsOf(fs *pflag.FlagSet) (p chat.Permissions, err error) {
-	read := func(name string) chat.Permission {
+	for _, f := range chat.PermissionFields {
+		name := permissionFlag(f)
 		value := chat.Permission(fs.Lookup(name).Value.String())
 		if fs.Changed(name) && (value == "" || !value.Valid()) {
 			err = cli.UsageError("--" + name + " must be admins or members")
 		}
-		return value
+		*f.In(&p) = value
 	}
-	p = chat.Permissions{Post: read("post"), Invite: read("invite"), Everyone: read("everyone"), PinMessages: read("pin-messages"), SetTopic: read("set-topic")}
 	return p, err
 }
+
+func permissionFlag(f chat.PermissionField) string { return strings.ReplaceAll(f.Name, "_", "-") }
 
 // conversationData returns the value of the flag --data, or "" if it was not given.
 func conversationData(fs *pflag.FlagSet) (chat.Data, error) {

@@ -6,14 +6,15 @@ export const SystemText = lazy(() => import("./system-text.js"), "SystemText", "
 
 // The settings that have a sentence. If an entry changes several, it reports the first one.
 const settings =
-  "archived title topic listed open retention_ms slow_ms share_history policy post invite everyone pin_messages set_topic members_max " +
-  "ban unban restrict unrestrict erase_all pin unpin avatar webhook_stopped webhook_taken_over";
+  "ban unban restrict unrestrict erase_all pin unpin webhook_stopped webhook_taken_over " +
+  "archived title topic listed open retention_ms slow_ms share_history policy post permission members_max avatar";
 const clearable = /^(archived|title|topic|open|avatar)$|_ms/; // an empty value is also a change
 
 /** Returns the changes of an entry that edits a conversation, and as `setting` the name of the one to report. @param {{text: string}} entry */
 export function settingsChangeOf({ text }) {
   try {
     const change = JSON.parse(text);
+    change.permission = Object.values(change).some((value) => value === "admins" || value === "members");
     return { ...change, setting: settings.split(" ").find((name) => (clearable.test(name) ? name in change : change[name])) };
   } catch {
     return {};

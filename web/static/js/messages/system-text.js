@@ -156,10 +156,7 @@ function settingChanged(change, context) {
     case "post":
       if (value === "admins") return mine ? rich("system.youLetAdminsPost") : rich("system.letAdminsPost", { name });
       return mine ? rich("system.youLetMembersPost") : rich("system.letMembersPost", { name });
-    case "invite":
-    case "everyone":
-    case "pin_messages":
-    case "set_topic":
+    case "permission":
       return mine ? rich("system.youChangedPermissions") : rich("system.changedPermissions", { name });
     case "members_max":
       return mine ? rich("system.youSetMemberLimit", { limit: value }) : rich("system.setMemberLimit", { name, limit: value });
