@@ -85,6 +85,9 @@ func PermissionNames(level int, conjunction string) string {
 
 // Newest returns the permission that is set and needs the most recent server. It returns the zero value if none is set.
 func (p Permissions) Newest() (newest PermissionField) {
+	if p.IsZero() {
+		return newest
+	}
 	for _, f := range PermissionFields {
 		if *f.In(&p) != "" {
 			newest = f

@@ -65,34 +65,6 @@ var (
 	AreaDue = area(0x08, placed, kinds{{0, Level2, UserInPlace, bookkeeping, deleted("push"), derived}})
 	// Pending email notices: place
 	AreaEmailDue = area(0x1b, placed, kinds{{0, Level5, UserInPlace, bookkeeping, deleted("notice"), derived}})
-	// Rows of a whole Raft group: letter ‖ …
-	AreaGroup = lettered(0x01, []letter{
-		{spread(byFirstID), kind{'A', Level4, UserInKey, bookkeeping, transient, derived}},              // job that deletes a user's messages
-		{stays, kind{'B', Level2, Nobody, none, none, derived}},                                         // progress of the backfill job
-		{stays, kind{'C', Level4, Nobody, none, none, derived}},                                         // version of the channel directory
-		{spread(byID), kind{'D', Level2, UserInKey, bookkeeping, transient, repeated("deleted users")}}, // deleted user
-		{spread(byID), kind{'E', Level2, Nobody, none, none, repeated("messages")}},                     // deleted conversation
-		{spread(byPlace), kind{'F', Level3, Nobody, none, none, derived}},                               // file to delete from the bucket
-		{spread(byID), kind{'G', Level5, Nobody, none, none, derived}},                                  // deleted conversation that has entries
-		{spread(byID), kind{'H', Level6, UserInKey, derived, derived, derived}},                         // enabled administrator
-		{spread(bySignIn), kind{'I', Level3, UserInKey, derived, deleted("sso"), derived}},              // index of SSO sign-ins
-		{spread(byID), kind{'J', Level4, UserInKey, bookkeeping, transient, reverts}},                   // account awaiting default channels
-		{spread(bySlot), kind{'K', Level4, Nobody, none, none, reverts}},                                // state of a slot's change index
-		{stays, kind{'L', Level1, Nobody, none, none, reverts}},                                         // feature level
-		{stays, kind{'M', Level3, Nobody, none, none, notRestored}},                                     // slot ownership
-		{spread(bySecondID), kind{'N', Level4, UserInKey, derived, cleaned("restrictions"), derived}},   // index of restrictions
-		{spread(byID), kind{'O', Level4, UserInKey, derived, derived, derived}},                         // disabled user
-		{stays, kind{'P', Level2, Nobody, none, none, reverts}},                                         // log position of push notifications
-		{stays, kind{'Q', Level5, Nobody, none, none, reverts}},                                         // hashes of applied requests
-		{spread(byID), kind{'R', Level2, Nobody, none, none, derived}},                                  // conversation with limited retention
-		{stays, kind{'T', Level2, Nobody, none, none, derived}},                                         // number of push subscriptions
-		{stays, kind{'U', Level3, UserInKey, derived, derived, derived}},                                // storage usage of a user
-		{spread(byID), kind{'V', Level3, Nobody, none, none, derived}},                                  // storage usage of a conversation
-		{stays, kind{'W', Level5, Nobody, none, none, derived}},                                         // progress of the author backfill
-		{spread(byID), kind{'X', Level4, UserInKey, bookkeeping, transient, repeated("deleted users")}}, // user who is being erased
-		{stays, kind{'Y', Level5, Nobody, none, none, reverts}},                                         // log position of email notices
-		{spread(byID), kind{'Z', Level6, UserInKey, bookkeeping, transient, reverts}},                   // user whose links are being revoked
-	})
 
 	// Pending account emails: place
 	AreaOutbox = area(0x2b, placed, kinds{{0, Level6, UserInPlace, credential, deleted("outbox"), transient}})
@@ -203,5 +175,34 @@ var (
 		{'s', Level1, Nobody, none, none, notRestored},               // slots
 		{'t', Level3, Nobody, none, none, notRestored},               // join token
 		{'x', Level1, Nobody, none, none, notRestored},               // removed node
+	})
+
+	// Rows of a whole Raft group: letter ‖ …
+	AreaGroup = lettered(0x01, []letter{
+		{spread(byFirstID), kind{'A', Level4, UserInKey, bookkeeping, transient, derived}},              // job that deletes a user's messages
+		{stays, kind{'B', Level2, Nobody, none, none, derived}},                                         // progress of the backfill job
+		{stays, kind{'C', Level4, Nobody, none, none, derived}},                                         // version of the channel directory
+		{spread(byID), kind{'D', Level2, UserInKey, bookkeeping, transient, repeated("deleted users")}}, // deleted user
+		{spread(byID), kind{'E', Level2, Nobody, none, none, repeated("messages")}},                     // deleted conversation
+		{spread(byPlace), kind{'F', Level3, Nobody, none, none, derived}},                               // file to delete from the bucket
+		{spread(byID), kind{'G', Level5, Nobody, none, none, derived}},                                  // deleted conversation that has entries
+		{spread(byID), kind{'H', Level6, UserInKey, derived, derived, derived}},                         // enabled administrator
+		{spread(bySignIn), kind{'I', Level3, UserInKey, derived, deleted("sso"), derived}},              // index of SSO sign-ins
+		{spread(byID), kind{'J', Level4, UserInKey, bookkeeping, transient, reverts}},                   // account awaiting default channels
+		{spread(bySlot), kind{'K', Level4, Nobody, none, none, reverts}},                                // state of a slot's change index
+		{stays, kind{'L', Level1, Nobody, none, none, reverts}},                                         // feature level
+		{stays, kind{'M', Level3, Nobody, none, none, notRestored}},                                     // slot ownership
+		{spread(bySecondID), kind{'N', Level4, UserInKey, derived, cleaned("restrictions"), derived}},   // index of restrictions
+		{spread(byID), kind{'O', Level4, UserInKey, derived, derived, derived}},                         // disabled user
+		{stays, kind{'P', Level2, Nobody, none, none, reverts}},                                         // log position of push notifications
+		{stays, kind{'Q', Level5, Nobody, none, none, reverts}},                                         // hashes of applied requests
+		{spread(byID), kind{'R', Level2, Nobody, none, none, derived}},                                  // conversation with limited retention
+		{stays, kind{'T', Level2, Nobody, none, none, derived}},                                         // number of push subscriptions
+		{stays, kind{'U', Level3, UserInKey, derived, derived, derived}},                                // storage usage of a user
+		{spread(byID), kind{'V', Level3, Nobody, none, none, derived}},                                  // storage usage of a conversation
+		{stays, kind{'W', Level5, Nobody, none, none, derived}},                                         // progress of the author backfill
+		{spread(byID), kind{'X', Level4, UserInKey, bookkeeping, transient, repeated("deleted users")}}, // user who is being erased
+		{stays, kind{'Y', Level5, Nobody, none, none, reverts}},                                         // log position of email notices
+		{spread(byID), kind{'Z', Level6, UserInKey, bookkeeping, transient, reverts}},                   // user whose links are being revoked
 	})
 )

@@ -82,16 +82,25 @@ func TestEveryRowKindHasPolicies(t *testing.T) {
 }
 
 // The order follows from the initialization of package variables, which a new dependency between them could change.
-func TestOrderOfRestoreHandlers(t *testing.T) {
-	var got []string
-	want := []string{"accounts", "deleted users", "scheduled", "scim", "messages", "settings", "invitations", "members", "restrictions", "webhooks"}
-	for _, k := range fsm.RowKinds {
-		if name := k.Restore.Handler; slices.Contains(want, name) && !slices.Contains(got, name) {
-			got = append(got, name)
+func TestOrderOfHandlers(t *testing.T) {
+	for stage, names := range map[fsm.Stage]string{
+		fsm.StageDeleteUser:  "rows, push, sso, origin, scheduled, notice, outbox",
+		fsm.StageDeletionJob: "addresses, imports, scim, memberships, restrictions",
+		fsm.StageErasureJob:  "messages, reports",
+		fsm.StageRestore:     "accounts, deleted users, scheduled, scim, messages, settings, invitations, members, restrictions, webhooks",
+	} {
+		var got []string
+		want := strings.Split(names, ", ")
+		for _, k := range fsm.RowKinds {
+			for _, p := range []fsm.Policy{k.Erasure, k.Restore} {
+				if p.Stage == stage && slices.Contains(want, p.Handler) && !slices.Contains(got, p.Handler) {
+					got = append(got, p.Handler)
+				}
+			}
 		}
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("a restore runs its handlers in the order %q, want %q", got, want)
+		if !slices.Equal(got, want) {
+			t.Errorf("stage %d runs its handlers in the order %q, want %q", stage, got, want)
+		}
 	}
 }
 

@@ -9,17 +9,31 @@ import (
 // Rule decodes one command in all its versions, and applies it to the state S of a [Part].
 type Rule[S any] struct {
 	zero  Command
-	read  func(body []byte) (Command, error)
-	apply func(S, Command) (Result, error)
+	read  func(tag Tag, body []byte) (Command, error)
+	apply func(s S, tag Tag, body []byte) (Result, error)
 }
 
 // RuleOf returns the rule of the command that a function applies.
 func RuleOf[S any, C Command, P Walker[C]](apply func(S, C) (Result, error)) Rule[S] {
 	return Rule[S]{
-		zero:  *new(C),
-		read:  func(body []byte) (Command, error) { return Read[C, P](body) },
-		apply: func(s S, c Command) (Result, error) { return apply(s, c.(C)) },
+		zero: *new(C),
+		read: func(tag Tag, body []byte) (Command, error) { return readVersion[C, P](tag, body) },
+		apply: func(s S, tag Tag, body []byte) (Result, error) {
+			c, err := readVersion[C, P](tag, body)
+			if err != nil {
+				return Result{}, err
+			}
+			return apply(s, c)
+		},
 	}
+}
+
+func readVersion[C Command, P Walker[C]](tag Tag, body []byte) (C, error) {
+	c, err := Read[C, P](body)
+	if err == nil && c.Tag() != tag {
+		err = chat.E("decode", chat.Invalid, "the command's fields do not match the feature level of its tag", nil)
+	}
+	return c, err
 }
 
 // RuleOfPointer is like [RuleOf] for a function that takes a pointer to its command.
@@ -48,25 +62,16 @@ func (r Rules[S]) Has(tag Tag) bool { return r[tag.Base()].read != nil }
 
 // Decode decodes a command, or returns [UnknownTag]. It does not retain body.
 func (r Rules[S]) Decode(tag Tag, body []byte) (Command, error) {
-	rule, ok := r[tag.Base()]
-	if !ok {
-		return nil, UnknownTag(tag)
+	if rule, ok := r[tag.Base()]; ok {
+		return rule.read(tag, body)
 	}
-	c, err := rule.read(body)
-	if err == nil && c.Tag() != tag {
-		err = chat.E("decode", chat.Invalid, "the command's fields do not match the feature level of its tag", nil)
-	}
-	return c, err
+	return nil, UnknownTag(tag)
 }
 
-// Run applies a result of [Rules.Decode].
-func (r Rules[S]) Run(s S, c Command) (Result, error) { return r[c.Tag().Base()].apply(s, c) }
-
-// Apply decodes and applies a command.
+// Apply decodes and applies a command, or returns [UnknownTag].
 func (r Rules[S]) Apply(s S, tag Tag, body []byte) (Result, error) {
-	c, err := r.Decode(tag, body)
-	if err != nil {
-		return Result{}, err
+	if rule, ok := r[tag.Base()]; ok {
+		return rule.apply(s, tag, body)
 	}
-	return r.Run(s, c)
+	return Result{}, UnknownTag(tag)
 }

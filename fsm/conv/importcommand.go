@@ -130,7 +130,7 @@ func (e *ImportEntry) walk(f *fsm.Codec) {
 	fsm.Uint(f, 16, &e.Set, importSetAll)
 	fsm.Text(f, 17, &e.Title)
 	fsm.Uint(f, 18, &e.Ref, imports.RefMax)
-	for i, field := range chat.PermissionFields[1:] { // AdminsOnly stands for the first
+	for i, field := range chat.PermissionFields[1:] { // AdminsOnly stands for the first; the numbers up to 27 are reserved
 		fsm.Text(f, 19+i, field.In(&e.Permissions))
 	}
 }

@@ -77,7 +77,7 @@ func apply(tx *fsm.Tx, cmd fsm.Command, c cluster) (fsm.Result, error) {
 	if d, ok := cmd.(Audit); ok {
 		return applyAudit(tx, d, c)
 	}
-	return rules.Run(&step{tx, c}, cmd)
+	return rules.Apply(&step{tx, c}, cmd.Tag(), cmd.AppendBody(nil)) // decode has checked that this is the original encoding
 }
 
 func applyClaim(w fsm.Writer, d ClaimAdmin) (fsm.Result, error) {

@@ -152,7 +152,7 @@ func TestEveryRowHasASlot(t *testing.T) {
 	}
 	known := func(area uint64, where string) {
 		if a := byte(area); !hasRule(a) && !slices.Contains([]byte{fsm.AreaStore, fsm.AreaGroup, fsm.AreaMeta, fsm.AreaEnd}, a) {
-			t.Errorf("area %#02x of %s is not in the table areas", area, where)
+			t.Errorf("area %#02x of %s has no slot rule", area, where)
 		}
 	}
 	for _, k := range fsm.RowKinds {
@@ -174,7 +174,7 @@ func TestEveryRowHasASlot(t *testing.T) {
 	found := regexp.MustCompile("(?:\n\\||,) `([A-Za-z])`").FindAllStringSubmatch(section("Per-group rows"), -1)
 	for _, m := range found {
 		if !hasRule(fsm.AreaGroup, m[1][0]) {
-			t.Errorf("row %s of docs/internals/key-layout.md is not in the table letters", m[1])
+			t.Errorf("row %s of docs/internals/key-layout.md is not in fsm/rowkinds.go", m[1])
 		}
 	}
 	if len(documented) < 15 || len(found) < 10 {

@@ -169,8 +169,11 @@ func (c *convComparison) settings() error {
 	}
 	var change conv.AlterWithPermissions
 	for _, f := range chat.PermissionFields {
-		// Setting a permission to its default could require a feature level that the restored cluster lacks.
-		if is := *f.In(&c.is.Permissions); is == chat.PermitAdmins && is != cmp.Or(*f.In(&c.was.Permissions), f.Default) {
+		was, is := *f.In(&c.was.Permissions), *f.In(&c.is.Permissions)
+		if was == "" && f.Level > 4 { // setting it needlessly would require a feature level that the restored cluster may lack
+			was = f.Default
+		}
+		if is == chat.PermitAdmins && was != is {
 			*f.In(&change.Permissions) = is
 		}
 	}

@@ -116,6 +116,7 @@ func WalkPermissions(c *flat.Codec, p *chat.Permissions, level fsm.Level) {
 }
 
 // WalkLaterPermissions encodes or decodes the optional end of a row or response, which has a section for each feature level from 6.
+// Any other field of a later level must follow the permissions of that level.
 func WalkLaterPermissions(c *flat.Codec, p *chat.Permissions) {
 	for level, last := fsm.Level6, PermissionsLevel(*p); level <= fsm.LevelMax && c.More(level <= last); level++ {
 		WalkPermissions(c, p, level)
