@@ -72,6 +72,10 @@ func TestClientCommands(t *testing.T) {
 		{name: "what became of them", user: "bob", args: []string{"tail", "room", "-n", "4"}, stdout: []string{
 			": from my terminal", "* ann reacted to #3: 👍", "ann (to #4): yes, one", "* ann deleted #2",
 		}},
+		{name: "create under its noun", user: "ann", args: []string{"conversation", "create", "lobby", "--public"}, stdout: []string{"lobby\n"}},
+		{name: "join a channel", user: "eve", args: []string{"conversation", "join", "lobby"}},
+		{name: "browse", user: "eve", args: []string{"conversation", "browse"}, stdout: []string{"JOINED"}},
+		{name: "a command as a search", user: "eve", args: []string{"channels", "create", "x"}, stderr: "did you mean conversation create?"},
 		{name: "stranger", user: "eve", args: []string{"tail", "room"}, code: cli.ExitFailure, stderr: "not_found"},
 		{name: "no conversation", user: "ann", args: []string{"send"}, code: cli.ExitUsage, stderr: "specify a conversation"},
 		{name: "no UUID", user: "ann", args: []string{"send", "room", "x", "--id", "7"}, code: cli.ExitUsage, stderr: "--id"},

@@ -7,20 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 )
-
-// allCommands returns cmd and all its descendants, parents first.
-func allCommands(cmd *cobra.Command) []*cobra.Command {
-	all := []*cobra.Command{cmd}
-	for _, sub := range cmd.Commands() {
-		all = append(all, allCommands(sub)...)
-	}
-	return all
-}
 
 func TestEveryCommandHasHelp(t *testing.T) {
 	for _, cmd := range allCommands(rootCommand(new(cli.App))) {
@@ -60,6 +50,9 @@ func exampleArgs(t *testing.T, line string) []string {
 
 func TestExamplesParse(t *testing.T) {
 	for _, owner := range allCommands(rootCommand(new(cli.App))) {
+		if current(owner) != owner {
+			continue // an earlier spelling shows the help of the current one
+		}
 		for line := range strings.Lines(owner.Example) {
 			if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
 				continue
@@ -73,7 +66,7 @@ func TestExamplesParse(t *testing.T) {
 			}
 			if err != nil {
 				t.Errorf("example %q: %v", line, err)
-			} else if !strings.Contains(line, cmd.CommandPath()) || !strings.HasPrefix(cmd.CommandPath(), owner.CommandPath()) {
+			} else if !strings.Contains(line, cmd.CommandPath()) || current(cmd) != cmd || !strings.HasPrefix(cmd.CommandPath(), owner.CommandPath()) {
 				t.Errorf("example %q does not use the current name of %s or of a subcommand", line, owner.CommandPath())
 			}
 		}
@@ -114,11 +107,11 @@ func TestReleasedNamesResolve(t *testing.T) {
 func TestHelpShowsOnlyCurrentNames(t *testing.T) {
 	for _, tt := range []struct{ line, want, hidden string }{
 		{"members", "chatnode nodes", "members"},
-		{"handover", "chatnode transfer-ownership", "handover"},
-		{"transfer", "chatnode transfer-leadership", "Aliases"},
-		{"device let-in", "chatnode device approve", "let-in"},
-		{"device code", "chatnode device safety-number", "device code"},
-		{"unregister", "chatnode delete-account", "unregister"},
+		{"handover", "chatnode conversation transfer-ownership", "handover"},
+		{"transfer", "chatnode groups transfer-leadership", "Aliases"},
+		{"device let-in", "chatnode account device approve", "let-in"},
+		{"device code", "chatnode account device safety-number", "device code"},
+		{"unregister", "chatnode account delete", "unregister"},
 		{"export private", "chatnode export encrypted", "private"},
 		{"send --private", "--encrypted", "--private"},
 		{"invite --reader", "--read-only", "--reader"},

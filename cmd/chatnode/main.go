@@ -5,7 +5,7 @@
 // docs/reference/cli.md.
 //
 // Commands write results to standard output, and logs and errors to standard error. Scripts depend on the names of
-// commands and flags, so a renamed one keeps its old name as a hidden alias.
+// commands and flags, so a renamed one keeps its old name as a hidden alias, and a moved one declares it in [cli.Command].
 package main
 
 import (

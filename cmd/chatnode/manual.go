@@ -26,17 +26,18 @@ func manualCommand() *cobra.Command {
 	}
 }
 
-func writeManual(dir string, cmd *cobra.Command) error {
-	for _, sub := range shownCommands(cmd) {
-		if err := writeManual(dir, sub); err != nil {
+func writeManual(dir string, root *cobra.Command) error {
+	pages := []*cobra.Command{root}
+	// Earlier spellings keep their pages. They come first, so that "cluster webhook" overwrites "cluster-webhook".
+	for _, top := range slices.Concat(movedCommands(root), shownCommands(root)) {
+		pages = append(pages, allCommands(top)...)
+	}
+	for _, cmd := range pages {
+		if err := os.WriteFile(filepath.Join(dir, pageName(cmd)+".1"), []byte(manPage(cmd)), 0o644); err != nil {
 			return err
 		}
 	}
-	return os.WriteFile(filepath.Join(dir, pageName(cmd)+".1"), []byte(manPage(cmd)), 0o644)
-}
-
-func shownCommands(cmd *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(slices.Clone(cmd.Commands()), func(sub *cobra.Command) bool { return !sub.IsAvailableCommand() })
+	return nil
 }
 
 func pageName(cmd *cobra.Command) string { return strings.ReplaceAll(cmd.CommandPath(), " ", "-") }

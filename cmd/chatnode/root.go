@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/signal"
 	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -42,6 +41,7 @@ func run(ctx context.Context, a *cli.App, args []string) int {
 	root.SetIn(a.Stdin)
 	root.SetOut(a.Stdout)
 	root.SetErr(a.Stderr)
+	addBuiltins(root)
 	cmd, err := root.ExecuteContextC(ctx)
 	var code cli.ExitError
 	switch {
@@ -50,10 +50,8 @@ func run(ctx context.Context, a *cli.App, args []string) int {
 	case errors.As(err, &code):
 		return int(code)
 	}
-	if cmd == root && len(args) > 0 && args[0] != "" {
-		if similar := root.SuggestionsFor(args[0]); len(similar) > 0 {
-			err = fmt.Errorf("%w: did you mean %s?", err, strings.Join(similar, " or "))
-		}
+	if !started {
+		err = withSuggestion(err, cmd, args)
 	}
 	a.PrintError(err)
 	var wrongLine cli.UsageError
@@ -67,8 +65,7 @@ func run(ctx context.Context, a *cli.App, args []string) int {
 	return cli.ExitFailure
 }
 
-const rootHelp = `chatnode is a self-hosted chat server that replicates messages with Raft. This
-binary contains the server, the administration commands and a terminal client.`
+const rootHelp = "chatnode is a self-hosted chat server that replicates messages with Raft."
 
 const rootExample = `  chatnode dev                   # try it out on this machine
   chatnode start --peer A,B,C    # run on every machine of a new cluster
@@ -81,52 +78,25 @@ func rootCommand(a *cli.App) *cobra.Command {
 		Short:         "A self-hosted chat server replicated with Raft",
 		Long:          rootHelp,
 		Example:       rootExample,
+		Version:       versionText(cli.CurrentBuild()),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 
 		DisableSuggestions:         true, // run prints them on the same line as the error
 		SuggestionsMinimumDistance: 2,
 	}
-	addGroup(root, "Server", server.Commands(a)...)
-	addGroup(root, "Cluster", admin.ClusterCommands(a)...)
-	addGroup(root, "Backup", append(admin.BackupCommands(a), user.ExportCommand(a))...)
-	addGroup(root, "Users", append(admin.UserCommands(a), user.AccountCommands(a)...)...)
-	addGroup(root, "Chat", user.ChatCommands(a)...)
-	root.AddCommand(versionCommand(a), manualCommand())
-	for _, cmd := range root.Commands() {
-		cmd.Args = cli.ShowUsage(cmd.Args)
+	root.SetVersionTemplate("{{.Version}}\n")
+	root.Flags().Bool("version", false, "print the version of this binary") // cobra's own flag would also take -v, which usually means verbose
+	addCommands(root, slices.Concat(server.Commands(a), admin.Commands(a), user.Commands(a), []cli.Command{
+		{New: func() *cobra.Command { return versionCommand(a) }},
+		{New: manualCommand},
+	}))
+	for _, cmd := range allCommands(root) {
+		units.ExtendFlags(cmd.Flags()) // durations and booleans have the same syntax as in the configuration file
+		rejectUnknownSubcommands(cmd)
 	}
-	hideAliases(root)
-	extendFlags(root)
+	setHelp(root)
 	return root
-}
-
-// extendFlags gives the flags of cmd and its subcommands the same syntax for durations and booleans as the configuration file.
-func extendFlags(cmd *cobra.Command) {
-	units.ExtendFlags(cmd.Flags())
-	for _, sub := range cmd.Commands() {
-		extendFlags(sub)
-	}
-}
-
-// addGroup adds commands to root and lists them under one heading in the help.
-func addGroup(root *cobra.Command, name string, commands ...*cobra.Command) {
-	root.AddGroup(&cobra.Group{ID: name, Title: name + " Commands:"})
-	for _, cmd := range commands {
-		cmd.GroupID = name
-	}
-	root.AddCommand(commands...)
-}
-
-// hideAliases omits command aliases from the help. Aliases exist only so that names from earlier releases keep working.
-func hideAliases(root *cobra.Command) {
-	usage := root.UsageFunc()
-	root.SetUsageFunc(func(cmd *cobra.Command) error {
-		aliases := cmd.Aliases
-		cmd.Aliases = nil
-		defer func() { cmd.Aliases = aliases }()
-		return usage(cmd)
-	})
 }
 
 // runsNode reports whether cmd runs a server. A server reloads its certificates and secrets on SIGHUP; other commands

@@ -31,7 +31,7 @@ func TestExitCodes(t *testing.T) {
 		{[]string{"version"}, cli.ExitOK, "chatnode "},
 		{[]string{"--help"}, cli.ExitOK, "chatnode dev"},
 		{[]string{"nonsense"}, cli.ExitUsage, "unknown command"},
-		{[]string{"whoamy"}, cli.ExitUsage, "did you mean whoami?"},
+		{[]string{"whoamy"}, cli.ExitUsage, "did you mean account whoami?"},
 		{[]string{"status", "--nonsense"}, cli.ExitUsage, "unknown flag"},
 		{[]string{"token"}, cli.ExitUsage, "arg"},
 		{[]string{"dev", "now"}, cli.ExitUsage, "wrong number of arguments (now); usage: chatnode dev"},

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -20,9 +21,13 @@ func versionCommand(a *cli.App) *cobra.Command {
 			if asJSON {
 				return json.NewEncoder(a.Stdout).Encode(b)
 			}
-			return a.Printf("chatnode %s (commit %.12s, %s, %s) %s\n", b.Version, b.Commit, b.Go, b.Platform, b.Configuration)
+			return a.Printf("%s\n", versionText(b))
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	return cmd
+}
+
+func versionText(b cli.Build) string {
+	return fmt.Sprintf("chatnode %s (commit %.12s, %s, %s) %s", b.Version, b.Commit, b.Go, b.Platform, b.Configuration)
 }

@@ -32,11 +32,11 @@ func TestReleasedNames(t *testing.T) {
 			name := line[1]
 			help, ok := helps.Load(name)
 			if !ok {
-				help = command(t, &clustertest.Node{Binary: now}, name, "--help") // fails for an unknown command
+				help = command(t, &clustertest.Node{Binary: now}, name, "--help", "all") // fails for an unknown command
 				helps.Store(name, help)
 			}
 			current := matches(flagLine, fmt.Sprint(help))
-			for _, option := range matches(flagLine, command(t, released, name, "--help")) {
+			for _, option := range matches(flagLine, command(t, released, name, "--help", "all")) {
 				compared++
 				withUnits := strings.Replace(option, " int", " size", 1) // a size still accepts a plain number of bytes
 				if !slices.Contains(current, option) && !slices.Contains(current, withUnits) && !isHiddenFlag(t, name, option, current) {

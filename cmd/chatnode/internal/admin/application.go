@@ -69,7 +69,7 @@ func (a *app) conversationsCommand() *cobra.Command {
 		Short: "List all conversations of the cluster",
 		Long: `List the ID, kind and size of every conversation, in no particular order. The
 command requires full administrator rights or the application role.`,
-		Example: "  chatnode conversations",
+		Example: "  chatnode workspace conversations",
 		Args:    cobra.NoArgs,
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")

@@ -29,8 +29,8 @@ and all admin requests that change or copy data.
 Each line shows the time, the actor, the source IP address and the action. A
 failed request also shows its error code. The cluster keeps the latest 65,536
 records.`,
-		Example: `  chatnode audit --since 24h
-  chatnode audit --follow --json`,
+		Example: `  chatnode cluster audit --since 24h
+  chatnode cluster audit --follow --json`,
 		Args: cobra.NoArgs,
 	}
 	since := cmd.Flags().Duration("since", 0, "show only records that are newer than this duration, such as 24h (default: all records)")

@@ -26,7 +26,7 @@ func (a *app) certsCommand() *cobra.Command {
 		Long: `Show whether the nodes use mutual TLS with each other. A new cluster uses it by
 default: the cluster has its own certificate authority (CA), and nodes and
 front-ends obtain and renew their certificates automatically.`,
-		Example: "  chatnode certs",
+		Example: "  chatnode cluster certs",
 		Args:    cobra.NoArgs,
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")
@@ -57,7 +57,7 @@ compromised, because that disk may contain the CA's private key.`),
 
 func (a *app) certsChange(verb, short, long string) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: verb, Short: short, Example: "  chatnode certs " + verb + " --wait 5m", Args: cobra.NoArgs,
+		Use: verb, Short: short, Example: "  chatnode cluster certs " + verb + " --wait 5m", Args: cobra.NoArgs,
 		Long: long + "\n\n" + `Each step waits for every node, so restart or remove any node that is down. The
 cluster continues the change even if this command exits.`,
 	}

@@ -35,7 +35,7 @@ const (
 
 const changesHelp = `Print the change stream as JSON Lines: every new entry of every conversation,
 in order within each conversation. An operator must first enable the stream
-with chatnode changes enable.
+with chatnode cluster changes enable.
 
 With --cursor-file, the command continues where it stopped last time. If the
 file does not exist, the command starts at the current position. The file is
@@ -49,8 +49,8 @@ with the role app.`
 func (a *app) changesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "changes", Short: "Print every new entry of every conversation (the change stream)", Long: changesHelp, Args: cobra.NoArgs,
-		Example: `  chatnode changes --follow
-  chatnode changes --follow --types message,edit,redact --cursor-file changes.cursor`,
+		Example: `  chatnode cluster changes --follow
+  chatnode cluster changes --follow --types message,edit,redact --cursor-file changes.cursor`,
 	}
 	p := changePrinter{app: a}
 	follow := cmd.Flags().BoolP("follow", "f", false, "keep running and print new entries as they arrive")
@@ -223,7 +223,7 @@ func (p *changePrinter) advise(err error) error {
 }
 
 func (a *app) changesSwitch(verb, short, long string) *cobra.Command {
-	cmd := &cobra.Command{Use: verb, Short: short, Long: long, Example: "  chatnode changes " + verb, Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: verb, Short: short, Long: long, Example: "  chatnode cluster changes " + verb, Args: cobra.NoArgs}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
 		var state admin.ChangeStreamState
 		if err := c.Post(ctx, admin.ChangesPath+"/"+verb, nil, &state); err != nil {
@@ -234,7 +234,7 @@ func (a *app) changesSwitch(verb, short, long string) *cobra.Command {
 }
 
 func (a *app) changesStatusCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "status", Short: "Show whether the change stream is enabled", Example: "  chatnode changes status", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "status", Short: "Show whether the change stream is enabled", Example: "  chatnode cluster changes status", Args: cobra.NoArgs}
 	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
 		var state admin.ChangeStreamState

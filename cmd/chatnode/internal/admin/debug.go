@@ -35,7 +35,7 @@ func (a *app) debugCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "debug",
 		Short:   "Collect diagnostic information",
-		Example: "  chatnode debug bundle report.tgz",
+		Example: "  chatnode cluster debug bundle report.tgz",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return cli.UsageError("missing subcommand: use chatnode debug bundle FILE.tgz")
@@ -59,7 +59,7 @@ is listed in missing.txt in the archive.
 
 The archive contains no secrets and no chat messages. It does contain node
 names, user names, network addresses and file paths.`,
-		Example: "  chatnode debug bundle report.tgz",
+		Example: "  chatnode cluster debug bundle report.tgz",
 		Args:    cli.ShowUsage(cobra.ExactArgs(1)),
 	}
 	cmd.Flags().DurationVar(&profile, "profile", 5*time.Second, "duration of the CPU profile in whole seconds, at most 15s (0s = no CPU profile)")

@@ -27,8 +27,8 @@ drains the server at --addr.
 
 The drained process keeps running until you stop it. To end the drain, use --off
 or restart the process.`,
-		Example: `  chatnode drain n2 --over 5m
-  chatnode drain n2 --off`,
+		Example: `  chatnode nodes drain n2 --over 5m
+  chatnode nodes drain n2 --off`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if over < 0 || off && over > 0 {

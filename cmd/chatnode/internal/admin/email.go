@@ -15,7 +15,7 @@ func (a *app) testEmailCommand() *cobra.Command {
 		Short: "Send a test email to check the SMTP settings",
 		Long: `Send a test email from the node or front-end that this command connects to.
 If the SMTP server does not accept the message, the command prints its error.`,
-		Example: "  chatnode test-email ann@example.org",
+		Example: "  chatnode cluster test-email ann@example.org",
 		Args:    cobra.ExactArgs(1),
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {

@@ -21,13 +21,13 @@ import (
 )
 
 func (a *app) emojiCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "emoji", Short: "Manage custom emoji", Example: "  chatnode emoji list"}
-	list := &cobra.Command{Use: "list", Short: "List the names of the custom emoji", Example: "  chatnode emoji list", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "emoji", Short: "Manage custom emoji", Example: "  chatnode workspace emoji list"}
+	list := &cobra.Command{Use: "list", Short: "List the names of the custom emoji", Example: "  chatnode workspace emoji list", Args: cobra.NoArgs}
 	remove := &cobra.Command{
 		Use:     "remove NAME",
 		Short:   "Remove a custom emoji",
 		Long:    "Remove a custom emoji. Messages and reactions show its name instead.",
-		Example: "  chatnode emoji remove shipit",
+		Example: "  chatnode workspace emoji remove shipit",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.AddCommand(a.emojiAddCommand(), a.WithClient(list, a.listEmoji), a.WithClient(remove, a.removeEmoji))
@@ -56,7 +56,7 @@ func (a *app) emojiAddCommand() *cobra.Command {
 		Long: `Add custom emoji from JPEG, PNG, GIF or WebP files, or from all such files in a
 directory. Each emoji is named after its file. A file that is rejected does not
 stop the others.`,
-		Example: "  chatnode emoji add shipit.png\n  chatnode emoji add slack-emoji/",
+		Example: "  chatnode workspace emoji add shipit.png\n  chatnode workspace emoji add slack-emoji/",
 		Args:    cobra.MinimumNArgs(1),
 	}
 	name := cmd.Flags().String("name", "", "name of the emoji, for a single file")

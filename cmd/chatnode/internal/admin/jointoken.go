@@ -23,8 +23,8 @@ func (a *app) joinTokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join-token",
 		Short: "Manage the tokens that let new nodes join the cluster",
-		Example: `  chatnode join-token create
-  chatnode join-token list`,
+		Example: `  chatnode cluster join-token create
+  chatnode cluster join-token list`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return cli.UsageError("missing subcommand: use create, list, revoke or rotate")
@@ -38,7 +38,7 @@ because the cluster stores only its hash.
 
 The old token stops working immediately. Nodes that have already joined are not
 affected, and they do not need a token to restart.`,
-		Example: "  chatnode join-token rotate > join.token",
+		Example: "  chatnode cluster join-token rotate > join.token",
 		Args:    cobra.NoArgs,
 	}
 	a.WithClient(rotate, func(ctx context.Context, c *adminclient.Client, _ []string) error {
@@ -72,7 +72,7 @@ on standard error.
 
 Pass the token to the new node with --join-token-file, in the same way as the
 shared join token.`,
-		Example: "  chatnode join-token create --node-id n4 --ttl 30m > n4.token",
+		Example: "  chatnode cluster join-token create --node-id n4 --ttl 30m > n4.token",
 		Args:    cobra.NoArgs,
 	}
 	ttl := cmd.Flags().Duration("ttl", time.Hour, "how long the token stays valid, from 1m to 30d")
@@ -102,7 +102,7 @@ func (a *app) listTokensCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "list",
 		Short:   "List single-use join tokens",
-		Example: "  chatnode join-token list",
+		Example: "  chatnode cluster join-token list",
 		Args:    cobra.NoArgs,
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")
@@ -133,9 +133,9 @@ func (a *app) revokeTokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke ID",
 		Short: "Revoke a single-use join token",
-		Long: `Revoke a single-use join token. "chatnode join-token list" shows the IDs. A node
+		Long: `Revoke a single-use join token. "chatnode cluster join-token list" shows the IDs. A node
 that has already joined with the token stays in the cluster.`,
-		Example: "  chatnode join-token revoke 3f9a1c207be4",
+		Example: "  chatnode cluster join-token revoke 3f9a1c207be4",
 		Args:    cli.ShowUsage(cobra.ExactArgs(1)),
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {

@@ -20,7 +20,7 @@ func (a *app) transferLeadershipCommand() *cobra.Command {
 		Long: `Transfer the leadership of a Raft group to NODE, which must be a voter in that
 group. The cluster balances leaders across nodes automatically, so it may move
 the leadership again later.`,
-		Example: "  chatnode transfer-leadership 1 n2",
+		Example: "  chatnode groups transfer-leadership 1 n2",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			group, err := strconv.ParseUint(args[0], 10, 32)

@@ -21,7 +21,7 @@ complete.
 
 The ID of a removed node cannot be reused. To add the machine again, join with
 an empty data directory and a new node ID.`,
-		Example: "  chatnode remove n3",
+		Example: "  chatnode nodes remove n3",
 		Args:    cobra.ExactArgs(1),
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {

@@ -23,9 +23,9 @@ func (a *app) reportsCommand() *cobra.Command {
 		Use:   "reports",
 		Short: "List and resolve reported messages",
 		Long: `List the messages that users have reported, most recent first. All reports about
-one message form one case, whose ID "chatnode reports resolve" takes.`,
-		Example: `  chatnode reports
-  chatnode reports --resolved --json`,
+one message form one case, whose ID "chatnode workspace reports resolve" takes.`,
+		Example: `  chatnode workspace reports
+  chatnode workspace reports --resolved --json`,
 		Args: cobra.NoArgs,
 	}
 	resolved := cmd.Flags().Bool("resolved", false, "list the resolved cases instead of the open ones")
@@ -102,8 +102,8 @@ func (a *app) resolveCommand() *cobra.Command {
 		Short: "Dismiss a reported message, or take action against its sender",
 		Long: `Perform the selected actions, record them in the audit log, and mark the case as
 resolved. The command fails if another moderator has already resolved the case.`,
-		Example: `  chatnode reports resolve 2 --dismiss
-  chatnode reports resolve 5 --ban --reason spam --delete-all --revoke-link`,
+		Example: `  chatnode workspace reports resolve 2 --dismiss
+  chatnode workspace reports resolve 5 --ban --reason spam --delete-all --revoke-link`,
 		Args: cobra.ExactArgs(1),
 	}
 	help := map[chat.ReportAction]string{

@@ -20,8 +20,8 @@ func (a *app) scimCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "scim",
 		Short: "Map SCIM groups to channels (administrators only)",
-		Example: `  chatnode scim groups
-  chatnode scim map Engineering eng`,
+		Example: `  chatnode workspace scim groups
+  chatnode workspace scim map Engineering eng`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return cli.UsageError("missing subcommand: use groups, map or unmap")
@@ -36,14 +36,14 @@ func (a *app) scimCommand() *cobra.Command {
 group. GROUP is the name or the ID of the group. Members whom someone added
 manually stay in the channel. Run the command again to synchronize immediately,
 for example after lifting a ban.`,
-			Example: "  chatnode scim map Engineering eng",
+			Example: "  chatnode workspace scim map Engineering eng",
 		}, "/map"),
 		a.changeMapping(&cobra.Command{
 			Use:   "unmap GROUP CHANNEL",
 			Short: "Remove a mapping, and the members that it added",
 			Long: `Remove the mapping of a SCIM group to a channel. Users whom the mapping added
 are removed from the channel, unless they are in another mapped group.`,
-			Example: "  chatnode scim unmap Engineering eng",
+			Example: "  chatnode workspace scim unmap Engineering eng",
 		}, "/unmap"),
 	)
 	return cmd
@@ -62,8 +62,8 @@ func (a *app) scimGroupsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "groups [TEXT]",
 		Short: "List or search the SCIM groups and their channels",
-		Example: `  chatnode scim groups
-  chatnode scim groups engineering`,
+		Example: `  chatnode workspace scim groups
+  chatnode workspace scim groups engineering`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")

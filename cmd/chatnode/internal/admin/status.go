@@ -30,7 +30,7 @@ With more than 128 nodes, 128 front-ends or 256 Raft groups, the output has
 totals and the first rows that need attention. Use --all to print everything.`
 
 func (a *app) nodesCommand() *cobra.Command {
-	cmd := a.listCommand("nodes", "List the nodes of the cluster", view.writeNodes, func(r admin.ClusterReport) any { return r.Nodes })
+	cmd := a.listCommand("nodes", "List, drain or remove the nodes of the cluster", view.writeNodes, func(r admin.ClusterReport) any { return r.Nodes })
 	cmd.Aliases = []string{"members"}
 	cmd.Example = "  chatnode nodes"
 	return cmd

@@ -21,14 +21,14 @@ import (
 
 func (a *app) clusterWebhookCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "cluster-webhook",
+		Use:   "webhook",
 		Short: "Manage webhooks that receive every entry of every conversation",
 		Long: `Manage cluster webhooks. A cluster webhook posts the change stream to an HTTP
 endpoint, as CloudEvents that are signed according to Standard Webhooks. Enable
-the stream first with chatnode changes enable.
+the stream first with chatnode cluster changes enable.
 
-For a webhook that receives only one user's conversations, see chatnode webhook.`,
-		Example: "  chatnode cluster-webhook list",
+For a webhook that receives only one user's conversations, see chatnode account webhook.`,
+		Example: "  chatnode cluster webhook list",
 	}
 	cmd.AddCommand(a.webhookSetCommand(), a.webhookListCommand(), a.webhookRotateCommand(), a.webhookResumeCommand(), a.webhookDeleteCommand())
 	return cmd
@@ -45,7 +45,7 @@ If the webhook exists, replace all of its settings. It keeps its secret and its
 position, and stopped lanes are restarted.
 
 The URL must use https, unless its address is within the setting push.allow.`,
-		Example: "  chatnode cluster-webhook set archive https://example.org/chat-events --max-batch 500",
+		Example: "  chatnode cluster webhook set archive https://example.org/chat-events --max-batch 500",
 		Args:    cobra.ExactArgs(2),
 	}
 	var s webhooks.Settings
@@ -69,7 +69,7 @@ The URL must use https, unless its address is within the setting push.allow.`,
 
 func (a *app) webhookListCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "list", Short: "List the cluster webhooks with their lag and failures", Example: "  chatnode cluster-webhook list", Args: cobra.NoArgs,
+		Use: "list", Short: "List the cluster webhooks with their lag and failures", Example: "  chatnode cluster webhook list", Args: cobra.NoArgs,
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
@@ -121,7 +121,7 @@ func (a *app) webhookRotateCommand() *cobra.Command {
 		Long: `Replace the signing secret of a cluster webhook and print the new secret. During
 the overlap, each request has two signatures, so the receiver can switch to the
 new secret at any time. If the previous secret has leaked, use --overlap 0.`,
-		Example: "  chatnode cluster-webhook rotate-secret archive --overlap 1h",
+		Example: "  chatnode cluster webhook rotate-secret archive --overlap 1h",
 		Args:    cobra.ExactArgs(1),
 	}
 	overlap := cmd.Flags().Duration("overlap", 24*time.Hour, "how long requests are also signed with the previous secret")
@@ -148,9 +148,9 @@ can continue only with --skip-backlog. The receiver must then read the missed
 entries from the conversations.
 
 An event that the receiver does not accept is retried, and holds back the later
-events of its conversation. chatnode cluster-webhook list names the event, and
+events of its conversation. chatnode cluster webhook list names the event, and
 --skip-event skips only that one. The audit log records every skip.`,
-		Example: "  chatnode cluster-webhook resume archive\n  chatnode cluster-webhook resume archive --skip-event order-17/42",
+		Example: "  chatnode cluster webhook resume archive\n  chatnode cluster webhook resume archive --skip-event order-17/42",
 		Args:    cobra.ExactArgs(1),
 	}
 	var req admin.ResumeWebhookRequest
@@ -170,7 +170,7 @@ events of its conversation. chatnode cluster-webhook list names the event, and
 }
 
 func (a *app) webhookDeleteCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "delete NAME", Short: "Delete a cluster webhook", Example: "  chatnode cluster-webhook delete archive", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "delete NAME", Short: "Delete a cluster webhook", Example: "  chatnode cluster webhook delete archive", Args: cobra.ExactArgs(1)}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		var response admin.WebhookResponse
 		if err := c.Do(ctx, http.MethodDelete, backend.Path(admin.WebhooksPath, args[0]), nil, &response); err != nil {

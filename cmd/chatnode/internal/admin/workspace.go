@@ -19,7 +19,7 @@ import (
 func (a *app) workspaceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "workspace",
-		Short: "Show or change the workspace's name and logo",
+		Short: "Manage the workspace's name, logo, emoji, reports and SCIM",
 		Long: `Show or change the name and logo that the web client shows. Anyone who can
 reach the sign-in page sees them. An empty value removes the name or the logo.`,
 		Example: `  chatnode workspace --name "Acme" --logo logo.png`,

@@ -60,6 +60,7 @@ Problems that would prevent a node from starting are reported on standard error.
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	nodeFlags(cmd.Flags(), node.Default())
+	showCommonFlags(cmd, "config", "data-dir", "json")
 	return cmd
 }
 

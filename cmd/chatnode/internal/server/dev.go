@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/node"
@@ -47,27 +46,9 @@ stops. If you provide no auth secret, the node generates one and stores it in th
 	def.Memory.HugePages = false // a dev node is mostly idle, and shares the machine's memory with other programs
 	nodeFlags(cmd.Flags(), def)
 	cmd.Flags().Lookup("peer").Hidden = true
-	listFlagsFirst(cmd, "data-dir", "listen-client", "listen-peer", "insecure", "log-level")
+	showCommonFlags(cmd, "data-dir", "listen-client", "listen-peer", "insecure", "origins", "auth-secret-file", "auth-registration",
+		"tls-client-cert", "tls-client-key", "config", "log-level")
 	return cmd
-}
-
-// listFlagsFirst makes the help of cmd list the named flags in their own section, before all other flags.
-func listFlagsFirst(cmd *cobra.Command, names ...string) {
-	cmd.SetUsageFunc(func(cmd *cobra.Command) error {
-		common, others := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-		common.SortFlags = false
-		for _, name := range names {
-			common.AddFlag(cmd.Flags().Lookup(name))
-		}
-		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			if common.Lookup(f.Name) == nil {
-				others.AddFlag(f)
-			}
-		})
-		_, err := fmt.Fprintf(cmd.OutOrStderr(), "Usage:\n  %s\n\nExamples:\n%s\n\nCommon Flags:\n%s\nOther Flags:\n%s",
-			cmd.UseLine(), cmd.Example, common.FlagUsages(), others.FlagUsages())
-		return err
-	})
 }
 
 // announceDev prints the sign-in links and addresses of a dev node, and commands that can be pasted into another terminal.

@@ -50,5 +50,7 @@ the nodes.`,
 	} {
 		cmd.Flags().Lookup(name).Usage = usage
 	}
+	showCommonFlags(cmd, "peer", "config", "auth-secret-file", "listen-client", "advertise-client", "tls-client-cert", "tls-client-key",
+		"insecure", "proxies", "zone", "log-level")
 	return cmd
 }

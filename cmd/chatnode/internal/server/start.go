@@ -49,6 +49,7 @@ If the addresses of all nodes have changed, use --peer to give the new ones.`,
 	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "create a new cluster if the data directory is empty")
 	movedFromFlag(cmd)
 	nodeFlags(cmd.Flags(), node.Default())
+	showCommonFlags(cmd, append([]string{"bootstrap"}, commonNodeFlags...)...)
 	return cmd
 }
 
@@ -60,7 +61,9 @@ func (a *app) joinCommand() *cobra.Command {
 data directory has already joined the cluster, the node simply restarts.
 
 Joining requires the cluster's join token, which is printed when the cluster is
-created. Pass it with --join-token-file or in CHATNODE_CLUSTER_JOIN_TOKEN.`,
+created. Pass it with --join-token-file or in CHATNODE_CLUSTER_JOIN_TOKEN.
+
+To join a channel, use "chatnode conversation join".`,
 		Example: "  chatnode join --config /etc/chatnode/chatnode.yaml --peer n1:7401 --join-token-file join.token",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -74,6 +77,7 @@ created. Pass it with --join-token-file or in CHATNODE_CLUSTER_JOIN_TOKEN.`,
 	}
 	movedFromFlag(cmd)
 	nodeFlags(cmd.Flags(), node.Default())
+	showCommonFlags(cmd, commonNodeFlags...)
 	return cmd
 }
 

@@ -25,7 +25,7 @@ two lines.
 
 This also revokes your invitations. Email addresses that other devices added must
 be verified again. The command lists your incoming webhooks that keep working.`,
-		Example: "  chatnode password",
+		Example: "  chatnode account password",
 		Args:    cobra.NoArgs,
 	}
 	revoke := cmd.Flags().Bool("revoke-webhooks", false, "also stop your incoming webhooks, in case someone else has used your account")
@@ -67,13 +67,13 @@ func (a *app) listKeptWebhooks(ctx context.Context, c *adminclient.Client) {
 
 func (a *app) deleteAccountCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "delete-account",
+		Use:     "delete",
 		Aliases: []string{"unregister"},
 		Short:   "Permanently delete your own account",
 		Long: `Permanently delete your account, after prompting for your password. This revokes
 your sessions and removes you from all conversations. Your messages remain, and
 no one else can register your username.`,
-		Example: "  chatnode delete-account",
+		Example: "  chatnode account delete",
 		Args:    cobra.NoArgs,
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
@@ -97,8 +97,8 @@ func (a *app) sessionsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sessions",
 		Short: "List or revoke your sign-in sessions",
-		Example: `  chatnode sessions
-  chatnode sessions --revoke DEVICE`,
+		Example: `  chatnode account sessions
+  chatnode account sessions --revoke DEVICE`,
 		Args: cobra.NoArgs,
 	}
 	cli.AliasFlags(cmd.Flags(), map[string]string{"end": "revoke"})

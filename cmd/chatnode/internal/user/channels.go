@@ -2,6 +2,7 @@ package user
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -15,13 +16,13 @@ import (
 func (a *app) channelsCommand() *cobra.Command {
 	var archived, asJSON bool
 	cmd := &cobra.Command{
-		Use:   "channels [WORDS…]",
+		Use:   "browse [WORDS…]",
 		Short: "List or search the public channels",
 		Long: `List the channels of the channel directory whose title or topic contains all the
 words. Preview a channel with "chatnode tail", and join it with "chatnode
-join-channel".`,
-		Example: `  chatnode channels
-  chatnode channels release planning`,
+conversation join".`,
+		Example: `  chatnode conversation browse
+  chatnode conversation browse release planning`,
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -41,6 +42,9 @@ join-channel".`,
 		if asJSON {
 			return cli.WriteJSON(a.Stdout, found)
 		}
+		if len(found) == 0 && len(args) > 0 {
+			a.hintAtSubcommand(cmd.Root(), args)
+		}
 		rows := [][]string{{"ID", "TITLE", "MEMBERS", "JOINED", "TOPIC"}}
 		for _, ch := range found {
 			rows = append(rows, []string{string(ch.Conv), cli.OrDash(cli.OneLine(ch.Title)), strconv.Itoa(ch.MemberCount), cli.YesNo(ch.Joined), cli.OneLine(ch.Topic)})
@@ -53,11 +57,21 @@ join-channel".`,
 	return cmd
 }
 
+// hintAtSubcommand explains a fruitless search such as "chatnode channels create tea". It is not an error, because scripts may search for any word.
+func (a *app) hintAtSubcommand(root *cobra.Command, words []string) {
+	for _, noun := range []string{"conversation", "channel"} {
+		if meant := cli.Subcommand(cli.Subcommand(root, noun), words[0]); meant != nil {
+			fmt.Fprintf(a.Stderr, "chatnode: no channel matches %q: did you mean %s %s?\n", strings.Join(words, " "), noun, meant.Name())
+			return
+		}
+	}
+}
+
 func (a *app) joinChannelCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "join-channel CHANNEL",
+		Use:     "join CHANNEL",
 		Short:   "Join a public channel",
-		Example: "  chatnode join-channel general",
+		Example: "  chatnode conversation join general",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -78,7 +92,7 @@ func (a *app) leaveCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
 		Use:     "leave CONVERSATION",
 		Short:   "Leave a group conversation or channel",
-		Example: "  chatnode leave general",
+		Example: "  chatnode conversation leave general",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {
 		_, err := c.Leave(ctx, conv)
@@ -94,9 +108,9 @@ func (a *app) archiveCommand() *cobra.Command {
 		Long: `Archive a channel for everyone. It becomes read-only, and is hidden from
 conversation lists and the channel directory. You must be one of its admins.
 Without a channel, list the archived channels of which you are a member.`,
-		Example: `  chatnode archive launch
-  chatnode archive
-  chatnode archive launch --off`,
+		Example: `  chatnode conversation archive launch
+  chatnode conversation archive
+  chatnode conversation archive launch --off`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.Flags().BoolVar(&off, "off", false, "restore the channel")

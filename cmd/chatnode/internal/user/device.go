@@ -49,25 +49,25 @@ use the same keys for all addresses of one server.`
 func (a *app) deviceCommand() *cobra.Command {
 	sub := func(use, short string, args cobra.PositionalArgs, do deviceAction, aliases ...string) *cobra.Command {
 		cmd := &cobra.Command{Use: use, Aliases: aliases, Short: short, Args: args}
-		cmd.Example = "  chatnode device " + cmd.Name()
+		cmd.Example = "  chatnode account device " + cmd.Name()
 		cmd.RunE = func(cmd *cobra.Command, args []string) error { return a.onDevices(cmd, args, do) }
 		clientFlags(cmd)
 		return cmd
 	}
 	cmd := sub("device", "Manage your linked devices for end-to-end encryption", cobra.NoArgs, (*devices).list)
 	cmd.Long = deviceHelp
-	cmd.Example = `  chatnode device           # list your devices
-  chatnode device join      # on the new device: shows a code
-  chatnode device approve   # on a linked device: prompts for that code`
+	cmd.Example = `  chatnode account device           # list your devices
+  chatnode account device join      # on the new device: shows a code
+  chatnode account device approve   # on a linked device: prompts for that code`
 	remove := sub("remove [ID…]", "Remove other devices or recovery codes", cobra.ArbitraryArgs, (*devices).remove)
 	remove.Long = `Remove devices or recovery codes, so that they cannot decrypt new messages.
-"chatnode device list" shows the IDs. Without an ID, finish a removal that was
+"chatnode account device list" shows the IDs. Without an ID, finish a removal that was
 interrupted.`
 	remove.Example += " 5d41402a"
 	recoverDevice := sub("recover", "Link this device with a recovery code", cobra.NoArgs, (*devices).recover)
-	recoverDevice.Example += "\n  chatnode device recover < recovery-code.txt"
+	recoverDevice.Example += "\n  chatnode account device recover < recovery-code.txt"
 	safetyNumber := sub("safety-number [USER]", "Print your safety number, or another user's to verify it", cobra.MaximumNArgs(1), (*devices).code, "code")
-	safetyNumber.Example += "\n  chatnode device safety-number bob"
+	safetyNumber.Example += "\n  chatnode account device safety-number bob"
 	cmd.AddCommand(
 		remove, recoverDevice, safetyNumber,
 		sub("list", "List your devices and recovery codes", cobra.NoArgs, (*devices).list),

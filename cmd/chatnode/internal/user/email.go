@@ -24,9 +24,9 @@ address instead of your username. Without EMAIL, list your email addresses.
 
 Password reset links and notices go only to a verified address. --verify prompts
 for your password and sends a link. Open it, or pass it instead of EMAIL.`,
-		Example: `  chatnode email ann@example.org
-  chatnode email ann@example.org --verify
-  chatnode email ann@example.org --remove`,
+		Example: `  chatnode account email ann@example.org
+  chatnode account email ann@example.org --verify
+  chatnode account email ann@example.org --remove`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -130,7 +130,7 @@ func (a *app) forgotPasswordCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "forgot-password EMAIL",
 		Short:   "Request a password reset link by email",
-		Example: "  chatnode forgot-password ann@example.org --addr https://chat.example.org",
+		Example: "  chatnode account forgot-password ann@example.org --addr https://chat.example.org",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -39,7 +39,7 @@ NAME is the name of an encrypted group conversation or a conversation ID. Use - 
 FILE to write to standard output.
 
 Attachments are not included. Download them with
-"chatnode files --encrypted NAME --save DIR".`,
+"chatnode conversation files --encrypted NAME --save DIR".`,
 		Example: `  chatnode export encrypted plans plans.jsonl
   chatnode export encrypted d~~ann~bob bob.jsonl`,
 		Args: cli.ShowUsage(cobra.ExactArgs(2)),

@@ -52,8 +52,8 @@ With --save, download the files and print their paths. Existing files are never
 overwritten: if a name is taken, the new file gets a number. Files that were
 already downloaded are skipped, so you can run the same command again to resume
 an interrupted download.`,
-		Example: `  chatnode files tea
-  chatnode files tea 17 --save ~/Downloads`,
+		Example: `  chatnode conversation files tea
+  chatnode conversation files tea 17 --save ~/Downloads`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(_ *cobra.Command, args []string) error { return l.run(args) },
 	}

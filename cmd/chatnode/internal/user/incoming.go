@@ -19,12 +19,12 @@ func (a *app) incomingWebhookCommand() *cobra.Command {
 		Long: `An incoming webhook is a secret URL through which tools that support Slack, such
 as Alertmanager, Grafana and GitLab, post to a conversation. Only admins of the
 conversation can manage its webhooks.`,
-		Example: `  chatnode incoming-webhook create ops Alertmanager`,
+		Example: `  chatnode conversation incoming-webhook create ops Alertmanager`,
 	}
 	cmd.AddCommand(a.createIncomingCommand(), a.listIncomingCommand(), a.conversationCommand(&cobra.Command{
 		Use:     "revoke CONVERSATION ID",
 		Short:   "Revoke an incoming webhook",
-		Example: `  chatnode incoming-webhook revoke ops 5f0c2a9e41b7`,
+		Example: `  chatnode conversation incoming-webhook revoke ops 5f0c2a9e41b7`,
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		return c.RevokeIncomingWebhook(ctx, conv, args[0])
@@ -34,7 +34,7 @@ conversation can manage its webhooks.`,
 		Long: `Make a webhook depend on your access instead of its creator's. If it has stopped,
 its URL works again, also for anyone who has kept a copy. Create a new webhook
 instead if you do not trust them.`,
-		Example: `  chatnode incoming-webhook take-over ops 5f0c2a9e41b7`,
+		Example: `  chatnode conversation incoming-webhook take-over ops 5f0c2a9e41b7`,
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		return c.TakeOverIncomingWebhook(ctx, conv, args[0])
@@ -49,7 +49,7 @@ func (a *app) createIncomingCommand() *cobra.Command {
 		Long: `Create an incoming webhook whose messages show NAME as their author. The URL is
 printed only once. It stops working when you are no longer an admin of the
 conversation, until another admin takes it over.`,
-		Example: `  chatnode incoming-webhook create ops Alertmanager`,
+		Example: `  chatnode conversation incoming-webhook create ops Alertmanager`,
 		Args:    cobra.ExactArgs(2),
 	}
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
@@ -71,7 +71,7 @@ func (a *app) listIncomingCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "list CONVERSATION",
 		Short:   "List the incoming webhooks of a conversation",
-		Example: `  chatnode incoming-webhook list ops`,
+		Example: `  chatnode conversation incoming-webhook list ops`,
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")

@@ -29,7 +29,7 @@ as this user.
 
 USER is a username, an email address, or a link printed by
 "chatnode user add --link" or "chatnode user reset --link". With a link, you are
-prompted to choose a new password. "chatnode forgot-password" emails you a link.
+prompted to choose a new password. "chatnode account forgot-password" emails you a link.
 A link selects its server, unless --addr or CHATNODE_ADDR is set.
 
 With --sso, omit USER and sign in through your organization's OpenID Connect
@@ -71,7 +71,7 @@ func (a *app) registerCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "register USER",
 		Short:   "Create your own account and sign in",
-		Example: `  chatnode register ann --name "Ann Lee" --addr https://chat.example.org`,
+		Example: `  chatnode account register ann --name "Ann Lee" --addr https://chat.example.org`,
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -188,7 +188,7 @@ func (a *app) logoutCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "logout",
 		Short:   "Sign out and delete the saved session",
-		Example: "  chatnode logout",
+		Example: "  chatnode account logout",
 		Args:    cobra.NoArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -220,7 +220,7 @@ func (a *app) whoamiCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "whoami",
 		Short:   "Print the user that commands authenticate as",
-		Example: "  chatnode whoami",
+		Example: "  chatnode account whoami",
 		Args:    cobra.NoArgs,
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {

@@ -14,11 +14,6 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 )
 
-// moderationCommands returns the commands with which the admins of a conversation moderate it.
-func (a *app) moderationCommands() []*cobra.Command {
-	return []*cobra.Command{a.banCommand(), a.unbanCommand(), a.restrictCommand(), a.unrestrictCommand(), a.restrictionsCommand(), a.invitesCommand()}
-}
-
 const reasonHelp = "reason, which admins and the user can see"
 
 func (a *app) banCommand() *cobra.Command {
@@ -26,10 +21,10 @@ func (a *app) banCommand() *cobra.Command {
 		Use:   "ban CONVERSATION USER",
 		Short: "Ban a user from a conversation",
 		Long: `Remove a user from a group conversation or channel, and prevent the user from
-reading or joining it until you run "chatnode unban". The user does not have to
+reading or joining it until you run "chatnode conversation unban". The user does not have to
 be a member. You must be an admin of the conversation.`,
-		Example: `  chatnode ban tea eve --reason spam
-  chatnode ban tea eve --delete-messages --revoke-link`,
+		Example: `  chatnode conversation ban tea eve --reason spam
+  chatnode conversation ban tea eve --delete-messages --revoke-link`,
 		Args: cobra.ExactArgs(2),
 	}
 	reason := cmd.Flags().String("reason", "", reasonHelp)
@@ -63,7 +58,7 @@ func (a *app) unbanCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
 		Use:     "unban CONVERSATION USER",
 		Short:   "Lift a ban, so that the user can join the conversation again",
-		Example: "  chatnode unban tea eve",
+		Example: "  chatnode conversation unban tea eve",
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		return c.Unban(ctx, conv, chat.UserID(args[0]))
@@ -77,7 +72,7 @@ func (a *app) restrictCommand() *cobra.Command {
 		Long: `Prevent a user from sending, editing and reacting in a group conversation or
 channel. The user can still read, and leaving and rejoining does not end the
 restriction. You must be an admin of the conversation.`,
-		Example: `  chatnode restrict tea bob --for 8h --reason "cool down"`,
+		Example: `  chatnode conversation restrict tea bob --for 8h --reason "cool down"`,
 		Args:    cobra.ExactArgs(2),
 	}
 	duration := cmd.Flags().Duration("for", time.Hour, "how long the restriction lasts, from 1s to 366d")
@@ -94,7 +89,7 @@ func (a *app) unrestrictCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
 		Use:     "unrestrict CONVERSATION USER",
 		Short:   "Lift a restriction before it expires",
-		Example: "  chatnode unrestrict tea bob",
+		Example: "  chatnode conversation unrestrict tea bob",
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		return c.Unrestrict(ctx, conv, chat.UserID(args[0]))
@@ -105,7 +100,7 @@ func (a *app) restrictionsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "restrictions CONVERSATION",
 		Short:   "List the banned and restricted users of a conversation",
-		Example: "  chatnode restrictions tea",
+		Example: "  chatnode conversation restrictions tea",
 		Args:    cobra.ExactArgs(1),
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print the list as JSON")
@@ -134,12 +129,12 @@ const linkIDDigits = 12
 
 func (a *app) invitesCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "invites CONVERSATION",
+		Use:   "list-invites CONVERSATION",
 		Short: "List or revoke the active invite links of a conversation",
 		Long: `List the invite links that can still be used. The server stores only a hash of
 each link, so the list shows an ID instead of the link.`,
-		Example: `  chatnode invites tea
-  chatnode invites tea --revoke 3f9a1c07be52`,
+		Example: `  chatnode conversation list-invites tea
+  chatnode conversation list-invites tea --revoke 3f9a1c07be52`,
 		Args: cobra.ExactArgs(1),
 	}
 	revoke := cmd.Flags().String("revoke", "", "revoke the link with this ID from the list")

@@ -38,8 +38,8 @@ case and accents.
 
 Which users you can find depends on the server setting auth.findable and on each
 user's own privacy setting.`,
-		Example: `  chatnode people mull anna
-  chatnode people --conv tea ber`,
+		Example: `  chatnode workspace people mull anna
+  chatnode workspace people --conv tea ber`,
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {

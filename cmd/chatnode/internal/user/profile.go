@@ -17,9 +17,9 @@ func (a *app) profileCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "profile [USER]",
 		Short: "Print a profile as JSON, or set the custom data of your profile",
-		Example: `  chatnode profile bob
-  chatnode profile --data '{"team":"support"}'
-  chatnode profile --data '{}'`,
+		Example: `  chatnode account profile bob
+  chatnode account profile --data '{"team":"support"}'
+  chatnode account profile --data '{}'`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

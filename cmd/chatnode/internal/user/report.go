@@ -22,7 +22,7 @@ and an optional reason. The author of the message is not notified. NUMBER is the
 number that "chatnode tail" prints before the message.
 
 For an end-to-end encrypted conversation, use "chatnode export report" instead.`,
-		Example: `  chatnode report tea 42 --reason spam`,
+		Example: `  chatnode conversation report tea 42 --reason spam`,
 		Args:    cobra.ExactArgs(2),
 	}
 	reason := cmd.Flags().String("reason", "", "why you are reporting the message")
@@ -42,7 +42,7 @@ func (a *app) eraseAllCommand() *cobra.Command {
 		Long: `Permanently delete all messages and reactions that USER has written in a
 conversation so far. The server deletes them in the background. You must be an
 admin of the conversation, or use a token with the application role.`,
-		Example: "  chatnode erase-all tea eve --yes",
+		Example: "  chatnode conversation erase-all tea eve --yes",
 		Args:    cobra.ExactArgs(2),
 	}
 	yes := cmd.Flags().Bool("yes", false, "confirm the deletion")

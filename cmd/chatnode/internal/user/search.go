@@ -50,10 +50,10 @@ With --operators, these are available too:
   -WORD              messages without WORD; also -in:, -from: and -has:
 
 Put -- before the query if one of its words begins with a hyphen.`,
-		Example: `  chatnode search kettle from:bob after:2026-03
-  chatnode search "hot water" --conv tea
-  chatnode search --prefix wat kett
-  chatnode search --operators -- kettle in:"Tea time" has:link -broken`,
+		Example: `  chatnode conversation search kettle from:bob after:2026-03
+  chatnode conversation search "hot water" --conv tea
+  chatnode conversation search --prefix wat kett
+  chatnode conversation search --operators -- kettle in:"Tea time" has:link -broken`,
 		Args: cobra.MinimumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -41,7 +41,7 @@ Sign in with your username and password. Press Ctrl-C to stop.
 
 The browser stores sessions and encryption keys per port. Each server therefore
 gets its own local port, which stays the same between runs.`,
-		Example: "  chatnode web-client https://chat.example.org",
+		Example: "  chatnode workspace web-client https://chat.example.org",
 		Args:    cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

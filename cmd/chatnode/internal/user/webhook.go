@@ -23,8 +23,8 @@ See docs/guides/webhooks-and-bots.md for the payload and for how to verify the
 signature.
 
 Without URL, print the URL of the current webhook.`,
-		Example: `  chatnode webhook https://bot.example.org/events
-  chatnode webhook --delete`,
+		Example: `  chatnode account webhook https://bot.example.org/events
+  chatnode account webhook --delete`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
