@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/presence"
@@ -27,57 +26,6 @@ type presenceState struct {
 
 // presenceLife is how long a presence response is valid in a conversation that is too large for live updates.
 const presenceLife = 30 * time.Second
-
-// features returns the optional features to announce in the welcome frame. They depend on the feature level and on the node's
-// settings.
-func (s *Session) features() []string {
-	all := []string{"presence"}
-	if s.deps.Backend.Level() >= fsm.Level2 {
-		all = append(all, "feed", "marks", "messages", "search")
-	}
-	if s.deps.Backend.Level() >= fsm.Level3 {
-		all = append(all, "drafts", "prefix", "people", "notify")
-		all = append(all, "forward", "saved", "reactions", "drop_preview")
-		all = append(all, s.deps.Sender.privacy.features()...)
-		if s.deps.Sender.previews != nil {
-			all = append(all, "previews")
-		}
-	}
-	if s.deps.Backend.Level() >= fsm.Level4 {
-		all = append(all, "incoming_webhooks", "import")
-		if s.deps.Sender.beforeSend != nil {
-			all = append(all, "before_send")
-		}
-		all = append(all, "data", "streaming", "edit_content_type", "availability", "push_locale")
-		all = append(all, "permissions", "channels")
-		all = append(all, "admin_user_search", "scim_groups")
-		all = append(all, "moderation")
-		all = append(all, "changes")
-	}
-	if s.deps.Backend.Level() >= fsm.Level5 {
-		all = append(all, "search_operators", "large_channels", "archived_channels", "multiple_reactions")
-		all = append(all, "threads", "presence_do_not_disturb", "email_notices")
-	}
-	if s.deps.Backend.Level() >= fsm.Level6 {
-		all = append(all, "last_message", "member_permissions", "guests", "scheduled", "custom_emoji")
-	}
-	if s.deps.Backend.Level() >= fsm.Level7 {
-		all = append(all, "webhook_takeover")
-	}
-	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
-		all = append(all, "app", "restricted_tokens", "erase_all")
-		if s.deps.Sender.reports != nil {
-			all = append(all, "reports")
-		}
-	}
-	if s.deps.Email && s.deps.Backend.Level() >= fsm.Level5 {
-		all = append(all, "email")
-	}
-	if s.fileBytes() > 0 {
-		all = append(all, "files")
-	}
-	return all
-}
 
 // Heard records the time, on the mono.Now clock, at which data last arrived from the client.
 func (s *Session) Heard(at int64) {

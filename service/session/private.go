@@ -147,17 +147,6 @@ func checkLogin(b Backend, who *auth.Principal, req *wire.KeyRequest, now time.T
 	return chat.E("key", chat.StaleLogin, "this action requires a recent sign-in; sign in again", nil)
 }
 
-// features returns the encryption features to announce in the welcome frame at feature level 3 or later.
-func (p *Privacy) features() []string {
-	switch {
-	case p.Only:
-		return []string{"sealed", "private", "private_only"}
-	case p.Allowed:
-		return []string{"sealed", "private"}
-	}
-	return []string{"sealed"}
-}
-
 // twinBlock returns the command that copies a block to the other direct conversation of the same two users, who can have both an encrypted
 // and an unencrypted one. It returns nil if the request does not change a block.
 func twinBlock(b Backend, req wire.Request, user chat.UserID, device chat.DeviceID) (chat.ConvID, fsm.Command) {

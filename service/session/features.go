@@ -1,0 +1,73 @@
+package session
+
+import "github.com/chatnode/chatnode/fsm"
+
+// capabilities lists the optional features in the order in which the welcome frame announces them. Add new ones at the end, and describe
+// them in docs/reference/websocket-api.md.
+var capabilities = []struct {
+	name    string
+	since   fsm.Level           // the lowest feature level, or 0 for any
+	enabled func(*Session) bool // nil unless the feature depends on the node's settings
+}{
+	{"presence", 0, nil},
+	{"feed", fsm.Level2, nil},
+	{"marks", fsm.Level2, nil},
+	{"messages", fsm.Level2, nil},
+	{"search", fsm.Level2, nil},
+	{"drafts", fsm.Level3, nil},
+	{"prefix", fsm.Level3, nil},
+	{"people", fsm.Level3, nil},
+	{"notify", fsm.Level3, nil},
+	{"forward", fsm.Level3, nil},
+	{"saved", fsm.Level3, nil},
+	{"reactions", fsm.Level3, nil},
+	{"drop_preview", fsm.Level3, nil},
+	{"sealed", fsm.Level3, nil},
+	{"private", fsm.Level3, func(s *Session) bool { return s.deps.Sender.privacy.Allowed || s.deps.Sender.privacy.Only }},
+	{"private_only", fsm.Level3, func(s *Session) bool { return s.deps.Sender.privacy.Only }},
+	{"previews", fsm.Level3, func(s *Session) bool { return s.deps.Sender.previews != nil }},
+	{"incoming_webhooks", fsm.Level4, nil},
+	{"import", fsm.Level4, nil},
+	{"before_send", fsm.Level4, func(s *Session) bool { return s.deps.Sender.beforeSend != nil }},
+	{"data", fsm.Level4, nil},
+	{"streaming", fsm.Level4, nil},
+	{"edit_content_type", fsm.Level4, nil},
+	{"availability", fsm.Level4, nil},
+	{"push_locale", fsm.Level4, nil},
+	{"permissions", fsm.Level4, nil},
+	{"channels", fsm.Level4, nil},
+	{"admin_user_search", fsm.Level4, nil},
+	{"scim_groups", fsm.Level4, nil},
+	{"moderation", fsm.Level4, nil},
+	{"changes", fsm.Level4, nil},
+	{"search_operators", fsm.Level5, nil},
+	{"large_channels", fsm.Level5, nil},
+	{"archived_channels", fsm.Level5, nil},
+	{"multiple_reactions", fsm.Level5, nil},
+	{"threads", fsm.Level5, nil},
+	{"presence_do_not_disturb", fsm.Level5, nil},
+	{"email_notices", fsm.Level5, nil},
+	{"last_message", fsm.Level6, nil},
+	{"member_permissions", fsm.Level6, nil},
+	{"guests", fsm.Level6, nil},
+	{"scheduled", fsm.Level6, nil},
+	{"custom_emoji", fsm.Level6, nil},
+	{"webhook_takeover", fsm.Level7, nil},
+	{"app", fsm.Level4, nil},
+	{"restricted_tokens", fsm.Level4, nil},
+	{"erase_all", fsm.Level4, nil},
+	{"reports", fsm.Level4, func(s *Session) bool { return s.deps.Sender.reports != nil }},
+	{"email", fsm.Level5, func(s *Session) bool { return s.deps.Email }},
+	{"files", fsm.Level3, func(s *Session) bool { return s.fileBytes() > 0 }},
+}
+
+// features returns the names of the capabilities that are available now.
+func (s *Session) features() []string {
+	level, names := s.deps.Backend.Level(), make([]string, 0, len(capabilities))
+	for _, c := range capabilities {
+		if level >= c.since && (c.enabled == nil || c.enabled(s)) {
+			names = append(names, c.name)
+		}
+	}
+	return names
+}
