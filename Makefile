@@ -64,6 +64,7 @@ deps: ## update docs/deps.txt, the list of modules that the server links
 
 generate: ## regenerate the frame codecs, API schemas, TypeScript types and reference pages
 	scripts/go.sh run ./internal/wiregen
+	scripts/go.sh test ./node -run TestOpenAPIFollowsTheRoutes -update
 	scripts/go.sh test ./cmd/chatnode -run TestCLIReference -update
 	scripts/go.sh test ./test/docs -run 'TestEvery(Setting|Metric)IsDocumented' -update
 	scripts/go.sh test ./bench/plan -run TestScalingPage -update

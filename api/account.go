@@ -8,48 +8,6 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// accountRoutes registers the routes for accounts, sessions, profiles, settings and contacts.
-func (s *Server) accountRoutes() {
-	if s.deps.Accounts == nil {
-		return
-	}
-	v1 := s.echo.Group("/v1")
-	v1.POST("/register", s.handle(withBody(s.register)))
-	v1.POST("/login", s.handle(withBody(s.login)))
-	v1.POST("/ticket", s.handle(withBody(s.ticket)))
-	v1.POST("/refresh", s.handle(withBody(s.refresh)))
-	v1.POST("/logout", s.handle(s.logout))
-	s.get("/v1/me", s.handle(s.me))
-	v1.POST("/unregister", s.handle(withBody(s.unregister)))
-	v1.POST("/password", s.handle(withBody(s.password)))
-	s.get("/v1/addresses", s.handle(s.handles))
-	v1.PUT("/addresses/:address", s.handle(s.addHandle))
-	v1.DELETE("/addresses/:address", s.handle(s.removeHandle))
-	s.get("/v1/sessions", s.handle(s.sessions))
-	v1.DELETE("/sessions/:device", s.handle(s.endSession))
-	s.get("/v1/devices/:device/push", s.handle(withSecret(s.pushTarget)))
-	v1.PUT("/devices/:device/push", s.handle(withBody(s.setPushTarget)))
-	v1.DELETE("/devices/:device/push", s.handle(s.removePushTarget))
-	s.get("/v1/profile", s.handle(s.profile))
-	v1.PUT("/profile", s.handle(withBody(s.setProfile)))
-	v1.PUT("/profile/data", s.handle(withBody(s.setProfileData)))
-	v1.PUT("/profile/status", s.handle(withBody(s.setStatus)))
-	s.get("/v1/do-not-disturb", s.handle(s.doNotDisturb))
-	v1.PUT("/do-not-disturb", s.handle(withBody(s.setDoNotDisturb)))
-	s.emailNoticeRoutes()
-	s.get("/v1/users/:user", s.handle(s.profile))
-	s.get("/v1/settings", s.handle(withSecret(s.settings))) // settings may contain secrets
-	v1.PUT("/settings/:name", s.handle(s.setSetting))
-	v1.DELETE("/settings/:name", s.handle(s.removeSetting))
-	s.get("/v1/contacts", s.handle(s.contacts, "after"))
-	v1.PUT("/contacts/:user", s.handle(withBody(s.setContact)))
-	v1.DELETE("/contacts/:user", s.handle(s.removeContact))
-	s.peopleRoutes()
-	s.workspaceRoutes()
-	s.accountMailRoutes()
-	s.emojiRoutes()
-}
-
 // device contains the fields of a sign-in request that describe the device.
 type device struct {
 	Device chat.DeviceID `json:"device"`

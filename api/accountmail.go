@@ -6,16 +6,6 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// accountMailRoutes registers the routes for address verification, password reset and emailed invitations.
-func (s *Server) accountMailRoutes() {
-	s.get("/v1/email/addresses", s.handle(s.addressList))
-	s.echo.POST("/v1/email/verification", s.handle(withBody(s.requestVerification)))
-	s.echo.POST("/v1/email/confirm", s.handle(withBody(s.confirmAddress)))
-	s.echo.POST("/v1/email/reset", s.handle(withBody(s.requestReset)))
-	s.echo.POST("/v1/email/link", s.handle(withBody(s.describeLink)))
-	s.echo.POST("/v1/email/invitation", s.handle(withBody(s.mailInvitation)))
-}
-
 // recipient contains the fields of every request that sends an email.
 type recipient struct {
 	To     string `json:"to"`

@@ -25,7 +25,6 @@ import (
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // Deps is what the routes stand on.
@@ -68,6 +67,7 @@ type Deps struct {
 type Route struct {
 	Methods []string
 	Path    string
+	Rule    authz.Rule // required; the handler must enforce it
 	Handler http.Handler
 	Always  bool // also when clients have taken all places for connections
 }
@@ -82,6 +82,8 @@ type Server struct {
 	cfg          Config
 	deps         Deps
 	echo         *echo.Echo
+	endpoints    []Endpoint
+	rules        map[routeKey]authz.Rule
 	eventsConfig session.Config
 	eventsDeps   session.Deps // of the sessions behind event streams
 	changes      session.Changes
@@ -109,90 +111,62 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		waiters: make(chan struct{}, cfg.WaitersMax), transfers: make(chan struct{}, cfg.TransfersMax),
 		drain: drain{begun: make(chan struct{})}, always: make(map[string]bool),
 	}
-	for _, r := range deps.Routes {
-		s.always[r.Path] = r.Always
-	}
 	s.echo.HideBanner, s.echo.HidePort = true, true
 	s.echo.HTTPErrorHandler = s.fail
 	s.echo.Use(s.addRequestID, s.measure, allowOrigins(deps.Origins), s.limitWriting, s.admit, s.limitGuesses, s.recover, s.nameCluster)
 	s.routes()
-	return s, s.checkRoutes()
-}
-
-// checkRoutes returns an error if a route has no rule. Pages, health checks and metrics are only read, and have no caller.
-func (s *Server) checkRoutes() error {
-	for _, r := range s.echo.Routes() {
-		page := slices.Contains(ReadMethods(), r.Method) && !strings.HasPrefix(r.Path, "/v1/")
-		if _, ok := authz.Route(r.Method, r.Path); !ok && !page {
-			return fmt.Errorf("api: %s %s is not classified: list it in service/authz/routes.go", r.Method, r.Path)
-		}
+	for _, r := range deps.Routes {
+		s.always[r.Path] = r.Always
+		s.custom(strings.Join(r.Methods, " "), r.Path, r.Rule, s.direct(r.Handler))
 	}
-	return nil
+	return s, s.indexRules()
 }
 
 // ServeHTTP implements http.Handler.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.echo.ServeHTTP(w, r) }
 
-func (s *Server) routes() {
-	const conv, message = "/v1/conversations/:conv", "/v1/conversations/:conv/messages/:seq"
-	write := func(method, path string, t wire.Type) { s.echo.Add(method, path, s.handle(s.write(t))) }
-	write("POST", "/v1/conversations", wire.Create)
-	write("PATCH", conv, wire.Alter)
-	write("DELETE", conv, wire.Delete)
-	write("POST", conv+"/members", wire.Members)
-	write("POST", conv+"/keys", wire.Key)
-	write("POST", conv+"/invitations", wire.Invite)
-	write("POST", conv+"/accept", wire.Accept)
-	write("POST", conv+"/messages", wire.Send)
-	write("PATCH", message, wire.Edit)
-	write("DELETE", message, wire.Erase)
-	write("PUT", message+"/reaction", wire.React)
-	write("DELETE", message+"/preview", wire.DropPreview)
-	write("PUT", message+"/pin", wire.Pin)
-	write("DELETE", message+"/pin", wire.Unpin)
-	s.echo.PATCH("/v1/feed/:conv", s.handle(s.changeRow))
-	s.echo.POST("/v1/previews", s.handle(s.preview))
-	s.echo.POST("/v1/keys", s.handle(s.keys))
-	s.threadRoutes(conv, message)
-	s.abuseRoutes(conv, message)
-	s.incomingRoutes(conv)
-	s.moderationRoutes(conv)
-	s.echo.POST("/v1/marks", s.handle(s.marks))
-	s.echo.POST("/v1/changes", s.handle(s.readChanges))
+// route declares a route. The handler runs only for callers that the rule accepts, and only if the query has no other parameters than the
+// given ones. Several methods are separated by spaces.
+func (s *Server) route(methods, path string, rule authz.Rule, serve handler, params ...string) {
+	s.custom(methods, path, rule, s.handle(serve, params...), params...)
+}
 
-	const place, fresh = "before after around time limit ", " consistency min_seq"
-	read := func(path string, serve handler, params string) {
-		s.get(path, s.handle(serve, strings.Fields(params)...))
-	}
-	read(conv, s.info, fresh)
-	read(conv+"/entries", s.entries, place+"wait"+fresh)
-	read(conv+"/messages", s.view(wire.ViewMessages), place+"view"+fresh)
-	read(conv+"/timeline", s.view(wire.ViewTimeline), place+"view"+fresh)
-	read(conv+"/answers", s.view(wire.ViewAnswers), place+"view"+fresh)
-	read(conv+"/pins", s.view(wire.ViewPinned), place+"view"+fresh)
-	read(message+"/thread", s.view(wire.ViewThread), place+"view"+fresh)
-	read(message+"/reactions", s.reactions, "text limit page")
-	read(conv+"/proof", s.proof, "seq from_size size"+fresh)
-	read(conv+"/marks", s.readers, "")
-	read("/v1/feed", s.feed, "token before limit first entries wait sealed last")
-	read("/v1/search", s.search, "q prefix operators languages conv from before after zone limit page")
-	read("/v1/mentions", s.mentions, "conv limit page")
-	read("/v1/presence", s.presence, "users conv do_not_disturb")
-	s.echo.GET(conv+"/events", s.handle(s.events, "after", "live"))
-	s.get("/v1/openapi.json", serveOpenAPI)
-	s.accountRoutes()
-	s.ssoRoutes()
-	s.fileRoutes()
-	s.pictureRoutes()
-	s.draftRoutes()
-	s.scheduledRoutes()
-	s.channelRoutes()
-	for _, r := range s.deps.Routes {
-		s.echo.Match(r.Methods, r.Path, s.direct(r.Handler))
+// custom declares a route that chooses its own steps. Unless the rule is [authz.Anyone], they must enforce it, as [Server.handle] does.
+func (s *Server) custom(methods, path string, rule authz.Rule, h echo.HandlerFunc, params ...string) {
+	for method := range strings.FieldsSeq(methods) {
+		s.endpoints = append(s.endpoints, Endpoint{method, path, rule.ForMethod(method), params})
+		s.echo.Add(method, path, h)
 	}
 }
 
-func (s *Server) get(path string, h echo.HandlerFunc) { s.echo.Match(ReadMethods(), path, h) }
+// Endpoint is one method of a declared route.
+type Endpoint struct {
+	Method, Path string // the path is the router's pattern, such as /v1/users/:user
+	Rule         authz.Rule
+	Query        []string // the names of the query parameters, unless the handler checks them itself
+}
+
+// Endpoints lists everything that the server serves.
+func (s *Server) Endpoints() []Endpoint { return slices.Clone(s.endpoints) }
+
+type routeKey struct{ method, path string }
+
+// indexRules fills s.rules. It returns an error unless each route of the router has exactly one rule.
+func (s *Server) indexRules() error {
+	s.rules = make(map[routeKey]authz.Rule, len(s.endpoints))
+	for _, e := range s.endpoints {
+		if _, ok := s.rules[routeKey{e.Method, e.Path}]; ok {
+			return fmt.Errorf("api: %s %s is declared twice", e.Method, e.Path)
+		}
+		s.rules[routeKey{e.Method, e.Path}] = e.Rule
+	}
+	for _, r := range s.echo.Routes() {
+		if !s.rules[routeKey{r.Method, r.Path}].Classified() {
+			return fmt.Errorf("api: %s %s is not classified: declare it with a rule from package authz", r.Method, r.Path)
+		}
+	}
+	return nil
+}
 
 // direct serves h with the connection's own writer: echo's wrapper does not
 // let a WebSocket take the connection over.

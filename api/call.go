@@ -105,7 +105,7 @@ func (s *Server) recover(next echo.HandlerFunc) echo.HandlerFunc {
 	}
 }
 
-// handle serves a route for the callers that its row in package authz accepts. The query may have only the given parameters.
+// handle serves a route for the callers that its rule accepts. The query may have only the given parameters.
 func (s *Server) handle(serve handler, params ...string) echo.HandlerFunc {
 	return s.steps((*call).authorize, (*call).readPath, readQuery(params), (*call).confineGuest, serve)
 }
@@ -114,7 +114,7 @@ func (s *Server) handle(serve handler, params ...string) echo.HandlerFunc {
 func (s *Server) steps(steps ...handler) echo.HandlerFunc {
 	return func(e echo.Context) error {
 		c := &call{Context: e, s: s}
-		c.rule, _ = authz.Route(e.Request().Method, e.Path()) // [New] has checked that it exists
+		c.rule = s.rules[routeKey{e.Request().Method, e.Path()}] // [New] has checked that it exists
 		err := c.acquireSlot()
 		defer c.releaseSlot()
 		for i := 0; i < len(steps) && err == nil; i++ {

@@ -5,17 +5,10 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/channels"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // joinPath is the route that joins a listed channel. It is shorthand for an accept request with the field `listed`.
 const joinPath = "/v1/conversations/:conv/join"
-
-// channelRoutes registers the routes of the channel directory.
-func (s *Server) channelRoutes() {
-	s.get("/v1/channels", s.handle(s.findChannels, "q", "limit", "page", "archived"))
-	s.echo.POST(joinPath, s.handle(s.write(wire.Accept)))
-}
 
 func (s *Server) findChannels(c *call) error {
 	q := channels.Query{User: c.who.User, Text: c.query.Get("q"), Page: c.query.Get("page"), Limit: int(c.query.number("limit", 1, chat.ChannelsPageMax))}

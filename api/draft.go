@@ -4,11 +4,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-func (s *Server) draftRoutes() {
-	s.get("/v1/drafts", s.handle(s.drafts, "since"))
-	s.echo.PUT("/v1/drafts/:conv", s.handle(s.saveDraft))
-}
-
 func (s *Server) drafts(c *call) error {
 	return c.reply(c.fetch(&wire.DraftsRequest{Since: c.query.number("since", 0, wire.RefMax)}))
 }

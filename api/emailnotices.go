@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/web/locales"
 )
 
@@ -15,14 +14,6 @@ import (
 var unsubscribeSource string
 
 var unsubscribePage = template.Must(template.New("unsubscribe").Parse(unsubscribeSource))
-
-func (s *Server) emailNoticeRoutes() {
-	s.get("/v1/email-notices", s.handle(s.emailNotices))
-	s.echo.PUT("/v1/email-notices", s.handle(withBody(s.setEmailNotices)))
-	const link = push.UnsubscribePath + ":token" // logs, metrics and traces contain only this pattern
-	s.get(link, s.steps(s.unsubscribe))
-	s.echo.POST(link, s.steps(s.unsubscribe))
-}
 
 func (s *Server) emailNotices(c *call) error {
 	enabled, hasAddress, err := s.deps.Accounts.EmailNotices(c.ctx(), c.who.User)

@@ -32,11 +32,6 @@ func EmojiOf(e user.Emoji) Emoji {
 	return Emoji{e.Name, EmojiPath + "/" + url.PathEscape(e.Name) + "?v=" + e.Version}
 }
 
-func (s *Server) emojiRoutes() {
-	s.get(EmojiPath, s.handle(s.emoji, "names", "page"))
-	s.get(EmojiPath+"/:emoji", s.withCookie(s.emojiImage, "v"))
-}
-
 func (s *Server) emoji(c *call) error {
 	q := user.EmojiQuery{Names: strings.FieldsFunc(c.query.Get("names"), func(r rune) bool { return r == ',' }), After: c.query.Get("page")}
 	switch {

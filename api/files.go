@@ -41,35 +41,21 @@ const downloadsLeast = 16
 // transfer.
 const stallWait = time.Minute
 
-func (s *Server) fileRoutes() {
-	if s.deps.Files == nil {
-		return
-	}
+func newFileAPI(s *Server) *fileAPI {
 	most := min(s.cfg.TransfersMax, max(s.deps.Places/4, downloadsLeast)) // each download needs a file descriptor in addition to its connection
-	f := &fileAPI{Server: s, files: s.deps.Files, downloads: make(chan struct{}, most)}
-	const conv, file = "/v1/files/:conv", "/v1/files/:conv/:file"
-	upload := func(serve handler) echo.HandlerFunc { return tus(s.handle(serve)) }
-	s.echo.OPTIONS(conv, tus(f.options))
-	s.echo.POST(conv, upload(f.create))
-	s.echo.OPTIONS(file, tus(f.options))
-	s.echo.Match([]string{http.MethodPatch, http.MethodPost, http.MethodDelete}, file, upload(f.dispatch))
-	s.echo.PUT(file+"/preview", s.handle(f.setPreview))
+	return &fileAPI{Server: s, files: s.deps.Files, downloads: make(chan struct{}, most)}
+}
 
+// head serves a HEAD request for a file. With the header Tus-Resumable, it asks for the status of an upload, which has its own rule.
+func (f *fileAPI) head() echo.HandlerFunc {
 	asUpload := func(c *call) error { c.rule = authz.UploadStatus; return c.authorize() }
-	download, status := f.withLink(f.download), tus(s.steps(asUpload, (*call).readPath, readQuery(nil), (*call).confineGuest, f.status))
-	s.echo.GET(file, download)
-	s.echo.HEAD(file, func(c echo.Context) error {
+	download, status := f.withLink(f.download), tus(f.steps(asUpload, (*call).readPath, readQuery(nil), (*call).confineGuest, f.status))
+	return func(c echo.Context) error {
 		if c.Request().Header.Get(headerTus) != "" {
 			return status(c)
 		}
 		return download(c)
-	})
-	s.get(file+"/preview", f.withLink(f.preview))
-	s.echo.POST(file+"/link", s.handle(withSecret(f.link)))
-	s.echo.PUT("/v1/files/cookie", s.handle(f.setCookie))
-	s.echo.DELETE("/v1/files/cookie", s.handle(f.removeCookie))
-	s.get("/v1/account/files", s.handle(f.ownUsage))
-	s.get("/v1/admin/files", s.handle(f.usage))
+	}
 }
 
 // ref returns the file that the URL path identifies.

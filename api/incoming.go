@@ -20,15 +20,6 @@ const incomingRoute = "/hooks/:conv/:secret"
 // headerError explains an error of an incoming webhook, whose body must be one of Slack's error names.
 const headerError = "Chatnode-Error"
 
-func (s *Server) incomingRoutes(conv string) {
-	s.echo.POST(conv+"/incoming", s.handle(withSecret(withBody(s.createIncoming))))
-	s.get(conv+"/incoming", s.handle(s.listIncoming))
-	s.echo.DELETE(conv+"/incoming/:webhook", s.handle(s.revokeIncoming))
-	s.echo.POST(conv+"/incoming/:webhook/takeover", s.handle(s.takeOverIncoming))
-	s.get("/v1/account/incoming", s.handle(s.ownIncoming))
-	s.echo.POST(incomingRoute, s.steps(s.postIncoming))
-}
-
 type incomingRequest struct {
 	Name string `json:"name"`
 }

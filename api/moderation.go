@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/labstack/echo/v4"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
@@ -16,25 +14,6 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
-
-// moderationRoutes registers the routes for bans, restrictions and the list of invitations. They have no WebSocket equivalent.
-func (s *Server) moderationRoutes(path string) {
-	guard := func(serve handler, params ...string) echo.HandlerFunc {
-		return s.handle(func(c *call) error {
-			if err := s.deps.Backend.Level().Require(fsm.Level4, "http", "this request"); err != nil {
-				return err
-			}
-			return serve(c)
-		}, params...)
-	}
-	s.echo.PUT(path+"/bans/:user", guard(s.restrict(true, false)))
-	s.echo.DELETE(path+"/bans/:user", guard(s.restrict(true, true)))
-	s.echo.PUT(path+"/restrictions/:user", guard(s.restrict(false, false)))
-	s.echo.DELETE(path+"/restrictions/:user", guard(s.restrict(false, true)))
-	s.get(path+"/restrictions", guard(s.restrictions, "user", "after"))
-	s.get(path+"/invitations", guard(s.inviteLinks, "user"))
-	s.echo.DELETE(path+"/invitations/:invitation", guard(s.revokeInviteLink))
-}
 
 // restrictionRequest is the request body for a new ban or restriction.
 type restrictionRequest struct {
@@ -114,4 +93,14 @@ func (s *Server) revokeInviteLink(c *call) error {
 		return err
 	}
 	return c.NoContent(http.StatusNoContent)
+}
+
+// withModeration requires the feature level of bans, restrictions and the list of invitations. They have no WebSocket equivalent.
+func (s *Server) withModeration(serve handler) handler {
+	return func(c *call) error {
+		if err := s.deps.Backend.Level().Require(fsm.Level4, "http", "this request"); err != nil {
+			return err
+		}
+		return serve(c)
+	}
 }

@@ -23,16 +23,6 @@ const (
 	foundDefault   = 20
 )
 
-// peopleRoutes registers the routes for looking up users, members and invitations.
-func (s *Server) peopleRoutes() {
-	s.echo.POST("/v1/invitation", s.handle(withBody(s.invitation)))
-	s.get("/v1/users", s.handle(s.profiles, "ids"))
-	s.get("/v1/people", s.handle(s.findPeople, "q", "conv", "limit"))
-	s.get("/v1/users/:user/conversations", s.handle(s.inCommon))
-	s.get("/v1/conversations/:conv/members", s.handle(s.findMembers, "q", "page", "offset", "limit"))
-	s.get("/v1/password", s.handle(s.hasPassword))
-}
-
 // person is a user with their profile.
 type person struct {
 	User chat.UserID `json:"user"`

@@ -24,23 +24,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// pictureRoutes registers the routes for the avatar images of conversations and users. An image is stored as long as its
-// owner's avatar field references it.
-func (s *Server) pictureRoutes() {
-	const ofConv, own = "/v1/conversations/:conv/picture", "/v1/profile/picture"
-	change := func(serve handler) echo.HandlerFunc {
-		return s.handle(s.withPictures(serve))
-	}
-	s.get(ofConv, s.withCookie(s.withPictures(s.convPicture), "v"))
-	s.echo.PUT(ofConv, change(s.setConvPicture))
-	s.echo.DELETE(ofConv, change(s.setConvPicture))
-	if s.deps.Accounts != nil {
-		s.get("/v1/users/:user/picture", s.withCookie(s.withPictures(s.userPicture), "v"))
-		s.echo.PUT(own, change(s.setOwnPicture))
-		s.echo.DELETE(own, change(s.setOwnPicture))
-	}
-}
-
+// withPictures requires the feature level of avatar images. An image is stored as long as its owner's avatar field references it.
 func (s *Server) withPictures(serve handler) handler {
 	return func(c *call) error {
 		if err := s.deps.Backend.Level().Require(fsm.LevelOf(fsm.TagSetPicture), "http", "using avatars"); err != nil {

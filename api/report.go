@@ -10,13 +10,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// abuseRoutes registers the routes for reporting a message and for deleting all messages of one user. A user who can only read must be
-// able to report.
-func (s *Server) abuseRoutes(conv, message string) {
-	s.echo.POST(message+"/report", s.handle(withBody(s.report)))
-	s.echo.POST(conv+"/erase", s.handle(withBody(s.eraseAll)))
-}
-
 // requiredKey returns the request's Idempotency-Key, which must be present.
 func (c *call) requiredKey() (chat.ClientID, error) {
 	id, err := c.idempotencyKey()

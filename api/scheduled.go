@@ -7,15 +7,6 @@ import (
 	"github.com/chatnode/chatnode/service/scheduler"
 )
 
-func (s *Server) scheduledRoutes() {
-	const all, one = "/v1/scheduled", "/v1/scheduled/:id"
-	s.get(all, s.handle(s.listScheduled, "after"))
-	s.echo.POST(all, s.handle(withBody(s.createScheduled)))
-	s.get(one, s.handle(s.getScheduled))
-	s.echo.PUT(one, s.handle(withBody(s.replaceScheduled)))
-	s.echo.DELETE(one, s.handle(s.cancelScheduled))
-}
-
 func (s *Server) scheduler() scheduler.Service {
 	return scheduler.Service{Backend: s.deps.Backend, Sender: s.deps.Sender, Presence: s.deps.Presence}
 }

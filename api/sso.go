@@ -9,21 +9,6 @@ import (
 	"github.com/chatnode/chatnode/service/account/sso"
 )
 
-// ssoRoutes registers the single sign-on routes. The routes that providers call accept unknown query parameters, because
-// providers add their own.
-func (s *Server) ssoRoutes() {
-	if s.deps.SSO == nil {
-		return
-	}
-	const of = sso.Path + ":provider"
-	s.get("/v1/sign-in", s.handle(func(c *call) error { return c.json(http.StatusOK, s.deps.SSO.Methods()) }))
-	s.echo.GET(of, s.steps((*call).readPath, s.beginSignIn))
-	s.echo.Match([]string{http.MethodGet, http.MethodPost}, of+"/callback", s.steps((*call).readPath, s.finishSignIn))
-	s.echo.POST(of+"/device", s.steps((*call).readPath, readQuery(nil), s.beginDevice))
-	s.echo.POST(of+"/ticket", s.steps((*call).readPath, readQuery(nil), withBody(s.redeem)))
-	s.echo.POST(of+"/logout", s.steps((*call).readPath, s.logoutByProvider))
-}
-
 // atProvider runs a call that may wait for an identity provider. It releases the request's work slot (its share of the
 // concurrency limit), so that a slow provider does not block other requests.
 func atProvider[T any](c *call, ask func() (T, error)) (answer T, err error) {

@@ -9,29 +9,24 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// threadRoutes registers the routes for listing and following threads and marking them as read. They are idempotent, so they need no
-// Idempotency-Key.
-func (s *Server) threadRoutes(conv, message string) {
-	s.get("/v1/threads", s.handle(s.threads, "limit", "page"))
-	s.get(message+"/follow", s.handle(func(c *call) error {
-		return s.ownThread(c, &wire.ThreadRequest{Target: c.seq})
-	}))
-	s.echo.PUT(message+"/follow", s.handle(func(c *call) error {
-		return s.ownThread(c, &wire.FollowRequest{Target: c.seq})
-	}))
-	s.echo.DELETE(message+"/follow", s.handle(func(c *call) error {
-		return s.ownThread(c, &wire.UnfollowRequest{Target: c.seq})
-	}))
-	s.echo.POST(conv+"/answers/read", s.handle(func(c *call) error {
-		req, err := s.frame(c, wire.MarkThread)
-		if err != nil {
-			return err
-		}
-		return s.ownThread(c, req)
-	}))
+func (s *Server) followState(c *call) error {
+	return s.ownThread(c, &wire.ThreadRequest{Target: c.seq})
 }
 
-// ownThread serves a request about whether the caller follows a thread, or how far the caller has read it.
+func (s *Server) follow(c *call) error { return s.ownThread(c, &wire.FollowRequest{Target: c.seq}) }
+
+func (s *Server) unfollow(c *call) error { return s.ownThread(c, &wire.UnfollowRequest{Target: c.seq}) }
+
+func (s *Server) markThread(c *call) error {
+	req, err := s.frame(c, wire.MarkThread)
+	if err != nil {
+		return err
+	}
+	return s.ownThread(c, req)
+}
+
+// ownThread serves a request about whether the caller follows a thread, or how far the caller has read it. These requests are idempotent,
+// so they need no Idempotency-Key.
 func (s *Server) ownThread(c *call, req wire.Request) error {
 	req.Head().Conv = c.conv
 	if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {

@@ -24,12 +24,6 @@ func WorkspaceOf(w user.Workspace) Workspace {
 	return Workspace{w.Name, logoPath + "?v=" + chat.PictureVersion(w.Logo)}
 }
 
-// workspaceRoutes registers the routes that need no token, because the sign-in page shows the name and the logo.
-func (s *Server) workspaceRoutes() {
-	s.get("/v1/workspace", s.handle(s.workspace))
-	s.get(logoPath, s.handle(s.logo, "v"))
-}
-
 func (s *Server) workspace(c *call) error {
 	w, err := timed(c, s.deps.Accounts.Workspace)
 	if err != nil {

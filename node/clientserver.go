@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/node/metrics"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/web"
@@ -170,7 +171,8 @@ func (n *base) handler(
 	}
 	operators.OwnCertificates, operators.UsesSSO = n.certs.Keyring == nil, n.cfg.Auth.usesSSO
 	operators.Changes, operators.Mailer = n.changes.stream, n.mailer
-	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Handler: socket})
+	// Anyone may open a WebSocket connection. Each frame has its own rule.
+	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Rule: authz.Anyone, Handler: socket})
 	routes = append(routes, n.routes...)
 	for path, h := range map[string]http.Handler{
 		"/v1/asyncapi.json": ws.AsyncAPI(),
@@ -178,12 +180,14 @@ func (n *base) handler(
 		"/healthz":          http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { answerText(w, http.StatusOK, "ok") }),
 		"/readyz":           http.HandlerFunc(n.serveReady),
 	} {
-		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Handler: h, Always: true})
+		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Rule: authz.Anyone, Handler: h, Always: true})
 	}
 	nodes := frontends.StoreNodes{Map: n.view.Map, URL: n.addrs.socketOf, Available: n.offered}
 	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: nodes.All, Frontends: operators.Frontends, RoundTrip: n.router.RoundTrip()}
 	n.background("cluster origins", failover.Run)
-	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: frontends.Path, Handler: failover.Handler(nodes.AsFallback(failover.Refresh))})
+	routes = append(routes, api.Route{
+		Methods: api.ReadMethods(), Path: frontends.Path, Rule: authz.Anyone, Handler: failover.Handler(nodes.AsFallback(failover.Refresh)),
+	})
 	signIn := n.sso.Methods()
 	signIn.Email = n.mailer != nil // the page is rendered once, so it asks whether the feature level allows email
 	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: signIn, Peers: failover.Peers})
@@ -191,7 +195,7 @@ func (n *base) handler(
 		return nil, err
 	}
 	for _, path := range web.Paths() {
-		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Handler: site})
+		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Rule: authz.Anyone, Handler: site})
 	}
 	routes = append(routes, n.scimRoute())
 	return api.New(api.DefaultConfig(), api.Deps{

@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/node/health"
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -91,7 +92,9 @@ func (f *Frontend) start(ctx context.Context) error {
 	if err := f.attach(ctx); err != nil {
 		return err
 	}
-	f.routes = append(f.routes, api.Route{Methods: []string{http.MethodPost}, Path: frontends.MovedPath, Handler: http.HandlerFunc(f.serveMoved), Always: true})
+	f.routes = append(f.routes, api.Route{
+		Methods: []string{http.MethodPost}, Path: frontends.MovedPath, Rule: authz.Anyone, Handler: http.HandlerFunc(f.serveMoved), Always: true,
+	})
 	if err := f.startClientServer(ctx, bound.client, f.pool.Feed, admin.Deps{
 		Clock:   f.clock,
 		Cluster: f.attached.Cluster(), Frontends: f.frontends, Drain: f.Drain, Resume: f.Resume,

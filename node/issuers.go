@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/service/account/issuer"
 	"github.com/chatnode/chatnode/service/account/scim"
 	"github.com/chatnode/chatnode/service/account/sso"
+	"github.com/chatnode/chatnode/service/authz"
 )
 
 // Issuer is an entry of auth.issuers. The settings of its three parts are written side by side.
@@ -154,7 +155,7 @@ func (n *base) startSSO() {
 // scimRoute returns the route of the SCIM API.
 func (n *base) scimRoute() api.Route {
 	methods := []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
-	return api.Route{Methods: methods, Path: scim.Path + "*", Handler: scim.New(n.accounts, n.issuers.scim, n.log)}
+	return api.Route{Methods: methods, Path: scim.Path + "*", Rule: authz.Anyone, Handler: scim.New(n.accounts, n.issuers.scim, n.log)} // checks the SCIM token
 }
 
 // startIssuerJobs starts the jobs that revalidate SSO sessions, complete interrupted SCIM changes and apply SCIM groups. The SCIM jobs

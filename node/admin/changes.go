@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/api"
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/webhooks"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -26,23 +28,23 @@ const webhookLagHint = time.Minute
 
 // changeRoutes returns the endpoints of the change stream.
 func (a *admin) changeRoutes() []api.Route {
-	route := func(path string, h handler, methods ...string) api.Route {
+	route := func(path string, rule authz.Rule, h handler, methods ...string) api.Route {
 		timed := func(r *http.Request) (any, error) {
 			ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 			defer cancel()
 			return h(r.WithContext(ctx))
 		}
-		return api.Route{Methods: methods, Path: path, Handler: a.serve(a.guard(asJSON(http.StatusOK, timed))), Always: true}
+		return api.Route{Methods: methods, Path: path, Rule: rule, Handler: a.serve(a.guard(rule, asJSON(http.StatusOK, timed))), Always: true}
 	}
 	return []api.Route{
-		route(ChangesPath, a.changeStream, api.ReadMethods()...),
-		route(ChangesPath+"/enable", a.switchChangeStream(true), http.MethodPost),
-		route(ChangesPath+"/disable", a.switchChangeStream(false), http.MethodPost),
-		route(WebhooksPath, a.listWebhooks, api.ReadMethods()...),
-		route(WebhooksPath+"/:name", a.putWebhook, http.MethodPut),
-		route(WebhooksPath+"/:name", a.deleteWebhook, http.MethodDelete),
-		route(WebhooksPath+"/:name/rotate-secret", a.rotateWebhookSecret, http.MethodPost),
-		route(WebhooksPath+"/:name/resume", a.resumeWebhook, http.MethodPost),
+		route(ChangesPath, authz.Role(auth.RoleRead|auth.RoleApp), a.changeStream, api.ReadMethods()...),
+		route(ChangesPath+"/enable", authz.FullAdmin, a.switchChangeStream(true), http.MethodPost),
+		route(ChangesPath+"/disable", authz.FullAdmin, a.switchChangeStream(false), http.MethodPost),
+		route(WebhooksPath, authz.Role(auth.RoleRead), a.listWebhooks, api.ReadMethods()...),
+		route(WebhooksPath+"/:name", authz.FullAdmin, a.putWebhook, http.MethodPut),
+		route(WebhooksPath+"/:name", authz.FullAdmin, a.deleteWebhook, http.MethodDelete),
+		route(WebhooksPath+"/:name/rotate-secret", authz.FullAdmin, a.rotateWebhookSecret, http.MethodPost),
+		route(WebhooksPath+"/:name/resume", authz.FullAdmin, a.resumeWebhook, http.MethodPost),
 	}
 }
 

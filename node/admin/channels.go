@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/channels"
 )
@@ -17,16 +16,6 @@ type ChannelRequest struct {
 	Conv    chat.ConvID `json:"conv"`
 	Default *bool       `json:"default,omitempty"` // new accounts are added to the channel
 	Listed  *bool       `json:"listed,omitempty"`  // the channel is public and in the channel directory
-}
-
-// channelRoutes returns the endpoints for the channel directory. The directory shows only what every user can see, so reading it
-// needs no access to content.
-func (a *admin) channelRoutes(read func(string, handler) api.Route, post func(string, int, handler) api.Route) []api.Route {
-	return []api.Route{
-		read("channels", a.findChannels),
-		post("channels/default", http.StatusOK, a.setDefaultChannel),
-		post("channels/listed", http.StatusOK, a.setListedChannel),
-	}
 }
 
 func (a *admin) findChannels(r *http.Request) (any, error) {

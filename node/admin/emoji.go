@@ -25,11 +25,6 @@ type RemoveEmojiRequest struct {
 	Name string `json:"name"`
 }
 
-func (a *admin) emojiRoutes(post func(string, int, handler) api.Route) []api.Route {
-	add := a.serveUpTo(emojiBodyMax, a.guard(asJSON(http.StatusOK, a.addEmoji)))
-	return []api.Route{{Methods: []string{http.MethodPost}, Path: EmojiPath, Handler: add}, post("emoji/remove", http.StatusOK, a.removeEmoji)}
-}
-
 func (a *admin) addEmoji(r *http.Request) (any, error) {
 	var req EmojiRequest
 	if err := decodeStrict(r, &req, `{"name":"shipit","image":"BASE64"}`); err != nil {

@@ -7,11 +7,13 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/api"
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 	"github.com/chatnode/chatnode/shard/router"
@@ -51,7 +53,7 @@ type groupsChange struct {
 // groupsVerb returns the meta group commands that carry out a request. The first command is recorded in the audit log.
 type groupsVerb func(context.Context, *groupsChange) ([]fsm.Command, error)
 
-func (a *admin) groupRoutes(post func(path string, status int, h handler) api.Route) (routes []api.Route) {
+func (a *admin) groupRoutes() (routes []api.Route) {
 	just := func(cmds ...fsm.Command) groupsVerb {
 		return func(context.Context, *groupsChange) ([]fsm.Command, error) { return cmds, nil }
 	}
@@ -68,7 +70,7 @@ func (a *admin) groupRoutes(post func(path string, status int, h handler) api.Ro
 		{"resume", just(meta.PauseMoves{})},
 		{"cancel", just(meta.SteerBalance{Action: meta.CancelBalance}, meta.AbortMove{}, meta.PauseMoves{})},
 	} {
-		routes = append(routes, post("groups/"+v.name, http.StatusAccepted, a.changeGroups(v.verb)))
+		routes = append(routes, a.post("groups/"+v.name, authz.Role(auth.RoleOperate), http.StatusAccepted, a.changeGroups(v.verb)))
 	}
 	return routes
 }

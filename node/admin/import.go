@@ -13,10 +13,12 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/api"
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/internal/jsonbody"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire/imports"
@@ -32,18 +34,19 @@ const (
 
 // importRoutes returns the routes of history imports. They limit their bodies themselves.
 func (a *admin) importRoutes() []api.Route {
+	rule := authz.Role(auth.RoleApp)
 	route := func(method, path string, h endpoint) api.Route {
 		level, feature := fsm.Level4, "importing history"
 		if method == http.MethodGet {
 			level, feature = fsm.Level5, "reading earlier imports"
 		}
-		serve := a.guard(func(w http.ResponseWriter, r *http.Request) error {
+		serve := a.guard(rule, func(w http.ResponseWriter, r *http.Request) error {
 			if err := a.Router.Level().Require(level, opImport, feature); err != nil {
 				return err
 			}
 			return h(w, r)
 		})
-		return api.Route{Methods: []string{method}, Path: path, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		return api.Route{Methods: []string{method}, Path: path, Rule: rule, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if method == http.MethodPost {
 				r.Body = http.MaxBytesReader(w, r.Body, importBodyMax)
 			}

@@ -5,10 +5,12 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -67,17 +69,18 @@ func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 	return nil
 }
 
-// observable is like [admin.guard], but also accepts the read-only pass from an [ObserveAnswer]. Use observable only
+// observable is like [admin.read], but also accepts the read-only pass from an [ObserveAnswer]. Use observable only
 // for endpoints that change nothing and expose no user names.
-func (a *admin) observable(next endpoint) endpoint {
-	return func(w http.ResponseWriter, r *http.Request) error {
+func (a *admin) observable(path string, rule authz.Rule, h handler) api.Route {
+	next := asJSON(http.StatusOK, h)
+	return a.unguarded(api.ReadMethods(), path, rule, func(w http.ResponseWriter, r *http.Request) error {
 		token := auth.Bearer(r.Header.Get("Authorization"))
 		if !account.IsPass(token) {
-			return a.guard(next)(w, r)
+			return a.guard(rule, next)(w, r)
 		}
 		if err := a.Accounts.CheckPass(r.Context(), token); err != nil {
 			return err
 		}
 		return next(w, r)
-	}
+	})
 }

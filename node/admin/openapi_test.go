@@ -3,9 +3,7 @@ package admin
 import (
 	"encoding/json"
 	"maps"
-	"net/http"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +15,6 @@ import (
 )
 
 type openAPIDocument struct {
-	Paths      map[string]map[string]json.RawMessage
 	Components struct {
 		Schemas map[string]struct{ Properties map[string]json.RawMessage }
 	}
@@ -29,33 +26,6 @@ func loadOpenAPI(t *testing.T) (doc openAPIDocument) {
 		t.Fatal(err)
 	}
 	return doc
-}
-
-// TestOpenAPIDescribesEveryRoute checks that api/openapi.json lists exactly the admin routes that exist.
-func TestOpenAPIDescribesEveryRoute(t *testing.T) {
-	// Packages node and api serve these two routes.
-	served := map[string]bool{"POST /v1/admin/init": true, "GET /v1/admin/files": true}
-	parameter := regexp.MustCompile(`:(\w+)`)
-	for _, r := range Routes(Deps{}) {
-		for _, method := range r.Methods {
-			// The probe route exists only in binaries that are built to test upgrades.
-			if method != http.MethodHead && r.Path != "/v1/admin/probe" {
-				served[method+" "+parameter.ReplaceAllString(r.Path, "{$1}")] = true
-			}
-		}
-	}
-	for path, operations := range loadOpenAPI(t).Paths {
-		for method := range operations {
-			route := strings.ToUpper(method) + " " + path
-			if strings.HasPrefix(path, "/v1/admin/") && !served[route] {
-				t.Errorf("api/openapi.json describes %s, which does not exist", route)
-			}
-			delete(served, route)
-		}
-	}
-	for route := range served {
-		t.Errorf("api/openapi.json does not describe %s", route)
-	}
 }
 
 // TestOpenAPISchemasMatchTheTypes checks that the handwritten schemas have the same fields as the Go types.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"log/slog"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -75,86 +76,97 @@ type Deps struct {
 
 type admin struct{ Deps }
 
-// Routes returns the admin endpoints. Package authz lists the roles that each of them accepts.
+// Routes declares the admin endpoints, with the roles that each of them accepts.
 func Routes(d Deps) []api.Route {
 	a := &admin{d}
-	route := func(methods []string, path string, e endpoint) api.Route {
-		return api.Route{Methods: methods, Path: "/v1/admin/" + path, Handler: a.serve(e), Always: true}
-	}
-	read := func(path string, h handler) api.Route {
-		return route(api.ReadMethods(), path, a.guard(asJSON(http.StatusOK, h)))
-	}
-	post := func(path string, status int, h handler) api.Route {
-		return route([]string{http.MethodPost}, path, a.guard(asJSON(status, h)))
-	}
 	routes := []api.Route{
-		route([]string{http.MethodPost}, "observe", asJSON(http.StatusOK, a.observe)),
-		route(api.ReadMethods(), "status", a.observable(asJSON(http.StatusOK, a.status))),
-		route(api.ReadMethods(), "series", a.observable(asJSON(http.StatusOK, a.series))),
-		read("events", a.events),
-		read("conversations", a.conversations),
-		read("conversations/:conv", a.conversation),
-		post("app-token", http.StatusOK, a.appToken),
-		read("users", a.users),
-		read("users/sessions", a.sessions),
-		read("debug", a.debug),
-		post("transfer", http.StatusOK, a.transfer),
-		post("remove", http.StatusAccepted, a.remove),
-		post("join-token", http.StatusOK, a.joinToken),
-		read("join-tokens", a.joinTokens),
-		post("join-tokens/create", http.StatusCreated, a.createToken),
-		post("join-tokens/revoke", http.StatusOK, a.revokeToken),
-		read("certs", a.certificates),
-		post("certs/enable", http.StatusAccepted, a.enableTLS),
-		post("certs/rotate-ca", http.StatusAccepted, a.rotateAuthority),
-		read("audit", a.audit),
-		post("upgrade", http.StatusOK, a.upgrade),
-		post("drain", http.StatusOK, a.drain),
-		post("email/test", http.StatusOK, a.testEmail),
-		post("workspace", http.StatusOK, a.setWorkspace),
-		post("invitations", http.StatusCreated, a.invite),
-		post("invitations/email", http.StatusOK, a.inviteByEmail),
-		post("users", http.StatusCreated, a.onUser(a.addUser, "password", "admin", "roles", "bot", "guest", "key_name", "scopes", "ticket")),
-		post("users/disable", http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled")),
-		route([]string{http.MethodGet}, "export", a.guard(a.export)),
-		post("users/guest", http.StatusOK, a.onUser(a.convertUser, "guest")),
-		post("users/reset", http.StatusOK, a.onUser(a.resetUser, "password", "ticket")),
-		read("users/import", a.importedAccounts),
-		post("users/link", http.StatusOK, a.renewLink),
-		post("users/admin", http.StatusOK, a.onUser(a.makeAdmin, "admin", "roles")),
-		post("users/delete", http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase")),
-		post("users/sessions/end", http.StatusOK, a.onUser(a.endSession, "device")),
-		read("reports", a.reports),
-		post("reports/resolve", http.StatusOK, a.resolveReport),
-		route([]string{http.MethodGet}, "backup", a.guard(asJSON(http.StatusOK, a.backup))),
-		route([]string{http.MethodGet}, "backup/file", a.guard(a.backupFile)),
-		route([]string{http.MethodGet}, "backup/log/:group", a.guard(a.backupLog)),
-		route([]string{http.MethodPost}, "backup/progress", a.guard(asJSON(http.StatusOK, a.backupProgress))),
-		route([]string{http.MethodGet}, "backup/:group", a.guard(a.backupGroup)),
+		// The cluster.
+		a.unguarded([]string{http.MethodPost}, "observe", authz.Anyone, asJSON(http.StatusOK, a.observe)), // checks a password
+		a.observable("status", authz.Role(auth.RoleRead), a.status),
+		a.observable("series", authz.Role(auth.RoleRead), a.series),
+		a.read("events", authz.Role(auth.RoleRead), a.events),
+		a.read("audit", authz.Role(auth.RoleRead), a.audit),
+		a.read("debug", authz.Role(auth.RoleOperate), a.debug),
+		a.post("transfer", authz.Role(auth.RoleOperate), http.StatusOK, a.transfer),
+		a.post("remove", authz.Role(auth.RoleOperate), http.StatusAccepted, a.remove),
+		a.post("upgrade", authz.Role(auth.RoleOperate), http.StatusOK, a.upgrade),
+		a.post("drain", authz.Role(auth.RoleOperate), http.StatusOK, a.drain),
+		a.post("email/test", authz.Role(auth.RoleOperate), http.StatusOK, a.testEmail),
+		a.post("join-token", authz.FullAdmin, http.StatusOK, a.joinToken),
+		a.read("join-tokens", authz.Role(auth.RoleRead), a.joinTokens),
+		a.post("join-tokens/create", authz.FullAdmin, http.StatusCreated, a.createToken),
+		a.post("join-tokens/revoke", authz.FullAdmin, http.StatusOK, a.revokeToken),
+		a.read("certs", authz.Role(auth.RoleRead), a.certificates),
+		a.post("certs/enable", authz.FullAdmin, http.StatusAccepted, a.enableTLS),
+		a.post("certs/rotate-ca", authz.FullAdmin, http.StatusAccepted, a.rotateAuthority),
+		a.get("backup", authz.Role(auth.RoleBackup), asJSON(http.StatusOK, a.backup)),
+		a.get("backup/file", authz.Role(auth.RoleBackup), a.backupFile),
+		a.get("backup/log/:group", authz.Role(auth.RoleBackup), a.backupLog),
+		a.get("backup/:group", authz.Role(auth.RoleBackup), a.backupGroup),
+		a.post("backup/progress", authz.Role(auth.RoleBackup), http.StatusOK, a.backupProgress),
+
+		// Users.
+		a.post("workspace", authz.FullAdmin, http.StatusOK, a.setWorkspace),
+		a.post("app-token", authz.Role(0), http.StatusOK, a.appToken), // accepts a restricted administrator: the new token keeps the restrictions
+		a.read("users", authz.Role(auth.RoleRead|auth.RoleApp), a.users),
+		a.post("users", authz.FullAdmin, http.StatusCreated, a.onUser(a.addUser, "password", "admin", "roles", "bot", "guest", "key_name", "scopes", "ticket")),
+		a.post("users/disable", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled")),
+		a.post("users/delete", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase")),
+		a.post("users/guest", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.convertUser, "guest")),
+		a.post("users/reset", authz.FullAdmin, http.StatusOK, a.onUser(a.resetUser, "password", "ticket")),
+		a.post("users/link", authz.FullAdmin, http.StatusOK, a.renewLink),
+		a.post("users/admin", authz.FullAdmin, http.StatusOK, a.onUser(a.makeAdmin, "admin", "roles")),
+		a.read("users/sessions", authz.Role(auth.RoleRead), a.sessions),
+		a.post("users/sessions/end", authz.FullAdmin, http.StatusOK, a.onUser(a.endSession, "device")),
+		a.read("users/import", authz.Role(auth.RoleApp), a.importedAccounts),
+		a.post("invitations", authz.FullAdmin, http.StatusCreated, a.invite),
+		a.post("invitations/email", authz.FullAdmin, http.StatusOK, a.inviteByEmail),
+		a.read("scim/groups", authz.Role(auth.RoleRead|auth.RoleApp), a.scimGroups),
+		a.post("scim/map", authz.Role(auth.RoleApp), http.StatusOK, a.onMapping((*account.Roster).MapGroup)), // a mapping gives access to content
+		a.post("scim/unmap", authz.Role(auth.RoleApp), http.StatusOK, a.onMapping((*account.Roster).UnmapGroup)),
+
+		// Conversations.
+		a.read("conversations", authz.Role(auth.RoleApp), a.conversations),
+		a.read("conversations/:conv", authz.Role(auth.RoleRead|auth.RoleApp), a.conversation),
+		a.read("channels", authz.Role(auth.RoleRead|auth.RoleApp), a.findChannels), // shows only what every user can see
+		a.post("channels/default", authz.Role(auth.RoleApp), http.StatusOK, a.setDefaultChannel),
+		a.post("channels/listed", authz.Role(auth.RoleApp), http.StatusOK, a.setListedChannel),
+		a.upload("emoji", authz.Role(auth.RoleApp), emojiBodyMax, a.addEmoji),
+		a.post("emoji/remove", authz.Role(auth.RoleApp), http.StatusOK, a.removeEmoji),
+		a.read("reports", authz.Role(auth.RoleApp), a.reports),
+		a.post("reports/resolve", authz.Role(auth.RoleApp), http.StatusOK, a.resolveReport),
+		a.get("export", authz.FullAdmin, a.export),
 	}
-	routes = append(routes, a.changeRoutes()...)
-	routes = append(routes, a.importRoutes()...)
-	routes = append(routes, a.scimRoutes(read, post)...)
-	routes = append(routes, a.emojiRoutes(post)...)
-	routes = append(routes, a.groupRoutes(post)...)
-	routes = append(routes, a.channelRoutes(read, post)...)
 	if fsm.LevelOf(fsm.TagProbe) != 0 {
-		routes = append(routes, post("probe", http.StatusOK, a.probe))
+		routes = append(routes, a.post("probe", authz.FullAdmin, http.StatusOK, a.probe))
 	}
-	for i, r := range routes {
-		routes[i].Handler = withRule(r)
-	}
-	return routes
+	return slices.Concat(routes, a.changeRoutes(), a.importRoutes(), a.groupRoutes())
 }
 
-type ruleKey struct{}
+const pathPrefix = "/v1/admin/"
 
-// withRule returns the route's handler, with the route's rule in the context of each request.
-func withRule(route api.Route) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		rule, _ := authz.Route(r.Method, route.Path)
-		route.Handler.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), ruleKey{}, rule)))
-	}
+// unguarded declares a route whose endpoint enforces the rule itself.
+func (a *admin) unguarded(methods []string, path string, rule authz.Rule, e endpoint) api.Route {
+	return api.Route{Methods: methods, Path: pathPrefix + path, Rule: rule, Handler: a.serve(e), Always: true}
+}
+
+func (a *admin) read(path string, rule authz.Rule, h handler) api.Route {
+	return a.unguarded(api.ReadMethods(), path, rule, a.guard(rule, asJSON(http.StatusOK, h)))
+}
+
+// get declares a download, which does not support HEAD.
+func (a *admin) get(path string, rule authz.Rule, e endpoint) api.Route {
+	return a.unguarded([]string{http.MethodGet}, path, rule, a.guard(rule, e))
+}
+
+func (a *admin) post(path string, rule authz.Rule, status int, h handler) api.Route {
+	return a.unguarded([]string{http.MethodPost}, path, rule, a.guard(rule, asJSON(status, h)))
+}
+
+// upload declares a POST route with a larger body. The limit on connections applies to it.
+func (a *admin) upload(path string, rule authz.Rule, bodyBytesMax int64, h handler) api.Route {
+	serve := a.serveUpTo(bodyBytesMax, a.guard(rule, asJSON(http.StatusOK, h)))
+	return api.Route{Methods: []string{http.MethodPost}, Path: pathPrefix + path, Rule: rule, Handler: serve}
 }
 
 type endpoint func(http.ResponseWriter, *http.Request) error
@@ -172,14 +184,13 @@ func (a *admin) serveUpTo(bodyBytesMax int64, e endpoint) http.HandlerFunc {
 }
 
 // guard admits only the callers that the route's rule accepts.
-func (a *admin) guard(next endpoint) endpoint {
+func (a *admin) guard(rule authz.Rule, next endpoint) endpoint {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p, err := a.Verifier.Verify(auth.Bearer(r.Header.Get("Authorization")))
 		if err != nil {
 			return err
 		}
-		rule, _ := r.Context().Value(ruleKey{}).(authz.Rule)
-		if err := rule.Check(&p); err != nil {
+		if err := rule.ForMethod(r.Method).Check(&p); err != nil {
 			return err
 		}
 		if p.IsApp() || p.Restricted {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
@@ -52,15 +51,6 @@ type SCIMGroupsAnswer struct {
 type SCIMMappingRequest struct {
 	Group string      `json:"group"` // the SCIM group's ID or name
 	Conv  chat.ConvID `json:"conv"`
-}
-
-// scimRoutes returns the endpoints for SCIM groups. A mapping gives users access to content, so operator roles cannot change it.
-func (a *admin) scimRoutes(read func(string, handler) api.Route, post func(string, int, handler) api.Route) []api.Route {
-	return []api.Route{
-		read("scim/groups", a.scimGroups),
-		post("scim/map", http.StatusOK, a.onMapping((*account.Roster).MapGroup)),
-		post("scim/unmap", http.StatusOK, a.onMapping((*account.Roster).UnmapGroup)),
-	}
 }
 
 // providedGroup is a SCIM group with the prefix of its identity provider.

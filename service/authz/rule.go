@@ -1,6 +1,7 @@
-// Package authz lists every route and frame with the callers that it accepts, and checks credentials against that table.
+// Package authz describes the callers that a route or a frame accepts, and checks credentials against those rules. It lists the rule of
+// every frame. A route names its rule where it is declared, in api/routes.go or node/admin/routes.go.
 //
-// The HTTP API, the WebSocket API and the admin API all ask this package before they run a handler. A route without a row is rejected, and
+// The HTTP API, the WebSocket API and the admin API all ask this package before they run a handler. A route without a rule is rejected, and
 // keeps the server from starting. What a caller may do inside a conversation depends on their role there, and is decided by the state
 // machine (fsm/conv/rows/allowed.go).
 package authz
@@ -52,6 +53,9 @@ const (
 	Reads                // the guest must be a member of the conversation, if the request names one; otherwise like Filtered
 	Writes               // like Reads, but the state machine decides about a former member, whose request may be a retry
 )
+
+// Classified reports whether the rule names any callers.
+func (r Rule) Classified() bool { return r.kind != nobody }
 
 // Public reports whether the route needs no bearer token.
 func (r Rule) Public() bool { return r.kind == everybody }
