@@ -65,7 +65,6 @@ var (
 	AreaDue = area(0x08, placed, kinds{{0, Level2, UserInPlace, bookkeeping, deleted("push"), derived}})
 	// Pending email notices: place
 	AreaEmailDue = area(0x1b, placed, kinds{{0, Level5, UserInPlace, bookkeeping, deleted("notice"), derived}})
-
 	// Pending account emails: place
 	AreaOutbox = area(0x2b, placed, kinds{{0, Level6, UserInPlace, credential, deleted("outbox"), transient}})
 	// The cluster's counts of sent emails: place

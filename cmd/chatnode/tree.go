@@ -26,7 +26,6 @@ func addCommands(root *cobra.Command, declared []cli.Command) {
 			continue
 		}
 		cmd.Aliases = nil // they are earlier top-level names
-		cmd.Example = strings.ReplaceAll(cmd.Example, "chatnode "+d.Was+" ", cmd.CommandPath()+" ")
 		earlier := d.New()
 		earlier.Use = d.Was + strings.TrimPrefix(cmd.Use, cmd.Name())
 		earlier.Hidden = true

@@ -1,14 +1,21 @@
 package session
 
-import "github.com/chatnode/chatnode/fsm"
+import (
+	"slices"
 
-// capabilities lists the optional features in the order in which the welcome frame announces them. Add new ones at the end, and describe
-// them in docs/reference/websocket-api.md.
-var capabilities = []struct {
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+)
+
+type capability struct {
 	name    string
 	since   fsm.Level           // the lowest feature level, or 0 for any
 	enabled func(*Session) bool // nil unless the feature depends on the node's settings
-}{
+}
+
+// capabilities lists the optional features in the order in which the welcome frame announces them. Add new ones at the end, and describe
+// them in docs/reference/websocket-api.md.
+var capabilities = withPermissions([]capability{
 	{"presence", 0, nil},
 	{"feed", fsm.Level2, nil},
 	{"marks", fsm.Level2, nil},
@@ -59,6 +66,16 @@ var capabilities = []struct {
 	{"reports", fsm.Level4, func(s *Session) bool { return s.deps.Sender.reports != nil }},
 	{"email", fsm.Level5, func(s *Session) bool { return s.deps.Email }},
 	{"files", fsm.Level3, func(s *Session) bool { return s.fileBytes() > 0 }},
+})
+
+// withPermissions appends the features that only [chat.PermissionFields] declares.
+func withPermissions(list []capability) []capability {
+	for _, f := range chat.PermissionFields {
+		if !slices.ContainsFunc(list, func(c capability) bool { return c.name == f.Feature }) {
+			list = append(list, capability{f.Feature, fsm.Level(f.Level), nil})
+		}
+	}
+	return list
 }
 
 // features returns the names of the capabilities that are available now.

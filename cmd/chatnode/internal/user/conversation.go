@@ -50,7 +50,7 @@ func (a *app) renameCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
 		Use:     "rename CONVERSATION TITLE",
 		Short:   "Change the title of a conversation",
-		Example: `  chatnode rename tea "Tea break"`,
+		Example: `  chatnode conversation rename tea "Tea break"`,
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		_, err := c.Rename(ctx, conv, args[0])
@@ -58,7 +58,7 @@ func (a *app) renameCommand() *cobra.Command {
 	})
 }
 
-// settingFlag describes the flag of chatnode update for one conversation setting. Numeric settings are stored in
+// settingFlag describes the flag of chatnode conversation update for one conversation setting. Numeric settings are stored in
 // milliseconds, but their flags accept durations.
 type settingFlag struct{ name, help string }
 
@@ -193,11 +193,11 @@ With --history visible, new members can read the messages from now on. With
 --history all, current and new members can also read all earlier messages; only
 an owner can choose this. Every user can read the whole history of a public
 channel.`,
-		Example: `  chatnode update tea --topic "green or black" --avatar 🍵
-  chatnode update news --open --listed --post admins
-  chatnode update news --members-max 100000
-  chatnode update tea --history visible --invite members
-  chatnode update tea --retention 30d --slow-mode 30s`,
+		Example: `  chatnode conversation update tea --topic "green or black" --avatar 🍵
+  chatnode conversation update news --open --listed --post admins
+  chatnode conversation update news --members-max 100000
+  chatnode conversation update tea --history visible --invite members
+  chatnode conversation update tea --retention 30d --slow-mode 30s`,
 		Args: cobra.ExactArgs(1),
 	}
 	fs := cmd.Flags()
@@ -240,10 +240,10 @@ func (a *app) inviteCommand() *cobra.Command {
 		Use:   "invite CONVERSATION",
 		Short: "Create or revoke an invite link to a conversation",
 		Long: `Print an invite link. Anyone who has the link can join the conversation by
-opening it in a browser or by passing it to "chatnode accept". Without --guest,
+opening it in a browser or by passing it to "chatnode conversation accept". Without --guest,
 people who register with the link can also read all public channels.`,
-		Example: `  chatnode invite tea --uses 10 --expires 48h
-  chatnode invite tea --revoke 'https://chat.example.org/#join=tea/CODE'`,
+		Example: `  chatnode conversation invite tea --uses 10 --expires 48h
+  chatnode conversation invite tea --revoke 'https://chat.example.org/#join=tea/CODE'`,
 		Args: cobra.ExactArgs(1),
 	}
 	cli.AliasFlags(cmd.Flags(), map[string]string{"take-back": "revoke", "reader": "read-only"})
@@ -286,7 +286,7 @@ func (a *app) acceptCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "accept LINK",
 		Short:   "Join a conversation with an invite link",
-		Example: "  chatnode accept 'https://chat.example.org/#join=tea/CODE'",
+		Example: "  chatnode conversation accept 'https://chat.example.org/#join=tea/CODE'",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -320,7 +320,7 @@ func (a *app) transferOwnershipCommand() *cobra.Command {
 		Use:     "transfer-ownership CONVERSATION USER",
 		Aliases: []string{"handover"},
 		Short:   "Make another member the owner of a conversation",
-		Example: "  chatnode transfer-ownership tea bob",
+		Example: "  chatnode conversation transfer-ownership tea bob",
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		_, err := c.TransferOwnership(ctx, conv, chat.UserID(args[0]))
@@ -336,7 +336,7 @@ func (a *app) deleteCommand() *cobra.Command {
 		Long: `Permanently delete a conversation and all its messages for every member. You
 must be an owner of the conversation. Without --yes, the command only reports
 how many messages and members would be affected.`,
-		Example: "  chatnode delete tea --yes",
+		Example: "  chatnode conversation delete tea --yes",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
@@ -374,9 +374,9 @@ can read the messages. Server administrators can still see its name, its members
 and when messages are sent. Encryption cannot be turned off later, and has not
 been independently audited. In other commands, refer to an encrypted
 conversation as "--encrypted NAME" or by its ID, d~~NAME.`,
-		Example: `  chatnode create tea --member bob
-  chatnode create general --public --title General
-  chatnode create plans --encrypted --member bob --title "Our plans"`,
+		Example: `  chatnode conversation create tea --member bob
+  chatnode conversation create general --public --title General
+  chatnode conversation create plans --encrypted --member bob --title "Our plans"`,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
