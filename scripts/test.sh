@@ -26,11 +26,11 @@ service_packages=(./{bench,cmd,node,service}/... ./export ./shard/{mover,placeme
 later_packages=(
 	./bench ./bench/{chaos,compare,plan,report,simulate/costs,target,workload} ./cmd/chatbench ./internal/{testkit/...,wiregen} ./service/push/pushtest ./web/bundle
 	./cmd/chatnode/internal/{admin,cli,server,user} ./shard/store/{boltlog,pebblelog}
-	./service/account/sso ./test/{access,described,platforms,private,sdk,simulated}
+	./service/account/sso ./test/{access,described,platforms,private,sdk,sim/...,simulated}
 )
 # The race detector runs on the concurrent packages except these, which inspect the source tree,
 # start no goroutines (test/arch enforces that for the state machines), or test separate processes.
-no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/{check,sim/simdisk})
+no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/check)
 # The randomized tests of these packages are slow with the race detector, so they run with it on
 # few seeds (-short), and without it on all seeds.
 seeded_packages=(./shard/{store,mover,placement} ./service/{search,feedcache})

@@ -20,13 +20,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 // startBackup runs a continuous backup, and restarts it now and then. finish stops it, and completes the repository.

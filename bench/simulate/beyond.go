@@ -15,10 +15,10 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 // Beyond the fault model, nodes forget what they have acknowledged. These rules still apply:

@@ -13,11 +13,11 @@ import (
 	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 // Under load, the next purge, restart or slot move soon repairs what the previous one got wrong. A drill therefore disturbs one conversation

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 // A missing sync loses data only if the power fails within milliseconds, and often on two machines. These checks need no such luck: they ask

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 const partitionMax = 8 * time.Second

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 const downtimeMax = 4 * time.Second

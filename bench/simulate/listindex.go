@@ -9,11 +9,11 @@ import (
 	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 // addListIndex makes the cluster use the list index: from the start, or once a fault has finalized the upgrade or added a node.

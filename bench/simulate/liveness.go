@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 // The limits of the liveness phase, at the default election timeout.

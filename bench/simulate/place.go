@@ -8,8 +8,8 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // restartPause is the delay after which the supervisor restarts a process that has failed.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 const (

@@ -16,12 +16,12 @@ import (
 	"github.com/chatnode/chatnode/bench/workload"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // The rules that the simulator checks in addition to those of the packages check and workload.

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // Each seed runs in a child process, so that a panic fails only that seed, and so that seeds share no random numbers or goroutines.

@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 const (

@@ -114,7 +114,7 @@ var rows = []row{
 	{path: "bench/plan", rank: 50, only: []string{"internal/memlimit"}},
 	{path: "bench", rank: 51, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
 	{path: "bench/datagen", rank: 53},
-	{path: "internal/testkit/sim", rank: 60},
+	{path: "test/sim", rank: 60},
 	{path: "bench/simulate", rank: 61},
 	{path: "test", rank: 62},
 	{path: "cmd", rank: 60},
@@ -153,14 +153,48 @@ func TestRows(t *testing.T) {
 	}
 }
 
-// TestRowsAreDocumented checks that the architecture page lists each package, or a parent or subpackage of it, in the right layer.
-func TestRowsAreDocumented(t *testing.T) {
+// TestImportsFollowTheDiagram takes the order of the top-level directories from the architecture page, so that no rank can override it.
+func TestImportsFollowTheDiagram(t *testing.T) {
+	diagram, _, _ := strings.Cut(architectureSection(t, "Source tree"), "\n```\n")
+	depths := make(map[string]int)
+	for i, line := range regexp.MustCompile(`(?m)^(?: +\w+/)+`).FindAllString(diagram, -1) {
+		for dir := range strings.FieldsSeq(line) {
+			depths[strings.TrimSuffix(dir, "/")] = i + 1
+		}
+	}
+	if depths["cmd"] != 1 || depths["internal"] <= depths["fsm"] {
+		t.Fatalf("the diagram must lead from cmd/ to internal/, but has the rows %v", depths)
+	}
+	depth := func(path string) int {
+		if path == "shard" { // only types, which the state machines store
+			return depths["fsm"]
+		}
+		dir, _, _ := strings.Cut(path, "/")
+		return depths[dir]
+	}
+	for _, p := range packages(t) {
+		for _, imp := range p.Imports {
+			if to, inside := strings.CutPrefix(imp, module+"/"); inside && depth(to) > 0 && depth(to) < depth(p.rel()) {
+				t.Errorf("%s imports %s, which is above it in the diagram in docs/internals/architecture.md", p.rel(), to)
+			}
+		}
+	}
+}
+
+func architectureSection(t *testing.T, heading string) string {
+	t.Helper()
 	page, err := os.ReadFile(filepath.Join(root(), "docs", "internals", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, layers, _ := strings.Cut(string(page), "\n## Package layers\n")
-	layers, _, _ = strings.Cut(layers, "\n## ")
+	_, section, _ := strings.Cut(string(page), "\n## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	return section
+}
+
+// TestRowsAreDocumented checks that the architecture page lists each package, or a parent or subpackage of it, in the right layer.
+func TestRowsAreDocumented(t *testing.T) {
+	layers := architectureSection(t, "Package layers")
 	listed := make(map[string][]string)
 	for _, line := range regexp.MustCompile(`(?m)^\| (\d) \| ([^|]+) \|`).FindAllStringSubmatch(layers, -1) {
 		for _, name := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(line[2], -1) {
@@ -184,7 +218,7 @@ func checkImport(t *testing.T, from string, own row, to string) {
 		t.Errorf("%s imports %s, which is in no row", from, to)
 	case own.path == target.path:
 		// Packages of one subtree order themselves; Go forbids cycles.
-	case target.rank >= own.rank && !within(from, to):
+	case target.rank >= own.rank:
 		t.Errorf("%s (rank %d) imports %s (rank %d): imports go downward only; let %s declare an interface that node fulfils", from, own.rank, to, target.rank, from)
 	}
 	if own.only == nil {
@@ -206,7 +240,7 @@ var owners = []struct {
 }{
 	{"github.com/hashicorp/raft", []string{"shard/raftgroup", "shard/store/boltlog"}}, // raft-boltdb takes its entries
 	{"github.com/hashicorp/raft-boltdb", []string{"shard/store/boltlog"}},
-	{"github.com/cockroachdb/pebble", []string{"shard/store", "internal/testkit/filescan", "internal/testkit/sim/simdisk"}},
+	{"github.com/cockroachdb/pebble", []string{"shard/store", "internal/testkit/filescan", "test/sim/simdisk"}},
 	{"github.com/labstack/echo", []string{"api"}},
 	{"github.com/rs/cors", []string{"api"}},
 	{"github.com/wneessen/go-mail", []string{"service/email"}},

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // TestIndexesFollowTheirSlots moves an administrator and a listed channel back and forth, after their indexes have been built.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client/backend"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/test/receiver"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 const accepted = http.StatusNoContent

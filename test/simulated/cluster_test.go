@@ -13,9 +13,9 @@ import (
 
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 const patience = 2 * time.Minute // of virtual time

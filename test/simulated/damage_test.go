@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // noise returns an incompressible text.

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // dataDir returns a snapshot of a machine's data directory, or of a directory in it.

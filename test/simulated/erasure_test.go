@@ -16,11 +16,11 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/fsm/conv"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 func eraseWithin(d time.Duration) func(*sim.Machine, *node.Config) {

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // attachment is a file that ann has sent.

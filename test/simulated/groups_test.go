@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // TestGroupsAreAddedAndReserved follows an operator through the routes. Few slots move, because the plan has its own tests.

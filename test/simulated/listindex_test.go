@@ -16,9 +16,9 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/require"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // rowsRead returns a node's metric chatnode_state_rows_read_total. A request for the metrics would read rows too.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 // TestGrowth grows a cluster from one node to four while messages arrive, and reads all of them from every node.

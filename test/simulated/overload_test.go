@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 func TestOverloadedCluster(t *testing.T) {

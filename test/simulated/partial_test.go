@@ -14,11 +14,11 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 const pauseMax = 5 * time.Second // the guarantee A1

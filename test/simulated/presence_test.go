@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
+	"github.com/chatnode/chatnode/test/sim"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/service/backup/tail"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // Messages are deleted all the time, so the backup never has the latest deletion. Later a replica is down, which makes every purge late.

@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 func (c *cluster) schedule(by *client.Client, conv chat.ConvID, text string, after time.Duration) chat.Scheduled {

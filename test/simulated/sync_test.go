@@ -11,9 +11,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/shard/store/seglog"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 func TestFailedDirectorySyncWhileOpeningIsAnError(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 // idleSeconds is a multiple of the intervals of pings and frequent jobs, so that the background work repeats with this period.

@@ -15,8 +15,8 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/test/sim"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 // DataDir is the data directory on every machine's disk.

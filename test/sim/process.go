@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/cpubudget"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 // ErrKilled is the exit error of a process that was killed.

@@ -19,11 +19,11 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 // Secret is the auth secret of every simulated cluster.

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 // TestBehavesLikeLinux runs the same random operations on a real and a simulated file system.

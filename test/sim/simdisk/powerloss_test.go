@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simdisk"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
 const sector, page = 512, 4096

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/network"
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 const serverAddr = "127.0.0.2:80"

@@ -11,7 +11,7 @@ import (
 	"net/netip"
 	"sync"
 
-	"github.com/chatnode/chatnode/internal/testkit/sim/simnet"
+	"github.com/chatnode/chatnode/test/sim/simnet"
 )
 
 // OutsideHost is the address of [ServeHTTPS].
