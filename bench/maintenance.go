@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/internal/valid"
@@ -16,22 +15,18 @@ import (
 // Maintenance measures the work that must not grow with the stored history, on one cluster with a tenth of the messages and on another
 // with all of them.
 type Maintenance struct {
-	Steps       []string      // the measurements to take
-	Messages    int           // in the larger history
-	Length      int           // messages per conversation, except for one long conversation that gets a tenth of all messages
-	Deletions   int           // messages in the scattered purge
-	MissedBytes int           // text that is sent while a node is down
-	Window      time.Duration // of each measurement of background CPU time
-	EraseWithin time.Duration // storage.erase_within during the measurements that wait for a purge
-	Wait        time.Duration // the time limit of each step
+	StepOptions
+	Messages    int // in the larger history
+	Length      int // messages per conversation, except for one long conversation that gets a tenth of all messages
+	Deletions   int // messages in the scattered purge
+	MissedBytes int // text that is sent while a node is down
 }
 
 // DefaultMaintenance returns the workload used for the published performance figures.
 func DefaultMaintenance() Maintenance {
 	return Maintenance{
-		Steps:    []string{"search", "background", "erasure", "catch-up", "purge", "space"},
-		Messages: 5_000_000, Length: 200, Deletions: 1000, MissedBytes: 64 << 20,
-		Window: 30 * time.Second, EraseWithin: 20 * time.Second, Wait: time.Hour,
+		StepOptions: StepOptions{Steps: maintenanceSteps.names(), Window: 30 * time.Second, EraseWithin: 20 * time.Second, Wait: time.Hour},
+		Messages:    5_000_000, Length: 200, Deletions: 1000, MissedBytes: 64 << 20,
 	}
 }
 
@@ -48,14 +43,7 @@ func (w Maintenance) Validate() error {
 	errs.Within("length", w.Length, 10, max(10, w.Messages/historyGrowth/2))
 	errs.Within("deletions", w.Deletions, 1, max(1, w.Messages/historyGrowth/4))
 	errs.Within("missed", w.MissedBytes, missedTextBytes, 1<<30)
-	if min(w.Window, w.EraseWithin, w.Wait) < time.Second {
-		errs.Addf("window, erase-within and wait must each be at least 1s")
-	}
-	for _, step := range w.Steps {
-		if known := DefaultMaintenance().Steps; !slices.Contains(known, step) {
-			errs.Addf("steps: %q is not one of %s", step, strings.Join(known, ", "))
-		}
-	}
+	maintenanceSteps.validate(&errs, w.StepOptions)
 	return errs.Err()
 }
 
@@ -71,75 +59,45 @@ func (w Maintenance) Run(ctx context.Context, r *Run) (err error) {
 	defer func() { err = errors.Join(err, twin.Target.Close()) }()
 	small, large := w.history(ctx, twin, w.Messages/historyGrowth), w.history(ctx, r, w.Messages)
 	defer func() { closeAll([]*client.Client{small.owner, large.owner}) }()
-	for _, step := range maintenanceSteps {
-		if step.name != "fill" && !slices.Contains(w.Steps, step.name) {
-			continue
-		}
-		r.say("%s", step.name)
-		if err := w.runStep(ctx, step, small, large); err != nil {
-			return fmt.Errorf("%s: %w", step.name, err)
-		}
+	if err := maintenanceSteps.run(ctx, r, w.StepOptions, small, large); err != nil {
+		return err
 	}
-	for name, value := range small.res.Values {
-		if value > 0 {
-			large.res.Values[name+"_ratio"] = large.res.Values[name] / value
-		}
-	}
-	return errors.Join(r.Sink.Add(small.res), r.Sink.Add(large.res))
+	return large.report(&small.subject)
 }
 
-// maintenanceStep is a measurement or its preparation. Most run on both clusters at once, so that the machine's state affects them equally.
-type maintenanceStep struct {
-	name     string
-	together int
-	run      func(*longHistory, context.Context) error
-}
-
-var maintenanceSteps = []maintenanceStep{
-	{"fill", 2, (*longHistory).fill},
+var maintenanceSteps = steps[*longHistory]{
+	{"fill", together, (*longHistory).fill},
 	{"search", 1, (*longHistory).search},
-	{"background", 2, withArgument((*longHistory).background, "background_cpu_ms")},
-	{"background", 2, (*longHistory).retainForAYear},
-	{"background", 2, withArgument((*longHistory).background, "background_retention_cpu_ms")},
-	{"erasure", 2, withArgument((*longHistory).restart, "--storage-erasure-grace=1s")},
-	{"erasure", 2, (*longHistory).erasure},
+	{"background", together, withArgument((*longHistory).background, "background_cpu_ms")},
+	{"background", together, (*longHistory).retainForAYear},
+	{"background", together, withArgument((*longHistory).background, "background_retention_cpu_ms")},
+	{"erasure", together, withArgument((*longHistory).restart, "--storage-erasure-grace=1s")},
+	{"erasure", together, (*longHistory).erasure},
 	{"catch-up", 1, (*longHistory).catchUp},
-	{"purge", 2, (*longHistory).shortenDeadline},
-	{"purge", 2, (*longHistory).purges},
-	{"space", 2, (*longHistory).shortenDeadline},
-	{"space", 2, (*longHistory).removal},
+	{"purge", together, (*longHistory).shortenDeadline},
+	{"purge", together, (*longHistory).purges},
+	{"space", together, (*longHistory).shortenDeadline},
+	{"space", together, (*longHistory).removal},
 }
 
 func withArgument(run func(*longHistory, context.Context, string) error, arg string) func(*longHistory, context.Context) error {
 	return func(h *longHistory, ctx context.Context) error { return run(h, ctx, arg) }
 }
 
-func (w Maintenance) runStep(ctx context.Context, step maintenanceStep, all ...*longHistory) error {
-	ctx, cancel := context.WithTimeout(ctx, w.Wait)
-	defer cancel()
-	err := each(len(all), step.together, func(i int) error { return step.run(all[i], ctx) })
-	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("not finished after %v: increase --wait", w.Wait)
-	}
-	return err
-}
-
 // longHistory is the cluster for one size of [Maintenance].
 type longHistory struct {
-	*Run
+	subject
 	w        Maintenance
 	messages int
 	language *language
-	texts    []string
 	owner    *client.Client // created all conversations, and is connected to the first node
 	convs    []chat.ConvID
 	long     chat.ConvID
 	full     historySize // after the latest restart
-	res      Result
 }
 
 func (w Maintenance) history(ctx context.Context, r *Run, messages int) *longHistory {
-	h := &longHistory{Run: r, w: w, messages: messages, language: newLanguage(r.Seed)}
+	h := &longHistory{subject: subject{Run: r}, w: w, messages: messages, language: newLanguage(r.Seed)}
 	h.texts = h.language.texts()
 	h.res = r.result(ctx, "maintenance", fmt.Sprintf("%d messages", messages), map[string]any{
 		"messages": messages, "length": w.Length, "deletions": w.Deletions, "missed_bytes": w.MissedBytes,

@@ -22,14 +22,9 @@ const (
 
 // cpuTime calls op n times, and records the nodes' CPU time per call in milliseconds.
 func (h *longHistory) cpuTime(name string, n int, op func(i int) error) error {
-	before := h.Target.Usage()
-	for i := range n {
-		if err := op(i); err != nil {
-			return err
-		}
-	}
-	h.res.Values[name] = h.Target.Usage().Sub(before).CPU.Seconds() * 1000 / float64(n)
-	return h.Target.Alive()
+	seconds, err := h.cpu(func() error { return each(n, 1, op) })
+	h.res.Values[name] = seconds * 1000 / float64(n)
+	return err
 }
 
 // search looks for rare words in the long conversation.
@@ -164,7 +159,7 @@ func (h *longHistory) purge(ctx context.Context, name string, messages []int) er
 	if err != nil {
 		return err
 	}
-	if err := poll(ctx, func() (bool, error) { return h.purged(ctx) }); err != nil {
+	if _, _, err := h.awaitPurge(ctx); err != nil {
 		return err
 	}
 	h.res.Values[name+"_seconds"] = time.Since(begin).Seconds()

@@ -72,6 +72,11 @@ func (r *Run) result(ctx context.Context, workload, label string, cfg map[string
 	}
 }
 
+// NewResult starts a result of a workload that another package implements.
+func (r *Run) NewResult(ctx context.Context, workload, label string, cfg map[string]any) Result {
+	return r.result(ctx, workload, label, cfg)
+}
+
 // elections begins to count the elections of a window; the function that it gives
 // writes their number down. A target that does not tell has none in its result.
 func (r *Run) elections(ctx context.Context) func(*Result) {

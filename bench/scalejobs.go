@@ -52,13 +52,6 @@ func (s *scaled) eraseOld(ctx context.Context) error {
 	return s.erase(ctx, convs, owners, func(int) chat.Seq { return firstMessage })
 }
 
-// awaitPurge returns the bytes that the node writes until it has purged all deleted messages, and its CPU seconds.
-func (s *scaled) awaitPurge(ctx context.Context) (bytes, seconds float64, err error) {
-	written := launch.CountWrites(s.Target.PIDs())
-	seconds, err = s.cpu(func() error { return poll(ctx, func() (bool, error) { return s.purged(ctx) }) })
-	return float64(written()), seconds, err
-}
-
 // purgeRecent deletes messages that are scattered over the conversations, and have reached the tables but not the old history.
 func (s *scaled) purgeRecent(ctx context.Context) error {
 	convs, senders := s.pick(s.w.Requests, false)

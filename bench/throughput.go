@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -333,4 +334,40 @@ func (l *loop) report(res *Result, window time.Duration) (appended int64) {
 	}
 	res.Errors = l.errors.counts()
 	return appended
+}
+
+// Contender is a cluster under a closed loop that the caller starts, samples and stops.
+type Contender struct {
+	PIDs        []int
+	Start, Stop func() error
+	Counts      func() (acknowledged, failed int64, err error)
+	Finish      func(*Result) // adds what only this kind of cluster reports
+}
+
+// Contend connects the clients of a closed loop with n outstanding operations.
+func (w Throughput) Contend(ctx context.Context, r *Run, n int) (*Contender, error) {
+	convs, err := r.prepare(ctx, w.Conversations)
+	if err != nil {
+		return nil, err
+	}
+	clients, err := r.dial(ctx, w.connections(len(r.Target.Nodes), n), inFlight(n+1))
+	if err != nil {
+		return nil, err
+	}
+	l := newLoop(ctx, w, convs, clients, n, r.Seed)
+	l.phase.Store(measuring)
+	elections := r.elections(ctx)
+	return &Contender{
+		PIDs:   r.Target.PIDs(),
+		Start:  func() error { l.start(); return nil },
+		Counts: func() (int64, int64, error) { return l.done.Load(), l.errors.total.Load(), r.Target.Alive() },
+		Stop:   func() error { l.phase.Store(stopping); l.drain(ctx); return nil },
+		Finish: func(res *Result) {
+			res.Versions.System = r.systemVersion(ctx)
+			elections(res)
+			if lags, err := r.Target.Metric(ctx, indexLagMetric); err == nil && len(lags) > 0 {
+				res.Values["index_lag_max_seconds"] = slices.Max(lags)
+			}
+		},
+	}, nil
 }

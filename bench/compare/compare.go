@@ -54,7 +54,7 @@ func (c Config) Validate() error {
 			continue
 		}
 		if _, err := exec.LookPath(path); err != nil {
-			errs.Addf("%s: %w (build the driver with: scripts/go.sh build -C bench/peers -o ../../bin/peerbench .)", flag, err)
+			errs.Addf("%s: %w (%s)", flag, err, buildHint)
 		}
 	}
 	if len(c.Works) == 0 {
@@ -137,7 +137,8 @@ func (c Config) setup(w Work) string {
 // system is a side of the comparison.
 type system struct {
 	name    string
-	measure func(ctx context.Context, w Work) (measurement, bench.Result, error)
+	measure func(ctx context.Context, w Work) (measurement, bench.Result, error) // by itself, for [Config.Run]
+	contend func(ctx context.Context, w Work) (*bench.Contender, error)          // alongside the others, for [Turns.Run]
 }
 
 // systems are those that do a work, chatnode first.

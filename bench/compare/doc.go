@@ -4,7 +4,9 @@
 // measures every system once. The order changes between turns, so that background load on the machine affects all
 // systems equally.
 //
-// Invariants:
+// [Turns] uses the same systems and workloads, but keeps all clusters running and switches between them many times per second.
+//
+// Invariants of [Config.Run]:
 //
 //	P1  A ratio compares two measurements of the same workload from the same turn.
 //	P2  In every row, a ratio above 1 means that chatnode performed better.

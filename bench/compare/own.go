@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/bench"
@@ -49,13 +50,8 @@ func (c Config) own(ctx context.Context, w Work) (m measurement, res bench.Resul
 func (c Config) load(w Work) (bench.Workload, error) {
 	switch w.Kind {
 	case "clients", "append", "pages":
-		load := bench.DefaultThroughput()
-		load.Outstanding, load.Bytes, load.Conversations, load.Duration = []int{w.Outstanding}, c.Bytes, c.Conversations, c.Duration
-		load.Settle = c.Settle
-		switch w.Kind {
-		case "clients":
-			load.Connections = w.Outstanding
-		case "pages":
+		load := c.closedLoop(w.Kind != "clients", w.Outstanding)
+		if w.Kind == "pages" {
 			load = pages(load)
 		}
 		return load, nil
@@ -71,6 +67,16 @@ func (c Config) load(w Work) (bench.Workload, error) {
 		return load, nil
 	}
 	return nil, fmt.Errorf("work %q is unknown", w.Kind)
+}
+
+// closedLoop keeps appends in flight, either pipelined over a few connections or each on its own.
+func (c Config) closedLoop(pipelined bool, outstanding ...int) bench.Throughput {
+	load := bench.DefaultThroughput()
+	load.Outstanding, load.Bytes, load.Conversations, load.Duration, load.Settle = outstanding, c.Bytes, c.Conversations, c.Duration, c.Settle
+	if !pipelined && len(outstanding) > 0 {
+		load.Connections = slices.Max(outstanding)
+	}
+	return load
 }
 
 // latency is one point: at the rate at which the peers are measured, or, as they,

@@ -4,19 +4,25 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/bench"
 )
 
+const buildHint = "build the driver with: scripts/go.sh build -C bench/peers -o ../../bin/peerbench ."
+
 // peerLine is the line that peerbench prints.
 type peerLine struct {
+	PIDs    []int     `json:"pids"` // of the servers, with --polled
 	Ops     int64     `json:"ops"`
 	Failed  int64     `json:"failed"`
 	Seconds float64   `json:"seconds"`
@@ -54,38 +60,80 @@ func version(ctx context.Context, binary string) string {
 
 // peer is a system that peerbench drives.
 func (c Config) peer(name, binary string, args ...string) system {
-	return system{name: name, measure: func(ctx context.Context, w Work) (measurement, bench.Result, error) {
-		args := append(slices.Clone(args), "--binary="+binary, "--bytes="+strconv.Itoa(c.Bytes), "--duration="+c.Duration.String(),
+	command := func(ctx context.Context, w Work, more ...string) *exec.Cmd {
+		args := append(slices.Concat(args, more), "--binary="+binary, "--bytes="+strconv.Itoa(c.Bytes), "--duration="+c.Duration.String(),
 			"--rounds="+strconv.Itoa(c.Rounds), "--streams="+strconv.Itoa(c.streams(w)), "--settle="+c.Settle.String())
 		if w.Kind == "clients" {
 			args = append(args, "--work=append", "--connections="+strconv.Itoa(w.Outstanding))
 		} else {
 			args = append(args, "--work="+w.Kind)
 		}
-		if w.Outstanding > 0 {
-			args = append(args, "--outstanding="+strconv.Itoa(w.Outstanding))
-		}
-		if w.Rate > 0 {
-			args = append(args, "--rate="+strconv.Itoa(w.Rate))
-		}
-		if w.Subscribers > 0 {
-			args = append(args, "--subscribers="+strconv.Itoa(w.Subscribers))
-		}
-		if w.Share > 0 {
-			args = append(args, "--share="+strconv.Itoa(w.Share))
+		for flag, n := range map[string]int{"outstanding": w.Outstanding, "rate": w.Rate, "subscribers": w.Subscribers, "share": w.Share} {
+			if n > 0 {
+				args = append(args, fmt.Sprintf("--%s=%d", flag, n))
+			}
 		}
 		cmd := exec.CommandContext(ctx, c.PeerBench, args...)
-		cmd.WaitDelay = 10 * time.Second
+		cmd.Stderr, cmd.WaitDelay = new(bytes.Buffer), 10*time.Second
 		cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // it ends its servers itself
-		var stdout, stderr bytes.Buffer
-		cmd.Stdout, cmd.Stderr = &stdout, &stderr
-		if err := cmd.Run(); err != nil {
-			return measurement{}, bench.Result{}, fmt.Errorf("%w: %s", err, strings.TrimSpace(stderr.String()))
+		return cmd
+	}
+	contend := func(ctx context.Context, w Work) (*bench.Contender, error) {
+		return polled(name, command(ctx, w, "--polled"))
+	}
+	return system{name: name, contend: contend, measure: func(ctx context.Context, w Work) (measurement, bench.Result, error) {
+		cmd := command(ctx, w)
+		out, err := cmd.Output()
+		if err != nil {
+			return measurement{}, bench.Result{}, withStderr(cmd, err)
 		}
-		m, res, err := peerFigures(w, stdout.Bytes())
+		m, res, err := peerFigures(w, out)
 		res.Versions.System = version(ctx, binary)
 		return m, res, err
 	}}
+}
+
+func withStderr(cmd *exec.Cmd, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %s", err, strings.TrimSpace(fmt.Sprint(cmd.Stderr)))
+}
+
+// polled starts peerbench, which then answers each line of input with its counts.
+func polled(name string, cmd *exec.Cmd) (*bench.Contender, error) {
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	out, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w (%s)", err, buildHint)
+	}
+	stop := sync.OnceValue(func() error {
+		_ = in.Close() // fails only if peerbench has exited, which Wait reports
+		return withStderr(cmd, cmd.Wait())
+	})
+	lines := json.NewDecoder(out)
+	var counts peerLine
+	if err := lines.Decode(&counts); err != nil {
+		return nil, errors.Join(stop(), fmt.Errorf("peerbench did not start its servers: %w", err))
+	}
+	poll := func() (int64, int64, error) {
+		_, err := io.WriteString(in, "\n")
+		if err == nil {
+			err = lines.Decode(&counts)
+		}
+		return counts.Ops, counts.Failed, err
+	}
+	return &bench.Contender{
+		PIDs: counts.PIDs, Counts: poll, Stop: stop,
+		Start:  func() error { _, _, err := poll(); return err },
+		Finish: func(res *bench.Result) { res.System, res.Versions.System = name, "" },
+	}, nil
 }
 
 func peerFigures(w Work, out []byte) (measurement, bench.Result, error) {

@@ -3,11 +3,11 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/bench"
+	"github.com/chatnode/chatnode/bench/compare"
 )
 
 func (a *app) turnsCommand() *cobra.Command {
-	w := bench.DefaultTurns()
+	w := compare.DefaultTurns()
 	cmd := &cobra.Command{
 		Use:   "turns",
 		Short: "Compare append rates with another build or with JetStream, on a machine whose speed varies",

@@ -1,17 +1,19 @@
-package bench
+package compare
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"math"
-	"slices"
+	"strings"
 	"syscall"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/internal/valid"
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
@@ -26,32 +28,25 @@ const (
 //
 // Timers keep running during a suspension, so work that is paced by the clock, such as search indexing, weighs more than it usually does.
 type Turns struct {
-	Against   string // another chatnode binary
-	JetStream string // nats-server, which runs with and without syncing each message
-	PeerBench string // drives JetStream
-
-	Outstanding      []int // requests in flight; each number is a separate measurement
-	Pipelined        bool  // over a few connections, instead of one request on each
-	Conversations    int
-	Bytes            int           // of a message
-	Warmup, Duration time.Duration // for which each cluster runs
+	Config             // only JetStream, PeerBench, Bytes, Conversations and Duration apply
+	Against     string // another chatnode binary
+	Outstanding []int  // requests in flight; each number is a separate measurement
+	Pipelined   bool   // over a few connections, instead of one request on each
+	Warmup      time.Duration
 }
 
 // DefaultTurns returns the workload used for the published ratios.
 func DefaultTurns() Turns {
-	t := DefaultThroughput()
-	return Turns{
-		PeerBench: "peerbench", Outstanding: []int{1, 64, 1024}, Conversations: t.Conversations, Bytes: t.Bytes, Warmup: time.Second, Duration: 8 * time.Second,
-	}
+	w := Turns{Config: DefaultConfig(), Outstanding: []int{1, 64, 1024}, Warmup: time.Second}
+	w.Duration = 8 * time.Second
+	return w
 }
 
 // load returns the closed loop that each cluster serves.
-func (w Turns) load() Throughput {
-	t := Throughput{Outstanding: w.Outstanding, Conversations: w.Conversations, Bytes: w.Bytes, Warmup: w.Warmup, Duration: w.Duration}
-	if !w.Pipelined {
-		t.Connections = math.MaxInt
-	}
-	return t
+func (w Turns) load() bench.Throughput {
+	load := w.closedLoop(w.Pipelined, w.Outstanding...)
+	load.Warmup = w.Warmup
+	return load
 }
 
 // Validate reports every fault at once.
@@ -63,27 +58,22 @@ func (w Turns) Validate() error {
 	return errors.Join(errs.Err(), w.load().Validate())
 }
 
-// contender is a cluster whose clients keep a fixed number of appends in flight.
+// contender is a cluster that takes turns.
 type contender struct {
-	name   string
-	pids   []int
-	start  func() error
-	counts func() (acknowledged, failed int64, err error)
-	stop   func() error
-	finish func(*Result) // adds what only this kind of cluster reports
-
-	ran time.Duration
+	*bench.Contender
+	name string
+	ran  time.Duration
 }
 
 // Run reports one result per cluster and number of requests. The last is that of the main binary. Its values are its ratios to the others.
-func (w Turns) Run(ctx context.Context, r *Run) (err error) {
-	runs, binaries := map[string]*Run{"binary": r}, map[string]string{"control": ""}
+func (w Turns) Run(ctx context.Context, r *bench.Run) (err error) {
+	runs, binaries := map[string]*bench.Run{"binary": r}, map[string]string{"control": ""}
 	if w.Against != "" {
 		binaries["against"] = w.Against
 	}
 	var starting errgroup.Group // a new cluster mostly waits for its leaders to be spread
 	for name, binary := range binaries {
-		run := &Run{Seed: r.Seed}
+		run := &bench.Run{Seed: r.Seed}
 		runs[name] = run
 		starting.Go(func() (failed error) {
 			if run.Target, failed = r.Target.Twin(ctx, binary); failed != nil {
@@ -101,7 +91,9 @@ func (w Turns) Run(ctx context.Context, r *Run) (err error) {
 		return err
 	}
 	for _, n := range w.Outstanding {
-		r.say("%d outstanding", n)
+		if r.Progress != nil {
+			r.Progress("%d outstanding", n)
+		}
 		if err := w.point(ctx, r, runs, n); err != nil {
 			return err
 		}
@@ -109,26 +101,32 @@ func (w Turns) Run(ctx context.Context, r *Run) (err error) {
 	return nil
 }
 
-func (w Turns) point(ctx context.Context, r *Run, runs map[string]*Run, n int) (err error) {
+func (w Turns) point(ctx context.Context, r *bench.Run, runs map[string]*bench.Run, n int) (err error) {
 	var all []*contender
 	defer func() {
 		for _, c := range all {
-			err = errors.Join(err, c.signal(syscall.SIGCONT), c.stop())
+			err = errors.Join(err, c.signal(syscall.SIGCONT), c.Stop())
 		}
 	}()
-	for _, name := range []string{"jetstream_always", "jetstream_default", "against", "control", "binary"} {
-		var c *contender
+	status, err := r.Target.Status(ctx)
+	if err != nil {
+		return err
+	}
+	peers, work := DefaultConfig(), Work{Kind: "clients", Outstanding: n}
+	peers.PeerBench, peers.JetStream, peers.Bytes, peers.Groups = w.PeerBench, w.JetStream, w.Bytes, len(status.Groups)-1
+	systems := peers.systems(work)[1:]
+	for _, name := range []string{"against", "control", "binary"} {
 		if run := runs[name]; run != nil {
-			c, err = w.chatnode(ctx, run, n)
-		} else if sync, ok := jetStreamSyncs[name]; ok && w.JetStream != "" {
-			c, err = w.jetStream(ctx, r, sync, n)
-		} else {
-			continue
+			contend := func(ctx context.Context, _ Work) (*bench.Contender, error) { return w.load().Contend(ctx, run, n) }
+			systems = append(systems, system{name: name, contend: contend})
 		}
+	}
+	for _, s := range systems {
+		c, err := s.contend(ctx, work)
 		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
+			return fmt.Errorf("%s: %w", s.name, err)
 		}
-		c.name, all = name, append(all, c)
+		all = append(all, &contender{Contender: c, name: strings.ReplaceAll(s.name, "-", "_")})
 	}
 	results, err := w.measure(ctx, r, all, n)
 	if err != nil {
@@ -141,44 +139,16 @@ func (w Turns) point(ctx context.Context, r *Run, runs map[string]*Run, n int) (
 	return err
 }
 
-func (w Turns) chatnode(ctx context.Context, r *Run, n int) (*contender, error) {
-	load := w.load()
-	convs, err := r.prepare(ctx, load.Conversations)
-	if err != nil {
-		return nil, err
-	}
-	clients, err := r.dial(ctx, load.connections(len(r.Target.Nodes), n), inFlight(n+1))
-	if err != nil {
-		return nil, err
-	}
-	l := newLoop(ctx, load, convs, clients, n, r.Seed)
-	l.phase.Store(measuring)
-	elections := r.elections(ctx)
-	return &contender{
-		pids:   r.Target.PIDs(),
-		start:  func() error { l.start(); return nil },
-		counts: func() (int64, int64, error) { return l.done.Load(), l.errors.total.Load(), r.Target.Alive() },
-		stop:   func() error { l.phase.Store(stopping); l.drain(ctx); return nil },
-		finish: func(res *Result) {
-			res.Versions.System = r.systemVersion(ctx)
-			elections(res)
-			if lags, err := r.Target.Metric(ctx, indexLagMetric); err == nil && len(lags) > 0 {
-				res.Values["index_lag_max_seconds"] = slices.Max(lags)
-			}
-		},
-	}, nil
-}
-
 // measure runs the warm-up and the measurement, and resumes all clusters.
-func (w Turns) measure(ctx context.Context, r *Run, all []*contender, n int) ([]Result, error) {
-	results := make([]Result, len(all))
+func (w Turns) measure(ctx context.Context, r *bench.Run, all []*contender, n int) ([]bench.Result, error) {
+	results := make([]bench.Result, len(all))
 	for i, c := range all { // this may ask a node, so it precedes the suspension
-		results[i] = r.result(ctx, "turns", fmt.Sprintf("%d outstanding, %s", n, c.name), map[string]any{
-			"cluster": c.name, "outstanding": n, "pipelined": w.Pipelined, "conversations": w.Conversations, "payload_bytes": textBytes(w.Bytes),
+		results[i] = r.NewResult(ctx, "turns", fmt.Sprintf("%d outstanding, %s", n, c.name), map[string]any{
+			"cluster": c.name, "outstanding": n, "pipelined": w.Pipelined, "conversations": w.Conversations, "payload_bytes": min(w.Bytes, 4*chat.TextRunesMax),
 		})
 	}
 	for _, c := range all {
-		if err := errors.Join(c.signal(syscall.SIGSTOP), c.start()); err != nil {
+		if err := errors.Join(c.signal(syscall.SIGSTOP), c.Start()); err != nil {
 			return nil, fmt.Errorf("%s: %w", c.name, err)
 		}
 	}
@@ -195,9 +165,10 @@ func (w Turns) measure(ctx context.Context, r *Run, all []*contender, n int) ([]
 		if appends == 0 || after[i].failed > 0 {
 			return nil, fmt.Errorf("%s acknowledged %d appends, and %d failed: try a longer --duration on an idle machine", all[i].name, appends, after[i].failed)
 		}
-		res.count(appends, after[i].ran-before[i].ran)
-		res.Resources = Resources{NodeCPUSeconds: used.CPU.Seconds(), NodeCPUPerOpUS: used.CPU.Seconds() * 1e6 / float64(appends), NodeRSSBytes: used.RSS}
-		all[i].finish(res)
+		res.Count, res.Seconds = appends, (after[i].ran - before[i].ran).Seconds()
+		res.Rate = float64(appends) / res.Seconds
+		res.Resources = bench.Resources{NodeCPUSeconds: used.CPU.Seconds(), NodeCPUPerOpUS: used.CPU.Seconds() * 1e6 / float64(appends), NodeRSSBytes: used.RSS}
+		all[i].Finish(res)
 	}
 	return results, err
 }
@@ -225,29 +196,29 @@ func takeTurns(ctx context.Context, all []*contender, d time.Duration) ([]turnTo
 	}
 	totals := make([]turnTotals, len(all))
 	for i, c := range all {
-		appends, failed, err := c.counts()
+		appends, failed, err := c.Counts()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", c.name, err)
 		}
-		totals[i] = turnTotals{appends, failed, c.ran, launch.Used(c.pids, "")}
+		totals[i] = turnTotals{appends, failed, c.ran, launch.Used(c.PIDs, "")}
 	}
 	return totals, nil
 }
 
 func (c *contender) signal(s syscall.Signal) (err error) {
-	for _, pid := range c.pids {
+	for _, pid := range c.PIDs {
 		err = errors.Join(err, syscall.Kill(pid, s))
 	}
 	return err
 }
 
 // addRatios adds to the last result its ratios to the others. For the control, it adds the ratio's distance from 1.
-func addRatios(results []Result) {
+func addRatios(results []bench.Result) {
 	main := &results[len(results)-1]
-	for name, of := range map[string]func(*Result) float64{
-		"rate":   func(r *Result) float64 { return r.Rate },
-		"cpu":    func(r *Result) float64 { return r.Resources.NodeCPUPerOpUS },
-		"memory": func(r *Result) float64 { return float64(r.Resources.NodeRSSBytes) },
+	for name, of := range map[string]func(*bench.Result) float64{
+		"rate":   func(r *bench.Result) float64 { return r.Rate },
+		"cpu":    func(r *bench.Result) float64 { return r.Resources.NodeCPUPerOpUS },
+		"memory": func(r *bench.Result) float64 { return float64(r.Resources.NodeRSSBytes) },
 	} {
 		for i := range results[:len(results)-1] {
 			switch other := &results[i]; {
