@@ -19,7 +19,7 @@ func (n *Node) openSearch() {
 		Dir:   n.dir.Join(datadir.SearchDir), Groups: n.agent.ConversationGroups, Reserve: n.reserve, Within: n.cfg.Storage.EraseWithin, Logger: n.log,
 		Disk: n.dir.Disk(), Tables: n.files.Tables / 2, Workers: runtime.GOMAXPROCS(0) / 2,
 		View: func(g shard.GroupID) (search.View, error) { return n.host.View(g) },
-		CPU:  n.cpu,
+		CPU:  n.cpu, FullDepthPurges: n.cfg.Storage.FullDepthPurges,
 	})
 	n.run("search index", func(context.Context) error { return n.search.Close() })
 }

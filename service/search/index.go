@@ -42,6 +42,8 @@ type Deps struct {
 
 	CPU   *cpubudget.Budget  // nil means full speed
 	Clock *clustertime.Clock // nil means the system clock
+
+	FullDepthPurges bool // see [store.StateOptions]
 }
 
 // View is a read-only snapshot of a Raft group's state.
@@ -121,7 +123,7 @@ func (x *Index) open() {
 		}
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
 			Logger: x.Logger, OnFatal: x.failed, CacheBytes: memlimit.Scale[int64](cacheBytes), BufferBytes: memlimit.Scale[int64](bufferBytes),
-			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin), CPU: x.CPU,
+			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin), CPU: x.CPU, FullDepthPurges: x.FullDepthPurges,
 			OpaqueKeys: func(_, _ []byte) bool { return true }, // words are only in the values
 			OnDamage:   func() {},                              // keep writing despite a corrupt table; the next pass detects it
 		})

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"regexp"
 	"strconv"
 	"sync"
 
@@ -19,9 +18,6 @@ type blockPlace struct {
 	file   string
 	offset int64
 }
-
-// mismatch extracts the block offset from the text of Pebble's error, which does not expose it as a field.
-var mismatch = regexp.MustCompile(`block (\d+)/\d+: \w+ checksum mismatch`)
 
 func (b *badBlocks) note(file string, err error) {
 	if m := mismatch.FindStringSubmatch(err.Error()); m != nil {

@@ -1,18 +1,13 @@
 package store
 
 import (
-	"bytes"
-	"context"
 	"encoding/binary"
 	"maps"
-	"runtime/debug"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -66,15 +61,6 @@ func (e *Engine) leaveToRepair(err error) bool {
 	}
 	e.damages.note(Damage{File: info.Path, Blocking: true})
 	return true
-}
-
-// pauseTableStats sleeps if the caller is the goroutine in which Pebble collects table statistics. That goroutine retries a corrupt table
-// without a delay, and would occupy a core until the repair. Unlike a compaction, it reports errors without holding a lock.
-// TestDamagedFileIsRepaired hangs if a new version of Pebble breaks this.
-func pauseTableStats() {
-	if bytes.Contains(debug.Stack(), []byte(".collectTableStats(")) {
-		mono.Sleep(context.Background(), 100*time.Millisecond) // closing the database waits for this
-	}
 }
 
 // LeaveToRepair classifies an error that has halted a group. If a corrupt table caused the error and the store's owner

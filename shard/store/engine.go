@@ -4,11 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
-	"math"
-	"reflect"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -64,14 +60,21 @@ type Engine struct {
 	merge     atomic.Int64  // bytes that the merges under way have still to write, at most
 	inputs    map[int]int64 // the size of each running compaction's input, by job; guarded by Pebble's mutex
 
-	baseBytes  atomic.Int64 // replaces the option LBaseMaxBytes unless it is 0
-	manualOnly atomic.Bool  // only manual compactions start; a change takes effect at the next ingestion or compaction
+	manual  sync.WaitGroup  // calls that wait for a manual compaction
+	closing context.Context // ends those calls, once no compaction can start
+	overrides
 }
 
 // NewEngine gives one that is not open yet.
 func NewEngine(o EngineOptions) *Engine {
 	e := &Engine{EngineOptions: o, merging: newScheduler(o.Compactions), damages: damages{tell: o.OnDamage}, stuck: make(chan struct{}), inputs: map[int]int64{}}
-	e.closeDB = sync.OnceValue(func() error { return e.db.Close() })
+	closing, cancel := context.WithCancel(context.Background())
+	e.closing, e.closeDB = closing, sync.OnceValue(func() error {
+		e.merging.Unregister()
+		cancel()
+		e.manual.Wait()
+		return e.db.Close()
+	})
 	return e
 }
 
@@ -80,45 +83,13 @@ func (e *Engine) Configure(o *pebble.Options) {
 	o.FS = engineFS{e.FS, e}
 	o.Logger = engineLogger{e}
 	o.Experimental.CompactionScheduler = e.merging
-	o.MaxConcurrentDownloads = e.beforePick
-	o.CompactionConcurrencyRange = e.concurrency
+	o.CompactionConcurrencyRange = func() (lower, upper int) { return 1, e.merging.slots }
 	o.EventListener = &pebble.EventListener{
 		BackgroundError: e.backgroundError,
 		DataCorruption:  func(i pebble.DataCorruptionInfo) { e.found(i.Path, i.Details) },
 		CompactionBegin: e.mergeBegins,
 		CompactionEnd:   e.mergeEnds,
 	}
-}
-
-// beforePick applies manualOnly and baseBytes. Pebble starts a manual compaction only when no automatic one is possible, so a purge would first
-// pay for all the compactions that the scheduler has put off, and under load it would never start.
-//
-// Pebble has no method to change these options, so they are set in Pebble's private copy. The callback MaxConcurrentDownloads is a safe place,
-// because Pebble calls it under its mutex before it picks a compaction. TestPurgeCost fails if a new version of Pebble breaks this.
-func (e *Engine) beforePick() (downloads int) {
-	if e.open.Load() {
-		opts := e.liveOptions()
-		if want := e.manualOnly.Load(); opts.DisableAutomaticCompactions != want {
-			opts.DisableAutomaticCompactions = want
-		}
-		if want := e.baseBytes.Load(); want != 0 {
-			opts.LBaseMaxBytes = want
-		}
-	}
-	return 1
-}
-
-// concurrency keeps Pebble from adding neighboring tables to a purge's compactions: it divides the disk space that they may take by the
-// upper value. The scheduler limits the number of compactions regardless.
-func (e *Engine) concurrency() (lower, upper int) {
-	if e.manualOnly.Load() {
-		return 1, math.MaxInt32
-	}
-	return 1, e.merging.slots
-}
-
-func (e *Engine) liveOptions() *pebble.Options {
-	return (*pebble.Options)(reflect.ValueOf(e.db).Elem().FieldByName("opts").UnsafePointer())
 }
 
 // Open opens the database in dir. Merging begins with [Engine.Begin].
@@ -137,20 +108,30 @@ func (e *Engine) Open(dir string, o *pebble.Options) (*pebble.DB, error) {
 	return e.db, nil
 }
 
-// disagree reports whether Pebble has not opened because its manifest and its tables do not fit together, which
-// it does not call corruption. A damaged record near the end of the manifest leads there: it is taken for the end.
-func disagree(err error) bool {
-	return err != nil && (errors.Is(err, fs.ErrNotExist) || strings.Contains(err.Error(), "object size mismatch"))
-}
-
 // Begin lets merges run.
 func (e *Engine) Begin() { e.merging.begin() }
 
 // Compact merges all tables with keys from lower to upper, whatever the load: older rows that
 // newer ones hide go.
 func (e *Engine) Compact(ctx context.Context, lower, upper []byte) error {
+	return e.compactManually(ctx, func(ctx context.Context) error { return e.db.Compact(ctx, lower, upper, false) })
+}
+
+// compactManually waits for a compaction until ctx ends. The compaction then stays in the queue, because Pebble 2.1.7 panics when it
+// starts one that was canceled after it had been picked.
+func (e *Engine) compactManually(ctx context.Context, compact func(context.Context) error) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	defer e.merging.hurry()()
-	return e.Fatal.Outlast(func() error { return e.db.Compact(ctx, lower, upper, false) })
+	done := make(chan error, 1)
+	e.manual.Go(func() { done <- e.Fatal.Outlast(func() error { return compact(e.closing) }) })
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 // Close closes the database, unless a write has failed: it may hold its own locks then,

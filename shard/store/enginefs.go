@@ -6,14 +6,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// How Pebble names what compactions, its own log and flushes write; its records go by
-// other names.
-const (
-	mergeCategory = "pebble-compaction"
-	logCategory   = "pebble-wal"
-	flushCategory = "pebble-memtable-flush"
-)
-
 // engineFS is the file system of a Pebble, as [Engine] says.
 type engineFS struct {
 	vfs.FS

@@ -123,7 +123,20 @@ func TableBytes(s *State) (written, stored int64) {
 func Deepen(s *State) { s.engine.baseBytes.Store(4 << 10) }
 
 // HoldMerges keeps ordinary compactions from starting until the end of the next purge.
-func HoldMerges(s *State) { s.engine.manualOnly.Store(true) }
+// With FullDepthPurges, it does so until the next flush.
+func HoldMerges(s *State) {
+	s.engine.manualOnly.Store(true)
+	if s.engine.FullDepthPurges {
+		s.engine.merging.flushing(notYet)
+	}
+}
+
+// Overridden reports whether Pebble sees other options than it was opened with. The store must be idle.
+func Overridden(s *State) bool {
+	o := s.engine.liveOptions()
+	_, most := o.CompactionConcurrencyRange()
+	return o.DisableAutomaticCompactions || o.LBaseMaxBytes != s.levelBytes || most != s.engine.merging.slots
+}
 
 // StartMerges starts the compactions that have been put off.
 func StartMerges(s *State) {

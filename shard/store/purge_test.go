@@ -207,6 +207,37 @@ func TestPurgeSparesOldHistory(t *testing.T) {
 	}
 }
 
+// The fallback removes old and recent rows while automatic compactions are due, and changes none of Pebble's options.
+func TestFullDepthPurgeUsesOnlyExportedAPI(t *testing.T) {
+	t.Parallel()
+	const rows = 600
+	h := newPurgeModel(t, store.StateOptions{FullDepthPurges: true, LevelBytes: 64 << 10, TableBytes: 64 << 10})
+	h.write(0, rows, 2)
+	h.ok(h.g.Barrier())
+	h.ok(store.Merge(h.s))
+	old := store.LastLevel(h.s)
+	for layer := range 4 {
+		h.write(1+2*layer, rows, 8)
+		h.ok(h.g.Barrier())
+	}
+	h.redact(301, false)
+	h.purge()
+	if slices.Equal(store.LastLevel(h.s), old) {
+		t.Error("the purge stopped above the last level")
+	}
+	h.erase(10, 20)
+	h.redact(500, true)
+	h.purge()
+
+	store.Deepen(h.s)
+	store.HoldMerges(h.s)
+	h.write(0, 1, 1)
+	h.ok(h.g.Barrier()) // would apply the overrides
+	if store.Overridden(h.s) {
+		t.Error("Pebble's options were changed")
+	}
+}
+
 // Purges are mixed with flushes, compactions over several levels, interruptions and restarts.
 func TestPurgeRandomized(t *testing.T) {
 	t.Parallel()
@@ -214,6 +245,9 @@ func TestPurgeRandomized(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			const rows = 1500
 			options := store.StateOptions{Compactions: 1 + 3*int(seed%2), FullDepthPurges: seed%3 == 2}
+			if options.FullDepthPurges { // Deepen has no effect
+				options.LevelBytes = 4 << 10
+			}
 			h, rng := newPurgeModel(t, options), rand.New(rand.NewPCG(seed, 1))
 			store.Deepen(h.s)
 			h.write(0, rows, 1)

@@ -60,28 +60,6 @@ func (s *State) rewrite(ctx context.Context, all []rewrite) error {
 	return nil
 }
 
-// shieldLastLevel returns the level into which level 0 is compacted. In a store of up to about lBaseMax, that would be the last level, and
-// purging recent rows would rewrite all history. Pebble is then made to start the level above, by lowering the size limit.
-func (s *State) shieldLastLevel(batch []rewrite) (base int, _ error) {
-	levels := s.db.Metrics().Levels
-	base = 1
-	for base < lastLevel && levels[base].TablesCount == 0 {
-		base++
-	}
-	recent := slices.ContainsFunc(batch, func(r rewrite) bool { return r.level == 0 })
-	if base < lastLevel || !recent || levels[lastLevel].TablesSize < 2*s.baseTableBytes {
-		return base, nil
-	}
-	s.engine.baseBytes.Store(s.tableBytes() / 2)
-	key := appliedKey(shard.GroupID(binary.BigEndian.Uint32(batch[0].first)))
-	for range 2 { // one ingestion applies the option, and the next one derives the levels from it
-		if err := s.touch(rewrite{keySpan{key, key}, 0}); err != nil {
-			return 0, err
-		}
-	}
-	return base - 1, nil
-}
-
 // descend compacts the spans from one level into the next. Those that must go deeper get tables of their own there, so that they take no
 // other rows with them.
 func (s *State) descend(ctx context.Context, batch []rewrite, from, to int) error {

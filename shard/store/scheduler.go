@@ -1,9 +1,7 @@
 package store
 
 import (
-	"fmt"
 	"math"
-	"strings"
 	"sync"
 	"time"
 
@@ -136,7 +134,7 @@ func (s *scheduler) grant() {
 		s.running, s.granting, s.refused = s.running+1, true, false
 		s.mu.Unlock()
 		waiting, _ := s.db.GetWaitingCompaction()
-		taken := waiting && s.schedule()
+		taken := waiting && s.db.Schedule(s)
 		s.mu.Lock()
 		s.granting = false
 		s.granted.Broadcast()
@@ -148,22 +146,6 @@ func (s *scheduler) grant() {
 			return
 		}
 	}
-}
-
-// schedule starts a waiting compaction, and reports whether there was one.
-//
-// Pebble 2.1.7 keeps its pick of a manual compaction whose caller has canceled it, and then panics here. By then it has discarded the pick
-// and changed nothing else, and it releases its locks, so a second call is safe.
-func (s *scheduler) schedule() (taken bool) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			if !strings.Contains(fmt.Sprint(cause), "did not find manual compaction") {
-				panic(cause)
-			}
-			taken = s.schedule()
-		}
-	}()
-	return s.db.Schedule(s)
 }
 
 // Register implements [pebble.CompactionScheduler].

@@ -73,7 +73,7 @@ func (s *State) pebbleOptions() *pebble.Options {
 	}
 	opts.TargetFileSizes[1] = s.baseTableBytes
 	s.engine.Configure(opts)
-	s.engine.baseBytes.Store(s.levelBytes)
+	s.engine.enableOverrides(opts)
 	s.urgency.countLayers = s.layers
 	opts.FS = pacedFS{opts.FS, s.cpu, &s.urgency, ratelimit.NewBytes(int64(s.engine.merging.slots) * compactionBytesPerSec)}
 	opts.EventListener.CompactionEnd = func(i pebble.CompactionInfo) {

@@ -17,6 +17,6 @@ func TestLinkedPebbleSignature(t *testing.T) {
 	source, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(dir)), "db.go"))
 	const want = "func (d *DB) manualCompact( ctx context.Context, start, end []byte, level int, parallelize bool, ) error {"
 	if err != nil || !strings.Contains(strings.Join(strings.Fields(string(source)), " "), want) {
-		t.Errorf("adapt manualCompact in compactlevel.go to this version of Pebble (%v)", err)
+		t.Errorf("adapt manualCompact in pebbleinternals.go to this version of Pebble (%v)", err)
 	}
 }
