@@ -33,7 +33,7 @@ func TestDocumentRefusesWhatIsRefused(t *testing.T) {
 // TestDocumentPromisesWhatIsSent: an info has all that the document says of it.
 func TestDocumentPromisesWhatIsSent(t *testing.T) {
 	s, l, token := newServer(t, nil)
-	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level6}); err != nil {
+	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax}); err != nil {
 		t.Fatal(err)
 	}
 	ann := newCaller(t, s, token("ann"))
@@ -46,8 +46,10 @@ func TestDocumentPromisesWhatIsSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann.do("PATCH", "/v1/conversations/room",
-		`{"listed":true,"policy":"all","invite":"members","everyone":"members","pin_messages":"members","set_topic":"members","data":{"a":1},"archived":true}`,
+	for _, f := range chat.PermissionFields {
+		ann.do("PATCH", "/v1/conversations/room", `{"`+f.Name+`":"members"}`, headerIdempotency, key()).want(t, 200, "")
+	}
+	ann.do("PATCH", "/v1/conversations/room", `{"listed":true,"policy":"all","data":{"a":1},"archived":true}`,
 		headerIdempotency, key()).want(t, 200, "")
 	ann.do("PUT", "/v1/conversations/room/restrictions/eve", `{"duration_ms":3600000}`, headerIdempotency, key()).want(t, 200, "")
 	got := newCaller(t, s, token("eve")).do("GET", "/v1/conversations/room", "").want(t, 200, "")

@@ -127,7 +127,7 @@ services() {
 integration() {
 	local all with_race without_race unfinished
 	all=$(list ./... | except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}")
-	with_race=$(except "${no_race_packages[@]}" <<<"$all" | concurrent)
+	with_race=$(except "${no_race_packages[@]}" <<<"$all" | concurrent && list ./test/sim/simnet)
 	without_race="$(except $with_race <<<"$all") ${seeded_packages[*]}"
 	# Of the packages that the fast and services tiers have run, only the tests that they omitted or shortened run again.
 	unfinished=$(

@@ -118,7 +118,7 @@ func TestSuggestions(t *testing.T) {
 		"dev --port 80":           "--listen-client",
 		"start --storage.log=x":   "--storage-log",
 		"start --cluster-peers x": "--peer",
-		"send tea --encrpyted":    "--encrypted",
+		"send tea --encyrpted":    "--encrypted",
 		"-v":                      "--version",
 		"manaul":                  "", // a hidden command
 		"nonsense":                "",

@@ -21,6 +21,8 @@ var outputs = map[string]func() ([]byte, error){
 	"ws/asyncapi.json":          asyncAPI,
 	openAPIPath:                 openAPI,
 	"client/ts/src/protocol.ts": typeScript,
+
+	"client/ts/src/permissions.ts": tsPermissions,
 }
 
 func main() {

@@ -170,6 +170,10 @@ var bodies = views{
 
 	"Box": {of: box}, "Key": {of: find(requests, "key"), without: "conv id"}, "KeysOf": {of: find(requests, "keys")}, "KeyLogs": {of: find(replies, "keys")},
 	"Erase": {of: find(requests, "erase"), without: "conv id target"},
+
+	"ImportPermissions": {without: "post", of: &object{
+		name: "import_permissions", doc: "are the permissions that a settings entry changes. They require feature level 7.", rows: permissions(),
+	}},
 }
 
 const openAPIPath = "api/openapi.json"

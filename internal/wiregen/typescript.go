@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/chatnode/chatnode/chat"
 )
 
 // interfaces are what the TypeScript SDK exports. It fills in the zeros of required fields that a node leaves out.
@@ -63,6 +65,17 @@ func typeScript() ([]byte, error) {
 		}
 		f.line("}")
 	}
+	return f.Bytes(), nil
+}
+
+func tsPermissions() ([]byte, error) {
+	var f file
+	f.line("%s/** The permissions, newest first, each with the server feature and the feature level that it requires. */", banner)
+	f.line("export const permissions = [")
+	for _, p := range slices.Backward(chat.PermissionFields) {
+		f.line("  [%q, %q, %d],", p.Name, p.Feature, p.Level)
+	}
+	f.line("] as const;\n\nexport type PermissionName = (typeof permissions)[number][0];")
 	return f.Bytes(), nil
 }
 

@@ -145,7 +145,7 @@ func (p page) compile(name, source string, shared output) (output, error) {
 		switch {
 		case a.Kind == api.ResolveJSDynamicImport:
 			return api.OnResolveResult{Path: up(name) + chunkOf(module), External: true}, err
-		case shared.Inputs[module].BytesInOutput > 0:
+		case shared.Inputs[module].BytesInOutput > 0 && !slices.Contains(unshared, module):
 			return api.OnResolveResult{Path: "shared:" + module, External: true}, err
 		case strings.HasPrefix(module, "sdk/"): // the SDK's package.json declares that it has no side effects
 			return api.OnResolveResult{Path: filepath.Join(root, module), SideEffects: api.SideEffectsFalse}, err

@@ -9,6 +9,7 @@ import { Marks } from "./marks.js";
 import { conversationOf, isPrivate, type Message, type Outgoing, type Revision } from "./message.js";
 import { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
+import { permissions } from "./permissions.js";
 import { Outbox } from "./outbox.js";
 import { Presence, type PresenceState } from "./presence.js";
 import type { Ack, Change, Entry, FeedPage, Found, Frame, Info, Invitation, Mark, Page, Proof, Receipt, Role, Settings, Welcome } from "./protocol.js";
@@ -83,20 +84,23 @@ export class Client<S extends Sealer = Sealer> {
     };
     const write: Write = (object, answer) => {
       // An older server would ignore these fields and report success.
-      const { type, data, more, content_type, post, invite, everyone, listed, policy, operators, members_max } = object;
-      const settings = type === "alter" || type === "create";
+      const { type, data, more, content_type, listed, policy, operators, members_max } = object;
       const ofLevel5 =
         (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
         (type === "react" && object["action"] ? "multiple_reactions" : "") ||
         (operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
-      const ofLevel6 = object["pin_messages"] || object["set_topic"] ? "member_permissions" : object["guest"] ? "guests" : "";
-      const feature =
-        ofLevel6 ||
-        ofLevel5 ||
-        (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
-        (post ? "permissions" : data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
-      if (!feature || this.welcome?.features?.includes(feature)) return this.link.write(object, answer);
-      const message = `${feature} requires feature level ${ofLevel6 ? 6 : ofLevel5 ? 5 : 4}: see chatnode upgrade`;
+      const ofLevel4 =
+        (listed !== undefined || (type === "alter" && policy) ? "channels" : "") ||
+        (data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
+      const needs: (readonly [unknown, string, number])[] = [
+        [object["guest"], "guests", 6],
+        [ofLevel5, ofLevel5, 5],
+        ...permissions.filter(([name]) => (type === "alter" || type === "create") && object[name]),
+        [ofLevel4, ofLevel4, 4],
+      ];
+      const [, feature, level] = needs.find(([used, name]) => used && !this.welcome?.features?.includes(name)) ?? [];
+      if (!feature) return this.link.write(object, answer);
+      const message = `${feature} requires feature level ${level}: see chatnode upgrade`;
       queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
     };
     this.calls = new Calls(write, requestWithin);

@@ -1,3 +1,4 @@
+import type { PermissionName } from "../permissions.js";
 import type { Attachment } from "../protocol.js";
 import { type Requester } from "./request.js";
 /** A placeholder account for a person whose history is imported. */
@@ -118,7 +119,7 @@ export interface ImportEntry {
     /** The settings to change even if their values are empty or false. A new title must be named here. Requires feature level 5. */
     set?: ("title" | "topic" | "public" | "admins_only" | "archived")[];
     /** The permissions to change, in a settings entry. Requires feature level 7. */
-    permissions?: Partial<Record<"invite" | "everyone" | "pin_messages" | "set_topic", "members" | "admins">>;
+    permissions?: Partial<Record<Exclude<PermissionName, "post">, "members" | "admins">>;
     /** Identifies a message in the other system, even after its deletion. Requires feature level 5. */
     ref?: number;
 }
