@@ -118,7 +118,7 @@ func TestSuggestions(t *testing.T) {
 		"dev --port 80":           "--listen-client",
 		"start --storage.log=x":   "--storage-log",
 		"start --cluster-peers x": "--peer",
-		"send tea --encyrpted":    "--encrypted",
+		"send tea --encryptde":    "--encrypted",
 		"-v":                      "--version",
 		"manaul":                  "", // a hidden command
 		"nonsense":                "",
