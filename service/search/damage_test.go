@@ -6,7 +6,10 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
@@ -40,5 +43,22 @@ func TestDamagedTable(t *testing.T) {
 	}
 	if err := x.Close(); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestWriteErrorStopsOnlyTheIndexThatHadIt(t *testing.T) {
+	var failsOnce atomic.Bool
+	disk := store.LocalDisk()
+	disk.Pebble = errorfs.Wrap(disk.Pebble, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpFileSync && failsOnce.Swap(false) {
+			return errorfs.ErrInjected
+		}
+		return nil
+	}))
+	failsOnce.Store(true)
+	x := Open(Deps{Dir: t.TempDir(), Disk: disk, Logger: slog.New(slog.DiscardHandler), Groups: func() (_, _ []shard.GroupID) { return nil, nil }})
+	defer x.Close()
+	if _, ok := x.pass(t.Context()); !ok || failsOnce.Load() {
+		t.Errorf("indexing continues: %v, the error was injected: %v; want both", ok, !failsOnce.Load())
 	}
 }

@@ -64,7 +64,6 @@ type Index struct {
 
 	damaged atomic.Bool // the index must be rebuilt
 	anew    bool        // a rebuild is in progress, so a corruption error may come from a message, not from the index
-	stuck   atomic.Bool // a write has failed, so indexing has stopped
 
 	keepingUp atomic.Bool // the workers are indexing new entries, and not a backlog
 
@@ -122,7 +121,7 @@ func (x *Index) open() {
 			return err
 		}
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
-			Logger: x.Logger, OnFatal: x.failed, CacheBytes: memlimit.Scale[int64](cacheBytes), BufferBytes: memlimit.Scale[int64](bufferBytes),
+			Logger: x.Logger, CacheBytes: memlimit.Scale[int64](cacheBytes), BufferBytes: memlimit.Scale[int64](bufferBytes),
 			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin), CPU: x.CPU, FullDepthPurges: x.FullDepthPurges,
 			OpaqueKeys: func(_, _ []byte) bool { return true }, // words are only in the values
 			OnDamage:   func() {},                              // keep writing despite a corrupt table; the next pass detects it
@@ -140,12 +139,6 @@ func (x *Index) open() {
 		x.state = nil
 		x.Logger.Error("cannot create the search index; searches will scan messages instead, which is slower", "dir", x.Dir, "err", err)
 	}
-}
-
-// failed is called when a write to the search index fails for the first time. The existing index remains readable.
-func (x *Index) failed(err error) {
-	x.stuck.Store(true)
-	x.Logger.Error("cannot write to the search index; indexing is stopped until the node restarts", "dir", x.Dir, "err", err)
 }
 
 // Close closes the index, which is kept on disk for the next start.
@@ -200,7 +193,11 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 		x.renew()
 		x.anew = true
 	}
-	if x.state == nil || x.stuck.Load() {
+	if x.state == nil {
+		return false, false
+	}
+	if err := x.state.Err(); err != nil { // the existing index remains readable
+		x.Logger.Error("cannot write to the search index; indexing is stopped until the node restarts", "dir", x.Dir, "err", err)
 		return false, false
 	}
 	local, others := x.Groups()

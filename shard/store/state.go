@@ -165,6 +165,9 @@ func (s *State) Group(g shard.GroupID) (*GroupState, error) {
 	return gs, nil
 }
 
+// Err returns the error after which the store accepts no more writes, or nil.
+func (s *State) Err() error { return s.fatal.Err() }
+
 // Close makes the state durable and frees the files. Views, snapshots and
 // installs must have been closed. After a failed write it frees nothing: the
 // process is to end. What finds no space stays in the log, from which it comes back.
