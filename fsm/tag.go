@@ -12,7 +12,7 @@ import (
 // declares the tags, and the packages of the state machines define the command structs.
 type Tag uint32
 
-// declaration is what tags.go says about one tag.
+// declaration holds the properties of one tag in tags.go.
 type declaration struct {
 	since      Level
 	about      scope

@@ -114,8 +114,8 @@ func (s *State) shieldLastLevel(batch []rewrite) (base int, _ error) {
 
 // The rest only recognizes names and texts that Pebble does not promise. It needs no switch, because it does nothing if they change.
 
-// How Pebble names what compactions, its own log and flushes write; its records go by
-// other names.
+// The categories with which Pebble creates the files of compactions, of its write-ahead log and of flushes. Its metadata files have
+// other categories.
 const (
 	mergeCategory = "pebble-compaction"
 	logCategory   = "pebble-wal"
@@ -125,8 +125,8 @@ const (
 // mismatch extracts the block offset from the text of Pebble's error, which does not expose it as a field.
 var mismatch = regexp.MustCompile(`block (\d+)/\d+: \w+ checksum mismatch`)
 
-// disagree reports whether Pebble has not opened because its manifest and its tables do not fit together, which
-// it does not call corruption. A damaged record near the end of the manifest leads there: it is taken for the end.
+// disagree reports whether Pebble failed to open because its manifest does not match its tables, which it does not report as corruption.
+// This happens if a record near the end of the manifest is damaged, because Pebble then ignores the rest of the file.
 func disagree(err error) bool {
 	return err != nil && (errors.Is(err, fs.ErrNotExist) || strings.Contains(err.Error(), "object size mismatch"))
 }
