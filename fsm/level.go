@@ -24,8 +24,9 @@ const (
 	Level4      Level = 4 // released in 0.4.0
 	Level5      Level = 5 // released in 0.5.0
 	Level6      Level = 6 // released in 0.6.0
-	Level7      Level = 7 // not released yet
-	levelNewest       = Level7
+	Level7      Level = 7 // released in 0.7.0
+	Level8      Level = 8 // not released yet
+	levelNewest       = Level8
 
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead
@@ -39,8 +40,11 @@ func (l Level) Brings() string {
 		return ""
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
+	case l == Level8:
+		return "no new features yet"
 	case l == Level7:
-		return "incoming webhooks that outlast password changes and expired sessions, and that admins can take over; " +
+		return "two-factor sign-in; user groups; searching all public channels; confined tokens; push options for mobile apps; " +
+			"incoming webhooks that outlast password changes and expired sessions, and that admins can take over; " +
 			"no guests as successors of owners; continued SSO checks of demoted administrators; " +
 			"filtered conversation lists; read receipts only from members who have read; " +
 			"email notices of reminders; scheduled messages that keep their order; permissions in imports; one user per push endpoint"
