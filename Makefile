@@ -8,7 +8,7 @@ SHELL := /bin/bash
 
 BIN := bin
 
-.PHONY: help dev build test test-services test-integration test-web test-system slow check check-extended vet lint fmt fuzz bench deps generate sdk demo clean
+.PHONY: help dev build test test-services test-integration test-web test-system slow check check-changed check-extended vet lint fmt fuzz bench deps generate sdk demo clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "%-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -26,7 +26,7 @@ test: ## run the fast tests of the core, which need only Go
 test-services: ## run the short tests of the services, the node and the commands, and the simulator; they need only Go
 	@scripts/test.sh services
 
-test-integration: ## run the linter, the race detector, clusters of real processes and the compatibility tests
+test-integration: ## run the race detector, clusters of real processes and the compatibility tests
 	@scripts/test.sh integration
 
 test-web: ## test the web client in Chromium, and the TypeScript SDK
@@ -38,7 +38,11 @@ test-system: ## test with Firefox, WebKit, nginx and injected network, disk and 
 slow: build ## run all Go tests, including the long ones that CI omits
 	CHATNODE_SLOW=1 CHATNODE_EXTENDED=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode scripts/go.sh test -tags e2e -count=1 -p 1 -timeout 60m ./...
 
-check: test test-services test-integration test-web test-system ## run all test tiers that CI runs
+check: export TEST_ALL_TIERS := 1
+check: lint test test-services test-integration test-web test-system ## run the linters and all test tiers that CI runs
+
+check-changed: ## run the checks that the changes since BASE can affect; DRY_RUN=1 only prints them
+	@scripts/check-changed.sh $(BASE)
 
 check-extended: ## run what CI omits: more tests with older releases, more browsers and the packages of the latest release
 	@scripts/test.sh extended
@@ -47,8 +51,8 @@ vet: ## run go vet and check the formatting
 	scripts/go.sh vet -tags e2e ./...
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'These files need `make fmt`:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
 
-lint: ## run golangci-lint
-	@scripts/lint.sh
+lint: ## run the linters and type checkers for Go, JavaScript, TypeScript and Python
+	@scripts/test.sh lint
 
 fmt: ## format the Go files
 	gofmt -w $$(git ls-files '*.go')

@@ -47,6 +47,5 @@ own_tags() {
 	git grep -hE '^//go:build ' -- '*.go' | cut -d' ' -f2- | grep -oE '[a-z0-9_]+' | sort -u |
 		grep -vxF -e e2e -e unix -e cgo -e race -f <(go tool dist list | tr / '\n')
 }
-for tag in $(own_tags); do
-	"$lint" run --build-tags "e2e,$tag" $(git grep -lwE "^//go:build .*$tag" -- '*.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
-done
+tags=$(own_tags | paste -sd, -)
+"$lint" run --build-tags "e2e,$tags" $(git grep -lwE "^//go:build .*(${tags//,/|})" -- '*.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')

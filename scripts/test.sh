@@ -1,10 +1,15 @@
 #!/usr/bin/env bash
 # Runs test tiers. See docs/internals/testing.md.
 #
-#   scripts/test.sh fast|services|integration|web|system|extended
+#   scripts/test.sh lint|fast|services|integration|web|system|extended
 #
 # The steps run one after another, because the nodes under test keep their real timeouts and miss
 # them on an overloaded machine. All steps run even if one fails; the last line lists the failures.
+#
+#   DRY_RUN=1           prints the steps instead of running them
+#   TEST_ALL_TIERS=1    promises that the integration tier also runs, so that the services tier can omit what it would repeat
+#   TEST_DURATIONS=1    saves the duration of each test in STEP.durations
+#   TEST_ONLY           restricts the steps to what scripts/affected.sh has printed
 set -uo pipefail
 cd "$(dirname "$0")/.."
 source scripts/steps.sh
@@ -18,6 +23,8 @@ system_packages=(./test/e2e/filetools ./test/e2e/newcomer)
 fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in the system tier
 # The tests of ./test/e2e/web that use Firefox or WebKit belong to the system tier.
 system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
+# This test of ./test/e2e/clients runs mypy, so it belongs to the linters.
+python_types_test='^TestPythonClientTypes$'
 
 # The short tests of these packages form the services tier. Most of them link the storage engine, which makes them slow to build.
 service_packages=(./{bench,cmd,node,service}/... ./export ./shard/{mover,placement})
@@ -34,6 +41,8 @@ no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./inter
 # The randomized tests of these packages are slow with the race detector, so they run with it on
 # few seeds (-short), and without it on all seeds.
 seeded_packages=(./shard/{store,mover,placement} ./service/{search,feedcache})
+# These packages run many tests one at a time, so they start first. Otherwise, their step would end with only one busy core.
+long_packages=(./test/simulated)
 
 # missing reports a tool that is not installed. That is a failure only with CHATNODE_REQUIRE_TOOLS=1.
 missing() {
@@ -53,8 +62,37 @@ except() {
 	grep -vxFf <(list "$@")
 }
 
+# affected succeeds unless TEST_ONLY excludes its argument.
+affected() {
+	[[ ${TEST_ONLY:-everything} == everything || $'\n'$TEST_ONLY$'\n' == *$'\n'$1$'\n'* ]]
+}
+
+# test_step NAME COMMAND... is a step whose arguments include package directories. It drops those that are not affected, and
+# does nothing if none remains.
+test_step() {
+	local arg command=() first='' rest=''
+	for arg; do
+		if [[ $arg != ./* ]]; then
+			command+=("$arg")
+		elif affected "$arg"; then
+			[[ " ${long_packages[*]} " == *" $arg "* ]] && first+=" $arg" || rest+=" $arg"
+		fi
+	done
+	[[ $first$rest ]] || return 0
+	need_binaries
+	step "${command[@]}" $first $rest
+}
+
+run_tests() {
+	if [[ ${TEST_DURATIONS:-} == 1 ]]; then
+		scripts/go.sh test -json "$@" | scripts/go.sh run ./internal/testkit/testreport "$results/$step_name.durations"
+	else
+		scripts/go.sh test "$@"
+	fi
+}
+
 go_test() {
-	scripts/go.sh test -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout 30m "$@" # the linter runs go vet
+	run_tests -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout 30m "$@" # the linter runs go vet
 }
 
 race_test() {
@@ -71,21 +109,45 @@ concurrent() {
 		sed 's|/[^/]*$||' | sort -u
 }
 
-# tests_with PATTERN DIRECTORY... prints the directory and the name of each test whose source matches the pattern. A match in a
-# build constraint selects all tests of the file. Any other match outside a test, in a helper for example, selects the whole package.
+# integration_packages prints the directories of the integration tier, and race_packages those that it runs with the race detector.
+integration_packages() {
+	tags=e2e list ./... | tags=e2e except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}"
+}
+
+race_packages() {
+	integration_packages | tags=e2e except "${no_race_packages[@]}" | concurrent && echo ./test/sim/simnet
+}
+
+# tests_with PATTERN DIRECTORY... prints the directory and the name of each test whose source matches the pattern, or that uses a
+# function that does, directly or not. A match in a build constraint selects all tests of the file. Any other match, in a method
+# or a variable for example, selects the whole package.
 tests_with() {
 	PATTERN=$1 awk '
-		FNR == 1 { dir = FILENAME; sub(/\/[^\/]*$/, "", dir); whole_file = /^\/\/go:build/ && $0 ~ ENVIRON["PATTERN"]; next }
-		/^func (Test|Fuzz|Example)/ && !/^func TestMain\(/ { test = $2; sub(/\(.*/, "", test); tests[dir " " test] = dir }
-		$0 ~ ENVIRON["PATTERN"] || whole_file && test { selected[test ? dir " " test : dir] = 1 }
-		/^}|^func .*}$/ { test = "" }
-		END { for (t in tests) if (t in selected || tests[t] in selected) print t }
+		function mark(dir, name,    list, n) {
+			if ((dir, name) in marked) return
+			marked[dir, name] = 1
+			if ((dir, name) in tests) return
+			for (n = split(users[dir, name], list); n; n--) mark(dir, list[n])
+		}
+		FNR == 1 { dir = FILENAME; sub(/\/[^\/]*$/, "", dir); name = "*"; whole_file = /^\/\/go:build/ && $0 ~ ENVIRON["PATTERN"]; next }
+		/^[ \t]*\/\// { next }
+		/^func [^(]/ && !/^func (TestMain|init)\(/ { name = $2; sub(/[[(].*/, "", name) }
+		/^func / && name ~ /^(Test|Fuzz|Example)/ { tests[dir, name] = whole_file }
+		$0 ~ ENVIRON["PATTERN"] { matches[dir, name] = 1 }
+		{ for (n = split($0, words, /[^A-Za-z0-9_]+/); n; n--) if (!seen[dir, words[n], name]++) users[dir, words[n]] = users[dir, words[n]] " " name }
+		/^}|^func .*}$/ { name = "*" }
+		END {
+			for (m in matches) { split(m, key, SUBSEP); mark(key[1], key[2]) }
+			for (t in tests) { split(t, key, SUBSEP); if (tests[t] || t in marked || (key[1], "*") in marked) print key[1], key[2] }
+		}
 	' $(printf '%s/*_test.go\n' "${@:2}")
 }
 
-# run_selected runs the tests that tests_with has printed into its argument.
-run_selected() {
-	go_test -run "^($(cut -d' ' -f2 <<<"$1" | sort -u | paste -sd'|' -))\$" $(cut -d' ' -f1 <<<"$1" | sort -u)
+# selected_step NAME TESTS runs the tests that tests_with has printed.
+selected_step() {
+	local dir name names
+	names=$(while read -r dir name; do ! affected "$dir" || echo "$name"; done <<<"$2" | sort -u | paste -sd'|' -)
+	test_step "$1" go_test -run "^($names)\$" $(cut -d' ' -f1 <<<"$2" | sort -u)
 }
 
 # The variant is the second binary of test/e2e/clustertest. Tests that waited for its build would time out.
@@ -93,12 +155,19 @@ build() {
 	scripts/go.sh build -o bin/ ./cmd/... && scripts/go.sh build -tags nextlevel,chaoscontrol -o bin/chatnode-variant ./cmd/chatnode
 }
 
-lint() {
-	if scripts/lint.sh --build; then
-		GOGC=400 scripts/lint.sh
-	else
-		missing "golangci-lint could not be built"
-	fi
+# need_binaries builds them before the first step of a tier that starts processes.
+need_binaries() {
+	[[ $pending_build ]] || return 0
+	step "$pending_build" build
+	pending_build=''
+	((${#failed[@]} == 0)) || finish
+}
+
+# binaries_step is a step that only a change to the server or the load generator can affect.
+binaries_step() {
+	affected binaries || return 0
+	need_binaries
+	step "$@"
 }
 
 web_check() {
@@ -111,69 +180,88 @@ web_check() {
 
 short_test() {
 	local packages_at_once=$(($(getconf _NPROCESSORS_ONLN) + 1)) # some tests mostly wait
-	scripts/go.sh test -short -vet=off -p "$packages_at_once" "$@"
+	run_tests -short -vet=off -p "$packages_at_once" "$@"
+}
+
+lint() {
+	if affected javascript; then step web-check web_check; fi
+	if affected go; then step golangci-lint env GOGC=400 scripts/lint.sh; fi
+	test_step mypy go_test -run "$python_types_test" ./test/e2e/clients
 }
 
 fast() {
-	local tags=''
-	step fast short_test $(list ./... | except "${service_packages[@]}" "${later_packages[@]}")
+	local tags='' packages
+	packages=$(list ./... | except "${service_packages[@]}" "${later_packages[@]}") || exit
+	test_step fast short_test $packages
 }
 
 services() {
-	local tags=''
-	step services short_test $(list "${service_packages[@]}" | except "${later_packages[@]}")
+	local tags='' packages
+	packages=$(list "${service_packages[@]}" | except "${later_packages[@]}") || exit
+	if [[ ${TEST_ALL_TIERS:-} == 1 ]]; then
+		packages=$(except $(race_packages) <<<"$packages") || exit
+	fi
+	test_step services short_test $packages
 }
 
 integration() {
-	local all with_race without_race unfinished
-	all=$(list ./... | except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}")
-	with_race=$(except "${no_race_packages[@]}" <<<"$all" | concurrent && list ./test/sim/simnet)
-	without_race="$(except $with_race <<<"$all") ${seeded_packages[*]}"
-	# Of the packages that the fast and services tiers have run, only the tests that they omitted or shortened run again.
+	local with_race without_race unfinished
+	with_race=$(race_packages) || exit
+	without_race="$(integration_packages | except $with_race) ${seeded_packages[*]}" || exit
+	# Of the packages whose short tests run elsewhere, only the tests that -short omits or shortens run again.
 	unfinished=$(
-		tests_with '^//go:build .*e2e|testing[.]Short[(]|require[.]Long[(]' $without_race
-		tests_with . $(list "${later_packages[@]}" | grep -xFf <(list $without_race))
-	)
-	step lint lint
-	step peerbench scripts/go.sh build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
-	step race race_test $(except "${seeded_packages[@]}" <<<"$with_race")
-	step race-seeded race_test -short "${seeded_packages[@]}"
-	step processes run_selected "$unfinished"
-	step chaos-processes make --no-print-directory chaos-processes
+		tests_with '^//go:build .*e2e|testing[.]Short[(]|require[.]Long[(]' $without_race &&
+			tests_with . $(list "${later_packages[@]}" | grep -xFf <(list $without_race))
+	) || exit
+	binaries_step peerbench scripts/go.sh build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
+	test_step race race_test $(except "${seeded_packages[@]}" <<<"$with_race")
+	test_step race-seeded race_test -short "${seeded_packages[@]}"
+	selected_step processes "$unfinished"
+	binaries_step chaos-processes make --no-print-directory --assume-old=build chaos-processes
 }
 
 web() {
-	step web-check web_check
-	step chromium go_test -p 2 -parallel 3 -skip "$system_browser_tests" "${web_packages[@]}"
+	test_step chromium go_test -p 2 -parallel 3 -skip "$system_browser_tests|$python_types_test" "${web_packages[@]}"
 }
 
 system() {
-	step other-browsers go_test -parallel 2 -run "$system_browser_tests" "${web_packages[@]}"
-	step system go_test "${system_packages[@]}"
-	step faults race_test "${fault_packages[@]}"
-	step chaos-partitions make --no-print-directory chaos-partitions
+	local with_other_browsers
+	with_other_browsers=$(tests_with . "${web_packages[@]}" | awk -v pattern="$system_browser_tests" '$2 ~ pattern {print $1}' | sort -u) || exit
+	test_step other-browsers go_test -parallel 2 -run "$system_browser_tests" $with_other_browsers
+	test_step system go_test "${system_packages[@]}"
+	test_step faults race_test "${fault_packages[@]}"
+	binaries_step chaos-partitions make --no-print-directory --assume-old=build chaos-partitions
 }
 
 extended() {
+	local tests
 	export CHATNODE_EXTENDED=1
-	step extended run_selected "$(tests_with 'require[.]Extended[(]' $(list ./...))"
+	tests=$(tests_with 'require[.]Extended[(]' $(list ./...)) || exit
+	selected_step extended "$tests"
 }
 
-case ${1:-} in
-fast | services) ;;
+finish() {
+	if ((${#failed[@]})); then
+		echo "FAILED: ${failed[*]}. The output is in $results."
+		exit 1
+	fi
+	[[ ${DRY_RUN:-} == 1 ]] || echo "The $tier tier passed in $SECONDS s."
+	exit 0
+}
+
+tier=${1:-}
+pending_build=''
+case $tier in
+lint | fast | services) ;;
 integration | web | system | extended)
-	list "${later_packages[@]}" "${no_race_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
+	list "${later_packages[@]}" "${no_race_packages[@]}" "${long_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
 	export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
-	step "build-$1" build
+	pending_build=build-$tier
 	;;
 *)
-	echo "usage: scripts/test.sh fast|services|integration|web|system|extended" >&2
+	echo "usage: scripts/test.sh lint|fast|services|integration|web|system|extended" >&2
 	exit 2
 	;;
 esac
-((${#failed[@]})) || "$1"
-if ((${#failed[@]})); then
-	echo "FAILED: ${failed[*]}. The output is in $results."
-	exit 1
-fi
-echo "The $1 tier passed in $SECONDS s."
+"$tier"
+finish

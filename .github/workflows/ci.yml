@@ -13,7 +13,12 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
+  check:
+    name: ${{ matrix.target }}
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [lint, test, test-services, test-integration, test-web, test-system]
     runs-on: ubuntu-24.04
     timeout-minutes: 105
     container:
@@ -26,13 +31,15 @@ jobs:
           fetch-depth: 0 # the compatibility tests build earlier releases
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: .ci/run
+        with:
+          cache-name: ${{ matrix.target }}
+      - run: .ci/run ${{ matrix.target }}
         timeout-minutes: 90 # allows for a cold cache, and leaves time to upload the results
       - if: failure()
         run: tar -czf test-results.tar.gz test-results # artifacts do not allow every file name
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-results
+          name: ${{ matrix.target }}-results
           path: test-results.tar.gz
           retention-days: 14

@@ -1,6 +1,11 @@
 name: Set up the test container
 description: Adds what scripts/install-test-deps.sh cannot get from Debian 12, and restores the build cache.
 
+inputs:
+  cache-name:
+    description: Separates the caches of the jobs of a matrix, which compile different packages. The default is the job's ID.
+    required: false
+
 runs:
   using: composite
   steps:
@@ -19,7 +24,7 @@ runs:
       shell: bash
     - uses: actions/cache@v5
       with:
-        key: ${{ github.job }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', 'scripts/go.sh') }}
+        key: ${{ inputs.cache-name || github.job }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', 'scripts/go.sh') }}
         path: |
           /go/pkg/mod
           ~/.cache/go-build
