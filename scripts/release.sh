@@ -4,6 +4,7 @@
 #   scripts/release.sh resolve VERSION   prints the version and the commit of a release
 #   scripts/release.sh resolve           prints a development version and the checked-out commit
 #   scripts/release.sh tags              creates the missing git tags of all releases in this clone
+#   scripts/release.sh check-tag TAG     fails unless the git tag points to the commit of its release
 set -euo pipefail
 cd "$(dirname "$0")/.."
 list=test/compat/released.txt
@@ -47,6 +48,10 @@ resolve_development() {
 	TZ=UTC git log -1 --no-show-signature --abbrev=12 --date=format-local:%Y%m%d%H%M%S --format="$next.%cd.g%h %H"
 }
 
+wrong_tag() { # TAG TAGGED RECORDED
+	fail "the tag $1 points to $2, but $list records $3. If the tag is wrong, delete it with 'git tag -d $1'."
+}
+
 # The tags are lightweight, so that they are identical in every clone that creates them. Nothing changes unless all releases pass the checks.
 tags() {
 	local tag commit tagged missing=
@@ -55,16 +60,26 @@ tags() {
 		if ! tagged=$(git rev-parse --quiet --verify "refs/tags/$tag^{}"); then
 			missing+="create refs/tags/$tag $commit"$'\n'
 		elif [[ $tagged != "$commit" ]]; then
-			fail "the tag $tag points to $tagged, but $list records $commit. If the tag is wrong, delete it with 'git tag -d $tag'."
+			wrong_tag "$tag" "$tagged" "$commit"
 		fi
 	done < <(releases)
 	printf %s "$missing" | git update-ref --stdin
 	printf %s "${missing:-$'all releases have their tags\n'}" | sed 's|^create refs/tags/|created |'
 }
 
+check_tag() { # TAG
+	[[ $1 == v* ]] || fail "specify the tag of a release, for example: make release TAG=v0.7.0"
+	local commit tagged
+	commit=$(releases | awk -v tag="$1" '$1 == tag { print $2 }')
+	[[ $commit ]] || fail "$list does not record $1. A release is recorded after its commit, so check out the main branch, not the tag."
+	tagged=$(git rev-parse --quiet --verify "refs/tags/$1^{}") || fail "this clone has no tag $1: run 'make tags'"
+	[[ $tagged == "$commit" ]] || wrong_tag "$1" "$tagged" "$commit"
+}
+
 [[ -e .git ]] || fail "this directory has no git history: run the command in a clone of the repository"
 case ${1:-} in
 resolve) if [[ ${2:-} ]]; then resolve_release "$2"; else resolve_development; fi ;;
 tags) tags ;;
-*) fail "usage: scripts/release.sh resolve [VERSION] | tags" ;;
+check-tag) check_tag "${2:-}" ;;
+*) fail "usage: scripts/release.sh resolve [VERSION] | tags | check-tag TAG" ;;
 esac
