@@ -1,8 +1,9 @@
 // Package stableapi checks that the public Go packages and the TypeScript SDK still offer
 // everything that a release offered. Additions pass; a removal or a change fails.
 //
-// The directory testdata/VERSION holds the API of each release in test/compat/released.txt, one
-// declaration per line. These listings never change. To create them for a new release, run:
+// The directory testdata/VERSION holds what a release in test/compat/released.txt added to the API, one
+// declaration per line. A declaration that it extended appears again in its new form. These listings
+// never change. To create them for a new release, run:
 //
 //	scripts/go.sh test ./test/stableapi -run TestWriteListings -release VERSION -tree CHECKOUT_OF_THE_RELEASE
 package stableapi
@@ -35,6 +36,12 @@ func (l listing) add(name, description string) {
 	}
 }
 
+func (l listing) subtract(other listing) {
+	for name, descriptions := range l {
+		l[name] = slices.DeleteFunc(descriptions, func(d string) bool { return slices.Contains(other[name], d) })
+	}
+}
+
 // separator stands between the name and the description in a line of a listing file.
 const separator = " :: "
 
@@ -55,9 +62,6 @@ func readListing(t *testing.T, version, file string) listing {
 		}
 		l.add(name, description)
 	}
-	if len(l) < 100 {
-		t.Fatalf("%s of %s has only %d names", file, version, len(l))
-	}
 	return l
 }
 
@@ -76,8 +80,11 @@ func breakingChanges(released, current listing, compatible func(released, curren
 	return changes
 }
 
-// compareWithReleases compares current with the listing file of each release from the given feature level on.
-func compareWithReleases(t *testing.T, file string, fromLevel int, current listing, compatible func(released, current string) bool) {
+// firstLevel is the feature level of the first release that has each listing file.
+var firstLevel = map[string]int{"go.txt": 1, "typescript.txt": 3}
+
+// versionsWith returns the releases that must have a listing file, oldest first.
+func versionsWith(t *testing.T, file string) (versions []string) {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(root, "test", "compat", "released.txt"))
 	if err != nil {
@@ -92,12 +99,24 @@ func compareWithReleases(t *testing.T, file string, fromLevel int, current listi
 		if _, err := fmt.Sscanln(line, &version, &commit, &level); err != nil {
 			t.Fatalf("released.txt: %q: %v", line, err)
 		}
-		if level < fromLevel {
-			continue
+		if level >= firstLevel[file] {
+			versions = append(versions, version)
 		}
+	}
+	return versions
+}
+
+// compareWithReleases compares current with the additions of each release.
+func compareWithReleases(t *testing.T, file string, current listing, compatible func(released, current string) bool) {
+	t.Helper()
+	for i, version := range versionsWith(t, file) {
 		t.Run(version, func(t *testing.T) {
-			if changes := breakingChanges(readListing(t, version, file), current, compatible); len(changes) > 0 {
-				t.Errorf("programs written for %s may break. Restore these declarations, and deprecate them if they have a replacement:\n%s",
+			added := readListing(t, version, file)
+			if i == 0 && len(added) < 100 { // later releases may add nothing
+				t.Fatalf("%s of %s has only %d names", file, version, len(added))
+			}
+			if changes := breakingChanges(added, current, compatible); len(changes) > 0 {
+				t.Errorf("programs written for %s or later may break. Restore these declarations, and deprecate them if they have a replacement:\n%s",
 					version, strings.Join(changes, "\n"))
 			}
 		})
@@ -114,8 +133,14 @@ func TestWriteListings(t *testing.T) {
 		t.Fatal(err)
 	}
 	write := func(file string, l listing) {
+		for _, version := range versionsWith(t, file) {
+			if version == *newRelease {
+				break
+			}
+			l.subtract(readListing(t, version, file))
+		}
 		var out strings.Builder
-		fmt.Fprintf(&out, "# The stable API of %s. Do not edit.\n", *newRelease)
+		fmt.Fprintf(&out, "# What %s added to the stable API. Do not edit.\n", *newRelease)
 		for _, name := range slices.Sorted(maps.Keys(l)) {
 			for _, description := range l[name] {
 				out.WriteString(name + separator + description + "\n")
