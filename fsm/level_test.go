@@ -32,6 +32,9 @@ var releasedCommands = map[fsm.Level][]fsm.Tag{
 	fsm.Level6: {
 		94, 95, 96, 97, 130, 250, 251, 252, 415, 430, 431, 432, 440, 470, 471, 472, 473, 510, 520,
 	},
+	fsm.Level7: {
+		76, 521, 522, 523, 524, 525, 560, 561, 562, 563, 564,
+	},
 }
 
 // releasedRows is like releasedCommands for [fsm.RowKinds]. Each number is an area followed by a kind.
@@ -58,6 +61,9 @@ var releasedRows = map[fsm.Level][]uint16{
 	},
 	fsm.Level6: {
 		0x0148, 0x015a, 0x0644, 0x0645, 0x2b00, 0x2c00, 0x2d00, 0x2e00, 0x2f00, 0x3000, 0x3600, 0x3c00, 0x3d00,
+	},
+	fsm.Level7: {
+		0x0248, 0x0646, 0x3e00, 0x4801, 0x4802,
 	},
 }
 

@@ -67,6 +67,7 @@ func TestReleasedWireVersionsAreFrozen(t *testing.T) {
 		4: {31},
 		5: {},
 		6: {},
+		7: {32},
 	} {
 		if got := current[version]; !slices.Equal(got, want) {
 			t.Errorf("wire version %d is released, so its kinds must not change; new kinds belong to the newest version\n got: %v\nwant: %v", version, got, want)

@@ -40,8 +40,13 @@ var notForToday = []string{
 	"v0.6.0/TestUpgrade",
 	"v0.6.0/TestNewClustersBeginAtTheNewestLevel",
 	"v0.6.0/TestKeptTextIsNoticed",
+	"v0.7.0/TestUpgrade",
+	"v0.7.0/TestNewClustersBeginAtTheNewestLevel",
+	"v0.7.0/TestKeptTextIsNoticed",
 
-	"v0.6.0/TestPythonClientTypes", // only type-checks the released example
+	// These only type-check the released example.
+	"v0.6.0/TestPythonClientTypes",
+	"v0.7.0/TestPythonClientTypes",
 }
 
 // reworded lists pairs of an old and a new wording. Messages for people may change between releases,
@@ -142,7 +147,7 @@ func unchanged(old release, path string) bool {
 func TestOldClients(t *testing.T) {
 	t.Parallel()
 	const clients, nodes = "./test/e2e/clients", "./test/e2e/node"
-	sample{}.eachRelease(t, func(t *testing.T, old release) {
+	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		for _, pkg := range []string{clients, nodes} {
 			binary := testBinary(t, old, pkg)

@@ -99,7 +99,7 @@ func writeLevel2(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, serv
 // alike, and all is still there, and works, once the newest level is in use.
 func TestReleasedContent(t *testing.T) {
 	t.Parallel()
-	sample{fsm.Level2}.eachRelease(t, func(t *testing.T, old release) {
+	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < fsm.Level2 {
 			return // it has entries only, which TestReleasedDirectories compares

@@ -20,7 +20,7 @@ import (
 // [TestStoredDirectories] compares the content of the directories.
 func TestReleasedDirectories(t *testing.T) {
 	t.Parallel()
-	sample{fsm.Level1}.eachRelease(t, func(t *testing.T, old release) {
+	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		eachDirectory(t, func(t *testing.T, logKind, name string) {
 			t.Helper()
@@ -80,7 +80,7 @@ func raisesDirectory(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, 
 // use: the released version opens it.
 func TestWayBack(t *testing.T) {
 	t.Parallel()
-	sample{fsm.Level1}.eachRelease(t, func(t *testing.T, old release) {
+	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		c, n := single(t, "segment", now)
 		unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
@@ -141,7 +141,7 @@ func tail(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) []any {
 // TestBackupOfARelease restores what a released version has saved, from where today's version has added an increment.
 func TestBackupOfARelease(t *testing.T) {
 	t.Parallel()
-	sample{fsm.Level2}.eachRelease(t, func(t *testing.T, old release) {
+	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < 2 {
 			return // it made no backups

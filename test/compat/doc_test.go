@@ -6,7 +6,7 @@
 //
 // The tests with the build tag e2e build each release from the git history. They run its nodes in
 // one cluster with current nodes, and its commands and SDK against the current server. CI runs
-// them with a sample of the releases, and make check-extended with all of them.
+// them with the oldest and the newest release, and make check-extended with all of them.
 //
 // Package stableapi checks the Go and TypeScript API of the releases.
 package compat

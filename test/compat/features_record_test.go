@@ -73,6 +73,9 @@ func writeFeatures(t *testing.T, old release) {
 	if old.level >= fsm.Level6 {
 		r.writeLevel6(smtp)
 	}
+	if old.level >= fsm.Level7 {
+		recorded.Level7 = writeLevel7(t, r.c, r.n)
+	}
 	if old.level >= fsm.Level4 {
 		recorded.IncomingWebhook = r.writeLevel4()
 	}
@@ -80,7 +83,7 @@ func writeFeatures(t *testing.T, old release) {
 	recorded.Exports = r.writeExports(old.level)
 	recorded.Responses = readFeatures(t, r.c, r.n, old.level)
 	if old.level >= fsm.Level6 {
-		r.leaveWorkPending()
+		r.leaveWorkPending(old.level)
 	}
 	r.n.Stop(t)
 
@@ -227,6 +230,10 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 	if level >= fsm.Level6 {
 		sources["permissions"], sources["guest"] = source{operator, "conversation", "studio"}, source{operator, "user", "gil"}
 	}
+	if level >= fsm.Level7 {
+		sources["mentions"] = source{operator, "conversation", "desk"}
+		sources["mentioned"] = source{operator, "user", "zoe"}
+	}
 	summaries := map[string]any{}
 	for name, e := range sources {
 		file := filepath.Join(r.dir, "exports", name+".jsonl")
@@ -242,7 +249,7 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 // downgraded, and keeps its data when the upgrade is finalized.
 func TestReleasedFeatures(t *testing.T) {
 	t.Parallel()
-	sample{fsm.Level3}.eachRelease(t, func(t *testing.T, old release) {
+	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < fsm.Level3 {
 			return

@@ -62,6 +62,8 @@ type features struct {
 
 	IncomingWebhook string `json:",omitempty"` // its path, from level 4 on
 
+	Level7 level7Secrets `json:",omitzero"`
+
 	level fsm.Level
 }
 
@@ -111,6 +113,9 @@ func readFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, lev
 	}
 	if level >= fsm.Level6 {
 		reads = slices.Concat(reads, level6Reads)
+	}
+	if level >= fsm.Level7 {
+		reads = slices.Concat(reads, level7Reads)
 	}
 	for _, r := range reads {
 		text := strings.ReplaceAll(request{r.user, "GET", r.path, ""}.must(t, c, n), n.Client, "chat.example.org")
@@ -331,6 +336,9 @@ func continueFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node,
 		t.Errorf("sending to the moved conversation returned sequence number %d, %v; want 4", ack.Seq, err)
 	}
 	noError(t, errors.Join(ann.Close(), bob.Close()))
+	if want.level >= fsm.Level7 {
+		continueLevel7(t, c, n, want.Level7) // first, because it lifts the two-factor policy that keeps eva from signing in
+	}
 	if want.level >= fsm.Level4 {
 		continueLevel4(t, c, n, want)
 	}

@@ -65,6 +65,9 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 // enable the feature, and the older nodes must keep running.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
+	if level >= fsm.Level7 {
+		return // level 8 has no features yet
+	}
 	if level >= fsm.Level4 {
 		status, answer, err := ask(t, c, n, today, "POST", "/v1/conversations/tea/incoming/5f0c2a9e41b7/takeover", "")
 		if status != http.StatusBadRequest || !strings.Contains(answer, "level 7") {

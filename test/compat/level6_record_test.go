@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/email/emailtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -82,7 +83,11 @@ func (r recorder) writeLevel6(smtp *emailtest.Server) {
 
 // leaveWorkPending revokes pat's links and wakes a dormant conversation. The node must stop within a second, before its jobs delete the
 // rows of that work. [TestStoredRowKinds] fails if it was too slow.
-func (r recorder) leaveWorkPending() {
-	request{"pat", "POST", "/v1/password", `{"password":"correct horse","new_password":"battery staple"}`}.must(r.t, r.c, r.n)
+func (r recorder) leaveWorkPending(level fsm.Level) {
+	change := `"password":"correct horse","new_password":"battery staple"`
+	if level >= fsm.Level7 {
+		change += `,"revoke_webhooks":true` // level 6 always revokes them
+	}
+	request{"pat", "POST", "/v1/password", "{" + change + "}"}.must(r.t, r.c, r.n)
 	request{"wes", "POST", annexPath + "/messages", `{"text":"Closing time"}`}.must(r.t, r.c, r.n)
 }

@@ -5,14 +5,13 @@ package compat
 import (
 	"testing"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 // TestOldProgramsOverMoves: the commands of a release write and follow while their conversation moves to a new group.
 func TestOldProgramsOverMoves(t *testing.T) {
 	t.Parallel()
-	sample{fsm.Level2}.eachRelease(t, func(t *testing.T, old release) {
+	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		c := clustertest.Start(t, clustertest.Config{Groups: 1, Replicas: 1})
 		n := c.Nodes[0]

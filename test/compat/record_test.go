@@ -27,7 +27,7 @@ func TestRecord(t *testing.T) {
 	if !*write {
 		return
 	}
-	eachRelease(t, func(t *testing.T, old release) {
+	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		if _, err := os.Stat(stored(old, "bolt-killed.json")); err != nil { // the last that it writes
 			writeDirectories(t, old)
@@ -66,6 +66,9 @@ func writeDirectories(t *testing.T, old release) {
 			writeLevel2(t, c, n, service)
 			if old.level >= fsm.Level5 {
 				writeLevel5(t, c, n)
+			}
+			if old.level >= fsm.Level7 {
+				writeLevel7(t, c, n)
 			}
 			if old.level >= fsm.Level4 {
 				writeLevel4(t, c, n)

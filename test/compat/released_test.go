@@ -6,36 +6,34 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// eachRelease runs a test with all releases that CI builds, and in make check-extended with the others too. The sample is fixed, so
-// that a new release replaces its predecessor instead of making CI slower.
+// eachRelease runs a test with the oldest and the newest release, and in make check-extended with the others too. CI builds only
+// those two, so a new release replaces its predecessor instead of making CI slower.
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
-	sample{fsm.Level1, fsm.Level2, fsm.Level3, fsm.Level4}.eachRelease(t, test)
+	all := releases(t)
+	withReleases(t, []release{all[0], all[len(all)-1]}, test)
 }
 
-// sample selects older releases by their feature levels, for a slow test that does much the same with each release.
-type sample []fsm.Level
-
-// skipOthers leaves the test to make check-extended, unless r is the newest release or is in s.
-func (s sample) skipOthers(t *testing.T, r release) {
+// newestRelease is like [eachRelease], but also leaves the oldest release to make check-extended.
+func newestRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
-	if all := releases(t); r.version != all[len(all)-1].version && !slices.Contains(s, r.level) {
-		require.Extended(t)
-	}
+	all := releases(t)
+	withReleases(t, all[len(all)-1:], test)
 }
 
-// eachRelease runs a test in parallel with the releases that [sample.skipOthers] leaves. Their sources and binaries are made once, and
-// kept in the user's cache directory for all clones.
-func (s sample) eachRelease(t *testing.T, test func(*testing.T, release)) {
+// withReleases runs a test in parallel with the releases in inCI, or with all of them in make check-extended. Their sources and binaries
+// are made once, and kept in the user's cache directory for all clones.
+func withReleases(t *testing.T, inCI []release, test func(*testing.T, release)) {
 	t.Helper()
 	eachStoredRelease(t, func(t *testing.T, r release) {
 		t.Helper()
-		s.skipOthers(t, r)
+		if !slices.Contains(inCI, r) {
+			require.Extended(t)
+		}
 		r.prepare(t)
 		test(t, r)
 	})

@@ -20,7 +20,7 @@ import (
 // of unread messages are right, and all replicas are equal. The second half uses the list index, if the release has it.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	sample{fsm.Level1}.eachRelease(t, func(t *testing.T, old release) {
+	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		c := clustertest.New(t, clustertest.Config{Groups: 2})
 		for range 3 {

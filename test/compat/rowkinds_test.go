@@ -60,6 +60,8 @@ func addRowKinds(t *testing.T, stopped *datadir.Stopped, id shard.GroupID, found
 			found[rowKind{area, key[rows.PrefixBytes]}] = true
 		case fsm.AreaGroup, fsm.AreaMeta, fsm.AreaRoster:
 			found[rowKind{area, key[fsm.GroupBytes+1]}] = true
+		case fsm.AreaUserGroup:
+			found[rowKind{area, key[rows.PrefixBytes]}] = true
 		}
 		return true, nil
 	}))
