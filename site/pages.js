@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { headings, links, markdown, relativeURL } from "./markdown.js";
 import { partNamed, partNames, sections } from "./navigation.js";
-import { aliases, files, isGenerated, markdownOf } from "./sources.js";
+import { aliases, files, isGenerated, markdownOf, sdkDirectory } from "./sources.js";
 
 /**
  * @typedef {object} Page
@@ -11,6 +11,7 @@ import { aliases, files, isGenerated, markdownOf } from "./sources.js";
  * @property {string} title
  * @property {string} part
  * @property {string} topics from docs/README.md
+ * @property {boolean} declarations whether the page is part of the SDK's generated reference
  * @property {number} weight of the page's words in search results; 0 excludes the page
  * @property {import("./markdown.js").Heading[]} headings
  * @property {Record<string, string>} links the URL of each link target in the text
@@ -41,7 +42,7 @@ function sitePath(path) {
  * @param {string} path
  */
 function searchWeight(path) {
-  if (!path.endsWith(".md") || path === indexFile) return 0;
+  if (!path.endsWith(".md") || path === indexFile || path === `${sdkDirectory}/unexported.md`) return 0;
   return isGenerated(path) || path.startsWith("docs/internals/") || path === "CHANGELOG.md" ? 0.3 : 1;
 }
 
@@ -59,6 +60,7 @@ function newPage(path, text, part) {
     title: found[0]?.text ?? posix.basename(path),
     part: partNamed(sitePath(path).split("/")[0]) ?? part,
     topics: "",
+    declarations: posix.dirname(path) === sdkDirectory,
     weight: searchWeight(path),
     headings: found,
     links: {},

@@ -12,15 +12,22 @@ export const files = execFileSync("git", ["ls-files", "-z", "--cached", "--other
   .split("\0")
   .filter(Boolean);
 
-/** A link to an API description leads to the pages that are generated from it. */
+export const sdkDirectory = "docs/reference/typescript-api";
+
+/** @type {{entries: {source: string, page: string}[], pages: Record<string, string>}} from typescript/generate.js, which `make site` runs first */
+const sdk = JSON.parse(read("site/generated/typescript.json"));
+
+/** A link to an API description, or to the declarations of an entry point, leads to the pages that are generated from it. */
 export const aliases = new Map([
   ["api/openapi.json", "docs/reference/openapi/README.md"],
   ["ws/asyncapi.json", "docs/reference/asyncapi/README.md"],
+  ...sdk.entries.map(({ source, page }) => /** @type {const} */ ([source, `${sdkDirectory}/${page}`])),
 ]);
 
 const generated = new Map([
   ...inDirectory("docs/reference/openapi", openAPIPages(JSON.parse(read("api/openapi.json")))),
   ...inDirectory("docs/reference/asyncapi", asyncAPIPages(JSON.parse(read("ws/asyncapi.json")))),
+  ...inDirectory(sdkDirectory, sdk.pages),
 ]);
 
 /**

@@ -85,6 +85,14 @@ func TestSearch(t *testing.T) {
 		"max message size":      "reference/limits.html",
 		"send a message":        "guides/messages.html",
 		"hardware requirements": "operations/install.html",
+
+		"react native":     "guides/react-native.html",
+		"expo":             "guides/react-native.html",
+		"typescript api":   "reference/typescript-api.html",
+		"OfferedPerson":    "reference/typescript-api/react-hooks.html",
+		"ChatScreenProps":  "reference/typescript-api/react-native.html",
+		"Client.send":      "reference/typescript-api/client.html",
+		"listRestrictions": "reference/typescript-api/client.html",
 	} {
 		got := evaluate[[]string](t, b, fmt.Sprintf("reader.search(%q)", query))
 		rank := slices.Index(got, b.base+want) + 1
@@ -92,6 +100,11 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%q finds %v, want %s among them", query, got, want)
 		}
 		t.Logf("%q: result %d", query, rank)
+	}
+	for _, got := range evaluate[[]string](t, b, `reader.search("react")`) {
+		if strings.Contains(got, "/typescript-api/") {
+			t.Errorf(`"react" finds %s, want the guides first`, got)
+		}
 	}
 }
 
@@ -119,6 +132,9 @@ func TestLayout(t *testing.T) {
 			"openapi":   "reference/openapi/",
 			"operation": "reference/openapi/messages.html",
 			"asyncapi":  "reference/asyncapi/",
+			"sdk":       "reference/typescript-api/react-native.html",
+			"props":     "reference/typescript-api/react.html#messageprops",
+			"method":    "reference/typescript-api/client.html#clientsend",
 			"source":    "repository/api/write.go.html",
 		} {
 			b.visit(t, path)

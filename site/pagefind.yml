@@ -1,0 +1,3 @@
+# The SDK's signatures repeat words such as ReactElement so often that they would outrank the guides. Headings and members stay searchable.
+exclude_selectors:
+  - ".declarations > blockquote"
