@@ -17,14 +17,20 @@ import (
 //go:embed testdata/upgrade.js
 var upgradeJS string
 
-// TestBrowserStorageSurvivesUpgrade leaves unsent messages, drafts and device keys in a browser with release 0.6.0, and then replaces
+// TestBrowserStorageSurvivesUpgrade leaves unsent messages, drafts and device keys in a browser with a release, and then replaces
 // the server and the client.
 func TestBrowserStorageSurvivesUpgrade(t *testing.T) {
 	require.Extended(t)
 	t.Parallel()
-	old := clustertest.Release{Version: "v0.6.0", Commit: "a2d78167ebd455daca02ab9c8c1860f7b192116c", Repository: repository}
-	t.Run("web client", func(t *testing.T) { upgradeWebClient(t, old) })
-	t.Run("SDK", func(t *testing.T) { upgradeSDK(t, old) })
+	for _, old := range []clustertest.Release{
+		{Version: "v0.6.0", Commit: "a2d78167ebd455daca02ab9c8c1860f7b192116c", Repository: repository},
+		{Version: "v0.7.0", Commit: "5f7216fc01cb839f2c5cf5d5afd30c2bf9379163", Repository: repository},
+	} {
+		t.Run(old.Version, func(t *testing.T) {
+			t.Run("web client", func(t *testing.T) { upgradeWebClient(t, old) })
+			t.Run("SDK", func(t *testing.T) { upgradeSDK(t, old) })
+		})
+	}
 }
 
 // startRelease starts a node of a release. Its next start runs the current version.
@@ -72,7 +78,11 @@ func upgradeWebClient(t *testing.T, old clustertest.Release) {
 		ann.do("paste", []string{"attached.png"})
 		ann.do("type", talkBox, "draft of "+word)
 	}
-	ann.do("hasStored", map[string]int{"outbox/": 2, "user/ann/batch/": 4})
+	stored := map[string]int{"outbox/": 2, "uploads/outbox/": 2, "user/ann/batch/": 2}
+	if old.Version == "v0.6.0" { // it keeps messages with unfinished uploads outside the outbox
+		stored = map[string]int{"outbox/": 2, "user/ann/batch/": 4}
+	}
+	ann.do("hasStored", stored)
 	page.visit("about:blank")
 
 	node.Start(t)
