@@ -44,6 +44,7 @@ export function Microphone({ tray, onSend, children }) {
       now.finger = null;
     },
     onPointerCancel: () => (now.finger = null),
+    onTouchEnd: (event) => event.cancelable && event.preventDefault(), // or a tap would click Send, which is now under the finger
     onContextMenu: (event) => event.preventDefault(),
     onClick: (event) => event.detail === 0 && recorder.start(), // by a key or a screen reader
   };

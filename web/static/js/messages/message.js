@@ -51,7 +51,7 @@ export const SystemMessage = ({ item, model }) =>
 export function Message({ item, first, last, again, state, room }) {
   const { near, nearEvents } = useNear();
   const [menu, setMenu] = useState(null); // "react" or "more"
-  const finger = useRef(); // runs out while a finger stays on the message
+  const finger = useRef({ timer: 0, held: false }).current; // the timer runs out while a finger stays on the message
   const text = textOf(item);
   const time = writtenAt(item);
   const erased = isErased(item);
@@ -100,10 +100,17 @@ export function Message({ item, first, last, again, state, room }) {
   const events = {
     ...nearEvents,
     onPointerDown(event) {
-      if (event.pointerType === "touch" && item.seq) finger.current = setTimeout(() => showReacted(event) || setMenu("more"), longPress);
+      finger.held = false;
+      if (event.pointerType !== "touch" || !item.seq || menu) return;
+      finger.timer = setTimeout(() => {
+        finger.held = true;
+        if (!showReacted(event)) setMenu("more");
+      }, longPress);
     },
-    onPointerUp: () => clearTimeout(finger.current),
-    onPointerCancel: () => clearTimeout(finger.current),
+    onPointerUp: () => clearTimeout(finger.timer),
+    onPointerCancel: () => clearTimeout(finger.timer),
+    // The browser may still regard the press as a tap, and would click whatever has opened under the finger.
+    onTouchEnd: (event) => finger.held && event.cancelable && event.preventDefault(),
     onContextMenu: (event) => (showReacted(event) || event.pointerType === "touch") && event.preventDefault(),
     onKeyDown: (event) =>
       pressOnMessage(event, MessageMenu, (key, { actionOf }) => (key === "+" && react ? () => setMenu("react") : actionOf(key, item, room))),
