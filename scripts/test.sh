@@ -104,6 +104,12 @@ race_test() {
 	fi
 }
 
+# browser_test installs the browser driver's packages first, because two test packages must not do that at once.
+browser_test() {
+	if command -v npm >/dev/null; then make --silent web/node_modules || return; fi
+	go_test "$@"
+}
+
 # concurrent copies the directories on standard input whose code or tests show any sign of concurrency.
 concurrent() {
 	grep -lE '^\s*go |\.Go\(|\bchan\b|AfterFunc|"(sync|sync/atomic|testing/synctest|net|net/http/httptest)"|/shard/store"' $(sed 's|$|/*.go|') |
@@ -222,7 +228,7 @@ integration() {
 }
 
 web() {
-	test_step chromium go_test -p 2 -parallel 3 -skip "$system_browser_tests|$python_types_test" "${web_packages[@]}"
+	test_step chromium browser_test -p 2 -parallel 3 -skip "$system_browser_tests|$python_types_test" "${web_packages[@]}"
 }
 
 system() {

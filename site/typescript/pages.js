@@ -29,7 +29,8 @@ function groupOf({ kind, name }) {
 }
 
 /** @type {(items: DeclarationReflection[]) => Group[]} */
-const grouped = (items) => groupNames.map((name) => ({ name, items: items.filter((item) => groupOf(item) === name) })).filter((group) => group.items.length > 0);
+const grouped = (items) =>
+  groupNames.map((name) => ({ name, items: items.filter((item) => groupOf(item) === name) })).filter((group) => group.items.length > 0);
 
 /** @param {DeclarationReflection} item */
 const methodsOf = (item) => membersOf(item).filter((member) => member.kindOf(Kind.Method) && !item.name.endsWith("Props"));
@@ -93,7 +94,9 @@ const index = (links, items) => items.map((item) => code(item.name, links.get(it
 /** @type {(links: Links, item: DeclarationReflection) => string} */
 function section(links, item) {
   const methods = methodsOf(item);
-  const others = membersOf(item).filter((member) => !methods.includes(member)).toSorted((a, b) => Number(b.kindOf(Kind.Constructor)) - Number(a.kindOf(Kind.Constructor)));
+  const others = membersOf(item)
+    .filter((member) => !methods.includes(member))
+    .toSorted((a, b) => Number(b.kindOf(Kind.Constructor)) - Number(a.kindOf(Kind.Constructor)));
   return join([
     `### ${titleOf(item)}`,
     definitions(links, item),

@@ -28,24 +28,32 @@ func NewTab(parent context.Context, tb testing.TB, options ...chromedp.ContextOp
 	ctx, cancel := chromedp.NewContext(parent, options...)
 	var mu sync.Mutex
 	var ended bool // a late event must not fail a test that has ended
+	var inputs sync.WaitGroup
 	tb.Cleanup(func() {
 		cancel()
 		mu.Lock()
-		defer mu.Unlock()
 		ended = true
+		mu.Unlock()
+		inputs.Wait()
 	})
 	err := chromedp.Listen(ctx, func(event any) {
+		mu.Lock()
+		defer mu.Unlock()
+		if request, ok := event.(*runtime.EventBindingCalled); ok && request.Name == inputBinding && !ended {
+			inputs.Go(func() { serveInput(ctx, request) }) // a listener must not send commands
+		}
 		line := consoleLine(event)
 		if line == "" {
 			return
 		}
 		fmt.Fprintln(console, time.Now().Format("15:04:05.000"), line)
-		mu.Lock()
-		defer mu.Unlock()
 		if _, thrown := event.(*runtime.EventExceptionThrown); thrown && !ended {
 			tb.Errorf("the page threw: %s", line) // at once, so that the cleanups of all pages and nodes see the failure
 		}
 	})
+	if err == nil {
+		_, err = chromedp.Call(ctx, runtime.AddBinding, runtime.AddBindingParams{Name: inputBinding})
+	}
 	if err != nil {
 		tb.Fatal(err)
 	}

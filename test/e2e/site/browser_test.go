@@ -69,7 +69,7 @@ func (b browser) visit(t *testing.T, path string) {
 	if err := chromedp.Do(b.ctx, chromedp.Navigate(b.base+path)); err != nil {
 		t.Fatal(err)
 	}
-	evaluate[any](t, b, readerJS+"null")
+	evaluate[any](t, b, browsertest.Driver(t)+readerJS+"null")
 }
 
 func (b browser) resize(t *testing.T, width int64, theme string) {

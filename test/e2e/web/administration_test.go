@@ -48,13 +48,6 @@ func inspect(p *person, name string) {
 	p.resize(laptop())
 }
 
-// pick selects a value in a drop-down list.
-func pick(p *person, selector, value string) {
-	p.t.Helper()
-	call[string](p, "says", selector, "")
-	run[bool](p, fmt.Sprintf(`Object.assign(document.querySelector(%q), { value: %q }).dispatchEvent(new Event("change"))`, selector, value))
-}
-
 // confirm presses a button of the open dialog, and waits until the dialog has closed.
 func confirm(p *person, button string) {
 	p.t.Helper()
@@ -103,7 +96,7 @@ func managesUsers(ops *person) {
 	call[string](ops, "says", "dialog", "ann@example.org")
 	inspect(ops, "user")
 	call[bool](ops, "press", ".steps button", "Change role…")
-	pick(ops, "#role", "operator")
+	call[bool](ops, "pick", "#role", "operator")
 	call[bool](ops, "press", ".check", "Operate the cluster")
 	inspect(ops, "role")
 	confirm(ops, "Save")
@@ -117,13 +110,13 @@ func managesUsers(ops *person) {
 	inspect(ops, "delete")
 	confirm(ops, "Delete account")
 	call[bool](ops, "fill", ".seek input", "")
-	pick(ops, ".lookup select", "deleted")
+	call[bool](ops, "pick", ".lookup select", "deleted")
 	call[string](ops, "says", "tbody", "Erasing messages")
 	inspect(ops, "erasing")
 }
 
 func managesBots(c *clustertest.Cluster, ops *person) {
-	pick(ops, ".lookup select", "bots")
+	call[bool](ops, "pick", ".lookup select", "bots")
 	call[bool](ops, "gone", "tbody") // the previous filter's rows
 	call[bool](ops, "press", "header button", "Create bot…")
 	call[bool](ops, "fill", "#bot", "deploy-bot")
@@ -176,12 +169,12 @@ func managesChannels(ops *person) {
 	confirm(ops, "Remove")
 	call[string](ops, "says", ".note", "no active owner")
 	call[bool](ops, "press", `[aria-label="Change role of corp:ann"]`, "")
-	pick(ops, "#role", "owner")
+	call[bool](ops, "pick", "#role", "owner")
 	confirm(ops, "Save")
 	call[bool](ops, "gone", ".note")
 	call[bool](ops, "press", ".lookup button", "Add member…")
 	call[bool](ops, "fill", "#member", "lindq")
-	call[string](ops, "says", "datalist", "Ida Lindqvist")
+	call[bool](ops, "contains", "datalist", "Ida Lindqvist")
 	call[bool](ops, "fill", "#member", "corp:u02")
 	confirm(ops, "Add")
 	call[string](ops, "says", "tbody", "Person 2")

@@ -93,7 +93,7 @@ func TestApp(t *testing.T) {
 
 	post(t, c, c.Nodes[0], "bob", "/v1/conversations/d~ann~bob/messages", id(1), map[string]any{"to": "ann", "text": "Tea at four?"})
 	call[string](ann, "says", `body[data-badge="1"]`, "")
-	call[string](ann, "says", `[rel=icon][href$="unread.svg"]`, "")
+	call[bool](ann, "contains", `[rel=icon][href$="unread.svg"]`, "")
 	call[bool](ann, "open", "bob")
 	call[bool](ann, "write", "Yes, please") // which marks all as read
 	call[string](ann, "says", `body[data-badge="0"]`, "")
@@ -129,7 +129,7 @@ func TestApp(t *testing.T) {
 	ann.keeps(nextVersion)
 	g.down.Store(true)
 	ann.follow(g.URL)
-	call[string](ann, "says", `script[src*="`+nextVersion+`"]`, "")
+	call[bool](ann, "contains", `script[src*="`+nextVersion+`"]`, "")
 	call[string](ann, "says", ".conv .line2", "a") // in all three messages, whichever the device had kept as the last
 
 	// A profile for one visit gets no offer from the browser.

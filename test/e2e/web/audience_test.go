@@ -91,12 +91,12 @@ func guestNotices(w writer) {
 	call[bool](w.person, "press", ".menu button", "Forward")
 	call[bool](w.person, "press", ".picks label", "Project")
 	call[string](w.person, "says", "dialog .guest-notice", "includes guests")
-	w.expects(".picks .guest-label", "e.previousElementSibling.textContent", "Gil Ray")
+	w.expects(".picks .guest-label", "text(e.previousElementSibling)", "Gil Ray")
 	inspect(w.person, "forward to guests")
 
 	w.visit(w.cluster.Nodes[0].URL() + "/console/channels/project")
 	signInWithToken(w.person, w.cluster.AdminToken(w.t))
-	w.expects(".guest-tag", "e.previousElementSibling.textContent", "Gil Ray")
+	w.expects(".guest-tag", "text(e.previousElementSibling)", "Gil Ray")
 }
 
 func groupMentions(w writer) {
@@ -113,7 +113,7 @@ func groupMentions(w writer) {
 	w.sent("Ask @helpdesk", "helpdesk")
 	w.notified(1)
 	call[string](w.person, "says", ".composer .left", "not in this conversation: Otto Berg")
-	w.expects(".msg[data-seq] .at.me", "[e.textContent, e.title]", "@helpdesk,Help desk")
+	w.expects(".msg[data-seq] .at.me", "[text(e), e.title]", "@helpdesk,Help desk")
 	w.presses("ArrowUp")
 	w.expects(talkBox, "e.value", "Ask @helpdesk")
 	w.submits(talkBox, "Ask @Helpdesk now")
@@ -140,7 +140,7 @@ func encryptedGroupMention(w writer) {
 	confirm(w.person, "Create group")
 	w.expects(talkBox, "e.ariaLabel", "Message to Secrets")
 	w.submits(talkBox, "@helpdesk @"+canary+" now")
-	w.expects(".msg[data-seq] .at.me", "e.textContent", "@helpdesk")
+	w.expects(".msg[data-seq] .at.me", "text(e)", "@helpdesk")
 	call[string](w.person, "says", ".composer .left", "Otto Berg")
 	conv := strings.TrimPrefix(run[string](w.person, "location.pathname"), "/c/")
 	stored, err := w.cluster.Get(w.cluster.Nodes[0].URL()+"/v1/conversations/"+conv+"/entries?after=0", w.cluster.Token(w.t, "ann"))
@@ -159,13 +159,13 @@ func reactAudience(t *testing.T, s *reactSite, ann *person) {
 	call[string](ann, "says", ".chatnode-hints", "includes guests")
 	w.clicks(reactBox)
 	w.types("Ask @help")
-	w.expects("[role=option]", "e.textContent", "@helpdesk Help desk")
+	w.expects("[role=option]", "text(e)", "@helpdesk Help desk")
 	w.presses("Enter")
 	call[string](ann, "says", ".chatnode-hints", "notifies 1 member")
 	w.presses("Enter")
 	w.sent("Ask @helpdesk", "helpdesk")
 	call[string](ann, "says", ".chatnode-hints", "Otto Berg")
-	w.expects("[data-group=helpdesk][data-me]", "e.textContent", "@helpdesk")
+	w.expects("[data-group=helpdesk][data-me]", "text(e)", "@helpdesk")
 	accessible(ann)
 	shots(ann, "react user group")
 }

@@ -22,23 +22,23 @@ func statusAndDoNotDisturb(w writer) {
 	w.must(nil, w.bob.SetStatus(ctx, chat.CustomStatus{Emoji: "🌴", Text: "<b>Away</b>"}))
 	w.load("")
 	call[bool](w.person, "press", ".msg .name", "")
-	w.expects(".custom-status", "e.textContent", "🌴 <b>Away</b>")
-	const shown = `[!!e.querySelector(".dot.dnd"), e.textContent.includes("Do not disturb")]`
+	w.expects(".custom-status", "text(e)", "🌴 <b>Away</b>")
+	const shown = `[!!e.querySelector(".dot.dnd"), text(e).includes("Do not disturb")]`
 	w.expects(".hero", shown, "true,true")
 	w.must(nil, w.bob.SetDoNotDisturb(ctx, chat.DoNotDisturb{}))
 	w.expects(".hero", shown, "false,false")
 
 	w.visit(run[string](w.person, "location.origin") + "/#settings/status")
-	w.expects(".do-not-disturb p", "e.textContent", "Pause notifications on all your devices.")
+	w.expects(".do-not-disturb p", "text(e)", "Pause notifications on all your devices.")
 	call[bool](w.person, "fill", "#text", "In a meeting")
-	run[any](w.person, `document.querySelector("#text").form.requestSubmit(); 0`)
-	w.expects(".note.ok", "e.textContent", "Your status is saved.")
+	w.presses("Enter")
+	w.expects(".note.ok", "text(e)", "Your status is saved.")
 	if all, err := w.bob.Profiles(ctx, "ann"); err != nil || all[0].Status.Text != "In a meeting" {
 		w.t.Errorf("ann's profile is %+v, %v", all, err)
 	}
-	run[any](w.person, `document.querySelector(".do-not-disturb button").click(); 0`)
-	w.expects(".do-not-disturb button", "e.textContent", "Resume notifications")
-	run[any](w.person, `document.querySelector(".switch").click(); 0`)
+	w.clicks(".do-not-disturb button:first-of-type")
+	w.expects(".do-not-disturb button", "text(e)", "Resume notifications")
+	w.clicks(".switch")
 	w.expects("#start", "e.value", "22:00")
 	accessible(w.person)
 	run[any](w.person, `document.querySelector("#end").scrollIntoView(); 0`)

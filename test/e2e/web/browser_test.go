@@ -123,9 +123,15 @@ func (p *person) visit(url string) {
 	if err := chromedp.Do(p.ctx, chromedp.Navigate(url)); err != nil {
 		p.t.Fatal(err)
 	}
-	if _, err := chromedp.Run(p.ctx, chromedp.Evaluate[any](personJS)); err != nil {
-		p.t.Fatal(err)
+	if url != "about:blank" {
+		p.attach()
 	}
+}
+
+// attach adds the driver and testdata/person.js to a new document.
+func (p *person) attach() {
+	p.t.Helper()
+	run[any](p, browsertest.Driver(p.t)+personJS+";0")
 }
 
 // call runs a function of testdata/person.js in the page, waits for it and gives its result.
@@ -135,30 +141,35 @@ func call[T any](p *person, function string, args ...any) T {
 	if err != nil {
 		p.t.Fatal(err)
 	}
+	return run[T](p, "person."+function+"("+strings.TrimSuffix(strings.TrimPrefix(string(list), "["), "]")+")")
+}
+
+// run evaluates a script in the page, and waits for its result.
+func run[T any](p *person, script string) T {
+	p.t.Helper()
 	type outcome struct {
 		value T
 		err   error
 	}
 	done := make(chan outcome, 1)
 	go func() {
-		script := "person." + function + "(" + strings.TrimSuffix(strings.TrimPrefix(string(list), "["), "]") + ")"
 		value, err := chromedp.Run(p.ctx, chromedp.Evaluate[T](script, chromedp.EvalAwaitPromise))
 		done <- outcome{value, err}
 	}()
-	ctx, cancel := context.WithTimeout(p.t.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(p.ctx), clustertest.Patience) // cleanups run scripts too
 	defer cancel()
 	for look := time.Tick(stallAfter); ; {
 		select {
 		case o := <-done:
 			if o.err != nil {
-				p.t.Fatalf("%s: %v", function, o.err)
+				p.t.Fatalf("%.300s: %v", script, o.err)
 			}
 			return o.value
 		case <-look:
 			p.resumePainting(ctx)
 		case <-ctx.Done():
 			text, _ := chromedp.Run(p.ctx, chromedp.Evaluate[string]("person.report()", chromedp.EvalAwaitPromise))
-			p.t.Fatalf("%s(%s) takes too long\n%s", function, list, text)
+			p.t.Fatalf("%.300s takes too long\n%s", script, text)
 		}
 	}
 }

@@ -40,11 +40,11 @@ func TestChannels(t *testing.T) {
 
 func browseAndJoin(w writer) {
 	call[bool](w.person, "press", `[aria-label="Browse channels"]`, "")
-	w.expects(".browse li b", "e.textContent", "Design|General|Sales [EMEA]")
+	w.expects(".browse li b", "text(e)", "Design|General|Sales [EMEA]")
 	w.shots("channels directory")
 	accessible(w.person)
 	call[bool](w.person, "fill", ".browse input", "icons")
-	w.expects(".browse li b", "e.textContent", "Design")
+	w.expects(".browse li b", "text(e)", "Design")
 	call[bool](w.person, "press", ".browse li a", "Design")
 	call[string](w.person, "says", ".msg", "The new icons are ready")
 	call[string](w.person, "says", ".join-bar", "previewing")
@@ -65,7 +65,7 @@ func browseAndJoin(w writer) {
 func channelLinks(w writer) {
 	w.clicks(talkBox)
 	w.types("See #sa")
-	w.expects("#offers li", "e.textContent.trim()", "#Sales [EMEA]")
+	w.expects("#offers li", "text(e).trim()", "#Sales [EMEA]")
 	w.shots("channels suggestion")
 	w.presses("Enter")
 	w.expects(talkBox, "e.value", "See #Sales (EMEA) ")
@@ -170,7 +170,7 @@ func archivedChannel(w writer) {
 	call[string](w.person, "says", ".closed", "archived")
 	w.expects(row, "e.textContent", "")
 	call[bool](w.person, "press", ".list-footer button", "Archived")
-	w.expects(row, "e.textContent", "Design")
+	w.expects(row, "text(e)", "Design")
 	accessible(w.person)
 	call[bool](w.person, "press", ".closed button", "Restore channel")
 	w.expects(talkBox, "e.ariaLabel", "Message to Design")
@@ -178,9 +178,9 @@ func archivedChannel(w writer) {
 	w.must(w.bob.Alter(w.t.Context(), "general", client.Changes{Archived: new(true)}))
 	call[bool](w.person, "press", `[aria-label="Browse channels"]`, "")
 	call[bool](w.person, "press", ".browse .seg button", "Archived")
-	w.expects(".browse li b, .browse li button", "e.textContent", "General")
+	w.expects(".browse li b, .browse li button", "text(e)", "General")
 	call[bool](w.person, "press", ".browse li a", "General")
-	w.expects(".closed", "e.textContent.trim()", "This channel is archived and read-only.")
+	w.expects(".closed", "text(e).trim()", "This channel is archived and read-only.")
 	w.must(w.bob.Alter(w.t.Context(), "general", client.Changes{Archived: new(false)}))
 	call[string](w.person, "says", ".join-bar", "previewing")
 }

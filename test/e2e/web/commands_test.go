@@ -42,7 +42,6 @@ func TestComposerCommands(t *testing.T) {
 func (w writer) submits(box, text string) {
 	w.t.Helper()
 	call[bool](w.person, "gone", "dialog")
-	w.clicks(box)
 	call[bool](w.person, "fill", box, text)
 	w.presses("Enter")
 }
@@ -56,11 +55,11 @@ func formattingButtons(w writer) {
 	w.clicks(`[aria-label="Bulleted list"]`)
 	w.clicks(`[aria-label="Bold"]`)
 	w.expects(talkBox, "e.value", "- **green**\n- **black**")
-	run[bool](w.person, `document.execCommand("undo")`)
+	call[bool](w.person, "key", "", "z", map[string]bool{"ctrlKey": true})
 	w.expects(talkBox, "e.value", "- green\n- black")
 	w.clicks(`[aria-label="Bulleted list"]`)
 	w.expects(talkBox, "e.value", "green\nblack")
-	run[any](w.person, `document.querySelector(".formats button").focus()`)
+	call[bool](w.person, "focus", ".formats button:first-child")
 	w.presses("ArrowLeft")
 	w.expects(".formats :focus", "[e.ariaLabel, e.tabIndex]", "Blockquote,0")
 }
@@ -78,7 +77,7 @@ func commandsAreNotPosted(w writer) {
 	w.presses("Enter", "Enter")
 	call[string](w.person, "says", ".command-status", "3:00")
 	w.submits(talkBox, "/remind list")
-	w.expects("dialog .scheduled-text", "e.textContent", "ask for a raise")
+	w.expects("dialog .scheduled-text", "text(e)", "ask for a raise")
 	confirm(w.person, "Close")
 
 	w.submits(talkBox, "/remind me to rest some day")
@@ -97,7 +96,7 @@ func commandsAreNotPosted(w writer) {
 		w.expects(talkBox, "e.value", tt.text)
 	}
 	inspect(w.person, "unknown command")
-	w.expects(".mine .text p", "e.textContent", "/etc/hosts is empty")
+	w.expects(".mine .text p", "text(e)", "/etc/hosts is empty")
 	call[bool](w.person, "press", ".command-failure button", "Send as message")
 	w.sent("/tmp is full")
 }
@@ -123,7 +122,7 @@ func commandsAct(w writer) {
 	w.expects(talkBox, "e.value", "")
 	w.submits(talkBox, "/msg @bob just for you")
 	call[string](w.person, "says", ".who", "Bob")
-	w.expects(".msg[data-seq] .text p", "e.textContent", "just for you")
+	w.expects(".msg[data-seq] .text p", "text(e)", "just for you")
 
 	w.load("")
 	w.submits(talkBox, "/leave")

@@ -36,22 +36,23 @@ func TestConsoleOfTheLargestCluster(t *testing.T) {
 	call[string](ops, "says", ".todo", "682 of 2,048 nodes are unreachable")
 	call[string](ops, "says", ".todo", "n2046 rejects writes")
 	accessible(ops)
-	for _, page := range []struct{ path, first, filter, found string }{
-		{"/groups", "666", "n1234", "411"},
-		{"/files", "n2046", "n1234", "n1234"},
-		{"/email", "n0000", "f4999", "f4999"},
-		{"", "n2046", "c", "n0002"},
+	const nodesTable = ".card:nth-child(1 of :has(.seek))" // the front-ends follow
+	for _, page := range []struct{ path, table, first, filter, found string }{
+		{"/groups", "main", "666", "n1234", "411"},
+		{"/files", "main", "n2046", "n1234", "n1234"},
+		{"/email", "main", "n0000", "f4999", "f4999"},
+		{"", nodesTable, "n2046", "c", "n0002"},
 	} {
 		const firstRow = ".lookup + .wide tbody tr:first-child th"
-		call[bool](ops, "press", `a[href="/console`+page.path+`"]`, "")
+		call[bool](ops, "press", `nav a[href="/console`+page.path+`"]`, "")
 		call[string](ops, "says", firstRow, page.first)
 		if size := run[int](ops, `document.querySelectorAll("main *").length + document.querySelector("main").textContent.length`); size > 4000 {
 			t.Errorf("/console%s has %d elements and characters", page.path, size)
 		}
 		fitsLongValues(ops, "/console"+page.path)
-		call[bool](ops, "fill", ".seek input", page.filter)
+		call[bool](ops, "fill", page.table+" .seek input", page.filter)
 		call[string](ops, "says", firstRow, page.found)
 	}
-	call[bool](ops, "press", ".pager button", "Next")
+	call[bool](ops, "press", nodesTable+" .pager button", "Next")
 	call[string](ops, "says", ".lookup + .wide", "n0032")
 }

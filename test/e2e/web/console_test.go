@@ -7,21 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
-
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
-
-// run evaluates a script in the page.
-func run[T any](p *person, script string) T {
-	p.t.Helper()
-	value, err := chromedp.Run(p.ctx, chromedp.Evaluate[T](script, chromedp.EvalAwaitPromise))
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	return value
-}
 
 // signInWithToken opens the console from its sign-in page.
 func signInWithToken(p *person, token string) {
@@ -56,11 +44,11 @@ func TestConsole(t *testing.T) {
 	signInWithToken(ops, c.AdminToken(t))
 	call[string](ops, "says", ".verdict", "Every Raft group has all its replicas.")
 	for _, path := range []string{"", "/nodes/n1", "/groups", "/traffic", "/conversations", "/files", "/events", "/channels", "/scim", "/people"} {
-		call[bool](ops, "press", `a[href="/console`+path+`"]`, "")
+		call[bool](ops, "press", `:is(nav, .stack th) a[href="/console`+path+`"]`, "")
 		accessible(ops)
 	}
 	for _, path := range []string{"", "/nodes/n1", "/groups", "/events", "/people"} {
-		call[bool](ops, "press", `a[href="/console`+path+`"]`, "")
+		call[bool](ops, "press", `:is(nav, .stack th) a[href="/console`+path+`"]`, "")
 		fitsLongValues(ops, "/console"+path)
 	}
 	call[bool](ops, "press", ".acts button", "Manage…")
@@ -91,7 +79,7 @@ func TestConsole(t *testing.T) {
 	call[string](ops, "says", ".foot", "Role: read")
 	call[string](ops, "says", "tbody", "Disabled")
 	ops.shot("console of a reader")
-	if got := run[string](ops, `[...document.querySelectorAll("main button")].map((b) => b.textContent).join()`); got != "View…" {
+	if got := run[string](ops, `[...document.querySelectorAll("main button")].map(driver.visibleText).join()`); got != "View…" {
 		t.Errorf("a reader has the buttons %q", got)
 	}
 	call[bool](ops, "press", ".acts button", "View…")

@@ -14,8 +14,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/input"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -78,7 +76,7 @@ func pastedRichText(w writer) {
 	w.types("```")
 	call[string](w.person, "says", ".composer .left", "code block") // so the code for pasting has loaded, too
 	w.pastes("\na")
-	w.stroke(input.DispatchKeyEventParams{Key: "Enter", Code: "Enter", Text: "\r"})
+	w.presses("Enter")
 	w.expects(talkBox, "e.value", "```\na\n")
 	w.shots("content code")
 	if got := w.pasteHTML("```\n", "<b>a</b>"); got != "```\n" {
@@ -108,14 +106,14 @@ func pastedRichText(w writer) {
 	w.pasteHTML("", `See <a href="https://example.org/spec">the <b>spec</b></a>.`)
 	w.presses("Enter")
 	w.sent("See [the **spec**](https://example.org/spec).")
-	w.expects(".mine .text", "e.textContent", "See the spec (example.org).")
+	w.expects(".mine .text", "text(e)", "See the spec (example.org).")
 	w.expects("body", `violations.join() + performance.getEntriesByType("resource").some((r) => r.name.endsWith("/pasted.png"))`, "false")
 	w.shots("content link")
 }
 
 func draftsFollowTheirMessage(w writer) {
 	w.receives("The alarm code is 0815")
-	call[string](w.person, "says", "[aria-live=polite]", "0815")
+	call[bool](w.person, "announces", "[aria-live=polite]", "0815")
 	w.must(w.bob.Erase(w.t.Context(), w.conv, 3))
 	w.expects("body", `e.textContent.includes("0815")`, "false")
 
@@ -188,7 +186,7 @@ func unmeasuredMedia(w writer) {
 	call[[2]int](w.person, "seesPictures", "long.png", 1)
 	call[bool](w.person, "press", ".msg:last-child:has(img.checked) .press", "")
 	w.expects(`.shown img[alt="long.png"]`, "e.className", "checked")
-	run[any](w.person, `document.querySelector(".scene").dispatchEvent(new MouseEvent("dblclick", { clientX: 640, clientY: 400 }))`)
+	call[bool](w.person, "press", ".scene", "", map[string]int{"times": 2})
 	w.expects(".shown", "e.getBoundingClientRect().width > 500", "true")
 	w.shot("content long image")
 	call[bool](w.person, "pressLabel", "Close", ".viewer")

@@ -40,10 +40,10 @@ func TestOlderBrowser(t *testing.T) {
 	call[[]string](ann, "sees", 1, "and more")
 	call[bool](ann, "menu", "tea")
 	ann.check("menu", "menu()")
-	call[bool](ann, "key", ".menu button", "Escape")
+	call[bool](ann, "key", ".menu", "Escape")
 	call[bool](ann, "press", `.composer [aria-label="Emoji"]`, "")
 	ann.check("emoji", "menu()")
-	call[bool](ann, "key", ".menu button", "Escape")
+	call[bool](ann, "key", ".menu", "Escape")
 	ann.check("long draft", "longDraft()")
 	ann.check("history", "history(flick)")
 }
@@ -77,7 +77,7 @@ func TestPhone(t *testing.T) {
 	call[bool](ann, "fill", "#people", "www")
 	call[string](ann, "says", ".found button", "www")
 	ann.check("found", "sizes()")
-	step("picked", ".found button", "www", ".pills button")
+	step("picked", ".found button", long, ".pills button")
 	call[bool](ann, "press", "dialog button", "Cancel")
 	step("conversation", ".conv", "Sencha", ".msg")
 
@@ -89,6 +89,15 @@ func TestPhone(t *testing.T) {
 		t.Errorf("Select text selects %q", got)
 	}
 	ann.resize(phone())
+
+	// The Send button appears under the finger that starts a recording.
+	equip(ann)
+	call[bool](ann, "connectMicrophone")
+	run[any](ann, `{ const now = performance.now(); performance.now = () => now } 0`) // the press stays short on a slow machine
+	call[bool](ann, "longPress", ".mic", "", ".recorder")
+	run[any](ann, `delete performance.now`)
+	call[bool](ann, "recordedASecond")
+	call[bool](ann, "pressLabel", "Delete", ".recorder")
 
 	// The keyboard of an iPhone shrinks the visual viewport only.
 	const keyboard = `Object.defineProperty(visualViewport, "height", { value: 400 }); visualViewport.dispatchEvent(new Event("resize"));`
@@ -106,13 +115,15 @@ func TestPhone(t *testing.T) {
 	step("invitation", ".side .rowb", "Invite links", "dialog[open]")
 	call[bool](ann, "press", "dialog button", "Done")
 	call[bool](ann, "gone", "dialog")
+	call[bool](ann, "showList")
 	step("profile", ".meb", "", ".rowb")
 	for _, name := range []string{"Notifications", "Devices", "Password", "Appearance"} {
 		step(name, ".rowb", name, ".page h2")
+		call[bool](ann, "press", ".page .back")
 	}
 	ann.visit(n.URL() + "/c/tea")
 	call[string](ann, "says", ".msg", "")
-	call[string](ann, "says", ".talk > p.sr[aria-live]", "") // it is downloaded together with the keyboard shortcuts
+	call[bool](ann, "announces", ".talk > p.sr[aria-live]", "") // it is downloaded together with the keyboard shortcuts
 	call[bool](ann, "key", ".who", "?")
 	step("keys", "dialog[open] h2", "", "dialog kbd")
 }

@@ -5,8 +5,6 @@ package web
 import (
 	"time"
 
-	"github.com/chromedp/cdproto/input"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 )
@@ -48,11 +46,11 @@ func schedulingWithLostResponses(laptop, phone writer) {
 	laptop.types("Hello")
 	schedule()
 	for range 2 {
-		laptop.stroke(input.DispatchKeyEventParams{Key: "Escape", Code: "Escape", WindowsVirtualKeyCode: 27})
+		laptop.presses("Escape")
 	}
 	laptop.expects("dialog[open] :is(input, .row .btn)", `e.matches(":disabled")`, "true|true|true")
 	laptop.losesResponse()
-	phone.expects(".scheduled-link", "e.textContent", "Scheduled messages: 1")
+	phone.expects(".scheduled-link", "text(e)", "Scheduled messages: 1")
 	call[bool](laptop.person, "press", "dialog .btn", "Cancel")
 	phone.expects(".scheduled-link", "e.textContent", "")
 	laptop.expects(talkBox, "e.value", "Hello")
@@ -71,11 +69,11 @@ func schedulingWithLostResponses(laptop, phone writer) {
 	call[bool](phone.person, "fill", "#scheduled-text", "Hello again")
 	for _, w := range []writer{phone, laptop} {
 		call[bool](w.person, "press", dialogSubmit, "")
-		w.expects(item+" .scheduled-text", "e.textContent", "Hello again")
+		w.expects(item+" .scheduled-text", "text(e)", "Hello again")
 	}
 	call[bool](phone.person, "press", item+" .btn", "Edit")
 	call[bool](laptop.person, "press", item+" .btn", "Send now")
-	phone.expects(dialogError, "e.textContent", "This has already been sent, completed or deleted.")
+	phone.expects(dialogError, "text(e)", "This has already been sent, completed or deleted.")
 	call[bool](phone.person, "press", "dialog .btn", "Cancel")
 	for _, w := range []writer{laptop, phone} {
 		call[bool](w.person, "press", "dialog .btn", "Close")
@@ -113,7 +111,7 @@ func creatingWithLostResponses(w, _ writer) {
 	call[string](w.person, "filled", "#webhook-url")
 	call[bool](w.person, "press", "dialog .btn", "Done")
 	call[bool](w.person, "press", ".side .rowb", "Incoming webhooks")
-	w.expects(".webhooks b", "e.textContent", "Builds")
+	w.expects(".webhooks b", "text(e)", "Builds")
 	call[bool](w.person, "press", "dialog .btn", "Done")
 }
 
@@ -131,14 +129,14 @@ func changesFromElsewhere(laptop, phone writer) {
 	laptop.must(ann.Schedule(ctx, chat.Scheduled{Kind: chat.ScheduledReminder, Conv: laptop.conv, Target: ack.Seq, DueMS: time.Now().UnixMilli()}))
 	show(phone, "/")
 	phone.reload()
-	phone.expects(quote, "e.textContent", "The code is 1234")
-	phone.expects("title", `e.textContent.startsWith("🔔")`, "true")
+	phone.expects(quote, "text(e)", "The code is 1234")
+	phone.expects("title", `text(e).startsWith("🔔")`, "true")
 	call[bool](laptop.person, "menu", "The code is")
 	call[bool](laptop.person, "press", ".menu button", "Forward")
 	laptop.must(laptop.bob.Erase(ctx, laptop.conv, ack.Seq))
-	laptop.expects(dialogError, "e.textContent", "This message has been deleted.")
+	laptop.expects(dialogError, "text(e)", "This message has been deleted.")
 	call[bool](laptop.person, "press", "dialog .btn", "Cancel")
-	phone.expects(quote, "e.textContent", "Message deleted")
+	phone.expects(quote, "text(e)", "Message deleted")
 	call[bool](phone.person, "press", ".scheduled-alert .btn", "Done")
 
 	save := func(w writer, field, text string) {

@@ -47,7 +47,7 @@ func TestEmailNoticeLinks(t *testing.T) {
 	signedOut := open(browser, t, unsubscribe, phone())
 	call[string](signedOut, "says", "h1", "Turn off email notifications?")
 	expect(true)
-	signedOut.replaceDocument(`document.querySelector("button").click()`)
+	signedOut.replaceDocument(`person.press("button")`)
 	call[string](signedOut, "says", "h1", "Email notifications are off")
 	expect(false)
 	ann.follow(settings)

@@ -51,7 +51,7 @@ func customEmoji(w, phone writer) {
 
 	call[bool](w.person, "menu", "Which tea?")
 	call[bool](w.person, "press", `.menu [aria-label="More emoji"]`, "")
-	call[bool](w.person, "press", `.signs [title=":party_parrot:"]`, "")
+	call[bool](w.person, "press", `.signs button[title=":party_parrot:"]`, "")
 	phone.expects(".reactions img", loaded, ":party_parrot:8")
 	accessible(phone.person)
 
@@ -66,6 +66,6 @@ func customEmoji(w, phone writer) {
 	w.must(w.bob.Send(w.t.Context(), client.Message{To: "ann", Text: "Ready to ship?"}))
 	call[bool](w.person, "menu", "Ready to ship?")
 	call[bool](w.person, "press", `.menu [aria-label="More emoji"]`, "")
-	call[bool](w.person, "press", `.signs [title=":shipit:"]`, "")
+	call[bool](w.person, "press", `.signs:first-of-type button[title=":shipit:"]`, "")
 	w.expects(".unread-groups .reactions img", loaded, ":shipit:8")
 }

@@ -3,9 +3,12 @@
 package web
 
 import (
+	"context"
 	"fmt"
 	"testing"
+	"time"
 
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -26,13 +29,35 @@ func drive[T any](v visitor, c driverCommand, params object) T {
 
 // evaluate runs a script in a task of the page. WebKit leaves the microtasks of a WebDriver script pending until the page's next callback.
 // If that belongs to a ResizeObserver, the page redraws in the middle of a frame, which real input does not cause.
+//
+// WebDriver runs one command at a time, so the command returns early whenever the driver requests input, and the next one resumes it.
 func evaluate[T any](v visitor, body string) T {
 	v.t.Helper()
-	var value T
-	if err := v.driver.script("return new Promise((start) => setTimeout(start)).then(() => {"+body+"\n})", &value); err != nil {
-		v.t.Fatalf("%.200s: %v", body, err)
+	const step = `return new Promise((start) => setTimeout(start)).then(() => new Promise((done, fail) => {
+		window.requestInput = (inputs) => done({ inputs: JSON.parse(inputs) });
+		%s;
+		window.evaluation.then((value) => done({ value }), fail);
+	}))`
+	deadline := time.Now().Add(clustertest.Patience)
+	for next := "window.evaluation = (async () => {" + body + "\n})()"; ; next = "driver.inputSent()" {
+		var result struct {
+			Inputs []browsertest.Input
+			Value  T
+		}
+		err := v.driver.script(fmt.Sprintf(step, next), &result)
+		if err == nil && time.Now().After(deadline) {
+			err = context.DeadlineExceeded
+		}
+		if err != nil {
+			var obstacle string
+			_ = v.driver.script("return driver.obstacle", &obstacle)
+			v.t.Fatalf("%.200s: %v\n%s", body, err, obstacle)
+		}
+		if result.Inputs == nil {
+			return result.Value
+		}
+		v.send(result.Inputs...)
 	}
-	return value
 }
 
 func (v visitor) await(expression string) {
@@ -43,29 +68,18 @@ func (v visitor) await(expression string) {
 func (v visitor) visit(url string) {
 	v.t.Helper()
 	drive[any](v, navigate, object{"url": url})
-	evaluate[any](v, "const globalThis = window;"+personJS+checksJS) // Firefox gives each script a global object of its own
+	v.attach()
 }
 
-// point moves the mouse to an element, and does there what follows.
-func (v visitor) point(selector, text string, then ...object) {
+// attach adds the driver, testdata/person.js and testdata/checks.js to a new document.
+func (v visitor) attach() {
 	v.t.Helper()
-	move := evaluate[object](v, fmt.Sprintf("return checks.centre(%q, %q)", selector, text))
-	move["type"] = "pointerMove"
-	drive[any](v, performActions, object{"actions": []object{{"type": "pointer", "id": "mouse", "actions": append([]object{move}, then...)}}})
+	evaluate[any](v, "const globalThis = window;"+browsertest.Driver(v.t)+personJS+checksJS) // Firefox gives each script a global object of its own
 }
 
 func (v visitor) click(selector, text string) {
 	v.t.Helper()
-	v.point(selector, text, object{"type": "pointerDown", "button": 0}, object{"type": "pointerUp", "button": 0})
-}
-
-func (v visitor) keys(text string) {
-	v.t.Helper()
-	var strokes []object
-	for _, key := range text {
-		strokes = append(strokes, object{"type": "keyDown", "value": string(key)}, object{"type": "keyUp", "value": string(key)})
-	}
-	drive[any](v, performActions, object{"actions": []object{{"type": "key", "id": "keyboard", "actions": strokes}}})
+	v.await(fmt.Sprintf("person.press(%q, %q)", selector, text))
 }
 
 // check runs a function of testdata/checks.js.
@@ -90,8 +104,6 @@ func TestWebKit(t *testing.T) {
 	t.Parallel()
 	tour(visitor{t, webKit(t)})
 }
-
-const tabKey, enter, escape = "\ue004", "\ue007", "\ue00c"
 
 // firstSteps has ann, who has no account, follow a link into a group and write there.
 func firstSteps(v visitor, c *clustertest.Cluster) {
@@ -129,13 +141,13 @@ func tour(v visitor) {
 	v.check("history")
 	v.await(`person.newest()`)
 
-	v.point(".mine .bubble", "tea")
+	v.await(`person.hover(".mine .bubble", "tea")`)
 	v.click(`.acts [aria-label="More"]`, "")
 	v.check("menu")
 	v.shot("menu")
 	v.click(".menu button", "👍")
 	v.await(`person.says(".reactions", "👍")`)
-	v.point(".list .bar", "")
+	v.await(`person.hover(".list .bar")`)
 	v.await(`person.gone(".acts")`)
 
 	v.click(`[aria-label="New conversation"]`, "")

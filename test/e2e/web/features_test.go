@@ -93,7 +93,7 @@ func answer(s scene) {
 	call[bool](s.ann, "press", `.composer [aria-label="Emoji"]`, "")
 	accessible(s.ann)
 	s.ann.shot("emoji")
-	call[bool](s.ann, "press", ".signs button", "🎉")
+	call[bool](s.ann, "press", ".signs:first-of-type button", "🎉")
 	call[bool](s.ann, "write", "Good choice")
 	call[string](s.bob, "says", ".quote", "Senha")
 }
@@ -195,7 +195,7 @@ func members(s scene) {
 	call[string](s.ann, "says", ".menu [aria-pressed=false]", "Admin")
 	accessible(s.ann)
 	s.ann.shot("member")
-	call[bool](s.ann, "key", ".menu button", "Escape")
+	call[bool](s.ann, "key", ".menu", "Escape")
 	call[bool](s.ann, "press", ".side .rowb", "Invite links")
 	call[bool](s.ann, "press", "dialog button", "Create link")
 	call[string](s.ann, "says", "dialog", "For up to")

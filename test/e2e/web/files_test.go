@@ -17,7 +17,6 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/browser"
-	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
 	"github.com/chatnode/chatnode/chat"
@@ -93,10 +92,6 @@ func (s exchange) register(user string, n *clustertest.Node, w window) *person {
 func equip(p *person) {
 	run[any](p, filesJS+";0")
 	call[bool](p, "watchJumps")
-	// A browser plays sound only after a real key or click.
-	for _, kind := range []input.DispatchKeyEventType{"keyDown", "keyUp"} {
-		command(p, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kind, Key: "F2", WindowsVirtualKeyCode: 113})
-	}
 }
 
 // sent returns the attachments of the one message in the log that has this text.
@@ -395,6 +390,7 @@ func (s exchange) removal() {
 	call[string](s.bob, "says", ".paper.lost", "This file is not available")
 
 	wait(http.StatusOK, "/v1/users/ann/picture")
+	call[bool](s.bob, "showList")
 	call[bool](s.bob, "press", ".meb", "")
 	call[bool](s.bob, "press", ".rowb", "Sign out")
 	call[bool](s.bob, "press", "dialog button", "Sign out")

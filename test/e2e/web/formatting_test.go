@@ -15,8 +15,8 @@ func formattedMessages(w writer) {
 	report := "## Build report\n| Package | Tests | Notes |\n| --- | ---: | --- |\n| `chat` | 120 | " + strings.Repeat("W", 90) + " |\n| **wire** | 7 | ok |\n" +
 		"```sh\n# run them again\nmake test\n```"
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: w.conv, Text: report, ContentType: "text/markdown"}))
-	w.expects(".text h2", "e.textContent", "Build report")
-	w.expects(".md-table td:nth-child(2)", "e.textContent + getComputedStyle(e).textAlign", "120end|7end")
+	w.expects(".text h2", "text(e)", "Build report")
+	w.expects(".md-table td:nth-child(2)", "text(e) + getComputedStyle(e).textAlign", "120end|7end")
 	w.expects(".md-table", "e.scrollWidth > e.clientWidth && e.closest('.text').scrollWidth <= e.closest('.text').clientWidth", "true")
 
 	run[any](w.person, `Object.defineProperty(navigator, "clipboard", { value: { writeText: async (text) => void (globalThis.copied = text) } }); 0`)
@@ -33,7 +33,7 @@ func formattedMessages(w writer) {
 	w.types("this")
 	w.expects(talkBox, "e.value", "see **this**")
 	w.presses("Enter")
-	w.expects(".mine .text strong", "e.textContent", "this")
+	w.expects(".mine .text strong", "text(e)", "this")
 
 	// An edit can add formatting to a plain message.
 	w.types("plain")
@@ -44,5 +44,5 @@ func formattedMessages(w writer) {
 	w.expects(talkBox, "e.value", "plain")
 	w.types(" _text_")
 	w.presses("Enter")
-	w.expects(".mine .text em", "e.textContent", "text")
+	w.expects(".mine .text em", "text(e)", "text")
 }

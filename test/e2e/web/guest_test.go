@@ -54,7 +54,7 @@ func TestGuest(t *testing.T) {
 	signInWithToken(ann, c.AdminToken(t))
 	call[bool](ann, "press", `[aria-label="Manage cas"]`, "")
 	call[bool](ann, "press", "dialog button", "Change role")
-	pick(ann, "#role", "user")
+	call[bool](ann, "pick", "#role", "user")
 	call[string](ann, "says", "dialog", "will be able to read all public channels")
 	inspect(ann, "convert a guest")
 	confirm(ann, "Save")
@@ -83,7 +83,7 @@ func TestGuestLinkWithSSO(t *testing.T) {
 	}
 	operator := open(chromium(t), t, f.Nodes[0].URL()+"/console/people", laptop())
 	signInWithToken(operator, f.AdminToken(t))
-	pick(operator, ".lookup select", "guests")
+	call[bool](operator, "pick", ".lookup select", "guests")
 	call[string](operator, "says", "table a", "project")
 	inspect(operator, "guests who are admins")
 }

@@ -43,7 +43,7 @@ func TestLaterImport(t *testing.T) {
 	add(imports.Entry{Type: imports.Create, TimeMS: inMarch(1, 0), Sender: "bob", Kind: "group", Title: "Orders", Members: members}, message(1, 0, "Lunch?"))
 	run[any](w.person, `history.pushState(null, "", "/c/old"), dispatchEvent(new PopStateEvent("popstate")), document.hasFocus = () => false, true`)
 	call[string](w.person, "says", ".msg", "Lunch?")
-	call[string](w.person, "says", ".talk > [aria-live=polite]", "")
+	call[bool](w.person, "announces", ".talk > [aria-live=polite]", "")
 	ann.say("old", "We have moved")
 	ann.sees("Orders: bob: We have moved")
 
@@ -54,7 +54,7 @@ func TestLaterImport(t *testing.T) {
 	ann.say("tea", "Next") // anything about the import would come before this
 	ann.sees("tea: bob: Next")
 	ann.say("old", "Welcome")
-	call[string](w.person, "says", "[aria-live=polite]", "bob: Welcome") // and not a number of messages
+	call[bool](w.person, "announces", "[aria-live=polite]", "bob: Welcome") // and not a number of messages
 	originalTimes(w)
 
 	var many []imports.Entry
@@ -63,7 +63,7 @@ func TestLaterImport(t *testing.T) {
 	}
 	w.load("")
 	add(many...)
-	w.expects(".conv[aria-current] time", "e.textContent", "Mar 4, 2020")
+	w.expects(".conv[aria-current] time", "text(e)", "Mar 4, 2020")
 }
 
 // originalTimes looks for the time of message 7 wherever it is shown.
@@ -75,21 +75,21 @@ func originalTimes(w writer) {
 	w.visit(w.cluster.Nodes[0].URL() + "/healthz")
 	run[any](w.person, privateJS+";person.forgetPages()") // which still have the time of the deleted message
 	w.load("/thread/2")
-	w.expects(".side .day", "e.textContent", "Sunday, March 1, 2020|"+date+" · Imported")
-	w.expects(".talk .day", `e.textContent.replace("Yesterday", "Today")`,
+	w.expects(".side .day", "text(e)", "Sunday, March 1, 2020|"+date+" · Imported")
+	w.expects(".talk .day", `text(e).replace("Yesterday", "Today")`,
 		"Sunday, March 1, 2020|Today|Monday, March 2, 2020 · Imported|"+date+" · Imported|Today")
 	w.expects(`.talk [data-seq="7"] time`, "Date.parse(e.dateTime)", fmt.Sprint(inMarch(3, 30)))
-	w.expects(".gone time", "e.hidden", "true")
+	w.expects(".gone time", "e.hidden", "true (hidden)")
 	accessible(w.person)
 	w.shot("later import")
 	w.load("/pins")
-	w.expects(".hits time", "e.textContent", date)
+	w.expects(".hits time", "text(e)", date)
 	w.visit(w.cluster.Nodes[0].URL() + "/c/old/search")
 	call[bool](w.person, "fill", ".find input", "scones")
-	w.expects(".hits time", "e.textContent", date)
+	w.expects(".hits time", "text(e)", date)
 	w.load("")
 	call[bool](w.person, "press", mentionsLink, "")
-	w.expects(".hits time", "e.textContent", date)
+	w.expects(".hits time", "text(e)", date)
 
 	w.load("")
 	w.must(nil, w.bob.Follow(ctx, w.conv, 2))

@@ -29,8 +29,8 @@ func shortcutsInEveryLanguage(w writer) {
 		w.stroke(input.DispatchKeyEventParams{Key: strings.ToLower(tt.key), Code: "Key" + tt.key, Modifiers: control})
 		w.presses("Enter")
 		texts, parts = append(texts, tt.text), append(parts, tt.part)
-		w.expects(".mine .text p", "e.textContent", strings.Join(texts, "|"))
-		w.expects(".mine .text :is(em, strong)", "e.textContent", strings.Join(parts, "|"))
+		w.expects(".mine .text p", "text(e)", strings.Join(texts, "|"))
+		w.expects(".mine .text :is(em, strong)", "text(e)", strings.Join(parts, "|"))
 	}
 }
 
@@ -81,9 +81,9 @@ func TestSearchInGerman(t *testing.T) {
 	w.expects(".views a", "e.offsetTop - e.parentNode.firstChild.offsetTop", "0|0|0") // the links fit in one row
 	w.clicks(talkBox)
 	w.types(":käsest")
-	w.expects("#offers .sign", "e.textContent", "🧀")
+	w.expects("#offers .sign", "text(e)", "🧀")
 	call[bool](w.person, "fill", ".list .seek input", "mueller projektgroesse")
-	w.expects(".hits mark", "e.textContent", "Müllers|Projektgröße")
+	w.expects(".hits mark", "text(e)", "Müllers|Projektgröße")
 }
 
 func TestEncryptedMentions(t *testing.T) {

@@ -69,6 +69,7 @@ func (p *person) makeAccountAndJoin(name string) {
 
 func (p *person) signOut() {
 	p.t.Helper()
+	call[bool](p, "showList")
 	call[bool](p, "press", ".meb", "")
 	call[bool](p, "press", ".rowb", "Sign out")
 	call[bool](p, "press", "dialog button", "Sign out")
@@ -176,5 +177,5 @@ func (p *person) replaceDocument(script string) {
 		}
 		return err
 	})
-	run[any](p, personJS+";0")
+	p.attach()
 }

@@ -3,8 +3,6 @@
 package web
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -18,7 +16,6 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/chromedp"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -108,16 +105,8 @@ func expectSignInPage(p *person, language, dir string) {
 // chooseLanguage uses the language picker, and waits until the page has reloaded.
 func chooseLanguage(p *person, language string) {
 	p.t.Helper()
+	p.replaceDocument(fmt.Sprintf(`person.pick("#language", %q)`, language))
 	call[string](p, "says", "#language", "")
-	run[any](p, fmt.Sprintf(`void setTimeout(person.pick, 0, "#language", %q)`, language))
-	clustertest.Until(p.t, "the page to reload", func() error {
-		const reloaded = `!globalThis.person && !!document.querySelector("#language")`
-		if done, err := chromedp.Run(p.ctx, chromedp.Evaluate[bool](reloaded)); !done {
-			return cmp.Or(err, errors.New("the page has not reloaded"))
-		}
-		return nil
-	})
-	run[any](p, personJS+";0")
 }
 
 func TestLanguageSelection(t *testing.T) {

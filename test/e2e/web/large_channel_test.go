@@ -83,7 +83,7 @@ func browseMembers(w writer) {
 		call[bool](w.person, "press", ".further", "Show more")
 		call[string](w.person, "says", ".members", last)
 	}
-	w.expects(".members .rowb", "e.dataset.user ?? e.textContent.trim()", "Show previous|u598|u599|zoe")
+	w.expects(".members .rowb", "e.dataset.user ?? text(e).trim()", "Show previous|u598|u599|zoe")
 	call[bool](w.person, "fill", ".among input", "zelda")
 	w.expects(".members .rowb", "e.dataset.user", "u599")
 	w.clicks(talkBox)
@@ -106,5 +106,5 @@ func watchAudience(w writer) {
 	w.concurrently(40, func(int) (chat.Ack, error) {
 		return w.bob.Send(w.t.Context(), client.Message{Conv: w.conv, Text: "Goal"})
 	})
-	w.expects(".talk .col", "e.textContent.match(/Goal/g)?.length", "40")
+	w.expects(".talk .col", "text(e).match(/Goal/g)?.length", "40")
 }

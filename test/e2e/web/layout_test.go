@@ -23,7 +23,7 @@ func headerAndReferences(w writer) {
 	w.must(w.bob.Create(w.t.Context(), client.Conversation{Conv: "hidden", Kind: chat.Channel, Title: "hidden"}))
 	w.receives("#hidden #wiki, #yoga-club. x#wiki https://example.org/#wiki")
 	w.load("")
-	w.expects(".log a.at", "e.textContent + e.pathname", "#wiki/c/wiki|#yoga-club/c/unjoined")
+	w.expects(".log a.at", "text(e) + e.pathname", "#wiki/c/wiki|#yoga-club/c/unjoined")
 	visibility := func(want string) {
 		w.t.Helper()
 		w.expects(`.conv[href="/c/wiki"] > svg`, "e.ariaLabel", want)
@@ -38,7 +38,7 @@ func headerAndReferences(w writer) {
 	call[bool](w.person, "press", ".hero button", "Edit description")
 	call[bool](w.person, "fill", "#topic", "<b>See</b> https://example.org/a")
 	call[bool](w.person, "press", "dialog button", "Save")
-	w.expects(".topic p", "e.textContent + e.querySelector('a').href", "<b>See</b> example.org/ahttps://example.org/a")
+	w.expects(".topic p", "text(e) + e.querySelector('a').href", "<b>See</b> example.org/ahttps://example.org/a")
 	call[bool](w.person, "menu", "#hidden")
 	call[bool](w.person, "press", ".menu button", "Pin")
 	call[string](w.person, "says", ".system", "You pinned a message")
@@ -57,7 +57,7 @@ func resizableThread(w writer) {
 		command(w.person, input.DispatchMouseEvent, event)
 	}
 	w.expects(".side", "e.offsetWidth", "444")
-	run[any](w.person, `document.querySelector(".resizer").focus()`)
+	call[bool](w.person, "focus", ".resizer")
 	w.presses("ArrowRight")
 	w.expects(".side", "e.offsetWidth", "412")
 	w.load("/thread/2")
@@ -77,7 +77,7 @@ func messageToSeveral(w writer) {
 			call[string](w.person, "says", ".pills", user[1:])
 		}
 		call[bool](w.person, "press", "dialog .btn.main:enabled", "")
-		w.expects(".who b, .conv[aria-current] .cut", "e.textContent", "bob, Cas|bob, Cas")
+		w.expects(".who b, .conv[aria-current] .cut", "text(e)", "bob, Cas|bob, Cas")
 		path := run[string](w.person, "location.pathname")
 		if first != "" && path != first {
 			w.t.Errorf("the same people got the group %s, want %s", path, first)
@@ -115,13 +115,13 @@ func sidebarSections(w writer) {
 	call[bool](w.person, "press", `[href="/c/wiki"] + .tool`, "")
 	call[bool](w.person, "press", ".menu button", "Move to")
 	call[bool](w.person, "press", ".menu button", "Favorites")
-	w.expects(".fold", "e.textContent", "Favorites|Work|Channels|Direct messages")
-	w.expects(".conv:focus", "e.textContent", "Wiki")
+	w.expects(".fold", "text(e)", "Favorites|Work|Channels|Direct messages")
+	w.expects(".conv:focus", "text(e)", "Wiki")
 	w.expects(".sections", `e.querySelectorAll(".conv")[24].getBoundingClientRect().bottom <= 768`, "true")
 
 	w.presses("ArrowDown", "ArrowDown", "ArrowDown")
-	w.expects(".fold:focus", "e.textContent", "Channels")
-	w.stroke(input.DispatchKeyEventParams{Key: "Enter", Text: "\r"})
+	w.expects(".fold:focus", "text(e)", "Channels")
+	w.presses("Enter")
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z2", Text: "news"}))
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z3", Text: "@ann", Mentions: []chat.UserID{"ann"}}))
 	w.expects(`[data-section="channels"] .conv`, "e.className + e.pathname", "conv fresh/c/z3")
@@ -138,7 +138,7 @@ func sidebarSections(w writer) {
 	call[bool](other.person, "fill", "#user", "ann")
 	call[bool](other.person, "fill", "#password", "correct horse")
 	call[bool](other.person, "press", "form .btn.main", "")
-	other.expects(".fold", "e.textContent + e.ariaExpanded", "Favoritestrue|Worktrue|Channelsfalse|Direct messagestrue")
+	other.expects(".fold", "text(e) + e.ariaExpanded", "Favoritestrue|Worktrue|Channelsfalse|Direct messagestrue")
 }
 
 func workspaceNameAndLogo(w writer) {
@@ -149,9 +149,9 @@ func workspaceNameAndLogo(w writer) {
 	w.expects("body", "e.className", "named")
 	w.conv = "wiki"
 	w.load("")
-	w.expects(".list .bar h2, title", `e.textContent.replace(/^\(\d+\) /, "")`, "Wiki · <i>Acme</i>|<i>Acme</i>")
+	w.expects(".list .bar h2, title", `text(e).replace(/^\(\d+\) /, "")`, "Wiki · <i>Acme</i>|<i>Acme</i>")
 	w.expects(".list .logo", "e.naturalWidth", "300")
 	w.signOut()
-	w.expects(".door .workspace, title", "e.textContent", "<i>Acme</i>|<i>Acme</i>")
+	w.expects(".door .workspace, title", "text(e)", "<i>Acme</i>|<i>Acme</i>")
 	w.expects(".door .logo", "e.naturalWidth", "300")
 }

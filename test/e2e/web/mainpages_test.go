@@ -50,24 +50,24 @@ func unreadPage(w writer) {
 	w.receives("one")
 	w.receives("two")
 	w.clicks(unreadLink)
-	w.expects(texts, "e.textContent", "one|two")
-	w.expects(":focus", "e.textContent", "Unread")
+	w.expects(texts, "text(e)", "one|two")
+	w.expects(":focus", "text(e)", "Unread")
 	w.must(w.bob.Send(ctx, client.Message{Conv: w.conv, Text: "reply", Target: 2, ThreadOnly: true, Mentions: []chat.UserID{"ann"}}))
 	w.must(w.bob.Erase(ctx, w.conv, 3))
-	w.expects(texts, "e.textContent", "one|reply")
+	w.expects(texts, "text(e)", "one|reply")
 	w.reload() // looking has marked nothing as read
-	w.expects(texts, "e.textContent", "one|reply")
+	w.expects(texts, "text(e)", "one|reply")
 	w.must(w.bob.Send(ctx, client.Message{To: "ann", Text: "direct"}))
-	w.expects(texts, "e.textContent", "one|reply|direct")
+	w.expects(texts, "text(e)", "one|reply|direct")
 	accessible(w.person)
 
-	call[bool](w.person, "press", ".mark-read", "unread")
-	w.expects(texts, "e.textContent", "direct")
-	w.expects(":focus", "e.textContent", "Mark as read: bob")
+	call[bool](w.person, "press", `[data-conv="unread"] .mark-read`)
+	w.expects(texts, "text(e)", "direct")
+	w.expects(":focus", "e.textContent", "Mark as read: bob") // the name is for screen readers
 	w.stroke(input.DispatchKeyEventParams{Key: "Escape", Code: "Escape", Modifiers: shift})
 	call[string](w.person, "says", ".main-page", "No unread conversations")
 	w.receives("later")
-	w.expects(texts, "e.textContent", "later")
+	w.expects(texts, "text(e)", "later")
 }
 
 // unreadBacklog has more conversations than the page loads at once, each of them taller than the window.
@@ -87,7 +87,8 @@ func unreadBacklog(w writer) {
 	call[bool](w.person, "gone", groups+"[aria-busy=true]")
 
 	second := run[string](w.person, `document.querySelectorAll("`+groups+`")[1].dataset.conv`)
-	run[bool](w.person, `person.find(".main-page .scroll").scrollTop = 120, person.drawn().then(() => !person.find(".mark-read").click())`)
+	run[bool](w.person, `person.find(".main-page .scroll").scrollTop = 120, true`)
+	call[bool](w.person, "press", groups+":first-child .mark-read")
 	w.expects(groups+":first-child", "e.getBoundingClientRect().top > 50 && e.dataset.conv", second)
 	w.expects(groups+":first-child .unread-title b", "e.scrollWidth <= e.clientWidth", "true")
 
@@ -113,21 +114,20 @@ func searchPage(w writer) {
 	w.clicks(".list .seek input")
 	w.types("printer")
 	w.presses("Enter")
-	w.expects(status, "e.textContent + location.hash", "20+ messages#search?q=printer")
+	w.expects(status, "text(e) + location.hash", "20+ messages#search?q=printer")
 	call[bool](w.person, "press", ".hits button", "Show more")
 	call[string](w.person, "says", ".hits", "upstairs")
-	run[bool](w.person, `person.find(".hits button", "upstairs").scrollIntoView(), true`)
 	call[bool](w.person, "press", ".hits button", "upstairs")
 	call[string](w.person, "says", ".log .msg", "upstairs")
 
 	run[bool](w.person, "history.back(), true")
-	w.expects(".hits :focus", "/upstairs/.test(e.textContent) && e.getBoundingClientRect().top < innerHeight", "true")
+	w.expects(".hits :focus", "/upstairs/.test(text(e)) && e.getBoundingClientRect().top < innerHeight", "true")
 	w.must(w.bob.Erase(ctx, w.conv, 2))
-	w.expects(status, "e.textContent", "24 messages")
+	w.expects(status, "text(e)", "24 messages")
 	call[bool](w.person, "fill", ".find input", "upstairs")
-	w.expects(status, "e.textContent + location.hash", "1 message#search?q=upstairs")
+	w.expects(status, "text(e) + location.hash", "1 message#search?q=upstairs")
 	w.reload()
-	w.expects(".hits mark", "e.textContent", "upstairs")
+	w.expects(".hits mark", "text(e)", "upstairs")
 }
 
 func wideMessage(w writer) {
@@ -156,7 +156,7 @@ func compactLayout(w writer) {
 	call[bool](w.person, "press", ".rowb", "Appearance")
 	call[bool](w.person, "press", `[aria-label="Message layout"] button`, "Compact")
 	w.load("")
-	w.expects(".msg.compact:last-child .name", "e.textContent", "You")
+	w.expects(".msg.compact:last-child .name", "text(e)", "You")
 	w.expects(".log", visible+" >= 16 && e.scrollHeight - e.scrollTop - e.clientHeight < 2", "true")
 	accessible(w.person)
 }

@@ -52,8 +52,7 @@ func (s *subscriber) titled(prefix string) {
 // rowMenu takes entries of the menu of a conversation's row, one after the other.
 func (s *subscriber) rowMenu(conv string, entries ...string) {
 	s.t.Helper()
-	run[bool](s.person, fmt.Sprintf(`person.until(() => person.find(".conv", %q)).then((row) =>
-		row.dispatchEvent(new MouseEvent("contextmenu", { bubbles: true, cancelable: true })))`, conv))
+	call[bool](s.person, "rightClick", ".conv", conv)
 	for _, entry := range entries {
 		call[bool](s.person, "press", ".menu button", entry)
 	}
@@ -121,7 +120,7 @@ func everyone(ann *subscriber, _ func(client.Message) chat.Seq) {
 
 	call[bool](ann.person, "open", "tea")
 	call[string](ann.person, "says", ".msg", "unheard")
-	run[any](ann.person, `document.querySelector(".talk textarea").focus(), true`)
+	call[bool](ann.person, "press", ".talk textarea")
 	call[bool](ann.person, "fill", talkBox, "@al")
 	call[string](ann.person, "says", "#offers li", "All members")
 	ann.shot("notify-offer")
@@ -144,7 +143,7 @@ func answersStay(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[string](ann.person, "says", ".replies", "1 reply")
 	call[string](ann.person, "says", threadBadge, "")
 	call[string](ann.person, "says", ".jumpup", "New replies")
-	ann.holds(`!person.find(".talk .msg, .conv", "An electric one")`)
+	ann.holds(`!driver.all(".talk .msg, .conv", "An electric one").length`)
 	ann.titled("(1) ")
 
 	call[bool](ann.person, "press", mentionsLink, "")
@@ -165,7 +164,7 @@ func answersStay(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[string](ann.person, "says", ".talk .msg[data-seq]", "Tea at five")
 	call[string](ann.person, "says", ".side .system", "Also sent to tea")
 	call[string](ann.person, "says", ".replies", "3 replies")
-	ann.holds(`!person.find(".talk .msg", "Bring it") && !document.querySelector(".also input").checked`)
+	ann.holds(`!driver.all(".talk .msg", "Bring it").length && !document.querySelector(".also input").checked`)
 	accessible(ann.person)
 	ann.shot("notify-thread")
 	ann.resize(window{width: 360, height: 740, dark: true})
@@ -177,12 +176,12 @@ func answersStay(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[string](ann.person, "says", ".replies", "2 replies")
 
 	call[bool](ann.person, "press", ".also button", "Following")
-	ann.holds(`document.querySelector(".also button").textContent.trim() === "Follow"`)
+	ann.holds(`driver.visibleText(document.querySelector(".also button")).trim() === "Follow"`)
 	call[bool](ann.person, "press", ".side .shut", "")
 	say(client.Message{Text: "Not for ann", Target: root, ThreadOnly: true})
 	say(client.Message{Text: "The end"})
 	call[string](ann.person, "says", ".conv", "The end")
-	ann.holds(fmt.Sprintf(`!document.querySelector(%q) && !person.find(".talk .msg", "deleted")`, threadBadge))
+	ann.holds(fmt.Sprintf(`!document.querySelector(%q) && !driver.all(".talk .msg", "deleted").length`, threadBadge))
 
 	ann.visit(fmt.Sprintf("%s/c/tea/%d", ann.n.URL(), first))
 	call[string](ann.person, "says", ".side .msg", "An electric one")
@@ -205,7 +204,7 @@ func longThread(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[string](ann.person, "says", ".conv", "The end")
 	call[bool](ann.person, "open", "tea")
 	call[string](ann.person, "says", ".replies", fmt.Sprint(answers, " replies"))
-	ann.holds(`!person.find(".talk .msg", "answer ")`)
+	ann.holds(`!driver.all(".talk .msg", "answer ").length`)
 	ann.rowMenu("tea", "Mark as read")
 	call[bool](ann.person, "gone", threadBadge)
 

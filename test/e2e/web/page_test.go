@@ -3,18 +3,14 @@
 package web
 
 import (
-	"fmt"
 	"os"
-	"os/exec"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -123,21 +119,10 @@ func accessible(p *person) {
 	p.resize(p.window)
 }
 
-var readAxe = sync.OnceValues(func() ([]byte, error) {
-	const root = "../../.."
-	if out, err := exec.Command("make", "-C", root, "web/node_modules").CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("%w\n%s", err, out)
-	}
-	return os.ReadFile(root + "/web/node_modules/axe-core/axe.min.js")
-})
-
 // axe gives the script of axe-core, which npm brings.
 func axe(t *testing.T) string {
 	t.Helper()
-	if browsertest.Installed("npm") == "" || browsertest.Installed("make") == "" {
-		require.Missing(t, "npm or make")
-	}
-	script, err := readAxe()
+	script, err := os.ReadFile(browsertest.NPMFile(t, "axe-core/axe.min.js"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -99,7 +99,7 @@ func (s circle) directly() {
 	s.ann.do("press", ".personal summary", "bob")
 	s.bob.do("goTo", "/#settings/devices")
 	s.bob.do("press", ".personal summary", "Safety number")
-	if his, hers := s.bob.do("says", ".personal .sr", ""), s.ann.do("says", ".personal .sr", ""); his != hers {
+	if his, hers := s.bob.do("says", ".personal .spelled", ""), s.ann.do("says", ".personal .spelled", ""); his != hers {
 		s.t.Errorf("bob's code is %q, and ann sees %q", his, hers)
 	}
 	s.ann.shot("direct")

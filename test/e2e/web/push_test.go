@@ -243,7 +243,7 @@ func TestNotificationsWithoutPush(t *testing.T) {
 	})(new AudioContext())`
 	ask(ann.person, runtime.Evaluate, runtime.EvaluateParams{Expression: running, UserGesture: new(true), AwaitPromise: new(true)})
 	run[any](ann.person, `self.tones = 0, OscillatorNode.prototype.connect = (to) => (tones++, to), true`)
-	ask(ann.person, runtime.Evaluate, runtime.EvaluateParams{Expression: `person.press("label.rowb", "Sound")`, UserGesture: new(true)})
+	call[bool](ann.person, "press", "label.rowb", "Sound")
 	ann.holds("tones === 2")
 	run[any](ann.person, `document.hasFocus = () => false, performance.now = Date.now, true`)
 	ann.say("ops", "good morning")

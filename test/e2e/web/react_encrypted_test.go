@@ -6,24 +6,12 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/input"
 )
-
-// swipeOver puts a finger on an element, moves it by a number of pixels, and lifts it.
-func swipeOver(p *person, selector, text string, dx, dy float64) {
-	p.t.Helper()
-	at := inPage[[]float64](p, "center", selector, text)
-	command(p, input.DispatchTouchEvent, input.DispatchTouchEventParams{Type: "touchStart", TouchPoints: []*input.TouchPoint{{X: at[0], Y: at[1]}}})
-	if dx != 0 || dy != 0 {
-		command(p, input.DispatchTouchEvent, input.DispatchTouchEventParams{Type: "touchMove", TouchPoints: []*input.TouchPoint{{X: at[0] + dx, Y: at[1] + dy}}})
-	}
-	command(p, input.DispatchTouchEvent, input.DispatchTouchEventParams{Type: "touchEnd", TouchPoints: []*input.TouchPoint{}})
-}
 
 // reactEncrypted uses an encrypted conversation on a touch screen.
 func reactEncrypted(t *testing.T, s *reactSite, eve *person) {
 	t.Helper()
-	tap := func(selector, text string) { t.Helper(); swipeOver(eve, selector, text, 0, 0) }
+	tap := func(selector, text string) { t.Helper(); call[bool](eve, "press", selector, text) }
 	check := func() {
 		t.Helper()
 		call[string](eve, "says", ".chatnode-reaction[aria-pressed=true]", "👍 1")
@@ -31,11 +19,11 @@ func reactEncrypted(t *testing.T, s *reactSite, eve *person) {
 		call[string](eve, "says", "[data-state=sent] .chatnode-text", "A classified answer")
 		inPage[string](eve, "photo", ".chatnode-photo")
 		eve.shot("react encrypted")
-		tap(".chatnode-photo", "")
+		tap(".chatnode-photo:first-child", "")
 		inPage[string](eve, "photo", ".chatnode-viewer")
-		swipeOver(eve, ".chatnode-stage", "", -120, 0)
+		call[bool](eve, "swipe", ".chatnode-stage", -120, 0)
 		call[string](eve, "says", ".chatnode-viewer h2", "classified-2.png")
-		swipeOver(eve, ".chatnode-stage", "", 0, 120)
+		call[bool](eve, "swipe", ".chatnode-stage", 0, 120)
 		call[bool](eve, "gone", ".chatnode-viewer")
 		call[bool](eve, "fill", "textarea", "A classified draft")
 		run[bool](eve, `dispatchEvent(new Event("pagehide"))`)
@@ -51,7 +39,7 @@ func reactEncrypted(t *testing.T, s *reactSite, eve *person) {
 	inPage[bool](eve, "begin")
 	tap(".chatnode-item", "fay")
 	tap(".chatnode-actions", "")
-	inPage[[]float64](eve, "center", "[role=menu]", "")
+	call[string](eve, "says", "[role=menu]", "")
 	eve.shot("react touch menu")
 	tap("dialog button", "👍")
 	call[string](eve, "says", ".chatnode-reaction", "👍 1")

@@ -56,7 +56,7 @@ func reactMedia(t *testing.T, s *reactSite, ann *person) {
 	call[bool](ann, "plays", "audio")
 	accessible(ann)
 	shots(ann, "react media")
-	call[bool](ann, "press", ".chatnode-photo", "")
+	call[bool](ann, "press", ".chatnode-photo:first-child", "")
 	call[bool](ann, "imageHeight", ".chatnode-viewer img", 2160)
 	accessible(ann)
 	shots(ann, "react viewer")

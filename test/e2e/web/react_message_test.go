@@ -13,9 +13,10 @@ import (
 // openMessageMenu opens the menu of the message with a text, and returns the labels of its actions.
 func openMessageMenu(p *person, text string) string {
 	p.t.Helper()
-	const script = `person.until(() => person.find(".chatnode-text", %q)?.closest(".chatnode-message").querySelector(".chatnode-actions"))
-		.then((button) => (button.focus(), button.click(), person.says("[role=menu]", "")))
-		.then(() => [...document.querySelectorAll("[role=menuitem]")].map((item) => item.textContent).join(", "))`
+	const script = `driver.click(() =>
+			driver.locate(".chatnode-text", %q)().flatMap((e) => e.closest(".chatnode-message").querySelector(".chatnode-actions") ?? []))
+		.then(() => person.says("[role=menu]"))
+		.then(() => driver.all("[role=menuitem]").map(driver.visibleText).join(", "))`
 	return run[string](p, fmt.Sprintf(script, text))
 }
 

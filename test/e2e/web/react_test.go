@@ -81,7 +81,7 @@ func reactFeatures(t *testing.T, s *reactSite, ann *person) {
 	inPage[bool](ann, "visibility", "hidden") // the client sends any waiting read position
 	sendAs(t, bob, client.Message{Conv: "tea", Text: "bob #2"})
 	call[string](ann, "says", ".chatnode-item:has([aria-label='2 unread messages'])", "bob #2")
-	call[string](ann, "says", "[aria-live=polite]", "bob #2")
+	call[bool](ann, "announces", "[aria-live=polite]", "bob #2")
 	inPage[bool](ann, "visibility", "visible")
 	call[bool](ann, "gone", "[aria-current] .chatnode-badge")
 
@@ -92,8 +92,7 @@ func reactFeatures(t *testing.T, s *reactSite, ann *person) {
 	noError(t, bob.Mark(t.Context(), wire.Mark{Conv: "tea", Read: root + 2}))
 	call[string](ann, "says", "[data-state=read]", "Read")
 
-	run[any](ann, `person.find(".chatnode-message button", "Reply").focus()`)
-	call[bool](ann, "press", ".chatnode-message button", "Reply")
+	call[bool](ann, "press", fmt.Sprintf(`li:has([data-end="%d"]) .chatnode-message button`, root), "Reply")
 	call[string](ann, "focused", "Write a reply")
 	inPage[bool](ann, "post", threadPane, "Green or black?")
 	call[string](ann, "says", mainPane+" button", "1 reply")
@@ -144,12 +143,14 @@ func reactInput(t *testing.T, s *reactSite, ann *person) {
 	}
 
 	call[bool](ann, "fill", "textarea", "にほん")
-	for _, key := range []map[string]any{{"isComposing": true}, {"keyCode": 229}, {"shiftKey": true}} {
-		call[bool](ann, "key", "textarea", "Enter", key)
+	for _, key := range []map[string]any{{"isComposing": true}, {"keyCode": 229}} {
+		call[bool](ann, "composingEnter", key)
 		if run[string](ann, `document.querySelector("textarea").value`) != "にほん" {
 			t.Fatalf("Enter with %v sent the message", key)
 		}
 	}
+	call[bool](ann, "key", "textarea", "Enter", map[string]bool{"shiftKey": true})
+	writer{person: ann}.expects("textarea", "e.value", "にほん\n")
 	inPage[bool](ann, "post", mainPane, strings.Repeat("long ", 25_000))
 	call[string](ann, "says", ".chatnode-composer [role=alert]", "too long")
 	call[string](ann, "filled", "textarea")

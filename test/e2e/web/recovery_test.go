@@ -117,7 +117,7 @@ func (w mailWalk) addAddress(s, signedOut screen) {
 	s.see("error.linkExpired")
 	s.load("/#settings/email")
 	s.see("address.primary")
-	s.show(".cards .tool", "address.removeEffect")
+	s.show(".cards li:first-child .tool", "address.removeEffect")
 	s.tap("dialog .stop")
 	run[bool](s.person, `person.until(() => document.querySelectorAll(".cards li").length === 1)`)
 }

@@ -26,7 +26,7 @@ func TestSearchOperatorsAndWordForms(t *testing.T) {
 	create("x2", "Office", "Who took my Battery?")
 	call[string](ann, "says", ".list", "Office")
 
-	const box, text = ".list .seek input", "e.textContent.trim()"
+	const box, text = ".list .seek input", "text(e).trim()"
 	w.clicks(box)
 	w.types("batteries")
 	w.expects(".finder mark", text, "Battery|batteries|battery")

@@ -110,12 +110,12 @@ func forward(s teaRoom) {
 	if menu := call[string](s.ann, "says", ".menu", "Delete"); strings.Contains(menu, "Edit") {
 		s.ann.t.Errorf("ann is offered to edit the words of cas: %q", menu)
 	}
-	call[bool](s.ann, "key", ".menu button", "Escape")
+	call[bool](s.ann, "key", ".menu", "Escape")
 }
 
 func save(s teaRoom) {
 	call[bool](s.bob, "choose", "News of Tea", "Save message")
-	call[string](s.bob, "says", ".conv", "Saved messages")
+	call[bool](s.bob, "showList")
 	call[bool](s.bob, "press", ".conv", "Saved messages")
 	call[string](s.bob, "says", ".who", "Only visible to you")
 	call[string](s.bob, "says", ".from a", "Tea")
@@ -136,18 +136,14 @@ func whoReacted(s teaRoom) {
 	s.ann.visit(s.url + "/c/tea")
 	call[bool](s.ann, "press", ".reactions button", "👍")
 	call[string](s.ann, "says", ".reactions", "👍 2")
-	hint := run[string](s.ann, `(async () => {
-		const button = person.find(".reactions button", "👍");
-		return person.until(() => {
-			button.closest(".msg").dispatchEvent(new PointerEvent("pointerenter", { pointerType: "mouse" }));
-			button.querySelector(".hinted")?.dispatchEvent(new PointerEvent("pointermove", { bubbles: true }));
-			return button.querySelector(".hinted")?.title;
-		});
-	})()`)
+	hint := run[string](s.ann, `person.until(async () => {
+		await person.hover(".reactions button", "👍");
+		return person.find(".reactions button", "👍").querySelector(".hinted")?.title;
+	})`)
 	if hint != "You and bob" {
 		s.ann.t.Errorf("the hint is %q", hint)
 	}
-	run[bool](s.ann, `person.find(".reactions button", "🎉").dispatchEvent(new PointerEvent("contextmenu", { bubbles: true, cancelable: true }))`)
+	call[bool](s.ann, "rightClick", ".reactions button", "🎉")
 	if list := call[string](s.ann, "says", ".picks", "cas"); strings.Contains(list, "bob") {
 		s.ann.t.Errorf("under 🎉 stand %q", list)
 	}
@@ -159,8 +155,8 @@ func whoReacted(s teaRoom) {
 	call[bool](s.ann, "gone", "dialog")
 
 	call[string](s.bob, "says", ".reactions", "🎉 1")
-	run[bool](s.bob, `person.find(".reactions button", "🎉").dispatchEvent(new PointerEvent("pointerdown", { bubbles: true, pointerType: "touch" }))`)
-	call[string](s.bob, "says", ".picks", "cas") // by a long press
+	call[bool](s.bob, "longPress", ".reactions button", "🎉", ".picks")
+	call[string](s.bob, "says", ".picks", "cas")
 	s.bob.shot("reacted by a long press")
 	call[bool](s.bob, "press", "dialog .btn.main", "Done")
 

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/input"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 )
@@ -80,28 +78,28 @@ func sidebarByDefault(w writer) {
 	w.createRows("ann", 0, 6)
 	w.expects(".list:not(.sidebar)", `e.querySelectorAll(".conv").length`, "6")
 	w.reload()
-	w.expects(".sidebar .conv", "e.textContent", "row0|row1|row2|row3|row4|row5")
+	w.expects(".sidebar .conv", "text(e)", "row0|row1|row2|row3|row4|row5")
 	w.newDeviceShows("list sidebar")
 
 	w.must(w.bob.Create(w.t.Context(), client.Conversation{Conv: "lobby", Kind: chat.Channel, Title: "Lobby", Listed: true}))
 	newcomer := writer{person: open(chromium(w.t), w.t, w.cluster.Nodes[0].URL()+"/", laptop())}
 	call[bool](newcomer.person, "register", "cas")
 	newcomer.expects(".list", "e.className", "list sidebar")
-	newcomer.expects(".list-footer", "e.children.length", "0") // a member gets no link to the console
+	newcomer.expects(".list-footer", "e.children.length", "0 (hidden)") // a member gets no link to the console
 }
 
 func sidebarArrowKeys(w writer) {
 	const tabStops = `.conversations :is(a, button):not([tabindex="-1"])`
 	w.receives("the question")
 	w.load("")
-	w.expects(tabStops, "e.textContent", "row0")
+	w.expects(tabStops, "text(e)", "row0")
 	w.clicks(".list .seek input")
 	for _, step := range [][2]string{
 		{"ArrowDown", "Channels"}, {"ArrowRight", "Options for the section Channels"}, {"ArrowDown", "row0"}, {"End", "row5"},
 		{"ArrowRight", "Options for row5"}, {"ArrowLeft", "row5"}, {"ArrowUp", "row4"}, {"Home", "Channels"},
 	} {
 		w.presses(step[0])
-		w.expects(":focus, "+tabStops, "e.ariaLabel ?? e.querySelector('.cut').textContent", step[1])
+		w.expects(":focus, "+tabStops, "e.ariaLabel ?? text(e.querySelector('.cut'))", step[1])
 	}
 	accessible(w.person)
 }
@@ -109,7 +107,7 @@ func sidebarArrowKeys(w writer) {
 func shortcutsFollowTheScreen(w writer) {
 	leads := func(key string, unread bool, want string) {
 		w.t.Helper()
-		call[bool](w.person, "key", "body", key, map[string]bool{"altKey": true, "shiftKey": unread})
+		call[bool](w.person, "key", "", key, map[string]bool{"altKey": true, "shiftKey": unread})
 		w.expects(".conv[aria-current]", "e.pathname", "/c/"+want)
 	}
 	for conv, settings := range map[string]string{
@@ -133,10 +131,10 @@ func shortcutsFollowTheScreen(w writer) {
 func focusIsKept(w writer) {
 	enter := func(selector, text string) {
 		w.t.Helper()
-		run[bool](w.person, fmt.Sprintf("person.until(() => person.find(%q, %q)).then((e) => !e.focus())", selector, text))
-		w.stroke(input.DispatchKeyEventParams{Key: "Enter", Text: "\r"})
+		call[bool](w.person, "focus", selector, text)
+		w.presses("Enter")
 	}
-	onQuestion := func() { w.t.Helper(); w.expects(".talk .msg:focus .text", "e.textContent", "the question") }
+	onQuestion := func() { w.t.Helper(); w.expects(".talk .msg:focus .text", "text(e)", "the question") }
 	w.load("")
 	call[bool](w.person, "write", "mine")
 	call[string](w.person, "says", ".msg[data-seq]", "mine")
@@ -186,5 +184,5 @@ func chosenListStays(w writer) {
 	w.requestAs("ann", http.MethodPut, "/v1/settings/sidebar", `{}`) // as release 0.6.0 stores that choice
 	w.newDeviceShows("list")
 	w.load("")
-	w.expects(`.conversations a:not([tabindex="-1"]) b`, "e.textContent", "row0")
+	w.expects(`.conversations a:not([tabindex="-1"]) b`, "text(e)", "row0")
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -20,10 +21,13 @@ func TestSSOInOtherEngines(t *testing.T) {
 			v.visit(f.url + "/")
 			v.await(`person.says(".providers", "Continue with Kettle & Leaf")`)
 			saveShot(t, "company in "+name, func() []byte { return drive[[]byte](v, takeScreenshot, object{"full": false}) })
-			v.click(".providers a", "")
+			v.await(`person.hover(".providers a")`)
+			// The driver cannot await input that replaces its document.
+			v.send(browsertest.Input{Type: "mousePressed", Button: "left"}, browsertest.Input{Type: "mouseReleased"})
 			v.arrivesAt("#username")
-			// The answer is not awaited, since the document may be gone before it. The next step fails if the form was not sent.
-			_ = v.driver.script(`document.querySelector("#username").value = "ann"; document.forms[0].submit();`, new(any))
+			v.attach()
+			v.click("#username", "")
+			v.keys("ann" + enter)
 			v.arrivesAt(".list")
 		})
 	}

@@ -115,15 +115,12 @@ func (p *person) once(what, script string) {
 // continueAs presses the button, logs in at the provider, and waits for an element of the page that this leads to.
 func (p *person) continueAs(name, selector string) {
 	p.t.Helper()
-	p.once("the button", `document.querySelector(".providers a")?.textContent.includes("Continue with Kettle & Leaf")`)
-	// Neither press is awaited, since its document may be gone before the answer.
-	_, _ = chromedp.Run(p.ctx, chromedp.Evaluate[any](`document.querySelector(".providers a").click()`))
-	p.once("the provider's form", `document.querySelector("#username") && document.readyState === "complete"`)
-	_, _ = chromedp.Run(p.ctx, chromedp.Evaluate[any](fmt.Sprintf(`document.querySelector("#username").value = %q; document.forms[0].submit()`, name)))
+	p.replaceDocument(`person.press(".providers a", "Continue with Kettle & Leaf")`)
+	call[bool](p, "fill", "#username", name)
+	run[any](p, `void setTimeout(driver.key, 0, "Enter")`) // not awaited, because the document may be gone before the answer
 	p.once("the page", fmt.Sprintf("document.querySelector(%q)", selector))
-	if _, err := chromedp.Run(p.ctx, chromedp.Evaluate[any](personJS)); err != nil {
-		p.t.Fatal(err)
-	}
+	p.attach()
+	call[string](p, "says", selector, "")
 }
 
 // terminal runs a command. answer gets the second line of what it tells the user, unless it is nil.

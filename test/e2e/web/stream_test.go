@@ -50,7 +50,7 @@ func TestStreamedMessage(t *testing.T) {
 	noError(t, err)
 	ann.visit(n.URL() + "/c/" + string(conv))
 	call[string](ann, "says", ".msg", "Ask me anything.")
-	call[string](ann, "says", "p.sr[aria-live]", "")
+	call[bool](ann, "announces", "p.sr[aria-live]", "")
 	run[any](ann, recordAnnouncements)
 	update := func(seq chat.Seq, text string, more bool) {
 		_, err := bot.EditMessage(t.Context(), conv, seq, client.Revision{Text: text, More: more, ContentType: "text/markdown"})
@@ -67,7 +67,7 @@ func TestStreamedMessage(t *testing.T) {
 	ann.shot("streaming")
 	update(ack.Seq, text+"Then enjoy it.", false)
 	call[bool](ann, "gone", ".stream-status")
-	call[string](ann, "says", "p.sr[aria-live]", "Green tea needs")
+	call[bool](ann, "announces", "p.sr[aria-live]", "Green tea needs")
 	if got := run[[]string](ann, "announced"); len(got) != 1 {
 		t.Errorf("a screen reader announces %q, want only the finished message", got)
 	}

@@ -13,7 +13,7 @@ func threadsView(w writer) {
 	}
 	listed := func(want string) {
 		w.t.Helper()
-		w.expects(".threads li", `e.className + e.querySelector(".latest").textContent.split(":")[1]`, want)
+		w.expects(".threads li", `e.className + text(e.querySelector(".latest")).split(":")[1]`, want)
 	}
 	w.receives("Lunch?")
 	call[bool](w.person, "press", threadsLink, "")
@@ -35,9 +35,9 @@ func threadsView(w writer) {
 	w.clicks(`.threads li:last-child [aria-label="Unfollow thread"]`)
 	listed(" pizza")
 	w.load("/thread/2")
-	w.expects(".also button", "e.textContent.trim()", "Follow")
+	w.expects(".also button", "text(e).trim()", "Follow")
 	w.clicks(".also button")
-	w.expects(".also button", "e.textContent.trim()", "Following")
+	w.expects(".also button", "text(e).trim()", "Following")
 	w.clicks(threadsLink)
 	listed(" pizza| thanks")
 	w.becomes(chat.NoRole)

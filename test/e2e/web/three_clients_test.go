@@ -170,7 +170,7 @@ func (s trio) agree(t *testing.T, rounds int) {
 		t.Fatalf("the React components show %q, want %d different messages", want, 3*rounds)
 	}
 	const script = `person.same = (selector, want) => person.until(() =>
-		[...document.querySelectorAll(selector)].map((e) => e.textContent).filter((text) => /^\w+ #\d$/.test(text)).join() === want.join()); 0`
+		[...document.querySelectorAll(selector)].map(driver.visibleText).filter((text) => /^\w+ #\d$/.test(text)).join() === want.join()); 0`
 	for selector, p := range map[string]*person{".talk .msg .text": s.web, "[data-testid=chatnode-text]": s.native} {
 		run[any](p, script)
 		call[bool](p, "same", selector, want)

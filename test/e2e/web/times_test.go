@@ -25,6 +25,9 @@ import (
 //go:embed testdata/arrival.js
 var arrivalJS string
 
+//go:embed testdata/times.js
+var timesJS string
+
 // ask sends a command of the browser's protocol to the page, and gives the answer.
 func ask[P, R any](p *person, c cdp.Command[P, R], params P) R {
 	p.t.Helper()
@@ -124,7 +127,7 @@ func measure(t *testing.T, ann *person, url string) {
 	ann.visit(url + "/c/orders")
 	call[[]string](ann, "sees", 30, "order")
 
-	times := call[map[string][2]float64](ann, "times")
+	times := run[map[string][2]float64](ann, timesJS+"person.times()")
 	for _, what := range slices.Sorted(maps.Keys(times)) {
 		limit := map[string]int{"key to letter": 16, "send to bubble": 16, "switch conversation": 100}[what]
 		t.Logf("%-24s %7.1f ms in the median, %.1f at worst, at most %d", what, times[what][0], times[what][1], limit)

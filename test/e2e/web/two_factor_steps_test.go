@@ -106,7 +106,7 @@ func (s screen) enterCode(field, code, appears string) {
 func (s screen) saveCodes(appears string) []string {
 	s.t.Helper()
 	s.see(".factor-codes")
-	codes := run[[]string](s.person, `[...document.querySelectorAll(".factor-codes li")].map((item) => item.textContent)`)
+	codes := run[[]string](s.person, `[...document.querySelectorAll(".factor-codes li")].map(driver.visibleText)`)
 	s.tap("twoFactor.codesSaved")
 	s.show("common.done", appears)
 	return codes

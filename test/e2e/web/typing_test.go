@@ -52,6 +52,7 @@ func TestSearchEmojiAndDrafts(t *testing.T) {
 			w.receives("Which tea?")
 			second := writer{within(t, other), c, bob, w.conv}
 			for _, device := range []writer{w, second} {
+				call[bool](device.person, "showList")
 				call[bool](device.person, "press", ".conv b", tt.conv)
 				call[string](device.person, "says", ".talk .bar", tt.conv)
 			}
@@ -67,18 +68,18 @@ func searchWhileTyping(w, _ writer) {
 	const ctrl = 2
 	w.stroke(input.DispatchKeyEventParams{Key: "k", Code: "KeyK", Modifiers: ctrl})
 	w.types("ke")
-	w.expects(".finder .conv b, .finder mark", "e.textContent", "kettles|Kettlemaker|kettle")
+	w.expects(".finder .conv b, .finder mark", "text(e)", "kettles|Kettlemaker|kettle")
 	w.shot("search by prefix")
 	accessible(w.person)
 	w.stroke(input.DispatchKeyEventParams{Key: "k", Code: "KeyK", Modifiers: ctrl}) // the narrow window has hidden the list
 	w.types("kett wat")                                                             // replaces the selected query
-	w.expects(".finder .conv b, .finder mark", "e.textContent", "water|Kettlemaker|kettle|water")
+	w.expects(".finder .conv b, .finder mark", "text(e)", "water|Kettlemaker|kettle|water")
 	w.types(" h")
-	w.expects(".finder mark", "e.textContent", "water|hot|Kettlemaker|kettle|has|water")
+	w.expects(".finder mark", "text(e)", "water|hot|Kettlemaker|kettle|has|water")
 	w.types("a")
-	w.expects(".finder mark", "e.textContent", "kettle|has|water")
+	w.expects(".finder mark", "text(e)", "kettle|has|water")
 	w.presses("Enter")
-	w.expects(".main-page mark", "e.textContent", "kettle|has|water")
+	w.expects(".main-page mark", "text(e)", "kettle|has|water")
 	w.presses("ArrowDown")
 	w.clicks(".hits :focus")
 	w.expects("body", "location.pathname", "/c/kettles/3")
@@ -89,14 +90,14 @@ func marksOfWriting(w, _ writer) {
 	w.pastes(text)
 	w.presses("Enter")
 	w.sent(text)
-	w.expects(".mine :is(blockquote, em, s, .md li)", "e.localName + ' ' + e.textContent", "blockquote Which tea?|em Green|s five|li 5 cups|li a pot")
+	w.expects(".mine :is(blockquote, em, s, .md li)", "e.localName + ' ' + text(e)", "blockquote Which tea?|em Green|s five|li 5 cups|li a pot")
 	call[string](w.person, "says", ".conv[aria-current]", "> Which tea? Green, at ~~five~~ six")
 	w.shot("marks of writing")
 }
 
 func emojiByName(w, phone writer) {
 	w.types("At 10:30:15 `:tada:` :teap")
-	w.expects("#offers li", "e.textContent", "🫖:teapot:")
+	w.expects("#offers li", "text(e)", "🫖:teapot:")
 	w.shot("emoji offers")
 	w.presses("Enter")
 	w.types(" :tada:")
@@ -109,10 +110,10 @@ func emojiByName(w, phone writer) {
 	call[string](w.person, "says", ".picker h2", "Flags")
 	w.shot("emoji picker")
 	w.types("tea")
-	w.expects(".signs button:nth-child(-n+2)", "e.textContent", "🍵|🫖")
+	w.expects(".signs button:nth-child(-n+2)", "text(e)", "🍵|🫖")
 	accessible(w.person)
 	w.presses("ArrowDown", "ArrowRight")
-	w.stroke(input.DispatchKeyEventParams{Key: "Enter", Text: "\r"})
+	w.presses("Enter")
 	w.types(" :D")
 	w.expects(talkBox+", .menu", "e.value", "🫖 :D")
 	w.presses("Enter")
@@ -122,7 +123,7 @@ func emojiByName(w, phone writer) {
 		run[bool](phone.person, `dispatchEvent(new Event("focus"))`)
 		call[bool](phone.person, "menu", "Which tea?")
 		row := call[string](phone.person, "says", ".quick", "")
-		call[bool](phone.person, "key", ".menu button", "Escape")
+		call[bool](phone.person, "key", ".menu", "Escape")
 		call[bool](phone.person, "gone", ".menu")
 		if !strings.HasPrefix(row, "🫖🎉👍") {
 			return fmt.Errorf("the phone offers %s", row)
@@ -159,7 +160,7 @@ func draftsFollow(w, phone writer) {
 	call[bool](w.person, "choose", "Which tea?", "Reply")
 	w.clicks(talkBox)
 	w.types("Gre")
-	phone.expects(talkBox+", .context .soft", "e.value ?? e.textContent", "Which tea?|Gre")
+	phone.expects(talkBox+", .context .soft", "e.value ?? text(e)", "Which tea?|Gre")
 	call[bool](phone.person, "fill", talkBox, "Green")
 	w.expects(talkBox, "e.value", "Green")
 	call[bool](phone.person, "press", ".composer .go", "")

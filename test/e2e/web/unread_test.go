@@ -14,7 +14,7 @@ import (
 func nothingIsLost(ann *subscriber, say func(client.Message) chat.Seq) {
 	w, home := writer{person: ann.person}, ann.n.URL()+"/"
 	ann.visit(home)
-	w.expects(".hits mark", "e.textContent", "needle") // of the previous step
+	w.expects(".hits mark", "text(e)", "needle") // of the previous step
 	call[bool](ann.person, "fill", ".seek input", "needle from:Nobody")
 	call[string](ann.person, "says", ".finder [role=status]", "No one named")
 	call[bool](ann.person, "fill", ".seek input", "")
@@ -25,7 +25,7 @@ func nothingIsLost(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[bool](ann.person, "writeIn", ".side", "Which page?")
 	call[string](ann.person, "says", ".side .msg[data-seq]", "Which page?")
 	say(client.Message{Text: "The last page", Target: root, ThreadOnly: true})
-	call[string](ann.person, "says", ".side [aria-live=polite]", "The last page")
+	call[bool](ann.person, "announces", ".side [aria-live=polite]", "The last page")
 	w.clicks(".side textarea")
 	w.presses("ArrowUp")
 	w.expects(".side textarea", "e.value", "Which page?")
@@ -42,7 +42,7 @@ func nothingIsLost(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[string](ann.person, "says", ".conv", "Draft reply")
 	call[string](ann.person, "says", `.conv .badge[aria-label*="unread"]`, "")
 	ann.visit(home + "c/tea") // the conversation opens before the current list arrives
-	w.expects(".log .unread + .msg .text", "e.textContent", "Please sign this")
+	w.expects(".log .unread + .msg .text", "text(e)", "Please sign this")
 
 	ann.visit(home)
 	ann.rowMenu("tea", "Archive")

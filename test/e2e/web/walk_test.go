@@ -202,9 +202,9 @@ func (s screen) goTo(path, appears string) {
 	s.see(appears)
 }
 
-// openMenu opens the menu of an element with a long press (pointerdown) or a right click (contextmenu).
-func (s screen) openMenu(selector, event string) {
+// openMenu opens the menu of a message with a long press.
+func (s screen) openMenu(selector string) {
 	s.t.Helper()
-	call[bool](s.person, "dispatchPointer", s.target(selector, ""), event)
+	call[bool](s.person, "longPress", selector+" .meta", "", ".menu button")
 	s.see(".menu button")
 }

@@ -183,6 +183,6 @@ func TestWebhookTakeover(t *testing.T) {
 	call[bool](ann, "press", ".page .btn.main", "")
 	call[string](ann, "says", ".page", "incoming webhooks no longer work")
 	ann.visit(n.URL() + "/c/ops")
-	ann.once("the second notice", `document.querySelector(".talk")?.textContent.split("stopped because").length === 3`)
+	ann.once("the second notice", `driver.visibleText(document.querySelector(".talk")).split("stopped because").length === 3`)
 	ann.shot("notices about a webhook")
 }

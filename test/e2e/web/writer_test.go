@@ -21,8 +21,7 @@ const (
 	threadBox = ".side .composer textarea"
 )
 
-// writer is ann with a real keyboard and mouse, in a channel of bob's whose first message has seq 2.
-// Events made by a script would neither type nor move the focus.
+// writer is ann in a channel of bob's whose first message has seq 2.
 type writer struct {
 	*person
 	cluster *clustertest.Cluster
@@ -70,7 +69,7 @@ func (w writer) types(text string) {
 func (w writer) presses(keys ...string) {
 	w.t.Helper()
 	for _, key := range keys {
-		w.stroke(input.DispatchKeyEventParams{Key: key, Code: key})
+		call[bool](w.person, "key", "", key)
 	}
 }
 
@@ -82,18 +81,18 @@ func (w writer) pastes(text string) {
 // clicks near the right edge of an element.
 func (w writer) clicks(selector string) {
 	w.t.Helper()
-	w.expects(selector, "e.offsetWidth > 0", "true")
-	at := run[struct{ Right, Y, Height float64 }](w.person, fmt.Sprintf("document.querySelector(%q).getBoundingClientRect().toJSON()", selector))
-	event := input.DispatchMouseEventParams{Type: "mousePressed", X: at.Right - 10, Y: at.Y + at.Height/2, Button: "left", ClickCount: 1}
-	command(w.person, input.DispatchMouseEvent, event)
-	event.Type = "mouseReleased"
-	command(w.person, input.DispatchMouseEvent, event)
+	call[bool](w.person, "press", selector, "", map[string]bool{"atEnd": true})
 }
 
 // expects waits until an expression gives want for the elements e of a selector, joined by |.
+// The expression can use text(e) for the visible text. A hidden element adds a mark to any result that is not empty.
 func (w writer) expects(selector, expression, want string) {
 	w.t.Helper()
-	script := fmt.Sprintf(`[...document.querySelectorAll(%q)].map((e) => %s).join("|")`, selector, expression)
+	script := fmt.Sprintf(`driver.all(%q).map((e) => {
+		const text = driver.visibleText;
+		const result = (%s) ?? "";
+		return result === "" || driver.isVisible(e) ? result : result + " (hidden)";
+	}).join("|")`, selector, expression)
 	clustertest.Until(w.t, selector, func() error {
 		if got := run[string](w.person, script); got != want {
 			return fmt.Errorf("%s = %q, want %q", expression, got, want)

@@ -75,20 +75,20 @@ func layoutsAndInputMethods(w writer) {
 	w.clicks(".log")
 	w.presses("ArrowUp")
 	w.stroke(input.DispatchKeyEventParams{Key: "к", Code: "KeyR", Text: "к"})
-	w.expects(".context b", "e.textContent", "Reply to Bob")
+	w.expects(".context b", "text(e)", "Reply to Bob")
 	w.expects(talkBox, "e.matches(':focus') + e.value", "true")
 
 	const ctrl, composing = 2, 229
 	w.stroke(input.DispatchKeyEventParams{Key: "л", Code: "KeyK", Modifiers: ctrl})
 	w.types("lay")
-	w.expects(".finder .conv b", "e.textContent", "layouts")
+	w.expects(".finder .conv b", "text(e)", "layouts")
 	w.stroke(input.DispatchKeyEventParams{Key: "Enter", WindowsVirtualKeyCode: composing})
 	w.expects(".seek input", "e.value", "lay")
 }
 
 func mentionsByIDAndName(w writer) {
 	w.types("(@ива")
-	w.expects("#offers small", "e.textContent", "staff:7")
+	w.expects("#offers small", "text(e)", "staff:7")
 	w.shot("writing offers")
 	w.presses("Enter")
 	w.expects(talkBox, "e.value", "(@staff:7 ")
@@ -98,7 +98,7 @@ func mentionsByIDAndName(w writer) {
 	const text = "@Аня, not `@bob` or @nobody."
 	call[bool](w.person, "write", text)
 	w.sent(text, "staff:7")
-	w.expects(".msg[data-seq] .at", "e.textContent", "@Аня Иванова")
+	w.expects(".msg[data-seq] .at", "text(e)", "@Аня Иванова")
 	w.presses("ArrowUp")
 	call[bool](w.person, "fill", talkBox, text+" @bob.")
 	call[string](w.person, "says", ".composer .left", "will find this under Mentions")
@@ -117,13 +117,13 @@ func mentionsBeyondTheRoster(w writer) {
 	call[string](w.person, "says", ".who", "504 members")
 	call[bool](w.person, "write", "@zoe@example.org: look")
 	w.sent("@zoe@example.org: look", "zoe@example.org")
-	w.expects(".at", "e.textContent", "@zoe@example.org")
+	w.expects(".at", "text(e)", "@zoe@example.org")
 	call[bool](w.person, "write", "@zoe@example.org @m99 @eve.")
 	call[string](w.person, "says", ".composer .left", "Not notified: @eve.")
 }
 
 func enterTakesWhatIsShown(w writer) {
-	w.expects(".msg .name", "e.textContent", "Bob")
+	w.expects(".msg .name", "text(e)", "Bob")
 	w.clicks(`[aria-label="New conversation"]`)
 	w.clicks("#people")
 	w.types("bo")
@@ -131,8 +131,10 @@ func enterTakesWhatIsShown(w writer) {
 	w.types("dan")
 	w.expects("#people", "e.validity.valid", "false")
 	w.presses("Enter")
-	w.clicks(".list")
-	w.expects(".pills bdi, dialog [aria-pressed=true]", "e.textContent", "Direct message|Bob|dan")
+	for _, kind := range []input.DispatchMouseEventType{"mousePressed", "mouseReleased"} { // beside the dialog
+		command(w.person, input.DispatchMouseEvent, input.DispatchMouseEventParams{Type: kind, X: 100, Y: 400, Button: "left", ClickCount: 1})
+	}
+	w.expects(".pills bdi, dialog [aria-pressed=true]", "text(e)", "Direct message|Bob|dan")
 	call[string](w.person, "says", "dialog .error", "No one has signed in as dan")
 	call[bool](w.person, "fill", "#people", "st")
 	accessible(w.person)
@@ -162,7 +164,7 @@ func shownAsWritten(w writer) {
 	w.must(w.bob.ChangeMembers(w.t.Context(), w.conv,
 		chat.Change{User: "ali", Role: chat.Writer}, chat.Change{User: "eve", Role: chat.Writer}, chat.Change{User: "sara", Role: chat.Writer}))
 	// Whether a comma precedes "and" depends on the browser's region.
-	w.expects(".system:last-child", `e.textContent.replace(", and", " and")`, "Bob (bob) added \u2068علي\u2069, B0b (eve) and \u2068שרה\u2069")
+	w.expects(".system:last-child", `text(e).replace(", and", " and")`, "Bob (bob) added \u2068علي\u2069, B0b (eve) and \u2068שרה\u2069")
 }
 
 func draftsAreKept(w writer) {
@@ -213,11 +215,11 @@ func rightsEndWhileTyping(w writer) {
 		call[string](w.person, "says", ".closed", step.told)
 		w.expects(talkBox+"[readonly]", "e.value", "unsent")
 		call[bool](w.person, "menu", step.erase)
-		w.expects(".menu kbd", "e.textContent", "F|S|U|C|L|Delete")
+		w.expects(".menu kbd", "text(e)", "F|S|U|C|L|Delete")
 		call[bool](w.person, "press", ".menu button", "Delete for everyone")
 		call[bool](w.person, "press", "dialog .btn.stop", "Delete")
 		w.shot("writing unsent")
-		w.expects(".mine .text", "e.textContent", step.stays)
+		w.expects(".mine .text", "text(e)", step.stays)
 	}
 }
 

@@ -1,18 +1,6 @@
-// What the tests do in a page of the site. Go evaluates this file, and then calls one of its functions.
+// What the tests do in a page of the site. Go evaluates this file after browsertest/driver.js, and then calls one of its functions.
 
-/**
- * Waits until a function returns something.
- * @template T
- * @param {() => T | null | undefined | false} find
- * @returns {Promise<T>}
- */
-async function until(find) {
-  for (;;) {
-    const found = find();
-    if (found) return found;
-    await new Promise(requestAnimationFrame);
-  }
-}
+const { until, locate } = driver;
 
 const reader = {
   /**
@@ -20,12 +8,9 @@ const reader = {
    * @param {string} query
    */
   async search(query) {
-    if (!document.querySelector("dialog[open]")) /** @type {HTMLElement} */ (document.querySelector("pagefind-modal-trigger button")).click();
-    const input = await until(() => /** @type {HTMLInputElement | null} */ (document.querySelector("dialog[open] input")));
-    const summary = () => document.querySelector("pagefind-summary")?.textContent?.trim() ?? "";
-    input.focus();
-    input.select();
-    document.execCommand("insertText", false, query);
+    if (!driver.find("dialog[open]")) await driver.click(locate("pagefind-modal-trigger button"));
+    await driver.fill(locate("dialog[open] input"), query);
+    const summary = () => driver.all("pagefind-summary").map(driver.visibleText).join("").trim();
     await until(() => new RegExp(`results? for ${query}$`).test(summary()));
     if (summary().startsWith("No results")) return [];
     return until(() => {
@@ -44,11 +29,10 @@ const reader = {
   },
 
   /** Opens the menu on a phone, and reports whether that made it visible. */
-  opensMenu() {
-    const visible = () => document.getElementById("menu")?.checkVisibility();
-    const before = visible();
-    /** @type {HTMLElement} */ (document.querySelector("button.menu")).click();
-    return !before && visible();
+  async opensMenu() {
+    const before = driver.find("#menu");
+    await driver.click(locate("button.menu"));
+    return !before && !!driver.find("#menu");
   },
 };
 

@@ -12,10 +12,6 @@ globalThis.checks = (() => {
     const { x, y, width, height } = box(element);
     return { x: Math.round(x + width / 2), y: Math.round(y + height / 2) };
   };
-  const exposedCentre = (element) => {
-    const point = element && centre(element);
-    return point && element.contains(document.elementFromPoint(point.x, point.y)) ? point : undefined;
-  };
   const scrolls = (element) => getComputedStyle(element).overflowY === "auto";
   // Whether a finger can get at it. Unlike scrollIntoView, a finger cannot scroll what hides its overflow.
   const reachable = (element) => {
@@ -24,7 +20,8 @@ globalThis.checks = (() => {
       e.scrollTop += centre(element).y - centre(e).y;
       break;
     }
-    return !!exposedCentre(element);
+    const { x, y } = centre(element);
+    return element.contains(document.elementFromPoint(x, y));
   };
   // What has content-visibility takes no touch until a frame has found it on the screen.
   const rendered = (element) => element.checkVisibility?.({ contentVisibilityAuto: true }) ?? true;
@@ -34,13 +31,6 @@ globalThis.checks = (() => {
   return {
     unreachable,
     errors: () => thrown,
-    // Waits until the element stands still and nothing covers it, because the pointer goes to a position and not to an element.
-    centre: (selector, text) => until(async () => {
-      const before = exposedCentre(find(selector, text));
-      await painted();
-      const now = exposedCentre(find(selector, text));
-      return before && now?.x === before.x && now.y === before.y && now;
-    }),
     colours() {
       const themes = { dark: "rgb(62, 113, 215)", light: "rgb(29, 79, 176)" };
       return Object.entries(themes).flatMap(([theme, want]) => {
@@ -57,7 +47,9 @@ globalThis.checks = (() => {
     },
     // A row arrives and the log is resized while lazy.css is loading.
     async loadingStyles() {
-      const [styles, column, row] = [find('link[rel=stylesheet][href$="lazy.css"]'), find(".log .col"), find(".log .day").cloneNode(true)];
+      const styles = document.querySelector('link[rel=stylesheet][href$="lazy.css"]');
+      const column = find(".log .col");
+      const row = find(".log .day").cloneNode(true);
       const link = Object.assign(styles.cloneNode(), { href: `${styles.href}?again` });
       await new Promise((loaded) => requestAnimationFrame(() => {
         link.onload = loaded;
@@ -75,8 +67,9 @@ globalThis.checks = (() => {
     async longDraft() {
       const log = find(".log");
       const before = log.clientHeight;
-      for (const lines of [2, 9, 10, 14]) {
-        await person.fill(".composer textarea", "a line\n".repeat(lines));
+      await person.press(".composer textarea");
+      for (const lines of [2, 7, 1, 4]) {
+        await driver.type("a\n".repeat(lines));
         await painted();
       }
       await painted();

@@ -89,19 +89,15 @@
     },
     // Answers the system's chooser, which a button has opened.
     async chooseFiles(names, size) {
-      const input = await until(() => find("input.chooser"));
+      const input = await until(() => document.querySelector("input.chooser"));
       input.files = (await transferOf(names, size)).files;
       input.dispatchEvent(new Event("change"));
       await drawn();
       return true;
     },
-    async pressLabel(label, part = "body") {
-      (await labelled(label, await until(() => find(part)))).click();
-      await drawn();
-      return true;
-    },
+    pressLabel: (label, part = "body") => person.press(`${part} [aria-label^="${label}"]`),
     // Waits until the tray has so many files, all uploaded.
-    uploaded: (n) => until(() => document.querySelectorAll(".piece").length === n && !find(".piece .ring")),
+    uploaded: (n) => until(() => document.querySelectorAll(".piece").length === n && !document.querySelector(".piece .ring")),
     // Lets no body of an upload leave this page.
     async stall() {
       XMLHttpRequest.prototype.send = () => {};
@@ -136,17 +132,21 @@
       db.close();
       return true;
     },
-    // Speaks into a microphone that hums, for at least a second.
-    async speak() {
+    // Gives the page a microphone that hums.
+    async connectMicrophone() {
       const audio = new AudioContext();
       const [hum, out] = [audio.createOscillator(), audio.createMediaStreamDestination()];
       hum.connect(out);
       hum.start();
       navigator.mediaDevices.getUserMedia = async () => out.stream;
-      await person.pressLabel("Record a voice note");
-      await until(() => find("[role=timer]") && !find("[role=timer]", "0:00"));
       microphone = { audio, stream: out.stream };
       return true;
+    },
+    recordedASecond: () => until(() => !!find("[role=timer]") && !find("[role=timer]", "0:00")),
+    async speak() {
+      await person.connectMicrophone();
+      await person.pressLabel("Record a voice note");
+      return person.recordedASecond();
     },
     // Sends that, and waits until the page has given the microphone back.
     async sendVoice() {
@@ -165,7 +165,7 @@
       });
       return [images[0].naturalWidth, images[0].naturalHeight];
     },
-    seesImage: async (selector) => (await until(() => [...document.querySelectorAll(selector)].find(loaded))).src,
+    seesImage: async (selector) => (await until(() => driver.all(selector).filter(driver.isVisible).find(loaded))).src,
     plays: (selector) => until(() => [...document.querySelectorAll(selector)].some((player) => player.played.length > 0)),
     // From now on, notes each message whose files change their height.
     async watchJumps() {

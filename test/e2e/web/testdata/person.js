@@ -1,29 +1,18 @@
-// What a person does and sees in the page. All functions wait until it can be done.
+// What a person does and sees in the page. All functions wait until it can be done. It builds on browsertest/driver.js.
 globalThis.person = (() => {
-  const find = (selector, text = "") => [...document.querySelectorAll(selector)].find((e) => e.textContent.includes(text));
+  const { find, locate, until, visibleText } = driver;
   // The page redraws in a microtask and runs effects in the task after it, so both are over when this resolves.
   const drawn = async () => {
     await Promise.resolve();
     await new Promise((done) => setTimeout(done));
   };
   const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
-  const until = async (look) => {
-    for (;;) {
-      const seen = await look();
-      if (seen) return seen;
-      await new Promise((again) => setTimeout(again, 15));
-    }
-  };
   const result = (request) => new Promise((done, fail) => Object.assign(request, { onsuccess: () => done(request.result), onerror: fail }));
   const stored = async () => {
     const db = await result(indexedDB.open("chatnode", 1));
     return result(db.transaction("rows").objectStore("rows").getAll()).finally(() => db.close());
   };
-  const type = (field, text) => {
-    Object.getOwnPropertyDescriptor(Object.getPrototypeOf(field), "value").set.call(field, text);
-    field.dispatchEvent(new InputEvent("input", { bubbles: true }));
-  };
-  const texts = () => [...document.querySelectorAll(".msg:not(.failed) .text")].map((e) => e.textContent);
+  const texts = () => driver.all(".msg:not(.failed) .text").map(visibleText);
 
   const { fetch } = globalThis;
   const { send } = WebSocket.prototype;
@@ -42,7 +31,7 @@ globalThis.person = (() => {
       const paints = await self.paints();
       const { scrollTop, scrollHeight } = document.querySelector(".log") ?? {};
       const facts = { paints, visibility: document.visibilityState, scrollTop, scrollHeight, focus: document.activeElement.outerHTML.slice(0, 200) };
-      return `${JSON.stringify(facts)}\n${document.body.innerText.replace(/\n+/g, " | ").slice(0, 2000)}`;
+      return `${driver.obstacle}\n${JSON.stringify(facts)}\n${document.body.innerText.replace(/\n+/g, " | ").slice(0, 2000)}`;
     },
     // Has everything wait that the page asks with this text, until answer is called.
     async hold(text) {
@@ -120,22 +109,31 @@ globalThis.person = (() => {
       return true;
     },
     async register(user) {
-      (await until(() => find("form a", "Create account"))).click();
-      await until(() => find("h1", "Create account"));
-      type(document.querySelector("#user"), user);
-      type(document.querySelector("#password"), "correct horse");
-      await drawn();
-      document.querySelector("form .btn.main").click();
-      await until(() => find(".list"));
+      await self.press("form a", "Create account");
+      await self.says("h1", "Create account");
+      await self.fill("#user", user);
+      await self.fill("#password", "correct horse");
+      await self.press("form .btn.main");
+      await self.says(".list");
+      return true;
+    },
+    // Goes back to the list of conversations, which a phone hides behind the other screens.
+    async showList() {
+      while ((await until(() => find(".list") ?? find(".back"))).matches(".back")) {
+        const { href } = location;
+        await self.press(".back");
+        await until(() => location.href !== href);
+        await drawn();
+      }
       return true;
     },
     async open(title) {
-      (await until(() => find(".conv", title))).click();
-      await until(() => find(".log .msg"));
+      await self.press(".conv", title);
+      await self.says(".log .msg");
       return true;
     },
     async fill(selector, text) {
-      type(await until(() => document.querySelector(selector)), text);
+      await driver.fill(locate(selector), text);
       await drawn();
       return true;
     },
@@ -146,60 +144,62 @@ globalThis.person = (() => {
       await until(async () => [JSON.stringify(await stored()), ...Object.values(localStorage)].some((kept) => kept.includes(quoted)));
       return true;
     },
-    async pick(selector, value) {
-      const field = await until(() => document.querySelector(selector));
-      field.value = value;
-      field.dispatchEvent(new Event("change"));
+    pick: (selector, value) => driver.select(locate(selector), value),
+    // Presses a key in an element, or without a selector wherever the focus is.
+    async key(selector, key, modifiers) {
+      if (selector) await driver.focus(locate(selector));
+      await driver.key(key, modifiers);
+      await drawn();
       return true;
     },
-    async key(selector, key, more) {
-      const target = selector ? await until(() => document.querySelector(selector)) : document.activeElement;
-      target.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true, ...more }));
+    // Presses Enter as an input method reports it. No browser protocol produces these events.
+    async composingEnter(properties) {
+      document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true, ...properties }));
       await drawn();
       return true;
     },
     // Waits until what has this name, or this text, has the focus.
     async focused(name) {
-      const named = (e) => [e.getAttribute("aria-label"), e.title].includes(name) || e.textContent.includes(name);
-      await until(() => named(document.activeElement));
+      const named = (e) => [e.getAttribute("aria-label"), e.title].includes(name) || visibleText(e).includes(name);
+      await until(() => document.activeElement !== document.body && named(document.activeElement));
       return name;
     },
     // Waits until the field has a text.
-    filled: (selector) => until(() => document.querySelector(selector)?.value),
+    filled: (selector) => until(() => find(selector)?.value),
     // Waits until the box has this text.
-    holds: (text) => until(() => document.querySelector(".composer textarea")?.value === text && "yes"),
+    holds: (text) => until(() => find(".composer textarea")?.value === text && "yes"),
     keeps: (...all) => until(async () => stored().then((rows) => all.every((text) => JSON.stringify(rows).includes(text)))),
     keepsTogether: (...all) => until(async () => (await stored()).some((row) => all.every((text) => JSON.stringify(row).includes(text)))),
     keepsNothing: () => until(async () => (await stored()).length === 0),
     write: (...all) => self.writeIn(".talk", ...all),
     async writeIn(part, ...all) {
       for (const text of all) {
-        const box = await until(() => document.querySelector(`${part} .composer textarea`));
-        type(box, text);
-        await drawn();
-        box.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true }));
-        await drawn();
+        await self.fill(`${part} .composer textarea`, text);
+        await self.key(`${part} .composer textarea`, "Enter");
       }
       return true;
     },
-    texts: async () => texts(),
     // Waits until so many messages whose text begins so are there, all with a place in the log.
     async sees(n, start) {
       const own = () => texts().filter((text) => text.startsWith(start));
       await until(() => own().length >= n && !document.querySelector(".ticks.sending, .ticks.waiting"));
       return own();
     },
-    says: async (selector, text) => (await until(() => find(selector, text))).textContent,
+    says: async (selector, text) => visibleText(await until(() => find(selector, text))),
+    // Waits for text that is meant for screen readers, and therefore need not be visible.
+    announces: (selector, text) => until(() => driver.all(selector, text).some((e) => e.checkVisibility() && !e.closest("[aria-hidden=true]"))),
     // What arrives is read out, or how much when it comes at the same time.
-    async hears(text) {
-      await until(() => find("[aria-live=polite]", text) ?? find("[aria-live=polite]", "new messages"));
-      return true;
-    },
-    async press(selector, text) {
-      (await until(() => find(`:is(${selector}):not(:disabled)`, text))).click();
+    hears: (text) => until(() => [text, "new messages"].some((heard) => driver.all("[aria-live=polite]", heard).length > 0)),
+    async press(selector, text, options) {
+      await driver.click(locate(selector, text), options);
       await drawn();
       return true;
     },
+    rightClick: (selector, text) => self.press(selector, text, { button: "right" }),
+    hover: (selector, text) => driver.hover(locate(selector, text)),
+    focus: (selector, text) => driver.focus(locate(selector, text)),
+    longPress: (selector, text, appears) => driver.longPress(locate(selector, text), appears),
+    swipe: (selector, dx, dy) => driver.swipe(locate(selector), dx, dy),
     // For what shows only for a moment, and may be over before the next call comes.
     async pressAndSee(selector, text, shown, shownText) {
       await self.press(selector, text);
@@ -207,19 +207,21 @@ globalThis.person = (() => {
     },
     // Opens the menu of the message with this text.
     async menu(text) {
-      const row = await until(() => find(".msg", text));
-      row.dispatchEvent(new PointerEvent("pointerenter", { pointerType: "mouse" }));
-      (await until(() => row.querySelector('[aria-label="More"]'))).click();
-      await until(() => find(".menu button"));
+      const message = () => locate(".msg[data-seq] :is(.text, .media)", text)().map((e) => e.closest(".bubble"));
+      if (driver.hasTouchScreen()) return driver.longPress(message, ".menu button");
+      const button = () => message().flatMap((e) => [...e.querySelectorAll('[aria-label="More"]')]);
+      await driver.click(button, { hovering: message });
+      await self.says(".menu button");
       return true;
     },
+    // Waits for an element that is never displayed, such as a link in the head.
+    contains: (selector, text) => until(() => driver.all(selector, text).length > 0),
+    // A hidden element is not gone.
     gone: (selector) => until(() => !document.querySelector(selector)),
     // Takes an entry of that menu.
     async choose(text, entry) {
       await self.menu(text);
-      (await until(() => find(".menu button", entry))).click();
-      await drawn();
-      return true;
+      return self.press(".menu button", entry);
     },
     // Goes up to the first message that begins so, and tells where it stands.
     async lookAt(start) {
@@ -234,13 +236,12 @@ globalThis.person = (() => {
     },
     async newest() {
       const log = await until(() => document.querySelector(".log"));
-      log.focus();
-      log.dispatchEvent(new KeyboardEvent("keydown", { key: "End", bubbles: true }));
+      await self.key(".talk .log", "End");
       return until(() => log.scrollHeight - log.scrollTop - log.clientHeight < 48);
     },
     // How many messages are in the page once so many new ones came below the reader.
     async messagesWith(fresh) {
-      await until(() => document.querySelector(".jump .badge")?.textContent === String(fresh));
+      await until(() => find(".jump .badge")?.textContent === String(fresh));
       return document.querySelectorAll(".log .msg").length;
     },
     // Scrolls up so many pixels, and tells how far the page was off at the worst step, and by how many entries it went.
@@ -300,49 +301,10 @@ globalThis.person = (() => {
     },
     // Types so many letters, one after the other.
     async letters(n) {
-      const box = await until(() => document.querySelector(".composer textarea"));
-      for (let i = 0; i < n; i++) {
-        type(box, `${box.value}a`);
-        await drawn();
-      }
+      for (let i = 0; i < n; i++) await self.key(".composer textarea", "a");
       return true;
     },
     loaded: async () => performance.getEntriesByType("resource").map(({ name }) => name),
-    // How long the page takes, in ms: the median and the slowest of what is repeated.
-    async times() {
-      const frame = () => new Promise((done) => requestAnimationFrame(done));
-      const layOut = () => document.body.offsetHeight;
-      const of = async (n, run) => {
-        const all = [];
-        for (let i = 0; i < n; i++) {
-          await frame();
-          const start = performance.now();
-          await run(i);
-          layOut();
-          all.push(performance.now() - start);
-        }
-        all.sort((a, b) => a - b);
-        return [all[n >> 1], all.at(-1)];
-      };
-      const box = () => document.querySelector(".composer textarea");
-      const out = {};
-      out["key to letter"] = await of(100, async () => {
-        type(box(), `${box().value}a`);
-        await Promise.resolve();
-      });
-      out["send to bubble"] = await of(20, async (i) => {
-        type(box(), `bubble ${i}.`);
-        await Promise.resolve();
-        box().dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true }));
-        while (!find(".msg", `bubble ${i}.`)) await drawn();
-      });
-      const titles = [...document.querySelectorAll(".conv b")].map((e) => e.textContent).slice(0, 2);
-      out["switch conversation"] = await of(20, async (i) => {
-        find(".conv", titles[i % 2]).click();
-        while (!find(".talk .who", titles[i % 2]) || !document.querySelector(".log .msg")) await drawn();
-      });
-      return out;
-    },
     // What fades is judged where it ends: a colour on its way, begun in light and seen in dark, is nobody's choice.
     async violations() {
       for (const a of document.getAnimations()) {

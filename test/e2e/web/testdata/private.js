@@ -1,7 +1,7 @@
 // What a person does with private conversations, as further functions of person.js and files.js.
 {
   const { until, find, press, fill, says, gone, goTo } = person;
-  const spelled = async (part) => [...(await until(() => find(`${part} .spelled`))).querySelectorAll("[aria-hidden]")].map((e) => e.textContent);
+  const spelled = async (part) => [...(await until(() => find(`${part} .spelled`))).querySelectorAll("[aria-hidden]")].map(driver.visibleText);
 
   const result = (request) => new Promise((done) => (request.onsuccess = () => done(request.result)));
 
@@ -107,13 +107,13 @@
     },
     async removeDevice(name) {
       await goTo("/#settings/devices");
-      (await until(() => find(".readers li:has(button)", name))).querySelector("button").click();
+      await driver.click(() => driver.locate(".readers li:has(button)", name)().map((row) => row.querySelector("button")));
       await person.confirm("Remove");
       return says(".readers .note", "It has no access to new messages");
     },
     // Waits until all these messages are shown, and none that cannot be read.
     async reads(...texts) {
-      await until(() => texts.every((text) => find(".msg[data-seq] .text", text)) && !find(".unreadable"));
+      await until(() => texts.every((text) => find(".msg[data-seq] .text", text)) && !document.querySelector(".unreadable"));
       return true;
     },
     // The sign-in that the browser keeps, after some changes.

@@ -6,7 +6,7 @@
   addEventListener("error", ({ message }) => faults.push(message));
   addEventListener("unhandledrejection", ({ reason }) => faults.push(`unhandled: ${reason}`));
 
-  // Scripted scrolling and clicking are not input, and after a minute without input nothing counts as read.
+  // Scripted scrolling is not input, and after a minute without input nothing counts as read.
   setInterval(() => dispatchEvent(new Event("wheel")), 1000);
 
   const sockets = [];
@@ -64,7 +64,7 @@
     /** Waits for a number of stored messages, and returns all numbered texts. @param {number} count */
     async stored(count) {
       await person.until(() => numbered().filter(isStored).length >= count);
-      return numbered().map(textOf);
+      return numbered().filter(driver.isVisible).map(textOf);
     },
     /** @param {string} name @param {BlobPart} [contents] a photo by default */
     async attach(name, contents) {
@@ -125,23 +125,13 @@
       return { ...result, messages: seen.size };
     },
     /** Waits until an element with the text is inside the window. @param {string} selector @param {string} text */
-    inView: (selector, text) => person.until(() => all(selector).some((e) => e.textContent.includes(text) && top(e) > 0 && top(e) < innerHeight)),
+    inView: (selector, text) => person.until(() => all(selector).some((e) => top(e) > 0 && top(e) < innerHeight && driver.visibleText(e).includes(text))),
     /** Waits until the open conversation has fewer unread messages than `count`, and returns their number. @param {number} count */
     async unreadBelow(count) {
       const unread = () => Number(document.querySelector("[aria-current] .chatnode-badge")?.textContent.replace(/\D/g, "") ?? 0);
       await person.until(() => unread() < count);
       return unread();
     },
-    /** Returns the center of an element, once nothing covers it and it has stopped moving. @param {string} selector @param {string} text */
-    center: (selector, text) => person.until(async () => {
-      const element = person.find(selector, text);
-      if (!element) return false;
-      element.scrollIntoView({ block: "nearest" });
-      const box = element.getBoundingClientRect();
-      const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
-      await reactPage.settled();
-      return top(element) === box.y && element.contains(document.elementFromPoint(x, y)) && [x, y];
-    }),
     remember: () => !!(remembered = { row: firstVisible(), y: top(firstVisible()) }),
     drift: () => (remembered.row.isConnected ? Math.abs(top(remembered.row) - remembered.y) : 1e6),
     gap: () => scroller().scrollHeight - scroller().scrollTop - scroller().clientHeight,

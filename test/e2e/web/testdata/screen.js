@@ -172,7 +172,7 @@
         all(".list .scroll")[0].scrollTop = 1e6;
         return all(".conv").filter((conv) => /first of (row-|oldest)/.test(conv.textContent)).length === 55;
       });
-      for (const type of ["pointerenter", "pointermove"]) all(".list")[0].dispatchEvent(new PointerEvent(type));
+      await person.hover(".list");
       await say("oldest", "news");
       await person.says("li:first-child > .conv", "news");
     },
@@ -181,7 +181,7 @@
   person.screenCase = async (name, given) => {
     tokens = given;
     go("/");
-    dispatchEvent(new Event("pointermove")); // somebody is looking
+    await person.hover(".talk.none"); // somebody is looking
     await api("bob", "PUT", "/profile", { name: "Bob" });
     await cases[name]();
     return true;

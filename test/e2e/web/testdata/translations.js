@@ -101,35 +101,34 @@
     return codes;
   }
 
-  /** Finds a visible element in the topmost dialog, by selector or by a pattern for its text. Of several matches, it takes the shortest. */
+  /** Finds the visible elements in the topmost dialog, by selector or by a pattern for their text. Only the shortest matches of a pattern count. */
   function locate({ selector, pattern }) {
     const scope = [...document.querySelectorAll("dialog[open]")].at(-1) ?? document;
-    const candidates = [...document.querySelectorAll(selector)].filter((element) => scope.contains(element) && isVisible(element));
-    if (!pattern) return candidates[0];
+    const candidates = driver.all(selector).filter((element) => scope.contains(element));
+    if (!pattern) return candidates.filter(driver.isVisible);
     const expression = new RegExp(pattern, "s");
-    const matches = candidates.flatMap((element) =>
-      [element.getAttribute("aria-label") ?? "", element.textContent].filter((text) => expression.test(text)).map((text) => ({ element, text })));
-    return matches.sort((a, b) => a.text.length - b.text.length)[0]?.element;
+    const textsOf = (element) => [element.getAttribute("aria-label") ?? "", expression.test(element.textContent) ? driver.visibleText(element) : ""];
+    const matches = candidates
+      .flatMap((element) => textsOf(element).filter((text) => expression.test(text)).map(({ length }) => ({ element, length })))
+      .filter(({ element }) => driver.isVisible(element));
+    const shortest = Math.min(...matches.map(({ length }) => length));
+    return [...new Set(matches.filter(({ length }) => length === shortest).map(({ element }) => element))];
   }
 
   Object.assign(person, {
     async tap(target) {
-      (await until(() => locate(target))).click();
+      await driver.click(() => locate(target));
       await drawn();
-      return true;
-    },
-    async dispatchPointer(target, type) {
-      (await until(() => locate(target))).dispatchEvent(new PointerEvent(type, { pointerType: "touch", bubbles: true, cancelable: true }));
       return true;
     },
     async closeDialog() {
       const dialog = [...document.querySelectorAll("dialog[open]")].at(-1);
-      dialog.close();
+      await driver.key("Escape");
       return until(() => !dialog.isConnected);
     },
     // Waits for an element, and then checks the whole page. `containers` is null unless the page is in a pseudo-locale.
     async audit(target, containers) {
-      await until(() => locate(target));
+      await until(() => locate(target).length > 0);
       await drawn();
       for (const animation of document.getAnimations()) if (Number.isFinite(animation.effect.getComputedTiming().endTime)) animation.finish();
       const [findings, codes] = [[], []];
