@@ -65,6 +65,8 @@ export function Message(props: MessageProps): ReactElement {
       {avatars && !own && <View style={styles.avatar}>{!continued && <ConfiguredAvatar user={sender} name={webhook?.name} />}</View>}
       <Pressable
         accessible={false} tabIndex={-1} onPress={() => Keyboard.dismiss()} onLongPress={openMenu}
+        // In a browser, lifting the finger would click the menu item that has appeared under it.
+        onTouchEnd={(event) => overlay === "menu" && event.cancelable && event.preventDefault()}
         style={[styles.bubble, { backgroundColor: own ? colors.ownBubble : colors.bubble }]}
       >
         <LongPressContext.Provider value={openMenu}>

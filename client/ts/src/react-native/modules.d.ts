@@ -32,6 +32,7 @@ declare module "react-native" {
     disabled?: boolean;
     hitSlop?: number;
     onPress?(): void;
+    onTouchEnd?(event: { cancelable: boolean; preventDefault(): void }): void;
     onLongPress?(): void;
   }
   export interface TextInputProps extends ViewProps {
