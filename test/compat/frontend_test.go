@@ -66,7 +66,7 @@ func TestReleasedClientsOnFrontends(t *testing.T) {
 		first.Start(t)
 		raise(t, c)
 		talk.goesOn(t)
-		if old.level == fsm.Level2 { // once is enough
+		if all := releases(t); old.level == fsm.Level2 || old.version == all[len(all)-1].version {
 			command(t, c.Nodes[0], "certs", "enable", "--wait", "5m", "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
 			talk.goesOn(t)
 		}

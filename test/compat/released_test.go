@@ -6,12 +6,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// eachRelease runs a test with the oldest and the newest release, and in make check-extended with the others too. CI builds only
-// those two, so a new release replaces its predecessor instead of making CI slower.
+// eachRelease runs a test with the oldest and the newest release, and in make check-extended with the others too. A new
+// release thus replaces its predecessor instead of making CI slower.
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
 	all := releases(t)
@@ -37,6 +38,13 @@ func withReleases(t *testing.T, inCI []release, test func(*testing.T, release)) 
 		r.prepare(t)
 		test(t, r)
 	})
+}
+
+// releaseAt returns the release that introduced a feature level, for a test of something that only this release does.
+func releaseAt(t *testing.T, level fsm.Level) release {
+	t.Helper()
+	all := releases(t)
+	return all[slices.IndexFunc(all, func(r release) bool { return r.level == level })]
 }
 
 // prepare sets r.tree and r.binary, and builds the release if it is not in the cache.
