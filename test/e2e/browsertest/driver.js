@@ -5,8 +5,8 @@ globalThis.driver = (() => {
   /** @typedef {{ x: number, y: number }} Point */
 
   const pollMs = 15;
-  /** How long a browser may take to turn a finished press into a click. */
-  const clickDelayMs = 3000;
+  /** How long the effect of a press may take before the press counts as lost. */
+  const effectDelayMs = 3000;
 
   /** Waits until a function returns something. @template T @param {() => T} look */
   async function until(look) {
@@ -17,8 +17,18 @@ globalThis.driver = (() => {
     }
   }
 
+  /** Like `until`, but gives up and returns false if a press has had no effect. @param {() => unknown} look */
+  async function takesEffect(look) {
+    let polls = effectDelayMs / pollMs;
+    await until(() => look() || polls-- <= 0);
+    return !!look();
+  }
+
   /** Reports whether a style hides an element with all its content. The clip path marks text for screen readers. @param {CSSStyleDeclaration} style */
-  const hides = (style) => style.display === "none" || style.opacity === "0" || style.clipPath === "inset(50%)";
+  function hides(style) {
+    const collapsed = style.overflow === "hidden" && (style.width === "0px" || style.height === "0px");
+    return collapsed || style.display === "none" || style.opacity === "0" || style.clipPath === "inset(50%)";
+  }
 
   /** Reports whether a person can see an element, if necessary after scrolling. The title is shown in the tab. @param {Element} element */
   function isVisible(element) {
@@ -150,19 +160,22 @@ globalThis.driver = (() => {
     return reach(locator, { touch, ...options }, async (element, point) => {
       const types = touch ? ["touchStart", "touchEnd"] : ["mousePressed", "mouseReleased"];
       const inputs = Array.from({ length: times }, (_, i) => types.map((type) => ({ type, button, clickCount: i + 1, ...point })));
+      const target = playwright.retarget(element, "button-link");
       clicked = [];
       const obstacle = await sendTo(element, touch ? "tap" : "mouse", ...inputs.flat());
       if (obstacle || button !== "left") return obstacle;
-      let polls = clickDelayMs / pollMs;
-      await until(() => clicked.length > 0 || !element.isConnected || polls-- <= 0);
-      if (element.isConnected && !clicked.includes(playwright.retarget(element, "button-link"))) return "the press did not become a click on it";
+      await takesEffect(() => clicked.length > 0 || !element.isConnected);
+      // A control that acts when the button goes down may be gone before the click.
+      if (!clicked.includes(target) && locator().some(isUsable)) return "the press did not become a click on it";
     });
   };
 
-  /** Puts a finger on an element, and lifts it after a gesture. @param {Locator} locator @param {(point: Point) => Promise<unknown>} gesture */
+  /**
+   * Puts a finger on an element, and lifts it after a gesture.
+   * @param {Locator} locator @param {(point: Point) => Promise<string | void>} gesture returns the obstacle, if there is one
+   */
   const touch = (locator, gesture) => reach(locator, { touch: true }, async (element, point) => {
-    const obstacle = await sendTo(element, "tap", { type: "touchStart", ...point });
-    if (!obstacle) await gesture(point);
+    const obstacle = (await sendTo(element, "tap", { type: "touchStart", ...point })) ?? (await gesture(point));
     await send({ type: "touchEnd" });
     return obstacle;
   });
@@ -209,7 +222,9 @@ globalThis.driver = (() => {
     /** @param {Locator} locator */
     hover: (locator) => reach(locator, {}),
     /** Holds a finger on an element until something appears. @param {Locator} locator @param {string} appears a selector */
-    longPress: (locator, appears) => touch(locator, () => until(() => find(appears))),
+    longPress: (locator, appears) => touch(locator, async () => {
+      if (!(await takesEffect(() => find(appears)))) return `${appears} does not appear`; // scrolling can cancel a press
+    }),
     /** @param {Locator} locator @param {number} dx @param {number} dy */
     swipe: (locator, dx, dy) => touch(locator, ({ x, y }) => send({ type: "touchMove", x: x + dx, y: y + dy })),
     /** Moves the focus to an element, unless it is inside already. @param {Locator} locator */

@@ -92,11 +92,7 @@ func TestPhone(t *testing.T) {
 
 	// The Send button appears under the finger that starts a recording.
 	equip(ann)
-	call[bool](ann, "connectMicrophone")
-	run[any](ann, `{ const now = performance.now(); performance.now = () => now } 0`) // the press stays short on a slow machine
-	call[bool](ann, "longPress", ".mic", "", ".recorder")
-	run[any](ann, `delete performance.now`)
-	call[bool](ann, "recordedASecond")
+	call[bool](ann, "speak")
 	call[bool](ann, "pressLabel", "Delete", ".recorder")
 
 	// The keyboard of an iPhone shrinks the visual viewport only.

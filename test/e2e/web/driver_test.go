@@ -78,6 +78,10 @@ func TestDriver(t *testing.T) {
 		wantEvents("the button after "+html, "click go")
 	}
 
+	show(`<button id=old onmousedown="this.outerHTML = '` + button + `'">Go</button>`)
+	call[bool](p, "press", "button")
+	p.holds(`events.filter((event) => event === "click go").length === 1`)
+
 	show(`<input id=field value=old><select id=list><option>a<option>b</select>`)
 	call[bool](p, "fill", "input", "new")
 	call[bool](p, "key", "", "s")
@@ -86,6 +90,7 @@ func TestDriver(t *testing.T) {
 	writer{person: p}.expects("input, select", "e.value", "news|b")
 
 	show(`shown <b hidden>secret</b><b style="visibility: hidden">secret</b><b style="opacity: 0">secret</b>` +
+		`<p style="height: 0; overflow: hidden"><b>secret</b></p>` +
 		`<b style="clip-path: inset(50%)">secret</b><details><summary>too</summary><b>secret</b></details>`)
 	if got := call[string](p, "says", "body"); got != "shown too" {
 		t.Errorf("the visible text is %q, want %q", got, "shown too")

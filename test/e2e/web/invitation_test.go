@@ -4,12 +4,12 @@ package web
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 
@@ -170,10 +170,17 @@ func (p *person) reload() {
 func (p *person) replaceDocument(script string) {
 	p.t.Helper()
 	run[any](p, "setTimeout(() => "+script+"), 0")
+	stalled := time.Tick(stallAfter)
 	clustertest.Until(p.t, "another document", func() error {
+		select {
+		case <-stalled:
+			p.resumePainting(p.t.Context())
+		default:
+		}
 		fresh, err := chromedp.Run(p.ctx, chromedp.Evaluate[bool](`!globalThis.person && document.readyState === "complete"`))
 		if err == nil && !fresh {
-			err = errors.New("not yet")
+			obstacle, _ := chromedp.Run(p.ctx, chromedp.Evaluate[string]("driver.obstacle"))
+			err = fmt.Errorf("not yet: %s", obstacle)
 		}
 		return err
 	})

@@ -114,12 +114,12 @@ func nativeHistory(t *testing.T, bob *client.Client, kim *person) {
 	tap(kim, "Orders")
 	inPage[bool](kim, "onScreen", "The first order")
 	shows(kim, "New messages")
-	call[string](kim, "says", "button:has([aria-label^='17'])", "Orders")
+	call[bool](kim, "contains", "button:has([aria-label^='17'])", "Orders") // the list is hidden behind the conversation
 	kim.shot("native unread")
 
 	tap(kim, "Jump to latest")
 	inPage[bool](kim, "onScreen", "The last order")
-	call[string](kim, "says", "button:not(:has([role=img]))", "Orders")
+	call[bool](kim, "contains", "button:not(:has([role=img]))", "Orders")
 	if drift := inPage[float64](kim, "scrollUntil", "Order 80.", -400); drift > 2 {
 		t.Errorf("the messages jumped by %.0f pixels while older ones were loaded", drift)
 	}

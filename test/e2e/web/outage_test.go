@@ -29,7 +29,7 @@ func TestConsoleInAnOutage(t *testing.T) {
 
 	first.Kill(t)
 	call[string](ops, "says", ".verdict", "Degraded but available")
-	if todo := call[string](ops, "says", ".todo", "Start n1. If it is permanently lost, add another node"); strings.Contains(todo, "Remove…") {
+	if todo := call[string](ops, "wholeText", ".todo", "Start n1. If it is permanently lost, add another node"); strings.Contains(todo, "Remove…") {
 		t.Errorf("the console offers to remove a node whose replicas have nowhere to go: %s", todo)
 	}
 	call[string](ops, "says", ".figs", "2 replicas missing on n1")

@@ -151,7 +151,7 @@ func TestReactComposerInLargeChannel(t *testing.T) {
 	w.presses("Enter")
 	call[string](w.person, "says", "[data-state=sent]", " 日本 @all @stranger")
 
-	call[bool](w.person, "press", ".chatnode-message button", "Reply")
+	call[bool](w.person, "press", "li:nth-child(1 of :has(.chatnode-message)) .chatnode-message button", "Reply")
 	call[string](w.person, "focused", "Write a reply")
 	w.types("@bo")
 	w.expects("[role=option] bdi", "text(e)", "bob")

@@ -98,7 +98,7 @@ func forward(s teaRoom) {
 	call[bool](s.ann, "press", "dialog .btn.main", "Send to 2 chats")
 	call[string](s.ann, "says", ".conv", "You: News of Orders")
 
-	if from := call[string](s.bob, "says", ".from", "cas"); strings.Contains(from, "Orders") {
+	if from := call[string](s.bob, "wholeText", ".from", "cas"); strings.Contains(from, "Orders") {
 		s.bob.t.Errorf("bob learns of a group that he is not in: %q", from)
 	}
 	if got := call[[]string](s.bob, "sees", 3, ""); !slices.Equal(got, []string{"News of Tea", "For you", "News of Orders"}) {
@@ -107,7 +107,7 @@ func forward(s teaRoom) {
 	s.ann.visit(s.url + "/c/d~ann~cas")
 	call[string](s.ann, "says", ".from a", "Orders") // which cas can read
 	call[bool](s.ann, "menu", "News of Orders")
-	if menu := call[string](s.ann, "says", ".menu", "Delete"); strings.Contains(menu, "Edit") {
+	if menu := call[string](s.ann, "wholeText", ".menu", "Delete"); strings.Contains(menu, "Edit") {
 		s.ann.t.Errorf("ann is offered to edit the words of cas: %q", menu)
 	}
 	call[bool](s.ann, "key", ".menu", "Escape")
@@ -144,7 +144,7 @@ func whoReacted(s teaRoom) {
 		s.ann.t.Errorf("the hint is %q", hint)
 	}
 	call[bool](s.ann, "rightClick", ".reactions button", "🎉")
-	if list := call[string](s.ann, "says", ".picks", "cas"); strings.Contains(list, "bob") {
+	if list := call[string](s.ann, "wholeText", ".picks", "cas"); strings.Contains(list, "bob") {
 		s.ann.t.Errorf("under 🎉 stand %q", list)
 	}
 	call[bool](s.ann, "press", ".reacted button", "All 3")

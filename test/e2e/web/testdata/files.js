@@ -132,21 +132,21 @@
       db.close();
       return true;
     },
-    // Gives the page a microphone that hums.
-    async connectMicrophone() {
+    // Speaks into a microphone that hums, for at least a second. A finger stays on the button until the recording has begun.
+    async speak() {
       const audio = new AudioContext();
       const [hum, out] = [audio.createOscillator(), audio.createMediaStreamDestination()];
       hum.connect(out);
       hum.start();
       navigator.mediaDevices.getUserMedia = async () => out.stream;
+      const button = '[aria-label^="Record a voice note"]';
+      const now = performance.now();
+      performance.now = () => now; // a press that took longer on a busy machine would send the note
+      await (driver.hasTouchScreen() ? person.longPress(button, "", "[role=timer]") : person.press(button));
+      delete performance.now;
+      await until(() => find("[role=timer]") && !find("[role=timer]", "0:00"));
       microphone = { audio, stream: out.stream };
       return true;
-    },
-    recordedASecond: () => until(() => !!find("[role=timer]") && !find("[role=timer]", "0:00")),
-    async speak() {
-      await person.connectMicrophone();
-      await person.pressLabel("Record a voice note");
-      return person.recordedASecond();
     },
     // Sends that, and waits until the page has given the microphone back.
     async sendVoice() {

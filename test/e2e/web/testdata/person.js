@@ -13,6 +13,7 @@ globalThis.person = (() => {
     return result(db.transaction("rows").objectStore("rows").getAll()).finally(() => db.close());
   };
   const texts = () => driver.all(".msg:not(.failed) .text").map(visibleText);
+  const isAnnounced = (selector, text) => driver.all(selector, text).some((e) => e.checkVisibility() && !e.closest("[aria-hidden=true]"));
 
   const { fetch } = globalThis;
   const { send } = WebSocket.prototype;
@@ -121,7 +122,7 @@ globalThis.person = (() => {
     async showList() {
       while ((await until(() => find(".list") ?? find(".back"))).matches(".back")) {
         const { href } = location;
-        await self.press(".back");
+        await driver.click(() => driver.all(".back").filter(driver.isVisible).slice(-1)); // a panel covers its conversation
         await until(() => location.href !== href);
         await drawn();
       }
@@ -186,10 +187,12 @@ globalThis.person = (() => {
       return own();
     },
     says: async (selector, text) => visibleText(await until(() => find(selector, text))),
+    // Like says, but the result includes hidden text, for tests of what must be absent.
+    wholeText: async (selector, text) => (await until(() => find(selector, text))).textContent,
     // Waits for text that is meant for screen readers, and therefore need not be visible.
-    announces: (selector, text) => until(() => driver.all(selector, text).some((e) => e.checkVisibility() && !e.closest("[aria-hidden=true]"))),
+    announces: (selector, text) => until(() => isAnnounced(selector, text)),
     // What arrives is read out, or how much when it comes at the same time.
-    hears: (text) => until(() => [text, "new messages"].some((heard) => driver.all("[aria-live=polite]", heard).length > 0)),
+    hears: (text) => until(() => [text, "new messages"].some((heard) => isAnnounced("[aria-live=polite]", heard))),
     async press(selector, text, options) {
       await driver.click(locate(selector, text), options);
       await drawn();
@@ -214,7 +217,7 @@ globalThis.person = (() => {
       await self.says(".menu button");
       return true;
     },
-    // Waits for an element that is never displayed, such as a link in the head.
+    // Waits for an element that is not displayed, such as a link in the head.
     contains: (selector, text) => until(() => driver.all(selector, text).length > 0),
     // A hidden element is not gone.
     gone: (selector) => until(() => !document.querySelector(selector)),

@@ -63,8 +63,8 @@
     },
     /** Waits for a number of stored messages, and returns all numbered texts. @param {number} count */
     async stored(count) {
-      await person.until(() => numbered().filter(isStored).length >= count);
-      return numbered().filter(driver.isVisible).map(textOf);
+      await person.until(() => numbered().filter(isStored).filter(driver.isVisible).length >= count);
+      return numbered().map(textOf);
     },
     /** @param {string} name @param {BlobPart} [contents] a photo by default */
     async attach(name, contents) {

@@ -170,7 +170,7 @@
       await times(54, (i) => group(`row-${i}`)); // more than the page keeps up to date unasked
       await until(() => {
         all(".list .scroll")[0].scrollTop = 1e6;
-        return all(".conv").filter((conv) => /first of (row-|oldest)/.test(conv.textContent)).length === 55;
+        return all(".conv").filter((conv) => /first of (row-|oldest)/.test(driver.visibleText(conv))).length === 55;
       });
       await person.hover(".list");
       await say("oldest", "news");

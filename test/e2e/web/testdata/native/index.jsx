@@ -13,11 +13,11 @@ render(<App />);
 const plain = (text) => text.replace(/[\u2066-\u2069]/g, "");
 const all = (selector) => [...(document.querySelector("[aria-modal]") ?? document).querySelectorAll(selector)].filter((e) => !e.closest("[aria-hidden=true]"));
 const labelOf = (node) => (node.ariaHidden ? "" : plain(node.data ?? node.ariaLabel ?? [...node.childNodes].map(labelOf).join("")));
-const messageWith = (text) => all("[data-testid=chatnode-text]").find((element) => plain(element.textContent).includes(text));
+const messagesWith = (text) => all("[data-testid=chatnode-text]").filter((element) => plain(element.textContent).includes(text) && driver.isVisible(element));
 const list = () => all("[data-testid=chatnode-messages]")[0];
 
 function onScreen(text) {
-  const [row, frame] = [messageWith(text)?.getBoundingClientRect(), list()?.getBoundingClientRect()];
+  const [row, frame] = [messagesWith(text)[0]?.getBoundingClientRect(), list()?.getBoundingClientRect()];
   return !!row && row.top >= frame.top && row.bottom <= frame.bottom;
 }
 
@@ -28,37 +28,27 @@ Object.assign(reactPage, {
   },
   async tap(...labels) {
     for (const label of labels) {
-      const find = () => all("button:enabled").find((button) => labelOf(button).startsWith(label));
-      await person.until(find);
-      await reactPage.settled(); // react-native-web updates a button's handler in an effect
-      (await person.until(find)).click();
+      await driver.click(() => {
+        const buttons = all("button").filter((button) => labelOf(button).startsWith(label));
+        const exact = buttons.filter((button) => labelOf(button) === label);
+        return exact.length > 0 ? exact : buttons;
+      });
       await person.drawn();
     }
     return true;
   },
   async enter(text) {
-    const field = await person.until(() => all("textarea, input")[0]);
-    field.select();
-    document.execCommand("insertText", false, text);
+    await driver.fill(() => all("textarea, input").slice(0, 1), text); // the form of a new group also has a title
     await person.drawn();
     return true;
   },
   send: (text) => reactPage.enter(text).then(() => reactPage.tap("Send")),
-  shows: (...texts) => person.until(() => texts.every((text) => plain(document.body.innerText).includes(text))),
+  shows: (...texts) => person.until(() => texts.every((text) => plain(driver.visibleText(document.body)).includes(text))),
   lacks: (text) => person.until(() => !plain(document.body.innerText).includes(text)),
   onScreen: (text) => person.until(() => onScreen(text)),
   /** Holds a message until its menu opens, and returns the menu's entries. */
   async longPress(text) {
-    const message = await person.until(() => messageWith(text));
-    await reactPage.settled();
-    // Scrolling cancels a press, and the list scrolls when a message arrives.
-    const mouse = (type, buttons) => message.dispatchEvent(new MouseEvent(type, { bubbles: true, buttons }));
-    const [scroller, press] = [list(), () => setTimeout(() => (mouse("mouseup", 0), mouse("mousedown", 1)))];
-    scroller.addEventListener("scroll", press);
-    press();
-    await person.until(() => document.querySelector("[role=dialog]"));
-    scroller.removeEventListener("scroll", press);
-    mouse("mouseup", 0);
+    await driver.longPress(() => messagesWith(text), "[role=dialog]");
     return all("button").map(labelOf).filter((label) => !/^(Close|React with)/.test(label)).join(", ");
   },
   /** Scrolls until a message is on the screen, and returns how far a row moved on its own, at most. */
