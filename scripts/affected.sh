@@ -56,6 +56,7 @@ classify() {
 		owner=${file%%/testdata/*}
 		is_package "$owner" && check "$owner" || check everything
 		mentions "${owner##*/}/testdata"
+		if git grep --untracked -qF -e "${file##*/}" -- web/test client/ts/test; then check ./test/e2e/{typescript,web}; fi # shared test vectors
 		;;
 	*.go)
 		owner=${file%/*}

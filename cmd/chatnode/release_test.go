@@ -154,6 +154,17 @@ func TestTagsAreCreatedButNeverMoved(t *testing.T) {
 	unchanged(before)
 }
 
+func TestReleaseNeedsItsTag(t *testing.T) {
+	d, first, second := scratchRepository(t)
+	d.refuses("specify the tag", "release", "TAG=")
+	d.refuses("does not record v1.2.0", "release", "TAG=v1.2.0")
+	d.refuses("make tags", "release", "TAG=v1.1.0")
+	d.git("tag", "v1.1.0", first)
+	d.refuses("git tag -d v1.1.0", "release", "TAG=v1.1.0")
+	d.git("tag", "--force", "v1.1.0", second)
+	d.refuses("unsupported architecture", "release", "TAG=v1.1.0", "ARCHS=mips") // the build has begun
+}
+
 // TestPackagesOfTheLatestRelease compiles the server and all its dependencies with the release flags, which takes minutes.
 func TestPackagesOfTheLatestRelease(t *testing.T) {
 	require.Long(t)
