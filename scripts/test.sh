@@ -14,8 +14,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 source scripts/steps.sh
 
-# By default, the race detector remaps its shadow memory for each large allocation, such as a password hash's, and faults it in again.
-export GORACE="atexit_sleep_ms=0 clear_shadow_mmap_threshold=$((64 << 20))"
+export GORACE=atexit_sleep_ms=0
 
 # Every package that is in none of these three lists belongs to the integration tier, so a new
 # package cannot be left out.
