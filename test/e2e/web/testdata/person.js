@@ -116,6 +116,7 @@ globalThis.person = (() => {
       await self.fill("#password", "correct horse");
       await self.press("form .btn.main");
       await self.says(".list");
+      await self.gone(".list [aria-busy=true]"); // a channel that a test creates before the list has loaded would change the layout
       return true;
     },
     // Goes back to the list of conversations, which a phone hides behind the other screens.
