@@ -121,9 +121,9 @@ globalThis.person = (() => {
     },
     // Goes back to the list of conversations, which a phone hides behind the other screens.
     async showList() {
-      while ((await until(() => find(".list") ?? find(".back"))).matches(".back")) {
+      while ((await until(() => find(".list") ?? find("button.back"))).matches(".back")) {
         const { href } = location;
-        await driver.click(() => driver.all(".back").filter(driver.isVisible).slice(-1)); // a panel covers its conversation
+        await driver.click(() => driver.all("button.back").filter(driver.isVisible).slice(-1)); // a panel covers its conversation
         await until(() => location.href !== href);
         await drawn();
       }
