@@ -26,7 +26,7 @@ type Behavior struct {
 	RejectsConsent   bool     // prompt=consent blocks the sign-in until an administrator approves it
 }
 
-// Behaviors returns the behaviors of the products that docs/operations/sso.md describes. They come from each product's source code,
+// Behaviors returns the behaviors of the products that docs/operations/sso-providers.md describes. They come from each product's source code,
 // documentation or bug reports.
 func Behaviors() []Behavior {
 	invalidGrant := func(description string) Response {
