@@ -3,7 +3,8 @@ import { withTimeout } from "../retry.js";
 import { cacheOwner, cachePrefix, clearCache } from "../storage.js";
 import { onConnected } from "./store.js";
 const storageWithin = 5000; // ms; a storage that hangs must not block the stores
-const bounded = (work) => withTimeout(work, storageWithin, "the storage").catch(() => undefined);
+const claimWithin = 60_000; // ms; writes wait for the claim, and are lost if they come before it
+const bounded = (work, ms = storageWithin) => withTimeout(work, ms, "the storage").catch(() => undefined);
 /** The caches of the clients that have one. */
 export const caches = /* @__PURE__ */ new WeakMap();
 /**
@@ -59,7 +60,7 @@ export class Cache {
         const { user, welcome } = this.client;
         const claimant = user && `${user} ${!!welcome} ${this.client.cluster}`;
         if (claimant !== this.#claimedBy)
-            this.#claim = this.#claim.then(() => bounded(this.#takeOver()));
+            this.#claim = this.#claim.then(() => bounded(this.#takeOver(), claimWithin));
         this.#claimedBy = claimant;
         return this.#claim;
     }

@@ -6,8 +6,9 @@ import { cacheOwner, cachePrefix, clearCache, type Storage } from "../storage.js
 import { onConnected } from "./store.js";
 
 const storageWithin = 5000; // ms; a storage that hangs must not block the stores
+const claimWithin = 60_000; // ms; writes wait for the claim, and are lost if they come before it
 
-const bounded = <T>(work: Promise<T>): Promise<T | undefined> => withTimeout(work, storageWithin, "the storage").catch(() => undefined);
+const bounded = <T>(work: Promise<T>, ms = storageWithin): Promise<T | undefined> => withTimeout(work, ms, "the storage").catch(() => undefined);
 
 interface Owner {
   user: string;
@@ -76,7 +77,7 @@ export class Cache {
   #claimed(): Promise<void> {
     const { user, welcome } = this.client;
     const claimant = user && `${user} ${!!welcome} ${this.client.cluster}`;
-    if (claimant !== this.#claimedBy) this.#claim = this.#claim.then(() => bounded(this.#takeOver()));
+    if (claimant !== this.#claimedBy) this.#claim = this.#claim.then(() => bounded(this.#takeOver(), claimWithin));
     this.#claimedBy = claimant;
     return this.#claim;
   }

@@ -8,9 +8,14 @@ globalThis.person = (() => {
   };
   const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
   const result = (request) => new Promise((done, fail) => Object.assign(request, { onsuccess: () => done(request.result), onerror: fail }));
+  let storedKeys; // as of the last look
   const stored = async () => {
+    await new Promise((done) => setTimeout(done, 50)); // constant reading would hold up the page's writes
     const db = await result(indexedDB.open("chatnode", 1));
-    return result(db.transaction("rows").objectStore("rows").getAll()).finally(() => db.close());
+    const rows = db.transaction("rows").objectStore("rows");
+    const [keys, values] = await Promise.all([result(rows.getAllKeys()), result(rows.getAll())]).finally(() => db.close());
+    storedKeys = keys;
+    return values;
   };
   const texts = () => driver.all(".msg:not(.failed) .text").map(visibleText);
   const isAnnounced = (selector, text) => driver.all(selector, text).some((e) => e.checkVisibility() && !e.closest("[aria-hidden=true]"));
@@ -31,7 +36,8 @@ globalThis.person = (() => {
     async report() {
       const paints = await self.paints();
       const { scrollTop, scrollHeight } = document.querySelector(".log") ?? {};
-      const facts = { paints, visibility: document.visibilityState, scrollTop, scrollHeight, focus: document.activeElement.outerHTML.slice(0, 200) };
+      const focus = document.activeElement.outerHTML.slice(0, 200);
+      const facts = { paints, visibility: document.visibilityState, scrollTop, scrollHeight, focus, storedKeys };
       return `${driver.obstacle}\n${JSON.stringify(facts)}\n${document.body.innerText.replace(/\n+/g, " | ").slice(0, 2000)}`;
     },
     // Has everything wait that the page asks with this text, until answer is called.
