@@ -212,8 +212,8 @@ globalThis.person = (() => {
     swipe: (selector, dx, dy) => driver.swipe(locate(selector), dx, dy),
     // For what shows only for a moment, and may be over before the next call comes.
     async pressAndSee(selector, text, shown, shownText) {
-      await self.press(selector, text);
-      return self.says(shown, shownText);
+      const [seen] = await Promise.all([self.says(shown, shownText), self.press(selector, text)]);
+      return seen;
     },
     // Opens the menu of the message with this text.
     async menu(text) {
