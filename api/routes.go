@@ -189,6 +189,7 @@ func (s *Server) ssoRoutes() {
 	s.custom("GET POST", of+"/callback", authz.Anyone, s.steps((*call).readPath, s.finishSignIn))
 	s.custom("POST", of+"/device", authz.Anyone, s.steps((*call).readPath, readQuery(nil), s.beginDevice))
 	s.custom("POST", of+"/ticket", authz.Anyone, s.steps((*call).readPath, readQuery(nil), withBody(s.redeem)))
+	s.route("POST", of+"/link", authz.Account(authz.Allowed), withBody(s.linkIdentity))
 	s.custom("POST", of+"/logout", authz.Anyone, s.steps((*call).readPath, s.logoutByProvider))
 }
 

@@ -73,6 +73,10 @@ func (s *Server) redeem(c *call, body signInCode) error {
 	}))
 }
 
+func (s *Server) linkIdentity(c *call, body sso.LinkRequest) error {
+	return c.ok(s.deps.SSO.Link(c.ctx(), c.who, c.name, body))
+}
+
 func (s *Server) logoutByProvider(c *call) error {
 	form, err := c.form()
 	if err != nil {

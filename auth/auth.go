@@ -64,6 +64,8 @@ type Principal struct {
 	Guest bool
 	// Provisional is true if Guest is set only because the user's account cannot be read right now.
 	Provisional bool
+	// Identity is the user ID in an identity provider's token, if that is linked to the account User.
+	Identity chat.UserID
 
 	stray   bool // whether the token has an audience although none is configured
 	address bool // whether User consists of an issuer's prefix and a verified email address
@@ -96,6 +98,9 @@ type Verifier struct {
 	// UserOfAddress, if set, returns the user for an ID that consists of an issuer's prefix and a verified email address. The result is
 	// cached with the token. Set it before the first call to Verify.
 	UserOfAddress func(context.Context, chat.UserID) (chat.UserID, error)
+	// AccountOf, if set, returns the account to which the user of an [Issuer] is linked, or else that user. The result is cached with the
+	// token until the account is rejected. Set it before the first call to Verify.
+	AccountOf func(context.Context, chat.UserID) (chat.UserID, error)
 	// Untimely, if set, is called for a correctly signed token that has expired or, if early is true, is not valid yet. If the local clock
 	// may be at fault, it returns the error to report instead. Set it before the first call to Verify.
 	Untimely func(early bool) error
@@ -152,7 +157,10 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	p, cached := g.cache.Get(key)
 	g.mu.Unlock()
 	if cached && p.Holds(now) {
-		return v.Recheck(p)
+		current, err := v.Recheck(p)
+		if err == nil || !v.mayBeLinked(p) {
+			return current, err
+		}
 	}
 	p, err := g.scheme.Verify(token, now)
 	if errors.Is(err, errForged) {
@@ -177,6 +185,19 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 		}
 	}
 	p.address = false
+	if v.mayBeLinked(p) {
+		account, err := v.AccountOf(context.Background(), p.User)
+		if err != nil { // the account may be a guest's, and the next request tries again
+			p, err = v.Recheck(p)
+			p.Provisional = p.Provisional || !p.Guest
+			p.Guest = true
+			return p, err
+		}
+		if account != p.User {
+			p.Identity = p.User
+			p.User = account
+		}
+	}
 	if p.Guest && p.Epoch == 0 && v.Confine != nil {
 		switch err := v.Confine(context.Background(), p.User); {
 		case chat.CodeOf(err) == chat.Invalid: // the cluster has no guests yet
@@ -194,6 +215,10 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	g.cache.Put(key, p)
 	g.mu.Unlock()
 	return v.Recheck(p)
+}
+
+func (v *Verifier) mayBeLinked(p Principal) bool {
+	return v.AccountOf != nil && !p.Secret && p.Epoch == 0
 }
 
 // Recheck returns an error if the credential of a principal has been revoked. Otherwise it returns the principal with its current rights.

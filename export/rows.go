@@ -65,6 +65,9 @@ func (c *Cluster) account(ctx context.Context, u chat.UserID, to *userData) erro
 	for _, s := range known.Sessions {
 		to.add("session", object{"device": s.Device, "name": s.Name, "opened_ms": s.OpenedMS, "renewed_ms": s.RenewedMS})
 	}
+	if l := known.Linked; l.SinceMS != 0 {
+		to.add("sso_link", object{"identity": l.Identity, "awaits": l.Awaits, "since_ms": l.SinceMS})
+	}
 	if !known.TwoFactor {
 		return nil
 	}

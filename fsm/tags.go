@@ -93,6 +93,8 @@ var (
 	TagEndCheck         = declare(353, Level3, keyed, versioned)
 	TagEndLinked        = declare(354, Level3, keyed, versioned)
 	TagSupersedeLink    = declare(355, Level4, keyed, versioned)
+	TagLinkIdentity     = declare(600, Level8, keyed, overwrites(ByRouter, "identity link"))
+	TagUnlinkIdentity   = declare(601, Level8, keyed, overwrites(ByRouter, "identity link"))
 	TagSetRecord        = declare(360, Level3, keyed, overwritesSubjects(ByRouter))
 	TagEndOrder         = declare(361, Level3, keyed, versioned)
 	TagSetActive        = declare(362, Level3, keyed, overwrites(ByCommand, "account"))

@@ -21,7 +21,7 @@ import (
 func (n *base) startAccounts(sockets *session.Registry) {
 	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // already validated
 	n.accounts = account.New(account.Deps{
-		Clock: n.clock,
+		Clock: n.clock, BearerIssuers: n.cfg.Auth.bearerPrefixes(),
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
 		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),
@@ -33,6 +33,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.manageCache("avatars", avatars)
 	n.verifier.Current, n.verifier.Confine, n.verifier.Kept = n.accounts.Current, n.accounts.Confine, n.accounts.KeyKept
 	n.verifier.UserOfAddress = n.accounts.UserOfAddress
+	n.verifier.AccountOf = n.accounts.AccountOf
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
 	n.background("token user checks", n.accounts.LookAtUsers)
 	n.background("two-factor policy load", n.accounts.LoadFactorPolicy)

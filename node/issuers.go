@@ -87,6 +87,16 @@ func (a Auth) issuerPrefixes() (all []string) {
 	return all
 }
 
+// bearerPrefixes is like issuerPrefixes for the issuers whose tokens are accepted as bearer tokens.
+func (a Auth) bearerPrefixes() (all []string) {
+	for _, i := range a.Issuers {
+		if len(i.Audience) > 0 {
+			all = append(all, i.Prefix)
+		}
+	}
+	return all
+}
+
 // issuers contains the components that are built from auth.issuers.
 type issuers struct {
 	verifiers []*auth.Issuer

@@ -18,5 +18,5 @@
 //	    signed with a secret that is not replicated.
 //	U5  An account that has a second factor gets a session only from single sign-on, or from a command
 //	    that also uses up a code or a passkey's challenge. Until then, a sign-in changes nothing but the
-//	    count of wrong codes.
+//	    count of wrong codes. The exception for single sign-on does not apply to a linked account.
 package user

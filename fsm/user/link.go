@@ -63,6 +63,8 @@ type MakeLinkedTicket struct {
 	MakeTicket
 	EveryMS int64 // interval until the first check
 	Link    Link
+
+	Identity chat.UserID // must be that of [Account.Linked]; feature level 8
 }
 
 // Walk implements [fsm.Walker].
@@ -70,6 +72,7 @@ func (c *MakeLinkedTicket) Walk(f *fsm.Codec) {
 	c.MakeTicket.Walk(f)
 	fsm.Uint(f, 4, &c.EveryMS, IdleMS)
 	fsm.One(f, 5, &c.Link)
+	fsm.Text(f, 6, &c.Identity)
 }
 
 // Tag implements [fsm.Command].
@@ -81,6 +84,9 @@ func (c MakeLinkedTicket) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 func (in *change) makeLinkedTicket(c MakeLinkedTicket) (fsm.Result, error) {
 	if !c.Link.valid() {
 		return fsm.Refuse(chat.Invalid, "the single sign-on data for the new session is malformed"), nil
+	}
+	if c.Identity != in.Linked.Identity {
+		return fsm.Refuse(chat.Forbidden, "this account is not linked to this identity"), nil
 	}
 	c.Link.ConfirmedMS, c.Link.AskedMS, c.Link.Asking = in.TimeMS, in.TimeMS, false
 	return in.keepTicket(c.Number, ticket{EndsMS: c.EndsMS, EveryMS: c.EveryMS, Link: fsm.Write(nil, c.Link)})

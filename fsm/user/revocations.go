@@ -139,7 +139,8 @@ func (w *watched) revokes(kind byte, key, val []byte) bool {
 	if kind == kindAccount {
 		a, err := readRow[Account](val)
 		old, _, oldErr := find[Account](w.Writer, key)
-		return err != nil || oldErr != nil || a.Flags&(Disabled|Deleted) != 0 || (a.Flags^old.Flags)&Guest != 0
+		return err != nil || oldErr != nil || a.Flags&(Disabled|Deleted) != 0 || (a.Flags^old.Flags)&Guest != 0 ||
+			a.Linked.Identity != old.Linked.Identity || a.AsksFactorAfterSSO() != old.AsksFactorAfterSSO()
 	}
 	old, replaces, oldErr := find[Session](w.Writer, key)
 	s, err := readRow[Session](val)

@@ -2,6 +2,7 @@ package user
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -34,8 +35,8 @@ func (c Comparison) Accounts() error {
 		if err != nil {
 			return err
 		}
-		return errors.Join(c.rejection(later), c.devices(&then), c.rights(&then, later), c.disabled(&then, later),
-			c.addresses(later.User), c.emailNotices(&then), c.factors(&then))
+		return errors.Join(c.rejection(later), c.devices(&then), c.unlinked(&then, later), c.rights(&then, later), c.disabled(&then, later),
+			c.addresses(later.User), c.emailNotices(&then), c.factors(&then), c.linked(&then, later))
 	})
 }
 
@@ -120,9 +121,13 @@ func (c Comparison) rights(then *Known, later *Account) error {
 		}
 		change.Mask |= change.Flags
 	}
-	if then.Password != "" && then.Password != later.Password {
+	password := later.Password
+	if then.Linked.Identity != later.Linked.Identity { // the link that follows suspends it again
+		password = cmp.Or(later.Linked.Password, password)
+	}
+	if then.Password != "" && then.Password != password {
 		// Without Keep, this would be a reset, which cancels the verification of addresses that the user still has.
-		change.Password, change.Keep = later.Password, "no device" // not a valid ID
+		change.Password, change.Keep = password, "no device" // not a valid ID
 	}
 	if change.Mask == 0 && change.Password == "" {
 		return nil
@@ -196,7 +201,7 @@ func (c Comparison) Rosters() error {
 		switch kind, rest := cutKind(key); {
 		case kind == rosterRecord:
 			then, _, err := find[Record](c.Then, key)
-			names := RostersOf(then.User)
+			names := RostersOf(then.ProviderID())
 			at := slices.IndexFunc(names, owns)
 			if err != nil || at < 0 {
 				return err
@@ -221,7 +226,15 @@ func (c Comparison) record(roster string, then *Record, laterKey []byte) error {
 	if err != nil || exists && later.User == then.User && (later.Active || !then.Active) {
 		return err
 	}
-	then.Active = false
+	level, err := fsm.ReadLevel(c.Then, c.ThenGroup)
+	if err != nil {
+		return err
+	}
+	samePerson := exists && later.ProviderID() == then.ProviderID()
+	then.Active = then.Active && later.Active && samePerson
+	if samePerson && level >= fsm.Level8 { // it has been linked or unlinked
+		then.SetAccount(later.User)
+	}
 	return c.Repeat("the SCIM user "+string(then.User), SetRecord{Roster: roster, Record: *then, Remove: !exists})
 }
 

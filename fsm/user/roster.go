@@ -41,6 +41,20 @@ type Standing struct {
 	Name    string
 	Address string
 	Guest   bool // feature level 6
+
+	Identity chat.UserID // set if User is an account to which this identity is linked; feature level 8
+}
+
+// ProviderID is like [Account.ProviderID].
+func (s *Standing) ProviderID() chat.UserID { return cmp.Or(s.Identity, s.User) }
+
+// SetAccount changes User, and keeps the [Standing.ProviderID].
+func (s *Standing) SetAccount(u chat.UserID) {
+	s.Identity = s.ProviderID()
+	s.User = u
+	if s.Identity == u {
+		s.Identity = ""
+	}
 }
 
 // Walk implements [fsm.Walker].
@@ -50,6 +64,7 @@ func (s *Standing) Walk(f *fsm.Codec) {
 	fsm.Text(f, 3, &s.Name)
 	fsm.Text(f, 4, &s.Address)
 	fsm.Bool(f, 5, &s.Guest)
+	fsm.Text(f, 6, &s.Identity)
 }
 
 // Record is one user that an identity provider has provisioned through SCIM, as stored in that provider's roster.
@@ -95,7 +110,7 @@ func RosterName(prefix string) string { return "roster " + prefix }
 // RostersOf returns the rosters that can have a record of a user, even if their provider is no longer configured. A provider's prefix is
 // empty or ends with its only colon.
 func RostersOf(u chat.UserID) []string {
-	return slices.Compact([]string{RosterName(""), RosterName(string(u[:strings.IndexByte(string(u), ':')+1]))})
+	return slices.Compact([]string{RosterName(""), RosterName(string(ProviderPrefix(u)))})
 }
 
 // RecordOf returns the query for the [Record] of a user.
@@ -294,7 +309,8 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 		counts.number++
 		l.Number, l.CreatedMS = counts.number, int64(counts.stamp)
 	}
-	if had && (c.Remove || old.User != l.User) {
+	moved := had && (c.Remove || old.User != l.User)
+	if moved && (c.Remove || old.ProviderID() != l.ProviderID()) { // linking and unlinking deprovision nobody
 		done.Former = old.User
 	}
 	if c.Remove {
@@ -303,7 +319,7 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 	} else {
 		err = cmp.Or(err, ro.add(tx.W, &l, &counts))
 	}
-	if err == nil && done.Former != "" && counts.groups > 0 {
+	if err == nil && moved && counts.groups > 0 {
 		if c.Remove {
 			l.User = ""
 		}

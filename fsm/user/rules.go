@@ -70,6 +70,8 @@ var rules = fsm.MustRules(
 	fsm.RuleOf(setEmoji),
 	ofAnyUser((*change).erase),
 	ofUser((*change).setIdentity),
+	ofUser((*change).linkIdentity),
+	ofUser((*change).unlinkIdentity),
 	ofUser((*change).makeLinkedTicket),
 	ofUser((*change).beginCheck),
 	ofUser((*change).endCheck),

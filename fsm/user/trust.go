@@ -24,6 +24,8 @@ const (
 	rightsReduced                  // an administrative role is removed, or a restore repeats a password change
 	firstFactor                    // the user turns on two-factor sign-in
 	factorsReset                   // by an administrator, usually because a device was lost
+	identityLinked                 // the provider could not end the sessions that a password has opened
+	identityUnlinked
 	accountDisabled
 	madeGuest
 	unconfirmed // the identity provider has not confirmed a session for too long
@@ -74,6 +76,8 @@ var effects = [...]struct {
 	rightsReduced:     {sessions: allOthers},
 	firstFactor:       {sessions: allOthers},
 	factorsReset:      {sessions: everyOne, addresses: everyOne, links: revoked, scheduled: everyOne, routine: true},
+	identityLinked:    {sessions: everyOne},
+	identityUnlinked:  {sessions: everyOne, links: revoked, scheduled: everyOne, routine: true},
 	accountDisabled:   {sessions: allOthers, links: revoked, scheduled: everyOne},
 	madeGuest:         {links: revoked},
 	unconfirmed:       {sessions: thatOne, provider: true},
@@ -113,7 +117,8 @@ func (in *change) endTrust(e event, named string) error {
 		return err
 	case effect.links == suspended:
 		return in.suspendLinks(routine)
-	case effect.links == revoked && (in.Epoch > 0 || e == accountDisabled || e == madeGuest): // a password that never opened a session has created nothing
+	case effect.links == revoked && (in.Epoch > 0 || e == accountDisabled || e == madeGuest || e == identityUnlinked):
+		// A password that never opened a session has created nothing.
 		return in.revokeLinks(routine) // the caller writes the account
 	}
 	return nil

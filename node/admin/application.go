@@ -167,7 +167,7 @@ func (a *admin) oneUser(r *http.Request) (any, error) {
 		return answer, nil
 	}
 	one := answerOf(&known.Account)
-	one.SSO = one.Kind == "token" && a.UsesSSO(u)
+	one.SSO = one.Kind == "token" && a.UsesSSO(known.ProviderID())
 	if who := callerOf(r); known.Erasure == user.Erasing && (who.Admin || who.IsApp()) { // other roles cannot list conversations
 		ctx, cancel := context.WithTimeout(r.Context(), erasurePendingWait)
 		defer cancel()

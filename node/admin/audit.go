@@ -119,6 +119,7 @@ type target struct {
 	Scopes   any `json:"scopes,omitempty"`
 	Require  any `json:"require,omitempty"`
 
+	DryRun      any `json:"dry_run,omitempty"`
 	SkipBacklog any `json:"skip_backlog,omitempty"`
 	SkipEvent   any `json:"skip_event,omitempty"`
 

@@ -45,7 +45,7 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 	answer := UsersAnswer{Users: make([]UserAnswer, len(page.Accounts)), Total: &page.Total}
 	for i, found := range page.Accounts {
 		u := describeUser(found.User, found.State)
-		u.Name, u.Email, u.SSO = found.Name, found.Address, u.Kind == "token" && a.UsesSSO(found.User)
+		u.Name, u.Email, u.SSO = found.Name, found.Address, u.Kind == "token" && (found.Linked || a.UsesSSO(found.User))
 		answer.Users[i] = u
 	}
 	if q.Filter == usersearch.Guests && q.Addresses {

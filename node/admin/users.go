@@ -128,7 +128,7 @@ func (a *admin) users(r *http.Request) (any, error) {
 	answer := UsersAnswer{Users: make([]UserAnswer, len(all))}
 	for i := range all {
 		answer.Users[i] = answerOf(&all[i])
-		answer.Users[i].SSO = answer.Users[i].Kind == "token" && a.UsesSSO(all[i].User)
+		answer.Users[i].SSO = answer.Users[i].Kind == "token" && a.UsesSSO(all[i].ProviderID())
 	}
 	return answer, nil
 }

@@ -43,7 +43,7 @@ const (
 // Access decides whether a correctly signed token has been revoked, and closes the connections of revoked tokens. It is safe for
 // concurrent use.
 //
-// Each credential is identified by a [user.SessionID]. For a token that has no session (an external token), only the user is set.
+// Each credential is identified by a [user.SessionID]. For a token that has no session (an external token), see [user.TokenCredential].
 type Access struct {
 	backend
 	reading singleflight.Group // lets concurrent requests with the same credential share one read
@@ -65,7 +65,7 @@ func (v verdict) live() bool { return v.status != user.StatusRevoked }
 
 func credentialOf(p auth.Principal) user.SessionID {
 	if p.Epoch == 0 {
-		return user.SessionID{User: p.User}
+		return user.TokenCredential(p.User, p.Identity)
 	}
 	return user.SessionID{User: p.User, Device: p.Device, Epoch: p.Epoch}
 }
@@ -153,6 +153,8 @@ func (s *Access) liveWithin(p auth.Principal, life time.Duration) (verdict, erro
 	}
 	switch {
 	case v.live():
+	case p.Identity != "":
+		return v, chat.E("authenticate", chat.Unauthenticated, "the linked account is disabled or has a second factor; use single sign-on instead of this token", nil)
 	case id.Epoch == 0:
 		return v, chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil).WithReason(chat.ReasonAccountDisabled)
 	case !sabotage.DeafSession():
@@ -238,7 +240,7 @@ func statusOf(known *user.Known, id user.SessionID) user.Status {
 
 func isLive(known *user.Known, id user.SessionID) bool {
 	if id.Epoch == 0 {
-		return known.Flags&(user.Disabled|user.Deleted) == 0
+		return known.Flags&(user.Disabled|user.Deleted) == 0 && known.AcceptsToken(id)
 	}
 	return slices.ContainsFunc(known.Sessions, func(s user.Session) bool { return s.Device == id.Device && s.Epoch == id.Epoch })
 }

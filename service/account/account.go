@@ -46,6 +46,7 @@ type Deps struct {
 	Now       func() time.Time
 	Log       *slog.Logger
 
+	BearerIssuers []string           // those of Issuers whose tokens are accepted as bearer tokens
 	RoundTrip     *rtt.Estimate      // to the nodes
 	CacheProfiles bool               // serve other users' cards and avatar images from memory for a short time
 	Clock         *clustertime.Clock // nil means the system clock

@@ -17,6 +17,9 @@ func (s *Provisioning) Disable(ctx context.Context, u chat.UserID, disable bool)
 // DisableAs revokes all of a user's sessions and prevents new ones, or re-enables the user if disable is false. It also works for a user
 // who has never signed in. The last enabled administrator cannot be disabled. The origin is an operator or the application.
 func (s *Provisioning) DisableAs(ctx context.Context, by user.Origin, u chat.UserID, disable bool) error {
+	if err := s.checkNotLinked(ctx, u); err != nil {
+		return err
+	}
 	if !disable {
 		return s.enable(ctx, by, u)
 	}
@@ -60,7 +63,7 @@ func (s *Provisioning) deprovisioned(ctx context.Context, u chat.UserID) (bool, 
 	if err != nil || known.Flags&user.Disabled == 0 || known.DisabledBy&user.ByProvider != 0 {
 		return false, err
 	}
-	roster := s.Roster(string(issuerPrefix(u)))
+	roster := s.Roster(string(user.ProviderPrefix(known.ProviderID())))
 	page, err := roster.Read(ctx, user.RecordOf(u))
 	if err != nil || len(page.Records) > 0 {
 		return err == nil && !page.Records[0].Active, err

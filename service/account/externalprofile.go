@@ -139,7 +139,7 @@ func (s *Provisioning) followProfile(ctx context.Context, u chat.UserID, c Exter
 // followAddress replaces the email address that the provider supplied earlier.
 func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, c ExternalProfile, id *user.Identity) error {
 	address := strings.ToLower(c.Address)
-	if address == "" {
+	if address == "" || address != foldAddress(c.Address) {
 		return nil
 	}
 	if address == id.Address { // earlier releases let the user remove it
@@ -208,13 +208,20 @@ func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, addre
 			return err
 		}
 	}
+	identity, err := s.directory.ProviderID(ctx, u)
+	if err == nil && !unverified {
+		err = s.noteDuplicate(ctx, owner, identity, address)
+	}
+	if err != nil {
+		return err
+	}
 	origin, err := s.directory.addressOrigin(ctx, owner, address)
 	switch {
 	case err != nil:
 	case origin == user.BySelf:
 		s.deps.Log.Info("moving a self-added email address to the user whom an identity provider gave it to", "from", owner, "user", u)
 		err = s.directory.removeHandle(ctx, owner, address)
-	case known.Flags&user.Disabled != 0 && issuerPrefix(owner) == issuerPrefix(u):
+	case known.Flags&user.Disabled != 0 && user.ProviderPrefix(known.ProviderID()) == user.ProviderPrefix(identity):
 		err = s.releaseAddress(ctx, owner)
 	default:
 		err = chat.E("provision", chat.Exists, "the email address belongs to the user "+string(owner)+
@@ -225,9 +232,6 @@ func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, addre
 	}
 	return s.directory.AddHandle(ctx, u, address)
 }
-
-// issuerPrefix returns the part of a user ID that identifies the user's identity provider, or "" if the ID has no prefix.
-func issuerPrefix(u chat.UserID) chat.UserID { return u[:strings.IndexByte(string(u), ':')+1] }
 
 // reserve creates an account for a user who is being disabled before their first sign-in.
 func (s *Provisioning) reserve(ctx context.Context, u chat.UserID) error {

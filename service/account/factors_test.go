@@ -98,7 +98,7 @@ func (p *protected) require(who string) {
 }
 
 func (p *protected) singleSignOn(u chat.UserID) account.Grant {
-	ticket, err := p.LinkedTicket(p.t.Context(), u, user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte("token")}, time.Minute, time.Hour)
+	ticket, err := p.LinkedTicket(p.t.Context(), u, u, user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte("token")}, time.Minute, time.Hour)
 	p.ok(err)
 	g, err := p.UseTicket(p.t.Context(), account.Use{Ticket: ticket}, account.Device{})
 	p.ok(err)

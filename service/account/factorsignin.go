@@ -56,7 +56,7 @@ func (s *SignIn) retryID(key chat.ClientID, p *twofactor.Proof) chat.ClientID {
 // checkSignIn checks the proof of a sign-in, and reads the policy only if the outcome depends on it.
 func (s *SignIn) checkSignIn(ctx context.Context, c *user.ResetPassword, p *twofactor.Proof) (checked checkedProof, policy user.FactorPolicy, err error) {
 	state, err := s.factorState(ctx, user.FactorsQuery{User: c.User, Ticket: c.Ticket})
-	if err != nil || state.SSO {
+	if err != nil || state.SSO && !state.Account.AsksFactorAfterSSO() {
 		return checked, policy, err
 	}
 	if checked, err = s.checkProof(state, p); err != nil || checked.enrolls() {

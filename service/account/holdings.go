@@ -129,7 +129,11 @@ func (s *Provisioning) eachRecord(ctx context.Context, u chat.UserID, fn func(*R
 	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagSetRecord) {
 		return nil
 	}
-	for _, name := range user.RostersOf(u) {
+	identity, err := s.directory.ProviderID(ctx, u)
+	if err != nil {
+		return err
+	}
+	for _, name := range user.RostersOf(identity) {
 		r := &Roster{s, name}
 		page, err := r.Read(ctx, user.RecordOf(u))
 		if err == nil && len(page.Records) > 0 {

@@ -139,7 +139,7 @@ func (s *Provisioning) InvitesNewUsers(ctx context.Context, u chat.UserID) (bool
 // onlyHasTokens reports whether nothing but an application vouches for a user. Such a user must not create accounts, because they could
 // register the ID of another user of the application who has not connected yet.
 func (s *Provisioning) onlyHasTokens(a *user.Account) bool {
-	return a.Password == "" && a.Epoch == 0 && a.Flags&user.Bot == 0 && !slices.Contains(s.deps.Issuers, string(issuerPrefix(a.User)))
+	return a.Password == "" && a.Epoch == 0 && a.Flags&user.Bot == 0 && !slices.Contains(s.deps.Issuers, string(user.ProviderPrefix(a.ProviderID())))
 }
 
 // admitByLink checks that an invitation link currently allows a new user to register and join.

@@ -19,11 +19,15 @@ import (
 const opCheck = "check a session"
 
 // LinkedTicket returns a single-use sign-in ticket. The resulting session is revalidated with the user's identity provider at
-// the interval checkEvery.
-func (s *SignIn) LinkedTicket(ctx context.Context, u chat.UserID, link user.Link, ttl, checkEvery time.Duration) (string, error) {
+// the interval checkEvery. The identity is u, unless it is linked to u.
+func (s *SignIn) LinkedTicket(ctx context.Context, u, identity chat.UserID, link user.Link, ttl, checkEvery time.Duration) (string, error) {
 	t := auth.Ticket{User: u, Number: randomNumber()}
 	made := user.MakeTicket{User: u, Number: t.Number, EndsMS: s.clusterNow().Add(ttl).UnixMilli()}
-	if _, err := s.do(ctx, "ticket", string(u), user.MakeLinkedTicket{MakeTicket: made, EveryMS: checkEvery.Milliseconds(), Link: link}); err != nil {
+	c := user.MakeLinkedTicket{MakeTicket: made, EveryMS: checkEvery.Milliseconds(), Link: link}
+	if identity != u {
+		c.Identity = identity
+	}
+	if _, err := s.do(ctx, "ticket", string(u), c); err != nil {
 		return "", err
 	}
 	return s.deps.Secret().SignTicket(s.deps.Cluster, t), nil

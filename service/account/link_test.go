@@ -13,7 +13,7 @@ import (
 func TestCheckScheduledByAWrongClockIsDue(t *testing.T) {
 	h := open(t, account.Open)
 	link := user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte("token")}
-	ticket, err := h.LinkedTicket(t.Context(), "ann", link, time.Minute, time.Hour)
+	ticket, err := h.LinkedTicket(t.Context(), "ann", "ann", link, time.Minute, time.Hour)
 	if err == nil {
 		_, err = h.UseTicket(t.Context(), account.Use{Ticket: ticket}, account.Device{ID: "phone", Address: "a"})
 	}
@@ -46,7 +46,7 @@ func TestUntrustedStepSuspendsIdleSessions(t *testing.T) {
 	}
 	grants := map[chat.UserID]account.Grant{"local": h.register("local")}
 	for u, token := range map[chat.UserID]string{"unanswered": "token", "removed": "token", "tokenless": ""} {
-		ticket, err := h.LinkedTicket(t.Context(), u, user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte(token)}, time.Hour, time.Hour)
+		ticket, err := h.LinkedTicket(t.Context(), u, u, user.Link{Subject: make([]byte, user.LinkNameBytes), Token: []byte(token)}, time.Hour, time.Hour)
 		must(err)
 		grants[u], err = h.UseTicket(t.Context(), account.Use{Ticket: ticket}, account.Device{ID: "phone", Address: "a"})
 		must(err)

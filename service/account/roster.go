@@ -72,7 +72,27 @@ func (r *Roster) change(ctx context.Context, c user.SetRecord) (stamp uint64, er
 }
 
 // apply applies a pending SCIM change to the user's account. It is idempotent.
-func (r *Roster) apply(ctx context.Context, o user.Order) (err error) {
+func (r *Roster) apply(ctx context.Context, o user.Order) error {
+	done := user.EndOrder{Roster: r.name, User: o.User, Stamp: o.Stamp}
+	// The record may not have followed a link yet. A deactivation then applies to both accounts, and to the first even if the lookup fails.
+	account, unknown := r.s.access.AccountOf(ctx, o.ProviderID())
+	if !o.Active && (unknown != nil || account != o.User) {
+		if err := r.applyToAccount(ctx, o); err != nil {
+			return err
+		}
+	}
+	if unknown != nil {
+		return unknown
+	}
+	o.SetAccount(account)
+	if err := r.applyToAccount(ctx, o); err != nil {
+		return err
+	}
+	_, err := r.s.do(ctx, opRoster, r.name, done)
+	return err
+}
+
+func (r *Roster) applyToAccount(ctx context.Context, o user.Order) (err error) {
 	if o.Guest { // first, because SetActive would create or enable a member
 		err = r.convert(ctx, o.User, true)
 	}
@@ -94,8 +114,7 @@ func (r *Roster) apply(ctx context.Context, o user.Order) (err error) {
 	default:
 		return err
 	}
-	_, err = r.s.do(ctx, opRoster, r.name, user.EndOrder{Roster: r.name, User: o.User, Stamp: o.Stamp})
-	return err
+	return nil
 }
 
 // updateProfile applies the name and the email address of a SCIM change. Providers send their changes in any order, so another user may

@@ -17,7 +17,7 @@ import (
 )
 
 // restoreHandlers repeat what was deleted or revoked after the restore point. They take access away, and grant none, except to the
-// successor of an owner.
+// successor of an owner and to the identity that has replaced a password.
 var restoreHandlers = fsm.MustHandlers(fsm.StageRestore, map[string]func(*comparison, context.Context) error{
 	"accounts":      func(c *comparison, _ context.Context) error { return c.users().Accounts() },
 	"scim":          func(c *comparison, _ context.Context) error { return c.users().Rosters() },
@@ -45,8 +45,11 @@ type comparison struct {
 
 func (c *comparison) users() user.Comparison {
 	repeat := func(what string, cmd fsm.Command) error {
-		if free, ok := cmd.(user.FreeHandle); ok { // a handle has a slot of its own
-			return c.groupOf(free.Handle).revoke(what, cmd)
+		switch h := cmd.(type) { // a handle has a slot of its own
+		case user.FreeHandle:
+			return c.groupOf(h.Handle).revoke(what, cmd)
+		case user.ClaimHandle:
+			return c.groupOf(h.Handle).revoke(what, cmd)
 		}
 		return c.revoke(what, cmd)
 	}

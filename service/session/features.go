@@ -72,6 +72,7 @@ var capabilities = withPermissions([]capability{
 	{"two_factor", fsm.Level7, nil},
 	{"user_groups", fsm.Level7, nil},
 	{"search_public", fsm.Level7, nil},
+	{"sso_linking", fsm.Level8, nil},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

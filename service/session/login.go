@@ -56,7 +56,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 	case who.Epoch != 0: // lasts until [Registry.SignOut], regardless of the token's expiry
 		s.login, who.Expires = user.NewLogin(id), s.deps.Clock.At(now).Add(sessionMax)
 	case !who.Admin || !who.Secret:
-		s.login = user.NewLogin(user.SessionID{User: who.User})
+		s.login = user.NewLogin(user.TokenCredential(who.User, who.Identity))
 	}
 	s.login.Guest, s.login.Provisional, s.login.Confined = who.Guest, who.Provisional, who.Confined
 	s.mu.Lock()
@@ -100,7 +100,7 @@ func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 // sameCaller reports whether two tokens grant the same access to conversations.
 func sameCaller(a, b *auth.Principal) bool {
 	return a.User == b.User && a.Epoch == b.Epoch && a.Key == b.Key && a.Scopes == b.Scopes && a.Restricted == b.Restricted &&
-		a.Confined == b.Confined && a.IsApp() == b.IsApp()
+		a.Confined == b.Confined && a.Identity == b.Identity && a.IsApp() == b.IsApp()
 }
 
 func (s *Session) welcome(ref uint64, now time.Time) *wire.Reply {

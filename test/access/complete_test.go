@@ -26,7 +26,7 @@ var otherRoutes = map[string]string{
 	"it concerns only the caller's own data": `
 		GET email/addresses, POST email/verification, POST email/confirm,
 		GET two-factor, POST two-factor/challenge, POST two-factor/confirm, POST two-factor/factors, DELETE two-factor/factors/{id},
-		POST two-factor/recovery-codes,
+		POST two-factor/recovery-codes, POST sign-in/{provider}/link,
 		POST logout, GET me, GET password, POST password, POST unregister, GET sessions, DELETE sessions/{device}, GET devices/{device}/push,
 		PUT devices/{device}/push, DELETE devices/{device}/push, GET profile, PUT profile, PUT profile/data, PUT profile/picture, PUT profile/status,
 		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},
@@ -59,7 +59,7 @@ var commandGuards = map[string]string{
 	"the account service, for a user, an operator or an identity provider": `
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
 		OpenWithFactor, ConfirmSession, ChangeFactors, ReplaceFactors,
-		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink,
+		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink, LinkIdentity, UnlinkIdentity,
 		AddAddress, VerifyAddress, ResetPassword`,
 	"the role that an admin route requires": `
 		ImportAccount, AddAlias, FollowExport, SetWorkspace,

@@ -21,6 +21,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -134,6 +135,16 @@ func (w *world) singleSignOn(provider *ssotest.Provider) {
 		sue GET sessions
 		sue GET password
 		op GET admin/users/sessions?user=${sue.user}`)
+
+	provider.Set("lou", ssotest.Claims{"name": "Lou", "email": "lou@example.org"})
+	proven := browser.Follow(browser.LogIn(browser.Follow(begin+"?link=true&challenge="+oidc.Challenge("secret")), "lou").String())
+	w.vars["proof"] = strings.TrimPrefix(proven.Fragment, "settings/sso?code=")
+	w.run(`
+		op POST admin/users {"user":"lou","password":"$password","admin":false}
+		op POST admin/users/link-sso {"prefix":"staff:","users":[{"user":"lou","to":"lou@example.org"},{"user":"nobody"}],"dry_run":true} until "waiting"
+		lou = - POST login {"user":"lou","password":"$password"}
+		lou POST sign-in/staff/link {"code":"$proof","verifier":"secret"}
+		op POST admin/users/unlink-sso {"users":[{"user":"lou"}]} until "unlinked"`)
 }
 
 func (w *world) files() {

@@ -43,6 +43,12 @@ func (c *call) create() (object, error) {
 // store saves the record of a user. The argument `was` is the record's previous state, or the zero value for a new record.
 func (c *call) store(l *user.Record, was user.Standing) error {
 	ctx := c.r.Context()
+	if err := c.roster.FollowLink(ctx, c.provider.Prefix, l); err != nil {
+		return err
+	}
+	if was.ProviderID() == l.ProviderID() { // a link does not make it another person
+		was.User = l.User
+	}
 	activates := l.Active && (!was.Active || was.User != l.User)
 	if activates || was.User != l.User { // even an inactive record would bring back the attributes of an erased user
 		known, err := c.accounts.Known(ctx, l.User)
@@ -172,7 +178,7 @@ func (p *person) deactivate(l *user.Record, resource object, skipped error) erro
 
 func (p *person) tell(was, is user.Standing) {
 	switch {
-	case was.User != is.User:
+	case was.ProviderID() != is.ProviderID():
 		p.log.Warn("a SCIM update changed the attribute that determines a user's ID; the previous account was disabled", "user", is.User, "former", was.User)
 	case was.Active != is.Active:
 		p.log.Info("a SCIM update activated or deactivated a user", "user", is.User, "active", is.Active)
@@ -239,16 +245,18 @@ func (c *call) identify(l *user.Record, value string) (err error) {
 	id := c.provider.Prefix + value
 	switch {
 	case l.User != "" && (value == "" || value == l.ID.String() || !l.Active):
+		return nil
 	case value == "":
 		return invalid(invalidValue,
 			"%s is required because it determines the user ID; map it to the value that identifies the user in single sign-on", c.provider.IDFrom)
 	case !chat.ValidUserID(id):
 		return invalid(invalidValue, "%s yields the invalid user ID %.200q; a user ID must be %s", c.provider.IDFrom, id, chat.UserIDRule)
-	case c.provider.byAddress && l.User != chat.UserID(id):
+	case c.provider.byAddress && l.ProviderID() != chat.UserID(id):
 		l.User, err = c.accounts.UserOfAddress(c.r.Context(), chat.UserID(id))
 	default:
 		l.User = chat.UserID(id)
 	}
+	l.Identity = "" // until the record is stored
 	return err
 }
 

@@ -24,34 +24,53 @@ type arrival struct {
 	asGuest bool   // see [Destination.Guest]
 }
 
-// admit verifies a provider's tokens, provisions the account, and returns a sign-in ticket.
-func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, a arrival) (ticket string, err error) {
-	id, err := p.client.VerifyID(tokens.ID, a.nonce, s.deps.Now())
-	if err != nil {
-		return "", err
+// identified is a person whom a provider has authenticated, and who meets the setting `require`.
+type identified struct {
+	identity   chat.UserID
+	id, claims oidc.Claims // those of the ID token, and all of them
+	incomplete error       // why claims lacks those of the UserInfo endpoint
+}
+
+func (s *Service) identify(ctx context.Context, p *provider, tokens oidc.Tokens, nonce string) (who identified, err error) {
+	if who.id, err = p.client.VerifyID(tokens.ID, nonce, s.deps.Now()); err != nil {
+		return who, err
 	}
-	claims, incomplete := p.client.WithUserInfo(ctx, id, tokens.Access)
-	if incomplete != nil {
-		s.warnIncomplete(p, "the UserInfo request failed, so only the claims of the ID token are used: "+incomplete.Error())
+	if who.claims, who.incomplete = p.client.WithUserInfo(ctx, who.id, tokens.Access); who.incomplete != nil {
+		s.warnIncomplete(p, "the UserInfo request failed, so only the claims of the ID token are used: "+who.incomplete.Error())
 	}
-	u, err := p.userOf(claims)
-	if err != nil {
-		return "", err
+	if who.identity, err = p.userOf(who.claims); err != nil {
+		return who, err
 	}
-	if err := p.Require.Admit(claims); err != nil {
-		return "", reasonError{Denied, fmt.Errorf("%s: %w", u, err)}
+	if err := p.Require.Admit(who.claims); err != nil {
+		return who, reasonError{Denied, fmt.Errorf("%s: %w", who.identity, err)}
 	}
 	if p.UserClaim == "email" {
-		if u, err = s.deps.Accounts.UserOfAddress(ctx, u); err != nil {
-			return "", err
-		}
+		who.identity, err = s.deps.Accounts.UserOfAddress(ctx, who.identity)
+	}
+	return who, err
+}
+
+// admit verifies a provider's tokens, provisions the account, and returns a sign-in ticket.
+func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, a arrival) (ticket string, err error) {
+	person, err := s.identify(ctx, p, tokens, a.nonce)
+	if err != nil {
+		return "", err
+	}
+	id, claims, incomplete := person.id, person.claims, person.incomplete
+	var verified string
+	if claims.AddressVerified() && claims.Address() == claims.Text("email") { // a username is never verified
+		verified = claims.Address()
+	}
+	u, err := s.deps.Accounts.AccountForSignIn(ctx, p.Prefix, person.identity, verified)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", person.identity, err)
 	}
 	if err := s.prepare(ctx, p, u, claims, incomplete, a.asGuest); err != nil {
 		return "", fmt.Errorf("%s: %w", u, err)
 	}
 	who := account.ExternalProfile{
 		Name: cmp.Or(claims.Name(), a.name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access),
-		Unverified: !claims.AddressVerified(),
+		Unverified: verified == "",
 	}
 	if admin := claims.HasAny(p.GroupsClaim, p.AdminGroups...); admin || incomplete == nil {
 		who.Admin = &admin
@@ -68,7 +87,7 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, a 
 		link.Token = s.encryptToken(u, "")
 		s.warnTokenless(p)
 	}
-	if ticket, err = s.deps.Accounts.LinkedTicket(ctx, u, link, ticketTTL, p.CheckEvery); err != nil {
+	if ticket, err = s.deps.Accounts.LinkedTicket(ctx, u, person.identity, link, ticketTTL, p.CheckEvery); err != nil {
 		return "", fmt.Errorf("%s: %w", u, err)
 	}
 	s.deps.Count(p.ID, "signed_in")

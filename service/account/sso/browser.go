@@ -40,16 +40,22 @@ type Destination struct {
 
 	// Guest makes a new account a guest's. It only narrows what the provider allows, so it needs no proof.
 	Guest bool `json:",omitempty"`
+
+	// Link ends the sign-in with a code for [Service.Link] instead of a ticket. It requires a Challenge.
+	Link bool `json:",omitempty"`
 }
 
 // ParseDestination parses the query parameters of the request that starts a sign-in.
 func ParseDestination(q url.Values) (Destination, error) {
 	port, err := strconv.ParseUint(q.Get("port"), 10, 16)
 	d := Destination{Next: q.Get("next"), Port: uint16(port), Challenge: q.Get("challenge"), Guest: q.Get("guest") == "true"}
+	d.Link = q.Get("link") == "true"
 	switch {
 	case d.Next != "" && (!nextForm.MatchString(d.Next) || len(d.Next) > 512):
 		return Destination{}, chat.E(op, chat.Invalid, "the next parameter must be a path on this server, such as /c/tea", nil)
-	case (q.Has("port") || d.Challenge != "") && (err != nil || port == 0 || !challengeForm.MatchString(d.Challenge)):
+	case d.Link && !challengeForm.MatchString(d.Challenge):
+		return Destination{}, chat.E(op, chat.Invalid, "linking an account requires the parameter challenge (the S256 PKCE challenge)", nil)
+	case (q.Has("port") || d.Challenge != "" && !d.Link) && (err != nil || port == 0 || !challengeForm.MatchString(d.Challenge)):
 		return Destination{},
 			chat.E(op, chat.Invalid, "a native application must send the parameters port (its port on 127.0.0.1) and challenge (the S256 PKCE challenge)", nil)
 	}
@@ -61,6 +67,9 @@ func ParseDestination(q url.Values) (Destination, error) {
 func (d Destination) with(name, value string) string {
 	if d.Port != 0 {
 		return fmt.Sprintf("http://127.0.0.1:%d/?%s", d.Port, url.Values{name: {value}, "challenge": {d.Challenge}}.Encode())
+	}
+	if d.Link {
+		return "/#settings/sso?" + name + "=" + value
 	}
 	if d.Next == "" {
 		d.Next = "/"
@@ -215,6 +224,8 @@ func (s *Service) Finish(r *http.Request, id string, answer url.Values, address 
 		step = s.authorize(r, p, a.Destination, true)
 	case err != nil:
 		step = a.refused(p, s.refuse(r.Context(), p, err))
+	case a.Link:
+		step.URL = a.with("code", ticket)
 	case a.Port != 0:
 		step.URL = a.with("code", s.wrap("program", signInCode{Ticket: ticket, Challenge: a.Challenge}))
 	default:
@@ -244,6 +255,8 @@ func (s *Service) finish(ctx context.Context, p *provider, a *attempt, answer ur
 	switch {
 	case err != nil:
 		return "", err
+	case a.Link:
+		return s.prove(ctx, p, tokens, a)
 	case a.Consent && tokens.Refresh != "":
 		p.needsConsent.Store(true)
 	case !a.Consent && tokens.Refresh == "" && p.client.ConsentMayHelp(ctx):

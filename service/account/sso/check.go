@@ -72,12 +72,16 @@ func (s *Service) Check(ctx context.Context, led []shard.GroupID) {
 // context `work`.
 func (c *checker) startDue(ctx, work context.Context, g shard.GroupID) {
 	for due := range c.deps.Accounts.DueChecks(ctx, g, checkEveryMax) {
+		identity, err := c.deps.Accounts.ProviderID(ctx, due.User)
+		if err != nil {
+			return // the Raft group does not respond, and its checks remain due
+		}
 		select {
 		case c.slots <- struct{}{}:
 		case <-ctx.Done():
 			return
 		}
-		release, p := sync.OnceFunc(func() { <-c.slots }), c.providerOf(due.User)
+		release, p := sync.OnceFunc(func() { <-c.slots }), c.providerOf(identity)
 		if _, busy := c.busy.LoadOrStore(due.User, true); busy {
 			release()
 			continue

@@ -93,11 +93,14 @@ type State struct {
 	Erasure     user.Erasure
 	HasPassword bool
 	TwoFactor   bool
+	Linked      bool // to an identity provider
 }
 
 // StateOf returns the state of an account.
 func StateOf(a *user.Account) State {
-	return State{CreatedMS: a.CreatedMS, Flags: a.Flags, Erasure: a.Erasure, HasPassword: a.Password != "", TwoFactor: a.TwoFactor}
+	return State{
+		CreatedMS: a.CreatedMS, Flags: a.Flags, Erasure: a.Erasure, HasPassword: a.Password != "", TwoFactor: a.TwoFactor, Linked: a.Linked.Identity != "",
+	}
 }
 
 // AccountsPage is the response to an [AccountsQuery].
@@ -116,7 +119,7 @@ func (p *AccountsPage) walk(c *flat.Codec) {
 		flat.Uint(c, &a.CreatedMS)
 		flat.Byte(c, &a.Flags)
 		flat.Byte(c, &a.Erasure)
-		c.Flags(&a.HasPassword, &a.TwoFactor)
+		c.Flags(&a.HasPassword, &a.TwoFactor, &a.Linked)
 	}
 	c.Flags(&p.More)
 	flat.Count(c, &p.Total, math.MaxInt32)

@@ -115,7 +115,13 @@ func (p *person) once(what, script string) {
 // continueAs presses the button, logs in at the provider, and waits for an element of the page that this leads to.
 func (p *person) continueAs(name, selector string) {
 	p.t.Helper()
-	p.replaceDocument(`person.press(".providers a", "Continue with Kettle & Leaf")`)
+	p.logInAfter(`person.press(".providers a", "Continue with Kettle & Leaf")`, name, selector)
+}
+
+// logInAfter is like continueAs for another action that leads to the provider.
+func (p *person) logInAfter(action, name, selector string) {
+	p.t.Helper()
+	p.replaceDocument(action)
 	call[bool](p, "fill", "#username", name)
 	run[any](p, `void setTimeout(driver.key, 0, "Enter")`) // not awaited, because the document may be gone before the answer
 	p.once("the page", fmt.Sprintf("document.querySelector(%q)", selector))
@@ -223,6 +229,31 @@ func TestSSO(t *testing.T) {
 	console.continueAs("ann", ".con")
 	call[bool](console, "press", "nav a", "Security")
 	call[string](console, "says", "main", "which also manages two-factor sign-in")
+}
+
+// TestLinkOwnAccount: SCIM has given bob a second account, and he links his first one instead.
+func TestLinkOwnAccount(t *testing.T) {
+	t.Parallel()
+	f := newSSOCluster(t, 2, true)
+	f.idp.Set("bob", ssotest.Claims{"name": "Robert Bartholomew Ito-Featherstonehaugh", "email": "robert.bartholomew.ito.featherstonehaugh@tea.example.org"})
+	out, err := f.terminal(t, t.TempDir(), nil, "user", "add", "rob", "--link", "--token", f.AdminToken(t))
+	_, ticket, found := strings.Cut(out, "#reset=")
+	if err != nil || !found {
+		t.Fatalf("%s: %v", out, err)
+	}
+	bob := open(chromium(t), t, f.url+"/#ticket="+strings.Fields(ticket)[0], phone())
+	call[bool](bob, "press", ".meb")
+	call[bool](bob, "press", ".rows a", "Single sign-on")
+	bob.logInAfter(`person.press(".page .btn", "Continue with Kettle & Leaf")`, "bob", "dialog[open]")
+	call[string](bob, "says", "dialog", "already has a separate account")
+	accessible(bob)
+	bob.shot("link own account")
+	bob.logInAfter(`person.press("dialog .btn.main", "Link accounts")`, "bob", ".meb")
+	out, err = f.terminal(t, t.TempDir(), nil, "user", "unlink-sso", "rob", "--apply", "--token", f.AdminToken(t))
+	if err != nil || !strings.Contains(out, "staff:bob") {
+		t.Fatalf("%s: %v", out, err)
+	}
+	call[string](bob, "says", ".door", "Your session has expired")
 }
 
 // TestSSOAfterACrash: the next leader goes on with the checks, by the token that the last one has stored.

@@ -60,7 +60,7 @@ const viewTitles = { mentions: t("list.filterMentions"), search: t("common.searc
 // /c/ID, /c/ID/1188 (a message), /c/ID/info (a panel), /c/ID/thread/1188, /c/ID/search, /#search?q=tea, /#unread, /#settings/devices
 function placeOf(address) {
   const { pathname, hash } = new URL(address, location.origin);
-  const [, settings, page] = hash.match(/^#(settings)(?:\/(\w+))?$/) ?? [];
+  const [, settings, page] = hash.match(/^#(settings)(?:\/(\w+))?(?:\?.*)?$/) ?? [];
   if (settings) return { settings: true, page };
   const [, view, params] = hash.match(/^#(mentions|search|threads|unread)(?:\?(.*))?$/) ?? [];
   if (view) return { view, params };

@@ -31,7 +31,8 @@ func (a *app) userCommand() *cobra.Command {
   chatnode user list`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use add, list, reset, reset-two-factor, links, disable, enable, admin, guest, sessions, delete or invite")
+			return cli.UsageError("missing subcommand: use add, list, reset, reset-two-factor, links, link-sso, unlink-sso, " +
+				"disable, enable, admin, guest, sessions, delete or invite")
 		},
 	}
 	cmd.AddCommand(
@@ -48,6 +49,7 @@ func (a *app) userCommand() *cobra.Command {
 			Example: "  chatnode user enable bob",
 		}, "/disable", &admin.UserRequest{}),
 		a.userDeleteCommand(), a.userLinksCommand(), a.userGuestCommand(), a.userResetTwoFactorCommand(),
+		a.userLinkSSOCommand(), a.userUnlinkSSOCommand(),
 	)
 	return cmd
 }

@@ -2,14 +2,12 @@ package importer
 
 import (
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
@@ -45,13 +43,8 @@ func mapUsers(users []*source.User, file []byte) error {
 		}
 	}
 	var faults []error
-	first, number := true, 0
-	for line := range strings.Lines(string(textfile.Lines(text))) {
-		number++
-		cells := cellsOf(line)
-		if len(cells) == 0 || strings.HasPrefix(cells[0], "#") || strings.HasPrefix(line, "sep=") { // Excel's hint at the delimiter
-			continue
-		}
+	first := true
+	for number, cells := range textfile.Rows(text) {
 		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
 		isHeading := first && len(cells) == 2 && heading.MatchString(name) && (byName[name] == nil || heading.MatchString(strings.ToLower(cells[1])))
 		first = false
@@ -113,23 +106,3 @@ func label(u *source.User) string {
 
 // exactLabel is like [label], but prefers the identifier that is least likely to pass to another person.
 func exactLabel(u *source.User) string { return cmp.Or(u.ID, label(u)) }
-
-// cellsOf returns the cells of a line that are not empty. They are separated by commas, semicolons, tabs or spaces, and may be quoted.
-func cellsOf(line string) (cells []string) {
-	row := strings.Fields(line)
-	for _, delimiter := range ",;\t" {
-		if strings.ContainsRune(line, delimiter) {
-			r := csv.NewReader(strings.NewReader(line))
-			r.Comma, r.LazyQuotes = delimiter, true
-			row, _ = r.Read() // with lazy quotes, every line is valid
-			break
-		}
-	}
-	for _, cell := range row {
-		cell = strings.TrimFunc(cell, func(r rune) bool { return r == '"' || unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
-		if cell != "" {
-			cells = append(cells, cell)
-		}
-	}
-	return cells
-}

@@ -28,6 +28,7 @@ import { Form } from "./form.js";
 import { NotificationSettings } from "./notifications.js";
 import { OwnWebhooks } from "./own-webhooks.js";
 import { signOut } from "./sign-out.js";
+import { SSOLink } from "./sso-link.js";
 
 /** @type {Record<string, [icon: string, title: string, Page: Function]>} */
 const pages = {
@@ -38,6 +39,7 @@ const pages = {
   email: ["at", t("address.label"), Addresses],
   password: ["lock", t("common.password"), Password],
   security: ["key", t("twoFactor.title"), TwoFactor],
+  sso: ["link", t("ssoLink.title"), SSOLink],
   look: ["theme", t("settings.appearance"), Look],
   status: ["clock", t("settings.availability"), Availability],
 };
@@ -50,7 +52,8 @@ export function Settings({ model, at, go, onSignOut }) {
   const open = letIn ? "devices" : pages[at] ? at : wide ? "profile" : null;
   const name = model.people.name(model.me);
   const [, title, Page] = pages[open] ?? [];
-  const offered = { password: signInMethods.passwords, email: !!model.has("email"), security: !!model.has("two_factor") };
+  const sso = signInMethods.passwords && signInMethods.providers.length > 0 && !!model.has("sso_linking");
+  const offered = { sso, password: signInMethods.passwords, email: !!model.has("email"), security: !!model.has("two_factor") };
   const link = (key) =>
     html`<li><a class="rowb" href="/#settings/${key}" aria-current=${key === open ? "page" : null} onClick=${follow}>
       <${Icon} name=${pages[key][0]} />${pages[key][1]}</a></li>`;

@@ -1,0 +1,176 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/service/account"
+)
+
+const linkBatchTimeout = 2 * time.Minute
+
+// linkFlags are the flags of link-sso and unlink-sso.
+type linkFlags struct {
+	account.LinkOptions
+	all, apply bool
+	to, file   string
+}
+
+func (a *app) userLinkSSOCommand() *cobra.Command {
+	var f linkFlags
+	cmd := a.linkCommand(&f, &cobra.Command{
+		Use:   "link-sso [USER...]",
+		Short: "Move accounts from passwords to single sign-on",
+		Long: `Link accounts to their identities at an identity provider. An account keeps its
+ID, history, role and second factors. Its password stops working, and its user
+must sign in again. Without --apply, the command only shows what it would do.
+
+Accounts are matched by verified email address. If the provider has not presented
+that address yet, the account waits for up to 90 days and keeps its password.`,
+		Example: `  chatnode user link-sso --all
+  chatnode user link-sso --all --apply
+  chatnode user link-sso bob --to robert@example.org --apply`,
+	})
+	cmd.Flags().StringVar(&f.to, "to", "", "the user's email address at the provider, or their SSO user ID such as staff:8f2c1b9e")
+	cmd.Flags().StringVar(&f.file, "file", "", "CSV file with two columns: an account, and a value as for --to")
+	cmd.Flags().BoolVar(&f.Replace, "replace", false, "link even if the person has written with a separate SSO account, which is then disabled")
+	return cmd
+}
+
+func (a *app) userUnlinkSSOCommand() *cobra.Command {
+	return a.linkCommand(new(linkFlags), &cobra.Command{
+		Use:   "unlink-sso [USER...]",
+		Short: "Move linked accounts back to their passwords",
+		Long: `Undo "chatnode user link-sso", or a link that a user made. The former password
+works again. The user's sessions, invite links and scheduled messages are revoked.
+Without --apply, the command only shows what it would do.`,
+		Example: "  chatnode user unlink-sso bob --apply",
+	})
+}
+
+func (a *app) linkCommand(f *linkFlags, cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().BoolVar(&f.all, "all", false, "select all accounts except bots and those that SSO has created")
+	cmd.Flags().BoolVar(&f.apply, "apply", false, "make the changes")
+	cmd.Flags().StringVar(&f.Prefix, "prefix", "", "the provider's prefix in auth.issuers, if there are several")
+	cmd.PreRunE = func(_ *cobra.Command, names []string) error {
+		switch {
+		case f.file != "" && (f.all || len(names) > 0):
+			return cli.UsageError("--file cannot be combined with names or --all")
+		case f.file == "" && f.all == (len(names) > 0):
+			return cli.UsageError("either name the accounts or use --all")
+		case f.to != "" && len(names) != 1:
+			return cli.UsageError("--to requires exactly one account; use --file for several")
+		}
+		return nil
+	}
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, names []string) error {
+		targets, err := f.targets(ctx, c, names)
+		if err != nil {
+			return err
+		}
+		f.DryRun = !f.apply
+		var outcomes []account.LinkOutcome
+		for batch := range slices.Chunk(targets, admin.LinksPerRequestMax) {
+			var answer admin.LinkAnswer
+			req := admin.LinkRequest{LinkOptions: f.LinkOptions, Users: batch}
+			if err = c.WithTimeout(linkBatchTimeout).Post(ctx, adminclient.UsersPath+"/"+cmd.Name(), req, &answer); err != nil {
+				break
+			}
+			outcomes = append(outcomes, answer.Users...)
+		}
+		if err != nil && len(outcomes) == 0 {
+			return err
+		}
+		return errors.Join(err, a.printLinkOutcomes(f, outcomes))
+	})
+}
+
+func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []string) (targets []account.LinkTarget, err error) {
+	if f.file != "" {
+		file, err := os.ReadFile(f.file)
+		if err == nil {
+			targets, err = parseLinkTargets(file)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--file: %w", err)
+		}
+	}
+	for _, name := range names {
+		targets = append(targets, account.LinkTarget{User: chat.UserID(strings.ToLower(name)), To: strings.TrimSpace(f.to)})
+	}
+	var list admin.UsersAnswer
+	if f.all {
+		err = c.Get(ctx, adminclient.UsersPath, &list)
+	}
+	for _, u := range list.Users {
+		if user.ValidName(u.User) && u.Kind != "bot" && !u.Deleted {
+			targets = append(targets, account.LinkTarget{User: u.User})
+		}
+	}
+	return targets, err
+}
+
+// parseLinkTargets reads the file of --file. The first row is a heading if it contains neither an address nor a prefix, nor a digit.
+func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
+	text, err := textfile.Plain(file)
+	if err != nil {
+		return nil, err
+	}
+	lineOf, first := make(map[string]int), true
+	for number, cells := range textfile.Rows(text) {
+		isHeading := first && len(cells) == 2 && !strings.ContainsAny(cells[1], "@:0123456789")
+		first = false
+		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
+		if isHeading {
+			continue
+		}
+		if len(cells) != 2 || !user.ValidName(name) {
+			return nil, fmt.Errorf("line %d: write a username, a comma, and an email address or SSO user ID", number)
+		}
+		for _, value := range []string{name, strings.ToLower(cells[1])} {
+			if earlier := lineOf[value]; earlier != 0 {
+				return nil, fmt.Errorf("line %d: %.120q is also on line %d; list each person once", number, value, earlier)
+			}
+			lineOf[value] = number
+		}
+		targets = append(targets, account.LinkTarget{User: chat.UserID(name), To: cells[1]})
+	}
+	if len(targets) == 0 {
+		return nil, errors.New("the file lists no accounts: write one line for each, such as ann,ann@example.org")
+	}
+	return targets, nil
+}
+
+// printLinkOutcomes returns an error if an account that the operator has named was skipped.
+func (a *app) printLinkOutcomes(f *linkFlags, outcomes []account.LinkOutcome) error {
+	rows, skipped := [][]string{{"USER", "RESULT", "EMAIL", "IDENTITY", "NOTE"}}, 0
+	for _, o := range outcomes {
+		rows = append(rows, []string{string(o.User), o.State, cli.OrDash(cli.OneLine(o.Email)), cli.OrDash(string(o.Identity)), cli.OrDash(cli.OneLine(o.Note))})
+		if o.State == account.LinkSkipped {
+			skipped++
+		}
+	}
+	if err := cli.Table(a.Stdout, rows...); err != nil {
+		return err
+	}
+	if !f.apply {
+		fmt.Fprintln(a.Stderr, "chatnode: this is a preview; add --apply to make the changes")
+	}
+	if skipped > 0 && !f.all {
+		return fmt.Errorf("skipped %d of %d accounts; see the column NOTE", skipped, len(outcomes))
+	}
+	return nil
+}

@@ -1,0 +1,31 @@
+package admin
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/fsm/user"
+)
+
+func FuzzLinkFile(f *testing.F) {
+	for file, want := range map[string]string{
+		"\ufeffUser name;Email\r\n\"Ann\";a@b\r\n\r\n@bob;staff:2\r\n": "[{ann a@b} {bob staff:2}]",
+		"ann,a@b\nbob,A@b": "also on line 1",
+		"ann,a@b\nbob":     "line 2: write a username",
+		"# nobody":         "lists no accounts",
+	} {
+		if got := fmt.Sprint(parseLinkTargets([]byte(file))); !strings.Contains(got, want) {
+			f.Errorf("%q gives %s, want %s", file, got, want)
+		}
+		f.Add([]byte(file))
+	}
+	f.Fuzz(func(t *testing.T, file []byte) {
+		targets, _ := parseLinkTargets(file)
+		for _, target := range targets {
+			if !user.ValidName(target.User) || target.To == "" {
+				t.Errorf("%q gives %+v", file, target)
+			}
+		}
+	})
+}

@@ -1,0 +1,205 @@
+package account
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+)
+
+// This file links and unlinks one account. Both span Raft groups, and repeating either completes an interrupted one. A duplicate is the
+// account that an identity got under its own ID before it was linked.
+
+const opLink = "link"
+
+// AllowsLinking returns an error if the cluster's feature level does not support linked accounts.
+func (s *Directory) AllowsLinking() error {
+	return s.deps.Store.Level().Require(fsm.Level8, opLink, "linking an account to single sign-on")
+}
+
+func cannotLink(format string, args ...any) error {
+	return chat.E(opLink, chat.Conflict, fmt.Sprintf(format, args...), nil)
+}
+
+// LinkOwn links the caller's account to an identity that the caller has proven. It reports whether that disables a duplicate.
+func (s *Provisioning) LinkOwn(ctx context.Context, who auth.Principal, identity chat.UserID, dryRun bool) (replaces bool, err error) {
+	if err := s.directory.AllowsLinking(); err != nil {
+		return false, err
+	}
+	if !hasSession(who) || who.Restricted || who.IsApp() {
+		return false, chat.E(opLink, chat.Forbidden, "an API key or an application's token cannot link an account; sign in first", nil)
+	}
+	m, err := s.mailbox(ctx, who.User)
+	if err == nil {
+		err = checkLinkable(&m)
+	}
+	if err == nil {
+		replaces, err = s.checkIdentity(ctx, who.User, identity, true)
+	}
+	if err != nil || dryRun {
+		return replaces, err
+	}
+	return replaces, s.link(ctx, user.LinkIdentity{SessionID: credentialOf(who), Identity: identity})
+}
+
+func checkLinkable(m *user.Mailbox) error {
+	switch a := &m.Account; {
+	case a.CreatedMS == 0 || a.Flags&user.Deleted != 0:
+		return cannotLink("no account has this name")
+	case a.Linked.Identity != "":
+		return cannotLink("the account is already linked to %s; unlink it first", a.Linked.Identity)
+	case a.Flags&user.Disabled != 0:
+		return cannotLink("the account is disabled; enable it first")
+	case a.Flags&user.Bot != 0, !user.ValidName(a.User), m.Identity.Known && a.Password == "":
+		return cannotLink("only an account that can have a password can be linked")
+	}
+	return nil
+}
+
+// checkIdentity returns an error unless an identity can be linked to u, and reports whether it has a duplicate.
+func (s *Provisioning) checkIdentity(ctx context.Context, u, identity chat.UserID, replaceUsed bool) (hasDuplicate bool, err error) {
+	holder, holderErr := s.holderOf(ctx, user.IdentityLink{Identity: identity})
+	duplicate, err := s.account(ctx, identity)
+	switch err = errors.Join(holderErr, err); {
+	case err != nil:
+		return false, err
+	case holder.Exists && holder.User != u:
+		return false, cannotLink("%s is already linked to the account %s", identity, holder.User)
+	case identity == u, duplicate.Password != "", duplicate.Flags&user.Bot != 0, duplicate.Linked.Handle() != "":
+		return false, cannotLink("%s is also the name of an account here; give the issuer a prefix", identity)
+	case duplicate.Status() == user.StatusRevoked: // a link must not let a locked-out person back in
+		return false, cannotLink("the account %s is disabled or deleted; enable it first, or re-create the user at the identity provider", identity)
+	case replaceUsed:
+		return duplicate.Exists, nil
+	}
+	used, err := s.used(ctx, identity)
+	if used {
+		err = cannotLink("the account %s is in use, and its history cannot be moved; add --replace to disable it", identity)
+	}
+	return duplicate.Exists, err
+}
+
+// link applies a link or an approval.
+func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
+	wanted := user.IdentityLink{Identity: c.Identity, Awaits: c.Awaits}
+	holder, err := s.holderOf(ctx, wanted)
+	if err == nil && !holder.Exists && holder.User != "" && holder.User != c.User {
+		err = s.freeLinkHandle(ctx, wanted, holder.User)
+	}
+	if err == nil {
+		err = s.noteHandle(ctx, opLink, wanted.Handle(), c.User)
+	}
+	if chat.CodeOf(err) == chat.Exists {
+		return cannotLink("another account is linked to this identity, or awaits it")
+	}
+	if err != nil {
+		return err
+	}
+	if _, err = s.do(ctx, opLink, string(c.User), c); c.Identity == "" {
+		return err
+	}
+	s.access.ended(c.User, err)
+	if err != nil {
+		return err
+	}
+	if !holder.Exists {
+		s.deps.Log.InfoContext(ctx, "linked an account to an identity", "user", c.User, "identity", c.Identity)
+	}
+	return s.replaceDuplicate(ctx, c.Identity, c.User)
+}
+
+func (s *Provisioning) freeLinkHandle(ctx context.Context, l user.IdentityLink, u chat.UserID) error {
+	_, err := s.do(ctx, opLink, l.Handle(), user.FreeHandle{Handle: l.Handle(), User: u})
+	return err
+}
+
+// replaceDuplicate disables a duplicate, and passes its email address and its SCIM record to the linked account u.
+func (s *Provisioning) replaceDuplicate(ctx context.Context, identity, u chat.UserID) error {
+	// Nodes cache the user of a bearer token, and look it up again only when that user is rejected.
+	mayHaveTokens := slices.Contains(s.deps.BearerIssuers, string(user.ProviderPrefix(identity))) || slices.Contains(s.deps.BearerIssuers, "")
+	if err := s.disableDuplicate(ctx, identity, mayHaveTokens); err != nil {
+		return err
+	}
+	if err := s.releaseAddress(ctx, identity); err != nil {
+		return err
+	}
+	return s.moveRecord(ctx, identity, u)
+}
+
+func (s *Provisioning) disableDuplicate(ctx context.Context, identity chat.UserID, create bool) error {
+	if create {
+		if _, err := s.do(ctx, opLink, string(identity), user.Register{User: identity}); err != nil && chat.CodeOf(err) != chat.Exists {
+			return err
+		}
+	}
+	if err := s.setDisabled(ctx, user.ByOperator, identity, true); chat.CodeOf(err) != chat.NotFound {
+		return err
+	}
+	return nil
+}
+
+// moveRecord points a SCIM record at another account of the same identity. The SCIM groups follow it.
+func (s *Provisioning) moveRecord(ctx context.Context, from, to chat.UserID) error {
+	err := s.eachRecord(ctx, from, func(r *Roster, l *user.Record) error {
+		l.SetAccount(to)
+		return r.Set(ctx, l)
+	})
+	if chat.CodeOf(err) == chat.Conflict {
+		return chat.E(opLink, chat.Unavailable, "the identity provider has just changed this user; try again", err)
+	}
+	return err
+}
+
+// unlink undoes a link or withdraws an approval. The account changes last, because only its row names the identity for a repetition.
+func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
+	identity := a.Linked.Identity
+	var err error
+	if identity != "" {
+		err = s.restoreDuplicate(ctx, a)
+	}
+	if err == nil {
+		err = s.freeLinkHandle(ctx, a.Linked, a.User)
+	}
+	if err == nil && identity != "" {
+		err = s.moveRecord(ctx, a.User, identity)
+	}
+	if err != nil {
+		return err
+	}
+	_, err = s.do(ctx, opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
+	s.access.ended(a.User, err)
+	return err
+}
+
+// restoreDuplicate prepares the account to which an identity returns, so that unlinking gives the person no more access than they had.
+func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Account) error {
+	identity := linked.Linked.Identity
+	if linked.Flags&user.Guest != 0 {
+		if err := s.Confine(ctx, identity); err != nil && chat.CodeOf(err) != chat.Conflict {
+			return err
+		}
+	}
+	if linked.Flags&user.Disabled != 0 {
+		return s.disableDuplicate(ctx, identity, true)
+	}
+	if err := s.setDisabled(ctx, user.ByOperator, identity, false); chat.CodeOf(err) != chat.NotFound {
+		return err
+	}
+	return nil
+}
+
+// checkNotLinked keeps an operator who names a linked identity from believing that its user is locked out.
+func (s *Provisioning) checkNotLinked(ctx context.Context, identity chat.UserID) error {
+	if len(s.deps.Issuers) == 0 {
+		return nil
+	}
+	if u, _ := s.access.AccountOf(ctx, identity); u != identity { // an outage elsewhere must not prevent disabling a user
+		return cannotLink("%s signs in to the account %s; name that account instead", identity, u)
+	}
+	return nil
+}
