@@ -187,6 +187,9 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	p.address = false
 	if v.mayBeLinked(p) {
 		account, err := v.AccountOf(context.Background(), p.User)
+		if chat.CodeOf(err) == chat.Forbidden {
+			return Principal{}, v.refuse(now, refuse(err))
+		}
 		if err != nil { // the account may be a guest's, and the next request tries again
 			p, err = v.Recheck(p)
 			p.Provisional = p.Provisional || !p.Guest

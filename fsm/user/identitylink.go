@@ -114,6 +114,8 @@ func (in *change) linkIdentity(c LinkIdentity) (fsm.Result, error) {
 		return in.keep()
 	case c.Awaits != "" && (c.Awaits != in.Linked.Awaits || in.TimeMS-in.Linked.SinceMS > ApprovalLifeMS):
 		return fsm.Refuse(chat.Conflict, "the approval of this link has expired or was withdrawn: run chatnode user link-sso again"), nil
+	case c.Awaits != "" && in.Flags&Disabled != 0: // the address may have passed to someone else
+		return fsm.Refuse(chat.Conflict, "the account has been disabled since the link was approved"), nil
 	case s.Epoch != c.Epoch:
 		return sessionEnded(), nil
 	case c.Epoch != 0 && !in.Recent(&s, in.TimeMS):
@@ -161,8 +163,8 @@ func (in *change) unlinkIdentity(c UnlinkIdentity) (fsm.Result, error) {
 	if was.Identity == "" {
 		return in.keep()
 	}
-	in.Password = was.Password
-	if in.Rejected { // the user may have left the company
+	in.Password = cmp.Or(in.Password, was.Password) // an operator may have set a newer one
+	if in.Rejected {                                // the user may have left the company
 		in.Password = ""
 	}
 	if m.Identity.Admin && !was.Admin {
@@ -179,13 +181,16 @@ func (in *change) unlinkIdentity(c UnlinkIdentity) (fsm.Result, error) {
 	return in.keep()
 }
 
+// withdrawnPassword is a hash that no password matches.
+const withdrawnPassword = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
+
 // unlinked repeats the end of a link or an approval, and gives `then` the password that returns with it.
 func (c Comparison) unlinked(then *Known, later *Account) error {
 	was := then.Linked
 	if was.Handle() == "" || was.Handle() == later.Linked.Handle() {
 		return nil
 	}
-	then.Password = cmp.Or(was.Password, then.Password)
+	then.Password = cmp.Or(then.Password, was.Password)
 	what := "the SSO link of " + string(then.User)
 	return errors.Join(c.Repeat(what, UnlinkIdentity{User: then.User, Identity: was.Identity}), c.Repeat(what, FreeHandle{Handle: was.Handle(), User: then.User}))
 }

@@ -127,7 +127,7 @@ func (c Comparison) rights(then *Known, later *Account) error {
 	}
 	if then.Password != "" && then.Password != password {
 		// Without Keep, this would be a reset, which cancels the verification of addresses that the user still has.
-		change.Password, change.Keep = password, "no device" // not a valid ID
+		change.Password, change.Keep = cmp.Or(password, withdrawnPassword), "no device" // not a valid ID
 	}
 	if change.Mask == 0 && change.Password == "" {
 		return nil

@@ -35,7 +35,7 @@ const (
 // The user's messages remain, and so do their direct conversations, which the other user can still read. The last enabled administrator
 // cannot be deleted.
 func (s *Provisioning) Delete(ctx context.Context, u chat.UserID) error {
-	return s.deleteBy(ctx, u, user.DeleteUser{User: u})
+	return s.deleteBy(ctx, u, func(u chat.UserID) fsm.Command { return user.DeleteUser{User: u} })
 }
 
 // Erase is like [Provisioning.Delete], but also has the user's messages and reactions deleted in the background (see package erasure). It
@@ -44,7 +44,7 @@ func (s *Provisioning) Erase(ctx context.Context, u chat.UserID) error {
 	if err := s.CheckErasure(); err != nil {
 		return err
 	}
-	return s.deleteBy(ctx, u, user.EraseAccount{User: u})
+	return s.deleteBy(ctx, u, func(u chat.UserID) fsm.Command { return user.EraseAccount{User: u} })
 }
 
 // CheckErasure returns an error if the cluster's feature level does not support [Provisioning.Erase].
@@ -61,13 +61,16 @@ func (s *Provisioning) Reserve(ctx context.Context, u chat.UserID) (created bool
 	return true, s.reserve(ctx, u)
 }
 
-func (s *Provisioning) deleteBy(ctx context.Context, u chat.UserID, deletion fsm.Command) error {
+func (s *Provisioning) deleteBy(ctx context.Context, u chat.UserID, deletion func(chat.UserID) fsm.Command) error {
 	subscriptions, err := ask(ctx, s.backend, user.TargetsQuery{User: u})
 	if err != nil {
 		return err
 	}
 	err = s.unlessLastAdmin(ctx, u, func(ctx context.Context) error {
-		_, err := s.do(ctx, opDelete, string(u), deletion)
+		if err := s.deleteDuplicate(ctx, u, deletion); err != nil {
+			return err
+		}
+		_, err := s.do(ctx, opDelete, string(u), deletion(u))
 		s.access.ended(u, err)
 		s.directory.names.forget(u)
 		return err

@@ -26,6 +26,8 @@ func cannotLink(format string, args ...any) error {
 	return chat.E(opLink, chat.Conflict, fmt.Sprintf(format, args...), nil)
 }
 
+var errIdentityTaken = cannotLink("another account is linked to this identity, or awaits it")
+
 // LinkOwn links the caller's account to an identity that the caller has proven. It reports whether that disables a duplicate.
 func (s *Provisioning) LinkOwn(ctx context.Context, who auth.Principal, identity chat.UserID, dryRun bool) (replaces bool, err error) {
 	if err := s.directory.AllowsLinking(); err != nil {
@@ -74,14 +76,32 @@ func (s *Provisioning) checkIdentity(ctx context.Context, u, identity chat.UserI
 		return false, cannotLink("%s is also the name of an account here; give the issuer a prefix", identity)
 	case duplicate.Status() == user.StatusRevoked: // a link must not let a locked-out person back in
 		return false, cannotLink("the account %s is disabled or deleted; enable it first, or re-create the user at the identity provider", identity)
-	case replaceUsed:
-		return duplicate.Exists, nil
+	}
+	if err := s.checkRolesKept(ctx, u, &duplicate.Account); err != nil || replaceUsed {
+		return duplicate.Exists, err
 	}
 	used, err := s.used(ctx, identity)
 	if used {
 		err = cannotLink("the account %s is in use, and its history cannot be moved; add --replace to disable it", identity)
 	}
 	return duplicate.Exists, err
+}
+
+// checkRolesKept returns an error if an operator has given a duplicate a role that u lacks. It may be the last administrator.
+func (s *Provisioning) checkRolesKept(ctx context.Context, u chat.UserID, duplicate *user.Account) error {
+	roles := duplicate.Flags & (user.Admin | user.Roles)
+	if roles == 0 {
+		return nil
+	}
+	described, describedErr := s.directory.Identity(ctx, duplicate.User)
+	if described.Admin { // the next sign-in grants it again
+		roles &^= user.Admin
+	}
+	known, err := s.account(ctx, u)
+	if err = errors.Join(describedErr, err); err != nil || known.Flags&user.Admin != 0 || roles&^known.Flags == 0 {
+		return err
+	}
+	return cannotLink("the account %s has a role that %s lacks; move it with chatnode user admin first", duplicate.User, u)
 }
 
 // link applies a link or an approval.
@@ -95,7 +115,7 @@ func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 		err = s.noteHandle(ctx, opLink, wanted.Handle(), c.User)
 	}
 	if chat.CodeOf(err) == chat.Exists {
-		return cannotLink("another account is linked to this identity, or awaits it")
+		return errIdentityTaken
 	}
 	if err != nil {
 		return err
@@ -104,6 +124,14 @@ func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 		return err
 	}
 	s.access.ended(c.User, err)
+	if err == nil { // a concurrent request may have taken the claim for a leftover
+		err = s.noteHandle(ctx, opLink, wanted.Handle(), c.User)
+	}
+	if chat.CodeOf(err) == chat.Exists {
+		if _, err = s.do(ctx, opLink, string(c.User), user.UnlinkIdentity{User: c.User, Identity: c.Identity}); err == nil {
+			err = errIdentityTaken
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -178,7 +206,13 @@ func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 
 // restoreDuplicate prepares the account to which an identity returns, so that unlinking gives the person no more access than they had.
 func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Account) error {
-	identity := linked.Linked.Identity
+	identity, matched := linked.Linked.Identity, duplicateHandle(linked.User)
+	if _, err := s.do(ctx, opLink, matched, user.FreeHandle{Handle: matched, User: identity}); err != nil { // the match may have been wrong
+		return err
+	}
+	if holder, err := s.holderOf(ctx, linked.Linked); err != nil || holder.Exists && holder.User != linked.User {
+		return err
+	}
 	if linked.Flags&user.Guest != 0 {
 		if err := s.Confine(ctx, identity); err != nil && chat.CodeOf(err) != chat.Conflict {
 			return err
@@ -193,12 +227,25 @@ func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Accoun
 	return nil
 }
 
+// deleteDuplicate precedes the deletion of a linked account. It deletes the same person's other account too, and so keeps their identity out.
+func (s *Provisioning) deleteDuplicate(ctx context.Context, u chat.UserID, deletion func(chat.UserID) fsm.Command) error {
+	known, err := s.account(ctx, u)
+	identity := known.Linked.Identity
+	if err != nil || identity == "" || known.Flags&user.Deleted != 0 {
+		return err
+	}
+	if err = s.disableDuplicate(ctx, identity, true); err == nil {
+		_, err = s.do(ctx, opDelete, string(identity), deletion(identity))
+	}
+	return err
+}
+
 // checkNotLinked keeps an operator who names a linked identity from believing that its user is locked out.
 func (s *Provisioning) checkNotLinked(ctx context.Context, identity chat.UserID) error {
 	if len(s.deps.Issuers) == 0 {
 		return nil
 	}
-	if u, _ := s.access.AccountOf(ctx, identity); u != identity { // an outage elsewhere must not prevent disabling a user
+	if u, _ := s.access.followLink(ctx, identity); u != identity { // an outage elsewhere must not prevent disabling a user
 		return cannotLink("%s signs in to the account %s; name that account instead", identity, u)
 	}
 	return nil

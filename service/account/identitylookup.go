@@ -14,9 +14,17 @@ import (
 
 // This file leads single sign-on, bearer tokens and SCIM from an identity to its account; see [user.IdentityLink].
 
-// AccountOf returns the account to which an identity is linked, even if it has been deleted since, or else the identity itself. Like
-// [Access.Live], it relies on any replica if there is no leader.
+// AccountOf returns the account to which an identity is linked, or else the identity itself. Like [Access.Live], it relies on any replica if
+// there is no leader, and fails with [chat.Unavailable] if none responds.
 func (s *Access) AccountOf(ctx context.Context, identity chat.UserID) (chat.UserID, error) {
+	isLinked := func(k user.Known) bool { return k.Linked.Identity != "" }
+	if s.deps.Store.Level() >= fsm.Level8 && user.ValidName(identity) && slices.ContainsFunc(s.readAccount(identity), isLinked) { // the issuer has no prefix
+		return identity, chat.E(opLink, chat.Forbidden, "the account "+string(identity)+" is linked to another user of the identity provider", nil)
+	}
+	return s.followLink(ctx, identity)
+}
+
+func (s *Access) followLink(ctx context.Context, identity chat.UserID) (chat.UserID, error) {
 	if s.deps.Store.Level() < fsm.Level8 {
 		return identity, nil
 	}
@@ -39,7 +47,7 @@ func (s *Access) AccountOf(ctx context.Context, identity chat.UserID) (chat.User
 	switch copies := s.readAccount(u); {
 	case len(copies) == 0:
 		return identity, errLinkUnknown
-	case slices.ContainsFunc(copies, func(k user.Known) bool { return k.Linked.Identity == identity || k.Flags&user.Deleted != 0 }):
+	case slices.ContainsFunc(copies, func(k user.Known) bool { return k.Linked.Identity == identity }):
 		return u, nil
 	}
 	return identity, nil
@@ -131,7 +139,7 @@ func (s backend) holderOf(ctx context.Context, l user.IdentityLink) (none user.K
 		return none, err
 	}
 	known, err := s.account(ctx, none.User)
-	if known.Linked.Handle() == l.Handle() || l.Identity != "" && known.Flags&user.Deleted != 0 {
+	if known.Linked.Handle() == l.Handle() {
 		return known, err
 	}
 	return none, err

@@ -120,7 +120,7 @@ func (s *Provisioning) matchAccount(ctx context.Context, i *user.Imported, prefi
 	if err != nil {
 		return "", "", err
 	}
-	if identity != "" && strings.HasPrefix(string(identity), prefix) {
+	if identity != "" && i.To() == "" && strings.HasPrefix(string(identity), prefix) {
 		described, err := s.directory.Identity(ctx, identity)
 		return identity, described.Address, err
 	}
@@ -140,12 +140,14 @@ func (s *Provisioning) matchAccount(ctx context.Context, i *user.Imported, prefi
 // identityWith returns the identity for which a provider has vouched that it has an email address, or "".
 func (s *Provisioning) identityWith(ctx context.Context, prefix, address string) (chat.UserID, error) {
 	page, err := s.Roster(prefix).Read(ctx, user.RosterQuery{Term: user.EmailTerm(address), Limit: user.ListMax})
-	records := slices.DeleteFunc(page.Records, func(l user.Record) bool { return !l.Active || foldAddress(l.Address) != address })
+	records := slices.DeleteFunc(page.Records, func(l user.Record) bool { return foldAddress(l.Address) != address })
 	switch {
 	case err != nil:
 		return "", err
 	case len(records) > 1:
 		return "", cannotLink("%s and %s both have this email address; name one of them with --to", records[0].ProviderID(), records[1].ProviderID())
+	case len(records) == 1 && !records[0].Active:
+		return "", cannotLink("the provider has deactivated this person; disable the account if they have left")
 	case len(records) == 1:
 		return records[0].ProviderID(), nil
 	}

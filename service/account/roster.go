@@ -75,7 +75,7 @@ func (r *Roster) change(ctx context.Context, c user.SetRecord) (stamp uint64, er
 func (r *Roster) apply(ctx context.Context, o user.Order) error {
 	done := user.EndOrder{Roster: r.name, User: o.User, Stamp: o.Stamp}
 	// The record may not have followed a link yet. A deactivation then applies to both accounts, and to the first even if the lookup fails.
-	account, unknown := r.s.access.AccountOf(ctx, o.ProviderID())
+	account, unknown := r.s.access.followLink(ctx, o.ProviderID())
 	if !o.Active && (unknown != nil || account != o.User) {
 		if err := r.applyToAccount(ctx, o); err != nil {
 			return err

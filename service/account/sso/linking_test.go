@@ -147,6 +147,8 @@ func TestLinkReplacesDuplicateUntilUndone(t *testing.T) {
 	m.linkLee(false, account.LinkDone)
 	m.wantSessions("staff:ann", 0)
 	connected := annIs("lee")
+	_, err := tokens.Verify("lee") // another user of an issuer that has no prefix
+	m.failsWith(chat.Unauthenticated, err)
 	m.linkLee(false, account.LinkExisting)
 	m.wantSessions("lee", 1)
 
@@ -158,9 +160,26 @@ func TestLinkReplacesDuplicateUntilUndone(t *testing.T) {
 	annIs("staff:ann")
 	m.succeeds(m.withPassword())
 
-	m.linkLee(false, account.LinkDone)
-	m.succeeds(m.accounts.Delete(ctx, "lee"))
-	m.wantRefused(m.try("ann"), sso.Disabled, "lee has been disabled or deleted")
+	m.linkLee(false, account.LinkSkipped) // the match is not made again
+}
+
+func TestLinksOfPeopleWhoHaveLeft(t *testing.T) {
+	t.Parallel()
+	for _, linked := range []bool{false, true} {
+		m, ctx := newMoving(t), t.Context()
+		m.succeeds(m.accounts.VouchAddress(ctx, "lee", "ann@example.org"))
+		m.linkLee(false, account.LinkWaiting)
+		if linked {
+			m.becomes("ann", "lee")
+			m.succeeds(m.accounts.Delete(ctx, "lee"))
+			m.wantRefused(m.try("ann"), sso.Disabled, "has been disabled or deleted")
+			continue
+		}
+		m.succeeds(m.accounts.Disable(ctx, "lee", true))
+		m.becomes("ann", "staff:ann") // the next owner of the address
+		m.succeeds(m.accounts.Delete(ctx, "lee"))
+		m.becomes("ann", "staff:ann")
+	}
 }
 
 func TestOwnLinkNeedsBothProofsAndKeepsTheSecondFactor(t *testing.T) {

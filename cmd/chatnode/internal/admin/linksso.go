@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -115,6 +116,7 @@ func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []
 	if f.all {
 		err = c.Get(ctx, adminclient.UsersPath, &list)
 	}
+	slices.SortFunc(list.Users, func(a, b admin.UserAnswer) int { return cmp.Compare(a.User, b.User) })
 	for _, u := range list.Users {
 		if user.ValidName(u.User) && u.Kind != "bot" && !u.Deleted {
 			targets = append(targets, account.LinkTarget{User: u.User})
