@@ -44,10 +44,11 @@ func (g *Grant) Walk(f *fsm.Codec) {
 type ScheduledItem struct {
 	chat.Scheduled
 	Grant    Grant
-	NextMS   int64 // the item's place in the index; 0 if nothing is left to do
-	Attempts int   // the claims since the item was saved or has failed
-	Guest    bool  // the user was a guest at the latest claim, or Grant is confined
-	NoticeMS int64 // its number in the record [ScheduledNotices], or 0; requires feature level 7
+	NextMS   int64  // the item's place in the index; 0 if nothing is left to do
+	Attempts int    // the claims since the item was saved or has failed
+	Guest    bool   // the user was a guest at the latest claim, or Grant is confined
+	NoticeMS int64  // its number in the record [ScheduledNotices], or 0; requires feature level 7
+	Order    uint64 // its place among the messages with the same conversation and due time; requires feature level 8
 }
 
 // Walk implements [fsm.Walker].
@@ -63,6 +64,7 @@ func (s *ScheduledItem) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 9, &s.Attempts, math.MaxInt32)
 	fsm.Bool(f, 10, &s.Guest)
 	fsm.Uint(f, 11, &s.NoticeMS, math.MaxInt64)
+	fsm.Uint(f, 12, &s.Order, math.MaxUint64)
 }
 
 // content encodes the fields of an item that its user chooses.
@@ -143,7 +145,7 @@ func allScheduled(r fsm.Reader, group uint32, u chat.UserID, kind byte) (all []S
 	return all, err
 }
 
-// SelectScheduled returns those of a user's listed items that keep accepts, in the order of their due times and IDs. It may change them.
+// SelectScheduled returns those of a user's listed items that keep accepts, sorted by due time, Order and ID. It may change them.
 func SelectScheduled(r fsm.Reader, group uint32, u chat.UserID, keep func(*ScheduledItem) bool) (kept []ScheduledItem, err error) {
 	err = each(r, group, u, kindScheduled, "\x00", func(_ string, val []byte) (bool, error) {
 		s, err := ReadScheduled(val)
@@ -152,7 +154,9 @@ func SelectScheduled(r fsm.Reader, group uint32, u chat.UserID, keep func(*Sched
 		}
 		return true, err
 	})
-	slices.SortStableFunc(kept, func(a, b ScheduledItem) int { return cmp.Compare(a.DueMS, b.DueMS) })
+	slices.SortStableFunc(kept, func(a, b ScheduledItem) int {
+		return cmp.Or(cmp.Compare(a.DueMS, b.DueMS), cmp.Compare(a.Order, b.Order))
+	})
 	return kept, err
 }
 

@@ -177,10 +177,31 @@ func (in *change) saveScheduled(c SaveScheduled) (fsm.Result, error) {
 	if retry || err != nil || res.Refused() {
 		return res, err
 	}
+	if next.Order, err = in.orderOf(&old, &next); err != nil {
+		return fsm.Result{}, err
+	}
 	if err = in.replaceScheduled(&old, &next); err == nil && !in.known {
 		_, err = in.keep()
 	}
 	return fsm.Result{Data: fsm.Write(nil, next)}, err
+}
+
+// orderOf places a message after those with the same conversation and due time. A change to its text leaves it in its place.
+func (in *change) orderOf(old, next *ScheduledItem) (order uint64, err error) {
+	if in.Level < fsm.Level8 || next.Kind != chat.ScheduledMessage {
+		return 0, nil
+	}
+	tied := func(s *ScheduledItem) bool {
+		return s.Kind == next.Kind && s.Conv == next.Conv && s.DueMS == next.DueMS
+	}
+	if tied(old) {
+		return old.Order, nil
+	}
+	earlier, err := SelectScheduled(in.W, in.Group, in.User, tied)
+	if len(earlier) > 0 {
+		order = earlier[len(earlier)-1].Order + 1
+	}
+	return order, err
 }
 
 func (in *change) checkSave(c *SaveScheduled, old *ScheduledItem) (fsm.Result, error) {

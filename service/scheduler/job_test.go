@@ -230,6 +230,25 @@ func TestRetriedMessageIsNotOvertaken(t *testing.T) {
 	})
 }
 
+func TestMessagesWithOneTimeKeepTheirOrder(t *testing.T) {
+	for level, want := range map[fsm.Level][]uint64{fsm.Level7: {1, 2, 3, 4}, fsm.Level8: {3, 4, 1, 2}} {
+		run(t, func(c *cluster) {
+			item := chat.Scheduled{Kind: chat.ScheduledMessage, Conv: "tea", Text: "hi", DueMS: time.Now().Add(time.Second).UnixMilli()}
+			for _, n := range []uint64{3, 4, 1, 2} { // the first one predates the upgrade
+				c.do(user.SaveScheduled{User: "ann", ID: fsmtest.IDv4(n), Content: item}, fsm.RaiseLevel{To: level})
+			}
+			item.Text = "edited"
+			c.do(user.SaveScheduled{User: "ann", ID: fsmtest.IDv4(4), Base: 1, Content: item})
+			time.Sleep(time.Minute)
+			for i, n := range want {
+				if got, err := c.Get(c.t.Context(), "ann", fsmtest.IDv4(n)); err != nil || got.Seq != chat.Seq(i+2) {
+					c.t.Errorf("level %d: message %d is %+v, %v", level, i+1, got, err)
+				}
+			}
+		})
+	}
+}
+
 func TestMistypedConversationIsRejected(t *testing.T) {
 	run(t, func(c *cluster) {
 		c.do(fsmtest.Group("secret", "bob", fsmtest.IDv4(3)))
