@@ -3,6 +3,7 @@ package account_test
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/factor"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire/twofactor"
 )
@@ -384,4 +386,17 @@ func TestSecondFactorNeedsLevel7(t *testing.T) {
 	ann := p.holds("ann's session", p.register("ann").Token, chat.OK)
 	p.ok(p.login("123456"))
 	p.fails(chat.ReasonUpgradeRequired, errorOf(p.SessionChallenge(t.Context(), ann, twofactor.TOTP, "")))
+}
+
+func TestAuthenticatorURIEscapesNames(t *testing.T) {
+	for _, name := range []string{"Smith & Jones", "Meier + Partner", "100% #1?", "a=b;c", "Café Zürich"} {
+		setup, err := factor.DescribeTOTP(name, "ann+chat@example.org", make([]byte, factor.SecretBytes))
+		if err != nil {
+			t.Fatal(err)
+		}
+		u, err := url.Parse(setup.URI)
+		if err != nil || u.Path != "/"+name+":ann+chat@example.org" || u.Query().Get("issuer") != name || u.Query().Get("secret") != setup.Secret {
+			t.Errorf("the URI for %q is %s (%v)", name, setup.URI, err)
+		}
+	}
 }

@@ -8,13 +8,13 @@ import (
 	"encoding/base32"
 	"fmt"
 	"image/color"
+	"net/url"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/boombuler/barcode/qr"
 	"github.com/pquerna/otp/hotp"
-	"github.com/pquerna/otp/totp"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/chatnode/chatnode/chat"
@@ -36,16 +36,17 @@ var recoveryEncoding = base32.NewEncoding("0123456789abcdefghjkmnpqrstvwxyz")
 
 // DescribeTOTP returns what an authenticator app needs to generate the codes of a secret.
 func DescribeTOTP(issuer string, u chat.UserID, secret []byte) (*twofactor.TOTPSetup, error) {
-	label := strings.NewReplacer(":", " ", "/", " ").Replace // apps split the URI's path at these characters
-	key, err := totp.Generate(totp.GenerateOpts{Issuer: label(issuer), AccountName: label(string(u)), Secret: secret})
-	if err != nil {
-		return nil, chat.E(op, chat.Internal, "cannot create the authenticator's URI", nil) // the cause may quote the secret
+	label := func(name string) string {
+		name = strings.NewReplacer(":", " ", "/", " ").Replace(name) // apps split the URI's path at these characters
+		return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") // and some display a plus sign instead of a space
 	}
-	image, err := qr.Encode(key.URL(), qr.M, qr.Auto)
+	key := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)
+	uri := fmt.Sprintf("otpauth://totp/%s:%s?algorithm=SHA1&digits=6&issuer=%s&period=30&secret=%s", label(issuer), label(string(u)), label(issuer), key)
+	image, err := qr.Encode(uri, qr.M, qr.Auto)
 	if err != nil {
-		return nil, chat.E(op, chat.Internal, "cannot create the QR code", nil) // likewise
+		return nil, chat.E(op, chat.Internal, "cannot create the QR code", nil) // the cause may quote the secret
 	}
-	setup := &twofactor.TOTPSetup{Secret: key.Secret(), URI: key.URL()}
+	setup := &twofactor.TOTPSetup{Secret: key, URI: uri}
 	row := make([]byte, image.Bounds().Dx())
 	for y := range row {
 		for x := range row {
