@@ -71,7 +71,9 @@ func (p *Passwords) turn(ctx context.Context) (done func(), err error) {
 // Hash validates a new password and returns the hash to store.
 func (p *Passwords) Hash(ctx context.Context, password string) (string, error) {
 	switch {
-	case !utf8.ValidString(password) || strings.ContainsRune(password, 0):
+	case strings.ContainsRune(password, utf8.RuneError): // invalid UTF-8, or what a JSON codec has replaced it with
+		return "", chat.E("password", chat.Invalid, "the password is not valid UTF-8 (it may be Latin-1 or Windows-1252): send it as UTF-8", nil)
+	case strings.ContainsRune(password, 0):
 		return "", chat.E("password", chat.Invalid, "the password contains invalid characters", nil)
 	case utf8.RuneCountInString(password) < PasswordCharsMin:
 		return "", chat.E("password", chat.Invalid, "the password is too short; use at least 8 characters", nil).

@@ -40,6 +40,16 @@ func TestInputAsItIsSaved(t *testing.T) {
 	if _, stderr, code := talk(t, c, "ann", "good\nGr\xf6\xdfe\n", "send", "plain"); code != cli.ExitFailure || !strings.Contains(stderr, "line 2") {
 		t.Errorf("Latin-1: code %d, %q, want a refusal of line 2", code, stderr)
 	}
+	password, operator := filepath.Join(t.TempDir(), "password"), []string{"--addr", c.Nodes[0].URL(), "--auth-secret-file", c.SecretFile()}
+	for _, content := range []string{"Gr\xf6\xdfe der Tasse\r\n", "Gr\ufffd\ufffde der Tasse"} { // the server rejects the second one
+		if err := os.WriteFile(password, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, stderr, code := runApp(t, nil, append([]string{"user", "add", "bob", "--password-file", password}, operator...)...)
+		if code == cli.ExitOK || !strings.Contains(stderr, "Windows-1252") {
+			t.Errorf("the password %q: code %d, %q, want a rejection", content, code, stderr)
+		}
+	}
 	for name, content := range map[string]string{"marked": "\ufeff" + clustertest.Secret + "\r\n", "wide": asUTF16(clustertest.Secret + "\n")} {
 		file := filepath.Join(t.TempDir(), "secret")
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {

@@ -155,7 +155,7 @@ func newPassword(cmd *cobra.Command, link bool) (password, generated string, err
 	if password = textfile.Word(b); password == "" {
 		return "", "", fmt.Errorf("password file %s is empty", file)
 	}
-	return password, "", nil
+	return password, "", cli.CheckPassword(password)
 }
 
 // changeUser sets up a command that posts req to an admin route for the user who is named in the command's argument.

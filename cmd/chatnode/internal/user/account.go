@@ -35,7 +35,7 @@ be verified again. The command lists your incoming webhooks that keep working.`,
 		if err != nil {
 			return err
 		}
-		password, err := a.password(cmd, "new password: ")
+		password, err := a.newPassword(cmd, "new password: ")
 		if err != nil {
 			return err
 		}

@@ -68,7 +68,7 @@ func (a *app) signInByLink(cmd *cobra.Command, link string) (err error) {
 	}
 	body := map[string]string{"ticket": ticket}
 	if kind == cli.LinkReset {
-		if body["new_password"], err = a.password(cmd, "new password: "); err != nil {
+		if body["new_password"], err = a.newPassword(cmd, "new password: "); err != nil {
 			return err
 		}
 	}

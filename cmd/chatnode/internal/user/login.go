@@ -112,7 +112,11 @@ func (a *app) signIn(cmd *cobra.Command, path, user string, body map[string]stri
 	if err != nil {
 		return err
 	}
-	password, err := a.password(cmd, "password: ")
+	read := a.password
+	if path == "/v1/register" {
+		read = a.newPassword
+	}
+	password, err := read(cmd, "password: ")
 	if err != nil {
 		return err
 	}
@@ -164,8 +168,23 @@ func (a *app) lines() *bufio.Reader {
 	return a.input
 }
 
-// password reads a password from --password-file, from the terminal with echo off, or from the next line of stdin.
+// password reads an existing password. A wrong encoding causes only a warning, because older releases set passwords from such input.
 func (a *app) password(cmd *cobra.Command, prompt string) (string, error) {
+	password, err := a.readPassword(cmd, prompt)
+	if doubt := cli.CheckPassword(password); doubt != nil {
+		a.PrintError(fmt.Errorf("warning: %w", doubt))
+	}
+	return password, err
+}
+
+// newPassword reads a password that is about to be set.
+func (a *app) newPassword(cmd *cobra.Command, prompt string) (string, error) {
+	password, err := a.readPassword(cmd, prompt)
+	return password, errors.Join(err, cli.CheckPassword(password))
+}
+
+// readPassword reads a password from --password-file, from the terminal with echo off, or from the next line of stdin.
+func (a *app) readPassword(cmd *cobra.Command, prompt string) (string, error) {
 	if file := cli.FlagText(cmd, "password-file"); file != "" {
 		b, err := textfile.ReadFile(file)
 		if err != nil {
