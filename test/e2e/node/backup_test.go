@@ -98,7 +98,7 @@ type backupReport struct{ Backup, Path string }
 func take(t *testing.T, c *clustertest.Cluster, dir, addr string) (r backupReport) {
 	t.Helper()
 	out, errs, code := clustertest.Run(t, "backup", dir, "--json", "--addr", addr, "--auth-secret-file", c.SecretFile())
-	if code != 0 {
+	if code != 0 || !strings.Contains(errs, "not encrypted") {
 		t.Fatalf("backup: code %d: %s", code, errs)
 	}
 	t.Logf("backup: %s%s", out, errs)

@@ -154,6 +154,10 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 	if err != nil {
 		return err
 	}
+	if len(f.recipients) == 0 {
+		a.noteBackup("warning: without --recipient, a backup is not encrypted; anyone who can read it gets the messages, and the " +
+			"authenticator and webhook secrets that work against the running cluster")
+	}
 	repo.UseClock(c.Node.Now)
 	src := newBackupSource(c)
 	return c.Node.RetryAfterClockJump(ctx, func() error { return a.takeBackup(ctx, repo, src, f) })
