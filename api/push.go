@@ -28,13 +28,15 @@ func (s *Server) pushTarget(c *call) error {
 
 		push.AppOptions
 		AcceptsOptions bool `json:"app_options,omitempty"`
-	}{Key: s.deps.PushKey(), AcceptsOptions: s.deps.Backend.Level() >= fsm.Level7}
+		Shared         bool `json:"shared,omitempty"`
+		AcceptsShared  bool `json:"accepts_shared,omitempty"`
+	}{Key: s.deps.PushKey(), AcceptsOptions: s.deps.Backend.Level() >= fsm.Level7, AcceptsShared: s.deps.Backend.Level() >= fsm.Level8}
 	if s.deps.Backend.Level() >= fsm.Level4 {
 		answer.Locales = locales.Languages()
 	}
 	if t != nil {
 		answer.Kind, answer.Endpoint, answer.Retract, answer.Notices = t.Kind, t.Endpoint, t.Retract, t.Notices
-		answer.Locale, answer.AppOptions = t.Locale, t.AppOptions
+		answer.Locale, answer.AppOptions, answer.Shared = t.Locale, t.AppOptions, t.Shared
 	}
 	return c.json(http.StatusOK, answer)
 }
@@ -55,6 +57,11 @@ func (s *Server) setPushTarget(c *call, t push.Target) error {
 	}
 	if t.AppOptions != (push.AppOptions{}) { // an older node would send to the wrong app, and delete the subscription when Apple rejects that
 		if err := s.deps.Backend.Level().Require(fsm.Level7, "push", "a subscription with topic, sandbox, channel or data_only"); err != nil {
+			return err
+		}
+	}
+	if t.Shared { // an older node would delete all but one of the device's subscriptions
+		if err := s.deps.Backend.Level().Require(fsm.Level8, "push", "a shared subscription"); err != nil {
 			return err
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
 
-func TestPushLocaleIsStoredFromLevel4(t *testing.T) {
+func TestPushOptionsFollowTheLevel(t *testing.T) {
 	t.Parallel()
 	const path, subscription = "/v1/devices/phone/push", `{"kind":"fcm","token":"abc","locale":"de-AT"}`
 	s, _ := newHouse(t)
@@ -31,4 +31,13 @@ func TestPushLocaleIsStoredFromLevel4(t *testing.T) {
 		t.Errorf("level 4: got %s, want the locale and the server's languages", got.raw)
 	}
 	ann.do("PUT", path, `{"kind":"fcm","token":"abc","locale":"de,en;q=0.8"}`).want(t, 400, chat.Invalid)
+
+	for _, level := range []fsm.Level{fsm.Level7, fsm.Level8} {
+		subscribeAt(level)
+		ann.do("PUT", path, `{"kind":"fcm","token":"abc","shared":true}`)
+		got, want := ann.do("GET", path, ""), level == fsm.Level8
+		if (got.body["shared"] != nil) != want || (got.body["accepts_shared"] != nil) != want {
+			t.Errorf("level %d: got %s, want shared = %v", level, got.raw, want)
+		}
+	}
 }

@@ -25,6 +25,10 @@ type PushSubscription struct {
 	// empty, if the server has no matching translation, or if it lacks the feature "push_locale".
 	Locale string `json:"locale,omitempty"`
 
+	// Shared keeps the shared subscriptions of other users to the same token, for an app with several accounts. It requires the feature
+	// "push_shared".
+	Shared bool `json:"shared,omitempty"`
+
 	// These options require the feature "push_app_options".
 	Topic    string `json:"topic,omitempty"`     // APNs: the app's bundle ID, if it differs from the server's push.apns.topic
 	Sandbox  *bool  `json:"sandbox,omitempty"`   // APNs: whether the app is a development build; nil follows the server's push.apns.sandbox

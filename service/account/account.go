@@ -46,6 +46,8 @@ type Deps struct {
 	Now       func() time.Time
 	Log       *slog.Logger
 
+	SharedPushTokens bool // the setting push.shared_tokens
+
 	BearerIssuers []string           // those of Issuers whose tokens are accepted as bearer tokens
 	RoundTrip     *rtt.Estimate      // to the nodes
 	CacheProfiles bool               // serve other users' cards and avatar images from memory for a short time

@@ -11,7 +11,7 @@ import (
 )
 
 // SetPushTarget stores a device's push subscription or webhook, or deletes it if t is nil. The subscription is revoked together with the
-// caller's credential. It replaces any other user's subscription to the same endpoint.
+// caller's credential. It replaces any other user's subscription to the same endpoint, unless both are shared.
 func (s *SignIn) SetPushTarget(ctx context.Context, who auth.Principal, device chat.DeviceID, t *push.Target) error {
 	before, owner, err := s.targets(ctx, who.User)
 	if err != nil {
@@ -31,7 +31,7 @@ func (s *SignIn) SetPushTarget(ctx context.Context, who auth.Principal, device c
 				return err
 			}
 		}
-		if (revoked || old.Device == device) && endpointHandle(old.JSON) != endpointHandle(c.Target) {
+		if (revoked || old.Device == device) && s.endpointHandle(old.JSON) != s.endpointHandle(c.Target) {
 			deleted = append(deleted, old)
 		}
 	}
@@ -42,7 +42,7 @@ func (s *SignIn) SetPushTarget(ctx context.Context, who auth.Principal, device c
 	// Finish even if the client disconnects, because the device now receives the notifications of both users.
 	settling, cancel := context.WithTimeout(context.WithoutCancel(ctx), proposeWait)
 	defer cancel()
-	return s.settleEndpoint(settling, endpointUse{who.User, endpointHandle(c.Target)}, true)
+	return s.settleEndpoint(settling, endpointUse{who.User, s.endpointHandle(c.Target)}, true)
 }
 
 // PushTarget returns a device's push subscription or webhook, or nil if it has none or if it has been revoked.

@@ -154,3 +154,73 @@ func TestPushEndpointJob(t *testing.T) {
 		h.wantPush("after expiries and an interrupted registration", "[amy] 1")
 	})
 }
+
+var multiAccountPhone = &push.Target{Kind: push.FCM, Token: sharedPhone.Token, Shared: true}
+
+func (h *house) sweepPush() {
+	job := h.PushEndpointJob(leaderjob.Host{View: h.store.View})
+	for more := true; more; {
+		more, _ = job.Step(h.t.Context(), 1)
+	}
+}
+
+func TestSharedPushEndpoint(t *testing.T) {
+	h := open(t, account.Open)
+	for i, step := range []struct {
+		user chat.UserID
+		to   *push.Target
+		want string
+	}{
+		{"cat", sharedPhone, "[cat] 1"},
+		{"amy", multiAccountPhone, "[amy] 1"},
+		{"ben", multiAccountPhone, "[amy ben] 2"},
+		{"cat", sharedPhone, "[cat] 1"},
+		{"cat", multiAccountPhone, "[cat] 1"},
+		{"ben", multiAccountPhone, "[ben cat] 2"},
+		{"amy", multiAccountPhone, "[amy ben cat] 3"},
+		{"cat", nil, "[amy ben] 2"},
+		{"amy", sharedPhone, "[amy] 1"},
+	} {
+		h.setPush(step.user, step.to)
+		h.wantPush(fmt.Sprint("step ", i), step.want)
+		h.sweepPush()
+		h.wantPush(fmt.Sprint("the sweep after step ", i), step.want)
+	}
+	for _, u := range []chat.UserID{"amy", "ben", "cat", "u4", "u5", "u6", "u7", "u8", "u9"} {
+		h.setPush(u, multiAccountPhone)
+	}
+	h.wantPush("a ninth user", "[ben cat] 8")
+	if err := h.Erase(t.Context(), "ben"); err != nil {
+		t.Fatal(err)
+	}
+	h.wantPush("erased", "[cat] 7")
+	h.propose(user.SetTarget{User: "cat", Device: "phone"})
+	h.sweepPush()
+	h.wantPush("expired", "[] 6")
+}
+
+func TestConcurrentSharedPushRegistrations(t *testing.T) {
+	for at := range 4 {
+		var h *house
+		left := at + 1
+		h = open(t, account.Open, func(d *account.Deps) {
+			d.Store = interleavingStore{d.Store, func() {
+				if left--; left == 0 {
+					h.setPush("amy", multiAccountPhone)
+				}
+			}}
+		})
+		h.setPush("ben", multiAccountPhone)
+		h.wantPush(fmt.Sprint("step ", at), "[amy ben] 2")
+	}
+}
+
+func TestSharedPushTokensSetting(t *testing.T) {
+	for to, want := range map[*push.Target]string{sharedPhone: "[amy ben] 0", {Kind: push.Web, Endpoint: "https://push.test/a"}: "[ben] 1"} {
+		h := openAt(t, fsm.Level7, account.Open, func(d *account.Deps) { d.SharedPushTokens = true })
+		h.setPush("amy", to)
+		h.setPush("ben", to)
+		h.sweepPush()
+		h.wantPush(to.Kind, want)
+	}
+}

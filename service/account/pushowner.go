@@ -16,7 +16,7 @@ import (
 
 // From feature level 7, a push endpoint (a browser's URL or an app's token) has one user at a time. Subscriptions are stored with their
 // users, so a handle records who has the endpoint. A registration stores its subscription first, and then takes the handle and deletes the
-// previous owner's subscription. Notifications never read the handle.
+// previous owner's subscription. Notifications never read the handle. Shared subscriptions are in pushshared.go.
 
 const (
 	endpointPrefix = "push-endpoint:"
@@ -30,8 +30,8 @@ type endpointUse struct {
 	handle string
 }
 
-// endpointHandle returns the handle of a stored subscription's endpoint, or "" for a webhook, which many users may share.
-func endpointHandle(stored []byte) string {
+// endpointHandle returns the handle of a stored subscription's endpoint, or "" if any number of users may have it.
+func (s backend) endpointHandle(stored []byte) string {
 	var endpoint string
 	t, _ := push.Parse(stored) // a subscription that cannot be decoded is never used
 	switch t.Kind {
@@ -44,7 +44,14 @@ func endpointHandle(stored []byte) string {
 	default:
 		return ""
 	}
-	return fmt.Sprintf("%s%x", endpointPrefix, sha256.Sum256([]byte(t.Kind+" "+endpoint)))
+	if s.deps.SharedPushTokens && t.Kind != push.Web {
+		return ""
+	}
+	handle := fmt.Sprintf("%s%x", endpointPrefix, sha256.Sum256([]byte(t.Kind+" "+endpoint)))
+	if t.Shared {
+		handle += sharedSuffix
+	}
+	return handle
 }
 
 // settleEndpoint makes a handle agree with a user's subscriptions, by claiming or freeing it. If another user has the endpoint too, the
@@ -53,36 +60,55 @@ func (s backend) settleEndpoint(ctx context.Context, e endpointUse, registering 
 	if e.handle == "" || s.deps.Store.Level() < fsm.Level7 {
 		return nil
 	}
+	step := s.settleExclusive
+	if strings.HasSuffix(e.handle, sharedSuffix) {
+		step = s.settleShared
+	}
 	for range settleStepsMax {
-		// Read the owner first. If that user has just taken the endpoint from this one, the second read then finds no subscription.
-		owner, err := ask(ctx, s, user.HandleQuery{Handle: e.handle})
-		if err != nil {
-			return err
-		}
-		own, ownMS, err := s.subscriptions(ctx, e)
-		if err != nil || (owner == e.user) == (len(own) > 0) {
-			return err
-		}
-		other := endpointUse{owner, e.handle}
-		switch {
-		case owner == e.user:
-			_, err = s.do(ctx, "push", e.handle, user.FreeHandle{Handle: e.handle, User: e.user})
-		case owner == "":
-			_, err = s.do(ctx, "push", e.handle, user.ClaimHandle{Handle: e.handle, User: e.user})
-		case registering:
-			err = s.evict(ctx, other)
-		default:
-			err = s.keepNewer(ctx, e, ownMS, other)
-		}
-		if err != nil && chat.CodeOf(err) != chat.Exists {
+		if settled, err := step(ctx, e, registering); settled || err != nil && chat.CodeOf(err) != chat.Exists {
 			return err
 		}
 	}
 	return chat.E("push", chat.Busy, "other users are registering the same push subscription; try again", nil)
 }
 
-// keepNewer decides between a subscription that was registered at setMS and that of the endpoint's owner.
-func (s backend) keepNewer(ctx context.Context, e endpointUse, setMS int64, owner endpointUse) error {
+// settleExclusive takes one step of [backend.settleEndpoint] for a subscription that is not shared.
+func (s backend) settleExclusive(ctx context.Context, e endpointUse, registering bool) (settled bool, err error) {
+	// Read the owner first. If that user has just taken the endpoint from this one, the second read then finds no subscription.
+	owner, err := ask(ctx, s, user.HandleQuery{Handle: e.handle})
+	if err != nil {
+		return false, err
+	}
+	own, ownMS, err := s.subscriptions(ctx, e)
+	switch {
+	case err != nil:
+		return false, err
+	case (owner == e.user) == (len(own) > 0):
+		return true, nil
+	case owner == e.user:
+		_, err = s.do(ctx, "push", e.handle, user.FreeHandle{Handle: e.handle, User: e.user})
+		return false, err
+	case owner != "":
+		return false, s.keepNewer(ctx, e, ownMS, endpointUse{owner, e.handle}, registering)
+	}
+	seats, err := s.seats(ctx, e.handle+sharedSuffix) // before the claim, after which a retry would not look again
+	if err != nil {
+		return false, err
+	}
+	for _, seat := range seats {
+		if seat.user != "" && seat.user != e.user {
+			return false, s.keepNewer(ctx, e, ownMS, seat, registering)
+		}
+	}
+	_, err = s.do(ctx, "push", e.handle, user.ClaimHandle{Handle: e.handle, User: e.user})
+	return false, err
+}
+
+// keepNewer decides between a subscription that was registered at setMS and that of a handle's owner.
+func (s backend) keepNewer(ctx context.Context, e endpointUse, setMS int64, owner endpointUse, registering bool) error {
+	if registering {
+		return s.evict(ctx, owner)
+	}
 	switch _, ownerMS, err := s.subscriptions(ctx, owner); {
 	case err != nil:
 		return err
@@ -110,13 +136,17 @@ func (s backend) unsubscribe(ctx context.Context, e endpointUse) error {
 			err = s.removeTarget(ctx, e.user, t)
 		}
 	}
+	if err == nil && len(all) > 0 {
+		s.deps.Log.Info("deleted a push subscription because another user registered the device; for apps with several accounts, see push.shared_tokens",
+			"user", e.user)
+	}
 	return err
 }
 
 // subscriptions returns a user's subscriptions to an endpoint, and when the newest was registered.
 func (s backend) subscriptions(ctx context.Context, e endpointUse) (all []user.Target, newestMS int64, err error) {
 	all, err = ask(ctx, s, user.TargetsQuery{User: e.user})
-	all = slices.DeleteFunc(all, func(t user.Target) bool { return endpointHandle(t.JSON) != e.handle })
+	all = slices.DeleteFunc(all, func(t user.Target) bool { return s.endpointHandle(t.JSON) != withoutSeat(e.handle) })
 	for _, t := range all {
 		newestMS = max(newestMS, t.SetMS)
 	}
@@ -129,7 +159,7 @@ func (s backend) releaseEndpoints(ctx context.Context, u chat.UserID, deleted []
 	ctx, cancel := context.WithTimeout(ctx, s.deps.RoundTrip.Timeout(settleWait))
 	defer cancel()
 	for _, t := range deleted {
-		if err := s.settleEndpoint(ctx, endpointUse{u, endpointHandle(t.JSON)}, false); err != nil {
+		if err := s.settleEndpoint(ctx, endpointUse{u, s.endpointHandle(t.JSON)}, false); err != nil {
 			s.deps.Log.Debug("cannot release a push endpoint; will retry", "user", u, "err", err)
 		}
 	}

@@ -43,7 +43,7 @@ func (s *SignIn) PushEndpointJob(host leaderjob.Host) leaderjob.Job {
 			return false, nil
 		}
 		if len(w.pending) == 0 {
-			if err := host.Read(g, func(r fsm.Reader) error { return w.read(r, uint32(g)) }); err != nil {
+			if err := host.Read(g, func(r fsm.Reader) error { return w.read(s.backend, r, uint32(g)) }); err != nil {
 				return false, err
 			}
 		}
@@ -73,7 +73,7 @@ func (s backend) settlePending(ctx context.Context, w *endpointSweep) (failed er
 }
 
 // read adds the next page to the pending endpoints.
-func (w *endpointSweep) read(r fsm.Reader, group uint32) error {
+func (w *endpointSweep) read(s backend, r fsm.Reader, group uint32) error {
 	if w.nextHandle != nil {
 		return w.readHandles(r, group)
 	}
@@ -94,7 +94,7 @@ func (w *endpointSweep) read(r fsm.Reader, group uint32) error {
 			return err
 		}
 		for _, t := range all {
-			w.add(a.User, endpointHandle(t.JSON))
+			w.add(a.User, s.endpointHandle(t.JSON))
 		}
 		w.afterUser = a.User
 	}
@@ -120,7 +120,7 @@ func (w *endpointSweep) readHandles(r fsm.Reader, group uint32) error {
 
 func (w *endpointSweep) add(u chat.UserID, handle string) {
 	if strings.HasPrefix(handle, endpointPrefix) && !user.IsAddress(handle) {
-		w.pending = append(w.pending, endpointUse{u, handle})
+		w.pending = append(w.pending, endpointUse{u, withoutSeat(handle)})
 	}
 }
 

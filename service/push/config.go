@@ -17,6 +17,8 @@ type Config struct {
 	Resume    string     `json:"resume" help:"set to the ID of this cluster to re-enable email, push notifications and webhooks after a restore"`
 	FCM       FCMConfig  `json:"fcm"`
 	APNS      APNSConfig `json:"apns"`
+
+	SharedTokens bool `json:"shared_tokens" help:"let several users keep the same FCM or APNs token, for installed apps that have several accounts"`
 }
 
 // FCMConfig holds the credentials for Firebase Cloud Messaging.

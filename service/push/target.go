@@ -43,6 +43,7 @@ type Target struct {
 	Retract  bool   `json:"retract,omitempty"`  // retract notifications whose messages have been read
 	Notices  bool   `json:"notices,omitempty"`  // for a webhook: send notifications instead of all entries
 	Locale   string `json:"locale,omitempty"`   // the language of notifications, as a BCP 47 tag; stored from feature level 4
+	Shared   bool   `json:"shared,omitempty"`   // the device has several accounts; requires feature level 8
 
 	AppOptions
 }

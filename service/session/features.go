@@ -69,6 +69,7 @@ var capabilities = withPermissions([]capability{
 	{"feed_filters", fsm.Level7, nil},
 	{"confined_tokens", fsm.Level7, nil},
 	{"push_app_options", fsm.Level7, nil},
+	{"push_shared", fsm.Level8, nil},
 	{"two_factor", fsm.Level7, nil},
 	{"user_groups", fsm.Level7, nil},
 	{"search_public", fsm.Level7, nil},

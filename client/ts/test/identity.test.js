@@ -50,4 +50,6 @@ test("a push token stops at sign-out, or when the next user registers it", async
   assert.deepEqual([await kindOf(amy), await kindOf(ben)], [undefined, "fcm"]);
   await signOut(app(t, ben, { device }));
   assert.equal(await kindOf(ben), undefined);
+  await Promise.all([amy, ben].map((user) => registerPush(app(t, user), device, { ...token, shared: true })));
+  assert.deepEqual([await kindOf(amy), await kindOf(ben)], ["fcm", "fcm"]);
 });

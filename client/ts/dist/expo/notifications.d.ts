@@ -6,6 +6,8 @@ export interface NotificationOptions extends Pick<PushToken, "locale" | "topic" 
     ask?: boolean;
     /** Whether to update the app's badge and dismiss the notifications of read messages. The default is true. */
     badge?: boolean;
+    /** Whether the app's other accounts keep receiving notifications. The default is false. */
+    shared?: boolean;
     /** Called when the user taps a notification, so that the app can navigate to its chat. `Chat` opens the conversation by itself. */
     onOpen?(this: void, destination: Destination): void;
     /** Called when notifications cannot be set up, as in Expo Go on Android. The default logs a warning. */

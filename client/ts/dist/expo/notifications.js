@@ -12,15 +12,15 @@ import { followPushToken } from "./push-token.js";
 const warn = (error) => console.warn("chatnode cannot set up push notifications:", error);
 /** Receives push notifications while it is mounted. It leaves the app's other notifications alone. */
 export function PushNotifications(options) {
-    const { ask = true, badge = true, locale = deviceLocale(), topic, sandbox } = options;
+    const { ask = true, badge = true, locale = deviceLocale(), topic, sandbox, shared } = options;
     const client = useChat();
     const channelName = useFormat().text("messages");
     const latest = useRef(options);
     useEffect(() => void (latest.current = options));
     useEffect(() => {
         const onError = (error) => tell(latest.current.onError ?? warn, error);
-        return followPushToken(client, { channelName, ask, locale, topic, sandbox, onError });
-    }, [client, channelName, ask, locale, topic, sandbox]);
+        return followPushToken(client, { channelName, ask, locale, topic, sandbox, shared, onError });
+    }, [client, channelName, ask, locale, topic, sandbox, shared]);
     useEffect(() => followTaps(client, (destination) => latest.current.onOpen?.(destination)), [client]);
     useEffect(() => (badge ? followBadge(client) : undefined), [client, badge]);
     return null;

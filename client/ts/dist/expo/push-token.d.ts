@@ -1,6 +1,6 @@
 import type { Client } from "../client.js";
 import { type PushToken } from "../native/push.js";
-interface TokenOptions extends Pick<PushToken, "locale" | "topic" | "sandbox"> {
+interface TokenOptions extends Pick<PushToken, "locale" | "topic" | "sandbox" | "shared"> {
     /** The name of the channel in Android's settings. */
     channelName: string;
     ask: boolean;

@@ -18,6 +18,8 @@ export interface PushToken {
     channel?: string;
     /** For FCM: requests data messages, which expo-notifications displays. Otherwise a phone that was offline gets only the latest notification. */
     dataOnly?: boolean;
+    /** Set it for every account of an app with several accounts. Otherwise only the last one to register the token receives notifications. */
+    shared?: boolean;
 }
 type Caller = Pick<Session, "http">;
 type DeviceStore = Pick<StringStore, "getItem" | "setItem">;

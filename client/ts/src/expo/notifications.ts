@@ -19,6 +19,8 @@ export interface NotificationOptions extends Pick<PushToken, "locale" | "topic" 
   ask?: boolean;
   /** Whether to update the app's badge and dismiss the notifications of read messages. The default is true. */
   badge?: boolean;
+  /** Whether the app's other accounts keep receiving notifications. The default is false. */
+  shared?: boolean;
   /** Called when the user taps a notification, so that the app can navigate to its chat. `Chat` opens the conversation by itself. */
   onOpen?(this: void, destination: Destination): void;
   /** Called when notifications cannot be set up, as in Expo Go on Android. The default logs a warning. */
@@ -29,15 +31,15 @@ const warn = (error: unknown) => console.warn("chatnode cannot set up push notif
 
 /** Receives push notifications while it is mounted. It leaves the app's other notifications alone. */
 export function PushNotifications(options: NotificationOptions): null {
-  const { ask = true, badge = true, locale = deviceLocale(), topic, sandbox } = options;
+  const { ask = true, badge = true, locale = deviceLocale(), topic, sandbox, shared } = options;
   const client = useChat();
   const channelName = useFormat().text("messages");
   const latest = useRef(options);
   useEffect(() => void (latest.current = options));
   useEffect(() => {
     const onError = (error: unknown) => tell(latest.current.onError ?? warn, error);
-    return followPushToken(client, { channelName, ask, locale, topic, sandbox, onError });
-  }, [client, channelName, ask, locale, topic, sandbox]);
+    return followPushToken(client, { channelName, ask, locale, topic, sandbox, shared, onError });
+  }, [client, channelName, ask, locale, topic, sandbox, shared]);
   useEffect(() => followTaps(client, (destination) => latest.current.onOpen?.(destination)), [client]);
   useEffect(() => (badge ? followBadge(client) : undefined), [client, badge]);
   return null;

@@ -6,7 +6,7 @@ import { registerPush, type PushToken } from "../native/push.js";
 
 const channel = "messages";
 
-interface TokenOptions extends Pick<PushToken, "locale" | "topic" | "sandbox"> {
+interface TokenOptions extends Pick<PushToken, "locale" | "topic" | "sandbox" | "shared"> {
   /** The name of the channel in Android's settings. */
   channelName: string;
   ask: boolean;

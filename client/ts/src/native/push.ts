@@ -21,6 +21,8 @@ export interface PushToken {
   channel?: string;
   /** For FCM: requests data messages, which expo-notifications displays. Otherwise a phone that was offline gets only the latest notification. */
   dataOnly?: boolean;
+  /** Set it for every account of an app with several accounts. Otherwise only the last one to register the token receives notifications. */
+  shared?: boolean;
 }
 
 type Caller = Pick<Session, "http">;
@@ -54,15 +56,16 @@ async function readOrCreate(store: DeviceStore): Promise<string> {
  */
 export function registerPush(caller: Caller, device: string, { kind, token, locale, retract }: PushToken): Promise<void>; // as released
 export async function registerPush(caller: Caller, device: string, push: PushToken): Promise<void> {
-  const { kind, token, locale, retract, topic, sandbox, channel, dataOnly } = push;
+  const { kind, token, locale, retract, topic, sandbox, channel, dataOnly, shared } = push;
   if (/^Expo(nent)?PushToken\[/.test(token)) {
     throw new ChatError("invalid", "an Expo push token cannot be registered: use the token from getDevicePushTokenAsync");
   }
   const path = pathOf(device);
   const options = kind === "apns" ? { topic, sandbox } : { channel, data_only: dataOnly };
-  const mustAsk = locale || Object.values(options).some((value) => value !== undefined); // older nodes reject unknown fields
-  const server = mustAsk ? await caller.http<{ locales?: string[]; app_options?: boolean }>("GET", path) : {};
-  await caller.http("PUT", path, { kind, token, retract, locale: (server.locales && locale) || undefined, ...(server.app_options && options) });
+  const mustAsk = locale || shared || Object.values(options).some((value) => value !== undefined); // older nodes reject unknown fields
+  const server = mustAsk ? await caller.http<{ locales?: string[]; app_options?: boolean; accepts_shared?: boolean }>("GET", path) : {};
+  const supported = { ...(server.app_options && options), ...(server.accepts_shared && { shared }) };
+  await caller.http("PUT", path, { kind, token, retract, locale: (server.locales && locale) || undefined, ...supported });
 }
 
 /** Stops a device's push notifications. `signOut` also tries this for the client's device, but does not report a failure. */
