@@ -20,9 +20,14 @@ const (
 // NewKey returns a new API key for a bot. The key ends with random bytes, so that an attacker cannot reconstruct the key
 // from a leaked auth secret. Nodes of release 0.2.0 ignore those bytes.
 func (s *HS256) NewKey(cluster string, t SessionToken) string {
-	random := make([]byte, keyRandomBytes)
-	_, _ = rand.Read(random) // never fails
-	return s.SignValue(kindKey, cluster, append(t.encode(), random...))
+	var random [keyRandomBytes]byte
+	_, _ = rand.Read(random[:]) // never fails
+	return s.NewKeyFrom(cluster, t, random)
+}
+
+// NewKeyFrom is like [HS256.NewKey] with the caller's random bytes, so that a retry can return the same key.
+func (s *HS256) NewKeyFrom(cluster string, t SessionToken, random [16]byte) string {
+	return s.SignValue(kindKey, cluster, append(t.encode(), random[:]...))
 }
 
 // ReleasedKeys returns the API keys that release 0.2.0 may have issued for a session, one for each accepted secret. Those keys

@@ -1,10 +1,13 @@
 package node
 
 import (
+	"encoding/json"
+	"fmt"
 	"image"
 	"image/png"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/uuid"
@@ -99,6 +102,71 @@ func TestRepeatedProfileRequest(t *testing.T) {
 		call(tt.method, tt.path, tt.body, key)
 		if _, got := ann.do("GET", "/v1/users/ann", ""); !strings.Contains(got, `"New"`) || !strings.Contains(got, "picture?v=") {
 			t.Errorf("after the repeated %s %s, the profile is %s, want the new name and picture", tt.method, tt.path, got)
+		}
+	}
+}
+
+func TestRetriedAdminRequestCreatesOneThing(t *testing.T) {
+	t.Parallel()
+	c := valid(t)
+	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
+	ann := newUser(t, startsReady(t, c, Options{Bootstrap: true}), c)
+	type result struct {
+		Key, Ticket, Secret, Invitation string
+		Groups, Group                   int
+	}
+	call := func(status int, method, path, body, key string) (r result) {
+		t.Helper()
+		resp, answer := ann.do(method, "/v1/"+path, body, "Idempotency-Key", key)
+		if err := json.Unmarshal([]byte(answer), &r); err != nil || resp.StatusCode != status {
+			t.Errorf("%s %s %s: %d %s, want %d", method, path, body, resp.StatusCode, answer, status)
+		}
+		return r
+	}
+	const bot = `{"user":"deploy","bot":true}`
+	key := uuid.NewString()
+	var concurrent [4]result
+	var attempts sync.WaitGroup
+	for i := range concurrent {
+		attempts.Go(func() { concurrent[i] = call(201, "POST", "admin/users", bot, key) })
+	}
+	attempts.Wait()
+	if r := call(201, "POST", "admin/users", bot, key); concurrent != [4]result{r, r, r, r} {
+		t.Errorf("the attempts return %v and %v, want one API key", concurrent, r)
+	}
+	if resp, answer := ann.do("GET", "/v1/feed", "", "Authorization", "Bearer "+concurrent[0].Key); resp.StatusCode != http.StatusOK {
+		t.Errorf("the API key does not work: %s", answer)
+	}
+	_, sessions := ann.do("GET", "/v1/admin/users/sessions?user=deploy", "")
+	_, device, _ := strings.Cut(sessions, "key-")
+	call(200, "POST", "admin/users/sessions/end", `{"user":"deploy","device":"key-`+device[:10]+`"}`, "")
+	call(409, "POST", "admin/users", bot, key)
+
+	for user, status := range []int{201, 403} {
+		invitation := call(201, "POST", "admin/invitations", `{"ttl_seconds":600}`, key).Invitation
+		call(status, "POST", "register", fmt.Sprintf(`{"user":"new%d","password":"correct horse","invitation":%q}`, user, invitation), "")
+	}
+	call(200, "POST", "admin/changes/enable", "", "")
+	seen := map[result]bool{{}: true}
+	for _, tt := range []struct {
+		status             int
+		method, path, body string
+	}{
+		{201, "POST", "users", `{"user":"deploy","bot":true,"key_name":"other"}`},
+		{201, "POST", "users", `{"user":"guest","guest":true,"ticket":true}`},
+		{201, "POST", "users", `{"user":"member","ticket":true}`},
+		{200, "POST", "users/reset", `{"user":"new0","ticket":true}`},
+		{200, "PUT", "webhooks/crm", `{"url":"` + ann.base + `/unused"}`},
+		{200, "POST", "webhooks/crm/rotate-secret", `{}`},
+		{202, "POST", "groups/add", `{"count":1}`},
+	} {
+		first := call(tt.status, tt.method, "admin/"+tt.path, tt.body, key)
+		if retry := call(tt.status, tt.method, "admin/"+tt.path, tt.body, key); retry != first || seen[first] {
+			t.Errorf("%s %s returns %+v and then %+v, want one new result", tt.path, tt.body, first, retry)
+		}
+		seen[first] = true
+		if first.Ticket != "" {
+			call(200, "POST", "ticket", `{"ticket":"`+first.Ticket+`"}`, "")
 		}
 	}
 }

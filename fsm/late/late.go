@@ -24,6 +24,8 @@ type Key struct {
 	// Content describes a request whose command is derived from the current state, and so differs between attempts. If it is set, it
 	// identifies the request in place of the command's fields.
 	Content string
+	// Once applies the key and Content to a command of any class. The proposer must not depend on a large result, which a retry lacks.
+	Once bool
 }
 
 // Protection describes how a command is protected.
@@ -38,7 +40,7 @@ type Protection struct {
 // The ID covers the command as well as the key. One request can therefore propose several commands, and a key that is reused for a
 // different change does not suppress that change. Passwords are the exception; see [user.ChangeAccount.Identity].
 func Protect(cmd []byte, key Key) (Protection, bool) {
-	c := overwriting(cmd)
+	c := overwriting(cmd, key.Once)
 	if h, ok := c.(fsm.SometimesHarmless); c == nil || ok && h.Harmless() {
 		return Protection{}, false
 	}
@@ -53,7 +55,7 @@ func Protect(cmd []byte, key Key) (Protection, bool) {
 		out.Subjects = append(out.Subjects, digest(fmt.Appendf(nil, "subject %q %s", routingKey, subject)))
 	}
 	switch {
-	case class.Retries != fsm.ByKey || key.ID.IsZero():
+	case class.Retries != fsm.ByKey && !key.Once || key.ID.IsZero():
 	case key.Content != "":
 		out.ID = digest(fmt.Appendf(nil, "content %q %s %d %s", key.Caller, key.ID, tag, key.Content))
 	default:
@@ -68,13 +70,13 @@ func Protect(cmd []byte, key Key) (Protection, bool) {
 // decoders has an entry for each state machine that has commands to protect.
 var decoders = []func([]byte) (fsm.Command, error){conv.Decode, user.Decode, meta.Decode, webhook.Decode}
 
-// overwriting decodes the command inside any wrappers. It returns nil if the command's class needs no protection, or if the leader will
-// reject it as malformed.
-func overwriting(cmd []byte) fsm.Command {
+// overwriting decodes the command inside any wrappers. It returns nil if the command's class needs no protection and anyClass is not
+// set, or if the leader will reject it as malformed.
+func overwriting(cmd []byte, anyClass bool) fsm.Command {
 	for inner := cmd; inner != nil; inner = fsm.Inner(cmd) {
 		cmd = inner
 	}
-	if tag, _, _ := fsm.Split(cmd); tag.Lateness().Retries == 0 {
+	if tag, _, _ := fsm.Split(cmd); tag.Lateness().Retries == 0 && !anyClass {
 		return nil
 	}
 	for _, decode := range decoders {

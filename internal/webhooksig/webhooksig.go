@@ -24,9 +24,14 @@ const (
 
 // NewSecret returns a random secret: "whsec_" followed by a key in base64.
 func NewSecret() string {
-	key := make([]byte, keyBytes)
-	_, _ = rand.Read(key) // never fails
-	return secretPrefix + base64.StdEncoding.EncodeToString(key)
+	var key [keyBytes]byte
+	_, _ = rand.Read(key[:]) // never fails
+	return SecretOf(key)
+}
+
+// SecretOf returns the secret with the given key.
+func SecretOf(key [keyBytes]byte) string {
+	return secretPrefix + base64.StdEncoding.EncodeToString(key[:])
 }
 
 // Signer signs requests with one or more secrets. A receiver needs only one of them, so a secret can be rotated without downtime.

@@ -72,7 +72,7 @@ func (a *admin) switchChangeStream(enabled bool) handler {
 }
 
 func (a *admin) webhooks() webhooks.Manager {
-	return webhooks.Manager{Router: a.Router, Stream: a.Changes, Clock: a.Clock}
+	return webhooks.Manager{Secret: a.Signer, Router: a.Router, Stream: a.Changes, Clock: a.Clock}
 }
 
 // webhookName returns the name in the path of a request.

@@ -93,7 +93,7 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 		}
 		cmds, err := verb(ctx, &c)
 		if err == nil {
-			err = a.proposeAll(ctx, recordOf(r), cmds)
+			err = a.proposeAll(ctx, recordOf(r), cmds, c.Count)
 		}
 		if err != nil {
 			return nil, err
@@ -105,6 +105,9 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 		for own := a.Map(); own != nil && own.Epoch < m.Epoch && mono.Sleep(ctx, levelPoll); own = a.Map() { // wait until this node's status shows the change
 		}
 		out := GroupsAnswer{Epoch: m.Epoch, Groups: len(m.Groups) - 1, Group: c.group}
+		if cmds[0].Tag() == fsm.TagAddGroups && int(c.group) == len(m.Groups) { // an earlier attempt has added them
+			out.Group -= shard.GroupID(c.Count)
+		}
 		if c.Slot != nil {
 			out.Slot, out.From = c.Slot, c.m.GroupOf(*c.Slot)
 		}
@@ -112,12 +115,18 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 	}
 }
 
-func (a *admin) proposeAll(ctx context.Context, rec meta.Record, cmds []fsm.Command) error {
-	if err := a.propose(ctx, rec, cmds[0]); err != nil {
+func (a *admin) proposeAll(ctx context.Context, rec meta.Record, cmds []fsm.Command, count int) error {
+	ctxOf := func(i int) context.Context {
+		if cmds[i].Tag() == fsm.TagAddGroups { // each attempt would continue after the last Raft group
+			return router.Once(ctx, fmt.Sprint(count, i))
+		}
+		return ctx
+	}
+	if err := a.propose(ctxOf(0), rec, cmds[0]); err != nil {
 		return err
 	}
-	for _, cmd := range cmds[1:] {
-		res, err := a.Cluster.ProposeMeta(ctx, cmd)
+	for i, cmd := range cmds[1:] {
+		res, err := a.Cluster.ProposeMeta(ctxOf(i+1), cmd)
 		if err == nil {
 			err = res.Err(rec.Action)
 		}

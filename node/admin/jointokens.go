@@ -3,12 +3,14 @@ package admin
 import (
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // JoinTokenRequest replaces the shared join token. The client generates the token and sends only its hash.
@@ -77,7 +79,8 @@ func (a *admin) createToken(r *http.Request) (any, error) {
 	if err != nil || req.TTLSeconds <= 0 {
 		return nil, chat.E("join-token", chat.Invalid, "the body must be "+example, err)
 	}
-	if err := a.propose(r.Context(), about(r, hash), meta.CreateToken{Token: hash, LifeMS: int64(req.TTLSeconds) * 1000, For: req.Node}); err != nil {
+	once := router.Once(r.Context(), fmt.Sprintf("%s %d %s", req.Hash, req.TTLSeconds, req.Node))
+	if err := a.propose(once, about(r, hash), meta.CreateToken{Token: hash, LifeMS: int64(req.TTLSeconds) * 1000, For: req.Node}); err != nil {
 		return nil, err
 	}
 	a.by(r).Info("created a single-use join token", "id", hash.ID(), "for", string(req.Node))

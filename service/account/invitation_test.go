@@ -13,8 +13,10 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 func newID() (id chat.ClientID) {
@@ -234,4 +236,18 @@ func TestInvitationsOfAWrongClockRegisterNobody(t *testing.T) {
 		}
 	}
 	h.joinBy(link, "bob", newID(), chat.NotFound)
+}
+
+func TestRetriedInvitationIsMailedOnce(t *testing.T) {
+	m := openMailing(t)
+	ctx := router.WithKey(t.Context(), late.Key{Caller: "root", ID: chat.ClientID{1}})
+	for _, to := range []string{"bob@example.org", "bob@example.org", "cy@example.org"} {
+		m.want(chat.OK, m.MailInvitation(ctx, auth.Principal{User: "root"}, time.Hour, false, account.MailRequest{To: to}))
+	}
+	for _, name := range []string{"bob", "cy"} {
+		m.nextLink(name + "@example.org")
+	}
+	if sent := strings.Count(strings.Join(m.smtp.Commands(), "\n"), "RCPT"); sent != 2 {
+		t.Errorf("%d emails were sent, want one for each recipient", sent)
+	}
 }

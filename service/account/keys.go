@@ -3,6 +3,7 @@ package account
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"fmt"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // The device ID of an API key is "key-" followed by random hexadecimal digits. The length of the device ID shows whether release 0.2.0
@@ -30,24 +32,42 @@ const (
 // level 2 or later.
 func (s backend) keyHandle(key string) string { return "key:" + auth.KeyDigest(s.deps.Cluster, key) }
 
-// openKey creates a session for a bot and returns its API key.
+// openKey creates a session for a bot and returns its API key. A retry with the same idempotency key returns the same API key.
 func (s *Provisioning) openKey(ctx context.Context, u chat.UserID, name string, scopes auth.Scopes) (string, error) {
 	const op = "add a key"
-	device := chat.DeviceID(keyDevice + randomHex(keyDeviceBytes))
-	r, err := s.do(ctx, op, string(u), user.OpenSession{User: u, Device: device, Name: name, Scopes: uint64(scopes)})
+	once, seed := router.Seeded(ctx, s.deps.Secret(), fmt.Sprintf("key %q %q %d", u, name, scopes))
+	device := chat.DeviceID(keyDevice + hex.EncodeToString(seed[:keyDeviceBytes]))
+	opened, err := s.keySession(ctx, u, device)
+	if err == nil && opened == nil {
+		if _, err = s.do(once, op, string(u), user.OpenSession{User: u, Device: device, Name: name, Scopes: uint64(scopes)}); err == nil {
+			opened, err = s.keySession(ctx, u, device) // a concurrent attempt may have opened it
+		}
+	}
 	if err != nil {
 		return "", err
 	}
-	opened, err := user.ReadResult(device, r.Data)
-	if err != nil {
-		return "", err
+	if opened == nil {
+		return "", chat.E(op, chat.Conflict, "the API key that this request created has been revoked: use a new idempotency key to create another", nil)
 	}
-	key := s.deps.Secret().NewKey(s.deps.Cluster, keyOf(u, &opened))
+	key := s.deps.Secret().NewKeyFrom(s.deps.Cluster, keyOf(u, opened), [16]byte(seed[16:]))
 	if err := s.noteHandle(ctx, op, s.keyHandle(key), u); err != nil {
-		_ = s.signIn.End(ctx, u, device, opened.Epoch) // if this fails, the session remains but no one has its key
+		if router.KeyOf(ctx).ID.IsZero() { // otherwise another attempt may return the key
+			_ = s.signIn.End(ctx, u, device, opened.Epoch) // if this fails, the session remains but no one has its key
+		}
 		return "", err
 	}
 	return key, nil
+}
+
+// keySession returns the session of an API key, or nil if there is none.
+func (s *Provisioning) keySession(ctx context.Context, u chat.UserID, device chat.DeviceID) (*user.Session, error) {
+	known, err := s.account(ctx, u)
+	for _, one := range known.Sessions {
+		if one.Device == device {
+			return &one, err
+		}
+	}
+	return nil, err
 }
 
 func keyOf(u chat.UserID, s *user.Session) auth.SessionToken {

@@ -3,12 +3,15 @@ package account
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/url"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/email"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/web/locales"
 )
 
@@ -24,10 +27,26 @@ func (s *Provisioning) MailInvitation(ctx context.Context, by auth.Principal, tt
 		return chat.E(opEmail, chat.Forbidden, "registration is closed on this server, so an invitation would not work; add the user instead", nil).
 			WithReason(chat.ReasonRegistrationClosed)
 	}
+	if router.KeyOf(ctx).ID.IsZero() {
+		return s.mailInvitation(ctx, by, ttl, guest, r)
+	}
+	_, seed := router.Seeded(ctx, s.deps.Secret(), fmt.Sprintf("mailed %q %q %d %t", r.To, r.Locale, ttl, guest))
+	mailed := fmt.Sprintf("invite-mailed:%x", seed[:16])
+	if owner, err := ask(ctx, s.backend, user.HandleQuery{Handle: mailed}); err != nil || owner != "" {
+		return err
+	}
+	if err := s.mailInvitation(ctx, by, ttl, guest, r); err != nil {
+		return err
+	}
+	_ = s.noteHandle(ctx, opEmail, mailed, "all") // if this fails, a retry only sends the same invitation again
+	return nil
+}
+
+func (s *Provisioning) mailInvitation(ctx context.Context, by auth.Principal, ttl time.Duration, guest bool, r MailRequest) error {
 	if err := s.mail.take(ctx, mailCount{mailsPerAddress, r.To}); err != nil {
 		return err
 	}
-	invitation, err := s.Invitation(ctx, by, ttl, guest)
+	invitation, err := s.invitationFor(ctx, by, ttl, guest, r.To)
 	if err != nil {
 		return err
 	}

@@ -2,11 +2,13 @@ package account
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // Provisioning creates, changes and deletes accounts, at the request of users, administrators and identity providers. It is safe for
@@ -62,7 +64,8 @@ func (s *Provisioning) addByOperator(ctx context.Context, name, password string,
 		}
 		return s.set(ctx, u, hash, flags, flags)
 	}
-	return s.add(ctx, u, Registration{Password: password, guest: guest}, admin, true, nil)
+	_, seed := router.Seeded(ctx, s.deps.Secret(), fmt.Sprintf("user %q %t %t %t", u, password == "", admin != nil && *admin, guest))
+	return s.add(ctx, u, Registration{Password: password, Request: chat.ClientID(seed[:]), guest: guest}, admin, true, nil)
 }
 
 // initialFlags returns the flags of an account that an operator adds. The account counts as the first one even if it is explicitly not an
@@ -124,7 +127,8 @@ func (s *Provisioning) AddKey(ctx context.Context, u chat.UserID, name string, s
 		return "", err
 	}
 	if !known.Exists {
-		if _, err := s.do(ctx, "add a bot", string(u), user.Register{User: u, Flags: user.Bot}); err != nil {
+		// A concurrent attempt may create the bot first. If a person takes the name instead, the state machine rejects the key.
+		if _, err := s.do(ctx, "add a bot", string(u), user.Register{User: u, Flags: user.Bot}); err != nil && chat.CodeOf(err) != chat.Exists {
 			return "", err
 		}
 	} else if known.Flags&user.Bot == 0 {

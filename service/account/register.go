@@ -150,6 +150,9 @@ func (s *Provisioning) add(ctx context.Context, u chat.UserID, r Registration, a
 		return nil, taken()
 	}
 	if known.Exists { // a retry
+		if operator && r.Password == "" {
+			return &known.Account, nil
+		}
 		ok, err := s.passwords.Matches(ctx, r.Password, known.Password)
 		if err == nil && !ok {
 			err = taken()
@@ -291,10 +294,19 @@ const InvitationLifeMax = 30 * 24 * time.Hour
 // Invitation returns an invitation with which one user can register within ttl. If its creator has signed in to an account, it is valid
 // only while that account is an enabled administrator, and until its links are revoked.
 func (s *Provisioning) Invitation(ctx context.Context, by auth.Principal, ttl time.Duration, guest bool) (string, error) {
+	return s.invitationFor(ctx, by, ttl, guest, "")
+}
+
+// invitationFor gives all attempts of a request the same invitation number, so that they admit one user. The recipient may be empty.
+func (s *Provisioning) invitationFor(ctx context.Context, by auth.Principal, ttl time.Duration, guest bool, recipient string) (string, error) {
 	if err := s.needGuests(opInvitation, guest); err != nil {
 		return "", err
 	}
-	i := auth.Invitation{Number: randomNumber(), EndsMS: s.clusterNow().Add(ttl).UnixMilli(), Guest: guest}
+	number := func(revocations uint64) uint64 { // a retry must not revive a revoked invitation
+		_, seed := router.Seeded(ctx, s.deps.Secret(), fmt.Sprintf("invitation %q %d %t %d", recipient, ttl, guest, revocations))
+		return numberFrom(seed[:])
+	}
+	i := auth.Invitation{Number: number(0), EndsMS: s.clusterNow().Add(ttl).UnixMilli(), Guest: guest}
 	if s.deps.Store.Level() >= fsm.Level6 {
 		i.Session = by.Epoch
 	}
@@ -303,6 +315,7 @@ func (s *Provisioning) Invitation(ctx context.Context, by auth.Principal, ttl ti
 		if err == nil && known.Revocations > 0 && !isLive(&known, user.SessionID{User: by.User, Device: by.Device, Epoch: by.Epoch}) {
 			err = errSessionEnded
 		}
+		i.Number = number(known.Revocations)
 		for _, revocations := range slices.Compact([]uint64{0, known.Revocations}) {
 			if err == nil {
 				err = s.noteHandle(ctx, opInvitation, inviterHandle(i, revocations), by.User)

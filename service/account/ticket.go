@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // Use is a request to sign in with a ticket (a single-use sign-in token).
@@ -25,8 +26,9 @@ func (s *SignIn) Ticket(ctx context.Context, u chat.UserID, ttl time.Duration) (
 	if _, err := s.directory.Known(ctx, u); err != nil {
 		return "", err
 	}
-	t := auth.Ticket{User: u, Number: randomNumber()}
-	_, err := s.do(ctx, "ticket", string(u), user.MakeTicket{User: u, Number: t.Number, EndsMS: s.clusterNow().Add(ttl).UnixMilli()})
+	once, seed := router.Seeded(ctx, s.deps.Secret(), "ticket "+string(u))
+	t := auth.Ticket{User: u, Number: numberFrom(seed[:])}
+	_, err := s.do(once, "ticket", string(u), user.MakeTicket{User: u, Number: t.Number, EndsMS: s.clusterNow().Add(ttl).UnixMilli()})
 	return s.deps.Secret().SignTicket(s.deps.Cluster, t), err
 }
 
@@ -91,5 +93,7 @@ func pasted(text string) string {
 func randomNumber() uint64 {
 	var b [8]byte
 	_, _ = rand.Read(b[:]) // never fails
-	return max(binary.BigEndian.Uint64(b[:]), 1)
+	return numberFrom(b[:])
 }
+
+func numberFrom(seed []byte) uint64 { return max(binary.BigEndian.Uint64(seed), 1) }

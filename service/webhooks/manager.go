@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/webhook"
@@ -72,6 +73,7 @@ func (s Settings) parse() (webhook.Settings, error) {
 
 // Manager creates, changes and lists cluster webhooks.
 type Manager struct {
+	Secret func() *auth.HS256 // returns the current auth secret
 	Router Router
 	Stream *changestream.Stream
 	Clock  *clustertime.Clock // nil means the system clock
@@ -100,7 +102,8 @@ func (m Manager) Put(ctx context.Context, name string, s Settings) (secret strin
 	if err := m.check(name); err != nil {
 		return "", err
 	}
-	c := webhook.Put{Name: name, ID: rand.Uint64(), Secret: webhooksig.NewSecret()}
+	once, seed := router.Seeded(ctx, m.Secret(), fmt.Sprintf("webhook %q %q %q %d %d", name, s.URL, s.Types, s.Lanes, s.MaxBatch))
+	c := webhook.Put{Name: name, ID: rand.Uint64(), Secret: webhooksig.SecretOf(seed)}
 	if c.Settings, err = s.parse(); err != nil {
 		return "", err
 	}
@@ -118,7 +121,7 @@ func (m Manager) Put(ctx context.Context, name string, s Settings) (secret strin
 		}
 		c.Offsets = start.Offsets
 	}
-	res, err := propose(ctx, m.Router, name, c)
+	res, err := propose(once, m.Router, name, c)
 	if err != nil || len(res.Data) == 0 {
 		return "", err
 	}
@@ -144,7 +147,8 @@ func (m Manager) RotateSecret(ctx context.Context, name, secret string, overlap 
 		return "", invalid("overlap must be between 0s and %v", overlapMax)
 	}
 	if secret == "" {
-		secret = webhooksig.NewSecret()
+		_, seed := router.Seeded(ctx, m.Secret(), fmt.Sprintf("webhook secret %q %d", name, overlap))
+		secret = webhooksig.SecretOf(seed)
 	} else if _, err := webhooksig.New(secret); err != nil {
 		return "", invalid("%v", err)
 	}

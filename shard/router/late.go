@@ -3,7 +3,9 @@ package router
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -26,6 +28,35 @@ func WithKey(ctx context.Context, key late.Key) context.Context {
 func KeyOf(ctx context.Context) late.Key {
 	key, _ := ctx.Value(idempotencyKey{}).(late.Key)
 	return key
+}
+
+// Once returns the context for one command that differs between the attempts of a request. Attempts with the same idempotency key and
+// content apply it only once. A retry's result may lack its Data.
+func Once(ctx context.Context, content string) context.Context {
+	key := KeyOf(ctx)
+	if key.ID.IsZero() {
+		return ctx
+	}
+	key.Content, key.Once = content, true
+	return WithKey(ctx, key)
+}
+
+// Deriver derives unpredictable values from the auth secret.
+type Deriver interface {
+	Derive(purpose string, body []byte) string
+}
+
+// Seeded is like [Once] for a request that generates an ID or a secret. It also returns the bytes from which to make them, which are the
+// same for every attempt, or random without a key. An attempt under another auth secret counts as a new request, so that it never
+// returns a secret that was not stored.
+func Seeded(ctx context.Context, secret Deriver, content string) (_ context.Context, seed [32]byte) {
+	key := KeyOf(ctx)
+	if key.ID.IsZero() {
+		_, _ = rand.Read(seed[:]) // never fails
+		return ctx, seed
+	}
+	derived := secret.Derive("request", fmt.Appendf(nil, "%q %s %s", key.Caller, key.ID, content))
+	return Once(ctx, derived), sha256.Sum256([]byte(derived))
 }
 
 // Proposer proposes commands by routing key, like [Router.Propose].
@@ -55,6 +86,7 @@ type protected struct {
 	attempt fsm.Attempt
 	arrived int64 // as mono.Now
 	resends int
+	once    bool // see [late.Key.Once]
 }
 
 // submit proposes a command, inside an [fsm.Attempt] if it needs one.
@@ -68,7 +100,7 @@ func (r *Router) submit(o order, key late.Key) {
 		_, _ = rand.Read(p.ID[:]) // never fails
 	}
 	attempt := fsm.Attempt{Command: o.cmd, ID: p.ID, Subjects: p.Subjects, Origin: r.origin, Number: r.requests.Add(1)}
-	(&protected{r: r, order: o, attempt: attempt, arrived: mono.Now()}).send()
+	(&protected{r: r, order: o, attempt: attempt, arrived: mono.Now(), once: key.Once}).send()
 }
 
 func (p *protected) send() {
@@ -103,7 +135,7 @@ func (p *protected) answered(sent int64, res fsm.Result, err error) {
 	p.clock().observe(outcome.TimeMS, sent, mono.Now())
 	correction := p.arrivedMS() - p.attempt.ArrivedMS
 	switch v := outcome.Verdict; {
-	case v == fsm.Applied, v == fsm.Duplicate:
+	case v == fsm.Applied, v == fsm.Duplicate, v == fsm.ResultLost && p.once:
 		res.Data = outcome.Data
 		p.order.done(res, nil)
 	case v == fsm.Superseded:
