@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -35,7 +36,8 @@ environment variables and configuration file. Each setting is shown with its
 source: a flag, the environment, the file, the data directory or the default.
 Secrets are hidden.
 
-Problems that would prevent a node from starting are reported on standard error.`,
+Problems that would prevent a node from starting are reported on standard error,
+and the command then exits with status 1.`,
 		Example: "  chatnode config --config /etc/chatnode/chatnode.yaml",
 		Args:    cobra.NoArgs,
 	}
@@ -54,7 +56,7 @@ Problems that would prevent a node from starting are reported on standard error.
 			fmt.Fprintln(a.Stderr, "chatnode: ignored: "+w)
 		}
 		if fault := cfg.Startable(); fault != nil {
-			a.PrintError(fmt.Errorf("a node would not start with this configuration:\n%w", fault))
+			return errors.Join(err, fmt.Errorf("a node would not start with this configuration:\n%w", fault))
 		}
 		return err
 	}
