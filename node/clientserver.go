@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -101,6 +102,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	}
 	pages := origin.NewGuard(allowed, n.how.Dev, n.log)
 	sockets := ws.DefaultConfig()
+	sockets.ConnectionsMax = cmp.Or(n.cfg.Limits.Connections, sockets.ConnectionsMax)
 	sockets.PingEvery = n.cfg.Presence.PingInterval()
 	socket, err := ws.New(base, sockets, ws.Deps{
 		Session: deps, SessionConfig: &sessions, Origins: pages, Logger: n.log, Upgrades: limits.upgrades, BadTokens: limits.badTokens,
@@ -111,10 +113,11 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	}
 	n.endWait()
 	port, requests := n.clientSeats(client)
+	limit := n.reportConnectionLimit(sockets.ConnectionsMax, requests)
 	n.metrics.RegisterBudget(n.cpu)
 	n.metrics.RegisterClients(metrics.Clients{
 		Cluster: metrics.Cluster{Self: n.self, Map: n.view.Map, Reach: n.pool.Reach}, Port: port, Sockets: socket, Hub: n.hub, Router: n.router,
-		Files: n.uploads.service, Ready: n.Ready,
+		Files: n.uploads.service, Ready: n.Ready, SocketsMax: limit,
 	})
 	n.background("samples", n.past.Samples.Run)
 	handler, err := n.handler(deps, socket, pages, port, limits, operators)

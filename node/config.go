@@ -140,11 +140,13 @@ type Memory struct {
 	HugePages  bool  `json:"huge_pages" help:"request transparent huge pages for the heap (Linux only)"`
 }
 
-// Limits bounds what one user or one address may do; 0 for any.
+// Limits bounds what clients may do.
 type Limits struct {
 	Upgrades  int `json:"upgrades" help:"rate limit for new WebSocket connections, per second for each IP address (0 = unlimited)"`
 	Writes    int `json:"writes" help:"rate limit for messages and other writes, per second for each user (0 = unlimited)"`
 	BadTokens int `json:"bad_tokens" help:"rate limit for invalid tokens, per minute for each IP address (0 = unlimited)"`
+
+	Connections int `json:"connections" help:"maximum number of WebSocket connections to this server (0 = one per 48 KiB of memory)"`
 }
 
 // Bursts that are taken at once.
@@ -306,6 +308,7 @@ func (c Config) ValidateFrontend() error {
 		errs.add("proxies: %w", err)
 	}
 	errs.within("limits.upgrades", c.Limits.Upgrades, 0, 1e6)
+	errs.within("limits.connections", c.Limits.Connections, 0, 1e8)
 	errs.within("limits.writes", c.Limits.Writes, 0, 1e6)
 	errs.within("limits.bad_tokens", c.Limits.BadTokens, 0, 1e6)
 	errs.atLeast("drain.per_second", int64(c.Drain.PerSecond), 1)

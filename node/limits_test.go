@@ -15,7 +15,7 @@ func TestLimitsCountBehindProxies(t *testing.T) {
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
 	c.Proxies = []string{"127.0.0.0/8"}
-	c.Limits = Limits{Upgrades: 1, Writes: 1, BadTokens: 2}
+	c.Limits = Limits{Upgrades: 1, Writes: 1, BadTokens: 2, Connections: 77}
 	n := start(t, c)
 	defer func() {
 		if err := n.Stop(t.Context()); err != nil {
@@ -23,6 +23,9 @@ func TestLimitsCountBehindProxies(t *testing.T) {
 		}
 	}()
 	ann := newUser(t, n, c)
+	if _, metrics := ann.do("GET", "/metrics", ""); !strings.Contains(metrics, "chatnode_connections_max 77\n") {
+		t.Error("the metrics do not show limits.connections as the limit in force")
+	}
 	refused := func(resp *http.Response, body string) bool {
 		t.Helper()
 		if resp.StatusCode != http.StatusTooManyRequests {

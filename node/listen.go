@@ -121,3 +121,18 @@ func (n *base) clientSeats(l net.Listener) (port *connlimit.Listener, requests i
 	}
 	return n.seats(l, "client", connections, connections), requests
 }
+
+// reportConnectionLimit logs and returns the number of WebSocket connections that this process accepts.
+func (n *base) reportConnectionLimit(configured, byFiles int) int {
+	limit, source := configured, "limits.connections"
+	if byFiles < configured {
+		limit, source = byFiles, "the open file limit"
+	} else if n.cfg.Limits.Connections == 0 {
+		source = "memory; limits.connections overrides it"
+	}
+	n.log.Info("WebSocket connection limit configured", "connections_max", limit, "source", source)
+	if limit < n.cfg.Limits.Connections {
+		n.log.Warn("the open file limit is too low for limits.connections; raise it with ulimit -n or systemd's LimitNOFILE=", "connections_max", limit)
+	}
+	return limit
+}

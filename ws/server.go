@@ -55,6 +55,7 @@ type Server struct {
 	admitted int // links, and requests that will be
 	greeting greeting
 	draining bool
+	warnedAt time.Time      // about ConnectionsMax
 	wg       sync.WaitGroup // of what is admitted
 }
 
@@ -121,7 +122,12 @@ func linkOf(ms *melody.Session) *link { return ms.LocalAddr().(*linkAddr).link }
 func (s *Server) admit() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.draining || s.admitted >= s.cfg.ConnectionsMax || !s.roomLocked() {
+	full := s.admitted >= s.cfg.ConnectionsMax
+	if full && time.Since(s.warnedAt) >= time.Minute {
+		s.warnedAt = time.Now()
+		s.deps.Logger.Warn("rejecting WebSocket connections at the limit; raise limits.connections or add front-ends", "connections_max", s.cfg.ConnectionsMax)
+	}
+	if s.draining || full || !s.roomLocked() {
 		return false
 	}
 	s.admitted++

@@ -17,6 +17,8 @@ type Clients struct {
 	Router  *router.Router
 	Files   *gateway.Service
 	Ready   func() bool
+
+	SocketsMax int
 }
 
 // RegisterClients registers the metrics of the components that serve clients.
@@ -36,6 +38,8 @@ func (m Registry) RegisterClients(c Clients) {
 		"Number of connections that the client closed before the server handled them. A rising value indicates CPU overload.",
 		func() float64 { return float64(c.Port.Stats().Late) })
 	m.Gauge("chatnode_connections", "Number of open WebSocket connections.", func() float64 { return float64(c.Sockets.Len()) })
+	m.Gauge("chatnode_connections_max", "Maximum number of WebSocket connections, from limits.connections or the memory, within the open file limit.",
+		func() float64 { return float64(c.SocketsMax) })
 	m.Gauge("chatnode_conversations_open",
 		"Number of conversations with at least one subscriber among the clients of this process.", func() float64 { return float64(c.Hub.Len()) })
 	m.Gauge("chatnode_proposals_in_flight", "Number of write proposals that are in flight or queued in this process.", func() float64 {
