@@ -143,7 +143,7 @@ var (
 
 // Cluster webhooks; see fsm/webhook.
 var (
-	TagPutWebhook    = declare(380, Level4, keyed, overwrites(ByRouter, "webhook")) // each attempt has a new secret
+	TagPutWebhook    = declare(380, Level4, keyed, overwrites(ByRouter, "webhook")) // without a key, each attempt has a new secret
 	TagDeleteWebhook = declare(381, Level4, keyed, overwrites(ByKey, "webhook"))
 	TagRotateWebhook = declare(382, Level4, keyed, overwrites(ByKey, "webhook"))
 	TagResumeWebhook = declare(383, Level4, keyed, overwrites(ByKey, "webhook"))

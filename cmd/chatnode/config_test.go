@@ -28,13 +28,13 @@ func TestConfigSaysWhereFrom(t *testing.T) {
 	environ := []string{"CHATNODE_LOG_LEVEL=debug", "CHATNODE_ZONE=z2", "CHATNODE_AUTH_SECRET=" + secret, "CHATNODE_TYPO=1"}
 	args := []string{"config", "--config", file, "--zone", "z3"}
 	text, errs, code := runApp(t, environ, args...)
-	if code != cli.ExitFailure || strings.Contains(text+errs, secret) || !strings.Contains(errs, "data_dir") || !strings.Contains(errs, "CHATNODE_TYPO") {
+	if code != cli.ExitOK || strings.Contains(text+errs, secret) || !strings.Contains(errs, "data_dir") || !strings.Contains(errs, "CHATNODE_TYPO") {
 		t.Errorf("config: code %d, %s%s", code, text, errs)
 	}
 	if _, errs, _ := runApp(t, nil, "config", "--data-dir", t.TempDir()); !strings.Contains(errs, "auth.secret: a secret for signing tokens is required") {
 		t.Errorf("config without a secret says %q", errs)
 	}
-	out, _, code := runApp(t, environ, append(args, "--json", "--data-dir", t.TempDir())...)
+	out, _, code := runApp(t, environ, append(args, "--json")...)
 	var all []settingReport
 	if err := json.Unmarshal([]byte(out), &all); err != nil || code != cli.ExitOK || strings.Contains(out, secret) {
 		t.Fatalf("config --json: code %d, %v, %s", code, err, out)

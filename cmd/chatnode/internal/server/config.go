@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"reflect"
@@ -36,8 +37,8 @@ environment variables and configuration file. Each setting is shown with its
 source: a flag, the environment, the file, the data directory or the default.
 Secrets are hidden.
 
-Problems that would prevent a node from starting are reported on standard error,
-and the command then exits with status 1.`,
+Problems that would prevent a node from starting are reported on standard error.
+The exit status is then 1, unless only the data directory or secret is missing.`,
 		Example: "  chatnode config --config /etc/chatnode/chatnode.yaml",
 		Args:    cobra.NoArgs,
 	}
@@ -56,7 +57,11 @@ and the command then exits with status 1.`,
 			fmt.Fprintln(a.Stderr, "chatnode: ignored: "+w)
 		}
 		if fault := cfg.Startable(); fault != nil {
-			return errors.Join(err, fmt.Errorf("a node would not start with this configuration:\n%w", fault))
+			fault = fmt.Errorf("a node would not start with this configuration:\n%w", fault)
+			if !isOnlyIncomplete(cfg) {
+				return errors.Join(err, fault)
+			}
+			a.PrintError(fault)
 		}
 		return err
 	}
@@ -106,4 +111,13 @@ func (a *app) writeSettings(all []settingReport) error {
 		rows = append(rows, []string{r.Key, cli.OrDash(value), strings.TrimSpace(r.From + " " + r.Name)})
 	}
 	return cli.Table(a.Stdout, rows...)
+}
+
+// isOnlyIncomplete reports whether a node would start if it were given a data directory and a secret. Scripts read settings without either.
+func isOnlyIncomplete(cfg node.Config) bool {
+	cfg.DataDir = cmp.Or(cfg.DataDir, "data")
+	if cfg.Auth.SecretFile == "" {
+		cfg.Auth.Secret = cmp.Or(cfg.Auth.Secret, rand.Text())
+	}
+	return cfg.Startable() == nil
 }
