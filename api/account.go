@@ -23,6 +23,12 @@ func (d device) of(c *call) account.Device {
 // address.
 func (c *call) network() string { return ratelimit.Network(ratelimit.Host(c.Request())) }
 
+// WithClient returns r with its sender in the context, for the sign-in history. The argument `admin` is the caller of an admin route.
+func WithClient(r *http.Request, admin chat.UserID) *http.Request {
+	from := account.Client{Address: ratelimit.Host(r), Browser: r.Header.Get("Origin") != "", Admin: admin} // browsers send it with every POST
+	return r.WithContext(account.WithClient(r.Context(), from))
+}
+
 // grant is the response to a successful sign-in.
 type grant struct {
 	User    chat.UserID   `json:"user"`
@@ -204,10 +210,11 @@ func (s *Server) sessions(c *call) error {
 		Opened  int64         `json:"opened_ms"`
 		Renewed int64         `json:"renewed_ms"`
 		Current bool          `json:"current"`
+		Address string        `json:"address,omitempty"`
 	}
 	list := make([]session, len(all))
 	for i, one := range all {
-		list[i] = session{one.Device, one.Name, one.OpenedMS, one.RenewedMS, one.Epoch == c.who.Epoch}
+		list[i] = session{one.Device, one.Name, one.OpenedMS, one.RenewedMS, one.Epoch == c.who.Epoch, one.Address}
 	}
 	return c.json(http.StatusOK, map[string]any{"sessions": list})
 }

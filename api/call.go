@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -113,6 +114,9 @@ func (s *Server) handle(serve handler, params ...string) echo.HandlerFunc {
 // steps serves a request while there is room for it, up to the first step that fails.
 func (s *Server) steps(steps ...handler) echo.HandlerFunc {
 	return func(e echo.Context) error {
+		if !strings.HasPrefix(e.Path(), convPath) { // these change no credentials, and sending a message should not pay for the copy
+			e.SetRequest(WithClient(e.Request(), ""))
+		}
 		c := &call{Context: e, s: s}
 		c.rule = s.rules[routeKey{e.Request().Method, e.Path()}] // [New] has checked that it exists
 		err := c.acquireSlot()

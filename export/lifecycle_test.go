@@ -51,6 +51,8 @@ func (c *cluster) plant() {
 		user.SetSetting{User: lee, Name: "theme", Value: []byte(`"mineSetting"`)},
 		user.MakeLinkedTicket{MakeTicket: user.MakeTicket{User: lee, Number: 1, EndsMS: time.Now().Add(time.Hour).UnixMilli()}, EveryMS: 1000, Link: link},
 		user.OpenSession{User: lee, Device: "phone", Name: "mineSession", Ticket: 1, Request: c.id()},
+		user.RecordSignIn{User: lee, Epoch: 1, Event: user.SignInEvent{ID: 1, Event: "mineEvent", Device: "phone", Address: "mineNetwork"}},
+		user.RecordSignIn{User: lee, Event: user.SignInEvent{ID: 2, Event: "mineReset", By: "ann", Address: "hiddenOffice"}},
 		user.SetContact{User: lee, Contact: "ann", Name: "mineContact"},
 		user.ReplaceFactors{User: lee, Factors: user.Factors{
 			List: []user.Factor{{ID: "app", Name: "minePhone", Key: []byte("hiddenSecret")}}, Recovery: []string{"hiddenCode"},

@@ -46,7 +46,7 @@ var handlers = fsm.MustHandlers(fsm.StageExport, map[string]func(*Cluster, conte
 	"addresses":   (*Cluster).addresses, "settings": (*Cluster).settings, "contacts": (*Cluster).contacts, "drafts": (*Cluster).drafts,
 	"last seen": (*Cluster).lastSeen, "push": (*Cluster).push, "identity": (*Cluster).identity, "origin": (*Cluster).origin, "scim": (*Cluster).scim,
 	"entries": (*Cluster).authorship, "memberships": (*Cluster).memberships, "restrictions": (*Cluster).restrictions, "email notices": (*Cluster).emailNotices,
-	"scheduled": (*Cluster).scheduled,
+	"scheduled": (*Cluster).scheduled, "sign-ins": (*Cluster).signIns,
 })
 
 // account omits the password hash and the keys of second factors, which are credentials.
@@ -63,7 +63,11 @@ func (c *Cluster) account(ctx context.Context, u chat.UserID, to *userData) erro
 		"disabled": known.Flags&user.Disabled != 0, "deleted": known.Flags&user.Deleted != 0,
 	})
 	for _, s := range known.Sessions {
-		to.add("session", object{"device": s.Device, "name": s.Name, "opened_ms": s.OpenedMS, "renewed_ms": s.RenewedMS})
+		session := object{"device": s.Device, "name": s.Name, "opened_ms": s.OpenedMS, "renewed_ms": s.RenewedMS}
+		if s.Address != "" {
+			session["address"] = s.Address
+		}
+		to.add("session", session)
 	}
 	if l := known.Linked; l.SinceMS != 0 {
 		to.add("sso_link", object{"identity": l.Identity, "awaits": l.Awaits, "since_ms": l.SinceMS})
@@ -74,6 +78,21 @@ func (c *Cluster) account(ctx context.Context, u chat.UserID, to *userData) erro
 	factors, err := c.Accounts.Factors(ctx, u)
 	for _, f := range factors {
 		to.add("second_factor", object{"kind": f.Kind, "name": f.Name, "host": f.Host, "created_ms": f.CreatedMS, "used_ms": f.UsedMS})
+	}
+	return err
+}
+
+// signIns omits the IP addresses of administrators, which are not this user's data.
+func (c *Cluster) signIns(ctx context.Context, u chat.UserID, to *userData) error {
+	events, err := c.Accounts.SignInHistory(ctx, u)
+	if reason, _ := chat.ReasonOf(err); reason == chat.ReasonUpgradeRequired {
+		return nil
+	}
+	for _, e := range events {
+		if e.By != "" && e.By != u {
+			e.Address = ""
+		}
+		to.add("sign_in", e)
 	}
 	return err
 }

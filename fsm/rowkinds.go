@@ -58,6 +58,7 @@ var (
 		{0x44, Level6, UserInPlace, exported("scheduled"), deleted("scheduled"), repeated("scheduled")}, // scheduled message or reminder
 		{0x45, Level6, UserInPlace, bookkeeping, deleted("scheduled"), reverts},                         // the same, once sent or canceled
 		{0x46, Level7, UserInPlace, exported("account"), WithAccount, repeated("accounts")},             // second factors
+		{0x52, Level8, UserInPlace, exported("sign-ins"), deleted("sign-ins"), reverts},                 // sign-in history
 	})
 
 	// The owners of email addresses and other handles: place
@@ -74,6 +75,8 @@ var (
 	AreaWorkspace = area(0x3c, placed, kinds{{0, Level6, Nobody, none, none, reverts}})
 	// Who must have a second factor: place
 	AreaFactorPolicy = area(0x3e, placed, kinds{{0, Level7, Nobody, none, none, repeated("accounts")}})
+	// Sign-in histories by their oldest event: time ‖ user
+	AreaOldestSignIn = area(0x52, spread(byIDAfterTime), kinds{{0, Level8, UserInKey, derived, deleted("sign-ins"), derived}})
 	// Scheduled messages and reminders by due time: time ‖ user ‖ 0 ‖ ID
 	AreaTimer = area(0x36, spread(byFirstIDAfterTime), kinds{{0, Level6, UserInKey, derived, deleted("scheduled"), derived}})
 	// Custom emoji: place ‖ kind ‖ name

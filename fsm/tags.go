@@ -130,6 +130,8 @@ var (
 	TagSetEmoji         = declare(520, Level6, keyed, overwritesSubjects(ByKey))
 	TagOpenWithFactor   = declare(521, Level7, keyed, overwritesSubjects(ByCommand))
 	TagConfirmSession   = declare(522, Level7, keyed, once)
+	TagRecordSignIn     = declare(620, Level8, keyed, adds)
+	TagExpireSignIns    = declare(621, Level8, keyed, local)
 	TagChangeFactors    = declare(523, Level7, keyed, overwrites(ByRouter, "factors"))
 	TagReplaceFactors   = declare(524, Level7, keyed, overwrites(ByKey, "factors"))
 	TagSetFactorPolicy  = declare(525, Level7, keyed, overwrites(ByKey, "factor policy"))

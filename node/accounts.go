@@ -25,7 +25,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
 		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),
-		CacheProfiles: n.frontend, Mailer: n.mailer, SharedPushTokens: n.cfg.Push.SharedTokens,
+		CacheProfiles: n.frontend, Mailer: n.mailer, SharedPushTokens: n.cfg.Push.SharedTokens, SignInRetention: n.cfg.Auth.SignInRetention,
 	})
 	n.accountsStarted.Store(true)
 	cards, avatars := n.accounts.ProfileCaches()
@@ -38,6 +38,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.background("token user checks", n.accounts.LookAtUsers)
 	n.background("two-factor policy load", n.accounts.LoadFactorPolicy)
 	n.background("account email", n.accounts.SendQueued)
+	n.background("failed sign-ins", n.accounts.StoreFailures)
 }
 
 // startAccountDuties starts the background tasks for accounts. They run only on store nodes.
@@ -47,6 +48,7 @@ func (n *Node) startAccountDuties() {
 	n.background("link revocation", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RevocationJob(n.leaderJobs())) })
 	n.background("push endpoints", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.PushEndpointJob(n.leaderJobs())) })
 	n.background("two-factor policy", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.FactorPolicyJob(n.leaderJobs())) })
+	n.background("sign-in history", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.HistoryRetentionJob(n.leaderJobs())) })
 	n.background("user erasure", erasure.Users{Host: n.leaderJobs(), Store: n.router, Grace: n.cfg.Storage.ErasureGrace, Clean: n.accounts.CleanDeleted}.Run)
 	n.background("message erasure", erasure.Conversations{Host: n.leaderJobs()}.Run)
 	n.background("sender index", erasure.Index{Host: n.leaderJobs()}.Run)

@@ -94,6 +94,14 @@ type Auth struct {
 	Inviters          string   `json:"inviters" help:"who can create invite links that let new users register: everyone, members or admins"`
 	Passwords         bool     `json:"passwords" help:"allow password sign-in and registration; set to false to require SSO"`
 	Findable          string   `json:"findable" help:"who can find a user by name: everyone, shared (users in a common conversation) or nobody"`
+
+	SignInRetention time.Duration `json:"sign_in_retention" help:"how long the sign-in history of users is kept; 0 writes it only to the log"`
+}
+
+func defaultAuth() Auth {
+	return Auth{
+		Registration: account.Invite, Inviters: account.Members, Passwords: true, Findable: usersearch.Shared.String(), SignInRetention: 90 * 24 * time.Hour,
+	}
 }
 
 // TLS configures the certificates of the client port and the peer port.
@@ -187,7 +195,7 @@ func Default() Config {
 			ErasureGrace: 10 * time.Minute, IOUring: "auto",
 		},
 		Files:     attachments.DefaultConfig(),
-		Auth:      Auth{Registration: account.Invite, Inviters: account.Members, Passwords: true, Findable: usersearch.Shared.String()},
+		Auth:      defaultAuth(),
 		Raft:      Raft{ElectionTimeout: time.Second},
 		Cluster:   Cluster{Groups: 8, Replicas: 3, JoinTimeout: time.Minute},
 		Presence:  presence.DefaultSettings(),
@@ -297,6 +305,9 @@ func (c Config) ValidateFrontend() error {
 	}
 	if i := c.Auth.Inviters; i != "" && i != account.Everyone && i != account.Members && i != account.Admins {
 		errs.add("auth.inviters: %q is invalid: must be %s, %s or %s", i, account.Everyone, account.Members, account.Admins)
+	}
+	if c.Auth.SignInRetention < 0 {
+		errs.add("auth.sign_in_retention: must not be negative, got %v", c.Auth.SignInRetention)
 	}
 	if c.Cluster.JoinTimeout <= 0 {
 		errs.add("cluster.join_timeout: must be positive, got %v", c.Cluster.JoinTimeout)

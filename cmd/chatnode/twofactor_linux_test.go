@@ -124,6 +124,8 @@ func TestRequiredTwoFactorAndLockout(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Config{Replicas: 1, Groups: 1})
 	operator, ann, bob := newWorkstation(t, c, "CHATNODE_AUTH_SECRET_FILE="+c.SecretFile()), newWorkstation(t, c), newWorkstation(t, c)
 	operator.expect(cli.ExitUsage, "off, admins or everyone", "", "workspace two-factor --require all")
+	operator.expect(cli.ExitOK, "would be signed out: 0", "", "workspace two-factor --require everyone --dry-run")
+	operator.expect(cli.ExitOK, "require: off", "", "workspace two-factor")
 	operator.expect(cli.ExitOK, "require: everyone", "", "workspace two-factor --require everyone")
 	operator.expect(cli.ExitFailure, "chatnode login", "", "account two-factor enable")
 
@@ -147,6 +149,8 @@ func TestRequiredTwoFactorAndLockout(t *testing.T) {
 	operator.expect(cli.ExitOK, "", "", "user reset-two-factor ann")
 	ann.enroll(0, "login "+operator.expect(cli.ExitOK, "", "", "user reset ann --link"))
 	ann.expect(cli.ExitOK, "require: everyone", "", "workspace two-factor")
+	ann.expect(cli.ExitOK, `signed_in +link\+totp +127\.`, "", "user sign-ins ann")
+	ann.expect(cli.ExitOK, `this device +127\.`, "", "account sessions")
 	ann.expect(cli.ExitOK, `operator.*two-factor/reset.*ann`, "", "cluster audit")
 
 	ann.expect(cli.ExitOK, "require: admins", "", "workspace two-factor --require admins")

@@ -21,6 +21,8 @@ var rules = fsm.MustRules(
 	ofUser((*change).open),
 	ofUser((*change).openWithFactor),
 	ofUser((*change).confirmSession),
+	ofUser((*change).recordSignIn),
+	ofAnyUser((*change).expireSignIns),
 	ofUser((*change).changeFactors),
 	ofUser((*change).replaceFactors),
 	fsm.RuleOf(setFactorPolicy),

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/service/account"
 )
 
 // EventsMax is the number of recent log records that a node keeps in memory for the admin console.
@@ -53,7 +54,7 @@ func (e *Events) Enabled(ctx context.Context, l slog.Level) bool {
 
 // Handle implements [slog.Handler].
 func (e *Events) Handle(ctx context.Context, r slog.Record) error {
-	if r.Level >= slog.LevelInfo && r.Message != auditLine {
+	if r.Level >= slog.LevelInfo && r.Message != auditLine && r.Message != account.HistoryLine { // sign-ins would displace the cluster's events
 		e.kept.add(e.event(r))
 	}
 	if !e.log.Enabled(ctx, r.Level) {

@@ -28,6 +28,7 @@ type ObserveAnswer struct {
 }
 
 func (a *admin) observe(r *http.Request) (any, error) {
+	r = api.WithClient(r, "")
 	var req ObserveRequest
 	var out ObserveAnswer
 	valid := func() bool { return (req.User == "") != (req.Refresh == "") }

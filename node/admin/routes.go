@@ -109,17 +109,20 @@ func Routes(d Deps) []api.Route {
 		a.post("workspace", authz.FullAdmin, http.StatusOK, a.setWorkspace),
 		a.post("app-token", authz.Role(0), http.StatusOK, a.appToken), // accepts a restricted administrator: the new token keeps the restrictions
 		a.read("users", authz.Role(auth.RoleRead|auth.RoleApp), a.users),
-		a.post("users", authz.FullAdmin, http.StatusCreated, a.onUser(a.addUser, "password", "admin", "roles", "bot", "guest", "key_name", "scopes", "ticket")),
+		a.post("users", authz.FullAdmin, http.StatusCreated,
+			a.recent(a.onUser(a.addUser, "password", "admin", "roles", "bot", "guest", "key_name", "scopes", "ticket"))),
 		a.post("users/disable", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled")),
 		a.post("users/delete", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase")),
 		a.post("users/guest", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.convertUser, "guest")),
-		a.post("users/reset", authz.FullAdmin, http.StatusOK, a.onUser(a.resetUser, "password", "ticket")),
-		a.post("users/link", authz.FullAdmin, http.StatusOK, a.renewLink),
-		a.post("users/two-factor/reset", authz.FullAdmin, http.StatusOK, a.onUser(a.resetFactors)),
+		a.post("users/reset", authz.FullAdmin, http.StatusOK, a.recent(a.onUser(a.resetUser, "password", "ticket"))),
+		a.post("users/link", authz.FullAdmin, http.StatusOK, a.recent(a.renewLink)),
+		a.post("users/two-factor/reset", authz.FullAdmin, http.StatusOK, a.recent(a.onUser(a.resetFactors))),
 		a.read("two-factor", authz.Role(auth.RoleRead), a.factorPolicy),
-		a.post("two-factor", authz.FullAdmin, http.StatusOK, a.setFactorPolicy),
-		a.post("users/admin", authz.FullAdmin, http.StatusOK, a.onUser(a.makeAdmin, "admin", "roles")),
+		a.read("two-factor/preview", authz.Role(auth.RoleRead), a.previewFactorPolicy),
+		a.post("two-factor", authz.FullAdmin, http.StatusOK, a.recent(a.setFactorPolicy)),
+		a.post("users/admin", authz.FullAdmin, http.StatusOK, a.recent(a.onUser(a.makeAdmin, "admin", "roles"))),
 		a.read("users/sessions", authz.Role(auth.RoleRead), a.sessions),
+		a.read("users/sign-ins", authz.FullAdmin, a.signIns),
 		a.post("users/sessions/end", authz.FullAdmin, http.StatusOK, a.onUser(a.endSession, "device")),
 		a.read("users/import", authz.Role(auth.RoleApp), a.importedAccounts),
 		a.post("invitations", authz.FullAdmin, http.StatusCreated, a.invite),
@@ -203,7 +206,7 @@ func (a *admin) guard(rule authz.Rule, next endpoint) endpoint {
 				return err
 			}
 		}
-		r = api.WithIdempotencyKey(r, p.User)
+		r = api.WithIdempotencyKey(api.WithClient(r, p.User), p.User)
 		return a.audited(w, r.WithContext(context.WithValue(r.Context(), operatorKey{}, p)), p.User, next)
 	}
 }

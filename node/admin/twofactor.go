@@ -10,6 +10,16 @@ func (a *admin) factorPolicy(r *http.Request) (any, error) {
 	return a.Accounts.FactorPolicy(r.Context())
 }
 
+// PolicyPreview describes what a two-factor policy would do.
+type PolicyPreview struct {
+	SignedOut int `json:"signed_out"` // the number of users
+}
+
+func (a *admin) previewFactorPolicy(r *http.Request) (any, error) {
+	users, err := a.Accounts.CountSignedOutBy(r.Context(), twofactor.Policy{Require: r.URL.Query().Get("require")})
+	return PolicyPreview{SignedOut: users}, err
+}
+
 func (a *admin) setFactorPolicy(r *http.Request) (any, error) {
 	var req twofactor.Policy
 	if err := decodeStrict(r, &req, `{"require":"admins"}`); err != nil {

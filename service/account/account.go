@@ -46,7 +46,8 @@ type Deps struct {
 	Now       func() time.Time
 	Log       *slog.Logger
 
-	SharedPushTokens bool // the setting push.shared_tokens
+	SignInRetention  time.Duration // how long the sign-in history keeps an event; if it is 0, events are only logged
+	SharedPushTokens bool          // the setting push.shared_tokens
 
 	BearerIssuers []string           // those of Issuers whose tokens are accepted as bearer tokens
 	RoundTrip     *rtt.Estimate      // to the nodes

@@ -127,6 +127,16 @@ type checkedProof struct {
 
 func (p *checkedProof) enrolls() bool { return p.enrollment.Factor.ID != "" }
 
+var proofMethods = [...]twofactor.Method{user.ByTOTP: twofactor.TOTP, user.ByRecoveryCode: twofactor.RecoveryCode, user.ByPasskey: twofactor.Passkey}
+
+// method returns the kind of factor that was presented or added, if any.
+func (p *checkedProof) method() string {
+	if p.enrolls() {
+		return string(methodOf(&p.enrollment.Factor))
+	}
+	return string(proofMethods[p.proof.Kind])
+}
+
 // checkProof does the cryptographic part of checking a proof, which may be nil. A wrong code is not an error here; see [user.Proof].
 func (s *SignIn) checkProof(state *user.FactorState, p *twofactor.Proof) (out checkedProof, err error) {
 	if p == nil {

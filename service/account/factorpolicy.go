@@ -10,6 +10,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire/twofactor"
 )
 
@@ -72,11 +74,6 @@ func (s *SignIn) LoadFactorPolicy(ctx context.Context) {
 	}
 }
 
-// violates reports whether the state has a session that a policy does not allow.
-func violates(state *user.FactorState, policy user.FactorPolicy) bool {
-	return state.Session.Epoch != 0 && policy.Covers(&state.Account) && !state.Account.TwoFactor && !state.SSO
-}
-
 // sessionPolicy returns the policy that a session must meet to be refreshed.
 func (s *SignIn) sessionPolicy(ctx context.Context, t auth.SessionToken) (user.FactorPolicy, error) {
 	policy, unreadable := s.factorPolicy(ctx, policyLife)
@@ -99,23 +96,56 @@ func (s *SignIn) FactorPolicy(ctx context.Context) (twofactor.Policy, error) {
 	return twofactor.Policy{Require: policyNames[policy]}, err
 }
 
+func parsePolicy(p twofactor.Policy) (user.FactorPolicy, error) {
+	i := slices.Index(policyNames, p.Require)
+	if i < 0 {
+		return 0, chat.E(opFactors, chat.Invalid, "require must be off, admins or everyone", nil)
+	}
+	return user.FactorPolicy(i), nil
+}
+
+// CountSignedOutBy returns the number of users whom a policy would sign out on at least one device.
+func (s *SignIn) CountSignedOutBy(ctx context.Context, p twofactor.Policy) (int, error) {
+	if err := s.deps.Store.Level().Require(fsm.Level8, opFactors, "the preview of a two-factor policy"); err != nil {
+		return 0, err
+	}
+	policy, err := parsePolicy(p)
+	if err != nil || policy == user.RequireNobody {
+		return 0, err
+	}
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (users int, _ error) {
+		for _, g := range m.Holders() {
+			for q := (user.ViolatorsQuery{Policy: policy}); ; {
+				page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
+				if err != nil {
+					return 0, err
+				}
+				users += int(page.Count)
+				if q.After = page.Last; q.After == "" {
+					break
+				}
+			}
+		}
+		return users, nil
+	})
+}
+
 // SetFactorPolicy changes who must have a second factor. Those who have none are soon signed out, so it rejects an administrator
 // who is one of them.
 func (s *SignIn) SetFactorPolicy(ctx context.Context, by auth.Principal, p twofactor.Policy) error {
 	if err := s.needFactors(); err != nil {
 		return err
 	}
-	i := slices.Index(policyNames, p.Require)
-	if i < 0 {
-		return chat.E(opFactors, chat.Invalid, "require must be off, admins or everyone", nil)
+	policy, err := parsePolicy(p)
+	if err != nil {
+		return err
 	}
-	policy := user.FactorPolicy(i)
 	if hasSession(by) {
 		state, err := s.stateBySession(ctx, by)
 		if err != nil {
 			return err
 		}
-		if violates(state, policy) {
+		if state.Violates(policy) {
 			return chat.E(opFactors, chat.Forbidden, "set up two-factor sign-in for your own account before you require it", nil).
 				WithReason(chat.ReasonSecondFactorSetupRequired)
 		}

@@ -55,6 +55,25 @@ func (s *SignIn) recentState(ctx context.Context, who auth.Principal) (*user.Fac
 	return state, err
 }
 
+// RequireRecent rejects a browser's session whose user has not signed in or authenticated again recently. Tokens, API keys and the sessions
+// of other programs pass, because scripts cannot answer a prompt.
+func (s *SignIn) RequireRecent(ctx context.Context, who auth.Principal) error {
+	if !hasSession(who) || s.deps.Store.Level() < fsm.Level7 {
+		return nil
+	}
+	state, err := s.stateBySession(ctx, who)
+	if err != nil || !state.Session.Browser && !clientOf(ctx).Browser { // a session from before feature level 8 has no mark
+		return err
+	}
+	if state.SSO { // a new sign-in at the provider counts, even if the account also has a factor here
+		state.Session.ConfirmedMS = max(state.Session.ConfirmedMS, state.Session.OpenedMS)
+	}
+	if !s.isRecent(state) {
+		return user.NotRecent().Err(opFactors)
+	}
+	return nil
+}
+
 // onlySSO reports whether the user would never be asked for a second factor.
 func onlySSO(state *user.FactorState) bool {
 	return state.SSO && state.Account.Password == "" && !state.Account.TwoFactor
@@ -114,23 +133,26 @@ func (s *SignIn) SessionChallenge(ctx context.Context, who auth.Principal, setup
 // ConfirmSession authenticates the caller again, so that their session may change factors.
 func (s *SignIn) ConfirmSession(ctx context.Context, who auth.Principal, c twofactor.Confirmation, address string) error {
 	state, err := s.stateBySession(ctx, who)
+	method := ""
 	if err == nil && state.Account.Password != "" {
+		method = ByPassword
 		_, err = s.confirm(ctx, who, c.Password, address)
 	}
 	var checked checkedProof
 	if err == nil && state.Account.TwoFactor {
 		checked, err = s.checkProof(state, c.SecondFactor)
 	}
+	if err == nil {
+		err = s.doRecorded(ctx, opFactors, who.User, user.ConfirmSession{
+			SessionID: credentialOf(who), Was: state.Account.Password, Proof: checked.proof, Retry: s.retryID(router.KeyOf(ctx).ID, c.SecondFactor),
+		}, Event{Name: Reauthenticated, Method: method, secondFactor: checked.method(), device: who.Device})
+	}
 	if err != nil {
+		s.recordRejection(ctx, who.User, method, err)
 		return err
 	}
-	_, err = s.do(ctx, opFactors, string(who.User), user.ConfirmSession{
-		SessionID: credentialOf(who), Was: state.Account.Password, Proof: checked.proof, Retry: s.retryID(router.KeyOf(ctx).ID, c.SecondFactor),
-	})
-	if err == nil {
-		s.proofAccepted(who.User, &checked)
-	}
-	return err
+	s.proofAccepted(ctx, who.User, &checked)
+	return nil
 }
 
 // AddFactor adds the factor of a setup challenge to the caller's account. The first one signs out the user's other devices.
@@ -146,10 +168,11 @@ func (s *SignIn) AddFactor(ctx context.Context, who auth.Principal, p twofactor.
 	if !checked.enrolls() {
 		return none, chat.E(opFactors, chat.Invalid, "challenge must be a setup challenge from POST /v1/two-factor/challenge", nil)
 	}
+	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller avoid the record
 	if _, err := s.do(ctx, opFactors, string(who.User), user.ChangeFactors{SessionID: credentialOf(who), Add: checked.enrollment}); err != nil {
 		return none, err
 	}
-	s.proofAccepted(who.User, &checked)
+	s.proofAccepted(ctx, who.User, &checked)
 	return twofactor.Added{ID: checked.enrollment.Factor.ID, RecoveryCodes: checked.recoveryCodes}, nil
 }
 
@@ -163,8 +186,9 @@ func (s *SignIn) RemoveFactor(ctx context.Context, who auth.Principal, id string
 	if err != nil {
 		return err
 	}
-	if _, err = s.do(ctx, opFactors, string(who.User), user.ChangeFactors{SessionID: credentialOf(who), Remove: id, Policy: policy}); err == nil {
-		s.mail.alertFactors(who.User, factorRemoved)
+	removed := Event{Name: FactorRemoved, secondFactor: string(methodOf(state.Factors.Find(id)))}
+	if err = s.doRecorded(ctx, opFactors, who.User, user.ChangeFactors{SessionID: credentialOf(who), Remove: id, Policy: policy}, removed); err == nil {
+		s.mail.AlertUser(ctx, who.User, factorRemoved)
 	}
 	return err
 }
@@ -185,10 +209,11 @@ func (s *SignIn) ReplaceRecoveryCodes(ctx context.Context, who auth.Principal) (
 		return codes, nil
 	}
 	codes, hashes := codesOf(state.Factors.Version + 1)
-	if _, err := s.do(ctx, opFactors, string(who.User), user.ChangeFactors{SessionID: credentialOf(who), Recovery: hashes}); err != nil {
+	replace := user.ChangeFactors{SessionID: credentialOf(who), Recovery: hashes}
+	if err := s.doRecorded(ctx, opFactors, who.User, replace, Event{Name: RecoveryCodesReplaced}); err != nil {
 		return nil, err
 	}
-	s.mail.alertFactors(who.User, recoveryCodesReplaced)
+	s.mail.AlertUser(ctx, who.User, recoveryCodesReplaced)
 	return codes, nil
 }
 
@@ -205,9 +230,11 @@ func (s *SignIn) ResetFactors(ctx context.Context, by auth.Principal, u chat.Use
 			return err
 		}
 	}
-	return s.mail.alertReset(ctx, u, func() error {
-		_, err := s.do(ctx, opFactors, string(u), user.ReplaceFactors{User: u, SignOut: true})
-		s.access.ended(u, err)
-		return err
+	return s.mail.alertAfter(ctx, u, factorsReset, func() error {
+		return s.mail.alertUnverified(ctx, u, func() error {
+			err := s.doRecorded(ctx, opFactors, u, user.ReplaceFactors{User: u, SignOut: true}, Event{Name: FactorsReset})
+			s.access.ended(u, err)
+			return err
+		})
 	})
 }

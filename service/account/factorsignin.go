@@ -70,14 +70,15 @@ func (s *SignIn) checkSignIn(ctx context.Context, c *user.ResetPassword, p *twof
 }
 
 // proofAccepted does what remains after the state machine has applied a proof or an enrollment.
-func (s *SignIn) proofAccepted(u chat.UserID, p *checkedProof) {
+func (s *SignIn) proofAccepted(ctx context.Context, u chat.UserID, p *checkedProof) {
 	if len(p.recoveryCodes) > 0 { // the first factor has ended the other sessions
 		s.access.ended(u, nil)
 	}
 	if p.enrolls() {
-		s.mail.alertFactors(u, factorAdded)
+		s.Record(ctx, u, Event{Name: FactorAdded, secondFactor: p.method()})
+		s.mail.AlertUser(ctx, u, factorAdded)
 	} else if p.proof.Kind == user.ByRecoveryCode {
-		s.mail.alertFactors(u, recoveryCodeUsed)
+		s.mail.AlertUser(ctx, u, recoveryCodeUsed)
 	}
 }
 

@@ -28,7 +28,7 @@ func (s *SignIn) FactorPolicyJob(host leaderjob.Host) leaderjob.Job {
 		var sessions []user.FactorsQuery
 		var last chat.UserID
 		err = host.Read(g, func(r fsm.Reader) (err error) {
-			sessions, last, err = readViolations(r, uint32(g), policy, cursors[g])
+			sessions, last, err = user.ReadViolations(r, uint32(g), policy, cursors[g], signOutsPerStep)
 			return err
 		})
 		if err == nil && len(sessions) > 0 {
@@ -43,37 +43,6 @@ func (s *SignIn) FactorPolicyJob(host leaderjob.Host) leaderjob.Job {
 	return leaderjob.Job{Name: "two-factor policy", Interval: policySweepEvery, MinLevel: fsm.Level7, Step: step}
 }
 
-// readViolations finds the sessions that violate a policy in the next page of accounts. It returns the last user that it has read, or ""
-// if there are no more.
-func readViolations(r fsm.Reader, group uint32, policy user.FactorPolicy, after chat.UserID) (found []user.FactorsQuery, last chat.UserID, err error) {
-	accounts, err := askLocally(r, group, user.AccountsQuery{After: after})
-	if err != nil {
-		return nil, "", err
-	}
-	for i := 0; i < len(accounts) && len(found) < signOutsPerStep; i++ {
-		a := &accounts[i]
-		last = a.User
-		if a.TwoFactor || !policy.Covers(a) {
-			continue
-		}
-		known, err := user.ReadAccount(r, group, a.User)
-		if err != nil {
-			return nil, "", err
-		}
-		for _, session := range known.Sessions {
-			q := user.FactorsQuery{User: a.User, Device: session.Device}
-			state, err := askLocally(r, group, q)
-			if err != nil {
-				return nil, "", err
-			}
-			if violates(&state, policy) {
-				found = append(found, q)
-			}
-		}
-	}
-	return found, last, nil
-}
-
 // endViolations ends those sessions that still violate the policy. It asks the leaders, so that no outdated copy signs anyone out.
 func (s *SignIn) endViolations(ctx context.Context, sessions []user.FactorsQuery) error {
 	policy, err := ask(ctx, s.backend, user.FactorPolicyQuery{})
@@ -82,7 +51,7 @@ func (s *SignIn) endViolations(ctx context.Context, sessions []user.FactorsQuery
 	}
 	for _, q := range sessions {
 		state, err := s.factorState(ctx, q)
-		if err == nil && violates(state, policy) {
+		if err == nil && state.Violates(policy) {
 			err = s.End(ctx, q.User, q.Device, state.Session.Epoch)
 		}
 		if err != nil {

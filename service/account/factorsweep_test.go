@@ -24,6 +24,14 @@ func TestSecondFactorPolicyEndsSessionsThatNeverRefresh(t *testing.T) {
 		p.singleSignOn("corp:sue")
 		p.ok(errorOf(p.AddKey(ctx, "bot", "", 0)))
 
+		p.propose(user.OpenSession{User: name(0), Device: "laptop", Was: "hash"})
+		for policy, want := range map[string]int{twofactor.RequireOff: 0, twofactor.RequireAdmins: 0, twofactor.RequireEveryone: members} {
+			if got, err := p.CountSignedOutBy(ctx, twofactor.Policy{Require: policy}); err != nil || got != want {
+				p.t.Errorf("the policy %s would sign out %d users, want %d: %v", policy, got, want, err)
+			}
+		}
+		p.propose(user.EndSession{User: name(0), Device: "laptop"})
+
 		job := p.FactorPolicyJob(leaderjob.Host{View: p.store.View})
 		sweepLeaves := func(want int) {
 			p.t.Helper()

@@ -56,6 +56,7 @@ func (s *Provisioning) openKey(ctx context.Context, u chat.UserID, name string, 
 		}
 		return "", err
 	}
+	s.signIn.Record(ctx, u, Event{Name: KeyCreated, device: device})
 	return key, nil
 }
 

@@ -299,8 +299,12 @@ func TestResetRequestsRevealNothingAndAreLimited(t *testing.T) {
 	m.want(chat.Unauthenticated, m.reset(first, 2))
 	m.want(chat.Unauthenticated, m.reset(second, 3))
 	m.holds("the session after the reset", m.ann.Token, chat.Unauthenticated)
-	if n := len(m.smtp.Mail()); n != 3 {
-		t.Errorf("%d emails were sent, want 3", n)
+	isAlert := func(mail emailtest.Mail) bool { return strings.Contains(mail.Text, "wurde geändert") }
+	if next := m.smtp.Next(t, annAddress); !isAlert(next) {
+		t.Errorf("the email after the reset is %s", next.Text)
+	}
+	if n := len(slices.DeleteFunc(slices.Clone(m.smtp.Mail()), isAlert)); n != 3 {
+		t.Errorf("%d other emails were sent, want 3", n)
 	}
 }
 

@@ -23,6 +23,7 @@ func (s *Mail) RemoveAddress(ctx context.Context, u chat.UserID, address string)
 	if err := s.directory.RemoveHandle(ctx, u, address); err != nil || !m.Verified(address) {
 		return err
 	}
+	s.signIn.Record(ctx, u, Event{Name: EmailRemoved})
 	s.alert(&m, address, locales.NewPrinter(m.Language).Text("mail.addressRemoved", locales.Values{"user": string(u)}))
 	return nil
 }

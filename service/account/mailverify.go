@@ -129,6 +129,7 @@ func (s *Mail) ConfirmAddress(ctx context.Context, u chat.UserID, token string) 
 	if err := s.markVerified(ctx, t); err != nil {
 		return "", err
 	}
+	s.signIn.Record(ctx, u, Event{Name: EmailVerified})
 	s.alertVerified(&before, t.address)
 	return t.address, nil
 }

@@ -112,7 +112,8 @@ func (s *SignIn) issue(ctx context.Context, p pass) (string, error) {
 	if err := s.CheckPass(ctx, token); err != nil {
 		return "", err
 	}
-	s.deps.Log.InfoContext(ctx, "granted an administrator read-only access to the cluster status while there is no quorum", "user", p.User)
+	s.deps.Log.InfoContext(ctx, "granted an administrator read-only access to the cluster status while there is no quorum",
+		"user", p.User, "remote", clientOf(ctx).Address)
 	return token, nil
 }
 

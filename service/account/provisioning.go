@@ -108,9 +108,16 @@ func (s *Provisioning) hashIfSet(ctx context.Context, password string) (string, 
 
 func (s *Provisioning) set(ctx context.Context, u chat.UserID, hash string, mask, flags user.Flags) (*user.Account, error) {
 	c := user.ChangeAccount{User: u, Password: hash, Mask: mask, Flags: flags}
-	_, err := s.do(ctx, "change the account", string(u), c)
-	s.access.ended(u, err)
-	return &user.Account{User: u, Flags: flags, Password: c.Password}, err
+	apply := func(ctx context.Context) error {
+		_, err := s.do(ctx, "change the account", string(u), c)
+		s.access.ended(u, err)
+		return err
+	}
+	changed := &user.Account{User: u, Flags: flags, Password: hash}
+	if hash == "" {
+		return changed, apply(ctx)
+	}
+	return changed, s.signIn.reportPasswordChange(ctx, u, "", apply)
 }
 
 // AddKey creates an API key for a bot. It also creates the bot if it does not exist.

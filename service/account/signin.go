@@ -24,11 +24,12 @@ type SignIn struct {
 	passwords *auth.Passwords
 	failures  auth.Failures
 
-	lastPolicy atomic.Pointer[policyReading]
+	failureLimits *failureLimits
+	lastPolicy    atomic.Pointer[policyReading]
 }
 
 func newSignIn(b backend, access *Access, directory *Directory, passwords *auth.Passwords) *SignIn {
-	return &SignIn{backend: b, access: access, directory: directory, passwords: passwords}
+	return &SignIn{backend: b, access: access, directory: directory, passwords: passwords, failureLimits: newFailureLimits()}
 }
 
 // accessTTL is the lifetime of an access token. The token's session is still checked every time the token is used.
@@ -71,16 +72,34 @@ func (s *SignIn) begin(ctx context.Context, d Device, c user.ResetPassword) (ope
 	if c.Name, err = s.checkDevice(d); err != nil {
 		return opened, nil, err
 	}
+	method := ByPassword
+	if c.Ticket != 0 {
+		method = ByLink
+	}
 	cmd, checked, err := s.withSecondStep(ctx, d, &c)
 	if err != nil {
+		s.recordRejection(ctx, c.User, method, err)
 		return opened, nil, err
 	}
-	r, err := s.do(ctx, "sign in", string(c.User), cmd)
+	var r fsm.Result
+	apply := func(ctx context.Context) (err error) {
+		r, err = s.do(ctx, "sign in", string(c.User), cmd)
+		return err
+	}
+	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller avoid the record
+	if c.Password == "" {
+		err = apply(ctx)
+	} else {
+		err = s.reportPasswordChange(ctx, c.User, method, apply)
+	}
 	if err != nil {
+		s.recordRejection(ctx, c.User, method, err)
 		return opened, nil, err
 	}
-	s.proofAccepted(c.User, &checked)
-	opened, err = user.ReadResult(c.Device, r.Data)
+	s.proofAccepted(ctx, c.User, &checked)
+	if opened, err = user.ReadResult(c.Device, r.Data); err == nil {
+		s.recordSession(ctx, c.User, method, &opened, &checked)
+	}
 	return opened, checked.recoveryCodes, err
 }
 
@@ -157,7 +176,7 @@ func (s *SignIn) candidate(ctx context.Context, u chat.UserID, level wire.Level)
 	return ask(ctx, s.backend, user.AccountQuery{User: u, Level: level})
 }
 
-// matching returns the account of u if password is correct.
+// matching returns the account of u if password is correct, and records the failure otherwise.
 func (s *SignIn) matching(ctx context.Context, u chat.UserID, password string, level wire.Level) (*user.Account, error) {
 	known, err := s.candidate(ctx, u, level)
 	if err != nil {
@@ -168,6 +187,10 @@ func (s *SignIn) matching(ctx context.Context, u chat.UserID, password string, l
 		return nil, err
 	}
 	if !ok {
+		if !known.Exists || known.Flags&user.Deleted != 0 {
+			u = ""
+		}
+		s.Record(ctx, u, Event{Name: SignInFailed, Method: ByPassword, Reason: string(chat.ReasonWrongCredentials)})
 		return nil, chat.E("sign in", chat.Unauthenticated, "the user name or password is wrong", nil).WithReason(chat.ReasonWrongCredentials)
 	}
 	return &known.Account, nil
@@ -318,11 +341,23 @@ func (s *SignIn) changePassword(ctx context.Context, who auth.Principal, was, pa
 	if err != nil {
 		return err
 	}
-	return s.mail.alertUnverified(ctx, who.User, func() error {
-		_, err := s.do(ctx, "password", string(who.User), user.ChangeAccount{User: who.User, Was: a.Password, Password: hash, Keep: who.Device, Leaked: leaked})
-		s.access.forget(who.User)
-		return err
+	return s.reportPasswordChange(ctx, who.User, "", func(ctx context.Context) error {
+		return s.mail.alertUnverified(ctx, who.User, func() error {
+			_, err := s.do(ctx, "password", string(who.User), user.ChangeAccount{User: who.User, Was: a.Password, Password: hash, Keep: who.Device, Leaked: leaked})
+			s.access.forget(who.User)
+			return err
+		})
 	})
+}
+
+// reportPasswordChange applies a change of a password, records it and tells the user.
+func (s *SignIn) reportPasswordChange(ctx context.Context, u chat.UserID, method string, change func(context.Context) error) error {
+	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller avoid the record
+	err := s.mail.alertAfter(ctx, u, passwordChanged, func() error { return change(ctx) })
+	if err == nil {
+		s.Record(ctx, u, Event{Name: PasswordChanged, Method: method})
+	}
+	return err
 }
 
 // confirm checks the password of a user who is already signed in, in case someone else is using the device.

@@ -28,7 +28,8 @@ func (s *SignIn) Ticket(ctx context.Context, u chat.UserID, ttl time.Duration) (
 	}
 	once, seed := router.Seeded(ctx, s.deps.Secret(), "ticket "+string(u))
 	t := auth.Ticket{User: u, Number: numberFrom(seed[:])}
-	_, err := s.do(once, "ticket", string(u), user.MakeTicket{User: u, Number: t.Number, EndsMS: s.clusterNow().Add(ttl).UnixMilli()})
+	made := user.MakeTicket{User: u, Number: t.Number, EndsMS: s.clusterNow().Add(ttl).UnixMilli()}
+	err := s.doRecorded(once, "ticket", u, made, Event{Name: SignInLinkCreated})
 	return s.deps.Secret().SignTicket(s.deps.Cluster, t), err
 }
 
@@ -53,11 +54,14 @@ func (s *SignIn) RevokeTickets(ctx context.Context, u chat.UserID) (kept bool, e
 func (s *SignIn) UseTicket(ctx context.Context, use Use, d Device) (Grant, error) {
 	t, ok := s.deps.Secret().VerifyTicket(s.deps.Cluster, pasted(use.Ticket))
 	c := user.ResetPassword{OpenSession: user.OpenSession{User: t.User, Ticket: t.Number}}
+	unusable := Event{Name: SignInFailed, Method: ByLink, Reason: string(chat.ReasonLinkExpired)}
 	if mailed, valid := s.openToken(kindReset, use.Ticket); valid && !s.deps.NoPasswords {
 		c.User, c.Ticket, c.Address = mailed.user, mailed.stamp, mailed.address
 	} else if mailed.user != "" && !s.deps.NoPasswords {
+		s.Record(ctx, "", unusable)
 		return Grant{}, user.LinkExpired().Err("ticket")
 	} else if !ok {
+		s.Record(ctx, "", unusable)
 		return Grant{},
 			chat.E("ticket", chat.Unauthenticated, "this sign-in link is not valid on this server; check that you copied all of it, or ask for a new one", nil).
 				WithReason(chat.ReasonLinkExpired)

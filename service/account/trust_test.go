@@ -37,8 +37,9 @@ func TestPasswordChangeKeepsTheOwnersAddresses(t *testing.T) {
 	verify(laptop, "laptop@example.org")
 	verify(signIn(password), "other@example.org")
 	change(laptop, password, "second password")
-	if got := m.smtp.Next(t, "other@example.org").Text; !strings.Contains(got, "This address no longer receives") {
-		t.Errorf("the alert says:\n%s", got)
+	got := m.smtp.Next(t, "other@example.org").Text + m.smtp.Next(t, "other@example.org").Text
+	if !strings.Contains(got, "This address no longer receives") || !strings.Contains(got, "The password of your account") {
+		t.Errorf("the alerts say:\n%s", got)
 	}
 	change(signIn("second password"), "second password", "third password") // the addresses are older than the second password
 }

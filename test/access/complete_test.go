@@ -58,7 +58,7 @@ var commandGuards = map[string]string{
 		SetTarget, SaveDraft, SaveScheduled, CancelScheduled`,
 	"the account service, for a user, an operator or an identity provider": `
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
-		OpenWithFactor, ConfirmSession, ChangeFactors, ReplaceFactors,
+		OpenWithFactor, ConfirmSession, ChangeFactors, ReplaceFactors, RecordSignIn,
 		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink, LinkIdentity, UnlinkIdentity,
 		AddAddress, VerifyAddress, ResetPassword`,
 	"the role that an admin route requires": `
@@ -69,7 +69,7 @@ var commandGuards = map[string]string{
 	"only nodes propose it": `
 		Trim, MoveFile, ForgetObject, EraseUser, DropRestriction, Onboarded, Probe, JoinNode, UpdateNode, SetReplicas, AdvanceTrust, SwitchMove, EndMove,
 		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,
-		BulkDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage,
+		BulkDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage, ExpireSignIns,
 		LinksRevoked, HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim,
 		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex, ClaimScheduled, SettleScheduled, LeaveUserGroups`,
 }

@@ -52,6 +52,11 @@ type cluster struct {
 
 func start(t *testing.T, settings ...func(*node.Config)) *cluster {
 	t.Helper()
+	return startOn(t, node.Machine{}, settings...)
+}
+
+func startOn(t *testing.T, machine node.Machine, settings ...func(*node.Config)) *cluster {
+	t.Helper()
 	require.Long(t)
 	cfg := node.Default()
 	cfg.NodeID, cfg.DataDir = "n1", filepath.Join(t.TempDir(), "n1")
@@ -61,7 +66,7 @@ func start(t *testing.T, settings ...func(*node.Config)) *cluster {
 	for _, set := range settings {
 		set(&cfg)
 	}
-	n, err := node.New(t.Context(), cfg, node.Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
+	n, err := node.New(t.Context(), cfg, node.Options{Bootstrap: true, Machine: machine}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -57,7 +57,7 @@ func TestRolesOfRoutes(t *testing.T) {
 	open := map[string]auth.Roles{
 		"GET audit": auth.RoleRead, "GET certs": auth.RoleRead, "GET join-tokens": auth.RoleRead,
 		"GET status": auth.RoleRead, "GET series": auth.RoleRead, "GET events": auth.RoleRead,
-		"GET users/sessions": auth.RoleRead, "GET files": auth.RoleRead, "GET two-factor": auth.RoleRead,
+		"GET users/sessions": auth.RoleRead, "GET files": auth.RoleRead, "GET two-factor": auth.RoleRead, "GET two-factor/preview": auth.RoleRead,
 		"POST transfer": auth.RoleOperate, "POST remove": auth.RoleOperate, "POST upgrade": auth.RoleOperate, "POST drain": auth.RoleOperate,
 		"GET channels": auth.RoleRead | auth.RoleApp, "GET scim/groups": auth.RoleRead | auth.RoleApp,
 

@@ -74,7 +74,7 @@ var trustCommands = map[string]string{
 	"it causes an event of the table": `
 		EndSession, RenewSession, OpenSession, ChangeAccount, ResetPassword, SetDisabled, SetActive, DeleteUser, EraseAccount, BeginCheck, EndCheck, EndLinked,
 		SupersedeLink, LinksRevoked, OpenWithFactor, ChangeFactors, ReplaceFactors`,
-	"it decides whether another command is allowed": `ConfirmSession, SetFactorPolicy`,
+	"it decides whether another command is allowed": `ConfirmSession, SetFactorPolicy, RecordSignIn`,
 	"it sets up a column of the table": `
 		SetTarget, AddAddress, VerifyAddress, MakeTicket, MakeLinkedTicket, SetIdentity, FollowExport, ClaimHandle, FreeHandle,
 		SaveScheduled, CancelScheduled, ClaimScheduled, SettleScheduled`,
@@ -86,7 +86,7 @@ var trustCommands = map[string]string{
 	"it neither grants nor ends access to an existing account": `
 		SetEmoji, ChangeUserGroup, LeaveUserGroups,
 		Register, ImportAccount, AddAlias, Onboarded, SetProfile, SetUserPicture, SetProfileData, SetAvailability, SetSetting, SetContact, SetHandle, SaveDraft,
-		SetEmailNotices, SetWorkspace, Touch, UpdateListIndex`,
+		SetEmailNotices, SetWorkspace, Touch, UpdateListIndex, ExpireSignIns`,
 }
 
 // trustRows lists every kind of row that is stored with an account or is a credential, as area/kind from fsm/rowkinds.go.
@@ -98,7 +98,7 @@ var trustRows = map[string]string{
 	"it is a pending email, whose link is checked when it is used":                               `2b/00`,
 	"an encryption device fetches nothing without a session, and only its user can sign it away": `02/0e`,
 	"it grants no access and receives no data": `
-		06/02, 06/03, 06/05, 06/06, 06/0e, 06/11, 06/16, 06/21, 06/24, 06/27, 06/30, 06/34, 06/35, 06/45, 02/28`,
+		06/02, 06/03, 06/05, 06/06, 06/0e, 06/11, 06/16, 06/21, 06/24, 06/27, 06/30, 06/34, 06/35, 06/45, 06/52, 02/28`,
 }
 
 func TestNoWayToEndTrustIsForgotten(t *testing.T) {

@@ -68,7 +68,7 @@ func writeFeatures(t *testing.T, old release) {
 	r.writeThreadAndDrafts()
 	recorded.Recovery = r.writeEncrypted()
 	if old.level >= fsm.Level5 {
-		r.writeLevel5(smtp)
+		r.writeLevel5(smtp, old.level >= fsm.Level8)
 	}
 	if old.level >= fsm.Level6 {
 		r.writeLevel6(smtp)

@@ -70,7 +70,7 @@ func emailFlags(smtp *emailtest.Server) []string {
 
 // writeLevel5 adds to the function of that name what needs an SMTP server, is large, or is changed by a job: a verified address, a password
 // reset, a pending email notice, a conversation that is long enough for the sender index, and a deleted import.
-func (r recorder) writeLevel5(smtp *emailtest.Server) {
+func (r recorder) writeLevel5(smtp *emailtest.Server, alertsOfPassword bool) {
 	writeLevel5(r.t, r.c, r.n)
 	must := func(req request) { req.must(r.t, r.c, r.n) }
 	ctx, eva := r.t.Context(), &client.Account{Addresses: r.c.Addrs(), User: "eva", Password: "correct horse", Name: "Laptop"}
@@ -83,6 +83,9 @@ func (r recorder) writeLevel5(smtp *emailtest.Server) {
 	noError(r.t, eva.RequestPasswordReset(ctx, evaAddress))
 	_, err = (&client.Account{Addresses: eva.Addresses, Password: evaPassword, Name: "Phone"}).ResetPassword(ctx, smtp.Next(r.t, evaAddress).Links[0])
 	noError(r.t, err)
+	if alertsOfPassword {
+		smtp.Next(r.t, evaAddress)
+	}
 	smtp.Refuse(evaAddress, "451 4.7.1 Try again later")
 	must(request{"vic", "POST", convPath + "/d~eva~vic/messages", fmt.Sprintf(`{"to":"eva","text":%q}`, unreadText)})
 	clustertest.Until(r.t, "the notice is deferred", func() error {

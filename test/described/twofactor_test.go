@@ -28,5 +28,7 @@ func (w *world) twoFactor() {
 		op POST admin/users/two-factor/reset {"user":"tia"}
 		op POST admin/two-factor {"require":"off"}
 		op GET admin/two-factor
+		op GET admin/two-factor/preview?require=everyone
+		op GET admin/users/sign-ins?user=tia until "by":"op"
 		op GET admin/audit until require=off`)
 }

@@ -233,6 +233,7 @@ func reasonOf(err error) Reason {
 // refuse logs why a sign-in failed, and returns the reason to show to the user.
 func (s *Service) refuse(ctx context.Context, p *provider, err error) Reason {
 	s.deps.Count(p.ID, "sign_in_failed")
+	s.deps.Accounts.Record(ctx, "", account.Event{Name: account.SignInFailed, Method: account.BySSO, Reason: string(reasonOf(err))})
 	if held, ok := p.refused.Now(s.deps.Now()); ok {
 		s.deps.Log.WarnContext(ctx, "SSO sign-in failed", "issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
 	}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -27,21 +28,34 @@ To see who has a second factor, run "chatnode user list --two-factor".`,
 		Args:    cobra.NoArgs,
 	}
 	cmd.Flags().StringVar(&policy.Require, "require", "", "who must have a second factor: off, admins or everyone")
+	dryRun := cmd.Flags().Bool("dry-run", false, "with --require, only show how many users would be signed out")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		valid := []string{twofactor.RequireOff, twofactor.RequireAdmins, twofactor.RequireEveryone}
-		if cmd.Flags().Changed("require") && !slices.Contains(valid, policy.Require) {
+		if (*dryRun || cmd.Flags().Changed("require")) && !slices.Contains(valid, policy.Require) {
 			return cli.UsageError("--require must be off, admins or everyone")
 		}
 		return nil
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) (err error) {
-		if policy.Require == "" {
+		var preview admin.PolicyPreview
+		previewPath := path + "/preview?require=" + policy.Require
+		switch {
+		case policy.Require == "":
 			err = c.Get(ctx, path, &policy)
-		} else {
+		case *dryRun:
+			if err := c.Get(ctx, previewPath, &preview); err != nil {
+				return err
+			}
+			return a.Printf("users who would be signed out: %d\n", preview.SignedOut)
+		default:
+			_ = c.Get(ctx, previewPath, &preview) // an older cluster cannot count, but can still change the policy
 			err = adminclient.Command(ctx, c, path, policy)
 		}
 		if err != nil {
 			return err
+		}
+		if preview.SignedOut > 0 {
+			fmt.Fprintf(a.Stderr, "users who have no second factor and will be signed out: %d\n", preview.SignedOut)
 		}
 		return a.Printf("require: %s\n", policy.Require)
 	})

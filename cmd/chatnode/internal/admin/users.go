@@ -32,7 +32,7 @@ func (a *app) userCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return cli.UsageError("missing subcommand: use add, list, reset, reset-two-factor, links, link-sso, unlink-sso, " +
-				"disable, enable, admin, guest, sessions, delete or invite")
+				"disable, enable, admin, guest, sessions, sign-ins, delete or invite")
 		},
 	}
 	cmd.AddCommand(
@@ -49,7 +49,7 @@ func (a *app) userCommand() *cobra.Command {
 			Example: "  chatnode user enable bob",
 		}, "/disable", &admin.UserRequest{}),
 		a.userDeleteCommand(), a.userLinksCommand(), a.userGuestCommand(), a.userResetTwoFactorCommand(),
-		a.userLinkSSOCommand(), a.userUnlinkSSOCommand(),
+		a.userLinkSSOCommand(), a.userUnlinkSSOCommand(), a.userSignInsCommand(),
 	)
 	return cmd
 }

@@ -114,18 +114,19 @@ func (a *app) sessionsCommand() *cobra.Command {
 				Name    string `json:"device_name"`
 				Renewed int64  `json:"renewed_ms"`
 				Current bool   `json:"current"`
+				Address string `json:"address"`
 			} `json:"sessions"`
 		}
 		if err := c.Get(ctx, "/v1/sessions", &answer); err != nil {
 			return err
 		}
-		rows := [][]string{{"DEVICE", "NAME", "USED", ""}}
+		rows := [][]string{{"DEVICE", "NAME", "USED", "", "ADDRESS"}}
 		for _, s := range answer.Sessions {
 			here := ""
 			if s.Current {
 				here = "this device"
 			}
-			rows = append(rows, []string{s.Device, cli.OrDash(s.Name), time.UnixMilli(s.Renewed).Format(time.DateTime), here})
+			rows = append(rows, []string{s.Device, cli.OrDash(s.Name), time.UnixMilli(s.Renewed).Format(time.DateTime), here, cli.OrDash(s.Address)})
 		}
 		return cli.Table(a.Stdout, rows...)
 	})
