@@ -5,6 +5,7 @@ import { BrowserStorage, Nodes, Session } from "../../sdk/index.js";
 import { scopeOf } from "../../sdk/tokens.js";
 import { UserError } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
+import { withRecentSignIn } from "../two-factor/changes.js";
 import { withSecondStep } from "../two-factor/second-step.js";
 
 const tokenKey = "chatnode console token";
@@ -63,8 +64,10 @@ class Access {
   /** Makes requests outside of the admin API, such as downloads. */
   files = new Files(nodes, { token: async () => (await this.#bearer()) ?? "" });
 
-  /** Calls a route below /v1/admin/. */
-  call = async (method, path, body, key) => {
+  /** Calls a route below /v1/admin/, and asks the user to authenticate again if the route requires that. */
+  call = (method, path, body, key) => withRecentSignIn(this.session, () => this.#call(method, path, body, key));
+
+  #call = async (method, path, body, key) => {
     const token = await this.#bearer();
     if (this.viewOnly && !/^(status|series)/.test(path)) throw new UserError(t("console.fullSignInRequired"));
     if (!this.viewOnly) this.roles = rolesOf(token);

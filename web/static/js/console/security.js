@@ -2,7 +2,7 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { errorText, UserError } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
-import { withRecentSignIn } from "../two-factor/changes.js";
+import { count } from "../lib/format.js";
 import { OwnFactors } from "../two-factor/own-factors.js";
 import { useRequest } from "../ui/request.js";
 import { Command, ErrorNote } from "./components.js";
@@ -14,8 +14,18 @@ const policies = { off: t("consoleSecurity.optional"), admins: t("consoleSecurit
 /** Returns whether the cluster supports two-factor sign-in. @param {{level: number}} status */
 export const hasTwoFactor = (status) => status.level >= 7;
 
+/** Says how many users a policy would sign out. @param {{call: Cluster["call"], policy: string}} props */
+function Preview({ call, policy }) {
+  const [text, setText] = useState(t("common.loading"));
+  useEffect(() => {
+    call("GET", `two-factor/preview?require=${policy}`)
+      .then(({ signed_out: users }) => setText(t("consoleSecurity.signedOut", { number: count(users) })), (cause) => setText(errorText(cause)));
+  }, []);
+  return html`<p aria-live="polite"><b>${text}</b></p>`;
+}
+
 /** @param {{cluster: Cluster}} props */
-function Policy({ cluster: { access, call } }) {
+function Policy({ cluster: { access, call, status } }) {
   const [{ policy, saved, failure }, setStored] = useState({});
   const [chosen, setChosen] = useState("");
   const { busy, error, run } = useRequest();
@@ -25,7 +35,7 @@ function Policy({ cluster: { access, call } }) {
   if (!policy) return html`<${ErrorNote} text=${failure} />`;
   const save = async () => {
     try {
-      const { require } = await withRecentSignIn(access.session, () => call("POST", "two-factor", { require: chosen }));
+      const { require } = await call("POST", "two-factor", { require: chosen });
       setStored({ policy: require, saved: true });
       setChosen("");
     } catch (cause) {
@@ -41,7 +51,8 @@ function Policy({ cluster: { access, call } }) {
     html`<label><input type="radio" name="policy" value=${value} checked=${value === shown} onChange=${() => setChosen(value)} />${text}</label>`;
   return html`<form class="card one factor-policy" onSubmit=${submit}><h2 id="policy">${t("twoFactor.title")}</h2>
     <fieldset class="choice" aria-labelledby="policy" disabled=${busy || !access.may()}>${Object.entries(policies).map(option)}</fieldset>
-    <p class=${chosen && chosen !== "off" ? "factor-warning" : "soft"}>${t("consoleSecurity.effect")}</p><${ErrorNote} text=${error} />
+    <p class=${chosen && chosen !== "off" ? "factor-warning" : "soft"}>${t("consoleSecurity.effect")}</p>
+    ${chosen && chosen !== "off" && status.level >= 8 && html`<${Preview} key=${chosen} call=${call} policy=${chosen} />`}<${ErrorNote} text=${error} />
     <div class="factor-actions"><button class="btn main" disabled=${busy || !chosen}>${t("common.save")}</button>
       <span role="status">${saved && !chosen && t("settings.saved")}</span></div>
     <${Command}>workspace two-factor --require ${shown}</></form>`;

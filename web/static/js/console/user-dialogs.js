@@ -4,7 +4,6 @@ import { signInMethods as server } from "../auth/sso.js";
 import { rich, t } from "../i18n/translate.js";
 import { AccountType } from "../invitations/account-type.js";
 import { InviteByEmail } from "../invitations/email-form.js";
-import { withRecentSignIn } from "../two-factor/changes.js";
 import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { CreateKey } from "./api-keys.js";
@@ -14,6 +13,7 @@ import { dateOf } from "./format.js";
 import { permissionList } from "./permissions.js";
 import { hasTwoFactor } from "./security.js";
 import { Sessions } from "./sessions.js";
+import { SignInHistory } from "./sign-in-history.js";
 
 const signInMethods = { account: t("common.password"), bot: t("consoleKeys.apiKey"), token: t("consoleUsers.noPassword") };
 const accountRoles = { user: t("common.member"), operator: t("consoleUsers.operator"), admin: t("consoleUsers.administrator") };
@@ -42,11 +42,12 @@ const hasGuests = (status) => status.level >= 6;
 
 const signOutWarning = html`<p class="note bad">${t("consoleUsers.ownAccountWarning")}</p>`;
 
-export function UserDetails({ account: u, status, session, own, onDone, may, ask, onClose }) {
-  const step = (text, Dialog, look = "") => action(text, () => ask(Dialog, { ...u, session, own, onDone }), look);
+export function UserDetails({ account: u, status, own, onDone, may, ask, onClose }) {
+  const step = (text, Dialog, look = "") => action(text, () => ask(Dialog, { ...u, own, onDone }), look);
   const [bot, full] = [u.kind === "bot", may()];
   const steps = !u.deleted && [
     (u.kind !== "token" || u.sso) && step(bot ? t("consoleKeys.listAction") : t("consoleUsers.sessionsAction"), Sessions),
+    full && status.level >= 8 && step(t("consoleHistory.action"), SignInHistory),
     full && bot && !u.disabled && step(t("consoleKeys.createAction"), CreateKey),
     full && u.kind === "account" && step(t("consoleUsers.resetAction"), ResetPassword),
     full && u.kind === "token" && !u.sso && step(t("consoleUsers.firstPasswordAction"), ResetPassword),
@@ -162,9 +163,9 @@ const ResetPassword = ({ call, user, kind, two_factor: twoFactor, onClose }) =>
     ${twoFactor && html`<p>${t("consoleSecurity.passwordResetNote")}</p>`}
     <${Command}>user reset ${user} --link</></>`;
 
-const ResetTwoFactor = ({ call, session, user, own, onDone, onClose }) =>
+const ResetTwoFactor = ({ call, user, own, onDone, onClose }) =>
   html`<${FormDialog} title=${t("consoleSecurity.resetTitle", { user })} button=${t("consoleSecurity.reset")} danger onClose=${onClose}
-    run=${() => withRecentSignIn(session, () => call("POST", "users/two-factor/reset", { user })).then(onDone)}>
+    run=${() => call("POST", "users/two-factor/reset", { user }).then(onDone)}>
     <p>${t("consoleSecurity.resetEffect", { user })}</p>${own ? signOutWarning : html`<p>${t("consoleUsers.signOutEffect", { user })}</p>`}
     <${Command}>user reset-two-factor ${user}</></>`;
 

@@ -46,7 +46,7 @@ export function Users({ cluster: { call, status, access }, ask }) {
   const read = (page) => (indexed ? call("GET", withQuery("users", { q, filter, page, limit: pageSize })) : searchLocally(call, q, page));
   const pages = usePages(read, `${filter} ${q}`);
   const { page, reload } = pages;
-  const open = (account) => ask(UserDetails, { account, session: access.session, own: account.user === access.session?.user, onDone: reload });
+  const open = (account) => ask(UserDetails, { account, own: account.user === access.session?.user, onDone: reload });
   const openButton = (u) =>
     full
       ? action(t("consoleUsers.manageAction"), () => open(u), "bare", t("consoleUsers.manageLabel", { user: u.user }))

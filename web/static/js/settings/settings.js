@@ -133,9 +133,10 @@ function Devices({ model, letIn }) {
   };
   const others = devices.filter((device) => !device.current);
   const sorted = [...devices].sort((a, b) => b.current - a.current || b.renewed_ms - a.renewed_ms);
-  const card = ({ device, device_name: name, opened_ms: opened, current }) => html`<li key=${device}>
+  const card = ({ device, device_name: name, opened_ms: opened, address, current }) => html`<li key=${device}>
     <${Icon} name=${/Android|iPhone/.test(name) ? "phone" : "laptop"} />
-    <span class="grow"><b dir="auto" translate="no">${name || device}</b><small>${t("settings.signedInOn", { date: dateAndTime(opened) })}</small></span>
+    <span class="grow"><b dir="auto" translate="no">${name || device}</b><small>${t("settings.signedInOn", { date: dateAndTime(opened) })}</small>
+      ${address && html`<small>${t("settings.signedInFrom", { address })}</small>`}</span>
     ${current
       ? html`<span class="tag">${t("settings.thisDevice")}</span>`
       : html`<button class="btn s" onClick=${() => end([{ device }])}>${t("common.signOut")}</button>`}</li>`;
