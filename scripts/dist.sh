@@ -116,7 +116,7 @@ shared() { # DIR
 	"$tool" completion fish >"$share/fish/vendor_completions.d/chatnode.fish"
 	cp -r "$source"/{README.md,docs} "$share/doc/chatnode"
 	gzip -9n <"$source/CHANGELOG.md" >"$share/doc/chatnode/changelog.gz"
-	cp -r "$source"/deploy/{proxy,prometheus,grafana} "$share/chatnode"
+	cp -r "$source"/deploy/{proxy,prometheus,grafana,fail2ban} "$share/chatnode"
 	rm -f "$share"/chatnode/prometheus/*_test.yaml
 	cp "$source"/deploy/debian/{chatnode.yaml,backup.env} "$share/chatnode"
 }
