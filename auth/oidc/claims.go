@@ -113,16 +113,42 @@ func (r Required) Admit(c Claims) error {
 	return nil
 }
 
-// AnyOf maps claim names to values. One of the values in one of the claims is a match.
+// AnyOf maps claim names to values. One of the values in one of the claims is a match. A match only restricts a user, so the
+// comparison ignores case and the leading slash of a group path, and also examines the items of a comma-separated claim.
 type AnyOf map[string][]string
+
+// Needs reports whether a condition concerns the claim.
+func (a AnyOf) Needs(claim string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(a)), func(name string) bool { return strings.EqualFold(name, claim) })
+}
+
+// resembles reports whether a claim has a value, by the rules of [AnyOf].
+func (c Claims) resembles(name, want string) bool {
+	same := func(v string) bool {
+		return strings.EqualFold(strings.Trim(v, " /"), strings.Trim(want, " /"))
+	}
+	first, rest, _ := strings.Cut(name, ".")
+	for key, v := range c {
+		if strings.EqualFold(key, name) && slices.ContainsFunc(c.Values(key), same) {
+			return true
+		}
+		if text, ok := v.(string); ok && strings.EqualFold(key, name) && slices.ContainsFunc(strings.Split(text, ","), same) {
+			return true
+		}
+		if inner, ok := v.(map[string]any); ok && strings.EqualFold(key, first) && Claims(inner).resembles(rest, want) {
+			return true
+		}
+	}
+	return false
+}
 
 // Match reports whether the claims match. It returns an error if that depends on a claim that the provider has withheld.
 func (a AnyOf) Match(c Claims) (_ bool, err error) {
 	for name, values := range a {
-		if c.HasAny(name, values...) {
+		if slices.ContainsFunc(values, func(v string) bool { return c.resembles(name, v) }) {
 			return true, nil
 		}
-		if c.Withheld(name) {
+		if c.Withheld(name) || c.Withheld(strings.ToLower(name)) {
 			err = fmt.Errorf("the claim %s is too large to fit in a token (group overage); use an app role instead", name)
 		}
 	}

@@ -51,13 +51,13 @@ func (c Config) Claim() string { return cmp.Or(c.UserClaim, "sub") }
 
 // Required returns the conditions of the setting `require`, which must be valid.
 func (c Config) Required() oidc.Required {
-	required, _ := ParsePairs("require", c.Require)
+	required, _ := parseConditions("require", c.Require)
 	return required
 }
 
 // Guests returns the conditions of the setting `guest_claims`, which must be valid.
 func (c Config) Guests() oidc.AnyOf {
-	guests, _ := ParsePairs("guest_claims", c.GuestClaims)
+	guests, _ := parseConditions("guest_claims", c.GuestClaims)
 	return guests
 }
 
@@ -113,10 +113,10 @@ func (c Config) Validate(env Environment) (errs []error) {
 	case slices.ContainsFunc(earlier, func(other Config) bool { return other.Prefix == c.Prefix }):
 		fail("prefix: %s is already used by another issuer: each issuer needs a unique prefix", c.Prefix)
 	}
-	if _, err := ParsePairs("require", c.Require); err != nil {
+	if _, err := parseConditions("require", c.Require); err != nil {
 		errs = append(errs, err)
 	}
-	if _, err := ParsePairs("guest_claims", c.GuestClaims); err != nil {
+	if _, err := parseConditions("guest_claims", c.GuestClaims); err != nil {
 		errs = append(errs, err)
 	}
 	if err := c.validateKeys(env.Insecure); err != nil {

@@ -57,6 +57,9 @@ func (c Config) Validate(i issuer.Config, insecure bool) (errs []error) {
 	if _, err := issuer.ParsePairs("parameters", c.Parameters); err != nil {
 		errs = append(errs, err)
 	}
+	if _, err := issuer.ParseGroups("admin_groups", c.AdminGroups); err != nil {
+		errs = append(errs, err)
+	}
 	if !c.Enabled() {
 		if c.Name+c.ClientSecretFile+c.PublicURL+c.GroupsClaim != "" || len(c.Scopes)+len(c.Parameters)+len(c.AdminGroups) > 0 ||
 			c.CheckEvery != 0 || c.UnconfirmedTimeout != 0 {
@@ -97,6 +100,7 @@ func (c Config) Validate(i issuer.Config, insecure bool) (errs []error) {
 // NewProvider returns the identity provider that a valid configuration describes. The client secret is reloaded when its file changes.
 func NewProvider(c Config, i issuer.Config, keys auth.Keys, deps issuer.Deps) (Provider, error) {
 	parameters, _ := issuer.ParsePairs("parameters", c.Parameters) // already validated
+	adminGroups, _ := issuer.ParseGroups("admin_groups", c.AdminGroups)
 	required, checkEvery := i.Required(), checkEveryDefault
 	if i.Issuer == oidc.Apple {
 		checkEvery = checkEveryMax
@@ -104,14 +108,14 @@ func NewProvider(c Config, i issuer.Config, keys auth.Keys, deps issuer.Deps) (P
 	p := Provider{
 		Config: oidc.Config{
 			Issuer: i.Issuer, ClientID: c.ClientID, Scopes: c.Scopes, Parameters: parameters, Keys: keys,
-			Groups: len(c.AdminGroups) > 0 || required["groups"] != nil || i.Guests()["groups"] != nil, Plain: deps.Insecure,
+			Groups: len(c.AdminGroups) > 0 || required["groups"] != nil || i.Guests().Needs("groups"), Plain: deps.Insecure,
 			Transport: &http.Transport{ // session checks are frequent, so connections are reused
 				Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: concurrentChecksMax, IdleConnTimeout: 20 * time.Second,
 				TLSHandshakeTimeout: 10 * time.Second, MaxResponseHeaderBytes: 32 << 10, HTTP2: stall.Pings(10 * time.Second),
 			},
 		},
 		ID: cmp.Or(strings.TrimSuffix(i.Prefix, ":"), "company"), Name: chat.CleanName(c.Name), Prefix: i.Prefix,
-		UserClaim: i.Claim(), GroupsClaim: cmp.Or(c.GroupsClaim, "groups"), AdminGroups: c.AdminGroups, Require: required, Guests: i.Guests(),
+		UserClaim: i.Claim(), GroupsClaim: cmp.Or(c.GroupsClaim, "groups"), AdminGroups: adminGroups, Require: required, Guests: i.Guests(),
 		PublicURL: strings.ToLower(strings.TrimSuffix(c.PublicURL, "/")), CheckEvery: cmp.Or(c.CheckEvery, checkEvery),
 		UnconfirmedTimeout: c.UnconfirmedTimeout,
 	}
