@@ -3,8 +3,10 @@ package node
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
@@ -21,7 +23,7 @@ import (
 func (n *base) startAccounts(sockets *session.Registry) {
 	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // already validated
 	n.accounts = account.New(account.Deps{
-		Clock: n.clock, BearerIssuers: n.cfg.Auth.bearerPrefixes(),
+		Clock: n.clock, BearerIssuers: n.cfg.Auth.bearerPrefixes(), WithdrawDefaults: n.onboarding().Withdraw,
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
 		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),
@@ -31,7 +33,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	cards, avatars := n.accounts.ProfileCaches()
 	n.manageCache("profiles", cards)
 	n.manageCache("avatars", avatars)
-	n.verifier.Current, n.verifier.Confine, n.verifier.Kept = n.accounts.Current, n.accounts.Confine, n.accounts.KeyKept
+	n.verifier.Current, n.verifier.Confine, n.verifier.Kept = n.startTokenOnboarding(), n.accounts.ConfineBearer, n.accounts.KeyKept
 	n.verifier.UserOfAddress = n.accounts.UserOfAddress
 	n.verifier.AccountOf = n.accounts.AccountOf
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
@@ -64,7 +66,34 @@ func (n *Node) startAccountDuties() {
 }
 
 func (n *base) onboarding() channels.Onboarding {
-	return channels.Onboarding{Store: n.router, RoundTrip: n.router.RoundTrip(), Logger: n.log}
+	return channels.Onboarding{Store: n.router, RoundTrip: n.router.RoundTrip(), Logger: n.log, Undecided: n.cfg.Auth.revealsGuests}
+}
+
+// startTokenOnboarding returns [account.Access.Current], extended to report the members who use bearer tokens.
+func (n *base) startTokenOnboarding() func(auth.Principal) (auth.Principal, error) {
+	users := channels.NewTokenUsers(n.onboarding())
+	n.background("default channels of token users", users.Run)
+	return func(token auth.Principal) (auth.Principal, error) {
+		p, err := n.accounts.Current(token)
+		if err == nil && p.Epoch == 0 && !token.Guest && !p.Guest && !p.Confined && !p.Admin && p.Roles == 0 {
+			users.Seen(p.User)
+		}
+		return p, err
+	}
+}
+
+// revealsGuests reports whether a sign-in or token from a user's identity provider can make them a guest. An account without a provider's
+// prefix may be linked to any provider.
+func (a Auth) revealsGuests(u chat.UserID) (reveals bool) {
+	for k := range a.Issuers {
+		i := &a.Issuers[k]
+		can := i.ClientID != "" || len(i.GuestClaims) > 0
+		if strings.HasPrefix(string(u), i.Prefix) {
+			return can
+		}
+		reveals = reveals || can
+	}
+	return reveals
 }
 
 // claimAdmin makes a user the first administrator, unless there is one already.

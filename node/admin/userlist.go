@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/channels"
 )
 
 const (
@@ -48,8 +50,8 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 		u.Name, u.Email, u.SSO = found.Name, found.Address, u.Kind == "token" && (found.Linked || a.UsesSSO(found.User))
 		answer.Users[i] = u
 	}
-	if q.Filter == usersearch.Guests && q.Addresses {
-		if err := a.addManaged(r.Context(), answer.Users); err != nil {
+	if q.Filter == usersearch.Guests && q.Addresses && len(answer.Users) > 0 {
+		if err := a.addConversations(r.Context(), answer.Users); err != nil {
 			return nil, err
 		}
 	}
@@ -59,14 +61,28 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 	return answer, nil
 }
 
-// addManaged sets [UserAnswer.Manages], which can take one read per user and Raft group.
-func (a *admin) addManaged(ctx context.Context, users []UserAnswer) error {
+// addConversations sets [UserAnswer.Conversations] and its subsets, which can take one read per user and Raft group.
+func (a *admin) addConversations(ctx context.Context, users []UserAnswer) error {
 	const concurrentMax = 16
+	defaults, err := channels.Defaults(ctx, a.Router)
+	if err != nil {
+		return err
+	}
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(concurrentMax)
 	for i := range users {
-		all.Go(func() (err error) {
-			users[i].Manages, err = a.Accounts.Managed(ctx, users[i].User)
+		all.Go(func() error {
+			u := &users[i]
+			roles, err := a.Accounts.ConversationRoles(ctx, u.User)
+			u.Conversations = slices.Sorted(maps.Keys(roles))
+			for _, id := range u.Conversations {
+				if roles[id] >= chat.Admin {
+					u.Manages = append(u.Manages, id)
+				}
+				if slices.Contains(defaults, id) {
+					u.DefaultChannels = append(u.DefaultChannels, id)
+				}
+			}
 			return err
 		})
 	}

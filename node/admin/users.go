@@ -60,6 +60,10 @@ type UserAnswer struct {
 	// Manages lists, in a page of guests, the conversations in which the guest is an owner or admin.
 	Manages []chat.ConvID `json:"manages,omitempty"`
 
+	// Conversations lists, in a page of guests, the guest's channels and group conversations. DefaultChannels is a subset.
+	Conversations   []chat.ConvID `json:"conversations,omitempty"`
+	DefaultChannels []chat.ConvID `json:"default_channels,omitempty"`
+
 	// Ownerless lists, in the response to a disable request, the user's conversations that have no enabled owner and no admin to promote.
 	Ownerless []chat.ConvID `json:"ownerless,omitempty"`
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/account/usersearch"
@@ -29,6 +30,8 @@ func Registrations() []string { return []string{Open, Invite, Closed} }
 type Deps struct {
 	// FirstSignIn is called when a user has signed in for the first time, before the user gets the tokens. It may be nil.
 	FirstSignIn func(ctx context.Context, u chat.UserID)
+	// WithdrawDefaults removes a user from the channels that they are in only by default. It may be nil.
+	WithdrawDefaults func(context.Context, *user.Account) error
 
 	Store        Store
 	Secret       func() *auth.HS256 // returns the current auth secret, which can be rotated

@@ -35,6 +35,9 @@ const (
 // The user's messages remain, and so do their direct conversations, which the other user can still read. The last enabled administrator
 // cannot be deleted.
 func (s *Provisioning) Delete(ctx context.Context, u chat.UserID) error {
+	if err := s.noteGuestAddress(ctx, u); err != nil {
+		return err
+	}
 	return s.deleteBy(ctx, u, func(u chat.UserID) fsm.Command { return user.DeleteUser{User: u} })
 }
 

@@ -35,6 +35,15 @@ func (s *Provisioning) Provision(ctx context.Context, u chat.UserID, c ExternalP
 	if err != nil {
 		return err
 	}
+	switch {
+	case c.Guest != nil && *c.Guest && !id.Guest:
+		err = s.WithdrawDefaults(ctx, u)
+	case !strings.EqualFold(c.Address, id.Address):
+		_, err = s.confineNewcomer(ctx, u, GuestEvidence{Address: c.Address})
+	}
+	if err != nil {
+		return err
+	}
 	was := id
 	save := func() error {
 		if id == was {
@@ -148,6 +157,9 @@ func (s *Provisioning) followAddress(ctx context.Context, u chat.UserID, c Exter
 		}
 	}
 	if id.Address != "" {
+		if err := s.noteGuestAddress(ctx, u); err != nil {
+			return err
+		}
 		if err := s.directory.removeHandle(ctx, u, id.Address); err != nil {
 			return err
 		}
@@ -201,11 +213,6 @@ func (s *Provisioning) takeOverAddress(ctx context.Context, u chat.UserID, addre
 	if unverified {
 		if proven, err := s.mail.SelfVerified(ctx, owner); err != nil || slices.Contains(proven, address) {
 			return cmp.Or[error](err, errAddressTaken)
-		}
-	}
-	if known.Flags&user.Guest != 0 { // probably the same person under a new ID
-		if _, err := s.ConfineNewcomer(ctx, u); err != nil {
-			return err
 		}
 	}
 	identity, err := s.directory.ProviderID(ctx, u)

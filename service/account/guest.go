@@ -2,7 +2,7 @@ package account
 
 import (
 	"context"
-	"slices"
+	"errors"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -29,10 +29,17 @@ func guestFlag(guest bool) user.Flags {
 	return 0
 }
 
-// SetGuest converts a member to a guest, or a guest to a member. The user keeps their conversations. A new guest's invite links and
-// incoming webhooks are revoked.
+// SetGuest converts a member to a guest, or a guest to a member. The user keeps their conversations, except for the default channels of a
+// guest who has never signed in. A new guest's invite links and incoming webhooks are revoked.
 func (s *Provisioning) SetGuest(ctx context.Context, u chat.UserID, guest bool) error {
 	if err := s.needGuests("convert an account", true); err != nil {
+		return err
+	}
+	m, err := s.mailbox(ctx, u)
+	if err == nil && guest && m.Account.Epoch == 0 {
+		err = s.withdrawDefaults(ctx, &m)
+	}
+	if err != nil {
 		return err
 	}
 	return s.setFlags(ctx, u, user.Guest, guestFlag(guest))
@@ -53,26 +60,22 @@ func (s *Provisioning) Confine(ctx context.Context, u chat.UserID) error {
 	if err := s.createGuest(ctx, u); chat.CodeOf(err) != chat.Exists {
 		return err
 	}
-	return s.SetGuest(ctx, u, true)
+	if err := s.WithdrawDefaults(ctx, u); err != nil {
+		return err
+	}
+	return s.setFlags(ctx, u, user.Guest, user.Guest)
 }
 
-// ConfineNewcomer makes a user a guest because they were invited, imported or formerly known as one, and reports whether it did. It leaves
-// a user who has a history or an administrative role, or whom SCIM describes as something else.
-func (s *Provisioning) ConfineNewcomer(ctx context.Context, u chat.UserID) (bool, error) {
-	undecided, err := s.IsNew(ctx, u)
-	if err == nil && undecided {
-		err = s.eachRecord(ctx, u, func(_ *Roster, l *user.Record) error {
-			undecided = undecided && UserType(l) == ""
-			return nil
-		})
+// ConfineBearer is the Confine function of [auth.Verifier]. After most errors, that treats the token as a guest's, which is not enough for
+// a user who may still be in the default channels. The code [chat.Invalid] makes it reject the token.
+func (s *Provisioning) ConfineBearer(ctx context.Context, u chat.UserID) error {
+	ctx, cancel := context.WithTimeout(ctx, proposeWait)
+	defer cancel()
+	err := s.Confine(ctx, u)
+	if errors.Is(err, errKeepsDefaults) {
+		return chat.E("authenticate", chat.Invalid, errKeepsDefaults.Error(), err)
 	}
-	if err != nil || !undecided {
-		return false, err
-	}
-	if err = s.Confine(ctx, u); chat.CodeOf(err) == chat.Conflict {
-		return false, nil
-	}
-	return err == nil, err
+	return err
 }
 
 // demote removes administrative roles. They may have kept SCIM or an import from making the user a guest, which neither would repeat.
@@ -83,6 +86,12 @@ func (s *Provisioning) demote(ctx context.Context, u chat.UserID, roles user.Fla
 	}
 	held := i.Account.Flags & (user.Admin | user.Roles)
 	guest := guestFlag(held != 0 && held&^roles == 0 && (i.Identity.Guest || i.Exported.Guest))
+	if guest != 0 {
+		i.Account.Flags &^= roles
+		if err := s.withdrawDefaults(ctx, &i.Mailbox); err != nil {
+			return err
+		}
+	}
 	return s.setFlags(ctx, u, roles|guest, guest)
 }
 
@@ -118,13 +127,14 @@ func (s *Provisioning) InvitesGuest(ctx context.Context, join, invitation, addre
 	return o.Guest, err
 }
 
-// Managed returns the conversations in which a user is an owner or admin.
-func (s *Directory) Managed(ctx context.Context, u chat.UserID) ([]chat.ConvID, error) {
-	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (all []chat.ConvID, err error) {
+// ConversationRoles returns a user's role in each of their channels and group conversations.
+func (s *Directory) ConversationRoles(ctx context.Context, u chat.UserID) (map[chat.ConvID]chat.Role, error) {
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.ConvID]chat.Role, error) {
+		all := make(map[chat.ConvID]chat.Role)
 		collect := func(f *reads.Feed) {
 			for i := range f.Rows {
-				if row := &f.Rows[i]; row.Role >= chat.Admin && !rows.IsDirect(row.Conv) {
-					all = append(all, row.Conv)
+				if row := &f.Rows[i]; row.Role != chat.NoRole && !rows.IsDirect(row.Conv) {
+					all[row.Conv] = row.Role
 				}
 			}
 		}
@@ -133,7 +143,6 @@ func (s *Directory) Managed(ctx context.Context, u chat.UserID) ([]chat.ConvID, 
 				return nil, err
 			}
 		}
-		slices.Sort(all)
 		return all, nil
 	})
 }

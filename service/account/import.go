@@ -46,7 +46,7 @@ func (s *Provisioning) Import(ctx context.Context, a imports.Account, o ImportOp
 			return state, err
 		}
 		if a.Guest && !state.Guest && was.Identity.Known { // SCIM often omits that someone is a guest
-			if state.Guest, err = s.ConfineNewcomer(ctx, a.User); err != nil {
+			if state.Guest, err = s.confineNewcomer(ctx, a.User, GuestEvidence{Invited: true}); err != nil {
 				return state, err
 			}
 		}

@@ -38,12 +38,22 @@ func (s *Provisioning) followExport(ctx context.Context, a imports.Account, was 
 	c.Name = u.name(a.Name)
 	if !u.outdated && a.Guest != was.Exported.Guest { // the state machine converts the account, before it is enabled below
 		u.next.Exported.Guest = a.Guest
+		if a.Guest && !o.DryRun {
+			if err := s.withdrawDefaults(ctx, &was.Mailbox); err != nil {
+				return c, err
+			}
+		}
 		if !u.privileged() {
 			was.Account.Flags = was.Account.Flags&^user.Guest | guestFlag(a.Guest)
 		}
 	}
 	if c.Email, err = u.address(ctx, strings.TrimSpace(a.Email)); err != nil {
 		return c, err
+	}
+	if a.Guest && c.Email == imports.InUse && !o.DryRun {
+		if err := s.confineHolder(ctx, strings.ToLower(strings.TrimSpace(a.Email))); err != nil {
+			return c, err
+		}
 	}
 	if err := u.save(ctx); err != nil {
 		return c, err

@@ -167,6 +167,9 @@ func (s *Provisioning) releaseAddress(ctx context.Context, u chat.UserID) error 
 	if err != nil || id.Address == "" {
 		return err
 	}
+	if err := s.noteGuestAddress(ctx, u); err != nil {
+		return err
+	}
 	if err := s.directory.removeHandle(ctx, u, id.Address); err != nil {
 		return err
 	}

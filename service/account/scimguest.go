@@ -18,11 +18,6 @@ func UserType(l *user.Record) string {
 	return strings.TrimSpace(resource.UserType)
 }
 
-// IsGuestType reports whether a SCIM userType describes a guest.
-func IsGuestType(userType string) bool {
-	return strings.EqualFold(strings.TrimSpace(userType), "guest")
-}
-
 // convert makes a user a guest or a member, if the userType in their current SCIM record has changed to that. It reads the record,
 // because a [user.Order] may be outdated and does not distinguish a member from a missing userType.
 func (r *Roster) convert(ctx context.Context, u chat.UserID, guest bool) error {
@@ -33,7 +28,7 @@ func (r *Roster) convert(ctx context.Context, u chat.UserID, guest bool) error {
 	if err != nil || len(page.Records) == 0 {
 		return err
 	}
-	if stated := UserType(&page.Records[0]); stated == "" || IsGuestType(stated) != guest {
+	if l := &page.Records[0]; guest && !IsGuestType(UserType(l)) || !guest && !statesMember(l) {
 		return nil
 	}
 	return r.s.Provision(ctx, u, ExternalProfile{Guest: &guest})
@@ -46,6 +41,9 @@ func (r *Roster) PrepareGuest(ctx context.Context, l *user.Record, former chat.U
 		return nil
 	}
 	stays, err := r.staysGuest(ctx, l, former)
+	if err == nil && !stays && !l.Guest {
+		stays, err = r.s.IsNewGuest(ctx, l.User, GuestEvidence{Address: l.Address, record: l})
+	}
 	if err != nil || !stays && !l.Guest {
 		return err
 	}
@@ -77,7 +75,7 @@ func (r *Roster) staysGuest(ctx context.Context, l *user.Record, former chat.Use
 // promotes reports whether a record withdraws the provider's statement that u is a guest.
 func (r *Roster) promotes(ctx context.Context, l *user.Record, u chat.UserID) (bool, error) {
 	id, err := r.s.directory.Identity(ctx, u)
-	return id.Guest && !l.Guest && UserType(l) != "", err
+	return id.Guest && statesMember(l), err
 }
 
 // demote converts the existing account to which a guest's record moves, unless it has an administrative role.

@@ -44,7 +44,7 @@ func SetDefault(ctx context.Context, s Store, id chat.ConvID, isDefault bool) er
 		return err
 	}
 	if isDefault {
-		all, err := defaultChannels(ctx, s)
+		all, err := Defaults(ctx, s)
 		if err != nil {
 			return err
 		}
@@ -56,8 +56,8 @@ func SetDefault(ctx context.Context, s Store, id chat.ConvID, isDefault bool) er
 	return apply(ctx, s, string(id), conv.SetDefault{Conv: id, Default: isDefault})
 }
 
-// defaultChannels returns the default channels that are not archived. It fails if a Raft group does not respond.
-func defaultChannels(ctx context.Context, r Reader) (all []chat.ConvID, err error) {
+// Defaults returns the default channels that are not archived. It fails if a Raft group does not respond.
+func Defaults(ctx context.Context, r Reader) (all []chat.ConvID, err error) {
 	parts, err := router.AskAll(ctx, r, indexQuery{limit: matchesMax, defaultOnly: true}, readWait)
 	for _, m := range slices.Concat(parts...) {
 		all = append(all, m.conv)

@@ -35,6 +35,9 @@ type Onboarding struct {
 	Logger *slog.Logger
 
 	RoundTrip *rtt.Estimate // to the nodes
+
+	// Undecided reports whether only the first sign-in or token of a provisioned user shows if they are a guest. It may be nil.
+	Undecided func(chat.UserID) bool
 }
 
 // SignedIn adds a user who has just signed in for the first time to the default channels, so that the user's first conversation
@@ -45,12 +48,7 @@ func (o Onboarding) SignedIn(ctx context.Context, u chat.UserID) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.RoundTrip.Timeout(signInWait))
 	defer cancel()
-	defaults, err := defaultChannels(ctx, o.Store)
-	if err == nil && len(defaults) > 0 {
-		var known user.Known
-		known, err = router.Ask(ctx, o.Store, user.AccountQuery{User: u})
-		defaults = defaultsFor(&known.Account, defaults)
-	}
+	defaults, err := Defaults(ctx, o.Store)
 	if err == nil {
 		err = o.onboard(ctx, u, defaults, func(chat.ConvID, chat.UserID, int) bool { return true }) // the job decides who may wait
 	}
@@ -60,16 +58,19 @@ func (o Onboarding) SignedIn(ctx context.Context, u chat.UserID) {
 }
 
 // Run adds the queued accounts to the default channels, until ctx is canceled.
-func (o Onboarding) Run(ctx context.Context, host leaderjob.Host) {
+func (o Onboarding) Run(ctx context.Context, host leaderjob.Host) { host.Run(ctx, o.Job(host)) }
+
+// Job returns the job of [Onboarding.Run].
+func (o Onboarding) Job(host leaderjob.Host) leaderjob.Job {
 	waiting := &waitlist{Onboarding: o, users: make(map[chat.ConvID]map[chat.UserID]bool), limits: make(map[chat.ConvID]int)}
 	cursors := make(map[shard.GroupID]chat.UserID)
-	host.Run(ctx, leaderjob.Job{
+	return leaderjob.Job{
 		Name: "default channels", Interval: onboardEvery, MinLevel: fsm.Level4,
 		Step: func(ctx context.Context, g shard.GroupID) (more bool, err error) {
 			cursors[g], err = o.step(ctx, host, g, cursors[g], waiting)
 			return cursors[g] != "", err
 		},
-	})
+	}
 }
 
 // step handles the next queued accounts after a cursor. It returns the next cursor, or "" at the end of the queue.
@@ -83,7 +84,7 @@ func (o Onboarding) step(ctx context.Context, host leaderjob.Host, g shard.Group
 	if err != nil || len(queued) == 0 {
 		return "", err
 	}
-	defaults, err := defaultChannels(ctx, o.Store)
+	defaults, err := Defaults(ctx, o.Store)
 	if err != nil {
 		return "", err
 	}
@@ -91,8 +92,12 @@ func (o Onboarding) step(ctx context.Context, host leaderjob.Host, g shard.Group
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(onboardWorkers)
 	for _, account := range queued {
+		due := defaults
+		if o.awaitsSignIn(&account) { // which queues the account again
+			due = nil
+		}
 		if ctx.Err() == nil {
-			all.Go(func() error { return o.onboard(ctx, account.User, defaultsFor(&account, defaults), waiting.add) })
+			all.Go(func() error { return o.onboard(ctx, account.User, due, waiting.add) })
 		}
 	}
 	if err := all.Wait(); err != nil || len(queued) < onboardAtOnce {
@@ -101,22 +106,50 @@ func (o Onboarding) step(ctx context.Context, host leaderjob.Host, g shard.Group
 	return queued[len(queued)-1].User, nil
 }
 
-// defaultsFor returns no channels for a guest or a disabled account. An account that is enabled again is queued by its first sign-in.
-func defaultsFor(a *user.Account, defaults []chat.ConvID) []chat.ConvID {
-	if a.Status() != user.StatusMember {
-		return nil
+// awaitsSignIn reports whether invariant C4 applies to an account. Even before a sign-in, email notices would quote its channels.
+func (o Onboarding) awaitsSignIn(a *user.Account) bool {
+	return a.Epoch == 0 && a.Request.IsZero() && o.Undecided != nil && o.Undecided(a.User)
+}
+
+// join adds a user to one default channel. Before the first sign-in, it uses the client ID that [Onboarding.Withdraw] blocks.
+func (o Onboarding) join(ctx context.Context, a *user.Account, id chat.ConvID) error {
+	propose := func(request chat.ClientID) error {
+		return apply(ctx, o.Store, string(id), conv.Join{Conv: id, User: a.User, Device: joinDevice, ClientID: request, Automatic: true})
 	}
-	return defaults
+	if a.Epoch > 0 {
+		return propose(randomID())
+	}
+	if err := propose(earlyJoinID(a.User)); chat.CodeOf(err) != chat.MemberLimit {
+		return err
+	}
+	// That rejection is permanent, but the channel may have room by now. Nothing blocks another ID, so check the account afterward.
+	if err := propose(randomID()); err != nil {
+		return err
+	}
+	known, err := router.Ask(ctx, o.Store, user.AccountQuery{User: a.User})
+	if err != nil || known.Flags&user.Guest == 0 {
+		return err
+	}
+	return o.Withdraw(ctx, &known.Account)
 }
 
 // onboard adds a user to the given default channels, and then removes the user from the queue. If a channel is full and its limit can be
 // raised, `wait` decides whether the user stays in the queue.
 func (o Onboarding) onboard(ctx context.Context, u chat.UserID, defaults []chat.ConvID, wait func(chat.ConvID, chat.UserID, int) bool) (failed error) {
+	var known user.Known
+	if len(defaults) > 0 { // read after the channels, so that a concurrent conversion knows all of them
+		if known, failed = router.Ask(ctx, o.Store, user.AccountQuery{User: u}); failed != nil {
+			return failed
+		}
+	}
+	if known.Status() != user.StatusMember { // an account that is enabled again is queued by its first sign-in
+		defaults = nil
+	}
 	full := make(map[chat.ConvID]int) // the limit of each full channel
 	for _, id := range defaults {
-		err := apply(ctx, o.Store, string(id), conv.Join{Conv: id, User: u, Device: joinDevice, ClientID: randomID(), Automatic: true})
+		err := o.join(ctx, &known.Account, id)
 		switch chat.CodeOf(err) {
-		case chat.OK, chat.NotFound: // the channel may have been deleted
+		case chat.OK, chat.NotFound, chat.NotMember: // the channel may have been deleted, or the user is becoming a guest
 		case chat.Forbidden: // the user is banned, all members have left, or the channel has just been archived
 			o.Logger.Warn("a new user was not added to a default channel", "user", u, "conv", id, "err", err)
 		case chat.MemberLimit:

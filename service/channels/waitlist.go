@@ -58,7 +58,7 @@ func (w *waitlist) release(ctx context.Context) {
 		return
 	}
 	defer func() { w.checked = time.Now() }()
-	defaults, err := defaultChannels(ctx, w.Store)
+	defaults, err := Defaults(ctx, w.Store)
 	if err != nil {
 		return
 	}

@@ -18,6 +18,9 @@ func TestGuestsWithSSO(t *testing.T) {
 	t.Parallel()
 	provider, secretFile := ssotest.Start(t), filepath.Join(t.TempDir(), "secret")
 	os.WriteFile(secretFile, []byte(ssotest.ClientSecret), 0o600)
+	const token = scimToken + ".1" // with a dot, it is not taken for a user
+	tokenFile := filepath.Join(t.TempDir(), "scim")
+	os.WriteFile(tokenFile, []byte(token), 0o600)
 	w := newWorkspace(t, func(cfg *node.Config) {
 		cfg.Auth.Issuers = []node.Issuer{{
 			IssuerTokens: node.IssuerTokens{Issuer: provider.URL, Prefix: "staff:", Audience: []string{"api"}, GuestClaims: []string{"groups=agency", "acct=1"}},
@@ -25,7 +28,12 @@ func TestGuestsWithSSO(t *testing.T) {
 				ClientID: ssotest.ClientID, ClientSecretFile: secretFile, Name: "Example", CheckEvery: time.Second, AdminGroups: []string{"it"},
 			},
 		}}
+		cfg.Auth.Issuers[0].SCIMTokenFile = tokenFile
 	})
+	w.must("root", "POST", "/v1/admin/channels/default", `{"conv":"general","default":true}`)
+	for _, name := range []string{"linked", "grouped", "program", "service"} {
+		w.must(token, "POST", "/scim/v2/Users", `{"userName":%q,"externalId":%q,"userType":"Contractor"}`, name, name)
+	}
 	provider.Allow(w.url + "/v1/sign-in/staff/callback")
 	var made struct{ Code, Invitation, Token string }
 	kindOf := func(token string) string {
@@ -79,6 +87,27 @@ func TestGuestsWithSSO(t *testing.T) {
 
 	bearer := provider.Sign(t, ssotest.Claims{"iss": provider.URL, "aud": "api", "sub": "program", "exp": time.Now().Add(time.Hour).Unix(), "acct": 1})
 	w.expect(404, "", bearer, "GET", "/v1/conversations/general", "")
+	w.expect(404, "", made.Token, "GET", "/v1/conversations/general", "")
+
+	// A provisioned member who never signs in gets the default channels with their first token.
+	w.must(provider.Sign(t, ssotest.Claims{"iss": provider.URL, "aud": "api", "sub": "service", "exp": time.Now().Add(time.Hour).Unix()}), "GET", "/v1/me", "")
+	wait.True(t, "the member to join", func() bool {
+		return strings.Contains(w.must("eve", "GET", "/v1/conversations/general/members", ""), "staff:service")
+	})
+	w.must("staff:service", "POST", "/v1/conversations/general/messages", `{"text":"hello"}`)
+	w.must("root", "POST", "/v1/admin/users/guest", `{"user":"staff:service","guest":true}`)
+	if guests := w.must("root", "GET", "/v1/admin/users?filter=guests", ""); strings.Contains(guests, "general") {
+		t.Errorf("a guest is in the default channel: %s", guests)
+	}
+	signIn("converted", "", none)
+	w.must("root", "POST", "/v1/admin/users/guest", `{"user":"staff:converted","guest":true}`)
+	w.expect(200, `"conversations":["general"],"default_channels":["general"]`, "root", "GET", "/v1/admin/users?filter=guests&q=staff:converted", "")
+
+	// A membership that someone has granted remains.
+	w.must(token, "POST", "/scim/v2/Users", `{"userName":"added","externalId":"added"}`)
+	w.must("eve", "POST", "/v1/conversations/general/members", `{"changes":[{"user":"staff:added","role":"writer"}]}`)
+	signIn("added", "", agency)
+	w.expect(200, "", made.Token, "GET", "/v1/conversations/general", "")
 
 	signIn("boss", "", none)
 	for _, u := range []string{"tom", "staff:boss"} {

@@ -106,7 +106,7 @@ func (s *Service) prepare(ctx context.Context, p *provider, u chat.UserID, claim
 	}
 	guest, withheld := p.Guests.Match(claims)
 	if known.Epoch == 0 { // SCIM may have created the account, but nobody has signed in to it
-		confined, err := s.checkNewcomer(ctx, u, claims.Address(), invitedAsGuest)
+		confined, err := s.checkNewcomer(ctx, u, known.Status(), claims, invitedAsGuest)
 		if err != nil {
 			return err
 		}
@@ -136,26 +136,23 @@ func (s *Service) confine(ctx context.Context, u chat.UserID) error {
 	return nil
 }
 
-// checkNewcomer confines a user without any history who was invited or imported as a guest, and reports whether it did.
-//
-// It rejects one whose history is in an account that was imported for password sign-in. History cannot be moved, and that account cannot
-// take its place, because session checks and SCIM find a provider's users by the prefix of their IDs.
-func (s *Service) checkNewcomer(ctx context.Context, u chat.UserID, address string, invitedAsGuest bool) (guest bool, err error) {
-	other, err := s.deps.Accounts.ImportedWith(ctx, address)
-	if err != nil || other.User == "" && !invitedAsGuest {
+// checkNewcomer reports whether a user who has never signed in is a guest for another reason than guest_claims.
+func (s *Service) checkNewcomer(ctx context.Context, u chat.UserID, status user.Status, claims oidc.Claims, invitedAsGuest bool) (bool, error) {
+	other, err := s.deps.Accounts.ImportedWith(ctx, claims.Address())
+	if err != nil {
 		return false, err
 	}
-	if isNew, err := s.deps.Accounts.IsNew(ctx, u); err != nil || !isNew {
-		return false, err
+	if other.User != "" && other.User != u && other.Status() != user.StatusRevoked {
+		s.deps.Log.WarnContext(ctx, "a new SSO user has the email address of an imported account, but gets a separate account without its history; "+
+			"to let them sign in to the imported account, use chatnode user link-sso", "user", u, "imported", other.User)
 	}
-	if other.User != "" && other.Status() != user.StatusRevoked {
-		return false, reasonError{Imported, fmt.Errorf("the imported account %s has this user's email address; give it to them with "+
-			"chatnode user reset %[1]s --link, or disable it to let single sign-on create an account without the history", other.User)}
+	if status == user.StatusGuest { // earlier releases converted accounts without this step
+		return true, s.deps.Accounts.WithdrawDefaults(ctx, u)
 	}
-	if !invitedAsGuest && other.Flags&user.Guest == 0 {
-		return false, nil
+	if pending, err := s.deps.Accounts.AwaitsConversion(ctx, u); err != nil || pending {
+		return pending, err
 	}
-	return s.deps.Accounts.ConfineNewcomer(ctx, u)
+	return s.deps.Accounts.IsNewGuest(ctx, u, account.GuestEvidence{Invited: invitedAsGuest, Address: cmp.Or(claims.Address(), claims.Text("email"))})
 }
 
 // userOf derives the user ID in the same way as [auth.Issuer] does for bearer tokens, so that both identify the same user.

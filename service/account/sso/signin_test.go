@@ -260,18 +260,18 @@ func TestOnlyVerifiedAddressGetsEmail(t *testing.T) {
 	}
 }
 
-func TestNoSecondAccountAfterAnImportForPasswords(t *testing.T) {
-	o, _ := withProvider(t, nil)
-	ann := imports.Account{User: "ann", Origin: "slack:U1", Email: "ann@example.org", Guest: true}
-	if _, err := o.accounts.Import(t.Context(), ann, account.ImportOptions{}); err != nil {
-		t.Fatal(err)
+func TestSSOAfterAnImportForPasswords(t *testing.T) {
+	t.Parallel()
+	o, idp := withProvider(t, nil)
+	for name, want := range map[string]user.Status{"ann": user.StatusGuest, "bob": user.StatusMember} {
+		a := imports.Account{User: chat.UserID(name), Origin: "slack:" + name, Email: name + "@example.org", Guest: want == user.StatusGuest}
+		if _, err := o.accounts.Import(t.Context(), a, account.ImportOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		idp.Set(name, ssotest.Claims{"email": a.Email, "email_verified": true})
+		if known, err := o.accounts.Known(t.Context(), o.signIn(name).User); err != nil || known.User != "staff:"+a.User || known.Status() != want {
+			t.Errorf("%s has the flags %#x, error %v, want a separate account with the status %d", known.User, known.Flags, err, want)
+		}
 	}
-	o.wantRefused(o.try("ann"), sso.Imported, "chatnode user reset ann --link")
-	o.signIn("bob")
-	if err := o.accounts.Disable(t.Context(), "ann", true); err != nil {
-		t.Fatal(err)
-	}
-	if known, err := o.accounts.Known(t.Context(), o.signIn("ann").User); err != nil || known.Status() != user.StatusGuest {
-		t.Errorf("the new account has the flags %#x, error %v, want a guest", known.Flags, err)
-	}
+	o.wantLog("chatnode user link-sso")
 }

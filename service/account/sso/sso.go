@@ -177,7 +177,6 @@ type Reason string
 const (
 	Denied      Reason = "denied"      // the provider, or the require setting, denied access
 	Disabled    Reason = "disabled"    // the chatnode account is disabled or deleted
-	Imported    Reason = "imported"    // the person has an imported account, which signs in with a password
 	Expired     Reason = "expired"     // the sign-in took too long, or was not started in this browser
 	Unavailable Reason = "unavailable" // the provider or the cluster is unavailable
 	Failed      Reason = "failed"      // any other failure; the log has the details
@@ -190,8 +189,6 @@ func (r Reason) Err(providerName string) error {
 		return chat.E(op, chat.Forbidden, providerName+" denied the sign-in; try again, or contact the administrator of your account there", nil)
 	case Disabled:
 		return chat.E(op, chat.Forbidden, "your account is disabled; contact an administrator", nil)
-	case Imported:
-		return chat.E(op, chat.Forbidden, "your messages were imported into another account; sign in with its password, or ask an administrator for a link", nil)
 	case Expired:
 		return chat.E(op, chat.Unauthenticated, "the sign-in took too long; start it again", nil)
 	case Unavailable:

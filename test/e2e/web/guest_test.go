@@ -53,6 +53,7 @@ func TestGuest(t *testing.T) {
 	ann.visit(n.URL() + "/console/people")
 	signInWithToken(ann, c.AdminToken(t))
 	call[bool](ann, "press", `[aria-label="Manage cas"]`, "")
+	call[string](ann, "says", "dialog .facts a", "project")
 	call[bool](ann, "press", "dialog button", "Change role")
 	call[bool](ann, "pick", "#role", "user")
 	call[string](ann, "says", "dialog", "will be able to read all public channels")

@@ -225,6 +225,10 @@ display names and email addresses.`,
 			for _, conv := range u.Manages {
 				fmt.Fprintf(a.Stderr, "warning: the guest %s is an owner or admin of %s; change that in the console unless it is intended\n", u.User, conv)
 			}
+			for _, conv := range u.DefaultChannels {
+				fmt.Fprintf(a.Stderr, "warning: the guest %s is in the default channel %s; unless that is intended, run chatnode channel remove-member %s %s\n",
+					u.User, conv, cli.ShellQuote(string(conv)), cli.ShellQuote(string(u.User)))
+			}
 			if u.SSO {
 				u.Kind = "sso"
 			}
@@ -333,7 +337,8 @@ message only the members of those conversations.
 
 A member who becomes a guest stays in their conversations, including the public
 channels that they have joined. Remove them from those that they must not read.
-Their invite links and incoming webhooks are revoked.`,
+Their invite links and incoming webhooks are revoked. A user who has never
+signed in is removed from the default channels.`,
 		Example: `  chatnode user guest bob
   chatnode user guest bob --off`,
 		Args: cobra.ExactArgs(1),

@@ -13,7 +13,6 @@ const refusals = {
   denied: (name) => t("auth.ssoDenied", { name }),
   disabled: () => t("auth.ssoDisabled"),
   expired: () => t("auth.ssoExpired"),
-  imported: () => t("auth.ssoImported"),
   unavailable: (name) => t("auth.ssoUnavailable", { name }),
   failed: (name) => t("auth.ssoFailed", { name }),
 };

@@ -59,7 +59,7 @@ function Members({ call, channel, ask }) {
   const ownerless = page && !text.trim() && pages.number === 1 && !page.members.some((m) => m.role === "owner" && !m.disabled);
   const list = table(page?.members ?? [], [
     [t("common.member"), (m) => named(m.name, m.user, guestTag(m.guest)), "wrap"],
-    [t("console.role"), (m) => roles[m.role] ?? m.role],
+    [t("console.role"), (m) => (m.guest && m.role === "writer" ? t("people.guest") : (roles[m.role] ?? m.role))],
     [t("console.status"), (m) => (m.disabled ? t("consoleUsers.disabled") : m.invited ? t("consoleChannels.notRegistered") : t("console.active")), "lo"],
     ["", (m) => [
       step(t("consoleUsers.changeRoleAction"), SetRole, m, t("consoleChannels.changeRoleOf", { user: m.user })),

@@ -10,6 +10,7 @@ import { CreateKey } from "./api-keys.js";
 import { nodes } from "./auth.js";
 import { action, channelURL, Checkbox, Choice, Command, confirms, facts, hasLevel4, ltr, Secret, staysOpen } from "./components.js";
 import { dateOf } from "./format.js";
+import { GuestChannels } from "./guest-channels.js";
 import { permissionList } from "./permissions.js";
 import { hasTwoFactor } from "./security.js";
 import { Sessions } from "./sessions.js";
@@ -42,7 +43,7 @@ const hasGuests = (status) => status.level >= 6;
 
 const signOutWarning = html`<p class="note bad">${t("consoleUsers.ownAccountWarning")}</p>`;
 
-export function UserDetails({ account: u, status, own, onDone, may, ask, onClose }) {
+export function UserDetails({ account: u, call, status, own, onDone, may, ask, onClose }) {
   const step = (text, Dialog, look = "") => action(text, () => ask(Dialog, { ...u, own, onDone }), look);
   const [bot, full] = [u.kind === "bot", may()];
   const steps = !u.deleted && [
@@ -61,6 +62,7 @@ export function UserDetails({ account: u, status, own, onDone, may, ask, onClose
       [t("common.username"), ltr(u.user)],
       u.email && [t("consoleUsers.email"), ltr(u.email)],
       [t("console.role"), roleOf(u)],
+      full && u.guest && [t("console.channels"), html`<${GuestChannels} call=${call} user=${u.user} onOpen=${onClose} />`],
       [t("consoleUsers.signInMethod"), signInMethodOf(u)],
       hasTwoFactor(status) && [t("twoFactor.title"), twoFactorOf(u)],
       [t("console.created"), u.created_ms ? dateOf(u.created_ms) : "–"],

@@ -1,8 +1,9 @@
 import { html, useState } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { CreateKey } from "./api-keys.js";
-import { action, Card, channelURL, Choice, ErrorNote, hasLevel4, ltr, named, SearchField, table } from "./components.js";
+import { action, Card, Choice, ErrorNote, hasLevel4, ltr, named, SearchField, table } from "./components.js";
 import { dateOf } from "./format.js";
+import { channelLinks } from "./guest-channels.js";
 import { guestTag } from "./guest-tag.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
 import { hasTwoFactor } from "./security.js";
@@ -25,11 +26,10 @@ const emailColumn = [t("consoleUsers.email"), (u) => ltr(u.email ?? "–"), "lo 
 const twoFactorColumn = [t("twoFactor.title"), twoFactorOf, "lo"];
 
 /** @type {[string, (row: {manages?: string[]}) => unknown, string]} */
-const managesColumn = [
-  t("consoleUsers.manages"),
-  (u) => u.manages?.map((conv) => html`<div><a href=${channelURL(conv)} dir="ltr">${conv}</a></div>`) ?? "–",
-  "lo wrap",
-];
+const managesColumn = [t("consoleUsers.manages"), (u) => channelLinks(u.manages), "lo wrap"];
+
+/** @type {[string, (row: {default_channels?: string[]}) => unknown, string]} */
+const defaultsColumn = [t("consoleUsers.inDefaultChannels"), (u) => channelLinks(u.default_channels), "lo wrap"];
 
 // Below feature level 4, the server can only return all users.
 async function searchLocally(call, text, cursor) {
@@ -55,7 +55,7 @@ export function Users({ cluster: { call, status, access }, ask }) {
     [t("consoleUsers.user"), (u) => named(u.name, u.user, guestTag(u.guest)), "wrap"],
     ...(full && indexed ? [emailColumn] : []),
     full && filter === "guests" ? managesColumn : [t("console.role"), roleOf, "lo"],
-    [t("consoleUsers.signInMethod"), signInMethodOf, "lo"],
+    full && filter === "guests" ? defaultsColumn : [t("consoleUsers.signInMethod"), signInMethodOf, "lo"],
     ...(hasTwoFactor(status) ? [twoFactorColumn] : []),
     [t("console.created"), (u) => (u.created_ms ? dateOf(u.created_ms) : "–"), "lo"],
     [t("console.status"), statusOf],
