@@ -69,8 +69,12 @@ func TestGuestsInAnyOrder(t *testing.T) {
 			deck = append(deck, i)
 		}
 	}
-	o, idp := withProvider(t, func(p *sso.Provider) { p.Guests = map[string][]string{"groups": {"agency"}} })
-	for seed := range uint64(120) {
+	var o *office
+	var idp *ssotest.Provider
+	for seed := range uint64(200) {
+		if seed%50 == 0 { // an office allows a burst of 200 sign-ins
+			o, idp = withProvider(t, func(p *sso.Provider) { p.Guests = map[string][]string{"groups": {"agency"}} })
+		}
 		r, a := rand.New(rand.NewPCG(seed, 0)), newArrival(o, idp, seed)
 		for range 7 {
 			op, crashAt := arrivalOps[deck[r.IntN(len(deck))]], 0

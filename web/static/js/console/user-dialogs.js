@@ -62,7 +62,7 @@ export function UserDetails({ account: u, call, status, own, onDone, may, ask, o
       [t("common.username"), ltr(u.user)],
       u.email && [t("consoleUsers.email"), ltr(u.email)],
       [t("console.role"), roleOf(u)],
-      full && u.guest && [t("console.channels"), html`<${GuestChannels} call=${call} user=${u.user} onOpen=${onClose} />`],
+      full && u.guest && [t("consoleChannels.title"), html`<${GuestChannels} call=${call} user=${u.user} onOpen=${onClose} />`],
       [t("consoleUsers.signInMethod"), signInMethodOf(u)],
       hasTwoFactor(status) && [t("twoFactor.title"), twoFactorOf(u)],
       [t("console.created"), u.created_ms ? dateOf(u.created_ms) : "–"],
