@@ -106,7 +106,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 			Clock: deps.Clock, CPU: deps.CPU,
 			Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Tails: deps.Tails, Registry: deps.Registry, Logger: deps.Logger,
 		},
-		changes: session.Changes{Backend: deps.Backend, Presence: deps.Presence, Wait: cfg.ProposeWait},
+		changes: session.Changes{Backend: deps.Backend, Presence: deps.Presence, UserGroups: deps.Sender.UserGroups(), Wait: cfg.ProposeWait},
 		slots:   make(chan struct{}, cfg.RequestsMax),
 		waiters: make(chan struct{}, cfg.WaitersMax), transfers: make(chan struct{}, cfg.TransfersMax),
 		drain: drain{begun: make(chan struct{})}, always: make(map[string]bool),

@@ -29,6 +29,7 @@ func (s *Server) userGroups(c *call) error {
 	for i := range all {
 		all[i].SCIMGroup = nil
 	}
+	s.deps.Sender.UserGroups().DiscountDisabled(c.ctx(), all)
 	return c.ok(UserGroupList{all}, err)
 }
 
@@ -39,7 +40,9 @@ func (s *Server) userGroup(c *call) error {
 			return g, err
 		}
 		g.SCIMGroup = nil
+		listed := len(g.Members)
 		g.Members, err = usergroup.Enabled(ctx, s.deps.Backend, g.Members)
+		g.MemberCount -= listed - len(g.Members)
 		return g, err
 	}))
 }

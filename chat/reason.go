@@ -105,6 +105,7 @@ const (
 	ReasonUserGroupTooLarge   Reason = "user_group_too_large"  // the mentioned user groups have more than Args.Limit members
 	ReasonUserGroupLimit      Reason = "user_group_limit"      // there would be more than Args.Limit user groups, or members in one
 	ReasonHandleInvalid       Reason = "handle_invalid"        // the handle of a user group is malformed or reserved
+	ReasonIsUserGroup         Reason = "is_user_group"         // Args.User is the handle of a user group, not a user
 	ReasonHandleTaken         Reason = "handle_taken"          // a user or another user group has that name
 )
 

@@ -18,7 +18,7 @@ const (
 type UserGroup struct {
 	Handle      string   `json:"handle"`           // the word after the at sign, such as "support"
 	Name        string   `json:"name"`             // a display name; by default that of the SCIM group, or ""
-	MemberCount int      `json:"member_count"`     // the number of members, including disabled users
+	MemberCount int      `json:"member_count"`     // the number of members; only the admin API includes disabled users
 	Members     []UserID `json:"members,omitzero"` // the sorted members; omitted from lists
 	Member      bool     `json:"member"`           // the caller is a member
 
@@ -48,7 +48,7 @@ type UserGroupChange struct {
 
 // UserGroupReach describes whom the mention of a user group notifies in one conversation. It leaves out the caller.
 type UserGroupReach struct {
-	PresentCount int      `json:"present_count"` // the number of its members who are in the conversation
+	PresentCount int      `json:"present_count"` // the number of its enabled members who are in the conversation
 	AbsentCount  int      `json:"absent_count"`  // the number of the others, without disabled users
 	Absent       []UserID `json:"absent"`        // the first 100 of them
 }

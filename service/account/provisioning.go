@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -134,6 +135,9 @@ func (s *Provisioning) AddKey(ctx context.Context, u chat.UserID, name string, s
 		return "", err
 	}
 	if !known.Exists {
+		if isGroup, err := s.isUserGroup(ctx, u); err != nil || isGroup {
+			return "", cmp.Or(err, taken())
+		}
 		// A concurrent attempt may create the bot first. If a person takes the name instead, the state machine rejects the key.
 		if _, err := s.do(ctx, "add a bot", string(u), user.Register{User: u, Flags: user.Bot}); err != nil && chat.CodeOf(err) != chat.Exists {
 			return "", err

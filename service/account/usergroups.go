@@ -40,6 +40,10 @@ func (s *Directory) ChangeUserGroup(ctx context.Context, c user.ChangeUserGroup)
 	if unknown, err = s.checkNewMembers(ctx, c.Add); err != nil {
 		return nil, err
 	}
+	nested := usergroup.NewExpander(s.deps.Store, nil).RejectHandles(ctx, unknown...)
+	if nested.Refused() {
+		return nil, nested.Err(opUserGroup)
+	}
 	if _, err = s.do(ctx, opUserGroup, user.UserGroupsKey, c); err == nil && addsHandle {
 		mono.Sleep(ctx, usergroup.HandlesLife)
 	}

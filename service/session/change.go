@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/service/presence"
+	"github.com/chatnode/chatnode/service/usergroup"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -27,6 +28,7 @@ func (s *Session) change(req wire.Request, now time.Time) {
 	span := s.beginSpan(req.Type())
 	keyed := WithKey(s.deps.Backend, late.Key{Caller: s.who.User, ID: req.Head().ID})
 	changes := Changes{Backend: BackendForChange(Traced(keyed, span), &s.who, req), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait, Session: s.who.Epoch}
+	changes.UserGroups = s.deps.Sender.UserGroups()
 	done := func(rep *wire.Reply, err error) {
 		s.meter().Wrote(time.Since(now))
 		span.End(err)
@@ -61,12 +63,14 @@ type Changes struct {
 	Presence *presence.Tracker
 	Wait     time.Duration // how long to wait for a quorum
 	Session  uint64        // the epoch of the caller's session or API key, which an invite link records
+
+	UserGroups *usergroup.Expander // may be nil
 }
 
 // Propose proposes the command for a validated request, and calls the callback `done` with the response. If the request adds members,
-// Propose may block for up to one second for each of the checks in [checkMembers].
+// Propose may block for up to one second for each of the checks in [Changes.checkMembers].
 func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
-	c.propose(req, checkMembers(c.Backend, req, user), user, device, now, done)
+	c.propose(req, c.checkMembers(req, user), user, device, now, done)
 }
 
 // memberCheck is the result of checking the users whom a request adds to a conversation.
@@ -74,26 +78,41 @@ type memberCheck struct {
 	deleted    chat.UserID // a user whose account has been deleted
 	blocker    chat.UserID // a user who has blocked the caller
 	refusal    fsm.Result  // see [checkUnfinalized]
+	userGroup  fsm.Result  // the rejection of a name that stands for a user group
 	succession Succession
 	err        error
 }
 
-func checkMembers(b Backend, req wire.Request, caller chat.UserID) (check memberCheck) {
-	var blocks sync.WaitGroup
+func (c Changes) checkMembers(req wire.Request, caller chat.UserID) (check memberCheck) {
+	b := c.Backend
+	var lookups sync.WaitGroup
+	if names := namesGiven(req); len(names) > 0 && !actsAsApp(b) { // an application chooses its own user IDs
+		lookups.Go(func() { check.userGroup = c.UserGroups.RejectHandles(context.Background(), names...) })
+	}
 	switch {
 	case actsAsApp(b):
 	case b.RoundTrip().Far():
-		blocks.Go(func() { check.blocker = blockingNewcomer(b, req, caller) })
+		lookups.Go(func() { check.blocker = blockingNewcomer(b, req, caller) })
 	default:
 		check.blocker = blockingNewcomer(b, req, caller)
 	}
 	check.deleted, check.err = deletedMember(b, req, caller)
-	blocks.Wait()
+	lookups.Wait()
 	check.refusal = checkUnfinalized(b, req, caller)
 	if req, ok := req.(*wire.MembersRequest); ok && actsAsApp(b) && check.err == nil {
 		check.succession, check.err = PlanSuccession(context.Background(), b, b.Level(), req.Conv, caller, req.Changes...)
 	}
 	return check
+}
+
+// namesGiven returns the users who would get a role from a request.
+func namesGiven(req wire.Request) (names []chat.UserID) {
+	for _, c := range rolesGiven(req) {
+		if c.User != "" && c.Role != chat.NoRole {
+			names = append(names, c.User)
+		}
+	}
+	return names
 }
 
 func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
@@ -132,7 +151,7 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 		done(nil, chat.E(req.Type().String(), chat.UnknownType, "", nil))
 		return
 	}
-	if check.deleted != "" || check.blocker != "" || check.refusal.Refused() {
+	if check.deleted != "" || check.blocker != "" || check.refusal.Refused() || check.userGroup.Refused() {
 		cmd = retryOnly(cmd)
 	}
 	id := cmp.Or(rep.Conv, req.Head().Conv)
@@ -143,7 +162,7 @@ func (c Changes) propose(req wire.Request, check memberCheck, user chat.UserID, 
 			if r.Code == chat.Invalid && check.refusal.Refused() { // [retryOnly] made the command invalid
 				r = check.refusal
 			}
-			r = blameDeleted(blameBlock(r, check.blocker), check.deleted)
+			r = blameDeleted(blameBlock(blame(r, check.userGroup), check.blocker), check.deleted)
 			err = r.Err(req.Type().String())
 		}
 		if err == nil && blocks {

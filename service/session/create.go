@@ -49,7 +49,7 @@ func (s *Session) create(changes Changes, req wire.Request, now time.Time, done 
 	defer s.mu.Unlock()
 	s.wg.Go(func() {
 		defer close(proposed)
-		members := checkMembers(changes.Backend, req, user)
+		members := changes.checkMembers(req, user)
 		previous.wait(0)
 		changes.propose(req, members, user, device, now, done)
 	})

@@ -32,13 +32,20 @@ const (
 	directTrustBrief = 5 * time.Second // used below feature level 3, or after a failed check
 )
 
-// blameDeleted replaces the rejection of a command that [retryOnly] deliberately made invalid. The new result gives the real reason, which
-// is that the user u has been deleted.
-func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
-	if u == "" || r.Code == chat.OK || r.Code == chat.Conflict {
+// blame replaces the rejection of a command that [retryOnly] deliberately made invalid with the real reason, if there is one.
+func blame(r, reason fsm.Result) fsm.Result {
+	if !reason.Refused() || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r
 	}
-	return fsm.Refuse(chat.Forbidden, "the user "+string(u)+" has been deleted").WithReason(chat.ReasonUserDeleted).WithArgs(chat.Args{User: u})
+	return reason
+}
+
+// blameDeleted is [blame] for the reason that the user u has been deleted.
+func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
+	if u == "" {
+		return r
+	}
+	return blame(r, fsm.Refuse(chat.Forbidden, "the user "+string(u)+" has been deleted").WithReason(chat.ReasonUserDeleted).WithArgs(chat.Args{User: u}))
 }
 
 // firstDeleted returns the first user in `users` whose account has been deleted, or "" if there is none. An error means that some accounts
@@ -179,8 +186,8 @@ func (s *Session) expectMessage(id chat.ConvID) {
 	})
 }
 
-// checkRecipient prevents a direct message to a deleted user from being appended.
-func (s *Sender) checkRecipient(_ context.Context, m *Outgoing) error {
+// checkRecipient prevents a direct message to a deleted user or a user group from being appended.
+func (s *Sender) checkRecipient(ctx context.Context, m *Outgoing) error {
 	b, d, a, id, done := s.backend, &s.directs, &m.cmd, m.cmd.Conv, m.done
 	if d.trusted(id) {
 		return nil
@@ -189,12 +196,18 @@ func (s *Sender) checkRecipient(_ context.Context, m *Outgoing) error {
 	if peer == "" {
 		return nil
 	}
+	var userGroup fsm.Result
+	var lookup sync.WaitGroup
+	if a.Direct != "" && !m.who.IsApp() {
+		lookup.Go(func() { userGroup = s.userGroups.RejectHandles(ctx, peer) })
+	}
 	deleted, err := firstDeleted(b, peer)
-	if deleted != "" {
+	lookup.Wait()
+	if deleted != "" || userGroup.Refused() {
 		// A retry of a message that was accepted before the deletion must still get its ack. If a message references itself as its
 		// predecessor, the state machine acknowledges it only if it is a duplicate.
 		a.After = a.ClientID
-		m.done = func(r fsm.Result, err error) { done(blameDeleted(r, deleted), err) }
+		m.done = func(r fsm.Result, err error) { done(blameDeleted(blame(r, userGroup), deleted), err) }
 		return nil
 	}
 	if err != nil || b.Level() < fsm.Level3 {

@@ -81,8 +81,13 @@ func (s *Sender) Check(who *auth.Principal, req wire.Request, now time.Time) err
 // Reports returns the service that accepts reports of messages. It is nil if reports are disabled.
 func (s *Sender) Reports() *Reports { return s.reports }
 
-// UserGroups returns the node's expander for mentions of user groups.
-func (s *Sender) UserGroups() *usergroup.Expander { return s.userGroups }
+// UserGroups returns the node's expander for mentions of user groups. A nil Sender has none.
+func (s *Sender) UserGroups() *usergroup.Expander {
+	if s == nil {
+		return nil
+	}
+	return s.userGroups
+}
 
 // A step checks or completes a message or an edit before it is proposed.
 type step struct {

@@ -70,7 +70,7 @@ func Get(ctx context.Context, s Store, handle string, u chat.UserID) (chat.UserG
 	return list[0], nil
 }
 
-// Reach reports which members of a user group, other than u, are in a conversation. The reader must be allowed to list its members.
+// Reach reports which enabled members of a user group, other than u, are in a conversation. The reader must be allowed to list its members.
 func Reach(ctx context.Context, s Store, handle string, id chat.ConvID, u, reader chat.UserID) (reach chat.UserGroupReach, _ error) {
 	g, err := Get(ctx, s, handle, u)
 	if err != nil {
@@ -80,9 +80,9 @@ func Reach(ctx context.Context, s Store, handle string, id chat.ConvID, u, reade
 	if err != nil {
 		return reach, err
 	}
-	delete(present, u)
-	absent, err := Enabled(ctx, s, slices.DeleteFunc(g.Members, func(m chat.UserID) bool { return m == u || present[m] }))
-	return chat.UserGroupReach{PresentCount: len(present), AbsentCount: len(absent), Absent: absent[:min(len(absent), absentListedMax)]}, err
+	others, err := Enabled(ctx, s, slices.DeleteFunc(g.Members, func(m chat.UserID) bool { return m == u }))
+	absent := slices.DeleteFunc(slices.Clone(others), func(m chat.UserID) bool { return present[m] })
+	return chat.UserGroupReach{PresentCount: len(others) - len(absent), AbsentCount: len(absent), Absent: absent[:min(len(absent), absentListedMax)]}, err
 }
 
 // Enabled returns those of the users who are neither disabled nor deleted, sorted by ID.

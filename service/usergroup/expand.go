@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
 )
 
 // HandlesLife is how long a node trusts its list of handles. A request that adds a handle waits this long before it responds, so that
@@ -38,6 +39,7 @@ type Expander struct {
 
 	refreshing wake.Mutex
 	cached     atomic.Pointer[handleSet]
+	counts     countCache
 }
 
 // handleSet is an immutable copy of the handles.
@@ -100,6 +102,34 @@ func (e *Expander) handles(ctx context.Context) *handleSet {
 	return set
 }
 
+// namesOnlyGroup reports whether a name is known to be a handle, and not the ID of an enabled account.
+func (e *Expander) namesOnlyGroup(ctx context.Context, name chat.UserID) bool {
+	if !e.cached.Load().handles[chat.UserGroupHandle(string(name))] {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, e.roundTrip.Timeout(refreshWait))
+	defer cancel()
+	known, err := router.Ask(ctx, e.store, user.AccountQuery{User: name, Level: wire.Leader})
+	return err == nil && (!known.Exists || known.Status() == user.StatusRevoked)
+}
+
+// RejectHandles returns a rejection if one of the names, which a request uses as user IDs, stands for a user group. It accepts what it
+// cannot check, because such a member gains no access and does not silence the user group.
+func (e *Expander) RejectHandles(ctx context.Context, names ...chat.UserID) fsm.Result {
+	names = slices.DeleteFunc(slices.Clone(names), func(name chat.UserID) bool { return !chat.ValidUserGroupHandle(chat.UserGroupHandle(string(name))) })
+	if len(names) == 0 || e == nil || e.store.Level() < fsm.LevelOf(fsm.TagChangeUserGroup) {
+		return fsm.Result{}
+	}
+	e.handles(ctx)
+	for _, name := range names {
+		if e.namesOnlyGroup(ctx, name) {
+			return fsm.Refuse(chat.Invalid, string(name)+" is a user group, not a user: name its members instead").
+				WithReason(chat.ReasonIsUserGroup).WithArgs(chat.Args{User: name})
+		}
+	}
+	return fsm.Result{}
+}
+
 // Expand returns whom a message mentions through user groups. If it cannot read a mentioned user group, it returns a temporary error.
 func (e *Expander) Expand(ctx context.Context, sender *auth.Principal, id chat.ConvID, mentions []chat.UserID) (conv.GroupMentions, error) {
 	names := e.Candidates(ctx, mentions)
@@ -121,12 +151,12 @@ func (e *Expander) expand(ctx context.Context, sender *auth.Principal, id chat.C
 		return found, err
 	}
 	exempt := map[chat.UserID]bool{} // has every mentioned user; true if anyone can mention one of their user groups
-	for _, name := range slices.DeleteFunc(names, func(name chat.UserID) bool { return people[name] }) {
+	for _, name := range slices.DeleteFunc(names, func(name chat.UserID) bool { return people[name] && !e.namesOnlyGroup(ctx, name) }) {
 		if sender.Provisional { // the rules for guests could silently drop a member's mention
 			return found, authz.ErrProvisional
 		}
 		g, err := load(ctx, e.store, strings.ToLower(string(name)))
-		if err != nil && chat.CodeOf(err) != chat.NotFound {
+		if err != nil && chat.CodeOf(err) != chat.NotFound && !people[name] { // U2
 			return found, err
 		}
 		for _, u := range g.Users {
@@ -141,7 +171,13 @@ func (e *Expander) expand(ctx context.Context, sender *auth.Principal, id chat.C
 		return found, nil // the state machine skips those who are not in the conversation
 	}
 	present, err := e.membersAmong(ctx, id, found.Users)
-	found.Users = slices.Sorted(maps.Keys(present))
+	if found.Users = slices.Sorted(maps.Keys(present)); len(found.Users) > chat.MentionsMax {
+		brief, cancel := context.WithTimeout(ctx, e.roundTrip.Timeout(refreshWait))
+		defer cancel()
+		if enabled, err := Enabled(brief, e.store, found.Users); err == nil { // otherwise disabled users count toward the limit
+			found.Users = enabled
+		}
+	}
 	unrestricted := slices.DeleteFunc(slices.Clone(found.Users), func(u chat.UserID) bool { return !exempt[u] })
 	if found.Broad = len(found.Users)-len(unrestricted) > chat.MentionsMax; found.Broad && sender.Guest { // a rejection would break U3
 		return conv.GroupMentions{Users: unrestricted}, err

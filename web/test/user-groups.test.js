@@ -6,6 +6,7 @@ import { mentionHints } from "../static/sdk/compose/hints.js";
 import { suggestMentions } from "../static/sdk/compose/suggestions.js";
 import { privateID } from "../static/sdk/index.js";
 import { highlightsOf } from "../static/sdk/messages/highlight.js";
+import { candidates } from "../static/sdk/search/people.js";
 
 const handles = [...Array.from({ length: 998 }, (_, i) => `eu${i}-support`), "bob", "support"];
 const groups = new Map(handles.map((handle) => [handle, { handle, name: "", member_count: 70, member: true }]));
@@ -43,4 +44,10 @@ test("a guest's unknown words are mentioned without a warning, except under encr
   assert.deepEqual(mentionsOf("@support", guest), ["support"]);
   assert.deepEqual(mentionHints({ text: "@support" }, guest, new Map()), { hints: [], unknown: undefined });
   assert.deepEqual(mentionsOf("@support", { ...guest, conv: privateID("ann", "bob") }), []);
+});
+
+test("a picker offers a handle only if a user has that ID", () => {
+  const people = { known: () => ["support"], label: String, handle: String, disabled: () => false, unknown: () => false };
+  for (const text of ["support", "@Support"]) assert.deepEqual(candidates(people, text, [], [], groups), []);
+  assert.deepEqual(candidates(people, "bob", ["bob"], [], groups), ["bob"]);
 });

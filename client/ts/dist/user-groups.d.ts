@@ -9,7 +9,7 @@ export interface UserGroup {
     handle: string;
     /** The display name, which may be empty. */
     name: string;
-    /** The number of members. */
+    /** The number of members who are not disabled. */
     member_count: number;
     /** Whether the caller is a member. */
     member: boolean;

@@ -9,6 +9,7 @@ import { labelsFor } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useGrants } from "./use-permissions.js";
+import { useUserGroups } from "./use-user-groups.js";
 const conversationsMax = 8;
 function useKnownPeople() {
     const people = peopleOf(useChat());
@@ -63,7 +64,8 @@ export function usePeopleSearch(text, without = []) {
     };
     const waiting = !!wanted && answer.text !== wanted;
     const remote = wanted ? answer.found.map(({ user }) => user) : [];
-    const users = candidates(directory, text, waiting ? matchingPeople(directory, remote, wanted) : remote, [chat.user, ...without]);
+    const groups = useUserGroups(!!wanted);
+    const users = candidates(directory, text, waiting ? matchingPeople(directory, remote, wanted) : remote, [chat.user, ...without], groups);
     const people = users.map((user) => ({ user, name: labels.get(user), handle: labels.handle(user), found: known.has(user) || remote.includes(user) }));
     return { people: people.filter(({ found }) => found || (!waiting && !grants.guest)), waiting };
 }

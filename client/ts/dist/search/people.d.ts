@@ -20,5 +20,8 @@ export declare function knownAs(people: KnownPeople, text: string, without: stri
 export declare function lookUpPeople(caller: Caller, text: string, conv: string | undefined, take: (found: FoundPeople["people"]) => void): () => void;
 /** Appends the server's results, so that the users who were offered at once keep their positions. */
 export declare const merged: (known: string[], found: string[], without: string[]) => string[];
-/** Returns the users to offer in a picker, best first. The text itself comes last, as the ID of a user who cannot be looked up. */
-export declare function candidates(people: KnownPeople, text: string, remote: string[], without: string[]): string[];
+/**
+ * Returns the users to offer in a picker, best first. The text itself comes last, as the ID of a user who cannot be looked up. The handle of
+ * a user group is offered only if the server has found a user with that ID.
+ */
+export declare function candidates(people: KnownPeople, text: string, remote: string[], excluded: string[], groups?: ReadonlyMap<string, unknown>): string[];

@@ -33,8 +33,12 @@ export function lookUpPeople(caller, text, conv, take) {
 /** Appends the server's results, so that the users who were offered at once keep their positions. */
 export const merged = (known, found, without) => [...new Set([...known, ...found])].filter((user) => !without.includes(user)).slice(0, offeredMax);
 const isUserID = (text) => /^[!-~]{1,120}$/.test(text) && !/[,~/\\"%?#]/.test(text);
-/** Returns the users to offer in a picker, best first. The text itself comes last, as the ID of a user who cannot be looked up. */
-export function candidates(people, text, remote, without) {
+/**
+ * Returns the users to offer in a picker, best first. The text itself comes last, as the ID of a user who cannot be looked up. The handle of
+ * a user group is offered only if the server has found a user with that ID.
+ */
+export function candidates(people, text, remote, excluded, groups) {
+    const without = [...excluded, ...[...(groups?.keys() ?? [])].filter((handle) => !remote.includes(handle))];
     const asTyped = text.trim().replace(/^@/, "");
     const known = [...people.known(), ...remote];
     const id = /^[\w.-]*$/.test(asTyped) && !known.includes(asTyped) ? asTyped.toLowerCase() : asTyped; // accounts have no capitals

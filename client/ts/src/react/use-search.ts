@@ -12,6 +12,7 @@ import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import type { Format } from "./texts.js";
 import { useGrants } from "./use-permissions.js";
+import { useUserGroups } from "./use-user-groups.js";
 
 const conversationsMax = 8;
 
@@ -93,7 +94,8 @@ export function usePeopleSearch(text: string, without: readonly string[] = []): 
   };
   const waiting = !!wanted && answer.text !== wanted;
   const remote = wanted ? answer.found.map(({ user }) => user) : [];
-  const users = candidates(directory, text, waiting ? matchingPeople(directory, remote, wanted) : remote, [chat.user, ...without]);
+  const groups = useUserGroups(!!wanted);
+  const users = candidates(directory, text, waiting ? matchingPeople(directory, remote, wanted) : remote, [chat.user, ...without], groups);
   const people = users.map((user) => ({ user, name: labels.get(user), handle: labels.handle(user), found: known.has(user) || remote.includes(user) }));
   return { people: people.filter(({ found }) => found || (!waiting && !grants.guest)), waiting };
 }

@@ -52,8 +52,12 @@ export const merged = (known: string[], found: string[], without: string[]): str
 
 const isUserID = (text: string): boolean => /^[!-~]{1,120}$/.test(text) && !/[,~/\\"%?#]/.test(text);
 
-/** Returns the users to offer in a picker, best first. The text itself comes last, as the ID of a user who cannot be looked up. */
-export function candidates(people: KnownPeople, text: string, remote: string[], without: string[]): string[] {
+/**
+ * Returns the users to offer in a picker, best first. The text itself comes last, as the ID of a user who cannot be looked up. The handle of
+ * a user group is offered only if the server has found a user with that ID.
+ */
+export function candidates(people: KnownPeople, text: string, remote: string[], excluded: string[], groups?: ReadonlyMap<string, unknown>): string[] {
+  const without = [...excluded, ...[...(groups?.keys() ?? [])].filter((handle) => !remote.includes(handle))];
   const asTyped = text.trim().replace(/^@/, "");
   const known = [...people.known(), ...remote];
   const id = /^[\w.-]*$/.test(asTyped) && !known.includes(asTyped) ? asTyped.toLowerCase() : asTyped; // accounts have no capitals

@@ -90,6 +90,7 @@ const byReason = {
   too_many_reactions: ({ limit }) => t("error.tooManyReactions", { count: limit }),
   too_many_pins: ({ limit }) => t("error.tooManyPins", { count: limit }),
   handle_invalid: () => t("error.handleInvalid"),
+  is_user_group: ({ names }) => t("error.userGroupAsUser", { name: names[0] }),
   handle_taken: () => t("error.handleTaken"),
   user_group_limit: ({ limit }) => t("error.userGroupLimit", { limit }),
 

@@ -1,5 +1,6 @@
-import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { candidates } from "../../sdk/search/people.js";
+import { userGroupsOf } from "../../sdk/state/user-groups.js";
 import { t } from "../i18n/translate.js";
 import { listOf } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
@@ -19,14 +20,18 @@ function unregisteredHint({ invites, direct, privately }) {
 // Picks users by name, id or address. Enter takes the one that is highlighted.
 export function UserPicker({ model, label, users, onChange, max = Infinity, without = [], hint, direct, privately }) {
   const { people } = model;
-  useChanges(people);
+  const groups = userGroupsOf(model.client);
+  useChanges(people, groups);
+  useEffect(() => void groups.refresh(0), [groups]);
   const [text, setText] = useState("");
   const [picked, pick] = useState(null);
   const input = useRef();
   const typed = text.trim();
   const full = users.length >= max;
   const remote = usePeople(model, full ? "" : text);
-  const found = full ? [] : candidates(people, text, remote.users, [...users, ...without]);
+  const found = full ? [] : candidates(people, text, remote.users, [...users, ...without], groups.all);
+  const handle = typed.replace(/^@/, "").toLowerCase();
+  const nobody = groups.all.has(handle) ? t("error.userGroupAsUser", { name: handle }) : t("people.noMatches");
   const at = Math.max(typed ? 0 : -1, found.indexOf(picked));
   const strangers = users.filter((user) => people.unknown(user));
   const disabled = [...users, typed].filter((user) => people.disabled(user));
@@ -74,6 +79,6 @@ export function UserPicker({ model, label, users, onChange, max = Infinity, with
     ${unsure.length > 0 && html`<p class="hint" role="status">
       <span>${t("people.notFound", { names: listOf(unsure) })}</span> <span>${consequence}</span></p>`}
     ${found.length > 0 && html`<ul class="found" id="found" role="listbox" aria-label=${t("people.suggestions")}>${found.map(offer)}</ul>`}
-    ${typed && !full && !found.length && !remote.waiting && html`<p class="hint" role="status">${t("people.noMatches")}</p>`}
+    ${typed && !full && !found.length && !remote.waiting && html`<p class="hint" role="status">${nobody}</p>`}
     ${(full || hint) && html`<p class="hint">${full ? t("people.selectionLimit", { count: max }) : hint}</p>`}</div>`;
 }
