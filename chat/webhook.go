@@ -40,7 +40,7 @@ type WebhookState string
 const (
 	WebhookActive         WebhookState = "active"
 	WebhookCreatorRemoved WebhookState = "creator_removed" // its creator lost access or the admin role; another admin can take it over
-	WebhookRestored       WebhookState = "restored"        // it was created before the cluster was restored from a backup
+	WebhookRestored       WebhookState = "restored"        // the cluster was restored from a backup; an admin can take it over
 )
 
 const webhookPrefix = "hook:"

@@ -115,6 +115,7 @@ var (
 		{0x02, Level1, UserInValue, exported("entries"), erased("messages"), repeated("messages")},             // entry
 		{0x01, Level1, Nobody, none, none, repeated("settings")},                                               // settings
 		{0x0b, Level2, UserInValue, credential, onlyID, repeated("invitations")},                               // invitation
+		{0x2b, Level4, UserInValue, credential, onlyID, repeated("incoming webhooks")},                         // incoming webhook
 		{0x03, Level1, UserInKey, exported("memberships"), cleaned("memberships"), repeated("members")},        // member
 		{0x27, Level4, UserInKey, exported("restrictions"), cleaned("restrictions"), repeated("restrictions")}, // ban or restriction
 		{0x05, Level1, UserInKey, bookkeeping, onlyID, derived},                                                // client ID
@@ -138,7 +139,6 @@ var (
 		{0x28, Level4, UserInKey, credential, onlyID, reverts},                                                 // invitation with which a user joined
 		{0x29, Level4, UserInValue, exported("entries"), erased("reports"), reverts},                           // report case, with its entries
 		{0x2a, Level4, Nobody, none, none, derived},                                                            // open report case
-		{0x2b, Level4, UserInValue, credential, onlyID, oldCluster},                                            // incoming webhook
 		{0x2e, Level4, Nobody, none, none, reverts},                                                            // import progress and references
 		{0x30, Level4, UserInKey, derived, cleaned("memberships"), repeated("scim")},                           // member whom a SCIM group added
 		{0x31, Level4, Nobody, none, none, reverts},                                                            // version of a SCIM synchronization

@@ -88,7 +88,7 @@ func TestOrderOfHandlers(t *testing.T) {
 		fsm.StageDeleteUser:  "rows, push, sso, origin, scheduled, notice, outbox",
 		fsm.StageDeletionJob: "addresses, imports, scim, memberships, restrictions",
 		fsm.StageErasureJob:  "messages, reports",
-		fsm.StageRestore:     "accounts, deleted users, scheduled, scim, messages, settings, invitations, members, restrictions, webhooks",
+		fsm.StageRestore:     "accounts, deleted users, scheduled, scim, messages, settings, invitations, incoming webhooks, members, restrictions, webhooks",
 	} {
 		var got []string
 		want := strings.Split(names, ", ")

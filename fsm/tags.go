@@ -41,7 +41,7 @@ var (
 	TagJoin                  = declare(58, Level4, keyed, overwritesSubjects(ByCommand))
 	TagSetDefault            = declare(59, Level4, keyed, overwrites(ByKey, "default"))
 	TagRestrict              = declare(65, Level4, keyed, overwritesSubjects(ByCommand))
-	TagRetire                = declare(66, Level4, keyed, once)
+	TagRetire                = declare(66, Level4, keyed, once).also(630, Level8)
 	TagResolveCase           = declare(67, Level4, keyed, once)
 	TagDropRestriction       = declare(68, Level4, keyed, final)
 	TagReject                = declare(72, Level4, keyed, adds)

@@ -80,7 +80,7 @@ func (m *Machine) appendBatch(h *hot, c *Import, row rows.Import) (fsm.Result, e
 		err = m.readAll(h, before.MsgNo)
 	}
 	if err == nil {
-		err = m.announceStopped(h, m.stoppedByImport, len(c.Entries))
+		err = m.announceStopped(h, m.stoppedByImport, nil, len(c.Entries))
 	}
 	if res.Refused() {
 		m.eraseUnapplied(h, c)

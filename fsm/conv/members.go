@@ -64,7 +64,7 @@ func (a *action) changeMembers(changes []chat.Change, via entrance) (res fsm.Res
 			formerAdmins = append(formerAdmins, ch.User)
 		}
 	}
-	if err := m.stopWebhooks(h, formerAdmins); err != nil { // before the rows below refer to the next entry
+	if err := m.stopWebhooks(h, formerAdmins, nil); err != nil { // before the rows below refer to the next entry
 		return res, err
 	}
 	h.Members, h.Owners = p.members, p.owners

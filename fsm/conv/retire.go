@@ -22,6 +22,9 @@ type Retire struct {
 	Sessions  []uint64    // if not empty, only what these session epochs created is revoked; feature level 6
 
 	KeepsWebhooks bool // revoke only the invitations; feature level 7
+
+	// Notify lists the members to tell about stopped webhooks. By default they are chosen by role, even if disabled. It requires feature level 8.
+	Notify []chat.UserID
 }
 
 // selects reports whether [Retire.Sessions] covers what the given session created.
@@ -33,7 +36,12 @@ func selects(sessions []uint64, session uint64) bool {
 const SuccessionDevice chat.DeviceID = "succession"
 
 // Tag implements [fsm.Command].
-func (Retire) Tag() fsm.Tag { return fsm.TagRetire }
+func (c Retire) Tag() fsm.Tag {
+	if len(c.Notify) > 0 {
+		return fsm.TagRetire.At(fsm.Level8)
+	}
+	return fsm.TagRetire
+}
 
 // AppendBody implements [fsm.Command].
 func (c Retire) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -46,6 +54,10 @@ func (c *Retire) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 4, &c.Seq, math.MaxUint64)
 	fsm.List(f, 5, &c.Sessions, 0, func(epoch *uint64, f *fsm.Codec) { fsm.Uint(f, 1, epoch, math.MaxUint64) })
 	fsm.Bool(f, 6, &c.KeepsWebhooks)
+	fsm.Texts(f, 7, &c.Notify, chat.MentionsMax)
+	if slices.ContainsFunc(c.Notify, func(u chat.UserID) bool { return !chat.ValidUserID(string(u)) }) {
+		f.Refuse()
+	}
 }
 
 // retire applies [Retire]. The promotion needs no new key in an end-to-end encrypted conversation, because it adds no reader.
@@ -58,7 +70,7 @@ func (m *Machine) retire(c *Retire) (res fsm.Result, err error) {
 		return res, err
 	}
 	if !c.KeepsWebhooks {
-		if err := m.stopWebhooks(h, []chat.UserID{c.User}, c.Sessions...); err != nil {
+		if err := m.stopWebhooks(h, []chat.UserID{c.User}, c.Notify, c.Sessions...); err != nil {
 			return res, err
 		}
 	}

@@ -71,7 +71,7 @@ func (a *action) beginAnew() (fsm.Result, error) {
 // history of their membership.
 func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error) {
 	m, h, changes := a.m, a.h, []chat.Change{{User: a.user}}
-	if err := m.stopWebhooks(h, []chat.UserID{a.user}); err != nil {
+	if err := m.stopWebhooks(h, []chat.UserID{a.user}, nil); err != nil {
 		return fsm.Result{}, err
 	}
 	if role != chat.NoRole {

@@ -93,6 +93,13 @@ func TestWebhookEndsWithItsCreator(t *testing.T) {
 			s.ok(s.postWebhook(2))
 			s.equal("shown as revoked", askScene(s, reads.WebhooksQuery{Conv: s.in, User: "ann"})[0].CreatorRemoved, true)
 		})
+		t.Run(name+" and announced", func(t *testing.T) {
+			s := newScene(t, fsm.Level8)
+			s.ok(s.createWebhook("abe", 1))
+			loseAccess(s)
+			s.ok(conv.Retire{Conv: s.in, User: "abe"})
+			s.equal("mentions of the owner and a writer", []int{s.row("ann").Mentions, s.row("bob").Mentions}, []int{1, 0})
+		})
 		t.Run(name+" and taken over", func(t *testing.T) {
 			const id, sender = "010000000000", `"hook:Build_bot:010000000000"}`
 			s := newScene(t, fsm.Level7)
@@ -163,6 +170,10 @@ func TestGoldenWebhookRow(t *testing.T) {
 	if got, want := hex.EncodeToString(rows.Append(nil, &row)), "01"+strings.Repeat("00", 31)+"0163016e0161050206"; got != want {
 		t.Errorf("encoding = %s, want %s", got, want)
 	}
+	row.ResumedIn = "r"
+	if got, want := hex.EncodeToString(rows.Append(nil, &row)), "01"+strings.Repeat("00", 31)+"0163016e0161050a060172"; got != want {
+		t.Errorf("encoding after a restore = %s, want %s", got, want)
+	}
 }
 
 func TestImportThatStopsAWebhookTellsTheConversation(t *testing.T) {
@@ -175,4 +186,11 @@ func TestImportThatStopsAWebhookTellsTheConversation(t *testing.T) {
 	s.equal("the entry after the batch", s.entry(last+3).Body.Text, `{"webhook_stopped":"hook:Build_bot:010000000000"}`)
 	s.extend(chat.OK, lateMessage("ann", 0))
 	s.equal("the next entry", s.say("ann", 0), last+5)
+
+	s.ok(fsm.RaiseLevel{To: fsm.Level8})
+	s.extend(chat.OK, lateMember("fay", chat.Admin))
+	s.ok(s.createWebhook("fay", 2))
+	before := s.row("ann").Mentions
+	s.extend(chat.OK, lateMember("fay", chat.NoRole), lateMessage("ann", 0))
+	s.equal("the owner's mentions", s.row("ann").Mentions, before+1)
 }

@@ -135,7 +135,7 @@ func (m *Model) retire(ms int64, salt chat.Salt, c conv.Retire) fsm.Result {
 	in.revokeInvitations(c.User, c.Sessions...)
 	in.stopWebhooks(ms, salt, func(w *webhook) bool {
 		return !c.KeepsWebhooks && w.Actor == c.User && (len(c.Sessions) == 0 || slices.Contains(c.Sessions, w.Session))
-	})
+	}, c.Notify...)
 	owner, successor := in.Standings()[c.User], in.Standings()[c.Successor]
 	if !owner.member() || owner.Role != chat.Owner || !successor.member() || successor.Role != chat.Admin || successor.Seq != c.Seq {
 		return fsm.Result{}

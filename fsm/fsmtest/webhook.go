@@ -40,7 +40,7 @@ func (w *webhook) event(name string) string {
 	return fmt.Sprintf(`{%q:"hook:%s:%s"}`, name, w.Name, webhookID(w.Hash))
 }
 
-func (c *Conversation) stopWebhooks(ms int64, salt chat.Salt, selected func(*webhook) bool) {
+func (c *Conversation) stopWebhooks(ms int64, salt chat.Salt, selected func(*webhook) bool, notify ...chat.UserID) {
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(c.webhooks)), func(id string) bool { return !selected(c.webhooks[id]) || c.revoked(c.webhooks[id]) })
 	for i, id := range ids {
 		w := c.webhooks[id]
@@ -50,6 +50,33 @@ func (c *Conversation) stopWebhooks(ms int64, salt chat.Salt, selected func(*web
 			c.add(ms, ownSalt(salt, 2+i), chat.Entry{Conv: w.Conv, Sender: "chatnode", Device: chat.AppDevice, Type: chat.Edit, Target: 1, Body: body})
 		}
 	}
+	if len(ids) == 0 || c.level < fsm.Level8 || c.archived() {
+		return
+	}
+	all := c.Standings()
+	for _, lowest := range []chat.Role{chat.Admin, chat.Reader} {
+		if len(notify) == 0 {
+			notify = slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(u chat.UserID) bool {
+				return all[u].Role < lowest || slices.ContainsFunc(ids, func(id string) bool { return c.webhooks[id].Actor == u })
+			})
+		}
+	}
+	for i, id := range ids {
+		w := c.webhooks[id]
+		c.add(ms, ownSalt(salt, 2+len(ids)+i), chat.Entry{
+			Conv: w.Conv, Sender: chat.UserID("hook:" + w.Name + ":" + id), Device: "!hook", Type: chat.Message,
+			Body: chat.Body{Text: conv.WebhookStopNotice, Title: c.webhookTitle(conv.Append{Mentions: notify}, chat.WebhookAuthor{Name: w.Name})},
+		})
+	}
+}
+
+func (c *Conversation) webhookTitle(message conv.Append, by chat.WebhookAuthor) string {
+	author, _ := json.Marshal(by) // cannot fail with strings
+	title := `{"webhook":` + string(author) + "}"
+	if others := c.structure(message); others != "" {
+		title = strings.TrimSuffix(others, "}") + "," + title[1:]
+	}
+	return title
 }
 
 func (m *Model) takeOverWebhook(ms int64, salt chat.Salt, c conv.TakeOverWebhook, got fsm.Result) fsm.Result {
@@ -179,11 +206,7 @@ func (m *Model) postWebhook(ms int64, salt chat.Salt, c conv.PostWebhook, got fs
 	if code := badMessage(message); code != chat.OK {
 		return refuse(code)
 	}
-	author, _ := json.Marshal(chat.WebhookAuthor{Name: name, Username: c.Username}) // cannot fail with strings
-	title := `{"webhook":` + string(author) + "}"
-	if others := in.structure(message); others != "" {
-		title = strings.TrimSuffix(others, "}") + "," + title[1:]
-	}
+	title := in.webhookTitle(message, chat.WebhookAuthor{Name: name, Username: c.Username})
 	message.Device = "!hook"
 	defer in.posted(m.level)
 	return in.add(ms, salt, entry(message, chat.Message, 0, chat.Body{Text: c.Text, Title: title}))
@@ -207,6 +230,8 @@ func (g *Generator) webhookCommand(m *Model, cmd fsm.Command) fsm.Command {
 		return conv.PostWebhook{Conv: id, Hash: hash, ClientID: IDv4(uint64(g.r.IntN(8))), Rejected: true}
 	case n < 10 && m.level >= fsm.Level7:
 		return conv.TakeOverWebhook{Conv: id, Actor: actor, Device: "phone", ClientID: g.id(), ID: webhookID(hash), Cluster: "c"}
+	case n == 12 && m.level >= fsm.Level8:
+		return conv.Retire{Conv: id, User: actor, Notify: []chat.UserID{g.User()}}
 	case n < 12 && m.level >= fsm.Level7:
 		return conv.Retire{Conv: id, User: actor, KeepsWebhooks: n == 10}
 	}

@@ -93,8 +93,20 @@ func (s *Provisioning) retireFrom(ctx context.Context, u chat.UserID, d reads.Du
 		}
 	}
 	if d.Invites || c.Successor != "" {
-		_, err = s.do(ctx, "retire", string(d.Conv), c)
+		err = s.proposeRetire(ctx, c)
 	}
+	return err
+}
+
+// proposeRetire adds whom to notify if c may stop a webhook, because the state machine does not know who is disabled.
+func (s *Provisioning) proposeRetire(ctx context.Context, c conv.Retire) error {
+	if !c.KeepsWebhooks && s.deps.Store.Level() >= fsm.Level8 {
+		all, err := router.Ask(ctx, s.deps.Store, reads.WebhooksQuery{Conv: c.Conv, User: reads.App})
+		if err == nil && len(all) > 0 {
+			c.Notify = guest.FindResponders(ctx, s.deps.Store, c.Conv)
+		}
+	}
+	_, err := s.do(ctx, "retire", string(c.Conv), c)
 	return err
 }
 

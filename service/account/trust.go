@@ -143,7 +143,7 @@ func (s *Provisioning) revokeLinks(ctx context.Context, done user.LinksRevoked) 
 	duties, err := s.Duties(ctx, done.User)
 	for _, d := range duties {
 		if d.Invites {
-			_, failed := s.do(ctx, "retire", string(d.Conv), conv.Retire{Conv: d.Conv, User: done.User, Sessions: done.Sessions, KeepsWebhooks: done.KeepsWebhooks})
+			failed := s.proposeRetire(ctx, conv.Retire{Conv: d.Conv, User: done.User, Sessions: done.Sessions, KeepsWebhooks: done.KeepsWebhooks})
 			err = errors.Join(err, failed)
 		}
 	}

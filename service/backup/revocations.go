@@ -19,15 +19,16 @@ import (
 // restoreHandlers repeat what was deleted or revoked after the restore point. They take access away, and grant none, except to the
 // successor of an owner and to the identity that has replaced a password.
 var restoreHandlers = fsm.MustHandlers(fsm.StageRestore, map[string]func(*comparison, context.Context) error{
-	"accounts":      func(c *comparison, _ context.Context) error { return c.users().Accounts() },
-	"scim":          func(c *comparison, _ context.Context) error { return c.users().Rosters() },
-	"scheduled":     func(c *comparison, _ context.Context) error { return c.users().Scheduled() },
-	"deleted users": (*comparison).deletedUsers,
-	"webhooks":      (*comparison).webhooks,
-	"messages":      (*comparison).messages,
-	"settings":      inEachConv((*convComparison).settings),
-	"invitations":   inEachConv((*convComparison).invitations),
-	"restrictions":  inEachConv((*convComparison).restrictions),
+	"accounts":          func(c *comparison, _ context.Context) error { return c.users().Accounts() },
+	"scim":              func(c *comparison, _ context.Context) error { return c.users().Rosters() },
+	"scheduled":         func(c *comparison, _ context.Context) error { return c.users().Scheduled() },
+	"deleted users":     (*comparison).deletedUsers,
+	"webhooks":          (*comparison).webhooks,
+	"messages":          (*comparison).messages,
+	"settings":          inEachConv((*convComparison).settings),
+	"invitations":       inEachConv((*convComparison).invitations),
+	"incoming webhooks": inEachConv((*convComparison).incomingWebhooks),
+	"restrictions":      inEachConv((*convComparison).restrictions),
 	"members": func(c *comparison, ctx context.Context) error {
 		return c.eachConv(ctx, &c.owned, true, (*convComparison).members)
 	},
@@ -209,6 +210,22 @@ func (c *convComparison) invitations() (failed error) {
 		if failed == nil && was.Left > 0 && is.Left == 0 {
 			failed = c.revokeAs(byServer, fmt.Sprintf("the invitation %x", hash), func(by chat.UserID, _ chat.ClientID) fsm.Command {
 				return conv.Invite{Conv: c.was.ID, Actor: by, Hash: chat.Hash(hash)}
+			})
+		}
+		return failed == nil
+	})
+	return cmp.Or(err, failed)
+}
+
+// incomingWebhooks repeats the revocations of incoming webhooks, so that no admin can resume them.
+func (c *convComparison) incomingWebhooks() (failed error) {
+	err := rows.Each(c.then, c.prefix, rows.KindWebhook, func(id []byte, was rows.Webhook) bool {
+		var is rows.Webhook
+		var found bool // the row of a revoked webhook is deleted after some days
+		found, failed = rows.Get(c.later.view, rows.Named(c.later.prefix, rows.KindWebhook, id), &is)
+		if failed == nil && was.DeletedMS == 0 && (!found || is.DeletedMS != 0) {
+			failed = c.revokeAs(byServer, "the incoming webhook "+was.ID(), func(by chat.UserID, _ chat.ClientID) fsm.Command {
+				return conv.RevokeWebhook{Conv: c.was.ID, Actor: by, ID: was.ID()}
 			})
 		}
 		return failed == nil

@@ -61,6 +61,7 @@ func accessIn(t *testing.T, state *store.State, groups int) (all []string) {
 		rows.Each(v, &p, rows.KindMember, func(u []byte, m rows.Member) bool { return add(string(u), m.Role) })
 		rows.Each(v, &p, rows.KindInvitation, func(hash []byte, i rows.Invitation) bool { return add(hash[0], i.Left) })
 		rows.Each(v, &p, rows.KindRestriction, func(u []byte, r rows.Restriction) bool { return add(string(u), r.Banned, r.Reason) })
+		rows.Each(v, &p, rows.KindWebhook, func(_ []byte, w rows.Webhook) bool { return add(w.Name, w.DeletedMS != 0, w.CreatorRemoved) })
 		encrypted := rows.PrefixOf(g, "d~~plans")
 		rows.Each(v, &encrypted, rows.KindMember, func(u []byte, m rows.Member) bool { return add("encrypted", string(u), m.Role) })
 		for _, direct := range []chat.ConvID{"d~ann~bob", "d~ann~stranger"} {
@@ -109,6 +110,9 @@ func TestLaterRevocations(t *testing.T) {
 		user.Register{User: "bot", Flags: user.Bot}, user.OpenSession{User: "bot", Device: "revoked"}, user.OpenSession{User: "bot", Device: "kept"},
 		user.SetTarget{User: "bot", Device: "hook", Target: []byte("{}")}, user.SetTarget{User: "bot", Device: "kept", Target: []byte("{}")},
 		conv.SetMark{Conv: "d~ann~bob", User: "ann", Device: "phone", Mute: true, MutedUntilMS: 1})
+	for i, by := range []chat.UserID{"abe", "abe", "ann"} {
+		do(conv.CreateWebhook{Conv: "club", Actor: by, Hash: chat.Hash{byte(i + 1)}, Cluster: "c", Name: fmt.Sprint("alerts", i)})
+	}
 	suspend := func(u chat.UserID) fsm.Command {
 		return user.SetDisabled{User: u, By: user.ByApplication, Disabled: true}
 	}
@@ -132,6 +136,7 @@ func TestLaterRevocations(t *testing.T) {
 	s.pass(time.Hour)
 	do(factor("root", "new"), factor("careful", "kept", "unused"), user.ReplaceFactors{User: "twice"}, factor("guest", "first"),
 		user.SetFactorPolicy{Policy: user.RequireAdmins})
+	do(conv.RevokeWebhook{Conv: "club", Actor: "abe", ID: "010000000000"})
 	do(webhook.Delete{Name: "former-vendor"}, webhook.Rotate{Name: "rotated", Secret: "new"},
 		user.SetRecord{Roster: roster, Record: records[0]}, user.SetActive{User: "corp:off", Stamp: 1},
 		user.SetRecord{Roster: roster, Record: records[1], Remove: true}, user.ChangeGroup{Roster: roster, ID: team, Remove: []chat.ClientID{records[2].ID}},

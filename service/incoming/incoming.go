@@ -26,6 +26,7 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/usergroup"
 	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
 )
 
 const (
@@ -56,13 +57,14 @@ type Deps struct {
 
 // Service manages incoming webhooks and posts their messages. It is safe for concurrent use.
 type Service struct {
-	deps Deps
-	rate *ratelimit.Rate
+	deps    Deps
+	rate    *ratelimit.Rate
+	notices *ratelimit.Rate // limits the attempts of [Service.reportRejected]
 }
 
 // New returns a Service.
 func New(deps Deps) *Service {
-	return &Service{deps: deps, rate: ratelimit.New(messagesPerSecond, time.Second, messagesBurst)}
+	return &Service{deps: deps, rate: ratelimit.New(messagesPerSecond, time.Second, messagesBurst), notices: ratelimit.New(1, time.Minute, 1)}
 }
 
 // cluster returns the cluster ID, or an error if the cluster does not support incoming webhooks.
@@ -77,8 +79,7 @@ func (s *Service) cluster() (string, error) {
 	return id, nil
 }
 
-// hashOf returns the stored hash of a secret. A restored cluster has a new ID, so a restore cannot revive a URL that was revoked after
-// the backup was made.
+// hashOf returns the stored hash of a secret. It includes the ID of the cluster in which the webhook was created.
 func hashOf(cluster, secret string) chat.Hash { return sha256.Sum256([]byte(cluster + " " + secret)) }
 
 // Create creates a webhook. A retry with the same key returns the same webhook.
@@ -124,7 +125,7 @@ func (s *Service) List(ctx context.Context, who *auth.Principal, id chat.ConvID)
 
 func (s *Service) describe(w *rows.Webhook, cluster string) chat.IncomingWebhook {
 	state := chat.WebhookActive
-	if w.Cluster != cluster {
+	if !w.ValidIn(cluster) {
 		state = chat.WebhookRestored
 	} else if w.CreatorRemoved || s.creatorDisabled(w) {
 		state = chat.WebhookCreatorRemoved
@@ -158,6 +159,12 @@ func (s *Service) TakeOver(ctx context.Context, who *auth.Principal, device chat
 	}
 	if err != nil {
 		return err
+	}
+	if tooOld := s.deps.Backend.Level().Require(fsm.Level8, op, "resuming an incoming webhook after a restore"); tooOld != nil {
+		list, _ := s.List(ctx, who, id) // the state machine rejects the request too, but cannot name the remedy
+		if slices.ContainsFunc(list, func(w chat.IncomingWebhook) bool { return w.ID == webhook && w.State == chat.WebhookRestored }) {
+			return tooOld
+		}
 	}
 	return errorOf(propose(ctx, s.deps.Backend, id, conv.TakeOverWebhook{
 		Conv: id, Actor: who.User, Device: device, ClientID: key, ID: webhook, Cluster: cluster, Session: who.Epoch, App: who.IsApp(),
@@ -254,6 +261,7 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 	if cmd.Groups, err = s.deps.UserGroups.Expand(ctx, &auth.Principal{User: webhook.Sender()}, r.Conv, cmd.Mentions); err != nil {
 		return err
 	}
+	s.escalate(ctx, &cmd)
 	res, err := propose(ctx, s.deps.Backend, r.Conv, cmd)
 	return errorOf(verdict.Explain(res), err)
 }
@@ -273,16 +281,43 @@ func (s *Service) authenticate(ctx context.Context, id chat.ConvID, secret strin
 	if err != nil {
 		return w, err
 	}
-	if w, err = read(ctx, s.deps.Backend, reads.WebhookQuery{Conv: id, Hash: hashOf(cluster, secret)}); err != nil {
+	if w, err = s.find(ctx, id, cluster, secret); err != nil {
 		return w, err
 	}
-	if w.Revoked() || s.creatorDisabled(&w) || chat.CodeOf(s.deps.Live(auth.Principal{User: w.Sender()})) == chat.Unauthenticated {
+	switch {
+	case w.Revoked() || chat.CodeOf(s.deps.Live(auth.Principal{User: w.Sender()})) == chat.Unauthenticated:
+		return w, ErrRevoked
+	case !w.ValidIn(cluster):
+		s.reportRejected(ctx, id, &w, restoredNotice)
+		return w, ErrRevoked
+	case s.creatorDisabled(&w):
+		if w.ByApp { // no job stops it, because its creator need not be a member
+			s.reportRejected(ctx, id, &w, conv.WebhookStopNotice)
+		}
 		return w, ErrRevoked
 	}
 	if delay := s.rate.Take(string(w.Hash[:])); delay > 0 {
 		return w, session.RetryAfter(chat.RateLimited, "too many messages from this webhook; the rate limit is "+s.rate.String(), delay)
 	}
 	return w, nil
+}
+
+// find returns the webhook that has the given secret, even if it was created before a restore.
+func (s *Service) find(ctx context.Context, id chat.ConvID, cluster, secret string) (rows.Webhook, error) {
+	w, missing := read(ctx, s.deps.Backend, reads.WebhookQuery{Conv: id, Hash: hashOf(cluster, secret)})
+	if chat.CodeOf(missing) != chat.NotFound {
+		return w, missing
+	}
+	all, err := read(ctx, s.deps.Backend, reads.WebhooksQuery{Conv: id, User: reads.App})
+	if err != nil && wire.FaultOf(chat.CodeOf(err)).Retry { // any other error would reveal whether the conversation exists
+		return w, err
+	}
+	for _, old := range all {
+		if old.Hash == hashOf(old.Cluster, secret) {
+			return old, nil
+		}
+	}
+	return w, missing
 }
 
 // clientID returns the ID of a message. Without an idempotency key every request is a new message, because a repeated alert can be

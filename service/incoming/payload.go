@@ -18,7 +18,7 @@ import (
 // Errors that have their own names in Slack's API.
 var (
 	ErrNoText  = chat.E(op, chat.Invalid, "the message is empty: set text, attachments or blocks", nil)
-	ErrRevoked = chat.E(op, chat.NotFound, "this webhook has been revoked: ask an admin of the conversation to take it over, or for a new URL", nil)
+	ErrRevoked = chat.E(op, chat.NotFound, "this webhook has been stopped or revoked: ask an admin of the conversation to take it over, or for a new URL", nil)
 )
 
 var errPayload = chat.E(op, chat.Invalid,

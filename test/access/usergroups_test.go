@@ -99,9 +99,44 @@ func TestUserGroupMentions(t *testing.T) {
 	w.must("ann", "POST", "/v1/scheduled", `{"kind":"message","conv":"project","text":"later","mentions":["support"],"due_ms":%d}`, due)
 	wait.True(t, "the scheduled message mentions bob", func() bool { return strings.Contains(w.must("bob", "GET", "/v1/mentions", ""), "later") })
 
-	w.must("tom", "POST", projectPath+"/members", `{"changes":[{"user":"support","role":"writer"}]}`)
+	for _, name := range []string{"support", "@Support"} {
+		w.expect(400, "is_user_group", "tom", "POST", projectPath+"/members", `{"changes":[{"user":%q,"role":"writer"}]}`, name)
+		w.expect(400, "is_user_group", "tom", "POST", "/v1/conversations", `{"conv":"new","kind":"group","members":[{"user":%q,"role":"writer"}]}`, name)
+		w.expect(400, "is_user_group", "tom", "POST", "/v1/conversations", `{"kind":"direct","to":%q}`, name)
+		w.expect(400, "is_user_group", "root", "POST", userGroupsAdmin, `{"handle":"outer","add":[%q]}`, name)
+		exchange(fmt.Sprintf(`{"type":"send","ref":10,"to":%q,"id":%q,"text":"hi"}`, name, newID()), "is_user_group")
+	}
+	w.must(appUser, "POST", projectPath+"/members", `{"changes":[{"user":"support","role":"writer"}]}`)
+	w.postToProject("ann", `{"text":"unclaimed","mentions":["support"]}`)
+	w.expectMentioned("unclaimed", "tom", "bob")
+	w.must("support", "PUT", "/v1/profile", `{"name":"Sue Port"}`)
 	w.postToProject("ann", `{"text":"namesake","mentions":["support"]}`)
 	w.expectMentioned("namesake")
+}
+
+func TestAlertsReachSomeoneAfterPeopleHaveLeft(t *testing.T) {
+	t.Parallel()
+	w := newSupportWorkspace(t)
+	var hook chat.IncomingWebhook
+	if err := json.Unmarshal([]byte(w.must("tom", "POST", projectPath+"/incoming", `{"name":"CI"}`)), &hook); err != nil {
+		t.Fatal(err)
+	}
+	w.must("tom", "POST", projectPath+"/members", `{"changes":[{"user":"eve","role":"admin"}]}`)
+	w.must("root", "POST", "/v1/admin/users/disable", `{"user":"eve","disabled":true}`)
+	w.expect(200, `"present_count":1,"absent_count":0`, "tom", "GET", projectPath+"/user-groups/support", "")
+	for _, path := range []string{"/v1/user-groups", "/v1/user-groups/support"} {
+		wait.True(t, path+" omits eve", func() bool { return strings.Contains(w.must("tom", "GET", path, ""), `"member_count":2`) })
+	}
+
+	w.must("root", "PATCH", userGroupsAdmin+"/support", `{"remove":["tom","ann"]}`)
+	for _, name := range []string{"support", "eve"} {
+		w.must("", "POST", hook.Path, `{"text":"for-%s <@%s>"}`, name, name)
+		w.expect(200, "for-"+name, "tom", "GET", "/v1/mentions", "")
+	}
+
+	w.must("root", "POST", "/v1/admin/users/disable", `{"user":"tom","disabled":true}`)
+	wait.True(t, "a writer is told", func() bool { return strings.Contains(w.must("bob", "GET", "/v1/mentions", ""), "no longer delivers") })
+	w.expect(200, `"hits":[]`, "gil", "GET", "/v1/mentions", "")
 }
 
 func TestUserGroupsRespectGuestsAndPermissions(t *testing.T) {
@@ -159,6 +194,7 @@ func TestUserGroupAdministration(t *testing.T) {
 		w.expect(409, "handle_taken", "root", "PATCH", userGroupsAdmin+"/on-call.eu", `{"handle":%q}`, handle)
 	}
 	w.expect(409, "username_taken", "root", "POST", "/v1/admin/users", `{"user":"support","password":"correct horse"}`)
+	w.expect(409, "username_taken", "root", "POST", "/v1/admin/users", `{"user":"support","bot":true}`)
 
 	var admins sync.WaitGroup
 	for i := range 20 {

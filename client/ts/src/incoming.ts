@@ -20,7 +20,7 @@ export interface IncomingWebhook {
   by: string;
   /** When it was created, in Unix milliseconds. */
   time: number;
-  /** A webhook stops when its creator is no longer an admin, until another one takes it over. A restore from a backup stops it permanently. */
+  /** A webhook stops when its creator is no longer an admin or the server is restored from a backup, until an admin takes it over. */
   state: "active" | "creator_removed" | "restored";
 }
 

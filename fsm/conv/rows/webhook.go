@@ -1,6 +1,7 @@
 package rows
 
 import (
+	"cmp"
 	"encoding/hex"
 	"unicode/utf8"
 
@@ -14,7 +15,8 @@ const KindWebhook byte = 0x2b
 // Webhook is the row of an incoming webhook.
 type Webhook struct {
 	Hash      chat.Hash // of the secret; see package service/incoming
-	Cluster   string    // the ID of the cluster that the secret is valid for
+	Cluster   string    // the ID of the cluster in which it was created, which is part of the hash
+	ResumedIn string    // the ID of the restored cluster in which an admin last took it over; feature level 8
 	Name      string
 	By        chat.UserID // the creator, or the admin who took it over
 	CreatedMS int64
@@ -37,6 +39,9 @@ func (w *Webhook) Sender() chat.UserID { return chat.WebhookSender(w.ID(), w.Nam
 // Revoked reports whether the webhook no longer accepts messages.
 func (w *Webhook) Revoked() bool { return w.CreatorRemoved || w.DeletedMS != 0 }
 
+// ValidIn reports whether the webhook was created or resumed in a cluster. Each restore gives the cluster a new ID.
+func (w *Webhook) ValidIn(cluster string) bool { return cmp.Or(w.ResumedIn, w.Cluster) == cluster }
+
 // Walk encodes or decodes the row.
 func (w *Webhook) Walk(c *flat.Codec) {
 	c.Fixed(w.Hash[:])
@@ -45,11 +50,16 @@ func (w *Webhook) Walk(c *flat.Codec) {
 	flat.Str8(c, &w.By)
 	flat.Uint(c, &w.CreatedMS)
 	hasSession := w.Session != 0 // a flag, because rows are also sent in lists
-	c.Flags(&w.ByApp, &w.CreatorRemoved, &hasSession)
+	resumed := w.ResumedIn != ""
+	c.Flags(&w.ByApp, &w.CreatorRemoved, &hasSession, &resumed)
 	flat.Uint(c, &w.DeletedMS)
 	if hasSession {
 		flat.Uint(c, &w.Session)
 		c.Require(w.Session != 0)
+	}
+	if resumed {
+		flat.Str8(c, &w.ResumedIn)
+		c.Require(w.ResumedIn != "")
 	}
 }
 

@@ -164,6 +164,7 @@ func TestWebhookTakeover(t *testing.T) {
 
 	ann.visit(n.URL() + "/c/ops/info")
 	call[string](ann, "says", ".system", "stopped because its creator lost access")
+	call[string](ann, "says", ".msg", "no longer delivers messages")
 	call[bool](ann, "press", ".rowb", "Incoming webhooks")
 	call[string](ann, "says", ".webhooks li", "Stopped working")
 	inspect(ann, "a stopped webhook")

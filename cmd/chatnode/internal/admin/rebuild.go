@@ -58,9 +58,10 @@ func (a *app) writeRebuilt(cmd *cobra.Command, r *rebuild.Report) error {
 		fmt.Fprintf(a.Stdout, "  missing: a file attached to message %d in %s\n", f.Seq, cli.OneLine(string(f.Conv)))
 	}
 	return a.Printf(`all users must sign in again, and bots need new API keys
+incoming webhooks are stopped; from feature level 8, an admin of the conversation can resume each at its old URL by taking it over
 start node %s (data directory %s) to create cluster %s:
   %s
-email, push notifications and webhooks are paused; unless this is a restore test, start every node and front-end with --push-resume %s
+email, push notifications and outgoing webhooks are paused; unless this is a restore test, start every node and front-end with --push-resume %s
 `, r.Node, humanize.Printable(r.DataDir), r.Cluster, start, r.Cluster)
 }
 

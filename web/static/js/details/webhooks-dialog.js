@@ -47,7 +47,7 @@ export function WebhooksDialog({ model, room, onClose }) {
   };
   const takeOver = () => takeOverIncomingWebhook(model.client, room.id, taking.id).then(load);
   const mayTakeOver = (/** @type {{state: string, by: string}} */ { state, by }) =>
-    model.has("webhook_takeover") && (state === "creator_removed" || (state === "active" && by !== model.me));
+    model.has("webhook_takeover") && (state !== "active" || by !== model.me);
   const row = (webhook) => html`<li key=${webhook.id}>
     <span class="grow"><b dir="auto" translate="no">${webhook.name}</b>
       <small class="soft">${stopped[webhook.state] ?? t("webhooks.managedBy", { name: model.people.name(webhook.by) })}</small></span>
