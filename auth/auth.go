@@ -203,7 +203,7 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	}
 	if p.Guest && p.Epoch == 0 && v.Confine != nil {
 		switch err := v.Confine(context.Background(), p.User); {
-		case chat.CodeOf(err) == chat.Invalid: // the cluster has no guests yet
+		case chat.CodeOf(err) == chat.Invalid, chat.CodeOf(err) == chat.Busy: // the cluster has no guests yet, or this one may have a member's channels
 			return Principal{}, v.refuse(now, err)
 		case chat.CodeOf(err) == chat.Conflict: // an administrative role prevents it, but may end before the token does
 			p.Guest = false

@@ -127,8 +127,8 @@ func Routes(d Deps) []api.Route {
 		a.read("users/import", authz.Role(auth.RoleApp), a.importedAccounts),
 		a.post("invitations", authz.FullAdmin, http.StatusCreated, a.invite),
 		a.post("invitations/email", authz.FullAdmin, http.StatusOK, a.inviteByEmail),
-		a.post("users/link-sso", authz.FullAdmin, http.StatusOK, a.linkUsers),
-		a.post("users/unlink-sso", authz.FullAdmin, http.StatusOK, a.unlinkUsers),
+		a.post("users/link-sso", authz.FullAdmin, http.StatusOK, a.recent(a.linkUsers)),
+		a.post("users/unlink-sso", authz.FullAdmin, http.StatusOK, a.recent(a.unlinkUsers)),
 		a.read("scim/groups", authz.Role(auth.RoleRead|auth.RoleApp), a.scimGroups),
 		a.post("scim/map", authz.Role(auth.RoleApp), http.StatusOK, a.onMapping((*account.Roster).MapGroup)), // a mapping gives access to content
 		a.post("scim/unmap", authz.Role(auth.RoleApp), http.StatusOK, a.onMapping((*account.Roster).UnmapGroup)),

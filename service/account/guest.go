@@ -67,13 +67,13 @@ func (s *Provisioning) Confine(ctx context.Context, u chat.UserID) error {
 }
 
 // ConfineBearer is the Confine function of [auth.Verifier]. After most errors, that treats the token as a guest's, which is not enough for
-// a user who may still be in the default channels. The code [chat.Invalid] makes it reject the token.
+// a user who may still be in the default channels. The code [chat.Busy] makes it reject the request.
 func (s *Provisioning) ConfineBearer(ctx context.Context, u chat.UserID) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeWait)
 	defer cancel()
 	err := s.Confine(ctx, u)
 	if errors.Is(err, errKeepsDefaults) {
-		return chat.E("authenticate", chat.Invalid, errKeepsDefaults.Error(), err)
+		return chat.E("authenticate", chat.Busy, errKeepsDefaults.Error(), err)
 	}
 	return err
 }

@@ -36,6 +36,8 @@ const (
 	FactorRemoved         = "factor_removed"
 	FactorsReset          = "factors_reset"
 	RecoveryCodesReplaced = "recovery_codes_replaced"
+	SSOLinked             = "sso_linked"
+	SSOUnlinked           = "sso_unlinked"
 )
 
 // The methods of signing in.

@@ -137,6 +137,8 @@ func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 	}
 	if !holder.Exists {
 		s.deps.Log.InfoContext(ctx, "linked an account to an identity", "user", c.User, "identity", c.Identity)
+		s.signIn.Record(ctx, c.User, Event{Name: SSOLinked})
+		s.mail.AlertUser(ctx, c.User, ssoLinked)
 	}
 	return s.replaceDuplicate(ctx, c.Identity, c.User)
 }
@@ -201,6 +203,9 @@ func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	}
 	_, err = s.do(ctx, opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
 	s.access.ended(a.User, err)
+	if err == nil && identity != "" {
+		s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
+	}
 	return err
 }
 

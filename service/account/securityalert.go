@@ -20,6 +20,7 @@ const (
 	recoveryCodeUsed      Alert = "mail.factorCodeUsed"
 	recoveryCodesReplaced Alert = "mail.factorCodesReplaced"
 	passwordChanged       Alert = "mail.passwordChanged"
+	ssoLinked             Alert = "mail.ssoLinked"
 )
 
 // AlertUser emails a user's verified addresses in the background.

@@ -9,8 +9,8 @@ import (
 	"unicode"
 )
 
-// A condition that silently never matches can make every contractor a member. The parsers here therefore accept what has one meaning, and
-// reject the rest.
+// A condition that silently never matches can make every contractor a member. The parser therefore accepts what has one meaning, and
+// rejects the rest.
 
 const quotes = `"'“”„‘’`
 
@@ -52,19 +52,15 @@ func parseConditions(setting string, list []string) (map[string][]string, error)
 
 var errSplitLDAP = errors.New(`is part of an LDAP name that was split at its commas: put the whole list item in quotes, as in ["…,OU=b"]`)
 
-// ParseGroups parses a list of group names.
-func ParseGroups(setting string, list []string) (all []string, err error) {
+// GroupNames parses a list of groups that grant access. An ambiguous item is taken literally, as in [Config.Required].
+func GroupNames(list []string) []string {
+	all := slices.Clone(list)
 	for i, item := range list {
-		name, err := parseValue(item)
-		if i > 0 && !strings.HasPrefix(strings.ToLower(name), "cn=") && !strings.Contains(name, ",") && ldapName.MatchString(all[i-1]+","+name) {
-			err = errSplitLDAP
+		if name, err := parseValue(item); err == nil {
+			all[i] = name
 		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %q %w", setting, item, err)
-		}
-		all = append(all, name)
 	}
-	return all, nil
+	return all
 }
 
 func parseValue(text string) (string, error) {

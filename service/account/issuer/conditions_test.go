@@ -32,7 +32,7 @@ func TestConditionsWorkOrAreRejected(t *testing.T) {
 			c := issuer.Config{Issuer: "https://id.example.org", Require: list, GuestClaims: list}
 			got := "neither"
 			switch guest, _ := c.Guests().Match(claims); {
-			case len(c.Validate(issuer.Environment{SSO: true})) == 2:
+			case len(c.Validate(issuer.Environment{SSO: true})) > 0:
 				got = "rejected"
 			case c.Required().Admit(claims) == nil:
 				got = map[bool]string{true: "both", false: "require"}[guest]
@@ -46,15 +46,19 @@ func TestConditionsWorkOrAreRejected(t *testing.T) {
 	}
 }
 
-func TestGroupNames(t *testing.T) {
+func TestAmbiguousGrantsAreLiteral(t *testing.T) {
 	t.Parallel()
-	got, err := issuer.ParseGroups("admin_groups", []string{" it ", `"a, b"`, "CN=a,OU=b", "CN=c,OU=b"})
-	if err != nil || !slices.Equal(got, []string{"it", "a, b", "CN=a,OU=b", "CN=c,OU=b"}) {
-		t.Errorf("got %q, %v", got, err)
+	got := issuer.GroupNames([]string{" it ", `"a, b"`, "CN=a,OU=b", "it, ops", "*"})
+	if !slices.Equal(got, []string{"it", "a, b", "CN=a,OU=b", "it, ops", "*"}) {
+		t.Errorf("got %q", got)
 	}
-	for _, list := range [][]string{{"it, ops"}, {""}, {"CN=a", "OU=b"}} {
-		if _, err := issuer.ParseGroups("admin_groups", list); err == nil {
-			t.Errorf("%q is accepted", list)
+	c := issuer.Config{Issuer: "https://id.example.org", Require: []string{"groups=Sales, EMEA"}}
+	if errs := c.Validate(issuer.Environment{SSO: true}); len(errs) > 0 {
+		t.Fatal(errs)
+	}
+	for group, want := range map[string]bool{"Sales, EMEA": true, "Sales": false} {
+		if err := c.Required().Admit(oidc.Claims{"groups": []any{group}}); (err == nil) != want {
+			t.Errorf("a member of %q: got %v, want admitted = %t", group, err, want)
 		}
 	}
 }

@@ -49,9 +49,13 @@ func (c Config) String() string { return c.Issuer }
 // Claim returns the name of the claim that identifies a user.
 func (c Config) Claim() string { return cmp.Or(c.UserClaim, "sub") }
 
-// Required returns the conditions of the setting `require`, which must be valid.
+// Required returns the conditions of the setting `require`, which must be valid. An ambiguous list is taken literally: released
+// configurations may rely on that, and a condition that never matches admits nobody.
 func (c Config) Required() oidc.Required {
-	required, _ := parseConditions("require", c.Require)
+	required, err := parseConditions("require", c.Require)
+	if err != nil {
+		required, _ = ParsePairs("require", c.Require)
+	}
 	return required
 }
 
@@ -113,7 +117,7 @@ func (c Config) Validate(env Environment) (errs []error) {
 	case slices.ContainsFunc(earlier, func(other Config) bool { return other.Prefix == c.Prefix }):
 		fail("prefix: %s is already used by another issuer: each issuer needs a unique prefix", c.Prefix)
 	}
-	if _, err := parseConditions("require", c.Require); err != nil {
+	if _, err := ParsePairs("require", c.Require); err != nil {
 		errs = append(errs, err)
 	}
 	if _, err := parseConditions("guest_claims", c.GuestClaims); err != nil {

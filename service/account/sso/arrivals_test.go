@@ -46,8 +46,9 @@ var arrivalOps = []struct {
 	{"new subject", 3, (*arrival).recreate},
 	{"import for passwords", 1, func(a *arrival) { a.importAs("pat", false) }},
 	{"import of a guest for passwords", 1, func(a *arrival) { a.importAs("pat", true) }},
-	{"import for SSO", 1, func(a *arrival) { a.importAs(a.user, false) }},
-	{"import of a guest for SSO", 1, func(a *arrival) { a.importAs(a.user, true) }},
+	{"import for SSO", 1, func(a *arrival) { a.importAs(a.identity(), false) }},
+	{"import of a guest for SSO", 1, func(a *arrival) { a.importAs(a.identity(), true) }},
+	{"link to an imported guest", 2, (*arrival).link},
 	{"conversion", 1, (*arrival).convert},
 	{"sign-in", 2, func(a *arrival) { a.enter("", false) }},
 	{"sign-in with the claim", 1, func(a *arrival) { a.enter("", true) }},
@@ -232,8 +233,8 @@ func (a *arrival) recreate() {
 }
 
 func (a *arrival) importAs(u chat.UserID, asGuest bool) {
-	ctx, forSSO := a.t.Context(), u == a.user
-	if !forSSO && a.imported {
+	ctx, forSSO := a.t.Context(), u == a.identity()
+	if !forSSO && a.imported || a.user != a.identity() {
 		return
 	}
 	a.imported = a.imported || !forSSO
@@ -245,6 +246,23 @@ func (a *arrival) importAs(u chat.UserID, asGuest bool) {
 		_, err = a.accounts.Import(ctx, person, account.ImportOptions{})
 	}
 	a.suggested = a.suggested || err == nil && asGuest && !a.crashed && (forSSO || a.subject == "p")
+}
+
+func (a *arrival) identity() chat.UserID { return chat.UserID("staff:" + a.subject) }
+
+// link moves the subject to the account pat, which is imported as a guest unless it exists. The operator repeats the command after a crash.
+func (a *arrival) link() {
+	a.importAs("pat", true)
+	var got account.LinkResult
+	for range 2 {
+		target, options := account.LinkTarget{User: "pat", To: string(a.identity())}, account.LinkOptions{Prefix: "staff:", Replace: true}
+		got, _ = a.accounts.LinkAccount(a.t.Context(), auth.Principal{}, target, options)
+		a.cluster.set(func() { a.cluster.crashIn = 0 })
+	}
+	if got.State != account.LinkSkipped && a.user != "pat" {
+		a.user = "pat"
+		a.standing = standing{subject: a.subject, user: a.user, record: a.record, stated: a.isGuest(), vouched: a.vouched, early: a.inGeneral()}
+	}
 }
 
 func (a *arrival) convert() {
@@ -280,7 +298,7 @@ func (a *arrival) useToken() {
 	case err == nil:
 		a.arrived = true
 		a.stated = true
-	case chat.CodeOf(err) != chat.Invalid && !a.arrived && a.inGeneral():
+	case chat.CodeOf(err) != chat.Busy && !a.arrived && a.inGeneral():
 		a.fail("a guest's token is accepted during a failure, and can read the default channel")
 	}
 }

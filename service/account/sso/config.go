@@ -57,9 +57,6 @@ func (c Config) Validate(i issuer.Config, insecure bool) (errs []error) {
 	if _, err := issuer.ParsePairs("parameters", c.Parameters); err != nil {
 		errs = append(errs, err)
 	}
-	if _, err := issuer.ParseGroups("admin_groups", c.AdminGroups); err != nil {
-		errs = append(errs, err)
-	}
 	if !c.Enabled() {
 		if c.Name+c.ClientSecretFile+c.PublicURL+c.GroupsClaim != "" || len(c.Scopes)+len(c.Parameters)+len(c.AdminGroups) > 0 ||
 			c.CheckEvery != 0 || c.UnconfirmedTimeout != 0 {
@@ -100,7 +97,7 @@ func (c Config) Validate(i issuer.Config, insecure bool) (errs []error) {
 // NewProvider returns the identity provider that a valid configuration describes. The client secret is reloaded when its file changes.
 func NewProvider(c Config, i issuer.Config, keys auth.Keys, deps issuer.Deps) (Provider, error) {
 	parameters, _ := issuer.ParsePairs("parameters", c.Parameters) // already validated
-	adminGroups, _ := issuer.ParseGroups("admin_groups", c.AdminGroups)
+	adminGroups := issuer.GroupNames(c.AdminGroups)
 	required, checkEvery := i.Required(), checkEveryDefault
 	if i.Issuer == oidc.Apple {
 		checkEvery = checkEveryMax

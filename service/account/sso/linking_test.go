@@ -110,6 +110,11 @@ func TestOnlyApprovedAndVerifiedAddressLinks(t *testing.T) {
 	m.checkUntil("the provider's removal signs lee out", func() bool { return m.sessions("lee") == 0 })
 	m.unlinkLee()
 	m.failsWith(chat.Unauthenticated, m.withPassword())
+	for _, event := range []string{account.SSOLinked, account.SSOUnlinked} {
+		if n := strings.Count(m.logged(), "event="+event); n != 1 {
+			t.Errorf("the history has %s %d times, want once", event, n)
+		}
+	}
 }
 
 // issuerTokens accepts any text as a provider's token for that user.

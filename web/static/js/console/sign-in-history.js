@@ -23,6 +23,8 @@ const labels = {
   factor_removed: t("consoleHistory.factorRemoved"),
   factors_reset: t("consoleHistory.factorsReset"),
   recovery_codes_replaced: t("consoleHistory.codesReplaced"),
+  sso_linked: t("consoleHistory.ssoLinked"),
+  sso_unlinked: t("consoleHistory.ssoUnlinked"),
 
   password: t("common.password"),
   link: t("consoleUsers.link"),
