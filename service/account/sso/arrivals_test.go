@@ -253,7 +253,7 @@ func (a *arrival) identity() chat.UserID { return chat.UserID("staff:" + a.subje
 // link moves the subject to the account pat, which is imported as a guest unless it exists. The operator repeats the command after a crash.
 func (a *arrival) link() {
 	a.importAs("pat", true)
-	var got account.LinkResult
+	var got account.LinkOutcome
 	for range 2 {
 		target, options := account.LinkTarget{User: "pat", To: string(a.identity())}, account.LinkOptions{Prefix: "staff:", Replace: true}
 		got, _ = a.accounts.LinkAccount(a.t.Context(), auth.Principal{}, target, options)
