@@ -191,6 +191,11 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 			return Principal{}, v.refuse(now, refuse(err))
 		}
 		if err != nil { // the account may be a guest's, and the next request tries again
+			if p.Guest && v.Confine != nil {
+				if err := v.Confine(context.Background(), p.User); chat.CodeOf(err) == chat.Busy {
+					return Principal{}, v.refuse(now, err)
+				}
+			}
 			p, err = v.Recheck(p)
 			p.Provisional = p.Provisional || !p.Guest
 			p.Guest = true

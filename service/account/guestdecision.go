@@ -135,7 +135,7 @@ var errKeepsDefaults = errors.New("cannot remove a new guest from the default ch
 // those channels. A user who has signed in could read them already, and is converted even if it fails.
 func (s *Provisioning) withdrawDefaults(ctx context.Context, m *user.Mailbox) error {
 	a := &m.Account
-	neverQueued := m.Unused() && a.Request.IsZero()
+	neverQueued := m.Unused() && a.Request.IsZero() && a.Revocations == 0 // an unlinked account only looks unused
 	if s.deps.WithdrawDefaults == nil || neverQueued || a.Flags&(user.Admin|user.Roles|user.Bot|user.Deleted) != 0 {
 		return nil
 	}

@@ -87,10 +87,11 @@ func (s *Provisioning) checkIdentity(ctx context.Context, u, identity chat.UserI
 	return duplicate.Exists, err
 }
 
-// checkRolesKept returns an error if an operator has given a duplicate a role that u lacks. It may be the last administrator.
+// checkRolesKept returns an error if an operator has given a duplicate a role that u lacks. It may be the last administrator. Nor does a
+// guest become a member through an account that nobody has used.
 func (s *Provisioning) checkRolesKept(ctx context.Context, u chat.UserID, duplicate *user.Account) error {
 	roles := duplicate.Flags & (user.Admin | user.Roles)
-	if roles == 0 {
+	if roles == 0 && duplicate.Flags&user.Guest == 0 {
 		return nil
 	}
 	described, describedErr := s.directory.Identity(ctx, duplicate.User)
@@ -98,6 +99,9 @@ func (s *Provisioning) checkRolesKept(ctx context.Context, u chat.UserID, duplic
 		roles &^= user.Admin
 	}
 	known, err := s.account(ctx, u)
+	if err == nil && known.Epoch == 0 && duplicate.Flags&^known.Flags&user.Guest != 0 {
+		return cannotLink("%s is a guest and %s is not; convert one of them first", duplicate.User, u)
+	}
 	if err = errors.Join(describedErr, err); err != nil || known.Flags&user.Admin != 0 || roles&^known.Flags == 0 {
 		return err
 	}
@@ -120,10 +124,16 @@ func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 	if err != nil {
 		return err
 	}
+	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller avoid the record
 	if _, err = s.do(ctx, opLink, string(c.User), c); c.Identity == "" {
 		return err
 	}
 	s.access.ended(c.User, err)
+	if err == nil && !holder.Exists {
+		s.deps.Log.InfoContext(ctx, "linked an account to an identity", "user", c.User, "identity", c.Identity)
+		s.signIn.Record(ctx, c.User, Event{Name: SSOLinked})
+		s.mail.AlertUser(ctx, c.User, ssoLinked)
+	}
 	if err == nil { // a concurrent request may have taken the claim for a leftover
 		err = s.noteHandle(ctx, opLink, wanted.Handle(), c.User)
 	}
@@ -134,11 +144,6 @@ func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 	}
 	if err != nil {
 		return err
-	}
-	if !holder.Exists {
-		s.deps.Log.InfoContext(ctx, "linked an account to an identity", "user", c.User, "identity", c.Identity)
-		s.signIn.Record(ctx, c.User, Event{Name: SSOLinked})
-		s.mail.AlertUser(ctx, c.User, ssoLinked)
 	}
 	return s.replaceDuplicate(ctx, c.Identity, c.User)
 }
@@ -201,7 +206,7 @@ func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.do(ctx, opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
+	_, err = s.do(context.WithoutCancel(ctx), opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
 	s.access.ended(a.User, err)
 	if err == nil && identity != "" {
 		s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})

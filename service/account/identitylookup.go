@@ -83,14 +83,14 @@ func (s *Provisioning) AccountForSignIn(ctx context.Context, prefix string, iden
 
 // FollowLink must precede [Roster.Set]. It points a new or active record at the account of its identity, like [Provisioning.AccountForSignIn].
 // A deactivation does not wait for that lookup.
-func (r *Roster) FollowLink(ctx context.Context, prefix string, l *user.Record) error {
+func (r *Roster) FollowLink(ctx context.Context, l *user.Record) error {
 	if !l.Active && l.Stamp != 0 {
 		return nil
 	}
 	identity := l.ProviderID()
 	u, err := r.s.access.AccountOf(ctx, identity)
 	if err == nil && u == identity && l.Active {
-		u, err = r.s.completeApproval(ctx, prefix, identity, l.Address, func() error { return r.checkRecord(ctx, l) })
+		u, err = r.s.completeApproval(ctx, r.prefix(), identity, l.Address, func() error { return r.checkRecord(ctx, l) })
 	}
 	l.SetAccount(u)
 	return err
@@ -120,6 +120,19 @@ func (s *Provisioning) completeApproval(ctx context.Context, prefix string, iden
 	}
 	s.deps.Log.WarnContext(ctx, "an identity was not linked to the account that awaits it", "user", waiting.User, "identity", identity, "reason", err)
 	return s.access.AccountOf(ctx, identity)
+}
+
+// WithdrawApproval keeps the account of someone who has left from being linked to the next owner of their address.
+func (r *Roster) WithdrawApproval(ctx context.Context, address string) error {
+	if address == "" || r.s.deps.Store.Level() < fsm.Level8 {
+		return nil
+	}
+	waiting, err := r.s.holderOf(ctx, user.IdentityLink{Awaits: r.prefix() + foldAddress(address)})
+	if err != nil || !waiting.Exists {
+		return err
+	}
+	r.s.deps.Log.WarnContext(ctx, "an account awaited an inactive SCIM user and keeps its password; disable it, or link it again later", "user", waiting.User)
+	return r.s.unlink(ctx, &waiting.Account)
 }
 
 // foldAddress converts an address to lowercase. It leaves characters that would become ASCII letters, such as the Kelvin sign, because

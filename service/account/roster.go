@@ -28,6 +28,8 @@ type Roster struct {
 // Roster returns the set of SCIM-provisioned users of one identity provider. The provider is identified by the prefix of its user IDs.
 func (s *Provisioning) Roster(prefix string) *Roster { return &Roster{s, user.RosterName(prefix)} }
 
+func (r *Roster) prefix() string { return strings.TrimPrefix(r.name, user.RosterName("")) }
+
 // Now returns the cluster time.
 func (r *Roster) Now() time.Time { return r.s.deps.Clock.Now() }
 
@@ -87,6 +89,11 @@ func (r *Roster) apply(ctx context.Context, o user.Order) error {
 	o.SetAccount(account)
 	if err := r.applyToAccount(ctx, o); err != nil {
 		return err
+	}
+	if !o.Active {
+		if err := r.WithdrawApproval(ctx, o.Address); err != nil {
+			return err
+		}
 	}
 	_, err := r.s.do(ctx, opRoster, r.name, done)
 	return err

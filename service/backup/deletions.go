@@ -39,8 +39,9 @@ type Deletions struct {
 	Revocations   int `json:"revocations"` // repeated commands that take access away
 
 	restored *Point
-	newest   *Point   // nil if the restore point is the latest one
-	ages     SlotAges // of the latest copies that were restored or compared so far
+	newest   *Point         // nil if the restore point is the latest one
+	ages     SlotAges       // of the latest copies that were restored or compared so far
+	claims   []func() error // of handles, which any Raft group's comparison may have to free first
 }
 
 // SlotAges has the [fsm.SlotOwnership.Age] of one copy of each slot.
@@ -101,6 +102,11 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, ag
 			continue
 		}
 		if err := d.repeatFrom(ctx, g+1, on, scratch, all); err != nil {
+			return err
+		}
+	}
+	for _, claim := range d.claims {
+		if err := claim(); err != nil {
 			return err
 		}
 	}

@@ -50,7 +50,9 @@ func (c *comparison) users() user.Comparison {
 		case user.FreeHandle:
 			return c.groupOf(h.Handle).revoke(what, cmd)
 		case user.ClaimHandle:
-			return c.groupOf(h.Handle).revoke(what, cmd)
+			group := c.groupOf(h.Handle)
+			c.claims = append(c.claims, func() error { return group.revoke(what, cmd) })
+			return nil
 		}
 		return c.revoke(what, cmd)
 	}

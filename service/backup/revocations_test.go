@@ -188,6 +188,47 @@ func TestLaterRevocations(t *testing.T) {
 	}
 }
 
+func TestRestoreKeepsCorrectedLinks(t *testing.T) {
+	s := newScene(t, 2, t.TempDir(), Options{Note: func(text string) { t.Errorf("note: %s", text) }})
+	handle := func(identity chat.UserID) string { return user.IdentityLink{Identity: identity}.Handle() }
+	link := func(u, identity chat.UserID) {
+		s.accept(user.ClaimHandle{Handle: handle(identity), User: u})
+		s.accept(user.LinkIdentity{SessionID: user.SessionID{User: u}, Identity: identity})
+	}
+	swapped := map[chat.UserID]chat.UserID{"ann": "corp:bob", "bob": "corp:ann"}
+	for u, identity := range swapped {
+		s.accept(user.Register{User: u})
+		link(u, identity)
+	}
+	s.full()
+	moment := s.Now()
+
+	s.pass(time.Hour)
+	for u, identity := range swapped {
+		s.accept(user.FreeHandle{Handle: handle(identity), User: u})
+		s.accept(user.UnlinkIdentity{User: u, Identity: identity})
+	}
+	for u := range swapped {
+		link(u, "corp:"+u)
+	}
+	s.increment()
+
+	pt, state := s.restore(moment)
+	restored := []*store.GroupState{must(state.Group(1)), must(state.Group(2))}
+	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), restored, new(SlotAges), store.LocalDisk(), t.TempDir()); err != nil {
+		t.Fatal(err)
+	}
+	for u := range swapped {
+		q := user.HandleQuery{Handle: handle("corp:" + u)}
+		g := s.GroupOf(q.Handle)
+		v := must(must(state.Group(g)).View())
+		defer v.Close()
+		if got := must(user.Answer(nil, v, uint32(g), must(q.Request()))); string(got) != string(u) {
+			t.Errorf("corp:%s signs in as %q", u, got)
+		}
+	}
+}
+
 // TestRestoreKeepsPersonalDataErased leaves out the data that only the new cluster's jobs remove, such as email addresses.
 func TestRestoreKeepsPersonalDataErased(t *testing.T) {
 	s := newScene(t, 1, t.TempDir(), Options{Note: func(text string) { t.Errorf("note: %s", text) }})

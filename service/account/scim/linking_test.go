@@ -83,3 +83,11 @@ func TestDeactivationFollowsAnInterruptedLink(t *testing.T) {
 		s.wantStatus("corp:ann", user.StatusRevoked)
 	}
 }
+
+func TestInactiveUserEndsTheApproval(t *testing.T) {
+	s := start(t, scim.ByUserName)
+	s.ok(s.linkLee())
+	s.add(`{"userName":"former","active":false,"emails":[{"value":"ann@example.org"}]}`)
+	s.patch(s.add(annWithAddress), deactivation) // the next owner of the address
+	s.wantStatus("lee", user.StatusMember)
+}

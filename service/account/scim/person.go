@@ -43,7 +43,7 @@ func (c *call) create() (object, error) {
 // store saves the record of a user. The argument `was` is the record's previous state, or the zero value for a new record.
 func (c *call) store(l *user.Record, was user.Standing) error {
 	ctx := c.r.Context()
-	if err := c.roster.FollowLink(ctx, c.provider.Prefix, l); err != nil {
+	if err := c.roster.FollowLink(ctx, l); err != nil {
 		return err
 	}
 	if was.ProviderID() == l.ProviderID() { // a link does not make it another person
@@ -189,6 +189,9 @@ func (p *person) remove() (object, error) {
 	l, err := p.find()
 	if err == nil {
 		err = p.roster.Remove(p.r.Context(), l.ID)
+	}
+	if err == nil {
+		err = p.roster.WithdrawApproval(p.r.Context(), l.Address)
 	}
 	if err == nil {
 		p.log.Info("deprovisioned a user through SCIM; the account was disabled", "user", l.User)

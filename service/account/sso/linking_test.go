@@ -168,6 +168,17 @@ func TestLinkReplacesDuplicateUntilUndone(t *testing.T) {
 	m.linkLee(false, account.LinkSkipped) // the match is not made again
 }
 
+func TestLinkDoesNotPromoteAGuest(t *testing.T) {
+	t.Parallel()
+	m, ctx := newMoving(t), t.Context()
+	m.succeeds(m.accounts.VouchAddress(ctx, "lee", "ann@example.org"))
+	m.becomes("ann", "staff:ann")
+	m.succeeds(m.accounts.SetGuest(ctx, "staff:ann", true))
+	m.linkLee(false, account.LinkSkipped)
+	m.succeeds(m.accounts.SetGuest(ctx, "lee", true))
+	m.linkLee(false, account.LinkDone)
+}
+
 func TestLinksOfPeopleWhoHaveLeft(t *testing.T) {
 	t.Parallel()
 	for _, linked := range []bool{false, true} {
