@@ -125,7 +125,8 @@ func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 		return err
 	}
 	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller avoid the record
-	if _, err = s.do(ctx, opLink, string(c.User), c); c.Identity == "" {
+	_, err = s.do(ctx, opLink, string(c.User), c)
+	if c.Identity == "" {
 		return err
 	}
 	s.access.ended(c.User, err)

@@ -24,7 +24,7 @@ var comparesRoles = map[string]string{
 	"service/backup/deletions.go":    "chooses a member in whose name to repeat a deletion",
 	"service/backup/revocations.go":  "finds demotions and the successor of an owner",
 	"service/session/succession.go":  "chooses a successor",
-	"service/account/guest.go":       "lists guests who are admins",
+	"node/admin/userlist.go":         "lists guests who are admins",
 	"service/session/deleted.go":     "recognizes a new owner",
 	"service/session/unfinalized.go": "finds former readers",
 }

@@ -313,7 +313,8 @@ func (a *arrival) onboardEarly(delayed bool) {
 func (a *arrival) onboard(o channels.Onboarding, delayed bool) {
 	a.cluster.set(func() { a.cluster.delays = delayed })
 	defer a.cluster.set(func() { a.cluster.delays = false })
-	if _, err := o.Job(leaderjob.Host{View: a.store.View}).Step(a.t.Context(), 1); !delayed && !a.crashed {
+	_, err := o.Job(leaderjob.Host{View: a.store.View}).Step(a.t.Context(), 1)
+	if !delayed && !a.crashed {
 		a.ok(err)
 	}
 }
