@@ -72,7 +72,7 @@ func (s *Provisioning) AccountForSignIn(ctx context.Context, prefix string, iden
 		return "", err
 	}
 	if u == identity {
-		return s.completeApproval(ctx, prefix, identity, address, func() error { return nil })
+		return s.completeApproval(ctx, prefix, identity, address, true, func() error { return nil })
 	}
 	known, err := s.account(ctx, u)
 	if err == nil && known.Linked.Identity == identity && known.Epoch == known.Linked.Epoch { // a failure may have interrupted the linking
@@ -89,15 +89,18 @@ func (r *Roster) FollowLink(ctx context.Context, l *user.Record) error {
 	}
 	identity := l.ProviderID()
 	u, err := r.s.access.AccountOf(ctx, identity)
-	if err == nil && u == identity && l.Active {
-		u, err = r.s.completeApproval(ctx, r.prefix(), identity, l.Address, func() error { return r.checkRecord(ctx, l) })
+	if err == nil && u == identity {
+		u, err = r.s.completeApproval(ctx, r.prefix(), identity, l.Address, l.Active, func() error { return r.checkRecord(ctx, l) })
 	}
 	l.SetAccount(u)
 	return err
 }
 
 // completeApproval links an identity to the account that awaits its address, provided that `check` succeeds. It returns the identity's account.
-func (s *Provisioning) completeApproval(ctx context.Context, prefix string, identity chat.UserID, address string, check func() error) (chat.UserID, error) {
+// The approval ends even if the identity cannot be linked, because it would otherwise pass to the next owner of the address.
+func (s *Provisioning) completeApproval(
+	ctx context.Context, prefix string, identity chat.UserID, address string, active bool, check func() error,
+) (chat.UserID, error) {
 	if address == "" || s.deps.Store.Level() < fsm.Level8 {
 		return identity, nil
 	}
@@ -112,27 +115,19 @@ func (s *Provisioning) completeApproval(ctx context.Context, prefix string, iden
 	if err := check(); err != nil {
 		return identity, err
 	}
-	if _, err = s.checkIdentity(ctx, waiting.User, identity, waiting.Linked.Replace); err == nil {
+	if !active {
+		err = cannotLink("the SCIM user is inactive")
+	} else if _, err = s.checkIdentity(ctx, waiting.User, identity, waiting.Linked.Replace); err == nil {
 		err = s.link(ctx, user.LinkIdentity{SessionID: user.SessionID{User: waiting.User}, Identity: identity, Awaits: awaits})
 	}
 	if chat.CodeOf(err) != chat.Conflict {
 		return waiting.User, err
 	}
-	s.deps.Log.WarnContext(ctx, "an identity was not linked to the account that awaits it", "user", waiting.User, "identity", identity, "reason", err)
+	s.deps.Log.WarnContext(ctx, "an identity was not linked to the account that awaited it", "user", waiting.User, "identity", identity, "reason", err)
+	if err := s.unlink(ctx, &waiting.Account); err != nil && chat.CodeOf(err) != chat.Conflict {
+		return identity, err
+	}
 	return s.access.AccountOf(ctx, identity)
-}
-
-// WithdrawApproval keeps the account of someone who has left from being linked to the next owner of their address.
-func (r *Roster) WithdrawApproval(ctx context.Context, address string) error {
-	if address == "" || r.s.deps.Store.Level() < fsm.Level8 {
-		return nil
-	}
-	waiting, err := r.s.holderOf(ctx, user.IdentityLink{Awaits: r.prefix() + foldAddress(address)})
-	if err != nil || !waiting.Exists {
-		return err
-	}
-	r.s.deps.Log.WarnContext(ctx, "an account awaited an inactive SCIM user and keeps its password; disable it, or link it again later", "user", waiting.User)
-	return r.s.unlink(ctx, &waiting.Account)
 }
 
 // foldAddress converts an address to lowercase. It leaves characters that would become ASCII letters, such as the Kelvin sign, because

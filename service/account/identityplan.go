@@ -62,6 +62,12 @@ func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t Lin
 	if err != nil {
 		return out, err
 	}
+	if approved, ok := strings.CutPrefix(i.Account.Linked.Awaits, o.Prefix); ok && t.To == "" && approved != "" && !strings.Contains(approved, ":") {
+		o.Replace = o.Replace || i.Account.Linked.Replace // a repetition keeps what the operator has stated
+		if approved != foldAddress(i.To()) {
+			t.To = approved
+		}
+	}
 	linked := i.Account.Linked.Identity
 	if linked != "" && i.Account.Flags&user.Deleted == 0 && (t.To == "" || t.To == string(linked) || foldAddress(t.To) == i.Identity.Address) {
 		out.State, out.Identity = LinkExisting, linked

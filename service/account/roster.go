@@ -90,11 +90,6 @@ func (r *Roster) apply(ctx context.Context, o user.Order) error {
 	if err := r.applyToAccount(ctx, o); err != nil {
 		return err
 	}
-	if !o.Active {
-		if err := r.WithdrawApproval(ctx, o.Address); err != nil {
-			return err
-		}
-	}
 	_, err := r.s.do(ctx, opRoster, r.name, done)
 	return err
 }

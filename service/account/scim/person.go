@@ -191,9 +191,6 @@ func (p *person) remove() (object, error) {
 		err = p.roster.Remove(p.r.Context(), l.ID)
 	}
 	if err == nil {
-		err = p.roster.WithdrawApproval(p.r.Context(), l.Address)
-	}
-	if err == nil {
 		p.log.Info("deprovisioned a user through SCIM; the account was disabled", "user", l.User)
 		p.status = http.StatusNoContent
 	}

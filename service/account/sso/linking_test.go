@@ -168,6 +168,16 @@ func TestLinkReplacesDuplicateUntilUndone(t *testing.T) {
 	m.linkLee(false, account.LinkSkipped) // the match is not made again
 }
 
+func TestRepetitionKeepsTheStatedAddress(t *testing.T) {
+	t.Parallel()
+	m, ctx := newMoving(t), t.Context()
+	m.succeeds(m.accounts.VouchAddress(ctx, "lee", "lee@example.org"))
+	_, err := m.accounts.LinkAccount(ctx, auth.Principal{}, account.LinkTarget{User: "lee", To: "ann@example.org"}, account.LinkOptions{Prefix: "staff:"})
+	m.succeeds(err)
+	m.linkLee(false, account.LinkWaiting)
+	m.becomes("ann", "lee")
+}
+
 func TestLinkDoesNotPromoteAGuest(t *testing.T) {
 	t.Parallel()
 	m, ctx := newMoving(t), t.Context()

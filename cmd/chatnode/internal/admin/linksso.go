@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -72,6 +73,8 @@ func (a *app) linkCommand(f *linkFlags, cmd *cobra.Command) *cobra.Command {
 			return cli.UsageError("--file cannot be combined with names or --all")
 		case f.file == "" && f.all == (len(names) > 0):
 			return cli.UsageError("either name the accounts or use --all")
+		case cmd.Flags().Changed("to") && strings.TrimSpace(f.to) == "":
+			return cli.UsageError("--to is empty; give an email address or an SSO user ID")
 		case f.to != "" && len(names) != 1:
 			return cli.UsageError("--to requires exactly one account; use --file for several")
 		}
@@ -91,6 +94,9 @@ func (a *app) linkCommand(f *linkFlags, cmd *cobra.Command) *cobra.Command {
 				break
 			}
 			outcomes = append(outcomes, answer.Users...)
+		}
+		if err != nil && f.apply && len(targets) > 1 {
+			err = fmt.Errorf("some accounts may have changed, so repeat the command: %w", err)
 		}
 		if err != nil && len(outcomes) == 0 {
 			return err
@@ -125,7 +131,10 @@ func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []
 	return targets, err
 }
 
-// parseLinkTargets reads the file of --file. The first row is a heading if it contains neither an address nor a prefix, nor a digit.
+// linkHeading matches the usual headings of the second column. Any other first row is reported like an account.
+var linkHeading = regexp.MustCompile(`(?i)^([\pL ]+[ _-])?(e?mail|address|identity|id|sso|subject|to)([ _-][\pL ]+)?$`)
+
+// parseLinkTargets reads the file of --file.
 func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
 	text, err := textfile.Plain(file)
 	if err != nil {
@@ -133,7 +142,7 @@ func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
 	}
 	lineOf, first := make(map[string]int), true
 	for number, cells := range textfile.Rows(text) {
-		isHeading := first && len(cells) == 2 && !strings.ContainsAny(cells[1], "@:0123456789")
+		isHeading := first && len(cells) == 2 && linkHeading.MatchString(cells[1])
 		first = false
 		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
 		if isHeading {
