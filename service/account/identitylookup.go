@@ -96,6 +96,16 @@ func (r *Roster) FollowLink(ctx context.Context, l *user.Record) error {
 	return err
 }
 
+// EndApproval follows [Roster.Set] if an inactive record has got another address, which [Roster.FollowLink] has not looked up. A failure
+// is only logged, because the deactivation has succeeded.
+func (r *Roster) EndApproval(ctx context.Context, l *user.Record) {
+	ctx, cancel := context.WithTimeout(ctx, r.s.deps.RoundTrip.Timeout(liveWait))
+	defer cancel()
+	if _, err := r.s.completeApproval(ctx, r.prefix(), l.ProviderID(), l.Address, false, func() error { return nil }); err != nil {
+		r.s.deps.Log.Warn("an account may still await an inactive SCIM user; check with chatnode user link-sso --all", "identity", l.ProviderID(), "err", err)
+	}
+}
+
 // completeApproval links an identity to the account that awaits its address, provided that `check` succeeds. It returns the identity's account.
 // The approval ends even if the identity cannot be linked, because it would otherwise pass to the next owner of the address.
 func (s *Provisioning) completeApproval(

@@ -62,12 +62,6 @@ func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t Lin
 	if err != nil {
 		return out, err
 	}
-	if approved, ok := strings.CutPrefix(i.Account.Linked.Awaits, o.Prefix); ok && t.To == "" && approved != "" && !strings.Contains(approved, ":") {
-		o.Replace = o.Replace || i.Account.Linked.Replace // a repetition keeps what the operator has stated
-		if approved != foldAddress(i.To()) {
-			t.To = approved
-		}
-	}
 	linked := i.Account.Linked.Identity
 	if linked != "" && i.Account.Flags&user.Deleted == 0 && (t.To == "" || t.To == string(linked) || foldAddress(t.To) == i.Identity.Address) {
 		out.State, out.Identity = LinkExisting, linked
@@ -82,7 +76,7 @@ func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t Lin
 	}
 	c := user.LinkIdentity{SessionID: user.SessionID{User: t.User}, Identity: out.Identity}
 	if out.State == LinkWaiting {
-		c.Awaits, c.Replace = o.Prefix+out.Email, o.Replace
+		c.Awaits, c.Replace = o.Prefix+out.Email, o.Replace || t.To == "" && i.Account.Linked.Replace
 	}
 	return out.settle(s.link(ctx, c))
 }
@@ -94,6 +88,9 @@ func (s *Provisioning) planLink(ctx context.Context, i *user.Imported, to string
 	switch {
 	case to == "":
 		out.Identity, out.Email, err = s.matchAccount(ctx, i, o.Prefix)
+		if awaits := i.Account.Linked.Awaits; err == nil && awaits != "" && awaits != o.Prefix+out.Email { // an operator may have stated it
+			return cannotLink("the account awaits %s; use --to to change that", strings.TrimPrefix(awaits, o.Prefix))
+		}
 	case strings.HasPrefix(to, o.Prefix) && to != o.Prefix && chat.ValidUserID(to) && (o.Prefix != "" || !strings.Contains(to, "@")):
 		out.Identity = chat.UserID(to)
 	default:

@@ -85,9 +85,16 @@ func TestDeactivationFollowsAnInterruptedLink(t *testing.T) {
 }
 
 func TestInactiveUserEndsTheApproval(t *testing.T) {
-	s := start(t, scim.ByUserName)
-	s.ok(s.linkLee())
-	s.add(`{"userName":"former","active":false,"emails":[{"value":"ann@example.org"}]}`)
-	s.patch(s.add(annWithAddress), deactivation) // the next owner of the address
-	s.wantStatus("lee", user.StatusMember)
+	const former = `{"userName":"former","active":false,"emails":[{"value":"ann@example.org"}]}`
+	for _, existed := range []bool{false, true} {
+		s := start(t, scim.ByUserName)
+		s.ok(s.linkLee())
+		if existed {
+			s.must(200, "PUT", s.add(`{"userName":"former"}`), former)
+		} else {
+			s.add(former)
+		}
+		s.patch(s.add(annWithAddress), deactivation) // the next owner of the address
+		s.wantStatus("lee", user.StatusMember)
+	}
 }

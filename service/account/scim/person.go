@@ -150,6 +150,9 @@ func (p *person) update(l *user.Record, resource object) error {
 	if err := p.store(&next, l.Standing); err != nil {
 		return err
 	}
+	if !next.Active && next.Address != l.Address {
+		p.roster.EndApproval(p.r.Context(), &next)
+	}
 	*l = next
 	return nil
 }

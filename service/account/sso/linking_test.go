@@ -174,7 +174,7 @@ func TestRepetitionKeepsTheStatedAddress(t *testing.T) {
 	m.succeeds(m.accounts.VouchAddress(ctx, "lee", "lee@example.org"))
 	_, err := m.accounts.LinkAccount(ctx, auth.Principal{}, account.LinkTarget{User: "lee", To: "ann@example.org"}, account.LinkOptions{Prefix: "staff:"})
 	m.succeeds(err)
-	m.linkLee(false, account.LinkWaiting)
+	m.linkLee(false, account.LinkSkipped)
 	m.becomes("ann", "lee")
 }
 
