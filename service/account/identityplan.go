@@ -88,8 +88,9 @@ func (s *Provisioning) planLink(ctx context.Context, i *user.Imported, to string
 	switch {
 	case to == "":
 		out.Identity, out.Email, err = s.matchAccount(ctx, i, o.Prefix)
-		if awaits := i.Account.Linked.Awaits; err == nil && awaits != "" && awaits != o.Prefix+out.Email { // an operator may have stated it
-			return cannotLink("the account awaits %s; use --to to change that", strings.TrimPrefix(awaits, o.Prefix))
+		awaits := i.Account.Linked.Awaits // an operator may have stated it
+		if awaits != "" && (chat.CodeOf(err) == chat.Conflict || err == nil && awaits != o.Prefix+out.Email) {
+			return cannotLink("the account awaits %s; change that with --to or unlink-sso", strings.TrimPrefix(awaits, o.Prefix))
 		}
 	case strings.HasPrefix(to, o.Prefix) && to != o.Prefix && chat.ValidUserID(to) && (o.Prefix != "" || !strings.Contains(to, "@")):
 		out.Identity = chat.UserID(to)
