@@ -142,7 +142,10 @@ func (n *base) openIssuers() (err error) {
 	if n.issuers, err = n.cfg.newIssuers(issuer.Deps{KeysChanged: n.verifier.Forget, Log: n.log}, n.reloader); err != nil {
 		return permanent.Error(err)
 	}
-	for _, verifier := range n.issuers.verifiers {
+	for at, verifier := range n.issuers.verifiers {
+		if err := n.cfg.Auth.Issuers[at].Guests().Ambiguity(); err != nil {
+			n.log.Warn("new users and bearer tokens that match only part of a guest_claims value will be rejected", "issuer", verifier.Name, "err", err)
+		}
 		if remote, ok := verifier.Keys.(*auth.RemoteKeySet); ok {
 			n.background("issuer key refresh", remote.Run)
 		}

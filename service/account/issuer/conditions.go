@@ -7,22 +7,27 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/chatnode/chatnode/auth/oidc"
 )
 
-// A condition that silently never matches can make every contractor a member. The parser therefore accepts what has one meaning, and
-// rejects the rest.
+// A condition that silently never matches can make every contractor a member. The parser therefore rejects patterns and
+// operators. It accepts a value that may be either a name or a list, and [Guests.Match] reports the users for whom that matters.
 
 const quotes = `"'“”„‘’`
 
 var (
 	claimName  = regexp.MustCompile(`^[^\pZ\pC,;!~<>*\[\]` + quotes + `]+$`)
 	ldapName   = regexp.MustCompile(`(?i)^(cn|ou|uid)=[^,=]+(, ?(cn|ou|o|dc|c|l|st)=[^,=]+)*$`)
-	notLiteral = regexp.MustCompile(`[,;]|^[=*\[~]|\*$|\s[^\s=]+=|\s\|+\s`) // a list, a pattern or a second condition
+	notLiteral = regexp.MustCompile(`^[=*~]|\*\s*($|[,;\]])|[,;\[]\s*\*|[,;\s][^\s=]+=`) // a pattern or a second condition
+	separator  = regexp.MustCompile(`[,;]|^\[|\]$|\s\|+\s`)
 )
 
-// parseConditions parses a list of CLAIM=VALUE strings.
-func parseConditions(setting string, list []string) (map[string][]string, error) {
-	all, previous := make(map[string][]string), ""
+// parseConditions parses a list of CLAIM=VALUE strings. It also returns the parts of the values that look like lists.
+func parseConditions(setting string, list []string) (all, parts map[string][]string, _ error) {
+	all = make(map[string][]string)
+	parts = make(map[string][]string)
+	previous := ""
 	for _, item := range list {
 		pair := item
 		if inner, quoted := unquote(item); quoted && !strings.ContainsAny(inner, quotes) {
@@ -31,23 +36,66 @@ func parseConditions(setting string, list []string) (map[string][]string, error)
 		name, text, _ := strings.Cut(pair, "=")
 		name, quoted := unquote(name)
 		if name == "" || !quoted && !claimName.MatchString(name) || text == "" {
-			return nil, fmt.Errorf("%s: %q must have the form NAME=VALUE; repeat the name for each value, as in [groups=a, groups=b]", setting, item)
+			return nil, nil, fmt.Errorf("%s: %q must have the form NAME=VALUE; repeat the name for each value, as in [groups=a, groups=b]", setting, item)
 		}
 		value, err := parseValue(text)
 		if ldapName.MatchString(previous + "," + pair) {
 			err = errSplitLDAP
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %q %w", setting, item, err)
+			return nil, nil, fmt.Errorf("%s: %q %w", setting, item, err)
 		}
 		previous = value
 		all[name] = append(all[name], value)
+		for _, part := range listParts(text) {
+			parts[name] = append(parts[name], part)
+		}
 		// Providers send these in lowercase. Other values may identify another group or user in another case.
 		if lower := strings.ToLower(value); lower != value && (slices.Contains([]string{"hd", "tid", "email"}, name) || lower == "true" || lower == "false") {
 			all[name] = append(all[name], lower)
 		}
 	}
-	return all, nil
+	return all, parts, nil
+}
+
+// listParts returns the items of a value if it can be read as a list.
+func listParts(text string) (parts []string) {
+	value, quoted := unquote(text)
+	if quoted || ldapName.MatchString(value) || !separator.MatchString(value) {
+		return nil
+	}
+	for _, part := range separator.Split(value, -1) {
+		if part, _ = unquote(part); part != "" {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
+// Guests holds the conditions of the setting `guest_claims`.
+type Guests struct {
+	oidc.AnyOf
+	parts oidc.AnyOf // of values such as "Sales, EMEA", which may be one name or two
+}
+
+var errAmbiguous = errors.New(`a value in guest_claims may be a name or a list: write a list item for each value, ` +
+	`or put a name in its own quotes, as in 'groups="Sales, EMEA"'`)
+
+// Ambiguity returns an error if a value may be a name or a list.
+func (g Guests) Ambiguity() error {
+	if len(g.parts) > 0 {
+		return errAmbiguous
+	}
+	return nil
+}
+
+// Match is like [oidc.AnyOf.Match]. It also returns an error if the result depends on whether a value is a name or a list.
+func (g Guests) Match(c oidc.Claims) (bool, error) {
+	guest, err := g.AnyOf.Match(c)
+	if inPart, _ := g.parts.Match(c); inPart && !guest {
+		return false, errAmbiguous
+	}
+	return guest, err
 }
 
 var errSplitLDAP = errors.New(`is part of an LDAP name that was split at its commas: put the whole list item in quotes, as in ["…,OU=b"]`)

@@ -11,7 +11,7 @@ import (
 func TestConditionsWorkOrAreRejected(t *testing.T) {
 	t.Parallel()
 	claims := oidc.Claims{
-		"groups": []any{"agency", "Sales, EMEA", "Field Staff", "CN=Temps,OU=Groups,DC=example", "/partners", "O'Neil"},
+		"groups": []any{"agency", "Sales, EMEA", "Field Staff", "CN=Temps,OU=Groups,DC=example", "/partners", "[EXT] Partners", "O'Neil"},
 		"hd":     "example.org", "external": true, "roles": "a, b", "https://example.org/kind": "auth0|7", "realm": map[string]any{"roles": []any{"x"}},
 	}
 	for want, lists := range map[string][][]string{
@@ -19,21 +19,25 @@ func TestConditionsWorkOrAreRejected(t *testing.T) {
 			{" groups = agency "}, {`groups="agency"`}, {"'groups=agency'"}, {`"groups"="agency"`}, {"groups=“agency”"}, {"groups=agency\u200b"},
 			{`groups="Sales, EMEA"`}, {"groups=Field Staff"}, {"groups=CN=Temps,OU=Groups,DC=example"}, {"groups=O'Neil"}, {"hd=Example.org"},
 			{"external=True"}, {"https://example.org/kind=auth0|7"}, {"groups=x", "groups=agency"},
+			{"groups=Sales, EMEA"}, {"groups=[EXT] Partners"}, {"groups=x,agency", "groups=agency"},
 		},
-		"guest":   {{"Groups=AGENCY"}, {"groups=partners"}, {"roles=b"}, {"Realm.Roles=X"}},
-		"neither": {{"groups=Sales"}, {"team=agency"}},
+		"guest":     {{"Groups=AGENCY"}, {"groups=partners"}, {"roles=b"}, {"Realm.Roles=X"}},
+		"neither":   {{"groups=Sales"}, {"team=agency"}, {`groups="x, agency"`}, {"groups=x, y"}},
+		"undecided": {{"groups=x,agency"}, {"groups=x; agency"}, {"groups=[agency]"}, {`groups=["x", "agency"]`}, {"groups=x | agency"}},
 		"rejected": {
-			{"agency"}, {"groups: agency"}, {"groups= "}, {`groups=""`}, {"groups=x,agency"}, {"groups=x", "agency"}, {"groups=x; agency"},
-			{`groups="x", "agency"`}, {`groups='x','agency'`}, {`groups="agency`}, {"groups=[agency]"}, {"[groups=agency]"}, {"groups==agency"},
+			{"agency"}, {"groups: agency"}, {"groups= "}, {`groups=""`}, {"groups=x,groups=agency"}, {"groups=x", "agency"}, {"groups=agen*, x"},
+			{`groups="x", "agency"`}, {`groups='x','agency'`}, {`groups="agency`}, {"groups=x, *ncy"}, {"[groups=agency]"}, {"groups==agency"},
 			{"groups!=staff"}, {"groups=agen*"}, {"groups=x acct=1"}, {"groups=CN=Temps", "OU=Groups"},
 		},
 	} {
 		for _, list := range lists {
 			c := issuer.Config{Issuer: "https://id.example.org", Require: list, GuestClaims: list}
 			got := "neither"
-			switch guest, _ := c.Guests().Match(claims); {
+			switch guest, err := c.Guests().Match(claims); {
 			case len(c.Validate(issuer.Environment{SSO: true})) > 0:
 				got = "rejected"
+			case err != nil && c.Guests().Ambiguity() != nil:
+				got = "undecided"
 			case c.Required().Admit(claims) == nil:
 				got = map[bool]string{true: "both", false: "require"}[guest]
 			case guest:

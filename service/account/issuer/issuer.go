@@ -52,7 +52,7 @@ func (c Config) Claim() string { return cmp.Or(c.UserClaim, "sub") }
 // Required returns the conditions of the setting `require`, which must be valid. An ambiguous list is taken literally: released
 // configurations may rely on that, and a condition that never matches admits nobody.
 func (c Config) Required() oidc.Required {
-	required, err := parseConditions("require", c.Require)
+	required, _, err := parseConditions("require", c.Require)
 	if err != nil {
 		required, _ = ParsePairs("require", c.Require)
 	}
@@ -60,9 +60,9 @@ func (c Config) Required() oidc.Required {
 }
 
 // Guests returns the conditions of the setting `guest_claims`, which must be valid.
-func (c Config) Guests() oidc.AnyOf {
-	guests, _ := parseConditions("guest_claims", c.GuestClaims)
-	return guests
+func (c Config) Guests() Guests {
+	all, parts, _ := parseConditions("guest_claims", c.GuestClaims)
+	return Guests{AnyOf: all, parts: parts}
 }
 
 // ParsePairs parses a list of NAME=VALUE strings.
@@ -120,7 +120,7 @@ func (c Config) Validate(env Environment) (errs []error) {
 	if _, err := ParsePairs("require", c.Require); err != nil {
 		errs = append(errs, err)
 	}
-	if _, err := parseConditions("guest_claims", c.GuestClaims); err != nil {
+	if _, _, err := parseConditions("guest_claims", c.GuestClaims); err != nil {
 		errs = append(errs, err)
 	}
 	if err := c.validateKeys(env.Insecure); err != nil {
@@ -178,7 +178,7 @@ func New(c Config, deps Deps) (*auth.Issuer, error) {
 			return required.Admit(claims)
 		}
 	}
-	if guests := c.Guests(); len(guests) > 0 {
+	if guests := c.Guests(); len(guests.AnyOf) > 0 {
 		verifier.IsGuest = func(encoded []byte) (bool, error) {
 			var claims oidc.Claims
 			if err := json.Unmarshal(encoded, &claims); err != nil {

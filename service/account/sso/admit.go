@@ -104,14 +104,14 @@ func (s *Service) prepare(ctx context.Context, p *provider, u chat.UserID, claim
 	if known.Status() == user.StatusRevoked {
 		return reasonError{Disabled, fmt.Errorf("the account %s has been disabled or deleted", u)}
 	}
-	guest, withheld := p.Guests.Match(claims)
+	guest, undecided := p.Guests.Match(claims)
 	if known.Epoch == 0 { // SCIM may have created the account, but nobody has signed in to it
 		confined, err := s.checkNewcomer(ctx, u, known.Status(), claims, invitedAsGuest)
 		if err != nil {
 			return err
 		}
 		guest = guest || confined
-		if doubt := errors.Join(withheld, incomplete); !guest && len(p.Guests) > 0 && doubt != nil {
+		if doubt := errors.Join(undecided, incomplete); !guest && len(p.Guests.AnyOf) > 0 && doubt != nil {
 			return fmt.Errorf("cannot tell whether guest_claims makes this new user a guest: %w", doubt)
 		}
 	}
