@@ -123,6 +123,7 @@ type checkedProof struct {
 	proof         user.Proof
 	enrollment    user.Enrollment // instead of the proof, for a setup challenge
 	recoveryCodes []string        // valid once the enrollment has been applied
+	afterSSO      bool            // the first step was single sign-on
 }
 
 func (p *checkedProof) enrolls() bool { return p.enrollment.Factor.ID != "" }

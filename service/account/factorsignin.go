@@ -59,7 +59,9 @@ func (s *SignIn) checkSignIn(ctx context.Context, c *user.ResetPassword, p *twof
 	if err != nil || state.SSO && !state.Account.AsksFactorAfterSSO() {
 		return checked, policy, err
 	}
-	if checked, err = s.checkProof(state, p); err != nil || checked.enrolls() {
+	checked, err = s.checkProof(state, p)
+	checked.afterSSO = state.SSO
+	if err != nil || checked.enrolls() {
 		return checked, policy, err
 	}
 	if state.Account.TwoFactor { // if the factors are reset meanwhile, the sign-in must not succeed without a check

@@ -77,6 +77,9 @@ func (s *SignIn) begin(ctx context.Context, d Device, c user.ResetPassword) (ope
 		method = ByLink
 	}
 	cmd, checked, err := s.withSecondStep(ctx, d, &c)
+	if checked.afterSSO {
+		method = BySSO
+	}
 	if err != nil {
 		s.recordRejection(ctx, c.User, method, err)
 		return opened, nil, err

@@ -170,12 +170,20 @@ func TestLinkReplacesDuplicateUntilUndone(t *testing.T) {
 
 func TestRepetitionKeepsTheStatedAddress(t *testing.T) {
 	t.Parallel()
-	m, ctx := newMoving(t), t.Context()
-	m.succeeds(m.accounts.VouchAddress(ctx, "lee", "lee@example.org"))
-	_, err := m.accounts.LinkAccount(ctx, auth.Principal{}, account.LinkTarget{User: "lee", To: "ann@example.org"}, account.LinkOptions{Prefix: "staff:"})
-	m.succeeds(err)
-	m.linkLee(false, account.LinkSkipped)
-	m.becomes("ann", "lee")
+	for _, hasOwnAddress := range []bool{false, true} {
+		m, ctx := newMoving(t), t.Context()
+		if hasOwnAddress {
+			m.succeeds(m.accounts.VouchAddress(ctx, "lee", "lee@example.org"))
+		}
+		options := account.LinkOptions{Prefix: "staff:"}
+		_, err := m.accounts.LinkAccount(ctx, auth.Principal{}, account.LinkTarget{User: "lee", To: "ann@example.org"}, options)
+		m.succeeds(err)
+		got, err := m.accounts.LinkAccount(ctx, auth.Principal{}, account.LinkTarget{User: "lee"}, options)
+		if err != nil || got.State != account.LinkSkipped || !strings.Contains(got.Note, "awaits ann@example.org") {
+			t.Errorf("the repetition returns %+v, %v", got, err)
+		}
+		m.becomes("ann", "lee")
+	}
 }
 
 func TestLinkDoesNotPromoteAGuest(t *testing.T) {
@@ -244,6 +252,10 @@ func TestOwnLinkNeedsBothProofsAndKeepsTheSecondFactor(t *testing.T) {
 	}
 	_, err = m.verifier().Verify("staff:ann")
 	m.failsWith(chat.Unauthenticated, err)
+	_, err = m.accounts.UseTicket(ctx, use, account.Device{SecondFactor: &twofactor.Proof{Code: "wrong"}})
+	if err == nil || !strings.Contains(m.logged(), "reason=wrong_code method=sso user=lee") {
+		t.Errorf("a wrong code returns %v, and the log has:\n%s", err, m.logged())
+	}
 	_, err = m.accounts.UseTicket(ctx, use, account.Device{SecondFactor: &twofactor.Proof{Code: added.RecoveryCodes[0]}})
 	m.succeeds(err)
 	m.wantSessions("lee", 1)
