@@ -293,10 +293,7 @@ func answerScheduled(dst []byte, r fsm.Reader, group uint32, u chat.UserID, quer
 func VerifyScheduled(r fsm.Reader, group uint32) error {
 	// The rows cannot be looked up during a scan and may not fit in memory, so the two sides are compared by order-independent checksums.
 	var sum uint64
-	hash := func(t Timer) uint64 {
-		h := sha256.Sum256(append(t.key(group), t.Conv...))
-		return binary.BigEndian.Uint64(h[:])
-	}
+	hash := func(t Timer) uint64 { return indexChecksum(append(t.key(group), t.Conv...)) }
 	var owner Account
 	var uncounted int64
 	err := scanArea(r, group, fsm.AreaUser, func(key, val []byte) (err error) {
@@ -330,4 +327,9 @@ func VerifyScheduled(r fsm.Reader, group uint32) error {
 		return invariant.Broken("the index of due times does not match the scheduled items", "group", group)
 	}
 	return err
+}
+
+func indexChecksum(row []byte) uint64 {
+	h := sha256.Sum256(row)
+	return binary.BigEndian.Uint64(h[:])
 }

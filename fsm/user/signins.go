@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/invariant"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -197,6 +198,35 @@ func WithSignInsBefore(r fsm.Reader, group uint32, beforeMS int64, most int) (us
 		return len(users) < most, nil
 	})
 	return users, err
+}
+
+// VerifySignIns checks that each history of a Raft group has exactly one row in the index, without which it would never expire.
+func VerifySignIns(r fsm.Reader, group uint32) error {
+	var sum uint64 // as in VerifyScheduled
+	var owner Account
+	err := scanArea(r, group, fsm.AreaUser, func(key, val []byte) (err error) {
+		switch kind, _ := cutKind(key); kind {
+		case kindAccount:
+			owner, err = readRow[Account](val)
+		case kindSignIns:
+			var h signIns
+			if h, err = readRow[signIns](val); len(h.events) > 0 {
+				sum += indexChecksum(oldestSignInKey(group, h.events[0].TimeMS, owner.User))
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	err = scanArea(r, group, fsm.AreaOldestSignIn, func(key, _ []byte) error {
+		sum -= indexChecksum(key)
+		return nil
+	})
+	if err == nil && sum != 0 {
+		return invariant.Broken("the retention index does not match the sign-in histories", "group", group)
+	}
+	return err
 }
 
 // SignInsQuery asks for a user's sign-in history, newest event first.

@@ -199,23 +199,12 @@ func (c *checker) look(g *GroupReport) error {
 		if _, bad := webhook.All(v, uint32(g.Group)); bad != nil {
 			return bad
 		}
-		if err := user.VerifyGroups(v, uint32(g.Group)); err != nil {
-			return err
-		}
-		if err := user.VerifyUserGroups(v, uint32(g.Group)); err != nil {
-			return err
-		}
-		if err := listindex.Verify(v, uint32(g.Group)); err != nil {
-			return err
-		}
-		if err := user.VerifyFactors(v, uint32(g.Group)); err != nil {
-			return err
-		}
-		if err := user.VerifyAdmins(v, uint32(g.Group)); err != nil {
-			return err
-		}
-		if err := user.VerifyScheduled(v, uint32(g.Group)); err != nil {
-			return err
+		for _, check := range []func(fsm.Reader, uint32) error{
+			user.VerifyGroups, user.VerifyUserGroups, listindex.Verify, user.VerifyFactors, user.VerifyAdmins, user.VerifyScheduled, user.VerifySignIns,
+		} {
+			if err := check(v, uint32(g.Group)); err != nil {
+				return err
+			}
 		}
 		g.Conversations, g.Entries = verified.Conversations, int(verified.Entries)
 		hash, err = fsm.Fingerprint(v, uint32(g.Group))

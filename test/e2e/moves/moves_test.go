@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 
@@ -287,6 +288,9 @@ func accounts(t *testing.T, c *cluster) {
 	c.call("", http.MethodPost, "/v1/refresh", map[string]string{"refresh_token": grant.Refresh}, &grant)
 	c.call("", http.MethodPost, "/v1/login", dora, nil)
 	must(sdk.Send(c.ctx, client.Message{Conv: "club", Text: "still signed in"}))
+	if history := c.run("user", "sign-ins", "dora"); strings.Count(history, "signed_in") != 2 {
+		t.Errorf("want a sign-in from before the move and one from after it, but the history is:\n%s", history)
+	}
 }
 
 func backup(t *testing.T, c *cluster) {
