@@ -351,7 +351,7 @@ disabled=${M||f==="operator"&&!b.length} onClose=${m} run=${U}>
 <${ot} id="role" label=${o("Role")} options=${N} value=${f} onChoose=${p} />
 ${f==="operator"&&Object.entries(vd).map(([K,O])=>c`<${ne} label=${O} checked=${h.includes(K)} onToggle=${$(K)} />`)}
 ${f==="admin"&&c`<p>${o("Administrators manage the cluster and all users, and can read every unencrypted conversation.")}</p>`}
-${k&&c`<p>${r?o("{user} will be able to read all public channels.",{user:n}):o("{user} stays in their conversations, including public channels, and loses access to all others. Remove them from those that they must not read. Their invite links and webhooks are revoked.",{user:n})}</p>`}
+${k&&c`<p>${r?o("{user} will be able to read all public channels.",{user:n}):o("{user} stays in their conversations, including public channels, and loses access to all others. Remove them from those that they must not read. Their invite links and webhooks are revoked. If they have never signed in, they also leave the default channels.",{user:n})}</p>`}
 ${i&&c`<p class="soft">${o("If your identity provider decides who is an administrator, it overrides this choice.")}</p>`}
 ${x&&(l?No:c`<p>${o("{user} will be signed out on all devices.",{user:n})}</p>`)}
 <${T}>user ${w[f]}</></>`}function kd({call:e,user:t,disabled:n,own:s,onDone:r,onClose:a}){let[i,l]=g(null),d=async()=>{let m=await e("POST","users/disable",{user:t,disabled:!n});r(),m.ownerless?.length&&(l(m.ownerless),await Ot())};return i?c`<${ae} title=${o("Choose new owners")} onClose=${a}>
