@@ -15,6 +15,8 @@ import (
 // keyTag is the struct tag that holds a field's part of the setting's key, such as "level" in log.level.
 const keyTag = "json"
 
+var keyToFlag = strings.NewReplacer(".", "-", "_", "-")
+
 // Value is one setting.
 type Value struct {
 	Key        string
@@ -41,7 +43,7 @@ func values(prefix string, v reflect.Value) (all []Value) {
 			continue
 		}
 		if s.Help != "" {
-			s.Flag = cmp.Or(field.Tag.Get("flag"), strings.NewReplacer(".", "-", "_", "-").Replace(s.Key))
+			s.Flag = cmp.Or(field.Tag.Get("flag"), keyToFlag.Replace(s.Key))
 		}
 		all = append(all, s)
 	}

@@ -11,8 +11,7 @@ import (
 
 // nodeFlags declares the flags of all settings, with the values of def as defaults.
 func nodeFlags(fs *pflag.FlagSet, def node.Config) {
-	frontendFlags(fs, def)
-	config.Declare(fs, def, nodeOnly.MatchString)
+	serverFlags(fs, def, func(string) bool { return true })
 	fs.Lookup("join-token-file").Usage += "; with --bootstrap, this token is used instead of a generated one"
 }
 
@@ -21,7 +20,11 @@ var nodeOnly = regexp.MustCompile(`^(storage|raft|search)\.|^cluster\.(groups|re
 
 // frontendFlags declares the flags that front-ends share with nodes.
 func frontendFlags(fs *pflag.FlagSet, def node.Config) {
-	config.Declare(fs, def, func(key string) bool { return !nodeOnly.MatchString(key) })
+	serverFlags(fs, def, func(key string) bool { return !nodeOnly.MatchString(key) })
+}
+
+func serverFlags(fs *pflag.FlagSet, def node.Config, wanted func(key string) bool) {
+	config.Declare(fs, def, wanted)
 	fs.Lookup("origins").Usage += " or capacitor://localhost (* = any origin)"
 	fs.String("config", "",
 		"configuration file (default: the first that exists of ./chatnode.yaml, ~/.config/chatnode/chatnode.yaml, /etc/chatnode/chatnode.yaml)")
