@@ -44,7 +44,7 @@ func exports(t *testing.T) importer.Lookup {
 // log has a number and the unit in its name, as took_ms.
 func TestDurationsInLogsHaveAUnit(t *testing.T) {
 	require.Long(t)
-	lookup := exports(t)
+	imports := importer.ForCompiler(sources(t)[0].fset, "gc", exports(t))
 	byPackage := make(map[string][]source)
 	for _, s := range sources(t) {
 		if !s.test {
@@ -54,7 +54,7 @@ func TestDurationsInLogsHaveAUnit(t *testing.T) {
 	checked := 0
 	for path, files := range byPackage {
 		fset := files[0].fset
-		conf := types.Config{Importer: importer.ForCompiler(fset, "gc", lookup), Error: func(error) {}}
+		conf := types.Config{Importer: imports, Error: func(error) {}}
 		info := types.Info{Types: make(map[ast.Expr]types.TypeAndValue)}
 		var parsed []*ast.File
 		for _, s := range files {
