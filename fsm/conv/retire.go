@@ -23,7 +23,7 @@ type Retire struct {
 
 	KeepsWebhooks bool // revoke only the invitations; feature level 7
 
-	// Notify lists the members to tell about stopped webhooks. By default they are chosen by role, even if disabled. It requires feature level 8.
+	// Notify lists the members to notify of stopped webhooks. By default they are chosen by role, even if disabled. It requires feature level 8.
 	Notify []chat.UserID
 }
 

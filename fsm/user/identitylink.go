@@ -70,7 +70,7 @@ func (a *Account) AcceptsToken(id SessionID) bool {
 // AsksFactorAfterSSO reports whether single sign-on is followed by the account's own second factor, so that linking does not bypass it.
 func (a *Account) AsksFactorAfterSSO() bool { return a.TwoFactor && a.Linked.Identity != "" }
 
-// LinkIdentity links an account to an identity, which suspends its password and ends its sessions. Without an identity, it only records
+// LinkIdentity links an account to an identity, which suspends its password and revokes its sessions. Without an identity, it only records
 // the approval in Awaits. The caller claims the [IdentityLink.Handle] first.
 type LinkIdentity struct {
 	SessionID // names a session only if the user asks for the link; it must then be [Account.Recent]
@@ -130,7 +130,7 @@ func (in *change) linkIdentity(c LinkIdentity) (fsm.Result, error) {
 	return in.keep()
 }
 
-// UnlinkIdentity undoes a [LinkIdentity]. The link may have been to the wrong person, so what they could have set up ends too.
+// UnlinkIdentity undoes a [LinkIdentity]. The link may have been to the wrong person, so what they could have set up is revoked too.
 type UnlinkIdentity struct {
 	User     chat.UserID
 	Identity chat.UserID // the linked identity, or "" to withdraw an approval

@@ -24,7 +24,7 @@ const (
 	rightsReduced                  // an administrative role is removed, or a restore repeats a password change
 	firstFactor                    // the user turns on two-factor sign-in
 	factorsReset                   // by an administrator, usually because a device was lost
-	identityLinked                 // the provider could not end the sessions that a password has opened
+	identityLinked                 // the provider could not revoke the sessions that a password has opened
 	identityUnlinked
 	accountDisabled
 	madeGuest

@@ -131,7 +131,7 @@ func guestAddressHandle(address string) string { return "guest-" + user.OriginHa
 
 var errKeepsDefaults = errors.New("cannot remove a new guest from the default channels")
 
-// withdrawDefaults takes back what a user got as a presumed member. It precedes their conversion, so that no failure leaves a new guest in
+// withdrawDefaults revokes what a user got as a presumed member. It precedes their conversion, so that no failure leaves a new guest in
 // those channels. A user who has signed in could read them already, and is converted even if it fails.
 func (s *Provisioning) withdrawDefaults(ctx context.Context, m *user.Mailbox) error {
 	a := &m.Account

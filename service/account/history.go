@@ -214,7 +214,7 @@ func (s *SignIn) recordRejection(ctx context.Context, u chat.UserID, method stri
 	s.Record(ctx, u, Event{Name: SignInFailed, Method: method, Reason: string(reason)})
 }
 
-// recordSession records a successful sign-in. Single sign-on ends with a ticket too, so only the session tells it from a link.
+// recordSession records a successful sign-in. Single sign-on ends with a ticket too, so only the session distinguishes it from a link.
 func (s *SignIn) recordSession(ctx context.Context, u chat.UserID, method string, opened *user.Session, p *checkedProof) {
 	if method == ByLink {
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.deps.RoundTrip.Timeout(historyWait))

@@ -107,7 +107,7 @@ func (r *Roster) EndApproval(ctx context.Context, l *user.Record) {
 }
 
 // completeApproval links an identity to the account that awaits its address, provided that `check` succeeds. It returns the identity's account.
-// The approval ends even if the identity cannot be linked, because it would otherwise pass to the next owner of the address.
+// The approval is removed even if the identity cannot be linked, because it would otherwise pass to the next owner of the address.
 func (s *Provisioning) completeApproval(
 	ctx context.Context, prefix string, identity chat.UserID, address string, active bool, check func() error,
 ) (chat.UserID, error) {

@@ -36,7 +36,7 @@ const (
 	LinkExisting = "already_linked"
 )
 
-// LinkOutcome says what has happened to an account, or would happen.
+// LinkOutcome describes what has happened to an account, or would happen.
 type LinkOutcome struct {
 	User     chat.UserID `json:"user"`
 	State    string      `json:"state"`
@@ -166,7 +166,7 @@ func (s *Provisioning) identityWith(ctx context.Context, prefix, address string)
 	return "", err
 }
 
-// duplicateHandle returns the name of the row that says which identity has taken over an account's verified email address.
+// duplicateHandle returns the name of the row that records which identity has taken over an account's verified email address.
 func duplicateHandle(u chat.UserID) string { return "duplicate-" + user.OriginHash(string(u)) }
 
 // noteDuplicate is called before an identity for whose address the provider vouches takes that address from the account u.

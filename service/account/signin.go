@@ -353,7 +353,7 @@ func (s *SignIn) changePassword(ctx context.Context, who auth.Principal, was, pa
 	})
 }
 
-// reportPasswordChange applies a change of a password, records it and tells the user.
+// reportPasswordChange applies a change of a password, records it and notifies the user.
 func (s *SignIn) reportPasswordChange(ctx context.Context, u chat.UserID, method string, change func(context.Context) error) error {
 	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller avoid the record
 	err := s.mail.alertAfter(ctx, u, passwordChanged, func() error { return change(ctx) })

@@ -39,7 +39,7 @@ func TestPasswordChangeKeepsTheOwnersAddresses(t *testing.T) {
 	change(laptop, password, "second password")
 	got := m.smtp.Next(t, "other@example.org").Text + m.smtp.Next(t, "other@example.org").Text
 	if !strings.Contains(got, "This address no longer receives") || !strings.Contains(got, "The password of your account") {
-		t.Errorf("the alerts say:\n%s", got)
+		t.Errorf("unexpected alerts:\n%s", got)
 	}
 	change(signIn("second password"), "second password", "third password") // the addresses are older than the second password
 }
@@ -52,7 +52,7 @@ func TestFactorResetAlertsTheAddressesThatItUnverifies(t *testing.T) {
 	m.want(chat.OK, m.ResetFactors(t.Context(), auth.Principal{User: "operator", Admin: true}, "ann"))
 	got := m.smtp.Next(t, annAddress).Text + m.smtp.Next(t, annAddress).Text
 	if !strings.Contains(got, "An administrator reset two-factor") || !strings.Contains(got, "This address no longer receives") {
-		t.Errorf("the alerts say:\n%s", got)
+		t.Errorf("unexpected alerts:\n%s", got)
 	}
 }
 

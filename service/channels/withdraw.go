@@ -38,7 +38,7 @@ func (o Onboarding) Withdraw(ctx context.Context, a *user.Account) error {
 	return nil
 }
 
-// undoJoin ends a membership if its latest change was made by [Onboarding.join].
+// undoJoin removes a membership if its latest change was made by [Onboarding.join].
 func (o Onboarding) undoJoin(ctx context.Context, a *user.Account, h reads.Held) error {
 	page, err := router.Ask(ctx, o.Store, reads.Query{Conv: h.Conv, All: true, Mode: reads.Before, Seq: h.Seq + 1, Limit: 1})
 	byDefault := func(e chat.Entry) bool { return e.Seq == h.Seq && e.Type == chat.MemberAdded && e.Device == joinDevice }

@@ -21,7 +21,7 @@ const (
 	reachWait = time.Second // the longest delay of an alert while the accounts of the mentioned users are unavailable
 )
 
-// reportRejected tells a conversation once a day that it is missing the messages of a webhook whose stop no command has announced.
+// reportRejected notifies a conversation once a day that it is missing the messages of a webhook whose stop no command has announced.
 func (s *Service) reportRejected(ctx context.Context, id chat.ConvID, w *rows.Webhook, notice string) {
 	b := s.deps.Backend
 	if s.notices.Take(string(w.Hash[:])) > 0 {

@@ -18,7 +18,7 @@ func TestGuestsWithSSO(t *testing.T) {
 	t.Parallel()
 	provider, secretFile := ssotest.Start(t), filepath.Join(t.TempDir(), "secret")
 	os.WriteFile(secretFile, []byte(ssotest.ClientSecret), 0o600)
-	const token = scimToken + ".1" // with a dot, it is not taken for a user
+	const token = scimToken + ".1" // with a dot, it is not mistaken for a user
 	tokenFile := filepath.Join(t.TempDir(), "scim")
 	os.WriteFile(tokenFile, []byte(token), 0o600)
 	w := newWorkspace(t, func(cfg *node.Config) {

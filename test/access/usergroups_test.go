@@ -135,7 +135,7 @@ func TestAlertsReachSomeoneAfterPeopleHaveLeft(t *testing.T) {
 	}
 
 	w.must("root", "POST", "/v1/admin/users/disable", `{"user":"tom","disabled":true}`)
-	wait.True(t, "a writer is told", func() bool { return strings.Contains(w.must("bob", "GET", "/v1/mentions", ""), "no longer delivers") })
+	wait.True(t, "a writer is notified", func() bool { return strings.Contains(w.must("bob", "GET", "/v1/mentions", ""), "no longer delivers") })
 	w.expect(200, `"hits":[]`, "gil", "GET", "/v1/mentions", "")
 }
 

@@ -44,7 +44,7 @@ type LinkRequest struct {
 	DryRun   bool   `json:"dry_run"`
 }
 
-// Link links the caller's account to an identity. That ends all of the user's sessions.
+// Link links the caller's account to an identity. That revokes all of the user's sessions.
 func (s *Service) Link(ctx context.Context, who auth.Principal, id string, r LinkRequest) (Identity, error) {
 	p, err := s.find(id)
 	if err != nil {

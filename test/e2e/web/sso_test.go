@@ -231,7 +231,7 @@ func TestSSO(t *testing.T) {
 	call[string](console, "says", "main", "which also manages two-factor sign-in")
 }
 
-// TestLinkOwnAccount: SCIM has given bob a second account, and he links his first one instead.
+// TestLinkOwnAccount: a user for whom SCIM has created a second account links the original account instead.
 func TestLinkOwnAccount(t *testing.T) {
 	t.Parallel()
 	f := newSSOCluster(t, 2, true)

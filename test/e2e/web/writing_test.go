@@ -131,7 +131,7 @@ func enterTakesWhatIsShown(w writer) {
 	w.types("dan")
 	w.expects("#people", "e.validity.valid", "false")
 	w.presses("Enter")
-	for _, kind := range []input.DispatchMouseEventType{"mousePressed", "mouseReleased"} { // beside the dialog
+	for _, kind := range []input.DispatchMouseEventType{"mousePressed", "mouseReleased"} { // outside the dialog
 		command(w.person, input.DispatchMouseEvent, input.DispatchMouseEventParams{Type: kind, X: 100, Y: 400, Button: "left", ClickCount: 1})
 	}
 	w.expects(".pills bdi, dialog [aria-pressed=true]", "text(e)", "Direct message|Bob|dan")

@@ -1,4 +1,4 @@
-// What a person does and sees in the page. All functions wait until it can be done. It builds on browsertest/driver.js.
+// What a person does and sees in the web client. All functions wait until it can be done. It builds on browsertest/driver.js.
 globalThis.person = (() => {
   const { find, locate, until, visibleText } = driver;
   // The page redraws in a microtask and runs effects in the task after it, so both are over when this resolves.
@@ -10,7 +10,7 @@ globalThis.person = (() => {
   const result = (request) => new Promise((done, fail) => Object.assign(request, { onsuccess: () => done(request.result), onerror: fail }));
   let storedKeys; // as of the last look
   const stored = async () => {
-    await new Promise((done) => setTimeout(done, 50)); // constant reading would hold up the page's writes
+    await new Promise((done) => setTimeout(done, 50)); // constant reading would delay the web client's writes
     const db = await result(indexedDB.open("chatnode", 1));
     const rows = db.transaction("rows").objectStore("rows");
     const [keys, values] = await Promise.all([result(rows.getAllKeys()), result(rows.getAll())]).finally(() => db.close());

@@ -1,4 +1,4 @@
-// Measures how long the page takes, in ms: the median and the slowest of what is repeated.
+// Measures how long the web client takes, in ms: the median and the slowest of what is repeated.
 // It dispatches events itself, because the driver's checks and round trips would be measured too.
 person.times = async () => {
   const { drawn } = person;
