@@ -19,9 +19,8 @@ const (
 	memoAppend  = 'a' // from a follower that must purge its last entry, with that entry's index
 )
 
-// tieAuditsMax returns how many audits a follower waits for a majority to settle a difference between its digest and the leader's. The
-// wait grows with the election timeout, because followers exchange digests only as often as heartbeats are sent.
-func (h *Host) tieAuditsMax() int { return max(5, int(5*h.cfg.Heartbeat/(lookEvery*upkeepEvery))) }
+// tieAuditsMax is how many audits a follower waits for a majority to settle a difference between its digest and the leader's.
+const tieAuditsMax = 5
 
 // Diverged lists the local replicas that have stopped because they differ from the others.
 func (h *Host) Diverged() (all []shard.Divergence) {
@@ -121,7 +120,7 @@ func (g *group) audit() {
 	tied := false
 	for _, d := range g.machine.digests.disputes() {
 		outvoted, tie := d.judge(g.host.deps.NodeID, g.leader(), voters(r))
-		if outvoted || tie && g.tieAudits >= g.host.tieAuditsMax() {
+		if outvoted || tie && g.tieAudits >= tieAuditsMax {
 			g.diverge(fmt.Sprintf("its conversations differ from those of node %s after log entry %d", slices.Min(d.differ), d.Last))
 		}
 		tied = tied || tie

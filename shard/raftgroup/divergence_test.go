@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
@@ -185,17 +184,6 @@ func (m *digesting) Replay(w fsm.Writer, index uint64, payload []byte) error {
 	return err
 }
 
-// sendDigestsEarly makes a leader's digests travel with an entry, while those between its followers wait for the next heartbeat.
-func (m *member) sendDigestsEarly() {
-	d := &m.host.group(1).machine.digests
-	wait.True(m.c.t, "an audit and the end of the span", func() bool {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		return !d.unsent && time.Now().Unix() > d.second || len(m.host.Diverged()) > 0
-	})
-	_, _ = m.propose(1, "second") // the leader may have stopped already
-}
-
 func TestReplicaWithAnotherDigestStops(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -205,11 +193,7 @@ func TestReplicaWithAnotherDigestStops(t *testing.T) {
 	}{{"follower", 1, false}, {"leader", 0, false}, {"tie", 1, true}} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			cfg := steadyConfig()
-			if tt.oneDown { // a tie lasts several election timeouts
-				cfg.Heartbeat = 10 * time.Second
-			}
-			c := newCluster(t, 3, cfg)
+			c := newCluster(t, 3, steadyConfig())
 			odd := c.nodes[tt.odd]
 			c.mach = func(m *member, g shard.GroupID) fsm.Machine {
 				if m == odd {
@@ -222,9 +206,6 @@ func TestReplicaWithAnotherDigestStops(t *testing.T) {
 				c.nodes[2].kill()
 			}
 			c.put(1, "first")
-			if tt.odd == 0 {
-				odd.sendDigestsEarly()
-			}
 			odd.wantDiverged(t, "its conversations differ")
 			for _, m := range c.others(odd) {
 				if m.host != nil && len(m.host.Diverged()) > 0 {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
+	"time"
 
 	"github.com/chatnode/chatnode/shard"
 )
@@ -22,10 +23,15 @@ type unheeded struct{}
 func (unheeded) answer(kind, []byte) {}
 func (unheeded) fail(error)          {}
 
-// Tell sends a memo with the next frames or heartbeats. The memo is lost if there is no connection.
+// memoDelayMax is the longest that a memo waits for other frames. A replica stops if it lacks the digests of its peers for a few seconds
+// during a dispute, so the delay must not grow with the election timeout.
+const memoDelayMax = 500 * time.Millisecond
+
+// Tell sends a memo with the next frames or heartbeats, or at once if heartbeats are rare. The memo is lost if there is no connection.
 func (g *Group) Tell(to shard.NodeID, text []byte) {
 	if p, err := g.hub.peer(to); err == nil {
-		_ = p.start(kindMemo, memoGroup, unheeded{}, false, false, g.encodeMemo(text))
+		urgent := g.hub.tick.every > memoDelayMax
+		_ = p.start(kindMemo, memoGroup, unheeded{}, urgent, false, g.encodeMemo(text))
 	}
 }
 
