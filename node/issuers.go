@@ -60,6 +60,16 @@ func (c Config) validIssuers() error {
 	return errors.Join(errs...)
 }
 
+// IssuerWarnings returns the problems in auth.issuers that do not prevent a node from starting.
+func (c Config) IssuerWarnings() (all []error) {
+	for at := range c.Auth.Issuers {
+		if err := c.Auth.Issuers[at].Guests().Ambiguity(); err != nil {
+			all = append(all, fmt.Errorf("auth.issuers[%d] rejects new users and bearer tokens that match only part of a value, because %w", at, err))
+		}
+	}
+	return all
+}
+
 // registration returns the effective registration mode. If passwords are disabled, the mode is always "closed".
 func (a Auth) registration() string {
 	if !a.Passwords {
@@ -142,10 +152,10 @@ func (n *base) openIssuers() (err error) {
 	if n.issuers, err = n.cfg.newIssuers(issuer.Deps{KeysChanged: n.verifier.Forget, Log: n.log}, n.reloader); err != nil {
 		return permanent.Error(err)
 	}
-	for at, verifier := range n.issuers.verifiers {
-		if err := n.cfg.Auth.Issuers[at].Guests().Ambiguity(); err != nil {
-			n.log.Warn("new users and bearer tokens that match only part of a guest_claims value will be rejected", "issuer", verifier.Name, "err", err)
-		}
+	for _, warning := range n.cfg.IssuerWarnings() {
+		n.log.Warn("an issuer's setting is ambiguous", "err", warning)
+	}
+	for _, verifier := range n.issuers.verifiers {
 		if remote, ok := verifier.Keys.(*auth.RemoteKeySet); ok {
 			n.background("issuer key refresh", remote.Run)
 		}

@@ -19,7 +19,7 @@ const quotes = `"'“”„‘’`
 var (
 	claimName  = regexp.MustCompile(`^[^\pZ\pC,;!~<>*\[\]` + quotes + `]+$`)
 	ldapName   = regexp.MustCompile(`(?i)^(cn|ou|uid)=[^,=]+(, ?(cn|ou|o|dc|c|l|st)=[^,=]+)*$`)
-	notLiteral = regexp.MustCompile(`^[=*~]|\*\s*($|[,;\]])|[,;\[]\s*\*|[,;\s][^\s=]+=`) // a pattern or a second condition
+	notLiteral = regexp.MustCompile(`^[=*~]|\*\s*($|[,;\]])|[,;\[]\s*\*|[,;\s][^\s=]+\s*=`) // a pattern or a second condition
 	separator  = regexp.MustCompile(`[,;]|^\[|\]$|\s\|+\s`)
 )
 

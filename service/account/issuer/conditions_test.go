@@ -27,7 +27,7 @@ func TestConditionsWorkOrAreRejected(t *testing.T) {
 		"rejected": {
 			{"agency"}, {"groups: agency"}, {"groups= "}, {`groups=""`}, {"groups=x,groups=agency"}, {"groups=x", "agency"}, {"groups=agen*, x"},
 			{`groups="x", "agency"`}, {`groups='x','agency'`}, {`groups="agency`}, {"groups=x, *ncy"}, {"[groups=agency]"}, {"groups==agency"},
-			{"groups!=staff"}, {"groups=agen*"}, {"groups=x acct=1"}, {"groups=CN=Temps", "OU=Groups"},
+			{"groups!=staff"}, {"groups=agen*"}, {"groups=x acct=1"}, {"groups = x, groups = agency"}, {"groups=CN=Temps", "OU=Groups"},
 		},
 	} {
 		for _, list := range lists {

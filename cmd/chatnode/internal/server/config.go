@@ -56,6 +56,9 @@ The exit status is then 1, unless only the data directory or secret is missing.`
 		for _, w := range loaded.Warnings {
 			fmt.Fprintln(a.Stderr, "chatnode: ignored: "+w)
 		}
+		for _, w := range cfg.IssuerWarnings() {
+			fmt.Fprintln(a.Stderr, "chatnode: warning:", w)
+		}
 		if fault := cfg.Startable(); fault != nil {
 			fault = fmt.Errorf("a node would not start with this configuration:\n%w", fault)
 			if !isOnlyIncomplete(cfg) {
