@@ -112,6 +112,8 @@ func pastedRichText(w writer) {
 }
 
 func draftsFollowTheirMessage(w writer) {
+	call[bool](w.person, "announces", ".talk > [aria-live=polite]", "") // the announcer is loaded lazily, and ignores earlier messages
+	run[any](w.person, "person.drawn()")
 	w.receives("The alarm code is 0815")
 	call[bool](w.person, "announces", "[aria-live=polite]", "0815")
 	w.must(w.bob.Erase(w.t.Context(), w.conv, 3))

@@ -44,11 +44,13 @@ func schedulingWithLostResponses(laptop, phone writer) {
 		call[bool](laptop.person, "press", dialogSubmit, "")
 	}
 	laptop.types("Hello")
+	call[bool](laptop.person, "holdTimers", 10_000) // lockFor in ui/request.js
 	schedule()
 	for range 2 {
 		laptop.presses("Escape")
 	}
 	laptop.expects("dialog[open] :is(input, .row .btn)", `e.matches(":disabled")`, "true|true|true")
+	call[bool](laptop.person, "releaseTimers")
 	laptop.losesResponse()
 	phone.expects(".scheduled-link", "text(e)", "Scheduled messages: 1")
 	call[bool](laptop.person, "press", "dialog .btn", "Cancel")

@@ -135,7 +135,9 @@ func tourMessageMenu(s screen) {
 		s.dialog(item[0], item[1])
 	}
 	s.openMenu(otherMessage)
+	call[bool](s.person, "holdTimers", 5000) // toldFor in messages/forward.js
 	s.show("messages.save", "forward.saved")
+	call[bool](s.person, "releaseTimers")
 	s.openMenu(otherMessage)
 	s.show("messages.reply", "composer.replyTo")
 	s.openMenu(ownMessage)

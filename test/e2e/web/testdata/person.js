@@ -20,11 +20,12 @@ globalThis.person = (() => {
   const texts = () => driver.all(".msg:not(.failed) .text").map(visibleText);
   const isAnnounced = (selector, text) => driver.all(selector, text).some((e) => e.checkVisibility() && !e.closest("[aria-hidden=true]"));
 
-  const { fetch } = globalThis;
+  const { fetch, setTimeout: startTimer } = globalThis;
   const { send } = WebSocket.prototype;
   let answer = () => {};
   const held = []; // answers that are on their way once answer was called
   const early = []; // answers that holdAnswers keeps back
+  let timersHeld = false;
 
   const self = {
     find,
@@ -113,6 +114,25 @@ globalThis.person = (() => {
         };
         send.call(this, frame);
       };
+      return true;
+    },
+    /** Keeps new timers with exactly this delay from firing until `releaseTimers`, so that a slow test cannot miss a temporary state. @param {number} ms */
+    holdTimers(ms) {
+      timersHeld = true;
+      globalThis.setTimeout = (run, delay, ...args) => {
+        if (delay !== ms) return startTimer(run, delay, ...args);
+        const timer = setInterval(() => { // the page's clearTimeout also cancels an interval
+          if (timersHeld) return;
+          clearInterval(timer);
+          run(...args);
+        }, delay);
+        return timer;
+      };
+      return true;
+    },
+    releaseTimers() {
+      timersHeld = false;
+      globalThis.setTimeout = startTimer;
       return true;
     },
     async register(user) {
