@@ -135,6 +135,7 @@ func againstNodes(t *testing.T, dir string) {
 		"CHATNODE_URLS=" + strings.Join(c.Addrs(), ","),
 		"CHATNODE_CONTROL=" + control(t, c),
 		"CHATNODE_AUTH_SECRET=" + clustertest.Secret,
+		"NODE_EXTRA_CA_CERTS=", // the process of every test file would parse these certificates, and none uses TLS
 	}
 	scripts := []string{"test", "test-sealed"}
 	if os.Getenv("CHATNODE_SLOW") != "" {

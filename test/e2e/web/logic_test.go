@@ -21,7 +21,9 @@ func TestLogic(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no tests in web/test: %v", err)
 	}
-	if out, err := exec.CommandContext(t.Context(), "node", append([]string{"--test"}, files...)...).CombinedOutput(); err != nil {
+	cmd := exec.CommandContext(t.Context(), "node", append([]string{"--test"}, files...)...)
+	cmd.Env = append(cmd.Environ(), "NODE_EXTRA_CA_CERTS=") // the process of every test file would parse these certificates, and none uses TLS
+	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("node --test: %v\n%s", err, out)
 	}
 }
