@@ -26,6 +26,7 @@ need() { command -v "$1" >/dev/null 2>&1 || missing+=("$2"); }
 need make make
 need gcc gcc # for the race detector
 need chromium chromium
+need chromium-headless-shell chromium-headless-shell
 need firefox firefox-esr
 need WebKitWebDriver webkit2gtk-driver
 need Xvfb xvfb

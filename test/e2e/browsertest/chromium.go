@@ -4,7 +4,6 @@ package browsertest
 
 import (
 	"context"
-	"errors"
 	"os/exec"
 	"strings"
 	"sync"
@@ -16,15 +15,23 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// stopChromium is set once the browser runs.
-var stopChromium = func() {}
+// sharedBrowser is a browser that starts when a test first needs it.
+type sharedBrowser struct {
+	once sync.Once
+	ctx  context.Context
+	err  error
+	stop func() // nil unless it has started
+}
 
-// Suite runs the tests of a package and then ends the shared Chromium, before goleak looks for what still runs.
+var fullBrowser, headlessShell sharedBrowser
+
+// Suite runs the tests of a package and then ends the shared browsers, before goleak looks for what still runs.
 type Suite struct{ *testing.M }
 
 // Run implements goleak.TestingM.
 func (s Suite) Run() int {
-	defer func() { stopChromium() }()
+	defer fullBrowser.close()
+	defer headlessShell.close()
 	return s.M.Run()
 }
 
@@ -38,11 +45,7 @@ func Installed(names ...string) string {
 	return ""
 }
 
-var startChromium = sync.OnceValues(func() (context.Context, error) {
-	path := Installed("chromium", "chromium-browser", "google-chrome")
-	if path == "" {
-		return nil, exec.ErrNotFound
-	}
+func (b *sharedBrowser) start(path string) {
 	options := []chromedp.ExecAllocatorOption{
 		chromedp.ExecPath(path), chromedp.WSURLReadTimeout(clustertest.Patience),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.*, EXCLUDE localhost, EXCLUDE *.localhost"),
@@ -56,23 +59,47 @@ var startChromium = sync.OnceValues(func() (context.Context, error) {
 	}
 	alloc, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, cancel := chromedp.NewContext(alloc)
-	stopChromium = func() {
+	b.stop = func() {
 		_ = chromedp.Cancel(ctx) // waits for the browser's end
 		cancel()
 		stop()
 	}
-	return ctx, chromedp.Do(ctx, chromedp.Navigate("about:blank"))
-})
+	b.ctx = ctx
+	b.err = chromedp.Do(ctx, chromedp.Navigate("about:blank"))
+}
+
+func (b *sharedBrowser) get(t *testing.T, path string) context.Context {
+	t.Helper()
+	b.once.Do(func() { b.start(path) })
+	if b.err != nil {
+		t.Fatalf("%s does not start: %v", path, b.err)
+	}
+	return b.ctx
+}
+
+func (b *sharedBrowser) close() {
+	if b.stop != nil {
+		b.stop()
+	}
+}
 
 // Chromium returns the browser that all tests of a package share. The package's TestMain must use [Suite].
 func Chromium(t *testing.T) context.Context {
 	t.Helper()
-	ctx, err := startChromium()
-	if errors.Is(err, exec.ErrNotFound) {
+	path := Installed("chromium", "chromium-browser", "google-chrome")
+	if path == "" {
 		require.Missing(t, "Chromium")
 	}
-	if err != nil {
-		t.Fatalf("Chromium does not start: %v", err)
+	return fullBrowser.get(t, path)
+}
+
+// HeadlessShell is like [Chromium], but prefers Chromium's headless shell if that is installed. The shell has the same engine, and needs
+// less CPU time because it draws no window around a page. It lacks notifications, the installation of apps and the PDF viewer.
+func HeadlessShell(t *testing.T) context.Context {
+	t.Helper()
+	path := Installed("chromium-headless-shell")
+	if path == "" {
+		return Chromium(t)
 	}
-	return ctx
+	return headlessShell.get(t, path)
 }

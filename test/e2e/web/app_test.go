@@ -87,7 +87,7 @@ func TestApp(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open"}})
 	g := newGateway(t, c)
-	ann := open(chromium(t), t, g.URL, laptop())
+	ann := open(fullChromium(t), t, g.URL, laptop())
 	run[any](ann, `navigator.setAppBadge = async (n) => (document.body.dataset.badge = n); 0`)
 	call[bool](ann, "register", "ann")
 

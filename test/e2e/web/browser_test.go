@@ -30,11 +30,21 @@ var personJS string
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(browsertest.Suite{M: m}) }
 
-// chromium returns the browser that all tests share. Each person gets a profile of their own in it.
+// chromium returns the browser that most tests share. Each person gets a profile of their own in it.
 func chromium(t *testing.T) context.Context {
+	t.Helper()
+	return browsertest.HeadlessShell(t)
+}
+
+// fullChromium is for measurements, and for tests of what the browser does outside the page: notifications, installation, downloads and cookies.
+func fullChromium(t *testing.T) context.Context {
 	t.Helper()
 	return browsertest.Chromium(t)
 }
+
+// undecidedNotifications makes the headless shell, which has no `chrome` object, report the permission of a new profile instead of "denied".
+// Otherwise, the page would not offer notifications, and the checks of layout, translation and accessibility would miss that card.
+const undecidedNotifications = `if (isSecureContext && !globalThis.chrome) Object.defineProperty(Notification, "permission", { value: "default" })`
 
 // withAnn starts a node where everybody may register, and has ann do so on a laptop.
 func withAnn(t *testing.T) (*clustertest.Cluster, *clustertest.Node, *person) {
@@ -82,6 +92,7 @@ func openTab(parent context.Context, t *testing.T, url string, w window, options
 	command(p, css.Disable, cdp.Empty{})
 	command(p, dom.Disable, cdp.Empty{})
 	command(p, network.Disable, cdp.Empty{})
+	command(p, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: undecidedNotifications})
 	p.resize(w)
 	// Without it a page that is not in front reads nothing.
 	command(p, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})

@@ -83,7 +83,7 @@ func TestFiles(t *testing.T) {
 }
 
 func (s exchange) register(user string, n *clustertest.Node, w window) *person {
-	p := open(chromium(s.T), s.T, n.URL()+"/", w)
+	p := open(fullChromium(s.T), s.T, n.URL()+"/", w)
 	call[bool](p, "register", user)
 	return p
 }

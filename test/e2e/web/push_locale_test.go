@@ -93,7 +93,7 @@ func TestOfflineInTheUsersLanguage(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open"}})
 	g := newGateway(t, c)
-	ann := open(chromium(t), t, g.URL, laptop())
+	ann := open(fullChromium(t), t, g.URL, laptop())
 	call[bool](ann, "register", "ann")
 	post(t, c, c.Nodes[0], "bob", "/v1/conversations/d~ann~bob/messages", id(1), map[string]any{"to": "ann", "text": "Tea at four?"})
 	call[bool](ann, "open", "bob")

@@ -55,7 +55,7 @@ func newSubscriberWithoutPermission(t *testing.T, args ...string) *subscriber {
 	s.n.Setenv("SSL_CERT_FILE", s.service.CertFile(t))
 	s.n.Start(t)
 	s.c.WaitHealthy(t)
-	s.person = open(chromium(t), t, s.n.URL()+"/", laptop())
+	s.person = open(fullChromium(t), t, s.n.URL()+"/", laptop())
 	call[bool](s.person, "register", "ann")
 	s.create("tea", "group")
 	s.create("ops", "channel")

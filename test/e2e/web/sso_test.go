@@ -157,7 +157,7 @@ func (f *ssoCluster) terminal(t *testing.T, home string, answer func(line string
 // out everywhere. She stays, although the provider changes its key and is down for a time.
 func TestSSO(t *testing.T) {
 	t.Parallel()
-	f, browser := newSSOCluster(t, 2, false), chromium(t)
+	f, browser := newSSOCluster(t, 2, false), fullChromium(t)
 	link := strings.Replace(invitationLink(t, f.Cluster, "staff:ann", "tasting", "Winter tasting", 1), f.Nodes[0].URL(), f.url, 1)
 	defaultChannel(t, f.Cluster, "lobby", "Lobby")
 
@@ -241,7 +241,7 @@ func TestLinkOwnAccount(t *testing.T) {
 	if err != nil || !found {
 		t.Fatalf("%s: %v", out, err)
 	}
-	bob := open(chromium(t), t, f.url+"/#ticket="+strings.Fields(ticket)[0], phone())
+	bob := open(fullChromium(t), t, f.url+"/#ticket="+strings.Fields(ticket)[0], phone())
 	call[bool](bob, "press", ".meb")
 	call[bool](bob, "press", ".rows a", "Single sign-on")
 	bob.logInAfter(`person.press(".page .btn", "Continue with Kettle & Leaf")`, "bob", "dialog[open]")

@@ -42,7 +42,7 @@ func TestTimesOfIncomingMessage(t *testing.T) {
 	conv := func(size, i int) chat.ConvID { return chat.ConvID(fmt.Sprint("row", size+i)) }
 	pages := make(map[int]writer)
 	for _, size := range sizes {
-		w, user := writer{open(chromium(t), t, c.Nodes[0].URL()+"/", laptop()), c, bob, conv(size, 0)}, fmt.Sprint("user", size)
+		w, user := writer{open(fullChromium(t), t, c.Nodes[0].URL()+"/", laptop()), c, bob, conv(size, 0)}, fmt.Sprint("user", size)
 		call[bool](w.person, "register", user)
 		w.createRows(chat.UserID(user), size, 2*size)
 		for i := range size {

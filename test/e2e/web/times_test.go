@@ -77,7 +77,7 @@ func TestTimesOfPrivate(t *testing.T) {
 		t.Skip("SKIPPED: make web-times measures")
 	}
 	url := clustertest.Start(t, clustertest.Config{Groups: 1, Args: privateArgs()}).Nodes[0].URL()
-	p := open(chromium(t), t, "about:blank", laptop())
+	p := open(fullChromium(t), t, "about:blank", laptop())
 	ann, bob := inChromium(p, url).registered("ann"), newDevice(t, url).registered("bob")
 	bob.do("planPrivate", "", "ann")
 	bob.do("confirm", "Start encrypted chat")

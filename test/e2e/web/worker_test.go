@@ -30,7 +30,7 @@ const failRegistrations = `{
 func TestWorkerStartsOnEveryPage(t *testing.T) {
 	t.Parallel()
 	n := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open"}}).Nodes[0]
-	ann := open(chromium(t), t, "about:blank", laptop())
+	ann := open(fullChromium(t), t, "about:blank", laptop())
 	command(ann, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: failRegistrations})
 	ann.visit(n.URL() + "/#settings/profile")
 	call[bool](ann, "register", "ann")
