@@ -2,6 +2,7 @@ package provider
 
 import (
 	"net/http"
+	"sync"
 	"testing"
 
 	"github.com/chatnode/chatnode/service/push"
@@ -19,7 +20,7 @@ func senders(t *testing.T, s *pushtest.Server, client *http.Client) Senders {
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, err := NewVAPID([]byte("a seed"))
+	key, err := testVAPID()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,3 +165,6 @@ func TestFailedSignIn(t *testing.T) {
 		t.Errorf("%d attempts to sign in, want 1", n)
 	}
 }
+
+// testVAPID derives the key only once, because that is deliberately slow.
+var testVAPID = sync.OnceValues(func() (VAPID, error) { return NewVAPID([]byte("a seed")) })
