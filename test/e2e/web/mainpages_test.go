@@ -34,7 +34,6 @@ func TestMainArea(t *testing.T) {
 		{"results", searchPage},
 		{"wide", wideMessage},
 		{"compact", compactLayout},
-		{"backlog", unreadBacklog},
 	} {
 		t.Run(tt.conv, func(t *testing.T) {
 			w := writer{within(t, ann), c, bob, chat.ConvID(tt.conv)}
@@ -70,10 +69,15 @@ func unreadPage(w writer) {
 	w.expects(texts, "text(e)", "later")
 }
 
-// unreadBacklog has more conversations than the page loads at once, each of them taller than the window.
-func unreadBacklog(w writer) {
+// TestUnreadBacklog has more conversations than the page loads at once, each of them taller than the window. It needs an account without
+// other unread conversations, because the page keeps the order of whichever ones the device has cached.
+func TestUnreadBacklog(t *testing.T) {
+	t.Parallel()
 	const groups = ".unread-groups > li"
-	ctx := w.t.Context()
+	c, _, ann := withAnn(t)
+	w := writer{person: ann, cluster: c, bob: program(t, c, "bob")}
+	defer func() { _ = w.bob.Close() }()
+	ctx := t.Context()
 	for i := range 32 {
 		conv := chat.ConvID(fmt.Sprint("backlog", i))
 		w.must(w.bob.Create(ctx, client.Conversation{Conv: conv, Title: "Quarterly planning", Members: []chat.Change{{User: "ann", Role: chat.Writer}}}))
@@ -83,7 +87,9 @@ func unreadBacklog(w writer) {
 	w.clicks(unreadLink)
 	w.reload()
 	w.resize(window{width: 360, height: 250})
-	call[string](w.person, "says", groups+":nth-child(10)", "reply")
+	for i := range 10 {
+		call[string](w.person, "says", fmt.Sprintf("%s:nth-child(%d) .text", groups, i+1), "reply")
+	}
 	call[bool](w.person, "gone", groups+"[aria-busy=true]")
 
 	second := run[string](w.person, `document.querySelectorAll("`+groups+`")[1].dataset.conv`)
