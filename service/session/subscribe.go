@@ -230,7 +230,8 @@ func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, 
 	if err == nil { // afterward, because reading a public channel succeeds even for a guest who has been removed
 		err = guest.CheckSubscription(ctx, s.deps.Backend, &s.who, b.conv)
 	}
-	if err != nil && try < left && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	// The leader has the same deadline, and its error may arrive before the local timer fires.
+	if err != nil && try < left && (chat.CodeOf(err) == chat.Timeout || errors.Is(ctx.Err(), context.DeadlineExceeded)) {
 		b.tries++
 		return page, true, err
 	}
