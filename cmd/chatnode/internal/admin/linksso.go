@@ -134,22 +134,32 @@ func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []
 // linkHeading matches the usual headings of the second column. Any other first row is reported like an account.
 var linkHeading = regexp.MustCompile(`(?i)^([\pL ]+[ _-])?(e?mail|address|identity|id|sso|subject|to)([ _-][\pL ]+)?$`)
 
+var accountHeading = regexp.MustCompile(`(?i)^(user[ _-]?(name)?|account|login)$`)
+
 // parseLinkTargets reads the file of --file.
 func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
 	text, err := textfile.Plain(file)
 	if err != nil {
 		return nil, err
 	}
-	lineOf, first := make(map[string]int), true
+	lineOf, first, swapped := make(map[string]int), true, false
 	for number, cells := range textfile.Rows(text) {
-		isHeading := first && len(cells) == 2 && linkHeading.MatchString(cells[1])
-		first = false
-		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
-		if isHeading {
-			continue
+		if len(cells) != 2 {
+			return nil, fmt.Errorf("line %d must have 2 columns, but has %d: write only a username, and an email address or SSO user ID", number, len(cells))
 		}
-		if len(cells) != 2 || !user.ValidName(name) {
-			return nil, fmt.Errorf("line %d: write a username, a comma, and an email address or SSO user ID", number)
+		if first {
+			first = false
+			swapped = linkHeading.MatchString(cells[0]) && accountHeading.MatchString(cells[1])
+			if swapped || linkHeading.MatchString(cells[1]) {
+				continue
+			}
+		}
+		if swapped {
+			slices.Reverse(cells)
+		}
+		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
+		if !user.ValidName(name) {
+			return nil, fmt.Errorf("line %d: %.120q is not a username: use a name from chatnode user list", number, cells[0])
 		}
 		for _, value := range []string{name, strings.ToLower(cells[1])} {
 			if earlier := lineOf[value]; earlier != 0 {

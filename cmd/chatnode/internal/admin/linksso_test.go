@@ -11,9 +11,11 @@ import (
 func FuzzLinkFile(f *testing.F) {
 	for file, want := range map[string]string{
 		"\ufeffUser name;Email\r\n\"Ann\";a@b\r\n\r\n@bob;staff:2\r\n": "[{ann a@b} {bob staff:2}]",
-		"ann,a@b\nbob,A@b": "also on line 1",
-		"ann,a@b\nbob":     "line 2: write a username",
-		"# nobody":         "lists no accounts",
+		"ann,a@b\nbob,A@b":    "also on line 1",
+		"ann,a@b\nbob":        "line 2 must have 2 columns, but has 1",
+		"Email,User\na@b,ann": "[{ann a@b}]",
+		"a@b,ann":             `"a@b" is not a username`,
+		"# nobody":            "lists no accounts",
 	} {
 		if got := fmt.Sprint(parseLinkTargets([]byte(file))); !strings.Contains(got, want) {
 			f.Errorf("%q gives %s, want %s", file, got, want)
