@@ -69,6 +69,9 @@ func messageToSeveral(w writer) {
 	var first string
 	for range 2 { // the second time continues the same group
 		w.load("")
+		if first != "" {
+			call[string](w.person, "says", ".conv", "bob, Cas") // the cached list may lack the group
+		}
 		call[bool](w.person, "press", `[aria-label="New conversation"]`, "")
 		for _, user := range []string{"bob", "cas"} {
 			call[bool](w.person, "fill", "#people", user)

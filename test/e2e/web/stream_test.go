@@ -72,6 +72,7 @@ func TestStreamedMessage(t *testing.T) {
 		t.Errorf("a screen reader announces %q, want only the finished message", got)
 	}
 	ann.visit(n.URL() + "/c/" + string(conv))
+	call[string](ann, "says", ".msg .text", "Then enjoy it.") // the cache may still have the unfinished message
 	if meta := call[string](ann, "wholeText", ".msg:has(b, strong) .meta", ""); strings.Contains(meta, "edited") || strings.Contains(meta, "Writing") {
 		t.Errorf("after a reload, the finished message is labeled %q", meta)
 	}
