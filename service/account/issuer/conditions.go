@@ -19,7 +19,7 @@ const quotes = `"'“”„‘’`
 var (
 	claimName  = regexp.MustCompile(`^[^\pZ\pC,;!~<>*\[\]` + quotes + `]+$`)
 	ldapName   = regexp.MustCompile(`(?i)^(cn|ou|uid)=[^,=]+(, ?(cn|ou|o|dc|c|l|st)=[^,=]+)*$`)
-	notLiteral = regexp.MustCompile(`^[=*~]|\*\s*($|[,;\]])|[,;\[]\s*\*|[,;\s][^\s=]+\s*=`) // a pattern or a second condition
+	notLiteral = regexp.MustCompile(`^[=*~]|\*$|[,;\s][^\s=]+\s*=`) // a pattern or a second condition
 	separator  = regexp.MustCompile(`[,;]|^\[|\]$|\s\|+\s`)
 )
 
@@ -47,8 +47,8 @@ func parseConditions(setting string, list []string) (all, parts map[string][]str
 		}
 		previous = value
 		all[name] = append(all[name], value)
-		for _, part := range listParts(text) {
-			parts[name] = append(parts[name], part)
+		if items := listParts(text); len(items) > 0 {
+			parts[name] = append(parts[name], items...)
 		}
 		// Providers send these in lowercase. Other values may identify another group or user in another case.
 		if lower := strings.ToLower(value); lower != value && (slices.Contains([]string{"hd", "tid", "email"}, name) || lower == "true" || lower == "false") {
@@ -58,16 +58,20 @@ func parseConditions(setting string, list []string) (all, parts map[string][]str
 	return all, parts, nil
 }
 
-// listParts returns the items of a value if it can be read as a list.
+// listParts returns every item that a value could have as a list. Any of its separators may also belong to a name.
 func listParts(text string) (parts []string) {
 	value, quoted := unquote(text)
-	if quoted || ldapName.MatchString(value) || !separator.MatchString(value) {
+	if quoted || ldapName.MatchString(value) {
 		return nil
 	}
-	for _, part := range separator.Split(value, -1) {
-		if part, _ = unquote(part); part != "" {
-			parts = append(parts, part)
+	starts := []int{0}
+	for _, sep := range append(separator.FindAllStringIndex(value, -1), []int{len(value), len(value)}) {
+		for _, start := range starts {
+			if part, _ := unquote(value[start:sep[0]]); part != "" && part != value {
+				parts = append(parts, part)
+			}
 		}
+		starts = append(starts, sep[1])
 	}
 	return parts
 }
@@ -117,7 +121,8 @@ func parseValue(text string) (string, error) {
 	case value == "":
 		return "", errors.New("has an empty value")
 	case quoted && !strings.ContainsAny(value, `"“”„`) && !strings.Contains(value, "',"), ldapName.MatchString(value):
-	case quoted, strings.TrimLeft(value, quotes) != value, strings.Count(value, `"`)%2 == 1, notLiteral.MatchString(value):
+	case quoted, strings.TrimLeft(value, quotes) != value, strings.Count(value, `"`)%2 == 1,
+		notLiteral.MatchString(value), slices.ContainsFunc(listParts(text), notLiteral.MatchString):
 		return "", errors.New(`must have one value without wildcards: write a list item for each value, ` +
 			`or put a value that is meant literally in its own quotes, as in '"Sales, EMEA"' or 'groups="Sales, EMEA"'`)
 	}

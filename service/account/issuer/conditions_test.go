@@ -21,13 +21,17 @@ func TestConditionsWorkOrAreRejected(t *testing.T) {
 			{"external=True"}, {"https://example.org/kind=auth0|7"}, {"groups=x", "groups=agency"},
 			{"groups=Sales, EMEA"}, {"groups=[EXT] Partners"}, {"groups=x,agency", "groups=agency"},
 		},
-		"guest":     {{"Groups=AGENCY"}, {"groups=partners"}, {"roles=b"}, {"Realm.Roles=X"}},
-		"neither":   {{"groups=Sales"}, {"team=agency"}, {`groups="x, agency"`}, {"groups=x, y"}},
-		"undecided": {{"groups=x,agency"}, {"groups=x; agency"}, {"groups=[agency]"}, {`groups=["x", "agency"]`}, {"groups=x | agency"}},
+		"guest":   {{"Groups=AGENCY"}, {"groups=partners"}, {"roles=b"}, {"Realm.Roles=X"}},
+		"neither": {{"groups=Sales"}, {"team=agency"}, {`groups="x, agency"`}, {"groups=x, y"}},
+		"undecided": {
+			{"groups=x,agency"}, {"groups=x; agency"}, {"groups=[agency]"}, {`groups=["x", "agency"]`}, {"groups=x | agency"},
+			{"groups=[EXT] Partners, x"}, {"groups=x, Sales, EMEA; y"},
+		},
 		"rejected": {
 			{"agency"}, {"groups: agency"}, {"groups= "}, {`groups=""`}, {"groups=x,groups=agency"}, {"groups=x", "agency"}, {"groups=agen*, x"},
 			{`groups="x", "agency"`}, {`groups='x','agency'`}, {`groups="agency`}, {"groups=x, *ncy"}, {"[groups=agency]"}, {"groups==agency"},
 			{"groups!=staff"}, {"groups=agen*"}, {"groups=x acct=1"}, {"groups = x, groups = agency"}, {"groups=CN=Temps", "OU=Groups"},
+			{`groups=["agen*", "x"]`}, {"groups=agen* | x"},
 		},
 	} {
 		for _, list := range lists {

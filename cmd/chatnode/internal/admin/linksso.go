@@ -134,7 +134,8 @@ func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []
 // linkHeading matches the usual headings of the second column. Any other first row is reported like an account.
 var linkHeading = regexp.MustCompile(`(?i)^([\pL ]+[ _-])?(e?mail|address|identity|id|sso|subject|to)([ _-][\pL ]+)?$`)
 
-var accountHeading = regexp.MustCompile(`(?i)^(user[ _-]?(name)?|account|login)$`)
+// swappedHeading matches the first row of a file that clearly has the accounts in its second column.
+var swappedHeading = regexp.MustCompile(`(?i)^(e-?mail([ _-]address)?|identity|subject),(user[ _-]?(name)?|account)$`)
 
 // parseLinkTargets reads the file of --file.
 func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
@@ -149,7 +150,7 @@ func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
 		}
 		if first {
 			first = false
-			swapped = linkHeading.MatchString(cells[0]) && accountHeading.MatchString(cells[1])
+			swapped = swappedHeading.MatchString(strings.Join(cells, ","))
 			if swapped || linkHeading.MatchString(cells[1]) {
 				continue
 			}

@@ -15,6 +15,7 @@ func FuzzLinkFile(f *testing.F) {
 		"ann,a@b\nbob":        "line 2 must have 2 columns, but has 1",
 		"Email,User\na@b,ann": "[{ann a@b}]",
 		"a@b,ann":             `"a@b" is not a username`,
+		"ID,User\nbob,robert": "{bob robert}",
 		"# nobody":            "lists no accounts",
 	} {
 		if got := fmt.Sprint(parseLinkTargets([]byte(file))); !strings.Contains(got, want) {
