@@ -57,8 +57,11 @@ func reactMentions(w writer) {
 	w.types("l **now**")
 	call[string](w.person, "says", ".chatnode-hints", "Notifies all 4 members")
 	w.presses("Enter")
-	call[string](w.person, "says", "[data-state=sent] .chatnode-text strong", "now")
+	call[string](w.person, "says", storedMessage+" .chatnode-text strong", "now")
 }
+
+// storedMessage selects a message whose entry has arrived. One that is only acknowledged cannot be edited yet.
+const storedMessage = "li:has([data-end]) [data-state=sent]"
 
 func reactEditing(w writer) {
 	w.presses("ArrowUp")
@@ -87,7 +90,7 @@ func reactEditing(w writer) {
 	// What was typed survives the deletion of the edited message.
 	w.types("Green")
 	w.presses("Enter")
-	call[string](w.person, "says", "[data-state=sent]", "Green")
+	call[string](w.person, "says", storedMessage, "Green")
 	w.presses("ArrowUp")
 	w.types(" or black")
 	page, err := w.bob.History(w.t.Context(), client.Query{Conv: w.conv})

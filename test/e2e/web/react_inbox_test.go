@@ -99,6 +99,7 @@ func reactConversations(t *testing.T, s *reactSite, ann *person) {
 	}
 	sendAs(t, s.group(t, "chess", "Chess"), client.Message{Conv: "chess", Text: "Your move"})
 	ann.visit(s.url + "/guide")
+	call[string](ann, "says", ".chatnode-item", "Chess") // the picker searches again once the client has connected
 	call[bool](ann, "press", "[aria-label='New conversation']", "")
 	pick("dora")
 	call[string](ann, "says", "[role=option]", "bob")

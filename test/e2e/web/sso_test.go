@@ -176,6 +176,7 @@ func TestSSO(t *testing.T) {
 	bob.shot("company invitation")
 	bob.continueAs("bob", "dialog[open] .btn.main")
 	call[bool](bob, "press", "dialog .btn.main", "Join")
+	call[string](bob, "says", ".who", "2 members") // messages from before the join would be hidden
 	call[bool](ann, "writeIn", ".talk", "Welcome")
 	call[string](bob, "says", ".talk", "Welcome")
 	if !strings.Contains(f.Frontends[0].Log(), "deadline exceeded") { // a sign-in waits only some seconds for a picture
