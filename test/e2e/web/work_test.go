@@ -101,6 +101,7 @@ func TestWork(t *testing.T) {
 	fill(t, c, 200)
 	ann.visit(n.URL() + "/c/orders")
 	call[[]string](ann, "sees", 30, "order")
+	ann.once("the first poll", `performance.getEntriesByName(location.origin + "/v1/contacts").length`)
 	loaded := call[[]string](ann, "loaded")
 	for _, address := range loaded {
 		if !strings.HasPrefix(address, n.URL()+"/") {
@@ -109,8 +110,10 @@ func TestWork(t *testing.T) {
 	}
 	// Lazy parts and further icons follow the messages, on a busy machine before now. TestBudget of package web bounds the rest.
 	loaded = slices.DeleteFunc(loaded, regexp.MustCompile(`/lazy/|/lazy\.css$|/icon-unread\.svg$|/icons/`).MatchString)
-	if len(loaded) > 14 {
-		t.Errorf("the page makes %d requests for one conversation, want at most 14: %q", len(loaded), loaded)
+	// Settings and counts are read again when the connection opens and by the first poll, so the number of repetitions depends on timing.
+	distinct := len(slices.Compact(slices.Sorted(slices.Values(loaded))))
+	if distinct > 14 || len(loaded)-distinct > 10 {
+		t.Errorf("one conversation takes %d requests to %d addresses, want at most 14 addresses and 10 repetitions: %q", len(loaded), distinct, loaded)
 	}
 	const letters = 50
 	call[bool](ann, "type", ".composer textarea", "a") // which makes it a draft
