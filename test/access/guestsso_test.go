@@ -100,6 +100,9 @@ func TestGuestsWithSSO(t *testing.T) {
 		t.Errorf("a guest is in the default channel: %s", guests)
 	}
 	signIn("converted", "", none)
+	wait.True(t, "the new member joins", func() bool {
+		return strings.Contains(w.must("eve", "GET", "/v1/conversations/general/members", ""), "staff:converted")
+	})
 	w.must("root", "POST", "/v1/admin/users/guest", `{"user":"staff:converted","guest":true}`)
 	w.expect(200, `"conversations":["general"],"default_channels":["general"]`, "root", "GET", "/v1/admin/users?filter=guests&q=staff:converted", "")
 

@@ -47,6 +47,10 @@ func newSupportWorkspace(t *testing.T) *workspace {
 	w := newWorkspace(t)
 	w.must("tom", "POST", projectPath+"/members", `{"changes":[{"user":"ann","role":"writer"},{"user":"bob","role":"writer"}]}`)
 	w.expect(201, `"unknown":["ann"]`, "root", "POST", userGroupsAdmin, `{"handle":"@Support","name":"支持","add":["tom","eve","ann"]}`)
+	wait.True(t, "the node's cache has the handle", func() bool {
+		_, text := w.call("tom", "POST", "/v1/conversations", `{"conv":%q,"kind":"group","members":[{"user":"support","role":"writer"}]}`, "probe-"+newID())
+		return strings.Contains(text, "is_user_group")
+	})
 	return w
 }
 

@@ -138,7 +138,8 @@ func whoReacted(s teaRoom) {
 	call[string](s.ann, "says", ".reactions", "👍 2")
 	hint := run[string](s.ann, `person.until(async () => {
 		await person.hover(".reactions button", "👍");
-		return person.find(".reactions button", "👍").querySelector(".hinted")?.title;
+		const title = person.find(".reactions button", "👍").querySelector(".hinted")?.title;
+		return title?.includes("You") && title;
 	})`)
 	if hint != "You and bob" {
 		s.ann.t.Errorf("the hint is %q", hint)

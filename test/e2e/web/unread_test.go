@@ -36,6 +36,7 @@ func nothingIsLost(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[bool](ann.person, "press", ".side .shut", "")
 	call[bool](ann.person, "write", "Later") // which marks everything as read
 	call[string](ann.person, "says", ".talk .msg[data-seq]", "Later")
+	call[bool](ann.person, "keeps", fmt.Sprintf(`"read":%d,"read_no"`, ann.seqOf("Later"))) // a pending read position would clear the flag
 	call[bool](ann.person, "choose", "Please sign this", "Mark as unread")
 	call[bool](ann.person, "gone", ".log")
 	ann.visit(home)
