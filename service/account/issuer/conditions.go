@@ -18,9 +18,10 @@ const quotes = `"'“”„‘’`
 
 var (
 	claimName  = regexp.MustCompile(`^[^\pZ\pC,;!~<>*\[\]` + quotes + `]+$`)
-	ldapName   = regexp.MustCompile(`(?i)^(cn|ou|uid)=[^,=]+(, ?(cn|ou|o|dc|c|l|st)=[^,=]+)*$`)
-	notLiteral = regexp.MustCompile(`^[=*~]|\*$|[,;\s][^\s=]+\s*=`) // a pattern or a second condition
-	separator  = regexp.MustCompile(`[,;]|^\[|\]$|\s\|+\s`)
+	ldapName   = regexp.MustCompile(`(?i)^(cn|ou|uid)=[^,=*;|]+(, ?(cn|ou|o|dc|c|l|st)=[^,=*;|]+)*$`)
+	notLiteral = regexp.MustCompile(`^[=~]|\*|[,;\s][^\s=]+\s*=`) // a pattern or a second condition
+	separator  = regexp.MustCompile(`[,;]|^\[|\]$|\|+`)
+	quotedItem = regexp.MustCompile(`["“”„]|['‘’]\s*[,;|]`) // within quotes, the sign of a list of quoted values
 )
 
 // parseConditions parses a list of CLAIM=VALUE strings. It also returns the parts of the values that look like lists.
@@ -120,9 +121,8 @@ func parseValue(text string) (string, error) {
 	switch {
 	case value == "":
 		return "", errors.New("has an empty value")
-	case quoted && !strings.ContainsAny(value, `"“”„`) && !strings.Contains(value, "',"), ldapName.MatchString(value):
-	case quoted, strings.TrimLeft(value, quotes) != value, strings.Count(value, `"`)%2 == 1,
-		notLiteral.MatchString(value), slices.ContainsFunc(listParts(text), notLiteral.MatchString):
+	case quoted && !quotedItem.MatchString(value), ldapName.MatchString(value):
+	case quoted, strings.TrimLeft(value, quotes) != value, strings.Count(value, `"`)%2 == 1, notLiteral.MatchString(value):
 		return "", errors.New(`must have one value without wildcards: write a list item for each value, ` +
 			`or put a value that is meant literally in its own quotes, as in '"Sales, EMEA"' or 'groups="Sales, EMEA"'`)
 	}

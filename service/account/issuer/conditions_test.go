@@ -25,13 +25,13 @@ func TestConditionsWorkOrAreRejected(t *testing.T) {
 		"neither": {{"groups=Sales"}, {"team=agency"}, {`groups="x, agency"`}, {"groups=x, y"}},
 		"undecided": {
 			{"groups=x,agency"}, {"groups=x; agency"}, {"groups=[agency]"}, {`groups=["x", "agency"]`}, {"groups=x | agency"},
-			{"groups=[EXT] Partners, x"}, {"groups=x, Sales, EMEA; y"},
+			{"groups=[EXT] Partners, x"}, {"groups=x, Sales, EMEA; y"}, {"groups=x|agency"},
 		},
 		"rejected": {
 			{"agency"}, {"groups: agency"}, {"groups= "}, {`groups=""`}, {"groups=x,groups=agency"}, {"groups=x", "agency"}, {"groups=agen*, x"},
 			{`groups="x", "agency"`}, {`groups='x','agency'`}, {`groups="agency`}, {"groups=x, *ncy"}, {"[groups=agency]"}, {"groups==agency"},
 			{"groups!=staff"}, {"groups=agen*"}, {"groups=x acct=1"}, {"groups = x, groups = agency"}, {"groups=CN=Temps", "OU=Groups"},
-			{`groups=["agen*", "x"]`}, {"groups=agen* | x"},
+			{`groups=["agen*", "x"]`}, {"groups=agen* | x"}, {"email=ext-*@example.org"}, {"groups=CN=T*,OU=Groups"}, {"groups='x'; 'agency'"},
 		},
 	} {
 		for _, list := range lists {
