@@ -116,7 +116,8 @@ shared() { # DIR
 	"$tool" completion fish >"$share/fish/vendor_completions.d/chatnode.fish"
 	cp -r "$source"/{README.md,docs} "$share/doc/chatnode"
 	gzip -9n <"$source/CHANGELOG.md" >"$share/doc/chatnode/changelog.gz"
-	cp -r "$source"/deploy/{proxy,prometheus,grafana,fail2ban} "$share/chatnode"
+	cp -r "$source"/deploy/{proxy,prometheus,grafana} "$share/chatnode"
+	[[ ! -e $source/deploy/fail2ban ]] || cp -r "$source/deploy/fail2ban" "$share/chatnode" # releases before 0.8.0 have none
 	rm -f "$share"/chatnode/prometheus/*_test.yaml
 	cp "$source"/deploy/debian/{chatnode.yaml,backup.env} "$share/chatnode"
 }
