@@ -14,9 +14,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 source scripts/steps.sh
 
-# By default, the race detector remaps its shadow memory for each allocation above 32 KiB, and then takes a page fault for every page.
-# The threshold stays below the allocations with which internal/hugepage reserves memory without using it.
-export GORACE="atexit_sleep_ms=0 clear_shadow_mmap_threshold=$((4 << 20))"
+export GORACE=atexit_sleep_ms=0
 
 # Every package that is in none of these three lists belongs to the integration tier, so a new
 # package cannot be left out.
