@@ -25,7 +25,7 @@ type sharedBrowser struct {
 
 var fullBrowser, headlessShell sharedBrowser
 
-// Suite runs the tests of a package and then ends the shared browsers, before goleak looks for what still runs.
+// Suite runs the tests of a package and then closes the shared browsers, before goleak looks for what still runs.
 type Suite struct{ *testing.M }
 
 // Run implements goleak.TestingM.

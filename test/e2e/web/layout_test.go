@@ -120,6 +120,11 @@ func sidebarSections(w writer) {
 	call[bool](w.person, "press", ".menu button", "Favorites")
 	w.expects(".fold", "text(e)", "Favorites|Work|Channels|Direct messages")
 	w.expects(".conv:focus", "text(e)", "Wiki")
+	for _, section := range []string{"channels", "favorites"} { // the focus also follows a change that arrives through the list
+		run[any](w.person, fmt.Sprintf(`void fetch("/v1/feed/wiki", { method: "PATCH", headers: { authorization: "Bearer %s" }, body: '{"pinned":%t}' })`,
+			w.cluster.Token(w.t, "ann"), section == "favorites"))
+		w.expects(`[data-section="`+section+`"] .conv:focus`, "text(e)", "Wiki")
+	}
 	w.expects(".sections", `e.querySelectorAll(".conv")[24].getBoundingClientRect().bottom <= 768`, "true")
 
 	w.presses("ArrowDown", "ArrowDown", "ArrowDown")

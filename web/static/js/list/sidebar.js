@@ -1,5 +1,5 @@
 // The sidebar: the alternative to the list of recent conversations, with one line for each conversation and sections that keep their order.
-import { html, useMemo, useRef, useState } from "../ui/view.js";
+import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { notifyOf } from "../../sdk/index.js";
 import { visibilityOf } from "../channels/visibility.js";
 import { t } from "../i18n/translate.js";
@@ -35,6 +35,11 @@ export function Sidebar({ model, rooms, open, filtered }) {
         ${!section.closed && section.omitted > 0 &&
           html`<li><button class="conv" tabindex="-1" onClick=${() => setWhole([...whole, section.id])}>${t("common.showMore")}</button></li>`}</ul></div>`);
   }, [rooms, open, filtered, whole, row]);
+  const focused = document.activeElement;
+  useLayoutEffect(() => {
+    const href = !focused?.isConnected && focused?.matches(".conv") && focused.getAttribute("href"); // its row has moved to another section
+    if (href) list.current.querySelector(`[href="${CSS.escape(href)}"]`)?.focus({ preventScroll: true });
+  }, [content]);
   const problem = model.sidebarSettings?.failure;
   return html`${problem && html`<p class="note bad" role="alert">${problem}</p>`}
     <${MoreUnread} list=${list} content=${content} direction="up" />

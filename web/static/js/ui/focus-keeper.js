@@ -45,8 +45,6 @@ function focusNeighbor({ element, levels }) {
   const nearest = remaining[0]?.parent;
   if (!nearest) return false;
   if (focus(nearest.closest(".msg"))) return true;
-  const href = element.getAttribute("href");
-  if (href && focus(nearest.closest("nav")?.querySelector(`[href="${CSS.escape(href)}"]`))) return true; // a row has moved to another section
   if (element.matches("textarea") && focusContainer(nearest)) return true; // the next typed space would press a button
   return remaining.some(({ parent, previous, next }) => {
     const replacement = previous ? previous.nextElementSibling : parent.firstElementChild;

@@ -10,7 +10,7 @@ export function Dialog({ label, firm, locked, onClose, children }) {
     dialog.showModal();
     return () => {
       dialog.remove(); // nothing else takes the focus while it is there
-      // After Escape, Chromium focuses the previous field without its caret, so the field ignores typing until it is focused anew.
+      // After Escape, Chromium focuses the previous field without its caret, so the field ignores typing until it is focused again.
       if (before?.matches("input, textarea")) before.blur();
       if (before?.isConnected) before.focus({ preventScroll: true });
     };
