@@ -149,7 +149,22 @@ globalThis.driver = (() => {
 
   /** The elements that have received a real click since the last press began. */
   let clicked = [];
+  /** @type {Element | undefined} The target of the current press, until a click arrives. */
+  let aimedAt;
+
+  /** Reports whether a layout shift during the press has put something else under the pointer. @param {MouseEvent} event */
+  function isStray(event) {
+    if (!aimedAt || event.composedPath().includes(aimedAt)) return false;
+    const { left, right, top, bottom, width } = aimedAt.getBoundingClientRect();
+    return width > 0 && (event.clientX < left || event.clientX >= right || event.clientY < top || event.clientY >= bottom);
+  }
+
   window.addEventListener("click", (event) => {
+    if (event.isTrusted && isStray(event)) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    }
+    aimedAt = undefined;
     if (event.isTrusted) clicked.push(...event.composedPath());
     if (event.target.type === "file") event.preventDefault(); // no input reaches the system's file chooser, so tests answer in its place
   }, true);
@@ -161,10 +176,12 @@ globalThis.driver = (() => {
       const types = touch ? ["touchStart", "touchEnd"] : ["mousePressed", "mouseReleased"];
       const inputs = Array.from({ length: times }, (_, i) => types.map((type) => ({ type, button, clickCount: i + 1, ...point })));
       const target = playwright.retarget(element, "button-link");
-      clicked = [];
+      [clicked, aimedAt] = [[], target];
       const obstacle = await sendTo(element, touch ? "tap" : "mouse", ...inputs.flat());
-      if (obstacle || button !== "left") return obstacle;
-      await takesEffect(() => clicked.length > 0 || !element.isConnected);
+      const clicks = !obstacle && button === "left";
+      if (clicks) await takesEffect(() => clicked.length > 0 || !element.isConnected);
+      aimedAt = undefined;
+      if (!clicks) return obstacle;
       // A control that acts when the button goes down may be gone before the click.
       if (!clicked.includes(target) && locator().some(isUsable)) return "the press did not become a click on it";
     });

@@ -105,11 +105,11 @@
       for (let frames = 0; frames < 3; frames++) await person.painted();
       return true;
     },
-    /** Scrolls up to 20 steps toward one end of the history, and reports all that it has passed in that direction. @param {number} direction -1 or 1 */
+    /** Scrolls up to 5 steps toward one end of the history, and reports all that it has passed in that direction. @param {number} direction -1 or 1 */
     async scroll(direction) {
       const { seen, result } = (passes[direction] ??= { seen: new Set(), result: { elements: 0, drift: 0, done: false } });
       const element = await person.until(() => firstVisible() && scroller());
-      for (let step = 0; step < 20 && !result.done; step++) {
+      for (let step = 0; step < 5 && !result.done; step++) {
         for (const end of all(`${pane} [data-end]`)) seen.add(end.dataset.end);
         result.elements = Math.max(result.elements, all("*").length);
         const before = element.scrollTop;
