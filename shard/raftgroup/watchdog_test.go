@@ -40,8 +40,15 @@ func TestSlowWriteMovesLeaderships(t *testing.T) {
 	answered := make(chan error, 1)
 	lead.host.Propose(1, command("held"), func(_ fsm.Result, err error) { answered <- err })
 	wait.True(t, "a waiting write", func() bool { return lead.host.LogStats().SyncRunning > 0 })
+	lead.host.SetUnfit(true)
+	again := time.Tick(time.Second)
 	lead.host.Abandon()
 	wait.True(t, "another leader", func() bool {
+		select {
+		case <-again: // as the node does, because the leader may have had no contact with a voter, or be elected again
+			lead.host.Abandon()
+		default:
+		}
 		for _, m := range c.others(lead) {
 			if m.host.IsLeader(1) {
 				return true
