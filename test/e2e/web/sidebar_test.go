@@ -83,6 +83,9 @@ func sidebarByDefault(w writer) {
 
 	w.must(w.bob.Create(w.t.Context(), client.Conversation{Conv: "lobby", Kind: chat.Channel, Title: "Lobby", Listed: true}))
 	newcomer := writer{person: open(chromium(w.t), w.t, w.cluster.Nodes[0].URL()+"/", laptop())}
+	// The directory responds after the conversation list has loaded.
+	run[any](newcomer.person, `{ const prompt = fetch, late = () => new Promise((done) => setTimeout(done, 500));
+		window.fetch = async (url, init) => (await Promise.all([prompt(url, init), String(url).includes("/v1/channels") && late()]))[0]; } 0`)
 	call[bool](newcomer.person, "register", "cas")
 	newcomer.expects(".list", "e.className", "list sidebar")
 	newcomer.expects(".list-footer", "e.children.length", "0 (hidden)") // a member gets no link to the console

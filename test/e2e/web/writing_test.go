@@ -178,10 +178,12 @@ func draftsAreKept(w writer) {
 		w.expects(box, "e.value", "no pause")
 	}
 	w.load("")
+	call[bool](w.person, "keepsKey", "agreed/draft/drafts") // the broken storage has lost the record of the upload, so the draft would return
 	w.clicks(talkBox)
 	w.presses("Enter")
 	w.expects(".mine[data-seq] .text", "e.innerText", "no pause")
 	w.presses("ArrowUp")
+	call[string](w.person, "holds", "no pause")
 	call[bool](w.person, "fill", talkBox, "half an edit")
 	call[bool](w.person, "choose", "Which tea?", "Reply")
 	call[bool](w.person, "choose", "no pause", "Edit")

@@ -198,6 +198,7 @@ globalThis.person = (() => {
     holds: (text) => until(() => find(".composer textarea")?.value === text && "yes"),
     keeps: (...all) => until(async () => stored().then((rows) => all.every((text) => JSON.stringify(rows).includes(text)))),
     keepsTogether: (...all) => until(async () => (await stored()).some((row) => all.every((text) => JSON.stringify(row).includes(text)))),
+    keepsKey: (suffix) => until(() => stored().then(() => storedKeys.some((key) => key.endsWith(suffix)))),
     keepsNothing: () => until(async () => (await stored()).length === 0),
     write: (...all) => self.writeIn(".talk", ...all),
     async writeIn(part, ...all) {

@@ -33,6 +33,7 @@ export async function loadLayout(model) {
   const [user, directory] = await Promise.all([get("/v1/settings"), get("/v1/channels?limit=1")]);
   if (!user) return;
   model.sidebar.values = { ...valuesOf(user.settings.sidebar), ...model.sidebar.pending };
-  noteChannels(model, directory?.channels.length > 0);
+  model.hasChannels ||= directory?.channels.length > 0; // even if the list has loaded first, because it is not shown yet
+  noteChannels(model, model.hasChannels);
   await storage.set("sidebar", model.sidebar);
 }
