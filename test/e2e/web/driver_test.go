@@ -71,6 +71,7 @@ func TestDriver(t *testing.T) {
 		`<style>body:hover::after { content: ""; position: fixed; inset: 0 }</style>` + button:                     "the pointer hits",
 	} {
 		show(html)
+		run[bool](p, `driver.until(() => document.getAnimations().every((a) => a.currentTime > 0))`) // a pending animation stands still
 		p.isObstructed(`person.press("button")`, obstacle)
 		wantEvents(html, "")
 		show(`<div style="height: 50px; overflow: auto">` + farButton)
@@ -81,6 +82,10 @@ func TestDriver(t *testing.T) {
 	show(`<button id=old onmousedown="this.outerHTML = '` + button + `'">Go</button>`)
 	call[bool](p, "press", "button")
 	p.holds(`events.filter((event) => event === "click go").length === 1`)
+
+	show(`<button id=go onmousedown="this.style.marginTop = '100px'">Go</button>`)
+	call[bool](p, "press", "button")
+	wantEvents("the page with a layout shift", "click go")
 
 	show(`<input id=field value=old><select id=list><option>a<option>b</select>`)
 	call[bool](p, "fill", "input", "new")
