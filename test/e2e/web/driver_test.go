@@ -71,7 +71,7 @@ func TestDriver(t *testing.T) {
 		`<style>body:hover::after { content: ""; position: fixed; inset: 0 }</style>` + button:                     "the pointer hits",
 	} {
 		show(html)
-		run[bool](p, `driver.until(() => document.getAnimations().every((a) => a.currentTime > 0))`) // a pending animation stands still
+		run[bool](p, `driver.until(() => document.getAnimations().every((a) => a.currentTime > 0))`) // an animation may start a few frames late
 		p.isObstructed(`person.press("button")`, obstacle)
 		wantEvents(html, "")
 		show(`<div style="height: 50px; overflow: auto">` + farButton)
