@@ -35,6 +35,8 @@ type Machine struct {
 	c           *Cluster
 	clockOffset atomic.Int64
 	reboots     atomic.Int64
+	syncTime    atomic.Int64 // see [Machine.SlowSyncs]
+	readTime    atomic.Int64 // see [Machine.SlowReads]
 
 	mu      sync.Mutex // guards what follows
 	id      string
@@ -127,6 +129,9 @@ func (p *Process) intercept(op simdisk.Op, path string) error {
 	m := p.machine
 	if op == simdisk.Sync && IsLog(path) {
 		mono.Sleep(context.Background(), logSyncTime+time.Duration(m.Index)*37*time.Microsecond) // no two machines keep the same pace
+	}
+	if op == simdisk.Sync {
+		p.awaitDisk(&m.syncTime)
 	}
 	m.mu.Lock()
 	hooks := m.hooks

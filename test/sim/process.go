@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/test/sim/simnet"
 )
@@ -38,7 +38,7 @@ type Process struct {
 	exited    chan struct{} // closed after err is set
 	err       error
 
-	inspecting sync.Mutex // keeps the stores open
+	inspecting wake.Mutex // keeps the stores open
 	stopping   bool
 }
 
@@ -61,6 +61,7 @@ func (m *Machine) Start() *Process {
 		Net: m.c.Net.Process(m.Host), Began: time.Now(), machine: m, interrupt: interrupt, started: make(chan struct{}), exited: make(chan struct{}),
 	}
 	m.process, m.disk.Hook = p, p.intercept
+	m.disk.TableReadHook = func() { p.awaitDisk(&m.readTime) }
 	cfg, how := m.settings()
 	cpu := cpubudget.Virtual{Cores: 2}
 	if m.c.cfg.Overloaded {

@@ -22,7 +22,7 @@ func (p pebbleFS) open(name string, flag int) (vfs.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return pebbleFile{f}, nil
+	return pebbleFile{f, p.Disk}, nil
 }
 
 func (p pebbleFS) Create(name string, _ vfs.DiskWriteCategory) (vfs.File, error) {
@@ -73,7 +73,17 @@ func (pebbleFS) PathJoin(elements ...string) string { return path.Join(elements.
 func (pebbleFS) Unwrap() vfs.FS                     { return nil }
 
 // pebbleFile implements [vfs.File].
-type pebbleFile struct{ disk.File }
+type pebbleFile struct {
+	disk.File
+	on *Disk
+}
+
+func (f pebbleFile) ReadAt(b []byte, offset int64) (int, error) {
+	if f.on.TableReadHook != nil && path.Ext(f.Name()) == ".sst" {
+		f.on.TableReadHook()
+	}
+	return f.File.ReadAt(b, offset)
+}
 
 func (f pebbleFile) Stat() (vfs.FileInfo, error) { return withDevice(f.File.Stat()) }
 func (f pebbleFile) SyncData() error             { return f.Sync() }

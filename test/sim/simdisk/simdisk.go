@@ -41,6 +41,9 @@ type Hook func(op Op, path string) error
 type Disk struct {
 	Hook Hook // may be nil; set it before the disk is used
 
+	// TableReadHook, if set before the disk is used, runs before each read of a table through [Disk.Store]. It may sleep.
+	TableReadHook func()
+
 	// ReadHook, if set, runs before each read of a file, which fails if it returns an error. Clones do not inherit it.
 	ReadHook atomic.Pointer[func(path string) error]
 

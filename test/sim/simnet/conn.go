@@ -30,9 +30,11 @@ type conn struct {
 	alarm    alarm // of the reader
 	err      error // set when this end is closed
 
-	stalled       []segment // written, but waiting for a partition to heal
+	queued        []segment // written, but waiting for a link
+	stalled       []segment // past the link, but waiting for a partition to heal
 	stalledAt     time.Time
 	lastDue       time.Time // of the latest segment that was sent
+	recovered     time.Time // when the latest lost segment is sent successfully
 	writeDeadline time.Time
 	writeClosed   bool
 }
@@ -97,7 +99,7 @@ func (c *conn) Write(b []byte) (int, error) {
 	switch {
 	case c.err != nil:
 		return 0, opError("write", c.remote, c.err)
-	case c.writeClosed, c.peer.err != nil && len(c.peer.stalled) == 0 && c.peer.lastDue.Before(now):
+	case c.writeClosed, c.peer.err != nil && len(c.peer.queued)+len(c.peer.stalled) == 0 && c.peer.lastDue.Before(now):
 		return 0, opError("write", c.remote, syscall.EPIPE)
 	case !c.writeDeadline.IsZero() && !now.Before(c.writeDeadline):
 		return 0, opError("write", c.remote, os.ErrDeadlineExceeded)
@@ -108,9 +110,21 @@ func (c *conn) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// send passes a segment to the peer, unless a partition stalls it or an earlier one.
+// send queues a segment for the slowest link on its path, or transmits it if there is none.
 func (c *conn) send(s segment) {
-	delay, sending, ok := c.owner.net.transit(c.local.Addr(), c.remote.Addr(), len(s.data))
+	if len(c.queued) > 0 {
+		c.queued = append(c.queued, s)
+	} else if l := c.owner.net.bottleneck(c.local.Addr(), c.remote.Addr()); l != nil {
+		c.queued = []segment{s}
+		l.add(c)
+	} else {
+		c.transmit(s)
+	}
+}
+
+// transmit passes a segment to the peer, unless a partition stalls it or an earlier one.
+func (c *conn) transmit(s segment) {
+	delay, recovery, ok := c.owner.net.transit(c.local.Addr(), c.remote.Addr())
 	if !ok || len(c.stalled) > 0 {
 		if len(c.stalled) == 0 {
 			c.stalledAt = time.Now()
@@ -118,10 +132,13 @@ func (c *conn) send(s segment) {
 		c.stalled, c.owner.net.conns[c] = append(c.stalled, s), true
 		return
 	}
-	if s.due = time.Now().Add(delay); s.due.Before(c.lastDue) {
+	now := time.Now()
+	if !now.Before(c.recovered) { // otherwise the segment leaves together with the retransmission
+		c.recovered = now.Add(recovery)
+	}
+	if s.due = c.recovered.Add(delay); s.due.Before(c.lastDue) {
 		s.due = c.lastDue
 	}
-	s.due = s.due.Add(sending)
 	c.lastDue = s.due
 	if c.peer.err == nil {
 		c.peer.incoming = append(c.peer.incoming, s)
@@ -132,7 +149,7 @@ func (c *conn) send(s segment) {
 // retransmit sends the stalled segments if the partition has healed. TCP backs off, so they wait longer after a long partition.
 func (c *conn) retransmit() {
 	n, from, to := c.owner.net, c.local.Addr(), c.remote.Addr()
-	if _, _, ok := n.transit(from, to, 0); !ok || len(c.stalled) == 0 {
+	if _, _, ok := n.transit(from, to); !ok || len(c.stalled) == 0 {
 		return
 	}
 	if due := time.Now().Add(scale(min(time.Since(c.stalledAt), retransmitMax), n.chance(from, to))); due.After(c.lastDue) {
@@ -141,11 +158,9 @@ func (c *conn) retransmit() {
 	stalled := c.stalled
 	c.stalled = nil
 	for _, s := range stalled {
-		c.send(s)
+		c.transmit(s)
 	}
-	if c.err != nil {
-		delete(n.conns, c)
-	}
+	c.forgetIfDone()
 }
 
 // CloseWrite ends the stream to the peer, like the method of [net.TCPConn].
@@ -175,7 +190,12 @@ func (c *conn) close(reason error) {
 	c.err, c.incoming = reason, nil
 	c.closeWrite()
 	c.setAlarm()
-	if len(c.stalled) == 0 {
+	c.forgetIfDone()
+}
+
+// forgetIfDone removes a closed end from the network once it has nothing left to send.
+func (c *conn) forgetIfDone() {
+	if c.err != nil && len(c.queued)+len(c.stalled) == 0 {
 		delete(c.owner.net.conns, c)
 	}
 }

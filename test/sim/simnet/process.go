@@ -41,6 +41,9 @@ func (p *Process) Kill() {
 	for c := range p.net.conns {
 		if c.owner == p {
 			c.stalled = nil
+			if len(c.queued) > 0 {
+				c.queued = []segment{{last: true}} // it keeps its place at the link
+			}
 			c.close(net.ErrClosed)
 			c.send(segment{last: true})
 		}
@@ -90,9 +93,9 @@ func (p *Process) DialContext(ctx context.Context, _, addr string) (net.Conn, er
 func (p *Process) roundTrip(to netip.Addr) (_ time.Duration, answered bool) {
 	p.net.mu.Lock()
 	defer p.net.mu.Unlock()
-	there, _, sent := p.net.transit(p.host, to, 0)
-	back, _, returned := p.net.transit(to, p.host, 0)
-	return there + back, sent && returned && !p.killed
+	there, lostThere, sent := p.net.transit(p.host, to)
+	back, lostBack, returned := p.net.transit(to, p.host)
+	return there + lostThere + back + lostBack, sent && returned && !p.killed
 }
 
 func (p *Process) connect(to netip.AddrPort) (net.Conn, error) {

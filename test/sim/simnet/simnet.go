@@ -15,7 +15,8 @@ import (
 const (
 	latency         = 200 * time.Microsecond // the least time in one direction; jitter adds up to the same again
 	retransmitLeast = 200 * time.Millisecond // the minimum retransmission timeout of Linux
-	retransmitMax   = 3 * time.Second
+	retransmitMax   = 3 * time.Second        // after a partition
+	lossesMax       = 6                      // of one segment, which then arrives 12.6 s late
 )
 
 // Network connects hosts, which are identified by their IP addresses.
@@ -51,10 +52,17 @@ func (n *Network) Bytes(port uint16) int64 {
 type Rule struct {
 	Match func(from, to netip.Addr) bool
 
-	Drop           bool
-	Delay          time.Duration // jitter adds up to half of it
-	Loss           float64       // the fraction of writes that wait for a retransmission
-	BytesPerSecond int           // for each connection; 0 is unlimited
+	Drop  bool
+	Delay time.Duration // jitter adds up to half of it
+
+	// Loss is the fraction of writes that wait 200 ms for a retransmission, which may be lost too, and then doubles the timeout. Later writes
+	// to the connection wait behind them.
+	Loss float64
+
+	// BytesPerSecond, if not 0, is the bandwidth that all matching connections share. Of several limits, only the lowest applies.
+	BytesPerSecond int
+
+	link *link // nil without a limit
 }
 
 // Between matches the packets between a host and any of the others, in both directions. Without others, it matches all of the host's.
@@ -67,11 +75,17 @@ func Between(host netip.Addr, others ...netip.Addr) func(from, to netip.Addr) bo
 func (n *Network) Impair(r Rule) (heal func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if r.BytesPerSecond > 0 {
+		r.link = &link{net: n, bytesPerSecond: r.BytesPerSecond}
+	}
 	n.rules = append(n.rules, &r)
 	return func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		n.rules = slices.DeleteFunc(n.rules, func(other *Rule) bool { return other == &r })
+		if r.link != nil {
+			r.link.remove()
+		}
 		for c := range n.conns {
 			c.retransmit()
 		}
@@ -89,8 +103,18 @@ func (n *Network) Disconnect(match func(local, remote netip.Addr) bool) {
 	}
 }
 
-// transit returns how long a packet takes if it is sent now, and how long it occupies the connection. ok is false if it is dropped.
-func (n *Network) transit(from, to netip.Addr, bytes int) (delay, sending time.Duration, ok bool) {
+// bottleneck returns the slowest link on a path, or nil.
+func (n *Network) bottleneck(from, to netip.Addr) (slowest *link) {
+	for _, r := range n.rules {
+		if r.link != nil && r.Match(from, to) && (slowest == nil || r.BytesPerSecond < slowest.bytesPerSecond) {
+			slowest = r.link
+		}
+	}
+	return slowest
+}
+
+// transit returns how long a packet takes if it is sent now, and how long its losses delay it first. ok is false if it is dropped.
+func (n *Network) transit(from, to netip.Addr) (delay, recovery time.Duration, ok bool) {
 	chance := n.chance(from, to)
 	delay = latency + scale(latency, chance)
 	for _, r := range n.rules {
@@ -101,17 +125,14 @@ func (n *Network) transit(from, to netip.Addr, bytes int) (delay, sending time.D
 			return 0, 0, false
 		}
 		delay += r.Delay + scale(r.Delay/2, chance)
-		if chance < r.Loss {
-			delay += retransmitLeast
-		}
-		if r.BytesPerSecond > 0 {
-			sending += time.Duration(bytes) * time.Second / time.Duration(r.BytesPerSecond)
+		for losses, odds := 0, r.Loss; chance < odds && losses < lossesMax; losses, odds = losses+1, odds*r.Loss {
+			recovery += retransmitLeast << losses
 		}
 	}
 	if n.Tick > 0 {
 		delay += n.Tick - (time.Since(n.created)+delay)%n.Tick
 	}
-	return delay, sending, true
+	return delay, recovery, true
 }
 
 // chance returns a number in [0, 1). It depends on the time instead of on earlier draws, so that the order in which goroutines run within

@@ -87,7 +87,8 @@ func TestOrderSurvivesJitterAndLoss(t *testing.T) {
 	inBubble(t, func(p pair) {
 		var sent bytes.Buffer
 		for round := range 20 {
-			heal := p.Impair(simnet.Rule{Match: simnet.Between(serverHost), Delay: time.Duration(round%3) * time.Second, Loss: 0.3, Drop: round%5 == 4})
+			heal := p.Impair(simnet.Rule{Match: simnet.Between(serverHost), Delay: time.Duration(round%3) * time.Second, Loss: 0.3, Drop: round%5 == 4,
+				BytesPerSecond: round % 4 * 1000})
 			for i := range 10 {
 				fmt.Fprintln(io.MultiWriter(p.dialed, &sent), round, i)
 				time.Sleep(time.Millisecond)
@@ -110,6 +111,71 @@ func TestDelayAndBandwidth(t *testing.T) {
 		wantRest(t, p.accepted, "12345678")
 		wantElapsed(t, began, 5*time.Second, 5501*time.Millisecond)
 	})
+}
+
+func TestLossBacksOffAndBlocksLaterWrites(t *testing.T) {
+	inBubble(t, func(p pair) {
+		p.Impair(simnet.Rule{Match: simnet.Between(serverHost), Loss: 0.25})
+		counts := map[time.Duration]int{}
+		for range 1000 {
+			began := time.Now()
+			wantError(t, errors.Join(write(p.dialed, "x"), read(p.accepted)), nil)
+			counts[time.Since(began).Truncate(100*time.Millisecond)]++
+		}
+		for delay, want := range map[time.Duration]int{0: 750, 200 * time.Millisecond: 188, 600 * time.Millisecond: 47, 1400 * time.Millisecond: 12} {
+			if got := counts[delay]; got < want/2 || got > want*3/2 {
+				t.Errorf("%d writes took %v, want about %d", got, delay, want)
+			}
+		}
+
+		heal := p.Impair(simnet.Rule{Match: simnet.Between(serverHost), Loss: 1})
+		began := time.Now()
+		wantError(t, write(p.dialed, "lost"), nil)
+		heal()
+		wantError(t, errors.Join(write(p.dialed, "x"), p.dialed.Close()), nil)
+		wantRest(t, p.accepted, "lostx")
+		wantElapsed(t, began, 12600*time.Millisecond, 15*time.Second)
+	})
+}
+
+func TestConnectionsShareTheBandwidth(t *testing.T) {
+	inBubble(t, func(p pair) {
+		second := must(p.client.DialContext(context.Background(), "tcp", serverAddr))
+		accepted := must(p.listener.Accept())
+		heal := p.Impair(simnet.Rule{Match: simnet.Between(serverHost), BytesPerSecond: 1000})
+		began := time.Now()
+		must(p.dialed.Write(make([]byte, 100_000)))
+		wantError(t, errors.Join(write(second, "x"), read(accepted), read(p.accepted)), nil) // neither waits for the whole backlog
+		wantElapsed(t, began, 50*time.Millisecond, 60*time.Millisecond)
+
+		began = time.Now()
+		must(second.Write(make([]byte, 1000)))
+		must(io.ReadFull(accepted, make([]byte, 1000)))
+		wantElapsed(t, began, 1900*time.Millisecond, 2100*time.Millisecond)
+
+		began = time.Now()
+		heal()
+		must(io.ReadFull(p.accepted, make([]byte, 100_000-1)))
+		wantElapsed(t, began, 0, time.Millisecond)
+	})
+}
+
+func TestBacklogEndsWithItsConnection(t *testing.T) {
+	for name, end := range map[string]func(pair){"reader closes": func(p pair) { p.accepted.Close() }, "writer is killed": func(p pair) { p.client.Kill() }} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(p pair) {
+				second := must(p.Process(clientHost).DialContext(context.Background(), "tcp", serverAddr))
+				accepted := must(p.listener.Accept())
+				p.Impair(simnet.Rule{Match: simnet.Between(serverHost), BytesPerSecond: 1000})
+				began := time.Now()
+				must(p.dialed.Write(make([]byte, 100_000)))
+				end(p)
+				must(second.Write(make([]byte, 1000)))
+				must(io.ReadFull(accepted, make([]byte, 1000)))
+				wantElapsed(t, began, time.Second, 1100*time.Millisecond)
+			})
+		})
+	}
 }
 
 func TestDeadlines(t *testing.T) {
