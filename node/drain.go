@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // Timing of a drain.
@@ -51,8 +52,8 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 		case <-n.drains:
 		}
 		for n.draining.Load() || n.health.Own().Unfit() || n.clock.Status().Outvoted && !sabotage.OwnClock() {
-			if n.health.Own().SlowDisk {
-				n.host.Abandon()
+			if slow := n.health.Own().Slow; slow != "" {
+				n.host.Abandon(slow == shard.Network)
 			} else {
 				n.host.HandOver(ctx)
 			}

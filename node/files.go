@@ -135,6 +135,9 @@ func (n *Node) fileStatus(s *shard.GroupStatus) {
 	}
 	lacks := n.uploads.reconciler.Status(s.Group)
 	s.FilesUnknown, s.FilesMissing, s.FilesLost = lacks.Unknown, lacks.Missing, lacks.Lost
+	if n.health.Own().SlowDisk { // the read could outlast the request, and the other replicas report the same totals
+		return
+	}
 	v, err := n.host.View(s.Group)
 	if err != nil {
 		return

@@ -86,16 +86,37 @@ func (n *base) offered(s shard.Node) bool {
 
 func (n *Node) sampleHealth(s *health.Sample) {
 	s.Leads, s.NodeFrames, s.Log = slices.ContainsFunc(n.host.Groups(), n.host.IsLeader), n.peers.NodeFrames(), n.host.LogStats()
-	if n.health.WantsSync() {
+	s.Reads, s.CPUTime = n.stores.State.TakeReadStats(), n.how.Machine.CPU.Time()
+	if _, due := n.health.SelfTest(); due {
+		n.selfTests.Notify()
+	}
+}
+
+// testSpeed does the work of a request once per second, while the health view asks for that.
+func (n *Node) testSpeed(ctx context.Context) {
+	for round := 0; ; round++ {
+		select {
+		case <-ctx.Done():
+			return
+		case <-n.selfTests:
+		}
 		n.host.ProbeDisk()
+		n.stores.State.ProbeReads()
+		if witnesses, _ := n.health.SelfTest(); len(witnesses) > 0 {
+			n.pool.ProbeTransfer(ctx, witnesses[round%len(witnesses)])
+		}
+		mono.Sleep(ctx, time.Second)
 	}
 }
 
 func (n *Node) healthChanged(was, now shard.Health) {
 	n.host.SetUnfit(now.Unfit())
 	n.drains.Notify()
-	if now.SlowDisk && !was.SlowDisk {
-		n.log.Error("Raft log writes are slow; transferring leadership to other nodes", "waiting_ms", now.SyncMS)
+	if now.IsSlow() && !was.IsSlow() {
+		n.log.Error("this node is much slower than its peers; transferring leadership to other nodes", "resource", string(now.Slow), "waiting_ms", now.DelayMS)
+	}
+	if was.IsSlow() && !now.IsSlow() {
+		n.log.Info("this node is as fast as its peers again")
 	}
 	if now.Unheard && !was.Unheard {
 		n.log.Error("no other node can connect to this node; transferring leadership to other nodes; check the firewall", "peer", n.addrs.Peer)

@@ -89,6 +89,7 @@ type Node struct {
 	revocations    account.Revocations
 	frontends      *frontends.Directory
 	drains         wake.Signal // it may have a reason to give its leaderships away
+	selfTests      wake.Signal // the health view wants its speed to be measured
 	agentWake      wake.Signal // exists before the agent, because the stores may find corruption while they are opened
 }
 
@@ -139,7 +140,8 @@ func (n *Node) abort(ctx context.Context, cause error) error {
 func newNode(cfg Config, how Options, log *slog.Logger) *Node {
 	n := &Node{
 		base: newBase(cfg, how, log), free: how.Machine.Disk.OrLocal().FreeBytes, frontends: frontends.New(),
-		drains: wake.New(), lists: feedcache.New(), agentWake: wake.New(), people: usersearch.NewDirectory(), channels: channels.NewIndex(),
+		drains: wake.New(), selfTests: wake.New(), agentWake: wake.New(),
+		lists: feedcache.New(), people: usersearch.NewDirectory(), channels: channels.NewIndex(),
 	}
 	n.emailLimiter.Clock = n.clock
 	return n
@@ -224,6 +226,7 @@ func (n *Node) start(ctx context.Context) error {
 // finishStart starts what needs the client port, and waits until the node can serve.
 func (n *Node) finishStart(ctx context.Context, debug net.Listener) error {
 	n.watchHealth(n.sampleHealth, n.healthChanged)
+	n.background("self-test", n.testSpeed)
 	n.startAccountDuties()
 	n.startAddressAnnouncer()
 	n.serveDebug(debug)

@@ -13,6 +13,8 @@ import (
 // CPU is the processors on which a process runs.
 type CPU interface {
 	Usage() Usage
+	// Time returns the CPU time that the process has used. It is much cheaper than Usage.
+	Time() time.Duration
 	// Park waits for at least d, and preferably until the process has nothing else to do.
 	Park(d time.Duration)
 }
@@ -40,6 +42,9 @@ func (OS) Usage() Usage {
 	return Usage{Cores: float64(runtime.GOMAXPROCS(0)), Used: cputime.Used().Seconds(), Idle: cputime.Idle().Seconds(), Queued: seconds}
 }
 
+// Time implements [CPU].
+func (OS) Time() time.Duration { return cputime.Used() }
+
 // Park implements [CPU].
 func (OS) Park(d time.Duration) {
 	if !parkInPoller(d) {
@@ -56,6 +61,9 @@ func (v Virtual) Usage() Usage {
 	now := time.Duration(mono.Now()).Seconds()
 	return Usage{Cores: v.Cores, Used: v.Used * now, Queued: v.Queued * now}
 }
+
+// Time implements [CPU].
+func (v Virtual) Time() time.Duration { return time.Duration(v.Used * float64(mono.Now())) }
 
 // Park implements [CPU].
 func (Virtual) Park(d time.Duration) { mono.Sleep(context.Background(), d) }

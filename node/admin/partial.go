@@ -39,6 +39,8 @@ func (r *ClusterReport) addPartialFailures(answers map[shard.NodeID]answer) {
 		}
 		if h.SlowDisk {
 			r.worsen(Degraded, "node %s has a slow disk, so it avoids leading Raft groups: check or replace the disk", n.Node)
+		} else if h.IsSlow() {
+			r.worsen(Degraded, "node %s is slow compared with its peers, so it avoids leading Raft groups: check its %s", n.Node, h.Slow)
 		}
 	}
 	for _, f := range r.Frontends {

@@ -62,6 +62,7 @@ type NodeReport struct {
 	FreeBytes     int64        `json:"free_bytes"`
 	DiskFull      bool         `json:"disk_full"` // free space is below the reserve: appends are refused
 	SlowDisk      bool         `json:"slow_disk,omitempty"`
+	Slow          string       `json:"slow,omitempty"` // the resource that makes it much slower than its peers
 	LogBytes      int64        `json:"log_bytes"`
 	Erasures      uint64       `json:"erasures"`                  // deleted messages whose texts may still be in files
 	ErasureMS     int64        `json:"erasure_ms"`                // how long ago the first of them was deleted
@@ -271,7 +272,7 @@ func nodeReport(n *shard.Node, a answer) NodeReport {
 		return out
 	}
 	s := a.status
-	out.Reachable, out.SlowDisk = s.Node == n.ID, s.Health.SlowDisk
+	out.Reachable, out.SlowDisk, out.Slow = s.Node == n.ID, s.Health.SlowDisk, string(s.Health.Slow)
 	out.Level, out.KeyIDs, out.BeforeSend, out.ClockOffsetMS, out.Email = s.Level, s.KeyIDs, s.BeforeSend, s.Clock.OffsetMS, s.Email
 	out.Version, out.UptimeMS, out.FreeBytes, out.DiskFull, out.LogBytes = s.Version, s.UptimeMS, s.FreeBytes, s.DiskFull, s.LogBytes
 	out.Replicas, out.Draining, out.Erasures, out.ErasureMS = len(s.Groups), s.Stopping, s.Erasures, s.ErasureMS

@@ -1,4 +1,4 @@
-// Package health decides from a process's links and disk whether it can serve clients and lead Raft groups. Readiness, discovery, routing,
+// Package health decides from a process's links and speed whether it can serve clients and lead Raft groups. Readiness, discovery, routing,
 // leader placement, the metrics and chatnode status all follow that decision (ADR 0132).
 package health
 
@@ -43,7 +43,9 @@ type Sample struct {
 	Leads      bool   // this node leads a Raft group
 	NodeFrames uint64 // received from other nodes so far
 	Log        store.LogStats
+	Reads      store.ReadStats
 	CPUWait    time.Duration // how long the sampling goroutine had to wait for a processor
+	CPUTime    time.Duration // that the process has used so far
 }
 
 // View is a process's view of its own health and that of its peers. One goroutine updates it, and any may read it.
@@ -56,7 +58,7 @@ type View struct {
 	isolated, alone, unheard streak
 	nodeFrames               uint64
 	connected                bool // it has reached a quorum since it started
-	disk                     disk
+	speed                    speed
 	recovery                 backoff.Damper
 }
 
@@ -64,6 +66,9 @@ type verdict struct {
 	own     *shard.Health
 	service Service
 	links   map[shard.NodeID]peer.LinkState
+
+	selfTest  bool
+	witnesses []shard.NodeID
 }
 
 // streak is for how long a condition has held.
@@ -111,6 +116,13 @@ func (v *View) PeerCutOff(node shard.NodeID) bool {
 	return h != nil && h.CutOff
 }
 
+// SelfTest reports whether the node should exercise its disk and its links to the witnesses. A node that leads nothing may have no other work
+// by which to measure its speed.
+func (v *View) SelfTest() (witnesses []shard.NodeID, due bool) {
+	current := v.current.Load()
+	return current.witnesses, current.selfTest
+}
+
 // Update judges a new sample.
 func (v *View) Update(s Sample) {
 	own, reached := new(shard.Health), 0
@@ -135,13 +147,15 @@ func (v *View) Update(s Sample) {
 		// With a single peer, the fault could as well be that peer's.
 		own.Unheard = v.unheard.observe(reached >= 2 && s.NodeFrames == v.nodeFrames) >= unheardAfter
 		v.nodeFrames = s.NodeFrames
-		own.SyncMS, own.SlowDisk = v.disk.judge(s, v.self)
+		v.speed.judge(s, v.self, own)
 		own.Probation = v.connected && !v.recovery.Observe(!own.Unfit() && v.isolated == 0)
 	}
 	if old := v.Own(); reflect.DeepEqual(own, old) {
 		own = old
 	}
-	v.current.Store(&verdict{own, service, s.Links})
+	next := &verdict{own: own, service: service, links: s.Links}
+	next.witnesses, next.selfTest = selfTestOf(s, v.self, own)
+	v.current.Store(next)
 }
 
 func (v *View) judgeService(s Sample) Service {

@@ -16,7 +16,7 @@ func threeNodes(b, c peer.LinkState) Sample {
 }
 
 func syncing(ms int64) peer.LinkState {
-	return peer.LinkState{Up: true, Health: &shard.Health{SyncMS: ms}}
+	return peer.LinkState{Up: true, Health: &shard.Health{DelayMS: ms}}
 }
 
 func TestService(t *testing.T) {
@@ -58,48 +58,5 @@ func TestNodeThatNobodyReachesIsUnfit(t *testing.T) {
 	v.Update(s)
 	if v.Own().Unfit() || !v.Own().Probation {
 		t.Errorf("after a ping, the health is %+v", v.Own())
-	}
-}
-
-func TestSlowDisk(t *testing.T) {
-	old := peer.LinkState{Up: true}
-	for name, tc := range map[string]struct {
-		b, c  peer.LinkState
-		took  time.Duration
-		syncs uint64
-		slow  bool
-	}{
-		"slower than both":       {syncing(0), syncing(30), 200 * time.Millisecond, 20, true},
-		"slower, but fast":       {syncing(0), syncing(0), 50 * time.Millisecond, 20, false},
-		"needed for a quorum":    {syncing(0), peer.LinkState{}, time.Second, 20, false},
-		"another is slow too":    {syncing(0), syncing(400), time.Second, 20, false},
-		"a pause of the process": {syncing(0), syncing(0), 17 * time.Second, 1, false},
-		"older peers":            {old, old, time.Second, 20, false},
-		"older peers, very slow": {old, old, 3 * time.Second, 20, true},
-	} {
-		v, s := New("a", time.Second), threeNodes(tc.b, tc.c)
-		for range 20 {
-			if s.Log.Syncs < tc.syncs {
-				s.Log.Syncs++
-				s.Log.SyncTime += tc.took
-			}
-			v.Update(s)
-		}
-		if v.Own().SlowDisk != tc.slow {
-			t.Errorf("%s: the health is %+v", name, v.Own())
-		}
-	}
-}
-
-func TestOverloadIsNoSlowDisk(t *testing.T) {
-	v, s := New("a", time.Second), threeNodes(syncing(0), syncing(0))
-	for _, wait := range []time.Duration{200 * time.Millisecond, time.Millisecond} {
-		for range 10 * time.Second / Every {
-			s.CPUWait, s.Log.Syncs, s.Log.SyncTime = wait, s.Log.Syncs+1, s.Log.SyncTime+500*time.Millisecond
-			v.Update(s)
-		}
-		if v.Own().SlowDisk != (wait == time.Millisecond) {
-			t.Errorf("with waits of %v for a processor, the health is %+v", wait, v.Own())
-		}
 	}
 }

@@ -12,6 +12,8 @@ func (m Registry) RegisterHealth(v *health.View) {
 		func() float64 { return oneIf(v.Own().CutOff || v.Own().Unheard) })
 	m.Gauge("chatnode_disk_slow", "1 while this node's disk is much slower than its peers' disks, otherwise 0.",
 		func() float64 { return oneIf(v.Own().SlowDisk) })
+	m.Gauge("chatnode_node_slow", "1 while this node's disk, network or processor makes it much slower than its peers, otherwise 0.",
+		func() float64 { return oneIf(v.Own().IsSlow()) })
 	m.MustRegister(relayedLinks{v, prometheus.NewDesc("chatnode_link_relayed",
 		"1 if this process reaches the node in the label 'member' only through another node, otherwise absent.", []string{"member"}, nil)})
 }

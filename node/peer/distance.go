@@ -72,6 +72,9 @@ func (s *session) sample() {
 		return
 	}
 	again := s.trip.Observe(mono.Since(sent))
+	if s.delay != nil {
+		s.delay.record(s.pingDelay(sent))
+	}
 	s.measured()
 	if again {
 		s.probe()

@@ -21,6 +21,7 @@ type link struct {
 	reads  *channel
 	feed   *feedLink
 	trip   rtt.Filter
+	delay  delayMeter
 	ctx    context.Context // the link's own life
 	cancel context.CancelFunc
 
@@ -162,6 +163,9 @@ func (c *channel) stream(ctx context.Context) (worked bool) {
 	}
 	s := newSession(&c.p.pool, c.p.cfg, c.link.node, pong)
 	s.trip, s.measured = &c.link.trip, func() { c.p.measured(c.link) }
+	if c.hears {
+		s.delay = &c.link.delay
+	}
 	s.timed.Store(mono.Now()) // a node answers a new stream with a pong, so the distance is known before the first request
 	c.broken.Store(&cancel)
 	c.cur.Store(s)

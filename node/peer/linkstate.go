@@ -2,6 +2,7 @@ package peer
 
 import (
 	"encoding/json"
+	"time"
 
 	"github.com/chatnode/chatnode/shard"
 )
@@ -15,6 +16,7 @@ type LinkState struct {
 	Broken  bool          // the direct route does not work, and that is more than a brief interruption
 	Stopped bool          // the node has closed its connections and refuses new ones, so its process has probably ended
 	Leads   bool          // it is up, and leads a Raft group
+	Delay   time.Duration // by how much its responses were later than its distance explains, in the latest ping interval
 	Health  *shard.Health // as it reports; nil if it is down, or runs release 0.6.0 or earlier
 }
 
@@ -30,7 +32,7 @@ func (p *Pool) Links() map[shard.NodeID]LinkState {
 
 func (l *link) state() LinkState {
 	if s := l.calls.cur.Load(); s != nil && s.up() {
-		return LinkState{Up: true, Broken: l.broken.Load(), Leads: s.leads.Load(), Health: s.health.Load()}
+		return LinkState{Up: true, Broken: l.broken.Load(), Leads: s.leads.Load(), Delay: time.Duration(l.delay.last.Load()), Health: s.health.Load()}
 	}
 	return LinkState{Broken: l.broken.Load() || l.downTicks.Load() > downTicksMax, Stopped: l.route.Load().refused.Load() && !l.fellSilent.Load()}
 }
@@ -47,6 +49,7 @@ func (l *link) works() bool {
 
 // observe is called in each ping interval.
 func (l *link) observe() {
+	l.observeDelay()
 	if s := l.calls.cur.Load(); s != nil && s.ready.Load() {
 		l.fellSilent.Store(s.silent.Load())
 	}

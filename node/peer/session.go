@@ -38,6 +38,7 @@ type session struct {
 	health atomic.Pointer[shard.Health]
 
 	trip     *rtt.Filter  // shared by the sessions of a link
+	delay    *delayMeter  // nil on the stream for reads, whose pings wait behind large responses
 	measured func()       // called after each sample
 	timed    atomic.Int64 // when the ping in flight was sent, as mono.Now; 0 for none
 	toldWide atomic.Bool  // the last ping had the ID pingWide

@@ -82,7 +82,7 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 	return v
 }
 
-// Dependable returns those voters of a Raft group that could form a quorum now. They run, keep up, have no slow disk, and reach each other
+// Dependable returns those voters of a Raft group that could form a quorum now. They run, keep up, are not slow, and reach each other
 // without a relay.
 func (v *View) Dependable(g shard.GroupID, voters []shard.NodeID) (dependable []shard.NodeID) {
 	for _, id := range voters {

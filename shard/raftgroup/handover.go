@@ -2,6 +2,7 @@ package raftgroup
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -68,15 +69,25 @@ func (h *Host) HandOver(ctx context.Context) {
 	}
 }
 
-// Abandon asks another voter of every group that this node leads to start an election. It is used when the disk is
-// slow or hung. A regular Raft leadership transfer would stall, because it waits for the target node to acknowledge the
-// log entries, and those acknowledgements wait for this node's disk.
-func (h *Host) Abandon() {
+// Abandon asks another voter of every group that this node leads to start an election. It is used when the node is
+// slow. A regular Raft leadership transfer would stall, because it waits for the target node to acknowledge the
+// log entries, and those acknowledgements wait for this node's disk and network.
+//
+// With finishSnapshots, a group keeps its leader while it sends a snapshot. A snapshot that fills the sender's link would otherwise slow
+// down one leader after another, and start over each time.
+func (h *Host) Abandon(finishSnapshots bool) {
 	var wg sync.WaitGroup
 	for g := range h.running {
-		wg.Go(g.abandon)
+		if !finishSnapshots || !g.sendsSnapshot() {
+			wg.Go(g.abandon)
+		}
 	}
 	wg.Wait()
+}
+
+func (g *group) sendsSnapshot() bool {
+	r, trans := g.raft.Load(), g.trans.Load()
+	return r != nil && trans != nil && slices.ContainsFunc(members(r), func(s raft.Server) bool { return trans.Progress(shard.NodeID(s.ID)).Installing != 0 })
 }
 
 func (g *group) abandon() {

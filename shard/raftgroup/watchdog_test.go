@@ -42,11 +42,11 @@ func TestSlowWriteMovesLeaderships(t *testing.T) {
 	wait.True(t, "a waiting write", func() bool { return lead.host.LogStats().SyncRunning > 0 })
 	lead.host.SetUnfit(true)
 	again := time.Tick(time.Second)
-	lead.host.Abandon()
+	lead.host.Abandon(false)
 	wait.True(t, "another leader", func() bool {
 		select {
 		case <-again: // as the node does, because the leader may have had no contact with a voter, or be elected again
-			lead.host.Abandon()
+			lead.host.Abandon(false)
 		default:
 		}
 		for _, m := range c.others(lead) {

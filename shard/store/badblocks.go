@@ -33,7 +33,7 @@ func (f engineFS) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return readFile{file, &f.e.badBlocks, name}, nil
+	return readFile{timedFile{file, &f.e.reads}, &f.e.badBlocks, name}, nil
 }
 
 // readFile wraps a file that Pebble reads, and fails reads of known corrupt blocks immediately.

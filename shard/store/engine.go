@@ -54,6 +54,7 @@ type Engine struct {
 	merging   *scheduler
 	damages   damages
 	badBlocks badBlocks
+	reads     readTimer
 	ending    sync.Once
 	stuck     chan struct{} // closed when a call of Pebble's will never return
 	open      atomic.Bool   // until then nothing waits: a start that finds no space fails
