@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -94,7 +95,7 @@ func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.C
 	}
 	saveErr := save() // also after a failed renewal, because the trust settings may have changed
 	if err = cmp.Or(err, saveErr); err != nil {
-		if text := err.Error(); text != h.blamed && ctx.Err() == nil {
+		if text := network.Fault(err); text != h.blamed && ctx.Err() == nil {
 			h.blamed = text
 			h.log.Warn("failed to renew the peer certificate; will retry", "err", err)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -276,7 +277,7 @@ func (p *peer) suspect() {
 func (p *peer) refused(err error, first bool) {
 	p.mu.Lock()
 	fresh := first || time.Since(p.suspected) < suspectFor
-	text := err.Error()
+	text := network.Fault(err)
 	logIt := text != p.refusal && p.hub.ctx.Err() == nil
 	p.refusal = text
 	p.mu.Unlock()
