@@ -291,3 +291,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is much slower than those of its peers."
+
+      - alert: ChatnodeNodeSlow
+        expr: chatnode_node_slow == 1 unless chatnode_disk_slow == 1
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "The network or processor of {{ $labels.instance }} makes it much slower than its peers."

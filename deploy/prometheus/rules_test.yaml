@@ -80,6 +80,20 @@ tests:
           - exp_labels: {job: chat, instance: n1, severity: warning}
             exp_annotations: {summary: "The disk of n1 is much slower than those of its peers."}
 
+  - name: NodeSlow
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_node_slow{job="chat",instance="n1"}', values: 0 1 1}
+      - {series: 'chatnode_disk_slow{job="chat",instance="n1"}', values: 0 0 1}
+    alert_rule_test:
+      - {alertname: ChatnodeNodeSlow, eval_time: 0m}
+      - alertname: ChatnodeNodeSlow
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: chat, instance: n1, severity: warning}
+            exp_annotations: {summary: "The network or processor of n1 makes it much slower than its peers."}
+      - {alertname: ChatnodeNodeSlow, eval_time: 2m}
+
   - name: NotReady
     interval: 1m
     input_series:

@@ -84,8 +84,9 @@ test("many faults of one kind make one recommendation", () => {
   assert.deepEqual([all[0].text[0], all[0].remove, all[1].text.at(-1)], ["Affected zones: c.", undefined, "Similar problems: 29."]);
 });
 
-test("a broken link and a slow disk are named", () => {
-  const status = { nodes: [{ node: "a", reachable: true, slow_disk: true }], groups: [], upgrade: {}, broken_links: [{ from: "f", to: "a" }] };
+test("a broken link, a slow disk and a slow node are named", () => {
+  const nodes = [{ node: "a", reachable: true, slow_disk: true }, { node: "b", reachable: true, slow: "network" }];
+  const status = { nodes, groups: [], upgrade: {}, broken_links: [{ from: "f", to: "a" }] };
   const titles = recommendations({ status, series: {}, events: [], since: new Map() }, 0).map(({ title }) => title);
-  assert.deepEqual(titles, ["a has a slow disk", "The link between f and a is broken"]);
+  assert.deepEqual(titles, ["a has a slow disk", "The link between f and a is broken", "b is much slower than the other nodes"]);
 });

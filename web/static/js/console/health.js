@@ -19,6 +19,7 @@ const groupList = (groups) => {
 };
 
 export const answers = (replica) => !["unreachable", "absent", "diverged"].includes(replica.role);
+const isSlow = (node) => node.slow || node.slow_disk; // release 0.7.0 reports only the second
 export const groupsOn = (node, { groups }) => groups.filter((g) => g.replicas.some((r) => r.node === node));
 const nodesIn = (group, role) => group.replicas.filter((r) => r.role === role).map((r) => r.node);
 const stoppedOf = (group) => [...nodesIn(group, "diverged"), ...nodesIn(group, "unreachable")];
@@ -58,7 +59,7 @@ export function verdict({ health, groups, nodes, reasons, survives, broken_links
   const thin = groups.filter((g) => !g.replicas.every(answers)).length;
   if (thin) return { ...degraded, text: [leaders, t("consoleHealth.underReplicated", { count: thin, total: groups.length })] };
   if (nodes.some((n) => n.disk_full)) return { ...degraded, text: [leaders, t("consoleHealth.someDiskFull")] };
-  if (survives?.misplaced_groups.length || links || nodes.some((n) => n.slow_disk)) return { ...degraded, text: [leaders] }; // a recommendation explains it
+  if (survives?.misplaced_groups.length || links || nodes.some(isSlow)) return { ...degraded, text: [leaders] }; // a recommendation explains it
   return { ...degraded, text: [leaders], reason: reasons[0] };
 }
 
@@ -200,8 +201,9 @@ function nodeAdvice(status, events, now) {
   const silent = down.length > alikeMax ? [silentNodes(down, status)] : down.map(({ node }) => silentNode(node, status, events, now));
   const full = alike(status.nodes.filter((n) => n.disk_full), ({ node }) =>
     ({ title: t("consoleHealth.diskFull", { node }), text: [t("consoleHealth.diskFullAdvice")], open: node }));
-  const slow = alike(status.nodes.filter((n) => n.slow_disk), ({ node }) =>
-    ({ title: t("consoleHealth.diskSlow", { node }), text: [t("consoleHealth.diskSlowAdvice")], open: node }));
+  const slow = alike(status.nodes.filter(isSlow), ({ node, slow_disk: disk }) => disk
+    ? { title: t("consoleHealth.diskSlow", { node }), text: [t("consoleHealth.diskSlowAdvice")], open: node }
+    : { title: t("consoleHealth.nodeSlow", { node }), text: [t("consoleHealth.nodeSlowAdvice")], open: node });
   const links = alike(status.broken_links ?? [], ({ from, to }) =>
     ({ title: t("consoleHealth.linkBroken", { from, to }), text: [t("consoleHealth.linkBrokenAdvice")], open: to }));
   const position = ({ open }) => status.nodes.findIndex((n) => n.node === open);

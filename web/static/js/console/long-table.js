@@ -51,7 +51,7 @@ export const ofProcesses = {
   terms: (p) => [p.node ?? p.id, p.zone, p.version],
   // Unreachable nodes come after the rarer faults, which a lost zone would otherwise hide.
   faults: (p) => [
-    p.outdated || p.disk_full || p.slow_disk || p.files_lost || p.clock_offset_ms,
+    p.outdated || p.disk_full || p.slow || p.slow_disk || p.files_lost || p.clock_offset_ms,
     p.reachable === false || p.load >= 0.9,
     p.draining || p.state === "leaving",
   ],
