@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -23,7 +24,7 @@ type beat struct {
 	group  shard.GroupID
 	term   uint64
 	shared uint64
-	call   call
+	call   *beatCall
 }
 
 // ticker flushes what has gathered on peers and links. It runs while there is
@@ -44,6 +45,9 @@ func newTicker(every time.Duration) *ticker {
 	return &ticker{every: every, begin: time.Now()}
 }
 
+// next returns the time until the next tick.
+func (t *ticker) next() time.Duration { return t.every - time.Since(t.begin)%t.every }
+
 // add arms the tick for one of both.
 func (t *ticker) add(p *peer, l *link) {
 	t.mu.Lock()
@@ -61,7 +65,7 @@ func (t *ticker) add(p *peer, l *link) {
 		return
 	}
 	t.armed = true
-	wait := t.every - time.Since(t.begin)%t.every
+	wait := t.next()
 	if t.timer == nil {
 		t.timer = time.AfterFunc(wait, t.fire)
 	} else {
@@ -120,8 +124,9 @@ func (p *peer) flushBeats() {
 		p.mu.Unlock()
 		return
 	}
-	first := p.nextReq + 1
+	first, now := p.nextReq+1, mono.Now()
 	for _, b := range beats {
+		b.call.sent = now
 		p.nextReq++
 		p.calls[p.nextReq] = b.call
 	}
@@ -130,7 +135,7 @@ func (p *peer) flushBeats() {
 	for len(beats) > 0 {
 		n := min(len(beats), beatsMax)
 		// When the link has failed, its end tells the calls.
-		_ = l.send(kindBeats, 0, first, true, false, func(b []byte) []byte { return encodeBeats(b, beats[:n]) })
+		_ = l.send(kindBeats, 0, first, true, func(b []byte) []byte { return encodeBeats(b, beats[:n]) })
 		first += uint64(n)
 		clear(beats[:n])
 		beats = beats[n:]
@@ -188,6 +193,9 @@ func (p *peer) answerBeats(f frame) error {
 		c := p.calls[f.req+uint64(i)]
 		delete(p.calls, f.req+uint64(i))
 		p.mu.Unlock()
+		if b, ok := c.(*beatCall); ok {
+			p.delay.observe(mono.Since(b.sent)) // the peer's read loop has responded, without waiting for a disk
+		}
 		if c != nil {
 			c.answer(kindAppendResp, resp)
 		}
@@ -213,8 +221,8 @@ func (in *inbound) heartbeats(f frame) error {
 			in.out = encodeAppendResp(in.out, resp)
 		}
 	})
-	if err == nil && len(in.out) > 0 {
-		_ = in.link.send(kindBeatsResp, 0, f.req, true, false, func(b []byte) []byte { return append(b, in.out...) }) // a failed link ends the read loop by itself
+	if err == nil { // even an empty response is a sign of life
+		_ = in.link.send(kindBeatsResp, 0, f.req, true, func(b []byte) []byte { return append(b, in.out...) }) // a failed link ends the read loop by itself
 	}
 	return err
 }

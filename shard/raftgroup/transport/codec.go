@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -91,7 +92,12 @@ type frameReader struct {
 	r   io.Reader
 	hdr [frameHeader]byte
 	buf []byte
+
+	// arriving, if set, is called every arrivingEvery while the bytes of one frame keep arriving.
+	arriving func()
 }
+
+const arrivingEvery = 100 * time.Millisecond
 
 func (r *frameReader) next() (frame, error) {
 	if _, err := io.ReadFull(r.r, r.hdr[:]); err != nil {
@@ -115,7 +121,7 @@ func (r *frameReader) next() (frame, error) {
 		}
 		f.payload = r.buf[:body]
 	}
-	if _, err := io.ReadFull(r.r, f.payload); err != nil {
+	if err := r.fill(f.payload); err != nil {
 		return frame{}, err
 	}
 	sum := crc32.Checksum(r.hdr[8:], castTable)
@@ -123,6 +129,26 @@ func (r *frameReader) next() (frame, error) {
 		return frame{}, fmt.Errorf("checksum mismatch: %w", errFrame)
 	}
 	return f, nil
+}
+
+// fill reads a payload.
+func (r *frameReader) fill(b []byte) error {
+	var told int64
+	for len(b) > 0 {
+		n, err := io.ReadAtLeast(r.r, b, 1)
+		if err != nil {
+			return err
+		}
+		switch b = b[n:]; {
+		case len(b) == 0 || r.arriving == nil:
+		case told == 0:
+			told = mono.Now()
+		case mono.Since(told) >= arrivingEvery:
+			told = mono.Now()
+			r.arriving()
+		}
+	}
+	return nil
 }
 
 // checkEnd returns an error if a payload was too short or has bytes left over.

@@ -19,6 +19,7 @@
 //	    match is rejected with an error code.
 //	T6  With a [Gate], Raft messages are exchanged with one process per node ID at a time, and only if its
 //	    data directory continues that of the process that was admitted before it (ADR 0111).
+//	T7  Entries are sent only as fast as the peer reads them, so the frames behind them wait only briefly.
 //
-// Lock order: Group.mu, pipeline.mu, peer.mu, then link.mu or Hub.mu.
+// Lock order: Group.mu, pipeline.mu, peer.mu, then link.mu or Hub.mu. Nothing is locked under window.mu or peakDelay.mu.
 package transport

@@ -35,6 +35,10 @@ type Options struct {
 	Refused func(term, logTerm, index uint64)
 	// PreVoteRefused is called when the replica has refused a pre-vote. It may be nil.
 	PreVoteRefused func(Candidate)
+	// Polled is called when the result of [Group.Poll] may have changed. Campaigning reports whether the replica is storing its own
+	// candidacy, during which pre-votes are refused. Both may be nil.
+	Polled      func()
+	Campaigning func() bool
 	// Retired reports whether the replica declines to take over a leadership, and Abstains
 	// whether it leaves the present election to others. Nil: never.
 	Retired  func() bool
@@ -69,7 +73,10 @@ const (
 	deliverMax  = 128 // requests that wait for a group's Raft
 	pipelineMax = 32  // AppendEntries in flight to one follower
 	wantedEvery = time.Second
-	rpcTimeout  = 10 * time.Second // of everything but entries and snapshots
+
+	// AnswerTimeout limits the wait for a peer that is alive but does not respond to a request. It allows for a vote on a very slow disk.
+	// Requests to a peer that is down fail much earlier, together with the connection.
+	AnswerTimeout = time.Minute
 )
 
 var (
@@ -103,6 +110,7 @@ type Group struct {
 	queue    []waiting // requests that Raft has, oldest first
 	holds    []hold    // answers that wait for the local disk
 	progress map[shard.NodeID]*Progress
+	poll     *poll // the latest round of an election
 }
 
 // Progress is how far a peer is, as the local leader sees it.
@@ -112,6 +120,8 @@ type Progress struct {
 	Contact time.Time // its last answer
 	// Installing is the last entry of the snapshot that it is being sent, 0 for none.
 	Installing uint64
+
+	rejects bool // it has responded to the latest heartbeat with an error
 }
 
 // Has is the last entry that it has, or will have when its snapshot is there.
@@ -244,21 +254,21 @@ func (g *Group) reply(w waiting, r raft.RPCResponse) {
 			g.hold(hold{index: w.last, link: w.link, req: w.req, resp: *m})
 			return
 		}
-		err = w.link.send(kindAppendResp, g.id, w.req, w.kind != kindIdle, false, func(b []byte) []byte {
+		err = w.link.send(kindAppendResp, g.id, w.req, w.kind != kindIdle, func(b []byte) []byte {
 			return encodeAppendResp(b, m)
 		})
 	case *raft.RequestVoteResponse:
-		err = w.link.send(kindVoteResp, g.id, w.req, true, false, ballot{term: m.Term, flag: m.Granted}.encode)
+		err = w.link.send(kindVoteResp, g.id, w.req, true, ballot{term: m.Term, flag: m.Granted}.encode)
 		if v := w.vote; v != nil && !m.Granted && m.Term == v.Term && g.opts.Refused != nil {
 			g.opts.Refused(v.Term, v.LastLogTerm, v.LastLogIndex)
 		}
 	case *raft.RequestPreVoteResponse:
-		err = w.link.send(kindPreVoteResp, g.id, w.req, true, false, ballot{term: m.Term, flag: m.Granted}.encode)
+		err = w.link.send(kindPreVoteResp, g.id, w.req, true, ballot{term: m.Term, flag: m.Granted}.encode)
 		if w.preVote != nil && !m.Granted && g.opts.PreVoteRefused != nil {
 			g.opts.PreVoteRefused(*w.preVote)
 		}
 	case *raft.TimeoutNowResponse:
-		err = w.link.send(kindTimeoutNowResp, g.id, w.req, true, false, nil)
+		err = w.link.send(kindTimeoutNowResp, g.id, w.req, true, nil)
 	default:
 		w.link.refuse(g.id, w.req, "unexpected Raft response type")
 	}

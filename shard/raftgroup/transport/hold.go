@@ -24,7 +24,7 @@ func (h *hold) release(g *Group) {
 		h.waiter.fail(nil)
 		return
 	}
-	_ = h.link.send(kindAppendResp, g.id, h.req, true, false, func(b []byte) []byte {
+	_ = h.link.send(kindAppendResp, g.id, h.req, true, func(b []byte) []byte {
 		return encodeAppendResp(b, &h.resp)
 	}) // a failed link needs no answer
 }

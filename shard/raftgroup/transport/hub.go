@@ -46,7 +46,6 @@ type Config struct {
 }
 
 const (
-	dialTimeout     = time.Second
 	inboundMax      = 4 * shard.NodesMax // connections at a time
 	deadEvery       = time.Second
 	suspectFor      = 500 * time.Millisecond

@@ -21,6 +21,7 @@ import (
 const (
 	noteBytesMax = 8 << 10
 	probeTimeout = time.Second            // for the previous process of a peer to show that it still runs
+	vetTimeout   = 3 * helloTimeout       // two round trips and a save
 	stepPause    = 500 * time.Millisecond // between two saves, each of which syncs the disk
 )
 
@@ -177,7 +178,7 @@ func (g *Gate) vet(ctx context.Context, conn net.Conn, r io.Reader, id shard.Nod
 	}
 	hangUp := func() { _ = conn.Close() }
 	defer context.AfterFunc(ctx, hangUp)()
-	if err := errors.Join(g.await(ctx), conn.SetDeadline(time.Now().Add(helloTimeout))); err != nil {
+	if err := errors.Join(g.await(ctx), conn.SetDeadline(time.Now().Add(vetTimeout))); err != nil {
 		return nil, err
 	}
 	var p *process
@@ -252,6 +253,6 @@ func (p *peer) tellSteps(steps uint64) {
 	l, understands := p.link, gated(p.linked)
 	p.mu.Unlock()
 	if l != nil && understands {
-		_ = l.send(kindSteps, 0, steps, true, false, nil) // the next handshake tells them otherwise
+		_ = l.send(kindSteps, 0, steps, true, nil) // the next handshake tells them otherwise
 	}
 }

@@ -12,9 +12,7 @@ import (
 )
 
 const (
-	// pendingBytesHigh is where a sender of entries waits for the socket.
-	pendingBytesHigh = 8 << 20
-	// pendingBytesMax ends the link: answers do not wait.
+	// pendingBytesMax ends the link. Entries stay well below it, because they wait for the [window].
 	pendingBytesMax = 64 << 20
 	// keepBytes bounds the buffers that an idle link keeps.
 	keepBytes = 1 << 20
@@ -30,9 +28,10 @@ type link struct {
 	tick   *ticker
 	recv   atomic.Int64  // when the last frame came, as mono.Now
 	frames atomic.Uint64 // sent
+	window *window       // used only by the side that has dialed
 
 	mu     sync.Mutex // guards what follows
-	wake   sync.Cond  // the writer, and senders that wait for room
+	wake   sync.Cond  // the writer
 	pend   []byte
 	urgent bool
 	armed  bool // for the next tick
@@ -41,7 +40,7 @@ type link struct {
 }
 
 func newLink(conn net.Conn, tick *ticker) *link {
-	l := &link{conn: conn, tick: tick, done: make(chan struct{})}
+	l := &link{conn: conn, tick: tick, window: newWindow(), done: make(chan struct{})}
 	l.wake.L = &l.mu
 	l.recv.Store(mono.Now())
 	go l.write()
@@ -57,7 +56,6 @@ func (l *link) write() {
 		l.mu.Lock()
 		out := l.pend
 		l.pend, l.urgent = spare[:0], false
-		l.wake.Broadcast()
 		l.mu.Unlock()
 		_, err := l.conn.Write(out)
 		if err != nil {
@@ -80,13 +78,10 @@ func (l *link) await() bool {
 	return l.err == nil
 }
 
-// send appends one frame. wait makes it wait for room, for callers that may.
-func (l *link) send(k kind, g shard.GroupID, req uint64, urgent, wait bool, enc func([]byte) []byte) error {
+// send appends one frame. It does not block.
+func (l *link) send(k kind, g shard.GroupID, req uint64, urgent bool, enc func([]byte) []byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for wait && l.err == nil && len(l.pend) > pendingBytesHigh {
-		l.wake.Wait()
-	}
 	if l.err != nil {
 		return l.err
 	}

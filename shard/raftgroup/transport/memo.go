@@ -13,8 +13,8 @@ import (
 // a group that cannot exist, because release 0.5.0 and earlier reject such a frame but would close the connection for an unknown kind.
 const memoGroup shard.GroupID = math.MaxUint32
 
-func (g *Group) encodeMemo(text []byte) func([]byte) []byte {
-	return func(b []byte) []byte { return append(binary.BigEndian.AppendUint32(b, uint32(g.id)), text...) }
+func encodeMemo(g shard.GroupID, text []byte) func([]byte) []byte {
+	return func(b []byte) []byte { return append(binary.BigEndian.AppendUint32(b, uint32(g)), text...) }
 }
 
 // unheeded is a call whose answer does not matter.
@@ -31,7 +31,7 @@ const memoDelayMax = 500 * time.Millisecond
 func (g *Group) Tell(to shard.NodeID, text []byte) {
 	if p, err := g.hub.peer(to); err == nil {
 		urgent := g.hub.tick.every > memoDelayMax
-		_ = p.start(kindMemo, memoGroup, unheeded{}, urgent, false, g.encodeMemo(text))
+		_ = p.start(kindMemo, memoGroup, unheeded{}, urgent, encodeMemo(g.id, text))
 	}
 }
 
@@ -41,7 +41,7 @@ func (g *Group) sendPrelude(p *peer, c call) error {
 	if g.opts.Prelude != nil {
 		text = g.opts.Prelude()
 	}
-	return p.start(kindMemo, memoGroup, c, true, false, g.encodeMemo(text))
+	return p.start(kindMemo, memoGroup, c, true, encodeMemo(g.id, text))
 }
 
 // awaitPrelude is like sendPrelude, for a snapshot, which uses another connection.
@@ -50,7 +50,7 @@ func (g *Group) awaitPrelude(p *peer) error {
 	if err := g.sendPrelude(p, c); err != nil {
 		return err
 	}
-	err := g.wait(p, c)
+	err := g.wait(p, c, nil)
 	if _, older := errors.AsType[refusal](err); older {
 		return nil
 	}
@@ -64,6 +64,6 @@ func (in *inbound) memo(f frame) error {
 	if g := in.hub.group(shard.GroupID(binary.BigEndian.Uint32(f.payload))); g != nil && g.opts.Hear != nil {
 		g.opts.Hear(in.from, f.payload[4:])
 	}
-	_ = in.link.send(kindMemoResp, f.group, f.req, true, false, nil) // a failed link ends the read loop by itself
+	_ = in.link.send(kindMemoResp, f.group, f.req, true, nil) // a failed link ends the read loop by itself
 	return nil
 }

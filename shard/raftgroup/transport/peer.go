@@ -2,10 +2,8 @@ package transport
 
 import (
 	"bufio"
-	"context"
 	"errors"
 	"io"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -36,6 +34,7 @@ type peer struct {
 	id  shard.NodeID
 
 	unprobed atomic.Bool // no dial has begun since a connection broke
+	delay    peakDelay
 
 	mu        sync.Mutex // guards what follows
 	link      *link
@@ -48,20 +47,17 @@ type peer struct {
 	running   bool
 	wanted    time.Time // last demand for a connection
 	suspected time.Time // a connection broke
+	settled   int64     // when the connection last owed no answer, as mono.Now
 	reported  time.Time // last told dead
 	boot      uint64    // the peer's process, as it greeted
 	refusal   string    // last logged, so that it is logged once
 }
 
 func newPeer(h *Hub, id shard.NodeID) *peer {
-	return &peer{hub: h, id: id, calls: make(map[uint64]call), up: make(chan struct{}), kick: wake.New()}
+	return &peer{hub: h, id: id, calls: make(map[uint64]call), up: make(chan struct{}), kick: wake.New(), settled: mono.Now()}
 }
 
-func (p *peer) connected() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.link != nil
-}
+func (p *peer) connected() bool { return p.current() != nil }
 
 // demand asks for a connection; the returned channel is closed when one is up.
 // now says whether one is up already.
@@ -82,12 +78,22 @@ func (p *peer) demandLocked() {
 	}
 }
 
-// start sends a request whose answer goes to c. wait lets it wait for room in
-// the socket. On an error c was not and will not be called.
-func (p *peer) start(k kind, g shard.GroupID, c call, urgent, wait bool, enc func([]byte) []byte) error {
+// current returns the connection, or nil.
+func (p *peer) current() *link {
 	p.mu.Lock()
-	l := p.link
-	if l == nil {
+	defer p.mu.Unlock()
+	return p.link
+}
+
+// start sends a request whose answer goes to c. On an error c was not and will not be called.
+func (p *peer) start(k kind, g shard.GroupID, c call, urgent bool, enc func([]byte) []byte) error {
+	return p.startOn(p.current(), k, g, c, urgent, enc)
+}
+
+// startOn is like start, but fails unless l is still the connection.
+func (p *peer) startOn(l *link, k kind, g shard.GroupID, c call, urgent bool, enc func([]byte) []byte) error {
+	p.mu.Lock()
+	if l == nil || l != p.link {
 		p.demandLocked()
 		p.mu.Unlock()
 		return errUnreachable
@@ -96,7 +102,7 @@ func (p *peer) start(k kind, g shard.GroupID, c call, urgent, wait bool, enc fun
 	req := p.nextReq
 	p.calls[req] = c
 	p.mu.Unlock()
-	err := l.send(k, g, req, urgent, wait, enc)
+	err := l.send(k, g, req, urgent, enc)
 	if err == nil {
 		return nil
 	}
@@ -119,7 +125,6 @@ func (p *peer) forget(c call) {
 			delete(p.calls, req)
 		}
 	}
-	p.beats = slices.DeleteFunc(p.beats, func(b beat) bool { return b.call == c })
 }
 
 var redialBackoff = backoff.Policy{Min: 2 * time.Millisecond, Max: 250 * time.Millisecond}
@@ -129,7 +134,7 @@ func (p *peer) run() {
 	failures := 1
 	for p.hub.ctx.Err() == nil {
 		first := p.unprobed.Swap(false)
-		r, release, err := p.connect()
+		r, release, err := p.connect(dialBackoff(failures))
 		if err == nil {
 			failures = 1
 			p.drop(p.read(r))
@@ -164,14 +169,8 @@ func (p *peer) stillWanted() bool {
 }
 
 // connect dials and greets, and makes the connection the peer's.
-func (p *peer) connect() (_ io.Reader, release func() bool, _ error) {
-	addr := p.hub.cfg.Address(p.id)
-	if addr == "" {
-		return nil, nil, errors.New("the peer's address is unknown")
-	}
-	ctx, cancel := context.WithTimeout(p.hub.ctx, dialTimeout)
-	defer cancel()
-	conn, err := p.hub.cfg.Dial(ctx, addr)
+func (p *peer) connect(timeout time.Duration) (_ io.Reader, release func() bool, _ error) {
+	conn, err := p.hub.dial(p.hub.ctx, p.id, timeout)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -195,9 +194,7 @@ func (p *peer) connect() (_ io.Reader, release func() bool, _ error) {
 
 // read hands answers to their calls until the connection ends.
 func (p *peer) read(r io.Reader) error {
-	p.mu.Lock()
-	l := p.link
-	p.mu.Unlock()
+	l := p.current()
 	if l == nil {
 		return errLinkClosed
 	}
@@ -243,21 +240,23 @@ func (p *peer) drop(err error) {
 	}
 }
 
-// checkStall ends a connection that owes an answer and has been silent.
+// checkStall ends a connection that owes an answer and has been silent. It probes the peer first, because the answer may be waiting for a
+// slow disk.
 func (p *peer) checkStall(limit time.Duration) {
 	p.mu.Lock()
-	l := p.link
-	owes := len(p.calls) > 0
+	if len(p.calls) == 0 {
+		p.settled = mono.Now() // silence counts from the next request
+	}
+	l, settled := p.link, p.settled
 	p.mu.Unlock()
 	if l == nil {
 		return
 	}
-	if !owes {
-		l.recv.Store(mono.Now()) // silence counts from the next request
-		return
-	}
-	if mono.Since(l.recv.Load()) > limit {
+	switch silent := mono.Since(max(l.recv.Load(), settled)); {
+	case silent > limit+p.slack():
 		l.fail(errors.New("timed out waiting for data from the peer"))
+	case silent > limit/4:
+		p.probe(l, 0)
 	}
 }
 

@@ -91,13 +91,15 @@ func (pl *pipeline) AppendEntries(m *raft.AppendEntriesRequest, resp *raft.Appen
 		return nil, pl.err
 	}
 	pl.flying = append(pl.flying, f)
-	k := kindAppend
-	if len(m.Entries) == 0 && m.LeaderCommitIndex == pl.commit {
-		k = kindIdle // one in each CommitTimeout: it may wait, and its answer
-	}
+	idle := len(m.Entries) == 0 && m.LeaderCommitIndex == pl.commit
 	pl.commit = m.LeaderCommitIndex
 	pl.mu.Unlock()
-	err := pl.p.start(k, pl.g.id, f, k == kindAppend, true, func(b []byte) []byte { return encodeAppend(b, m) })
+	var err error
+	if idle { // one in each CommitTimeout: it may wait, and its answer
+		err = pl.p.start(kindIdle, pl.g.id, f, false, func(b []byte) []byte { return encodeAppend(b, m) })
+	} else {
+		err = pl.g.sendEntries(pl.p, m, f)
+	}
 	if err != nil {
 		pl.sever(err)
 		return nil, err

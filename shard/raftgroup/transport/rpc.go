@@ -49,19 +49,12 @@ func (c *syncCall) decode(k kind, payload []byte) (err error) {
 }
 
 // ask sends a request of an election and waits for its answer.
-func (g *Group) ask(to shard.NodeID, k, want kind, enc func([]byte) []byte) (ballot, error) {
-	p, err := g.hub.peer(to)
-	if err != nil {
+func (g *Group) ask(p *peer, k, want kind, enc func([]byte) []byte) (ballot, error) {
+	c := &syncCall{from: p.id, want: want, done: make(chan error, 1)}
+	if err := p.start(k, g.id, c, true, enc); err != nil {
 		return ballot{}, err
 	}
-	if err := g.await(p); err != nil {
-		return ballot{}, err
-	}
-	c := &syncCall{from: to, want: want, done: make(chan error, 1)}
-	if err := p.start(k, g.id, c, true, false, enc); err != nil {
-		return ballot{}, err
-	}
-	if err := g.wait(p, c); err != nil {
+	if err := g.wait(p, c, nil); err != nil {
 		return ballot{}, err
 	}
 	return c.ballot, nil
@@ -85,36 +78,35 @@ func (g *Group) await(p *peer) error {
 	}
 }
 
-func (g *Group) wait(p *peer, c *syncCall) error {
-	t := time.NewTimer(rpcTimeout)
+// wait waits for the answer to c. It gives up early once obsolete, which may be nil, reports true.
+func (g *Group) wait(p *peer, c *syncCall, obsolete func() bool) error {
+	t := time.NewTicker(wantedEvery)
 	defer t.Stop()
-	select {
-	case err := <-c.done:
-		return err
-	case <-t.C:
-		p.forget(c)
-		return fmt.Errorf("no response from node %s within %v", p.id, rpcTimeout)
-	case <-g.ctx.Done():
-		p.forget(c)
-		return errGroupClosed
+	for begin := time.Now(); ; {
+		select {
+		case err := <-c.done:
+			return err
+		case <-t.C:
+			if waited := time.Since(begin); waited >= AnswerTimeout || obsolete != nil && obsolete() {
+				p.forget(c)
+				return fmt.Errorf("no response from node %s within %v", p.id, waited.Round(time.Second))
+			}
+		case <-g.ctx.Done():
+			p.forget(c)
+			return errGroupClosed
+		}
 	}
 }
 
-// AppendEntries implements raft.Transport. Heartbeats fail at once when the
-// peer cannot be reached. Entries wait for the peer, for as long as it is
+// AppendEntries implements raft.Transport. Heartbeats fail at once when there
+// is no connection. Entries wait for the peer, for as long as it is
 // wanted, and are sent anew when the connection broke or the peer's replica does
 // not run yet: Raft would answer each failure with a longer pause, of up to 10 s,
 // that goes on when the peer is back.
 func (g *Group) AppendEntries(id raft.ServerID, _ raft.ServerAddress, m *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	to := shard.NodeID(id)
 	if isHeartbeat(m) {
-		err := g.heartbeat(to, m.Term, resp)
-		if err == nil {
-			g.mu.Lock()
-			g.noteLocked(to, 0)
-			g.mu.Unlock()
-		}
-		return err
+		return g.heartbeat(to, m.Term, resp)
 	}
 	p, err := g.hub.peer(to)
 	if err != nil {
@@ -130,11 +122,15 @@ func (g *Group) AppendEntries(id raft.ServerID, _ raft.ServerAddress, m *raft.Ap
 		if err == nil {
 			return g.acknowledged(to, m, resp)
 		}
-		stale := g.opts.Leading != nil && g.opts.Leading(m.Term) == 0
-		if stale || !g.opts.Wanted(to) || !mono.Sleep(g.ctx, resend.Delay(failures)) {
+		if g.obsolete(to, m.Term) || !mono.Sleep(g.ctx, resend.Delay(failures)) {
 			return err
 		}
 	}
+}
+
+// obsolete reports whether the replica has stopped replicating to a peer in a term.
+func (g *Group) obsolete(to shard.NodeID, term uint64) bool {
+	return g.opts.Leading != nil && g.opts.Leading(term) == 0 || !g.opts.Wanted(to)
 }
 
 // deposed reports whether the replica has seen a later term than that of a request which Raft has just built. The request may then have
@@ -152,10 +148,10 @@ func (g *Group) exchange(p *peer, m *raft.AppendEntriesRequest, resp *raft.Appen
 		return err
 	}
 	c := &syncCall{from: p.id, want: kindAppendResp, done: make(chan error, 1)}
-	if err := p.start(kindAppend, g.id, c, true, true, func(b []byte) []byte { return encodeAppend(b, m) }); err != nil {
+	if err := g.sendEntries(p, m, c); err != nil {
 		return err
 	}
-	if err := g.wait(p, c); err != nil {
+	if err := g.wait(p, c, func() bool { return g.obsolete(p.id, m.Term) }); err != nil {
 		return err
 	}
 	*resp = c.appended
@@ -240,47 +236,16 @@ func trim(m *raft.AppendEntriesRequest) {
 	}
 }
 
-func (g *Group) heartbeat(to shard.NodeID, term uint64, resp *raft.AppendEntriesResponse) error {
-	p, err := g.hub.peer(to)
-	if err != nil {
-		return err
-	}
-	c := &syncCall{from: to, want: kindAppendResp, done: make(chan error, 1)}
-	b := beat{group: g.id, term: term, call: c}
-	if g.opts.Shared != nil {
-		b.shared = g.opts.Shared()
-	}
-	if err := p.beat(b); err != nil {
-		return err
-	}
-	if err := g.wait(p, c); err != nil {
-		return err
-	}
-	*resp = c.appended
-	return nil
-}
-
-// RequestVote implements raft.Transport.
-func (g *Group) RequestVote(id raft.ServerID, _ raft.ServerAddress, m *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	v, err := g.ask(shard.NodeID(id), kindVote, kindVoteResp, ballot{m.Term, m.LastLogIndex, m.LastLogTerm, m.LeadershipTransfer}.encode)
-	*resp = raft.RequestVoteResponse{RPCHeader: header(shard.NodeID(id)), Term: v.term, Granted: v.flag}
-	return err
-}
-
-// RequestPreVote implements raft.WithPreVote.
-func (g *Group) RequestPreVote(id raft.ServerID, _ raft.ServerAddress, m *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if g.opts.Abstains != nil && g.opts.Abstains() {
-		return errRetired
-	}
-	v, err := g.ask(shard.NodeID(id), kindPreVote, kindPreVoteResp, ballot{m.Term, m.LastLogIndex, m.LastLogTerm, false}.encode)
-	*resp = raft.RequestPreVoteResponse{RPCHeader: header(shard.NodeID(id)), Term: v.term, Granted: v.flag}
-	return err
-}
-
 // TimeoutNow implements raft.Transport.
 func (g *Group) TimeoutNow(id raft.ServerID, _ raft.ServerAddress, _ *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
 	resp.RPCHeader = header(shard.NodeID(id))
-	_, err := g.ask(shard.NodeID(id), kindTimeoutNow, kindTimeoutNowResp, nil)
+	p, err := g.hub.peer(shard.NodeID(id))
+	if err == nil {
+		err = g.await(p)
+	}
+	if err == nil {
+		_, err = g.ask(p, kindTimeoutNow, kindTimeoutNowResp, nil)
+	}
 	return err
 }
 
@@ -302,7 +267,7 @@ func (c *verifyCall) answer(k kind, payload []byte) {
 func (g *Group) Verify(to shard.NodeID, term uint64, fn func(ok bool)) {
 	p, err := g.hub.peer(to)
 	if err == nil {
-		err = p.start(kindVerify, g.id, &verifyCall{fn: fn}, true, false, func(b []byte) []byte {
+		err = p.start(kindVerify, g.id, &verifyCall{fn: fn}, true, func(b []byte) []byte {
 			return binary.BigEndian.AppendUint64(b, term)
 		})
 	}

@@ -66,7 +66,8 @@ type inbound struct {
 const noGroup = "this node does not host the Raft group"
 
 func (in *inbound) run(r io.Reader) error {
-	fr := frameReader{r: r}
+	// A large entry holds up the heartbeats behind it, so the sender needs another sign of life. No request has the number 0.
+	fr := frameReader{r: r, arriving: func() { _ = in.link.send(kindMemoResp, memoGroup, 0, true, nil) }}
 	for {
 		f, err := fr.next()
 		if err != nil {
@@ -126,6 +127,10 @@ func (in *inbound) handle(f frame) error {
 		if err != nil {
 			return err
 		}
+		if g.precedes(in.from, v) {
+			_ = in.link.send(kindPreVoteResp, f.group, f.req, true, ballot{term: v.term}.encode) // a failed link ends the read loop by itself
+			return nil
+		}
 		m := &raft.RequestPreVoteRequest{RPCHeader: in.head, Term: v.term, LastLogIndex: v.index, LastLogTerm: v.logTerm}
 		return in.give(g, waiting{link: in.link, req: f.req, kind: f.kind, preVote: &Candidate{in.from, v.term, v.logTerm, v.index}}, m)
 	case kindTimeoutNow:
@@ -164,7 +169,7 @@ func (in *inbound) refuse(f frame, msg string) error {
 
 func (l *link) refuse(g shard.GroupID, req uint64, msg string) {
 	msg = msg[:min(len(msg), errorBytesMax)]
-	_ = l.send(kindError, g, req, true, false, func(b []byte) []byte { return append(b, msg...) }) // a failed link needs no answer
+	_ = l.send(kindError, g, req, true, func(b []byte) []byte { return append(b, msg...) }) // a failed link needs no answer
 }
 
 // answerVerify confirms that this replica has seen no term above the asked one:
@@ -172,6 +177,6 @@ func (l *link) refuse(g shard.GroupID, req uint64, msg string) {
 func (in *inbound) answerVerify(g *Group, f frame, term uint64) error {
 	v := ballot{term: g.opts.CurrentTerm(), flag: false}
 	v.flag = v.term <= term
-	_ = in.link.send(kindVerifyResp, f.group, f.req, true, false, v.encode) // a failed link ends the read loop by itself
+	_ = in.link.send(kindVerifyResp, f.group, f.req, true, v.encode) // a failed link ends the read loop by itself
 	return nil
 }

@@ -101,9 +101,7 @@ func (g *Group) InstallSnapshot(
 	if err := g.awaitPrelude(p); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(g.ctx, dialTimeout)
-	defer cancel()
-	conn, err := g.hub.cfg.Dial(ctx, g.hub.cfg.Address(to))
+	conn, err := g.hub.dial(g.ctx, to, dialTimeoutMax)
 	if err != nil {
 		return err
 	}
