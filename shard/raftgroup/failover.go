@@ -117,7 +117,8 @@ func (c *failover) stand(term uint64) {
 	c.after(time.Duration(c.rank+1)*c.turn, term, c.retry)
 }
 
-// retry gives up a candidacy that came to nothing and stands anew.
+// retry gives up a candidacy that came to nothing and stands anew. It leaves one alone that is merely slow, because each further term
+// would cost a slow voter two more syncs.
 func (c *failover) retry(term uint64) {
 	r, trans := c.g.raft.Load(), c.g.trans.Load()
 	if r == nil || trans == nil || c.hasLeader(r) {
@@ -127,7 +128,7 @@ func (c *failover) retry(term uint64) {
 	switch {
 	case r.State() != raft.Candidate:
 		c.stand(at)
-	case at > term+1 || !trans.ElectAgain(at):
+	case at > term+1 || c.g.electing(r, trans.Poll()) || !trans.ElectAgain(at):
 		c.after(c.turn, at, c.retry)
 	default:
 		c.after(time.Duration(c.rank+1)*c.turn, at+1, c.retry)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -54,6 +55,8 @@ type group struct {
 	historyDirty  atomic.Bool   // it must be stored even if nothing was committed
 	savingHistory atomic.Bool
 	tieAudits     int // consecutive audits that found a tie; owned by upkeep
+
+	reloading sync.Mutex // one change of Raft's timeouts at a time
 
 	changing   chan struct{} // the turn of a membership change
 	compacting chan struct{} // the turn of a compaction, or of a snapshot on its way through Raft
@@ -202,6 +205,8 @@ func (g *group) launch() error {
 		Heard:          g.heard.Store,
 		Refused:        g.outvoted,
 		PreVoteRefused: g.preVoteRefused,
+		Polled:         g.paceElection,
+		Campaigning:    g.campaigning,
 		Retired:        g.host.avoidsLeading,
 		Abstains:       g.abstains,
 		Wanted:         g.wants,

@@ -72,6 +72,7 @@ func (t *tenure) run(r *raft.Raft) {
 
 // look compares what Raft says with what was noticed.
 func (t *tenure) look(r *raft.Raft) {
+	t.g.paceElection()
 	term := uint64(0)
 	if r.State() == raft.Leader {
 		term = r.CurrentTerm()

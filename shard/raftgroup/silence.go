@@ -46,16 +46,9 @@ func (g *group) checkLeaderContact() time.Duration {
 	if left := timeout + time.Duration(rank)*silenceTurn - silent; left > 0 {
 		return left
 	}
-	// The library has no call for this, but it checks the last contact whenever its timeout is shortened.
-	current := r.ReloadableConfig()
-	longer := current
-	longer.HeartbeatTimeout++
-	longer.ElectionTimeout++
-	for _, c := range []raft.ReloadableConfig{longer, current} {
-		if err := r.ReloadConfig(c); err != nil {
-			g.host.log.Warn("cannot speed up an election", "group", g.id, "err", err)
-		}
-	}
+	g.reloading.Lock()
+	defer g.reloading.Unlock()
+	g.reload(r, r.ReloadableConfig(), true)
 	return timeout
 }
 
@@ -64,7 +57,7 @@ func (g *group) checkLeaderContact() time.Duration {
 // leader, so this replica can safely skip that wait.
 func (g *group) preVoteRefused(requester transport.Candidate) {
 	r, trans := g.raft.Load(), g.trans.Load()
-	if r == nil || trans == nil || r.State() != raft.Candidate || g.host.avoidsLeading() {
+	if r == nil || trans == nil || r.State() != raft.Candidate || g.host.avoidsLeading() || g.electing(r, trans.Poll()) {
 		return
 	}
 	if all := voters(r); len(all) > 3 || !slices.Contains(all, requester.ID) {

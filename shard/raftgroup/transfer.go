@@ -48,11 +48,8 @@ func (h *Host) TransferLeadership(ctx context.Context, g shard.GroupID, to shard
 			continue
 		}
 		gr.proposer.pause(drainLimit)
-		last = waitFuture(ctx, endWith(r.LeadershipTransferToServer(raft.ServerID(target), raft.ServerAddress(target)), *gone))
-		if last == nil {
+		if last = gr.transfer(ctx, r, trans, *gone, target); last == nil {
 			gr.awaitLost(ctx)
-		} else if p := trans.Progress(target); p.Durable < r.LastIndex() {
-			gr.failedTransfers.note(target, failedTransfer{term: r.CurrentTerm(), durable: p.Durable})
 		}
 		gr.proposer.resume()
 		if transport.Declined(last) {
@@ -67,6 +64,38 @@ func (h *Host) TransferLeadership(ctx context.Context, g shard.GroupID, to shard
 	}
 	return nil
 }
+
+// transfer makes one attempt to move the leadership. The proposer is paused.
+func (g *group) transfer(ctx context.Context, r *raft.Raft, trans *transport.Group, gone chan struct{}, to shard.NodeID) error {
+	g.paceElection() // Raft rejects writes for up to two election timeouts, which must not be those of the election just won
+	id, addr := raft.ServerID(to), raft.ServerAddress(to)
+	err := waitFuture(ctx, endWith(r.LeadershipTransferToServer(id, addr), gone))
+	if err == nil {
+		return nil
+	}
+	if p := trans.Progress(to); p.Durable < r.LastIndex() {
+		g.failedTransfers.note(to, failedTransfer{term: r.CurrentTerm(), durable: p.Durable})
+	}
+	if ctx.Err() != nil || transport.Declined(err) || errors.Is(err, raft.ErrNotLeader) {
+		return err
+	}
+	if r.State() == raft.Leader && g.host.unfit.Load() { // this node's own disk or network delays the target's acknowledgments
+		direct := futureFunc(func() error { return trans.TimeoutNow(id, addr, nil, new(raft.TimeoutNowResponse)) })
+		if err := waitFuture(ctx, direct); err != nil {
+			return err
+		}
+		g.awaitLost(ctx)
+	}
+	if r.State() == raft.Follower {
+		return nil // Raft reports the end of the leadership only after it has stored the new term
+	}
+	return err
+}
+
+// futureFunc is a [raft.Future] that runs a function.
+type futureFunc func() error
+
+func (f futureFunc) Error() error { return f() }
 
 // awaitLost waits until the loss of the leadership was noticed, so that what
 // waits in the queue is sent on and not to a Raft that refuses it.

@@ -32,10 +32,11 @@ func (h *Host) upkeep() {
 		}
 		slow := h.LogStats().SyncRunning
 		groups := len(h.Groups())
+		readTimeout := 2*h.cfg.Heartbeat + h.hub.Slack()
 		for g := range h.running {
 			g.proposer.expire(upkeepEvery)
 			g.proposer.tick(groups)
-			g.readers.expire(2*h.cfg.Heartbeat, false)
+			g.readers.expire(readTimeout, false)
 			if n%dueEvery == 0 {
 				g.due.Store(g.dueNext)
 				g.dueNext = g.machine.applied.Load()
