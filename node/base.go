@@ -101,6 +101,7 @@ type base struct {
 	serving  chan struct{} // closed when ready is set
 	draining atomic.Bool   // an operator has started a drain
 	stopping atomic.Bool
+	catchUp  *catchUpProbe // nil on a front-end
 }
 
 // view is the process's knowledge of the cluster. Nodes and front-ends implement it differently.

@@ -216,25 +216,6 @@ func (n *base) handler(
 	})
 }
 
-func (n *base) serveReady(w http.ResponseWriter, _ *http.Request) {
-	if n.Ready() {
-		answerText(w, http.StatusOK, "ready")
-		return
-	}
-	why := "waiting for the Raft groups to elect their leaders"
-	switch {
-	case n.sendsAway() != nil:
-		why = cutOffText
-	case n.stopping.Load():
-		why = "stopping"
-	case n.draining.Load():
-		why = "draining"
-	case !n.ready.Load() && n.view.Serves():
-		why = "comparing the clock with the other nodes"
-	}
-	answerText(w, http.StatusServiceUnavailable, "not ready: "+why)
-}
-
 func answerText(w http.ResponseWriter, status int, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(status)

@@ -214,6 +214,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.run("leaderships", func(ctx context.Context) error { n.host.HandOver(ctx); return nil })
 	n.background("leadership transfer for drain", n.giveLeadershipsAway)
 	n.registerStoreMetrics()
+	n.catchUp = n.newCatchUpProbe()
 	if err := n.startClientServer(ctx, bound.client, n.feed, admin.Deps{
 		Cluster: n.agent.Cluster(), Copies: n.copies, Frontends: func(context.Context) []frontends.Frontend { return n.frontends.List() },
 		Archives: n.archives, Drain: n.Drain, Resume: n.Resume, Clock: n.clock,

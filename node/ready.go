@@ -2,22 +2,114 @@ package node
 
 import (
 	"context"
+	"errors"
+	"net/http"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/membership"
+	"github.com/chatnode/chatnode/shard"
 )
 
 const (
 	serviceTimeout = 30 * time.Second
 	servicePoll    = 10 * time.Millisecond
+	catchUpPause   = 500 * time.Millisecond // between two checks, because anyone may probe and a check queries every node
 )
 
 // Ready reports whether the process should receive clients: it has finished starting, can reach at least one
 // conversation group, and is neither draining nor stopping.
 func (n *base) Ready() bool {
 	return n.ready.Load() && !n.stopping.Load() && !n.draining.Load() && n.view.Reaches() && n.sendsAway() == nil
+}
+
+// serveReady serves the readiness probe. With the parameter caught_up, a node must also pass its [catchUpProbe]. That is a parameter
+// instead of a route because earlier releases ignore it, so their pods still become ready after a rollback.
+func (n *base) serveReady(w http.ResponseWriter, r *http.Request) {
+	var behind error
+	ready := n.Ready()
+	if ready && n.catchUp != nil && r.URL.Query().Has("caught_up") {
+		// A check outlives an impatient probe, and the next probe gets the result.
+		behind = n.catchUp.result(context.WithoutCancel(r.Context()), n.view.Map())
+	}
+	switch {
+	case !ready || !n.Ready():
+		if n.catchUp != nil && n.sendsAway() != nil {
+			n.catchUp.forget()
+		}
+		answerText(w, http.StatusServiceUnavailable, "not ready: "+n.whyNotReady())
+	case behind != nil:
+		answerText(w, http.StatusServiceUnavailable, "not ready: "+behind.Error())
+	default:
+		answerText(w, http.StatusOK, "ready")
+	}
+}
+
+func (n *base) whyNotReady() string {
+	switch {
+	case n.sendsAway() != nil:
+		return cutOffText
+	case n.stopping.Load():
+		return "stopping"
+	case n.draining.Load():
+		return "draining"
+	case !n.ready.Load() && n.view.Serves():
+		return "comparing the clock with the other nodes"
+	}
+	return "waiting for the Raft groups to elect their leaders"
+}
+
+// catchUpProbe tells an orchestrator whether this node has caught up, so that the next one may stop. Kubernetes routes clients by the
+// same probe, so a success is remembered: neither the failure of another node nor a rebalancing may take this node from its clients.
+type catchUpProbe struct {
+	check    func(context.Context, *shard.Map) error
+	replicas int // the setting cluster.replicas
+
+	mu       sync.Mutex // guards the fields below
+	copies   int        // how many copies the cluster's size allowed at the last success; 0 if there is none
+	behind   error      // the result while there is no success
+	checking bool
+	checked  time.Time
+}
+
+var errUnchecked = errors.New("checking whether this node has caught up")
+
+func (n *Node) newCatchUpProbe() *catchUpProbe {
+	d := admin.Deps{Self: n.self, Replicas: n.cfg.Cluster.Replicas, Cluster: n.agent.Cluster(), Copies: n.copies, Clock: n.clock}
+	check := func(ctx context.Context, m *shard.Map) error { return d.CaughtUp(ctx, m, n.agent.Displaced(m)) }
+	return &catchUpProbe{check: check, replicas: d.Replicas, behind: errUnchecked}
+}
+
+// result returns nil if the node has caught up, and otherwise the reason why not.
+func (p *catchUpProbe) result(ctx context.Context, m *shard.Map) error {
+	copies := min(len(m.Nodes), p.replicas) // the second node of a cluster has to vote only once there is a third
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.copies >= copies {
+		return nil
+	}
+	if p.checking || time.Since(p.checked) < catchUpPause {
+		return p.behind
+	}
+	p.checking = true
+	p.mu.Unlock()
+	err := p.check(ctx, m)
+	p.mu.Lock()
+	p.checking, p.checked, p.behind = false, time.Now(), err
+	if err == nil {
+		p.copies, p.behind = copies, errUnchecked
+	}
+	return err
+}
+
+// forget discards a success. A node that has been cut off may have a backlog.
+func (p *catchUpProbe) forget() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.copies = 0
 }
 
 // Serving returns a channel that is closed when the process first becomes ready.

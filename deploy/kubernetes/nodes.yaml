@@ -6,7 +6,7 @@ spec:
   serviceName: chatnode-nodes
   replicas: 3
   podManagementPolicy: Parallel # no node becomes ready until a majority is running
-  minReadySeconds: 20 # lets a restarted node catch up before the next one restarts
+  minReadySeconds: 20 # lets clients and leaders return to a restarted node before the next one restarts
   selector:
     matchLabels: {app.kubernetes.io/name: chatnode, app.kubernetes.io/component: node}
   template:
@@ -48,10 +48,10 @@ spec:
             httpGet: {path: /healthz, port: client}
             periodSeconds: 2
             failureThreshold: 1800
-          readinessProbe:
-            httpGet: {path: /readyz, port: client}
+          readinessProbe: # rollouts and evictions wait for it, so it passes only once the node's replicas vote and have caught up
+            httpGet: {path: "/readyz?caught_up", port: client}
             periodSeconds: 1
-            timeoutSeconds: 2
+            timeoutSeconds: 5
           livenessProbe:
             httpGet: {path: /healthz, port: client}
             timeoutSeconds: 10

@@ -25,11 +25,24 @@ func autoID(host shard.NodeID, incarnation [16]byte) shard.NodeID {
 func predecessor(m *shard.Map, own shard.Node) (shard.NodeID, bool) {
 	host := own.ID[:strings.LastIndexByte(string(own.ID), '-')]
 	for _, n := range m.Nodes {
-		if n.ID != own.ID && n.ID == autoID(host, n.Incarnation) && n.Client == own.Client && n.Peer == nowhere(n.ID) && n.State == shard.Active {
+		if n.ID != own.ID && n.ID == autoID(host, n.Incarnation) && displacedBy(n, own) && n.State == shard.Active {
 			return n.ID, true
 		}
 	}
 	return "", false
+}
+
+// displacedBy reports whether the node `own` has taken over both addresses of the node n.
+func displacedBy(n, own shard.Node) bool { return n.Client == own.Client && n.Peer == nowhere(n.ID) }
+
+// Displaced returns the members of m whose addresses this node has taken over, whatever their IDs.
+func (a *Agent) Displaced(m *shard.Map) (ids []shard.NodeID) {
+	for _, n := range m.Nodes {
+		if n.ID != a.own.ID && displacedBy(n, a.own) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
 }
 
 // Succeed removes the node that this node replaces. It applies after this node has lost its disk and joined again with
