@@ -115,7 +115,7 @@ func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 			segment, err = a.readLog(ctx, call)
 		} else {
 			var from bytes.Buffer
-			err = c.Pool.Log(ctx, id, call, &from)
+			err = c.whileUp(ctx, id, &from, func(ctx context.Context, to io.Writer) error { return c.Pool.Log(ctx, id, call, to) })
 			segment = from.Bytes()
 		}
 		switch code := chat.CodeOf(err); {

@@ -7,10 +7,12 @@ import (
 	"io"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -22,6 +24,8 @@ import (
 const (
 	copyWait  = 15 * time.Second // time for a replica to apply all acknowledged writes
 	copyChunk = 128 << 10
+
+	sourceDownFor = 10 * time.Second // see [Copies.whileUp]
 )
 
 // copyAllWithin is how long the CPU budget may stretch the snapshots of all local Raft groups.
@@ -143,7 +147,7 @@ func (c *Copies) Collect(ctx context.Context, g shard.GroupID, to io.Writer, rel
 		if id == c.Self {
 			err = c.Copy(ctx, g, after, out)
 		} else {
-			err = c.Pool.Copy(ctx, id, g, after, out)
+			err = c.whileUp(ctx, id, out, func(ctx context.Context, to io.Writer) error { return c.Pool.Copy(ctx, id, g, after, to) })
 		}
 		if err == nil || began || ctx.Err() != nil {
 			return err
@@ -151,6 +155,24 @@ func (c *Copies) Collect(ctx context.Context, g shard.GroupID, to io.Writer, rel
 		c.Logger.DebugContext(ctx, "failed to get a backup snapshot from a replica", "group", uint32(g), "node", id, "err", err)
 	}
 	return err
+}
+
+// whileUp runs a transfer from another node, and cancels it if no data arrives and that node is down. The transfer has its own connection,
+// on which it would otherwise wait for a minute.
+func (c *Copies) whileUp(ctx context.Context, id shard.NodeID, to io.Writer, transfer func(context.Context, io.Writer) error) error {
+	var wrote atomic.Bool
+	down := fmt.Errorf("the node has not responded for %v", sourceDownFor)
+	ctx, stop := stall.WhileAlive(ctx, sourceDownFor, down, func(context.Context) error {
+		if wrote.Swap(false) || c.Pool.Up(id) {
+			return nil
+		}
+		return down
+	})
+	defer stop()
+	return transfer(ctx, writer(func(p []byte) (int, error) {
+		wrote.Store(true)
+		return to.Write(p)
+	}))
 }
 
 func errNoReplica(g shard.GroupID) error {

@@ -159,7 +159,7 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 			"authenticator and webhook secrets that work against the running cluster")
 	}
 	repo.UseClock(c.Node.Now)
-	src := newBackupSource(c)
+	src := newBackupSource(c, f.every)
 	return c.Node.RetryAfterClockJump(ctx, func() error { return a.takeBackup(ctx, repo, src, f) })
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
@@ -19,10 +20,11 @@ import (
 )
 
 // backupSource implements [backup.Source] over the admin API of a running cluster. It fails over to another node after
-// an error.
+// an error, or when the node hangs.
 type backupSource struct {
-	named  adminclient.Client // the node given on the command line
-	copies atomic.Int64       // running calls of Copy
+	named    adminclient.Client // the node given on the command line
+	patience time.Duration      // how long a node may be silent before other nodes are asked
+	copies   atomic.Int64       // running calls of Copy
 
 	mu    sync.Mutex // guards the fields below
 	id    string
@@ -34,22 +36,27 @@ type backupSource struct {
 
 var _ backup.Source = (*backupSource)(nil)
 
-func newBackupSource(c *adminclient.Client) *backupSource {
-	return &backupSource{named: *c, base: c.Base, bases: []string{c.Base}}
+// newBackupSource returns a source for a backup that reads the logs at the given interval.
+func newBackupSource(c *adminclient.Client, every time.Duration) *backupSource {
+	return &backupSource{named: *c, patience: min(max(every/2, patienceMin), patienceMax), base: c.Base, bases: []string{c.Base}}
 }
 
 // Map implements [backup.Source].
 func (s *backupSource) Map(ctx context.Context) (m *shard.Map, err error) {
-	err = s.ask(func(c *adminclient.Client, id string) error {
+	err = s.ask(ctx, func(ctx context.Context, c *adminclient.Client, id string, claim func() bool) error {
 		var v admin.BackupView
 		if err := c.Get(ctx, admin.BackupPath, &v); err != nil {
 			return err
 		}
-		if m, err = shard.Decode(v.Map); err != nil || m.Cluster != v.Cluster {
+		got, err := shard.Decode(v.Map)
+		if err != nil || got.Cluster != v.Cluster {
 			return chat.Plain("backup", chat.UnsupportedVer, "cannot parse the response from "+c.Base+": use the same chatnode version as the node", err)
 		}
-		if id != "" && m.Cluster != id {
+		if id != "" && got.Cluster != id {
 			return chat.Plain("backup", chat.WrongClust, "the node at "+c.Base+" belongs to a different cluster than when the backup started: check --addr", nil)
+		}
+		if claim() {
+			m = got
 		}
 		return nil
 	})
@@ -85,8 +92,9 @@ func (s *backupSource) Map(ctx context.Context) (m *shard.Map, err error) {
 // Copy implements [backup.Source]. A concurrent copy asks a node with a replica first, so that one node does not relay all streams.
 func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) error {
 	out := &watchedWriter{Writer: to}
-	download := func(c *adminclient.Client, id string) error {
-		return c.Download(ctx, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, url.QueryEscape(id)), admin.BackupStill, out)
+	download := func(ctx context.Context, c *adminclient.Client, id string, claim func() bool) error {
+		claim() // a second snapshot would be expensive, and would keep a node from serving another
+		return s.download(ctx, c, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, url.QueryEscape(id)), claim, out)
 	}
 	s.mu.Lock()
 	id, replicas := s.id, s.replicas[g]
@@ -95,12 +103,12 @@ func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) 
 	if s.copies.Add(1) > 1 && len(replicas) > 0 {
 		c := s.named
 		c.Base = replicas[int(g)%len(replicas)]
-		if err := download(&c, id); err == nil || out.began { // otherwise the node may be unreachable from this machine
+		if err := download(ctx, &c, id, func() bool { return true }); err == nil || out.began { // otherwise the node may be unreachable from this machine
 			return err
 		}
 	}
 	// A node serves one snapshot at a time, so a healthy node can be busy.
-	return s.askUnless(download, func(err error) bool { return out.failed || chat.CodeOf(err) == chat.Busy })
+	return s.askUnless(ctx, download, func(err error) bool { return out.failed || chat.CodeOf(err) == chat.Busy })
 }
 
 // watchedWriter records whether any data was written, and whether a write failed.
@@ -119,16 +127,16 @@ func (w *watchedWriter) Write(p []byte) (int, error) {
 // CopyFile implements [backup.Source].
 func (s *backupSource) CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error {
 	out := &watchedWriter{Writer: to}
-	return s.askUnless(func(c *adminclient.Client, _ string) error {
-		return c.Download(ctx, admin.BackupFilePath+"?"+admin.BackupFileQuery(f, preview).Encode(), admin.BackupStill, out)
+	return s.askUnless(ctx, func(ctx context.Context, c *adminclient.Client, _ string, claim func() bool) error {
+		return s.download(ctx, c, admin.BackupFilePath+"?"+admin.BackupFileQuery(f, preview).Encode(), claim, out)
 	}, func(error) bool { return out.failed })
 }
 
 // Log implements [backup.Source].
 func (s *backupSource) Log(ctx context.Context, ask tail.Ask, to io.Writer) error {
 	out := &watchedWriter{Writer: to}
-	return s.askUnless(func(c *adminclient.Client, id string) error {
-		return c.Download(ctx, admin.BackupLogURL(id, ask), admin.BackupStill, out)
+	return s.askUnless(ctx, func(ctx context.Context, c *adminclient.Client, id string, claim func() bool) error {
+		return s.download(ctx, c, admin.BackupLogURL(id, ask), claim, out)
 	}, func(error) bool { return out.failed })
 }
 
@@ -146,36 +154,48 @@ func (s *backupSource) Position(ctx context.Context) (uint64, error) {
 
 // Report implements [backup.Source].
 func (s *backupSource) Report(ctx context.Context, p tail.Progress) error {
-	return s.ask(func(c *adminclient.Client, _ string) error {
+	return s.ask(ctx, func(ctx context.Context, c *adminclient.Client, _ string, _ func() bool) error {
 		return c.Post(ctx, admin.BackupProgressPath, p, &struct{}{})
 	})
 }
 
-// ask calls the function `request` for the current node.
-// If the request fails, the next call uses the next node.
-func (s *backupSource) ask(request func(c *adminclient.Client, cluster string) error) error {
-	return s.askUnless(request, func(error) bool { return false })
+// ask sends a request to the current node. If it fails, the next call uses the next node. If another node responds first, the next call
+// uses that one.
+func (s *backupSource) ask(ctx context.Context, request nodeRequest) error {
+	return s.askUnless(ctx, request, func(error) bool { return false })
 }
 
-// askUnless is like ask, but keeps the current node if the function `healthy` reports that the error is not a failure of that node.
-func (s *backupSource) askUnless(request func(c *adminclient.Client, cluster string) error, healthy func(error) bool) (err error) {
-	c := s.named
+// askUnless is like ask, but keeps the node if the function `healthy` reports that the error is not a failure of that node.
+func (s *backupSource) askUnless(ctx context.Context, request nodeRequest, healthy func(error) bool) error {
 	s.mu.Lock()
-	id, alone := s.id, len(s.bases) == 1
-	c.Base = s.base
+	id, alone, first := s.id, len(s.bases) == 1, s.base
 	s.mu.Unlock()
-	if err = request(&c, id); err == nil || chat.CodeOf(err) == chat.Expired || healthy(err) {
-		return err
+	base, err := s.hedge(ctx, first, id, request)
+	failed := err != nil && chat.CodeOf(err) != chat.Expired && !healthy(err)
+	next := base
+	if others := s.others(base); failed && len(others) > 0 {
+		next = others[0]
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.base == c.Base { // otherwise a concurrent request has already switched nodes
-		s.base = s.bases[(slices.Index(s.bases, c.Base)+1)%len(s.bases)]
+	if s.base == first { // otherwise a concurrent request has already switched nodes
+		s.base = next
+	}
+	if !failed {
+		return err
 	}
 	if code := chat.CodeOf(err); code == chat.NotFound || code == chat.Invalid && id != "" { // the node does not know the path or the method
-		return olderNode(c.Base, alone, err)
+		return olderNode(base, alone, err)
 	}
 	return err
+}
+
+// others returns the base URLs of all nodes but one, beginning with the next.
+func (s *backupSource) others(base string) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	at := slices.Index(s.bases, base)
+	return slices.Concat(s.bases[at+1:], s.bases[:max(at, 0)])
 }
 
 // olderNode returns the error for a node that does not support a route. The error is retryable on another node, unless

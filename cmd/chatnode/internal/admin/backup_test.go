@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
@@ -17,7 +18,7 @@ import (
 func TestFailedPositionPollKeepsTheNode(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
-	source := newBackupSource(&adminclient.Client{Base: server.URL, Token: client.StaticToken("token")})
+	source := newBackupSource(&adminclient.Client{Base: server.URL, Token: client.StaticToken("token")}, time.Minute)
 	source.bases = append(source.bases, server.URL+"/other")
 	if _, err := source.Position(t.Context()); err == nil || source.base != server.URL {
 		t.Errorf("Position returned %v and the backup now uses %s, want an error and the same node", err, source.base)
@@ -35,7 +36,7 @@ func TestCopyChangesNodeOnlyIfTheNodeFails(t *testing.T) {
 		io.WriteString(w, "snapshot")
 	}))
 	defer server.Close()
-	source := newBackupSource(&adminclient.Client{Base: server.URL, Token: client.StaticToken("token")})
+	source := newBackupSource(&adminclient.Client{Base: server.URL, Token: client.StaticToken("token")}, time.Minute)
 	source.bases = append(source.bases, server.URL+"/other")
 	_, closed := io.Pipe()
 	closed.Close()
