@@ -58,6 +58,26 @@ func TestRoutesRequireATokenUnlessPublic(t *testing.T) {
 	}
 }
 
+// The Ingress lists paths, so it would hide a new route.
+func TestIngressPublishesAllRoutesButMetrics(t *testing.T) {
+	t.Parallel()
+	n := startForRoutes(t)
+	defer n.Stop(t.Context())
+	ingress, err := os.ReadFile("../deploy/kubernetes/ingress/ingress.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rules := regexp.MustCompile(`path: (\S+), pathType: (\w+)`).FindAllStringSubmatch(string(ingress), -1)
+	for _, e := range n.clients.api.Endpoints() {
+		published := slices.ContainsFunc(rules, func(rule []string) bool {
+			return e.Path == rule[1] || rule[2] != "Exact" && strings.HasPrefix(e.Path, strings.TrimSuffix(rule[1], "/")+"/")
+		})
+		if published == (e.Path == "/metrics") {
+			t.Errorf("the Ingress publishes %s: %v", e.Path, published)
+		}
+	}
+}
+
 // needsOperation reports whether the OpenAPI document must describe an endpoint.
 func needsOperation(e api.Endpoint) bool {
 	others := append([]string{"/metrics", "/healthz", "/readyz", "/scim/v2*", "/v1/ws", "/v1/asyncapi.json", "/v1/admin/probe"}, web.Paths()...)

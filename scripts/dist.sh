@@ -189,7 +189,7 @@ for arch; do
 done
 
 sed -i "s/^\( *newTag: \|.*chatnode:\)devel\$/\1$version/" "$source"/deploy/kubernetes/{kustomization,restore}.yaml
-pack 0 "$source/deploy" kubernetes | gzip -n >"$made/chatnode_${version}_kubernetes.tar.gz"
+pack 0 "$source/deploy" kubernetes prometheus/rules.yaml | gzip -n >"$made/chatnode_${version}_kubernetes.tar.gz"
 (cd "$made" && sha256sum -- *) >"$work/SHA256SUMS"
 
 mkdir -p "$out"

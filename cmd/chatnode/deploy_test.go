@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -52,14 +53,16 @@ func TestDeployedLinesAreCommands(t *testing.T) {
 		check(path, strings.Fields(strings.NewReplacer(settings...).Replace(line)))
 	}
 	lines := 0
-	for path, text := range deployed(t, "kubernetes/*.yaml") {
+	manifests := deployed(t, "kubernetes/*.yaml")
+	maps.Copy(manifests, deployed(t, "kubernetes/*/*.yaml"))
+	for path, text := range manifests {
 		for _, m := range regexp.MustCompile(`args: \[(.*)\]`).FindAllStringSubmatch(text, -1) {
 			check(path, strings.Split(strings.ReplaceAll(m[1], `"`, ""), ", "))
 			lines++
 		}
 	}
-	if lines != 3 {
-		t.Errorf("the manifests have %d command lines, want those of start, backup and restore", lines)
+	if lines != 4 {
+		t.Errorf("the manifests have %d command lines, want those of start, frontend, backup and restore", lines)
 	}
 }
 

@@ -16,6 +16,7 @@ spec:
           labels: {app.kubernetes.io/name: chatnode, app.kubernetes.io/component: backup}
         spec:
           restartPolicy: Never
+          serviceAccountName: chatnode
           automountServiceAccountToken: false
           enableServiceLinks: false # chatnode would read variables such as CHATNODE_PORT as settings
           securityContext:

@@ -14,6 +14,7 @@ spec:
       labels: {app.kubernetes.io/name: chatnode, app.kubernetes.io/component: node}
     spec:
       terminationGracePeriodSeconds: 30
+      serviceAccountName: chatnode
       automountServiceAccountToken: false
       enableServiceLinks: false # chatnode would read variables such as CHATNODE_PORT as settings
       securityContext:
@@ -58,15 +59,19 @@ spec:
             failureThreshold: 6
           resources:
             requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 2Gi} # the node fits its heap, caches and connection limit to this
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp} # for commands such as import and backup verify
             - {name: config, mountPath: /etc/chatnode, readOnly: true}
             - {name: secrets, mountPath: /run/secrets/chatnode, readOnly: true}
       volumes:
+        - name: tmp
+          emptyDir: {}
         - name: config
           configMap: {name: chatnode}
         - name: secrets
