@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/wake"
 )
 
 // Options configures a [Dir]. The zero value sets no limits.
@@ -57,7 +58,7 @@ type unsent struct {
 
 // upload is a file that is not yet attached to a message.
 type upload struct {
-	mu sync.Mutex // guards the fields below, and the upload's part and state files
+	mu wake.Mutex // guards the fields below, and the upload's part and state files
 	State
 	touched time.Time
 	claimed bool // a message that references the upload may be about to commit

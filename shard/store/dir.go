@@ -7,11 +7,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/atomicfile"
 	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -38,7 +38,7 @@ type Dir struct {
 	disk Disk
 	lock io.Closer
 
-	mu       sync.Mutex // guards the rest
+	mu       wake.Mutex // guards the rest; held while a file is synced
 	identity Identity
 	promises map[shard.GroupID]Watermark
 }

@@ -57,7 +57,7 @@ type State struct {
 	compacted wake.Signal   // holds one; sent to after a compaction
 	wg        sync.WaitGroup
 
-	mu     sync.Mutex // guards groups and closed
+	mu     wake.Mutex // guards groups and closed; held while a group is read from its tables
 	groups map[shard.GroupID]*GroupState
 	closed bool
 

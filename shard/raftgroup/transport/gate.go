@@ -69,7 +69,9 @@ type process struct {
 	boot    uint64
 	ctx     context.Context //nolint:containedctx // ends when another process takes its place, and closes its connections
 	replace context.CancelFunc
-	saved   sync.Once
+
+	saving wake.Mutex // guards saved; further connections wait for the first one's save
+	saved  bool
 }
 
 type rejection struct {
@@ -179,8 +181,12 @@ func (g *Gate) rejected(r *Rejected) {
 func (g *Gate) judge(ctx context.Context, id shard.NodeID, boot uint64, c claim, commit bool) (*process, error) {
 	p, err := g.decide(id, boot, c, g.rival(ctx, id, boot, c), commit)
 	if p != nil {
-		// A node that cannot save keeps serving, and the hub saves again later.
-		p.saved.Do(func() { _ = g.save(false) })
+		p.saving.Lock()
+		defer p.saving.Unlock()
+		if !p.saved {
+			_ = g.save(false) // a node that cannot save keeps serving, and the hub saves again later
+			p.saved = true
+		}
 	}
 	return p, err
 }
