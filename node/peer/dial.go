@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"github.com/chatnode/chatnode/internal/network"
 )
@@ -14,7 +15,8 @@ import (
 // ten more; a new one has no such past. A new stream would not help: gRPC would open it
 // on the connection that is mute.
 type wireHolder struct {
-	dial Dialer
+	dial     Dialer
+	received atomic.Int64 // bytes since the last call of receiving
 
 	mu  sync.Mutex
 	cur net.Conn // the newest
@@ -35,8 +37,26 @@ func (w *wireHolder) open(ctx context.Context, addr string) (net.Conn, error) {
 	w.mu.Lock()
 	w.cur = c
 	w.mu.Unlock()
-	return c, nil
+	return countedConn{c, &w.received}, nil
 }
+
+type countedConn struct {
+	net.Conn
+	received *atomic.Int64
+}
+
+// Read implements [net.Conn].
+func (c countedConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	c.received.Add(int64(n))
+	return n, err
+}
+
+// receivingBytesMin is more than the control frames of HTTP/2 amount to in a ping interval. gRPC also sends them for a node that hangs.
+const receivingBytesMin = 1 << 10
+
+// receiving reports whether data has arrived since the previous call. On a slow link, a pong may wait for seconds behind one large frame.
+func (w *wireHolder) receiving() bool { return w.received.Swap(0) >= receivingBytesMin }
 
 // snap breaks the connection in use. TLS is not given the time to say goodbye to
 // somebody who does not listen.

@@ -197,6 +197,9 @@ func (f *feedLink) tick(cfg *Config, now time.Time, nth uint64) {
 	if f.out == nil {
 		return
 	}
+	if f.wire.receiving() {
+		f.pinged.Store(0)
+	}
 	if nth%cfg.idlePings(len(f.subs) > 0 || f.presence.Load()) == 0 && f.out.insist(kindPing, f.out.pingID(), nil, nil) {
 		f.pinged.CompareAndSwap(0, mono.Of(now))
 	}

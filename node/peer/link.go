@@ -128,7 +128,11 @@ func (c *channel) up() bool {
 }
 
 func (c *channel) tick(cfg *Config, now time.Time, nth uint64) {
-	if s := c.cur.Load(); s != nil && s.tick(cfg, now, nth) {
+	s := c.cur.Load()
+	if s != nil && c.wire.receiving() {
+		s.pinged.Store(0)
+	}
+	if s != nil && s.tick(cfg, now, nth) {
 		if cancel := c.broken.Load(); cancel != nil {
 			(*cancel)()
 			c.wire.snap()
