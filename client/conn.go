@@ -345,6 +345,7 @@ func (c *Client) readFrame(cn *conn) error {
 		}
 		n, err := r.Read(buf[len(buf):cap(buf)])
 		buf = buf[:len(buf)+n]
+		cn.lastRead.Store(mono.Now()) // on a slow link, a large frame takes longer than a ping may
 		if err == io.EOF { // the reader does not wrap io.EOF
 			break
 		}
@@ -356,7 +357,6 @@ func (c *Client) readFrame(cn *conn) error {
 	if cap(buf) > frameKeepMax {
 		cn.frame = nil
 	}
-	cn.lastRead.Store(mono.Now())
 	return c.handle(cn, string(buf)) // copy the buffer, because decoded entries point into the string
 }
 
