@@ -81,12 +81,9 @@ func (c *conn) consume(b []byte) (n int) {
 }
 
 func (c *conn) setAlarm() {
-	switch {
-	case c.err != nil:
-		c.alarm.set(time.Now())
-	case len(c.incoming) > 0:
+	if len(c.incoming) > 0 {
 		c.alarm.set(c.incoming[0].due)
-	default:
+	} else {
 		c.alarm.set(time.Time{})
 	}
 }
@@ -187,9 +184,11 @@ func (c *conn) Close() error {
 }
 
 func (c *conn) close(reason error) {
+	if c.err == nil {
+		close(c.alarm.broken)
+	}
 	c.err, c.incoming = reason, nil
 	c.closeWrite()
-	c.setAlarm()
 	c.forgetIfDone()
 }
 

@@ -150,6 +150,7 @@ func scale(d time.Duration, factor float64) time.Duration { return time.Duration
 // alarm wakes the goroutine that waits for data or for a connection. Its methods need the network's mutex.
 type alarm struct {
 	timer    *time.Timer
+	broken   chan struct{} // closed with the connection; a timer would ring only once all goroutines wait
 	deadline time.Time
 	waiters  int // the timer wakes only one, which must set the alarm for the next before it returns
 }
@@ -157,7 +158,7 @@ type alarm struct {
 func newAlarm() alarm {
 	t := time.NewTimer(time.Hour)
 	t.Stop()
-	return alarm{timer: t}
+	return alarm{timer: t, broken: make(chan struct{})}
 }
 
 func (a *alarm) expired() bool { return !a.deadline.IsZero() && !time.Now().Before(a.deadline) }
@@ -178,7 +179,10 @@ func (a *alarm) set(at time.Time) {
 func (a *alarm) wait(mu *sync.Mutex) {
 	a.waiters++
 	mu.Unlock()
-	<-a.timer.C
+	select {
+	case <-a.timer.C:
+	case <-a.broken:
+	}
 	mu.Lock()
 	a.waiters--
 }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"runtime"
 	"sync"
 	"syscall"
 	"testing"
@@ -296,6 +297,21 @@ func TestEveryBlockedCallReturns(t *testing.T) {
 		synctest.Wait()
 		wantError(t, errors.Join(write(p.dialed, "123"), p.dialed.Close(), p.listener.Close()), nil)
 		calls.Wait()
+	})
+}
+
+// After a failed write, gRPC retries its calls without waiting until its reader has failed too.
+func TestReaderFailsWhileAnotherGoroutineRuns(t *testing.T) {
+	inBubble(t, func(p pair) {
+		p.dialed.SetReadDeadline(time.Now().Add(time.Hour)) // the runtime runs a timer at once only if it was not pending
+		failed := make(chan error, 1)
+		go func() { failed <- read(p.dialed) }()
+		synctest.Wait()
+		p.client.Kill()
+		for len(failed) == 0 {
+			runtime.Gosched()
+		}
+		wantError(t, <-failed, net.ErrClosed)
 	})
 }
 
