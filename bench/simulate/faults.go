@@ -13,6 +13,7 @@ const (
 	segmentLog                    // the default Raft log store, because Pebble holds a mutex while its log waits or has failed
 	slotMoves                     // the run waits for slot moves at its end
 	scrubbing                     // the nodes scan their tables often
+	coldReads                     // the block cache is too small for the tables
 	intactPeers                   // no other node has lost data, until this one is repaired
 	rightClocks                   // no other clock is wrong
 	alone                         // the cluster is healthy, and no other fault is active
@@ -36,6 +37,7 @@ func (f fault) String() string { return f.name }
 
 func faults() []fault {
 	onNode, onLeader, onFront := on((*injection).anyNode), on((*injection).leader), on((*injection).frontend)
+	onDataLeader := on((*injection).dataLeader)
 	return []fault{
 		{"kill", "kill one node", bursts, onNode(kill)},
 		{"kill-leader", "kill the leader of a Raft group", bursts, onLeader(kill)},
@@ -56,7 +58,8 @@ func faults() []fault {
 		{"bridge", "partition two nodes from each other, while both reach the rest", 0, onLeader(bridge)},
 		{"one-way", "drop the traffic between two nodes in one direction", 0, onLeader(oneWay)},
 		{"loss", "drop a fraction of all packets", 0, loss},
-		{"rate", "limit the connections of one node to 256 kbit/s", 0, onNode(rate)},
+		{"lossy", "drop a fraction of the packets of one node", 0, onLeader(lossy)},
+		{"rate", "limit the bandwidth of one node to between 64 and 1,000 kbit/s", 0, onNode(rate)},
 		{"delay", "delay all packets", 0, delay},
 		{"reset", "reset the connections of one node", 0, onNode(reset)},
 		{"late", "deliver requests to one node after their clients have moved to another", 0, late},
@@ -71,7 +74,8 @@ func faults() []fault {
 		{"read-error", "fail one read", segmentLog | intactPeers, onNode(failRead)},
 		{"enospc", "fail the writes of one node with ENOSPC", segmentLog, onNode(noSpace)},
 		{"full", "fill the disk of one node", segmentLog, onNode(full)},
-		{"slow-disk", "delay the log syncs of one node by 50 to 500 ms", segmentLog, onNode(slowDisk)},
+		{"slow-disk", "delay the syncs of one node by 0.05 to 1 s", segmentLog, onNode(slowDisk)},
+		{"slow-read", "delay the table reads of one node by 10 to 500 ms", segmentLog | coldReads, onLeader(slowReads)},
 		{"stall-disk", "delay one log sync by up to 10 s", segmentLog, onLeader(stallDisk)},
 
 		{"wipe", "delete a node's data directory, check that it cannot rejoin, and replace it", intactPeers, onNode(wipe)},
@@ -102,9 +106,16 @@ func faults() []fault {
 		{"stay-cut-front", "the same for a front-end", lasting | frontends, onFront(stayCutOff)},
 		{"stay-link", "permanently break the link between two nodes, in one or both directions", lasting, onLeader(stayUnlinked)},
 		{"stay-link-front", "the same between a front-end and a node", lasting | frontends, onFront(stayUnlinked)},
-		{"stay-slow", "permanently delay the log syncs of one node by 0.2 to 3 s", lasting | segmentLog, on((*injection).dataLeader)(staySlow)},
+		{"stay-slow", "permanently delay the log syncs of one node by 0.2 to 3 s", lasting | segmentLog, onDataLeader(staySlow)},
+		{"stay-lossy", "permanently drop 15 to 30% of the packets of one node", lasting, onDataLeader(stayLossy)},
+		{"stay-rate", "permanently limit one node to less bandwidth than its Raft groups need", lasting, onDataLeader(stayThrottled)},
+		{"stay-read", "permanently delay the table reads of one node by 0.1 to 0.5 s", lasting | segmentLog | coldReads, onDataLeader(staySlowToRead)},
+		{"stay-quorum", "permanently delay the syncs of one node by 0.3 to 1.2 s, and kill another", lasting | segmentLog, onNode(staySlowQuorum)},
+		{"stay-behind", "start a node with a backlog on a slow link, and kill another", lasting, onNode(stayBehind)},
+		{"stay-rollout", "the same, but kill the other once the first passes its readiness probe", lasting, onNode(stayRollout)},
 		{"stay-down", "kill a node, and do not restart it", lasting, onLeader(stayDown)},
 		{"stay-silent", "let a node hang without closing its connections", lasting, onLeader(staySilent)},
+		{"glitches", "combine brief faults between servers with one message per client, which must arrive without another", lasting, glitches},
 	}
 }
 

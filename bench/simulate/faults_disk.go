@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -162,11 +161,13 @@ func full(x *injection, p *place) error {
 }
 
 func slowDisk(x *injection, p *place) error {
-	d := x.between(50*time.Millisecond, 500*time.Millisecond).Round(time.Millisecond)
-	x.note("a log sync of %s takes %v", p.ID(), d)
-	return x.during(p, func(op simdisk.Op, path string) (bool, error) {
-		return op == simdisk.Sync && sim.IsLog(path) && mono.Sleep(context.Background(), d), nil
-	})
+	d := x.between(50*time.Millisecond, pick(x.rnd, 500*time.Millisecond, time.Second)).Round(time.Millisecond)
+	return x.hold(diskFaultMax, p.SlowSyncs(d), "a sync of %s takes %v", p.ID(), d)
+}
+
+func slowReads(x *injection, p *place) error {
+	d := x.between(10*time.Millisecond, 500*time.Millisecond).Round(time.Millisecond)
+	return x.hold(diskFaultMax, p.SlowReads(d), "a table read of %s takes %v", p.ID(), d)
 }
 
 func stallDisk(x *injection, p *place) error {

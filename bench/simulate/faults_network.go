@@ -14,12 +14,7 @@ const partitionMax = 8 * time.Second
 
 // impair applies a rule for a while.
 func (x *injection) impair(rule simnet.Rule, format string, args ...any) error {
-	x.note(format, args...)
-	heal := x.cluster.Net.Impair(rule)
-	x.last(partitionMax)
-	heal()
-	x.note("healed: "+format, args...)
-	return nil
+	return x.hold(partitionMax, x.cluster.Net.Impair(rule), format, args...)
 }
 
 func (x *injection) nodeHosts() []netip.Addr {
@@ -31,6 +26,11 @@ func (x *injection) nodeHosts() []netip.Addr {
 }
 
 func everything(_, _ netip.Addr) bool { return true }
+
+// amongServers matches the packets between nodes and front-ends.
+func amongServers(from, to netip.Addr) bool {
+	return from != to && sim.IsServer(from) && sim.IsServer(to)
+}
 
 func isolate(x *injection, p *place) error {
 	if x.rnd.IntN(2) == 0 {
@@ -63,9 +63,14 @@ func loss(x *injection) error {
 	return x.impair(simnet.Rule{Match: everything, Loss: float64(percent) / 100}, "%d%% of the packets are lost", percent)
 }
 
+func lossy(x *injection, p *place) error {
+	percent := 10 + x.rnd.IntN(25)
+	return x.impair(simnet.Rule{Match: simnet.Between(p.Host), Loss: float64(percent) / 100}, "%s loses %d%% of its packets", p.ID(), percent)
+}
+
 func rate(x *injection, p *place) error {
-	sent := func(from, _ netip.Addr) bool { return from == p.Host }
-	return x.impair(simnet.Rule{Match: sent, BytesPerSecond: 32_000}, "%s sends at 256 kbit/s", p.ID())
+	kbit := pick(x.rnd, 64, 256, 1000)
+	return x.hold(partitionMax, p.SlowNetwork(simnet.Rule{BytesPerSecond: kbit * 1000 / 8}), "%s sends and receives %d kbit/s", p.ID(), kbit)
 }
 
 func delay(x *injection) error {

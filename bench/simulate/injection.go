@@ -104,6 +104,15 @@ func (x *injection) last(most time.Duration) {
 	mono.Sleep(x.active, time.Duration(float64(x.between(0, most))*x.plan.patience))
 }
 
+// hold lets a fault that has just been applied last for a while, and then heals it.
+func (x *injection) hold(most time.Duration, heal func(), format string, args ...any) error {
+	x.note(format, args...)
+	x.last(most)
+	heal()
+	x.note("healed: "+format, args...)
+	return nil
+}
+
 // ask runs a request of the operator. It returns errIdle if the request fails, because other faults can explain that.
 func (x *injection) ask(request func(ctx context.Context) error) error {
 	ctx, cancel := context.WithTimeout(x.active, askMax)

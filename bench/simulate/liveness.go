@@ -53,14 +53,27 @@ func (x *injection) endure(limit time.Duration, faulty []*place, apply func() (r
 	if limit > 0 {
 		_, err = probes.run(x.active, 2*pauseMax, x.plan.scaled(limit))
 	} else {
-		err = probes.awaitLatency(x.active, x.plan.scaled(slowDiskMax), 2*usual)
+		err = probes.awaitLatency(x.active, x.plan.scaled(slowDiskMax), x.plan.scaled(slowDiskMax), 2*usual)
 	}
-	if err != nil {
-		x.violate(ruleAvailability, "%s: %v", x.name, err)
-	}
+	x.requireService(err)
 	mono.Sleep(x.active, time.Until(noticed))
 	x.checkTolerance(probes, faulty)
 	return nil
+}
+
+// requireService reports an error of the probes as a violation, and returns whether it is nil.
+func (x *injection) requireService(err error) bool {
+	if err != nil {
+		x.violate(ruleAvailability, "%s: %v", x.name, err)
+	}
+	return err == nil
+}
+
+// crash kills a server, and keeps it down until restart is called.
+func (x *injection) crash(p *place) (restart func()) {
+	x.note("kill -9 %s", p.ID())
+	defer p.Kill()
+	return p.keepDown()
 }
 
 // checkTolerance stops a healthy node if the status on any node says that the cluster would survive that.
@@ -121,11 +134,7 @@ func staySlow(x *injection, p *place) error {
 }
 
 func stayDown(x *injection, p *place) error {
-	return x.endure(pauseMax, []*place{p}, func() func() {
-		x.note("kill -9 %s", p.ID())
-		defer p.Kill()
-		return p.keepDown()
-	})
+	return x.endure(pauseMax, []*place{p}, func() func() { return x.crash(p) })
 }
 
 func staySilent(x *injection, p *place) error {

@@ -122,8 +122,9 @@ func (p *plan) addFinalFaults(only []fault) {
 	rnd := rand.New(rand.NewPCG(p.seed, 8))
 	p.duringPurge = subset(rnd, named("restart", "power", "read-error"), 0.2)
 	if p.nodes > 1 {
-		partial := slices.DeleteFunc(named("stay-cut", "stay-cut-front", "stay-link", "stay-link-front", "stay-slow"), func(f fault) bool { return !p.allows(f) })
-		p.lasting = append(subset(rnd, named("stay-down", "stay-silent"), 0.25), pick(rnd, partial...))
+		partial := slices.DeleteFunc(named("stay-cut", "stay-cut-front", "stay-link", "stay-link-front", "stay-slow", "stay-lossy", "stay-rate", "stay-read",
+			"stay-quorum", "stay-behind", "stay-rollout"), func(f fault) bool { return !p.allows(f) })
+		p.lasting = slices.Concat(named("glitches"), subset(rnd, named("stay-down", "stay-silent"), 0.25), []fault{pick(rnd, partial...)})
 	}
 }
 
@@ -147,6 +148,9 @@ func (p *plan) addSizesAndServices() {
 	if p.webhooks || slices.Contains(p.features, workload.Changes) {
 		p.sizes = store.Sizes{Segment: p.sizes.Segment, Table: 1 << 20}
 		p.moveGap *= 3
+	}
+	if p.needs(coldReads) {
+		p.sizes.Cache = 32 << 10
 	}
 	if p.beyondModel { // its rules need to see every entry in a log
 		p.sizes.Log, p.fullBackupEvery, p.webhooks = 0, 0, false
@@ -186,7 +190,7 @@ func (p *plan) allows(f fault) bool {
 }
 
 func (p *plan) needs(n needs) bool {
-	return slices.ContainsFunc(p.faults, func(f fault) bool { return f.needs&n != 0 })
+	return slices.ContainsFunc(slices.Concat(p.faults, p.lasting), func(f fault) bool { return f.needs&n != 0 })
 }
 
 func (p *plan) String() string {

@@ -75,7 +75,7 @@ type run struct {
 	backups      *backup.Repository // may be nil
 	receiver     *receiver          // may be nil
 
-	inspecting sync.Mutex
+	inspecting wake.Mutex
 	checked    map[replica]uint64       // the last index that checkLogs has read
 	terms      map[shard.GroupID]uint64 // the highest applied ones
 

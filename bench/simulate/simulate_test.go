@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestFixedSeeds(t *testing.T) {
-	for _, seed := range []uint64{4, 5, 19, 26} {
+	for _, seed := range []uint64{4, 5, 17, 19} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()

@@ -72,6 +72,11 @@ type Cluster struct {
 // ClientHost returns the address from which [Cluster.Dial] connects.
 func ClientHost() netip.Addr { return netip.AddrFrom4([4]byte{127, 76, 255, 1}) }
 
+// IsServer reports whether an address belongs to a [Machine].
+func IsServer(host netip.Addr) bool {
+	return host != ClientHost() && host != netip.MustParseAddr(OutsideHost)
+}
+
 // Epoch returns the virtual time to which [New] advances. A bubble begins in the year 2000, but package mono needs a time after the real
 // start of the process.
 func Epoch() time.Time { return time.Date(2070, time.January, 1, 0, 0, 0, 0, time.UTC) }
