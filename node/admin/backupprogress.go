@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
@@ -46,7 +47,7 @@ type Archives struct {
 	dir    *store.Dir
 	reads  chan struct{} // semaphore that limits the segments being served
 
-	writing sync.Mutex // serializes writes of the file; acquire this lock before mu
+	writing wake.Mutex // serializes writes of the file; acquire this lock before mu
 	mu      sync.Mutex // guards the fields below; the map in `known` is replaced but never modified
 	known   Backups
 	latest  tail.Progress // the latest report of a continuous backup
