@@ -52,7 +52,8 @@ func (l *link) endTurn(bytes int) {
 		c.queued = c.queued[1:]
 	}
 	if len(c.queued) > 0 {
-		if s := &c.queued[0]; bytes > 0 {
+		if bytes > 0 {
+			s := &c.queued[0]
 			c.transmit(segment{data: s.data[:bytes]})
 			s.data = s.data[bytes:]
 		}
