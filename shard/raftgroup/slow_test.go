@@ -32,7 +32,7 @@ func TestSlowDisksElectALeader(t *testing.T) {
 			},
 		} {
 			t.Run(fmt.Sprint(sync, " ", name), func(t *testing.T) {
-				inVirtualCluster(t, 4, func(_ *testing.T, c *virtualCluster) {
+				inVirtualCluster(t, 4, func(c *virtualCluster) {
 					c.n3.slowDisk(sync)
 					fault(c)
 					c.commitsWithin(10*time.Second + 25*sync) // split votes, an election and two commits; each write may wait for another
@@ -48,7 +48,7 @@ func TestRoundTripLongerThanTheTimeout(t *testing.T) {
 	t.Parallel()
 	for _, delay := range []time.Duration{600 * time.Millisecond, 1200 * time.Millisecond} { // in each direction, plus up to 50%
 		t.Run(delay.String(), func(t *testing.T) {
-			inVirtualCluster(t, 2, func(t *testing.T, c *virtualCluster) {
+			inVirtualCluster(t, 2, func(c *virtualCluster) {
 				c.n3.crash()
 				c.n1.crash()
 				c.impair(c.n1, simnet.Rule{Delay: delay})
@@ -57,8 +57,8 @@ func TestRoundTripLongerThanTheTimeout(t *testing.T) {
 				defer c.keepsLeaders()()
 				for range 10 {
 					c.commitsWithin(6 * delay)
-					if err := c.leader(1).host.ReadIndex(t.Context(), 1); err != nil {
-						t.Errorf("read: %v", err)
+					if err := c.leader(1).host.ReadIndex(c.t.Context(), 1); err != nil {
+						c.t.Errorf("read: %v", err)
 					}
 				}
 			})
@@ -68,7 +68,7 @@ func TestRoundTripLongerThanTheTimeout(t *testing.T) {
 
 func TestTimeoutsReturnToTheirConfiguredValue(t *testing.T) {
 	t.Parallel()
-	inVirtualCluster(t, 4, func(t *testing.T, c *virtualCluster) {
+	inVirtualCluster(t, 4, func(c *virtualCluster) {
 		c.n3.slowDisk(2 * time.Second)
 		heal := c.impair(c.n3, simnet.Rule{Delay: 600 * time.Millisecond})
 		c.n1.crash()
@@ -77,7 +77,7 @@ func TestTimeoutsReturnToTheirConfiguredValue(t *testing.T) {
 		for _, m := range c.others(c.n1.member) {
 			for g := range m.host.running {
 				if got := g.raft.Load().ReloadableConfig(); got.ElectionTimeout != c.cfg.Heartbeat || got.HeartbeatTimeout != c.cfg.Heartbeat {
-					t.Errorf("%s, group %d: %+v", m.id, g.id, got)
+					c.t.Errorf("%s, group %d: %+v", m.id, g.id, got)
 				}
 			}
 		}
@@ -93,7 +93,7 @@ func TestTimeoutsReturnToTheirConfiguredValue(t *testing.T) {
 		time.Sleep(c.cfg.Heartbeat * 3 / 2)
 		synctest.Wait()
 		if led := old.host.Led(); len(led) > 0 {
-			t.Errorf("the node that is cut off still leads %v", led)
+			c.t.Errorf("the node that is cut off still leads %v", led)
 		}
 		c.commitsWithin(c.cfg.Heartbeat / 10)
 	})
@@ -102,20 +102,20 @@ func TestTimeoutsReturnToTheirConfiguredValue(t *testing.T) {
 // A leader may outlast its lease on a slow link, but it must not serve a read without a quorum.
 func TestReadsDoNotRelyOnTheLease(t *testing.T) {
 	t.Parallel()
-	inVirtualCluster(t, 1, func(t *testing.T, c *virtualCluster) {
+	inVirtualCluster(t, 1, func(c *virtualCluster) {
 		for range 10 { // gradually, so that n1 keeps leading
 			c.impair(c.n1, simnet.Rule{Delay: 100 * time.Millisecond})
 			time.Sleep(time.Second)
 		}
 		c.impair(c.n1, simnet.Rule{Drop: true})
-		wait.True(t, "another leader", func() bool { return c.n2.host.IsLeader(1) || c.n3.host.IsLeader(1) })
+		wait.True(c.t, "another leader", func() bool { return c.n2.host.IsLeader(1) || c.n3.host.IsLeader(1) })
 		if !c.n1.host.IsLeader(1) {
-			t.Fatal("n1 has already stepped down")
+			c.t.Fatal("n1 has already stepped down")
 		}
-		if err := c.n1.host.ReadIndex(t.Context(), 1); err == nil {
-			t.Error("the deposed leader confirmed a read")
+		if err := c.n1.host.ReadIndex(c.t.Context(), 1); err == nil {
+			c.t.Error("the deposed leader confirmed a read")
 		}
-		wait.True(t, "n1 to step down", func() bool { return !c.n1.host.IsLeader(1) })
+		wait.True(c.t, "n1 to step down", func() bool { return !c.n1.host.IsLeader(1) })
 	})
 }
 
@@ -128,7 +128,7 @@ func TestCatchUpOnASlowLink(t *testing.T) {
 		"large entries":      {2, 2, 600 << 10},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inVirtualCluster(t, backlog.groups, func(t *testing.T, c *virtualCluster) {
+			inVirtualCluster(t, backlog.groups, func(c *virtualCluster) {
 				c.n3.crash()
 				for range backlog.entries {
 					c.putAll(strings.Repeat("x", backlog.bytes))
@@ -141,13 +141,13 @@ func TestCatchUpOnASlowLink(t *testing.T) {
 				if backlog.bytes < 100<<10 {
 					for range 5 {
 						begin := time.Now()
-						if err := c.n1.host.ReadIndex(t.Context(), 1); err != nil || time.Since(begin) > 2*c.cfg.Heartbeat {
-							t.Errorf("a read took %v: %v", time.Since(begin), err)
+						if err := c.n1.host.ReadIndex(c.t.Context(), 1); err != nil || time.Since(begin) > 2*c.cfg.Heartbeat {
+							c.t.Errorf("a read took %v: %v", time.Since(begin), err)
 						}
 					}
 				}
 				c.commitsWithin(time.Duration(backlog.groups*backlog.entries*backlog.bytes) * time.Second / megabit * 5 / 4)
-				wait.True(t, "n3 to apply every entry", func() bool { return c.n3.count(1) == backlog.entries+2 })
+				wait.True(c.t, "n3 to apply every entry", func() bool { return c.n3.count(1) == backlog.entries+2 })
 			})
 		})
 	}
@@ -156,7 +156,7 @@ func TestCatchUpOnASlowLink(t *testing.T) {
 // The window must open for a follower that is far away and has a slow disk, but whose link is fast.
 func TestWindowDoesNotLimitAFastLink(t *testing.T) {
 	t.Parallel()
-	inVirtualCluster(t, 4, func(t *testing.T, c *virtualCluster) {
+	inVirtualCluster(t, 4, func(c *virtualCluster) {
 		const delay = 50 * time.Millisecond // in each direction, plus up to 50%
 		defer c.keepsLeaders()()
 		c.impair(c.n3, simnet.Rule{Delay: delay})
@@ -166,14 +166,14 @@ func TestWindowDoesNotLimitAFastLink(t *testing.T) {
 			begin := time.Now()
 			c.putAll(strings.Repeat("x", 100<<10))
 			for _, g := range c.groups {
-				wait.True(t, "n3 to receive the entry", func() bool {
+				wait.True(c.t, "n3 to receive the entry", func() bool {
 					return c.n3.host.group(g).logs.log.LastIndex() == c.n1.host.group(g).logs.log.LastIndex()
 				})
 			}
 			took = time.Since(begin)
 		}
 		if took >= 3*delay {
-			t.Errorf("the last entries arrived after %v, so they have waited for a round trip", took)
+			c.t.Errorf("the last entries arrived after %v, so they have waited for a round trip", took)
 		}
 	})
 }
@@ -185,17 +185,17 @@ func TestUnfitNodeTransfersItsLeaderships(t *testing.T) {
 		"packet loss": func(c *virtualCluster) { c.impair(c.n1, simnet.Rule{Loss: 0.25}) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inVirtualCluster(t, 1, func(t *testing.T, c *virtualCluster) {
+			inVirtualCluster(t, 1, func(c *virtualCluster) {
 				fault(c)
 				c.n1.host.SetUnfit(true)
 				c.n1.host.group(1).raft.Load().Barrier(0) // an entry in flight
 				begin := time.Now()
-				if err := c.n1.host.TransferLeadership(t.Context(), 1, c.n3.id); err != nil {
-					t.Errorf("transfer: %v", err)
+				if err := c.n1.host.TransferLeadership(c.t.Context(), 1, c.n3.id); err != nil {
+					c.t.Errorf("transfer: %v", err)
 				}
-				wait.True(t, "n3 to lead", func() bool { return c.n3.host.IsLeader(1) })
+				wait.True(c.t, "n3 to lead", func() bool { return c.n3.host.IsLeader(1) })
 				if took := time.Since(begin); took > 3*c.cfg.Heartbeat {
-					t.Errorf("the transfer took %v", took)
+					c.t.Errorf("the transfer took %v", took)
 				}
 			})
 		})

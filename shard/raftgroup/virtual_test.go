@@ -48,7 +48,7 @@ func (m *virtualMember) crash() {
 }
 
 // inVirtualCluster runs a test in virtual time.
-func inVirtualCluster(t *testing.T, groups int, test func(*testing.T, *virtualCluster)) {
+func inVirtualCluster(t *testing.T, groups int, test func(*virtualCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := &virtualCluster{cluster: &cluster{t: t, cfg: DefaultConfig(), at: map[shard.NodeID]string{}}, net: simnet.New(1)}
@@ -79,7 +79,7 @@ func inVirtualCluster(t *testing.T, groups int, test func(*testing.T, *virtualCl
 		}
 		c.putAll("first")
 		time.Sleep(2 * c.cfg.Heartbeat)
-		test(t, c)
+		test(c)
 	})
 }
 
