@@ -17,9 +17,9 @@ import (
 
 // A silent node may hang, or the whole cluster may be slow. No timeout can tell these apart, so a backup compares the node with others.
 const (
-	patienceMin = 500 * time.Millisecond
-	patienceMax = 5 * time.Second
-	hedgesMax   = 2 // copies of a request that wait for other nodes at the same time
+	patienceLeast = 500 * time.Millisecond
+	patienceMax   = 5 * time.Second
+	hedgesMax     = 2 // copies of a request that wait for other nodes at the same time
 
 	hangCheckEvery = time.Second
 	hangAfter      = 10 * time.Second // long, because an abandoned snapshot starts over

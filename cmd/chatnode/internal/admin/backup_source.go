@@ -38,7 +38,7 @@ var _ backup.Source = (*backupSource)(nil)
 
 // newBackupSource returns a source for a backup that reads the logs at the given interval.
 func newBackupSource(c *adminclient.Client, every time.Duration) *backupSource {
-	return &backupSource{named: *c, patience: min(max(every/2, patienceMin), patienceMax), base: c.Base, bases: []string{c.Base}}
+	return &backupSource{named: *c, patience: min(max(every/2, patienceLeast), patienceMax), base: c.Base, bases: []string{c.Base}}
 }
 
 // Map implements [backup.Source].
