@@ -106,7 +106,10 @@ func (p *probe) subscribe() (err error) {
 func (p *probe) watchList(ctx context.Context) {
 	p.listed = new(atomic.Uint64)
 	go func() {
-		for list := range p.WatchFeed(ctx, client.FeedQuery{}) {
+		for list, err := range p.WatchFeed(ctx, client.FeedQuery{}) {
+			if err != nil {
+				continue // the next exchange reports a list that stays behind
+			}
 			for i := range list.Rows {
 				p.listed.Store(max(p.listed.Load(), uint64(list.Rows[i].Head)))
 			}
