@@ -12,6 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
+const selfTestPauseMax = 8 * time.Second // shorter than a verdict lasts without evidence
+
 const cutOffText = "this server cannot reach a quorum of the cluster's nodes: try another address or retry later"
 
 var (
@@ -92,7 +94,7 @@ func (n *Node) sampleHealth(s *health.Sample) {
 	}
 }
 
-// testSpeed does the work of a request once per second, while the health view asks for that.
+// testSpeed does the work of a request about once per second, while the health view asks for that.
 func (n *Node) testSpeed(ctx context.Context) {
 	for round := 0; ; round++ {
 		select {
@@ -102,10 +104,11 @@ func (n *Node) testSpeed(ctx context.Context) {
 		}
 		n.host.ProbeDisk()
 		n.stores.State.ProbeReads()
+		began := time.Now()
 		if witnesses, _ := n.health.SelfTest(); len(witnesses) > 0 {
 			n.pool.ProbeTransfer(ctx, witnesses[round%len(witnesses)])
 		}
-		mono.Sleep(ctx, time.Second)
+		mono.Sleep(ctx, min(max(time.Since(began), time.Second), selfTestPauseMax)) // leaves most of a narrow link to Raft
 	}
 }
 

@@ -71,7 +71,7 @@ func (p *speed) judge(s Sample, self shard.NodeID, own *shard.Health) {
 	}
 	if late {
 		p.score = min(p.score+latePoints, scoreMax)
-	} else {
+	} else if !reachesNobody(s) { // a very slow network can make all links time out
 		p.score = max(p.score-1, 0)
 	}
 	switch {
@@ -126,6 +126,16 @@ func (p *speed) networkDelay(s Sample) time.Duration {
 	}
 	p.links = recent
 	return min(latest, least)
+}
+
+// reachesNobody reports whether there are other nodes, and none responds.
+func reachesNobody(s Sample) bool {
+	for _, l := range s.Links {
+		if l.Up {
+			return false
+		}
+	}
+	return len(s.Links) > 0
 }
 
 // witnessesOf returns the first few nodes that respond and are not slow.

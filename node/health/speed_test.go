@@ -112,6 +112,7 @@ func TestVerdictLastsUntilTheNodeIsFast(t *testing.T) {
 		{"the fault begins", 5 * time.Second, fast, fast, 800 * ms, true},
 		{"a peer fails", time.Minute, fast, down, 800 * ms, true},
 		{"both fail", time.Minute, down, down, 800 * ms, true},
+		{"there is no evidence", time.Minute, down, down, 0, true},
 		{"all are slow", 13 * time.Second, syncing(700), syncing(900), 800 * ms, false},
 		{"the others recover", 5 * time.Second, fast, fast, 800 * ms, true},
 		{"it recovers too", 13 * time.Second, fast, fast, ms, false},

@@ -13,9 +13,9 @@ import (
 // This file measures how much longer a node takes to respond than its distance explains.
 
 const (
-	transferBytes   = 64 << 10 // in each direction; about a page of history
-	transferTrips   = 6        // that an idle TCP connection needs for it
-	transferTimeout = 3 * time.Second
+	transferBytes   = 64 << 10    // in each direction; about a page of history
+	transferTrips   = 6           // that an idle TCP connection needs for it
+	transferTimeout = time.Minute // long, because an abandoned transfer would keep occupying a narrow link
 )
 
 // delayMeter holds the longest delay of a link in each ping interval.
