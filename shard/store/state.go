@@ -57,9 +57,9 @@ type State struct {
 	compacted wake.Signal   // holds one; sent to after a compaction
 	wg        sync.WaitGroup
 
-	mu     wake.Mutex // guards groups and closed; held while a group is read from its tables
+	mu     wake.Mutex // guards groups and changes of closed; held while a group is read from its tables
 	groups map[shard.GroupID]*GroupState
-	closed bool
+	closed atomic.Bool // every view reads it, so that needs no lock
 
 	flushMu wake.Mutex // one layer is written at a time, and none while a range is replaced
 
@@ -148,7 +148,7 @@ func (s *State) removeOrphans() error {
 func (s *State) Group(g shard.GroupID) (*GroupState, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed {
+	if s.closed.Load() {
 		return nil, ErrClosed
 	}
 	if gs, ok := s.groups[g]; ok {
@@ -173,11 +173,11 @@ func (s *State) Err() error { return s.fatal.Err() }
 // process is to end. What finds no space stays in the log, from which it comes back.
 func (s *State) Close() error {
 	s.mu.Lock()
-	if s.closed {
+	if s.closed.Load() {
 		s.mu.Unlock()
 		return nil
 	}
-	s.closed = true
+	s.closed.Store(true)
 	s.mu.Unlock()
 	close(s.stop)
 	err := s.fatal.Outlast(s.finish)

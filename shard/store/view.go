@@ -64,9 +64,7 @@ func (g *GroupState) viewOver(mem memory) (*View, error) {
 }
 
 func (s *State) usable() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed {
+	if s.closed.Load() {
 		return ErrClosed
 	}
 	return nil
