@@ -346,7 +346,7 @@ func (c *Client) readFrame(cn *conn) error {
 		n, err := r.Read(buf[len(buf):cap(buf)])
 		buf = buf[:len(buf)+n]
 		cn.lastRead.Store(mono.Now()) // on a slow link, a large frame takes longer than a ping may
-		if err == io.EOF { // the reader does not wrap io.EOF
+		if err == io.EOF {            // the reader does not wrap io.EOF
 			break
 		}
 		if err != nil {
