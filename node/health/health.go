@@ -40,12 +40,13 @@ type Sample struct {
 	Map   *shard.Map
 	Links map[shard.NodeID]peer.LinkState
 
-	Leads      bool   // this node leads a Raft group
-	NodeFrames uint64 // received from other nodes so far
-	Log        store.LogStats
-	Reads      store.ReadStats
-	CPUWait    time.Duration // how long the sampling goroutine had to wait for a processor
-	CPUTime    time.Duration // that the process has used so far
+	Leads         bool   // this node leads a Raft group
+	NodeFrames    uint64 // received from other nodes so far
+	ResponseBytes uint64 // sent to other processes so far
+	Log           store.LogStats
+	Reads         store.ReadStats
+	CPUWait       time.Duration // how long the sampling goroutine had to wait for a processor
+	CPUTime       time.Duration // that the process has used so far
 }
 
 // View is a process's view of its own health and that of its peers. One goroutine updates it, and any may read it.
@@ -153,9 +154,7 @@ func (v *View) Update(s Sample) {
 	if old := v.Own(); reflect.DeepEqual(own, old) {
 		own = old
 	}
-	next := &verdict{own: own, service: service, links: s.Links}
-	next.witnesses, next.selfTest = selfTestOf(s, v.self, own)
-	v.current.Store(next)
+	v.current.Store(&verdict{own: own, service: service, links: s.Links, selfTest: v.speed.wantsTest(s, v.self), witnesses: witnessesOf(s)})
 }
 
 func (v *View) judgeService(s Sample) Service {

@@ -36,6 +36,13 @@ const (
 	linkDelayMax = 500 * time.Millisecond
 )
 
+// With fair queuing, pings overtake the large responses that wait for a narrow link. A node that sends those therefore tests itself routinely.
+const (
+	burstBytes   = 32 << 10 // of responses in one sample
+	routineEvery = 10 * time.Second
+	routineFor   = time.Second // enough for a transfer with each witness
+)
+
 // peak is a maximum that loses a tenth with each sample. Unlike a mean, it is similar on a busy and an idle node with the same hardware.
 type peak time.Duration
 
@@ -51,6 +58,9 @@ type speed struct {
 	links          map[shard.NodeID]time.Duration
 	cores          float64 // a decaying maximum, because load rises at once
 	cpuWait, delay peak
+
+	responseBytes uint64        // of the previous sample
+	routineWait   time.Duration // until the next routine test is allowed
 
 	score int
 	slow  shard.Resource // "" unless the node is slow
@@ -149,13 +159,16 @@ func witnessesOf(s Sample) (nodes []shard.NodeID) {
 	return nodes
 }
 
-// selfTestOf returns what [View.SelfTest] reports.
-func selfTestOf(s Sample, self shard.NodeID, own *shard.Health) ([]shard.NodeID, bool) {
-	// Until a suspect is found slow, its peers take the same test. They might be just as slow without knowing it.
-	if own.Suspect || anyPeer(s, self, func(h *shard.Health) bool { return h.Suspect && !h.IsSlow() }) {
-		return witnessesOf(s), true
+// wantsTest reports whether the node should test itself.
+func (p *speed) wantsTest(s Sample, self shard.NodeID) bool {
+	p.routineWait = max(p.routineWait-Every, 0)
+	if s.ResponseBytes-p.responseBytes >= burstBytes && p.routineWait == 0 {
+		p.routineWait = routineEvery
 	}
-	return nil, false
+	p.responseBytes = s.ResponseBytes
+	routine := p.routineWait > routineEvery-routineFor
+	// Until a suspect is found slow, its peers take the same test. They might be just as slow without knowing it.
+	return routine || p.score > 0 || anyPeer(s, self, func(h *shard.Health) bool { return h.Suspect && !h.IsSlow() })
 }
 
 // anyPeer reports whether the condition holds for a node that responds and shares a Raft group with this one.

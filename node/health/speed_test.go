@@ -133,3 +133,19 @@ func TestPeersOfASuspectTestThemselves(t *testing.T) {
 		}
 	}
 }
+
+func TestLargeResponsesCauseRoutineTests(t *testing.T) {
+	for bytes, want := range map[uint64]time.Duration{burstBytes - 1: 0, burstBytes: 3 * routineFor} {
+		v, s, testing := New("a", time.Second), threeNodes(syncing(0), syncing(0)), time.Duration(0)
+		for range 3 * routineEvery / Every {
+			s.ResponseBytes += bytes
+			v.Update(s)
+			if _, due := v.SelfTest(); due {
+				testing += Every
+			}
+		}
+		if testing != want {
+			t.Errorf("with %d bytes per sample, the test was due for %v, want %v", bytes, testing, want)
+		}
+	}
+}

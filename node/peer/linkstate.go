@@ -83,3 +83,6 @@ func (s *session) readHealth(body []byte) error {
 
 // NodeFrames returns how many frames with calls or pings the server has received from store nodes.
 func (s *Server) NodeFrames() uint64 { return s.nodeFrames.Load() }
+
+// ResponseBytes returns the total size of the server's responses to reads.
+func (s *Server) ResponseBytes() uint64 { return s.responseBytes.Load() }

@@ -78,7 +78,7 @@ type Server struct {
 	requests requestCounts
 	served   servedMap
 
-	nodeFrames atomic.Uint64
+	nodeFrames, responseBytes atomic.Uint64
 }
 
 // NewServer makes a server; Serve starts it.
@@ -362,6 +362,7 @@ func (c *serverStream) read(it item) error {
 		case len(*out) > itemBytesMax && (group != shard.Meta || len(*out) > shard.EncodedBytesMax): // only a map of level 6 is larger
 			c.fail(it.id, chat.E("read", chat.TooLarge, "the response is too large to send between nodes: request less data", nil))
 		default:
+			c.s.responseBytes.Add(uint64(len(*out)))
 			c.finish(kindData, it.id, *out)
 		}
 	})
