@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -87,9 +90,9 @@ func (n *Node) Clone(tb testing.TB) *Node {
 		n.Signal(tb, syscall.SIGSTOP)
 		defer n.Signal(tb, syscall.SIGCONT)
 	}
-	Until(tb, "a copy of "+n.ID, func() error { // the process may still rename a file before the signal takes effect
-		return errors.Join(os.RemoveAll(c.Dir), os.CopyFS(c.Dir, os.DirFS(n.Dir)))
-	})
+	if err := errors.Join(os.RemoveAll(c.Dir), os.CopyFS(c.Dir, os.DirFS(n.Dir))); err != nil {
+		tb.Fatal(err)
+	}
 	return c
 }
 
@@ -115,13 +118,29 @@ func (n *Node) AwaitReady() error {
 	return n.process.WaitReady(ctx)
 }
 
-// Signal sends a signal to the running process.
+// Signal sends a signal to the running process. After SIGSTOP it waits for all threads to stop, because they keep serving until then.
 func (n *Node) Signal(tb testing.TB, s os.Signal) {
 	tb.Helper()
 	if err := n.process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		tb.Fatalf("signal %v to %s: %v", s, n.ID, err)
 	}
+	if s == syscall.SIGSTOP {
+		Until(tb, n.ID+" is suspended", n.suspended)
+	}
 }
+
+// suspended returns an error if a thread of the process can still run. It knows that only on Linux.
+func (n *Node) suspended() error {
+	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", n.PID()))
+	for _, thread := range threads {
+		if status, err := os.ReadFile(thread); err == nil && runnable.Match(status) { // an error means that the thread has exited
+			return fmt.Errorf("%s is not stopped", thread)
+		}
+	}
+	return err
+}
+
+var runnable = regexp.MustCompile(`(?m)^State:\s+[RSD]`)
 
 // Kill ends the process as a crash would and waits for its end.
 func (n *Node) Kill(tb testing.TB) {
