@@ -10,16 +10,21 @@ trap 'rm -rf "$dir"' EXIT
 simulate=${SIMULATE:-$dir/simulate}
 [[ -x $simulate ]] || scripts/go.sh build -tags chaoscontrol -o "$simulate" ./bench/simulate
 
-# control NAME FAULTS PATTERN [FLAG]: runs seeds until one fails, which must be with a violation that matches the pattern.
+# control NAME FAULTS PATTERN [FLAG]: runs up to 60 seeds, until one fails with a violation that matches the pattern. The bug may violate
+# other rules first.
 control() {
 	[[ $only == "  " || $only == *" $1 "* ]] || return 0
-	CHATNODE_SABOTAGE=$1 "$simulate" --seeds 60 --faults "$2" --fail-fast --dir "$dir/$1" "${@:4}" >"$dir/out" || true
-	if ! grep -Eq "^  ($3)" "$dir/out"; then
-		cat "$dir/out"
-		echo "$1: NOT CAUGHT" >&2
-		exit 1
-	fi
-	echo "$1: $(grep -m1 FAILED "$dir/out") after $(grep -Eo '[0-9ms]+ of CPU time,' "$dir/out") with$(grep -Em1 "^  ($3)" "$dir/out" | cut -c2-120)"
+	local first
+	for first in $(seq 1 2 60); do
+		CHATNODE_SABOTAGE=$1 "$simulate" --seeds 2 --first "$first" --faults "$2" --dir "$dir/$1" "${@:4}" >"$dir/out" || true
+		if grep -Eq "^  ($3)" "$dir/out"; then
+			echo "$1: caught by seed $first or $((first + 1)) with$(grep -Em1 "^  ($3)" "$dir/out" | cut -c2-120)"
+			return
+		fi
+	done
+	cat "$dir/out"
+	echo "$1: NOT CAUGHT" >&2
+	exit 1
 }
 
 control nofsync power,power-all 'durable|lost|ack|overwritten|exit: .*(corrupt|missing data)'
