@@ -13,6 +13,7 @@ type Job int
 const (
 	Backup Job = iota
 	Compaction
+	Copy
 	Flush
 	Index
 	Move
@@ -32,7 +33,9 @@ func Jobs(yield func(Job) bool) {
 
 // String returns the job's name in metrics and in the status.
 func (j Job) String() string {
-	return [jobCount]string{Backup: "backup", Compaction: "compaction", Flush: "flush", Index: "index", Move: "move", Notify: "notify", Purge: "purge"}[j]
+	return [jobCount]string{
+		Backup: "backup", Compaction: "compaction", Copy: "copy", Flush: "flush", Index: "index", Move: "move", Notify: "notify", Purge: "purge",
+	}[j]
 }
 
 // Minimums of a task, as fractions of one core.

@@ -4,9 +4,11 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -22,6 +24,33 @@ func (h *Host) Position(ctx context.Context, g shard.GroupID) (index uint64, err
 
 // Snapshot returns a snapshot stream of the local state of g. The snapshot must be closed before the state is closed.
 func (h *Host) Snapshot(g shard.GroupID) (*store.Snapshot, error) {
+	m, err := h.filled(g)
+	if err != nil {
+		return nil, err
+	}
+	return m.state.Snapshot()
+}
+
+// Tables calls [store.GroupState.Tables] for the local replica of g.
+func (h *Host) Tables(g shard.GroupID, rows ...[2][]byte) (*store.TableSnapshot, error) {
+	m, err := h.filled(g)
+	if err != nil {
+		return nil, err
+	}
+	return m.tables(rows...)
+}
+
+// CompactErased calls [store.GroupState.CompactErased] for the local replica of g.
+func (h *Host) CompactErased(ctx context.Context, g shard.GroupID, paced time.Duration) error {
+	m, err := h.filled(g)
+	if err != nil {
+		return err
+	}
+	return m.state.CompactErased(ctx, paced)
+}
+
+// filled returns the machine of a local replica that has applied something.
+func (h *Host) filled(g shard.GroupID) (*machine, error) {
 	gr := h.group(g)
 	if gr == nil {
 		return nil, errNoGroup
@@ -29,7 +58,15 @@ func (h *Host) Snapshot(g shard.GroupID) (*store.Snapshot, error) {
 	if gr.machine.applied.Load() == 0 {
 		return nil, errEmpty
 	}
-	return gr.machine.state.Snapshot()
+	return gr.machine, nil
+}
+
+// tables takes a snapshot of the table files, once no node can run a release that knows only snapshots of rows.
+func (f *machine) tables(rows ...[2][]byte) (*store.TableSnapshot, error) {
+	if fsm.Level(f.level.Load()) < fsm.Level8 {
+		return nil, fmt.Errorf("%w: the Raft group's feature level is below 8", store.ErrRowsOnly)
+	}
+	return f.state.Tables(rows...)
 }
 
 // Adopt durably turns state that was copied from another cluster into the state of a Raft group whose only member is

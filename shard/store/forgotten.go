@@ -5,11 +5,8 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"io"
-	"io/fs"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -71,33 +68,25 @@ func (s *State) purgeFrom(ctx context.Context, from []byte) (next []byte, _ erro
 	return next, s.compactTargets(ctx, g, []target{{rewrite: rewrite{span, noLevel}}})
 }
 
+// forgottenPurged reports whether [State.PurgeForgotten] has passed the group.
+func (g *GroupState) forgottenPurged() (bool, error) {
+	if g.s.forgottenPurged.Load() {
+		return true, nil
+	}
+	cursor, err := g.s.readCursor()
+	return bytes.Compare(cursor, g.upper) >= 0, err
+}
+
 // readCursor returns the first key of all if the file is missing or corrupt.
 func (s *State) readCursor() ([]byte, error) {
-	f, err := s.fs.Open(s.fs.PathJoin(s.dir, cursorFile))
-	if errors.Is(err, fs.ErrNotExist) {
+	key, err := s.readChecked(s.fs.PathJoin(s.dir, cursorFile))
+	if errors.Is(err, ErrCorrupt) || err == nil && len(key) < fsm.GroupBytes {
 		return groupKey(0), nil
 	}
-	if err != nil {
-		return nil, err
-	}
-	b, err := io.ReadAll(f)
-	key := groupKey(0)
-	if len(b) >= 4+len(key) && binary.BigEndian.Uint32(b) == crcOf(b[4:]) {
-		key = b[4:]
-	}
-	return key, errors.Join(err, f.Close())
+	return key, err
 }
 
 // writeCursor leaves syncing the directory to the next flush, because a lost update only repeats work.
 func (s *State) writeCursor(key []byte) error {
-	path := s.fs.PathJoin(s.dir, cursorFile)
-	f, err := s.fs.Create(path+".new", vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(binary.BigEndian.AppendUint32(nil, crcOf(key)), key...))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return s.fs.Rename(path+".new", path)
+	return s.writeChecked(s.fs.PathJoin(s.dir, cursorFile), key)
 }

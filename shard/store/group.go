@@ -22,6 +22,8 @@ type GroupState struct {
 	upper []byte
 	batch Batch // re-used: there is one at a time
 
+	incoming incoming // its lock is taken before all others
+
 	// Locks are taken in this order, behind State.flushMu.
 	swapMu  sync.RWMutex // held alone while the whole range is replaced, shared while a view is taken
 	writeMu sync.Mutex   // held while rows are added and while a layer is frozen
@@ -38,6 +40,9 @@ type GroupState struct {
 	gen       uint64             // rises when the byte count of pos begins anew
 	doubt     bool               // a snapshot was larger than the byte count of pos
 	erased    []erased
+	compacted uint64 // no table in use contains what was erased before this log index
+	loads     uint64 // rises when all tables are replaced
+	pins      []*TableSnapshot
 	noted     bool   // the row of erased is in the tables
 	dirty     bool   // something was committed since the last freeze
 	active    *layer // nil when there are no rows; set with writeMu held as well
@@ -60,21 +65,32 @@ func openGroup(s *State, g shard.GroupID) (*GroupState, error) {
 	return gs, nil
 }
 
-// load reads the store's rows of the group.
-func (g *GroupState) load() error {
-	var pos position
-	var cfg configuration
-	err := g.s.readRow(appliedKey(g.id), func(b []byte) (err error) {
-		pos, err = readPosition(b)
+// readOwn reads the store's rows of the group from the tables.
+func (g *GroupState) readOwn() (own storeRows, err error) {
+	err = g.s.readRow(appliedKey(g.id), func(b []byte) (err error) {
+		own.pos, err = readPosition(b)
 		return err
 	})
 	if err != nil {
-		return err
+		return own, err
 	}
 	err = g.s.readRow(configurationKey(g.id), func(b []byte) (err error) {
-		cfg, err = readConfiguration(b)
+		own.cfg, err = readConfiguration(b)
 		return err
 	})
+	if err != nil {
+		return own, err
+	}
+	err = g.s.readRow(erasedKey(g.id), func(b []byte) (err error) {
+		own.erased, err = readErased(b)
+		return err
+	})
+	return own, err
+}
+
+// load replaces what is in memory with what the tables have.
+func (g *GroupState) load() error {
+	own, err := g.readOwn()
 	if err != nil {
 		return err
 	}
@@ -82,20 +98,14 @@ func (g *GroupState) load() error {
 	if err != nil {
 		return err
 	}
-	var all []erased
-	err = g.s.readRow(erasedKey(g.id), func(b []byte) (err error) {
-		all, err = readErased(b)
-		return err
-	})
-	if err != nil {
-		return err
-	}
 	g.mu.Lock()
-	g.pos, g.cfg, g.holding, g.erased, g.noted = pos, cfg, holding, all, len(all) > 0
+	g.pos, g.cfg, g.holding, g.erased, g.noted = own.pos, own.cfg, holding, own.erased, len(own.erased) > 0
+	g.compacted = 0
+	g.loads++
 	g.gen++
 	g.revision++
 	g.dropChanges()
-	g.activity, g.heldAt, g.users = newActivity(pos.index), 0, nil
+	g.activity, g.heldAt, g.users = newActivity(own.pos.index), 0, nil
 	g.mu.Unlock()
 	return nil
 }
@@ -139,6 +149,11 @@ func (g *GroupState) Holding() *fsm.SlotOwnership {
 
 // Drop removes the whole state of the group and is durable when it returns.
 func (g *GroupState) Drop() error {
+	g.incoming.mu.Lock()
+	defer g.incoming.mu.Unlock()
+	if err := g.discardIncoming(); err != nil {
+		return err
+	}
 	return g.swap("drop group", func(span pebble.KeyRange) error {
 		return g.s.db.Excise(context.Background(), span)
 	})
@@ -177,5 +192,8 @@ func (g *GroupState) swap(op string, fn func(pebble.KeyRange) error) error {
 	g.mu.Unlock()
 	g.s.release(gone)
 	g.s.cache.fit(g.s.tableBytes())
+	if err := g.revokePins(); err != nil { // no pending purge covers the old tables any longer
+		g.s.log.Warn("failed to remove the table files of a snapshot; they will be removed when it ends", "group", uint32(g.id), "err", err)
+	}
 	return g.load()
 }

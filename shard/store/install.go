@@ -3,6 +3,9 @@ package store
 import (
 	"errors"
 	"fmt"
+	"io"
+	"math"
+	"sync/atomic"
 
 	"github.com/chatnode/chatnode/chat"
 )
@@ -14,8 +17,11 @@ type Install struct {
 	g      *GroupState
 	stream reading
 	key    []byte
-	tables tables
+	tables tables     // written from rows
+	files  *receiving // nil unless the stream carries tables
 	err    error
+
+	done, received atomic.Uint64 // see [Install.Progress]
 }
 
 // ErrIncomplete is returned if a snapshot stream ends before it is complete.
@@ -30,8 +36,13 @@ func (g *GroupState) NewInstall() (*Install, error) {
 	in := &Install{g: g, tables: tables{s: g.s, fs: g.s.fs, prefix: installPrefix, group: g.id, level: lastLevel, splits: fixedSplits(g.id)}}
 	in.tables.room = in.room
 	in.stream = reading{begin: in.begin, row: in.put, end: in.tables.close}
+	in.stream.tables.keep = func(sum TableSum) { in.files.kept[sum] = true }
+	in.stream.tables.table = func(t Table, offset uint64) (io.WriteCloser, error) { return in.files.table(t, offset) }
 	return in, nil
 }
+
+// Progress returns how much of [Header.Size] is done, and how much of that this Install has received. Any goroutine may call it.
+func (in *Install) Progress() (done, received uint64) { return in.done.Load(), in.received.Load() }
 
 // Header returns the stream's header. ok is false until the header has arrived.
 func (in *Install) Header() (h Header, ok bool) {
@@ -47,6 +58,12 @@ func (in *Install) Write(p []byte) (int, error) {
 	if in.err != nil {
 		return 0, in.err
 	}
+	if in.stream.header.Tables {
+		in.done.Store(in.stream.tables.done)
+	} else {
+		in.done.Store(in.stream.seen)
+		in.received.Store(in.stream.seen)
+	}
 	return len(p), nil
 }
 
@@ -55,10 +72,22 @@ func (in *Install) begin(h Header) error {
 		return fmt.Errorf("received a snapshot of group %d, but expected a snapshot of group %d", h.Group, in.g.id)
 	}
 	in.tables.limit = min(max(h.Size/1024, tableBytesMin), tableBytes) // a purge rewrites a whole table for one row
-	return nil
+	if h.Tables {
+		in.tables.level = 0 // a deletion in a table of the last level would hide nothing
+		return in.receive()
+	}
+	in.releaseFiles()
+	if !in.g.incoming.mu.TryLock() {
+		return nil
+	}
+	defer in.g.incoming.mu.Unlock()
+	return in.g.discardIncoming() // the rows need that space
 }
 
 func (in *Install) put(key, val []byte) error {
+	if in.stream.header.Tables {
+		return nil
+	}
 	in.key = append(append(in.key[:0], groupKey(in.g.id)...), key...)
 	return in.tables.put(in.key, val, false)
 }
@@ -70,10 +99,17 @@ const installSmall = 8 << 20
 // room returns an error if writing another table file of the snapshot would take free disk space below the configured
 // reserve.
 func (in *Install) room() error {
-	if in.stream.header.Size <= installSmall || in.stream.stage != wantFrame {
+	if in.stream.stage != wantFrame {
 		return nil
 	}
-	if err := in.g.s.reserve.Room(min(in.stream.header.Size-in.stream.seen, tableBytes), ShareOfInstalls); err != nil {
+	return in.roomFor(min(in.stream.header.Size-in.stream.seen, tableBytes))
+}
+
+func (in *Install) roomFor(bytes uint64) error {
+	if in.stream.header.Size <= installSmall || bytes == 0 {
+		return nil
+	}
+	if err := in.g.s.reserve.Room(bytes, ShareOfInstalls); err != nil {
 		return chat.E("install", chat.DiskFull,
 			fmt.Sprintf("not enough disk space for a snapshot of up to %d bytes: free some space or use a larger disk", in.stream.header.Size), err)
 	}
@@ -92,7 +128,9 @@ func (in *Install) Commit() error {
 	if in.err == nil {
 		in.err = in.putOwnRows()
 	}
-	if in.err == nil {
+	if in.err == nil && in.stream.header.Tables {
+		in.err = in.files.commit(in.tables.paths[0])
+	} else if in.err == nil {
 		in.err = in.g.replace(in.tables.paths)
 	}
 	if in.err != nil {
@@ -101,6 +139,7 @@ func (in *Install) Commit() error {
 		return err
 	}
 	in.err = ErrClosed
+	in.releaseFiles()
 	return nil
 }
 
@@ -112,14 +151,27 @@ func (in *Install) putOwnRows() error {
 		pos: position{index: h.Index, term: h.Term, rows: in.stream.read.rows, bytes: in.stream.read.bytes},
 		cfg: configuration{index: h.ConfigurationIndex, data: h.Configuration},
 	}
+	if l := in.stream.tables.listing; l != nil { // the replica inherits the pending purges, with their deadlines
+		own.pos.rows, own.pos.bytes = l.rows, l.bytes
+		own.erased, own.purged = l.erased, len(l.erased) == 0
+		in.tables.limit = math.MaxUint64
+	}
 	if err := in.tables.putOwn(own); err != nil {
 		return err
 	}
 	return in.tables.close()
 }
 
-// Abort removes the tables that have been written. It does nothing after Commit.
+func (in *Install) releaseFiles() {
+	if in.files != nil {
+		in.files.release()
+		in.files = nil
+	}
+}
+
+// Abort removes the tables that have been written from rows. Received table files stay for the next attempt. It does nothing after Commit.
 func (in *Install) Abort() {
+	in.releaseFiles()
 	if errors.Is(in.err, ErrClosed) {
 		return
 	}

@@ -17,6 +17,7 @@ const (
 	flushMinimum      = 0.25
 	compactionMinimum = 0.15
 	backupMinimum     = 0.1
+	copyMinimum       = 0.25
 )
 
 const (
@@ -39,15 +40,33 @@ func (s *State) flushTask() *cpubudget.Task {
 // InBackground makes the snapshot use the process's CPU budget, except while it is too slow to finish within the given time, or a late
 // purge is waiting for it.
 func (s *Snapshot) InBackground(within time.Duration) {
+	s.task = s.g.s.backupTask(within, func() float64 { return float64(s.sent) / float64(s.header.Size) })
+}
+
+// backupTask paces a snapshot of which the function `progress` returns the finished fraction.
+func (s *State) backupTask(within time.Duration, progress func() float64) *cpubudget.Task {
 	began := mono.Now()
-	s.task = s.g.s.cpu.Task(cpubudget.Backup, func() float64 {
+	return s.cpu.Task(cpubudget.Backup, func() float64 {
 		// Nothing is due in the first half of the time, and everything at its end.
-		due, u := 2*mono.Since(began).Seconds()/within.Seconds()-1, &s.g.s.urgency
-		if float64(s.sent) < due*float64(s.header.Size) || u.awaitsReaders.Load() && u.purgeLate() {
+		due, u := 2*mono.Since(began).Seconds()/within.Seconds()-1, &s.urgency
+		if progress() < due || u.awaitsReaders.Load() && u.purgeLate() {
 			return cpubudget.Late
 		}
 		return backupMinimum
 	})
+}
+
+// copyTask paces the sending or receiving of a replica's tables.
+func (s *State) copyTask() *cpubudget.Task {
+	return s.cpu.Task(cpubudget.Copy, func() float64 { return copyMinimum })
+}
+
+// pacedReader returns a reader for [State.verifyTable] that works for a task, until the function `stopped` returns an error.
+func pacedReader(task *cpubudget.Task, stopped func() error) *scrubFile {
+	return &scrubFile{window: make([]byte, 0, scrubReadBytes), wait: func(int) error {
+		task.Pace()
+		return stopped()
+	}}
 }
 
 // compactionUrgency decides how much CPU time compactions need.

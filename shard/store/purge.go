@@ -15,18 +15,19 @@ func (g *GroupState) Purge(ctx context.Context, index uint64) error {
 
 // PurgePaced compacts the tables that contain data erased up to the given log index, and then removes those ranges from the
 // pending list. The caller must first truncate the Raft log past that index and purge the log. It waits until
-// earlier views and snapshots are closed, because they keep the old tables on disk.
+// earlier views and snapshots of rows are closed, and revokes snapshots of tables, because they keep the old tables on disk.
 //
 // The purge stays within the CPU budget only for the duration `paced`. So does a compaction that it waits for.
 func (g *GroupState) PurgePaced(ctx context.Context, index uint64, paced time.Duration) error {
 	g.s.purgeMu.Lock()
 	defer g.s.purgeMu.Unlock()
 	defer g.s.urgency.purging(paced)()
-	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
-		return err
+	loads, err := g.compactErased(ctx, index)
+	if err == nil {
+		err = g.revokePins()
 	}
-	if err := g.compactErased(ctx, index); err != nil {
-		return readError("purge", err)
+	if err != nil {
+		return err
 	}
 	g.s.urgency.awaitsReaders.Store(true)
 	defer g.s.urgency.awaitsReaders.Store(false)
@@ -34,24 +35,76 @@ func (g *GroupState) PurgePaced(ctx context.Context, index uint64, paced time.Du
 		return err
 	}
 	g.mu.Lock()
-	g.erased = slices.DeleteFunc(slices.Clone(g.erased), func(e erased) bool { return e.index <= index })
-	g.dirty = true
+	if g.loads == loads { // otherwise a snapshot has brought other tables, and their pending purges
+		g.erased = slices.DeleteFunc(slices.Clone(g.erased), func(e erased) bool { return e.index <= index })
+		g.dirty = true
+	}
 	g.mu.Unlock()
 	return g.Barrier()
 }
 
-// compactErased compacts the ranges that were erased up to the given log index.
-func (g *GroupState) compactErased(ctx context.Context, index uint64) error {
+// CompactErased does the compactions of the pending purges early, so that a [TableSnapshot] taken afterwards contains nothing that was erased
+// before the call. The purges stay pending, because the Raft log still has the data.
+func (g *GroupState) CompactErased(ctx context.Context, paced time.Duration) error {
+	g.mu.Lock()
+	index, loads := g.pos.index, g.loads
+	pending := slices.ContainsFunc(g.erased, func(e erased) bool { return e.index >= g.compacted })
+	g.mu.Unlock()
+	if !pending {
+		return nil
+	}
+	if err := g.s.lockPurges(ctx); err != nil {
+		return err
+	}
+	defer g.s.purgeMu.Unlock()
+	defer g.s.urgency.purging(paced)()
+	if _, err := g.compactErased(ctx, index); err != nil {
+		return err
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.loads != loads {
+		return errRevoked
+	}
+	g.compacted = max(g.compacted, index+1)
+	return nil
+}
+
+// lockPurges acquires purgeMu, which another purge may hold for an hour, unless ctx ends first.
+func (s *State) lockPurges(ctx context.Context) error {
+	locked := make(chan struct{})
+	go func() {
+		s.purgeMu.Lock()
+		select {
+		case locked <- struct{}{}:
+		case <-ctx.Done():
+			s.purgeMu.Unlock()
+		}
+	}()
+	select {
+	case <-locked:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// compactErased compacts the ranges that were erased up to the given log index. It returns the value of g.loads to which that applies.
+func (g *GroupState) compactErased(ctx context.Context, index uint64) (loads uint64, _ error) {
+	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
+		return 0, err
+	}
 	var spans []target
 	g.mu.Lock()
+	loads = g.loads
 	for _, e := range g.erased {
-		if e.index <= index {
+		if e.index <= index && e.index >= g.compacted {
 			span := keySpan{append(groupKey(g.id), e.first...), append(groupKey(g.id), e.last...)}
 			spans = append(spans, target{rewrite{span, noLevel}, e.contains})
 		}
 	}
 	g.mu.Unlock()
-	return g.s.compactTargets(ctx, g.id, spans)
+	return loads, readError("purge", g.s.compactTargets(ctx, g.id, spans))
 }
 
 // compactTargets compacts each range down to the deepest level that has an old version of its rows. Another compaction may move

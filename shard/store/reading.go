@@ -14,6 +14,8 @@ type reading struct {
 	end   func() error                 // after the last row
 	read  struct{ rows, bytes uint64 } // totals of the rows read so far
 
+	tables tableReading
+
 	header Header
 	buf    []byte // the incomplete header or frame
 	chain  uint32
@@ -36,13 +38,18 @@ func (r *reading) write(p []byte) (err error) {
 		if r.stage == wantZeros {
 			return r.takeZeros(p)
 		}
+		if r.stage == wantHeader && len(r.buf) == 0 {
+			p = bytes.TrimLeft(p, "\x00")
+		}
 		p, err = r.take(p)
 	}
 	return err
 }
 
 // whole reports whether the complete stream has been read.
-func (r *reading) whole() bool { return r.stage == wantZeros && r.seen == r.header.Size }
+func (r *reading) whole() bool {
+	return r.stage == wantZeros && (r.header.Tables || r.seen == r.header.Size)
+}
 
 // take buffers bytes until it has a complete header or frame, and then processes it.
 func (r *reading) take(p []byte) (rest []byte, err error) {
@@ -81,7 +88,7 @@ func (r *reading) need() (int, error) {
 		return frameHead, nil
 	}
 	n := binary.BigEndian.Uint32(r.buf[1:])
-	if n > frameBytesMax || r.buf[0] != frameRows && r.buf[0] != frameEnd {
+	if n > frameBytesMax || !r.header.Tables && r.buf[0] != frameRows && r.buf[0] != frameEnd {
 		return 0, Corrupt("snapshot frame", nil)
 	}
 	return frameHead + int(n), nil
@@ -92,7 +99,7 @@ func (r *reading) takeHeader() error {
 	if err != nil {
 		return err
 	}
-	if h.Size < r.seen {
+	if !h.Tables && h.Size < r.seen {
 		return Corrupt("snapshot header", nil)
 	}
 	if err := r.begin(h); err != nil {
@@ -104,13 +111,21 @@ func (r *reading) takeHeader() error {
 
 func (r *reading) takeFrame() error {
 	sum := frameSum(r.buf, r.chain)
-	if sum != binary.BigEndian.Uint32(r.buf[5:]) || r.seen > r.header.Size {
+	if sum != binary.BigEndian.Uint32(r.buf[5:]) || !r.header.Tables && r.seen > r.header.Size {
 		return Corrupt("snapshot frame", nil)
 	}
 	r.chain = sum
 	payload := r.buf[frameHead:]
+	if r.header.Tables {
+		if err := r.tables.take(r.header, r.buf[0], payload); err != nil {
+			return err
+		}
+	}
 	if r.buf[0] == frameRows {
 		return r.takeRows(payload)
+	}
+	if r.buf[0] != frameEnd {
+		return nil
 	}
 	if len(payload) != endBytes || binary.BigEndian.Uint64(payload) != r.read.rows ||
 		binary.BigEndian.Uint64(payload[8:]) != r.read.bytes {
@@ -139,7 +154,7 @@ func (r *reading) takeRows(payload []byte) error {
 
 func (r *reading) takeZeros(p []byte) error {
 	r.seen += uint64(len(p))
-	if r.seen > r.header.Size {
+	if r.header.Tables || r.seen > r.header.Size {
 		return Corrupt("snapshot padding", nil)
 	}
 	for _, b := range p {

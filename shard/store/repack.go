@@ -25,12 +25,16 @@ func isCurrentRow(key []byte) bool {
 	return bytes.Compare(key, lower) >= 0 && bytes.Compare(key, upper) < 0
 }
 
-// Repack rewrites the tables in which releases up to 0.5.0 have compressed a group's current rows with zstd. It runs at the paced rate of
-// compactions, and lets purges go first after every table. A store that fits into the cache is left alone.
+// Repack rewrites two kinds of tables that early releases wrote: those that a group shares with its neighbors, and those in which its current
+// rows are compressed with zstd, unless the store fits into the cache. It runs at the paced rate of compactions, and lets purges go first
+// after every table.
 func (g *GroupState) Repack(ctx context.Context) error {
 	s := g.s
-	if err := s.usable(); err != nil || s.tableBytes() <= s.cache.size.Load() {
+	if err := s.usable(); err != nil {
 		return err
+	}
+	if err := g.unshare(ctx); err != nil || s.tableBytes() <= s.cache.size.Load() {
+		return readError("repack", err)
 	}
 	lower, upper := currentRows(g.id)
 	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(lower, upper), pebble.WithProperties())
@@ -50,6 +54,21 @@ func (g *GroupState) Repack(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// unshare rewrites the tables whose files may contain the rows of other groups, so that [GroupState.Tables] can copy all files.
+func (g *GroupState) unshare(ctx context.Context) error {
+	levels, err := g.s.db.SSTables(pebble.WithKeyRangeFilter(groupSpan(g.id)))
+	all := slices.Concat(levels...)
+	for i := 0; err == nil && i < len(all); i++ {
+		if g.shares(all[i]) {
+			key := clampLower(all[i].Smallest.UserKey, appliedKey(g.id))
+			err = g.s.inBackground(ctx, func() error {
+				return g.s.repack(ctx, rewrite{keySpan{key, key}, lastLevel}, uint64(all[i].BackingSSTNum))
+			})
+		}
+	}
+	return err
 }
 
 // inBackground runs one step of a long series of rewrites between two purges.

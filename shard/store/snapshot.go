@@ -62,7 +62,9 @@ func (g *GroupState) Snapshot() (*Snapshot, error) {
 	}
 	lower, upper := groupSpan(g.id)
 	turn := g.s.readers.enter()
+	g.swapMu.RLock()
 	it, err := g.s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	g.swapMu.RUnlock()
 	if err != nil {
 		g.s.readers.leave(turn)
 		return nil, readError("snapshot", err)

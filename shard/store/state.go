@@ -52,6 +52,8 @@ type State struct {
 	readers      readers
 	changeBudget changeBudget
 	opaqueKeys   func(first, last []byte) bool // see [StateOptions]
+	copyRows     bool                          // see [StateOptions]
+	sums         tableSums
 
 	stop      chan struct{} // closed by Close
 	compacted wake.Signal   // holds one; sent to after a compaction
@@ -76,6 +78,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 		fs:         o.FS,
 		numbers:    numbers{o.Number},
 		opaqueKeys: o.OpaqueKeys,
+		copyRows:   o.CopyRows,
 		reserve:    o.Reserve,
 		cpu:        o.CPU,
 		log:        o.Logger,
@@ -117,6 +120,9 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	if err := s.removeOrphans(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open state: %w", err), db.Close())
 	}
+	if err := s.completeInstalls(); err != nil {
+		return nil, errors.Join(fmt.Errorf("open state: %w", err), s.engine.Close())
+	}
 	if s.tableBytes() == 0 { // after a failure, PurgeForgotten writes the file or reports the error
 		s.forgottenPurged.Store(s.writeCursor([]byte(cursorEnd)) == nil)
 	}
@@ -126,17 +132,18 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	return s, nil
 }
 
-// removeOrphans deletes what interrupted installs and flushes left behind.
+// removeOrphans deletes what interrupted installs, flushes and snapshots left behind.
 func (s *State) removeOrphans() error {
 	names, err := s.fs.List(s.dir)
 	if err != nil {
 		return err
 	}
 	for _, name := range names {
-		if name == cursorFile || !strings.HasPrefix(name, installPrefix) && !strings.HasPrefix(name, flushPrefix) {
+		temporary := strings.HasPrefix(name, installPrefix) || strings.HasPrefix(name, flushPrefix) || strings.HasPrefix(name, pinnedPrefix)
+		if !temporary || name == cursorFile || name == sumsFile {
 			continue
 		}
-		if err := s.fs.Remove(s.fs.PathJoin(s.dir, name)); err != nil {
+		if err := s.fs.RemoveAll(s.fs.PathJoin(s.dir, name)); err != nil {
 			return err
 		}
 		s.log.Info("removed an incomplete table file that an earlier run left in the state store", "file", name)

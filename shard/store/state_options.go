@@ -31,6 +31,9 @@ type StateOptions struct {
 	// FullDepthPurges makes purges compact every level, which needs only Pebble's exported API but rewrites old history.
 	FullDepthPurges bool
 
+	// CopyRows makes [GroupState.Tables] fail with [ErrRowsOnly].
+	CopyRows bool
+
 	// OpaqueKeys reports whether the keys of an erased range reveal nothing that was erased. A purge may then leave their deletion markers
 	// above the old history. It may be nil.
 	OpaqueKeys func(first, last []byte) bool

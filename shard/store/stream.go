@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// A snapshot stream is a header, frames of rows, an end frame and zeros up to
-// the size that the header declares:
+// A snapshot stream of format 1, the stream of rows, is a header, frames of rows, an end frame and zeros up to the size that
+// the header declares:
 //
 //	header  magic 8 | format u32 | group u32 | index u64 | term u64 | size u64 |
 //	        configuration index u64 | length u32 | configuration | crc32c u32
@@ -43,7 +43,8 @@ const (
 type Header struct {
 	Group              shard.GroupID
 	Index, Term        uint64
-	Size               uint64 // of the whole stream in bytes
+	Size               uint64 // in bytes: of the whole stream of rows, or of all tables
+	Tables             bool   // the stream carries table files instead of rows
 	ConfigurationIndex uint64
 	Configuration      []byte
 }
@@ -53,7 +54,11 @@ func (h Header) bytes() int { return headerFixed + len(h.Configuration) + 4 }
 func (h Header) appendTo(b []byte) []byte {
 	start := len(b)
 	b = append(b, streamMagic...)
-	b = binary.BigEndian.AppendUint32(b, streamFormat)
+	format := uint32(streamFormat)
+	if h.Tables {
+		format = tablesFormat
+	}
+	b = binary.BigEndian.AppendUint32(b, format)
 	b = binary.BigEndian.AppendUint32(b, uint32(h.Group))
 	for _, v := range [...]uint64{h.Index, h.Term, h.Size, h.ConfigurationIndex} {
 		b = binary.BigEndian.AppendUint64(b, v)
@@ -85,9 +90,10 @@ func readHeader(b []byte) (Header, error) {
 	if binary.BigEndian.Uint32(b[body:]) != crcOf(b[:body]) {
 		return Header{}, Corrupt("snapshot header", nil)
 	}
-	if v := binary.BigEndian.Uint32(b[8:]); v != streamFormat {
+	format := binary.BigEndian.Uint32(b[8:])
+	if format != streamFormat && format != tablesFormat {
 		return Header{}, chat.E("install", chat.UnsupportedVer,
-			fmt.Sprintf("the snapshot has format version %d, but this version of chatnode reads format %d", v, streamFormat), nil)
+			fmt.Sprintf("the snapshot has format version %d, but this version of chatnode reads formats up to %d", format, tablesFormat), nil)
 	}
 	u := func(i int) uint64 { return binary.BigEndian.Uint64(b[16+8*i:]) }
 	return Header{
@@ -95,6 +101,7 @@ func readHeader(b []byte) (Header, error) {
 		Index:              u(0),
 		Term:               u(1),
 		Size:               u(2),
+		Tables:             format == tablesFormat,
 		ConfigurationIndex: u(3),
 		Configuration:      append([]byte(nil), b[headerFixed:body]...),
 	}, nil

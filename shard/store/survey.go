@@ -1,5 +1,7 @@
 package store
 
+import "io"
+
 // Survey verifies a snapshot stream without installing it. It is not safe for concurrent use.
 type Survey struct {
 	in  reading
@@ -9,8 +11,9 @@ type Survey struct {
 // Surveyed describes the content of a complete snapshot stream.
 type Surveyed struct {
 	Header
-	Rows  uint64
-	Bytes uint64 // total size of the rows
+	Rows    uint64   // like Bytes, only an upper bound for a stream of tables
+	Bytes   uint64   // total size of the rows
+	Listing *Listing // nil for a stream of rows
 }
 
 // NewSurvey returns a Survey for one stream.
@@ -19,7 +22,22 @@ func NewSurvey() *Survey {
 		begin: func(Header) error { return nil },
 		row:   func([]byte, []byte) error { return nil },
 		end:   func() error { return nil },
+		tables: tableReading{
+			keep:  func(TableSum) {},
+			table: func(Table, uint64) (io.WriteCloser, error) { return discarded{io.Discard}, nil },
+		},
 	}}
+}
+
+type discarded struct{ io.Writer }
+
+func (discarded) Close() error { return nil }
+
+// VisitTables sets a function that is called for each table. Its writer receives the table from the offset on, and is closed only if the
+// table is complete. The Survey does not compare the content with [Table.Sum].
+func (s *Survey) VisitTables(fn func(t Table, offset uint64) (io.WriteCloser, error)) *Survey {
+	s.in.tables.table = fn
+	return s
 }
 
 // Visit sets a function that is called for each row. The key has no group prefix. fn must not retain the key or the
@@ -47,6 +65,9 @@ func (s *Survey) Header() Header { return s.in.header }
 func (s *Survey) Result() (Surveyed, error) {
 	if s.err == nil && !s.in.whole() {
 		return Surveyed{}, ErrIncomplete
+	}
+	if l := s.in.tables.listing; l != nil {
+		return Surveyed{Header: l.Header, Rows: l.rows, Bytes: l.bytes, Listing: l}, s.err
 	}
 	return Surveyed{Header: s.in.header, Rows: s.in.read.rows, Bytes: s.in.read.bytes}, s.err
 }

@@ -59,7 +59,11 @@ func (s *State) tablePath(number uint64) string {
 
 // readTable calls fn with an iterator over a table file that bypasses the block cache.
 func (s *State) readTable(ctx context.Context, number uint64, fn func(sstable.Iterator) error) error {
-	f, err := s.fs.Open(s.tablePath(number))
+	return s.openTable(ctx, s.tablePath(number), func(_ *sstable.Reader, it sstable.Iterator) error { return fn(it) })
+}
+
+func (s *State) openTable(ctx context.Context, path string, fn func(*sstable.Reader, sstable.Iterator) error) error {
+	f, err := s.fs.Open(path)
 	if err != nil {
 		return err
 	}
@@ -75,7 +79,7 @@ func (s *State) readTable(ctx context.Context, number uint64, fn func(sstable.It
 	if err != nil {
 		return errors.Join(err, r.Close())
 	}
-	return cmp.Or(fn(it), it.Close(), r.Close()) // closing repeats the iterator's error
+	return cmp.Or(fn(r, it), it.Close(), r.Close()) // closing repeats the iterator's error
 }
 
 var errReplaced = errors.New("a compaction has replaced the table")
