@@ -123,6 +123,7 @@ type Storage struct {
 	MoveBytesPerSecond int64 `json:"move_bytes_per_second" help:"rate at which a node copies slots to other Raft groups (0 = 2 MiB per CPU core, at least 8 MiB)"`
 
 	FullDepthPurges bool `json:"full_depth_purges" help:"purge through all levels of the storage engine; a slower fallback if purges fail"`
+	CopyRows        bool `json:"copy_rows" help:"send rows instead of table files to new replicas and backups; a slower fallback if copies fail"`
 }
 
 // Raft holds the timeouts of consensus.

@@ -31,7 +31,7 @@ func (n *Node) openStores() (err error) {
 	n.stores, err = datadir.OpenStores(n.dir, datadir.Options{
 		LogOptions: store.LogOptions{Logger: n.log, OnFatal: n.fatal, Reserve: n.reserve},
 		Kind:       n.cfg.Storage.Log, CacheBytes: n.cfg.Storage.CacheBytes, Files: n.files, OnDamage: n.agentWake.Notify, IOUring: n.triesIOUring(),
-		CacheBytesMax: n.cacheBytesMax(), FullDepthPurges: n.cfg.Storage.FullDepthPurges, CPU: n.cpu,
+		CacheBytesMax: n.cacheBytesMax(), FullDepthPurges: n.cfg.Storage.FullDepthPurges, CopyRows: n.cfg.Storage.CopyRows, CPU: n.cpu,
 	})
 	if err != nil {
 		return err
@@ -44,6 +44,9 @@ func (n *Node) openStores() (err error) {
 	n.background("repack", func(ctx context.Context) {
 		n.purgeForgotten(ctx)
 		n.repack(ctx)
+	})
+	n.background("discard snapshots", func(ctx context.Context) {
+		jobs.DiscardSnapshots(ctx, n.stores.State, n.cfg.Storage.EraseWithin, n.log)
 	})
 	n.scrub = &jobs.Scrub{Every: n.cfg.Storage.ScrubEvery, State: n.stores.State, Dir: n.dir, Logger: n.log}
 	n.background("scrub", n.scrub.Run)

@@ -25,6 +25,7 @@ type Options struct {
 	CacheBytes      int64  // size of the state's block cache; 0 selects the default
 	CacheBytesMax   int64  // see [store.StateOptions]
 	FullDepthPurges bool   // see [store.StateOptions]
+	CopyRows        bool   // see [store.StateOptions]
 	IOUring         bool   // see [seglog.Options]
 	Files           fdbudget.Shares
 	CPU             *cpubudget.Budget
@@ -95,7 +96,7 @@ func openAt(on store.Disk, path func(name string) string, o Options) (s Stores, 
 		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Reserve: o.Reserve, FS: on.Pebble,
 		CacheBytes: cmp.Or(on.Sizes.Cache, o.CacheBytes), BufferBytes: cmp.Or(on.Sizes.Buffer, memlimit.Scale[int64](store.DefaultBufferBytes)),
 		LevelBytes: on.Sizes.Level, TableBytes: on.Sizes.Table, TablesMax: o.Files.Tables, Number: rows.EntryNumber,
-		CacheBytesMax: o.CacheBytesMax, OpaqueKeys: rows.OpaqueKeys, FullDepthPurges: o.FullDepthPurges, CPU: o.CPU,
+		CacheBytesMax: o.CacheBytesMax, OpaqueKeys: rows.OpaqueKeys, FullDepthPurges: o.FullDepthPurges, CopyRows: o.CopyRows, CPU: o.CPU,
 	})
 	if err != nil {
 		return s, errors.Join(fmt.Errorf("open the state store: %w", err), s.Logs.Close())

@@ -67,6 +67,16 @@ func (p *Purge) Run(ctx context.Context) {
 	}
 }
 
+// DiscardSnapshots removes the table files of snapshots that have stopped arriving, until ctx is canceled. A sender ends a snapshot when it
+// purges, so the files may contain text that was deleted three quarters of the period `within` before that.
+func DiscardSnapshots(ctx context.Context, state *store.State, within time.Duration, log *slog.Logger) {
+	for wait := time.Duration(0); mono.Sleep(ctx, wait); wait = min(within/purgeLooks, purgeLookMax) {
+		if err := state.DiscardIncoming(within / 8); err != nil && ctx.Err() == nil {
+			log.Warn("failed to remove the files of an interrupted snapshot, which may contain deleted messages; will retry", "err", err)
+		}
+	}
+}
+
 // round purges the deleted messages that are due. The Raft logs are purged even if no local replica has pending
 // deletions, because the logs may contain entries of replicas that were removed or rebuilt.
 func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) {

@@ -43,10 +43,11 @@ type group struct {
 	failover        atomic.Pointer[failover]        // of the last leader whose process ended
 	ahead           atomic.Int64                    // when a candidate's log was last found behind this one's, as mono.Now
 	failedTransfers failedTransfers
-	heard           atomic.Uint64 // shared, as the leader said last
-	idleAt          atomic.Uint64 // what was applied when Raft last had nothing new to compact
-	promised        atomic.Bool   // it is on record that this replica votes
-	mark            uint64        // of the log; set before Raft runs
+	arriving        atomic.Pointer[arrival] // the latest snapshot that is being received
+	heard           atomic.Uint64           // shared, as the leader said last
+	idleAt          atomic.Uint64           // what was applied when Raft last had nothing new to compact
+	promised        atomic.Bool             // it is on record that this replica votes
+	mark            uint64                  // of the log; set before Raft runs
 
 	due     atomic.Uint64 // see [GroupStatus]
 	dueNext uint64        // owned by upkeep
@@ -98,7 +99,7 @@ func openGroup(h *Host, id shard.GroupID) (*group, error) {
 	g.machine.logged, g.machine.rest = log.LastIndex, g.restWhileNew()
 	g.machine.committed = g.logs.history.commit
 	g.logs.applied, g.logs.diverged = state.Applied, g.diverge
-	g.snaps = &snapshotStore{state: state, installing: g.installing}
+	g.snaps = &snapshotStore{machine: g.machine, log: g.log, installing: g.installing}
 	if err := errors.Join(g.machine.readLevel(), g.logs.readTerm()); err != nil {
 		return nil, err
 	}
@@ -302,7 +303,6 @@ func (g *group) halt() {
 		case <-g.logs.left: // the process ends
 		}
 	}
-	g.snaps.drop()
 	g.raft.Store(nil)
 	if r != nil {
 		close(*g.gone.Load()) // what Raft has not answered until here it never will

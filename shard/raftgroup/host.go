@@ -36,6 +36,8 @@ type Host struct {
 	hub   *transport.Hub
 	fatal onceFatal
 
+	receiving chan struct{} // semaphore for snapshots that arrive
+
 	ctx    context.Context //nolint:containedctx // the life of the host
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
@@ -91,6 +93,8 @@ func Open(cfg Config, deps Deps) (*Host, error) {
 		cfg: cfg, deps: deps, id: raft.ServerID(deps.NodeID), log: deps.Logger,
 		fatal:    onceFatal{fn: deps.Fatal},
 		watchers: make(map[int]func(Change)),
+
+		receiving: make(chan struct{}, receivesAtOnce()),
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	var err error

@@ -4,47 +4,47 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// install decides what becomes of a snapshot before Raft sees it. Raft v1.7.3
-// does not handle one that ends before the local log does: a conflicting rest
-// stays, or the log is emptied behind its back (hashicorp/raft issue 697).
-func (g *group) install(ctx context.Context, m *raft.InstallSnapshotRequest, data io.Reader,
-	pass func(io.Reader) (*raft.InstallSnapshotResponse, error),
-) (*raft.InstallSnapshotResponse, error) {
-	r := g.raft.Load()
+// install receives a snapshot, and decides what becomes of it before Raft sees it. Raft v1.7.3 does not handle one that ends before the
+// local log does: a conflicting rest stays, or the log is emptied behind its back (hashicorp/raft issue 697).
+func (g *group) install(ctx context.Context, o transport.Offer) (*raft.InstallSnapshotResponse, error) {
+	m, r := o.Request, g.raft.Load()
 	if r == nil {
 		return nil, errStopping
 	}
-	if m.Term < r.CurrentTerm() || r.LastIndex() < m.LastLogIndex {
-		return g.through(ctx, data, pass)
+	if term := r.CurrentTerm(); m.Term < term {
+		return &raft.InstallSnapshotResponse{Term: term}, nil
 	}
-	have, err := g.holds(m.LastLogIndex, m.LastLogTerm)
+	success, behind := &raft.InstallSnapshotResponse{Term: m.Term, Success: true}, r.LastIndex() < m.LastLogIndex
+	if !behind {
+		// Figure 13, step 6, of the Raft paper: if the log has the snapshot's last entry, it has all before it, and what follows stays.
+		if have, err := g.holds(m.LastLogIndex, m.LastLogTerm); err != nil || have {
+			return success, err
+		}
+	}
+	in, err := g.receive(ctx, o)
 	if err != nil {
 		return nil, err
 	}
-	if !have {
-		return g.replace(m, data)
+	if behind {
+		return g.through(ctx, in, o.Pass)
 	}
-	// Figure 13, step 6, of the Raft paper: the log has the snapshot's last entry,
-	// so it has all before it, and what follows stays.
-	if _, err := io.Copy(io.Discard, data); err != nil {
-		return nil, err
-	}
-	return &raft.InstallSnapshotResponse{Term: m.Term, Success: true}, nil
+	// The log goes on beyond the snapshot with other entries. The connection that asked goes with the old Raft, so the leader asks again
+	// and finds the entry.
+	defer in.Abort()
+	return success, g.rebuild(m, in)
 }
 
 // through passes a snapshot on to Raft, and not while the log is cut: Raft ends a
 // cut with the index at which it began. It would take that for the last one that it
 // has, although the state is that of the snapshot, and vote for who has less.
-func (g *group) through(ctx context.Context, data io.Reader,
-	pass func(io.Reader) (*raft.InstallSnapshotResponse, error),
-) (*raft.InstallSnapshotResponse, error) {
+func (g *group) through(ctx context.Context, in *store.Install, pass func() (*raft.InstallSnapshotResponse, error)) (*raft.InstallSnapshotResponse, error) {
 	select {
 	case g.compacting <- struct{}{}:
 	default:
@@ -52,11 +52,14 @@ func (g *group) through(ctx context.Context, data io.Reader,
 		select {
 		case g.compacting <- struct{}{}:
 		case <-ctx.Done():
+			in.Abort()
 			return nil, errStopping
 		}
 	}
 	defer func() { <-g.compacting }()
-	return pass(data)
+	g.snaps.received.Store(in)
+	defer g.snaps.drop()
+	return pass()
 }
 
 // holds reports whether the replica durably has the entry of an index and term,
@@ -79,31 +82,8 @@ func (g *group) holds(index, term uint64) (bool, error) {
 	return true, g.logs.log.WaitDurable(index)
 }
 
-// replace installs a snapshot onto a log that goes on beyond it with other
-// entries. Raft is stopped, the snapshot becomes the state, and only then the
-// log goes: it may hold the only other copy of what the snapshot contains.
-func (g *group) replace(m *raft.InstallSnapshotRequest, data io.Reader) (*raft.InstallSnapshotResponse, error) {
-	in, err := g.machine.state.NewInstall()
-	if err != nil {
-		return nil, err
-	}
-	defer in.Abort()
-	if _, err := io.Copy(in, data); err != nil {
-		return nil, err
-	}
-	if h, ok := in.Header(); !ok || h.Index != m.LastLogIndex || h.Term != m.LastLogTerm {
-		return nil, fmt.Errorf("the snapshot stream does not match the announced index %d and term %d: %w", m.LastLogIndex, m.LastLogTerm, store.ErrCorrupt)
-	}
-	if err := g.rebuild(m, in); err != nil {
-		return nil, err
-	}
-	// The connection that asked went with the old Raft. The leader asks again and
-	// finds the entry.
-	return &raft.InstallSnapshotResponse{Term: m.Term, Success: true}, nil
-}
-
-// rebuild runs the replica anew on an installed state and an empty log. What
-// fails in between leaves a replica that must not go on.
+// rebuild restarts the replica on an installed state and an empty log. The log goes last, because it may hold the only other copy of what
+// the snapshot contains. What fails in between leaves a replica that must not go on.
 //
 // While the stream came, another leader may have replaced the rest of the log and
 // gone on, and what it was told to be here counts. So whether the log contradicts

@@ -2,7 +2,6 @@ package raftgroup
 
 import (
 	"bytes"
-	"io"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -18,10 +17,10 @@ func TestSnapshotOfKnownEntriesIsDiscarded(t *testing.T) {
 	c.put(1, "after the snapshot")
 	g := c.nodes[0].host.group(1)
 	r, last := g.raft.Load(), g.logs.log.LastIndex()
-	response, err := g.install(t.Context(), request, bytes.NewReader(stream), func(io.Reader) (*raft.InstallSnapshotResponse, error) {
+	response, err := g.install(t.Context(), offer(request, bytes.NewReader(stream), func() (*raft.InstallSnapshotResponse, error) {
 		t.Error("the snapshot reached the library")
 		return nil, errStopping
-	})
+	}))
 	if err != nil || !response.Success {
 		t.Fatalf("install = %+v, %v", response, err)
 	}

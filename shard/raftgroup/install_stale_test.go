@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -74,6 +75,10 @@ func (m *member) taken(g shard.GroupID) (*raft.InstallSnapshotRequest, []byte) {
 		Term: s.Term, LastLogIndex: h.Index, LastLogTerm: h.Term, SnapshotVersion: raft.SnapshotVersionMax,
 		Size: int64(len(stream)), Configuration: h.Configuration, ConfigurationIndex: h.ConfigurationIndex,
 	}, stream
+}
+
+func offer(m *raft.InstallSnapshotRequest, rows io.Reader, pass func() (*raft.InstallSnapshotResponse, error)) transport.Offer {
+	return transport.Offer{Request: m, Open: func([]byte) (io.Reader, error) { return rows, nil }, Pass: pass}
 }
 
 // lone grows the log of a node that does not run by entries of its last term,
@@ -153,9 +158,9 @@ func testStaleInstall(t *testing.T, applied bool) {
 	p := pause(stream)
 	done := make(chan error, 1)
 	go func() {
-		_, err := gr.install(t.Context(), m, p, func(io.Reader) (*raft.InstallSnapshotResponse, error) {
+		_, err := gr.install(t.Context(), offer(m, p, func() (*raft.InstallSnapshotResponse, error) {
 			return nil, errors.New("passed on to Raft")
-		})
+		}))
 		done <- err
 	}()
 	<-p.began

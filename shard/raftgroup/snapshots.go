@@ -1,38 +1,42 @@
 package raftgroup
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
-	"sync"
+	"log/slog"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// stateID is the id of the one snapshot that always exists: the state itself.
-const stateID = "state"
+// The IDs of snapshots. The first always exists: it is the state itself.
+const (
+	stateID    = "state"
+	receivedID = "received"
+)
 
 // snapshotStore is Raft's snapshot store without stored snapshots: what it lists
 // is derived from the state, so that there is nothing that could disagree with
 // it, and what it opens is a stream of the state as it is now.
 type snapshotStore struct {
-	state *store.GroupState
+	machine *machine
+	log     *slog.Logger
 	// installing is told that Raft's configuration will come from a snapshot.
 	installing func(raft.Configuration) error
 
-	mu       sync.Mutex
-	received *snapshotSink // complete and not opened yet
-	count    uint64
+	received atomic.Pointer[store.Install] // complete, and not taken by Raft yet
 }
 
 var _ raft.SnapshotStore = (*snapshotStore)(nil)
 
 // List implements raft.SnapshotStore.
 func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
-	index, term := s.state.Applied()
-	data, at := s.state.Configuration()
+	index, term := s.machine.state.Applied()
+	data, at := s.machine.state.Configuration()
 	if index == 0 || at == 0 {
 		return nil, nil
 	}
@@ -48,21 +52,18 @@ func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 
 // Open implements raft.SnapshotStore.
 func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	if id != stateID {
-		s.mu.Lock()
-		sink := s.received
-		s.received = nil
-		s.mu.Unlock()
-		if sink == nil || sink.ID() != id {
+	if id == receivedID {
+		in := s.received.Swap(nil)
+		if in == nil {
 			return nil, nil, fmt.Errorf("snapshot %q not found", id)
 		}
-		return &sink.meta, &received{install: sink.install}, nil
+		h, _ := in.Header()
+		return &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, ID: id, Index: h.Index, Term: h.Term}, &received{install: in}, nil
 	}
-	snap, err := s.state.Snapshot()
+	h, snap, err := s.take()
 	if err != nil {
 		return nil, nil, err
 	}
-	h := snap.Header()
 	c, err := decodeConfiguration(h.Configuration)
 	if err != nil || h.Index == 0 {
 		return nil, nil, errors.Join(fmt.Errorf("open the Raft snapshot at index %d: %w", h.Index, store.ErrNotFound), err, snap.Close())
@@ -73,6 +74,37 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	}, snap, nil
 }
 
+// take returns a snapshot of the table files if possible, and otherwise of the rows.
+func (s *snapshotStore) take() (store.Header, io.ReadCloser, error) {
+	tables, err := s.machine.tables()
+	if err == nil {
+		return tables.Header(), tableSender{tables}, nil
+	}
+	if !errors.Is(err, store.ErrRowsOnly) {
+		return store.Header{}, nil, err
+	}
+	s.log.Info("sending a snapshot as rows, which is slower than sending table files and cannot resume", "reason", err.Error())
+	rows, err := s.machine.state.Snapshot()
+	if err != nil {
+		return store.Header{}, nil, err
+	}
+	return rows.Header(), rows, nil
+}
+
+// tableSender implements [transport.TableSender]. Raft only passes it on.
+type tableSender struct{ *store.TableSnapshot }
+
+func (tableSender) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
+
+// SendTables implements [transport.TableSender].
+func (t tableSender) SendTables(ctx context.Context, inventory []byte, to io.Writer) error {
+	have, err := store.DecodeInventory(inventory)
+	if err != nil {
+		return err
+	}
+	return t.Send(ctx, to, store.SendOptions{Have: have})
+}
+
 // Create implements raft.SnapshotStore, for a local snapshot as for a received
 // one: which it is shows when bytes come.
 func (s *snapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, _ raft.Transport) (raft.SnapshotSink, error) {
@@ -81,23 +113,17 @@ func (s *snapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raf
 	}}, nil
 }
 
-// drop gives up what came in and was not opened: Raft has ended.
+// drop gives up a received snapshot that Raft has not taken.
 func (s *snapshotStore) drop() {
-	s.mu.Lock()
-	sink := s.received
-	s.received = nil
-	s.mu.Unlock()
-	if sink != nil {
-		sink.install.Abort()
+	if in := s.received.Swap(nil); in != nil {
+		in.Abort()
 	}
 }
 
-// snapshotSink takes a snapshot: nothing of a local one, and the stream of a
-// received one into tables beside the state.
+// snapshotSink stores nothing: a local snapshot is the state itself, and a received one is already beside it.
 type snapshotSink struct {
-	store   *snapshotStore
-	meta    raft.SnapshotMeta
-	install *store.Install
+	store *snapshotStore
+	meta  raft.SnapshotMeta
 }
 
 // ID implements raft.SnapshotSink.
@@ -105,53 +131,20 @@ func (k *snapshotSink) ID() string { return k.meta.ID }
 
 // Write implements io.Writer.
 func (k *snapshotSink) Write(p []byte) (int, error) {
-	if k.install == nil {
-		in, err := k.store.state.NewInstall()
-		if err != nil {
-			return 0, err
-		}
-		k.install = in
-		k.store.mu.Lock()
-		k.store.count++
-		k.meta.ID = fmt.Sprintf("received-%d", k.store.count)
-		k.store.mu.Unlock()
-	}
-	n, err := k.install.Write(p)
-	k.meta.Size += int64(n)
-	return n, err
+	k.meta.ID = receivedID
+	return len(p), nil
 }
 
 // Close implements io.Closer. Raft closes a local snapshot twice.
 func (k *snapshotSink) Close() error {
-	if k.install == nil {
+	if k.meta.ID != receivedID {
 		return nil
 	}
-	h, ok := k.install.Header()
-	if !ok || h.Index != k.meta.Index || h.Term != k.meta.Term {
-		k.install.Abort()
-		return fmt.Errorf("the snapshot stream has index %d and term %d, but the sender announced index %d and term %d: %w",
-			h.Index, h.Term, k.meta.Index, k.meta.Term, store.ErrCorrupt)
-	}
-	if err := k.store.installing(k.meta.Configuration); err != nil {
-		k.install.Abort()
-		return err
-	}
-	k.store.mu.Lock()
-	if old := k.store.received; old != nil && old != k {
-		old.install.Abort()
-	}
-	k.store.received = k
-	k.store.mu.Unlock()
-	return nil
+	return k.store.installing(k.meta.Configuration)
 }
 
 // Cancel implements raft.SnapshotSink.
-func (k *snapshotSink) Cancel() error {
-	if k.install != nil {
-		k.install.Abort()
-	}
-	return nil
-}
+func (*snapshotSink) Cancel() error { return nil }
 
 // received is a complete snapshot on its way into the state: Restore commits
 // what was written already, there are no bytes to read.

@@ -28,6 +28,7 @@ type GroupStatus struct {
 	Ready          bool   // leads and takes proposals and reads
 	PeersCommitted bool   // Peers is the committed configuration, as far as a ready leader knows
 	Peers          []Server
+	Copy           Copy
 }
 
 // Status samples the local replica of g; ok is false when there is none.
@@ -42,7 +43,7 @@ func (h *Host) Status(g shard.GroupID) (s GroupStatus, ok bool) {
 		Applied: gr.machine.applied.Load(), Level: gr.machine.level.Load(), Due: gr.due.Load(),
 	}
 	s.LogBytes, _ = gr.logs.size.held()
-	s.Queued = gr.proposer.depth()
+	s.Queued, s.Copy = gr.proposer.depth(), gr.arriving.Load().progress()
 	r := gr.raft.Load()
 	if r == nil {
 		return s, true

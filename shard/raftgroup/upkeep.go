@@ -52,6 +52,9 @@ func (h *Host) upkeep() {
 		if n%compactEvery == compactEvery-1 && compacting.CompareAndSwap(false, true) {
 			h.wg.Go(func() { // not here: it waits for disks, which this goroutine watches
 				defer compacting.Store(false)
+				if err := h.deps.State.MakeRoom(); err != nil {
+					h.log.Info("failed to free the disk space of snapshots; will retry", "err", err)
+				}
 				for g := range h.running {
 					if h.ctx.Err() == nil {
 						g.maybeCompact()

@@ -41,6 +41,9 @@ func (g *GroupState) NewInstall() (*Install, error) {
 	return in, nil
 }
 
+// Complete reports whether the whole stream has been written.
+func (in *Install) Complete() bool { return in.stream.whole() }
+
 // Progress returns how much of [Header.Size] is done, and how much of that this Install has received. Any goroutine may call it.
 func (in *Install) Progress() (done, received uint64) { return in.done.Load(), in.received.Load() }
 

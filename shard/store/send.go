@@ -9,7 +9,10 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/mono"
 )
+
+const aliveEvery = 2 * time.Second
 
 // SendOptions configure [TableSnapshot.Send]. The zero value is usable.
 type SendOptions struct {
@@ -24,10 +27,13 @@ type sending struct {
 	file *scrubFile
 	task *cpubudget.Task
 	done uint64 // bytes of the tables that have been sent or left out
+
+	inTable bool  // only data frames may be sent
+	aliveAt int64 // when the last sign of life was sent, from mono.Now
 }
 
 func (t *TableSnapshot) newSending(ctx context.Context, within time.Duration) *sending {
-	s := &sending{TableSnapshot: t, task: t.g.s.copyTask()}
+	s := &sending{TableSnapshot: t, task: t.g.s.copyTask(), aliveAt: mono.Now()}
 	if within > 0 {
 		s.task = t.g.s.backupTask(within, func() float64 { return float64(s.done) / float64(t.listing.Size) })
 	}
@@ -35,9 +41,21 @@ func (t *TableSnapshot) newSending(ctx context.Context, within time.Duration) *s
 		if t.revoked.Load() {
 			return errRevoked
 		}
-		return context.Cause(ctx)
+		if err := context.Cause(ctx); err != nil {
+			return err
+		}
+		return s.showAlive()
 	})
 	return s
+}
+
+// showAlive sends an empty frame every few seconds while tables are verified, which can take longer than a receiver waits.
+func (s *sending) showAlive() error {
+	if s.to == nil || s.inTable || mono.Since(s.aliveAt) < aliveEvery {
+		return nil
+	}
+	s.aliveAt = mono.Now()
+	return s.send(frameRows, s.payload())
 }
 
 // Send writes the snapshot's stream. It verifies each table before it sends any of it, and reports corruption to [State.Damaged].
@@ -100,11 +118,10 @@ func (s *sending) sendKept(ctx context.Context, have Inventory) error {
 		if err := s.name(ctx, p); err != nil {
 			return err
 		}
-		frame := s.payload()
-		if have[p.Sum].Size == p.Size {
-			frame = append(frame, p.Sum[:]...)
+		if have[p.Sum].Size != p.Size {
+			continue
 		}
-		if err := s.send(frameKeep, frame); err != nil {
+		if err := s.send(frameKeep, append(s.payload(), p.Sum[:]...)); err != nil {
 			return err
 		}
 	}
@@ -126,6 +143,8 @@ func (s *sending) sendTable(ctx context.Context, p *pinned, have Inventory) erro
 	if err := s.verify(ctx, p); err != nil {
 		return err
 	}
+	s.inTable = true
+	defer func() { s.inTable = false }()
 	return s.read(p, offset, func(content io.Reader) error { return s.table(p.Table, offset, content) })
 }
 

@@ -15,8 +15,8 @@ import (
 // receiver's [Inventory] lists. The size in its header is that of all tables, and these frames follow:
 //
 //	own    rows u64 | bytes u64 | the row of pending purges
-//	rows   as in a stream of rows; optional, and only for readers that cannot open tables
-//	keep   the sums of the inventory that this snapshot uses; also sent empty, as a sign of life
+//	rows   as in a stream of rows; only for readers that cannot open tables, or empty between two tables as a sign of life
+//	keep   sums of the inventory that this snapshot uses
 //	table  sum 32 | size u64 | offset u64 | layer u32 | uniform u8
 //	data   the next bytes of that table, starting at its offset
 //	end    as in a stream of rows, but no zeros follow

@@ -3,7 +3,6 @@ package transport
 import (
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"strings"
 	"sync"
@@ -53,10 +52,8 @@ type Options struct {
 	// out as Raft made them.
 	Leading func(term uint64) uint64
 	Entry   func(index uint64, into *raft.Log) error
-	// Install takes a snapshot. pass hands the rest of the stream to Raft.
-	// Called from a goroutine of its own, one at a time on a node.
-	Install func(ctx context.Context, req *raft.InstallSnapshotRequest, data io.Reader,
-		pass func(data io.Reader) (*raft.InstallSnapshotResponse, error)) (*raft.InstallSnapshotResponse, error)
+	// Install takes a snapshot. It is called from a goroutine of its own, and ctx ends when the sender has gone.
+	Install func(ctx context.Context, o Offer) (*raft.InstallSnapshotResponse, error)
 	// Prelude returns the memo that precedes each snapshot, and each AppendEntries outside a pipeline. Hear receives the memos of other
 	// replicas, and must not retain them. Both may be nil.
 	Prelude func() []byte

@@ -28,6 +28,7 @@ const (
 const (
 	purposeMessages = 'm'
 	purposeSnapshot = 's'
+	purposeTables   = 't' // a snapshot of table files; since feature level 8
 
 	// Only a process with a [Gate] knows these.
 	purposeProbe     = 'p' // is an admitted process running here?
@@ -48,7 +49,9 @@ type hello struct {
 	to      shard.NodeID
 }
 
-func (h hello) forRaft() bool { return h.purpose == purposeMessages || h.purpose == purposeSnapshot }
+func (h hello) forRaft() bool {
+	return h.purpose == purposeMessages || h.purpose == purposeSnapshot || h.purpose == purposeTables
+}
 
 func (h hello) forGate() bool {
 	return h.purpose == purposeProbe || h.purpose == purposeCheck || h.purpose == purposeIntroduce

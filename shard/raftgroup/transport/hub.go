@@ -61,7 +61,6 @@ type Hub struct {
 	ctx    context.Context //nolint:containedctx // the life of the hub: dials end with it
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
-	places chan struct{} // installs at a time on this node
 	tick   *ticker
 
 	mu      sync.RWMutex // guards what follows
@@ -89,7 +88,6 @@ func NewHub(cfg Config) (*Hub, error) {
 		cfg:     cfg,
 		log:     cfg.Logger,
 		dialer:  dialer{cluster: cfg.Cluster, self: cfg.NodeID, boot: rand.Uint64() | 1, verify: cfg.VerifyPeer},
-		places:  make(chan struct{}, 1),
 		tick:    newTicker(cfg.BeatEvery),
 		groups:  make(map[shard.GroupID]*Group),
 		peers:   make(map[shard.NodeID]*peer),

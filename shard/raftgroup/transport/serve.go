@@ -33,8 +33,8 @@ func (h *Hub) serve(conn net.Conn) {
 		return // the gate logs a rejection, and the dialing side everything else
 	}
 	defer release()
-	if m.purpose == purposeSnapshot {
-		h.serveSnapshot(conn, r, m.from)
+	if m.purpose != purposeMessages {
+		h.serveSnapshot(conn, r, m.from, m.purpose == purposeTables)
 		return
 	}
 	if p, err := h.peer(m.from); err == nil {

@@ -2,18 +2,23 @@ package transport
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -23,14 +28,30 @@ const (
 	snapshotChunk    = 256 << 10
 	snapshotHeadMax  = 64 << 10
 	snapshotBytesMax = 1 << 44
+	inventoryMax     = 16 << 20
 )
 
 // What a receiver says while the sender waits.
 const (
 	signBusy   = 'w'
-	signGo     = 'g'
+	signGo     = 'g' // for tables, followed by length u32 ‖ the receiver's inventory
 	signResult = 'r'
 )
+
+// TableSender is a snapshot that consists of table files. It leaves out those that the receiver's inventory lists.
+type TableSender interface {
+	SendTables(ctx context.Context, inventory []byte, to io.Writer) error
+}
+
+// Offer is a snapshot that a peer is ready to send.
+type Offer struct {
+	Request *raft.InstallSnapshotRequest
+	Tables  bool
+	// Open asks for the stream, at most once. The inventory is for a [TableSender]. A stream of tables does not end with io.EOF.
+	Open func(inventory []byte) (io.Reader, error)
+	// Pass makes Raft install a snapshot that has been received. Raft reads a single byte in its place.
+	Pass func() (*raft.InstallSnapshotResponse, error)
+}
 
 // snapshotHead opens a stream: length u32 ‖ group u32 ‖ version u32 ‖ term u64 ‖
 // index u64 ‖ index term u64 ‖ size u64 ‖ configuration index u64 ‖ configuration.
@@ -46,17 +67,24 @@ func encodeSnapshotHead(g shard.GroupID, m *raft.InstallSnapshotRequest) []byte 
 	return b
 }
 
-func readSnapshotHead(r io.Reader, from shard.NodeID) (shard.GroupID, *raft.InstallSnapshotRequest, error) {
+// readSized reads length u32 ‖ bytes.
+func readSized(r io.Reader, most uint32) ([]byte, error) {
 	var n [4]byte
 	if _, err := io.ReadFull(r, n[:]); err != nil {
-		return 0, nil, err
+		return nil, err
 	}
 	size := binary.BigEndian.Uint32(n[:])
-	if size > snapshotHeadMax {
-		return 0, nil, fmt.Errorf("invalid snapshot header size of %d bytes: %w", size, errFrame)
+	if size > most {
+		return nil, fmt.Errorf("a snapshot header or inventory of %d bytes exceeds the limit of %d: %w", size, most, errFrame)
 	}
 	b := make([]byte, size)
-	if _, err := io.ReadFull(r, b); err != nil {
+	_, err := io.ReadFull(r, b)
+	return b, err
+}
+
+func readSnapshotHead(r io.Reader, from shard.NodeID) (shard.GroupID, *raft.InstallSnapshotRequest, error) {
+	b, err := readSized(r, snapshotHeadMax)
+	if err != nil {
 		return 0, nil, err
 	}
 	return decodeSnapshotHead(b, from)
@@ -108,7 +136,11 @@ func (g *Group) InstallSnapshot(
 	defer conn.Close() // the stream is over either way
 	stop := context.AfterFunc(g.ctx, func() { _ = conn.Close() })
 	defer stop()
-	_, release, err := g.hub.handshake(g.ctx, conn, to, purposeSnapshot)
+	purpose := byte(purposeSnapshot)
+	if _, ok := data.(TableSender); ok {
+		purpose = purposeTables
+	}
+	_, release, err := g.hub.handshake(g.ctx, conn, to, purpose)
 	if err != nil {
 		return err
 	}
@@ -116,14 +148,17 @@ func (g *Group) InstallSnapshot(
 	if _, err := conn.Write(encodeSnapshotHead(g.id, m)); err != nil {
 		return err
 	}
-	if err := awaitSign(conn, signGo); err != nil {
+	sign, err := awaitSign(conn)
+	if err != nil {
 		return fmt.Errorf("the peer rejected the snapshot: %w", err)
 	}
-	if err := g.stream(conn, data, m.Size); err != nil {
-		return err
-	}
-	if err := awaitSign(conn, signResult); err != nil {
-		return fmt.Errorf("the peer did not install the snapshot: %w", err)
+	if sign == signGo {
+		if err := g.stream(conn, data, m.Size); err != nil {
+			return err
+		}
+		if sign, err = awaitSign(conn); err != nil || sign != signResult {
+			return fmt.Errorf("the peer did not install the snapshot: %w", cmp.Or(err, errFrame))
+		}
 	}
 	var b [9]byte
 	if _, err := io.ReadFull(conn, b[:]); err != nil {
@@ -138,53 +173,60 @@ func (g *Group) InstallSnapshot(
 	return nil
 }
 
-// awaitSign waits while the receiver says that it is busy.
-func awaitSign(conn net.Conn, want byte) error {
+// awaitSign waits while the receiver says that it is busy, and returns its next sign.
+func awaitSign(conn net.Conn) (byte, error) {
 	var b [1]byte
 	for {
-		if err := conn.SetReadDeadline(time.Now().Add(snapshotIdle)); err != nil {
-			return err
-		}
-		if _, err := io.ReadFull(conn, b[:]); err != nil {
-			return err
+		if _, err := io.ReadFull(&impatient{conn, conn}, b[:]); err != nil {
+			return 0, err
 		}
 		switch b[0] {
-		case want:
-			return nil
+		case signGo, signResult:
+			return b[0], nil
 		case signBusy:
 		default:
-			return errFrame
+			return 0, errFrame
 		}
 	}
 }
 
-// stream sends exactly size bytes at the bounded rate.
+// stream sends the tables that the receiver lacks, or else exactly size bytes of rows.
 func (g *Group) stream(conn net.Conn, data io.Reader, size int64) error {
-	buf := make([]byte, snapshotChunk)
-	rate := ratelimit.NewBytes(g.hub.cfg.InstallBytesPerSec)
-	for sent := int64(0); sent < size; {
-		n, err := data.Read(buf[:min(int64(len(buf)), size-sent)])
-		if n > 0 {
-			if err := conn.SetWriteDeadline(time.Now().Add(snapshotIdle)); err != nil {
-				return err
-			}
-			if _, err := conn.Write(buf[:n]); err != nil {
-				return err
-			}
-			sent += int64(n)
+	to := &throttled{g, conn, ratelimit.NewBytes(g.hub.cfg.InstallBytesPerSec)}
+	if tables, ok := data.(TableSender); ok {
+		inventory, err := readSized(&impatient{conn, conn}, inventoryMax)
+		if err != nil {
+			return err
 		}
-		if err != nil && sent < size {
-			return fmt.Errorf("the snapshot stream ended after %d of %d bytes: %w", sent, size, err)
-		}
-		if rate.Wait(g.ctx, n) != nil {
-			return errGroupClosed
-		}
+		return tables.SendTables(g.ctx, inventory, to)
+	}
+	sent, err := io.CopyBuffer(to, io.LimitReader(data, size), make([]byte, snapshotChunk))
+	if sent < size {
+		return fmt.Errorf("the snapshot stream ended after %d of %d bytes: %w", sent, size, cmp.Or(err, io.ErrUnexpectedEOF))
 	}
 	return nil
 }
 
+// throttled writes a snapshot at the bounded rate, and ends a stream that stands still.
+type throttled struct {
+	g    *Group
+	conn net.Conn
+	rate *ratelimit.Bytes
+}
+
+// Write implements [io.Writer].
+func (t *throttled) Write(p []byte) (int, error) {
+	if t.rate.Wait(t.g.ctx, len(p)) != nil {
+		return 0, errGroupClosed
+	}
+	if err := t.conn.SetWriteDeadline(time.Now().Add(snapshotIdle)); err != nil {
+		return 0, err
+	}
+	return t.conn.Write(p)
+}
+
 // serveSnapshot receives one snapshot.
-func (h *Hub) serveSnapshot(conn net.Conn, r *bufio.Reader, from shard.NodeID) {
+func (h *Hub) serveSnapshot(conn net.Conn, r *bufio.Reader, from shard.NodeID, tables bool) {
 	if err := conn.SetReadDeadline(time.Now().Add(snapshotIdle)); err != nil {
 		return
 	}
@@ -197,60 +239,67 @@ func (h *Hub) serveSnapshot(conn net.Conn, r *bufio.Reader, from shard.NodeID) {
 	if g == nil {
 		return
 	}
-	quit := make(chan struct{})
-	ticks := make(chan struct{})
-	go func() { // tells the sender to wait, while anything takes its time
-		defer close(ticks)
-		tellBusy(conn, quit)
-	}()
-	defer func() { <-ticks }()
-	resp, err := g.receive(conn, r, m, quit)
+	ctx, cancel := context.WithCancel(g.ctx)
+	defer cancel()
+	stop := context.AfterFunc(g.ctx, func() { _ = conn.Close() })
+	defer stop()
+	out := &signs{conn: conn}
+	var ticking sync.WaitGroup
+	ticking.Go(func() { // tells the sender to wait, while anything takes its time
+		for mono.Sleep(ctx, snapshotTick) && out.send([]byte{signBusy}) == nil {
+		}
+		cancel() // a sender that has gone must not keep its place in the queue
+	})
+	resp, err := g.receive(ctx, out, &impatient{conn, r}, m, tables)
+	cancel()
+	ticking.Wait()
 	if err != nil {
 		h.log.Warn("failed to install a snapshot from a peer", "group", uint32(id), "peer", string(from), "index", m.LastLogIndex, "err", err)
 		return
 	}
-	<-ticks
-	out := binary.BigEndian.AppendUint64([]byte{signResult}, resp.Term)
-	out = append(out, flag(resp.Success, 1))
-	_ = conn.SetWriteDeadline(time.Now().Add(snapshotIdle)) // a dead connection fails in the write
-	_, _ = conn.Write(out)                                  // the sender sends again when it has not heard
+	result := binary.BigEndian.AppendUint64([]byte{signResult}, resp.Term)
+	_ = out.send(append(result, flag(resp.Success, 1))) // the sender sends again when it has not heard
 }
 
-func tellBusy(conn net.Conn, quit <-chan struct{}) {
-	t := time.NewTicker(snapshotTick)
-	defer t.Stop()
-	for {
-		select {
-		case <-quit:
-			return
-		case <-t.C:
-			_ = conn.SetWriteDeadline(time.Now().Add(snapshotIdle)) // as below
-			if _, err := conn.Write([]byte{signBusy}); err != nil {
-				<-quit
-				return
-			}
+// signs is the receiver's side of the connection, which two goroutines write to.
+type signs struct {
+	mu   wake.Mutex
+	conn net.Conn
+}
+
+func (s *signs) send(b []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.conn.SetWriteDeadline(time.Now().Add(snapshotIdle)); err != nil {
+		return err
+	}
+	_, err := s.conn.Write(b)
+	return err
+}
+
+// receive offers the snapshot to the replica.
+func (g *Group) receive(ctx context.Context, out *signs, r io.Reader, m *raft.InstallSnapshotRequest, tables bool) (*raft.InstallSnapshotResponse, error) {
+	opened := false
+	open := func(inventory []byte) (io.Reader, error) {
+		opened = true
+		if tables {
+			return r, out.send(append(binary.BigEndian.AppendUint32([]byte{signGo}, uint32(len(inventory))), inventory...))
 		}
+		return io.LimitReader(r, m.Size), out.send([]byte{signGo})
 	}
-}
-
-// receive waits for its turn, takes the stream and closes quit.
-func (g *Group) receive(conn net.Conn, r io.Reader, m *raft.InstallSnapshotRequest, quit chan struct{}) (*raft.InstallSnapshotResponse, error) {
-	defer close(quit)
-	select {
-	case g.hub.places <- struct{}{}:
-		defer func() { <-g.hub.places }()
-	case <-g.ctx.Done():
-		return nil, errGroupClosed
+	resp, err := g.opts.Install(ctx, Offer{Request: m, Tables: tables, Open: open, Pass: func() (*raft.InstallSnapshotResponse, error) {
+		token := *m
+		token.Size = 1
+		return g.install(&token, strings.NewReader("."))
+	}})
+	if err != nil || opened || tables {
+		return resp, err
 	}
-	stop := context.AfterFunc(g.ctx, func() { _ = conn.Close() })
-	defer stop()
-	if _, err := conn.Write([]byte{signGo}); err != nil {
-		return nil, err
+	rows, err := open(nil) // a released sender reads the result only after its stream
+	if err == nil {
+		_, err = io.Copy(io.Discard, rows)
 	}
-	data := io.LimitReader(&impatient{conn: conn, r: r}, m.Size)
-	return g.opts.Install(g.ctx, m, data, func(data io.Reader) (*raft.InstallSnapshotResponse, error) {
-		return g.install(m, data)
-	})
+	return resp, err
 }
 
 // install hands a snapshot to Raft and waits.

@@ -1,0 +1,100 @@
+package raftgroup
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"runtime"
+	"sync/atomic"
+	"time"
+
+	"github.com/chatnode/chatnode/shard/raftgroup/transport"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+const (
+	coresPerReceive = 2
+	receiveBytes    = 256 << 10
+)
+
+// receivesAtOnce returns the number of snapshots that a node receives at the same time.
+func receivesAtOnce() int { return max(runtime.GOMAXPROCS(0)/coresPerReceive, 1) }
+
+// Copy is the progress of a snapshot that a replica is receiving, or is waiting to receive.
+type Copy struct {
+	Bytes, Done uint64  // Done includes what earlier attempts have received
+	BytesPerSec float64 // 0 while the snapshot waits for its turn
+	Tables      bool    // it consists of table files instead of rows
+}
+
+// arrival is the source of a [Copy].
+type arrival struct {
+	bytes   uint64
+	tables  bool
+	began   time.Time                     // set before install
+	install atomic.Pointer[store.Install] // nil while it waits
+}
+
+func (a *arrival) progress() (c Copy) {
+	if a == nil {
+		return c
+	}
+	c.Bytes, c.Tables = a.bytes, a.tables
+	if in := a.install.Load(); in != nil {
+		var received uint64
+		c.Done, received = in.Progress()
+		c.BytesPerSec = float64(received) / max(time.Since(a.began), time.Millisecond).Seconds()
+	}
+	return c
+}
+
+// receive waits for its turn and stores the whole snapshot beside the state. The caller must commit or abort the result.
+func (g *group) receive(ctx context.Context, o transport.Offer) (_ *store.Install, err error) {
+	m, a := o.Request, &arrival{bytes: uint64(o.Request.Size), tables: o.Tables}
+	g.arriving.Store(a)
+	defer g.arriving.CompareAndSwap(a, nil)
+	select {
+	case g.host.receiving <- struct{}{}:
+		defer func() { <-g.host.receiving }()
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+	in, err := g.machine.state.NewInstall()
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			in.Abort()
+		}
+	}()
+	var have store.Inventory
+	if o.Tables {
+		if have, err = in.Inventory(ctx); err != nil {
+			return nil, err
+		}
+	}
+	a.began = time.Now()
+	a.install.Store(in)
+	stream, err := o.Open(have.Append(nil))
+	if err == nil {
+		err = fill(in, stream)
+	}
+	if h, _ := in.Header(); err == nil && (h.Index != m.LastLogIndex || h.Term != m.LastLogTerm || h.Tables != o.Tables) {
+		err = fmt.Errorf("the snapshot stream does not match the announced index %d and term %d: %w", m.LastLogIndex, m.LastLogTerm, store.ErrCorrupt)
+	}
+	return in, err
+}
+
+func fill(in *store.Install, stream io.Reader) error {
+	for buf := make([]byte, receiveBytes); !in.Complete(); {
+		n, failed := stream.Read(buf)
+		if _, err := in.Write(buf[:n]); err != nil {
+			return err
+		}
+		if failed != nil && !in.Complete() {
+			return fmt.Errorf("%w: %w", store.ErrIncomplete, failed)
+		}
+	}
+	return nil
+}
