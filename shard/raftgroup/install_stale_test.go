@@ -221,15 +221,12 @@ func TestSnapshotOvertaken(t *testing.T) {
 			to.lone(t, 1, tt.last)
 			to.start(1)
 			gr := to.host.group(1)
-			sink, err := gr.snaps.Create(m.SnapshotVersion, m.LastLogIndex, m.LastLogTerm, raft.Configuration{}, m.ConfigurationIndex, nil)
+			in, err := gr.receive(t.Context(), offer(m, bytes.NewReader(stream), nil))
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, err = sink.Write(stream)
-			if err = errors.Join(err, sink.Close()); err != nil {
-				t.Fatal(err)
-			}
-			_, rc, err := gr.snaps.Open(sink.ID())
+			gr.snaps.received.Store(in)
+			_, rc, err := gr.snaps.Open(receivedID)
 			if err != nil {
 				t.Fatal(err)
 			}

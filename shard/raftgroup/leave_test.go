@@ -1,6 +1,8 @@
 package raftgroup
 
 import (
+	"bytes"
+	"errors"
 	"path/filepath"
 	"sync/atomic"
 	"testing"
@@ -78,22 +80,9 @@ func TestStopDropsWhatWasReceived(t *testing.T) {
 	c := newCluster(t, 1, testConfig())
 	c.boot(1)
 	c.fill(1, 20, "a")
-	m := c.nodes[0]
-	req, stream := m.taken(1)
-	conf, err := decodeConfiguration(req.Configuration)
-	if err != nil {
-		t.Fatal(err)
-	}
-	sink, err := m.host.group(1).snaps.Create(raft.SnapshotVersionMax, req.LastLogIndex, req.LastLogTerm, conf, req.ConfigurationIndex, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := sink.Write(stream); err != nil {
-		t.Fatal(err)
-	}
-	if err := sink.Close(); err != nil {
-		t.Fatal(err)
-	}
+	req, stream := c.nodes[0].taken(1)
+	m := newCluster(t, 1, testConfig()).nodes[0]
+	m.start(1)
 	tables := func() []string {
 		t.Helper()
 		names, err := filepath.Glob(filepath.Join(m.dir, "state", "install-*"))
@@ -102,11 +91,14 @@ func TestStopDropsWhatWasReceived(t *testing.T) {
 		}
 		return names
 	}
-	if len(tables()) == 0 {
-		t.Fatal("what was received is in no table")
-	}
-	m.host.Stop(1)
-	if left := tables(); len(left) > 0 {
-		t.Errorf("the replica has ended, its tables stay: %v", left)
+	_, err := m.host.group(1).install(t.Context(), offer(req, bytes.NewReader(stream), func() (*raft.InstallSnapshotResponse, error) {
+		if len(tables()) == 0 {
+			t.Error("what was received is in no table")
+		}
+		m.host.Stop(1)
+		return nil, errStopping
+	}))
+	if left := tables(); !errors.Is(err, errStopping) || len(left) > 0 {
+		t.Errorf("the replica has ended with %v, and these tables stay: %v", err, left)
 	}
 }

@@ -205,3 +205,41 @@ func AwaitTableStats(s *State) {
 		runtime.Gosched()
 	}
 }
+
+// TableLevels returns how many levels have tables.
+func TableLevels(s *State) (n int) {
+	for _, l := range s.db.Metrics().Levels {
+		n += int(min(l.TablesCount, 1))
+	}
+	return n
+}
+
+// VirtualTables counts the tables that use only a part of their file.
+func VirtualTables(s *State) (n uint64) {
+	for _, l := range s.db.Metrics().Levels {
+		n += l.VirtualTablesCount
+	}
+	return n
+}
+
+// MergeTogether compacts the tables of all groups in one compaction.
+func MergeTogether(s *State) error {
+	for range 2 {
+		out := s.flushTables(0, 0)
+		err := errors.Join(out.put(groupKey(0), nil, true), out.put(groupKey(9), nil, true), out.close())
+		if err := errors.Join(err, s.db.Ingest(context.Background(), out.paths), Merge(s)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// SkipForgotten marks the purge of an earlier release's tables as finished.
+func SkipForgotten(s *State) error { return s.writeCursor([]byte(cursorEnd)) }
+
+// AwaitPurgeWaiting returns when a purge waits for views.
+func AwaitPurgeWaiting(s *State) {
+	for !s.urgency.awaitsReaders.Load() {
+		runtime.Gosched()
+	}
+}
