@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -36,7 +37,7 @@ type Host struct {
 	hub   *transport.Hub
 	fatal onceFatal
 
-	receiving chan struct{} // semaphore for snapshots that arrive
+	receiving *semaphore.Weighted // see [receiveCores]
 
 	ctx    context.Context //nolint:containedctx // the life of the host
 	cancel context.CancelFunc
@@ -94,7 +95,7 @@ func Open(cfg Config, deps Deps) (*Host, error) {
 		fatal:    onceFatal{fn: deps.Fatal},
 		watchers: make(map[int]func(Change)),
 
-		receiving: make(chan struct{}, receivesAtOnce()),
+		receiving: receiveCores(),
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	var err error

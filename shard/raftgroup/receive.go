@@ -8,17 +8,24 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
+// A node receives one snapshot of tables per core, and half as many of rows, which do not yield to requests.
 const (
-	coresPerReceive = 2
-	receiveBytes    = 256 << 10
+	coresForTables  = 1
+	coresForRows    = 2
+	receiveCoresMax = 16 // disks and networks limit the rate long before
+
+	receiveBytes = 256 << 10
 )
 
-// receivesAtOnce returns the number of snapshots that a node receives at the same time.
-func receivesAtOnce() int { return max(runtime.GOMAXPROCS(0)/coresPerReceive, 1) }
+func receiveCores() *semaphore.Weighted {
+	return semaphore.NewWeighted(int64(min(max(runtime.GOMAXPROCS(0), coresForRows), receiveCoresMax)))
+}
 
 // Copy is the progress of a snapshot that a replica is receiving, or is waiting to receive.
 type Copy struct {
@@ -53,12 +60,14 @@ func (g *group) receive(ctx context.Context, o transport.Offer) (_ *store.Instal
 	m, a := o.Request, &arrival{bytes: uint64(o.Request.Size), tables: o.Tables}
 	g.arriving.Store(a)
 	defer g.arriving.CompareAndSwap(a, nil)
-	select {
-	case g.host.receiving <- struct{}{}:
-		defer func() { <-g.host.receiving }()
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
+	cores := int64(coresForRows)
+	if o.Tables {
+		cores = coresForTables
 	}
+	if err := g.host.receiving.Acquire(ctx, cores); err != nil {
+		return nil, err
+	}
+	defer g.host.receiving.Release(cores)
 	in, err := g.machine.state.NewInstall()
 	if err != nil {
 		return nil, err
