@@ -42,7 +42,7 @@ func (l Level) Brings() string {
 		return "a probe for tests of upgrades"
 	case l == Level8:
 		return "linking accounts to single sign-on; the sign-in history; push subscriptions that share a device; " +
-			"notifications about stopped incoming webhooks, and resuming them after a restore"
+			"notifications about stopped incoming webhooks, and resuming them after a restore; copying table files to new replicas and backups"
 	case l == Level7:
 		return "two-factor sign-in; user groups; searching all public channels; confined tokens; push options for mobile apps; " +
 			"incoming webhooks that outlast password changes and expired sessions, and that admins can take over; " +

@@ -230,7 +230,8 @@ func TestCopyResumes(t *testing.T) {
 	r, total := h.replica(), 0
 	for attempt := 0; ; attempt++ {
 		sent, err := copyTables(t, h.g, r.g, 300<<10)
-		if total += sent; err == nil {
+		total += sent
+		if err == nil {
 			break
 		}
 		if index, _ := r.g.Applied(); !errors.Is(err, errCut) || index != 0 || attempt > 30 {

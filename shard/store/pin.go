@@ -20,7 +20,7 @@ const pinnedPrefix = "pinned-"
 // ErrRowsOnly means that a group's table files cannot be copied at present. [GroupState.Snapshot] still works.
 var ErrRowsOnly = errors.New("the table files cannot be copied")
 
-var errRevoked = chat.E("snapshot", chat.Unavailable, "the snapshot was closed to purge deleted data or to free disk space; the copy resumes with a newer one", nil)
+var errRevoked = chat.E("snapshot", chat.Unavailable, "the snapshot was closed for a purge or to free disk space; the copy resumes with a newer one", nil)
 
 // TableSnapshot is the state of a group at one moment, as a list of table files. Hard links keep the files, so it delays neither the purges
 // of other groups nor the removal of their tables. A purge of its own group revokes it.

@@ -62,7 +62,8 @@ func (s *State) saveSums() {
 		b = append(binary.BigEndian.AppendUint64(b, number), sum[:]...)
 	}
 	err := s.writeChecked(s.fs.PathJoin(s.dir, sumsFile), b)
-	if s.sums.changed = err != nil; err != nil {
+	s.sums.changed = err != nil
+	if err != nil {
 		s.log.Info("failed to store the checksums of table files; they will be computed again after a restart", "err", err)
 	}
 }
