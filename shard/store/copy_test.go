@@ -171,7 +171,7 @@ func rowsOf(t *testing.T, g *store.GroupState) []byte {
 	defer b.Close()
 	index, term := g.Applied()
 	members, at := g.Configuration()
-	fmt.Fprintln(sum, index, term, members, at)
+	fmt.Fprintln(sum, index, term, string(members), at)
 	must(t, b.Scan(fsm.AppendPrefix(nil, uint32(g.ID()), 1), fsm.AppendPrefix(nil, uint32(g.ID()), fsm.AreaEnd), false, func(k, v []byte) (bool, error) {
 		fmt.Fprintf(sum, "%q %x\n", k, sha256.Sum256(v))
 		return true, nil
