@@ -1,7 +1,8 @@
 // Package datagen generates a data set (see package dataset) by applying commands directly to the state machines, without Raft or a network.
 //
 // Each Raft group is built in a temporary store, one conversation after another, so that nothing is read back from disk. It is then
-// installed like the snapshot of a backup, which leaves all rows in the last level of the LSM tree.
+// installed like the snapshot of a backup, which leaves all rows in the last level of the LSM tree. Aging then adds messages in the order of time,
+// with the flushes, purges and compactions of a running node.
 package datagen
 
 import (
@@ -29,8 +30,8 @@ import (
 const bufferBytes = 1 << 30
 
 // Generate writes a data set to dir, which must be empty or not exist. Messages take their texts from the list in rotation. The function
-// `progress` is called before each Raft group.
-func Generate(ctx context.Context, dir string, set dataset.Set, texts []string, progress func(group int)) error {
+// `progress` is called with a description of each step.
+func Generate(ctx context.Context, dir string, set dataset.Set, texts []string, progress func(step string)) error {
 	if err := set.Validate(); err != nil {
 		return err
 	}
@@ -39,6 +40,9 @@ func Generate(ctx context.Context, dir string, set dataset.Set, texts []string, 
 	}
 	src := &source{Set: set, texts: texts, scratch: filepath.Join(dir, "generating"), progress: progress, lengths: lengths(set)}
 	built, err := rebuild.Build(ctx, src, rebuild.Options{DataDir: dir, Node: dataset.Node, Logger: slog.New(slog.DiscardHandler)})
+	if err == nil && set.Aged > 0 {
+		err = src.age(ctx, dir)
+	}
 	if err != nil {
 		return err
 	}
@@ -46,7 +50,7 @@ func Generate(ctx context.Context, dir string, set dataset.Set, texts []string, 
 	return set.Write(dir)
 }
 
-// lengths returns the number of messages in each conversation. The distribution is log-normal, and every conversation has a message.
+// lengths returns the number of messages in each conversation before aging. The distribution is log-normal, and every conversation has a message.
 func lengths(set dataset.Set) []int {
 	rnd := rand.New(rand.NewPCG(set.Seed, math.MaxUint64))
 	sums := make([]float64, set.Conversations+1)
@@ -54,7 +58,7 @@ func lengths(set dataset.Set) []int {
 		sums[i+1] = sums[i] + math.Exp(1.6*rnd.NormFloat64())
 	}
 	before := func(i int) int {
-		return i + int(sums[i]/sums[set.Conversations]*float64(set.Messages-set.Conversations))
+		return i + int(sums[i]/sums[set.Conversations]*float64(set.Messages-set.Aged-set.Conversations))
 	}
 	all := make([]int, set.Conversations)
 	for i := range all {
@@ -69,7 +73,7 @@ type source struct {
 	texts    []string
 	lengths  []int
 	scratch  string
-	progress func(group int)
+	progress func(step string)
 }
 
 // Origin implements [rebuild.Source].
@@ -79,7 +83,7 @@ func (s *source) Origin() rebuild.Origin {
 
 // Snapshot implements [rebuild.Source].
 func (s *source) Snapshot(ctx context.Context, id shard.GroupID, to io.Writer) error {
-	s.progress(int(id))
+	s.progress(fmt.Sprintf("generating Raft group %d of %d", id, s.Groups))
 	// Closing the store between the two steps flushes it at full speed. The flush of a snapshot is throttled.
 	err := s.withGroup(id, func(g *store.GroupState) error { return newWriter(s, g).fill(ctx) })
 	if err == nil {

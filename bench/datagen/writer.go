@@ -42,9 +42,10 @@ type writer struct {
 }
 
 func newWriter(s *source, g *store.GroupState) *writer {
+	index, _ := g.Applied()
 	return &writer{
-		source: s, group: g, machine: fsm.New(uint32(g.ID()), conv.New(), user.New()), batch: g.Begin(),
-		rnd: rand.New(rand.NewPCG(^s.Seed, uint64(g.ID()))), nowMS: s.EndMS - int64(s.Years)*yearMS,
+		source: s, group: g, machine: fsm.New(uint32(g.ID()), conv.New(), user.New()), batch: g.Begin(), index: index,
+		rnd: rand.New(rand.NewPCG(^s.Seed+index, uint64(g.ID()))), nowMS: s.EndMS - s.agedMS() - int64(s.Years)*yearMS,
 	}
 }
 
@@ -107,8 +108,9 @@ func (w *writer) name(syllables int) string {
 func (w *writer) conversation(ctx context.Context, number int) {
 	id, kind, members := w.Conversation(number)
 	ageMS := w.rnd.Int64N(int64(w.Years) * yearMS)
-	lastMS := w.EndMS - int64(float64(ageMS)*w.rnd.Float64()*w.rnd.Float64())
-	w.nowMS = w.EndMS - ageMS
+	endMS := w.EndMS - w.agedMS()
+	lastMS := endMS - int64(float64(ageMS)*w.rnd.Float64()*w.rnd.Float64())
+	w.nowMS = endMS - ageMS
 	create := conv.Create{Conv: id, Kind: kind, Creator: members[0], Device: device, ClientID: w.clientID()}
 	if kind == chat.Group {
 		create.Title = w.name(4)
@@ -133,16 +135,21 @@ func (w *writer) conversation(ctx context.Context, number int) {
 			w.commit(ctx)
 		}
 	}
+	w.markRead(id, members, chat.Seq(length+1))
+	w.commit(ctx)
+}
+
+// markRead moves the read positions of nine members in ten to the given entry.
+func (w *writer) markRead(id chat.ConvID, members []chat.UserID, last chat.Seq) {
 	marks := conv.Marks{Conv: id}
 	for _, u := range members {
 		if w.rnd.IntN(10) > 0 {
-			marks.Items = append(marks.Items, conv.MarkItem{Conv: id, User: u, Read: chat.Seq(length + 1), Delivered: chat.Seq(length + 1)})
+			marks.Items = append(marks.Items, conv.MarkItem{Conv: id, User: u, Read: last, Delivered: last})
 		}
 	}
 	if len(marks.Items) > 0 {
 		w.apply(marks)
 	}
-	w.commit(ctx)
 }
 
 // indexSenders does the work of the leader's background job, which would otherwise run during a measurement.
@@ -157,17 +164,19 @@ func (w *writer) indexSenders(id chat.ConvID) {
 	}
 }
 
-// apply applies a command as a log entry of its own. A rejection is an error.
-func (w *writer) apply(cmd fsm.Command) {
+// apply applies a command as a log entry of its own, and returns the sequence number of what it appended. A rejection is an error.
+func (w *writer) apply(cmd fsm.Command) chat.Seq {
 	if w.err != nil {
-		return
+		return 0
 	}
 	w.index++
 	w.encoded = fsm.Encode(w.encoded[:0], cmd)
 	w.payload.Add(w.random(), w.encoded)
-	if w.results, w.err = w.machine.Apply(w.batch, w.index, w.payload.Finish(fsm.Stamp{TimeMS: w.nowMS}), w.results[:0]); w.err == nil {
-		w.err = w.results[0].Err("generate")
+	if w.results, w.err = w.machine.Apply(w.batch, w.index, w.payload.Finish(fsm.Stamp{TimeMS: w.nowMS}), w.results[:0]); w.err != nil {
+		return 0
 	}
+	w.err = w.results[0].Err("generate")
+	return w.results[0].Ack.Seq
 }
 
 // commit stores the rows of the commands so far. A row that several of them wrote is stored only once.

@@ -25,7 +25,8 @@ const manifestFile = "dataset.json"
 // Set describes a data set.
 type Set struct {
 	Messages      int    `json:"messages"`
-	Characters    int    `json:"characters"` // per message
+	Aged          int    `json:"aged,omitempty"` // how many of the messages were written like those of a running node
+	Characters    int    `json:"characters"`     // per message
 	Conversations int    `json:"conversations"`
 	Accounts      int    `json:"accounts"`
 	Groups        int    `json:"groups"` // Raft groups
@@ -47,6 +48,7 @@ func (s Set) Validate() error {
 	errs.Within("accounts", s.Accounts, 200, 20_000_000)
 	errs.Within("conversations", s.Conversations, 2000, 50*min(max(s.Accounts, 200), 1_000_000))
 	errs.Within("messages", s.Messages, max(s.Conversations, 1), math.MaxInt32)
+	errs.Within("aged", s.Aged, 0, max(s.Messages-s.Conversations, 0))
 	errs.Within("characters", s.Characters, 1, 1000)
 	errs.Within("years", s.Years, 1, 20)
 	return errs.Err()
