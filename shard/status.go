@@ -24,6 +24,15 @@ type GroupStatus struct {
 	FilesMissing int   `json:"files_missing,omitempty"` // files and previews that it has yet to fetch
 	FilesLost    int   `json:"files_lost,omitempty"`    // others that it lacks, and that no replica has
 	FilesUnknown bool  `json:"files_unknown,omitempty"` // it has not counted the missing ones yet
+
+	Copy CopyStatus `json:"copy,omitzero"`
+}
+
+// CopyStatus is the progress of a snapshot that a replica is receiving or waiting for. It is zero if there is none.
+type CopyStatus struct {
+	Bytes       uint64  `json:"bytes"`
+	Done        uint64  `json:"done"`
+	BytesPerSec float64 `json:"bytes_per_s"` // 0 while the snapshot waits for its turn
 }
 
 // NodeStatus is what a node tells of itself.
@@ -35,6 +44,8 @@ type NodeStatus struct {
 
 	Stopping bool   `json:"stopping,omitempty"` // it hands its leaderships over and wants no other
 	Trust    uint64 `json:"trust,omitempty"`    // the version of the map's trust that it has followed
+
+	CopiesMax int `json:"copies_max,omitempty"` // snapshots that it receives at once; 0 for an older release, which receives one
 
 	Moves []MoveStatus `json:"moves,omitempty"` // of slots from the groups that it leads
 

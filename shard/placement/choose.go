@@ -71,7 +71,7 @@ func (p *planner) fill(keep, leaving []shard.NodeID, copies int) []shard.NodeID 
 
 // without leaves out the node that is missed least: of the zone that has the
 // most, then the one with most replicas; but a node that is down rather than
-// one that is up. The earliest goes first, so that a move ends.
+// one that is up, unless it would lose a partial copy. The earliest goes first, so that a move ends.
 func (p *planner) without(keep []shard.NodeID, g *shard.Group) []shard.NodeID {
 	worst := 0
 	for i := 1; i < len(keep); i++ {
@@ -84,7 +84,7 @@ func (p *planner) without(keep []shard.NodeID, g *shard.Group) []shard.NodeID {
 
 func (p *planner) worse(keep []shard.NodeID, i, than int, g *shard.Group) bool {
 	a, b := keep[i], keep[than]
-	if ua, ub := p.up(a), p.up(b); ua != ub {
+	if ua, ub := p.up(a) || p.copying(a, g.ID), p.up(b) || p.copying(b, g.ID); ua != ub {
 		return !ua
 	}
 	if da, db := p.dropped(a, g), p.dropped(b, g); da != db {

@@ -29,7 +29,7 @@
 //	    caught up, because two voters are less available than one.
 //	L6  Leaders are rebalanced one transfer at a time, and only when no other step is pending and the
 //	    cluster has been stable for a while. Rebalancing therefore adds no further pauses right after a
-//	    crash.
+//	    crash. It leaves out the groups that a node is copying.
 //	L7  The same status reports always produce the same steps.
 //	L8  The load of a node is computed as it will be after the replica moves in progress. A replica move
 //	    never returns to a node that it has already left, so the moves of other groups cannot reverse

@@ -19,6 +19,9 @@ func Spread(v *View, r Rules) (Step, bool) {
 		if _, moving := v.Map.MoveOf(g); !ok || moving { // another leader would begin the copy of its slots again
 			continue
 		}
+		if slices.ContainsFunc(v.Map.Groups[i].Replicas, func(id shard.NodeID) bool { return p.copying(id, g) }) {
+			continue // another leader has other table files, so the copy would start over
+		}
 		for _, to := range c.Voters {
 			d := p.leads[c.Leader] - p.leads[to]
 			if d > gain && !v.Nodes[to].Full && !v.Nodes[to].Health.Probation && slices.Contains(p.active, to) && p.mayLead(to, g, &c) {

@@ -210,11 +210,11 @@ func (p *planner) group(g *shard.Group) (Step, bool) {
 	return p.drop(g, &c, keep)
 }
 
-// beginFill reports whether a node may begin to catch up with a group now, and counts on it. It takes one at a time, unless they
-// lack a voter: more would take its processors and its disk from the groups that it serves already.
+// beginFill reports whether a node may begin to catch up with a group now, and counts on it. It takes as many as it can receive
+// at once, unless they lack a voter: more would take its processors and its disk from the groups that it serves already.
 func (p *planner) beginFill(id shard.NodeID, g shard.GroupID, c *GroupView) bool {
 	whole := len(c.Voters) >= p.copies(g) && p.allUp(c.Voters)
-	if g != shard.Meta && whole && p.fills[id] > 0 {
+	if g != shard.Meta && whole && p.fills[id] >= max(p.v.Nodes[id].CopiesMax, 1) {
 		return false
 	}
 	p.fills[id]++
@@ -265,7 +265,13 @@ func (p *planner) fetching(g *shard.Group, nodes []shard.NodeID) bool {
 
 func (p *planner) caughtUp(id shard.NodeID, g shard.GroupID, c *GroupView) bool {
 	applied, runs := p.v.Nodes[id].Runs[g]
-	return p.up(id) && runs && applied+p.r.LagMax >= c.Commit
+	return p.up(id) && runs && applied+p.r.LagMax >= c.Commit && !slices.Contains(p.v.Nodes[id].Receives, g)
+}
+
+// copying reports whether a node is receiving the data of a group, or will resume that when it has restarted.
+func (p *planner) copying(id shard.NodeID, g shard.GroupID) bool {
+	c := p.v.Group[g]
+	return slices.Contains(p.v.Nodes[id].Receives, g) || slices.Contains(c.Nonvoters, id) && !p.caughtUp(id, g, &c) && !p.dead(id)
 }
 
 // mayLead reports whether the node could take the group's leadership now. One

@@ -22,6 +22,9 @@ type NodeView struct {
 	Runs    map[shard.GroupID]uint64 // the applied index of each replica on the node
 	Fetches []shard.GroupID          // groups whose replica on this node is, or may be, missing attachments
 
+	Receives  []shard.GroupID // groups whose replica on this node is receiving a snapshot, or waiting for its turn
+	CopiesMax int             // see [shard.NodeStatus]
+
 	FreeBytes int64 // free disk space; 0 if not reported
 	Full      bool  // free disk space is below the reserve
 
@@ -56,7 +59,7 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 		s, up := answers[id]
 		n := NodeView{
 			Up: up, Ending: s.Stopping || s.Clock.Outvoted || s.Health.Unfit(), Health: s.Health,
-			Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load,
+			Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load, CopiesMax: s.CopiesMax,
 		}
 		for j := range s.Groups {
 			g := &s.Groups[j]
@@ -68,6 +71,9 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 			}
 			if g.FilesMissing > 0 || g.FilesUnknown {
 				n.Fetches = append(n.Fetches, g.Group)
+			}
+			if g.Copy.Bytes > 0 {
+				n.Receives = append(n.Receives, g.Group)
 			}
 			if g.Leads && g.Term >= terms[g.Group] {
 				terms[g.Group] = g.Term
