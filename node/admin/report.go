@@ -42,6 +42,8 @@ type ReplicaReport struct {
 	Lag     uint64       `json:"lag"` // entries committed and not applied here
 	Bytes   int64        `json:"bytes"`
 	Stalled bool         `json:"stalled,omitempty"` // it votes and runs, but does not keep up with the leader
+
+	incoming shard.CopyStatus
 }
 
 // NodeReport is one member of the cluster.
@@ -74,6 +76,7 @@ type NodeReport struct {
 	Error         string       `json:"error,omitempty"`
 
 	Email shard.EmailStatus `json:"email,omitzero"`
+	Copy  *CopyReport       `json:"copy,omitempty"` // nil unless it lacks the data of a Raft group
 }
 
 // GroupReport is one group over all its replicas.
@@ -160,6 +163,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.addDiverged(n.Node, answers[n.Node].status.Diverged)
 		out.Nodes = append(out.Nodes, n)
 	}
+	out.addCopies()
 	out.addPartialFailures(answers)
 	out.addStalled(viewOf(m, answers))
 	for i := range out.Groups {
@@ -305,6 +309,7 @@ func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) Gro
 				continue
 			}
 			r = ReplicaReport{Node: id, Role: s.State, Term: s.Term, First: s.First, Last: s.Last, Commit: s.Commit, Applied: s.Applied, Bytes: s.Bytes}
+			r.incoming = s.Copy
 			out.Files, out.FileBytes = max(out.Files, s.Files), max(out.FileBytes, s.FileBytes)
 			// Of two that say they lead, the one of the later term does. It goes on
 			// serving while its members change.

@@ -118,6 +118,7 @@ func (r view) writeStatus(w io.Writer) error {
 		r.writeLines(w, "  ", []string{r.Survives.String()})
 	}
 	r.writeLines(w, "  hint: ", r.Hints)
+	r.writeCopies(w)
 	writeErasures(w, r.ClusterReport)
 	r.writeFiles(w)
 	r.writeSlots(w)
@@ -139,6 +140,25 @@ func (r view) writeStatus(w io.Writer) error {
 		fmt.Fprintln(w)
 	}
 	return r.writeGroups(w)
+}
+
+// writeCopies prints the progress of the nodes that are copying Raft groups.
+func (r view) writeCopies(w io.Writer) {
+	var lines []string
+	for _, n := range r.Nodes {
+		c := n.Copy
+		if c == nil {
+			continue
+		}
+		line := fmt.Sprintf("node %s is copying Raft groups: it has %d of %d, and %s of %s (%d%%)",
+			n.Node, c.GroupsDone, c.Groups, humanize.Bytes(c.BytesDone), humanize.Bytes(c.Bytes), 100*c.BytesDone/max(c.Bytes, 1))
+		if c.BytesPerSecond > 0 {
+			left := max(time.Duration(c.RemainingMS)*time.Millisecond, time.Second).Round(time.Second)
+			line += fmt.Sprintf("; about %v left at %s/s", left, humanize.Bytes(c.BytesPerSecond))
+		}
+		lines = append(lines, line)
+	}
+	r.writeLines(w, "  ", lines)
 }
 
 // writeErasures prints how many deleted messages are waiting to be purged from disk, using the highest count and age of

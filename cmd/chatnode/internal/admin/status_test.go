@@ -40,6 +40,22 @@ func TestGroupsWithoutLeader(t *testing.T) {
 	}
 }
 
+func TestCopyProgress(t *testing.T) {
+	r := admin.ClusterReport{Nodes: []admin.NodeReport{
+		{Node: "a"},
+		{Node: "b", Copy: &admin.CopyReport{Groups: 8, GroupsDone: 1, Bytes: 4 << 30, BytesDone: 1 << 30, BytesPerSecond: 32 << 20, RemainingMS: 96_200}},
+		{Node: "c", Copy: &admin.CopyReport{Groups: 2}},
+	}}
+	var out bytes.Buffer
+	newView(r, false).writeCopies(&out)
+	want := `  node b is copying Raft groups: it has 1 of 8, and 1.0 GiB of 4.0 GiB (25%); about 1m36s left at 32.0 MiB/s
+  node c is copying Raft groups: it has 0 of 2, and 0 B of 0 B (0%)
+`
+	if got := out.String(); got != want {
+		t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
 func TestTables(t *testing.T) {
 	r := admin.ClusterReport{
 		Cluster: "c", Epoch: 3, From: "a", Health: admin.Degraded, Reasons: []string{"node b does not answer"}, Hints: []string{"drink tea"},

@@ -69,7 +69,9 @@ export class Cluster extends Observable {
     this.status = await this.call("GET", "status");
     this.answered = Date.now();
     this.failed = null;
-    const waiting = this.status.groups.flatMap(({ group, catching_up: nodes = [] }) => nodes.map((node) => `${group} ${node}`));
+    const receiving = new Set(this.status.nodes.filter(({ copy }) => copy?.bytes_per_second > 0).map(({ node }) => node)); // a copy can take hours
+    const waiting = this.status.groups.flatMap(({ group, catching_up: nodes = [] }) =>
+      nodes.filter((node) => !receiving.has(node)).map((node) => `${group} ${node}`));
     this.since = new Map(waiting.map((replica) => [replica, this.since.get(replica) ?? this.answered]));
   }
 
