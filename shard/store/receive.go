@@ -238,8 +238,11 @@ func (r *receiving) prepare(t Table) (span keySpan, err error) {
 		out.remove()
 		return span, err
 	case len(out.paths) > 0:
-		if err := errors.Join(s.fs.Rename(out.paths[0], ready), s.syncDir(r.dir)); err != nil || path == ready {
-			return span, err
+		if err := errors.Join(s.fs.Rename(out.paths[0], ready), s.syncDir(r.dir)); err != nil {
+			return span, r.tables.fail("sync table", err)
+		}
+		if path == ready {
+			return span, nil
 		}
 		return span, s.fs.Remove(path)
 	case path != ready:
