@@ -5,7 +5,7 @@ import (
 )
 
 // CopyReport is the progress of a node that is copying Raft groups from other nodes. It covers all conversation groups that the placement
-// map assigns to the node, including the complete ones and those whose turn has not come. Sizes are those of the tables on disk.
+// map assigns to the node, including the complete ones and those whose turn has not come. Sizes are uncompressed, like [GroupReport.Bytes].
 type CopyReport struct {
 	Groups         int   `json:"groups"`
 	GroupsDone     int   `json:"groups_done"`
@@ -46,10 +46,10 @@ func (c *CopyReport) add(g *GroupReport, p ReplicaReport) {
 	c.Groups++
 	c.Bytes += g.Bytes
 	switch {
-	case p.incoming.Bytes > 0: // a stream of rows is larger than the tables
-		stored := float64(g.Bytes) / float64(p.incoming.Bytes)
-		c.BytesDone += int64(stored * float64(min(p.incoming.Done, p.incoming.Bytes)))
-		c.BytesPerSecond += int64(stored * p.incoming.BytesPerSec)
+	case p.incoming.Bytes > 0: // table files are compressed
+		scale := float64(g.Bytes) / float64(p.incoming.Bytes)
+		c.BytesDone += int64(scale * float64(min(p.incoming.Done, p.incoming.Bytes)))
+		c.BytesPerSecond += int64(scale * p.incoming.BytesPerSec)
 	case p.Applied > 0 || p.Lag == 0:
 		c.GroupsDone++
 		c.BytesDone += g.Bytes

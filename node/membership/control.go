@@ -97,6 +97,7 @@ func (c Control) Status(context.Context) (shard.NodeStatus, error) {
 	s := c.a.Status()
 	s.Node, s.Epoch, s.Groups = c.a.own.ID, c.a.Epoch(), []shard.GroupStatus{}
 	s.Trust, s.Diverged = c.a.holder.Followed(), c.a.Host.Diverged()
+	s.CopiesMax = raftgroup.ReceivesAtOnce(c.a.Router.Level())
 	s.Rejections = append(c.a.Admission.Gate.Rejections(), c.a.Admission.Gate.OutdatedPeers()...)
 	damaged := c.a.State.Damaged()
 	for _, g := range c.a.Host.Groups() {
@@ -120,6 +121,7 @@ func groupStatus(g shard.GroupID, st raftgroup.GroupStatus, bytes int64) shard.G
 	one := shard.GroupStatus{
 		Group: g, Leader: st.Leader, Leads: st.Ready && st.PeersCommitted, Changing: st.Ready && !st.PeersCommitted, Term: st.Term, State: st.State,
 		First: st.First, Last: st.Last, Commit: st.Commit, Due: st.Due, Applied: st.Applied, Level: st.Level, Bytes: bytes,
+		Copy: shard.CopyStatus{Bytes: st.Copy.Bytes, Done: st.Copy.Done, BytesPerSec: st.Copy.BytesPerSec},
 	}
 	for _, p := range st.Peers {
 		if p.Voter {

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -23,8 +24,16 @@ const (
 	receiveBytes = 256 << 10
 )
 
-func receiveCores() *semaphore.Weighted {
-	return semaphore.NewWeighted(int64(min(max(runtime.GOMAXPROCS(0), coresForRows), receiveCoresMax)))
+func receiveCores() *semaphore.Weighted { return semaphore.NewWeighted(int64(receiveCoreCount())) }
+
+func receiveCoreCount() int { return min(max(runtime.GOMAXPROCS(0), coresForRows), receiveCoresMax) }
+
+// ReceivesAtOnce returns the number of snapshots that this node receives at the same time in a cluster of the given feature level.
+func ReceivesAtOnce(level fsm.Level) int {
+	if level < fsm.Level8 {
+		return receiveCoreCount() / coresForRows
+	}
+	return receiveCoreCount() / coresForTables
 }
 
 // Copy is the progress of a snapshot that a replica is receiving, or is waiting to receive.
