@@ -32,14 +32,15 @@ type drill struct {
 func (r *run) runDrills(ctx context.Context) {
 	all := []func(drill) error{drill.restart, drill.holdViews, drill.cutOffLeader, drill.cancelMoves, drill.queueSyncs}
 	x := r.newInjection(ctx, ctx, fault{name: "drill"}, r.plan.seed)
-	for _, disturb := range subset(rand.New(rand.NewPCG(r.plan.seed, 12)), all, r.plan.drills) {
-		m, err := r.placement()
+	chosen := subset(rand.New(rand.NewPCG(r.plan.seed, 12)), all, r.plan.drills)
+	if r.plan.needs(tableCopies) {
+		chosen = append(chosen, drill.resumeCopy, drill.abandonCopy)
+	}
+	for _, disturb := range chosen {
+		d, err := x.newDrill()
 		if r.failed() || !r.require(ruleSetup, err) {
 			return
 		}
-		d := drill{injection: x, room: workload.Room(x.rnd.IntN(r.plan.workload().Conversations))}
-		d.group = m.GroupOfKey(d.room)
-		d.other = d.group%shard.GroupID(len(m.ConvGroups())) + 1
 		if err := disturb(d); errors.Is(err, errIdle) || !r.require(ruleFault, err) {
 			continue
 		}
@@ -47,6 +48,18 @@ func (r *run) runDrills(ctx context.Context) {
 		r.report(r.load.Rest(ctx, eraseWithin)...)
 		r.require(workload.RuleLiveness, r.load.Send(ctx, d.room))
 	}
+}
+
+// newDrill chooses a conversation.
+func (x *injection) newDrill() (drill, error) {
+	m, err := x.placement()
+	if err != nil {
+		return drill{}, err
+	}
+	d := drill{injection: x, room: workload.Room(x.rnd.IntN(x.plan.workload().Conversations))}
+	d.group = m.GroupOfKey(d.room)
+	d.other = d.group%shard.GroupID(len(m.ConvGroups())) + 1
+	return d, nil
 }
 
 func (r *run) placement() (*shard.Map, error) {
@@ -118,14 +131,8 @@ func (d drill) cutOffLeader() error {
 	if err := d.load.Send(d.active, d.room); err != nil {
 		return err
 	}
-	var peers []netip.Addr
-	for _, other := range slices.Concat(d.nodes, d.frontends) {
-		if other != p {
-			peers = append(peers, other.Host)
-		}
-	}
 	d.note("%s, which leads group %d, reaches no other server", p.ID(), d.group)
-	links := simnet.Between(p.Host, peers...)
+	links := simnet.Between(p.Host, d.otherHosts(p)...)
 	defer d.cluster.Net.Impair(simnet.Rule{Match: links, Drop: true})()
 	defer time.AfterFunc(d.between(0, 500*time.Millisecond), func() { d.cluster.Net.Disconnect(links) }).Stop()
 	var served bool
@@ -139,6 +146,16 @@ func (d drill) cutOffLeader() error {
 	}
 	mono.Sleep(d.active, d.between(eraseWithin/2, 3*eraseWithin/2))
 	return err
+}
+
+// otherHosts returns the addresses of all servers except one.
+func (r *run) otherHosts(than *place) (hosts []netip.Addr) {
+	for _, p := range slices.Concat(r.nodes, r.frontends) {
+		if p != than {
+			hosts = append(hosts, p.Host)
+		}
+	}
+	return hosts
 }
 
 // cancelMoves cancels a slot move one log entry later each time, until a move completes. The conversation must work after each attempt.

@@ -20,6 +20,7 @@ const (
 	beyondModel                   // see [plan.beyondModel]
 	bursts                        // it pauses half of the time; see [plan.burstTime]
 	lasting                       // it belongs to the liveness phase instead of the schedule
+	tableCopies                   // snapshots are sent as table files; see [plan.addCopies]
 )
 
 // fault is one kind of fault. Those that chatbench chaos has too have the same name there.
@@ -82,6 +83,7 @@ func faults() []fault {
 		{"corrupt", "flip a bit in a file of a stopped node, and require its repair", intactPeers | scrubbing, onNode(corrupt)},
 		{"rot", "flip a bit in a file of a running node, and require its repair", intactPeers | scrubbing, onNode(rot)},
 		{"rollback", "replace a node's log and state with older copies, which it must notice", intactPeers, onNode(rollback)},
+		{"copy", "interrupt a snapshot of table files with crashes, partitions or disk faults", tableCopies | intactPeers | segmentLog, interruptCopy},
 		{"clone", "start a copy of a running node on another machine, which must exit", alone, onNode(clone)},
 		{"old-image", "start a node from an earlier image of its disk, which must exit", alone, onNode(oldImage)},
 		{"restore-image", "return a node to an earlier image of its disk while others are down, which may lose messages", beyondModel, restoreImage},

@@ -29,8 +29,8 @@ func (p *place) harm() *sim.Process {
 // wait with its mutex locked.
 func isPebbleLog(path string) bool { return strings.HasSuffix(path, ".log") && !sim.IsLog(path) }
 
-func failSync(x *injection, p *place) error  { return x.failOnce(p, simdisk.Sync) }
-func tearWrite(x *injection, p *place) error { return x.failOnce(p, simdisk.Write) }
+func failSync(x *injection, p *place) error  { return x.failOnce(p, simdisk.Sync, "", func() {}) }
+func tearWrite(x *injection, p *place) error { return x.failOnce(p, simdisk.Write, "", func() {}) }
 
 // failedIndex is the process whose search index has had a disk error. It stops indexing, and asks the operator for a restart.
 type failedIndex struct{ atomic.Pointer[sim.Process] }
@@ -47,26 +47,28 @@ func (f *failedIndex) restart(x *injection, p *place) {
 	}
 }
 
-// failOnce fails one operation with EIO. If that was in the Raft log or the state, the process must exit (G10).
-func (x *injection) failOnce(p *place, kind simdisk.Op) error {
+// failOnce calls begin, and fails one operation on a path with the given prefix with EIO. If that was in the Raft log or the state, the
+// process must exit (G10).
+func (x *injection) failOnce(p *place, kind simdisk.Op, prefix string, begin func()) error {
 	var left atomic.Int64
 	left.Store(x.rnd.Int64N(20))
 	var doomed atomic.Pointer[sim.Process]
 	var index failedIndex
 	defer index.restart(x, p)
 	remove := p.Intercept(func(op simdisk.Op, path string) error {
-		if op != kind || isPebbleLog(path) || left.Add(-1) != -1 {
+		if op != kind || !strings.HasPrefix(path, prefix) || isPebbleLog(path) || left.Add(-1) != -1 {
 			return nil
 		}
 		x.note("%s: %s %s fails", p.ID(), op, path)
 		index.note(p, path)
 		process := p.harm()
-		harmless := strings.Contains(path, "/spare-") || strings.Contains(path, "purge-cursor") // neither has entries or rows
+		harmless := strings.Contains(path, "/spare-") || strings.Contains(path, "purge-cursor") || strings.Contains(path, "table-sums") // no entries or rows
 		if !harmless && (sim.IsLog(path) || strings.HasPrefix(path, sim.DataDir+"/state")) {
 			doomed.Store(process)
 		}
 		return syscall.EIO
 	})
+	begin()
 	mono.Sleep(x.active, diskFaultMax)
 	remove()
 	if left.Load() >= 0 {
@@ -147,17 +149,22 @@ func noSpace(x *injection, p *place) error {
 }
 
 func full(x *injection, p *place) error {
-	free := pick[int64](x.rnd, 1<<20, 20<<20, 100<<20)
+	defer x.fillDisk(p, pick[int64](x.rnd, 1<<20, 20<<20, 100<<20))()
+	mono.Sleep(x.repair, time.Second) // until the node has looked
+	x.last(diskFaultMax)
+	return nil
+}
+
+func (x *injection) fillDisk(p *place, free int64) (heal func()) {
 	x.note("the disk of %s has %d bytes free", p.ID(), free)
 	p.change(func() { p.fillers++ })
 	p.Disk().SetFree(free)
-	mono.Sleep(x.repair, time.Second) // until the node has looked
-	x.last(diskFaultMax)
-	x.note("the disk of %s has space again", p.ID())
-	p.Disk().SetFree(simdisk.Capacity)
-	p.harm()
-	p.change(func() { p.fillers-- })
-	return nil
+	return func() {
+		x.note("the disk of %s has space again", p.ID())
+		p.Disk().SetFree(simdisk.Capacity)
+		p.harm()
+		p.change(func() { p.fillers-- })
+	}
 }
 
 func slowDisk(x *injection, p *place) error {

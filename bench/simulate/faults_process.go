@@ -72,34 +72,56 @@ func crashDuringRestart(x *injection, p *place) error {
 
 // crashAfter calls begin, lets skip matching disk operations pass, and crashes the node just before the next one.
 func (x *injection) crashAfter(p *place, skip int, matches func(simdisk.Op) bool, begin func()) error {
-	var left atomic.Int64
-	left.Store(int64(skip))
-	var once sync.Once // decides between the crash and giving up
-	crashed, own := make(chan func(), 1), x.fork()
-	defer p.Intercept(func(op simdisk.Op, path string) error {
-		if !matches(op) || left.Add(-1) >= 0 || !p.available() {
-			return nil
-		}
-		once.Do(func() {
-			own.note("%s crashes before %s %s", p.ID(), op, path)
-			if own.rnd.IntN(3) > 0 {
-				crashed <- own.cutPower(p)
-			} else {
-				crashed <- p.keepDown()
-				p.Kill()
-			}
-		})
-		return nil
-	})()
-	begin()
-	for deadline := time.Now().Add(5 * time.Second); len(crashed) == 0 && time.Now().Before(deadline) && mono.Sleep(x.active, 250*time.Millisecond); {
-	}
-	once.Do(func() { close(crashed) })
-	boot, ok := <-crashed
+	boot, ok := x.before(p, skip, func(op simdisk.Op, _ string) bool { return matches(op) }, begin, (*injection).killOrCutPower)
 	if !ok {
 		return errIdle
 	}
 	defer boot()
 	x.last(downtimeMax / 2)
 	return nil
+}
+
+// killOrCutPower crashes a node in one of the two ways, until boot is called.
+func (x *injection) killOrCutPower(p *place) (boot func()) {
+	if x.rnd.IntN(3) > 0 {
+		return x.cutPower(p)
+	}
+	return x.killProcess(p)
+}
+
+// killProcess kills a node, which stays down until boot is called.
+func (x *injection) killProcess(p *place) (boot func()) {
+	boot = p.keepDown()
+	p.Kill()
+	x.note("kill -9 %s", p.ID())
+	return boot
+}
+
+// before calls begin, lets skip matching disk operations of a node pass, and applies a fault just before the next one. The fault must not
+// wait. If no such operation occurs within a few seconds, ok is false and heal does nothing.
+func (x *injection) before(
+	p *place, skip int, matches func(simdisk.Op, string) bool, begin func(), apply func(*injection, *place) (heal func()),
+) (heal func(), ok bool) {
+	var left atomic.Int64
+	left.Store(int64(skip))
+	var once sync.Once // decides between the fault and giving up
+	applied, own := make(chan func(), 1), x.fork()
+	defer p.Intercept(func(op simdisk.Op, path string) error {
+		if !matches(op, path) || left.Add(-1) >= 0 || !p.available() {
+			return nil
+		}
+		once.Do(func() {
+			own.note("%s is about to %s %s", p.ID(), op, path)
+			applied <- apply(own, p)
+		})
+		return nil
+	})()
+	begin()
+	for deadline := time.Now().Add(5 * time.Second); len(applied) == 0 && time.Now().Before(deadline) && mono.Sleep(x.active, 250*time.Millisecond); {
+	}
+	once.Do(func() { close(applied) })
+	if heal, ok = <-applied; !ok {
+		return func() {}, false
+	}
+	return heal, true
 }

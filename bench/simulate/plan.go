@@ -69,7 +69,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 		zones: rnd.IntN(2) == 0, tls: seed%10 == 9, logStore: "segment", level: pick(rnd, fsm.Level5, fsm.LevelMax, fsm.LevelMax),
 		electionTimeouts: []time.Duration{time.Second},
 		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
-		faults:           subset(rnd, faults(), pick(rnd, 0.15, 0.3, 0.6)),
+		faults:           subset(rnd, slices.DeleteFunc(faults(), func(f fault) bool { return f.needs&tableCopies != 0 }), pick(rnd, 0.15, 0.3, 0.6)),
 		duration:         60 * time.Second, gap: pick(rnd, 150*time.Millisecond, 250*time.Millisecond, 600*time.Millisecond),
 		beyondModel: seed%4 == 0,
 	}
@@ -106,6 +106,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	if listIndex || seed%3 == 1 {
 		p.addListIndex(len(only) == 0)
 	}
+	p.addCopies(len(only) == 0)
 	p.features = slices.DeleteFunc(p.features, func(f workload.Feature) bool { return f.Level() > int(p.level) })
 	p.addSizesAndServices()
 	return p

@@ -59,6 +59,7 @@ type result struct {
 	Operations, Acknowledged int
 	Compared                 int // pairs of replicas whose states or histories were compared
 	Decided, Undecided       int // conversations, by Porcupine
+	Copies                   copyCounts
 }
 
 // run is the state of one seed.
@@ -203,6 +204,7 @@ func (r *run) startSupervisors(ctx context.Context) {
 	r.spare = newPlace(r.cluster.AddMachine())
 	r.spare.keepDown()
 	for _, p := range slices.Concat(r.nodes, r.frontends, []*place{r.spare}) {
+		r.countCopies(p)
 		running.Go(func() { r.supervise(ctx, p) })
 	}
 	running.Go(func() { r.inspect(ctx) })

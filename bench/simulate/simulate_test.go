@@ -43,6 +43,17 @@ func TestFixedSeeds(t *testing.T) {
 	}
 }
 
+func TestInterruptedCopies(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	var out bytes.Buffer
+	sum, err := (&search{first: 2, seeds: 1, repeat: 1, parallel: 1, dir: dir, keep: true, faults: []string{"copy", "move"}}).run(t.Context(), &out)
+	if c := sum.Copies; err != nil || sum.failed > 0 || c.Installed < 2 || c.Resumed == 0 || c.Completed == 0 {
+		timeline, _ := os.ReadFile(filepath.Join(dir, "2", timelineFile))
+		t.Fatalf("%v, copies %+v\n%s%s", err, c, &out, timeline)
+	}
+}
+
 func TestSeedDeterminesTheSchedule(t *testing.T) {
 	times := func(seed uint64) (all []string) {
 		p := newPlan(seed, nil, false)

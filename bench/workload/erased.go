@@ -31,6 +31,13 @@ func (l *Workload) DeleteOld(ctx context.Context, count int) {
 	}
 }
 
+// DeleteRecent deletes a recent message of a conversation, if it has one. It may be called under load.
+func (l *Workload) DeleteRecent(ctx context.Context, conv string) {
+	if m := l.message(conv, "", 0, true); m != nil {
+		l.deleteMessage(ctx, 0, conv, m)
+	}
+}
+
 // deleteMessage begins with the server that has the index `at`.
 func (l *Workload) deleteMessage(ctx context.Context, at int, conv string, m *written) {
 	l.mu.Lock()
@@ -68,7 +75,7 @@ func (l *Workload) awaitErased(ctx context.Context, limit time.Duration) error {
 	end := time.Now().Add(limit)
 	for _, n := range l.c.Nodes() {
 		for {
-			files, err := filescan.FindFS(n.Data, l.hasErased)
+			files, err := l.FilesWithErased(n)
 			if err != nil {
 				return err
 			}
@@ -82,6 +89,11 @@ func (l *Workload) awaitErased(ctx context.Context, limit time.Duration) error {
 		}
 	}
 	return nil
+}
+
+// FilesWithErased lists the files of a node that contain the text of a deleted message.
+func (l *Workload) FilesWithErased(n Place) ([]string, error) {
+	return filescan.FindFS(n.Data, l.hasErased)
 }
 
 // hasErased reports whether the data contains the marker of a deleted message.
