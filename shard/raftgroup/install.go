@@ -28,7 +28,10 @@ func (g *group) install(ctx context.Context, o transport.Offer) (*raft.InstallSn
 			return success, err
 		}
 	}
-	in, err := g.receive(ctx, o)
+	a := &arrival{bytes: uint64(m.Size), tables: o.Tables}
+	g.arriving.Store(a)
+	defer g.arriving.CompareAndSwap(a, nil)
+	in, err := g.receive(ctx, o, a)
 	if err != nil {
 		return nil, err
 	}

@@ -221,7 +221,7 @@ func TestSnapshotOvertaken(t *testing.T) {
 			to.lone(t, 1, tt.last)
 			to.start(1)
 			gr := to.host.group(1)
-			in, err := gr.receive(t.Context(), offer(m, bytes.NewReader(stream), nil))
+			in, err := gr.receive(t.Context(), offer(m, bytes.NewReader(stream), nil), new(arrival))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -65,10 +65,8 @@ func (a *arrival) progress() (c Copy) {
 }
 
 // receive waits for its turn and stores the whole snapshot beside the state. The caller must commit or abort the result.
-func (g *group) receive(ctx context.Context, o transport.Offer) (_ *store.Install, err error) {
-	m, a := o.Request, &arrival{bytes: uint64(o.Request.Size), tables: o.Tables}
-	g.arriving.Store(a)
-	defer g.arriving.CompareAndSwap(a, nil)
+func (g *group) receive(ctx context.Context, o transport.Offer, a *arrival) (_ *store.Install, err error) {
+	m := o.Request
 	cores := int64(coresForRows)
 	if o.Tables {
 		cores = coresForTables
