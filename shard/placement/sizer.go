@@ -31,10 +31,11 @@ func (s Sizer) Run(ctx context.Context) {
 		bytes, _ := state.HistoryBytes(first, last) // corruption is detected and reported when the rows are read
 		return bytes
 	}
-	had := make(map[shard.GroupID]shard.SlotSet)
+	had, counted := make(map[shard.GroupID]shard.SlotSet), make(map[shard.GroupID]int64)
 	for {
 		if m := s.Map(); m != nil {
 			s.recount(ctx, m, had)
+			s.recountOverwritten(ctx, counted)
 			s.Meter.MeasureSizes(m, s.Groups(), size)
 		}
 		if !mono.Sleep(ctx, measureSlotsEvery) {
@@ -57,6 +58,25 @@ func (s Sizer) recount(ctx context.Context, m *shard.Map, had map[shard.GroupID]
 		state, err := s.State.Group(g)
 		if err == nil {
 			err = state.Recount(ctx)
+		}
+		if err != nil && ctx.Err() == nil {
+			s.Logger.Warn("failed to recalculate the size of a Raft group", "group", uint32(g), "err", err)
+		}
+	}
+}
+
+// recountOverwritten recalculates the size of each Raft group whose estimate has grown far beyond its tables, because rows were overwritten.
+// The argument `counted` has the results, so that a group that merely compresses well is not read again until it has doubled.
+func (s Sizer) recountOverwritten(ctx context.Context, counted map[shard.GroupID]int64) {
+	for _, g := range s.Groups() {
+		state, err := s.State.Group(g)
+		if err != nil || state.Bytes() < 2*counted[g] {
+			continue
+		}
+		loose, err := state.Overestimates(uint64(state.Bytes()))
+		if loose {
+			err = state.Recount(ctx)
+			counted[g] = state.Bytes()
 		}
 		if err != nil && ctx.Err() == nil {
 			s.Logger.Warn("failed to recalculate the size of a Raft group", "group", uint32(g), "err", err)

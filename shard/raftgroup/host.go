@@ -37,7 +37,7 @@ type Host struct {
 	hub   *transport.Hub
 	fatal onceFatal
 
-	receiving *semaphore.Weighted // see [receiveCores]
+	receiving, resuming *semaphore.Weighted // see [receiveCores]
 
 	ctx    context.Context //nolint:containedctx // the life of the host
 	cancel context.CancelFunc
@@ -95,7 +95,7 @@ func Open(cfg Config, deps Deps) (*Host, error) {
 		fatal:    onceFatal{fn: deps.Fatal},
 		watchers: make(map[int]func(Change)),
 
-		receiving: receiveCores(),
+		receiving: receiveCores(), resuming: receiveCores(),
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	var err error

@@ -29,17 +29,17 @@ func (g *group) install(ctx context.Context, o transport.Offer) (*raft.InstallSn
 		}
 	}
 	a := &arrival{bytes: uint64(m.Size), tables: o.Tables}
-	g.arriving.Store(a)
+	g.arriving.CompareAndSwap(nil, a)
 	defer g.arriving.CompareAndSwap(a, nil)
 	in, err := g.receive(ctx, o, a)
 	if err != nil {
 		return nil, err
 	}
-	if behind {
+	if behind && m.Term >= g.currentTerm() {
 		return g.through(ctx, in, o.Pass)
 	}
-	// The log goes on beyond the snapshot with other entries. The connection that asked goes with the old Raft, so the leader asks again
-	// and finds the entry.
+	// Either the log goes on beyond the snapshot with other entries, or another leader was elected during the transfer. Raft would reject
+	// the latter, although a snapshot is committed in any term. The connection goes with the old Raft, so the leader finds the entry later.
 	defer in.Abort()
 	return success, g.rebuild(m, in)
 }
@@ -105,7 +105,7 @@ func (g *group) rebuild(m *raft.InstallSnapshotRequest, in *store.Install) error
 		err = g.logs.history.saveSender(g.logs.log)
 	}
 	if err == nil && !have {
-		g.log.Warn("the Raft log conflicts with the received snapshot; restarting the replica from the snapshot")
+		g.log.Warn("the Raft log conflicts with the received snapshot, or the leader has changed; restarting the replica from the snapshot")
 		if err = g.machine.install(in); err == nil {
 			err = g.logs.DeleteRange(g.logs.log.FirstIndex(), g.logs.log.LastIndex())
 		}

@@ -71,10 +71,14 @@ func (g *group) receive(ctx context.Context, o transport.Offer, a *arrival) (_ *
 	if o.Tables {
 		cores = coresForTables
 	}
-	if err := g.host.receiving.Acquire(ctx, cores); err != nil {
+	queue := g.host.receiving
+	if o.Tables && g.machine.state.Interrupted() { // behind the other groups, it would wait until its files are discarded
+		queue = g.host.resuming
+	}
+	if err := queue.Acquire(ctx, cores); err != nil {
 		return nil, err
 	}
-	defer g.host.receiving.Release(cores)
+	defer queue.Release(cores)
 	in, err := g.machine.state.NewInstall()
 	if err != nil {
 		return nil, err
@@ -92,6 +96,7 @@ func (g *group) receive(ctx context.Context, o transport.Offer, a *arrival) (_ *
 	}
 	a.began = time.Now()
 	a.install.Store(in)
+	g.arriving.Store(a)
 	stream, err := o.Open(have.Append(nil))
 	if err == nil {
 		err = fill(in, stream)

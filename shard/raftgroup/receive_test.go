@@ -1,8 +1,10 @@
 package raftgroup
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
+	"errors"
 	"io"
 	"net"
 	"strings"
@@ -14,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // leveled is a tally whose group has a fixed feature level.
@@ -43,7 +46,7 @@ func (c *fragile) Write(p []byte) (int, error) {
 // connections break after that many bytes.
 func behindTheLog(t *testing.T, level fsm.Level, armed func() int64, writing func(bytes int)) (*cluster, *member) {
 	t.Helper()
-	c := newCluster(t, 3, steadyConfig())
+	c := newCluster(t, 3, calmConfig())
 	c.mach = func(m *member, g shard.GroupID) fsm.Machine { return leveled{&tally{group: g, bad: &m.bad}, level} }
 	c.deps = func(_ *member, d *Deps) {
 		dial := d.Dial
@@ -65,7 +68,9 @@ func behindTheLog(t *testing.T, level fsm.Level, armed func() int64, writing fun
 		_, _ = rand.Read(noise) // never fails
 		c.put(1, "\x00"+string(noise))
 	}
-	c.leader(1).compact(t, 1)
+	for _, m := range c.others(away) {
+		m.compact(t, 1)
+	}
 	return c, away
 }
 
@@ -136,4 +141,59 @@ func TestSnapshotsArriveTogether(t *testing.T) {
 		})
 	}
 	ended.Wait()
+}
+
+// The new leader has other files, so it must not begin again.
+func TestSnapshotOutlastsItsLeader(t *testing.T) {
+	t.Parallel()
+	var limit, sent atomic.Int64
+	open := make(chan struct{})
+	release := sync.OnceFunc(func() { close(open) })
+	defer release()
+	c, away := behindTheLog(t, fsm.Level8, limit.Load, func(n int) {
+		if n > 100<<10 && sent.Add(int64(n)) > 1<<20 {
+			<-open
+		}
+	})
+	limit.Store(1 << 30)
+	away.start(1)
+	wait.True(t, "a part of the snapshot", func() bool {
+		s, _ := away.host.Status(1)
+		return s.Copy.Done > 0
+	})
+	c.laterTerm(t)
+	c.put(1, "of the next leader")
+	wait.True(t, "the later term", func() bool { return away.host.group(1).currentTerm() == c.leader(1).host.group(1).currentTerm() })
+	release()
+	c.same(1, len(c.leader(1).rows(1)))
+	if sent.Load() > 4<<20 {
+		t.Errorf("%d bytes were sent for 3 MB", sent.Load())
+	}
+}
+
+func TestInterruptedSnapshotDoesNotQueue(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, testConfig())
+	c.boot(1)
+	c.put(1, "first")
+	request, _ := c.nodes[0].taken(1)
+	snap, err := c.nodes[0].host.Tables(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var stream bytes.Buffer
+	if err := errors.Join(snap.Send(t.Context(), &stream, store.SendOptions{}), snap.Close()); err != nil {
+		t.Fatal(err)
+	}
+	to := newCluster(t, 1, testConfig()).nodes[0]
+	to.start(1)
+	for range 2 {
+		_, err := to.host.group(1).install(t.Context(), transport.Offer{Request: request, Tables: true, Open: func([]byte) (io.Reader, error) {
+			return bytes.NewReader(stream.Bytes()[:stream.Len()-1]), nil
+		}})
+		if !errors.Is(err, store.ErrIncomplete) {
+			t.Fatal(err)
+		}
+		to.host.receiving.TryAcquire(int64(receiveCoreCount())) // other groups take all places
+	}
 }

@@ -422,11 +422,28 @@ func TestDecayedIncomingTablesAreSentAgain(t *testing.T) {
 		h.ok(r.s.Close())
 		flipByte(t, r.files("incoming-1/*" + suffix)[0])
 		r.open()
-		if _, err := copyTables(t, h.g, r.g, math.MaxInt); !errors.Is(err, store.ErrCorrupt) {
-			t.Fatalf("with a damaged %s file: %v", suffix, err)
+		if suffix == ".part" { // it can be verified only when it is complete
+			if _, err := copyTables(t, h.g, r.g, math.MaxInt); !errors.Is(err, store.ErrCorrupt) {
+				t.Fatalf("with a damaged file: %v", err)
+			}
 		}
 		h.copyTo(r)
 	}
+}
+
+func TestReceiverDoesNotReuseItsDamagedTables(t *testing.T) {
+	t.Parallel()
+	found := make(chan struct{}, 1)
+	h := newPurgeModel(t, store.StateOptions{OnDamage: func() { found <- struct{}{} }})
+	h.write(0, 50, 1)
+	r := h.replica()
+	store.HoldMerges(r.s)
+	h.copyTo(r)
+	tableStream(t, r.g) // remembers the sums
+	flipByte(t, r.files("*.sst")[0])
+	h.write(0, 1, 1)
+	h.copyTo(r)
+	within(t, found, "the report of the damage")
 }
 
 func TestSenderReportsItsOwnDamage(t *testing.T) {

@@ -87,7 +87,7 @@ func (s *State) completeInstalls() error {
 			err = s.guard("install state", func() error { return s.ingestIncoming(g, string(record)) })
 		}
 		if err != nil {
-			return err
+			return fmt.Errorf("complete the snapshot of Raft group %d (do not remove its files; if this persists, replace the node): %w", g, err)
 		}
 	}
 	return nil
@@ -134,6 +134,12 @@ func syncAndClose(f vfs.File, err error) error {
 		return err
 	}
 	return errors.Join(f.Sync(), f.Close())
+}
+
+// Interrupted reports whether the group has the files of a snapshot that has not been installed.
+func (g *GroupState) Interrupted() bool {
+	names, _ := g.s.fs.List(g.s.incomingDir(g.id)) // usually there is no directory
+	return len(names) > 0
 }
 
 // discardIncoming removes the group's directory. The caller holds its lock.

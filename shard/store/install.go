@@ -119,8 +119,8 @@ func (in *Install) roomFor(bytes uint64) error {
 	return nil
 }
 
-// Commit durably replaces the group's state with the snapshot. If it returns an error, the old state is unchanged. It
-// rejects a snapshot that is older than the current state.
+// Commit durably replaces the group's state with the snapshot. If it returns an error, the old state is unchanged or the
+// store has failed. It rejects a snapshot that is older than the current state.
 func (in *Install) Commit() error {
 	if in.err == nil && !in.stream.whole() {
 		in.err = ErrIncomplete

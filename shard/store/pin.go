@@ -152,7 +152,7 @@ func (t *TableSnapshot) path(p *pinned) string {
 func (t *TableSnapshot) link() error {
 	s := t.g.s
 	if err := s.fs.MkdirAll(t.dir, 0o700); err != nil {
-		return fmt.Errorf("%w: %w", ErrRowsOnly, err)
+		return err
 	}
 	for i := range t.tables {
 		switch err := s.fs.Link(s.tablePath(t.tables[i].number), t.path(&t.tables[i])); {
@@ -160,6 +160,8 @@ func (t *TableSnapshot) link() error {
 			return errRevoked
 		case errors.Is(err, fs.ErrNotExist):
 			return s.tableError(t.tables[i].number, err)
+		case IsNoSpace(err): // rows would make the receiver discard its tables
+			return err
 		case err != nil:
 			return fmt.Errorf("%w: %w", ErrRowsOnly, err)
 		}

@@ -70,7 +70,7 @@ func (g *GroupState) CompactErased(ctx context.Context, paced time.Duration) err
 	return nil
 }
 
-// lockPurges acquires purgeMu, which another purge may hold for an hour, unless ctx ends first.
+// lockPurges acquires purgeMu, which another purge may hold for an hour, unless ctx ends first. Its goroutine ends with that purge.
 func (s *State) lockPurges(ctx context.Context) error {
 	locked := make(chan struct{})
 	go func() {

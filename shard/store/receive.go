@@ -70,19 +70,28 @@ func (in *Install) receive() (err error) {
 	return err
 }
 
-// Inventory returns the tables that a sender can leave out: those of interrupted installs, and those of the group's current state.
+// Inventory returns the tables that a sender can leave out: those of interrupted installs, and those of the group's current state. It
+// verifies them first, which can take long.
 func (in *Install) Inventory(ctx context.Context) (Inventory, error) {
 	if err := in.receive(); err != nil {
 		return nil, err
 	}
+	r := in.files
+	for sum, held := range r.held {
+		t := Table{Sum: sum, Size: held.Size}
+		if _, err := in.g.s.fs.Stat(r.path(t, readySuffix)); err == nil && ctx.Err() == nil {
+			_ = r.finish(t) // a table that fails is sent again
+		}
+	}
 	if index, _ := in.g.Applied(); index > 0 {
-		if err := in.files.addCurrent(ctx); err != nil {
+		if err := r.addCurrent(ctx); err != nil {
 			in.g.s.log.Info("a snapshot will not reuse all table files of the replica", "group", uint32(in.g.id), "err", err)
 		}
 	}
-	return in.files.held, context.Cause(ctx)
+	return r.held, context.Cause(ctx)
 }
 
+// addCurrent adds those of the replica's own tables that another replica can have too.
 func (r *receiving) addCurrent(ctx context.Context) error {
 	snap, err := r.g.Tables()
 	if err != nil {
@@ -91,12 +100,16 @@ func (r *receiving) addCurrent(ctx context.Context) error {
 	own := snap.newSending(ctx, 0)
 	for i := 0; err == nil && i < len(snap.tables); i++ {
 		p := &snap.tables[i]
+		if !p.Uniform {
+			continue
+		}
 		if err = own.name(ctx, p); err != nil || r.held[p.Sum].Size > 0 {
 			continue
 		}
-		if err = r.g.s.fs.Link(snap.path(p), r.path(p.Table, partSuffix)); err == nil {
-			r.held[p.Sum] = Held{Size: p.Size, Bytes: p.Size}
+		if err = r.g.s.fs.Link(snap.path(p), r.path(p.Table, partSuffix)); err == nil && r.finish(p.Table) != nil {
+			err = own.verify(ctx, p) // reports the damage
 		}
+		err = cmp.Or(err, context.Cause(ctx))
 	}
 	return errors.Join(err, snap.Close())
 }
@@ -180,7 +193,7 @@ func (a *arriving) Write(p []byte) (n int, err error) {
 	return n, nil
 }
 
-// Close verifies the table and makes it ready for ingestion. It removes a corrupt table, so that the next attempt receives it again.
+// Close implements [io.Closer].
 func (a *arriving) Close() error {
 	if f := a.file; f != nil {
 		a.file = nil
@@ -188,21 +201,24 @@ func (a *arriving) Close() error {
 			return a.tables.fail("close table", err)
 		}
 	}
-	if _, ok := a.g.incoming.verified[a.t.Sum]; ok {
+	return a.finish(a.t)
+}
+
+// finish verifies a complete table and makes it ready for ingestion. If that fails, it removes the table, so that it is sent again.
+func (r *receiving) finish(t Table) error {
+	if _, ok := r.g.incoming.verified[t.Sum]; ok {
 		return nil
 	}
-	a.task.Resume()
-	span, err := a.prepare(a.t)
+	r.task.Resume()
+	span, err := r.prepare(t)
 	if pebble.IsCorruptionError(err) || errors.Is(err, io.ErrUnexpectedEOF) {
-		err = Corrupt("received table "+a.t.Sum.String(), err)
+		err = Corrupt("received table "+t.Sum.String(), err)
 	}
-	if errors.Is(err, ErrCorrupt) {
-		return errors.Join(err, a.remove(a.t))
+	if err != nil {
+		return errors.Join(err, r.remove(t))
 	}
-	if err == nil {
-		a.g.incoming.verified[a.t.Sum], a.held[a.t.Sum] = span, Held{Size: a.t.Size, Bytes: a.t.Size}
-	}
-	return err
+	r.g.incoming.verified[t.Sum], r.held[t.Sum] = span, Held{Size: t.Size, Bytes: t.Size}
+	return nil
 }
 
 // prepare verifies a complete table, and turns it into a file that Pebble can ingest. It returns the range of its keys.
@@ -239,6 +255,7 @@ func (r *receiving) prepare(t Table) (span keySpan, err error) {
 		return span, err
 	case len(out.paths) > 0:
 		if err := errors.Join(s.fs.Rename(out.paths[0], ready), s.syncDir(r.dir)); err != nil {
+			out.remove()
 			return span, r.tables.fail("sync table", err)
 		}
 		if path == ready {
@@ -247,7 +264,7 @@ func (r *receiving) prepare(t Table) (span keySpan, err error) {
 		return span, s.fs.Remove(path)
 	case path != ready:
 		if err := syncAndClose(s.fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)); err != nil {
-			return span, errors.Join(r.remove(t), r.tables.fail("sync table", err))
+			return span, r.tables.fail("sync table", err)
 		}
 		err = s.fs.Rename(path, ready)
 	}

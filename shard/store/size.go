@@ -18,6 +18,12 @@ func (g *GroupState) Bytes() int64 {
 	return int64(g.pos.bytes)
 }
 
+// Overestimates reports whether a result of [GroupState.Bytes] is more than the group's tables are likely to contain.
+func (g *GroupState) Overestimates(bytes uint64) (bool, error) {
+	onDisk, err := g.s.db.EstimateDiskUsage(groupSpan(g.id))
+	return err == nil && bytes > 4*onDisk+8*scanExactMax, readError("size", err)
+}
+
 // Recount makes [GroupState.Bytes] exact again, which is useful after many rows were deleted. It reads all keys of the
 // group.
 func (g *GroupState) Recount(ctx context.Context) error {

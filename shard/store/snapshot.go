@@ -138,12 +138,7 @@ func (s *Snapshot) tooLoose(bound uint64) (bool, error) {
 	if doubt || bound <= scanExactMax {
 		return true, nil
 	}
-	lower, upper := groupSpan(s.g.id)
-	onDisk, err := s.g.s.db.EstimateDiskUsage(lower, upper)
-	if err != nil {
-		return false, readError("snapshot", err)
-	}
-	return bound > 4*onDisk+8*scanExactMax, nil
+	return s.g.Overestimates(bound)
 }
 
 // count visits every row, unless stopped gives an error.

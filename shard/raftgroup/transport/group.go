@@ -102,6 +102,8 @@ type Group struct {
 	answers chan raft.RPCResponse
 	beat    atomic.Pointer[func(raft.RPC)]
 
+	receiving atomic.Int32 // snapshots whose streams have begun
+
 	mu       sync.Mutex // guards what follows
 	closed   bool
 	queue    []waiting // requests that Raft has, oldest first

@@ -106,6 +106,9 @@ func (in *inbound) handle(f frame) error {
 		}
 		return in.answerVerify(g, f, term)
 	case kindAppend, kindIdle:
+		if g.receiving.Load() > 0 { // a new leader would find the replica behind, and begin again with its own files
+			return in.refuse(f, "the replica is receiving a snapshot")
+		}
 		m, err := decodeAppend(f.payload, in.head)
 		if err != nil {
 			return err

@@ -280,8 +280,14 @@ func (s *signs) send(b []byte) error {
 // receive offers the snapshot to the replica.
 func (g *Group) receive(ctx context.Context, out *signs, r io.Reader, m *raft.InstallSnapshotRequest, tables bool) (*raft.InstallSnapshotResponse, error) {
 	opened := false
+	defer func() {
+		if opened {
+			g.receiving.Add(-1)
+		}
+	}()
 	open := func(inventory []byte) (io.Reader, error) {
 		opened = true
+		g.receiving.Add(1)
 		if tables {
 			return r, out.send(append(binary.BigEndian.AppendUint32([]byte{signGo}, uint32(len(inventory))), inventory...))
 		}
