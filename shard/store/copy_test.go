@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -618,6 +619,37 @@ func TestCompactErased(t *testing.T) {
 	h.copyTo(r) // brings the text back
 	r.purge()
 	h.purge()
+}
+
+func TestCompactErasedCoversRangesThatAreMergedMeanwhile(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		h := newPurgeModel(t, quickOptions())
+		eraseOften := func(key []byte) {
+			b := h.g.Begin()
+			for range store.ErasedMax / 2 {
+				b.Erase(key, key, 1)
+			}
+			h.commit(b)
+		}
+		h.write(0, 1, 1)
+		h.ok(h.g.Barrier())
+		store.HoldMerges(h.s)
+		eraseOften(fsm.AppendPrefix(nil, 1, fsm.AreaFile)) // the older half is never merged
+		h.erase(0, 0)
+		unlock, done := store.LockPurges(h.s), make(chan error)
+		go func() { done <- h.g.CompactErased(t.Context(), 0) }()
+		synctest.Wait()
+		eraseOften(h.key(0))
+		unlock()
+		h.ok(<-done)
+		_, _, files := tableStream(t, h.g)
+		for _, content := range files {
+			if bytes.Contains(content, []byte(textMark)) {
+				t.Error("a table has the deleted text")
+			}
+		}
+	})
 }
 
 // A purge that began on the old tables must not remove the pending purges that have come with the new ones.

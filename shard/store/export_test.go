@@ -243,3 +243,9 @@ func AwaitPurgeWaiting(s *State) {
 		runtime.Gosched()
 	}
 }
+
+// LockPurges makes purges wait until unlock is called.
+func LockPurges(s *State) (unlock func()) {
+	s.purgeMu.Lock()
+	return s.purgeMu.Unlock
+}

@@ -22,7 +22,10 @@ func (g *GroupState) PurgePaced(ctx context.Context, index uint64, paced time.Du
 	g.s.purgeMu.Lock()
 	defer g.s.purgeMu.Unlock()
 	defer g.s.urgency.purging(paced)()
-	loads, err := g.compactErased(ctx, index)
+	g.mu.Lock()
+	spans, loads := g.uncompacted(index), g.loads
+	g.mu.Unlock()
+	err := g.compactErased(ctx, spans)
 	if err == nil {
 		err = g.revokePins()
 	}
@@ -48,9 +51,9 @@ func (g *GroupState) PurgePaced(ctx context.Context, index uint64, paced time.Du
 func (g *GroupState) CompactErased(ctx context.Context, paced time.Duration) error {
 	g.mu.Lock()
 	index, loads := g.pos.index, g.loads
-	pending := slices.ContainsFunc(g.erased, func(e erased) bool { return e.index >= g.compacted })
+	spans := g.uncompacted(index) // now, because they may soon be merged with later ones
 	g.mu.Unlock()
-	if !pending {
+	if len(spans) == 0 {
 		return nil
 	}
 	if err := g.s.lockPurges(ctx); err != nil {
@@ -58,7 +61,7 @@ func (g *GroupState) CompactErased(ctx context.Context, paced time.Duration) err
 	}
 	defer g.s.purgeMu.Unlock()
 	defer g.s.urgency.purging(paced)()
-	if _, err := g.compactErased(ctx, index); err != nil {
+	if err := g.compactErased(ctx, spans); err != nil {
 		return err
 	}
 	g.mu.Lock()
@@ -89,22 +92,23 @@ func (s *State) lockPurges(ctx context.Context) error {
 	}
 }
 
-// compactErased compacts the ranges that were erased up to the given log index. It returns the value of g.loads to which that applies.
-func (g *GroupState) compactErased(ctx context.Context, index uint64) (loads uint64, _ error) {
-	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
-		return 0, err
-	}
-	var spans []target
-	g.mu.Lock()
-	loads = g.loads
+// uncompacted returns the ranges that were erased up to the given log index and may still be in a table. The caller holds g.mu.
+func (g *GroupState) uncompacted(index uint64) (spans []target) {
 	for _, e := range g.erased {
 		if e.index <= index && e.index >= g.compacted {
 			span := keySpan{append(groupKey(g.id), e.first...), append(groupKey(g.id), e.last...)}
 			spans = append(spans, target{rewrite{span, noLevel}, e.contains})
 		}
 	}
-	g.mu.Unlock()
-	return loads, readError("purge", g.s.compactTargets(ctx, g.id, spans))
+	return spans
+}
+
+// compactErased removes the old rows of the ranges from the group's tables. The caller holds purgeMu.
+func (g *GroupState) compactErased(ctx context.Context, spans []target) error {
+	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
+		return err
+	}
+	return readError("purge", g.s.compactTargets(ctx, g.id, spans))
 }
 
 // compactTargets compacts each range down to the deepest level that has an old version of its rows. Another compaction may move
