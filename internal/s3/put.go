@@ -33,7 +33,7 @@ const (
 // Put writes an object, replacing any object with the same key. It fails with the error code `corrupt` unless the data has the given
 // SHA-256. Put holds one request in memory: at most [SingleBytesMax] bytes, or a ten-thousandth of the object if that is more.
 func (b *Bucket) Put(ctx context.Context, key string, data io.Reader, size int64, sum [sha256.Size]byte) error {
-	src := &source{data: data, left: size, want: sum, hash: sha256.New()}
+	src := &source{data: data, size: size, left: size, want: sum, hash: sha256.New()}
 	if size > SingleBytesMax {
 		return b.putParts(ctx, b.at.Prefix+key, src)
 	}
@@ -117,6 +117,7 @@ func (b *Bucket) AbortUploads(ctx context.Context, abandoned func(key string) bo
 // source splits the content of an object into request bodies.
 type source struct {
 	data io.Reader
+	size int64
 	left int64
 	want [sha256.Size]byte
 	hash hash.Hash
@@ -139,6 +140,9 @@ func (s *source) next(buffer []byte) (payload, error) {
 	if s.left -= int64(len(content)); s.left == 0 && [sha256.Size]byte(s.hash.Sum(nil)) != s.want {
 		return payload{}, chat.Plain("bucket", chat.Corrupt, "the data to upload does not match its SHA-256", nil)
 	}
-	md5Sum, sha256Sum := md5.Sum(content), sha256.Sum256(content)
+	md5Sum, sha256Sum := md5.Sum(content), s.want
+	if int64(len(content)) < s.size {
+		sha256Sum = sha256.Sum256(content)
+	}
 	return payload{content, base64.StdEncoding.EncodeToString(md5Sum[:]), hex.EncodeToString(sha256Sum[:])}, nil
 }
