@@ -72,7 +72,9 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer, n.irrelevant); err != nil {
 		return nil, nil, err
 	}
-	n.copies = admin.NewCopies(admin.CopiesDeps{Clock: n.clock, Self: n.self, Host: n.host, Router: n.router, Pool: n.pool, Reserve: n.reserve, Logger: n.log})
+	n.copies = admin.NewCopies(admin.CopiesDeps{
+		Clock: n.clock, Self: n.self, Host: n.host, Router: n.router, Pool: n.pool, Reserve: n.reserve, Logger: n.log, EraseWithin: n.cfg.Storage.EraseWithin,
+	})
 	n.onStop("copies", n.copies.Stop)
 	n.archives = admin.OpenArchives(n.dir, n.copies)
 	n.metrics.RegisterBackups(n.archives)

@@ -62,12 +62,18 @@ func (a *admin) backedUp(cluster string) (*shard.Map, error) {
 	return m, err
 }
 
-// backupGroup streams a snapshot of one Raft group. Once the response has started, an error can only be signaled by
-// aborting the connection.
 func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
-	g, err := strconv.ParseUint(strings.TrimPrefix(r.URL.Path, BackupPath+"/"), 10, 32)
+	return a.streamGroup(w, r, BackupPath, func(g shard.GroupID, stream *responseStream) error {
+		return a.Copies.Collect(r.Context(), g, stream, stream.interrupt)
+	})
+}
+
+// streamGroup streams a snapshot of the Raft group whose number follows the path. Once the response has started, an error can only be
+// signaled by aborting the connection.
+func (a *admin) streamGroup(w http.ResponseWriter, r *http.Request, path string, collect func(shard.GroupID, *responseStream) error) error {
+	g, err := strconv.ParseUint(strings.TrimPrefix(r.URL.Path, path+"/"), 10, 32)
 	if err != nil {
-		return chat.E("backup", chat.Invalid, "invalid Raft group number: the path must be "+BackupPath+"/GROUP", err)
+		return chat.E("backup", chat.Invalid, "invalid Raft group number: the path must be "+path+"/GROUP", err)
 	}
 	if _, err := a.backedUp(r.URL.Query().Get("cluster")); err != nil {
 		return err
@@ -76,7 +82,7 @@ func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	err = a.Copies.Collect(r.Context(), shard.GroupID(g), stream, stream.interrupt)
+	err = collect(shard.GroupID(g), stream)
 	if err != nil && stream.began {
 		a.Logger.WarnContext(r.Context(), "streaming a Raft group to a backup client failed", "group", g, "err", err)
 		panic(http.ErrAbortHandler) // otherwise the stream would look complete

@@ -40,6 +40,8 @@ type CopiesDeps struct {
 	Reserve *store.Reserve
 	Logger  *slog.Logger
 	Clock   *clustertime.Clock // nil means the system clock
+
+	EraseWithin time.Duration // the setting storage.erase_within
 }
 
 // Copies streams snapshots of Raft groups for backups. An open snapshot prevents its table files from being deleted. A
@@ -77,6 +79,11 @@ func (c *Copies) Position(ctx context.Context, g shard.GroupID) (uint64, error) 
 
 // Copy implements [peer.Copies].
 func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.Writer) error {
+	return c.serve(ctx, g, after, func(ctx context.Context) error { return c.sendRows(ctx, g, to) })
+}
+
+// serve calls the function `send` once the local replica has applied the index `after`, unless the node cannot serve a snapshot now.
+func (c *Copies) serve(ctx context.Context, g shard.GroupID, after uint64, send func(context.Context) error) error {
 	if c.Reserve.Full() {
 		return chat.E("copy", chat.DiskFull, fmt.Sprintf("node %s has less free disk space than storage.reserve_bytes: free some space and retry", c.Self), nil)
 	}
@@ -94,11 +101,27 @@ func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.
 	if err := c.Host.WaitApplied(wait, g, after); err != nil {
 		return err
 	}
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	defer context.AfterFunc(c.ctx, func() { stop(errCopyStops) })()
+	err := send(ctx)
+	if err != nil && ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
+// copyWithin returns how long the CPU budget may stretch the snapshot of one Raft group.
+func (c *Copies) copyWithin() time.Duration {
+	return copyAllWithin / time.Duration(max(len(c.Host.Groups()), 1))
+}
+
+func (c *Copies) sendRows(ctx context.Context, g shard.GroupID, to io.Writer) error {
 	snap, err := c.Host.Snapshot(g)
 	if err != nil {
 		return err
 	}
-	snap.InBackground(copyAllWithin / time.Duration(max(len(c.Host.Groups()), 1)))
+	snap.InBackground(c.copyWithin())
 	buf := make([]byte, copyChunk)
 	for err == nil {
 		var read int
@@ -107,11 +130,8 @@ func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.
 				err = failed
 			}
 		}
-		switch {
-		case ctx.Err() != nil:
+		if ctx.Err() != nil {
 			err = context.Cause(ctx)
-		case c.ctx.Err() != nil:
-			err = errCopyStops
 		}
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) { // the snapshot was read completely
@@ -127,6 +147,21 @@ var errCopyStops = chat.E("copy", chat.ShuttingDn, "the node is shutting down", 
 // fails after writing data, the caller must start again. If the node stops during the call, Collect calls the function
 // `release` to unblock a pending write.
 func (c *Copies) Collect(ctx context.Context, g shard.GroupID, to io.Writer, release func()) error {
+	all := func(reachable []shard.NodeID) []shard.NodeID { return reachable }
+	return c.collect(ctx, g, to, release, all, func(ctx context.Context, id shard.NodeID, after uint64, to io.Writer) error {
+		if id == c.Self {
+			return c.Copy(ctx, g, after, to)
+		}
+		return c.Pool.Copy(ctx, id, g, after, to)
+	})
+}
+
+// collect calls the function `fetch` for each replica that `choose` returns, until one of them has written data.
+func (c *Copies) collect(
+	ctx context.Context, g shard.GroupID, to io.Writer, release func(),
+	choose func(reachable []shard.NodeID) []shard.NodeID,
+	fetch func(ctx context.Context, id shard.NodeID, after uint64, to io.Writer) error,
+) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer context.AfterFunc(c.ctx, func() {
@@ -143,11 +178,11 @@ func (c *Copies) Collect(ctx context.Context, g shard.GroupID, to io.Writer, rel
 		return to.Write(p)
 	})
 	err = errNoReplica(g)
-	for _, id := range sources {
+	for _, id := range choose(sources) {
 		if id == c.Self {
-			err = c.Copy(ctx, g, after, out)
+			err = fetch(ctx, id, after, out)
 		} else {
-			err = c.whileUp(ctx, id, out, func(ctx context.Context, to io.Writer) error { return c.Pool.Copy(ctx, id, g, after, to) })
+			err = c.whileUp(ctx, id, out, func(ctx context.Context, to io.Writer) error { return fetch(ctx, id, after, to) })
 		}
 		if err == nil || began || ctx.Err() != nil {
 			return err

@@ -103,6 +103,7 @@ func Routes(d Deps) []api.Route {
 		a.get("backup/file", authz.Role(auth.RoleBackup), a.backupFile),
 		a.get("backup/log/:group", authz.Role(auth.RoleBackup), a.backupLog),
 		a.get("backup/:group", authz.Role(auth.RoleBackup), a.backupGroup),
+		a.backupTablesRoute(),
 		a.post("backup/progress", authz.Role(auth.RoleBackup), http.StatusOK, a.backupProgress),
 
 		// Users.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -24,6 +25,8 @@ type Copies interface {
 	Position(ctx context.Context, g shard.GroupID) (index uint64, err error)
 	// Copy writes a snapshot of Raft group g that includes the log entry at the index `after`. It stops when ctx is canceled.
 	Copy(ctx context.Context, g shard.GroupID, after uint64, to io.Writer) error
+	// CopyTables is like Copy, but writes the response to a tail.TablesAsk whose inventory is `have`.
+	CopyTables(ctx context.Context, g shard.GroupID, after uint64, have []byte, to io.Writer) error
 }
 
 // copyCall requests a snapshot of a Raft group. The first byte of each response message indicates whether the rest is
@@ -31,6 +34,7 @@ type Copies interface {
 type copyCall struct {
 	Group shard.GroupID `json:"group"`
 	After uint64        `json:"after"`
+	Have  []byte        `json:"have,omitempty"` // only for methodTables
 }
 
 const (
@@ -38,17 +42,27 @@ const (
 	copyFail  byte = 2 // followed by an error encoded with appendFail
 )
 
+// tablesCallBytesMax limits a [copyCall] with an inventory, which is sent in several messages.
+const tablesCallBytesMax = 20 << 20
+
 // copyStall is how long a snapshot stream may stall before it is aborted. There is no limit on its total duration.
 const copyStall = time.Minute
 
-func (s *Server) serveCopy(st grpc.ServerStream) error {
+func (s *Server) serveCopy(st grpc.ServerStream, tables bool) error {
 	if s.deps.Copies == nil {
 		return status.Error(codes.Unimplemented, "this node does not serve backup snapshots")
 	}
-	return s.serveBytes(st, func(ctx context.Context, request []byte, to io.Writer) error {
+	receive := receiveOne
+	if tables {
+		receive = receivePieces
+	}
+	return s.serveRequest(st, receive, func(ctx context.Context, request []byte, to io.Writer) error {
 		var call copyCall
 		if json.Unmarshal(request, &call) != nil || call.Group > shard.GroupsMax {
 			return chat.E("copy", chat.Invalid, "malformed request for a backup snapshot", nil)
+		}
+		if tables {
+			return s.deps.Copies.CopyTables(ctx, call.Group, call.After, call.Have, to)
 		}
 		return s.deps.Copies.Copy(ctx, call.Group, call.After, to)
 	})
@@ -57,13 +71,40 @@ func (s *Server) serveCopy(st grpc.ServerStream) error {
 // serveBytes streams the output of the function `answer` to the peer. It aborts if the peer reads nothing for the
 // duration copyStall. If `answer` is still running when serveBytes returns, the next write by `answer` fails.
 func (s *Server) serveBytes(st grpc.ServerStream, answer func(ctx context.Context, request []byte, to io.Writer) error) error {
+	return s.serveRequest(st, receiveOne, answer)
+}
+
+func receiveOne(st grpc.ServerStream) ([]byte, error) {
+	in := frame{owned: true}
+	err := st.RecvMsg(&in)
+	return in.in, err
+}
+
+// receivePieces reads a request that may exceed the size of a message.
+func receivePieces(st grpc.ServerStream) (request []byte, _ error) {
+	for len(request) <= tablesCallBytesMax {
+		piece, err := receiveOne(st)
+		if errors.Is(err, io.EOF) {
+			return request, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		request = append(request, piece...)
+	}
+	return nil, status.Error(codes.ResourceExhausted, "the list of tables is too long")
+}
+
+func (s *Server) serveRequest(
+	st grpc.ServerStream, receive func(grpc.ServerStream) ([]byte, error), answer func(ctx context.Context, request []byte, to io.Writer) error,
+) error {
 	if from, err := s.admit(st); err != nil {
 		return err
 	} else if from.frontend {
 		return status.Error(codes.PermissionDenied, errFrontend().Error())
 	}
-	in := frame{owned: true}
-	if err := st.RecvMsg(&in); err != nil {
+	request, err := receive(st)
+	if err != nil {
 		return err
 	}
 	s.requests[requestCopy].Add(1)
@@ -71,7 +112,7 @@ func (s *Server) serveBytes(st grpc.ServerStream, answer func(ctx context.Contex
 	defer watchdog.Stop()
 	ended := make(chan error, 1)
 	go func() { // a blocked send returns only when the handler does
-		ended <- answer(ctx, in.in, writerFunc(func(p []byte) error {
+		ended <- answer(ctx, request, writerFunc(func(p []byte) error {
 			watchdog.Progress()
 			return s.sendCopy(st, copyBytes, p)
 		}))
@@ -122,6 +163,11 @@ func (p *Pool) Copy(ctx context.Context, node shard.NodeID, g shard.GroupID, aft
 	return p.fetchBytes(ctx, node, methodCopy, copyCall{Group: g, After: after}, to)
 }
 
+// CopyTables is like [Pool.Copy] for [Copies.CopyTables]. Nodes have this method from feature level 8.
+func (p *Pool) CopyTables(ctx context.Context, node shard.NodeID, g shard.GroupID, after uint64, have []byte, to io.Writer) error {
+	return p.fetchBytes(ctx, node, methodTables, copyCall{Group: g, After: after, Have: have}, to)
+}
+
 func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string, request any, to io.Writer) error {
 	addr := p.address(node)
 	if addr == "" {
@@ -134,7 +180,7 @@ func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string,
 	defer cc.Close() //nolint:errcheck // the connection is no longer used
 	ctx, watchdog := stall.Watch(ctx, copyStall, errStalled)
 	defer watchdog.Stop()
-	st, err := cc.NewStream(p.outgoing(ctx, node), &grpc.StreamDesc{ServerStreams: true}, method)
+	st, err := cc.NewStream(p.outgoing(ctx, node), &grpc.StreamDesc{ServerStreams: true, ClientStreams: method == methodTables}, method)
 	if err != nil {
 		return copyLost(ctx, node, err)
 	}
@@ -142,7 +188,15 @@ func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string,
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(st.SendMsg(&frame{out: &call}), st.CloseSend()); err != nil {
+	for piece := range slices.Chunk(call, frameBytesSoft) { // only a request for tables can have more than one
+		if err = st.SendMsg(&frame{out: new(slices.Clone(piece))}); err != nil { // the pool takes over the buffer
+			break
+		}
+	}
+	if errors.Is(err, io.EOF) { // the node has ended the call, and RecvMsg returns its reason
+		err = nil
+	}
+	if err := errors.Join(err, st.CloseSend()); err != nil {
 		return copyLost(ctx, node, err)
 	}
 	var in frame

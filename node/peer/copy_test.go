@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // copying gives streams of its own; their length is that of the entry that was asked for.
@@ -31,6 +34,28 @@ func (c *copying) Copy(ctx context.Context, g shard.GroupID, after uint64, to io
 		return chat.E("copy", chat.DiskFull, "no room here", nil)
 	}
 	return err
+}
+
+// CopyTables returns the inventory.
+func (*copying) CopyTables(_ context.Context, _ shard.GroupID, _ uint64, have []byte, to io.Writer) (err error) {
+	for piece := range slices.Chunk(have, frameBytesSoft) {
+		_, err = to.Write(piece)
+	}
+	return err
+}
+
+func TestCopyTablesCarriesTheLargestInventory(t *testing.T) {
+	t.Parallel()
+	p, _ := copyPool(t)
+	have := make([]byte, store.InventoryBytesMax)
+	rand.NewChaCha8([32]byte{}).Read(have)
+	var got bytes.Buffer
+	if err := p.CopyTables(t.Context(), "s", 1, 1, have, &got); err != nil || !bytes.Equal(got.Bytes(), have) {
+		t.Errorf("CopyTables returned %d of %d bytes: %v", got.Len(), len(have), err)
+	}
+	if err := p.CopyTables(t.Context(), "s", 1, 1, make([]byte, tablesCallBytesMax), io.Discard); err == nil || !strings.Contains(err.Error(), "too long") {
+		t.Errorf("a larger inventory returned %v", err)
+	}
 }
 
 func copyPool(t *testing.T) (*Pool, *copying) {

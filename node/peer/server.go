@@ -33,6 +33,7 @@ const (
 	methodFeed    = "/" + serviceName + "/Feed"
 	methodControl = "/" + serviceName + "/Control"
 	methodCopy    = "/" + serviceName + "/Copy"
+	methodTables  = "/" + serviceName + "/Tables"
 	methodLog     = "/" + serviceName + "/Log"
 
 	headerCluster = "chatnode-cluster"
@@ -129,7 +130,8 @@ func (s *Server) describe() *grpc.ServiceDesc {
 		Streams: []grpc.StreamDesc{
 			{StreamName: "Calls", ServerStreams: true, ClientStreams: true, Handler: func(_ any, st grpc.ServerStream) error { return s.serveCalls(st) }},
 			{StreamName: "Feed", ServerStreams: true, ClientStreams: true, Handler: func(_ any, st grpc.ServerStream) error { return s.serveFeed(st) }},
-			{StreamName: "Copy", ServerStreams: true, Handler: func(_ any, st grpc.ServerStream) error { return s.serveCopy(st) }},
+			{StreamName: "Copy", ServerStreams: true, Handler: func(_ any, st grpc.ServerStream) error { return s.serveCopy(st, false) }},
+			{StreamName: "Tables", ServerStreams: true, ClientStreams: true, Handler: func(_ any, st grpc.ServerStream) error { return s.serveCopy(st, true) }},
 			{StreamName: "Log", ServerStreams: true, Handler: func(_ any, st grpc.ServerStream) error { return s.serveLog(st) }},
 		},
 	}
