@@ -201,6 +201,13 @@ func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) 
 	return s.call(ctx, http.MethodGet, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, s.cluster.ID()), nil, to)
 }
 
+func (s *backupSource) CopyTables(ctx context.Context, g shard.GroupID, ask tail.TablesAsk, to io.Writer) error {
+	if s.beforeCopy != nil {
+		s.beforeCopy(g)
+	}
+	return s.call(ctx, http.MethodPost, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupTablesPath, g, s.cluster.ID()), ask, to)
+}
+
 func (s *backupSource) CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error {
 	return s.call(ctx, http.MethodGet, admin.BackupFilePath+"?"+admin.BackupFileQuery(f, preview).Encode(), nil, to)
 }

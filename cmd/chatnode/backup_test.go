@@ -18,6 +18,7 @@ func TestWrongBackupLines(t *testing.T) {
 		"backup d --keep 14":                     "14d",
 		"backup d --keep -1d":                    "14d",
 		"backup d --rate 50":                     "50MiB",
+		"backup d --layout files":                "tables or rows",
 		"backup d --deep":                        "backup verify",
 		"backup list d --keep 1d":                "cannot be used with backup list",
 		"backup d --recipient AGE-SECRET-KEY-1X": "the recipient is a secret key",

@@ -46,7 +46,7 @@ type backupSource struct {
 func (s backupSource) Origin() Origin {
 	o := Origin{
 		Name: s.Base.Name, Cluster: s.Base.Cluster, Level: fsm.Level(s.Level), Groups: s.Groups(), Slots: s.m.SlotTable(), Until: s.Until,
-		Bytes: s.Bytes, FileBytes: uint64(s.Files.Bytes),
+		Bytes: s.Bytes, DiskBytes: s.DiskBytes, FileBytes: uint64(s.Files.Bytes),
 	}
 	for g := shard.GroupID(1); int(g) <= o.Groups; g++ {
 		if !s.Has(g) {

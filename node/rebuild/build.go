@@ -151,9 +151,10 @@ func (r *building) checkRoom() error {
 	if err != nil {
 		return fmt.Errorf("check free disk space in %s: %w", r.dir.Path(), err)
 	}
-	need := r.from.Bytes + r.from.Bytes/5 + roomLeast
+	loaded := cmp.Or(r.from.DiskBytes, r.from.Bytes)
+	need := loaded + loaded/5 + roomLeast
 	if r.regroups() {
-		need += r.from.Bytes
+		need = loaded + r.from.Bytes + r.from.Bytes/5 + roomLeast
 	}
 	if r.o.FilesDir == "" && !r.o.LeaveInBucket {
 		need += r.from.FileBytes

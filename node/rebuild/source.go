@@ -34,6 +34,7 @@ type Origin struct {
 	Lost      []shard.GroupID // Raft groups with no remaining data, which start empty
 	Until     time.Time       // all writes acknowledged before this time are included
 	Bytes     uint64          // size of the rows and log entries
+	DiskBytes uint64          // the space that they need in their original Raft groups; 0 means Bytes
 	FileBytes uint64
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -15,10 +16,11 @@ type Full struct {
 	Interrupted bool  // true if there is no manifest: the backup is in progress or was interrupted
 	Fault       error // why the backup cannot be restored even though it has a manifest
 
-	objects []object
+	objects     []object
+	lacksTables bool // Fault concerns only shared tables, so the manifest and the parts are usable
 }
 
-// Complete reports whether every part listed in the manifest exists and has the recorded size.
+// Complete reports whether every part and table listed in the manifest exists and has the recorded size.
 func (f *Full) Complete() bool { return !f.Interrupted && f.Fault == nil }
 
 func (f *Full) dir() string { return fullDir + f.Name + "/" }
@@ -100,7 +102,7 @@ func (p *Repository) readManifest(ctx context.Context, l repoConfig, f *Full) er
 	}
 	switch {
 	case err != nil:
-	case f.Cluster != l.Cluster || f.Format != l.Format:
+	case f.Cluster != l.Cluster || isEncrypted(f.Format) != l.encrypted():
 		err = corruptf("the backup is from cluster %s in format %d, but %s specifies cluster %s and format %d",
 			f.Cluster, f.Format, configFile, l.Cluster, l.Format)
 	default:
@@ -141,6 +143,9 @@ func (p *Repository) catalog(ctx context.Context, l repoConfig) (c *Catalog, err
 	err = inOrder(ctx, objectsInFlight, c.Fulls,
 		func(ctx context.Context, f *Full) (struct{}, error) { return struct{}{}, p.readManifest(ctx, l, f) },
 		func(_ *Full, _ struct{}, err error) error { return err })
+	if err == nil {
+		err = p.findLostTables(ctx, c.Fulls)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -153,6 +158,29 @@ func (p *Repository) catalog(ctx context.Context, l repoConfig) (c *Catalog, err
 		}
 	}
 	return c, err
+}
+
+// findLostTables sets the fault of the backups whose tables are missing or have the wrong size.
+func (p *Repository) findLostTables(ctx context.Context, fulls []*Full) error {
+	list := sync.OnceValues(func() (map[string]int64, error) {
+		all, err := p.objects.list(ctx, tablesDir)
+		return sizesOf(all), err
+	})
+	for _, f := range fulls {
+		if !f.Complete() || f.Layout() != LayoutTables {
+			continue
+		}
+		sizes, err := list()
+		if err == nil {
+			err = p.hasTables(ctx, &f.Manifest, sizes)
+		}
+		if isCorruption(err) {
+			f.Fault, f.lacksTables = err, true
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // newest returns the latest complete full backup, or nil if there is none.

@@ -29,6 +29,10 @@ import (
 // TestAllDestinations backs up to each kind of destination, with and without encryption, and restores from it.
 func TestAllDestinations(t *testing.T) {
 	require.Long(t)
+	eachLayout(t, testAllDestinations)
+}
+
+func testAllDestinations(t *testing.T, layout Layout) {
 	server := s3test.Start(t)
 	for _, encrypted := range []bool{false, true} {
 		for kind, dest := range map[string]string{
@@ -38,6 +42,9 @@ func TestAllDestinations(t *testing.T) {
 				var writing, reading Options
 				if encrypted {
 					writing, reading = withKeys()
+				}
+				if kind != "tar" || layout == LayoutRows { // a tar file has rows by default
+					writing.Layout = layout
 				}
 				s := newScene(t, 2, dest, writing)
 				s.share("the secret file")
@@ -61,7 +68,7 @@ func TestAllDestinations(t *testing.T) {
 					t.Errorf("the files are %q", got)
 				}
 				var all []byte
-				for _, dir := range []string{fullDir, logDir, filesDir} {
+				for _, dir := range []string{fullDir, logDir, filesDir, tablesDir} {
 					for _, o := range must(s.objects.list(t.Context(), dir)) {
 						all = append(append(all, o.name...), must(s.get(t.Context(), o.name, 0, o.size))...)
 					}
@@ -79,11 +86,14 @@ func TestAllDestinations(t *testing.T) {
 // TestEveryByteCounts changes each byte of a small place in turn, and cuts each file at each length.
 func TestEveryByteCounts(t *testing.T) {
 	require.Long(t)
-	for _, name := range []string{"plain", "encrypted", "b.tar"} {
+	for _, name := range []string{"plain", "encrypted", "b.tar", "rows"} {
 		t.Run(name, func(t *testing.T) {
 			var writing, reading Options
 			if name == "encrypted" {
 				writing, reading = withKeys()
+			}
+			if name == "rows" {
+				writing.Layout = LayoutRows
 			}
 			above := t.TempDir()
 			s := newScene(t, 1, filepath.Join(above, name), writing)
@@ -174,7 +184,11 @@ func (w watchedDraft) commit(ctx context.Context) error {
 
 // TestNoBackupBeforeItsEnd looks at the place wherever the process could be killed.
 func TestNoBackupBeforeItsEnd(t *testing.T) {
-	s, steps := newScene(t, 2, t.TempDir(), Options{}), 0
+	eachLayout(t, testNoBackupBeforeItsEnd)
+}
+
+func testNoBackupBeforeItsEnd(t *testing.T, layout Layout) {
+	s, steps := newScene(t, 2, t.TempDir(), Options{Layout: layout}), 0
 	s.share("a file")
 	var mu sync.Mutex
 	s.objects = watched{s.objects, func() {
@@ -185,8 +199,11 @@ func TestNoBackupBeforeItsEnd(t *testing.T) {
 			t.Errorf("a backup is listed before object %d", steps)
 		}
 	}}
-	s.full()
-	if steps != 8 || countComplete(t, s.dest) != 1 {
+	want := 8 + len(s.full().tables())
+	if layout == LayoutTables {
+		want += 3 // the source of each group, and the marker once more
+	}
+	if steps != want || countComplete(t, s.dest) != 1 {
 		t.Errorf("%d backups after %d objects", countComplete(t, s.dest), steps)
 	}
 }

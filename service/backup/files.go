@@ -113,6 +113,7 @@ type fileCopier struct {
 	src      Source
 	salt     salt
 	pace     *pacer
+	meter    *meter        // nil unless the backup is a full one
 	within   time.Duration // the time in which a snapshot should be copied, and then its attachments; 0 means no deadline
 	existing sync.Map      // sizes of the objects already in the repository, by name
 
@@ -145,6 +146,7 @@ func (c *fileCopier) copyAll(ctx context.Context, dir string, list []rows.File) 
 			missing += uint64(u.Size)
 		}
 	}
+	c.meter.addFiles(work{total: missing})
 	defer c.pace.require(missing, c.within)()
 	return inOrder(ctx, filesInFlight, uploads, func(ctx context.Context, u upload) (struct{}, error) {
 		fetch := func() error { return c.retry(ctx, u.String(), func() error { return c.fetch(ctx, u) }) }
@@ -237,6 +239,7 @@ func (c *fileCopier) fetch(ctx context.Context, u upload) (err error) {
 	}
 	if err == nil {
 		c.existing.Store(name, u.Size)
+		c.meter.addFiles(work{done: uint64(u.Size)})
 	}
 	return err
 }

@@ -120,7 +120,11 @@ func (p *Repository) following(ctx context.Context, src Source, onFull func(*Ful
 	f := &follower{Repository: p, src: src, archive: hexSum([]byte(host + " " + p.String()))[:16], level: m.Level, at: make([]section, len(m.Groups)-1)}
 	f.held = make(map[shard.GroupID]held)
 	f.saw(m)
-	if f.config, _, err = p.checkConfig(ctx, m.Cluster); err != nil {
+	var stored repoConfig
+	if f.config, stored, err = p.checkConfig(ctx, m); err == nil && stored.Format > 0 {
+		f.config, _, err = p.claim(ctx, m) // a change of the layout applies even if this run takes no full backup
+	}
+	if err != nil {
 		return err
 	}
 	if f.key, f.salt, err = p.newKey(m.Cluster); err != nil {

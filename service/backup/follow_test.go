@@ -312,7 +312,7 @@ func TestPrune(t *testing.T) {
 		{time.Millisecond, Pruned{}},
 	} {
 		got := must(s.Prune(t.Context(), tt.keep))
-		got.Bytes = 0
+		got.Bytes, got.Tables = 0, 0
 		if got != tt.want {
 			t.Errorf("keeping %v removes %+v, want %+v", tt.keep, got, tt.want)
 		}

@@ -24,6 +24,8 @@ type Source interface {
 	Map(ctx context.Context) (*shard.Map, error)
 	// Copy writes a snapshot of a Raft group that includes every write acknowledged before the call.
 	Copy(ctx context.Context, g shard.GroupID, to io.Writer) error
+	// CopyTables is like Copy, but writes the response to a [tail.TablesAsk]. It requires feature level 8.
+	CopyTables(ctx context.Context, g shard.GroupID, ask tail.TablesAsk, to io.Writer) error
 	// CopyFile writes an attachment or its preview. It fails with the error code `expired` if no copy remains.
 	CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error
 	// Log writes an encoded [tail.Segment]. It fails with the error code `expired` if the entries have been truncated from all logs.
@@ -35,10 +37,11 @@ type Source interface {
 }
 
 // A backup in progress has a marker object, which it rewrites every markerInterval. A backup that has written nothing for longer than the
-// constant `abandoned` is considered to have crashed.
+// constant `abandoned` is considered to have crashed; see [pruner.hasCrashed] for the constant `superseded`.
 const (
 	markerPrefix   = "begun-"
-	markerInterval = 10 * time.Minute
+	markerInterval = 5 * time.Minute
+	superseded     = 15 * time.Minute // releases without tables rewrite their markers every 10 minutes
 	abandoned      = 3 * time.Hour
 	undoTimeout    = 20 * time.Second
 )
@@ -66,13 +69,13 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 			return nil, p.explain(opTake, err)
 		}
 	}
-	if _, _, err := p.checkConfig(ctx, m.Cluster); err != nil {
+	if _, _, err := p.checkConfig(ctx, m); err != nil {
 		return nil, err
 	}
 	full, err := t.run(ctx, m, started)
 	if err != nil {
 		if errors.Is(err, context.Canceled) {
-			err = chat.Plain(opTake, chat.Canceled, "the backup was interrupted and has been discarded, except for the attachments already copied: run it again", err)
+			err = chat.Plain(opTake, chat.Canceled, "the backup was interrupted: run it again, which reuses the attachments and tables already copied", err)
 		}
 		t.undo(ctx)
 		return nil, p.explain(opTake, err)
@@ -89,8 +92,8 @@ func report(ctx context.Context, src Source, progress tail.Progress) error {
 }
 
 func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (*Full, error) {
-	l, hasConfig, err := t.claim(ctx, m.Cluster)
-	t.wroteConfig = hasConfig
+	l, made, err := t.claim(ctx, m)
+	t.wroteConfig = made
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +101,8 @@ func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (
 	if err != nil {
 		return nil, err
 	}
-	full := &Full{Name: name, Path: t.objects.locate(fullDir + name), Manifest: Manifest{Format: l.Format, Cluster: m.Cluster, Started: started}}
+	full := &Full{Name: name, Path: t.objects.locate(fullDir + name), Manifest: Manifest{Cluster: m.Cluster, Started: started}}
+	full.Format = formatOf(l.Layout, l.encrypted())
 	stop := t.keepMarking(ctx)
 	err = t.fill(ctx, m, &full.Manifest)
 	stop()
@@ -107,7 +111,14 @@ func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (
 	}
 	// Check the repository's configuration again. A concurrent first backup may have failed and removed it, or pruning may have removed
 	// this backup as abandoned.
-	if _, _, err := t.claim(ctx, m.Cluster); err != nil {
+	_, has, err := t.checkConfig(ctx, m)
+	if err == nil && has.Format < l.Format {
+		err = t.put(ctx, configFile, l.encode())
+	}
+	if err == nil && full.Layout() == LayoutTables {
+		err = t.checkTables(ctx, &full.Manifest)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if full.objects, err = t.objects.list(ctx, t.dir); err != nil {
@@ -127,6 +138,21 @@ func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (
 		_ = t.objects.remove(ctx, t.marker) // harmless once the manifest exists, and some buckets forbid deletion
 	}
 	return full, nil
+}
+
+// checkTables fails unless the tables of the backup exist and will stay. Pruning may have taken a suspended backup for a crashed one.
+func (t *fullBackup) checkTables(ctx context.Context, m *Manifest) error {
+	if err := t.put(ctx, t.marker, nil); err != nil {
+		return err
+	}
+	if err := t.awaitPruning(ctx); err != nil {
+		return err
+	}
+	list, err := t.objects.list(ctx, tablesDir)
+	if err != nil {
+		return err
+	}
+	return t.hasTables(ctx, m, sizesOf(list))
 }
 
 // begin reserves a unique name for the backup. If two backups choose the same name, both write an in-progress marker object under that
@@ -174,7 +200,7 @@ func nextStamp(now time.Time, last string) string {
 }
 
 // keepMarking rewrites the backup's in-progress marker object periodically. This shows that the backup is still running while it copies
-// attachments, which are stored outside its directory.
+// attachments and tables, which are stored outside its directory.
 func (t *fullBackup) keepMarking(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var marking sync.WaitGroup
@@ -201,7 +227,7 @@ func (t *fullBackup) undo(ctx context.Context) {
 	if t.dir != "" && t.removeBelow(ctx, t.dir) != nil || !t.wroteConfig {
 		return
 	}
-	for _, dir := range []string{fullDir, filesDir} {
+	for _, dir := range []string{fullDir, filesDir, tablesDir} {
 		if left, err := t.objects.list(ctx, dir); err != nil || len(left) > 0 {
 			return
 		}
@@ -221,14 +247,27 @@ func (t *fullBackup) fill(ctx context.Context, m *shard.Map, out *Manifest) erro
 	if err := files.survey(ctx); err != nil {
 		return err
 	}
-	if m, err = t.copyGroups(ctx, m, out, files); err != nil {
+	files.meter = newMeter(len(m.Groups) - 1)
+	if t.o.ShowProgress != nil {
+		defer t.o.ShowProgress(files.meter)()
+	}
+	s := &snapshotter{fileCopier: files, dir: t.dir, level: m.Level, layout: out.Layout(), key: key}
+	if s.layout == LayoutTables {
+		if err := t.awaitPruning(ctx); err != nil {
+			return err
+		}
+	}
+	if m, err = t.copyGroups(ctx, m, out, s); err != nil {
 		return err
 	}
 	if out.Names, err = files.writeNames(ctx, t.dir); err != nil {
 		return err
 	}
 	out.Level, out.Map, out.Ended, out.Files, out.Key = m.Level, m.Append(nil), t.now(), files.count, key
-	return nil
+	if s.layout != LayoutTables {
+		return nil
+	}
+	return t.retainTables(ctx, out, &s.added)
 }
 
 func (p *Repository) fetchMap(ctx context.Context, src Source) (m *shard.Map, err error) {

@@ -140,6 +140,9 @@ func (s *section) valid(g shard.GroupID) bool {
 			return false
 		}
 	}
+	if s.Snapshot != nil && s.Snapshot.Tables != nil { // pruning would not know of them
+		return false
+	}
 	return s.Group == g && s.After <= s.Last && s.Plain >= 0 && s.Bytes >= 0 && s.Bytes <= storedBytesMax && (s.Bytes == 0 || len(s.SHA256) == 2*sha256.Size)
 }
 

@@ -67,6 +67,14 @@ func withKeys() (writing, reading Options) {
 	return Options{Recipients: Recipients{key.Recipient()}}, Options{Identities: Identities{key}}
 }
 
+// eachLayout runs a test once for each layout.
+func eachLayout(t *testing.T, test func(*testing.T, Layout)) {
+	t.Helper()
+	for _, layout := range []Layout{LayoutRows, LayoutTables} {
+		t.Run(string(layout), func(t *testing.T) { test(t, layout) })
+	}
+}
+
 // tree lists what is below a directory; there may be none.
 func tree(t *testing.T, dir string) []string {
 	t.Helper()

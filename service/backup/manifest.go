@@ -6,18 +6,10 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/chatnode/chatnode/shard"
-)
-
-// Format versions of repositories and manifests. Unencrypted backups keep version 1, so that every release can restore them.
-const (
-	formatPlain     = 1
-	formatEncrypted = 2
-
-	// Format is the latest format version.
-	Format = formatEncrypted
 )
 
 // Limits of a backup.
@@ -59,6 +51,9 @@ type Group struct {
 	Parts  []Part        `json:"parts"`
 
 	TermNS int64 `json:"term_ns,omitempty"` // the timestamp of the first entry of Term; 0 if unknown
+
+	// Tables is nil if the parts hold rows. Otherwise Rows and Bytes are upper estimates.
+	Tables *Tables `json:"tables,omitempty"`
 }
 
 // Part is an object that holds one chunk of a stream.
@@ -81,6 +76,8 @@ const (
 	sumTail = "\",\n"
 	sumLine = len(sumHead) + 2*sha256.Size + len(sumTail)
 )
+
+var keyID = regexp.MustCompile(`^[0-9a-f]{16}$`)
 
 var (
 	errManifest = corruptionError("the backup manifest is corrupt")
@@ -128,11 +125,14 @@ func (m *Manifest) valid() bool {
 		return false
 	}
 	for i := range m.Groups {
-		if !m.Groups[i].valid(shard.GroupID(i + 1)) {
+		if g := &m.Groups[i]; !g.valid(shard.GroupID(i+1)) || g.Tables != nil && (m.Format < formatTables || !g.Tables.valid()) {
 			return false
 		}
 	}
-	return validParts(namesSeries, m.Names) && (m.Key != nil) == (m.Format == formatEncrypted) && (m.Files.Bytes == 0 || len(m.Names) > 0)
+	if m.Format == formatTablesEncrypted && (m.Key == nil || !keyID.MatchString(m.Key.ID)) { // it is part of the tables' paths
+		return false
+	}
+	return validParts(namesSeries, m.Names) && (m.Key != nil) == isEncrypted(m.Format) && (m.Files.Bytes == 0 || len(m.Names) > 0)
 }
 
 func (g *Group) valid(id shard.GroupID) bool {
@@ -156,12 +156,36 @@ func (m *Manifest) Bytes() (n uint64) {
 	return n
 }
 
-// Stored returns the total size of the snapshot parts as stored.
+// Stored returns the total size of the snapshots as stored, including the tables that the backup shares with others.
 func (m *Manifest) Stored() (n int64) {
 	for i := range m.Groups {
-		for _, p := range m.Groups[i].Parts {
-			n += p.Bytes
+		n += m.Groups[i].partBytes() + m.Groups[i].Tables.bytes()
+	}
+	return n
+}
+
+// Written returns how much of [Manifest.Stored] this backup added to the repository.
+func (m *Manifest) Written() (n int64) {
+	for i := range m.Groups {
+		n += m.Groups[i].partBytes()
+		if m.Groups[i].Tables != nil {
+			n += m.Groups[i].Tables.Written
 		}
+	}
+	return n
+}
+
+// Layout returns the layout of the backup. With [LayoutTables], some Raft groups may still be stored as rows.
+func (m *Manifest) Layout() Layout {
+	if m.Format >= formatTables {
+		return LayoutTables
+	}
+	return LayoutRows
+}
+
+func (g *Group) partBytes() (n int64) {
+	for _, p := range g.Parts {
+		n += p.Bytes
 	}
 	return n
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
+	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -81,13 +82,21 @@ func (c *crowded) Map(ctx context.Context) (*shard.Map, error) {
 }
 
 func (c *crowded) Copy(ctx context.Context, g shard.GroupID, to io.Writer) error {
+	return c.copy(ctx, g, func() error { return c.Source.Copy(ctx, g, to) })
+}
+
+func (c *crowded) CopyTables(ctx context.Context, g shard.GroupID, ask tail.TablesAsk, to io.Writer) error {
+	return c.copy(ctx, g, func() error { return c.Source.CopyTables(ctx, g, ask, to) })
+}
+
+func (c *crowded) copy(ctx context.Context, g shard.GroupID, send func() error) error {
 	if g == 3 {
 		if c.refusals.Add(1) <= 2*triesMax {
 			return chat.E("copy", chat.Busy, "the node is busy with another backup", nil)
 		}
 		close(c.free)
 	}
-	err := c.Source.Copy(ctx, g, to)
+	err := send()
 	select {
 	case <-c.free:
 	case <-ctx.Done():
@@ -96,7 +105,11 @@ func (c *crowded) Copy(ctx context.Context, g shard.GroupID, to io.Writer) error
 }
 
 func TestGroupsAreCopiedInParallel(t *testing.T) {
-	s := newScene(t, 3, t.TempDir(), Options{Rate: 1, AdaptRate: true, FullEvery: time.Second, streams: 3})
+	eachLayout(t, testGroupsAreCopiedInParallel)
+}
+
+func testGroupsAreCopiedInParallel(t *testing.T, layout Layout) {
+	s := newScene(t, 3, t.TempDir(), Options{Rate: 1, AdaptRate: true, FullEvery: time.Second, streams: 3, Layout: layout})
 	s.talk("hello")
 	s.share("a file")
 	ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)

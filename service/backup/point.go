@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -23,6 +24,7 @@ type Point struct {
 	Until       time.Time // every write acknowledged before this time is included
 	Level       uint32
 	Bytes       uint64 // approximate size of the rows
+	DiskBytes   uint64 // like Bytes, but a snapshot that consists of tables counts with their size
 	Files       FileCount
 	Interrupted []string // names of newer full backups that are incomplete
 
@@ -176,10 +178,12 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 		pt.Until = at.UTC()
 	}
 	for _, g := range pt.groups {
-		pt.Bytes += g.snapshot.Bytes
+		var logged uint64
 		for _, s := range g.sections {
-			pt.Bytes += 2 * uint64(s.Plain) // each entry also creates index rows
+			logged += 2 * uint64(s.Plain) // each entry also creates index rows
 		}
+		pt.Bytes += g.snapshot.Bytes + logged
+		pt.DiskBytes += cmp.Or(uint64(g.snapshot.Tables.bytes()), g.snapshot.Bytes) + logged
 	}
 	return pt, err
 }
@@ -292,8 +296,11 @@ func (pt *Point) Has(g shard.GroupID) bool {
 	return int(g) <= len(pt.groups) && pt.groups[g-1].snapshot.Index > 0
 }
 
-// Snapshot writes the snapshot stream of a Raft group. After an error, the data already written is intact but incomplete.
+// Snapshot writes the snapshot stream of a Raft group. After an error, the stream is incomplete and must be discarded.
 func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {
+	if snap := &pt.groups[g-1].snapshot; snap.Tables != nil {
+		return explainCorruptFull(pt.Base, pt.repo.copyTables(ctx, pt.Base, snap, to))
+	}
 	s := pt.groups[g-1].stream
 	err := pt.repo.copyStream(ctx, s, to)
 	if s.dir == pt.Base.dir() {

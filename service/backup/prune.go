@@ -15,6 +15,7 @@ type Pruned struct {
 	Backups    int   `json:"backups"`
 	Increments int   `json:"increments"`
 	Files      int64 `json:"files"` // previews included
+	Tables     int64 `json:"tables"`
 	Bytes      int64 `json:"bytes"` // total size of everything removed
 }
 
@@ -23,11 +24,11 @@ type pruner struct {
 	*Repository
 	*Catalog   // the backups that are kept
 	out        Pruned
-	referenced map[string]bool // attachment objects and snapshot directories that are still referenced
+	referenced map[string]bool // attachments, tables and snapshot directories that are still referenced
 }
 
 // Prune removes the backups that are not needed to restore any time within the retention period `keep`. If `keep` is 0, it keeps all
-// backups. It then removes the attachments that no backup references. No attachments are removed if a backup cannot be read or is still in
+// backups. It then removes the attachments and tables that no backup references. None are removed if a backup cannot be read or is still in
 // progress; in the second case, the error has the code `busy`.
 func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
 	if err := p.Prunable(); err != nil {
@@ -40,7 +41,7 @@ func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, err
 	r := &pruner{Repository: p, referenced: map[string]bool{}}
 	err = r.run(ctx, l, keep)
 	if isCorruption(err) {
-		err = chat.Plain(opPrune, chat.Corrupt, "no attachments were pruned, because "+err.Error()+": run chatnode backup verify for details", err)
+		err = chat.Plain(opPrune, chat.Corrupt, "not everything was pruned, because "+err.Error()+": run chatnode backup verify for details", err)
 	}
 	return r.out, p.explain(opPrune, err)
 }
@@ -58,6 +59,12 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 	if err != nil {
 		return err
 	}
+	var tables []object
+	if l.allowsTables() {
+		if tables, err = r.objects.list(ctx, tablesDir); err != nil {
+			return err
+		}
+	}
 	if r.Catalog, err = r.catalog(ctx, l); err != nil {
 		return err
 	}
@@ -66,7 +73,13 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 			return err
 		}
 	}
-	if err := r.findReferenced(ctx); err != nil {
+	if err := r.findReferencedByFulls(ctx); err != nil {
+		return err
+	}
+	if err := r.removeTables(ctx, tables); err != nil {
+		return err
+	}
+	if err := r.findReferencedByIncrements(ctx); err != nil {
 		return err
 	}
 	if err := r.removeSnapshots(ctx); err != nil {
@@ -87,6 +100,25 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 
 func (r *pruner) isAbandoned(objects []object) bool {
 	return !slices.ContainsFunc(objects, func(o object) bool { return r.now().Sub(o.modified) < abandoned })
+}
+
+// hasCrashed reports whether a backup without a manifest has stopped for good. If a later backup has completed, it has probably resumed this
+// one, and a shorter silence is enough. A backup of tables notices if that conclusion was wrong; see [fullBackup.checkTables].
+func (r *pruner) hasCrashed(f *Full) bool {
+	last := lastWrite(f.objects)
+	resumed := func(later *Full) bool {
+		return later.Complete() && later.Layout() == LayoutTables && later.Name > f.Name && !lastWrite(later.objects).Before(last)
+	}
+	return r.isAbandoned(f.objects) || r.now().Sub(last) >= superseded && slices.ContainsFunc(r.Fulls, resumed)
+}
+
+func lastWrite(objects []object) (t time.Time) {
+	for _, o := range objects {
+		if o.modified.After(t) {
+			t = o.modified
+		}
+	}
+	return t
 }
 
 // removeBackups keeps the latest complete full backup from before the given time, and all later backups. It removes the rest.
@@ -112,14 +144,14 @@ func (r *pruner) removeBackups(ctx context.Context, from time.Time) error {
 	// Backups with future times were taken during or after a clock jump, and would otherwise be kept until those times.
 	future := func(t time.Time) bool { return !oldest.Ended.After(from) && t.After(r.now().Add(abandoned)) }
 	for ; first < len(r.Increments) && future(r.Increments[first].Time); first++ {
-		if h, err := r.readHeader(ctx, r.config, r.Increments[first]); err != nil || h.extends(oldest) { // findReferenced reports the error
+		if h, err := r.readHeader(ctx, r.config, r.Increments[first]); err != nil || h.extends(oldest) { // findReferencedByIncrements reports the error
 			break
 		}
 	}
 	var kept []*Full
 	for _, f := range r.Fulls {
 		old := f.Name < oldest.Name && (f.Time().Before(from) || future(f.Time()))
-		if f.Interrupted && !r.isAbandoned(f.objects) || !f.Interrupted && !old {
+		if f.Interrupted && !r.hasCrashed(f) || !f.Interrupted && !old {
 			kept = append(kept, f)
 			continue
 		}
@@ -139,25 +171,33 @@ func (r *pruner) removeBackups(ctx context.Context, from time.Time) error {
 	return r.drop(ctx, old)
 }
 
-func (r *pruner) findReferenced(ctx context.Context) error {
-	add := func(names []string, err error) error {
-		for _, name := range names {
-			r.referenced[name] = true
-		}
-		return err
+func (r *pruner) add(names []string, err error) error {
+	for _, name := range names {
+		r.referenced[name] = true
 	}
+	return err
+}
+
+func (r *pruner) findReferencedByFulls(ctx context.Context) error {
 	for _, f := range r.Fulls {
 		switch {
-		case f.Interrupted && !r.isAbandoned(f.objects):
+		case f.Interrupted && !r.hasCrashed(f):
 			return newError(opPrune, chat.Busy,
-				"attachments were not pruned, because the backup %s is in progress or was interrupted: wait for it to finish, or remove it", f.Path)
-		case f.Fault != nil:
+				"attachments and tables were not pruned, because the backup %s is in progress or was interrupted: wait for it to finish, or remove it", f.Path)
+		case f.Fault != nil && !f.lacksTables:
 			return corruptf("the backup %s is incomplete or corrupt: %v", f.Path, f.Fault)
 		}
-		if err := add(r.readNames(ctx, f.dir(), f.Names)); err != nil {
+		if err := r.add(r.readNames(ctx, f.dir(), f.Names)); err != nil {
 			return err
 		}
+		for _, table := range f.tables() {
+			r.referenced[table.name] = true
+		}
 	}
+	return nil
+}
+
+func (r *pruner) findReferencedByIncrements(ctx context.Context) error {
 	return r.eachHeader(ctx, r.config, r.Increments, func(_ Increment, h *header, err error) error {
 		if err != nil {
 			return err
@@ -165,10 +205,10 @@ func (r *pruner) findReferenced(ctx context.Context) error {
 		for _, s := range h.Groups {
 			if snap := s.Snapshot; snap != nil && err == nil {
 				r.referenced[snap.Dir] = true
-				err = add(r.readNames(ctx, snap.dir(), snap.Names))
+				err = r.add(r.readNames(ctx, snap.dir(), snap.Names))
 			}
 		}
-		return add(h.Names, err)
+		return r.add(h.Names, err)
 	})
 }
 
@@ -207,10 +247,8 @@ func (r *pruner) removeSnapshots(ctx context.Context) error {
 // belong to an incremental backup that is still in progress.
 func (r *pruner) settled() (t time.Time) {
 	for _, f := range r.Fulls {
-		for _, o := range f.objects {
-			if o.modified.After(t) {
-				t = o.modified
-			}
+		if last := lastWrite(f.objects); last.After(t) {
+			t = last
 		}
 	}
 	if n := len(r.Increments); n > 0 && t.Sub(r.Increments[n-1].modified) < abandoned {
@@ -219,10 +257,14 @@ func (r *pruner) settled() (t time.Time) {
 	return t
 }
 
-// unchanged fails if the set of full backups has changed. A new backup may need an attachment that pruning was about to remove as unused.
+// unchanged fails if the set of full backups has changed, or one that seemed to have crashed has written again. It may need an attachment
+// or table that pruning was about to remove as unused.
 func (r *pruner) unchanged(ctx context.Context) error {
 	now, err := r.listFulls(ctx)
-	if err == nil && !slices.EqualFunc(now, r.Fulls, func(a, b *Full) bool { return a.Name == b.Name }) {
+	same := func(now, was *Full) bool {
+		return now.Name == was.Name && (!was.Interrupted || lastWrite(now.objects).Equal(lastWrite(was.objects)))
+	}
+	if err == nil && !slices.EqualFunc(now, r.Fulls, same) {
 		err = newError(opPrune, chat.Busy, "the backups in %s changed during pruning: prune again when no backup is running", r.Repository)
 	}
 	return err

@@ -28,6 +28,8 @@ const (
 	logDir       = "log/"
 	snapshotsDir = "snapshots/"
 	filesDir     = "files/"
+	tablesDir    = "tables/"
+	leasesDir    = "pruning/"
 	manifestFile = "manifest.json"
 	stampLayout  = "20060102T150405Z"
 )
@@ -47,7 +49,11 @@ type Options struct {
 	AdaptRate    bool                // exceed Rate while the cluster receives no writes, and as far as FullEvery requires
 	FullEvery    time.Duration       // interval between full backups
 	WithoutFiles bool
+	Layout       Layout       // switches the repository to this layout; see [Repository.withLayout]
 	Note         func(string) // receives notes about retries and skipped data; never called concurrently
+
+	// ShowProgress, if set, is called when a full backup begins. The backup calls the function `stop` before it returns.
+	ShowProgress func(line fmt.Stringer) (stop func())
 
 	// Tests override the fields below.
 	now          func() time.Time
@@ -114,19 +120,6 @@ func (p *Repository) UseClock(now func() time.Time) { p.o.now = now }
 
 func (p *Repository) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
 
-// repoConfig is the content of the repository's configuration file (configFile). It records the repository's format and the cluster that it
-// belongs to.
-type repoConfig struct {
-	Format  int    `json:"format"`
-	Cluster string `json:"cluster"`
-}
-
-func (l repoConfig) encode() []byte {
-	return fmt.Appendf(nil, "{\"format\": %d, \"cluster\": %q}\n", l.Format, l.Cluster)
-}
-
-func (l repoConfig) encrypted() bool { return l.Format == formatEncrypted }
-
 const configBytesMax = 4 << 10
 
 // readConfig reads the repository's configuration. The returned text is nil if the destination is empty or does not exist yet.
@@ -148,7 +141,7 @@ func (p *Repository) readConfig(ctx context.Context, op string) (l repoConfig, t
 	switch err := json.Unmarshal(text, &l); {
 	case err == nil && l.Format > Format:
 		return l, nil, newError(op, chat.UnsupportedVer, "the backups in %s were created by a newer version of chatnode: use that version", p)
-	case err != nil || l.Format < 1 || !shard.ValidCluster(l.Cluster):
+	case err != nil || !l.valid():
 		return l, nil, newError(op, chat.Corrupt,
 			"%s is corrupt: write new backups to another destination, and restore from a copy of this one", p.objects.locate(configFile))
 	}
@@ -164,33 +157,35 @@ func (p *Repository) requireConfig(ctx context.Context, op string) (repoConfig, 
 	return l, err
 }
 
-// checkConfig returns an error if the repository belongs to another cluster, or if only one of the repository and the new backup is encrypted.
-func (p *Repository) checkConfig(ctx context.Context, cluster string) (want repoConfig, hasConfig bool, err error) {
-	want = repoConfig{formatPlain, cluster}
-	if len(p.o.Recipients) > 0 {
-		want.Format = formatEncrypted
-	}
-	l, text, err := p.readConfig(ctx, opTake)
+// checkConfig returns the configuration for a new backup, and the stored one, which is zero if there is none. It fails if the repository
+// belongs to another cluster, or if only one of the repository and the new backup is encrypted.
+func (p *Repository) checkConfig(ctx context.Context, m *shard.Map) (want, has repoConfig, err error) {
+	encrypted := len(p.o.Recipients) > 0
+	has, text, err := p.readConfig(ctx, opTake)
 	switch {
-	case err != nil || text == nil || l == want:
-	case l.Cluster != cluster:
+	case err != nil:
+	case text == nil:
+		want, err = p.withLayout(repoConfig{Format: formatOf(LayoutRows, encrypted), Cluster: m.Cluster}, true, m)
+	case has.Cluster != m.Cluster:
 		err = newError(opTake, chat.WrongClust,
-			"%s contains backups of cluster %s, but this is cluster %s: use a separate destination for each cluster", p, l.Cluster, cluster)
-	case l.encrypted():
+			"%s contains backups of cluster %s, but this is cluster %s: use a separate destination for each cluster", p, has.Cluster, m.Cluster)
+	case has.encrypted() == encrypted:
+		want, err = p.withLayout(has, false, m)
+	case has.encrypted():
 		err = newError(opTake, chat.Invalid, "the backups in %s are encrypted: pass the public key with --recipient", p)
 	default:
 		err = newError(opTake, chat.Invalid, "the backups in %s are not encrypted: use a separate destination for encrypted backups", p)
 	}
-	return want, text != nil, err
+	return want, has, err
 }
 
-// claim writes the repository's configuration for this cluster, unless it already exists.
-func (p *Repository) claim(ctx context.Context, cluster string) (l repoConfig, made bool, err error) {
-	l, hasConfig, err := p.checkConfig(ctx, cluster)
-	if err != nil || hasConfig {
+// claim writes the repository's configuration for this cluster, unless it already exists and has the right layout.
+func (p *Repository) claim(ctx context.Context, m *shard.Map) (l repoConfig, made bool, err error) {
+	l, has, err := p.checkConfig(ctx, m)
+	if err != nil || l == has {
 		return l, false, err
 	}
-	return l, true, p.put(ctx, configFile, l.encode())
+	return l, has.Format == 0, p.put(ctx, configFile, l.encode())
 }
 
 func newError(op string, code chat.Code, format string, args ...any) *chat.Error {

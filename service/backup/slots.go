@@ -17,9 +17,9 @@ const copyRoundsMax = 8
 // backup. Each group is copied at a different time, so a slot that moves during the backup can end up in two snapshots or in none. If the
 // slot is in two snapshots, a restore uses the newer one. If it is in none, its group is copied again, because every slot must be in a
 // snapshot (invariant B8).
-func (t *fullBackup) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, files *fileCopier) (*shard.Map, error) {
+func (t *fullBackup) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, s *snapshotter) (*shard.Map, error) {
 	var shown []shard.SlotSet // the slots that each snapshot contains
-	due, s := m.ConvGroups(), snapshotter{fileCopier: files, dir: t.dir, level: m.Level}
+	due := m.ConvGroups()
 	for range copyRoundsMax {
 		added := max(len(m.Groups)-1-len(shown), 0)
 		shown, out.Groups = append(shown, make([]shard.SlotSet, added)...), append(out.Groups, make([]Group, added)...)
@@ -32,7 +32,7 @@ func (t *fullBackup) copyGroups(ctx context.Context, m *shard.Map, out *Manifest
 			if h != nil {
 				shown[g-1] = h.Shown()
 			}
-			return files.copyAll(ctx, t.dir, referenced)
+			return s.copyAll(ctx, t.dir, referenced)
 		})
 		if err != nil {
 			return nil, err

@@ -21,6 +21,7 @@ type Verified struct {
 	Backups     int       `json:"backups"` // full backups that have a manifest
 	Increments  int       `json:"increments"`
 	Files       int       `json:"files"`          // previews included
+	Tables      int       `json:"tables"`         // each shared table counts once
 	Until       time.Time `json:"until,omitzero"` // time of the latest restore point
 	Locked      bool      `json:"locked"`         // encrypted, and no secret key was given: attachments were only checked for existence
 	Interrupted []string  `json:"interrupted"`    // full backups that are in progress or were interrupted
@@ -28,6 +29,9 @@ type Verified struct {
 
 	// MissingFiles is the number of attachments that the backups of the latest restore point skipped.
 	MissingFiles int64 `json:"missing_files"`
+
+	// Unmarked lists corrupt tables that could not be marked for replacement, so the operator must delete them.
+	Unmarked []string `json:"unmarked_tables,omitempty"`
 
 	// OpenGaps is [Point.OpenGaps] of the latest restore point.
 	OpenGaps []shard.GroupID `json:"open_gaps,omitempty"`
@@ -39,15 +43,17 @@ type verifier struct {
 	out        Verified
 	referenced map[string]salt
 	salts      map[string]salt // by key ID
+	checked    map[string]bool // names of the tables that have been read
 }
 
-// Verify reads and checks all data that the repository's backups reference. Corruption is reported in the result, not as an error.
+// Verify reads and checks all data that the repository's backups reference. Corruption is reported in the result, not as an error. It marks
+// corrupt tables, so that the next full backup stores them again.
 func (p *Repository) Verify(ctx context.Context) (Verified, error) {
 	c, err := p.List(ctx)
 	if err != nil {
 		return Verified{}, err
 	}
-	v := &verifier{Repository: p, Catalog: c, referenced: map[string]salt{}, salts: map[string]salt{}}
+	v := &verifier{Repository: p, Catalog: c, referenced: map[string]salt{}, salts: map[string]salt{}, checked: map[string]bool{}}
 	v.out = Verified{Increments: len(c.Increments), Locked: c.Encrypted && len(p.o.Identities) == 0, Interrupted: []string{}, Faults: []string{}}
 	for _, step := range []func(context.Context) error{v.structure, v.fulls, v.increments, v.files, v.newestPoint} {
 		if err := v.found(step(ctx)); err != nil {
@@ -107,13 +113,50 @@ func (v *verifier) fulls(ctx context.Context) error {
 		v.out.Backups++
 		if f.Fault != nil {
 			_ = v.found(corruptf("%s: %v", fullDir+f.Name, f.Fault))
+		}
+		if f.Fault != nil && !f.lacksTables {
 			continue
+		}
+		if f.Layout() == LayoutTables && !v.config.allowsTables() {
+			_ = v.found(corruptf("%s has been modified", configFile))
+		}
+		if err := v.tables(ctx, f); err != nil {
+			return err
 		}
 		if err := v.snapshots(ctx, f.dir(), f.Key, f.Names, f.Groups...); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// tables verifies the tables of a backup that no earlier backup shares.
+func (v *verifier) tables(ctx context.Context, f *Full) error {
+	s, err := v.saltOf(f.Key)
+	if err != nil {
+		return err
+	}
+	check := func(ctx context.Context, o object) (struct{}, error) {
+		if f.lacksTables { // the next backup replaces such a table without a marker
+			if found, err := v.objects.stat(ctx, o.name); err != nil || found == nil || found.size != o.size {
+				return struct{}{}, err
+			}
+		}
+		return struct{}{}, v.checkTable(ctx, o, s, f.Key != nil)
+	}
+	unread := slices.DeleteFunc(f.Manifest.tables(), func(o object) bool { return v.checked[o.name] })
+	return inOrder(ctx, filesInFlight, unread, check, func(o object, _ struct{}, err error) error {
+		v.checked[o.name] = true
+		v.out.Tables++
+		if isCorruption(err) && !v.markDamaged(ctx, o.name) && len(v.out.Unmarked) < faultsMax {
+			v.out.Unmarked = append(v.out.Unmarked, v.objects.locate(o.name))
+		}
+		return v.found(err)
+	})
+}
+
+func (v *verifier) markDamaged(ctx context.Context, table string) (ok bool) {
+	return v.Prunable() == nil && v.put(ctx, table+damagedSuffix, nil) == nil
 }
 
 // snapshots verifies the Raft group snapshots in dir, and records the attachments that they reference.
@@ -123,7 +166,7 @@ func (v *verifier) snapshots(ctx context.Context, dir string, k *Key, names []Pa
 		return err
 	}
 	for _, g := range groups {
-		if err := v.found(v.group(ctx, stream{dir, g.Parts, k != nil}, g)); err != nil {
+		if err := v.found(v.group(ctx, stream{dir, g.Parts, k != nil}, g, s)); err != nil {
 			return err
 		}
 	}
@@ -132,11 +175,15 @@ func (v *verifier) snapshots(ctx context.Context, dir string, k *Key, names []Pa
 	return v.found(err)
 }
 
-func (v *verifier) group(ctx context.Context, s stream, want Group) error {
+func (v *verifier) group(ctx context.Context, s stream, want Group, hidden salt) error {
 	if v.out.Locked {
 		return inOrder(ctx, partsInFlight, s.parts,
 			func(ctx context.Context, part Part) ([]byte, error) { return v.check(ctx, s.stored(part)) },
 			func(_ Part, _ []byte, err error) error { return err })
+	}
+	if want.Tables != nil {
+		_, err := v.readListing(ctx, s, &want, hidden)
+		return err
 	}
 	survey := store.NewSurvey()
 	if err := v.copyStream(ctx, s, survey); err != nil && chat.CodeOf(err) != chat.Corrupt {

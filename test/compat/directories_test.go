@@ -165,3 +165,34 @@ func TestBackupOfARelease(t *testing.T) {
 		}
 	})
 }
+
+// TestReleasedBackupCommand runs the released command against an upgraded node. It must keep its own destination, and must not touch one
+// with shared tables.
+func TestReleasedBackupCommand(t *testing.T) {
+	t.Parallel()
+	old := releaseAt(t, fsm.Level7)
+	withReleases(t, []release{old}, func(t *testing.T, r release) {
+		t.Helper()
+		if r.level != old.level {
+			return
+		}
+		c, n := single(t, "segment", now)
+		unpack(t, stored(r, "segment-stopped.tgz"), n.Dir)
+		n.Start(t)
+		raise(t, c)
+		to := t.TempDir()
+		take := []string{"backup", to, "--json", "--addr", n.URL(), "--token", c.AdminToken(t)}
+		for _, binary := range []string{r.binary, clustertest.Binary(t), r.binary} {
+			if out, errs, code := clustertest.RunBinary(t, binary, take...); code != 0 || strings.Contains(out, `"tables"`) {
+				t.Fatalf("%s exited with %d: %s%s", binary, code, out, errs)
+			}
+		}
+		command(t, n, append(take, "--layout", "tables")...)
+		for _, args := range [][]string{take, {"backup", "prune", to, "--keep", "1ms"}} {
+			if _, errs, code := clustertest.RunBinary(t, r.binary, args...); code == 0 || !strings.Contains(errs, "newer version") {
+				t.Errorf("after the switch, the released command exited with %d: %s", code, errs)
+			}
+		}
+		command(t, n, "backup", "verify", to, "--deep")
+	})
+}

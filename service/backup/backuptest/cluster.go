@@ -3,8 +3,10 @@
 package backuptest
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -32,6 +34,8 @@ type Cluster struct {
 	State *store.State
 	Now   func() time.Time                                       // returns the timestamp for each batch
 	Wrap  func(g shard.GroupID, to io.Writer) (io.Writer, error) // wraps the writer of each snapshot; may be nil
+
+	RowsOnly shard.GroupID // a Raft group that responds to requests for tables with rows
 
 	mu      sync.Mutex // guards the fields below
 	level   fsm.Level
@@ -199,16 +203,24 @@ func (c *Cluster) Map(context.Context) (*shard.Map, error) {
 
 // Copy implements backup.Source.
 func (c *Cluster) Copy(_ context.Context, g shard.GroupID, to io.Writer) error {
-	if c.Wrap != nil {
-		var err error
-		if to, err = c.Wrap(g, to); err != nil {
-			return err
-		}
-	}
-	state, err := c.State.Group(g)
+	state, to, err := c.beginCopy(g, to)
 	if err != nil {
 		return err
 	}
+	return sendRows(state, to)
+}
+
+func (c *Cluster) beginCopy(g shard.GroupID, to io.Writer) (state *store.GroupState, _ io.Writer, err error) {
+	if c.Wrap != nil {
+		if to, err = c.Wrap(g, to); err != nil {
+			return nil, nil, err
+		}
+	}
+	state, err = c.State.Group(g)
+	return state, to, err
+}
+
+func sendRows(state *store.GroupState, to io.Writer) error {
 	snap, err := state.Snapshot()
 	if err != nil {
 		return err
@@ -216,6 +228,36 @@ func (c *Cluster) Copy(_ context.Context, g shard.GroupID, to io.Writer) error {
 	defer snap.Close() //nolint:errcheck // closing a read-only snapshot cannot lose data
 	_, err = io.Copy(to, snap)
 	return err
+}
+
+// CopyTables implements backup.Source. The nodes n1 and n2 have the same tables.
+func (c *Cluster) CopyTables(ctx context.Context, g shard.GroupID, ask tail.TablesAsk, to io.Writer) error {
+	have, err := store.DecodeInventory(ask.Have)
+	if err != nil {
+		return err
+	}
+	state, to, err := c.beginCopy(g, to)
+	if err != nil {
+		return err
+	}
+	node := cmp.Or(ask.Source, "n1")
+	if node == ask.Avoid {
+		node = "n2"
+	}
+	if _, err := io.WriteString(to, string(node)+"\n\x00\x00"); err != nil {
+		return err
+	}
+	if g == c.RowsOnly {
+		return sendRows(state, to)
+	}
+	if err := state.CompactErased(ctx, 0); err != nil {
+		return err
+	}
+	snap, err := state.Tables(tail.SurveyedRows(g)...)
+	if err != nil {
+		return err
+	}
+	return errors.Join(snap.Send(ctx, to, store.SendOptions{Have: have}), snap.Close())
 }
 
 // CopyFile implements backup.Source.

@@ -24,6 +24,7 @@ type backupFlags struct {
 	asJSON, withoutFiles, follow, incremental, deep bool
 	allowMissingIdentity                            bool
 	recipients                                      []string
+	layout                                          string
 	rate                                            byteRate
 	every, fullEvery, keep                          time.Duration
 }
@@ -46,6 +47,11 @@ form s3://BUCKET/PREFIX?endpoint=URL&region=NAME. S3 credentials are read from
 AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A new backup never overwrites an
 earlier one, and all backups in DEST share one copy of each uploaded file.
 
+With the layout "tables", full backups also share the storage engine's table
+files: each backup stores only those that have changed, and resumes after an
+interruption. A new directory or S3 destination gets this layout from feature
+level 8. With "rows", each full backup has its own copy of all messages.
+
 You can connect to any node. If that node fails, the backup continues from
 another node.
 
@@ -60,7 +66,7 @@ The following forms do not need a running cluster:
                       corrupt. With --deep, also restore the latest state under
                       $TMPDIR and check it as "chatnode check" does.
   backup prune DEST   Delete backups that are outside the --keep period, and
-                      uploaded files that no backup references.`,
+                      uploaded files and tables that no backup references.`,
 		Example: `  chatnode backup /var/backups/chatnode
   chatnode backup /var/backups/chatnode --follow --keep 14d
   chatnode backup list /var/backups/chatnode
@@ -86,6 +92,7 @@ The following forms do not need a running cluster:
 	fs.Var(&f.rate, "rate",
 		"fixed limit per second for reading snapshots and files, such as 50MiB (0 = unlimited); "+
 			"the default limit rises while the cluster is idle, and to finish in half of --full-every")
+	fs.StringVar(&f.layout, "layout", "", "switch DEST to the layout tables or rows for this and later full backups (default: keep the layout of DEST)")
 	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt the backup to this age public key, or to the keys in this file (repeatable)")
 	fs.BoolVar(&f.deep, "deep", false, "with \"backup verify\", also run a test restore and check every restored conversation")
 	fs.BoolVar(&f.allowMissingIdentity, "allow-missing-identity", false,
@@ -112,6 +119,8 @@ func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 	switch {
 	case fs.Changed("keep") && f.keep <= 0:
 		return cli.UsageError("--keep must be a positive duration, such as 14d; omit it to keep all backups")
+	case fs.Changed("layout") && f.layout != string(backup.LayoutTables) && f.layout != string(backup.LayoutRows):
+		return cli.UsageError("--layout must be tables or rows")
 	case f.follow && f.incremental:
 		return cli.UsageError("--follow and --incremental cannot be used together")
 	case f.every < 100*time.Millisecond || f.fullEvery < time.Second:
@@ -127,6 +136,7 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 		})
 	}
 	o := backup.Options{Rate: int64(f.rate), AdaptRate: !cmd.Flags().Changed("rate"), FullEvery: f.fullEvery, WithoutFiles: f.withoutFiles}
+	o.Layout, o.ShowProgress = backup.Layout(f.layout), a.showBackupProgress
 	for _, key := range f.recipients {
 		if err := o.Recipients.Add(key); err != nil {
 			return cli.UsageError("--recipient: " + err.Error())
@@ -209,6 +219,30 @@ func (a *app) takeBackup(ctx context.Context, repo *backup.Repository, src backu
 
 func (a *app) noteBackup(text string) { fmt.Fprintln(a.Stderr, "chatnode: "+humanize.Printable(text)) }
 
+// progressLogEvery is the interval between lines of progress in a log, because a backup can take hours.
+const progressLogEvery = time.Minute
+
+func (a *app) showBackupProgress(line fmt.Stringer) (stop func()) {
+	if !cli.IsTerminal(a.Stderr) {
+		line = &occasional{line: line}
+	}
+	return a.ShowProgress(line)
+}
+
+// occasional is a line of progress that is empty except once per progressLogEvery.
+type occasional struct {
+	line fmt.Stringer
+	next time.Time
+}
+
+func (o *occasional) String() string {
+	if time.Now().Before(o.next) {
+		return ""
+	}
+	o.next = time.Now().Add(progressLogEvery)
+	return o.line.String()
+}
+
 // backupReport is the JSON output of chatnode backup.
 type backupReport struct {
 	Backup  string    `json:"backup"`
@@ -218,21 +252,32 @@ type backupReport struct {
 	Ended   time.Time `json:"ended"`
 	Groups  int       `json:"groups"`
 	Bytes   uint64    `json:"bytes"`        // logical size of the contents
-	Stored  int64     `json:"stored_bytes"` // size in the destination
+	Stored  int64     `json:"stored_bytes"` // size in the destination, including shared tables
+
+	Layout  backup.Layout `json:"layout,omitempty"` // empty if the manifest is missing
+	Written int64         `json:"written_bytes"`    // the part of Stored that this backup added
 
 	Files backup.FileCount `json:"files"`
 }
 
 func reportOf(b *backup.Full) backupReport {
-	return backupReport{b.Name, b.Path, b.Cluster, b.Started, b.Ended, len(b.Groups), b.Bytes(), b.Stored(), b.Files}
+	r := backupReport{b.Name, b.Path, b.Cluster, b.Started, b.Ended, len(b.Groups), b.Bytes(), b.Stored(), "", b.Written(), b.Files}
+	if b.Format > 0 {
+		r.Layout = b.Layout()
+	}
+	return r
 }
 
 func (a *app) writeTaken(b *backup.Full, asJSON bool) error {
 	if asJSON {
 		return cli.WriteJSON(a.Stdout, reportOf(b))
 	}
-	return a.Printf("backup %s of cluster %s was written to %s: %d Raft groups, %s\n%s",
-		b.Name, b.Cluster, humanize.Printable(b.Path), len(b.Groups), humanize.Bytes(b.Stored()), filesLine(b.Files))
+	shared := ""
+	if b.Written() < b.Stored() {
+		shared = fmt.Sprintf("%s of that is new; the rest was already in the destination\n", humanize.Bytes(b.Written()))
+	}
+	return a.Printf("backup %s of cluster %s was written to %s: %d Raft groups, %s\n%s%s",
+		b.Name, b.Cluster, humanize.Printable(b.Path), len(b.Groups), humanize.Bytes(b.Stored()), shared, filesLine(b.Files))
 }
 
 // filesLine returns a line that summarizes the uploaded files in a backup, or "" if there are none.

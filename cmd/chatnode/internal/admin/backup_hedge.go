@@ -74,7 +74,7 @@ func (s *backupSource) hedge(ctx context.Context, first, cluster string, request
 }
 
 // download copies a response to a writer, if it can claim it at the first byte. It gives up early if the node hangs.
-func (s *backupSource) download(ctx context.Context, c *adminclient.Client, path string, claim func() bool, to io.Writer) error {
+func (s *backupSource) download(ctx context.Context, c *adminclient.Client, path string, request any, claim func() bool, to io.Writer) error {
 	out := &claimingWriter{to: to, claim: claim}
 	var watching sync.WaitGroup
 	defer watching.Wait()
@@ -87,7 +87,7 @@ func (s *backupSource) download(ctx context.Context, c *adminclient.Client, path
 			}
 		}
 	})
-	return c.Download(ctx, path, admin.BackupStill, out)
+	return c.Download(ctx, path, request, admin.BackupStill, out)
 }
 
 var errHangs = errors.New("the node has stopped responding, although other nodes respond")

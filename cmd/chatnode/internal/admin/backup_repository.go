@@ -185,6 +185,9 @@ func testRestore(ctx context.Context, repo *backup.Repository, v *verifiedBackup
 
 func (a *app) writeVerified(v *verifiedBackups) error {
 	fmt.Fprintf(a.Stdout, "read %d full backups, %d incremental backups, %d files and previews\n", v.Backups, v.Increments, v.Files)
+	if v.Tables > 0 {
+		fmt.Fprintf(a.Stdout, "read %d shared tables\n", v.Tables)
+	}
 	for _, name := range v.Interrupted {
 		fmt.Fprintf(a.Stdout, "%s cannot be restored: it is still in progress or was interrupted\n", name)
 	}
@@ -212,6 +215,9 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 	for _, fault := range v.Faults {
 		fmt.Fprintln(a.Stdout, "DAMAGED: "+cli.OneLine(fault))
 	}
+	for _, table := range v.Unmarked {
+		fmt.Fprintln(a.Stdout, "delete this corrupt table, which could not be marked for replacement: "+cli.OneLine(table))
+	}
 	if !v.Sound {
 		return a.Printf("delete any corrupt files under files/ in the destination, then take a new full backup; " +
 			"chatnode restore --dry-run shows what can still be restored\n")
@@ -231,5 +237,10 @@ func (a *app) prune(ctx context.Context, repo *backup.Repository, f *backupFlags
 }
 
 func prunedText(n backup.Pruned) string {
-	return fmt.Sprintf("removed %d full backups, %d incremental backups, %d files and previews: %s", n.Backups, n.Increments, n.Files, humanize.Bytes(n.Bytes))
+	tables := ""
+	if n.Tables > 0 {
+		tables = fmt.Sprintf(", %d tables", n.Tables)
+	}
+	return fmt.Sprintf("removed %d full backups, %d incremental backups, %d files and previews%s: %s",
+		n.Backups, n.Increments, n.Files, tables, humanize.Bytes(n.Bytes))
 }

@@ -24,21 +24,29 @@ import (
 type backupSource struct {
 	named    adminclient.Client // the node given on the command line
 	patience time.Duration      // how long a node may be silent before other nodes are asked
-	copies   atomic.Int64       // running calls of Copy
+	copies   atomic.Int64       // running calls of Copy and CopyTables
 
 	mu    sync.Mutex // guards the fields below
 	id    string
 	base  string   // base URL of the node currently in use
 	bases []string // base URLs of the named node and of all nodes in the placement map
 
-	replicas map[shard.GroupID][]string // base URLs of each Raft group's nodes; empty unless the named address is an advertised one
+	replicas map[shard.GroupID][]replica // empty unless the named address is an advertised one
+	relayed  map[shard.NodeID]bool       // nodes that this machine has failed to reach directly
+}
+
+type replica struct {
+	node shard.NodeID
+	base string
 }
 
 var _ backup.Source = (*backupSource)(nil)
 
 // newBackupSource returns a source for a backup that reads the logs at the given interval.
 func newBackupSource(c *adminclient.Client, every time.Duration) *backupSource {
-	return &backupSource{named: *c, patience: min(max(every/2, patienceLeast), patienceMax), base: c.Base, bases: []string{c.Base}}
+	return &backupSource{
+		named: *c, patience: min(max(every/2, patienceLeast), patienceMax), base: c.Base, bases: []string{c.Base}, relayed: map[shard.NodeID]bool{},
+	}
 }
 
 // Map implements [backup.Source].
@@ -75,35 +83,64 @@ func (s *backupSource) Map(ctx context.Context) (m *shard.Map, err error) {
 			s.bases = append(s.bases, other)
 		}
 	}
-	s.replicas = make(map[shard.GroupID][]string, len(m.Groups))
+	s.replicas = make(map[shard.GroupID][]replica, len(m.Groups))
 	if !slices.ContainsFunc(m.Nodes, func(n shard.Node) bool { return n.Client == at.Host }) {
 		return m, nil // the operator named a tunnel or a load balancer, which downloads must not bypass
 	}
 	for _, g := range m.Groups {
 		for i := range m.Nodes {
 			if g.Has(m.Nodes[i].ID) {
-				s.replicas[g.ID] = append(s.replicas[g.ID], at.Scheme+"://"+m.Nodes[i].Client)
+				s.replicas[g.ID] = append(s.replicas[g.ID], replica{m.Nodes[i].ID, at.Scheme + "://" + m.Nodes[i].Client})
 			}
 		}
 	}
 	return m, nil
 }
 
-// Copy implements [backup.Source]. A concurrent copy asks a node with a replica first, so that one node does not relay all streams.
+// Copy implements [backup.Source].
 func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) error {
+	return s.copyGroup(ctx, admin.BackupPath, g, nil, "", to)
+}
+
+// CopyTables implements [backup.Source].
+func (s *backupSource) CopyTables(ctx context.Context, g shard.GroupID, ask tail.TablesAsk, to io.Writer) error {
+	return s.copyGroup(ctx, admin.BackupTablesPath, g, ask, ask.Source, to)
+}
+
+// direct returns the replica to ask before the current node, so that one node does not relay all streams. That is the node that will serve
+// the snapshot if it is known, or else any replica if several copies are running.
+func (s *backupSource) direct(g shard.GroupID, source shard.NodeID, concurrent bool) (_ replica, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	replicas := s.replicas[g]
+	if at := slices.IndexFunc(replicas, func(r replica) bool { return r.node == source }); at >= 0 {
+		return replicas[at], replicas[at].base != s.base && (concurrent || !s.relayed[source])
+	}
+	if !concurrent || len(replicas) == 0 {
+		return replica{}, false
+	}
+	return replicas[int(g)%len(replicas)], true
+}
+
+func (s *backupSource) copyGroup(ctx context.Context, path string, g shard.GroupID, request any, source shard.NodeID, to io.Writer) error {
 	out := &watchedWriter{Writer: to}
 	download := func(ctx context.Context, c *adminclient.Client, id string, claim func() bool) error {
 		claim() // a second snapshot would be expensive, and would keep a node from serving another
-		return s.download(ctx, c, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, url.QueryEscape(id)), claim, out)
+		return s.download(ctx, c, fmt.Sprintf("%s/%d?cluster=%s", path, g, url.QueryEscape(id)), request, claim, out)
 	}
 	s.mu.Lock()
-	id, replicas := s.id, s.replicas[g]
+	id := s.id
 	s.mu.Unlock()
 	defer s.copies.Add(-1)
-	if s.copies.Add(1) > 1 && len(replicas) > 0 {
+	if r, ok := s.direct(g, source, s.copies.Add(1) > 1); ok {
 		c := s.named
-		c.Base = replicas[int(g)%len(replicas)]
-		if err := download(ctx, &c, id, func() bool { return true }); err == nil || out.began { // otherwise the node may be unreachable from this machine
+		c.Base = r.base
+		err := download(ctx, &c, id, func() bool { return true })
+		reached := err == nil || out.began
+		s.mu.Lock()
+		s.relayed[r.node] = !reached && chat.CodeOf(err) != chat.Busy
+		s.mu.Unlock()
+		if reached { // otherwise the node may be unreachable from this machine
 			return err
 		}
 	}
@@ -128,7 +165,7 @@ func (w *watchedWriter) Write(p []byte) (int, error) {
 func (s *backupSource) CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error {
 	out := &watchedWriter{Writer: to}
 	return s.askUnless(ctx, func(ctx context.Context, c *adminclient.Client, _ string, claim func() bool) error {
-		return s.download(ctx, c, admin.BackupFilePath+"?"+admin.BackupFileQuery(f, preview).Encode(), claim, out)
+		return s.download(ctx, c, admin.BackupFilePath+"?"+admin.BackupFileQuery(f, preview).Encode(), nil, claim, out)
 	}, func(error) bool { return out.failed })
 }
 
@@ -136,7 +173,7 @@ func (s *backupSource) CopyFile(ctx context.Context, f rows.File, preview bool, 
 func (s *backupSource) Log(ctx context.Context, ask tail.Ask, to io.Writer) error {
 	out := &watchedWriter{Writer: to}
 	return s.askUnless(ctx, func(ctx context.Context, c *adminclient.Client, id string, claim func() bool) error {
-		return s.download(ctx, c, admin.BackupLogURL(id, ask), claim, out)
+		return s.download(ctx, c, admin.BackupLogURL(id, ask), nil, claim, out)
 	}, func(error) bool { return out.failed })
 }
 

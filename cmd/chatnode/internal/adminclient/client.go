@@ -104,8 +104,16 @@ func (c *Client) Fetch(ctx context.Context, method, path string, body any) ([]by
 // Open sends a GET request and returns the response body, which the caller must close. It has no deadline, but fails if the node sends
 // nothing for idleTimeout.
 func (c *Client) Open(ctx context.Context, path string, idleTimeout time.Duration) (io.ReadCloser, error) {
+	return c.open(ctx, path, nil, idleTimeout)
+}
+
+func (c *Client) open(ctx context.Context, path string, request any, idleTimeout time.Duration) (io.ReadCloser, error) {
+	method := http.MethodGet
+	if request != nil {
+		method = http.MethodPost
+	}
 	ctx, watchdog := stall.Watch(ctx, idleTimeout, fmt.Errorf("the node sent no data for %v", idleTimeout))
-	body, err := c.send(ctx, http.MethodGet, path, nil)
+	body, err := c.send(ctx, method, path, request)
 	if err != nil {
 		watchdog.Stop()
 		return nil, err
@@ -125,9 +133,10 @@ func (b watchedBody) Close() error {
 	return b.body.Close()
 }
 
-// Download is like [Client.Open], but copies the response into w. Errors from w are returned unchanged.
-func (c *Client) Download(ctx context.Context, path string, idleTimeout time.Duration, w io.Writer) error {
-	body, err := c.Open(ctx, path, idleTimeout)
+// Download is like [Client.Open], but copies the response into w. Errors from w are returned unchanged. If request is not nil,
+// Download posts it as JSON.
+func (c *Client) Download(ctx context.Context, path string, request any, idleTimeout time.Duration, w io.Writer) error {
+	body, err := c.open(ctx, path, request, idleTimeout)
 	if err != nil {
 		return err
 	}
