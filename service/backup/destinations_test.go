@@ -33,6 +33,7 @@ func TestAllDestinations(t *testing.T) {
 }
 
 func testAllDestinations(t *testing.T, layout Layout) {
+	t.Helper()
 	server := s3test.Start(t)
 	for _, encrypted := range []bool{false, true} {
 		for kind, dest := range map[string]string{
@@ -188,6 +189,7 @@ func TestNoBackupBeforeItsEnd(t *testing.T) {
 }
 
 func testNoBackupBeforeItsEnd(t *testing.T, layout Layout) {
+	t.Helper()
 	s, steps := newScene(t, 2, t.TempDir(), Options{Layout: layout}), 0
 	s.share("a file")
 	var mu sync.Mutex

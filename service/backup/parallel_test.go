@@ -109,6 +109,7 @@ func TestGroupsAreCopiedInParallel(t *testing.T) {
 }
 
 func testGroupsAreCopiedInParallel(t *testing.T, layout Layout) {
+	t.Helper()
 	s := newScene(t, 3, t.TempDir(), Options{Rate: 1, AdaptRate: true, FullEvery: time.Second, streams: 3, Layout: layout})
 	s.talk("hello")
 	s.share("a file")

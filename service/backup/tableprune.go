@@ -57,7 +57,7 @@ func (r *pruner) dropWithLease(ctx context.Context, list []object) error {
 	if err == nil {
 		err = r.drop(leased, list)
 	}
-	if leased.Err() != nil { // the destination may still be executing a canceled request, so the lease must run out
+	if _, isS3 := r.objects.(*s3Backend); isS3 && leased.Err() != nil { // the server may still execute a canceled request, so the lease must run out
 		return err
 	}
 	return errors.Join(err, r.objects.remove(ctx, lease))

@@ -144,7 +144,7 @@ func (v *verifier) tables(ctx context.Context, f *Full) error {
 		}
 		return struct{}{}, v.checkTable(ctx, o, s, f.Key != nil)
 	}
-	unread := slices.DeleteFunc(f.Manifest.tables(), func(o object) bool { return v.checked[o.name] })
+	unread := slices.DeleteFunc(f.tables(), func(o object) bool { return v.checked[o.name] })
 	return inOrder(ctx, filesInFlight, unread, check, func(o object, _ struct{}, err error) error {
 		v.checked[o.name] = true
 		v.out.Tables++

@@ -128,3 +128,30 @@ func TestBackupLeavesOnlyAHungNode(t *testing.T) {
 		}
 	}
 }
+
+func TestTablesAreRequestedFromTheirSource(t *testing.T) {
+	for name, tt := range map[string]struct {
+		source  delays
+		relayed bool
+	}{"it responds": {delays{}, false}, "it cannot be reached": {delays{never, never, never}, true}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				const viaFirst = 5 * time.Second
+				s := sourceOf(t, delays{first: viaFirst}, tt.source)
+				s.replicas = map[shard.GroupID][]replica{1: {{"n1", s.bases[0]}, {"n2", s.bases[1]}}}
+				var took time.Duration
+				for range 2 { // the second request does not wait for an unreachable node again
+					var got strings.Builder
+					began := time.Now()
+					if err := s.CopyTables(t.Context(), 1, tail.TablesAsk{Source: "n2"}, &got); err != nil || got.String() != "content" {
+						t.Fatalf("the response is %q: %v", &got, err)
+					}
+					took = time.Since(began)
+				}
+				if (took >= viaFirst) != tt.relayed || took > viaFirst+time.Second {
+					t.Errorf("the second request took %v", took)
+				}
+			})
+		})
+	}
+}
