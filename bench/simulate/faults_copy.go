@@ -90,7 +90,8 @@ func (p *plan) addCopies(ownFaults bool) {
 func (d drill) leaveBehind(erase func() error) (p *place, boot func(), err error) {
 	var last uint64
 	d.eachReplica(func(other *place, at replica, log store.GroupLog, state *store.GroupState) error {
-		if applied, _ := state.Applied(); at.group == d.group && !at.node.Leads(d.group) && other != d.spare && other.available() {
+		if at.group == d.group && !at.node.Leads(d.group) && other != d.spare && other.available() {
+			applied, _ := state.Applied()
 			p, last = other, max(applied, log.LastIndex())
 		}
 		return nil
@@ -198,7 +199,7 @@ func interruptCopy(x *injection) error {
 	if err != nil {
 		return err
 	}
-	interrupted, ok := false, false
+	var interrupted, ok bool
 	if x.rnd.IntN(2) == 0 {
 		end, interrupted = x.crashReceiver(p, end)
 	}
