@@ -14,14 +14,20 @@ type Jobs struct {
 	PurgeBytes    float64 `json:"purge_bytes_per_node"` // rewritten in one round, of which there are two per storage.erase_within
 	PurgeHours    float64 `json:"purge_hours"`
 	ScrubHours    float64 `json:"scrub_hours"`
-	BackupHours   float64 `json:"full_backup_hours"`
-	BackupCores   float64 `json:"backup_cores_min,omitempty"` // with which a full backup is on time; 0 if the nodes are too few
-	SnapshotHours float64 `json:"group_snapshot_hours"`       // to copy one Raft group, during which its node cannot finish a purge
+	BackupHours   float64 `json:"full_backup_hours"`          // which writes only the changed tables
+	BackupCores   float64 `json:"backup_cores_min,omitempty"` // with which a full backup is on time; 0 if the nodes or the network are the limit
+	SnapshotHours float64 `json:"group_snapshot_hours"`       // to copy one Raft group; each purge interrupts that
 	ReplaceHours  float64 `json:"replace_node_hours"`
 	ReindexHours  float64 `json:"reindex_node_hours"`
 	MoveHours     float64 `json:"move_a_tenth_hours"` // to move a tenth of the slots
 
+	FirstBackupHours float64 `json:"first_backup_hours"`
+	BackupShare      float64 `json:"backup_changed_share"` // of the tables, between two full backups
+	BackupsBytes     float64 `json:"kept_backups_bytes"`   // of keptBackups full backups
+
 	Memberships float64 `json:"connected_memberships_per_group"`
+
+	backupEveryHours float64 // the shortest interval at which full backups are on time, if that exceeds the given one
 }
 
 // These constants mirror the server.
@@ -32,7 +38,8 @@ const (
 	levelsBelowBaseMax = 5
 	coresPerCompaction = 4
 	coresPerIndexer    = 2
-	coresPerBackup     = 2 // for each snapshot that chatnode backup reads
+	coresPerBackup     = 2  // for each snapshot that chatnode backup reads
+	receivesMax        = 16 // a node receives one snapshot per core, up to this many
 	snapshotRateMax    = 256 << 20
 	moveRatePerCore    = 2 << 20
 	moveRateMin        = 8 << 20
@@ -40,7 +47,10 @@ const (
 	membershipMemory   = 16 * 160 // bytes of a node's memory for each membership that a Raft group may track
 )
 
-// rawPerStored is the approximate size of rows before compression, which is what rate limits count, relative to their stored size.
+// keptBackups is the number of full backups whose size a plan shows.
+const keptBackups = 14
+
+// rawPerStored is the approximate size of rows before compression, which is what the rate limit of slot moves counts, relative to their stored size.
 const rawPerStored = 2
 
 // over divides by a figure. A figure that the file lacks causes no cost.
@@ -59,11 +69,11 @@ func (l Load) stateBytes(f Figures) float64 {
 // backupStream and installStream return the stored bytes per second of one snapshot.
 func (f Figures) backupStream() float64 { return min(f.BackupRate, f.BackupProcessRate*coresPerBackup) }
 
-func (f Figures) installStream() float64 { return min(f.SnapshotRate, snapshotRateMax/rawPerStored) }
+func (f Figures) installStream() float64 { return min(f.SnapshotRate, snapshotRateMax) }
 
 // snapshotSeconds returns how long a snapshot of the given size stays open.
-func (f Figures) snapshotSeconds(bytes float64) float64 {
-	return max(over(bytes, f.backupStream()), over(bytes, f.installStream()))
+func (l Load) snapshotSeconds(f Figures, bytes float64) float64 {
+	return max(over(bytes, min(f.backupStream(), l.usableBandwidth())), over(bytes, min(f.installStream(), l.usableBandwidth())))
 }
 
 // PurgeBytes returns how many bytes of a store one purge rewrites. It rewrites one table in each level, down to the level that has the
@@ -80,18 +90,61 @@ func PurgeBytes(stored, recentBytes, recent, old float64) (sum float64) {
 	return sum
 }
 
+// compactedBytes returns how many bytes of a store the compactions replace while `added` bytes arrive. Each level is ten times as large as
+// the one above it, so merging into it rewrites ten times as much as arrives.
+func compactedBytes(stored, added float64) (sum float64) {
+	for size := stored; size > baseLevelBytes/levelGrowth; size /= levelGrowth {
+		sum += min(size, added*(levelGrowth+1))
+	}
+	return sum
+}
+
+// deletions returns the recent and the old messages that are deleted in a number of days. An erased user has written for half of the
+// history, and every conversation of theirs is in another table.
+func (l Load) deletions(users, days float64) (recent, old float64) {
+	sends := users * l.MessagesPerUser * days
+	return sends * l.DeletedShare, users*l.ErasedShare*l.Conversations*days + sends*l.ExpiringShare
+}
+
+// changedShare returns the share of a node's tables that purges and compactions replace in a number of days.
+func (l Load) changedShare(f Figures, usersOnNode, days float64) float64 {
+	day := usersOnNode * l.MessagesPerUser * l.stateBytes(f)
+	stored := day * l.RetentionDays
+	recent, old := l.deletions(usersOnNode, days)
+	return min(1, (PurgeBytes(stored, day, recent, old)+compactedBytes(stored, day*days))/stored)
+}
+
+// addBackups adds the costs of backing up `state` bytes. A node sends one snapshot at a time, and all of them pass through one machine.
+func (l Load) addBackups(j *Jobs, f Figures, state, usersOnNode, senders float64) {
+	stream, network := min(f.backupStream(), l.usableBandwidth()), l.NetworkBytesPerSec*l.UtilisationMax
+	j.FirstBackupHours = over(state, min(stream*min(max(1, math.Floor(l.BackupCores/coresPerBackup)), senders), network)) / secondsPerHour
+	j.BackupShare = l.changedShare(f, usersOnNode, l.BackupEvery.Hours()/24)
+	j.BackupHours, j.BackupsBytes = j.FirstBackupHours*j.BackupShare, state*(1+(keptBackups-1)*j.BackupShare)
+	rate := state * j.BackupShare / l.BackupEvery.Seconds()
+	if streams := math.Ceil(over(rate, stream)); streams <= senders && rate <= network {
+		j.BackupCores = streams * coresPerBackup
+	}
+	// More tables change in a longer interval.
+	for every, hours := l.BackupEvery.Hours(), j.BackupHours; hours > every; hours = j.FirstBackupHours * l.changedShare(f, usersOnNode, every/24) {
+		every = math.Ceil(hours)
+		j.backupEveryHours = every
+	}
+}
+
+// usableBandwidth returns the bytes per second that a node can copy to or from another machine.
+func (l Load) usableBandwidth() float64 {
+	return min(l.NetworkBytesPerSec, l.DiskBytesPerSec) * l.UtilisationMax
+}
+
 // jobs returns the background work of a cluster with the given users, nodes and Raft groups.
 func (l Load) jobs(f Figures, users, nodes, groups float64) (j Jobs) {
-	const hour = float64(time.Hour / time.Second)
+	const hour = secondsPerHour
 	sends := users * l.MessagesPerUser // a day
 	state := sends * l.RetentionDays * l.stateBytes(f)
 	onNode := l.Replicas / nodes // a node's share of the cluster's data
 	round := l.EraseWithin.Seconds() / 2
 
-	// An erased user has written for half of the history, and every conversation of theirs is in another table.
-	erased := users * l.ErasedShare
-	inRound := onNode * round / secondsPerDay
-	recent, old := sends*l.DeletedShare*inRound, (erased*l.Conversations+sends*l.ExpiringShare)*inRound
+	recent, old := l.deletions(users*onNode, round/secondsPerDay)
 	for _, bytes := range []float64{l.stateBytes(f), l.MessageBytes * f.IndexDiskRatio} {
 		day := sends * bytes * onNode
 		j.PurgeBytes += PurgeBytes(day*l.RetentionDays, day, recent, old)
@@ -99,20 +152,21 @@ func (l Load) jobs(f Figures, users, nodes, groups float64) (j Jobs) {
 	purge, scrub := over(j.PurgeBytes, f.RewriteRate), over(state*onNode, f.ScrubRate) // CPU seconds of a node
 	j.PurgeHours, j.ScrubHours = purge/max(1, math.Floor(l.NodeCores/coresPerCompaction))/hour, scrub/hour
 
-	// A node sends one snapshot to a backup at a time, and installs one at a time.
-	j.BackupHours = over(state, f.backupStream()*min(max(1, math.Floor(l.BackupCores/coresPerBackup)), nodes, groups)) / hour
-	if streams := math.Ceil(over(state, f.backupStream()) / l.BackupEvery.Seconds()); streams <= min(nodes, groups) {
-		j.BackupCores = streams * coresPerBackup
-	}
-	j.SnapshotHours, j.ReplaceHours = f.snapshotSeconds(state/groups)/hour, over(state*onNode, f.installStream())/hour
+	l.addBackups(&j, f, state, users*onNode, min(nodes, groups))
+
+	// A node receives its Raft groups in batches, so the last batch may leave cores idle.
+	replicas := max(1, groups*onNode)
+	atOnce := replicas / math.Ceil(replicas/max(1, math.Floor(min(l.NodeCores, receivesMax))))
+	j.ReplaceHours = over(state*onNode, min(f.installStream()*atOnce, l.usableBandwidth())) / hour
+	j.SnapshotHours = l.snapshotSeconds(f, state/groups) / hour
 	j.ReindexHours = sends * l.RetentionDays * onNode * f.IndexMicros / 1e6 / max(1, math.Floor(l.NodeCores/coresPerIndexer)) / hour
 
 	// A move occupies two groups. A node's limit is shared by two moves, which copy and delete each row.
 	move := min(f.MoveRate, max(l.NodeCores*moveRatePerCore, moveRateMin)/4/rawPerStored)
 	j.MoveHours = over(state/10, move*min(groups/2, nodes)) / hour
 
-	erasing := erased * l.MessagesPerUser * l.RetentionDays / 2 * f.AppendCPUMicros / 3
-	j.MaintenanceCores = nodes*(purge/round+scrub/l.ScrubEvery.Seconds()) + over(state, f.BackupRate)/l.BackupEvery.Seconds() +
+	erasing := users * l.ErasedShare * l.MessagesPerUser * l.RetentionDays / 2 * f.AppendCPUMicros / 3
+	j.MaintenanceCores = nodes*(purge/round+scrub/l.ScrubEvery.Seconds()) + over(state*j.BackupShare, f.BackupRate)/l.BackupEvery.Seconds() +
 		(sends*f.IndexMicros+erasing)*l.Replicas/1e6/secondsPerDay
 	j.Memberships = users * l.OnlineShare * l.Conversations / groups
 	return j
@@ -146,7 +200,7 @@ func (l Load) overloads(j Jobs) (all []overload) {
 	if j.BackupCores > 0 {
 		backups = fmt.Sprintf("%.0f cores for chatnode backup, or a --full-every", j.BackupCores)
 	}
-	check("backups", j.BackupHours, l.BackupEvery, backups)
+	check("backups", j.backupEveryHours, l.BackupEvery, backups)
 	if j.Memberships > max(l.NodeMemoryBytes/membershipMemory, membershipsMin) {
 		all = append(all, overload{"connected memberships", "more Raft groups, or " + Bytes(j.Memberships*membershipMemory) + " of memory per node"})
 	}

@@ -22,8 +22,13 @@ func TestFiftyMillionUsersWithFiveYearsFitOneCluster(t *testing.T) {
 	l := DefaultLoad()
 	l.RetentionDays = 5 * 365
 	for _, l.MessageBytes = range []float64{100, l.MessageBytes} {
-		if r := mustCompute(t, l, figures(t)); r.Clusters != 1 {
+		r := mustCompute(t, l, figures(t))
+		if r.Clusters != 1 {
 			t.Errorf("messages of %v bytes need %v clusters: %+v", l.MessageBytes, r.Clusters, r)
+		}
+		if r.FirstLimitUsers <= l.DailyUsers || r.ReplaceHours > 24 {
+			t.Errorf("messages of %v bytes: the first limit is %s at %v users, and replacing a node takes %v h",
+				l.MessageBytes, r.FirstLimit, r.FirstLimitUsers, r.ReplaceHours)
 		}
 	}
 }
@@ -35,15 +40,55 @@ func TestJobsByHand(t *testing.T) {
 	}
 	l := DefaultLoad()
 	l.MessagesPerUser, l.MessageBytes, l.RetentionDays, l.DeletedShare, l.ErasedShare = 36, 100, 1000, 0, 0
+	l.NetworkBytesPerSec = 1e10
 	got := l.jobs(f, 1e7, 30, 20) // 36 TB, of which a node has 3.6
+	// Its two lowest levels take 11 times a day's 3.6 GB, and the four above them are replaced completely.
+	const changed = (2*39.6e9 + 36e9 + 3.6e9 + 360e6 + 36e6) / 3.6e12
 	for name, pair := range map[string][2]float64{
-		"scrub": {got.ScrubHours, 10}, "backup": {got.BackupHours, 12.5}, "snapshot": {got.SnapshotHours, 50}, "replace": {got.ReplaceHours, 100},
+		"scrub": {got.ScrubHours, 10}, "snapshot": {got.SnapshotHours, 50}, "replace": {got.ReplaceHours, 50}, // both of its groups at once
+		"first backup": {got.FirstBackupHours, 12.5}, "backup": {got.BackupHours, 12.5 * changed}, "kept": {got.BackupsBytes, 36e12 * (1 + 13*changed)},
 		"reindex": {got.ReindexHours, 22.5}, "move": {got.MoveHours, 100}, "memberships": {got.Memberships, 5e6},
-		"cores": {got.MaintenanceCores, 30*10/24.0 + 100/24.0 + 0.45},
+		"cores": {got.MaintenanceCores, 30*10/24.0 + 100*changed/24 + 0.45},
 	} {
 		if math.Abs(pair[0]/pair[1]-1) > 1e-9 {
 			t.Errorf("%s = %v, want %v", name, pair[0], pair[1])
 		}
+	}
+}
+
+func TestCopiesAreLimitedByCoresAndBandwidth(t *testing.T) {
+	f := Figures{EntryDiskBytes: 100, BackupRate: 1e8, BackupProcessRate: 1e8, SnapshotRate: 1e8}
+	for name, tt := range map[string]struct{ cores, network, disk, replace, backup float64 }{
+		"one stream":     {1, 1e12, 1e12, 100, 100.0 / 3},
+		"two batches":    {6, 1e12, 1e12, 25, 100.0 / 3},
+		"all at once":    {64, 1e12, 1e12, 12.5, 100.0 / 3},
+		"a slow network": {64, 1e8, 1e12, 200, 200},
+		"a slow disk":    {64, 1e12, 1e8, 200, 200.0 / 3},
+	} {
+		l := DefaultLoad()
+		l.MessagesPerUser, l.MessageBytes, l.RetentionDays, l.UtilisationMax = 36, 0, 1000, 0.5
+		l.NodeCores, l.NetworkBytesPerSec, l.DiskBytesPerSec = tt.cores, tt.network, tt.disk
+		got := l.jobs(f, 1e7, 3, 8) // 36 TB on each node
+		if math.Abs(got.ReplaceHours/tt.replace-1) > 1e-9 || math.Abs(got.FirstBackupHours/tt.backup-1) > 1e-9 {
+			t.Errorf("%s: replacing a node takes %v h and the first backup %v h, want %v and %v", name, got.ReplaceHours, got.FirstBackupHours, tt.replace, tt.backup)
+		}
+	}
+}
+
+func TestAdvisedBackupIntervalSuffices(t *testing.T) {
+	l, f := DefaultLoad(), figures(t)
+	l.NetworkBytesPerSec = 1e8
+	advice := func() (hours int) {
+		for _, s := range mustCompute(t, l, f).Settings {
+			_, _ = fmt.Sscanf(s, "backups: chatnode backup --full-every of at least %dh", &hours)
+		}
+		return hours
+	}
+	if l.BackupEvery = time.Duration(advice()) * time.Hour; l.BackupEvery == 0 {
+		t.Fatal("the plan has no advice on backups")
+	}
+	if again := advice(); again != 0 {
+		t.Errorf("with the advised %v, the plan advises %dh", l.BackupEvery, again)
 	}
 }
 

@@ -45,6 +45,10 @@ type Load struct {
 	NodeMemoryBytes float64
 	NodeDiskBytes   float64
 	UtilisationMax  float64 // of cores, memory and disk at the peak
+
+	// These limit copies and backups, which may use the share UtilisationMax of them.
+	NetworkBytesPerSec float64 // of each machine
+	DiskBytesPerSec    float64 // sequential reads or writes
 }
 
 // DefaultLoad is a day of a one-to-one and group chat on mid-sized nodes.
@@ -55,7 +59,7 @@ func DefaultLoad() Load {
 		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 10, Conversations: 50, UncachedShare: 1,
 		ActiveConversations: 7, WakesPerUser: 3, ConnectsPerUser: 10, SearchesPerUser: 1, FirstListShare: 0.1,
 		DeletedShare: 0.001, ErasedShare: 0.0001, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, BackupEvery: 24 * time.Hour, BackupCores: 32,
-		NodeCores: 32, NodeMemoryBytes: 128 << 30, NodeDiskBytes: 16e12, UtilisationMax: 0.6,
+		NodeCores: 32, NodeMemoryBytes: 128 << 30, NodeDiskBytes: 16e12, UtilisationMax: 0.6, NetworkBytesPerSec: 1.25e9, DiskBytesPerSec: 500e6,
 	}
 }
 
@@ -78,6 +82,8 @@ func (l Load) Validate() error {
 	positive("node-cores", l.NodeCores)
 	positive("node-memory", l.NodeMemoryBytes)
 	positive("node-disk", l.NodeDiskBytes)
+	positive("network-rate", l.NetworkBytesPerSec)
+	positive("disk-rate", l.DiskBytesPerSec)
 	positive("conversations", l.Conversations)
 	positive("backup-cores", l.BackupCores)
 	for key, v := range map[string]time.Duration{"erase-within": l.EraseWithin, "scrub-every": l.ScrubEvery, "backup-every": l.BackupEvery} {
@@ -173,6 +179,7 @@ type Row struct {
 }
 
 const (
+	secondsPerHour     = 3600
 	secondsPerDay      = 86_400
 	groupsMin          = 8
 	groupHeadroomShare = 0.5  // of a group's measured maximum that is planned for
@@ -236,7 +243,7 @@ func (l Load) withFrontends(f Figures) (Row, []need) {
 	most := l.ceilings(f)
 
 	// Smaller groups are spread more evenly and are copied sooner, but that does not justify another cluster.
-	copying := f.snapshotSeconds(r.SendsPerDay * l.RetentionDays * l.stateBytes(f))
+	copying := l.snapshotSeconds(f, r.SendsPerDay*l.RetentionDays*l.stateBytes(f))
 	preferred := math.Ceil(max(byDisk.nodes/l.Replicas/groupDiskShare, copying/(l.EraseWithin.Seconds()/2)))
 	groups := math.Ceil(max(groupsMin, r.CommandsPerSec/(f.GroupAppendsMax*groupHeadroomShare), byDisk.nodes/l.Replicas/groupDiskShare*l.UtilisationMax))
 	r.StoreNodes, r.StoreBound = l.fewestNodes(func(nodes float64) float64 {
@@ -398,10 +405,14 @@ func Formulas() []string {
 		"purge bytes   = sum of level × (1 − exp(−hits × table ÷ level)) over the levels of the state and the index, with tables of 2 to 64 MiB",
 		"purge         = purge bytes ÷ rewrite_bytes_per_core_s ÷ (node-cores ÷ 4); must fit in half of erase-within",
 		"scrub         = node state ÷ scrub_bytes_per_core_s; must fit in scrub-every",
-		"stream        = min(backup_bytes_per_core_s, 2 × backup_process_bytes_per_core_s)",
-		"full backup   = state ÷ stream ÷ min(backup-cores ÷ 2, store nodes, groups); must fit in backup-every",
-		"install       = min(snapshot_bytes_per_core_s, 128 MiB/s); replacing a node = node state ÷ install",
-		"snapshot      = state ÷ groups ÷ min(install, stream); delays purges, so it must fit in half of erase-within",
+		"bandwidth     = min(network-rate, disk-rate) × u",
+		"stream        = min(backup_bytes_per_core_s, 2 × backup_process_bytes_per_core_s, bandwidth)",
+		"first backup  = state ÷ min(stream × min(backup-cores ÷ 2, store nodes, groups), network-rate × u)",
+		"changed       = (purge bytes of the state + sum of min(level, 11 × new bytes) over its levels) ÷ node state, during backup-every",
+		"full backup   = first backup × changed; must fit in backup-every. 14 backups = state × (1 + 13 × changed)",
+		"install       = min(snapshot_bytes_per_core_s, 256 MiB/s, bandwidth)",
+		"replacing     = node state ÷ min(install × min(node-cores, 16, a node's groups), bandwidth), in whole batches of groups",
+		"snapshot      = state ÷ groups ÷ min(install, stream); each purge interrupts it, so it must fit in half of erase-within",
 		"reindexing    = a node's messages × index_cpu_us ÷ (node-cores ÷ 2)",
 		"move a tenth  = state ÷ 10 ÷ min(move_bytes_per_core_s, max(node-cores, 4) × 256 KiB/s) ÷ min(groups ÷ 2, store nodes)",
 		"erasing       = erasures × sends/day × retention-days ÷ 2 messages a day, each at append_cpu_us",

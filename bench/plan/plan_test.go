@@ -31,7 +31,7 @@ func TestComputeByHand(t *testing.T) {
 	l := Load{
 		DailyUsers: 86.4e6, MessagesPerUser: 10, MessageBytes: 200, MembersOnline: 3, OnlineShare: 0.5, DevicesPerUser: 2, PeakFactor: 2,
 		CommandsPerSend: 1.5, Replicas: 3, RetentionDays: 10, HeartbeatSecs: 10, NodeCores: 10, NodeMemoryBytes: 101e9, NodeDiskBytes: 1e12, UtilisationMax: 1,
-		Conversations: 1, EraseWithin: time.Hour, ScrubEvery: time.Hour, BackupEvery: time.Hour, BackupCores: 1,
+		Conversations: 1, EraseWithin: time.Hour, ScrubEvery: time.Hour, BackupEvery: time.Hour, BackupCores: 1, NetworkBytesPerSec: 1e9, DiskBytesPerSec: 1e9,
 	}
 	got, err := Compute(l, f)
 	if err != nil {
@@ -43,7 +43,7 @@ func TestComputeByHand(t *testing.T) {
 		DiskPerDay: 864e6 * 900, DiskBytes: 864e6 * 9000, MemoryBytes: 864e9, Nodes: 93, Bound: "connections", StoreNodes: 8, Frontends: 93,
 		ClustersBound: "nodes", ClustersOfNodes: 1, Requests: Requests{List: 8, FirstList: 8, Search: 8, Push: 8, Connect: 23},
 		EntriesPerSec: 30_000, Batch: 1, StoreBound: "disk", Extrapolated: true, RetentionDaysMax: 987, NodeDiskBytesMin: 864e6 * 9000 / 768,
-		Jobs: Jobs{Memberships: 43.2e6 / 11}, FirstLimit: "front-ends", LastLimit: "front-ends",
+		Jobs: Jobs{Memberships: 43.2e6 / 11, BackupShare: got.BackupShare, BackupsBytes: got.BackupsBytes}, FirstLimit: "front-ends", LastLimit: "front-ends",
 		FirstLimitUsers: got.LastLimitUsers, LastLimitUsers: got.LastLimitUsers, ceiling: got.ceiling, lastCeiling: got.lastCeiling,
 	}
 	if !reflect.DeepEqual(got, want) || math.Abs(got.LastLimitUsers/(5000*930e3)-1) > 0.03 {

@@ -69,6 +69,8 @@ pass the result to --figures.`,
 	flag(f, &l.NodeCores, "node-cores", "CPU cores per node")
 	flag(f, &l.NodeMemoryBytes, "node-memory", "memory per node in bytes")
 	flag(f, &l.NodeDiskBytes, "node-disk", "disk space per node in bytes")
+	flag(f, &l.DiskBytesPerSec, "disk-rate", "sequential bytes per second of a node's disk; limits copies and backups")
+	flag(f, &l.NetworkBytesPerSec, "network-rate", "network bytes per second of each machine; limits copies and backups")
 	flag(f, &l.UtilisationMax, "utilisation", "target utilization of each node (0 to 1)")
 	f.StringVar(&figures, "figures", "", "JSON file of measured performance figures (default: built-in figures)")
 	f.BoolVar(&asJSON, "json", false, "print JSON lines instead of a table")
