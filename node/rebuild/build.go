@@ -154,7 +154,8 @@ func (r *building) checkRoom() error {
 	loaded := cmp.Or(r.from.DiskBytes, r.from.Bytes)
 	need := loaded + loaded/5 + roomLeast
 	if r.regroups() {
-		need = loaded + r.from.Bytes + r.from.Bytes/5 + roomLeast
+		rewritten := min(r.from.Bytes, 2*loaded) // with tables, Bytes also counts rows that were overwritten
+		need = loaded + rewritten + rewritten/5 + roomLeast
 	}
 	if r.o.FilesDir == "" && !r.o.LeaveInBucket {
 		need += r.from.FileBytes

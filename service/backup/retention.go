@@ -66,7 +66,7 @@ func (b *s3Backend) retention(ctx context.Context, name string) (r s3.Retention,
 
 // rewriteTable stores a new version of a table object.
 func (p *Repository) rewriteTable(ctx context.Context, o object) error {
-	from, err := p.objects.open(ctx, o.name, 0, o.size)
+	from, err := p.openStoredTable(ctx, o) // a corrupt table must not become newer than its marker
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,10 @@ func (p *Repository) rewriteTable(ctx context.Context, o object) error {
 		return err
 	}
 	defer d.discard()
-	if _, err := io.CopyN(d, from, o.size); err != nil {
+	if _, err := io.Copy(d, from); err != nil {
+		return err
+	}
+	if _, err := d.Write(from.trailer.Sum(nil)); err != nil {
 		return err
 	}
 	return d.commit(ctx)

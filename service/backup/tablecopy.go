@@ -20,6 +20,7 @@ const (
 	sourceTriesLeast = 5
 	sourceTriesMax   = 120
 	bytesPerTry      = 32 << 20
+	busyTriesFactor  = 12
 
 	resumesMax = 1000 // attempts that do not count as failures, because they got further than all before them
 
@@ -144,7 +145,11 @@ func (c *tableCopier) resumesAfter(err error) bool {
 		return false
 	}
 	_, held := c.inventory()
-	if c.failures++; uint64(c.failures) < min(sourceTriesLeast+held/bytesPerTry, sourceTriesMax) {
+	tries := min(sourceTriesLeast+held/bytesPerTry, sourceTriesMax)
+	if chat.CodeOf(err) == chat.Busy { // it is serving another backup
+		tries *= busyTriesFactor
+	}
+	if c.failures++; uint64(c.failures) < tries {
 		return true
 	}
 	c.ask.Source, c.ask.Avoid, c.furthest = "", c.ask.Source, 0

@@ -216,7 +216,7 @@ func (r *storedTable) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// openTable opens the table file in an object. The caller verifies its SHA-256.
+// openTable opens the table file in an object. It verifies the trailer, but not the SHA-256.
 func (p *Repository) openTable(ctx context.Context, o object, encrypted bool) (io.ReadCloser, error) {
 	stored, err := p.openStoredTable(ctx, o)
 	if err != nil {

@@ -328,7 +328,7 @@ func TestBackupStaysWithItsSource(t *testing.T) {
 		code     chat.Code
 		want     string
 	}{
-		{sourceTriesLeast - 1, chat.Busy, "n1 n1 n1 n1 n1"},
+		{sourceTriesLeast + 1, chat.Busy, "n1 n1 n1 n1 n1 n1 n1"},
 		{sourceTriesLeast + 1, chat.NotLeader, "n1 n1 n1 n1 n1 n1 n1"},
 		{100, chat.Unavailable, "n1 n1 n1 n1 n1 -n1"},
 		{0, chat.OK, "n2"},

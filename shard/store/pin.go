@@ -46,14 +46,8 @@ type pinned struct {
 // Tables takes a snapshot, which the caller must close. Its stream also contains the rows of the given key ranges, which must be sorted and
 // exclude their upper bounds.
 func (g *GroupState) Tables(rows ...[2][]byte) (*TableSnapshot, error) {
-	if err := g.s.usable(); err != nil {
+	if err := g.copiesTables(); err != nil {
 		return nil, err
-	}
-	if g.s.copyRows {
-		return nil, fmt.Errorf("%w: storage.copy_rows is set", ErrRowsOnly)
-	}
-	if purged, err := g.forgottenPurged(); err != nil || !purged {
-		return nil, cmp.Or(err, fmt.Errorf("%w: the tables of an earlier release are still being purged", ErrRowsOnly))
 	}
 	for {
 		t := &TableSnapshot{g: g, ranges: rows, dir: g.s.fs.PathJoin(g.s.dir, fmt.Sprintf("%s%d-%d", pinnedPrefix, g.id, g.s.tables.Add(1)))}
@@ -71,6 +65,19 @@ func (g *GroupState) Tables(rows ...[2][]byte) (*TableSnapshot, error) {
 			return nil, err
 		}
 	}
+}
+
+func (g *GroupState) copiesTables() error {
+	if err := g.s.usable(); err != nil {
+		return err
+	}
+	if g.s.copyRows {
+		return fmt.Errorf("%w: storage.copy_rows is set", ErrRowsOnly)
+	}
+	if purged, err := g.forgottenPurged(); err != nil || purged {
+		return err
+	}
+	return fmt.Errorf("%w: the tables of an earlier release are still being purged", ErrRowsOnly)
 }
 
 // capture flushes the group and lists its tables.

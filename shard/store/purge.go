@@ -47,8 +47,11 @@ func (g *GroupState) PurgePaced(ctx context.Context, index uint64, paced time.Du
 }
 
 // CompactErased does the compactions of the pending purges early, so that a [TableSnapshot] taken afterwards contains nothing that was erased
-// before the call. The purges stay pending, because the Raft log still has the data.
+// before the call. The purges stay pending, because the Raft log still has the data. It can fail with [ErrRowsOnly].
 func (g *GroupState) CompactErased(ctx context.Context, paced time.Duration) error {
+	if err := g.copiesTables(); err != nil {
+		return err
+	}
 	g.mu.Lock()
 	index, loads := g.pos.index, g.loads
 	spans := g.uncompacted(index) // now, because they may soon be merged with later ones
