@@ -205,7 +205,7 @@ func (s *backupSource) CopyTables(ctx context.Context, g shard.GroupID, ask tail
 	if s.beforeCopy != nil {
 		s.beforeCopy(g)
 	}
-	return s.call(ctx, http.MethodPost, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupTablesPath, g, s.cluster.ID()), ask, to)
+	return s.call(ctx, http.MethodPost, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, s.cluster.ID()), ask, to)
 }
 
 func (s *backupSource) CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error {

@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// BackupPath is the endpoint that returns a [BackupView]. BackupPath/GROUP streams a snapshot of one Raft group.
+// BackupPath is the endpoint that returns a [BackupView]. BackupPath/GROUP streams a snapshot of one Raft group: its rows for a
+// GET, and its table files for a POST.
 const BackupPath = "/v1/admin/backup"
 
 // BackupStill is how long a backup stream may stall before it is aborted. There is no limit on its total duration.
@@ -63,17 +64,17 @@ func (a *admin) backedUp(cluster string) (*shard.Map, error) {
 }
 
 func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
-	return a.streamGroup(w, r, BackupPath, func(g shard.GroupID, stream *responseStream) error {
+	return a.streamGroup(w, r, func(g shard.GroupID, stream *responseStream) error {
 		return a.Copies.Collect(r.Context(), g, stream, stream.interrupt)
 	})
 }
 
-// streamGroup streams a snapshot of the Raft group whose number follows the path. Once the response has started, an error can only be
+// streamGroup streams a snapshot of the Raft group that the path names. Once the response has started, an error can only be
 // signaled by aborting the connection.
-func (a *admin) streamGroup(w http.ResponseWriter, r *http.Request, path string, collect func(shard.GroupID, *responseStream) error) error {
-	g, err := strconv.ParseUint(strings.TrimPrefix(r.URL.Path, path+"/"), 10, 32)
+func (a *admin) streamGroup(w http.ResponseWriter, r *http.Request, collect func(shard.GroupID, *responseStream) error) error {
+	g, err := strconv.ParseUint(strings.TrimPrefix(r.URL.Path, BackupPath+"/"), 10, 32)
 	if err != nil {
-		return chat.E("backup", chat.Invalid, "invalid Raft group number: the path must be "+path+"/GROUP", err)
+		return chat.E("backup", chat.Invalid, "invalid Raft group number: the path must be "+BackupPath+"/GROUP", err)
 	}
 	if _, err := a.backedUp(r.URL.Query().Get("cluster")); err != nil {
 		return err

@@ -20,9 +20,6 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// BackupTablesPath is the endpoint for table files. BackupTablesPath/GROUP responds to a [tail.TablesAsk].
-const BackupTablesPath = BackupPath + "/tables"
-
 const (
 	tablesAskBytesMax = int64(store.InventoryBytesMax/3*4 + 1024) // the inventory is in base64
 	keepAliveInterval = 3 * time.Second
@@ -32,7 +29,7 @@ const (
 func (a *admin) backupTablesRoute() api.Route {
 	rule := authz.Role(auth.RoleBackup).ForMethod(http.MethodGet)
 	serve := a.serveUpTo(tablesAskBytesMax, a.guard(rule, a.backupTables))
-	return api.Route{Methods: []string{http.MethodPost}, Path: BackupTablesPath + "/:group", Rule: rule, Handler: serve, Always: true}
+	return api.Route{Methods: []string{http.MethodPost}, Path: BackupPath + "/:group", Rule: rule, Handler: serve, Always: true}
 }
 
 func (a *admin) backupTables(w http.ResponseWriter, r *http.Request) error {
@@ -46,7 +43,7 @@ func (a *admin) backupTables(w http.ResponseWriter, r *http.Request) error {
 	if a.Router.Level() < fsm.Level8 { // this node may be the last to learn of an upgrade
 		return chat.E("backup", chat.Unavailable, "a backup of table files requires feature level 8: run chatnode upgrade --finalize", nil)
 	}
-	return a.streamGroup(w, r, BackupTablesPath, func(g shard.GroupID, stream *responseStream) error {
+	return a.streamGroup(w, r, func(g shard.GroupID, stream *responseStream) error {
 		return a.Copies.CollectTables(r.Context(), g, ask, writer(func(p []byte) (int, error) {
 			n, err := stream.Write(p)
 			if err == nil {

@@ -64,7 +64,7 @@ func TestRolesOfRoutes(t *testing.T) {
 		"GET debug": auth.RoleOperate, "POST email/test": auth.RoleOperate,
 		"GET changes": auth.RoleRead | auth.RoleApp, "GET webhooks": auth.RoleRead,
 		"GET backup": auth.RoleBackup, "GET backup/file": auth.RoleBackup, "GET backup/:group": auth.RoleBackup,
-		"GET backup/log/:group": auth.RoleBackup, "POST backup/progress": auth.RoleBackup, "POST backup/tables/:group": auth.RoleBackup,
+		"GET backup/log/:group": auth.RoleBackup, "POST backup/progress": auth.RoleBackup, "POST backup/:group": auth.RoleBackup,
 
 		"GET reports": auth.RoleApp, "POST reports/resolve": auth.RoleApp,
 	}

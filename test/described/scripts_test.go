@@ -272,7 +272,7 @@ const groups = `
 	backup = op GET admin/backup
 	op GET admin/backup?position=1
 	op GET admin/backup/1
-	op POST admin/backup/tables/1 {"avoid":"n9"}
+	op POST admin/backup/1 {"avoid":"n9"}
 	op GET admin/backup/log/1?after=0&term=0&bytes=1000
 	op POST admin/backup/progress {"cluster":"${backup.cluster}","archive":"a","indexes":[1,1],"saved":true,"full":true}
 	op POST admin/upgrade {"level":${backup.level}}

@@ -42,7 +42,7 @@ func (tableContent) Close() error { return nil }
 
 func (c *cluster) tables(via *sim.Machine, ask tail.TablesAsk) (r tablesResponse, err error) {
 	operator := launch.Token([]byte(sim.Secret), "root", "admin")
-	status, body, err := c.try(via, operator, http.MethodPost, admin.BackupTablesPath+"/1", "", ask)
+	status, body, err := c.try(via, operator, http.MethodPost, admin.BackupPath+"/1", "", ask)
 	if err != nil || status != http.StatusOK {
 		return r, fmt.Errorf("status %d: %.200s: %w", status, body, err)
 	}

@@ -37,7 +37,7 @@ func TestBackupAndRestore(t *testing.T) {
 	load.await(t, len(rooms), 20)
 	before := load.acknowledged()
 	dir := filepath.Join(t.TempDir(), "backups")
-	first := take(t, c, dir, dyingNode(t, c, admin.BackupTablesPath+"/2"))
+	first := take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))
 	load.stop()
 	if c.Nodes[0].PID() != 0 {
 		t.Fatal("no node was killed")

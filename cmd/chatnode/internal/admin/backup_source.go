@@ -99,12 +99,12 @@ func (s *backupSource) Map(ctx context.Context) (m *shard.Map, err error) {
 
 // Copy implements [backup.Source].
 func (s *backupSource) Copy(ctx context.Context, g shard.GroupID, to io.Writer) error {
-	return s.copyGroup(ctx, admin.BackupPath, g, nil, "", to)
+	return s.copyGroup(ctx, g, nil, "", to)
 }
 
 // CopyTables implements [backup.Source].
 func (s *backupSource) CopyTables(ctx context.Context, g shard.GroupID, ask tail.TablesAsk, to io.Writer) error {
-	return s.copyGroup(ctx, admin.BackupTablesPath, g, ask, ask.Source, to)
+	return s.copyGroup(ctx, g, ask, ask.Source, to)
 }
 
 // direct returns the replica to ask before the current node, so that one node does not relay all streams. That is the node that will serve
@@ -122,11 +122,11 @@ func (s *backupSource) direct(g shard.GroupID, source shard.NodeID, concurrent b
 	return replicas[int(g)%len(replicas)], true
 }
 
-func (s *backupSource) copyGroup(ctx context.Context, path string, g shard.GroupID, request any, source shard.NodeID, to io.Writer) error {
+func (s *backupSource) copyGroup(ctx context.Context, g shard.GroupID, request any, source shard.NodeID, to io.Writer) error {
 	out := &watchedWriter{Writer: to}
 	download := func(ctx context.Context, c *adminclient.Client, id string, claim func() bool) error {
 		claim() // a second snapshot would be expensive, and would keep a node from serving another
-		return s.download(ctx, c, fmt.Sprintf("%s/%d?cluster=%s", path, g, url.QueryEscape(id)), request, claim, out)
+		return s.download(ctx, c, fmt.Sprintf("%s/%d?cluster=%s", admin.BackupPath, g, url.QueryEscape(id)), request, claim, out)
 	}
 	s.mu.Lock()
 	id := s.id
