@@ -82,6 +82,29 @@ func appendPlaced(ranges []Range, group uint32, area byte, slots *shard.SlotSet)
 	return ranges
 }
 
+// OccupiedSlots returns the slots in which a group has conversations, users or other rows that are sorted by slot. It reads one row for each
+// slot and key area.
+func OccupiedSlots(r Reader, group uint32) (occupied shard.SlotSet, err error) {
+	all := shard.AllSlots()
+	for _, in := range RangesOf(group, &all) {
+		for next := in.Lower; next != nil && !in.Shared && err == nil; {
+			from := next
+			next = nil
+			err = r.Scan(from, in.Upper, false, func(key, _ []byte) (bool, error) {
+				slot, ok := bySlot(key[GroupBytes+1:])
+				if ok {
+					occupied.Add(slot)
+				}
+				if ok && slot+1 < shard.Slots {
+					next = AppendSlot(bytes.Clone(key[:GroupBytes+1]), slot+1)
+				}
+				return false, nil
+			})
+		}
+	}
+	return occupied, err
+}
+
 // ScanSlots calls fn for each row of the given slots in one key area (a section of the Raft group's key space). The keys in
 // that area must start with the hash of an ID. fn must not use r.
 func ScanSlots(r Reader, group uint32, area byte, slots *shard.SlotSet, fn func(key, val []byte) error) error {

@@ -169,6 +169,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.certs.VerifyPeer(n.addrs.Peer); err != nil {
 		return permanent.Error(err)
 	}
+	if err := n.abandon(); err != nil {
+		return err
+	}
 	if n.dir, err = datadir.Open(n.how.Machine.Disk, n.cfg.DataDir, n.log); err != nil {
 		return err
 	}

@@ -79,8 +79,8 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	n.archives = admin.OpenArchives(n.dir, n.copies)
 	n.metrics.RegisterBackups(n.archives)
 	n.agent.Connect(membership.Parts{
-		Host: n.host, Router: n.router, Pool: n.pool, State: n.stores.State, Status: n.status, Files: n.fileStatus, FrontendsFollowed: n.frontends.Followed,
-		Admission: n.admission,
+		Host: n.host, Router: n.router, Pool: n.pool, State: n.stores.State, Logs: n.stores.Logs, Status: n.status, Files: n.fileStatus,
+		FrontendsFollowed: n.frontends.Followed, Admission: n.admission,
 	})
 
 	n.openMover()

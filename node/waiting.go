@@ -16,8 +16,11 @@ import (
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/credentials"
+	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
+	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // InitPath is the endpoint that tells a node to create a new cluster. The endpoint exists only until the node has
@@ -43,6 +46,7 @@ type waitingRoom struct {
 	n            *Node
 	bootstrapper *membership.Bootstrapper
 	own          *auth.HS256
+	restore      *rebuild.Participant
 	running      sync.WaitGroup
 	stop         func() // nil until the ports are served
 }
@@ -64,6 +68,9 @@ func (n *Node) awaitCluster(ctx context.Context, bound *ports, secret string) (m
 	w := n.newWaitingRoom(ctx, bound, secret)
 	cluster, err := n.resolveCluster(ctx, w.bootstrapper, unfit)
 	w.close()
+	if err == nil {
+		err = datadir.EndRestoring(n.dir)
+	}
 	n.endWait()
 	n.answerWhileStarting(ctx, bound.client, secret, startingStores)
 	for _, weakness := range []error{odd, short} {
@@ -76,10 +83,11 @@ func (n *Node) awaitCluster(ctx context.Context, bound *ports, secret string) (m
 
 func (n *Node) newWaitingRoom(ctx context.Context, bound *ports, secret string) *waitingRoom {
 	w := &waitingRoom{n: n, bootstrapper: membership.NewBootstrapper()}
-	w.bootstrapper.Open = func() (_ peer.Prover, err error) {
+	w.bootstrapper.Open = func(record func() (shard.Node, error)) (_ peer.Prover, err error) {
 		if w.own, err = auth.NewHS256([]byte(secret), n.cfg.Auth.Audience); err != nil {
 			return nil, permanent.Error(err)
 		}
+		w.restore = w.newParticipant(record)
 		w.open(ctx, bound)
 		return w.own, nil
 	}
@@ -97,10 +105,11 @@ func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 	ctx, cancel := context.WithCancel(ctx)
 	mux := w.n.waitingRoutes(w.own, func() waitReason { return waitReason{"this node is waiting for a cluster", w.bootstrapper.Why()} })
 	mux.HandleFunc("POST "+InitPath, w.serveInit)
+	mux.HandleFunc("POST "+RestorePath, w.serveRestore)
 	w.running.Go(func() { w.n.serveWaiting(ctx, bound.client, mux) })
 
 	peers := sharedListener{bound.peer}
-	others := w.n.seats(peers, "peer", waitingSeats, waitingSeats)
+	others := w.n.seats(peers, "peer", w.n.files.Limit, waitingSeats) // a restore connects to all nodes
 	w.running.Go(func() { w.answerPeers(ctx, others) })
 
 	w.stop = func() {
@@ -108,6 +117,9 @@ func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 		_ = others.Close() // stops accepting peer probes
 		w.running.Wait()
 		peers.giveBack()
+		if err := w.restore.Close(); err != nil { // all that the new cluster needs was durable before it was created
+			w.n.log.Warn("failed to close the stores of the restore", "err", err)
+		}
 	}
 }
 
@@ -121,7 +133,9 @@ func (w *waitingRoom) answerPeers(ctx context.Context, l net.Listener) {
 	for {
 		c, err := l.Accept()
 		if err == nil {
-			w.running.Go(func() { peer.AnswerWaiter(ctx, c, w.own, w.bootstrapper.Waiter) })
+			w.running.Go(func() {
+				peer.AnswerWaiter(ctx, c, w.own, w.bootstrapper.Waiter, func(c net.Conn) { w.restore.Serve(ctx, c) })
+			})
 		} else if !mono.Sleep(ctx, acceptPause) {
 			return
 		}
@@ -141,19 +155,25 @@ func (w *waitingRoom) serveInit(rw http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(rw).Encode(made) // fails only when the client is gone
 }
 
-func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, error) {
+// operator returns the administrator whose token it is.
+func (w *waitingRoom) operator(token string) (chat.UserID, error) {
 	p, err := auth.NewVerifier(w.own, w.n.clock.Now, w.n.log).Verify(token)
-	switch {
-	case err != nil:
+	if err == nil && !p.Admin {
+		err = chat.E("init", chat.Forbidden, "the token has no admin scope: pass --auth-secret-file", nil)
+	}
+	return p.User, err
+}
+
+func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, error) {
+	by, err := w.operator(token)
+	if err != nil {
 		return Initialized{}, err
-	case !p.Admin:
-		return Initialized{}, chat.E("init", chat.Forbidden, "the token has no admin scope: pass --auth-secret-file", nil)
 	}
 	plan, err := w.bootstrapper.Init(r.Context())
 	if err != nil {
 		return Initialized{}, err
 	}
-	w.n.log.Info("created a new cluster at an operator's request", "cluster", plan.Cluster, "by", p.User)
+	w.n.log.Info("created a new cluster at an operator's request", "cluster", plan.Cluster, "by", by)
 	if plan.Given {
 		plan.Token = ""
 	}

@@ -77,7 +77,7 @@ func (s *source) age(ctx context.Context, path string) (err error) {
 	for _, w := range a.writers {
 		w.batch.Close()
 		if err == nil {
-			err = raftgroup.Adopt(stores.Logs, w.group, dataset.Node)
+			err = raftgroup.Adopt(stores.Logs, w.group, dataset.Node, []shard.NodeID{dataset.Node})
 		}
 	}
 	return err

@@ -39,7 +39,7 @@ func Generate(ctx context.Context, dir string, set dataset.Set, texts []string, 
 		return fmt.Errorf("level: %d must be between %d and %d", set.Level, fsm.Level5, fsm.LevelMax)
 	}
 	src := &source{Set: set, texts: texts, scratch: filepath.Join(dir, "generating"), progress: progress, lengths: lengths(set)}
-	built, err := rebuild.Build(ctx, src, rebuild.Options{DataDir: dir, Node: dataset.Node, Logger: slog.New(slog.DiscardHandler)})
+	built, err := rebuild.Build(ctx, src, rebuild.Options{DataDir: dir, Node: dataset.Node, Serial: true, Logger: slog.New(slog.DiscardHandler)})
 	if err == nil && set.Aged > 0 {
 		err = src.age(ctx, dir)
 	}

@@ -35,7 +35,7 @@ type restored struct {
 func (r restored) Set(key, val []byte) error                      { return r.writes.Set(key, val) }
 func (restored) GroupOf(string) uint32                            { return 1 }
 func (restored) Newest(chat.ConvID) (chat.Seq, chat.MsgNo, error) { return 6, 5, nil }
-func (restored) IsMember(chat.UserID) (bool, error)               { return true, nil }
+func (restored) Members(all []chat.UserID) ([]chat.UserID, error) { return all, nil }
 
 func TestEmailNoticesAfterRestore(t *testing.T) {
 	store := fsmtest.NewStore()

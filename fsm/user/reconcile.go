@@ -17,23 +17,21 @@ type Cluster interface {
 	// Newest returns the sequence number and message number of a conversation's latest entry, or zeros if the
 	// conversation does not exist.
 	Newest(conv chat.ConvID) (chat.Seq, chat.MsgNo, error)
-	// IsMember reports whether a user is in any conversation.
-	IsMember(u chat.UserID) (bool, error)
+	// Members returns those of the users who are in any conversation.
+	Members(users []chat.UserID) ([]chat.UserID, error)
 }
 
-// Reconcile repairs the references between Raft groups after each group was restored to a different point in time. The
-// parameter `groups` is the number of Raft groups, whose IDs start at 1. Reconcile returns the administrator with the oldest
-// account, or "" if there is no administrator.
-func Reconcile(c Cluster, groups uint32) (chat.UserID, error) {
+// Reconcile repairs the references from one Raft group to the others, after each group was restored to a different point in time. It writes
+// only to that group, and its result does not depend on whether the others have been repaired. It returns the group's administrator with the
+// oldest account, whose User is "" if there is none.
+func Reconcile(c Cluster, g uint32) (admin Account, _ error) {
 	r := reconciler{Cluster: c}
-	for g := uint32(1); g <= groups; g++ {
-		err := cmp.Or(scanArea(c, g, fsm.AreaUser, r.userRow), scanArea(c, g, fsm.AreaHandle, r.handleRow),
-			scanArea(c, g, fsm.AreaDue, r.dueRow), scanArea(c, g, fsm.AreaEmailDue, r.dueRow))
-		if err != nil {
-			return "", err
-		}
+	err := cmp.Or(scanArea(c, g, fsm.AreaUser, r.userRow), scanArea(c, g, fsm.AreaHandle, r.handleRow),
+		scanArea(c, g, fsm.AreaDue, r.dueRow), scanArea(c, g, fsm.AreaEmailDue, r.dueRow))
+	if err != nil {
+		return admin, err
 	}
-	return r.admin.User, nil
+	return r.admin, r.removeDeleted()
 }
 
 // RecountTargets recomputes the number of push subscriptions in a Raft group whose users were restored from other
@@ -77,13 +75,14 @@ type reconciler struct {
 	Cluster
 	account Account // the account whose rows are being scanned; its own row comes first
 	admin   Account
+	deleted []chat.UserID
 }
 
 func (r *reconciler) userRow(key, val []byte) (err error) {
 	switch kind, name := cutKind(key); kind {
 	case kindAccount:
 		if r.account, err = readRow[Account](val); err == nil {
-			err = r.checkAccount()
+			r.noteAccount()
 		}
 	case kindHandle:
 		err = r.checkNote(key, name)
@@ -93,21 +92,26 @@ func (r *reconciler) userRow(key, val []byte) (err error) {
 	return err
 }
 
-// checkAccount repairs one account after a restore from backup. A deleted user may be a member of conversations again, if those
-// were restored to an earlier time. checkAccount then schedules the user's removal from the conversations again. It also tracks
-// the administrator with the oldest account.
-func (r *reconciler) checkAccount() error {
+// noteAccount tracks the deleted users, and the administrator with the oldest account.
+func (r *reconciler) noteAccount() {
 	a := &r.account
 	if a.Flags&Admin != 0 && (r.admin.User == "" || a.CreatedMS < r.admin.CreatedMS) {
 		r.admin = *a
 	}
-	if a.Flags&Deleted == 0 {
-		return nil
+	if a.Flags&Deleted != 0 {
+		r.deleted = append(r.deleted, a.User)
 	}
-	if member, err := r.IsMember(a.User); err != nil || !member {
-		return err
+}
+
+// removeDeleted schedules the removal of deleted users from their conversations again, which may have been restored to an earlier time.
+func (r *reconciler) removeDeleted() error {
+	members, err := r.Members(r.deleted)
+	for _, u := range members {
+		if err == nil {
+			err = set(r, leavingKey(r.GroupOf(string(u)), u), nil)
+		}
 	}
-	return set(r, leavingKey(r.GroupOf(string(a.User)), a.User), nil)
+	return err
 }
 
 // IsAddress reports whether a handle is an email address. Unlike other handles, email addresses are also listed in

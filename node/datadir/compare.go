@@ -62,11 +62,16 @@ func Outdated(dirs []*Stopped) (outdated []bool, err error) {
 			return nil, err
 		}
 	}
-	for i, l := range ledgers {
+	for i := range ledgers {
 		id, _ := dirs[i].Dir.Identity()
-		outdated[i] = l.Outdated != nil || slices.ContainsFunc(ledgers, func(witness transport.Ledger) bool { return l.Behind(id.Node, witness) })
+		outdated[i] = IsOutdated(id.Node, &ledgers[i], ledgers)
 	}
 	return outdated, nil
+}
+
+// IsOutdated is like [Outdated] for the ledger of one node's directory.
+func IsOutdated(node shard.NodeID, own *transport.Ledger, all []transport.Ledger) bool {
+	return own.Outdated != nil || slices.ContainsFunc(all, func(witness transport.Ledger) bool { return own.Behind(node, witness) })
 }
 
 // Comparison is the result of checking several data directories of one cluster.

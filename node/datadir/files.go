@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -88,6 +89,16 @@ type Plan struct {
 	Restored string      `json:"restored,omitempty"` // name of the backup
 	Level    fsm.Level   `json:"level,omitempty"`    // feature level of the restored Raft groups
 	Admin    chat.UserID `json:"admin,omitempty"`    // an administrator from the backup, recorded as the first one
+
+	// Placement is the encoded placement map, unless all Raft groups are on this node and have the slots of [shard.Spread].
+	Placement []byte `json:"placement,omitempty"`
+}
+
+// storedPlan is the content of planFile. With a placement, Groups is a string. A release that would ignore the placement, and look for
+// conversations in the wrong Raft groups, then cannot read the file.
+type storedPlan struct {
+	Plan
+	Groups json.RawMessage `json:"groups"`
 }
 
 // JoinTokenMin is the minimum length of a join token in bytes. The token must be random.
@@ -104,8 +115,12 @@ func ReadPlan(fsys disk.FS, dir string) (p Plan, ok bool, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return p, false, nil
 	}
+	var stored storedPlan
 	if err == nil {
-		err = json.Unmarshal(b, &p)
+		err = json.Unmarshal(b, &stored)
+	}
+	if p = stored.Plan; err == nil {
+		p.Groups, err = strconv.Atoi(strings.Trim(string(stored.Groups), `"`))
 	}
 	if err != nil {
 		return p, false, fmt.Errorf("read the plan for creating the cluster from the file %s: %w", planFile, err)
@@ -115,7 +130,11 @@ func ReadPlan(fsys disk.FS, dir string) (p Plan, ok bool, err error) {
 
 // Write atomically saves the bootstrap plan, which holds a new cluster's ID and join token, in the data directory.
 func (p Plan) Write(fsys disk.FS, dir string) error {
-	b, err := json.Marshal(p)
+	groups := strconv.Itoa(p.Groups)
+	if p.Placement != nil {
+		groups = strconv.Quote(groups)
+	}
+	b, err := json.Marshal(storedPlan{p, json.RawMessage(groups)})
 	if err != nil {
 		return err
 	}
@@ -129,26 +148,4 @@ func RemovePlan(fsys disk.FS, dir string) error {
 		return err
 	}
 	return disk.SyncDir(fsys, dir)
-}
-
-// restoredSuffix is the suffix of the ID of a restored cluster. This information is part of the cluster ID because
-// every joining node receives that ID.
-const restoredSuffix = "-r"
-
-// IsRestored reports whether a cluster was created by a restore or recovery.
-func IsRestored(cluster string) bool { return strings.HasSuffix(cluster, restoredSuffix) }
-
-// PlanRestored prepares a data directory so that the next start creates a cluster from the restored data. The cluster
-// gets a new ID, so that nodes of the old cluster cannot be mistaken for nodes of the new one.
-func PlanRestored(dir *store.Dir, node shard.NodeID, backup string, groups int, level fsm.Level, admin chat.UserID) (cluster string, err error) {
-	p := NewPlan(groups)
-	p.Cluster += restoredSuffix
-	p.Restored, p.Level, p.Admin = backup, level, admin
-	if err := dir.Claim(p.Cluster, node); err != nil {
-		return "", err
-	}
-	if err := dir.Raise(level); err != nil { // prevents older versions from opening the directory
-		return "", err
-	}
-	return p.Cluster, p.Write(dir.Disk(), dir.Path())
 }

@@ -13,6 +13,8 @@ import (
 // Names of the files and subdirectories in a node's data directory.
 const (
 	SearchDir        = "search"
+	RestoreDir       = "restore"   // the progress of an unfinished restore
+	AbandonedDir     = "abandoned" // see [Abandon]
 	stateDir         = "state"
 	discardedDir     = "discarded"
 	segmentDir       = "log-segments"

@@ -28,6 +28,7 @@ type Parts struct {
 	Router    *router.Router
 	Pool      *peer.Pool
 	State     *store.State
+	Logs      store.Log
 	Admission *Admission
 	Status    func() shard.NodeStatus  // returns the node's status, without its Raft groups
 	Files     func(*shard.GroupStatus) // optional; adds attachment statistics to a group's status

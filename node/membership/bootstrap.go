@@ -71,6 +71,7 @@ type Config struct {
 	Bootstrap    bool          // create a cluster if the directory is empty
 	JoinPeers    []string      // peers to join through if the directory is empty
 	JoinTimeout  time.Duration
+	Abandon      string                   // ID of a cluster that the node must not join
 	Groups       int                      // number of conversation groups in a new cluster
 	HasToken     bool                     // a join token is configured
 	Tokens       func() ([]string, error) // returns the possible decodings of the join token, preferred first
@@ -104,20 +105,30 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		}
 		r.Node.ID = autoID(own.ID, own.Incarnation)
 	}
+	restoring, err := r.restoring()
+	if err != nil {
+		return m, err
+	}
+	if !known && restoring != nil && restoring.Node != "" {
+		id.Node, m.Drawn = restoring.Node, false
+		if c.AnyID {
+			r.Node.ID = id.Node
+		}
+	}
 	m.Node = r.Node.ID
-	if known && id.Node != m.Node {
+	if id.Node != "" && id.Node != m.Node {
 		return m, chat.E("start", chat.WrongClust, fmt.Sprintf(
 			"the data directory %s belongs to node %q, but node_id is %q: unset node_id (flag, environment variable and configuration file), pass --node-id %s, "+
 				"or use another directory",
 			d.Dir.Path(), id.Node, m.Node, id.Node), nil)
 	}
 	plan, unfinished, err := datadir.ReadPlan(d.Dir.Disk(), d.Dir.Path())
-	if err == nil && !known && !unfinished {
+	if err == nil && !known && !unfinished && restoring == nil {
 		err = datadir.CheckNoLogs(d.Dir)
 	}
 	switch {
 	case err != nil:
-	case unfinished && len(c.JoinPeers) > 0:
+	case unfinished && len(c.JoinPeers) > 0 && restoring == nil:
 		// Resuming the bootstrap would create a second cluster instead of joining the requested one.
 		err = chat.E("join", chat.WrongClust, fmt.Sprintf(
 			"the data directory %s contains an unfinished bootstrap of a new cluster: finish it with chatnode start, "+
@@ -129,6 +140,11 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		if m.Map, err = datadir.ReadMap(d.Dir.Disk(), d.Dir.Path()); err == nil {
 			err = r.sameCluster(ctx, id.Cluster)
 		}
+	case restoring != nil && (len(d.Peers) == 0 || c.Bootstrapper == nil):
+		err = chat.E("start", chat.Invalid, fmt.Sprintf("the data directory %s awaits a restore or recovery: "+
+			"pass the peer addresses of all nodes in --peer, and run chatnode init with --restore or --recover", d.Dir.Path()), nil)
+	case restoring != nil:
+		m.Map, m.Plan, err = r.await(ctx)
 	case len(c.JoinPeers) > 0:
 		m.Map, err = r.join(ctx)
 	case !c.Bootstrap && len(d.Peers) > 0 && c.Bootstrapper != nil:
@@ -162,7 +178,7 @@ func (r *resolver) secure(p *datadir.Plan) error {
 	if err == nil {
 		err = LoadCertificate(r.Dir, r.Keys, m, r.Logger)
 	}
-	if p != nil && r.NewTLS && cmp.Or(p.Level, fsm.LevelMax) >= fsm.LevelOf(fsm.TagAddAuthority) && (m == nil || len(m.Nodes) == 1) {
+	if p != nil && r.NewTLS && cmp.Or(p.Level, fsm.LevelMax) >= fsm.LevelOf(fsm.TagAddAuthority) && (m == nil || len(m.Nodes) == 1 || p.Placement != nil && p.Given) {
 		r.Keys.Require()
 	}
 	if err == nil && r.Keys.Mode() != shard.TLSRequired {
@@ -175,6 +191,7 @@ func (r *resolver) secure(p *datadir.Plan) error {
 type resolver struct {
 	Deps
 	Config
+	restoreOf *datadir.Restoring // if set, the node may join only that cluster
 }
 
 // newPlan chooses the new cluster's ID and join token, and saves them in the data directory.
@@ -244,7 +261,10 @@ func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 		return chat.E("bootstrap", chat.Invalid, fmt.Sprintf("a cluster of more than %d Raft groups requires feature level 6, but this one would start at level %d: "+
 			"create it with fewer groups", shard.GroupsBeforeLevel6, level), nil)
 	}
-	err := a.Host.Bootstrap(shard.Meta, []raftgroup.Server{{ID: a.own.ID, Voter: true}})
+	err := a.restoreMeta(p)
+	if err == nil {
+		err = a.Host.Bootstrap(shard.Meta, []raftgroup.Server{{ID: a.own.ID, Voter: true}})
+	}
 	if err == nil {
 		err = a.Host.Start(shard.Meta)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
@@ -35,8 +36,8 @@ const (
 // other as peers never create two clusters (ADR 0062).
 type Bootstrapper struct {
 	// Open starts serving requests from other nodes and operators. It is called only if the node has no cluster yet and has
-	// to wait for one.
-	Open func() (peer.Prover, error)
+	// to wait for one. The argument returns the node's record for the placement map.
+	Open func(own func() (shard.Node, error)) (peer.Prover, error)
 	// Told is called whenever there is a new reason why the node cannot join a cluster yet.
 	Told func(why string)
 
@@ -44,6 +45,8 @@ type Bootstrapper struct {
 	founding atomic.Bool
 	why      atomic.Pointer[string]
 	orders   chan chan<- founded
+	pauses   chan func()   // see [Bootstrapper.WhileWaiting]
+	restored wake.Signal   // see [Bootstrapper.Restored]
 	left     chan struct{} // closed when the node stops waiting
 }
 
@@ -55,7 +58,7 @@ type founded struct {
 
 // NewBootstrapper returns a [Bootstrapper]. Set the callback fields `Open` and `Told` before passing it to [Resolve].
 func NewBootstrapper() *Bootstrapper {
-	l := &Bootstrapper{orders: make(chan chan<- founded), left: make(chan struct{})}
+	l := &Bootstrapper{orders: make(chan chan<- founded), pauses: make(chan func()), restored: wake.New(), left: make(chan struct{})}
 	_, _ = rand.Read(l.id[:]) // never returns an error
 	l.why.Store(new(string))
 	return l
@@ -104,12 +107,17 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 		return nil, nil, permanent.Error(fmt.Errorf("the data directory %s is empty: if this node has run before, is its disk mounted? "+
 			"A new node needs a join token: generate one (head -c 32 /dev/urandom | base64 > FILE) and pass the same --join-token-file to all nodes", r.Dir.Path()))
 	}
-	prover, err := l.Open()
+	restoring, err := r.restoring()
+	if err != nil {
+		return nil, nil, err
+	}
+	l.founding.Store(restoring != nil)
+	prover, err := l.Open(r.record)
 	if err != nil {
 		return nil, nil, err
 	}
 	for {
-		m, why, pause := r.tryPeers(ctx, prover)
+		m, why, pause := r.tryPeers(ctx, prover, restoring)
 		if m != nil {
 			return m, nil, nil
 		}
@@ -120,7 +128,21 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 		case <-ctx.Done():
 			return nil, nil, fmt.Errorf("stopped while waiting to join or create a cluster: %w", ctx.Err())
 		case <-time.After(pause):
+		case fn := <-l.pauses:
+			fn()
+			if restoring, err = r.restoring(); err != nil {
+				return nil, nil, err
+			}
+			l.founding.Store(restoring != nil)
+		case <-l.restored:
+			if p, err := r.restoredPlan(); p != nil || err != nil {
+				return nil, p, err
+			}
 		case answer := <-l.orders:
+			if restoring != nil {
+				answer <- founded{err: chat.E("init", chat.Conflict, restoreAdvice(restoring), nil)}
+				continue
+			}
 			if err := r.claimFounding(ctx, prover); err != nil {
 				answer <- founded{err: err}
 				continue
@@ -192,14 +214,17 @@ func (r *resolver) sightPeers(ctx context.Context, p peer.Prover) []sighting {
 // tryPeers joins the cluster through the first peer that accepts this node. If no peer accepts the node, tryPeers
 // returns the reason and the delay before the next attempt. A rejection never stops the node, because any process that
 // listens at a peer's address could send a rejection.
-func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, why string, pause time.Duration) {
+func (r *resolver) tryPeers(ctx context.Context, p peer.Prover, restoring *datadir.Restoring) (m *shard.Map, why string, pause time.Duration) {
 	var refusals, missing []string
 	pause = bootstrapPause
 	for _, s := range r.sightPeers(ctx, p) {
 		switch {
 		case s.err == nil:
+		case errors.Is(s.err, peer.ErrNoWaiter) && !r.mayJoin(ctx, s.addr, restoring):
+			missing = append(missing, "peer "+s.addr+" belongs to a cluster that this node must not join")
 		case errors.Is(s.err, peer.ErrNoWaiter):
 			one := *r
+			one.restoreOf = restoring
 			one.JoinPeers, one.JoinTimeout = []string{s.addr}, min(r.JoinTimeout, bootstrapJoinTimeout)
 			m, err := one.join(ctx)
 			if err == nil {
@@ -216,6 +241,8 @@ func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, w
 	switch {
 	case len(refusals) > 0:
 		return nil, "joining failed: " + strings.Join(refusals, "; "), pause
+	case restoring != nil:
+		return nil, strings.Join(append([]string{restoreAdvice(restoring)}, missing...), "; "), pause
 	case len(missing) > 0:
 		return nil, "no reachable peer belongs to a cluster, and " + strings.Join(missing, "; "), pause
 	}
@@ -237,7 +264,7 @@ func (r *resolver) claimFounding(ctx context.Context, p peer.Prover) (err error)
 			return chat.E("init", chat.Invalid, fmt.Sprintf("the peers %s and %s are the same node: "+
 				"list each node only once in cluster.peers", seen[s.ID], s.addr), nil)
 		case s.Founding && s.ID != r.Bootstrapper.id:
-			return chat.E("init", chat.Unavailable, "the peer "+s.addr+" is already creating the cluster", nil)
+			return chat.E("init", chat.Unavailable, "the peer "+s.addr+" is already creating or restoring the cluster", nil)
 		}
 		seen[s.ID] = s.addr
 	}

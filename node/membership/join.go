@@ -49,6 +49,9 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	if err != nil {
 		return nil, err
 	}
+	if m.Cluster == r.Abandon || r.restoreOf != nil && m.Cluster != r.restoreOf.Cluster {
+		return nil, chat.E("join", chat.WrongClust, fmt.Sprintf("this node must not join cluster %s: remove it from there with chatnode remove", m.Cluster), nil)
+	}
 	// Save the certificate and the placement map before the identity file, which binds the data directory to the cluster. A
 	// node that has an identity file can then always reconnect to the other nodes.
 	if got.Certificate != nil {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/network"
 )
 
@@ -72,16 +73,21 @@ func AskWaiter(ctx context.Context, via network.Network, addr string, p Prover) 
 }
 
 // AnswerWaiter responds to [AskWaiter] on c and closes the connection. It calls the function `state` only after the
-// request has arrived.
-func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter) {
-	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
-	defer cancel()
+// request has arrived. It passes a connection from [DialWaiter] to the function `serve`, once that is authenticated.
+func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter, serve func(net.Conn)) {
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { c.Close() })()
+	limit := time.AfterFunc(waitTimeout, func() { c.Close() })
+	defer limit.Stop()
 
 	// Check the magic bytes first. A cluster node may send fewer bytes than a full request and then wait for a response.
 	in := make([]byte, questionBytes)
-	if _, err := io.ReadFull(c, in[:len(waitMagic)]); err != nil || string(in[:len(waitMagic)]) != waitMagic {
+	if _, err := io.ReadFull(c, in[:len(waitMagic)]); err == nil && string(in[:len(waitMagic)]) == callMagic {
+		if secure, err := acceptCall(ctx, c, p); err == nil && limit.Stop() && connlimit.Hold(c) {
+			serve(secure)
+		}
+		return
+	} else if err != nil || string(in[:len(waitMagic)]) != waitMagic {
 		return
 	}
 	if _, err := io.ReadFull(c, in[len(waitMagic):]); err != nil {

@@ -51,7 +51,7 @@ func TestWaitersProveWhatTheySay(t *testing.T) {
 	var said bytes.Buffer
 	answer := func(c net.Conn) {
 		said.Reset()
-		AnswerWaiter(t.Context(), recordedConn{c, &said}, ours, func() Waiter { return want })
+		AnswerWaiter(t.Context(), recordedConn{c, &said}, ours, func() Waiter { return want }, nil)
 	}
 	if got, err := askOnce(t, ours, answer); err != nil || got != want {
 		t.Fatalf("AskWaiter = %v, %v, want %v", got, err, want)
@@ -81,7 +81,7 @@ func FuzzAnswerWaiter(f *testing.F) {
 		AnswerWaiter(t.Context(), near, p, func() Waiter {
 			t.Errorf("%q was taken for the question of a peer", in)
 			return Waiter{}
-		})
+		}, func(net.Conn) { t.Errorf("%q was taken for a call of a peer", in) })
 		<-done
 	})
 }

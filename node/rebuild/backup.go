@@ -17,10 +17,7 @@ func Restore(ctx context.Context, p *backup.Point, later *backup.Deletions, o Op
 	if err != nil {
 		return Report{}, err
 	}
-	if later != nil {
-		o.amend = later.Repeat
-	}
-	return Build(ctx, src, o)
+	return build(ctx, src, later, o)
 }
 
 // FromBackup returns a [Source] for a backup, or an error if this version cannot restore it.
@@ -45,9 +42,10 @@ type backupSource struct {
 // Origin implements [Source].
 func (s backupSource) Origin() Origin {
 	o := Origin{
-		Name: s.Base.Name, Cluster: s.Base.Cluster, Level: fsm.Level(s.Level), Groups: s.Groups(), Slots: s.m.SlotTable(), Until: s.Until,
+		Name: s.Base.Name, Cluster: s.Base.Cluster, Level: fsm.Level(s.Level), Groups: s.Groups(), Until: s.Until,
 		Bytes: s.Bytes, DiskBytes: s.DiskBytes, FileBytes: uint64(s.Files.Bytes),
 	}
+	o.follow(s.m)
 	for g := shard.GroupID(1); int(g) <= o.Groups; g++ {
 		if !s.Has(g) {
 			o.Lost = append(o.Lost, g)

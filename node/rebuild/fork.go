@@ -2,6 +2,7 @@ package rebuild
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
@@ -14,16 +15,16 @@ import (
 // Raft's rule, that the later term wins, holds only while no node has forgotten anything. After a rollback, one election gives the
 // outdated copies a later term, and the entries that they lack may have been acknowledged. The replica that has writes beyond the fork
 // then wins. If both sides have writes, only the operator can choose.
-func (s *Survivors) pick(f *Finding, all []*replica) (best *replica, forked bool, _ error) {
+func (s *Survivors) pick(ctx context.Context, f *Finding, all []*replica) (best *replica, forked bool, _ error) {
 	rank := func(r *replica) uint { return uint(slices.Index(s.left.Prefer, r.node)) } // -1 sorts last
 	slices.SortStableFunc(all, func(a, b *replica) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), b.Compare(&a.OfflineState)) })
 	rolledBack := s.left.RolledBack || len(s.Outdated()) > 0 || slices.ContainsFunc(all, func(r *replica) bool { return r.Diverged != "" })
 	best = all[0]
 	for _, r := range all[1:] {
-		how, err := relate(best, r, rolledBack)
+		how, err := relate(ctx, f.Group, best, r, rolledBack)
 		toPreferred := how
 		if err == nil && how == conflicting && best != all[0] { // the preferred replica may end before the fork
-			toPreferred, err = relate(all[0], r, rolledBack)
+			toPreferred, err = relate(ctx, f.Group, all[0], r, rolledBack)
 		}
 		forked = forked || how != continuous
 		switch {
@@ -54,16 +55,18 @@ const (
 	conflicting                 // they have forked, and both may have writes after the fork
 )
 
-func relate(a, b *replica, rolledBack bool) (relation, error) {
-	if conv, err := a.Fork(&b.Replica); err != nil || conv != "" {
-		return conflicting, err
+func relate(ctx context.Context, g shard.GroupID, a, b *replica, rolledBack bool) (relation, error) {
+	if g != shard.Meta {
+		if conv, err := a.dir.fork(ctx, g, b.dir); err != nil || conv != "" {
+			return conflicting, err
+		}
 	}
 	shorter, longer := a, b
 	if a.Index > b.Index {
 		shorter, longer = b, a
 	}
 	switch shared, assumed := a.Shared(&b.OfflineState); {
-	case assumed && (longer.outdated && !shorter.outdated || shorter.Diverged != ""):
+	case assumed && (longer.dir.outdated && !shorter.dir.outdated || shorter.Diverged != ""):
 		return conflicting, nil
 	case a.Conflict(&b.OfflineState) == "" && (!rolledBack || shared == shorter.Index):
 		return continuous, nil
@@ -79,7 +82,7 @@ func relate(a, b *replica, rolledBack bool) (relation, error) {
 func (s *Survivors) Outdated() (paths []string) {
 	for _, d := range s.dirs {
 		if d.outdated {
-			paths = append(paths, d.Dir.Path())
+			paths = append(paths, d.Path)
 		}
 	}
 	return paths

@@ -15,68 +15,130 @@ import (
 // its new group. Each slot is restored from the copy that has the slot's latest rows. That copy may be the state of a
 // Raft group just before the group handed the slot over.
 
-// errMoved aborts the attempt to restore each old Raft group into the new group with the same number. It means that
-// slots (hash ranges of IDs) were moved between the old groups. The rows must then be redistributed, because a new
-// cluster spreads the slots evenly over its Raft groups.
-var errMoved = errors.New("slots have moved")
-
-// holder identifies the state of a Raft group at one point in its log.
-type holder struct {
-	group shard.GroupID
-	until uint64 // first log index that is excluded; 0 for the whole log
+// Holder identifies the state of an old Raft group at one point in its log.
+type Holder struct {
+	Group shard.GroupID
+	Until uint64 // first log index that is excluded; 0 for the whole log
 }
 
-// claim identifies one copy of a slot's rows.
+// SlotCopy is a set of slots whose rows a [Holder] has.
+type SlotCopy struct {
+	Holder
+	Age   uint64 // see [fsm.SlotOwnership.Age]; 0 if the group never took part in a move
+	Slots shard.SlotSet
+}
+
+// loadAndSurvey calls [loadGroup] and records the slots that the group owned during the replay.
+func loadAndSurvey(ctx context.Context, src Source, state *store.GroupState) (s Survey, err error) {
+	var last *fsm.SlotOwnership
+	s.Level, err = loadGroup(ctx, src, state, func(index uint64, h *fsm.SlotOwnership) {
+		if last != nil && last.Step == fsm.Frozen && h.Step != fsm.Frozen {
+			s.Copies = append(s.Copies, SlotCopy{Holder{state.ID(), index}, last.Age(), last.Shown().Minus(h.Shown())})
+		}
+		last = h
+	})
+	if err != nil {
+		return s, err
+	}
+	final := SlotCopy{Holder: Holder{Group: state.ID()}, Age: last.Age()}
+	if s.Moving = last.Moving(); last != nil {
+		final.Slots = last.Shown()
+	} else { // the placement map may be newer than the group's data
+		err = withView(state, func(v *store.View) (err error) {
+			final.Slots, err = fsm.OccupiedSlots(v, uint32(state.ID()))
+			return err
+		})
+	}
+	s.Copies = append(s.Copies, final)
+	return s, err
+}
+
+func withView(state *store.GroupState, use func(*store.View) error) error {
+	v, err := state.View()
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(v), v.Close())
+}
+
+// claim identifies the copy from which a slot is restored.
 type claim struct {
-	holder
-	age uint64 // see [fsm.SlotOwnership.Age]; 0 if the group never took part in a move
+	Holder
+	age   uint64
+	found bool // otherwise no group has rows of the slot, and Holder follows the placement map
 }
 
-// claims records which old Raft group has the most recent rows of each slot (hash range of IDs).
+// claims has a claim for each slot.
 type claims [shard.Slots]claim
 
-// add records that `by`, the state of a Raft group at one point in its log, has a copy of the given slots, unless a
-// more recent copy is known.
-func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
-	for s := range slots.All() {
-		if h.Age() >= c[s].age {
-			c[s] = claim{by, h.Age()}
+// newClaims chooses the latest copy of each slot. surveys starts with Raft group 1.
+func newClaims(from *Origin, surveys []Survey) *claims {
+	c, mapped := new(claims), from.slots()
+	for s, g := range mapped {
+		c[s].Group = g
+	}
+	for _, survey := range surveys {
+		for i := range survey.Copies {
+			one := &survey.Copies[i]
+			for s := range one.Slots.All() {
+				if !c[s].found || one.Age >= c[s].age && (one.Age > 0 || one.Group == mapped[s]) {
+					c[s] = claim{one.Holder, one.Age, true}
+				}
+			}
 		}
 	}
+	return c
 }
 
-// takes reports whether slot s is restored from `from`, the state of a Raft group at one point in its log. A Raft group
-// that never took part in a slot move contains only its own slots, so that group's rows are always used.
-func (c *claims) takes(from holder, s shard.Slot) bool { return c[s].holder == from || c[s].age == 0 }
+// table returns the Raft group of each slot, if the slots stay where their latest copies are.
+func (c *claims) table() []shard.GroupID {
+	table := make([]shard.GroupID, shard.Slots)
+	for s := range c {
+		table[s] = c[s].Group
+	}
+	return table
+}
 
-// released returns the earlier states of Raft groups from which slots (hash ranges of IDs) must be restored. Each is
-// the state just before a group handed slots over to another group.
-func (c *claims) released() (all []holder) {
-	for _, one := range c {
-		if one.until != 0 && !slices.Contains(all, one.holder) {
-			all = append(all, one.holder)
+func slotsOf(table []shard.GroupID, g shard.GroupID) (slots shard.SlotSet) {
+	for s, owner := range table {
+		if owner == g {
+			slots.Add(shard.Slot(s))
 		}
+	}
+	return slots
+}
+
+// intact reports whether an old Raft group has exactly the rows that its successor needs.
+func (c *claims) intact(survey *Survey) bool {
+	if survey.Moving || len(survey.Copies) == 0 {
+		return false
+	}
+	final := &survey.Copies[len(survey.Copies)-1]
+	for s := range c {
+		superseded := final.Slots.Has(shard.Slot(s)) && c[s].age > 0 && c[s].Holder != final.Holder
+		if superseded || c[s].Group == final.Group && c[s].Until != 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// pieces returns the copies from which the given slots are restored, ordered by their first slot.
+func (c *claims) pieces(from *Origin, slots *shard.SlotSet) (all []SlotCopy) {
+	for s := range slots.All() {
+		if !from.has(c[s].Group) {
+			continue
+		}
+		at := slices.IndexFunc(all, func(p SlotCopy) bool { return p.Holder == c[s].Holder })
+		if at < 0 {
+			at, all = len(all), append(all, SlotCopy{Holder: c[s].Holder})
+		}
+		all[at].Slots.Add(s)
 	}
 	return all
 }
 
-// load calls [loadGroup] and records the slots that the group owned during the replay.
-func (c *claims) load(ctx context.Context, src Source, state *store.GroupState) (fsm.Level, error) {
-	var last *fsm.SlotOwnership
-	level, err := loadGroup(ctx, src, state, func(index uint64, h *fsm.SlotOwnership) error {
-		if last != nil && last.Step == fsm.Frozen && h.Step != fsm.Frozen {
-			c.add(holder{state.ID(), index}, last, last.Shown().Minus(h.Shown()))
-		}
-		last = h
-		return nil
-	})
-	if last != nil {
-		c.add(holder{group: state.ID()}, last, last.Shown())
-	}
-	return level, err
-}
-
-// until is a [Source] whose logs are cut off before the given index.
+// until is a [Source] whose logs are cut off before the given index, unless that is 0.
 type until struct {
 	Source
 	index uint64
@@ -85,7 +147,7 @@ type until struct {
 // Tail implements [Source].
 func (s until) Tail(ctx context.Context, g shard.GroupID, after uint64, apply func(Entry) error) error {
 	return s.Source.Tail(ctx, g, after, func(e Entry) error {
-		if e.Index >= s.index {
+		if s.index != 0 && e.Index >= s.index {
 			return nil
 		}
 		return apply(e)

@@ -15,7 +15,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/service/backup/backuptest"
 	"github.com/chatnode/chatnode/service/backup/tail"
@@ -87,8 +89,8 @@ func (c *tea) incrementWithout(g shard.GroupID) {
 	}
 }
 
-// wantRestored restores a moment, verifies all rows, and compares the texts of tea. It returns the restored Raft groups.
-func (c *tea) wantRestored(at time.Time, groups int, want ...string) []*store.GroupState {
+// wantRestored restores a moment, verifies all rows, and compares the texts of tea. It returns the Raft group of tea.
+func (c *tea) wantRestored(at time.Time, groups int, want ...string) *store.GroupState {
 	t := c.t
 	t.Helper()
 	if v, err := c.place.Verify(t.Context()); err != nil || len(v.Faults) > 0 {
@@ -103,13 +105,14 @@ func (c *tea) wantRestored(at time.Time, groups int, want ...string) []*store.Gr
 	all := openGroups(t, filepath.Join(r.DataDir, "state"), r.Groups)
 	dump(t, all)
 	var got []string
+	home := slotsAfter(t, r)[shard.SlotOf("tea")]
 	for _, g := range all {
 		v, p := view(t, g), rows.PrefixOf(uint32(g.ID()), "tea")
 		if v.Holding() != nil {
 			t.Errorf("group %d remembers a move of the old cluster", g.ID())
 		}
 		check(t, rows.ScanEntries(v, &p, 1, 100, false, func(e *rows.Stored) (bool, error) {
-			if g.ID() != shard.Spread(groups)[shard.SlotOf("tea")] {
+			if g.ID() != home {
 				t.Errorf("group %d has entry %d", g.ID(), e.Seq)
 			}
 			if e.Type == chat.Message && !e.Erased() {
@@ -121,7 +124,20 @@ func (c *tea) wantRestored(at time.Time, groups int, want ...string) []*store.Gr
 	if !slices.Equal(got, want) || r.Groups != groups {
 		t.Errorf("%d groups were restored with %q, want %d with %q", r.Groups, got, groups, want)
 	}
-	return all
+	return all[home-1]
+}
+
+// slotsAfter returns the Raft group of each slot in a restored cluster.
+func slotsAfter(t *testing.T, r Report) []shard.GroupID {
+	t.Helper()
+	plan, _, err := datadir.ReadPlan(disk.OS, r.DataDir)
+	check(t, err)
+	if plan.Placement == nil {
+		return shard.Spread(plan.Groups)
+	}
+	m, err := shard.Decode(plan.Placement)
+	check(t, err)
+	return m.SlotTable()
 }
 
 // TestFullBackupDuringAMove: the slot moves after the first group was copied, and before the second is.
@@ -241,7 +257,8 @@ func TestLatestCredentialsOfAMovedSlot(t *testing.T) {
 				c.increment()
 			}
 
-			got, err := user.ReadAccount(view(t, c.wantRestored(at, 2, "before")[c.first-1]), uint32(c.first), u)
+			home := c.wantRestored(at, 2, "before")
+			got, err := user.ReadAccount(view(t, home), uint32(home.ID()), u)
 			if err != nil || got.Password != "latest" || got.TwoFactor {
 				t.Errorf("got %+v, %v, want the latest password and no second factor", got.Account, err)
 			}

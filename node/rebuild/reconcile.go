@@ -1,85 +1,108 @@
 package rebuild
 
 import (
+	"bytes"
+	"context"
 	"encoding/binary"
+	"errors"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// reconcile repairs references between Raft groups. The references can be inconsistent because the data of each group
-// ends at a different time. reconcile returns the ID of an administrator, if there is one.
-func reconcile(groups []*store.GroupState) (admin chat.UserID, err error) {
-	all, err := openAll(groups)
-	defer all.close()
+// Layout tells a builder where to find the other Raft groups.
+type Layout struct {
+	Slots []shard.GroupID // the group of each slot
+	Nodes []int           // the node that builds each group, starting with group 1
+}
+
+// reconcile returns the writes that repair a Raft group's references to the others, which can be inconsistent because the data of each group
+// ends at a different time. It also moves cluster webhooks back to the ends of the slots that were restored to an earlier moment than the
+// webhook. It must therefore first run before the restore appends entries of its own, or the webhooks would skip those.
+func (b *builder) reconcile(ctx context.Context, g shard.GroupID, l *Layout) (_ []Write, _ Admin, err error) {
+	all := &allGroups{ctx: ctx, builder: b, Layout: l, views: map[shard.GroupID]*store.View{}}
+	defer func() {
+		for _, v := range all.views {
+			err = errors.Join(err, v.Close())
+		}
+	}()
+	err = webhook.Rewind(all, uint32(g), func(s shard.Slot) (changes.Offset, error) { return changes.End(all, uint32(l.Slots[s]), s) })
 	if err != nil {
-		return "", err
+		return nil, Admin{}, err
 	}
-	if admin, err = user.Reconcile(all, uint32(len(groups))); err != nil {
-		return "", err
-	}
-	return admin, all.commit(groups)
+	admin, err := user.Reconcile(all, uint32(g))
+	return all.writes, Admin{admin.User, admin.CreatedMS}, err
 }
 
-// openAll begins a transaction in every Raft group. The caller must close the result, even after an error.
-func openAll(groups []*store.GroupState) (*allGroups, error) {
-	all := &allGroups{spread: shard.Spread(len(groups))}
-	for _, g := range groups {
-		v, err := g.View()
-		if err != nil {
-			return all, err
-		}
-		all.views, all.batches = append(all.views, v), append(all.batches, g.Begin())
-	}
-	return all, nil
-}
-
-func (a *allGroups) commit(groups []*store.GroupState) error {
-	for i, g := range groups {
-		if err := a.batches[i].Commit(g.Applied()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// allGroups implements [user.Cluster].
+// allGroups implements [user.Cluster]. It only records the writes.
 type allGroups struct {
-	spread  []shard.GroupID
-	views   []*store.View
-	batches []*store.Batch
+	*Layout
+	ctx     context.Context //nolint:containedctx // the methods of fsm.Reader have no context parameter
+	builder *builder
+	views   map[shard.GroupID]*store.View // of the local groups that have been read
+	writes  []Write
 }
 
-func (a *allGroups) close() {
-	for i, v := range a.views {
-		_ = v.Close() // a view is read-only, so nothing can be lost
-		a.batches[i].Close()
+// readerOf returns the Raft group of a key.
+func (a *allGroups) readerOf(key []byte) (fsm.Reader, error) {
+	g := shard.GroupID(binary.BigEndian.Uint32(key))
+	if node := a.Nodes[g-1]; node != a.builder.self {
+		return remoteRows{a.ctx, a.builder.nodes[node], Read{Group: g}}, nil
 	}
+	if a.views[g] == nil {
+		state, err := a.builder.stores.State.Group(g)
+		if err != nil {
+			return nil, err
+		}
+		v, err := state.View()
+		if err != nil {
+			return nil, err
+		}
+		a.views[g] = v
+	}
+	return a.views[g], a.ctx.Err()
 }
-
-// at returns the position of a key's Raft group in the slices `views` and `batches` of [allGroups].
-func at(key []byte) uint32 { return binary.BigEndian.Uint32(key) - 1 }
 
 // Get implements [user.Cluster].
-func (a *allGroups) Get(key []byte) ([]byte, bool, error) { return a.views[at(key)].Get(key) }
+func (a *allGroups) Get(key []byte) ([]byte, bool, error) {
+	r, err := a.readerOf(key)
+	if err != nil {
+		return nil, false, err
+	}
+	return r.Get(key)
+}
 
 // Scan implements [user.Cluster].
 func (a *allGroups) Scan(lower, upper []byte, reverse bool, fn func(k, v []byte) (bool, error)) error {
-	return a.views[at(lower)].Scan(lower, upper, reverse, fn)
+	r, err := a.readerOf(lower)
+	if err != nil {
+		return err
+	}
+	return r.Scan(lower, upper, reverse, fn)
 }
 
 // Set implements [user.Cluster].
-func (a *allGroups) Set(key, val []byte) error { return a.batches[at(key)].Set(key, val) }
+func (a *allGroups) Set(key, val []byte) error {
+	a.writes = append(a.writes, Write{bytes.Clone(key), append([]byte{}, val...)})
+	return nil
+}
 
 // Delete implements [user.Cluster].
-func (a *allGroups) Delete(key []byte) error { return a.batches[at(key)].Delete(key) }
+func (a *allGroups) Delete(key []byte) error {
+	a.writes = append(a.writes, Write{Key: bytes.Clone(key)})
+	return nil
+}
 
 // GroupOf implements [user.Cluster].
-func (a *allGroups) GroupOf(id string) uint32 { return uint32(a.spread[shard.SlotOf(id)]) }
+func (a *allGroups) GroupOf(id string) uint32 { return uint32(a.Slots[shard.SlotOf(id)]) }
 
 // Newest implements [user.Cluster].
 func (a *allGroups) Newest(conv chat.ConvID) (chat.Seq, chat.MsgNo, error) {
@@ -88,10 +111,52 @@ func (a *allGroups) Newest(conv chat.ConvID) (chat.Seq, chat.MsgNo, error) {
 	return h.Newest.Seq, h.Newest.MsgNo, err
 }
 
-// IsMember implements [user.Cluster].
-func (a *allGroups) IsMember(u chat.UserID) (is bool, err error) {
-	for i := 0; i < len(a.views) && !is && err == nil; i++ {
-		err = reads.EachConversation(a, uint32(i+1), u, func([]byte) { is = true })
+// usersAtOnce limits the size of a [Members] request.
+const usersAtOnce = 10_000
+
+// Members implements [user.Cluster].
+func (a *allGroups) Members(users []chat.UserID) (members []chat.UserID, _ error) {
+	groups := make([][]shard.GroupID, len(a.builder.nodes))
+	for i, node := range a.Nodes {
+		groups[node] = append(groups[node], shard.GroupID(i+1))
 	}
-	return is, err
+	for some := range slices.Chunk(users, usersAtOnce) {
+		for node, to := range a.builder.nodes {
+			reply, err := to.call(a.ctx, &Request{Members: &Members{some, groups[node]}}, nil)
+			if err != nil {
+				return nil, err
+			}
+			members = append(members, reply.Members...)
+		}
+	}
+	slices.Sort(members)
+	return slices.Compact(members), nil
+}
+
+// Members asks which of the users are in a conversation of the given Raft groups.
+type Members struct {
+	Users  []chat.UserID
+	Groups []shard.GroupID
+}
+
+func (m *Members) in(s *store.State) (members []chat.UserID, _ error) {
+	for _, g := range m.Groups {
+		state, err := s.Group(g)
+		if err != nil {
+			return nil, err
+		}
+		err = withView(state, func(v *store.View) (err error) {
+			for i := 0; i < len(m.Users) && err == nil; i++ {
+				is := false
+				if err = reads.EachConversation(v, uint32(g), m.Users[i], func([]byte) { is = true }); is {
+					members = append(members, m.Users[i])
+				}
+			}
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return members, nil
 }

@@ -1,15 +1,17 @@
 package rebuild
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -17,135 +19,140 @@ import (
 // moveBytes is the amount of row data to move between two commits.
 const moveBytes = 4 << 20
 
-// regroup moves the rows of the old Raft groups into the new groups that own the rows' slots, and leaves the old groups
-// empty. The rows for each conversation's latest sequence number and for read positions store Raft log indexes, which
-// readers compare to detect changes. Every new group therefore starts at the highest index and term of the old groups.
-func regroup(ctx context.Context, src Source, newest *claims, old, groups []*store.GroupState, level fsm.Level) error {
-	m := mover{newest: newest, to: groups, spread: shard.Spread(len(groups)), batches: make([]*store.Batch, len(groups)), hasFeeds: true}
-	defer m.close()
-	for _, g := range old {
-		// An upgrade may have been in progress, and one group must not mix rows of two feature levels.
-		if err := newReplayer(g).add(fsm.RaiseLevel{To: level}); err != nil {
-			return err
-		}
-		index, term := g.Applied()
-		m.index, m.term = max(m.index, index), max(m.term, term)
-	}
-	for _, g := range old {
-		if err := m.empty(ctx, g, holder{group: g.ID()}); err != nil {
-			return err
-		}
-	}
-	for _, h := range newest.released() {
-		if _, err := loadGroup(ctx, until{src, h.until}, old[h.group-1], nil); err != nil {
-			return err
-		}
-		if err := m.empty(ctx, old[h.group-1], h); err != nil {
-			return err
-		}
-	}
-	for _, g := range groups {
-		b := g.Begin()
-		if err := describe(b, uint32(g.ID()), level, m.hasFeeds); err != nil {
-			b.Close()
-			return err
-		}
-		if err := b.Commit(m.index, m.term); err != nil {
-			return err
-		}
-	}
-	return nil
+// Assembly describes a Raft group that is built row by row. That is necessary if the number of groups changes, if a slot was moving, and if
+// the group is lost, in which case it has no pieces.
+type Assembly struct {
+	Pieces []SlotCopy
+	Level  fsm.Level // the highest of all old groups
 }
 
-// mover writes each row to the new Raft group that owns its slot.
+// scratch is a temporary store for one old Raft group. It keeps the group, which the next job often needs too.
+type scratch struct {
+	mu    wake.Mutex // held while the group is in use
+	store *store.State
+	group *store.GroupState // nil unless it is completely loaded
+	holds Holder
+}
+
+func (b *builder) scratchDir() string { return filepath.Join(b.work, "old-group") }
+
+func (b *builder) dropScratch() (err error) {
+	if b.scratch.store != nil {
+		err = b.scratch.store.Close()
+	}
+	b.scratch.store, b.scratch.group = nil, nil
+	return errors.Join(err, b.o.Disk.RemoveAll(b.scratchDir()))
+}
+
+// loadScratch replaces the content of the temporary store. The caller holds its lock.
+func (b *builder) loadScratch(ctx context.Context, src Source, h Holder) (s Survey, err error) {
+	if err := errors.Join(b.dropScratch(), b.o.Disk.MkdirAll(b.scratchDir(), 0o700)); err != nil {
+		return s, err
+	}
+	b.scratch.store, err = store.OpenState(b.scratchDir(), store.StateOptions{
+		Reserve: b.reserve, TablesMax: fdbudget.Share(fdbudget.Limit()).Tables, Number: rows.EntryNumber, FS: b.o.Disk.Pebble,
+	})
+	if err != nil {
+		return s, err
+	}
+	state, err := b.scratch.store.Group(h.Group)
+	if err != nil {
+		return s, err
+	}
+	if s, err = loadAndSurvey(ctx, until{src, h.Until}, state); err == nil {
+		b.scratch.group, b.scratch.holds = state, h
+	}
+	return s, err
+}
+
+func (b *builder) survey(ctx context.Context, g shard.GroupID) (Survey, error) {
+	b.scratch.mu.Lock()
+	defer b.scratch.mu.Unlock()
+	return b.loadScratch(ctx, b.src, Holder{Group: g})
+}
+
+// assemble fills an empty Raft group. The rows for each conversation's latest sequence number and for read positions store Raft log
+// indexes, which readers compare to detect changes. The group therefore starts at the highest index and term of its pieces.
+func (b *builder) assemble(ctx context.Context, src Source, state *store.GroupState, a *Assembly) error {
+	if len(a.Pieces) == 0 {
+		return newReplayer(state).add(fsm.RaiseLevel{To: a.Level})
+	}
+	b.scratch.mu.Lock()
+	defer b.scratch.mu.Unlock()
+	m := mover{to: state, hasFeeds: true}
+	for i := range a.Pieces {
+		piece := &a.Pieces[i]
+		if b.scratch.group == nil || b.scratch.holds != piece.Holder {
+			if _, err := b.loadScratch(ctx, src, piece.Holder); err != nil {
+				return err
+			}
+		}
+		// An upgrade may have been in progress, and one group must not mix rows of two feature levels.
+		if err := newReplayer(b.scratch.group).add(fsm.RaiseLevel{To: a.Level}); err != nil {
+			return err
+		}
+		index, term := b.scratch.group.Applied()
+		m.index, m.term = max(m.index, index), max(m.term, term)
+		err := withView(b.scratch.group, func(v *store.View) error { return m.move(ctx, v, uint32(piece.Group), &piece.Slots) })
+		if err != nil {
+			return err
+		}
+	}
+	batch := state.Begin()
+	defer batch.Close()
+	if err := describe(batch, uint32(state.ID()), a.Level, m.hasFeeds); err != nil {
+		return err
+	}
+	if err := batch.Commit(m.index, m.term); err != nil {
+		return err
+	}
+	return forgetOldCluster(state)
+}
+
+// mover copies the rows of slots to a new Raft group.
 type mover struct {
-	newest      *claims
-	from        holder // source of the rows being moved
-	to          []*store.GroupState
-	spread      []shard.GroupID
+	to          *store.GroupState
 	index, term uint64
 	hasFeeds    bool // all old groups so far had finished their feed backfill
-
-	batches []*store.Batch // one batch for each new Raft group; nil if the batch is not open
-	pending int            // bytes in the open batches
-	key     []byte
 }
 
-// empty moves all rows out of the old Raft group g, and then drops g. The argument h identifies the point in the old
-// group's Raft log that the rows of g reflect.
-func (m *mover) empty(ctx context.Context, g *store.GroupState, h holder) error {
-	m.from = h
-	if err := m.move(ctx, g); err != nil {
-		return err
-	}
-	return g.Drop()
-}
-
-func (m *mover) move(ctx context.Context, from *store.GroupState) error {
-	v, err := from.View()
-	if err != nil {
-		return err
-	}
-	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
-	g := uint32(from.ID())
-	hasFeeds, err := rows.HasFeeds(v, g)
+// move copies the values unchanged, because their checksums do not cover the group prefix.
+func (m *mover) move(ctx context.Context, from *store.View, g uint32, slots *shard.SlotSet) error {
+	hasFeeds, err := rows.HasFeeds(from, g)
 	if err != nil {
 		return err
 	}
 	m.hasFeeds = m.hasFeeds && hasFeeds
-	err = v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaGroup), fsm.AppendPrefix(nil, g+1, fsm.AreaStore), false, func(key, val []byte) (bool, error) {
-		err := m.put(key[fsm.GroupBytes:], val)
-		if err == nil && m.pending >= moveBytes {
-			if err = ctx.Err(); err == nil {
-				err = m.commit()
-			}
+	batch, pending, moved := m.to.Begin(), 0, []byte(nil)
+	defer func() { batch.Close() }()
+	put := func(key, val []byte) (bool, error) {
+		key = key[fsm.GroupBytes:]
+		slot, moves, err := fsm.SlotOfRow(key)
+		if err != nil {
+			return false, chat.Plain(op, chat.UnsupportedVer, fmt.Sprintf(
+				"this version cannot move records with key prefix %x to another Raft group: omit --groups", key[:min(len(key), 2)]), nil)
 		}
+		// [describe] recreates group-wide rows. The push cursor is dropped: push then rescans the last day but sends no duplicates.
+		if !moves || !slots.Has(slot) {
+			return true, nil
+		}
+		moved = append(fsm.AppendPrefix(moved[:0], uint32(m.to.ID()), key[0]), key[1:]...)
+		if err := batch.Set(moved, val); err != nil {
+			return false, err
+		}
+		if pending += len(key) + len(val); pending < moveBytes {
+			return true, nil
+		}
+		err = errors.Join(batch.Commit(m.index, m.term), ctx.Err())
+		batch, pending = m.to.Begin(), 0
 		return true, err
-	})
-	return cmp.Or(err, m.commit())
-}
-
-// put writes a row to its new group. The value is copied unchanged, because its checksum does not cover the group
-// prefix.
-func (m *mover) put(key, val []byte) error {
-	slot, moves, err := fsm.SlotOfRow(key)
-	if err != nil {
-		return chat.Plain(op, chat.UnsupportedVer, fmt.Sprintf(
-			"this version cannot move records with key prefix %x to another Raft group: omit --groups", key[:min(len(key), 2)]), nil)
 	}
-	if !moves { // [describe] recreates group-wide rows. The push cursor is dropped: push then rescans the last day but sends no duplicates
-		return nil
-	}
-	if !m.newest.takes(m.from, slot) {
-		return nil
-	}
-	g := m.spread[slot]
-	if m.batches[g-1] == nil {
-		m.batches[g-1] = m.to[g-1].Begin()
-	}
-	m.key = append(fsm.AppendPrefix(m.key[:0], uint32(g), key[0]), key[1:]...)
-	m.pending += len(key) + len(val)
-	return m.batches[g-1].Set(m.key, val)
-}
-
-func (m *mover) commit() (err error) {
-	for _, b := range m.batches {
-		if b != nil && err == nil {
-			err = b.Commit(m.index, m.term)
+	for _, in := range fsm.RangesOf(g, slots) {
+		if err := from.Scan(in.Lower, in.Upper, false, put); err != nil {
+			return err
 		}
 	}
-	m.close()
-	return err
-}
-
-func (m *mover) close() {
-	for _, b := range m.batches {
-		if b != nil {
-			b.Close()
-		}
-	}
-	clear(m.batches)
-	m.pending = 0
+	return batch.Commit(m.index, m.term)
 }
 
 // describe writes the group-wide metadata rows of a new Raft group, which belong to no single conversation or user. It

@@ -75,9 +75,11 @@ func TestRegroup(t *testing.T) {
 			if diff := cmp.Diff(dump(t, native.states()), got); diff != "" {
 				t.Errorf("rows (-native +rebuilt):\n%s", diff)
 			}
-			for _, g := range groups {
-				if index, term := g.Applied(); tt.from != tt.to && (index < old.index || term != worldTerm) {
-					t.Errorf("group %d begins at %d of term %d, and its rows may be of index %d", g.ID(), index, term, old.index)
+			was, is := shard.Spread(tt.from), shard.Spread(tt.to)
+			for s := range was {
+				tail := old.tails[was[s]]
+				if index, term := groups[is[s]-1].Applied(); index < tail[len(tail)-1].Index || term != worldTerm {
+					t.Fatalf("group %d begins at %d of term %d, and its rows may be of index %d", is[s], index, term, tail[len(tail)-1].Index)
 				}
 			}
 			if tt.level < fsm.Level3 {

@@ -3,6 +3,7 @@ package rebuild
 import (
 	"context"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -11,14 +12,15 @@ import (
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/fsm/webhook"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
 // loadGroup installs a Raft group's snapshot, replays the log entries that follow the snapshot, and returns the group's
-// resulting feature level. If the function `held` is not nil, loadGroup calls it for each log index at which the group
+// resulting feature level. It calls the function `held` for each log index at which the group
 // has a record of the slots (hash ranges of IDs) that it owns.
-func loadGroup(ctx context.Context, src Source, state *store.GroupState, held func(index uint64, h *fsm.SlotOwnership) error) (fsm.Level, error) {
+func loadGroup(ctx context.Context, src Source, state *store.GroupState, held func(index uint64, h *fsm.SlotOwnership)) (fsm.Level, error) {
 	in, err := state.NewInstall()
 	if err != nil {
 		return 0, err
@@ -32,9 +34,12 @@ func loadGroup(ctx context.Context, src Source, state *store.GroupState, held fu
 	}
 	r := newReplayer(state)
 	after, _ := state.Applied()
-	if err := r.tell(held); err != nil {
-		return 0, err
+	tell := func(index uint64) {
+		if h := state.Holding(); h != nil {
+			held(index, h)
+		}
 	}
+	tell(after)
 	err = src.Tail(ctx, state.ID(), after, func(e Entry) error {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -42,7 +47,8 @@ func loadGroup(ctx context.Context, src Source, state *store.GroupState, held fu
 		if err := r.apply(e); err != nil {
 			return err
 		}
-		return r.tell(held)
+		tell(e.Index)
+		return nil
 	})
 	if err != nil {
 		return 0, err
@@ -62,6 +68,14 @@ func (w writer) Write(p []byte) (int, error) {
 		return 0, err
 	}
 	return w.in.Write(p)
+}
+
+// copyState writes the snapshot of a Raft group in another store. If the destination is a store too, it links the tables instead.
+func copyState(ctx context.Context, from *store.GroupState, to io.Writer) error {
+	if w, ok := to.(writer); ok {
+		return w.in.CopyFrom(ctx, from)
+	}
+	return sendRows(from, to)
 }
 
 // replayer applies log entries to a Raft group's state, as a replica would.
@@ -88,20 +102,6 @@ func (r replayer) apply(e Entry) error {
 	return b.Commit(e.Index, e.Term)
 }
 
-func (r replayer) tell(held func(index uint64, h *fsm.SlotOwnership) error) error {
-	if held == nil {
-		return nil
-	}
-	b := r.state.Begin()
-	defer b.Close()
-	h, err := fsm.ReadHolding(b, uint32(r.state.ID()))
-	if err != nil || h == nil {
-		return err
-	}
-	index, _ := r.state.Applied()
-	return held(index, h)
-}
-
 func (r replayer) level() (fsm.Level, error) {
 	b := r.state.Begin()
 	defer b.Close()
@@ -116,49 +116,20 @@ func (r replayer) add(cmd fsm.Command) error {
 	return r.apply(Entry{Index: index + 1, Term: max(term, 1), Batch: w.Finish(fsm.Stamp{TimeMS: time.Now().UnixMilli()})})
 }
 
-// replaceLost recreates lost Raft groups as empty groups. Users whose accounts were in the lost groups are still
-// members of conversations in other groups. The names of these users are therefore reserved. Otherwise anyone could
-// register such a name and read that user's conversations.
-func replaceLost(groups []*store.GroupState, lost, slots []shard.GroupID, level fsm.Level) error {
-	if len(lost) == 0 {
-		return nil
-	}
-	fresh := make(map[shard.GroupID]replayer)
-	for _, g := range lost {
-		fresh[g] = newReplayer(groups[g-1])
-		if err := fresh[g].add(fsm.RaiseLevel{To: level}); err != nil {
-			return err
-		}
-	}
-	for _, g := range groups {
-		err := eachMember(g, func(u chat.UserID) error {
-			if home, ok := fresh[slots[shard.SlotOf(string(u))]]; ok && user.ValidName(u) {
-				return home.add(user.Register{User: u}) // has no effect if the name is already reserved
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// eachMember calls fn once for each user who has a read position in the Raft group.
-func eachMember(state *store.GroupState, fn func(chat.UserID) error) error {
-	v, err := state.View()
-	if err != nil {
-		return err
-	}
-	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
+// reserveOrphans returns the errands that reserve the names of a Raft group's members whose accounts were in lost slots. Otherwise anyone
+// could register such a name and read that user's conversations.
+func reserveOrphans(state *store.GroupState, lost *shard.SlotSet) (all []backup.Errand, _ error) {
 	var last chat.UserID
 	g := uint32(state.ID())
-	return v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaMark), fsm.AppendPrefix(nil, g, fsm.AreaMark+1), false, func(key, _ []byte) (bool, error) {
-		u, _, ok := fsm.CutUser(key[fsm.GroupBytes+1:])
-		if !ok || string(u) == string(last) {
+	err := withView(state, func(v *store.View) error {
+		return v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaMark), fsm.AppendPrefix(nil, g, fsm.AreaMark+1), false, func(key, _ []byte) (bool, error) {
+			if u, _, ok := fsm.CutUser(key[fsm.GroupBytes+1:]); ok && string(u) != string(last) {
+				if last = chat.UserID(u); lost.Has(shard.SlotOfBytes(u)) && user.ValidName(last) {
+					all = append(all, backup.NewErrand(string(last), "", user.Register{User: last}))
+				}
+			}
 			return true, nil
-		}
-		last = chat.UserID(u)
-		return true, fn(last)
+		})
 	})
+	return all, err
 }

@@ -41,8 +41,8 @@ func TestRevocationsAcrossASlotMove(t *testing.T) {
 			r, err := Restore(t.Context(), point, later, Options{DataDir: t.TempDir(), Node: "r1", Log: "segment", Groups: 5})
 			check(t, err)
 			g := openGroups(t, filepath.Join(r.DataDir, "state"), r.Groups)[shard.Spread(r.Groups)[shard.SlotOf("tea")]-1]
-			if all, err := webhook.All(view(t, g), uint32(g.ID())); err != nil || (len(all) == 0) != deleted || later.Revocations != 2-len(all) {
-				t.Errorf("deleted: %v, but %d webhooks are restored after %d revocations: %v", deleted, len(all), later.Revocations, err)
+			if all, err := webhook.All(view(t, g), uint32(g.ID())); err != nil || (len(all) == 0) != deleted || r.Repeated.Revocations != 2-len(all) {
+				t.Errorf("deleted: %v, but %d webhooks are restored after %d revocations: %v", deleted, len(all), r.Repeated.Revocations, err)
 			}
 			if plan, _, err := datadir.ReadPlan(disk.OS, r.DataDir); err != nil || plan.Admin == "" {
 				t.Errorf("the next user to register would become an administrator: %v", err)

@@ -30,12 +30,35 @@ type Origin struct {
 	Cluster   string
 	Level     fsm.Level // minimum feature level; replaying the logs may raise it
 	Groups    int
-	Slots     []shard.GroupID // the Raft group of each slot in a recent map; nil means [shard.Spread]
 	Lost      []shard.GroupID // Raft groups with no remaining data, which start empty
 	Until     time.Time       // all writes acknowledged before this time are included
 	Bytes     uint64          // size of the rows and log entries
-	DiskBytes uint64          // the space that they need in their original Raft groups; 0 means Bytes
+	DiskBytes []uint64        // the space that each group needs, starting with group 1; nil means an equal share of Bytes
 	FileBytes uint64
+
+	// These fields come from a recent placement map.
+	Slots       []shard.GroupID // the Raft group of each slot; nil means [shard.Spread]
+	Balance     shard.Balance
+	MovesPaused bool
+}
+
+func (o *Origin) follow(m *shard.Map) {
+	o.Slots, o.Balance, o.MovesPaused = m.SlotTable(), m.Balance, m.MovesPaused
+}
+
+// sizes returns the space that each Raft group needs in a cluster with the given number of groups.
+func (o *Origin) sizes(groups int) []uint64 {
+	if len(o.DiskBytes) == groups {
+		return o.DiskBytes
+	}
+	total := o.Bytes
+	if o.DiskBytes != nil {
+		total = 0
+		for _, n := range o.DiskBytes {
+			total += n
+		}
+	}
+	return slices.Repeat([]uint64{total / uint64(groups)}, groups)
 }
 
 func (o *Origin) slots() []shard.GroupID {

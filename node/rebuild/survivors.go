@@ -10,14 +10,15 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/shard/raftgroup"
+	"github.com/chatnode/chatnode/shard/raftgroup/transport"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -48,16 +49,21 @@ type Survivors struct {
 	Map      *shard.Map // the latest placement map in the directories
 	Findings []Finding  // indexed by Raft group, starting with the meta group
 
-	left   Left
-	dirs   []*survivor
-	taken  []*replica // the chosen replica of each group; nil if there is none
-	origin Origin
+	left    Left
+	backup  *Origin // nil without a backup
+	inPlace bool    // the directories are on the nodes of the new cluster, so this is no Source
+	dirs    []*survivor
+	usable  [][]*replica // of each group, beginning with the chosen one; nil if there is none
+	origin  Origin
 }
 
+// survivor is one surviving data directory.
 type survivor struct {
-	*datadir.Stopped
-	id       store.Identity
-	outdated bool // see [datadir.Outdated]
+	Remains
+	keeper
+	local    *oldDir // nil if the directory is on another node
+	index    int     // of that node
+	outdated bool    // see [datadir.Outdated]
 }
 
 // OpenSurvivors opens and examines the given directories. The caller must close the result.
@@ -88,85 +94,92 @@ func (s *Survivors) open() error {
 			return err
 		}
 	}
-	var stopped []*datadir.Stopped
-	for _, d := range s.dirs {
-		stopped = append(stopped, d.Stopped)
-	}
-	outdated, err := datadir.Outdated(stopped)
-	if err != nil {
-		return err
-	}
-	for i, d := range s.dirs {
-		d.outdated = outdated[i]
-	}
-	for _, id := range s.left.Prefer {
-		if !slices.ContainsFunc(s.dirs, func(d *survivor) bool { return d.id.Node == id }) {
-			return refusal(chat.Invalid, "none of the directories belongs to node %q: give --prefer the ID of one of their nodes", id)
-		}
-	}
-	if s.Map == nil {
-		return refusal(chat.Corrupt, "none of the directories contains a placement map: add the data directory of another node, or restore a backup")
-	}
-	if s.left.Backup != nil && s.left.Backup.Origin().Cluster != s.Map.Cluster {
-		return refusal(chat.WrongClust, "the backup belongs to cluster %s, but the directories belong to cluster %s: use a backup of the same cluster",
-			s.left.Backup.Origin().Cluster, s.Map.Cluster)
+	if s.left.Backup != nil {
+		s.backup = new(s.left.Backup.Origin())
 	}
 	return nil
 }
 
 func (s *Survivors) add(path string) error {
 	for _, d := range s.dirs {
-		a, errA := d.Dir.Disk().Stat(d.Dir.Path())
+		a, errA := d.local.Dir.Disk().Stat(d.Path)
 		if b, errB := s.left.Disks.Of(path).Stat(path); errA == nil && errB == nil && os.SameFile(a, b) {
 			return nil
 		}
 	}
-	stopped, err := datadir.OpenStopped(s.left.Disks.Of(path), path, len(s.left.Dirs))
-	switch {
-	case errors.Is(err, store.ErrLocked):
-		return refusal(chat.Conflict, "a running node is using %s: stop it first", path)
-	case errors.Is(err, store.ErrCorrupt):
-		return refusal(chat.Corrupt, "cannot recover any data from %s (%s): omit this directory, or restore a backup", path, humanize.Of(err))
-	case err != nil:
-		return err
+	d, remains, err := openOldDir(s.left.Disks.Of(path), path, len(s.left.Dirs))
+	if err == nil {
+		s.dirs = append(s.dirs, &survivor{Remains: remains, keeper: d, local: d})
 	}
-	d := &survivor{Stopped: stopped}
-	d.id, _ = d.Dir.Identity()
-	s.dirs = append(s.dirs, d)
-	if first := s.dirs[0]; d.id.Cluster != first.id.Cluster {
-		return refusal(chat.WrongClust, "%s belongs to cluster %s, but %s belongs to cluster %s: specify directories from only one cluster",
-			first.Dir.Path(), first.id.Cluster, path, d.id.Cluster)
+	return err
+}
+
+// compareDirs checks that the directories belong together, and finds the outdated ones and the latest placement map.
+func (s *Survivors) compareDirs() error {
+	var ledgers []transport.Ledger
+	for _, d := range s.dirs {
+		ledgers = append(ledgers, d.Ledger)
 	}
-	s.origin.Level = max(s.origin.Level, d.id.Level)
-	// Ignore an unreadable placement map, because another directory may have a readable one.
-	if m, _ := d.Map(); m != nil && (s.Map == nil || m.Epoch > s.Map.Epoch) {
-		s.Map = m
+	for _, d := range s.dirs {
+		if first := s.dirs[0]; d.Identity.Cluster != first.Identity.Cluster {
+			return refusal(chat.WrongClust, "%s belongs to cluster %s, but %s belongs to cluster %s: specify directories from only one cluster",
+				first.Path, first.Identity.Cluster, d.Path, d.Identity.Cluster)
+		}
+		d.outdated, s.origin.Level = datadir.IsOutdated(d.Identity.Node, &d.Ledger, ledgers), max(s.origin.Level, d.Identity.Level)
+		if m, err := shard.Decode(d.Map); err == nil && (s.Map == nil || m.Epoch > s.Map.Epoch) {
+			s.Map = m
+		}
+	}
+	for _, id := range s.left.Prefer {
+		if !slices.ContainsFunc(s.dirs, func(d *survivor) bool { return d.Identity.Node == id }) {
+			return refusal(chat.Invalid, "none of the directories belongs to node %q: give --prefer the ID of one of their nodes", id)
+		}
+	}
+	if s.Map == nil {
+		return refusal(chat.Corrupt, "none of the directories contains a placement map: add the data directory of another node, or restore a backup")
+	}
+	if s.backup != nil && s.backup.Cluster != s.Map.Cluster {
+		return refusal(chat.WrongClust, "the backup belongs to cluster %s, but the directories belong to cluster %s: use a backup of the same cluster",
+			s.backup.Cluster, s.Map.Cluster)
 	}
 	return nil
 }
 
 // choose selects the source of each Raft group: a surviving replica or the backup.
 func (s *Survivors) choose(ctx context.Context) error {
+	if err := s.compareDirs(); err != nil {
+		return err
+	}
+	s.Findings, s.usable = make([]Finding, len(s.Map.Groups)), make([][]*replica, len(s.Map.Groups))
+	surveys, ctx := errgroup.WithContext(ctx)
+	if surveys.SetLimit(1); s.inPlace {
+		surveys.SetLimit(2 * len(s.dirs))
+	}
+	for i := range s.Map.Groups {
+		surveys.Go(func() (err error) {
+			s.Findings[i], s.usable[i], err = s.survey(ctx, &s.Map.Groups[i])
+			return err
+		})
+	}
+	if err := surveys.Wait(); err != nil {
+		return err
+	}
 	o := &s.origin
 	o.Name, o.Cluster, o.Groups, o.Level = "directories", s.Map.Cluster, len(s.Map.Groups)-1, max(o.Level, fsm.Level(s.Map.Level))
-	o.Slots = s.Map.SlotTable()
-	for i := range s.Map.Groups {
-		f, best, err := s.survey(ctx, &s.Map.Groups[i])
-		if err != nil {
-			return err
-		}
-		switch {
-		case f.Group == shard.Meta: // the new cluster creates its own meta group
-		case s.backupHasMore(&f):
-			b := s.left.Backup.Origin()
-			best, f.From, f.FromBackup, f.Index, f.Last = nil, "", true, 0, b.Until
-			o.Level, o.Bytes, o.FileBytes = max(o.Level, b.Level), o.Bytes+b.Bytes/uint64(o.Groups), o.FileBytes+b.FileBytes/uint64(o.Groups)
-		case best == nil:
+	o.follow(s.Map)
+	for g := 1; g <= o.Groups; g++ { // the new cluster creates its own meta group
+		var size OldSize
+		switch f, b := &s.Findings[g], s.backup; {
+		case s.backupHasMore(f):
+			s.usable[g], f.From, f.FromBackup, f.Index, f.Last = nil, "", true, 0, b.Until
+			size = OldSize{Rows: b.Bytes / uint64(b.Groups), Files: b.FileBytes / uint64(b.Groups), Disk: b.sizes(b.Groups)[g-1]}
+			o.Level = max(o.Level, b.Level)
+		case f.Lost():
 			o.Lost = append(o.Lost, f.Group)
 		default:
-			o.Bytes, o.FileBytes = o.Bytes+best.bytes, o.FileBytes+best.fileBytes
+			size = s.usable[g][0].size
 		}
-		s.Findings, s.taken = append(s.Findings, f), append(s.taken, best)
+		o.Bytes, o.FileBytes, o.DiskBytes = o.Bytes+size.Rows, o.FileBytes+size.Files, append(o.DiskBytes, size.Disk)
 	}
 	if len(o.Lost) == o.Groups {
 		return refusal(chat.Corrupt, "these directories contain no intact replica of any conversation: specify other directories, or restore a backup")
@@ -175,11 +188,8 @@ func (s *Survivors) choose(ctx context.Context) error {
 }
 
 func (s *Survivors) backupHasMore(f *Finding) bool {
-	if s.left.Backup == nil || f.Complete {
-		return false
-	}
-	b := s.left.Backup.Origin()
-	return b.has(f.Group) && (f.Lost() || !f.Last.IsZero() && b.Until.After(f.Last.Add(backupLead)))
+	b := s.backup
+	return b != nil && !f.Complete && b.has(f.Group) && (f.Lost() || !f.Last.IsZero() && b.Until.After(f.Last.Add(backupLead)))
 }
 
 // Startable reports whether the old cluster would work if the nodes of these directories were started.
@@ -188,14 +198,17 @@ func (s *Survivors) Startable() bool {
 }
 
 // Complete reports whether the recovered data is guaranteed to contain every acknowledged message.
-func (s *Survivors) Complete() bool {
-	return !slices.ContainsFunc(s.Findings[1:], func(f Finding) bool { return !f.Complete })
+func (s *Survivors) Complete() bool { return Complete(s.Findings) }
+
+// Complete is like [Survivors.Complete].
+func Complete(all []Finding) bool {
+	return !slices.ContainsFunc(all[1:], func(f Finding) bool { return !f.Complete })
 }
 
 // Close closes and unlocks the directories.
 func (s *Survivors) Close() (err error) {
 	for _, d := range s.dirs {
-		err = errors.Join(err, d.Close())
+		err = errors.Join(err, d.local.Close())
 	}
 	return err
 }
@@ -205,24 +218,19 @@ func (s *Survivors) Origin() Origin { return s.origin }
 
 // Snapshot implements [Source].
 func (s *Survivors) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {
-	if s.taken[g] == nil {
+	if s.usable[g] == nil {
 		return s.left.Backup.Snapshot(ctx, g, to)
 	}
-	snap, err := s.taken[g].State.Snapshot()
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(to, snap)
-	return errors.Join(err, snap.Close())
+	return s.usable[g][0].dir.local.snapshot(ctx, g, to)
 }
 
 // Tail implements [Source].
 func (s *Survivors) Tail(ctx context.Context, g shard.GroupID, after uint64, apply func(Entry) error) error {
-	r := s.taken[g]
-	if r == nil {
+	if s.usable[g] == nil {
 		return s.left.Backup.Tail(ctx, g, after, apply)
 	}
-	return raftgroup.EachEntry(r.Log, after, r.Index, func(index, term uint64, batch []byte) error { return apply(Entry{index, term, batch}) })
+	best := s.usable[g][0]
+	return best.dir.local.eachEntry(g, after, best.Index, apply)
 }
 
 // OpenFile implements [Source]. It searches all data directories, not only the directory whose replica was chosen for
@@ -234,7 +242,7 @@ func (s *Survivors) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, 
 		}
 	}
 	for _, d := range s.dirs {
-		if f, err := files.Salvage(d.Dir.Disk(), d.Dir.Join("files"), c); !errors.Is(err, fs.ErrNotExist) {
+		if f, err := files.Salvage(d.local.Dir.Disk(), d.local.Dir.Join("files"), c); !errors.Is(err, fs.ErrNotExist) {
 			return f, err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -80,8 +81,8 @@ func (r remnant) write(t *testing.T, w *world) string {
 	tea := w.groupOf("tea")
 	for _, g := range groups {
 		if g.ID() != tea || !r.empty {
-			_, err := loadGroup(t.Context(), w, g, nil)
-			check(t, errors.Join(err, raftgroup.Adopt(s.Logs, g, r.node)))
+			_, err := loadAndSurvey(t.Context(), w, g)
+			check(t, errors.Join(err, raftgroup.Adopt(s.Logs, g, r.node, []shard.NodeID{r.node})))
 		}
 	}
 	log, err := s.Logs.Group(tea)
@@ -275,4 +276,16 @@ func TestForkInTheState(t *testing.T) {
 	if _, err := OpenSurvivors(t.Context(), Left{Dirs: []string{ahead, other}}); chat.CodeOf(err) != chat.Conflict {
 		t.Errorf("OpenSurvivors = %v, want a conflict", err)
 	}
+}
+
+func TestRecoveryRefusesWhileAnOldNodeListens(t *testing.T) {
+	t.Parallel()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	check(t, err)
+	defer l.Close()
+	s := Survivors{Map: &shard.Map{Nodes: []shard.Node{{ID: "n1", Peer: "no address"}, {ID: "n2", Peer: l.Addr().String()}}}, Findings: []Finding{{}}}
+	if err := s.Refusal(t.Context(), Consent{}, Listens); err == nil || !strings.Contains(err.Error(), "address of n2 ("+l.Addr().String()+").") {
+		t.Errorf("Refusal = %v, want only n2", err)
+	}
+	check(t, s.Refusal(t.Context(), Consent{NoProbe: true}, Listens))
 }

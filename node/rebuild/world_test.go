@@ -50,6 +50,15 @@ func openGroups(t *testing.T, dir string, n int) []*store.GroupState {
 	return groups
 }
 
+// groupsOf opens the Raft groups 1 to n.
+func groupsOf(s *store.State, n int) (all []*store.GroupState, err error) {
+	all = make([]*store.GroupState, n)
+	for i := 0; i < n && err == nil; i++ {
+		all[i], err = s.Group(shard.GroupID(i + 1))
+	}
+	return all, err
+}
+
 func check(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

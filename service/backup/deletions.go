@@ -3,12 +3,10 @@ package backup
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
-	"path/filepath"
 	"time"
 
 	"github.com/google/uuid"
@@ -17,9 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
@@ -33,27 +29,47 @@ const restoreDevice chat.DeviceID = "restore"
 // finds the deletions by comparing the restored state with the latest state in the repository. The log alone is not enough: it does not
 // record which commands were rejected, and it may have gaps (ADR 0064).
 type Deletions struct {
+	restored *Point
+	newest   *Point // nil if the restore point is the latest one
+	warnings []string
+}
+
+// Warnings returns what the operator should know about deletions that cannot be found.
+func (d *Deletions) Warnings() []string { return d.warnings }
+
+// Repeated counts what a restore has deleted or revoked again.
+type Repeated struct {
 	Messages      int `json:"messages"`
 	Conversations int `json:"conversations"`
 	Users         int `json:"users"`
 	Revocations   int `json:"revocations"` // repeated commands that take access away
-
-	restored *Point
-	newest   *Point         // nil if the restore point is the latest one
-	ages     SlotAges       // of the latest copies that were restored or compared so far
-	claims   []func() error // of handles, which any Raft group's comparison may have to free first
 }
 
-// SlotAges has the [fsm.SlotOwnership.Age] of one copy of each slot.
-type SlotAges [shard.Slots]uint64
+// Add adds the counts of another Raft group.
+func (r *Repeated) Add(more Repeated) {
+	r.Messages += more.Messages
+	r.Conversations += more.Conversations
+	r.Users += more.Users
+	r.Revocations += more.Revocations
+}
+
+// Amendment is the result of changing one restored Raft group.
+type Amendment struct {
+	Repeated
+	Notes   []string // for the operator
+	Errands []Errand
+
+	// Seen has the slots of which each compared group has data. The restored groups of these slots must be compared with it too.
+	Seen map[shard.GroupID]shard.SlotSet
+}
 
 // LaterDeletions prepares to reapply the deletions made after the restore point. If a later incremental backup is corrupt, the deletions in
-// that backup and all later backups are skipped, and the operator is told.
+// that backup and all later backups are skipped; see [Deletions.Warnings].
 func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
-	p := pt.repo
+	p, d := pt.repo, &Deletions{restored: pt}
 	newest, err := p.plan(ctx, pt.catalog, time.Time{})
 	if end, is := errors.AsType[endsEarly](err); is {
-		p.o.Note("data deleted after " + FormatTime(end.before) + " will reappear, because " + end.why.Error())
+		d.warnings = []string{"data deleted after " + FormatTime(end.before) + " will reappear, because " + end.why.Error()}
 		newest, err = p.plan(ctx, pt.catalog, end.before)
 	}
 	if err == nil {
@@ -62,10 +78,10 @@ func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 	if err != nil {
 		return nil, cannotCompare(err)
 	}
-	if newest.Base == pt.Base && newest.Increments == 0 {
-		newest = nil
+	if newest.Base != pt.Base || newest.Increments > 0 {
+		d.newest = newest
 	}
-	return &Deletions{restored: pt, newest: newest}, nil
+	return d, nil
 }
 
 func cannotCompare(err error) error {
@@ -76,49 +92,60 @@ func cannotCompare(err error) error {
 	return err
 }
 
-func newMachine(g shard.GroupID) fsm.Machine {
-	return fsm.New(uint32(g), conv.New(), user.New(), move.New(), webhook.New())
+// Groups returns the Raft groups of the latest state, each with the slots that the latest full backup assigns to it. It returns none if
+// nothing was written after the restore point.
+func (d *Deletions) Groups() (map[shard.GroupID]shard.SlotSet, error) {
+	if d.newest == nil {
+		return nil, nil
+	}
+	m, err := shard.Decode(d.newest.Base.Map)
+	if err != nil {
+		return nil, err
+	}
+	all := map[shard.GroupID]shard.SlotSet{}
+	for g := shard.GroupID(1); int(g) <= d.newest.Groups(); g++ {
+		if _, mapped := m.Group(g); mapped && d.newest.Has(g) {
+			all[g] = m.SlotsOf(g)
+		} else if d.newest.Has(g) {
+			all[g] = shard.SlotSet{}
+		}
+	}
+	return all, nil
 }
 
-// Repeat applies the deletions to the restored Raft groups. The slice must hold all groups, starting at group 1, with slots assigned as by
-// [shard.Spread], and restored from copies of the given ages. Repeat builds the latest state of each backed-up group, one at a time, in a
-// temporary directory under the directory `scratch`.
-func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, ages *SlotAges, on store.Disk, scratch string) error {
-	if d.newest == nil {
-		return nil
+// Repetition describes how to repeat the deletions in one restored Raft group.
+type Repetition struct {
+	Slots shard.SlotSet         // of the restored group
+	Ages  map[shard.Slot]uint64 // the [fsm.SlotOwnership.Age] of the copies from which they were restored
+	From  []shard.GroupID       // the groups of the latest state to compare it with
+}
+
+// Repeat applies the deletions to a restored Raft group. It builds the latest state of one backed-up group at a time, in the temporary
+// directory dir. After an error, the group must be restored again.
+func (d *Deletions) Repeat(ctx context.Context, state *store.GroupState, how *Repetition, on store.Disk, dir string) (Amendment, error) {
+	then, err := state.View()
+	if err != nil {
+		return Amendment{}, err
 	}
-	d.ages = *ages
-	all := make([]*repeating, len(restored))
-	for i, state := range restored {
-		then, err := state.View()
-		if err != nil {
-			return err
-		}
-		defer then.Close() //nolint:errcheck // closing a read-only view cannot lose data
-		all[i] = &repeating{Deletions: d, group: uint32(state.ID()), state: state, machine: newMachine(state.ID()), then: then, tried: map[string]bool{}}
+	defer then.Close() //nolint:errcheck // closing a read-only view cannot lose data
+	r := &repeating{Deletions: d, amending: newAmending(state, d.newest.repo.now), restoredSlots: how.Slots, then: then}
+	r.Seen = map[shard.GroupID]shard.SlotSet{}
+	for s, age := range how.Ages {
+		r.ages[s%shard.Slots] = age
 	}
-	for g := range shard.GroupID(d.newest.Groups()) {
-		if !d.newest.Has(g + 1) {
-			continue
-		}
-		if err := d.repeatFrom(ctx, g+1, on, scratch, all); err != nil {
-			return err
-		}
-	}
-	for _, claim := range d.claims {
-		if err := claim(); err != nil {
-			return err
+	for _, g := range how.From {
+		if err := r.repeatFrom(ctx, g, on, dir); err != nil {
+			return Amendment{}, err
 		}
 	}
-	return nil
+	return r.Amendment, nil
 }
 
 // repeatFrom reapplies the deletions found in the latest backed-up state of Raft group g. In the restored cluster, the slots (hash ranges
 // of IDs) of g may belong to any group. For a slot that moved from g to another group, repeatFrom examines the data that g had when the
 // move began to block writes. The backed-up log of the receiving group may end too early to contain that data.
-func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, on store.Disk, scratch string, restored []*repeating) (err error) {
-	dir := filepath.Join(scratch, "newest-groups")
-	if err := on.MkdirAll(dir, 0o700); err != nil {
+func (r *repeating) repeatFrom(ctx context.Context, g shard.GroupID, on store.Disk, dir string) (err error) {
+	if err := errors.Join(on.RemoveAll(dir), on.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, on.RemoveAll(dir)) }()
@@ -132,54 +159,50 @@ func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, on store.Di
 		return err
 	}
 	var seen uint64 // ID of the last move whose frozen slots were examined
-	err = d.newest.build(ctx, newest, func(h *fsm.SlotOwnership, timeMS int64) error {
-		if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < d.restored.untilOf(g).UnixMilli() {
+	err = r.newest.build(ctx, newest, func(h *fsm.SlotOwnership, timeMS int64) error {
+		if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < r.restored.untilOf(g).UnixMilli() {
 			return nil
 		}
 		seen = h.Move
-		return repeatSlots(ctx, newest, h.Slots.Has, h.Slots.Has, restored)
+		return r.repeatSlots(ctx, newest, h.Slots, h.Slots)
 	})
 	if err != nil {
 		return cannotCompare(err)
 	}
-	owned := newest.Holding().Serves
-	if newest.Holding() == nil { // the group has never moved a slot
-		m, err := shard.Decode(d.newest.Base.Map)
-		if err != nil {
-			return err
-		}
-		table := m.SlotTable()
-		owned = func(s shard.Slot) bool { return table[s] == g }
+	if h := newest.Holding(); h != nil {
+		return r.repeatSlots(ctx, newest, shard.AllSlots(), h.Served)
 	}
-	return repeatSlots(ctx, newest, func(shard.Slot) bool { return true }, owned, restored)
+	mapped, err := r.Groups() // the group has never moved a slot
+	if err != nil {
+		return err
+	}
+	return r.repeatSlots(ctx, newest, shard.AllSlots(), mapped[g])
 }
 
-// repeatSlots finds the deletions and revocations in `state`, a later backed-up state, and applies them again to the restored Raft groups.
+// repeatSlots finds the deletions and revocations in `state`, a later backed-up state, and applies them again to the restored Raft group.
 // See [comparison] for the two sets of slots.
-func repeatSlots(ctx context.Context, state *store.GroupState, slots, owned func(shard.Slot) bool, restored []*repeating) error {
+func (r *repeating) repeatSlots(ctx context.Context, state *store.GroupState, slots, owned shard.SlotSet) error {
 	later, err := state.View()
 	if err != nil {
 		return err
 	}
 	defer later.Close() //nolint:errcheck // closing a read-only view cannot lose data
-	spread, age := shard.Spread(len(restored)), state.Holding().Age()
-	groupOf := func(key string) *repeating { return restored[spread[shard.SlotOf(key)]-1] }
-	for _, r := range restored {
-		c := comparison{repeating: r, groupOf: groupOf, later: later, laterGroup: uint32(state.ID())}
-		for s := range shard.Slot(shard.Slots) {
-			if uint32(spread[s]) != r.group || !slots(s) {
-				continue
-			}
-			c.slots.Add(s)
-			if owned(s) && age >= r.ages[s] { // an older copy would bring back a replaced password, second factor or secret
-				r.ages[s] = age
-				c.owned.Add(s)
-			}
+	c := comparison{repeating: r, later: later, laterGroup: uint32(state.ID()), slots: slots.Intersection(r.restoredSlots)}
+	occupied, err := fsm.OccupiedSlots(later, c.laterGroup)
+	if err != nil {
+		return err
+	}
+	r.Seen[state.ID()] = r.Seen[state.ID()].Union(occupied.Intersection(slots)).Union(owned)
+	age := state.Holding().Age()
+	for s := range c.slots.Intersection(owned).All() {
+		if age >= r.ages[s] { // an older copy would bring back a replaced password, second factor or secret
+			r.ages[s] = age
+			c.owned.Add(s)
 		}
-		for _, handle := range restoreHandlers {
-			if err := handle(&c, ctx); err != nil {
-				return err
-			}
+	}
+	for _, handle := range restoreHandlers {
+		if err := handle(&c, ctx); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -201,9 +224,7 @@ func (c *comparison) deletedUsers(context.Context) error {
 func (c *comparison) blockImports(u chat.UserID) error {
 	later, err := user.ReadImported(c.later, c.laterGroup, u)
 	for _, hash := range later.Aliases {
-		if err == nil {
-			_, err = c.groupOf(hash).apply(user.ClaimHandle{Handle: hash, User: user.OriginHashOwner}) // as the deletion job does
-		}
+		c.Errands = append(c.Errands, NewErrand(hash, "", user.ClaimHandle{Handle: hash, User: user.OriginHashOwner})) // as the deletion job does
 	}
 	return err
 }
@@ -251,28 +272,10 @@ func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func
 // repeating holds the state for reapplying deletions to one restored Raft group.
 type repeating struct {
 	*Deletions
-	group   uint32
-	state   *store.GroupState
-	machine fsm.Machine
-	then    fsm.Reader
-	tried   map[string]bool
-}
-
-// apply applies a command as the next log entry and reports whether it was accepted. A rejected command changes nothing.
-func (r *repeating) apply(c fsm.Command) (bool, error) {
-	var w fsm.BatchWriter
-	var salt chat.Salt
-	_, _ = rand.Read(salt[:]) // never fails
-	w.Add(salt, fsm.Encode(nil, c))
-	index, term := r.state.Applied()
-	b := r.state.Begin()
-	results, err := r.machine.Apply(b, index+1, w.Finish(fsm.Stamp{TimeMS: r.newest.repo.now().UnixMilli()}), nil)
-	if err != nil || results[0].Refused() {
-		b.Close()
-		r.machine.Reset()
-		return false, err
-	}
-	return true, b.Commit(index+1, term)
+	*amending
+	restoredSlots shard.SlotSet
+	ages          [shard.Slots]uint64 // of the latest copies that were restored or compared so far
+	then          fsm.Reader
 }
 
 // applyAsApp applies a command with the application role. It fails if the restore point is below feature level 4.
@@ -334,7 +337,7 @@ func (r *repeating) applyAs(
 		ok, err = r.applyAsApp(id, cmp.Or(by.user, chat.UserID(restoreDevice)), command)
 	}
 	if !ok && err == nil {
-		r.newest.repo.o.Note(what + " will reappear, because no member had permission to delete it at the restore point")
+		r.note(what + " will reappear, because no member had permission to delete it at the restore point")
 	}
 	return ok, err
 }
@@ -440,14 +443,7 @@ func (r *repeating) user(u chat.UserID, later fsm.Reader, g uint32) error {
 	}
 	ok, err := r.apply(user.EraseAccount{User: u})
 	if !ok && err == nil {
-		r.newest.repo.o.Note("the erasure of the user " + string(u) + " cannot be completed below feature level 4: upgrade the cluster and erase the user again")
+		r.note("the erasure of the user " + string(u) + " cannot be completed below feature level 4: upgrade the cluster and erase the user again")
 	}
 	return err
-}
-
-// first reports whether this deletion is seen for the first time. A slot that was being moved can appear in two groups of the backup.
-func (r *repeating) first(what string) bool {
-	was := r.tried[what]
-	r.tried[what] = true
-	return !was
 }

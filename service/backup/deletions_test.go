@@ -2,6 +2,8 @@ package backup
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -76,10 +79,7 @@ func TestLaterDeletions(t *testing.T) {
 			if got := texts(); len(got) != 5 {
 				t.Errorf("at the moment there were %q", got)
 			}
-			later := must(pt.LaterDeletions(t.Context()))
-			if err := later.Repeat(t.Context(), []*store.GroupState{group}, new(SlotAges), store.LocalDisk(), t.TempDir()); err != nil {
-				t.Fatal(err)
-			}
+			later := repeat(t, pt, group)
 			if got := texts(); !cmp.Equal(got, []string{"stays"}) || later.Messages != 2 || later.Conversations != 1 || later.Users != 1 {
 				t.Errorf("%q are left after %+v", got, later)
 			}
@@ -110,10 +110,8 @@ func TestLaterDeletionsByTheApplication(t *testing.T) {
 
 	pt, state := s.restore(moment)
 	group := must(state.Group(1))
-	later := must(pt.LaterDeletions(t.Context()))
-	if err := later.Repeat(t.Context(), []*store.GroupState{group}, new(SlotAges), store.LocalDisk(), t.TempDir()); err != nil ||
-		later.Messages != 2 || later.Conversations != 1 {
-		t.Fatalf("Repeat = %v with %+v, want two messages and one conversation", err, later)
+	if later := repeat(t, pt, group); later.Messages != 2 || later.Conversations != 1 {
+		t.Fatalf("repeated %+v, want two messages and one conversation", later)
 	}
 	v := must(group.View())
 	defer v.Close()
@@ -146,10 +144,35 @@ func TestDeletionsByAnImportAreRepeated(t *testing.T) {
 	s.increment()
 
 	pt, state := s.restore(moment)
-	later := must(pt.LaterDeletions(t.Context()))
-	if err := later.Repeat(t.Context(), []*store.GroupState{must(state.Group(1))}, new(SlotAges), store.LocalDisk(), t.TempDir()); err != nil ||
-		later.Messages != 1 || later.Revocations != 2 {
-		t.Errorf("repeated %+v: %v", later, err)
+	if later := repeat(t, pt, must(state.Group(1))); later.Messages != 1 || later.Revocations != 2 {
+		t.Errorf("repeated %+v", later)
 	}
 	s.content(state)
+}
+
+// repeat compares each restored Raft group with all later ones, and passes the notes to the repository.
+func repeat(t *testing.T, pt *Point, groups ...*store.GroupState) (sum Repeated) {
+	t.Helper()
+	later, spread := must(pt.LaterDeletions(t.Context())), shard.Spread(len(groups))
+	var errands []Errand
+	record := func(a Amendment) {
+		sum.Add(a.Repeated)
+		errands = append(errands, a.Errands...)
+		for _, note := range a.Notes {
+			pt.repo.o.Note(note)
+		}
+	}
+	for _, g := range groups {
+		how := Repetition{From: slices.Sorted(maps.Keys(must(later.Groups())))}
+		for s, owner := range spread {
+			if owner == g.ID() {
+				how.Slots.Add(shard.Slot(s))
+			}
+		}
+		record(must(later.Repeat(t.Context(), g, &how, store.LocalDisk(), t.TempDir())))
+	}
+	for g, list := range SortErrands(errands, spread) {
+		record(must(RunErrands(groups[g-1], list)))
+	}
+	return sum
 }

@@ -67,6 +67,25 @@ func (i *Identities) Add(file string) error {
 	return nil
 }
 
+// MarshalText encodes the secret keys as an identity file.
+func (i Identities) MarshalText() (text []byte, _ error) {
+	for _, key := range i {
+		text = fmt.Appendln(text, key)
+	}
+	return text, nil
+}
+
+// UnmarshalText is the inverse of [Identities.MarshalText].
+func (i *Identities) UnmarshalText(text []byte) (err error) {
+	if len(text) == 0 {
+		return nil
+	}
+	if *i, err = age.ParseIdentities(bytes.NewReader(text)); err != nil {
+		return errors.New("the age private keys are malformed") // the library's error may quote a key
+	}
+	return nil
+}
+
 func readText(file string) ([]byte, error) {
 	content, err := textfile.ReadFile(file)
 	if err != nil {

@@ -1,12 +1,13 @@
 package backup
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"io/fs"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -23,8 +24,8 @@ type Point struct {
 	Increments  int       // number of incremental backups applied on top of Base
 	Until       time.Time // every write acknowledged before this time is included
 	Level       uint32
-	Bytes       uint64 // approximate size of the rows
-	DiskBytes   uint64 // like Bytes, but a snapshot that consists of tables counts with their size
+	Bytes       uint64   // approximate size of the rows
+	DiskBytes   []uint64 // approximate size of each Raft group's tables once it is restored, starting with group 1
 	Files       FileCount
 	Interrupted []string // names of newer full backups that are incomplete
 
@@ -37,7 +38,9 @@ type Point struct {
 	groups  []groupPoint
 	keys    map[string]*Key // by key ID; "" stands for unencrypted data
 	salts   []salt
-	files   map[string]int64 // sizes of attachment objects, loaded on first use
+
+	listed  sync.Once
+	noFiles bool // the backups were taken without attachments
 }
 
 // groupPoint describes how to restore one Raft group.
@@ -53,9 +56,44 @@ type groupPoint struct {
 // Point returns the restore point at the given time, or the latest one before it. The zero time selects the latest restore point. Point
 // fails if the configured secret keys cannot decrypt the backups.
 func (p *Repository) Point(ctx context.Context, at time.Time) (*Point, error) {
+	return p.PointIn(ctx, at, nil)
+}
+
+// Extent identifies the backups that a repository contained at one moment.
+type Extent struct {
+	Fulls         []string // all but those that were incomplete
+	LastIncrement string
+}
+
+// Extent returns the backups from which the restore point was selected.
+func (pt *Point) Extent() *Extent {
+	e := new(Extent)
+	for _, f := range pt.catalog.Fulls {
+		if !f.Interrupted {
+			e.Fulls = append(e.Fulls, f.Name)
+		}
+	}
+	if all := pt.catalog.Increments; len(all) > 0 {
+		e.LastIncrement = all[len(all)-1].name
+	}
+	return e
+}
+
+// narrow removes the backups that were added after the extent.
+func (c *Catalog) narrow(e *Extent) {
+	c.Fulls = slices.DeleteFunc(c.Fulls, func(f *Full) bool { return !f.Interrupted && !slices.Contains(e.Fulls, f.Name) })
+	c.Increments = c.Increments[:1+slices.IndexFunc(c.Increments, func(inc Increment) bool { return inc.name == e.LastIncrement })]
+}
+
+// PointIn is like [Repository.Point], but ignores backups beyond the extent e, unless that is nil. Several processes can thus select the same
+// restore point while backups continue.
+func (p *Repository) PointIn(ctx context.Context, at time.Time, e *Extent) (*Point, error) {
 	c, err := p.List(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if e != nil {
+		c.narrow(e)
 	}
 	pt, err := p.plan(ctx, c, at)
 	if err != nil {
@@ -183,9 +221,21 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 			logged += 2 * uint64(s.Plain) // each entry also creates index rows
 		}
 		pt.Bytes += g.snapshot.Bytes + logged
-		pt.DiskBytes += cmp.Or(uint64(g.snapshot.Tables.bytes()), g.snapshot.Bytes) + logged
+		pt.DiskBytes = append(pt.DiskBytes, g.snapshot.diskBytes()+logged)
 	}
 	return pt, err
+}
+
+// diskBytes estimates the size of the tables that a snapshot becomes. Their small blocks compress less than its parts do.
+func (g *Group) diskBytes() uint64 {
+	if g.Tables != nil {
+		return uint64(g.Tables.bytes())
+	}
+	var stored uint64
+	for _, part := range g.Parts {
+		stored += uint64(part.Bytes)
+	}
+	return min(g.Bytes, stored*3/2)
 }
 
 func (pt *Point) use(k *Key) {
@@ -287,6 +337,26 @@ func (pt *Point) untilOf(g shard.GroupID) time.Time {
 	return pt.groups[g-1].until
 }
 
+// Warnings returns what the operator should know before restoring this point.
+func (pt *Point) Warnings() (all []string) {
+	if len(pt.Interrupted) > 0 {
+		all = append(all, pt.Base.Name+" is used, because these newer backups are incomplete: "+strings.Join(pt.Interrupted, ", "))
+	}
+	if len(pt.OpenGaps) > 0 {
+		all = append(all, OpenGapsText(pt.OpenGaps, pt.Until))
+	}
+	if pt.Until.Before(pt.at) {
+		all = append(all, "the backups do not cover the requested time; using the closest earlier time, "+FormatTime(pt.Until))
+	}
+	return all
+}
+
+// OpenGapsText returns the warning about Raft groups that can be restored only up to a gap in their log.
+func OpenGapsText(groups []shard.GroupID, until time.Time) string {
+	return fmt.Sprintf("WARNING: the logs of the Raft groups %v have a gap that no complete full backup closes, so a restore omits their writes "+
+		"after about %s, while other groups may be newer: if the cluster is still running, complete a full backup", groups, FormatTime(until))
+}
+
 // Groups returns the number of Raft groups that the cluster had.
 func (pt *Point) Groups() int { return len(pt.groups) }
 
@@ -340,24 +410,18 @@ func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply
 }
 
 // OpenFile opens an attachment or its preview. It returns [fs.ErrNotExist] if the backup does not contain the file, and an error with the
-// code `corrupt` if the file is corrupt. OpenFile is not safe for concurrent use.
+// code `corrupt` if the file is corrupt.
 func (pt *Point) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
-	if pt.files == nil {
-		list, err := pt.repo.objects.list(ctx, filesDir)
-		if err != nil {
-			return nil, err
+	pt.listed.Do(func() {
+		if pt.Files.Bytes == 0 {
+			list, err := pt.repo.objects.list(ctx, filesDir)
+			pt.noFiles = err == nil && len(list) == 0
 		}
-		pt.files = sizesOf(list)
-	}
-	for _, s := range pt.salts {
-		if size, ok := pt.files[s.nameOf(c)]; ok {
-			return pt.repo.openFile(ctx, object{name: s.nameOf(c), size: size}, s)
-		}
-	}
-	if len(pt.files) == 0 && pt.Files.Bytes == 0 { // the backup was taken without attachments
+	})
+	if pt.noFiles {
 		return nil, fs.ErrNotExist
 	}
-	for _, s := range pt.salts { // the listing may be incomplete
+	for _, s := range pt.salts {
 		o, err := pt.repo.objects.stat(ctx, s.nameOf(c))
 		if err != nil {
 			return nil, err

@@ -37,7 +37,6 @@ var restoreHandlers = fsm.MustHandlers(fsm.StageRestore, map[string]func(*compar
 // comparison compares some slots of a restored Raft group with the later state of a backed-up one.
 type comparison struct {
 	*repeating
-	groupOf    func(key string) *repeating // finds the restored Raft group of any key
 	later      fsm.Reader
 	laterGroup uint32
 	slots      shard.SlotSet // where to look for deletions, which leave a tombstone
@@ -48,29 +47,17 @@ func (c *comparison) users() user.Comparison {
 	repeat := func(what string, cmd fsm.Command) error {
 		switch h := cmd.(type) { // a handle has a slot of its own
 		case user.FreeHandle:
-			return c.groupOf(h.Handle).revoke(what, cmd)
+			c.Errands = append(c.Errands, NewErrand(h.Handle, what, cmd))
+			return nil
 		case user.ClaimHandle:
-			group := c.groupOf(h.Handle)
-			c.claims = append(c.claims, func() error { return group.revoke(what, cmd) })
+			claim := NewErrand(h.Handle, what, cmd)
+			claim.Last = true // any Raft group's comparison may have to free the handle first
+			c.Errands = append(c.Errands, claim)
 			return nil
 		}
 		return c.revoke(what, cmd)
 	}
 	return user.Comparison{Then: c.then, Later: c.later, ThenGroup: c.group, LaterGroup: c.laterGroup, Slots: &c.owned, Repeat: repeat}
-}
-
-// revoke applies a command that needs no actor, and tells the operator if it is rejected.
-func (r *repeating) revoke(what string, c fsm.Command) error {
-	if !r.first(what + string(fsm.Encode(nil, c))) {
-		return nil
-	}
-	ok, err := r.apply(c)
-	if ok {
-		r.Revocations++
-	} else if err == nil {
-		r.newest.repo.o.Note(what + " was revoked after the restore point, but will reappear: revoke it again")
-	}
-	return err
 }
 
 func (c *comparison) webhooks(context.Context) error {
@@ -86,7 +73,7 @@ func (c *comparison) webhooks(context.Context) error {
 		what := "the cluster webhook " + w.Name
 		at := slices.IndexFunc(later, func(l webhook.Webhook) bool { return l.Name == w.Name && l.ID == w.ID })
 		if at < 0 || later[at].Settings.URL != w.Settings.URL {
-			c.newest.repo.o.Note(what + " is not restored, because it was deleted or got another URL after the restore point")
+			c.note(what + " is not restored, because it was deleted or got another URL after the restore point")
 			err = c.revoke(what, webhook.Delete{Name: w.Name})
 			continue
 		}
@@ -161,7 +148,7 @@ func (c *convComparison) revokeAs(by deleter, what string, command func(chat.Use
 // settings repeats the changes that made a conversation more private.
 func (c *convComparison) settings() error {
 	if u := chat.KeyLogUser(c.was.ID); u != "" && c.is.Keys.Seen != c.was.Keys.Seen {
-		c.newest.repo.o.Note("the encryption devices of " + string(u) + " changed after the restore point: ask the user to remove any lost device again")
+		c.note("the encryption devices of " + string(u) + " changed after the restore point: ask the user to remove any lost device again")
 	}
 	if c.is.Archived && !c.was.Archived { // a command of its own, so that a lower feature level does not reject the other changes
 		err := c.revokeAs(byServer, "write access", func(by chat.UserID, id chat.ClientID) fsm.Command {

@@ -171,9 +171,7 @@ func TestLaterRevocations(t *testing.T) {
 
 	pt, state := s.restore(moment)
 	restored := []*store.GroupState{must(state.Group(1)), must(state.Group(2))}
-	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), restored, new(SlotAges), store.LocalDisk(), t.TempDir()); err != nil {
-		t.Fatal(err)
-	}
+	repeat(t, pt, restored...)
 	_, latest := s.restore(time.Time{})
 	if got, want := accessIn(t, state, groups), accessIn(t, latest, groups); !slices.Equal(got, want) {
 		t.Errorf("the restored access is\n%s\nwant\n%s", got, want)
@@ -215,9 +213,7 @@ func TestRestoreKeepsCorrectedLinks(t *testing.T) {
 
 	pt, state := s.restore(moment)
 	restored := []*store.GroupState{must(state.Group(1)), must(state.Group(2))}
-	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), restored, new(SlotAges), store.LocalDisk(), t.TempDir()); err != nil {
-		t.Fatal(err)
-	}
+	repeat(t, pt, restored...)
 	for u := range swapped {
 		q := user.HandleQuery{Handle: handle("corp:" + u)}
 		g := s.GroupOf(q.Handle)
@@ -252,9 +248,7 @@ func TestRestoreKeepsPersonalDataErased(t *testing.T) {
 
 	pt, state := s.restore(moment)
 	group := must(state.Group(1))
-	if err := must(pt.LaterDeletions(t.Context())).Repeat(t.Context(), []*store.GroupState{group}, new(SlotAges), store.LocalDisk(), t.TempDir()); err != nil {
-		t.Fatal(err)
-	}
+	repeat(t, pt, group)
 	v := must(group.View())
 	defer v.Close()
 	v.Scan(fsm.AppendPrefix(nil, 1, fsm.AreaGroup), fsm.AppendPrefix(nil, 1, fsm.AreaEnd), false, func(key, val []byte) (bool, error) {

@@ -112,7 +112,7 @@ func TestBackupsShareTables(t *testing.T) {
 		if v, stored := s.wantIntact(), len(s.storedTables()); v.Tables != stored {
 			t.Errorf("Verify read %d tables, want each of %d once", v.Tables, stored)
 		}
-		if pt := must(s.Point(t.Context(), first.Ended)); pt.DiskBytes != uint64(first.Groups[0].Tables.bytes()) {
+		if pt := must(s.Point(t.Context(), first.Ended)); pt.DiskBytes[0] != uint64(first.Groups[0].Tables.bytes()) {
 			t.Errorf("a restore expects %d bytes, want the size of the tables", pt.DiskBytes)
 		}
 	})

@@ -1,7 +1,9 @@
 package placement
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -32,6 +34,35 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 		all = append(all, set)
 	}
 	return all, nil
+}
+
+// Restored chooses the voters of the Raft groups of a cluster that is being restored. sizes and the result are indexed by group, starting
+// with group 1. Groups that have replicas in the map keep them. The others are placed as in [Founders], the largest first, but may use all
+// space above the reserve. If that is not enough, some nodes get more than fits, which the caller must check.
+func Restored(v *View, r Rules, sizes []int64) [][]shard.NodeID {
+	p := &planner{v: v, r: r}
+	p.measure()
+	all, order := make([][]shard.NodeID, len(sizes)), make([]int, len(sizes))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(sizes[b], sizes[a]) })
+	for _, i := range order {
+		g := &v.Map.Groups[i+1]
+		all[i] = slices.Clone(g.Replicas)
+		for len(g.Replicas) == 0 && len(all[i]) < voters(p.copies(g.ID), 0) {
+			p.r.ReserveBytes = r.ReserveBytes + sizes[i]
+			id, ok := p.best(all[i], g, "")
+			if !ok {
+				p.r.ReserveBytes = math.MinInt64
+				id, _ = p.best(all[i], g, "")
+			}
+			all[i] = append(all[i], id)
+			p.addLoad(id, 1)
+			p.coming[id] += sizes[i]
+		}
+	}
+	return all
 }
 
 // beginning reports whether a newly added group is still at epoch 1, the first version of its placement. At that epoch,

@@ -69,15 +69,19 @@ func (f *machine) tables(rows ...[2][]byte) (*store.TableSnapshot, error) {
 	return f.state.Tables(rows...)
 }
 
-// Adopt durably turns state that was copied from another cluster into the state of a Raft group whose only member is
-// the node `self`. It stores the term of the last applied entry in the new log. Raft would otherwise start at term 1,
+// Adopt durably turns state that was copied from another cluster into the state of a Raft group with the given voters,
+// which include the node `self`. It stores the term of the last applied entry in the new log. Raft would otherwise start at term 1,
 // but new entries must not have a lower term than the entries that were already applied.
-func Adopt(logs store.Log, state *store.GroupState, self shard.NodeID) error {
+func Adopt(logs store.Log, state *store.GroupState, self shard.NodeID, voters []shard.NodeID) error {
 	index, term := state.Applied()
 	if index == 0 || term == 0 {
 		return fmt.Errorf("group %d has no stored state: %w", state.ID(), store.ErrIncomplete)
 	}
-	c, err := configuration(self, []Server{{ID: self, Voter: true}})
+	var servers []Server
+	for _, id := range voters {
+		servers = append(servers, Server{ID: id, Voter: true})
+	}
+	c, err := configuration(self, servers)
 	if err != nil {
 		return err
 	}

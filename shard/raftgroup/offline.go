@@ -25,6 +25,27 @@ type OfflineState struct {
 	history     history
 }
 
+// PortableState is an [OfflineState] that can be sent to another process as JSON. It omits the field Damage.
+type PortableState struct {
+	OfflineState
+	Committed uint64
+	Terms     []termStart
+}
+
+// Portable converts the state for another process.
+func (r *OfflineState) Portable() PortableState {
+	p := PortableState{*r, r.history.committed, r.history.terms}
+	p.Damage = nil
+	return p
+}
+
+// Offline is the inverse of [OfflineState.Portable].
+func (p *PortableState) Offline() OfflineState {
+	r := p.OfflineState
+	r.history = history{p.Committed, p.Terms}
+	return r
+}
+
 // Conflict describes why two replicas cannot belong to one correct Raft group. It returns "" if they can.
 func (r *OfflineState) Conflict(other *OfflineState) string {
 	return r.history.conflict(&other.history)

@@ -27,6 +27,7 @@ type Batch struct {
 	cfg    *configuration
 	erased []erased
 	held   *fsm.SlotOwnership // that it has written
+	holds  bool               // it has written or deleted that row
 }
 
 // Begin starts a batch.
@@ -87,6 +88,7 @@ func (b *Batch) Set(key, val []byte) error {
 		if b.held, err = fsm.DecodeHolding(key, val); err != nil {
 			return err
 		}
+		b.holds = true
 	}
 	b.own.put(key, val, false)
 	b.rows++
@@ -98,6 +100,9 @@ func (b *Batch) Set(key, val []byte) error {
 func (b *Batch) Delete(key []byte) error {
 	if err := b.check(key, nil); err != nil {
 		return err
+	}
+	if fsm.IsHoldingKey(key) {
+		b.held, b.holds = nil, true
 	}
 	b.own.put(key, nil, true)
 	return nil
@@ -186,7 +191,7 @@ func (g *GroupState) committed(index, term uint64, b *Batch, end rowbuf.Mark) {
 	if b.cfg != nil {
 		g.cfg = *b.cfg
 	}
-	if b.held != nil {
+	if b.holds {
 		g.holding, g.heldAt = b.held, index
 		g.dropChanges()
 	}
@@ -212,7 +217,7 @@ func (b *Batch) Close() {
 	}
 	_ = b.release() // the value was read in full or not at all
 	b.open = false
-	b.rows, b.bytes, b.cfg, b.erased, b.held = 0, 0, nil, nil, nil
+	b.rows, b.bytes, b.cfg, b.erased, b.held, b.holds = 0, 0, nil, nil, nil, false
 	b.own.reset()
 	b.g.s.overlays.Put(b.own)
 	b.own = nil

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -97,6 +98,33 @@ func (r *receiving) addCurrent(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return errors.Join(r.link(ctx, snap), snap.Close())
+}
+
+// CopyFrom writes a snapshot of a group in another store of this process. It uses hard links to the tables where it can, and otherwise copies
+// the tables or the rows.
+func (in *Install) CopyFrom(ctx context.Context, from *GroupState) error {
+	snap, err := from.Tables()
+	if errors.Is(err, ErrRowsOnly) || IsNoSpace(err) {
+		rows, err := from.Snapshot()
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(in, stoppableReader{rows, func(int) error { return context.Cause(ctx) }})
+		return errors.Join(err, rows.Close())
+	}
+	if err != nil {
+		return err
+	}
+	if err = in.receive(); err == nil {
+		_ = in.files.link(ctx, snap) // Send supplies the remaining tables, and reports corruption
+		err = snap.Send(ctx, in, SendOptions{Have: maps.Clone(in.files.held)})
+	}
+	return errors.Join(err, snap.Close())
+}
+
+// link adds the tables of a snapshot that can be ingested as they are.
+func (r *receiving) link(ctx context.Context, snap *TableSnapshot) (err error) {
 	own := snap.newSending(ctx, 0)
 	for i := 0; err == nil && i < len(snap.tables); i++ {
 		p := &snap.tables[i]
@@ -111,7 +139,7 @@ func (r *receiving) addCurrent(ctx context.Context) error {
 		}
 		err = cmp.Or(err, context.Cause(ctx))
 	}
-	return errors.Join(err, snap.Close())
+	return err
 }
 
 func (r *receiving) path(t Table, suffix string) string {

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -16,6 +18,24 @@ func (g *GroupState) Bytes() int64 {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return int64(g.pos.bytes)
+}
+
+// TableBytes returns the size of the group's table files, and how much of it [Install.CopyFrom] can link instead of writing.
+func (g *GroupState) TableBytes() (all, linkable uint64, _ error) {
+	levels, err := g.s.db.SSTables(pebble.WithKeyRangeFilter(groupSpan(g.id)))
+	if err != nil {
+		return 0, 0, readError("size", err)
+	}
+	if g.copiesTables() != nil || slices.ContainsFunc(slices.Concat(levels...), g.shares) {
+		all, err = g.s.db.EstimateDiskUsage(groupSpan(g.id))
+		return all, 0, readError("size", err)
+	}
+	for _, t := range layered(levels) {
+		if all += t.Size; t.Uniform {
+			linkable += t.Size
+		}
+	}
+	return all, linkable, nil
 }
 
 // Overestimates reports whether a result of [GroupState.Bytes] is more than the group's tables are likely to contain.

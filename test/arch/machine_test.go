@@ -73,10 +73,10 @@ func machineFields(t *testing.T) map[string][]string {
 
 // mayOmitMachine lists the struct literals that need no clock, network or disk, by file and type, with the reason.
 var mayOmitMachine = map[string]string{
-	"node/peer/enrol.go peer.Guard":       "only verifies a certificate",
-	"node/rebuild/build.go files.Options": "a restore has no cluster to ask for the time",
-	"service/backup/s3.go s3.Config":      "backups run outside the node",
-	"service/files/salvage.go files.Dir":  "only computes paths",
+	"node/peer/enrol.go peer.Guard":         "only verifies a certificate",
+	"node/rebuild/builder.go files.Options": "a restore has no cluster to ask for the time",
+	"service/backup/s3.go s3.Config":        "backups run outside the node",
+	"service/files/salvage.go files.Dir":    "only computes paths",
 }
 
 // TestMachineIsPassedOn finds a forgotten field, which would silently select the system clock, or the real network or disk.

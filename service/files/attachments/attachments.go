@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/atomicfile"
@@ -100,10 +101,22 @@ func OpenStorage(cfg Config, deps StorageDeps) (*files.Dir, *reconcile.Reconcile
 	return dir, reconcile.New(dir, deps.Reconcile), nil
 }
 
+const ownerFile = "OWNER"
+
+// ClusterOf returns the cluster whose node uses the directory files.dir, or "" if there is none.
+func ClusterOf(fsys disk.FS, root string) string {
+	owner, _ := disk.ReadFile(fsys, filepath.Join(root, ownerFile)) // the start reports an unreadable file
+	cluster, _, _ := strings.Cut(string(owner), " ")
+	return cluster
+}
+
+// Release lets a node of another cluster take over the directory files.dir, with the attachments in it.
+func Release(fsys disk.FS, root string) error { return fsys.Remove(filepath.Join(root, ownerFile)) }
+
 // claimDir prevents two nodes from sharing an attachment directory, because each node would delete the other's
 // files.
 func claimDir(fsys disk.FS, root, owner string) error {
-	path := filepath.Join(root, "OWNER")
+	path := filepath.Join(root, ownerFile)
 	switch was, err := disk.ReadFile(fsys, path); {
 	case errors.Is(err, fs.ErrNotExist) || err == nil && len(was) == 0:
 		if err := fsys.MkdirAll(root, 0o700); err != nil {

@@ -20,7 +20,6 @@ import (
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/service/backup"
-	"github.com/chatnode/chatnode/shard/store"
 )
 
 func identityFlag(fs *pflag.FlagSet) {
@@ -29,17 +28,22 @@ func identityFlag(fs *pflag.FlagSet) {
 
 // openRepository opens the backup repository at dest, using the decryption keys from the --identity flag.
 func (a *app) openRepository(cmd *cobra.Command, dest string, o backup.Options) (*backup.Repository, error) {
-	files, err := cmd.Flags().GetStringArray("identity")
+	keys, err := identities(cmd)
 	if err != nil {
 		return nil, err
 	}
+	o.Identities, o.Getenv, o.Note = keys, a.Env, a.noteBackup
+	return backup.Open(dest, o)
+}
+
+func identities(cmd *cobra.Command) (keys backup.Identities, _ error) {
+	files, err := cmd.Flags().GetStringArray("identity")
 	for _, file := range files {
-		if err := o.Identities.Add(file); err != nil {
+		if err := keys.Add(file); err != nil {
 			return nil, cli.UsageError("--identity: " + err.Error())
 		}
 	}
-	o.Getenv, o.Note = a.Env, a.noteBackup
-	return backup.Open(dest, o)
+	return keys, err
 }
 
 // listedBackup is a full backup plus a summary of the incremental backups written before the next full backup.
@@ -161,8 +165,8 @@ func (a *app) verifyBackups(ctx context.Context, repo *backup.Repository, f *bac
 	return err
 }
 
-// testRestore tests a backup: it restores the backup's latest state into a temporary directory, checks it, and records the
-// result in v.
+// testRestore tests a backup: it restores the backup's latest state into a temporary directory, one Raft group at a time, checks
+// it, and records the result in v.
 func testRestore(ctx context.Context, repo *backup.Repository, v *verifiedBackups) (err error) {
 	point, err := repo.Point(ctx, time.Time{})
 	if err != nil {
@@ -174,12 +178,14 @@ func testRestore(ctx context.Context, repo *backup.Repository, v *verifiedBackup
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	o := rebuild.Options{DataDir: filepath.Join(scratch, "data"), Node: "rehearsal", Log: node.Default().Storage.Log, Logger: slog.New(slog.DiscardHandler)}
-	built, err := rebuild.Restore(ctx, point, nil, o)
+	src, err := rebuild.FromBackup(point)
 	if err != nil {
 		return err
 	}
-	report, err := datadir.Check(ctx, store.LocalDisk(), o.DataDir, "", "")
-	v.Restored, v.Uploads, v.Sound = &report, &built.Files, v.Sound && report.Sound
+	report, files, err := rebuild.Rehearse(ctx, src, o)
+	if err == nil {
+		v.Restored, v.Uploads, v.Sound = &report, &files.Files, v.Sound && report.Sound
+	}
 	return err
 }
 
@@ -198,7 +204,7 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 		fmt.Fprintln(a.Stdout, "in the latest state, "+missingFilesText(v.MissingFiles))
 	}
 	if len(v.OpenGaps) > 0 {
-		fmt.Fprintln(a.Stdout, openGapsText(v.OpenGaps, v.Until))
+		fmt.Fprintln(a.Stdout, backup.OpenGapsText(v.OpenGaps, v.Until))
 	}
 	if v.Restored != nil {
 		rows := [][]string{{"GROUP", "APPLIED", "CONVERSATIONS", "ENTRIES", "CONTENT HASH", "STATE"}}

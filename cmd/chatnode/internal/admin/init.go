@@ -23,6 +23,7 @@ const initPause = 200 * time.Millisecond
 
 func (a *app) initCommand() *cobra.Command {
 	var wait time.Duration
+	var from initSource
 	cmd := &cobra.Command{
 		Use:   "init",
 		Short: "Initialize a new cluster from nodes that are waiting",
@@ -35,17 +36,31 @@ already belong to a cluster. If the cluster already exists, the command changes
 nothing and exits with status 0, so it is safe to repeat.
 
 If the node was started without a join token, the command prints a new one. The
-token is shown only once.`,
-		Example: "  chatnode init --addr https://n1:7400 --auth-secret-file auth.secret",
-		Args:    cobra.NoArgs,
+token is shown only once.
+
+With --restore, the new cluster gets the data of a backup. With --recover, it
+gets the data that the nodes have set aside with --abandon, after their cluster
+lost its quorum. Each node stores only its own share. The command checks all
+nodes before it writes, and resumes if you run it again. Every node must be able
+to read the backup. The nodes keep its keys and credentials only in memory.`,
+		Example: `  chatnode init --addr https://n1:7400 --auth-secret-file auth.secret
+  chatnode init --restore s3://backups/chat --identity backup.key
+  chatnode init --recover --accept-loss`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait <= 0 {
 				return cli.UsageError("--wait must be greater than 0")
+			}
+			if order, err := a.orderOf(cmd, &from); err != nil {
+				return err
+			} else if order != nil {
+				return a.initFrom(cmd, order, wait, from.asJSON)
 			}
 			return a.initCluster(cmd, time.Now().Add(wait))
 		},
 	}
 	cmd.Flags().DurationVar(&wait, "wait", time.Minute, "how long to retry while nodes are unreachable")
+	from.declare(cmd.Flags())
 	cli.ConnectionFlags(cmd.Flags())
 	return cmd
 }

@@ -53,16 +53,19 @@ func (a *app) writeRebuilt(cmd *cobra.Command, r *rebuild.Report) error {
 	if err != nil {
 		return err
 	}
+	return a.writeNextSteps(r, fmt.Sprintf("start node %s (data directory %s) to create cluster %s:\n  %s", r.Node, humanize.Printable(r.DataDir), r.Cluster, start))
+}
+
+func (a *app) writeNextSteps(r *rebuild.Report, start string) error {
 	fmt.Fprint(a.Stdout, filesLine(r.Files))
 	for _, f := range r.LostFiles {
 		fmt.Fprintf(a.Stdout, "  missing: a file attached to message %d in %s\n", f.Seq, cli.OneLine(string(f.Conv)))
 	}
 	return a.Printf(`all users must sign in again, and bots need new API keys
 incoming webhooks are stopped; from feature level 8, an admin of the conversation can resume each at its old URL by taking it over
-start node %s (data directory %s) to create cluster %s:
-  %s
+%s
 email, push notifications and outgoing webhooks are paused; unless this is a restore test, start every node and front-end with --push-resume %s
-`, r.Node, humanize.Printable(r.DataDir), r.Cluster, start, r.Cluster)
+`, start, r.Cluster)
 }
 
 // startCommand returns the command that starts the new node with the settings that the current command was given.

@@ -1,30 +1,48 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"net"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 )
 
+// recoverFlags holds the flags that chatnode recover shares with chatnode init.
+type recoverFlags struct {
+	rebuild.Consent
+	backup     string
+	prefer     []string
+	rolledBack bool
+}
+
+func (f *recoverFlags) declare(fs *pflag.FlagSet) {
+	fs.BoolVar(&f.AcceptLoss, "accept-loss", false, "continue even if acknowledged messages may be lost")
+	fs.BoolVar(&f.rolledBack, "rolled-back", false, "declare that the data directories are outdated snapshots or copies, so their nodes must not be restarted")
+	fs.StringArrayVar(&f.prefer, "prefer", nil, "ID of the node whose history to keep where replicas have conflicting writes (repeatable)")
+	fs.StringVar(&f.backup, "backup", "", "backup to restore Raft groups and files from if the old data directories lack them or have older versions")
+	fs.BoolVar(&f.NoProbe, "no-probe", false, "skip the check that the old nodes are down, for example when testing recovery on copies")
+}
+
+func (f *recoverFlags) preferred() (ids []shard.NodeID) {
+	for _, id := range f.prefer {
+		ids = append(ids, shard.NodeID(id))
+	}
+	return ids
+}
+
 // recovery holds the arguments and flags of chatnode recover.
 type recovery struct {
 	rebuild.Left
-	backup                      string
-	prefer                      []string
-	acceptLoss, noProbe, asJSON bool
+	recoverFlags
+	asJSON bool
 }
 
 // recovered is the JSON output of chatnode recover. Report is nil if the recovery was rejected or failed.
@@ -41,7 +59,8 @@ func (a *app) recoverCommand() *cobra.Command {
 		Long: `Create the first node of a new cluster from the surviving data directories of a
 cluster in which a Raft group has permanently lost its majority. If you can
 still start a majority of the nodes, do that instead, because it loses no data.
-If no data directory survives, use "chatnode restore".
+If no data directory survives, use "chatnode restore". To recover the
+nodes in place, without copying their directories, use "chatnode init --recover".
 
 Stop all surviving nodes and copy their data directories to one machine. The
 command takes the most complete replica of each Raft group, along with the
@@ -64,22 +83,15 @@ the environment and the configuration file, as for "chatnode start".`,
 			if err != nil {
 				return err
 			}
-			r.Dirs = args
-			for _, id := range r.prefer {
-				r.Prefer = append(r.Prefer, shard.NodeID(id))
-			}
+			r.Dirs, r.Prefer, r.RolledBack = args, r.preferred(), r.rolledBack
 			return a.recover(cmd, &r, o)
 		},
 	}
 	fs := cmd.Flags()
 	rebuildFlags(fs)
 	identityFlag(fs)
-	fs.BoolVar(&r.acceptLoss, "accept-loss", false, "continue even if acknowledged messages may be lost")
-	fs.BoolVar(&r.RolledBack, "rolled-back", false, "declare that the data directories are outdated snapshots or copies, so their nodes must not be restarted")
-	fs.StringArrayVar(&r.prefer, "prefer", nil, "ID of the node whose history to keep where replicas have conflicting writes (repeatable)")
-	fs.StringVar(&r.backup, "backup", "", "backup to restore Raft groups and files from if the old data directories lack them or have older versions")
+	r.declare(fs)
 	fs.StringArrayVar(&r.FilesDirs, "old-files-dir", nil, "directory with the uploaded files of an old node, if that node had files.dir set (repeatable)")
-	fs.BoolVar(&r.noProbe, "no-probe", false, "skip the check that the old nodes are down, for example when testing recovery on copies")
 	fs.BoolVar(&r.asJSON, "json", false, "print the result as JSON")
 	return cmd
 }
@@ -106,12 +118,12 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 	}
 	defer func() { err = errors.Join(err, left.Close()) }()
 	if !r.asJSON {
-		if err := a.writeFindings(left); err != nil {
+		if err := a.writeFindings(left.Findings, left.Outdated()); err != nil {
 			return err
 		}
 	}
 	out := recovered{Findings: left.Findings}
-	if err = r.refusal(ctx, left); err == nil {
+	if err = left.Refusal(ctx, r.Consent, rebuild.Listens); err == nil {
 		var report rebuild.Report
 		if report, err = rebuild.Build(ctx, left, o); err == nil {
 			report.Backup, out.Report = "", &report
@@ -122,69 +134,29 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 		return errors.Join(err, cli.WriteJSON(a.Stdout, out))
 	case err != nil:
 		return err
-	case left.Complete():
-		fmt.Fprintf(a.Stdout, "cluster %s was recovered with all acknowledged messages\n", out.Of)
-	default:
-		fmt.Fprintf(a.Stdout, "cluster %s was recovered; the table above shows what may be missing\n", out.Of)
 	}
+	a.writeRecovered(out.Of, left.Findings)
 	if out.FilesInBucket > 0 {
 		fmt.Fprintf(a.Stdout, "%d files exist only in the old cluster's S3 bucket: configure the new nodes with the same files.s3\n", out.FilesInBucket)
 	}
 	return a.writeRebuilt(cmd, out.Report)
 }
 
-// refusal returns an error if recovery is unnecessary, is unsafe, or needs --accept-loss.
-func (r *recovery) refusal(ctx context.Context, left *rebuild.Survivors) error {
-	refuse := func(text string) error { return chat.Plain("recover", chat.Conflict, text, nil) }
-	if left.Startable() {
-		return refuse("these nodes form a majority of every Raft group: start them instead, which loses no data.\n" +
-			"If the directories are older snapshots or copies, do not start them: use --rolled-back")
+func (a *app) writeRecovered(cluster string, findings []rebuild.Finding) {
+	if rebuild.Complete(findings) {
+		fmt.Fprintf(a.Stdout, "cluster %s was recovered with all acknowledged messages\n", cluster)
+	} else {
+		fmt.Fprintf(a.Stdout, "cluster %s was recovered; the table above shows what may be missing\n", cluster)
 	}
-	if !r.noProbe {
-		if running := answering(ctx, left.Map); len(running) > 0 {
-			return refuse("a process is still listening at the peer address of " + strings.Join(running, ", ") + ".\n" +
-				"If it is a node of the old cluster, start the other nodes if together they form a majority. Otherwise stop it and pass its directory too.\n" +
-				"If it is an unrelated process, or this is a recovery test, use --no-probe")
-		}
-	}
-	if left.Complete() || r.acceptLoss {
-		return nil
-	}
-	more := "Pass the data directories of more nodes if you have any"
-	if r.Backup == nil && len(left.Origin().Lost) > 0 {
-		more += ", and use --backup for the Raft groups that have no surviving replica"
-	}
-	return refuse("acknowledged messages may be missing (see the table); nothing was written.\n" + more +
-		". To continue with the available data, use --accept-loss")
 }
 
-// probeWait is how long an old node may take to accept a connection.
-const probeWait = 3 * time.Second
-
-// answering returns the old nodes whose peer address still accepts connections. Recovering while those nodes run could
-// cause a split brain, with users writing to both clusters.
-func answering(ctx context.Context, m *shard.Map) []string {
-	found := make([]string, len(m.Nodes))
-	var all sync.WaitGroup
-	for i, n := range m.Nodes {
-		all.Go(func() {
-			if conn, err := (&net.Dialer{Timeout: probeWait}).DialContext(ctx, "tcp", n.Peer); err == nil {
-				conn.Close()
-				found[i] = fmt.Sprintf("%s (%s)", n.ID, n.Peer)
-			}
-		})
-	}
-	all.Wait()
-	return slices.DeleteFunc(found, func(s string) bool { return s == "" })
-}
-
-func (a *app) writeFindings(left *rebuild.Survivors) error {
+func (a *app) writeFindings(findings []rebuild.Finding, outdated []string) error {
 	rows := [][]string{{"GROUP", "COPIES", "TAKEN FROM", "LAST ENTRY", "MAY BE MISSING"}}
 	var damage []string
-	for _, path := range left.Outdated() {
+	for _, path := range outdated {
 		damage = append(damage, cli.OneLine(path)+" is an outdated copy: its node has written more since\n")
 	}
-	for _, f := range left.Findings {
+	for _, f := range findings {
 		name, from, last := fmt.Sprint(f.Group), string(f.From), ""
 		if f.FromBackup {
 			from = "the backup"

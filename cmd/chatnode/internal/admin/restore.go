@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/service/backup"
-	"github.com/chatnode/chatnode/shard"
 )
 
-// restoreFlags holds the flags of chatnode restore, other than the settings of the new node.
+// restoreFlags holds the flags of chatnode restore, other than the settings of the new node. chatnode init has them too.
 type restoreFlags struct {
 	at                                           string
 	asJSON, leaveInBucket, dryRun, undoDeletions bool
@@ -27,7 +27,8 @@ func (a *app) restoreCommand() *cobra.Command {
 		Short: "Restore a backup as the first node of a new cluster",
 		Long: `Restore the backups in DEST into the empty data directory DATA. No node needs to
 be running. By default, the command restores the latest state; use --at for
-point-in-time recovery. A failed restore leaves no partial data behind.
+point-in-time recovery. A failed restore leaves no partial data behind. To
+restore onto several nodes at once, use "chatnode init --restore" instead.
 
 Afterwards, run "chatnode start" on DATA. This starts a new cluster and prints
 its join token. Add the other nodes with "chatnode join" and empty data
@@ -46,14 +47,18 @@ the environment and the configuration file, as for "chatnode start".`,
 		RunE: func(cmd *cobra.Command, args []string) error { return a.restore(cmd, args[0], &f) },
 	}
 	fs := cmd.Flags()
+	f.declare(fs)
+	rebuildFlags(fs)
+	return cmd
+}
+
+func (f *restoreFlags) declare(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
 	fs.StringVar(&f.at, "at", "", "point in time to restore, such as 2026-12-20T08:30:00Z (default: the latest state)")
 	fs.BoolVar(&f.undoDeletions, "undo-deletions", false, "also restore the data that was deleted and the access that was revoked after the time given in --at")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "show what would be restored without writing anything")
-	fs.BoolVar(&f.leaveInBucket, "leave-in-bucket", false, "leave uploaded files in the old cluster's S3 bucket instead of copying them to the new node")
+	fs.BoolVar(&f.leaveInBucket, "leave-in-bucket", false, "leave uploaded files in the old cluster's S3 bucket instead of copying them to the new cluster")
 	identityFlag(fs)
-	rebuildFlags(fs)
-	return cmd
 }
 
 // moment parses --at. A time zone is required, because the machine often uses a different zone from the operator.
@@ -88,20 +93,13 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
 	if err != nil {
 		return err
 	}
-	if len(point.Interrupted) > 0 {
-		a.noteBackup(point.Base.Name + " is used, because these newer backups are incomplete: " + strings.Join(point.Interrupted, ", "))
-	}
-	if len(point.OpenGaps) > 0 {
-		a.noteBackup(openGapsText(point.OpenGaps, point.Until))
-	}
-	if point.Until.Before(at) {
-		a.noteBackup("the backups do not cover the requested time; using the closest earlier time, " + backup.FormatTime(point.Until))
-	}
+	a.noteAll(point.Warnings())
 	var later *backup.Deletions
 	if !at.IsZero() && !f.undoDeletions {
 		if later, err = point.LaterDeletions(cmd.Context()); err != nil {
 			return err
 		}
+		a.noteAll(later.Warnings())
 	}
 	if f.dryRun {
 		return a.writePoint(point, f.asJSON)
@@ -111,29 +109,39 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
 	if err != nil {
 		return err
 	}
-	return a.writeRestored(cmd, restored{r, point.Increments, later}, f.asJSON)
+	a.noteAll(r.Notes)
+	out := restored{Report: r, Increments: point.Increments}
+	if later != nil {
+		out.DeletedAgain = &r.Repeated
+	}
+	a.noteBucket(&r)
+	if f.asJSON {
+		return cli.WriteJSON(a.Stdout, out)
+	}
+	a.writeRestored(&out)
+	return a.writeRebuilt(cmd, &r)
 }
 
-// openGapsText returns the warning about Raft groups that can be restored only up to a gap in their log.
-func openGapsText(groups []shard.GroupID, until time.Time) string {
-	return fmt.Sprintf("WARNING: the logs of the Raft groups %v have a gap that no complete full backup closes, so a restore omits their writes "+
-		"after about %s, while other groups may be newer: if the cluster is still running, complete a full backup", groups, backup.FormatTime(until))
+func (a *app) noteAll(notes []string) {
+	for _, text := range notes {
+		a.noteBackup(text)
+	}
+}
+
+func (a *app) noteBucket(r *rebuild.Report) {
+	if r.FilesInBucket > 0 {
+		a.noteBackup(fmt.Sprintf("%d files exist only in the old cluster's S3 bucket: configure the new nodes with the same files.s3", r.FilesInBucket))
+	}
 }
 
 // restored is the JSON output of chatnode restore.
 type restored struct {
 	rebuild.Report
-	Increments   int               `json:"increments"`
-	DeletedAgain *backup.Deletions `json:"deleted_again,omitempty"`
+	Increments   int              `json:"increments"`
+	DeletedAgain *backup.Repeated `json:"deleted_again,omitempty"`
 }
 
-func (a *app) writeRestored(cmd *cobra.Command, r restored, asJSON bool) error {
-	if r.FilesInBucket > 0 {
-		a.noteBackup(fmt.Sprintf("%d files exist only in the old cluster's S3 bucket: configure the new nodes with the same files.s3", r.FilesInBucket))
-	}
-	if asJSON {
-		return cli.WriteJSON(a.Stdout, r)
-	}
+func (a *app) writeRestored(r *restored) {
 	fmt.Fprintf(a.Stdout, "restored backup %s of cluster %s%s: it contains all writes acknowledged before %s\n",
 		r.Backup, r.Of, withIncrements(r.Increments), backup.FormatTime(r.Started))
 	if d := r.DeletedAgain; d != nil {
@@ -143,7 +151,6 @@ func (a *app) writeRestored(cmd *cobra.Command, r restored, asJSON bool) error {
 			fmt.Fprintf(a.Stdout, "revocations of access that were repeated: %d\n", d.Revocations)
 		}
 	}
-	return a.writeRebuilt(cmd, &r.Report)
 }
 
 func withIncrements(n int) string {

@@ -1,0 +1,263 @@
+package admin
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/service/backup"
+)
+
+// initSource holds the flags with which chatnode init fills the new cluster.
+type initSource struct {
+	restoreFlags
+	recoverFlags
+	dest               string
+	recover, startOver bool
+	groups             int
+	peers              []string
+}
+
+func (f *initSource) declare(fs *pflag.FlagSet) {
+	fs.StringVar(&f.dest, "restore", "", "restore the backups in this directory, tar file or S3 URL onto the nodes")
+	fs.BoolVar(&f.recover, "recover", false, "recover the data that the nodes have set aside with --abandon")
+	fs.IntVar(&f.groups, "groups", 0, "number of Raft groups (shards) in the restored cluster (default: same as the old cluster)")
+	fs.StringSliceVar(&f.peers, "peer", nil, "peer addresses of the nodes to restore or recover onto (default: the node's cluster.peers)")
+	fs.BoolVar(&f.startOver, "start-over", false, "discard what an unfinished restore or recovery has written")
+	f.restoreFlags.declare(fs)
+	f.recoverFlags.declare(fs)
+}
+
+// orderOf returns nil if the cluster is to be empty.
+func (a *app) orderOf(cmd *cobra.Command, f *initSource) (o *rebuild.Order, err error) {
+	restores := cmd.Flags().Changed("restore")
+	for _, rule := range []struct {
+		given        bool
+		needs, flags string
+	}{
+		{restores, "--restore", "at undo-deletions leave-in-bucket groups"},
+		{f.recover, "--recover", "accept-loss rolled-back prefer backup no-probe"},
+		{restores || f.recover, "--restore or --recover", "identity peer start-over dry-run json"},
+	} {
+		for name := range strings.FieldsSeq(rule.flags) {
+			if !rule.given && cmd.Flags().Changed(name) {
+				return nil, cli.UsageError("--" + name + " requires " + rule.needs)
+			}
+		}
+	}
+	switch {
+	case restores && f.recover:
+		return nil, cli.UsageError("use either --restore or --recover; a recovery takes its backup in --backup")
+	case restores && f.dest == "":
+		return nil, cli.UsageError("--restore needs a directory, FILE.tar or s3://BUCKET/PREFIX")
+	case !restores && !f.recover:
+		return nil, nil
+	}
+	o = &rebuild.Order{
+		Dest: f.dest + f.backup, UndoDeletions: f.undoDeletions, LeaveInBucket: f.leaveInBucket, Groups: f.groups, Recover: f.recover, RolledBack: f.rolledBack,
+		Prefer: f.preferred(), Consent: f.Consent, Peers: f.peers, StartOver: f.startOver, DryRun: f.dryRun, Env: map[string]string{},
+	}
+	if o.At, err = f.moment(); err != nil {
+		return nil, err
+	}
+	if o.Identities, err = identities(cmd); err != nil || o.Dest == "" {
+		return o, err
+	}
+	if !strings.Contains(o.Dest, "://") {
+		o.Dest, err = filepath.Abs(o.Dest)
+		return o, err
+	}
+	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_PROFILE"} {
+		if value := a.Env(name); value != "" {
+			o.Env[name] = value
+		}
+	}
+	return o, nil
+}
+
+// orderSilence is how long the command waits for a node that reports its progress every second.
+const orderSilence = 30 * time.Second
+
+// initFrom repeats an order until the cluster exists. It gives up when the nodes have been unavailable for the given time.
+func (a *app) initFrom(cmd *cobra.Command, order *rebuild.Order, wait time.Duration, asJSON bool) error {
+	events := &orderEvents{app: a, order: order, asJSON: asJSON, said: map[string]bool{}}
+	stop := a.showBackupProgress(events)
+	cluster, err := a.repeatOrder(cmd, events, wait)
+	stop()
+	switch out := events.outcome; {
+	case err != nil && asJSON && events.findings != nil:
+		_ = cli.WriteJSON(a.Stdout, recovered{Findings: events.findings}) // the first error matters more
+		return err
+	case err != nil && cmd.Context().Err() != nil:
+		return chat.Plain("init", chat.Canceled, "the command was interrupted: run it again to resume", err)
+	case err != nil:
+		return err
+	case out != nil:
+		return a.writeOutcome(order, out, asJSON)
+	case !datadir.RestoredWith(cluster, order.Fingerprint()):
+		return chat.Plain("init", chat.Conflict, fmt.Sprintf("the node has the data of cluster %s, so nothing was changed: "+
+			"use nodes with empty data directories, or restart all nodes with --abandon %[1]s", cluster), nil)
+	case asJSON:
+		return cli.WriteJSON(a.Stdout, map[string]string{"cluster": cluster})
+	}
+	return a.Printf("cluster %s has already been created with these options; nothing was changed\n", cluster)
+}
+
+// repeatOrder returns the ID of the node's cluster, or "" after a dry run.
+func (a *app) repeatOrder(cmd *cobra.Command, events *orderEvents, wait time.Duration) (cluster string, _ error) {
+	for ctx, until := cmd.Context(), time.Now().Add(wait); ; {
+		c, err := a.Connect(cmd)
+		var report admin.ClusterReport
+		if err == nil {
+			err = c.Get(ctx, "/v1/admin/status", &report)
+		}
+		switch {
+		case err == nil && report.Cluster == "":
+			return "", c.NotANode()
+		case err == nil:
+			return report.Cluster, nil
+		case c != nil && events.outcome == nil && chat.CodeOf(err) == chat.Unavailable:
+			events.line.Reset()
+			events.begun = false
+			if err = c.Download(ctx, node.RestorePath, events.order, orderSilence, events); events.outcome != nil && events.order.DryRun {
+				return "", nil
+			}
+			if events.begun {
+				until = time.Now().Add(wait)
+			}
+			if err == nil && events.outcome == nil {
+				err = chat.Plain("init", chat.Unavailable, "the node has stopped", nil)
+			}
+			if events.outcome != nil {
+				continue
+			}
+		}
+		// A node that joins a cluster between the two requests does not know the route. A missing backup has the same code.
+		if code := chat.CodeOf(err); code != chat.Unavailable && code != chat.Timeout && (code != chat.NotFound || events.failed) || time.Now().After(until) {
+			if events.outcome != nil {
+				a.noteBackup("the data is complete, but this node does not serve the new cluster yet: " + humanize.Of(err))
+				return events.outcome.Cluster, nil
+			}
+			return "", err
+		}
+		if events.failed = false; events.outcome == nil {
+			events.note("retrying: " + humanize.Of(err))
+		}
+		if !mono.Sleep(ctx, 5*initPause) {
+			return "", err
+		}
+	}
+}
+
+// orderEvents receives the responses to an order.
+type orderEvents struct {
+	app    *app
+	order  *rebuild.Order
+	asJSON bool
+
+	line          bytes.Buffer // the incomplete last line
+	progress      atomic.Pointer[string]
+	said          map[string]bool
+	begun, failed bool // in the current response
+	findings      []rebuild.Finding
+	outcome       *rebuild.Outcome
+}
+
+// String implements [fmt.Stringer] with the latest line of progress.
+func (e *orderEvents) String() string {
+	if line := e.progress.Load(); line != nil {
+		return humanize.Printable(*line)
+	}
+	return ""
+}
+
+func (e *orderEvents) note(text string) {
+	if !e.said[text] {
+		e.said[text] = true
+		e.app.noteBackup(text)
+	}
+}
+
+// Write implements [io.Writer]. It returns the failure that the node reports.
+func (e *orderEvents) Write(p []byte) (int, error) {
+	for part := range bytes.Lines(p) {
+		if e.line.Write(part); !bytes.HasSuffix(part, []byte("\n")) {
+			break
+		}
+		var event rebuild.Event
+		if err := json.Unmarshal(e.line.Bytes(), &event); err != nil {
+			return 0, fmt.Errorf("read the node's progress: %w", err)
+		}
+		e.line.Reset()
+		if err := e.handle(&event); err != nil {
+			return 0, err
+		}
+	}
+	return len(p), nil
+}
+
+func (e *orderEvents) handle(event *rebuild.Event) error {
+	switch {
+	case event.Failure != nil:
+		e.failed = true
+		return event.Failure.Err()
+	case event.Outcome != nil:
+		e.outcome = event.Outcome
+	case event.Begun:
+		e.begun, e.order.StartOver = true, false
+	case event.Note != "":
+		e.note(event.Note)
+	case event.Progress != "":
+		e.progress.Store(&event.Progress)
+	case event.Findings != nil && e.findings == nil:
+		if e.findings = event.Findings; !e.asJSON {
+			return e.app.writeFindings(event.Findings, event.Outdated)
+		}
+	}
+	return nil
+}
+
+func (a *app) writeOutcome(order *rebuild.Order, out *rebuild.Outcome, asJSON bool) error {
+	if a.noteBucket(&out.Report); asJSON {
+		return cli.WriteJSON(a.Stdout, out)
+	}
+	if order.DryRun {
+		return a.writeShares(order, out)
+	}
+	if order.Recover {
+		a.writeRecovered(out.Of, out.Findings)
+	} else {
+		a.writeRestored(&restored{out.Report, out.Increments, out.DeletedAgain})
+	}
+	return a.writeNextSteps(&out.Report, fmt.Sprintf("created cluster %s on %d nodes (check with chatnode status)", out.Cluster, len(out.Nodes)))
+}
+
+func (a *app) writeShares(order *rebuild.Order, out *rebuild.Outcome) error {
+	if !order.Recover {
+		fmt.Fprintf(a.Stdout, "backup %s of cluster %s would be restored%s: it contains all writes acknowledged before %s\n",
+			out.Backup, out.Of, withIncrements(out.Increments), backup.FormatTime(out.Started))
+	}
+	rows := [][]string{{"NODE", "REPLICAS", "NEEDS", "FREE"}}
+	for _, n := range out.Nodes {
+		rows = append(rows, []string{string(n.Node), fmt.Sprint(n.Replicas), humanize.Bytes(int64(n.NeedBytes)), humanize.Bytes(int64(n.FreeBytes))})
+	}
+	if err := cli.Table(a.Stdout, rows...); err != nil {
+		return err
+	}
+	return a.Printf("nothing was written\n")
+}

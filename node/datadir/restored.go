@@ -1,0 +1,99 @@
+package datadir
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// restoredSuffix is the suffix of the ID of a restored cluster. This information is part of the cluster ID because
+// every joining node receives that ID.
+const restoredSuffix = "-r"
+
+// IsRestored reports whether a cluster was created by a restore or recovery.
+func IsRestored(cluster string) bool { return strings.HasSuffix(cluster, restoredSuffix) }
+
+// NewRestoredID returns a random ID for a restored cluster, so that nodes of the old cluster cannot be mistaken for nodes of the new one. It
+// begins with the given hexadecimal digits.
+func NewRestoredID(digits string) string {
+	return "c-" + digits + RandomHex(8)[len(digits):] + restoredSuffix
+}
+
+// RestoredWith reports whether [NewRestoredID] can have made a cluster's ID from the digits.
+func RestoredWith(cluster, digits string) bool {
+	return IsRestored(cluster) && strings.HasPrefix(cluster, "c-"+digits)
+}
+
+// PlanRestored prepares a data directory so that the next start creates a cluster from the restored data.
+func PlanRestored(dir *store.Dir, node shard.NodeID, p *Plan) error {
+	if err := dir.Claim(p.Cluster, node); err != nil {
+		return err
+	}
+	if err := dir.Raise(p.Level); err != nil { // prevents older versions from opening the directory
+		return err
+	}
+	return p.Write(dir.Disk(), dir.Path())
+}
+
+// Restoring records that a directory without an identity holds replicas of a cluster that is being restored. Its node joins no other cluster.
+type Restoring struct {
+	Cluster string          `json:"cluster"`
+	Node    shard.NodeID    `json:"node"`
+	Plan    json.RawMessage `json:"plan"` // of package rebuild
+}
+
+const restoringFile = "restore.pending"
+
+// ReadRestoring returns nil if the directory takes part in no restore.
+func ReadRestoring(dir *store.Dir) (*Restoring, error) {
+	b, err := dir.ReadFile(restoringFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	r := new(Restoring)
+	if err == nil {
+		err = json.Unmarshal(b, r)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the plan of the restore from %s: %w", dir.Join(restoringFile), err)
+	}
+	return r, nil
+}
+
+// WriteRestoring durably replaces the record. It must precede the first restored row.
+func WriteRestoring(dir *store.Dir, r Restoring) error {
+	b, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	return dir.ReplaceFile(restoringFile, b)
+}
+
+// DiscardRestored deletes the stores and journals of an unfinished restore. The journals go first, because they vouch for the stores.
+func DiscardRestored(dir *store.Dir) error {
+	on := dir.Disk()
+	if err := errors.Join(on.RemoveAll(dir.Join(RestoreDir)), disk.SyncDir(on, dir.Path()), DiscardStores(dir)); err != nil {
+		return err
+	}
+	return errors.Join(on.MkdirAll(dir.Join(RestoreDir), 0o700), disk.SyncDir(on, dir.Path()))
+}
+
+// EndRestoring deletes the record and the journals of a restore. The directory must have its identity by now.
+func EndRestoring(dir *store.Dir) error {
+	if _, err := dir.Disk().Stat(dir.Join(restoringFile)); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return errors.Join(dir.Disk().RemoveAll(dir.Join(RestoreDir)), dir.Disk().RemoveAll(dir.Join(restoringFile)))
+}
+
+func exists(on disk.FS, elem ...string) bool {
+	_, err := on.Stat(filepath.Join(elem...))
+	return !errors.Is(err, fs.ErrNotExist)
+}

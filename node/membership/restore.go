@@ -1,0 +1,92 @@
+package membership
+
+import (
+	"context"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/raftgroup"
+)
+
+// WhileWaiting calls fn while the node can neither join nor create a cluster, so that fn can dedicate the data directory to a restore.
+func (l *Bootstrapper) WhileWaiting(ctx context.Context, fn func() error) error {
+	result := make(chan error, 1)
+	select {
+	case l.pauses <- func() { result <- fn() }:
+		return <-result
+	case <-l.left:
+		return chat.E("restore", chat.Unavailable, "this node has joined a cluster or is shutting down", nil)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Restored makes the node create the restored cluster, if its bootstrap plan has been written.
+func (l *Bootstrapper) Restored() { l.restored.Notify() }
+
+// restoring returns nil unless the data directory is dedicated to a restore or recovery. The record is empty if the node has abandoned a
+// cluster, and no command has reached it yet.
+func (r *resolver) restoring() (*datadir.Restoring, error) {
+	record, err := datadir.ReadRestoring(r.Dir)
+	if record == nil && err == nil && datadir.HasAbandoned(r.Dir) {
+		return new(datadir.Restoring), nil
+	}
+	return record, err
+}
+
+func restoreAdvice(r *datadir.Restoring) string {
+	if r.Cluster == "" {
+		return "this node has abandoned its cluster: run chatnode init with --recover or --restore, or restart the node without --abandon"
+	}
+	return "this node takes part in the restore of cluster " + r.Cluster + ": if chatnode init has stopped, run it again with the same options"
+}
+
+func (r *resolver) restoredPlan() (*datadir.Plan, error) {
+	p, written, err := datadir.ReadPlan(r.Dir.Disk(), r.Dir.Path())
+	if !written {
+		return nil, err
+	}
+	return r.resumePlan(p)
+}
+
+// mayJoin reports whether the cluster of a peer is acceptable. A restored cluster exists only once all of its replicas are complete.
+func (r *resolver) mayJoin(ctx context.Context, addr string, restoring *datadir.Restoring) bool {
+	one := *r
+	one.Peers = []string{addr}
+	if restoring != nil {
+		return restoring.Cluster != "" && one.otherCluster(ctx, restoring.Cluster) == ""
+	}
+	return r.Abandon == "" || one.otherCluster(ctx, r.Abandon) != ""
+}
+
+// restoreMeta gives the meta group of a restored cluster its first state, unless the group has been started.
+func (a *Agent) restoreMeta(p *datadir.Plan) error {
+	if _, begun := a.Dir.Watermark(shard.Meta); begun || p.Placement == nil {
+		return nil
+	}
+	m, err := shard.Decode(p.Placement)
+	if err != nil {
+		return err
+	}
+	at := slices.IndexFunc(m.Nodes, func(n shard.Node) bool { return n.ID == a.own.ID })
+	if at < 0 {
+		return chat.E("bootstrap", chat.WrongClust, "the restored cluster has no node "+string(a.own.ID), nil)
+	}
+	m.Nodes[at] = a.own
+	state, err := a.State.Group(shard.Meta)
+	if err != nil {
+		return err
+	}
+	batch := state.Begin()
+	defer batch.Close()
+	if err := meta.WriteRestored(batch, m, meta.HashToken(p.Token)); err != nil {
+		return err
+	}
+	if err := batch.Commit(1, 1); err != nil {
+		return err
+	}
+	return raftgroup.Adopt(a.Logs, state, a.own.ID, []shard.NodeID{a.own.ID})
+}

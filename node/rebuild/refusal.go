@@ -1,0 +1,74 @@
+package rebuild
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/network"
+)
+
+// Consent lists the risks that the operator has accepted for a recovery.
+type Consent struct {
+	AcceptLoss bool `json:"accept_loss,omitempty"`
+	NoProbe    bool `json:"no_probe,omitempty"` // a process may be listening at the address of an old node
+}
+
+// Refusal returns an error if the recovery is unnecessary, is unsafe, or needs the operator's consent. `answers` reports whether an old node
+// may be running at a peer address.
+func (s *Survivors) Refusal(ctx context.Context, c Consent, answers func(ctx context.Context, addr string) bool) error {
+	start, include, more := "start them instead", "stop it and pass its directory too", "Pass the data directories of more nodes if you have any"
+	if s.inPlace {
+		start, include, more = "restart them without --abandon instead", "restart it with --abandon", "Include more of the old nodes if you have any"
+	}
+	if s.Startable() {
+		return refusal(chat.Conflict, "these nodes form a majority of every Raft group: %s, which loses no data.\n"+
+			"If the directories are older snapshots or copies, do not start them: use --rolled-back", start)
+	}
+	if !c.NoProbe {
+		if running := s.answering(ctx, answers); len(running) > 0 {
+			return refusal(chat.Conflict, "a process is still listening at the peer address of %s.\n"+
+				"If it is a node of the old cluster, start the other nodes if together they form a majority. Otherwise %s.\n"+
+				"If it is an unrelated process, or this is a recovery test, use --no-probe", strings.Join(running, ", "), include)
+		}
+	}
+	if s.Complete() || c.AcceptLoss {
+		return nil
+	}
+	if s.backup == nil && len(s.origin.Lost) > 0 {
+		more += ", and use --backup for the Raft groups that have no surviving replica"
+	}
+	return refusal(chat.Conflict,
+		"acknowledged messages may be missing (see the table); nothing was written.\n%s. To continue with the available data, use --accept-loss", more)
+}
+
+// answering returns the old nodes that may be running. Recovering meanwhile could cause a split brain, with users writing to both clusters.
+func (s *Survivors) answering(ctx context.Context, answers func(ctx context.Context, addr string) bool) []string {
+	found := make([]string, len(s.Map.Nodes))
+	var all sync.WaitGroup
+	for i, n := range s.Map.Nodes {
+		all.Go(func() {
+			if answers(ctx, n.Peer) {
+				found[i] = fmt.Sprintf("%s (%s)", n.ID, n.Peer)
+			}
+		})
+	}
+	all.Wait()
+	return slices.DeleteFunc(found, func(s string) bool { return s == "" })
+}
+
+// probeWait is how long an old node may take to accept a connection.
+const probeWait = 3 * time.Second
+
+// Listens reports whether any process accepts connections at an address.
+func Listens(ctx context.Context, addr string) bool {
+	conn, err := network.Dialer(nil, probeWait)(ctx, "tcp", addr)
+	if err == nil {
+		conn.Close()
+	}
+	return err == nil
+}
