@@ -310,9 +310,11 @@ func (c *coordinator) replicate(ctx context.Context) error {
 		return err
 	}
 	var tasks []task
-	for i, replicas := range c.Replicas {
-		for _, r := range replicas[1:] {
-			tasks = append(tasks, task{r.Node, func(ctx context.Context) error { return c.follow(ctx, i, r, &built[i]) }})
+	for at := 1; at < shard.ReplicasMax; at++ { // two concurrent copies of a group would both hash its tables
+		for i, replicas := range c.Replicas {
+			if at < len(replicas) {
+				tasks = append(tasks, task{replicas[at].Node, func(ctx context.Context) error { return c.follow(ctx, i, replicas[at], &built[i]) }})
+			}
 		}
 	}
 	return runTasks(ctx, c.machines, tasks)
