@@ -25,6 +25,9 @@ type Jobs struct {
 	BackupShare      float64 `json:"backup_changed_share"` // of the tables, between two full backups
 	BackupsBytes     float64 `json:"kept_backups_bytes"`   // of keptBackups full backups
 
+	RestoreHours float64 `json:"restore_hours"`            // until every replica is complete, if the destination keeps up
+	RestoreRate  float64 `json:"restore_read_bytes_per_s"` // that the destination must deliver to all nodes together
+
 	Memberships float64 `json:"connected_memberships_per_group"`
 
 	backupEveryHours float64 // the shortest interval at which full backups are on time, if that exceeds the given one
@@ -40,6 +43,7 @@ const (
 	coresPerIndexer    = 2
 	coresPerBackup     = 2  // for each snapshot that chatnode backup reads
 	receivesMax        = 16 // a node receives one snapshot per core, up to this many
+	restoresMax        = 8  // the same for the Raft groups that it restores
 	snapshotRateMax    = 256 << 20
 	moveRatePerCore    = 2 << 20
 	moveRateMin        = 8 << 20
@@ -131,6 +135,22 @@ func (l Load) addBackups(j *Jobs, f Figures, state, usersOnNode, senders float64
 	}
 }
 
+// addRestore adds the costs of restoring `state` bytes onto all nodes. First, one node loads each Raft group from the destination. When all
+// have finished, the other replicas copy it from that node. Each phase lasts as long as on the node with the most groups.
+func (l Load) addRestore(j *Jobs, f Figures, state, nodes, groups float64) {
+	if f.SnapshotRate == 0 {
+		return
+	}
+	size, atOnce := state/groups, max(1, math.Floor(min(l.NodeCores, restoresMax)))
+	seconds := func(received, sent float64) float64 {
+		return size * max(math.Ceil(received/atOnce)/f.installStream(),
+			max(received, sent)/(l.NetworkBytesPerSec*l.UtilisationMax), (received+sent)/(l.DiskBytesPerSec*l.UtilisationMax))
+	}
+	loaded, copies := math.Ceil(groups/nodes), l.Replicas-1
+	load := seconds(loaded, 0)
+	j.RestoreHours, j.RestoreRate = (load+seconds(math.Ceil(groups*copies/nodes), loaded*copies))/secondsPerHour, over(state, load)
+}
+
 // usableBandwidth returns the bytes per second that a node can copy to or from another machine.
 func (l Load) usableBandwidth() float64 {
 	return min(l.NetworkBytesPerSec, l.DiskBytesPerSec) * l.UtilisationMax
@@ -153,6 +173,7 @@ func (l Load) jobs(f Figures, users, nodes, groups float64) (j Jobs) {
 	j.PurgeHours, j.ScrubHours = purge/max(1, math.Floor(l.NodeCores/coresPerCompaction))/hour, scrub/hour
 
 	l.addBackups(&j, f, state, users*onNode, min(nodes, groups))
+	l.addRestore(&j, f, state, nodes, groups)
 
 	// A node receives its Raft groups in batches, so the last batch may leave cores idle.
 	replicas := max(1, groups*onNode)

@@ -26,9 +26,9 @@ func TestFiftyMillionUsersWithFiveYearsFitOneCluster(t *testing.T) {
 		if r.Clusters != 1 {
 			t.Errorf("messages of %v bytes need %v clusters: %+v", l.MessageBytes, r.Clusters, r)
 		}
-		if r.FirstLimitUsers <= l.DailyUsers || r.ReplaceHours > 24 {
-			t.Errorf("messages of %v bytes: the first limit is %s at %v users, and replacing a node takes %v h",
-				l.MessageBytes, r.FirstLimit, r.FirstLimitUsers, r.ReplaceHours)
+		if r.FirstLimitUsers <= l.DailyUsers || r.ReplaceHours > 24 || r.RestoreHours > 24 {
+			t.Errorf("messages of %v bytes: the first limit is %s at %v users, replacing a node takes %v h, and a restore %v h",
+				l.MessageBytes, r.FirstLimit, r.FirstLimitUsers, r.ReplaceHours, r.RestoreHours)
 		}
 	}
 }
@@ -71,6 +71,28 @@ func TestCopiesAreLimitedByCoresAndBandwidth(t *testing.T) {
 		got := l.jobs(f, 1e7, 3, 8) // 36 TB on each node
 		if math.Abs(got.ReplaceHours/tt.replace-1) > 1e-9 || math.Abs(got.FirstBackupHours/tt.backup-1) > 1e-9 {
 			t.Errorf("%s: replacing a node takes %v h and the first backup %v h, want %v and %v", name, got.ReplaceHours, got.FirstBackupHours, tt.replace, tt.backup)
+		}
+	}
+}
+
+func TestRestoreByHand(t *testing.T) {
+	const group = 3.6e12 // one stream copies it in 10 hours
+	for name, tt := range map[string]struct{ nodes, groups, replicas, cores, network, disk, load, copy float64 }{
+		"all at once":             {3, 12, 3, 32, 1e12, 1e12, 10, 10},
+		"at most eight at once":   {3, 24, 3, 32, 1e12, 1e12, 10, 20},
+		"two cores":               {3, 12, 3, 2, 1e12, 1e12, 20, 40},
+		"the busiest node":        {3, 4, 3, 1, 1e12, 1e12, 20, 30},
+		"a slow network":          {3, 12, 3, 32, 2e8, 1e12, 40, 80},
+		"a disk that also sends":  {3, 12, 3, 32, 1e12, 2e8, 40, 160},
+		"fewer groups than nodes": {12, 4, 3, 32, 2e8, 1e12, 10, 20},
+		"one replica":             {3, 12, 1, 32, 1e12, 1e12, 10, 0},
+	} {
+		l := Load{Replicas: tt.replicas, NodeCores: tt.cores, NetworkBytesPerSec: tt.network, DiskBytesPerSec: tt.disk, UtilisationMax: 0.5}
+		var got Jobs
+		l.addRestore(&got, Figures{SnapshotRate: 1e8}, group*tt.groups, tt.nodes, tt.groups)
+		hours, rate := tt.load+tt.copy, group*tt.groups/tt.load/secondsPerHour
+		if math.Abs(got.RestoreHours/hours-1) > 1e-9 || math.Abs(got.RestoreRate/rate-1) > 1e-9 {
+			t.Errorf("%s: a restore takes %v h and reads %v bytes/s, want %v and %v", name, got.RestoreHours, got.RestoreRate, hours, rate)
 		}
 	}
 }

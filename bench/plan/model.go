@@ -46,7 +46,7 @@ type Load struct {
 	NodeDiskBytes   float64
 	UtilisationMax  float64 // of cores, memory and disk at the peak
 
-	// These limit copies and backups, which may use the share UtilisationMax of them.
+	// These limit copies, backups and restores, which may use the share UtilisationMax of them.
 	NetworkBytesPerSec float64 // of each machine
 	DiskBytesPerSec    float64 // sequential reads or writes
 }
@@ -412,6 +412,10 @@ func Formulas() []string {
 		"full backup   = first backup × changed; must fit in backup-every. 14 backups = state × (1 + 13 × changed)",
 		"install       = min(snapshot_bytes_per_core_s, 256 MiB/s, bandwidth)",
 		"replacing     = node state ÷ min(install × min(node-cores, 16, a node's groups), bandwidth), in whole batches of groups",
+		"phase(in,out) = state ÷ groups × max(ceil(in ÷ min(node-cores, 8)) ÷ install, max(in, out) ÷ (network-rate × u), (in + out) ÷ (disk-rate × u))",
+		"loaded        = ceil(groups ÷ store nodes): the groups that the busiest node reads from the destination in a restore",
+		"restore       = phase(loaded, 0) + phase(ceil(groups × (replicas − 1) ÷ store nodes), loaded × (replicas − 1)), without attachments,",
+		"                if the destination delivers state ÷ phase(loaded, 0)",
 		"snapshot      = state ÷ groups ÷ min(install, stream); each purge interrupts it, so it must fit in half of erase-within",
 		"reindexing    = a node's messages × index_cpu_us ÷ (node-cores ÷ 2)",
 		"move a tenth  = state ÷ 10 ÷ min(move_bytes_per_core_s, max(node-cores, 4) × 256 KiB/s) ÷ min(groups ÷ 2, store nodes)",

@@ -81,6 +81,8 @@ func summary(rows []Row) string {
 	hours("full backup", func(r Row) float64 { return r.BackupHours })
 	line("changed between backups", func(r Row) string { return fmt.Sprintf("%.1f%%", 100*r.BackupShare) })
 	line(fmt.Sprint("size of ", keptBackups, " backups"), func(r Row) string { return Bytes(r.BackupsBytes * r.Clusters) })
+	hours("restore", func(r Row) float64 { return r.RestoreHours })
+	line("destination must deliver", func(r Row) string { return Bytes(r.RestoreRate) + "/s" })
 	hours("snapshot of a group", func(r Row) float64 { return r.SnapshotHours })
 	hours("replace a node", func(r Row) float64 { return r.ReplaceHours })
 	hours("reindex a node", func(r Row) float64 { return r.ReindexHours })
