@@ -188,7 +188,7 @@ for arch; do
 	image "$arch" "$work/$name"
 done
 
-sed -i "s/^\( *newTag: \|.*chatnode:\)devel\$/\1$version/" "$source"/deploy/kubernetes/{kustomization,restore}.yaml
+sed -i "s/^\( *newTag: \)devel\$/\1$version/" "$source/deploy/kubernetes/kustomization.yaml"
 pack 0 "$source/deploy" kubernetes prometheus/rules.yaml | gzip -n >"$made/chatnode_${version}_kubernetes.tar.gz"
 (cd "$made" && sha256sum -- *) >"$work/SHA256SUMS"
 

@@ -39,7 +39,6 @@ until kube get --raw /readyz >/dev/null 2>&1; do
 done
 kube create namespace chatnode
 kube label namespace chatnode pod-security.kubernetes.io/{enforce,warn}=restricted
-kube apply --validate=strict --filename "$manifests/restore.yaml"
 
 mkdir released
 git -C "$root" archive "$(awk '/^v?[0-9]/ { commit = $2 } END { print commit }' "$root/test/compat/released.txt")" deploy/kubernetes | tar -x -C released
