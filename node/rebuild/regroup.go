@@ -32,6 +32,7 @@ type scratch struct {
 	store *store.State
 	group *store.GroupState // nil unless it is completely loaded
 	holds Holder
+	level fsm.Level // to which the group has been raised since it was loaded
 }
 
 func (b *builder) scratchDir() string { return filepath.Join(b.work, "old-group") }
@@ -40,7 +41,7 @@ func (b *builder) dropScratch() (err error) {
 	if b.scratch.store != nil {
 		err = b.scratch.store.Close()
 	}
-	b.scratch.store, b.scratch.group = nil, nil
+	b.scratch.store, b.scratch.group, b.scratch.level = nil, nil, 0
 	return errors.Join(err, b.o.Disk.RemoveAll(b.scratchDir()))
 }
 
@@ -87,9 +88,13 @@ func (b *builder) assemble(ctx context.Context, src Source, state *store.GroupSt
 				return err
 			}
 		}
-		// An upgrade may have been in progress, and one group must not mix rows of two feature levels.
-		if err := newReplayer(b.scratch.group).add(fsm.RaiseLevel{To: a.Level}); err != nil {
-			return err
+		// An upgrade may have been in progress, and one group must not mix rows of two feature levels. The command takes a log index, so
+		// repeating it would make the result depend on which jobs have used the temporary store before.
+		if b.scratch.level != a.Level {
+			if err := newReplayer(b.scratch.group).add(fsm.RaiseLevel{To: a.Level}); err != nil {
+				return err
+			}
+			b.scratch.level = a.Level
 		}
 		index, term := b.scratch.group.Applied()
 		m.index, m.term = max(m.index, index), max(m.term, term)
