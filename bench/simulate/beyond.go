@@ -234,6 +234,11 @@ func (r *run) checkRecovery(ctx context.Context) {
 	}
 	defer survivors.Close() //nolint:errcheck // the directories are not used again
 	r.cluster.Note("RECOVER", "prefer %v: %+v", left.Prefer, survivors.Findings)
+	if r.plan.recoversInPlace() {
+		order := rebuild.Order{RolledBack: true, Prefer: left.Prefer}
+		r.require(ruleRecover, r.recoverInPlace(ctx, order, r.machines(), func(ctx context.Context, m *sim.Machine) error { return r.servesAll(ctx, m, kept) }))
+		return
+	}
 	m := r.cluster.AddMachine()
 	m.Install("recovered", simdisk.New())
 	ctx, cancel := context.WithTimeout(ctx, settleMax)

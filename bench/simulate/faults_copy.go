@@ -42,9 +42,9 @@ func (c *copyCounts) add(more copyCounts) {
 }
 
 // countCopies derives [result.Copies] from the disk operations of a place, whatever has caused the snapshots.
-func (r *run) countCopies(p *place) {
+func (r *run) countCopies(p *place) (stop func()) {
 	creators := map[string]*sim.Process{} // of received tables and commit records, by their names without a suffix; guarded by r.mu
-	p.Intercept(func(op simdisk.Op, name string) error {
+	return p.Intercept(func(op simdisk.Op, name string) error {
 		if !isIncoming(op, name) {
 			return nil
 		}

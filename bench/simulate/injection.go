@@ -160,7 +160,7 @@ func (x *injection) fork() *injection {
 	return &own
 }
 
-func shuffled(rnd *rand.Rand, places []*place) []*place {
+func shuffled[T any](rnd *rand.Rand, places []T) []T {
 	places = slices.Clone(places)
 	rnd.Shuffle(len(places), func(i, j int) { places[i], places[j] = places[j], places[i] })
 	return places

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/test/sim"
 	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
@@ -57,10 +58,11 @@ func (r *run) deposed() (found bool) {
 	return found
 }
 
-// checkRestoredLists builds a new cluster with other Raft groups from the stopped nodes, and checks its lists before and after it has built
-// its own index.
+// checkRestoredLists recovers the stopped nodes, either in place or into one directory with other Raft groups.
 func (r *run) checkRestoredLists(ctx context.Context, paths []string, disks store.Disks) error {
-	const buildTime = 10 * time.Second
+	if r.plan.recoversInPlace() {
+		return r.recoverWithLostDisks(ctx, r.checkLists)
+	}
 	ctx, cancel := context.WithTimeout(ctx, settleMax)
 	defer cancel()
 	survivors, err := rebuild.OpenSurvivors(ctx, rebuild.Left{Dirs: paths, Disks: disks})
@@ -75,9 +77,16 @@ func (r *run) checkRestoredLists(ctx context.Context, paths []string, disks stor
 		err = m.Start().AwaitReady(ctx)
 	}
 	defer m.Kill()
-	if err == nil {
-		err = r.load.CheckCopy(ctx, m.Client(), r.headsAt(time.Now()), time.Time{})
+	if err != nil {
+		return err
 	}
+	return r.checkLists(ctx, m)
+}
+
+// checkLists checks the entries of a recovered cluster, and its lists before and after it has built its own index.
+func (r *run) checkLists(ctx context.Context, m *sim.Machine) error {
+	const buildTime = 10 * time.Second
+	err := r.load.CheckCopy(ctx, m.Client(), r.headsAt(time.Now()), time.Time{})
 	for i := 0; i < 2 && err == nil; i++ {
 		err = r.load.CheckSleepers(ctx, "http://"+m.Client())
 		mono.Sleep(ctx, buildTime)

@@ -60,6 +60,7 @@ type result struct {
 	Compared                 int // pairs of replicas whose states or histories were compared
 	Decided, Undecided       int // conversations, by Porcupine
 	Copies                   copyCounts
+	Rebuilds                 rebuildCounts
 }
 
 // run is the state of one seed.
@@ -204,8 +205,11 @@ func (r *run) startSupervisors(ctx context.Context) {
 	r.spare = newPlace(r.cluster.AddMachine())
 	r.spare.keepDown()
 	for _, p := range slices.Concat(r.nodes, r.frontends, []*place{r.spare}) {
-		r.countCopies(p)
-		running.Go(func() { r.supervise(ctx, p) })
+		stopCounting := r.countCopies(p)
+		running.Go(func() {
+			defer stopCounting()
+			r.supervise(ctx, p)
+		})
 	}
 	running.Go(func() { r.inspect(ctx) })
 }

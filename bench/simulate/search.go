@@ -159,6 +159,7 @@ func (t *totals) add(r result, cpu time.Duration) {
 	t.Operations, t.Acknowledged = t.Operations+r.Operations, t.Acknowledged+r.Acknowledged
 	t.Compared, t.Decided, t.Undecided = t.Compared+r.Compared, t.Decided+r.Decided, t.Undecided+r.Undecided
 	t.Copies.add(r.Copies)
+	t.Rebuilds.add(r.Rebuilds)
 }
 
 func (t *totals) print(out io.Writer) {
@@ -171,6 +172,7 @@ func (t *totals) print(out io.Writer) {
 		t.Operations, t.Acknowledged, t.Undecided, t.Decided+t.Undecided)
 	fmt.Fprintf(out, "Snapshots installed from table files: %d, of which %d were resumed after a restart, and %d completed after a crash during the commit.\n",
 		t.Copies.Installed, t.Copies.Resumed, t.Copies.Completed)
+	fmt.Fprintln(out, &t.Rebuilds)
 	fmt.Fprintf(out, "Simulated %v in %v of CPU time, with %.0f faults per CPU minute.\n",
 		t.Simulated.Round(time.Second), t.cpu.Round(time.Second), float64(t.faults())/max(t.cpu, time.Millisecond).Minutes())
 	fmt.Fprintf(out, "Runs: %d, failed: %d. Faults injected: %d, of %d kinds. Violations: %d.\n",

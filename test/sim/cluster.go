@@ -160,8 +160,11 @@ func (c *Cluster) Dial(ctx context.Context, network, addr string) (net.Conn, err
 // Replicas returns how many replicas each Raft group has by default.
 func (c *Cluster) Replicas() int { return min(3, c.cfg.Nodes|1) }
 
-func (c *Cluster) runningNodes() (all []launch.Address) {
-	for _, m := range c.Nodes {
+func (c *Cluster) runningNodes() []launch.Address { return addressesOf(c.Nodes) }
+
+// addressesOf returns the addresses of the machines that are serving.
+func addressesOf(machines []*Machine) (all []launch.Address) {
+	for _, m := range machines {
 		if m.Serving() {
 			all = append(all, launch.Address{Node: m.ID(), URL: "http://" + m.Client()})
 		}

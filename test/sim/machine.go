@@ -43,6 +43,8 @@ type Machine struct {
 	disk    *simdisk.Disk
 	process *Process // nil while none runs
 	hooks   []*simdisk.Hook
+
+	reconfigure func(*node.Config, *node.Options) // set once the machine is part of a [Restoration]
 }
 
 // Client returns the address of the client port.
@@ -160,6 +162,9 @@ func (m *Machine) settings() (node.Config, node.Options) {
 	}
 	if m.c.cfg.Configure != nil {
 		m.c.cfg.Configure(m, &cfg)
+	}
+	if m.reconfigure != nil {
+		m.reconfigure(&cfg, &how)
 	}
 	return cfg, how
 }

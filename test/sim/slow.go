@@ -57,11 +57,14 @@ var lockHolders = []string{
 
 // callerHoldsMutex reports whether one of the lockHolders is on the stack. If the disk made it wait, virtual time would stop as soon as
 // another goroutine needs the mutex.
-func callerHoldsMutex() bool {
+func callerHoldsMutex() bool { return calledBy(lockHolders...) }
+
+// calledBy reports whether a function whose name ends in one of the given ones is on the stack.
+func calledBy(names ...string) bool {
 	var callers [128]uintptr
 	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
 	for frame, more := frames.Next(); more; frame, more = frames.Next() {
-		if slices.ContainsFunc(lockHolders, func(name string) bool { return strings.HasSuffix(frame.Function, name) }) {
+		if slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(frame.Function, name) }) {
 			return true
 		}
 	}

@@ -67,6 +67,13 @@ func (l *timeline) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
+// reset forgets the lines so far.
+func (l *timeline) reset() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lines = nil
+}
+
 // of returns the log of a node, or all logs if the ID is empty.
 func (l *timeline) of(id string) string {
 	l.mu.Lock()

@@ -1,0 +1,172 @@
+package sim
+
+import (
+	"path"
+	"strings"
+	"time"
+
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/test/sim/simdisk"
+	"github.com/chatnode/chatnode/test/sim/simnet"
+)
+
+// Stage is the part of a [Restoration] to which a disk operation belongs.
+type Stage string
+
+// The stages, roughly in order.
+const (
+	SettingAside Stage = "set-aside" // a node moves the data of its old cluster
+	Beginning    Stage = "begin"     // it starts, or saves the plan
+	Building     Stage = "build"     // it writes rows or Raft logs
+	Repeating    Stage = "repeat"    // it builds a later state, to repeat its deletions
+	Amending     Stage = "amend"     // it has repeated them, which it must not do twice, and records that
+	Attaching    Stage = "files"     // it writes attachments
+	Journaling   Stage = "journal"   // it records a step
+	Committing   Stage = "commit"    // the first node writes the bootstrap plan
+	Founding     Stage = "found"     // it creates the cluster
+	Joining      Stage = "join"      // another node joins
+	Discarding   Stage = "discard"   // a node deletes the data of its old cluster
+)
+
+// The entries of a data directory that package datadir does not export.
+const (
+	bootstrapFile = "bootstrap.pending"
+	restoringFile = "restore.pending"
+	identityFile  = "identity"
+	discardedDir  = "discarded"
+
+	temporaryPrefix = ".tmp-" // of a file that will replace another
+)
+
+// chance determines how often a stage is interrupted.
+type chance struct {
+	gap  int // the mean number of disk operations between two interruptions
+	left int // so that the restore ends
+}
+
+func (r *restoring) drawChances() {
+	r.chances = map[Stage]*chance{}
+	for _, s := range []struct {
+		stage Stage
+		gap   int // a few operations of a short stage, or about one step of a long one
+	}{
+		{SettingAside, 8}, {Beginning, 12}, {Building, 50}, {Repeating, 60}, {Amending, 4}, {Attaching, 10}, {Journaling, 12},
+		{Committing, 4}, {Founding, 25}, {Joining, 25}, {Discarding, 8},
+	} {
+		switch {
+		case r.Focus == "": // long gaps reach the late steps
+			r.chances[s.stage] = &chance{gap: s.gap << r.rnd.IntN(3), left: r.rnd.IntN(4)}
+		case r.Focus == s.stage:
+			r.chances[s.stage] = &chance{gap: s.gap * 2 / 3, left: 8}
+		}
+	}
+}
+
+func has(m *Machine, name ...string) bool {
+	_, err := m.Disk().Stat(path.Join(DataDir, path.Join(name...)))
+	return err == nil
+}
+
+// founded reports whether a node has written the bootstrap plan. It claims its directory before it removes the plan.
+func (r *restoring) founded() bool {
+	return r.founder != nil && (has(r.founder, bootstrapFile) || has(r.founder, identityFile))
+}
+
+// stageOf returns "" for the ordinary operations of a node that has served the new cluster.
+func (r *restoring) stageOf(m *Machine, name string) Stage {
+	top, rest, _ := strings.Cut(strings.TrimPrefix(name, DataDir+"/"), "/")
+	journal := top == datadir.RestoreDir && (strings.Contains(rest, "/group-") || strings.HasPrefix(path.Base(rest), temporaryPrefix))
+	switch {
+	case r.ready[m] && top == discardedDir:
+		return Discarding
+	case r.ready[m]:
+		return ""
+	case top == datadir.AbandonedDir && !has(m, datadir.AbandonedDir, identityFile):
+		return SettingAside
+	case r.founded() && m == r.founder:
+		return Founding
+	case r.founded():
+		return Joining
+	case top == bootstrapFile || strings.HasPrefix(top, temporaryPrefix) && calledBy("datadir.Plan.Write"):
+		return Committing
+	case top == datadir.RestoreDir && strings.Contains(rest, "/later-"):
+		return Repeating
+	case journal && r.amending[m] != "":
+		return Amending
+	case journal:
+		return Journaling
+	case !has(m, restoringFile) || top == restoringFile || strings.HasPrefix(top, temporaryPrefix):
+		return Beginning
+	case top == "files":
+		return Attaching
+	}
+	return Building
+}
+
+// beforeOperation notices the commit, and sometimes interrupts the restore.
+func (r *restoring) beforeOperation(m *Machine, op simdisk.Op, name string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if m.Process() == nil { // another of its goroutines has just caused a crash
+		return
+	}
+	if op == simdisk.Rename && name == path.Join(DataDir, bootstrapFile) && !r.founded() {
+		r.founder, r.committed = m, nil
+		for _, each := range r.Nodes {
+			r.committed = append(r.committed, each.Disk().Clone())
+		}
+	}
+	stage := r.stageOf(m, name)
+	if group, ok := strings.CutPrefix(path.Base(name), "later-"); ok && op == simdisk.Remove {
+		r.amending[m] = "group-" + group + ".json"
+	} else if path.Base(name) == r.amending[m] {
+		delete(r.amending, m)
+	}
+	c := r.chances[stage]
+	if c == nil || c.left == 0 || r.rnd.IntN(c.gap) > 0 {
+		return
+	}
+	c.left--
+	r.counts[stage]++
+	r.c.Note("RESTORE", "stage %s: %s is about to %s %s", stage, m.ID(), op, name)
+	switch r.rnd.IntN(10) {
+	case 0:
+		r.c.Note("RESTORE", "kill the command")
+		r.cancelOrder()
+	case 1:
+		r.crash(r.Nodes[r.rnd.IntN(len(r.Nodes))])
+	case 2:
+		for _, each := range r.Nodes {
+			r.crash(each)
+		}
+	default:
+		r.crash(m)
+	}
+}
+
+// crash kills a node or cuts its power, if it is running.
+func (r *restoring) crash(m *Machine) {
+	if m.Process() == nil {
+		return
+	}
+	delete(r.amending, m)
+	if r.rnd.IntN(3) == 0 {
+		r.c.Note("RESTORE", "kill -9 %s", m.ID())
+		m.Kill()
+		return
+	}
+	survival := []float64{0, 0, 0.5, 0.9}[r.rnd.IntN(4)]
+	r.c.Note("RESTORE", "%s loses power, and keeps %.0f%% of its unsynced writes", m.ID(), 100*survival)
+	r.reconnect[m] = r.c.Net.Impair(simnet.Rule{Match: simnet.Between(m.Host), Drop: true})
+	m.LosePower(r.rnd, survival)
+}
+
+// downtime is mostly short, because the nodes of a running cluster cost CPU time meanwhile.
+func (r *restoring) downtime() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.rnd.IntN(10) == 0 {
+		return 6 * time.Second
+	}
+	return time.Duration(1+r.rnd.IntN(100)) * 10 * time.Millisecond
+}
