@@ -52,9 +52,9 @@ func (w *waitingRoom) newParticipant(record func() (shard.Node, error)) *rebuild
 		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
 			return peer.DialWaiter(ctx, via, addr, w.own)
 		},
-		Answers: func(ctx context.Context, addr string) bool {
-			_, err := peer.AskWaiter(ctx, via, addr, w.own)
-			return errors.Is(err, peer.ErrNoWaiter)
+		HasData: func(ctx context.Context, addr string) bool {
+			waiter, err := peer.AskWaiter(ctx, via, addr, w.own)
+			return errors.Is(err, peer.ErrNoWaiter) || waiter.Founding
 		},
 	}
 }

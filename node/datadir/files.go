@@ -119,7 +119,8 @@ func ReadPlan(fsys disk.FS, dir string) (p Plan, ok bool, err error) {
 	if err == nil {
 		err = json.Unmarshal(b, &stored)
 	}
-	if p = stored.Plan; err == nil {
+	p = stored.Plan
+	if err == nil {
 		p.Groups, err = strconv.Atoi(strings.Trim(string(stored.Groups), `"`))
 	}
 	if err != nil {

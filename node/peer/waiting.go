@@ -35,7 +35,7 @@ const (
 // Waiter is the state that a node without a cluster reports to its peers.
 type Waiter struct {
 	ID       [16]byte // random ID of the process
-	Founding bool     // the node is about to create a cluster
+	Founding bool     // the node is about to create a cluster, or has data for a restore or recovery
 }
 
 // Errors that [AskWaiter] returns after it has connected to the address.

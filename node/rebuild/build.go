@@ -35,7 +35,8 @@ type Options struct {
 }
 
 func (o *Options) fill() {
-	if o.Disk = o.Disk.OrLocal(); o.Free == nil {
+	o.Disk = o.Disk.OrLocal()
+	if o.Free == nil {
 		o.Free = o.Disk.FreeBytes
 	}
 }

@@ -74,7 +74,7 @@ func (b *builder) close() error { return errors.Join(b.dropScratch(), b.stores.C
 func (b *builder) call(ctx context.Context, r *Request, stream io.Writer) (reply Reply, err error) {
 	switch {
 	case r.Run != nil:
-		reply.Result, err = b.run(ctx, r.Run)
+		reply.Result, err = b.run(ctx, r.Run, stream)
 	case r.Read != nil:
 		reply.Rows, err = r.Read.in(b.stores.State)
 	case r.Members != nil:
@@ -122,8 +122,8 @@ func keysOf(steps []Step) (keys []string, _ error) {
 	return keys, nil
 }
 
-// run takes those steps of a job that are still due.
-func (b *builder) run(ctx context.Context, job *Job) (r Result, _ error) {
+// run takes those steps of a job that are still due. It reports its progress to `ticks`; see [tickBytes].
+func (b *builder) run(ctx context.Context, job *Job, ticks io.Writer) (r Result, _ error) {
 	name, last := fmt.Sprintf("group-%d.json", job.Group), len(job.Steps)-1
 	j, errJournal := b.readJournal(name)
 	keys, errKeys := keysOf(job.Steps)
@@ -145,10 +145,11 @@ func (b *builder) run(ctx context.Context, job *Job) (r Result, _ error) {
 			}
 		}
 		var err error
-		if r, err = b.take(ctx, state, step); err != nil {
+		if r, err = b.take(ctx, state, step, &ticker{to: ticks}); err != nil {
 			return r, err
 		}
-		if r.Index, r.Term = state.Applied(); !step.reads() {
+		r.Index, r.Term = state.Applied()
+		if !step.reads() {
 			j.State, err = keys[i], state.Barrier()
 		}
 		if _, known := j.Results[keys[i]]; !known { // the coordinator has built on the first result
@@ -164,7 +165,7 @@ func (b *builder) run(ctx context.Context, job *Job) (r Result, _ error) {
 	return j.Results[keys[last]], nil
 }
 
-func (b *builder) take(ctx context.Context, state *store.GroupState, s *Step) (r Result, err error) {
+func (b *builder) take(ctx context.Context, state *store.GroupState, s *Step, tick *ticker) (r Result, err error) {
 	if index, _ := state.Applied(); index > 0 && (s.Load || s.Assemble != nil || s.Copy != nil) {
 		if err := state.Drop(); err != nil {
 			return r, err
@@ -176,7 +177,7 @@ func (b *builder) take(ctx context.Context, state *store.GroupState, s *Step) (r
 	}
 	switch {
 	case s.Load:
-		if r.Survey, err = loadAndSurvey(ctx, src, state); err == nil {
+		if r.Survey, err = loadAndSurvey(ctx, ticking{src, tick}, state); err == nil {
 			err = forgetOldCluster(state)
 		}
 	case s.Survey:
@@ -184,7 +185,7 @@ func (b *builder) take(ctx context.Context, state *store.GroupState, s *Step) (r
 	case s.Assemble != nil:
 		err = b.assemble(ctx, src, state, s.Assemble)
 	case s.Copy != nil:
-		err = receive(ctx, b.nodes[*s.Copy], state)
+		err = receive(ctx, b.nodes[*s.Copy], state, tick)
 	case s.Orphans != nil:
 		r.Change.Errands, err = reserveOrphans(state, s.Orphans)
 	case s.Reconcile != nil:
@@ -253,7 +254,7 @@ func sendRows(state *store.GroupState, to io.Writer) error {
 }
 
 // receive copies a Raft group from another node. It keeps the tables of an interrupted attempt.
-func receive(ctx context.Context, from caller, state *store.GroupState) error {
+func receive(ctx context.Context, from caller, state *store.GroupState, tick *ticker) error {
 	in, err := state.NewInstall()
 	if err != nil {
 		return err
@@ -263,7 +264,7 @@ func receive(ctx context.Context, from caller, state *store.GroupState) error {
 	if err != nil {
 		return err
 	}
-	if _, err := from.call(ctx, &Request{Send: &Send{state.ID(), have.Append(nil)}}, in); err != nil {
+	if _, err := from.call(ctx, &Request{Send: &Send{state.ID(), have.Append(nil)}}, io.MultiWriter(in, tick)); err != nil {
 		return err
 	}
 	return in.Commit()

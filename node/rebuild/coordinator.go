@@ -99,9 +99,10 @@ func runTasks(ctx context.Context, machines []Machine, tasks []task) error {
 
 // ask runs a job for the Raft group at index i, which advances the progress by the given number of bytes.
 func (c *coordinator) ask(ctx context.Context, node, i int, bytes uint64, steps ...Step) (Result, error) {
-	reply, err := c.nodes[node].call(ctx, &Request{Run: &Job{shard.GroupID(i + 1), steps}}, nil)
+	job := &jobProgress{c.progress, bytes}
+	reply, err := c.nodes[node].call(ctx, &Request{Run: &Job{shard.GroupID(i + 1), steps}}, job)
 	if err == nil {
-		c.progress.advance(bytes, reply.Result.Earlier)
+		c.progress.advance(job.left, reply.Result.Earlier)
 	}
 	return reply.Result, err
 }
@@ -139,7 +140,8 @@ func (c *coordinator) load(ctx context.Context) error {
 		surveys[i], c.level = results[i].Survey, max(c.level, results[i].Survey.Level)
 	}
 	c.claims = newClaims(&c.From, surveys)
-	if c.slots = c.claims.table(); c.regroups() {
+	c.slots = c.claims.table()
+	if c.regroups() {
 		c.slots = shard.Spread(len(c.Replicas))
 	}
 	_, err = c.each(ctx, "assembling Raft groups", func(i int) (*Step, uint64) {
@@ -170,7 +172,8 @@ func (c *coordinator) survey(ctx context.Context) ([]Result, error) {
 	results := make([]Result, c.From.Groups)
 	var tasks []task
 	for i := range results {
-		if node := c.Replicas[i*len(c.Replicas)/len(results)][0].Node; c.From.has(shard.GroupID(i + 1)) {
+		node := c.Replicas[i*len(c.Replicas)/len(results)][0].Node
+		if c.From.has(shard.GroupID(i + 1)) {
 			tasks = append(tasks, task{node, func(ctx context.Context) (err error) {
 				results[i], err = c.ask(ctx, node, i, 0, Step{Survey: true})
 				return err

@@ -44,7 +44,12 @@ func (r *ordering) planRecovery(ctx context.Context, plan *Plan) error {
 		return err
 	}
 	r.tell(&Event{Findings: s.Findings, Outdated: s.Outdated()})
-	if err := s.Refusal(ctx, r.order.Consent, r.Answers); err != nil {
+	consent := r.order.Consent
+	consent.AcceptLoss = consent.AcceptLoss || r.order.DryRun
+	leftOut := func(ctx context.Context, addr string) bool {
+		return !slices.ContainsFunc(r.machines, func(m Machine) bool { return m.Peer == addr }) && r.HasData(ctx, addr)
+	}
+	if err := s.Refusal(ctx, consent, leftOut); err != nil {
 		return err
 	}
 	plan.From, plan.Findings = s.origin, s.Findings

@@ -41,7 +41,8 @@ func loadAndSurvey(ctx context.Context, src Source, state *store.GroupState) (s 
 		return s, err
 	}
 	final := SlotCopy{Holder: Holder{Group: state.ID()}, Age: last.Age()}
-	if s.Moving = last.Moving(); last != nil {
+	s.Moving = last.Moving()
+	if last != nil {
 		final.Slots = last.Shown()
 	} else { // the placement map may be newer than the group's data
 		err = withView(state, func(v *store.View) (err error) {

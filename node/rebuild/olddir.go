@@ -83,7 +83,8 @@ func (d *oldDir) examine(ctx context.Context, g shard.GroupID) (*Examined, error
 		}
 		e.Size, err = measure(ctx, &r)
 	}
-	if e.State, e.Unusable = r.Portable(), err != nil; e.Unusable || r.Damage != nil {
+	e.State, e.Unusable = r.Portable(), err != nil
+	if e.Unusable || r.Damage != nil {
 		e.Damage = humanize.Of(errors.Join(err, r.Damage))
 	}
 	return e, ctx.Err()

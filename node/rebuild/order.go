@@ -128,7 +128,8 @@ func (r *ordering) show(status fmt.Stringer) {
 func (r *ordering) flush(tell func(*Event) error, withProgress bool) (err error) {
 	r.mu.Lock()
 	events := r.events
-	if r.events = nil; withProgress {
+	r.events = nil
+	if withProgress {
 		events = append(events, Event{Progress: r.status.String()})
 	}
 	r.mu.Unlock()
@@ -281,7 +282,8 @@ func (r *ordering) checkOtherPlans(plan *Plan, advice string) error {
 
 func (r *ordering) outcome(c *coordinator) *Outcome {
 	out := &Outcome{Report: c.report, Increments: r.opened[0].Increments, Findings: c.Findings}
-	if out.Backup = c.Backup; !r.order.At.IsZero() && !r.order.UndoDeletions {
+	out.Backup = c.Backup
+	if !r.order.At.IsZero() && !r.order.UndoDeletions {
 		out.DeletedAgain = &c.report.Repeated
 	}
 	for i := range r.machines {

@@ -32,8 +32,8 @@ type Participant struct {
 	Own func() (shard.Node, error)
 	// Dial connects to [Participant.Serve] on another waiting node. Both sides must have proved that they know the auth secret.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
-	// Answers reports whether a process other than a waiting node listens at a peer address.
-	Answers func(ctx context.Context, addr string) bool
+	// HasData reports whether a process listens at a peer address, other than an empty node that is waiting for a cluster.
+	HasData func(ctx context.Context, addr string) bool
 	// WhileWaiting calls fn while the node can neither join nor create a cluster. It fails if the node has done so.
 	WhileWaiting func(ctx context.Context, fn func() error) error
 	// Committed is called after the bootstrap plan has been written.
@@ -149,7 +149,8 @@ func (p *Participant) Close() error {
 
 func (p *Participant) endSession() (err error) {
 	s := p.session
-	if p.session = nil; s == nil {
+	p.session = nil
+	if s == nil {
 		return nil
 	}
 	s.cancel()

@@ -1,11 +1,14 @@
 package rebuild
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // progress counts the bytes of the replicas that are done. It is safe for concurrent use.
@@ -30,7 +33,8 @@ func (p *progress) advance(bytes uint64, earlier bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	bytes = min(bytes, p.total-p.done)
-	if p.done += bytes; earlier {
+	p.done += bytes
+	if earlier {
 		p.earlier += bytes
 	}
 }
@@ -45,4 +49,62 @@ func (p *progress) String() string {
 	}
 	left := time.Duration(float64(time.Since(p.started)) * float64(p.total-p.done) / float64(p.done-p.earlier))
 	return fmt.Sprintf("%s, %s remaining", line, left.Round(time.Second))
+}
+
+// tickBytes is how much of a snapshot a builder has received for each byte that it streams in response to a [Job]. One job can take an hour.
+const tickBytes = 4 << 20
+
+// jobProgress turns the ticks of one job into progress.
+type jobProgress struct {
+	all  *progress
+	left uint64
+}
+
+// Write implements [io.Writer].
+func (j *jobProgress) Write(ticks []byte) (int, error) {
+	bytes := min(j.left, uint64(len(ticks))*tickBytes)
+	j.left -= bytes
+	j.all.advance(bytes, false)
+	return len(ticks), nil
+}
+
+// ticker turns the bytes of a snapshot into ticks.
+type ticker struct {
+	to      io.Writer
+	pending int
+}
+
+// Write implements [io.Writer].
+func (t *ticker) Write(p []byte) (_ int, err error) {
+	t.pending += len(p)
+	if t.pending >= tickBytes {
+		_, err = t.to.Write(make([]byte, t.pending/tickBytes))
+		t.pending %= tickBytes
+	}
+	return len(p), err
+}
+
+// ticking is a [Source] that shows its snapshots to a ticker.
+type ticking struct {
+	Source
+	tick *ticker
+}
+
+// Snapshot implements [Source].
+func (s ticking) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {
+	return s.Source.Snapshot(ctx, g, tee{to, s.tick})
+}
+
+// tee is like [io.MultiWriter], but lets [copyState] find the destination.
+type tee struct {
+	io.Writer
+	tick *ticker
+}
+
+// Write implements [io.Writer].
+func (t tee) Write(p []byte) (int, error) {
+	if _, err := t.tick.Write(p); err != nil {
+		return 0, err
+	}
+	return t.Writer.Write(p)
 }

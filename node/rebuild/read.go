@@ -67,7 +67,8 @@ func (r remoteRows) Scan(lower, upper []byte, reverse bool, fn func(k, v []byte)
 		if len(reply.Rows) < page.Limit {
 			return nil
 		}
-		if last := reply.Rows[len(reply.Rows)-1].Key; reverse {
+		last := reply.Rows[len(reply.Rows)-1].Key
+		if reverse {
 			page.Upper = last
 		} else {
 			page.Lower = after(last)

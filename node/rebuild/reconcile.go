@@ -148,7 +148,8 @@ func (m *Members) in(s *store.State) (members []chat.UserID, _ error) {
 		err = withView(state, func(v *store.View) (err error) {
 			for i := 0; i < len(m.Users) && err == nil; i++ {
 				is := false
-				if err = reads.EachConversation(v, uint32(g), m.Users[i], func([]byte) { is = true }); is {
+				err = reads.EachConversation(v, uint32(g), m.Users[i], func([]byte) { is = true })
+				if is {
 					members = append(members, m.Users[i])
 				}
 			}

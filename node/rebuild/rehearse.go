@@ -3,6 +3,7 @@ package rebuild
 import (
 	"context"
 	"errors"
+	"io"
 
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
@@ -29,7 +30,8 @@ func Rehearse(ctx context.Context, src Source, o Options) (all datadir.Report, f
 	all = datadir.Report{Node: o.Node, Cluster: plan.Cluster, Sound: true, Files: datadir.FileReport{Damaged: []string{}}}
 	for i := range surveys {
 		r, g := &rehearsed[i], shard.GroupID(i+1)
-		if slots := slotsOf(claims.table(), g); !claims.intact(&surveys[i]) {
+		slots := slotsOf(claims.table(), g)
+		if !claims.intact(&surveys[i]) {
 			if err := r.run(ctx, src, o, plan, g, Step{Assemble: &Assembly{claims.pieces(&plan.From, &slots), level}}); err != nil {
 				return all, files, err
 			}
@@ -61,7 +63,7 @@ func (r *rehearsal) run(ctx context.Context, src Source, o Options, plan *Plan, 
 		results := make([]Result, len(steps))
 		for i := range steps {
 			var err error
-			if results[i], err = b.run(ctx, &Job{g, steps[:i+1]}); err != nil {
+			if results[i], err = b.run(ctx, &Job{g, steps[:i+1]}, io.Discard); err != nil {
 				return nil, err
 			}
 		}

@@ -72,6 +72,9 @@ func (w writer) Write(p []byte) (int, error) {
 
 // copyState writes the snapshot of a Raft group in another store. If the destination is a store too, it links the tables instead.
 func copyState(ctx context.Context, from *store.GroupState, to io.Writer) error {
+	if t, ok := to.(tee); ok {
+		to = t.Writer
+	}
 	if w, ok := to.(writer); ok {
 		return w.in.CopyFrom(ctx, from)
 	}

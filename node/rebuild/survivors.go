@@ -152,7 +152,8 @@ func (s *Survivors) choose(ctx context.Context) error {
 	}
 	s.Findings, s.usable = make([]Finding, len(s.Map.Groups)), make([][]*replica, len(s.Map.Groups))
 	surveys, ctx := errgroup.WithContext(ctx)
-	if surveys.SetLimit(1); s.inPlace {
+	surveys.SetLimit(1)
+	if s.inPlace {
 		surveys.SetLimit(2 * len(s.dirs))
 	}
 	for i := range s.Map.Groups {

@@ -31,7 +31,8 @@ func (g *GroupState) TableBytes() (all, linkable uint64, _ error) {
 		return all, 0, readError("size", err)
 	}
 	for _, t := range layered(levels) {
-		if all += t.Size; t.Uniform {
+		all += t.Size
+		if t.Uniform {
 			linkable += t.Size
 		}
 	}

@@ -125,7 +125,8 @@ func TestKubernetesRunbook(t *testing.T) {
 	follow := func(replace, command string) {
 		configure(withCluster(abandon, cluster))
 		output := s.on("chatnode-0", replace+forward+credentials+command)
-		if cluster = s.created(output); !strings.Contains(output, "4 of 4 nodes answer") {
+		cluster = s.created(output)
+		if !strings.Contains(output, "4 of 4 nodes answer") {
 			t.Errorf("the cluster does not have all pods:\n%s", output)
 		}
 		configure(withCluster(resume, cluster))

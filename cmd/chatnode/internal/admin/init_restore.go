@@ -134,7 +134,8 @@ func (a *app) repeatOrder(cmd *cobra.Command, events *orderEvents, wait time.Dur
 		case c != nil && events.outcome == nil && chat.CodeOf(err) == chat.Unavailable:
 			events.line.Reset()
 			events.begun = false
-			if err = c.Download(ctx, node.RestorePath, events.order, orderSilence, events); events.outcome != nil && events.order.DryRun {
+			err = c.Download(ctx, node.RestorePath, events.order, orderSilence, events)
+			if events.outcome != nil && events.order.DryRun {
 				return "", nil
 			}
 			if events.begun {
@@ -155,7 +156,8 @@ func (a *app) repeatOrder(cmd *cobra.Command, events *orderEvents, wait time.Dur
 			}
 			return "", err
 		}
-		if events.failed = false; events.outcome == nil {
+		events.failed = false
+		if events.outcome == nil && ctx.Err() == nil {
 			events.note("retrying: " + humanize.Of(err))
 		}
 		if !mono.Sleep(ctx, 5*initPause) {
@@ -196,7 +198,8 @@ func (e *orderEvents) note(text string) {
 // Write implements [io.Writer]. It returns the failure that the node reports.
 func (e *orderEvents) Write(p []byte) (int, error) {
 	for part := range bytes.Lines(p) {
-		if e.line.Write(part); !bytes.HasSuffix(part, []byte("\n")) {
+		e.line.Write(part)
+		if !bytes.HasSuffix(part, []byte("\n")) {
 			break
 		}
 		var event rebuild.Event
@@ -225,7 +228,8 @@ func (e *orderEvents) handle(event *rebuild.Event) error {
 	case event.Progress != "":
 		e.progress.Store(&event.Progress)
 	case event.Findings != nil && e.findings == nil:
-		if e.findings = event.Findings; !e.asJSON {
+		e.findings = event.Findings
+		if !e.asJSON {
 			return e.app.writeFindings(event.Findings, event.Outdated)
 		}
 	}
@@ -233,7 +237,8 @@ func (e *orderEvents) handle(event *rebuild.Event) error {
 }
 
 func (a *app) writeOutcome(order *rebuild.Order, out *rebuild.Outcome, asJSON bool) error {
-	if a.noteBucket(&out.Report); asJSON {
+	a.noteBucket(&out.Report)
+	if asJSON {
 		return cli.WriteJSON(a.Stdout, out)
 	}
 	if order.DryRun {
