@@ -38,27 +38,30 @@ const (
 	temporaryPrefix = ".tmp-" // of a file that will replace another
 )
 
-// chance determines how often a stage is interrupted.
+// chance determines when a stage is interrupted.
 type chance struct {
-	gap  int // the mean number of disk operations between two interruptions
-	left int // so that the restore ends
+	span int // the number of disk operations that pass between two interruptions is uniformly distributed below it
+	skip int // the operations before the next interruption
+	left int // interruptions, so that the restore ends
 }
 
 func (r *restoring) drawChances() {
 	r.chances = map[Stage]*chance{}
 	for _, s := range []struct {
 		stage Stage
-		gap   int // a few operations of a short stage, or about one step of a long one
+		span  int // about the length of a stage that starts over after a crash, or a third of one that resumes
 	}{
-		{SettingAside, 8}, {Beginning, 12}, {Building, 50}, {Repeating, 60}, {Amending, 4}, {Attaching, 10}, {Journaling, 12},
-		{Committing, 4}, {Founding, 25}, {Joining, 25}, {Discarding, 8},
+		{SettingAside, 16}, {Beginning, 30}, {Building, 250}, {Repeating, 200}, {Amending, 6}, {Attaching, 20}, {Journaling, 40},
+		{Committing, 4}, {Founding, 160}, {Joining, 160}, {Discarding, 20},
 	} {
-		switch {
-		case r.Focus == "": // long gaps reach the late steps
-			r.chances[s.stage] = &chance{gap: s.gap << r.rnd.IntN(3), left: r.rnd.IntN(4)}
-		case r.Focus == s.stage:
-			r.chances[s.stage] = &chance{gap: s.gap * 2 / 3, left: 8}
+		c := &chance{span: s.span << r.rnd.IntN(2), left: r.rnd.IntN(3)}
+		if r.Focus == s.stage {
+			c = &chance{span: s.span, left: 6}
+		} else if r.Focus != "" {
+			continue
 		}
+		c.skip = r.rnd.IntN(c.span)
+		r.chances[s.stage] = c
 	}
 }
 
@@ -72,16 +75,17 @@ func (r *restoring) founded() bool {
 	return r.founder != nil && (has(r.founder, bootstrapFile) || has(r.founder, identityFile))
 }
 
-// stageOf returns "" for the ordinary operations of a node that has served the new cluster.
+// stageOf returns "" for the ordinary operations of a node that has served the new cluster. It also leaves out the search index and the
+// preallocation of log segments, whose many operations would take most interruptions.
 func (r *restoring) stageOf(m *Machine, name string) Stage {
 	top, rest, _ := strings.Cut(strings.TrimPrefix(name, DataDir+"/"), "/")
 	journal := top == datadir.RestoreDir && (strings.Contains(rest, "/group-") || strings.HasPrefix(path.Base(rest), temporaryPrefix))
 	switch {
 	case r.ready[m] && top == discardedDir:
 		return Discarding
-	case r.ready[m]:
+	case r.ready[m], top == datadir.SearchDir, IsLog(name) && strings.HasPrefix(rest, "spare-"):
 		return ""
-	case top == datadir.AbandonedDir && !has(m, datadir.AbandonedDir, identityFile):
+	case top == datadir.AbandonedDir && calledBy("datadir.setAside"):
 		return SettingAside
 	case r.founded() && m == r.founder:
 		return Founding
@@ -123,10 +127,14 @@ func (r *restoring) beforeOperation(m *Machine, op simdisk.Op, name string) {
 		delete(r.amending, m)
 	}
 	c := r.chances[stage]
-	if c == nil || c.left == 0 || r.rnd.IntN(c.gap) > 0 {
+	if c == nil || c.left == 0 {
+		return
+	}
+	if c.skip--; c.skip >= 0 {
 		return
 	}
 	c.left--
+	c.skip = r.rnd.IntN(c.span)
 	r.counts[stage]++
 	r.c.Note("RESTORE", "stage %s: %s is about to %s %s", stage, m.ID(), op, name)
 	switch r.rnd.IntN(10) {

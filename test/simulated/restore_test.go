@@ -227,7 +227,7 @@ func (o *oldCluster) recoverInPlace(lost []int, trials ...trial) {
 func TestInterruptedRestores(t *testing.T) {
 	withOldCluster(t, func(o *oldCluster) {
 		o.restore(rebuild.Order{At: o.at}, trial{seed: 2}, trial{1, sim.Amending})
-		o.restore(rebuild.Order{Groups: 2}, trial{3, sim.Committing})
+		o.restore(rebuild.Order{Groups: 2}, trial{3, sim.Founding})
 		o.recoverInPlace([]int{1}, trial{seed: 1})
 		o.recoverInPlace([]int{0, 2}, trial{3, sim.SettingAside})
 	})
