@@ -22,6 +22,9 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
+// s3Secret is unusual enough to be searched for in files.
+const s3Secret = "secret-of-the-s3-server"
+
 // s3Server is rclone's S3 server, which verifies request signatures and stores objects on disk. It has the bucket "media".
 type s3Server struct {
 	*launch.Process
@@ -41,9 +44,10 @@ func newS3Server(t *testing.T) s3Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := s3Server{address: address, credentials: writeTemp(t, "[default]\naws_access_key_id=key\naws_secret_access_key=secret\n"), Process: &launch.Process{
+	credentials := writeTemp(t, "[default]\naws_access_key_id=key\naws_secret_access_key="+s3Secret+"\n")
+	s := s3Server{address: address, credentials: credentials, Process: &launch.Process{
 		Name: "rclone", Path: rclone, Log: filepath.Join(dir, "log"), Env: []string{"HOME=" + dir, "TMPDIR=" + dir},
-		Args: []string{"serve", "s3", "--addr", address, "--auth-key", "key,secret", filepath.Join(dir, "data")},
+		Args: []string{"serve", "s3", "--addr", address, "--auth-key", "key," + s3Secret, filepath.Join(dir, "data")},
 	}}
 	s.start(t)
 	t.Cleanup(s.Kill)
