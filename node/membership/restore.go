@@ -39,7 +39,8 @@ func (r *resolver) restoring() (*datadir.Restoring, error) {
 
 func restoreAdvice(r *datadir.Restoring) string {
 	if r.Cluster == "" {
-		return "this node has abandoned its cluster: run chatnode init with --recover or --restore, or restart the node without --abandon"
+		return "this node has abandoned its cluster: run chatnode init with --recover or --restore, or restart the node without --abandon; " +
+			"if the other nodes already run a new cluster, empty this node's data directory, so that it can join them"
 	}
 	return "this node takes part in the restore of cluster " + r.Cluster + ": if chatnode init has stopped, run it again with the same options"
 }
