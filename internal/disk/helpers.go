@@ -61,6 +61,26 @@ func ReadDir(fsys FS, name string) ([]fs.DirEntry, error) {
 	return entries, err
 }
 
+// TreeBytes returns the total size of the files in a directory and its subdirectories, or 0 if it does not exist.
+func TreeBytes(fsys FS, name string) (total uint64, _ error) {
+	info, err := fsys.Stat(name)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return 0, nil
+	case err != nil:
+		return 0, err
+	case !info.IsDir():
+		return uint64(info.Size()), nil
+	}
+	entries, err := ReadDir(fsys, name)
+	for i := 0; i < len(entries) && err == nil; i++ {
+		var n uint64
+		n, err = TreeBytes(fsys, filepath.Join(name, entries[i].Name()))
+		total += n
+	}
+	return total, err
+}
+
 // CreateTemp creates a file in dir that only its owner can access. A random string replaces the "*" in pattern.
 func CreateTemp(fsys FS, dir, pattern string) (File, error) {
 	return fsys.OpenFile(filepath.Join(dir, strings.Replace(pattern, "*", rand.Text(), 1)), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)

@@ -2,10 +2,13 @@ package datadir
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 
 	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -37,15 +40,19 @@ func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) 
 	id, known := dir.Identity()
 	old, complete := store.IdentityAt(on, aside)
 	switch {
+	case known && id.Cluster == cluster && complete:
+		return permanent.Error(fmt.Errorf("%s still has the data of cluster %s, which may include writes that cluster %s lacks: "+
+			"move it out of the data directory, or start the node once without cluster.abandon to delete it", aside, old.Cluster, cluster))
 	case known && id.Cluster == cluster:
 		log.Warn("setting the data of this node's cluster aside, as cluster.abandon requests", "cluster", cluster, "dir", aside)
-		if complete { // from an earlier recovery
-			err = discardAbandoned(dir)
-		}
-		return errors.Join(err, setAside(on, path, aside))
+		return setAside(on, path, aside)
+	case known && !exists(on, aside):
+		log.Warn("ignoring cluster.abandon, because this node belongs to another cluster: correct or remove the setting",
+			"abandon", cluster, "cluster", id.Cluster)
+		return nil
 	case !exists(on, aside) || !known && complete && (old.Cluster == cluster || exists(on, path, restoringFile)):
 		return nil
-	case !known || !exists(on, aside, identityFile):
+	case !known || !exists(on, aside, identityFile) && !overlap(on, path, aside):
 		log.Warn("returning to the data that was set aside, because cluster.abandon no longer names its cluster", "dir", aside)
 		return takeBack(on, aside, path)
 	case complete && old.Cluster != cluster && IsRestored(id.Cluster):
@@ -55,6 +62,14 @@ func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) 
 	log.Warn("the data of the abandoned cluster takes disk space and keeps deleted messages: remove cluster.abandon and restart the node to delete it",
 		"dir", aside)
 	return nil
+}
+
+// overlap reports whether both directories have data of a cluster, which an interrupted move never causes. A waiting node does create an
+// incarnation ID of its own.
+func overlap(on store.Disk, path, aside string) bool {
+	return slices.ContainsFunc(ofCluster, func(name string) bool {
+		return name != incarnationFile && exists(on, path, name) && exists(on, aside, name)
+	})
 }
 
 func setAside(on store.Disk, path, aside string) error {

@@ -96,3 +96,34 @@ func TestPlanWithPlacement(t *testing.T) {
 		}
 	}
 }
+
+func TestAbandonKeepsBothClusters(t *testing.T) {
+	t.Parallel()
+	path, log := t.TempDir(), slog.New(slog.DiscardHandler)
+	create := func(cluster string) {
+		dir, err := store.OpenDir(store.LocalDisk(), path)
+		if err != nil || errors.Join(dir.Claim(cluster, "n1"), dir.ReplaceFile(mapFile, []byte(cluster)), dir.Close()) != nil {
+			t.Fatal("cannot claim the directory", err)
+		}
+	}
+	intact := func(after string) {
+		current, _ := os.ReadFile(filepath.Join(path, mapFile))
+		old, _ := os.ReadFile(filepath.Join(path, AbandonedDir, mapFile))
+		if string(current) != "c-new-r" || string(old) != "c-old" {
+			t.Errorf("after %s, the maps are %q and %q", after, current, old)
+		}
+	}
+	create("c-old")
+	if err := Abandon(store.Disk{}, path, "c-old", log); err != nil {
+		t.Fatal(err)
+	}
+	create("c-new-r")
+	if err := Abandon(store.Disk{}, path, "c-new-r", log); err == nil {
+		t.Error("a second cluster was abandoned")
+	}
+	intact("abandoning the recovered cluster")
+	if err := errors.Join(os.Remove(filepath.Join(path, AbandonedDir, identityFile)), Abandon(store.Disk{}, path, "", log)); err != nil {
+		t.Fatal(err)
+	}
+	intact("an operator's interrupted deletion")
+}

@@ -85,6 +85,11 @@ func DiscardRestored(dir *store.Dir) error {
 	return errors.Join(on.MkdirAll(dir.Join(RestoreDir), 0o700), disk.SyncDir(on, dir.Path()))
 }
 
+// StateBytes returns the size of the state store, which [DiscardRestored] deletes.
+func StateBytes(dir *store.Dir) (uint64, error) {
+	return disk.TreeBytes(dir.Disk(), dir.Join(stateDir))
+}
+
 // EndRestoring deletes the record and the journals of a restore. The directory must have its identity by now.
 func EndRestoring(dir *store.Dir) error {
 	if _, err := dir.Disk().Stat(dir.Join(restoringFile)); errors.Is(err, fs.ErrNotExist) {

@@ -148,19 +148,19 @@ func say(c secured, side string, message any, p Prover) error {
 	if p != nil {
 		proof = p.Prove(text)
 	}
-	_, err = c.Write(appendParts(nil, body, proof))
+	_, err = c.Write(joinParts(body, proof))
 	return err
 }
 
-// appendParts appends each part after its length.
-func appendParts(dst []byte, parts ...[]byte) []byte {
+// joinParts returns each part after its length.
+func joinParts(parts ...[]byte) (dst []byte) {
 	for _, part := range parts {
 		dst = append(binary.BigEndian.AppendUint32(dst, uint32(len(part))), part...)
 	}
 	return dst
 }
 
-// readPart reads one of the parts of [appendParts].
+// readPart reads one of the parts of [joinParts].
 func readPart(r io.Reader, bytesMax uint32) ([]byte, error) {
 	var size uint32
 	if err := binary.Read(r, binary.BigEndian, &size); err != nil {

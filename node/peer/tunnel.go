@@ -32,7 +32,7 @@ func (p *Pool) dialTunnel(ctx context.Context, relay *link, addr string) (net.Co
 	c, err := dialProtocol(ctx, p.dialerOn(p.deps.Routes.Network, alpnTunnel, relay.node), relay.addr, firstByteTunnel)
 	if err == nil {
 		stop := context.AfterFunc(ctx, func() { c.Close() })
-		if _, err = c.Write(appendParts(nil, p.deps.Identity.Greeting(relay.node), []byte(addr))); err == nil {
+		if _, err = c.Write(joinParts(p.deps.Identity.Greeting(relay.node), []byte(addr))); err == nil {
 			_, err = io.ReadFull(c, make([]byte, 1))
 		}
 		if stop() && err == nil {

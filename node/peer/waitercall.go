@@ -75,7 +75,7 @@ func acceptCall(ctx context.Context, c net.Conn, p Prover) (net.Conn, error) {
 		return nil, err
 	}
 	if err := checkProof(secure, sideCalls, p); err != nil {
-		_, _ = secure.Write(appendParts(nil, nil)) // an empty proof tells the caller why
+		_, _ = secure.Write(joinParts(nil)) // an empty proof tells the caller why
 		return nil, err
 	}
 	return secure, prove(secure, sideCalled, p)
@@ -84,7 +84,7 @@ func acceptCall(ctx context.Context, c net.Conn, p Prover) (net.Conn, error) {
 func prove(c *tls.Conn, side string, p Prover) error {
 	text, err := boundText(c, side, nil)
 	if err == nil {
-		_, err = c.Write(appendParts(nil, p.Prove(text)))
+		_, err = c.Write(joinParts(p.Prove(text)))
 	}
 	return err
 }

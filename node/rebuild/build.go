@@ -31,7 +31,7 @@ type Options struct {
 	FilesDir      string // the setting files.dir
 	LeaveInBucket bool   // do not copy attachments from the S3 bucket to the node
 
-	Serial bool // the source is not safe for concurrent use
+	Serial bool // load one Raft group at a time
 }
 
 func (o *Options) fill() {

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"sync/atomic"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/memlimit"
@@ -48,11 +49,12 @@ type builder struct {
 	stores  datadir.Stores
 	files   *files.Dir
 	scratch scratch
+	spare   atomic.Pointer[backup.LaterState]
 }
 
 // open opens the stores. Writes wait for free disk space until ctx ends.
 func (b *builder) open(ctx context.Context) (err error) {
-	if err := errors.Join(b.o.Disk.MkdirAll(b.work, 0o700), disk.SyncDir(b.o.Disk, filepath.Dir(b.work))); err != nil {
+	if err := errors.Join(b.dropTemporary(), b.o.Disk.MkdirAll(b.work, 0o700), disk.SyncDir(b.o.Disk, filepath.Dir(b.work))); err != nil {
 		return err
 	}
 	if b.files, err = files.Open(b.o.filesRoot(), files.Options{Disk: b.o.Disk}); err != nil {
@@ -68,7 +70,7 @@ func (b *builder) open(ctx context.Context) (err error) {
 	return err
 }
 
-func (b *builder) close() error { return errors.Join(b.dropScratch(), b.stores.Close()) }
+func (b *builder) close() error { return errors.Join(b.dropTemporary(), b.stores.Close()) }
 
 // call implements [caller].
 func (b *builder) call(ctx context.Context, r *Request, stream io.Writer) (reply Reply, err error) {
@@ -193,17 +195,44 @@ func (b *builder) take(ctx context.Context, state *store.GroupState, s *Step, ti
 	case s.Patch != nil:
 		err = patch(state, s.Patch)
 	case s.Repeat != nil:
-		r.Change, err = b.later.Repeat(ctx, state, s.Repeat, b.o.Disk, filepath.Join(b.work, fmt.Sprint("later-", state.ID())))
+		r.Change, err = b.repeat(ctx, state, s.Repeat)
 	case s.Errands != nil:
 		r.Change, err = backup.RunErrands(state, s.Errands)
 	case s.Files != nil:
-		r.Files, err = b.restoreFiles(ctx, state, *s.Files)
+		if err = b.dropTemporary(); err == nil { // no step needs them any longer
+			r.Files, err = b.restoreFiles(ctx, state, *s.Files)
+		}
 	case s.Adopt != nil:
 		err = raftgroup.Adopt(b.stores.Logs, state, b.o.Node, s.Adopt)
 	default:
 		err = errUnknownRequest
 	}
 	return r, err
+}
+
+// repeat takes the temporary store that the last job has left, unless another job has it.
+func (b *builder) repeat(ctx context.Context, state *store.GroupState, how *backup.Repetition) (backup.Amendment, error) {
+	later := b.spare.Swap(nil)
+	if later == nil {
+		later = &backup.LaterState{Disk: b.o.Disk, Dir: filepath.Join(b.work, laterDir, datadir.RandomHex(8))}
+	}
+	change, err := b.later.Repeat(ctx, state, how, later)
+	if other := b.spare.Swap(later); other != nil {
+		err = errors.Join(err, other.Close())
+	}
+	return change, err
+}
+
+const laterDir = "later-groups"
+
+// dropTemporary deletes the temporary stores, including those of an interrupted run.
+func (b *builder) dropTemporary() (err error) {
+	b.scratch.mu.Lock()
+	defer b.scratch.mu.Unlock()
+	if later := b.spare.Swap(nil); later != nil {
+		err = later.Close()
+	}
+	return errors.Join(err, b.dropScratch(), b.o.Disk.RemoveAll(filepath.Join(b.work, laterDir)))
 }
 
 func patch(state *store.GroupState, writes []Write) (err error) {

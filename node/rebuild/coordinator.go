@@ -72,10 +72,14 @@ type task struct {
 	run  func(context.Context) error
 }
 
-// runTasks runs each node's tasks in order, as many at once as the node wants.
-func runTasks(ctx context.Context, machines []Machine, tasks []task) error {
+// runTasks runs each node's tasks in order, either in turn or as many at once as the node wants.
+func (c *coordinator) runTasks(ctx context.Context, tasks []task, inTurn bool) error {
 	all, ctx := errgroup.WithContext(ctx)
-	for node := range machines {
+	for node := range c.machines {
+		atOnce := c.machines[node].AtOnce
+		if inTurn {
+			atOnce = 1
+		}
 		queue := make(chan task, len(tasks))
 		for _, t := range tasks {
 			if t.node == node {
@@ -83,7 +87,7 @@ func runTasks(ctx context.Context, machines []Machine, tasks []task) error {
 			}
 		}
 		close(queue)
-		for range min(machines[node].AtOnce, len(queue)) {
+		for range min(atOnce, len(queue)) {
 			all.Go(func() error {
 				for t := range queue {
 					if err := t.run(ctx); err != nil {
@@ -110,13 +114,15 @@ func (c *coordinator) ask(ctx context.Context, node, i int, bytes uint64, steps 
 // each has the first replica of each Raft group take the step that `next` returns, unless that is nil.
 func (c *coordinator) each(ctx context.Context, title string, next func(i int) (_ *Step, bytes uint64)) ([]Result, error) {
 	c.progress.begin(title)
-	results := make([]Result, len(c.Replicas))
+	results, inTurn := make([]Result, len(c.Replicas)), false
 	var tasks []task
 	for i, replicas := range c.Replicas {
 		step, bytes := next(i)
 		if step == nil {
 			continue
 		}
+		// Neighboring groups come from the same old one, which a builder keeps from one job to the next.
+		inTurn = c.regroups() && (step.Assemble != nil || step.Repeat != nil)
 		steps := append(slices.Clone(c.steps[i]), *step)
 		if !step.reads() {
 			c.steps[i] = steps
@@ -126,7 +132,7 @@ func (c *coordinator) each(ctx context.Context, title string, next func(i int) (
 			return err
 		}})
 	}
-	return results, runTasks(ctx, c.machines, tasks)
+	return results, c.runTasks(ctx, tasks, inTurn)
 }
 
 // load fills each Raft group with the latest copies of its slots.
@@ -180,7 +186,7 @@ func (c *coordinator) survey(ctx context.Context) ([]Result, error) {
 			}})
 		}
 	}
-	return results, runTasks(ctx, c.machines, tasks)
+	return results, c.runTasks(ctx, tasks, true)
 }
 
 // reserveNames protects the names of the users whose accounts are lost.
@@ -320,7 +326,7 @@ func (c *coordinator) replicate(ctx context.Context) error {
 			}
 		}
 	}
-	return runTasks(ctx, c.machines, tasks)
+	return c.runTasks(ctx, tasks, false)
 }
 
 // follow makes a replica equal to the first one. It starts from the node's old replica if the first one has taken only steps whose outcome is

@@ -29,7 +29,7 @@ type OldReplica struct {
 // planRecovery examines the old data on all nodes, and keeps each usable replica where it is. The new cluster adds the missing replicas
 // while it serves.
 func (r *ordering) planRecovery(ctx context.Context, plan *Plan) error {
-	r.show(fixedStatus("examining the replicas of the old cluster"))
+	r.show("examining the replicas of the old cluster")
 	s := &Survivors{left: Left{RolledBack: r.order.RolledBack, Prefer: r.order.Prefer}, backup: r.opened[0].From, inPlace: true}
 	for i, o := range r.opened {
 		if o.Remains != nil {
@@ -43,7 +43,9 @@ func (r *ordering) planRecovery(ctx context.Context, plan *Plan) error {
 	if err := s.choose(ctx); err != nil {
 		return err
 	}
-	r.tell(&Event{Findings: s.Findings, Outdated: s.Outdated()})
+	if err := r.tell(&Event{Findings: s.Findings, Outdated: s.Outdated()}); err != nil {
+		return err
+	}
 	consent := r.order.Consent
 	consent.AcceptLoss = consent.AcceptLoss || r.order.DryRun
 	leftOut := func(ctx context.Context, addr string) bool {

@@ -36,6 +36,7 @@ type keeper interface {
 // Examined describes one surviving replica.
 type Examined struct {
 	State    raftgroup.PortableState // its Index is 0 if there is no replica
+	LogFirst uint64                  // the first index in its log; 0 if that is empty
 	Damage   string
 	Unusable bool // the damage concerns the state, and not only the log
 	Size     OldSize
@@ -81,6 +82,7 @@ func (d *oldDir) examine(ctx context.Context, g shard.GroupID) (*Examined, error
 		if d.Damage != nil {
 			r.Damage = d.Damage
 		}
+		e.LogFirst = r.Log.FirstIndex()
 		e.Size, err = measure(ctx, &r)
 	}
 	e.State, e.Unusable = r.Portable(), err != nil

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
@@ -47,6 +49,7 @@ func (o *Order) Fingerprint() string {
 // Event tells the operator about a running [Order].
 type Event struct {
 	Progress string    `json:"progress,omitempty"` // sent every second
+	Done     uint64    `json:"done,omitempty"`     // with Progress; grows while the order makes headway
 	Begun    bool      `json:"begun,omitempty"`    // the first node has saved the plan, so that a repeated order must not start over
 	Note     string    `json:"note,omitempty"`
 	Findings []Finding `json:"findings,omitempty"`
@@ -76,81 +79,70 @@ type Share struct {
 type ordering struct {
 	*Participant
 	order    *Order
+	remotes  []*remote
 	nodes    []caller
 	opened   []*Opened
 	machines []Machine
 
-	mu     sync.Mutex // guards the fields below
-	status fmt.Stringer
-	events []Event // not sent yet
+	progress atomic.Pointer[progress]
+
+	mu   wake.Mutex // held while send runs
+	send func(*Event) error
 }
 
-type fixedStatus string
-
-// String implements [fmt.Stringer].
-func (s fixedStatus) String() string { return string(s) }
-
-// Run carries out an order on all of its nodes, or resumes it. It ends with an event that has a failure or an outcome. Run stops if tell fails.
-func (p *Participant) Run(ctx context.Context, order *Order, tell func(*Event) error) {
+// Run carries out an order on all of its nodes, or resumes it. It ends with an event that has a failure or an outcome. Run stops if send fails.
+func (p *Participant) Run(ctx context.Context, order *Order, send func(*Event) error) {
 	order.Peers = slices.Compact(slices.Sorted(slices.Values(order.Peers)))
-	r := &ordering{Participant: p, order: order, status: fixedStatus("checking the nodes")}
+	r := &ordering{Participant: p, order: order, send: send}
+	r.show("checking the nodes")
 	ctx, cancel := context.WithCancel(ctx)
-	var running sync.WaitGroup
-	running.Go(func() {
+	var reporting sync.WaitGroup
+	reporting.Go(func() {
 		defer cancel()
-		outcome, err := r.run(ctx)
-		switch {
-		case err == nil:
-			r.tell(&Event{Outcome: outcome})
-		case ctx.Err() == nil:
-			r.tell(&Event{Failure: FailureOf(err)})
+		for mono.Sleep(ctx, time.Second) && r.tell(r.progress.Load().event()) == nil {
 		}
 	})
-	for mono.Sleep(ctx, time.Second) && r.flush(tell, true) == nil {
-	}
+	outcome, err := r.run(ctx)
+	gone := ctx.Err() != nil
 	cancel()
-	running.Wait()
-	_ = r.flush(tell, false) // a caller that has gone repeats the order
-}
-
-func (r *ordering) tell(e *Event) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.events = append(r.events, *e)
-}
-
-func (r *ordering) show(status fmt.Stringer) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.status = status
-}
-
-func (r *ordering) flush(tell func(*Event) error, withProgress bool) (err error) {
-	r.mu.Lock()
-	events := r.events
-	r.events = nil
-	if withProgress {
-		events = append(events, Event{Progress: r.status.String()})
+	reporting.Wait()
+	if err == nil {
+		_ = r.tell(&Event{Outcome: outcome}) // a caller that has gone repeats the order
+	} else if !gone {
+		_ = r.tell(&Event{Failure: FailureOf(err)})
 	}
-	r.mu.Unlock()
-	for i := 0; i < len(events) && err == nil; i++ {
-		err = tell(&events[i])
+}
+
+func (r *ordering) tell(e *Event) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.send(e)
+}
+
+func (r *ordering) tellNotes(notes []string) (err error) {
+	for i := 0; i < len(notes) && err == nil; i++ {
+		err = r.tell(&Event{Note: notes[i]})
 	}
 	return err
 }
+
+// show reports a phase whose length is unknown.
+func (r *ordering) show(title string) { r.progress.Store(&progress{title: title}) }
 
 func (r *ordering) run(ctx context.Context) (*Outcome, error) {
 	if len(r.order.Peers) == 0 || r.order.Dest == "" && !r.order.Recover || r.order.Recover && (r.order.Groups != 0 || !r.order.At.IsZero()) {
 		return nil, chat.Plain(op, chat.Invalid, "the request needs peers, and either a backup or a recovery without a time and a number of Raft groups", nil)
 	}
-	var remotes []*remote
-	remotes, r.nodes = r.connect(datadir.RandomHex(16), r.order.Peers)
-	defer func() {
-		for _, one := range remotes {
-			one.close()
-		}
-	}()
+	defer r.disconnect()
 	if err := r.openAll(ctx); err != nil {
+		return nil, err
+	}
+	if r.followOrderOf(r.opened[0].Plan) {
+		if err := r.openAll(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.tellNotes(r.opened[0].Notes); err != nil {
 		return nil, err
 	}
 	plan, err := r.plan(ctx)
@@ -164,25 +156,50 @@ func (r *ordering) run(ctx context.Context) (*Outcome, error) {
 	err = r.firstThenRest(ctx, func(ctx context.Context, i int) error {
 		_, err := r.nodes[i].call(ctx, &Request{Begin: plan}, nil)
 		if err == nil && i == 0 {
-			r.tell(&Event{Begun: true})
+			err = r.tell(&Event{Begun: true})
 		}
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	r.show(c.progress)
+	r.progress.Store(c.progress)
 	founding, err := c.run(ctx)
+	if err == nil { // a repeated order can tell them again only until the cluster exists
+		err = r.tellNotes(c.report.Notes)
+	}
 	if err == nil {
 		_, err = r.nodes[0].call(ctx, &Request{Commit: founding}, nil)
 	}
 	if err != nil {
 		return nil, err
 	}
-	for _, note := range c.report.Notes {
-		r.tell(&Event{Note: note})
-	}
 	return r.outcome(c), nil
+}
+
+func (r *ordering) disconnect() {
+	for _, one := range r.remotes {
+		one.close()
+	}
+}
+
+// followOrderOf sorts the peers like the nodes of a plan that is to be resumed, and reports whether that has changed their order. It does if
+// their addresses have changed.
+func (r *ordering) followOrderOf(plan *Plan) bool {
+	if plan == nil || r.order.StartOver || len(plan.Nodes) != len(r.machines) {
+		return false
+	}
+	var peers []string
+	for _, n := range plan.Nodes {
+		at := slices.IndexFunc(r.machines, func(m Machine) bool { return m.ID == n.ID })
+		if at < 0 {
+			return false
+		}
+		peers = append(peers, r.order.Peers[at])
+	}
+	changed := !slices.Equal(peers, r.order.Peers)
+	r.order.Peers = peers
+	return changed
 }
 
 // firstThenRest calls fn for the first node, and then for all others at once. Only the first node can create the cluster. A command that
@@ -199,7 +216,9 @@ func (r *ordering) firstThenRest(ctx context.Context, fn func(ctx context.Contex
 }
 
 func (r *ordering) openAll(ctx context.Context) error {
-	r.opened = make([]*Opened, len(r.nodes))
+	r.disconnect()
+	r.remotes, r.nodes = r.connect(datadir.RandomHex(16), r.order.Peers)
+	r.opened, r.machines = make([]*Opened, len(r.nodes)), nil
 	err := r.firstThenRest(ctx, func(ctx context.Context, i int) error {
 		opening := &Opening{Order: *r.order, Self: i}
 		if i > 0 {
@@ -220,14 +239,11 @@ func (r *ordering) openAll(ctx context.Context) error {
 				r.order.Peers[same], r.order.Peers[i], o.Machine.ID), nil)
 		case o.Machine.Level != first.Machine.Level:
 			return errUnknownRequest
-		case o.From != nil && (o.From.Cluster != first.From.Cluster || o.From.Name != first.From.Name || o.From.Bytes != first.From.Bytes):
+		case o.Points != first.Points:
 			return chat.Plain(op, chat.Invalid, fmt.Sprintf("the nodes %s and %s see different backups in the destination: "+
 				"all nodes must read the same bucket or shared directory", first.Machine.ID, o.Machine.ID), nil)
 		}
 		r.machines = append(r.machines, o.Machine)
-	}
-	for _, note := range r.opened[0].Notes {
-		r.tell(&Event{Note: note})
 	}
 	return nil
 }
@@ -243,8 +259,8 @@ func (r *ordering) plan(ctx context.Context) (*Plan, error) {
 			return nil, chat.Plain(op, chat.Conflict, "the nodes have begun a restore with other options"+advice, nil)
 		case !slices.EqualFunc(plan.Nodes, r.machines, sameNode):
 			return nil, chat.Plain(op, chat.Conflict, "a node has been added, left out or emptied since the restore began"+advice, nil)
-		case first.From != nil && plan.Backup != first.From.Name:
-			return nil, chat.Plain(op, chat.Conflict, "the backup "+plan.Backup+" has been removed since the restore began: use --start-over", nil)
+		case plan.Points != first.Points:
+			return nil, chat.Plain(op, chat.Conflict, "backups have been removed since the restore began: put them back, or use --start-over", nil)
 		}
 		for i := range plan.Nodes {
 			plan.Nodes[i] = r.machines[i].Node // its addresses may have changed
@@ -252,7 +268,7 @@ func (r *ordering) plan(ctx context.Context) (*Plan, error) {
 		return plan, r.checkOtherPlans(plan, advice)
 	}
 	plan := &Plan{
-		Order: r.order.Fingerprint(), StartOver: r.order.StartOver, Extent: first.Extent, Later: first.Later,
+		Order: r.order.Fingerprint(), StartOver: r.order.StartOver, Points: first.Points, Extent: first.Extent, Later: first.Later,
 		LeaveInBucket: r.order.LeaveInBucket || r.order.Recover,
 	}
 	plan.Cluster = datadir.NewRestoredID(plan.Order)

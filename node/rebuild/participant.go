@@ -14,6 +14,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
@@ -72,6 +73,7 @@ type Opened struct {
 
 	// These fields describe the backup.
 	From       *Origin
+	Points     string // identifies the restore point, and the latest state if its deletions are repeated
 	Extent     *backup.Extent
 	Later      map[shard.GroupID]shard.SlotSet
 	Increments int
@@ -210,14 +212,36 @@ func (p *Participant) open(ctx context.Context, id string, o *Opening) (_ *Opene
 	}
 	out.Machine, err = s.o.describe(s.own)
 	out.Machine.ReserveBytes, out.Machine.Level = p.ReserveBytes, uint32(fsm.LevelMax)
+	if err == nil && o.Order.StartOver && out.Plan != nil && out.Plan.Findings == nil { // a recovery has mostly hard links
+		err = s.countReusable(&out.Machine)
+	}
 	return out, err
+}
+
+// countReusable adds the space of an unfinished restore to the free space. Its stores are deleted, and its attachments are used again.
+func (s *session) countReusable(m *Machine) error {
+	rows, errRows := datadir.StateBytes(s.dir)
+	var files uint64
+	var errFiles error
+	if !datadir.HasAbandoned(s.dir) {
+		files, errFiles = disk.TreeBytes(s.o.Disk, s.o.filesRoot())
+	}
+	m.FreeBytes += rows
+	if m.SeparateFiles {
+		m.FilesFree += files
+	} else {
+		m.FreeBytes += files
+	}
+	return errors.Join(errRows, errFiles)
 }
 
 // openBackup selects the restore point, which proves that the node can read and decrypt the backups.
 func (s *session) openBackup(ctx context.Context, o *Opening, out *Opened) (err error) {
-	getenv := os.Getenv
-	if len(o.Order.Env) > 0 {
-		getenv = func(name string) string { return o.Order.Env[name] }
+	getenv := func(name string) string {
+		if value, given := o.Order.Env[name]; given || o.Order.Env["AWS_ACCESS_KEY_ID"] != "" { // never mix two sets of credentials
+			return value
+		}
+		return os.Getenv(name)
 	}
 	note := func(text string) { s.o.Logger.Warn("reading the backup", "note", text) }
 	if s.repo, err = backup.Open(o.Order.Dest, backup.Options{Getenv: getenv, Identities: o.Order.Identities, Note: note}); err != nil {
@@ -231,12 +255,14 @@ func (s *session) openBackup(ctx context.Context, o *Opening, out *Opened) (err 
 		return err
 	}
 	out.From, out.Extent, out.Increments, out.Notes = new(s.src.Origin()), point.Extent(), point.Increments, point.Warnings()
+	out.Points = point.Identity()
 	if o.Order.At.IsZero() || o.Order.UndoDeletions {
 		return nil
 	}
 	if s.later, err = point.LaterDeletions(ctx); err != nil {
 		return err
 	}
+	out.Points += " " + s.later.Identity()
 	out.Notes = append(out.Notes, s.later.Warnings()...)
 	out.Later, err = s.later.Groups()
 	return err
@@ -269,7 +295,7 @@ func (p *Participant) begin(ctx context.Context, plan *Plan) error {
 		err = datadir.DiscardRestored(p.Dir)
 	}
 	if err == nil {
-		err = s.builder.open(s.ctx)
+		err = s.open(s.ctx)
 	}
 	s.begun = err == nil
 	p.Logger.Info("taking part in the restore of a cluster", "cluster", plan.Cluster, "from", plan.From.Name)

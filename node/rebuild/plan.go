@@ -32,6 +32,7 @@ type Plan struct {
 	Order     string // see [Order.Fingerprint]
 	StartOver bool   // the plan replaces any other
 	Backup    string // name of the full backup
+	Points    string // see [Opened.Points]
 	Extent    *backup.Extent
 	Findings  []Finding
 }

@@ -21,7 +21,9 @@ type progress struct {
 	earlier uint64 // the part of done that an earlier run did
 }
 
-func newProgress(total uint64) *progress { return &progress{total: max(total, 1), started: time.Now()} }
+func newProgress(total uint64) *progress {
+	return &progress{title: "starting", total: total, started: time.Now()}
+}
 
 func (p *progress) begin(title string) {
 	p.mu.Lock()
@@ -39,16 +41,19 @@ func (p *progress) advance(bytes uint64, earlier bool) {
 	}
 }
 
-// String returns one line with the progress and the remaining time.
-func (p *progress) String() string {
+// event returns one line with the progress and the remaining time.
+func (p *progress) event() *Event {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	line := fmt.Sprintf("%s: %d%% of about %s", p.title, 100*p.done/p.total, humanize.Bytes(int64(p.total)))
-	if p.done == p.earlier {
-		return line
+	line := p.title
+	if p.total > 0 {
+		line += fmt.Sprintf(": %d%% of about %s", 100*p.done/p.total, humanize.Bytes(int64(p.total)))
 	}
-	left := time.Duration(float64(time.Since(p.started)) * float64(p.total-p.done) / float64(p.done-p.earlier))
-	return fmt.Sprintf("%s, %s remaining", line, left.Round(time.Second))
+	if p.done > p.earlier {
+		left := time.Duration(float64(time.Since(p.started)) * float64(p.total-p.done) / float64(p.done-p.earlier))
+		line += fmt.Sprintf(", %s remaining", left.Round(time.Second))
+	}
+	return &Event{Progress: line, Done: p.done}
 }
 
 // tickBytes is how much of a snapshot a builder has received for each byte that it streams in response to a [Job]. One job can take an hour.

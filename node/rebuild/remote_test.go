@@ -94,7 +94,7 @@ func TestProgressWithinAJob(t *testing.T) {
 		for range 60 {
 			tick.Write(make([]byte, tickBytes/2))
 		}
-		if got := all.String(); !strings.Contains(got, want) || !strings.Contains(got, "remaining") {
+		if got := all.event().Progress; !strings.Contains(got, want) || !strings.Contains(got, "remaining") {
 			t.Errorf("the progress is %q, want %q", got, want)
 		}
 	}

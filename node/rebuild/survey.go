@@ -38,6 +38,14 @@ type replica struct {
 	dir  *survivor
 	node shard.NodeID
 	size OldSize
+
+	logFirst uint64
+}
+
+// canSupply reports whether the replica's log has all entries that another replica lacks.
+func (r *replica) canSupply(other *replica) bool {
+	shared, assumed := other.Shared(&r.OfflineState)
+	return shared >= r.Index || !assumed && r.logFirst > 0 && r.logFirst <= shared+1
 }
 
 // survey examines all surviving replicas of a Raft group. The result `usable` begins with the most complete replica, which is followed by the
@@ -51,7 +59,7 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, usab
 		if err != nil {
 			return f, nil, err
 		}
-		r := &replica{e.State.Offline(), d, d.Identity.Node, e.Size}
+		r := &replica{e.State.Offline(), d, d.Identity.Node, e.Size, e.LogFirst}
 		if e.Damage != "" && (r.Index > 0 || g.Has(r.node)) {
 			f.Damage = append(f.Damage, d.Path+": "+e.Damage)
 		}
@@ -73,7 +81,7 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, usab
 	}
 	usable = []*replica{best}
 	for _, r := range intact {
-		if r != best && !forked && g.Has(r.node) {
+		if r != best && !forked && g.Has(r.node) && best.canSupply(r) {
 			usable = append(usable, r)
 		}
 	}

@@ -289,3 +289,17 @@ func TestRecoveryRefusesWhileAnOldNodeListens(t *testing.T) {
 	}
 	check(t, s.Refusal(t.Context(), Consent{NoProbe: true}, Listens))
 }
+
+func TestOnlyReplicasThatCanCatchUpAreReused(t *testing.T) {
+	t.Parallel()
+	older, w := teaWorld(t), teaWorld(t)
+	w.do(t, fsmtest.Epoch, fsmtest.Send("tea", "ann", newID(10), "in no log"))
+	s, err := OpenSurvivors(t.Context(), Left{Dirs: []string{
+		remnant{node: "n1", terms: []uint64{3, 3}}.write(t, w), remnant{node: "n2", terms: []uint64{3}}.write(t, w), remnant{node: "n3"}.write(t, older),
+	}})
+	check(t, err)
+	defer s.Close()
+	if usable := s.usable[w.groupOf("tea")]; len(usable) != 2 || usable[0].node != "n1" || usable[1].node != "n2" {
+		t.Errorf("%d replicas are usable, want those of n1 and n2", len(usable))
+	}
+}

@@ -37,6 +37,9 @@ type Deletions struct {
 // Warnings returns what the operator should know about deletions that cannot be found.
 func (d *Deletions) Warnings() []string { return d.warnings }
 
+// Identity is like [Point.Identity] for the latest state.
+func (d *Deletions) Identity() string { return cmp.Or(d.newest, d.restored).Identity() }
+
 // Repeated counts what a restore has deleted or revoked again.
 type Repeated struct {
 	Messages      int `json:"messages"`
@@ -121,8 +124,8 @@ type Repetition struct {
 }
 
 // Repeat applies the deletions to a restored Raft group. It builds the latest state of one backed-up group at a time, in the temporary
-// directory dir. After an error, the group must be restored again.
-func (d *Deletions) Repeat(ctx context.Context, state *store.GroupState, how *Repetition, on store.Disk, dir string) (Amendment, error) {
+// store `later`. After an error, the group must be restored again.
+func (d *Deletions) Repeat(ctx context.Context, state *store.GroupState, how *Repetition, later *LaterState) (Amendment, error) {
 	then, err := state.View()
 	if err != nil {
 		return Amendment{}, err
@@ -134,7 +137,7 @@ func (d *Deletions) Repeat(ctx context.Context, state *store.GroupState, how *Re
 		r.ages[s%shard.Slots] = age
 	}
 	for _, g := range how.From {
-		if err := r.repeatFrom(ctx, g, on, dir); err != nil {
+		if err := r.repeatFrom(ctx, g, later); err != nil {
 			return Amendment{}, err
 		}
 	}
@@ -144,31 +147,27 @@ func (d *Deletions) Repeat(ctx context.Context, state *store.GroupState, how *Re
 // repeatFrom reapplies the deletions found in the latest backed-up state of Raft group g. In the restored cluster, the slots (hash ranges
 // of IDs) of g may belong to any group. For a slot that moved from g to another group, repeatFrom examines the data that g had when the
 // move began to block writes. The backed-up log of the receiving group may end too early to contain that data.
-func (r *repeating) repeatFrom(ctx context.Context, g shard.GroupID, on store.Disk, dir string) (err error) {
-	if err := errors.Join(on.RemoveAll(dir), on.MkdirAll(dir, 0o700)); err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, on.RemoveAll(dir)) }()
-	state, err := store.OpenState(dir, store.StateOptions{Number: rows.EntryNumber, FS: on.Pebble})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, state.Close()) }()
-	newest, err := state.Group(g)
-	if err != nil {
-		return err
-	}
-	var seen uint64 // ID of the last move whose frozen slots were examined
-	err = r.newest.build(ctx, newest, func(h *fsm.SlotOwnership, timeMS int64) error {
-		if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < r.restored.untilOf(g).UnixMilli() {
-			return nil
+func (r *repeating) repeatFrom(ctx context.Context, g shard.GroupID, later *LaterState) error {
+	if later.reusable != g {
+		if err := later.open(g); err != nil {
+			return err
 		}
-		seen = h.Move
-		return r.repeatSlots(ctx, newest, h.Slots, h.Slots)
-	})
-	if err != nil {
-		return cannotCompare(err)
+		var seen uint64 // ID of the last move whose frozen slots were examined
+		err := r.newest.build(ctx, later.group, func(h *fsm.SlotOwnership, timeMS int64) error {
+			if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < r.restored.untilOf(g).UnixMilli() {
+				return nil
+			}
+			seen = h.Move
+			return r.repeatSlots(ctx, later.group, h.Slots, h.Slots)
+		})
+		if err != nil {
+			return cannotCompare(err)
+		}
+		if seen == 0 {
+			later.reusable = g
+		}
 	}
+	newest := later.group
 	if h := newest.Holding(); h != nil {
 		return r.repeatSlots(ctx, newest, shard.AllSlots(), h.Served)
 	}

@@ -154,6 +154,8 @@ func TestDeletionsByAnImportAreRepeated(t *testing.T) {
 func repeat(t *testing.T, pt *Point, groups ...*store.GroupState) (sum Repeated) {
 	t.Helper()
 	later, spread := must(pt.LaterDeletions(t.Context())), shard.Spread(len(groups))
+	scratch := &LaterState{Disk: store.LocalDisk(), Dir: t.TempDir()}
+	defer scratch.Close()
 	var errands []Errand
 	record := func(a Amendment) {
 		sum.Add(a.Repeated)
@@ -169,7 +171,7 @@ func repeat(t *testing.T, pt *Point, groups ...*store.GroupState) (sum Repeated)
 				how.Slots.Add(shard.Slot(s))
 			}
 		}
-		record(must(later.Repeat(t.Context(), g, &how, store.LocalDisk(), t.TempDir())))
+		record(must(later.Repeat(t.Context(), g, &how, scratch)))
 	}
 	for g, list := range SortErrands(errands, spread) {
 		record(must(RunErrands(groups[g-1], list)))

@@ -337,6 +337,15 @@ func (pt *Point) untilOf(g shard.GroupID) time.Time {
 	return pt.groups[g-1].until
 }
 
+// Identity is equal for two restore points of a repository only if they consist of the same backups.
+func (pt *Point) Identity() string {
+	var indexes uint64
+	for i := range pt.groups {
+		indexes += pt.groups[i].index
+	}
+	return fmt.Sprintf("%s/%s+%d@%d", pt.Base.Cluster, pt.Base.Name, pt.Increments, indexes)
+}
+
 // Warnings returns what the operator should know before restoring this point.
 func (pt *Point) Warnings() (all []string) {
 	if len(pt.Interrupted) > 0 {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"net"
+	"net/url"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -132,13 +134,14 @@ func (a *app) repeatOrder(cmd *cobra.Command, events *orderEvents, wait time.Dur
 		case err == nil:
 			return report.Cluster, nil
 		case c != nil && events.outcome == nil && chat.CodeOf(err) == chat.Unavailable:
+			events.warnOfPlainText(c.Base)
 			events.line.Reset()
-			events.begun = false
+			done := events.done
 			err = c.Download(ctx, node.RestorePath, events.order, orderSilence, events)
 			if events.outcome != nil && events.order.DryRun {
 				return "", nil
 			}
-			if events.begun {
+			if events.done > done || events.outcome != nil {
 				until = time.Now().Add(wait)
 			}
 			if err == nil && events.outcome == nil {
@@ -172,12 +175,13 @@ type orderEvents struct {
 	order  *rebuild.Order
 	asJSON bool
 
-	line          bytes.Buffer // the incomplete last line
-	progress      atomic.Pointer[string]
-	said          map[string]bool
-	begun, failed bool // in the current response
-	findings      []rebuild.Finding
-	outcome       *rebuild.Outcome
+	line     bytes.Buffer // the incomplete last line
+	progress atomic.Pointer[string]
+	said     map[string]bool
+	done     uint64 // the greatest [rebuild.Event.Done]
+	failed   bool // the current response reports a failure
+	findings []rebuild.Finding
+	outcome  *rebuild.Outcome
 }
 
 // String implements [fmt.Stringer] with the latest line of progress.
@@ -192,6 +196,16 @@ func (e *orderEvents) note(text string) {
 	if !e.said[text] {
 		e.said[text] = true
 		e.app.noteBackup(text)
+	}
+}
+
+func (e *orderEvents) warnOfPlainText(base string) {
+	u, err := url.Parse(base)
+	if err != nil || u.Scheme != "http" || len(e.order.Identities)+len(e.order.Env) == 0 {
+		return
+	}
+	if u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback() {
+		e.note("warning: the keys and credentials of the backup are sent to " + u.Host + " without TLS; run the command on a node to avoid that")
 	}
 }
 
@@ -222,11 +236,12 @@ func (e *orderEvents) handle(event *rebuild.Event) error {
 	case event.Outcome != nil:
 		e.outcome = event.Outcome
 	case event.Begun:
-		e.begun, e.order.StartOver = true, false
+		e.done, e.order.StartOver = max(e.done, 1), false
 	case event.Note != "":
 		e.note(event.Note)
 	case event.Progress != "":
 		e.progress.Store(&event.Progress)
+		e.done = max(e.done, event.Done)
 	case event.Findings != nil && e.findings == nil:
 		e.findings = event.Findings
 		if !e.asJSON {
