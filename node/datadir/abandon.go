@@ -3,9 +3,11 @@ package datadir
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/permanent"
@@ -13,7 +15,7 @@ import (
 )
 
 // ofCluster lists the entries of a data directory that belong to its cluster, apart from the identity file. Attachments are not among them,
-// because a recovered cluster needs them in the same place, and deletes those that it does not reference.
+// because a recovered cluster needs them in the same place; see [KeepAttachments].
 var ofCluster = []string{
 	stateDir, segmentDir, pebbleDir, boltDir, SearchDir, mapFile, planFile, incarnationFile, identityCopyFile, lineageFile, clockFile, damageFile,
 	CertificateFile, "promises", "frontends", "backups.json", "scrub",
@@ -117,3 +119,42 @@ func discardAbandoned(dir *store.Dir) error {
 
 // HasAbandoned reports whether the directory contains data that [Abandon] has set aside.
 func HasAbandoned(dir *store.Dir) bool { return exists(dir.Disk(), dir.Join(AbandonedDir)) }
+
+// KeepAttachments gives the abandoned data hard links to the attachments in root, because a new cluster deletes those that it does not
+// reference. It reports false if root is on another file system, and does nothing if there is no such data.
+func KeepAttachments(dir *store.Dir, root string) (kept bool, _ error) {
+	on, target := dir.Disk(), filepath.Join(dir.Join(AbandonedDir), "files")
+	if !HasAbandoned(dir) || !exists(on, root) || exists(on, target) {
+		return true, nil
+	}
+	draft := target + ".new"
+	err := linkTree(on, root, draft)
+	if errors.Is(err, syscall.EXDEV) {
+		return false, on.RemoveAll(draft)
+	}
+	if err == nil {
+		err = errors.Join(on.Rename(draft, target), disk.SyncDir(on, filepath.Dir(target)))
+	}
+	return err == nil, err
+}
+
+func linkTree(on store.Disk, from, to string) error {
+	entries, err := disk.ReadDir(on, from)
+	if err = errors.Join(err, on.MkdirAll(to, 0o700)); err != nil {
+		return err
+	}
+	for _, e := range entries {
+		source, link := filepath.Join(from, e.Name()), filepath.Join(to, e.Name())
+		switch {
+		case e.Name() == "lost+found":
+		case e.IsDir():
+			err = linkTree(on, source, link)
+		default:
+			err = on.Pebble.Link(source, link)
+		}
+		if err != nil && !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+	}
+	return disk.SyncDir(on, to)
+}

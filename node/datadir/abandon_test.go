@@ -117,6 +117,17 @@ func TestAbandonKeepsBothClusters(t *testing.T) {
 	if err := Abandon(store.Disk{}, path, "c-old", log); err != nil {
 		t.Fatal(err)
 	}
+	photo := filepath.Join(path, "files", "0001", "photo")
+	if err := errors.Join(os.MkdirAll(filepath.Dir(photo), 0o700), os.WriteFile(photo, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 { // the second time, the new cluster has deleted the attachment
+		dir, _ := store.OpenDir(store.LocalDisk(), path)
+		kept, err := KeepAttachments(dir, dir.Join("files"))
+		if err := errors.Join(err, dir.Close(), os.RemoveAll(photo)); err != nil || !kept || !exists(disk.OS, path, AbandonedDir, "files/0001/photo") {
+			t.Fatalf("KeepAttachments = %v, %v", kept, err)
+		}
+	}
 	create("c-new-r")
 	if err := Abandon(store.Disk{}, path, "c-new-r", log); err == nil {
 		t.Error("a second cluster was abandoned")

@@ -290,6 +290,11 @@ func (p *Participant) begin(ctx context.Context, plan *Plan) error {
 	if err != nil {
 		return err
 	}
+	if kept, err := datadir.KeepAttachments(p.Dir, s.o.filesRoot()); err != nil {
+		return err
+	} else if !kept {
+		p.Logger.Warn("the abandoned data cannot keep its attachments, because files.dir is on another file system", "dir", s.o.filesRoot())
+	}
 	s.work = filepath.Join(p.Dir.Join(datadir.RestoreDir), plan.Cluster)
 	if _, err = s.o.Disk.Stat(s.work); errors.Is(err, fs.ErrNotExist) {
 		err = datadir.DiscardRestored(p.Dir)
