@@ -140,7 +140,7 @@ type Cluster struct {
 	JoinToken     string        `json:"join_token"` // no flag
 	JoinTokenFile string        `json:"join_token_file" flag:"join-token-file" help:"file that contains the token for joining the cluster"`
 	JoinTimeout   time.Duration `json:"join_timeout" flag:"join-timeout" help:"maximum time to keep trying to join the cluster"`
-	Abandon       string        `json:"abandon" flag:"abandon" help:"ID of a cluster whose data the node sets aside, to wait for chatnode init --recover or --restore"`
+	Abandon       string        `json:"abandon" flag:"abandon" help:"ID of a cluster whose data the node sets aside for chatnode init --recover or --restore"`
 }
 
 // Memory bounds what the Go runtime takes.

@@ -178,7 +178,9 @@ func (r *resolver) secure(p *datadir.Plan) error {
 	if err == nil {
 		err = LoadCertificate(r.Dir, r.Keys, m, r.Logger)
 	}
-	if p != nil && r.NewTLS && cmp.Or(p.Level, fsm.LevelMax) >= fsm.LevelOf(fsm.TagAddAuthority) && (m == nil || len(m.Nodes) == 1 || p.Placement != nil && p.Given) {
+	// The map of a restored cluster lists all nodes from the start, but none can have joined before its plan is removed.
+	alone := p != nil && (m == nil || len(m.Nodes) == 1 || p.Placement != nil && p.Given)
+	if alone && r.NewTLS && cmp.Or(p.Level, fsm.LevelMax) >= fsm.LevelOf(fsm.TagAddAuthority) {
 		r.Keys.Require()
 	}
 	if err == nil && r.Keys.Mode() != shard.TLSRequired {

@@ -23,7 +23,8 @@ type Consent struct {
 func (s *Survivors) Refusal(ctx context.Context, c Consent, answers func(ctx context.Context, addr string) bool) error {
 	start, include, more := "start them instead", "stop it and pass its directory too", "Pass the data directories of more nodes if you have any"
 	if s.inPlace {
-		start, include, more = "restart them without --abandon instead", "restart it with --abandon, and list all nodes in --peer", "Include more of the old nodes if you have any"
+		start, include = "restart them without --abandon instead", "restart it with --abandon, and list all nodes in --peer"
+		more = "Include more of the old nodes if you have any"
 	}
 	if s.Startable() {
 		return refusal(chat.Conflict, "these nodes form a majority of every Raft group: %s, which loses no data.\n"+

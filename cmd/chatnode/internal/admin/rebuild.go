@@ -53,7 +53,8 @@ func (a *app) writeRebuilt(cmd *cobra.Command, r *rebuild.Report) error {
 	if err != nil {
 		return err
 	}
-	return a.writeNextSteps(r, fmt.Sprintf("start node %s (data directory %s) to create cluster %s:\n  %s", r.Node, humanize.Printable(r.DataDir), r.Cluster, start))
+	start = fmt.Sprintf("start node %s (data directory %s) to create cluster %s:\n  %s", r.Node, humanize.Printable(r.DataDir), r.Cluster, start)
+	return a.writeNextSteps(r, start)
 }
 
 func (a *app) writeNextSteps(r *rebuild.Report, start string) error {
