@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
@@ -49,25 +50,36 @@ type Machine struct {
 	DataDir       string
 	FreeBytes     uint64
 	ReserveBytes  uint64 // must stay free for the node to accept writes
-	FilesFree     uint64 // free space for attachments, if they have a directory of their own
+	FilesFree     uint64 // free space for attachments, if they have a file system of their own
 	SeparateFiles bool
 	AtOnce        int // the number of Raft groups that it builds concurrently
 }
 
 func (o *Options) describe(n shard.Node) (m Machine, err error) {
-	m = Machine{Node: n, DataDir: o.DataDir, AtOnce: groupsAtOnce(), SeparateFiles: o.FilesDir != ""}
+	m = Machine{Node: n, DataDir: o.DataDir, AtOnce: groupsAtOnce()}
 	if o.Serial {
 		m.AtOnce = 1
 	}
-	if m.FreeBytes, err = o.Free(o.DataDir); err == nil && m.SeparateFiles {
-		if err = o.Disk.MkdirAll(o.FilesDir, 0o700); err == nil {
-			m.FilesFree, err = o.Free(o.FilesDir)
-		}
+	if m.FreeBytes, err = o.Free(o.DataDir); err == nil && o.FilesDir != "" {
+		m.SeparateFiles, err = o.filesApart()
+	}
+	if err == nil && m.SeparateFiles {
+		m.FilesFree, err = o.Free(o.FilesDir)
 	}
 	if err != nil {
 		return m, fmt.Errorf("check free disk space: %w", err)
 	}
 	return m, nil
+}
+
+func (o *Options) filesApart() (bool, error) {
+	if err := o.Disk.MkdirAll(o.FilesDir, 0o700); err != nil {
+		return false, err
+	}
+	data, errData := o.Disk.Stat(o.DataDir)
+	files, errFiles := o.Disk.Stat(o.FilesDir)
+	err := errors.Join(errData, errFiles)
+	return err == nil && !disk.SameDevice(data, files), err
 }
 
 // setGroups sets the number of Raft groups; 0 keeps the old cluster's.

@@ -49,7 +49,7 @@ func (p *progress) event() *Event {
 	if p.total > 0 {
 		line += fmt.Sprintf(": %d%% of about %s", 100*p.done/p.total, humanize.Bytes(int64(p.total)))
 	}
-	if p.done > p.earlier {
+	if p.done-p.earlier > p.total/100 {
 		left := time.Duration(float64(time.Since(p.started)) * float64(p.total-p.done) / float64(p.done-p.earlier))
 		line += fmt.Sprintf(", %s remaining", left.Round(time.Second))
 	}

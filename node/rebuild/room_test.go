@@ -67,3 +67,12 @@ func TestPlacementFollowsZonesAndSpace(t *testing.T) {
 		t.Errorf("too little space gives %v, want an error for each node", err)
 	}
 }
+
+func TestAttachmentsOnTheSameDiskShareItsSpace(t *testing.T) {
+	t.Parallel()
+	src := originOnly{origin: Origin{Groups: 1, Bytes: 1000, FileBytes: 500}}
+	_, err := Build(t.Context(), src, Options{DataDir: t.TempDir(), FilesDir: t.TempDir(), Free: func(string) (uint64, error) { return roomLeast + 1200, nil }})
+	if err == nil || !strings.Contains(err.Error(), fmt.Sprint(roomLeast+1600, " are needed")) {
+		t.Error(err)
+	}
+}
