@@ -5,7 +5,9 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/fsm/webhook"
@@ -48,5 +50,45 @@ func TestRevocationsAcrossASlotMove(t *testing.T) {
 				t.Errorf("the next user to register would become an administrator: %v", err)
 			}
 		})
+	}
+}
+
+// TestHandlesAreFreedInOtherGroups swaps two identities after the restore point. Each handle must be freed before it is claimed.
+func TestHandlesAreFreedInOtherGroups(t *testing.T) {
+	c := newTea(t)
+	handle := func(identity chat.UserID) string { return user.IdentityLink{Identity: identity}.Handle() }
+	link := func(u, identity chat.UserID) {
+		c.accept(user.ClaimHandle{Handle: handle(identity), User: u})
+		c.accept(user.LinkIdentity{SessionID: user.SessionID{User: u}, Identity: identity})
+	}
+	swapped := map[chat.UserID]chat.UserID{"ann": "corp:bob", "bob": "corp:ann"}
+	for u, identity := range swapped {
+		c.accept(user.Register{User: u})
+		link(u, identity)
+	}
+	full, err := c.place.Take(t.Context(), c.Cluster)
+	check(t, err)
+	c.Now = func() time.Time { return full.Ended.Add(time.Hour) }
+	for u, identity := range swapped {
+		c.accept(user.FreeHandle{Handle: handle(identity), User: u})
+		c.accept(user.UnlinkIdentity{User: u, Identity: identity})
+	}
+	for u := range swapped {
+		link(u, "corp:"+u)
+	}
+	c.increment()
+
+	point, err := c.place.Point(t.Context(), full.Ended)
+	check(t, err)
+	later, err := point.LaterDeletions(t.Context())
+	check(t, err)
+	r, err := Restore(t.Context(), point, later, Options{DataDir: t.TempDir(), Node: "r1", Log: "segment", Groups: 7})
+	check(t, err)
+	groups := openGroups(t, filepath.Join(r.DataDir, "state"), r.Groups)
+	for u := range swapped {
+		q := user.HandleQuery{Handle: handle("corp:" + u)}
+		if got := ask(t, groups[shard.Spread(r.Groups)[shard.SlotOf(q.Handle)]-1], q); got != u || len(r.Notes) > 0 {
+			t.Errorf("corp:%s signs in as %q, and the notes are %q", u, got, r.Notes)
+		}
 	}
 }

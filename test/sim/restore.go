@@ -129,7 +129,8 @@ func (r *restoring) configure(m *Machine, abandon bool) {
 		for _, other := range r.Nodes {
 			how.Peers = append(how.Peers, other.Peer())
 		}
-		if cfg.Cluster.Replicas = 3; len(r.Nodes) < 3 {
+		cfg.Cluster.Replicas = 3
+		if len(r.Nodes) < 3 {
 			cfg.Cluster.Replicas = 1
 		}
 		if abandon {
@@ -168,7 +169,8 @@ func (r *restoring) supervise(ctx context.Context, m *Machine) {
 func (r *restoring) noteServing(m *Machine) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.ready[m] = true; !r.founded() {
+	r.ready[m] = true
+	if !r.founded() {
 		r.fail(fmt.Errorf("%s serves before the restore is complete", m.ID()))
 	}
 }

@@ -214,7 +214,8 @@ func (o *oldCluster) recoverInPlace(lost []int, trials ...trial) {
 	}
 	for _, each := range trials {
 		for i, m := range o.Nodes {
-			if m.Install(m.ID(), o.disks[i].Clone()); slices.Contains(lost, i) {
+			m.Install(m.ID(), o.disks[i].Clone())
+			if slices.Contains(lost, i) {
 				m.Install(m.ID(), simdisk.New())
 			}
 		}
