@@ -179,7 +179,7 @@ type orderEvents struct {
 	progress atomic.Pointer[string]
 	said     map[string]bool
 	done     uint64 // the greatest [rebuild.Event.Done]
-	failed   bool // the current response reports a failure
+	failed   bool   // the current response reports a failure
 	findings []rebuild.Finding
 	outcome  *rebuild.Outcome
 }
