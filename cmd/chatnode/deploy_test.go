@@ -61,8 +61,8 @@ func TestDeployedLinesAreCommands(t *testing.T) {
 			lines++
 		}
 	}
-	if lines != 4 {
-		t.Errorf("the manifests have %d command lines, want those of start, frontend, backup and restore", lines)
+	if lines != 3 {
+		t.Errorf("the manifests have %d command lines, want those of start, frontend and backup", lines)
 	}
 }
 
