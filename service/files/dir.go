@@ -321,3 +321,17 @@ func diskError(err error) error {
 	}
 	return chat.E(opUpload, chat.Internal, "", err)
 }
+
+// Sync makes the names of all stored files durable. A process that was killed in [Dir.Put] may have left one that is not.
+func (d *Dir) Sync() error {
+	slots, err := d.Slots()
+	if err != nil || len(slots) == 0 {
+		return err
+	}
+	for _, slot := range slots {
+		if err := disk.SyncDir(d.disk, filepath.Join(d.root, slotName(slot))); err != nil {
+			return err
+		}
+	}
+	return disk.SyncDir(d.disk, d.root)
+}
