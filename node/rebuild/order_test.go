@@ -110,7 +110,7 @@ func TestResumedOrders(t *testing.T) {
 	}
 	w.wantFailure(order, chat.Conflict, "backups have been removed")
 
-	// The disks have room for one restore, but not for a second one beside it.
+	// The disks have room for one restore, but not for two.
 	order.StartOver, order.DryRun = true, true
 	planned, _ := w.run(order)
 	w.capacity, order.DryRun = 0, false

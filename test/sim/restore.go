@@ -66,7 +66,7 @@ type restoring struct {
 
 // Restore carries out a restoration, and leaves its nodes stopped. It returns an error unless all of the following hold:
 //
-//   - Repeating the order is enough to complete it, and no process exits by itself.
+//   - Repeating the order is enough to complete it, and no process exits unless it is killed.
 //   - No node serves before the bootstrap plan is written. By then, all replicas are equal and would survive a power cut.
 //   - The new cluster becomes healthy, and passes [Restoration.Verify] and chatnode check.
 func (c *Cluster) Restore(ctx context.Context, how Restoration) (done Restored, err error) {
@@ -153,7 +153,7 @@ func (r *restoring) supervise(ctx context.Context, m *Machine) {
 		case <-ctx.Done():
 		case <-p.Exited():
 			if err := p.Wait(); !errors.Is(err, ErrKilled) {
-				r.fail(errors.Join(fmt.Errorf("%s exited by itself", m.ID()), err))
+				r.fail(errors.Join(fmt.Errorf("%s exited without being killed", m.ID()), err))
 			}
 			mono.Sleep(ctx, r.downtime())
 		}
