@@ -131,6 +131,13 @@ func HoldMerges(s *State) {
 	}
 }
 
+// AwaitMerges waits for the compactions that were running when [HoldMerges] was called.
+func AwaitMerges(s *State) {
+	for s.db.Metrics().Compact.NumInProgress > 0 {
+		runtime.Gosched()
+	}
+}
+
 // Overridden reports whether Pebble sees other options than it was opened with. The store must be idle.
 func Overridden(s *State) bool {
 	o := s.engine.liveOptions()

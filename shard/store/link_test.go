@@ -14,9 +14,11 @@ func TestCopyFromLinksTables(t *testing.T) {
 	h := aged(t, 1)
 	h.erase(7, 7)
 	h.ok(h.g.Barrier())
+	store.AwaitMerges(h.s)
 	all, linkable, err := h.g.TableBytes()
 	h.ok(err)
 	r := h.replica()
+	store.HoldMerges(r.s) // a compaction would replace the linked tables
 	in, err := r.g.NewInstall()
 	h.ok(err)
 	h.ok(in.CopyFrom(t.Context(), h.g))
