@@ -92,7 +92,7 @@ run_tests() {
 }
 
 go_test() {
-	run_tests -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout 30m "$@" # the linter runs go vet
+	run_tests -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout "${step_timeout:-30m}" "$@" # the linter runs go vet
 }
 
 race_test() {
@@ -242,6 +242,7 @@ system() {
 extended() {
 	local tests
 	export CHATNODE_EXTENDED=1
+	local step_timeout=60m # three packages share the cores, and one alone takes 20 minutes
 	tests=$(tests_with 'require[.]Extended[(]' $(list ./...)) || exit
 	selected_step extended "$tests"
 }
