@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/internal/valid"
@@ -44,60 +43,6 @@ func (w Search) Validate() error {
 		errs.Addf("name: %q is not a valid prefix for a conversation ID", w.Name)
 	}
 	return errs.Err()
-}
-
-// language is a vocabulary with realistic word frequencies. Every fourth word is Chinese.
-type language struct {
-	words []string
-	rnd   *rand.Rand
-	zipf  *rand.Zipf
-}
-
-const (
-	languageWords = 20_000
-	languageOften = 50 // of the first words
-	languageTexts = 200_000
-)
-
-func newLanguage(seed uint64) *language {
-	l := &language{rnd: rand.New(rand.NewPCG(seed, 9))}
-	for i := range languageWords {
-		var b strings.Builder
-		if i%4 == 3 {
-			for range 2 + l.rnd.IntN(2) {
-				b.WriteRune(0x4e00 + l.rnd.Int32N(3500))
-			}
-		} else {
-			for range 2 + l.rnd.IntN(8) {
-				b.WriteByte(byte('a' + l.rnd.IntN(26)))
-			}
-			b.WriteByte(' ')
-		}
-		l.words = append(l.words, b.String())
-	}
-	l.zipf = rand.NewZipf(l.rnd, 1.1, 8, languageWords-1)
-	return l
-}
-
-func (l *language) texts() []string {
-	all := make([]string, languageTexts)
-	for i := range all {
-		var b strings.Builder
-		for range 3 + l.rnd.IntN(25) {
-			b.WriteString(l.words[l.zipf.Uint64()])
-		}
-		all[i] = b.String()
-	}
-	return all
-}
-
-// word returns a word from a range of frequency ranks.
-func (l *language) word(from, to int, chinese bool) string {
-	i := (from + l.rnd.IntN(to-from)) / 4 * 4
-	if chinese {
-		i += 3
-	}
-	return l.words[i]
 }
 
 // Run produces one result per kind of query. If the index is behind, it first measures queries against the lagging index.
@@ -141,9 +86,14 @@ func (w Search) write(ctx context.Context, r *Run, c *client.Client, l *language
 	} else if _, err := c.Info(ctx, chat.ConvID(w.Name+"-0")); err == nil {
 		return time.Now().Add(-restingAge), nil
 	}
-	convs, err := r.conversationsOf(ctx, c, w.Name, make([][]chat.Change, w.Conversations))
+	members := make([][]chat.Change, w.Conversations)
+	members[0] = []chat.Change{{User: rareSender, Role: chat.Writer}}
+	convs, err := r.conversationsOf(ctx, c, w.Name, members)
 	if err != nil {
 		return at, err
+	}
+	if err := plantNeedles(ctx, r, c, convs[0]); err != nil {
+		return at, fmt.Errorf("write the oldest messages: %w", err)
 	}
 	for len(convs) < writersMin { // each is filled by one connection
 		convs = append(convs, convs...)
@@ -183,45 +133,10 @@ func (w Search) awaitIndex(ctx context.Context, r *Run, at time.Time) error {
 	}
 }
 
-// queryKind is a kind of query.
-type queryKind struct {
-	label   string
-	words   func() string
-	letters int // of each word that are typed; 0 for whole words
-}
-
-func (l *language) queries() []queryKind {
-	frequent := func() string { return l.word(0, languageOften, false) }
-	rare := func() string { return l.word(languageWords/10, languageWords, false) }
-	two := func() string { return frequent() + l.word(0, languageWords/10, false) }
-	return []queryKind{
-		{label: "frequent word", words: frequent},
-		{label: "rare word", words: rare},
-		{label: "phrase", words: func() string { return `"` + two() + `"` }},
-		{label: "two words", words: two},
-		{label: "two Chinese characters", words: func() string { return string([]rune(l.word(0, languageWords, true))[:2]) }},
-		{label: "prefix of two letters", words: rare, letters: 2},
-		{label: "prefix of four letters", words: rare, letters: 4},
-		{label: "two prefixes", words: two, letters: 3},
-	}
-}
-
-// query searches for the words or their prefixes.
-func (k queryKind) query(words string) client.SearchQuery {
-	if k.letters == 0 {
-		return client.SearchQuery{Text: words}
-	}
-	prefixes := strings.Fields(words)
-	for i, word := range prefixes {
-		prefixes[i] = word[:min(k.letters, len(word))]
-	}
-	return client.SearchQuery{Text: strings.Join(prefixes, " "), Prefix: true}
-}
-
 // points measures each kind of query that the cluster supports.
 func (w Search) points(ctx context.Context, r *Run, c *client.Client, l *language, when string) error {
 	for _, kind := range l.queries() {
-		if kind.letters > 0 && !slices.Contains(c.Welcome().Features, "prefix") {
+		if !kind.supportedBy(c) {
 			continue
 		}
 		if err := w.point(ctx, r, c, kind.label+when, kind); err != nil {
@@ -231,14 +146,18 @@ func (w Search) points(ctx context.Context, r *Run, c *client.Client, l *languag
 	return nil
 }
 
+// kindLong is the time after which a slow kind of query gets no further samples.
+const kindLong = 30 * time.Second
+
 // point asks one query after the other.
 func (w Search) point(ctx context.Context, r *Run, c *client.Client, label string, kind queryKind) error {
 	res := r.result(ctx, "search", label, map[string]any{"messages": w.Messages, "conversations": w.Conversations, "samples": w.Samples})
 	res.Errors = make(map[string]int64)
 	h, hits, begin, before := NewHistogram(), 0, time.Now(), r.Target.Usage()
-	for range w.Samples {
+	samples := 0
+	for ; samples < w.Samples && time.Since(begin) < kindLong; samples++ {
 		asked := time.Now()
-		f, err := c.Search(ctx, kind.query(kind.words()))
+		found, err := fillPage(ctx, c, kind.query(kind.words()))
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -247,11 +166,11 @@ func (w Search) point(ctx context.Context, r *Run, c *client.Client, label strin
 			continue
 		}
 		h.Record(time.Since(asked))
-		hits += len(f.Hits)
+		hits += found
 	}
-	res.count(int64(w.Samples), time.Since(begin))
+	res.count(int64(samples), time.Since(begin))
 	res.Latency["search"] = h.Latency()
-	res.Values["hits"] = float64(hits) / float64(w.Samples)
+	res.Values["hits"] = float64(hits) / float64(samples)
 	if err := r.use(&res, r.Target.Usage().Sub(before)); err != nil {
 		return err
 	}

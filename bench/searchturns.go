@@ -61,6 +61,9 @@ func (w Search) inTurns(ctx context.Context, r *Run) (err error) {
 		return err
 	}
 	for _, kind := range newLanguage(r.Seed).queries() {
+		if !kind.supportedBy(both[0].client) || kind.operators && !kind.supportedBy(both[1].client) {
+			continue
+		}
 		if err := w.pointInTurns(ctx, both, kind); err != nil {
 			return err
 		}
@@ -68,30 +71,33 @@ func (w Search) inTurns(ctx context.Context, r *Run) (err error) {
 	return nil
 }
 
-// pointInTurns queries the second cluster with whole words instead of prefixes, because older versions do not support prefix
-// search.
+// pointInTurns queries the second cluster with whole words if it does not support prefixes.
 func (w Search) pointInTurns(ctx context.Context, both [2]searched, kind queryKind) error {
 	res := both[0].result(ctx, "search", kind.label, map[string]any{
 		"messages": w.Messages, "conversations": w.Conversations, "samples": w.Samples, "against": both[1].systemVersion(ctx),
 	})
 	times, hits, begin := [2]*Histogram{NewHistogram(), NewHistogram()}, [2]int{}, time.Now()
 	before := [2]time.Duration{both[0].Target.Usage().CPU, both[1].Target.Usage().CPU}
-	for sample := range w.Samples {
+	samples := 0
+	for ; samples < w.Samples && time.Since(begin) < kindLong; samples++ {
 		words := kind.words()
-		queries := [2]client.SearchQuery{kind.query(words), {Text: words}}
-		for _, i := range [2]int{sample % 2, 1 - sample%2} { // each is the first in every other turn
+		queries := [2]client.SearchQuery{kind.query(words), kind.query(words)}
+		if !kind.supportedBy(both[1].client) {
+			queries[1] = client.SearchQuery{Text: words}
+		}
+		for _, i := range [2]int{samples % 2, 1 - samples%2} { // each is the first in every other turn
 			asked := time.Now()
-			f, err := both[i].client.Search(ctx, queries[i])
+			found, err := fillPage(ctx, both[i].client, queries[i])
 			if err != nil {
 				return fmt.Errorf("%s: %w", kind.label, err)
 			}
 			times[i].Record(time.Since(asked))
-			hits[i] += len(f.Hits)
+			hits[i] += found
 		}
 	}
-	res.count(int64(2*w.Samples), time.Since(begin))
+	res.count(int64(2*samples), time.Since(begin))
 	cpuMS := func(i int) float64 {
-		return (both[i].Target.Usage().CPU - before[i]).Seconds() * 1000 / float64(w.Samples)
+		return (both[i].Target.Usage().CPU - before[i]).Seconds() * 1000 / float64(samples)
 	}
 	cpu, cpuAgainst := cpuMS(0), cpuMS(1)
 	res.Values["cpu_ms"], res.Values["cpu_ms_against"] = cpu, cpuAgainst
@@ -100,7 +106,7 @@ func (w Search) pointInTurns(ctx context.Context, both [2]searched, kind queryKi
 	}
 	ours, theirs := times[0].Latency(), times[1].Latency()
 	res.Latency["search"], res.Latency["against"] = ours, theirs
-	res.Values["hits"], res.Values["hits_against"] = float64(hits[0])/float64(w.Samples), float64(hits[1])/float64(w.Samples)
+	res.Values["hits"], res.Values["hits_against"] = float64(hits[0])/float64(samples), float64(hits[1])/float64(samples)
 	res.Values["p50_ratio"], res.Values["p99_ratio"] = ours.P50/theirs.P50, ours.P99/theirs.P99
 	return both[0].Sink.Add(res)
 }

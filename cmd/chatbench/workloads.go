@@ -279,11 +279,14 @@ func (a *app) searchCommand() *cobra.Command {
 		Short: "Measure full-text search latency",
 		Long: `search writes messages to many conversations of one user. A quarter of the words are Chinese. It then
 requests the latest 20 matches for frequent words, rare words, phrases, two Chinese characters and
-prefixes, one search at a time. It measures while the index is still behind, and again afterwards.
+prefixes, one search at a time. The slowest cases cover the whole history: absent words, and a word, a
+sender, a file and a link that occur only in the oldest messages. It follows the cursor until it has 20
+matches or none are left, and stops taking samples of one kind after 30 seconds. It measures while the
+index is still behind, and again afterwards.
 
 With --against, it fills a second cluster that runs another binary, waits for both indexes, and
-queries the two clusters alternately. The other binary is queried with whole words instead of
-prefixes. The result p99_ratio is the latency of --binary divided by the latency of --against, and
+queries the two clusters alternately. A binary that does not support prefixes is queried with whole
+words. The result p99_ratio is the latency of --binary divided by the latency of --against, and
 cpu_ratio compares the CPU time that their nodes use per search.`,
 		Example: "  chatbench search --spawn 3 --against ./chatnode-0.2.0 --text",
 	}

@@ -150,7 +150,7 @@ func (m *Matcher) Match(sender, text []byte, hasFile bool) (marks []chat.Span, o
 	}
 	for _, c := range m.filters {
 		if c.Kind == From && isSender(chat.UserID(c.Text)) == c.Exclude || c.Kind == HasFile && hasFile == c.Exclude ||
-			c.Kind == HasLink && m.hasLink(text) == c.Exclude {
+			c.Kind == HasLink && HasLinkIn(text, m.split.Split(text)) == c.Exclude {
 			return nil, false
 		}
 	}
@@ -172,15 +172,14 @@ func (m *Matcher) Match(sender, text []byte, hasFile bool) (marks []chat.Span, o
 	return mergeMarks(marks), true
 }
 
-// LinkWord returns the first word of a link. Links are defined by their words so that the index can find them.
-func LinkWord() Sought { return Sought{Letters: []byte("https"), Forms: []string{"http", "www"}} }
-
-func (m *Matcher) hasLink(text []byte) bool {
-	words, first := m.split.Split(text), LinkWord()
+// HasLinkIn reports whether a text, which has the given words, contains a link.
+func HasLinkIn(text []byte, words []searchtext.Word) bool {
 	for i := 1; i < len(words); i++ {
-		if w := &words[i-1]; first.fits(w) {
-			gap := string(text[w.End:words[i].Start])
-			if strings.HasPrefix(gap, "://") || gap == "." && string(w.Letters) == "www" {
+		first := &words[i-1]
+		switch string(first.Letters) {
+		case "http", "https", "www":
+			gap := string(text[first.End:words[i].Start])
+			if strings.HasPrefix(gap, "://") || gap == "." && string(first.Letters) == "www" {
 				return true
 			}
 		}

@@ -158,10 +158,13 @@ func (u *update) writeBlock(block uint64) error {
 	if err := u.collect(u.rangeOf(block)); err != nil {
 		return err
 	}
+	if block == 0 { // a block's time serves as a bound for the entries before it
+		u.startMS = 0
+	}
 	write := func(part byte, postings []posting) error {
 		key := partKey(u.group, u.place, part, block)
 		u.value = binary.AppendUvarint(u.value[:0], uint64(u.startMS))
-		u.value = fsm.AppendChecksum(key, u.packer.appendRow(u.value, partScope(part), postings))
+		u.value = fsm.AppendChecksum(key, u.packer.appendRow(u.value, partScope(part, block), postings))
 		u.batch.set(key, u.value)
 		return nil
 	}
@@ -187,7 +190,7 @@ func (u *update) collect(in rows.Interval) error {
 			u.first = m.Seq
 		}
 		if len(u.postings) <= postingsMax {
-			u.postings = appendPostings(u.postings, int((m.Seq-1)%blockEntries), senderOf(m.Sender), u.split.Split(m.Searchable()))
+			u.postings = appendPostings(u.postings, int((m.Seq-1)%blockEntries), m, &u.split)
 		}
 	})
 }

@@ -16,7 +16,7 @@ import (
 // Limits on what one request reads from a Raft group. They keep a request within tens of milliseconds.
 const (
 	readMessagesMax = 16 << 10
-	readBlocksMax   = 32 << 10 // maximum index blocks to read; a block counts once for each word of the query
+	readBlocksMax   = 16 << 10 // maximum index blocks to read; a block counts once for each word of the query
 	readBytes       = 4 << 10  // a long message counts as one more message for each readBytes of text
 	openCost        = 16       // cost of a seek, in messages
 
@@ -80,6 +80,10 @@ func (x *Index) Find(v reads.FeedView, g shard.GroupID, q Query) (Found, error) 
 		} else {
 			heap.Fix(&s.open, 0)
 		}
+		if s.forked != nil {
+			heap.Push(&s.open, s.forked)
+			s.forked = nil
+		}
 		if err := s.admit(); err != nil {
 			return Found{}, err
 		}
@@ -102,6 +106,7 @@ type searching struct {
 	partial bool            // some public channels are left out
 
 	open     walks
+	forked   *walk // a walk of late messages that the last step has split off
 	hits     []chat.Hit
 	messages int // remaining budget of messages to read
 	blocks   int
@@ -130,6 +135,7 @@ type walk struct {
 	next   chat.Seq // all entries after this one have been searched
 	timeMS int64    // upper bound on the timestamps of the entry `next` and all earlier entries
 
+	split   bool          // the conversation has been checked for late messages
 	skip    rows.Interval // the entries that belong to the conversation's walk of late messages
 	spans   []span        // in that walk: the spans that remain, most recent first; `next` and timeMS describe the first
 	startMS int64         // in that walk: the upper bound on timestamps with which this request began
@@ -179,9 +185,13 @@ func (s *searching) begin() error {
 	return s.admit()
 }
 
-// push adds the walks of a conversation to the heap.
-func (s *searching) push(w *walk) error {
-	late, err := s.lateWalk(w)
+// push adds the walks of a conversation to the heap. A late message is older than its entry, so a walk that starts at the latest entry
+// passes it in time. That walk looks for late messages only when it has to read one of the conversation's messages.
+func (s *searching) push(w *walk) (err error) {
+	var late *walk
+	if w.later || w.texts != nil {
+		late, err = s.lateWalk(w)
+	}
 	if late != nil {
 		heap.Push(&s.open, late)
 	}
@@ -270,7 +280,7 @@ func (s *searching) openTexts(w *walk) error {
 
 // step advances the search of one conversation by some index blocks or some messages. The conversation is opened only when the index finds
 // a message that may match, or when the index does not cover the entries.
-func (s *searching) step(w *walk) error {
+func (s *searching) step(w *walk) (err error) {
 	switch {
 	case w.spans != nil:
 		return s.stepLate(w)
@@ -292,6 +302,9 @@ func (s *searching) step(w *walk) error {
 		return s.index.look(s, w)
 	case indexed && w.found[0] < w.next && w.timeBound(w.found[0]) != 0 && w.timeBound(w.found[0]) < w.timeMS:
 		return s.pass(w, w.found[0]) // other conversations may fill the page before this candidate has to be read
+	case !w.split:
+		s.forked, err = s.lateWalk(w)
+		return err
 	case w.texts == nil:
 		return s.begun(w)
 	}

@@ -22,7 +22,7 @@ import (
 const (
 	movedMax    = 256              // conversations that a scan returns
 	scannedMax  = 64 << 10         // conversations that a scan examines
-	partEntries = 4 * blockEntries // entries of one conversation
+	partEntries = 2 * blockEntries // entries of one conversation
 )
 
 // backlogSlice limits how long one pass works on a Raft group's backlog. Rebuilding a large index takes many hours, during which deletions

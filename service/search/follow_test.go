@@ -52,8 +52,8 @@ func TestBlocksWithoutTexts(t *testing.T) {
 		r.write(200, func(int) fsm.Command { return fsmtest.Send("tea", "ann", r.id(), "kettle") })
 		r.follow()
 	}
-	if first, err := r.index.FirstBlock(group, reads.PlaceOf("tea")); first != 8 || err != nil {
-		t.Errorf("the first block with texts is %d, %v, want 8", first, err)
+	if first, err := r.index.FirstBlock(group, reads.PlaceOf("tea")); first != 4 || err != nil {
+		t.Errorf("the first block with texts is %d, %v, want 4", first, err)
 	}
 }
 

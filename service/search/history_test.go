@@ -121,8 +121,8 @@ func TestChangingAMessageCostsTheSameInALongerHistory(t *testing.T) {
 		act.Conv, act.Sender, act.Device, act.ClientID, entries = "tea", "ann", "phone", r.id(), 0
 		r.write(1, func(int) fsm.Command { return act })
 		r.follow()
-		if entries < 256 || entries > 300 {
-			t.Errorf("%v: the indexer read %d entries, want about one block of 256", act.Type, entries)
+		if entries < 512 || entries > 560 {
+			t.Errorf("%v: the indexer read %d entries, want about one block of 512", act.Type, entries)
 		}
 	}
 	for _, limit := range []int{1, 20} {
@@ -179,4 +179,64 @@ func TestIndexFreesTheSpaceOfErasedHistory(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFiltersReadOnlyTheirHits(t *testing.T) {
+	t.Parallel()
+	r := newReplica(t)
+	do := func(c fsm.Command) { r.write(1, func(int) fsm.Command { return c }) }
+	do(fsm.RaiseLevel{To: fsm.Level3})
+	do(fsmtest.Group("tea", "ann", r.id(), chat.Change{User: "bob", Role: chat.Writer}))
+	file := fsmtest.Send("tea", "ann", r.id(), "")
+	file.Attachments = []chat.Attachment{{Name: "map.pdf", Reference: "x"}}
+	do(file)
+	do(fsmtest.Send("tea", "ann", r.id(), "see WWW.example.org"))
+	do(fsmtest.Send("tea", "bob", r.id(), "hello"))
+	do(fsmtest.Send("tea", "ann", r.id(), "a link follows"))
+	r.write(2000, func(int) fsm.Command {
+		return fsmtest.Send("tea", "ann", r.id(), "has file, has link: http and www are words")
+	})
+	r.follow()
+	check := func(when string, indexed bool, want map[string][]chat.Seq) {
+		t.Helper()
+		v, err := r.state.View()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer v.Close()
+		for text, seqs := range want {
+			var got []chat.Seq
+			entries, q := 0, withOperators(t, "ann", text)
+			q.Limit = 10
+			f, err := r.index.Find(entryCounter{v, &entries}, group, q)
+			for _, h := range f.Hits {
+				got = append(got, h.Seq)
+			}
+			if err != nil || !slices.Equal(got, seqs) || indexed && entries > 10 {
+				t.Errorf("%s, %s finds %v by reading %d entries (%v), want %v", when, text, got, entries, err, seqs)
+			}
+		}
+	}
+	want := map[string][]chat.Seq{"has:file": {2}, "has:link": {3}, "from:bob": {4}, "has:file from:bob": nil, "from:ann has:link -has:file": {3}}
+	check("at first", true, want)
+
+	do(conv.Act{Conv: "tea", Sender: "ann", Device: "phone", ClientID: r.id(), Type: chat.Edit, Target: 3, Text: "no more"})
+	do(conv.Act{Conv: "tea", Sender: "ann", Device: "phone", ClientID: r.id(), Type: chat.Edit, Target: 5, Text: "https://localhost"})
+	want = map[string][]chat.Seq{"has:file": {2}, "has:link": {5}}
+	check("before the edits are indexed", false, want)
+	r.follow()
+	check("after the edits", true, want)
+
+	if err := r.index.Relabel(group, 8); err != nil { // the format of version 0.7.0, which has no terms for files and links
+		t.Fatal(err)
+	}
+	r.index.ShortenSlices()
+	for more := true; more; {
+		check("during the upgrade", false, want)
+		var err error
+		if more, err = r.index.Follow(t.Context(), group); err != nil {
+			t.Fatal(err)
+		}
+	}
+	check("after the upgrade", true, want)
 }

@@ -113,6 +113,7 @@ const (
 	cacheBytes  = 48 << 20
 	bufferBytes = 8 << 20
 	tablesMin   = 64
+	blockBytes  = 8 << 10 // a search reads a few rows in many places, and they hardly compress
 )
 
 func (x *Index) open() {
@@ -122,7 +123,8 @@ func (x *Index) open() {
 		}
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
 			Logger: x.Logger, CacheBytes: memlimit.Scale[int64](cacheBytes), BufferBytes: memlimit.Scale[int64](bufferBytes),
-			FS: x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin), CPU: x.CPU, FullDepthPurges: x.FullDepthPurges,
+			BlockBytes: blockBytes,
+			FS:         x.Disk.Pebble, Reserve: x.Reserve, TablesMax: max(x.Tables, tablesMin), CPU: x.CPU, FullDepthPurges: x.FullDepthPurges,
 			OpaqueKeys: func(_, _ []byte) bool { return true }, // words are only in the values
 			OnDamage:   func() {},                              // keep writing despite a corrupt table; the next pass detects it
 		})

@@ -82,8 +82,9 @@ func writtenMS(e *rows.Stored) int64 {
 	return (&chat.Entry{Type: e.Type, Device: chat.ImportDevice, TimeMS: e.TimeMS, Body: chat.Body{Title: string(e.Title)}}).WrittenMS()
 }
 
-// lateWalk takes the spans of a conversation from its ordinary walk w, which has not begun. It returns nil if none can have a hit.
+// lateWalk takes the spans of a conversation from its ordinary walk w, which has not read any message. It returns nil if none can have a hit.
 func (s *searching) lateWalk(w *walk) (*walk, error) {
+	w.split = true
 	spans, err := s.late.lateSpans(s.view, s.group, w.at)
 	if err != nil || len(spans) == 0 {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -32,10 +33,16 @@ type blockPlaces struct {
 	may     [blockEntries / 64]uint64 // bitmap of the candidate messages
 	terms   int                       // number of the current clause's terms found so far
 	startMS int64                     // the time of the block's first message; 0 if none of its rows was read
-	*places                           // nil until a term is found, which for a rare word is in few blocks
+	matches []match                   // the messages that have those terms
 }
 
-var everyMessage = [blockEntries / 64]uint64{math.MaxUint64, math.MaxUint64, math.MaxUint64, math.MaxUint64}
+// match is a message of a block, with a bitmap of the word positions (modulo 32) at which the current clause may begin.
+type match struct {
+	entry uint16
+	at    uint32
+}
+
+var everyMessage = [blockEntries / 64]uint64(slices.Repeat([]uint64{math.MaxUint64}, blockEntries/64))
 
 // lookup returns a snapshot of a Raft group's index, and a function that releases it.
 func (x *Index) lookup(g shard.GroupID) (*lookup, func()) {
@@ -86,7 +93,8 @@ func (l *lookup) enter(s *searching, w *walk) error {
 // conversations may fill the page with more recent hits.
 const (
 	windowFirst  = 2
-	windowMax    = 128
+	windowCheap  = 8 // reading this many rows costs less than another seek
+	windowMax    = segmentBlocks
 	windowGrowth = 4
 )
 
@@ -94,7 +102,7 @@ const (
 // number w.next.
 func (l *lookup) look(s *searching, w *walk) error {
 	last := blockOf(w.next)
-	window := min(s.window, max(windowFirst, windowGrowth*(blockOf(w.seen)-last)))
+	window := min(s.window, max(windowCheap, windowGrowth*(blockOf(w.seen)-last)))
 	first := max(last+1, window) - window
 	first = max(first, uint64(w.low/blockEntries), last-last%segmentBlocks)
 	if w.looked < w.seen { // the first window is not charged to the budget, or a search of many conversations could not advance
@@ -119,12 +127,11 @@ func (l *lookup) look(s *searching, w *walk) error {
 		if _, again := w.changed[block-1]; again {
 			b.may = everyMessage
 		}
-		if b.may == [len(b.may)]uint64{} {
-			continue
-		}
-		for i := chat.Seq(blockEntries); i > 0; i-- {
-			if seq := chat.Seq(block-1)*blockEntries + i; b.may[(i-1)/64]>>((i-1)%64)&1 != 0 && seq <= w.next {
-				w.found = append(w.found, seq)
+		for k, word := range slices.Backward(b.may[:]) {
+			for ; word != 0; word &^= 1 << (bits.Len64(word) - 1) {
+				if seq := chat.Seq(block-1)*blockEntries + chat.Seq(64*k+bits.Len64(word)); seq <= w.next {
+					w.found = append(w.found, seq)
+				}
 			}
 		}
 	}
@@ -167,7 +174,7 @@ func (l *lookup) find(s *searching, p reads.Place, first, last uint64) error {
 	slices.SortStableFunc(s.clauses, func(a, b *clause) int { return cmp.Compare(a.found, b.found) })
 	for _, c := range s.clauses {
 		for i := range l.blocks {
-			l.blocks[i].terms = 0
+			l.blocks[i].terms, l.blocks[i].matches = 0, l.blocks[i].matches[:0]
 		}
 		slices.SortStableFunc(c.terms, func(a, b placed) int { return cmp.Compare(a.found, b.found) })
 		for i := range c.terms {
@@ -197,17 +204,16 @@ func (l *lookup) findTerm(p reads.Place, first, last uint64, c *clause, i int) e
 			return false, err
 		}
 		b.startMS = startMS
-		has := l.at.read(row, partScope(part), t)
+		l.at.read(row, partScope(part, block), t)
 		if block == last && tail {
-			has = l.at.read(l.tail, tailScope, t) || has
+			l.at.read(l.tail, tailScope, t)
 			tail = false
 		}
-		if has {
-			b.join(&l.at, c, i)
-		}
+		b.join(&l.at, c, i)
 		return true, nil
 	})
-	if b := &l.blocks[last-first]; tail && b.wants(c, i) && l.at.read(l.tail, tailScope, t) {
+	if b := &l.blocks[last-first]; tail && b.wants(c, i) {
+		l.at.read(l.tail, tailScope, t)
 		b.join(&l.at, c, i)
 	}
 	return err
@@ -221,25 +227,22 @@ func (b *blockPlaces) wants(c *clause, i int) bool {
 // join merges the word positions found for term i of the query clause c into this index block's result. It then clears the buffer `at`,
 // which held those positions.
 func (b *blockPlaces) join(at *places, c *clause, i int) {
-	if b.places == nil {
-		b.places = new(places)
+	if len(at.entries) == 0 {
+		return
 	}
-	if b.terms == 0 {
-		for k := range b.places {
-			b.places[k] = ^uint32(0)
+	starts := func(entry uint16) uint32 { return bits.RotateLeft32(at.of[entry], -c.terms[i].place) }
+	if c.any || b.terms == 0 {
+		for _, entry := range at.entries {
+			b.matches = append(b.matches, match{entry, starts(entry)})
 		}
-		if c.any {
-			clear(b.places[:])
-		}
-	}
-	if c.any {
-		b.add(at)
 	} else {
-		b.follow(at, c.terms[i].place)
+		for k := range b.matches {
+			b.matches[k].at &= starts(b.matches[k].entry)
+		}
 	}
 	c.terms[i].found++
 	b.terms++
-	clear(at[:])
+	at.clear()
 }
 
 // narrow drops the possibly matching messages that do not satisfy the query clause c, and reports whether any messages remain.
@@ -248,9 +251,9 @@ func (l *lookup) narrow(c *clause) (left bool) {
 		b := &l.blocks[i]
 		var has [len(b.may)]uint64
 		if b.terms == len(c.terms) || c.any && b.terms > 0 {
-			for k, at := range b.places {
-				if at != 0 {
-					has[k/64] |= 1 << (k % 64)
+			for _, m := range b.matches {
+				if m.at != 0 {
+					has[m.entry/64] |= 1 << (m.entry % 64)
 					c.found++
 				}
 			}

@@ -49,8 +49,13 @@ func compile(t Terms) (*matcher, error) {
 	for _, phrase := range m.Required {
 		m.addPhrase(phrase)
 	}
-	if slices.Contains(t.Conditions, searchquery.Condition{Kind: searchquery.HasLink}) {
-		m.add(anyForm(searchquery.LinkWord()))
+	for _, c := range t.Conditions {
+		switch c {
+		case searchquery.Condition{Kind: searchquery.HasFile}:
+			m.add(&clause{terms: []placed{{termRange: only(fileTerm)}}})
+		case searchquery.Condition{Kind: searchquery.HasLink}:
+			m.add(&clause{terms: []placed{{termRange: only(linkTerm)}}})
+		}
 	}
 	senders := &clause{any: true}
 	for _, u := range t.Senders {

@@ -115,25 +115,21 @@ func TestParse(t *testing.T) {
 func indexed(t *testing.T, s *splitter, text string, c *clause) bool {
 	t.Helper()
 	rows := make(map[byte][]byte)
-	err := eachPart(appendPostings(nil, 99, 1, s.Split([]byte(text))), func(part byte, postings []posting) error {
-		rows[part] = new(packer).appendRow(nil, partScope(part), postings)
+	err := eachPart(appendWords(nil, 99, s.Split([]byte(text))), func(part byte, postings []posting) error {
+		rows[part] = new(packer).appendRow(nil, partScope(part, 1), postings)
 		return nil
 	})
-	var has places
+	var has blockPlaces
 	for i, want := range c.terms {
 		var next places
 		row, ok := rows[want.first.part()]
-		next.read(row, partScope(want.first.part()), want.termRange)
+		next.read(row, partScope(want.first.part(), 1), want.termRange)
 		if !ok || err != nil {
 			t.Errorf("part %d: %v, %v", want.first.part(), ok, err)
 		}
-		if i == 0 {
-			has = next
-		} else {
-			has.follow(&next, want.place)
-		}
+		has.join(&next, c, i)
 	}
-	return has[99] != 0 && has[98] == 0
+	return has.terms == len(c.terms) && len(has.matches) == 1 && has.matches[0].entry == 99 && has.matches[0].at != 0
 }
 
 // FuzzFind: who searches for a text finds it, whatever it is, and his query reaches other nodes

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/searchquery"
 )
 
@@ -38,11 +39,9 @@ func FuzzOperators(f *testing.F) {
 			return
 		}
 		excerpt([]byte(text), marks)
-		indexed := summary{terms: []uint32{senderOf("ann").upper()}}
-		for _, w := range new(splitter).Split([]byte(text)) {
-			for piece := range pieces(w.Letters) {
-				indexed.terms = append(indexed.terms, termOf(piece).upper())
-			}
+		var indexed summary
+		for _, p := range appendPostings(nil, 0, &reads.Text{Sender: []byte("ann"), Text: []byte(text)}, new(splitter)) {
+			indexed.terms = append(indexed.terms, p.term().upper())
 		}
 		slices.Sort(indexed.terms)
 		if slices.ContainsFunc(m.clauses, indexed.lacks) {

@@ -20,13 +20,19 @@ import (
 type scope struct {
 	first term // the smallest term with that prefix
 	bits  int
+
+	// In a compact row, a word that occurs once has no position. Searches for phrases then read more messages, which matters only in a long
+	// history. The first block of each conversation is compact, because most conversations never get a second one.
+	compact bool
 }
 
 // tailScope is the common term prefix (scope) of the index row for a conversation's most recent entries. The prefix is empty, because that
 // row can contain any term.
 var tailScope scope
 
-func partScope(part byte) scope { return scope{term(part) << (termBits - partBits), partBits} }
+func partScope(part byte, block uint64) scope {
+	return scope{term(part) << (termBits - partBits), partBits, block == 0}
+}
 
 // digitAt has the number of the bit field (digit) of an index term that contains each bit. Bits are counted from the most significant one.
 var digitAt = func() (digits [termBits]int) {
@@ -39,11 +45,9 @@ var digitAt = func() (digits [termBits]int) {
 }()
 
 // slotBits returns two bit widths for encoding a term that occurs `count` times in an index row: the width of a word's position in its
-// message, and the number of low bits of the gap between two occurrences. A word that occurs once in a block needs no position, because
-// only one message has to be read. The row for the most recent entries keeps the position anyway, because more entries will be added to
-// that row.
+// message, and the number of low bits of the gap between two occurrences.
 func (in scope) slotBits(t term, count int) (place, low int) {
-	if count > 1 || t&aloneBit != 0 || in == tailScope {
+	if !in.compact || count > 1 || t&aloneBit != 0 {
 		place = t.placeBits()
 	}
 	return place, max(entryBits+place-bits.Len(uint(count)), 0)

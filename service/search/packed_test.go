@@ -34,11 +34,11 @@ func TestPackedRows(t *testing.T) {
 			t.Fatalf("round %d: %d postings come back as %d others", round, len(all), len(got))
 		}
 		_ = eachPart(all, func(part byte, postings []posting) error {
-			row := p.appendRow(nil, partScope(part), postings)
+			row := p.appendRow(nil, partScope(part, uint64(round%2)), postings)
 			for range 5 {
 				one, free := postings[rng.IntN(len(postings))].term(), rng.IntN(termBits-headBits)
 				want := termRange{one>>free<<free + term(rng.IntN(2)), one | (1<<free - 1)}
-				checkRead(t, row, partScope(part), postings, want)
+				checkRead(t, row, partScope(part, uint64(round%2)), postings, want)
 				checkRead(t, tail, tailScope, postings, want)
 			}
 			return nil
@@ -53,7 +53,8 @@ func checkRead(t *testing.T, row []byte, in scope, postings []posting, terms ter
 	for _, p := range postings {
 		counts[p.term()]++
 	}
-	var got, want places
+	var got places
+	var want [blockEntries]uint32
 	for _, p := range postings {
 		if p.term() < terms.first || p.term() > terms.last {
 			continue
@@ -61,14 +62,17 @@ func checkRead(t *testing.T, row []byte, in scope, postings []posting, terms ter
 		switch {
 		case p.term()&aloneBit != 0:
 			want[p.entry()] |= 1 << p.place()
-		case counts[p.term()] == 1 && in != tailScope:
+		case counts[p.term()] == 1 && in.compact:
 			want[p.entry()] = 0xffffffff
 		default:
 			want[p.entry()] |= 0x11111111 << p.place()
 		}
 	}
-	if found := got.read(row, in, terms); got != want || found != (want != places{}) {
-		t.Fatalf("terms %x in scope %x: found %v at\n%x, want\n%x", terms, in, found, got, want)
+	if got.read(row, in, terms); got.of != want {
+		t.Fatalf("terms %x in scope %+v: found at\n%x, want\n%x", terms, in, got.of, want)
+	}
+	if got.clear(); got.of != [blockEntries]uint32{} {
+		t.Fatalf("terms %x in scope %+v: clearing leaves\n%x", terms, in, got.of)
 	}
 }
 
@@ -76,7 +80,7 @@ func FuzzPackedRow(f *testing.F) {
 	f.Add(new(packer).appendRow(nil, tailScope, randomPostings(rand.New(rand.NewPCG(1, 2)))))
 	f.Add([]byte{9, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0})
 	f.Fuzz(func(t *testing.T, row []byte) {
-		new(places).read(row, partScope(7), termRange{1, 1<<termBits - 1})
+		new(places).read(row, partScope(7, 0), termRange{1, 1<<termBits - 1})
 		if all := appendTail(nil, row); len(all) > 8*len(row) {
 			t.Errorf("%d postings in %d bytes", len(all), len(row))
 		}

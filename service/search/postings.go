@@ -1,17 +1,21 @@
 package search
 
 import (
-	"math/bits"
+	"math"
 	"slices"
+
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/searchquery"
+	"github.com/chatnode/chatnode/internal/searchtext"
 )
 
 // A posting records that a message in a block contains a word at some position. Its layout is the word's [term] ‖ the message's
 // index ‖ the low bits of the position. With positions, a phrase search can skip most messages that have the words in a different
-// order. The sender is indexed as a word at position 0.
+// order. The sender, and whether the message has a file or a link, are indexed as words at position 0.
 type posting uint64
 
 const (
-	entryBits  = 8
+	entryBits  = 9
 	placeBits  = 5 // position bits for single-character words; in Chinese, a real word is a phrase of these
 	placeCount = 1 << placeBits
 
@@ -28,15 +32,28 @@ func (p posting) place() int { return int(p % placeCount) }
 
 // The postings of a block are partitioned into rows by the first bits of the term, so that a search reads only the rows for its words.
 const (
-	partBits  = 5
+	partBits  = 6
 	partCount = 1 << partBits
 )
 
 func (t term) part() byte { return byte(t >> (termBits - partBits)) }
 
 // appendPostings appends the postings of one message. The argument `entry` is the message's index within its block.
-func appendPostings(dst []posting, entry int, sender term, words []word) []posting {
-	dst = append(dst, postingOf(sender, entry, 0))
+func appendPostings(dst []posting, entry int, m *reads.Text, split *splitter) []posting {
+	details := m.Details()
+	text := searchtext.Of(m.Text, details.Attachments, details.Preview)
+	words := split.Split(text)
+	dst = append(dst, postingOf(senderOf(m.Sender), entry, 0))
+	if len(details.Attachments) > 0 {
+		dst = append(dst, postingOf(fileTerm, entry, 0))
+	}
+	if searchquery.HasLinkIn(text, words) {
+		dst = append(dst, postingOf(linkTerm, entry, 0))
+	}
+	return appendWords(dst, entry, words)
+}
+
+func appendWords(dst []posting, entry int, words []word) []posting {
 	for i := range words {
 		for piece := range pieces(words[i].Letters) {
 			dst = append(dst, postingOf(termOf(piece), entry, i))
@@ -93,36 +110,36 @@ func eachPart(postings []posting, fn func(part byte, postings []posting) error) 
 }
 
 // places holds, for each message of a block, a bitmap of the word positions (modulo 32) at which a term may occur.
-type places [blockEntries]uint32
+type places struct {
+	of      [blockEntries]uint32
+	entries []uint16 // the messages whose bitmaps are not empty
+}
 
-// read adds to p the word positions that an index row records for any term in the range `want`. It reports whether the row has such a term.
-func (p *places) read(row []byte, in scope, want termRange) (found bool) {
+// read adds to p the word positions that an index row records for any term in the range `want`.
+func (p *places) read(row []byte, in scope, want termRange) {
 	if len(row) == 0 {
-		for i := range p {
-			p[i] = ^uint32(0)
+		for entry := range blockEntries {
+			p.add(entry, math.MaxUint32)
 		}
-		return true
+		return
 	}
 	u := unpack(row, in) // a loop variable would be copied in every iteration
 	for u.seek(want.first) && u.term <= want.last {
 		alike := u.likeFirst()
-		u.postings(func(entry, place int) { p[entry] |= alike << place })
-		found = true
-	}
-	return found
-}
-
-// add sets p to the union of p and `other`.
-func (p *places) add(other *places) {
-	for i := range p {
-		p[i] |= other[i]
+		u.postings(func(entry, place int) { p.add(entry, alike<<place) })
 	}
 }
 
-// follow is a step of phrase matching. It keeps a word position in p only if `next` has a position exactly `by` words later in the same
-// message.
-func (p *places) follow(next *places, by int) {
-	for i := range p {
-		p[i] &= bits.RotateLeft32(next[i], -by)
+func (p *places) add(entry int, at uint32) {
+	if p.of[entry] == 0 {
+		p.entries = append(p.entries, uint16(entry))
 	}
+	p.of[entry] |= at
+}
+
+func (p *places) clear() {
+	for _, entry := range p.entries {
+		p.of[entry] = 0
+	}
+	p.entries = p.entries[:0]
 }

@@ -14,17 +14,17 @@ import (
 // The key layout of the index. The rows of one partition are adjacent, so that a search reads few rows.
 //
 //	AreaFeed ‖ conversation key prefix                 indexing progress; see standing
-//	AreaConv ‖ segment key prefix ‖ part ‖ block u64   the time of the block's first message, uvarint ‖ postings
-//	AreaConv ‖ segment key prefix ‖ 32 ‖ block u64     the tail: postings of all partitions
+//	AreaConv ‖ segment key prefix ‖ part ‖ block u64   the time of the block's first message (0 in block 0), uvarint ‖ postings
+//	AreaConv ‖ segment key prefix ‖ 64 ‖ block u64     the tail: postings of all partitions
 
 // segmentBlocks is the number of consecutive blocks that share a key prefix. The rows of one block are spread over its whole segment, so
 // this bounds the key range that a deletion or an edit has to purge.
-const segmentBlocks = 128
+const segmentBlocks = 64
 
 // format is the version of the index's row format. The index is kept in the same kind of store as a Raft group, and saves this version in
 // the store's field for the Raft term. An index with another version is dropped and rebuilt, so also increase the version whenever the
 // tokenization or the searchable text changes.
-const format = 8
+const format = 9
 
 // current reports whether a Raft group's index has the current format.
 func current(s *store.GroupState) bool {
@@ -85,7 +85,7 @@ func indexesFrom(seq chat.Seq) func(key, val []byte) bool {
 		if part := key[rows.PrefixBytes]; part == partCount {
 			row, err = fsm.VerifyChecksum(key, val)
 		} else {
-			in = partScope(part)
+			in = partScope(part, blockOf(seq))
 			_, row, err = openPart(key, val)
 		}
 		for u := unpack(row, in); err == nil && !found && u.next(); {

@@ -14,7 +14,7 @@ func TestPurgeRecognizesTheRowsOfAMessage(t *testing.T) {
 	var split splitter
 	var postings []posting
 	for entry := range indexed {
-		postings = appendPostings(postings, entry, senderOf("ann"), split.Split([]byte("a few ordinary words")))
+		postings = appendPostings(postings, entry, &reads.Text{Sender: []byte("ann"), Text: []byte("a few ordinary words")}, &split)
 	}
 	var p packer
 	stored := map[string][]byte{}
@@ -22,7 +22,7 @@ func TestPurgeRecognizesTheRowsOfAMessage(t *testing.T) {
 	stored[string(tail)] = fsm.AppendChecksum(tail, p.appendRow(nil, tailScope, sorted(postings)))
 	_ = eachPart(postings, func(part byte, postings []posting) error {
 		key := partKey(1, reads.Place{}, part, block)
-		stored[string(key)] = fsm.AppendChecksum(key, p.appendRow([]byte{1}, partScope(part), postings))
+		stored[string(key)] = fsm.AppendChecksum(key, p.appendRow([]byte{1}, partScope(part, block), postings))
 		return nil
 	})
 	for key, val := range stored {

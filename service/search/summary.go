@@ -5,12 +5,13 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
 const (
-	summariesBytesMax = 64 << 20         // size of a node's summary cache
-	summaryEntriesMax = 2 * blockEntries // only conversations up to this length get a summary
-	summarizeBytesMax = 384 << 10        // bytes of postings that one request may turn into summaries
+	summariesBytesMax = 64 << 20     // size of a node's summary cache
+	summaryEntriesMax = blockEntries // only conversations up to this length get a summary
+	summarizeBytesMax = 384 << 10    // bytes of postings that one request may turn into summaries
 )
 
 // summary is an in-memory list of the index terms (numeric word codes) in a short conversation. With thousands of conversations, index
@@ -89,7 +90,7 @@ func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool
 			_, row, err := openPart(k, val)
 			l.summarized += len(k) + len(row)
 			if known = len(row) > 0 && l.summarized < end; known {
-				add(row, partScope(part))
+				add(row, partScope(part, uint64(rows.LastSeq(k))))
 			}
 			return known, err
 		})

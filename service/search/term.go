@@ -132,3 +132,6 @@ func senderOf[T ~string | ~[]byte](user T) term {
 	}
 	return hashed(name) &^ aloneBit
 }
+
+// The terms of the messages that has:file and has:link find. No user ID has a space.
+var fileTerm, linkTerm = senderOf("has file"), senderOf("has link")

@@ -48,6 +48,7 @@ type State struct {
 	loaded   atomic.Int64  // when a large table was last flushed, as mono.Now; 0 before the first
 
 	levelBytes, baseTableBytes int64 // see [Sizes]
+	blockBytes                 int
 
 	readers      readers
 	changeBudget changeBudget
@@ -95,6 +96,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 	}
 	s.mem.init(o.BufferBytes)
 	s.levelBytes, s.baseTableBytes = cmp.Or(o.LevelBytes, lBaseMax), cmp.Or(o.TableBytes, baseTableBytes)
+	s.blockBytes = cmp.Or(o.BlockBytes, blockBytes)
 	if s.fs == nil {
 		s.fs = LocalDisk().Pebble
 	}

@@ -25,6 +25,9 @@ type StateOptions struct {
 
 	LevelBytes, TableBytes int64 // see [Sizes]
 
+	// BlockBytes is the size of the blocks in which tables are compressed, read and cached. 0 means a size that suits messages.
+	BlockBytes int
+
 	// Compactions is the number of compactions that may run at once. 0 derives it from the number of cores.
 	Compactions int
 

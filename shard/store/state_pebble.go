@@ -82,7 +82,7 @@ func (s *State) pebbleOptions() *pebble.Options {
 	}
 	for i := range opts.Levels {
 		l := &opts.Levels[i]
-		l.BlockSize = min(blockBytes, int(s.baseTableBytes/4))
+		l.BlockSize = min(s.blockBytes, int(s.baseTableBytes/4))
 		l.IndexBlockSize = 64 << 10
 		l.FilterPolicy = bloom.FilterPolicy(10)
 		l.FilterType = pebble.TableFilter
