@@ -1,8 +1,10 @@
 package account_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -223,4 +225,41 @@ func TestSharedPushTokensSetting(t *testing.T) {
 		h.sweepPush()
 		h.wantPush(to.Kind, want)
 	}
+}
+
+// concurrentReads records the largest number of reads that were in progress at once.
+type concurrentReads struct {
+	account.Store
+	mu        sync.Mutex
+	now, most int
+}
+
+func (s *concurrentReads) add(n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.now += n
+	s.most = max(s.most, s.now)
+}
+
+func (s *concurrentReads) Read(ctx context.Context, req []byte) ([]byte, error) {
+	s.add(1)
+	defer s.add(-1)
+	time.Sleep(time.Millisecond)
+	return s.Store.Read(ctx, req)
+}
+
+// A node limits the concurrent reads of its peers, so a registration that made several at once would fail when many devices register.
+func TestPushRegistrationReadsOneAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		reads := new(concurrentReads)
+		h := open(t, account.Open, func(d *account.Deps) { reads.Store, d.Store = d.Store, reads })
+		for _, to := range []*push.Target{sharedPhone, multiAccountPhone} {
+			h.setPush("amy", to)
+		}
+		reads.mu.Lock()
+		defer reads.mu.Unlock()
+		if reads.most != 1 {
+			t.Errorf("a registration made %d reads at once", reads.most)
+		}
+	})
 }

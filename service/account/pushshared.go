@@ -7,8 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 )
@@ -23,21 +21,22 @@ const (
 // withoutSeat removes the number from a seat's handle, which leaves the [backend.endpointHandle] of its subscriptions.
 func withoutSeat(handle string) string { return strings.SplitAfter(handle, sharedSuffix)[0] }
 
-// seats reads the seats of an endpoint. A free one has no user.
+// seats reads the seats of an endpoint. A free one has no user. It reads one at a time, because every first registration needs them,
+// and many registrations would otherwise exceed the limit on concurrent reads.
 func (s backend) seats(ctx context.Context, sharedHandle string) ([]endpointUse, error) {
 	if s.deps.Store.Level() < fsm.Level8 {
 		return nil, nil
 	}
 	seats := make([]endpointUse, seatsMax)
-	var reading errgroup.Group
 	for i := range seats {
-		reading.Go(func() (err error) {
-			seats[i].handle = sharedHandle + strconv.Itoa(i)
-			seats[i].user, err = ask(ctx, s, user.HandleQuery{Handle: seats[i].handle})
-			return err
-		})
+		handle := sharedHandle + strconv.Itoa(i)
+		holder, err := ask(ctx, s, user.HandleQuery{Handle: handle})
+		if err != nil {
+			return nil, err
+		}
+		seats[i] = endpointUse{holder, handle}
 	}
-	return seats, reading.Wait()
+	return seats, nil
 }
 
 // settleShared takes one step of [backend.settleEndpoint] for a shared subscription.
