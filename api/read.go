@@ -90,6 +90,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 	moved := wake.New()
 	tail := s.deps.Tails(c.conv, false, moved.Notify)
 	defer tail.Close()
+	tail.SetHead(0) // the read below neither waits for the stream nor has to be linearizable
 	defer s.deps.Presence.Poll(c.who.User)()
 	timer := time.NewTimer(min(wait, s.tokenLife(c)))
 	defer timer.Stop()

@@ -68,6 +68,7 @@ const (
 	QueryImports         = 105
 	QueryImportLog       = 106
 	QueryEmailLimiter    = 110 // service/email
+	QueryOpening         = 111
 	QueryChanges         = 220 // fsm/changes
 	QueryChangeEnds      = 221 // fsm/changes
 	QueryChangeBacklog   = 222 // fsm/changes

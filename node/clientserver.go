@@ -88,7 +88,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Backend: b, Marks: marks, Follow: n.follows.OpenAfter, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: session.NewRegistry(), Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu,
-		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.Open(id, live, moved) },
+		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.OpenAndRead(id, live, moved) },
 	}
 	n.sessions, n.sender = deps.Registry, sender
 	n.startAccounts(deps.Registry)

@@ -46,15 +46,71 @@ func (h *Hub) attach(t *topic) {
 }
 
 // attached reads the conversation's latest sequence number once after each subscription to a leader of the conversation, so that no entry
-// appended before the subscription is missed (invariant F3).
+// appended before the subscription is missed (invariant F3). The first time, it leaves that read to the watchers that wait for the stream.
 func (h *Hub) attached(t *topic, attachment uint64) {
 	t.mu.Lock()
 	outdated := attachment != t.attachment || t.synced >= attachment
 	t.synced = max(t.synced, attachment)
 	t.mu.Unlock()
-	if !outdated {
-		t.marksMissing()
+	if outdated {
+		return
+	}
+	t.marksMissing()
+	t.mu.Lock()
+	t.headOwed = t.endWait()
+	delegated := t.headOwed
+	t.mu.Unlock()
+	if !delegated {
 		h.catchUp(t)
+	}
+}
+
+// endWait releases the watchers that wait for the stream, and reports whether this is the first call. The caller must hold t.mu.
+func (t *topic) endWait() bool {
+	if t.awaited == nil {
+		return false
+	}
+	close(t.awaited)
+	t.awaited = nil
+	return true
+}
+
+// AwaitStream waits until the leader streams the conversation's new entries to this node for the first time. If ctx ends first, no watcher
+// waits for that any longer.
+func (w *Watch) AwaitStream(ctx context.Context) {
+	w.t.mu.Lock()
+	awaited := w.t.awaited
+	w.t.mu.Unlock()
+	if awaited == nil {
+		return
+	}
+	select {
+	case <-awaited:
+	case <-ctx.Done():
+		w.SetHead(0)
+	}
+}
+
+// SetHead reports the conversation's latest sequence number, from a linearizable read that began after [Watch.AwaitStream]. With 0, the hub
+// reads it itself.
+func (w *Watch) SetHead(head chat.Seq) {
+	t := w.t
+	var moved []func()
+	t.mu.Lock()
+	t.endWait() // if the stream has not started yet, the hub will read when it does
+	owed := t.headOwed && !t.closed
+	t.headOwed = false
+	if owed && head > 0 && !t.known {
+		t.jump(head)
+		moved = t.rounds()
+	}
+	behind := owed && (head == 0 || t.last < head)
+	t.mu.Unlock()
+	for _, fn := range moved {
+		fn()
+	}
+	if behind {
+		t.hub.catchUp(t)
 	}
 }
 

@@ -104,3 +104,45 @@ func TestLateEntryHidesNoHead(t *testing.T) {
 		}
 	})
 }
+
+// slowFeed starts its stream when the test calls start.
+type slowFeed struct {
+	fanout.Feed
+	start func()
+}
+
+func (f *slowFeed) Attach(conv chat.ConvID, r fanout.Receiver, attached func()) {
+	f.start = func() { f.Feed.Attach(conv, r, attached) }
+}
+
+// A subscriber's read replaces the hub's only if it began after the stream. An entry could otherwise fall between the two.
+func TestSubscriberReadsForTheHub(t *testing.T) {
+	for streamAfter, hubReads := range map[time.Duration]int{time.Second: 0, 3 * time.Second: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			log := &world{node: "n1"}
+			log.say(false)
+			bus := fanout.NewBus(func(chat.ConvID) bool { return true })
+			defer bus.Close()
+			feed := &slowFeed{Feed: bus}
+			h := fanout.NewHub(t.Context(), fanout.DefaultConfig(), fanout.Deps{Leaders: log, Feeds: func(shard.NodeID) fanout.Feed { return feed }, Log: log})
+			defer h.Close()
+			watch := h.OpenAndRead("r", false, func() {})
+			go func() {
+				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+				defer cancel()
+				watch.AwaitStream(ctx)
+				log.mu.Lock()
+				read := chat.Seq(len(log.entries))
+				log.mu.Unlock()
+				watch.SetHead(read)
+			}()
+			time.Sleep(streamAfter)
+			head := log.say(false)
+			feed.start()
+			synctest.Wait()
+			if watch.Head() != head || log.reads != hubReads {
+				t.Errorf("with the stream after %v, the hub knows the head %d after %d reads, want %d after %d", streamAfter, watch.Head(), log.reads, head, hubReads)
+			}
+		})
+	}
+}

@@ -14,8 +14,8 @@
 //	    reports a gap in the affected conversations.
 //	F2  A conversation's tail is contiguous. An entry is appended only if its sequence number is last+1. An older entry
 //	    is dropped, and a later one makes the hub read the missing entries.
-//	F3  The hub relies on the fan-out stream only for speed. After every attach and every gap, the hub reads the conversation's latest
-//	    sequence number once. It therefore misses no entry that was appended while it was not attached.
+//	F3  The hub relies on the fan-out stream only for speed. After every attach and every gap, the conversation's latest sequence
+//	    number is read once, by the hub or by the first subscriber. The hub therefore misses no entry from the time when it was not attached.
 //	F4  A conversation is attached exactly once while at least one session has it open.
 //	F5  Entries are delivered in rounds, and sessions see a conversation up to its last round. With few watchers (subscribed sessions), every
 //	    entry gets its own round. With many watchers, there is a pause between rounds. After the pause, the hub notifies every watcher that

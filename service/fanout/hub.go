@@ -107,6 +107,14 @@ func (h *Hub) Close() {
 // `moved` is called, from any goroutine, after the conversation has received new entries. The callback must not block or call methods of
 // the watch.
 func (h *Hub) Open(conv chat.ConvID, live bool, moved func()) *Watch {
+	w := h.OpenAndRead(conv, live, moved)
+	w.SetHead(0)
+	return w
+}
+
+// OpenAndRead is like [Hub.Open], for a subscriber that reads the conversation anyway. That read replaces the one that the hub needs for
+// invariant F3. The subscriber calls [Watch.AwaitStream], reads linearizably, and passes the result to [Watch.SetHead].
+func (h *Hub) OpenAndRead(conv chat.ConvID, live bool, moved func()) *Watch {
 	if t := h.topic(conv); t != nil {
 		if w := t.open(live, moved); w != nil {
 			return w

@@ -53,10 +53,13 @@ type topic struct {
 	reading    bool   // a catch-up is running
 	readAgain  bool   // the running catch-up must run once more
 	closed     bool   // no client has the conversation open any more
+
+	awaited  chan struct{} // closed and set to nil when the first stream starts, or when a watcher does not wait for that
+	headOwed bool          // the first stream has started, and a watcher has yet to call [Watch.SetHead]
 }
 
 func newTopic(h *Hub, conv chat.ConvID) *topic {
-	return &topic{hub: h, conv: conv, audiences: []*audience{newAudience(nil)}}
+	return &topic{hub: h, conv: conv, audiences: []*audience{newAudience(nil)}, awaited: make(chan struct{})}
 }
 
 type tailEntry struct {

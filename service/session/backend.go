@@ -40,6 +40,11 @@ type Backend interface {
 // Tail is an in-memory buffer of a conversation's latest entries, shared by all of its subscribers on a node. Its methods never
 // wait for a lock that is held during a read of the log.
 type Tail interface {
+	// AwaitStream waits until new entries reach the buffer, or ctx ends.
+	AwaitStream(ctx context.Context)
+	// SetHead reports the latest sequence number, from a linearizable read that began after AwaitStream. With 0, the buffer reads it itself.
+	// A new buffer may lack entries until one of its subscribers has called SetHead.
+	SetHead(head chat.Seq)
 	// HeadFor returns the latest known sequence number, or 0 if none is known. If the user is removed from the conversation by an entry
 	// later than both of the sequence numbers `after` and `since`, the result does not go past that entry.
 	HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq

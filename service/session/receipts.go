@@ -16,6 +16,14 @@ type receipts struct {
 	place  uint64 // the position in the Tail's read receipts up to which the client is up to date
 }
 
+// beginReceipts queues the read receipts of a subscription's first read. The caller holds s.mu.
+func (s *Session) beginReceipts(b *subscription, first *firstRead) {
+	b.receipts = receipts{wanted: first.HasMarks, place: first.place}
+	if first.HasMarks {
+		s.out.add(&wire.Reply{Type: wire.MarksType, Conv: b.conv, Marks: s.ofOthers(first.Marks)})
+	}
+}
+
 // appendMarks queues new read receipts. A receipt is delayed until the client has received the entry that the receipt refers to. The caller
 // holds s.mu.
 func (s *Session) appendMarks(b *subscription) {

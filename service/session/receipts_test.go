@@ -3,6 +3,7 @@ package session_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -34,8 +35,15 @@ func awaitReaders(t *testing.T, d *sessiontest.Device, want map[chat.UserID]chat
 // TestMarksOfOthers: who asks for them learns how far others have read, also what changes
 // while another node leads, and nobody else does.
 func TestMarksOfOthers(t *testing.T) {
+	for _, level := range []fsm.Level{fsm.Level2, fsm.Level8} {
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) { marksOfOthers(t, level) })
+	}
+}
+
+func marksOfOthers(t *testing.T, level fsm.Level) {
+	t.Helper()
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
+	c.Do(t, fsm.RaiseLevel{To: level})
 	c.Room(t, "a", "bob", "cas", "dan")
 	c.Say(t, "a", 1, "hello")
 	deps := c.Deps()
@@ -61,4 +69,34 @@ func TestMarksOfOthers(t *testing.T) {
 	if got := readers(bob.Got(), "a"); len(got) != 0 {
 		t.Errorf("who did not ask is told of %v", got)
 	}
+}
+
+// The page, the receipts and the hub's latest sequence number come from one read, also where there are no receipts.
+func TestSubscriptionTakesOneRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sessiontest.New(t)
+		c.Do(t, fsm.RaiseLevel{To: fsm.Level8})
+		c.Room(t, "a", "bob")
+		c.Must(t, conv.Create{Conv: "crowded", Kind: chat.Channel, Policy: chat.AllHistory, Creator: "ann", Device: "d", ClientID: sessiontest.ID(10)})
+		for i := range 100 {
+			c.Members(t, "crowded", uint64(100+i), chat.Writer, chat.UserID(fmt.Sprint("u", i)))
+		}
+		c.Must(t, conv.Marks{Conv: "a", Items: []conv.MarkItem{{Conv: "a", User: "bob", Read: 1}}})
+		deps := c.Deps()
+		for i, id := range []chat.ConvID{"a", "a", "crowded"} { // the second finds the conversation open on this node
+			d := sessiontest.Login(t, config(), deps, "ann", fmt.Sprint("phone", i))
+			synctest.Wait()
+			before := c.Reads()
+			d.Send(fmt.Sprintf(`{"type":"subscribe","ref":1,"conv":%q,"from":1,"marks":true}`, id))
+			synctest.Wait()
+			last := c.Say(t, id, uint64(i+1), "hello").Seq
+			d.Await("the new message", func(got []wire.Reply) bool { return len(sessiontest.Seqs(got, id)) == int(last) })
+			if reads := c.Reads() - before; reads != 1 {
+				t.Errorf("subscription %d took %d reads", i, reads)
+			}
+			if got := readers(d.Got(), id); (got["bob"] == 1) != (id == "a") {
+				t.Errorf("subscription %d got the receipts %v", i, got)
+			}
+		}
+	})
 }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/backoff"
@@ -151,15 +153,11 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 		s.reply(&wire.Reply{Type: wire.Unsubscribed, Ref: ref, Conv: b.conv})
 		return
 	}
-	q := reads.Query{Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.Latest, Limit: 1}
-	if from > 0 && !b.live {
-		q.Mode, q.Seq, q.Limit, q.Bytes = reads.After, from-1, chat.PageEntriesMax, s.cfg.CatchUpBytes
-	}
-	read := func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) }
-	if s.followsOn(b, from) {
-		read = func(ctx context.Context) (reads.Page, error) {
-			return s.deps.Accesses.page(ctx, b.conv, ReaderOf(&s.who), from)
-		}
+	var first firstRead
+	read := func(ctx context.Context) (_ reads.Page, err error) {
+		b.tail.AwaitStream(ctx)
+		first, err = s.readFirst(ctx, b, from)
+		return first.Page, err
 	}
 	page, timedOut, err := s.page(b, read, s.timeLeft(at))
 	if timedOut {
@@ -179,6 +177,7 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 		s.refuse(ref, err)
 		return
 	}
+	b.tail.SetHead(page.Head)
 	if from == 0 {
 		from = page.Head + 1
 	}
@@ -204,9 +203,38 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 		b.tail.SetVisible(page.Visible, page.CurrentOnly)
 		s.skipTo(b, max(from, since)-1)
 		s.markReady(b)
-		return
+	} else {
+		s.sendPage(b, &page)
 	}
-	s.sendPage(b, &page)
+	if first.withReceipts && !b.closed {
+		s.beginReceipts(b, &first)
+	}
+}
+
+// firstRead is the result of a subscription's first read.
+type firstRead struct {
+	reads.Opening
+	withReceipts bool   // the read receipts were read together with the page
+	place        uint64 // the position in the Tail's read receipts before the read
+}
+
+// readFirst reads all that a subscription needs to begin, with one query.
+func (s *Session) readFirst(ctx context.Context, b *subscription, from chat.Seq) (first firstRead, err error) {
+	q := reads.Query{Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.Latest, Limit: 1}
+	if from > 0 && !b.live {
+		q.Mode, q.Seq, q.Limit, q.Bytes = reads.After, from-1, chat.PageEntriesMax, s.cfg.CatchUpBytes
+	}
+	switch {
+	case b.receipts.wanted && s.deps.Backend.Level() >= fsm.Level8: // the field does not change until the subscription is open
+		first.withReceipts = true
+		_, first.place, _ = b.tail.Marks(math.MaxUint64)
+		first.Opening, err = router.Ask(ctx, s.deps.Backend, reads.OpeningQuery(q))
+	case s.followsOn(b, from):
+		first.Page, err = s.deps.Accesses.page(ctx, b.conv, q.User, from)
+	default:
+		first.Page, err = router.Ask(ctx, s.deps.Backend, q)
+	}
+	return first, err
 }
 
 // isClosed reports whether a subscription has been closed.

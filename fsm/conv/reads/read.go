@@ -32,6 +32,8 @@ var since = [...]uint8{
 	fsm.QueryImports: 5, fsm.QueryImportLog: 5,
 
 	fsm.QueryTie: 6, fsm.QueryAcquaintances: 6,
+
+	fsm.QueryOpening: 8,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -195,6 +197,8 @@ func answerQuery(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest 
 			return dst, err
 		}
 		return flat.Encode(dst, t.walk), nil
+	case fsm.QueryOpening:
+		return appendOpening(dst, r, group, q)
 	case fsm.QueryMarks:
 		marks, err := ReadMarks(r, group, q.Conv, q.User)
 		if err != nil {

@@ -98,7 +98,7 @@ func New(tb testing.TB) *Cluster {
 
 // Tails adapts the hub to [session.Tails].
 func (c *Cluster) Tails(id chat.ConvID, live bool, moved func()) session.Tail {
-	return c.Hub.Open(id, live, moved)
+	return c.Hub.OpenAndRead(id, live, moved)
 }
 
 // Propose implements [session.Backend].
