@@ -139,13 +139,13 @@ export declare class Client<S extends Sealer = Sealer> {
      */
     verify(conv: string, changed?: () => void): History;
     /** Reads a conversation's settings, first 500 members and latest sequence number. */
-    info(conv: string): Promise<Info>;
+    info(conv: string, options?: Pick<HistoryOptions, "level">): Promise<Info>;
     /** Requests a Merkle inclusion proof (`seq`) or consistency proof (`from_size`), and returns it without verifying it. */
     proof(conv: string, of: {
         seq?: number;
         from_size?: number;
         size?: number;
-    }): Promise<Proof>;
+    } & Pick<HistoryOptions, "level">): Promise<Proof>;
     /**
      * Searches the full text of messages, most recent first. Requires the server feature `search`.
      *

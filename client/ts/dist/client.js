@@ -290,8 +290,8 @@ export class Client {
         return history;
     }
     /** Reads a conversation's settings, first 500 members and latest sequence number. */
-    async info(conv) {
-        const info = await this.request({ type: "info", conv });
+    async info(conv, options) {
+        const info = await this.request({ type: "info", conv, level: options?.level });
         this.histories.get(conv)?.claim({ size: info.head, root: info.root });
         return info;
     }

@@ -1,5 +1,5 @@
 import { ChatError } from "./errors.js";
-import type { Entry, Page, Proof } from "./protocol.js";
+import type { Entry, Level, Page, Proof } from "./protocol.js";
 import type { Storage } from "./storage.js";
 /** A Merkle root. Two devices have the same root for a given size only if they have the same history. */
 export interface Root {
@@ -11,11 +11,13 @@ export interface Root {
 export interface HistorySource {
     history(conv: string, options: {
         limit: number;
+        level?: Level;
     }): Promise<Page>;
     proof(conv: string, of: {
         seq?: number;
         from_size?: number;
         size?: number;
+        level?: Level;
     }): Promise<Proof>;
     now(): number;
 }
@@ -66,6 +68,8 @@ export declare class History {
     take(entries: Entry[]): void;
     /** Compares a root from an acknowledgment or from `Client.info` with the locally computed root of the same size. */
     claim({ size, root }: Root): void;
+    /** A proof for a given size never changes. */
+    private prove;
     private keep;
     private checkRun;
     private broke;

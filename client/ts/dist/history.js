@@ -1,4 +1,5 @@
 import { asChatError, ChatError } from "./errors.js";
+import { fromLeader } from "./leader-read.js";
 import { tell } from "./retry.js";
 const rootsMax = 256;
 const earlyMax = 1000; // entries buffered while a check is running
@@ -92,13 +93,13 @@ export class History {
         clearTimeout(this.again);
         this.starting = true;
         try {
-            const newest = async () => (await this.source.history(this.conv, { limit: 1 })).entries.at(-1);
+            const newest = async (level) => (await this.source.history(this.conv, { limit: 1, level })).entries.at(-1);
             const stored = () => this.storage.get(this.key()).catch(() => undefined);
             const key = this.key();
             const early = stored(); // read the storage while the connection is being established
-            let [last] = await Promise.all([newest(), loadHashing()]);
+            let [last] = await Promise.all([fromLeader(newest, Boolean), loadHashing()]);
             const known = this.root ?? (await (this.key() === key ? early : stored()));
-            // Another tab may have stored a later root in the meantime.
+            // Another tab may have stored a later root in the meantime, or the leader may be out of date.
             if (last && known && known.size > last.seq)
                 last = await newest();
             if (!last)
@@ -107,8 +108,8 @@ export class History {
             if (known && known.size > size)
                 return this.broke(known, undefined);
             const [proof, growth] = await Promise.all([
-                this.source.proof(this.conv, { seq: size, size }),
-                known && this.source.proof(this.conv, { from_size: known.size, size }),
+                this.prove({ seq: size, size }),
+                known && this.prove({ from_size: known.size, size }),
             ]);
             const tree = hashing.treeOfLast(size, hashing.leafOf(this.conv, last), proof.path);
             if (tree?.root() !== proof.root)
@@ -164,6 +165,10 @@ export class History {
         if (this.tree && size > this.tree.size && this.claims.size < rootsMax)
             this.claims.set(size, root);
     }
+    /** A proof for a given size never changes. */
+    prove(of) {
+        return fromLeader((level) => this.source.proof(this.conv, { ...of, level }));
+    }
     keep() {
         const { size, root } = this.root;
         this.roots.set(size, root);
@@ -175,7 +180,7 @@ export class History {
     }
     async checkRun(run, { size, root }) {
         const [first, last] = [run[0].seq, run.at(-1).seq];
-        const proofs = [...new Set([first, last])].map((seq) => this.source.proof(this.conv, { seq, size }));
+        const proofs = [...new Set([first, last])].map((seq) => this.prove({ seq, size }));
         const [a, b = a] = await Promise.all(proofs);
         const leaves = run.map((e) => hashing.leafOf(this.conv, e));
         const found = hashing.rootOfRun(leaves, first - 1, size, a.path, b.path);

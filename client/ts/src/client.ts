@@ -312,14 +312,14 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   /** Reads a conversation's settings, first 500 members and latest sequence number. */
-  async info(conv: string): Promise<Info> {
-    const info = await this.request<Info>({ type: "info", conv });
+  async info(conv: string, options?: Pick<HistoryOptions, "level">): Promise<Info> {
+    const info = await this.request<Info>({ type: "info", conv, level: options?.level });
     this.histories.get(conv)?.claim({ size: info.head, root: info.root });
     return info;
   }
 
   /** Requests a Merkle inclusion proof (`seq`) or consistency proof (`from_size`), and returns it without verifying it. */
-  proof(conv: string, of: { seq?: number; from_size?: number; size?: number }): Promise<Proof> {
+  proof(conv: string, of: { seq?: number; from_size?: number; size?: number } & Pick<HistoryOptions, "level">): Promise<Proof> {
     return this.request({ type: "proof", conv, ...of });
   }
 

@@ -1,6 +1,7 @@
 import { asChatError, ChatError } from "./errors.js";
+import { fromLeader } from "./leader-read.js";
 import type { Tree } from "./merkle.js";
-import type { Entry, Page, Proof } from "./protocol.js";
+import type { Entry, Level, Page, Proof } from "./protocol.js";
 import { tell, type Timer } from "./retry.js";
 import type { Storage } from "./storage.js";
 
@@ -18,8 +19,8 @@ interface Known extends Root {
 }
 
 export interface HistorySource {
-  history(conv: string, options: { limit: number }): Promise<Page>;
-  proof(conv: string, of: { seq?: number; from_size?: number; size?: number }): Promise<Proof>;
+  history(conv: string, options: { limit: number; level?: Level }): Promise<Page>;
+  proof(conv: string, of: { seq?: number; from_size?: number; size?: number; level?: Level }): Promise<Proof>;
   now(): number;
 }
 
@@ -113,20 +114,20 @@ export class History {
     clearTimeout(this.again);
     this.starting = true;
     try {
-      const newest = async () => (await this.source.history(this.conv, { limit: 1 })).entries.at(-1);
+      const newest = async (level?: Level) => (await this.source.history(this.conv, { limit: 1, level })).entries.at(-1);
       const stored = () => this.storage.get(this.key()).catch(() => undefined) as Promise<Known | undefined>;
       const key = this.key();
       const early = stored(); // read the storage while the connection is being established
-      let [last] = await Promise.all([newest(), loadHashing()]);
+      let [last] = await Promise.all([fromLeader(newest, Boolean), loadHashing()]);
       const known = this.root ?? (await (this.key() === key ? early : stored()));
-      // Another tab may have stored a later root in the meantime.
+      // Another tab may have stored a later root in the meantime, or the leader may be out of date.
       if (last && known && known.size > last.seq) last = await newest();
       if (!last) throw new ChatError("not_found", "the conversation has no entries to check");
       const size = last.seq;
       if (known && known.size > size) return this.broke(known, undefined);
       const [proof, growth] = await Promise.all([
-        this.source.proof(this.conv, { seq: size, size }),
-        known && this.source.proof(this.conv, { from_size: known.size, size }),
+        this.prove({ seq: size, size }),
+        known && this.prove({ from_size: known.size, size }),
       ]);
       const tree = hashing.treeOfLast(size, hashing.leafOf(this.conv, last), proof.path);
       if (tree?.root() !== proof.root) return this.broke({ size, root: proof.root }, tree && { size, root: tree.root() });
@@ -175,6 +176,11 @@ export class History {
     if (this.tree && size > this.tree.size && this.claims.size < rootsMax) this.claims.set(size, root);
   }
 
+  /** A proof for a given size never changes. */
+  private prove(of: { seq?: number; from_size?: number; size: number }): Promise<Proof> {
+    return fromLeader((level) => this.source.proof(this.conv, { ...of, level }));
+  }
+
   private keep(): void {
     const { size, root } = this.root!;
     this.roots.set(size, root);
@@ -186,7 +192,7 @@ export class History {
 
   private async checkRun(run: Entry[], { size, root }: Root): Promise<void> {
     const [first, last] = [run[0]!.seq, run.at(-1)!.seq];
-    const proofs = [...new Set([first, last])].map((seq) => this.source.proof(this.conv, { seq, size }));
+    const proofs = [...new Set([first, last])].map((seq) => this.prove({ seq, size }));
     const [a, b = a] = await Promise.all(proofs);
     const leaves = run.map((e) => hashing.leafOf(this.conv, e));
     const found = hashing.rootOfRun(leaves, first - 1, size, a!.path, b!.path);

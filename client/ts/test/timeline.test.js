@@ -1,7 +1,7 @@
 // Custom data, streamed messages and the timeline, against real nodes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { resumeStream, stream, timelineOf } from "../dist/index.js";
+import { ChatError, resumeStream, stream, timelineOf } from "../dist/index.js";
 import { client, fresh } from "./nodes.js";
 import { followReactionVectors } from "./reaction-vectors.js";
 
@@ -93,3 +93,42 @@ test("a user has several reactions", async (t) => {
   const { ann, bob, conv } = await room(t);
   await followReactionVectors(ann, bob, conv);
 });
+
+/** Returns the reads that a client makes, and lets `answer` replace the responses to those from the leader. */
+function spyOnReads(chat, answer = (_, response) => response) {
+  const reads = [];
+  const request = chat.request.bind(chat);
+  chat.request = async (frame) => {
+    if (["history", "info", "proof"].includes(frame.type)) reads.push(`${frame.type} ${frame.level ?? "linearizable"}`);
+    const response = await request(frame);
+    return frame.level === "leader" ? answer(frame, response) : response;
+  };
+  return reads;
+}
+
+test("opening and verifying a conversation needs no linearizable read except the subscription", async (t) => {
+  const { ann, bob, conv, until } = await room(t);
+  await ann.send({ conv, text: "hello" });
+  await bob.info(conv); // the leader has applied the message
+  const reads = spyOnReads(bob);
+  await until(({ status, info }) => status === "live" && info);
+  await new Promise((resolve) => {
+    const history = bob.verify(conv, () => history.state === "verified" && resolve(history.close()));
+  });
+  assert.deepEqual(reads, ["history leader", "info leader", "history leader", "proof leader"]);
+});
+
+const outdatedLeaders = {
+  "does not know the conversation": () => Promise.reject(new ChatError("not_found", "no such conversation")),
+  "lacks the latest message": ({ type }, response) =>
+    type === "history" ? { ...response, entries: response.entries.slice(0, 1), to: 1, head: 1 } : { ...response, title: "old", head: 0 },
+};
+for (const [fault, answer] of Object.entries(outdatedLeaders)) {
+  test(`a timeline is complete although the leader ${fault}`, async (t) => {
+    const { ann, bob, conv, until } = await room(t);
+    await ann.send({ conv, text: "hello" });
+    spyOnReads(bob, answer);
+    const { messages, info } = await until((state) => state.status === "failed" || (state.messages.length && state.info));
+    assert.deepEqual([messages.map(({ text }) => text), info.title], [["hello"], undefined]);
+  });
+}

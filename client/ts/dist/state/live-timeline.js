@@ -1,4 +1,5 @@
 import { asChatError, Rewound } from "../errors.js";
+import { fromLeader } from "../leader-read.js";
 import { showsOutside } from "../message.js";
 import { isMember } from "./cached-pages.js";
 import { isUnconfirmed, receiptsAfter, receiptsMax, withoutArrived, withReceipts } from "./delivery.js";
@@ -181,7 +182,8 @@ export class LiveTimeline extends StoredTimeline {
     }
     /** Reads the newest page. It covers the messages on the screen, and waits briefly for the user's read position. */
     async readNewest(limit = this.pageSize + Math.min(this.pageSize, this.log.entries.length)) {
-        const page = await this.read({ limit });
+        const known = Math.max(this.row.head, this.log.high);
+        const page = await fromLeader((level) => this.read({ limit, level }), ({ head }) => head >= known);
         await new Promise((resolve) => {
             const done = () => {
                 clearTimeout(timer);
@@ -265,7 +267,7 @@ export class LiveTimeline extends StoredTimeline {
             this.findUnread();
         this.#infoDue = log.high;
         this.#update();
-        void this.loadInfo();
+        void this.loadInfo(true);
         if (resumed && log.reading)
             await log.show(log.reading.seq).catch(() => { }); // the sampled messages remain
     }

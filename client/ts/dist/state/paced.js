@@ -19,9 +19,9 @@ export function paced(take, pause) {
 export function newestOf(read, take) {
     let asked = 0;
     let taken = 0;
-    return async () => {
+    return async (argument) => {
         const turn = ++asked;
-        const result = await read();
+        const result = await read(argument);
         if (turn < taken)
             return;
         taken = turn;

@@ -40,8 +40,8 @@ export declare abstract class StoredTimeline extends Observable {
     get behind(): number;
     /** Returns a quoted message, null if it is gone, or undefined while it is being read. */
     quote(seq: number): Noted | null | undefined;
-    /** Reads the settings and members. After a failure, the known ones remain. */
-    loadInfo(): Promise<void>;
+    /** Reads the settings and members. After a failure, the known ones remain. `opening` says that a new subscription delivers later changes. */
+    loadInfo(opening?: boolean): Promise<void>;
     /** Fills in from the cache what the server has not provided yet. */
     restore(): Promise<void>;
     /** The key of the cached page. */

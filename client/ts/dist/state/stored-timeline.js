@@ -1,3 +1,4 @@
+import { fromLeader } from "../leader-read.js";
 import { isPrivate } from "../message.js";
 import { partnerOf } from "../names.js";
 import { idleTimer } from "../retry.js";
@@ -80,14 +81,18 @@ export class StoredTimeline extends Observable {
     quote(seq) {
         return this.log.find(seq) ?? this.quotes.get(seq, this.me);
     }
-    /** Reads the settings and members. After a failure, the known ones remain. */
-    async loadInfo() {
+    /** Reads the settings and members. After a failure, the known ones remain. `opening` says that a new subscription delivers later changes. */
+    async loadInfo(opening = false) {
         const again = ({ code }) => code === "timeout" && this.current && this.client.state.phase === "online" && void this.loadInfo();
-        await this.#readInfo().catch(again);
+        await this.#readInfo(opening).catch(again);
         this.maintain();
         this.changed();
     }
-    #readInfo = newestOf(() => this.client.info(this.id), (info) => {
+    #readInfo = newestOf((opening) => {
+        const read = (level) => this.client.info(this.id, { level });
+        const { high } = this.log;
+        return opening ? fromLeader(read, ({ head }) => head >= high) : read();
+    }, (info) => {
         if (JSON.stringify(info) !== JSON.stringify(this.info))
             this.info = info; // a new object makes views render all messages again
         this.#retention = info.retention_ms ?? 0;

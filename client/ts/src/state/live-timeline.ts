@@ -1,4 +1,5 @@
 import { asChatError, Rewound, type ChatError } from "../errors.js";
+import { fromLeader } from "../leader-read.js";
 import { showsOutside, type Outgoing } from "../message.js";
 import type { Entry, FeedRow } from "../protocol.js";
 import type { Timer } from "../retry.js";
@@ -208,7 +209,8 @@ export class LiveTimeline extends StoredTimeline {
 
   /** Reads the newest page. It covers the messages on the screen, and waits briefly for the user's read position. */
   protected async readNewest(limit = this.pageSize + Math.min(this.pageSize, this.log.entries.length)): Promise<NotedPage> {
-    const page = await this.read({ limit });
+    const known = Math.max(this.row.head, this.log.high);
+    const page = await fromLeader((level) => this.read({ limit, level }), ({ head }) => head >= known);
     await new Promise<void>((resolve) => {
       const done = () => {
         clearTimeout(timer);
@@ -284,7 +286,7 @@ export class LiveTimeline extends StoredTimeline {
     if (!resumed) this.findUnread();
     this.#infoDue = log.high;
     this.#update();
-    void this.loadInfo();
+    void this.loadInfo(true);
     if (resumed && log.reading) await log.show(log.reading.seq).catch(() => {}); // the sampled messages remain
   }
 

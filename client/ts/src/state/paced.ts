@@ -23,12 +23,12 @@ export function paced<T>(take: (batch: T[]) => void, pause: () => number): Paced
 }
 
 /** Returns a function that passes the result of `read` to `take`, unless the result of a later call has arrived first. */
-export function newestOf<T>(read: () => Promise<T>, take: (result: T) => void): () => Promise<void> {
+export function newestOf<T, A = void>(read: (argument: A) => Promise<T>, take: (result: T) => void): (argument: A) => Promise<void> {
   let asked = 0;
   let taken = 0;
-  return async () => {
+  return async (argument) => {
     const turn = ++asked;
-    const result = await read();
+    const result = await read(argument);
     if (turn < taken) return;
     taken = turn;
     take(result);

@@ -1,8 +1,9 @@
 import type { Client, HistoryOptions } from "../client.js";
 import type { ChatError } from "../errors.js";
+import { fromLeader } from "../leader-read.js";
 import { isPrivate } from "../message.js";
 import { partnerOf } from "../names.js";
-import type { Entry, FeedRow, Info } from "../protocol.js";
+import type { Entry, FeedRow, Info, Level } from "../protocol.js";
 import { idleTimer, type Timer } from "../retry.js";
 import type { OfflinePage } from "./cached-pages.js";
 import { listOf, withReceipts, type Receipts } from "./delivery.js";
@@ -95,15 +96,19 @@ export abstract class StoredTimeline extends Observable {
     return this.log.find(seq) ?? this.quotes.get(seq, this.me);
   }
 
-  /** Reads the settings and members. After a failure, the known ones remain. */
-  async loadInfo(): Promise<void> {
+  /** Reads the settings and members. After a failure, the known ones remain. `opening` says that a new subscription delivers later changes. */
+  async loadInfo(opening = false): Promise<void> {
     const again = ({ code }: ChatError) => code === "timeout" && this.current && this.client.state.phase === "online" && void this.loadInfo();
-    await this.#readInfo().catch(again);
+    await this.#readInfo(opening).catch(again);
     this.maintain();
     this.changed();
   }
 
-  readonly #readInfo = newestOf(() => this.client.info(this.id), (info) => {
+  readonly #readInfo = newestOf((opening: boolean) => {
+    const read = (level?: Level) => this.client.info(this.id, { level });
+    const { high } = this.log;
+    return opening ? fromLeader(read, ({ head }) => head >= high) : read();
+  }, (info) => {
     if (JSON.stringify(info) !== JSON.stringify(this.info)) this.info = info; // a new object makes views render all messages again
     this.#retention = info.retention_ms ?? 0;
   });

@@ -186,8 +186,8 @@ export class Room extends LiveTimeline {
     super.close();
   }
 
-  async loadInfo() {
-    await super.loadInfo();
+  async loadInfo(opening = false) {
+    await super.loadInfo(opening);
     if (!this.opened || !this.info || this.direct || this.crowded) return;
     const others = this.info.members.map(({ user }) => user).filter((user) => user !== this.me);
     this.client.watch(others.slice(0, watchedMax), this.id);

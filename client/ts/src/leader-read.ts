@@ -1,0 +1,19 @@
+import type { ChatError } from "./errors.js";
+import type { Level } from "./protocol.js";
+
+/** The errors that a leader may return only because it is out of date. */
+const outdated = ["not_found", "forbidden", "invalid"];
+
+/**
+ * Reads from the leader without a quorum round, and again linearizably if the leader refuses or its result is not `current`. Use it where the
+ * result cannot change, or where a subscription, whose first read is linearizable, delivers whatever the result lacks.
+ */
+export async function fromLeader<T>(read: (level?: Level) => Promise<T>, current: (result: T) => boolean = () => true): Promise<T> {
+  try {
+    const result = await read("leader");
+    if (current(result)) return result;
+  } catch (error) {
+    if (!outdated.includes((error as ChatError).code)) throw error;
+  }
+  return read();
+}
