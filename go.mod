@@ -8,7 +8,6 @@ require (
 	charm.land/lipgloss/v2 v2.0.6
 	filippo.io/age v1.3.2
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0
-	github.com/SherClockHolmes/webpush-go v1.4.0
 	github.com/alexedwards/argon2id v1.0.0
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/boombuler/barcode v1.0.1
@@ -20,6 +19,7 @@ require (
 	github.com/cloudevents/sdk-go/v2 v2.16.2
 	github.com/cockroachdb/pebble/v2 v2.1.7
 	github.com/elimity-com/scim v0.0.0-20260728105928-2641426a1539
+	github.com/ergochat/webpush-go/v2 v2.0.0
 	github.com/evanw/esbuild v0.28.2
 	github.com/florianl/go-nfqueue/v2 v2.0.2
 	github.com/getkin/kin-openapi v0.152.0

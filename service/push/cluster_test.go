@@ -60,6 +60,7 @@ type testCluster struct {
 	silent     shard.GroupID                           // if set, this Raft group does not respond to ReadEach
 	traffic    traffic
 	records    int // commands that record pending notifications
+	rounds     int // calls of Read and ReadEach
 	tries      int
 	told       map[string][]chat.Seq // by user and conversation
 	badges     map[chat.UserID]uint64
@@ -345,6 +346,7 @@ func (w *testCluster) Map() *shard.Map { return w.m }
 
 // Read implements [router.Reader].
 func (w *testCluster) Read(_ context.Context, req []byte) ([]byte, error) {
+	w.set(func() { w.rounds++ })
 	h, _, err := fsm.CutReadHeader(req)
 	if err != nil {
 		return nil, err
@@ -373,10 +375,12 @@ func (w *testCluster) answer(g shard.GroupID, kind uint8, req []byte) ([]byte, e
 
 // ReadEach implements [Reader].
 func (w *testCluster) ReadEach(_ context.Context, parts []router.GroupRead, _ time.Duration) (err error) {
+	w.set(func() { w.rounds++ })
 	for i := range parts {
 		r, silent := &parts[i], false
-		w.set(func() { silent = r.Group == w.silent })
-		if silent {
+		h, _, _ := fsm.CutReadHeader(r.Request)
+		w.set(func() { silent = r.Group == w.silent || w.closed != "" && h.Key == string(w.closed) })
+		if silent || r.Answered {
 			continue
 		}
 		if r.Answer, err = w.answer(r.Group, r.Request[1], r.Request); err != nil {

@@ -2,14 +2,18 @@ package push
 
 import (
 	"fmt"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
 )
 
 // traffic counts the reads that go to all Raft groups.
@@ -143,5 +147,55 @@ func TestUnavailableGroupDelaysNoOtherNotifications(t *testing.T) {
 		w.say(id, "ann")
 		w.wait(time.Minute)
 		w.heard(map[string][]chat.Seq{"bob " + string(id): {2}})
+	})
+}
+
+func TestBurstSharesItsRequests(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.stop()
+		w.perSecond = DefaultConfig().PerSecond
+		w.start()
+		members, want := []chat.UserID{}, map[string][]chat.Seq{}
+		for i := range 60 {
+			u := chat.UserID(fmt.Sprint("u", i))
+			w.subscribe(u, "phone")
+			members, want[string(u)+" tea"] = append(members, u), []chat.Seq{2}
+		}
+		w.create("tea", "ann", members...)
+		w.wait(time.Minute)
+		w.set(func() { w.rounds = 0 })
+		w.say("tea", "ann")
+		w.wait(time.Minute)
+		w.heard(want)
+		w.set(func() {
+			if w.rounds > len(members) {
+				t.Errorf("%d notifications took %d calls of the router", len(members), w.rounds)
+			}
+		})
+	})
+}
+
+func TestFailedReadAffectsNoOtherInItsBatch(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.create("tea", "ann", "bob")
+		batched := &batchedReads{Router: w}
+		var readers sync.WaitGroup
+		for _, c := range []struct {
+			user chat.UserID
+			want chat.Code
+		}{{"ann", chat.OK}, {"stranger", chat.NotFound}, {"bob", chat.OK}} {
+			readers.Go(func() {
+				q := reads.InfoQuery{Conv: "tea", User: c.user, Freshness: reads.Freshness{Level: wire.Leader}}
+				if info, err := router.Ask(t.Context(), batched, q); chat.CodeOf(err) != c.want || err == nil && len(info.Members) != 2 {
+					t.Errorf("%s reads %+v, %v; want the code %q", c.user, info, err, c.want)
+				}
+			})
+			synctest.Wait()
+		}
+		readers.Wait()
 	})
 }

@@ -37,6 +37,15 @@ func (w *Worker) lane(bulk bool) *lane {
 // queue is a min-heap of tasks, ordered by the time of their next run.
 type queue []*task
 
+// due counts the tasks that are due in the subtree at index i, up to a limit.
+func (q queue) due(i int, now time.Time, limit int) int {
+	if limit == 0 || i >= len(q) || q[i].at.After(now) {
+		return 0
+	}
+	n := 1 + q.due(2*i+1, now, limit-1)
+	return n + q.due(2*i+2, now, limit-n)
+}
+
 func (q queue) Len() int           { return len(q) }
 func (q queue) Less(i, j int) bool { return q[i].at.Before(q[j].at) }
 func (q queue) Swap(i, j int) {

@@ -207,6 +207,27 @@ func TestDueTasksStartTogetherWithinTheRateLimit(t *testing.T) {
 	})
 }
 
+func TestFewDueTasksStartInSmallBursts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorker(Config{PerSecond: 1000}, Deps{}, byPush, 256)
+		for i := range 30 {
+			w.due(1, 0, chat.UserID(fmt.Sprint("user", i)), false)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		var started atomic.Int64
+		time.Sleep(readTime)
+		go w.run(ctx, func(context.Context, *task) time.Duration { started.Add(1); return 0 })
+		for i, want := range []int64{10, 16, 22, 28, 30} {
+			synctest.Wait()
+			if got := started.Load(); got != want {
+				t.Errorf("%d tasks have started after %d pauses, want %d", got, i, want)
+			}
+			time.Sleep(burstPause)
+		}
+	})
+}
+
 // oneGroup reads a cluster that has one group.
 type oneGroup struct {
 	Reader

@@ -20,11 +20,11 @@ import (
 )
 
 const (
-	scanPause          = time.Second      // pause between two passes over the changes, so that changes are batched
-	scanRetryDelay     = 5 * time.Second  // delay after a pass fails
-	countInterval      = 5 * time.Second  // how long changes are ignored after finding that no push subscription exists
-	recountInterval    = time.Hour        // how long a push subscription is assumed to exist after finding one
-	cursorInterval     = 10 * time.Second // interval for saving the cursor after notifications; limits repeated notifications
+	scanPause          = 900 * time.Millisecond // pause between two passes over the changes, so that changes are batched
+	scanRetryDelay     = 5 * time.Second        // delay after a pass fails
+	countInterval      = 5 * time.Second        // how long changes are ignored after finding that no push subscription exists
+	recountInterval    = time.Hour              // how long a push subscription is assumed to exist after finding one
+	cursorInterval     = 10 * time.Second       // interval for saving the cursor after notifications; limits repeated notifications
 	cursorIdleInterval = 10 * time.Minute
 
 	movedMax   = 100_000 // if a Raft group has more pending conversations, the whole group is rescanned

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
 )
 
 const (
@@ -46,7 +47,7 @@ func (w *Worker) senderName(ctx context.Context, to chat.UserID, in *reads.FeedR
 
 // displayName returns the name in a user's profile, or else the user ID.
 func (w *Worker) displayName(ctx context.Context, u chat.UserID) string {
-	encoded, err := router.Ask(ctx, w.deps.Router, user.ProfileQuery{User: u})
+	encoded, err := router.Ask(ctx, w.deps.Router, user.ProfileQuery{User: u, Level: wire.Leader})
 	if err != nil {
 		return string(u)
 	}

@@ -123,8 +123,8 @@ func TestListIndexComparesNamesWithDirectPartners(t *testing.T) {
 		expect("bob", group, "eve", "Eve Miller", "Eve Miller")
 		expect("fay", &reads.FeedRow{Conv: "new", Card: &rows.Card{Kind: chat.Channel, Members: broadcastMembersMin}}, "eve", "Eve Miller", "Eve Miller")
 		w.set(func() {
-			if w.traffic.requests != 0 {
-				t.Errorf("the comparisons made %d requests, want none", w.traffic.requests)
+			if w.traffic.requests != 2 {
+				t.Errorf("two notifications made %d requests, want only those for the sender's name", w.traffic.requests)
 			}
 		})
 

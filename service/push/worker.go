@@ -27,6 +27,8 @@ const (
 	activeTime = 30 * time.Second       // additional delay if the user is active on another device
 	lagWait    = 100 * time.Millisecond // delay if reads do not reflect a pending record yet
 	burstTime  = 20 * time.Millisecond  // the rate limit applies to periods of this length
+	burstPause = 40 * time.Millisecond
+	burstLeast = 6 // tasks
 	retryLeast = 5 * time.Second
 	retryMost  = 5 * time.Minute
 	rowsAtOnce = 1000
@@ -101,6 +103,7 @@ type sent struct {
 }
 
 func newWorker(cfg Config, deps Deps, m *medium, concurrency int) *Worker {
+	deps.Router = &batchedReads{Router: deps.Router}
 	return &Worker{
 		cfg: cfg, deps: deps, medium: m, attempts: newAttemptCounter(), namesakes: lru.New[usersearch.NameHash, namesakes](namesakesBytesMax),
 		urgent: lane{breaker: NewBreaker(concurrency, retryMost, deps.Logger), free: concurrency},
@@ -196,24 +199,39 @@ func (w *Worker) run(ctx context.Context, notify func(context.Context, *task) ti
 		case <-w.wake:
 		case <-timer.C:
 		}
-		started, wait := w.start(ctx, notify)
+		size, pause := w.burst()
+		started, wait := w.start(ctx, notify, size)
 		if started == 0 {
 			if wait > 0 {
 				timer.Reset(wait)
 			}
 			continue
 		}
-		if !mono.Sleep(ctx, time.Duration(started)*every) {
+		if !mono.Sleep(ctx, max(time.Duration(started)*every, pause)) {
 			return
 		}
 		w.wake.Notify()
 	}
 }
 
-// start starts the tasks that are due, up to what the rate limit allows in burstTime. Tasks that run together share network frames and
-// thread wake-ups. If no task is due, start returns the time until one will be.
-func (w *Worker) start(ctx context.Context, notify func(context.Context, *task) time.Duration) (started int, wait time.Duration) {
-	for ; started < max(w.cfg.PerSecond/int(time.Second/burstTime), 1); started++ {
+// burst returns how many tasks to start together, and the least pause after them. Tasks that run together share requests and thread
+// wake-ups, but live messages wait behind them. Unless a backlog needs the whole rate limit, a burst therefore has only a third of the due
+// tasks, and a pause follows.
+func (w *Worker) burst() (size int, pause time.Duration) {
+	const parts = 3
+	most, now := max(w.cfg.PerSecond/int(time.Second/burstTime), 1), time.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	due := w.urgent.queue.due(0, now, parts*most) + w.bulk.queue.due(0, now, parts*most)
+	if size = max(due/parts, burstLeast); size >= most || due <= size {
+		return most, 0
+	}
+	return size, burstPause
+}
+
+// start starts at most `size` tasks that are due. If no task is due, it returns the time until one will be.
+func (w *Worker) start(ctx context.Context, notify func(context.Context, *task) time.Duration, size int) (started int, wait time.Duration) {
+	for ; started < size; started++ {
 		t, wait := w.next()
 		if t == nil {
 			return started, wait

@@ -21,7 +21,8 @@ const (
 // answer is a provider's HTTP response. Its Outcome is derived from the status code alone.
 type answer struct {
 	push.Outcome
-	body []byte
+	response *http.Response // nil if there was none
+	body     []byte
 }
 
 func (a answer) says(words string) bool { return bytes.Contains(a.body, []byte(words)) }
@@ -44,7 +45,7 @@ func post(ctx context.Context, c *http.Client, address string, header http.Heade
 func finish(resp *http.Response) answer {
 	b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // a truncated body is good enough
 	_ = resp.Body.Close()                                         // the body has been read
-	return answer{judge(resp, b), b}
+	return answer{judge(resp, b), resp, b}
 }
 
 // judge maps an HTTP status to the default outcome, which provider-specific error codes may override.

@@ -25,7 +25,7 @@ func New(cfg push.Config, vapid func() []VAPID, via network.Network, clock *clus
 		return nil, err
 	}
 	client := NewClient(dialer.Via(via))
-	all := Senders{push.Web: &Web{Keys: vapid, Client: client}, push.Hook: &Hook{Client: client, Clock: clock}}
+	all := Senders{push.Web: &Web{Keys: vapid, Client: client, Clock: clock}, push.Hook: &Hook{Client: client, Clock: clock}}
 	if cfg.FCM.KeyFile != "" {
 		key, err := readKeyFile(cfg.FCM.KeyFile)
 		if err == nil {

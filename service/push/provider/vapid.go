@@ -2,22 +2,32 @@ package provider
 
 import (
 	"crypto/ecdh"
+	"crypto/ecdsa"
+	"crypto/elliptic"
 	"crypto/pbkdf2"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"strings"
 	"sync"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/chatnode/chatnode/auth"
 )
 
 // VAPID is the key pair that identifies this server to Web Push services (RFC 8292).
-type VAPID struct{ secret, public string }
+type VAPID struct {
+	secret [vapidBytes]byte
+	public string
+}
 
 const (
 	vapidPurpose = "chatnode web push"
 	vapidRounds  = 100_000 // slows down guessing a short secret from the public key
 	vapidBytes   = 32
+	vapidExpiry  = 12 * time.Hour // of a token; push services reject more than a day
 )
 
 // NewVAPID derives the key pair from a secret that all nodes share, so that no key has to be stored.
@@ -28,14 +38,30 @@ func NewVAPID(secret []byte) (VAPID, error) {
 			return VAPID{}, err
 		}
 		if key, err := ecdh.P256().NewPrivateKey(b); err == nil { // fails if the value exceeds the order of the curve
-			text := base64.RawURLEncoding.EncodeToString
-			return VAPID{secret: text(b), public: text(key.PublicKey().Bytes())}, nil
+			return VAPID{secret: [vapidBytes]byte(b), public: base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes())}, nil
 		}
 	}
 }
 
 // Public returns the public key in the base64url form that browsers accept.
 func (v VAPID) Public() string { return v.public }
+
+// sign returns an Authorization header for the push service with the given origin. The site tells its operators whom to contact.
+func (v VAPID) sign(origin, site string, now time.Time) (string, error) {
+	key, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), v.secret[:])
+	if err != nil {
+		return "", err
+	}
+	if !strings.HasPrefix(site, "https:") { // RFC 8292 allows only these two schemes
+		site = "mailto:" + site
+	}
+	claims := jwt.MapClaims{"aud": origin, "exp": now.Add(vapidExpiry).Unix(), "sub": site}
+	token, err := jwt.NewWithClaims(jwt.SigningMethodES256, claims).SignedString(key)
+	if err != nil {
+		return "", err
+	}
+	return "vapid t=" + token + ", k=" + v.public, nil
+}
 
 // KeyCache caches the VAPID keys that identify this cluster to Web Push services. The zero value is ready to use.
 type KeyCache struct {

@@ -1,7 +1,6 @@
 package provider
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -11,15 +10,16 @@ import (
 	"sync"
 	"time"
 
-	webpush "github.com/SherClockHolmes/webpush-go"
+	"github.com/ergochat/webpush-go/v2"
 
+	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/service/push"
 )
 
 const (
-	webTTL     = 24 * 3600 // seconds that the push service keeps a notification for an offline browser
-	topicBytes = 24        // 32 characters in base64, the limit for the Topic header
+	webTTL     = "86400" // seconds that the push service keeps a notification for an offline browser
+	topicBytes = 24      // 32 characters in base64, the limit for the Topic header
 
 	// Every body is padded to webRecordBytes. Mozilla forwards the body to Android in base64, and the encoded body must fit into 4,096
 	// bytes together with Mozilla's own fields.
@@ -31,6 +31,7 @@ const (
 type Web struct {
 	Keys   func() []VAPID // new subscriptions use the first key
 	Client *http.Client
+	Clock  *clustertime.Clock // nil means the system clock
 
 	mu     sync.Mutex           // guards the fields below
 	tokens map[[3]string]string // cached VAPID tokens, by key, site and push service host
@@ -52,27 +53,29 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	if err != nil {
 		return push.Outcome{Result: push.Rejected, Err: err}
 	}
-	topic := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
-	resp, err := webpush.SendNotificationWithContext(ctx, payload, &webpush.Subscription{
-		Endpoint: t.Endpoint, Keys: webpush.Keys{P256dh: t.Keys.P256DH, Auth: t.Keys.Auth},
-	}, &webpush.Options{
-		HTTPClient: signed{w, key.Public(), t.Site}, Subscriber: t.Site,
-		Topic: base64.RawURLEncoding.EncodeToString(topic[:topicBytes]), TTL: webTTL,
-		Urgency: webpush.UrgencyHigh, VAPIDPublicKey: key.Public(), VAPIDPrivateKey: key.secret, RecordSize: webRecordBytes,
-	})
-	var request *url.Error
-	switch {
-	case errors.As(err, &request):
-		return failed(err)
-	case err != nil: // the subscription's keys are invalid; the push service is not at fault
+	keys, err := webpush.DecodeSubscriptionKeys(t.Keys.Auth, t.Keys.P256DH)
+	if err != nil { // the push service is not at fault
 		return push.Outcome{Result: push.Rejected, Err: err}
 	}
-	o := finish(resp)
+	body, err := webpush.EncryptNotification(payload, keys, webRecordBytes)
+	if err != nil {
+		return push.Outcome{Result: push.Rejected, Err: err}
+	}
+	authorization, err := w.authorization(key, t)
+	if err != nil {
+		return failed(err)
+	}
+	topic := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
+	o := post(ctx, w.Client, t.Endpoint, http.Header{
+		"Authorization": {authorization}, "Content-Encoding": {"aes128gcm"}, "Content-Type": {"application/octet-stream"},
+		"Topic": {base64.RawURLEncoding.EncodeToString(topic[:topicBytes])}, "Ttl": {webTTL}, "Urgency": {"high"},
+	}, body)
 	switch {
+	case o.response == nil:
 	case o.says("VapidPkHashMismatch"), o.says("do not correspond"): // match the error messages that Apple and Google return
 		o.Result = push.Gone // the subscription was created for a different VAPID key
-	case o.Status == http.StatusNotAcceptable, resp.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's rate limits
-		after := endpoint.RetryAfter(resp)
+	case o.Status == http.StatusNotAcceptable, o.response.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's rate limits
+		after := endpoint.RetryAfter(o.response)
 		return push.Outcome{Result: push.Later, OfTarget: true, After: after, Err: errors.New("the push service is rate limiting this subscription")}
 	case o.Status == http.StatusForbidden, o.Status == http.StatusUnauthorized:
 		return denied(o.Err, "check this node's clock, and that users reach the server under a public host name")
@@ -80,28 +83,26 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	return o.Outcome
 }
 
-// Apple asks senders to renew their VAPID authentication token at most once per hour. The Web Push library signs a new token for each
-// request, valid for twelve hours, so tokens are cached here.
+// Apple asks senders to renew their VAPID token at most once per hour.
 const (
 	webTokenLife = 2 * time.Hour
 	webTokensMax = 1000
 )
 
-// signed is an HTTP client that reuses the first VAPID token for each push service.
-type signed struct {
-	*Web
-	key, site string
-}
-
-// Do implements [webpush.HTTPClient].
-func (s signed) Do(r *http.Request) (*http.Response, error) {
-	s.mu.Lock()
-	if age(s.since) > webTokenLife || len(s.tokens) >= webTokensMax {
-		s.tokens, s.since = make(map[[3]string]string), time.Now()
+// authorization returns the Authorization header for a subscription's push service.
+func (w *Web) authorization(key VAPID, t *push.Target) (header string, err error) {
+	u, err := url.Parse(t.Endpoint)
+	if err != nil {
+		return "", err
 	}
-	of := [3]string{s.key, s.site, r.URL.Host}
-	s.tokens[of] = cmp.Or(s.tokens[of], r.Header.Get("Authorization"))
-	r.Header.Set("Authorization", s.tokens[of])
-	s.mu.Unlock()
-	return s.Client.Do(r)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if age(w.since) > webTokenLife || len(w.tokens) >= webTokensMax {
+		w.tokens, w.since = make(map[[3]string]string), time.Now()
+	}
+	of := [3]string{key.Public(), t.Site, u.Host}
+	if w.tokens[of] == "" {
+		w.tokens[of], err = key.sign(u.Scheme+"://"+u.Host, t.Site, w.Clock.Now())
+	}
+	return w.tokens[of], err
 }

@@ -30,8 +30,9 @@ func TestWeb(t *testing.T) {
 		long[i] = "\x01é"[i%3]
 	}
 	n := &push.Notice{User: "bob", Conv: "tea", Seq: 7, Title: "Tea", Text: string(long), Badge: 3}
-	odd := s.Subscribe(t, "odd", key.Public())
-	odd.Keys.Auth += "===="
+	padded, odd := s.Subscribe(t, "padded", key.Public()), s.Subscribe(t, "odd", key.Public())
+	padded.Keys.Auth += "====" // as the registration accepts it
+	odd.Keys.Auth += "!"
 	for name, c := range map[string]struct {
 		target push.Target
 		do     func()
@@ -42,6 +43,7 @@ func TestWeb(t *testing.T) {
 		"old":      {target: s.Subscribe(t, "old", old.Public())},
 		"replaced": {target: s.Subscribe(t, "replaced", "another"), want: push.Gone},
 		"left":     {target: s.Subscribe(t, "left", key.Public()), do: func() { s.Unsubscribe("left") }, want: push.Gone},
+		"padded":   {target: padded},
 		"odd":      {target: odd, want: push.Rejected},
 		"busy": {target: s.Subscribe(t, "busy", key.Public()), do: func() { s.Fail(&pushtest.Refusal{Status: 429, RetryAfter: "90"}) },
 			want: push.Later, after: 90 * time.Second},
