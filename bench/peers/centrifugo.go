@@ -3,24 +3,24 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net"
 	"os"
 	"path/filepath"
 	"sync"
 	"time"
 
-	"github.com/centrifugal/centrifuge-go"
+	"github.com/gorilla/websocket"
 )
 
 // centrifugo is one server with its memory engine: it keeps nothing on disk.
 type centrifugo struct {
 	binary string
 	servers
-	url string
+	url     string
+	readers sync.WaitGroup
 
 	mu    sync.Mutex // guards conns
-	conns []*centrifuge.Client
+	conns []*websocket.Conn
 }
 
 const (
@@ -70,61 +70,8 @@ func (c *centrifugo) start(ctx context.Context, dir string) error {
 
 func (c *centrifugo) stop() {
 	for _, one := range c.conns {
-		one.Close()
+		_ = one.Close() // the server is killed anyway
 	}
+	c.readers.Wait()
 	c.kill()
-}
-
-// connect opens a connection that uses the JSON protocol, as browsers do. It waits for the server's reply, because the client can lose
-// requests that are made before then.
-func (c *centrifugo) connect(ctx context.Context) (*centrifuge.Client, error) {
-	one := centrifuge.NewJsonClient(c.url, centrifuge.Config{ReadTimeout: startWait})
-	c.mu.Lock()
-	c.conns = append(c.conns, one)
-	c.mu.Unlock()
-	connected := make(chan struct{})
-	signal := sync.OnceFunc(func() { close(connected) })
-	one.OnConnected(func(centrifuge.ConnectedEvent) { signal() })
-	if err := one.Connect(); err != nil {
-		return nil, err
-	}
-	select {
-	case <-connected:
-		return one, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-}
-
-// subscribe calls got with the data of each publication until the client is closed. It returns when
-// the server has accepted.
-func (c *centrifugo) subscribe(ctx context.Context, got func(data []byte)) error {
-	one, err := c.connect(ctx)
-	if err != nil {
-		return err
-	}
-	sub, err := one.NewSubscription(channel)
-	if err != nil {
-		return err
-	}
-	ready := make(chan error, 1)
-	say := func(err error) {
-		select {
-		case ready <- err:
-		default:
-		}
-	}
-	sub.OnSubscribed(func(centrifuge.SubscribedEvent) { say(nil) })
-	sub.OnError(func(e centrifuge.SubscriptionErrorEvent) { say(e.Error) })
-	sub.OnUnsubscribed(func(e centrifuge.UnsubscribedEvent) { say(errors.New(e.Reason)) })
-	sub.OnPublication(func(e centrifuge.PublicationEvent) { got(e.Data) })
-	if err := sub.Subscribe(); err != nil {
-		return err
-	}
-	select {
-	case err := <-ready:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -1,9 +1,10 @@
 package main
 
 import (
+	"bytes"
 	"context"
-	"encoding/json"
 	"math"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,6 +23,13 @@ type note struct {
 	Text string        `json:"text"`
 }
 
+// dueOf returns the field Due of the note in a publication, without the cost of decoding the rest.
+func dueOf(line []byte) (int64, error) {
+	_, rest, _ := bytes.Cut(line, []byte(`"due":`))
+	digits, _, _ := bytes.Cut(rest, []byte(","))
+	return strconv.ParseInt(string(digits), 10, 64)
+}
+
 // fanout publishes at a fixed rate, and measures the time from the schedule to each delivery.
 func (r *runner) fanout(ctx context.Context, c *centrifugo) error {
 	r.res.Outstanding, r.res.TargetRate = r.o.Subscribers, r.o.Rate
@@ -29,19 +37,19 @@ func (r *runner) fanout(ctx context.Context, c *centrifugo) error {
 	var from, seen atomic.Int64
 	from.Store(math.MaxInt64)
 	h := newHistogram()
-	got := func(data []byte) {
-		var n note
-		if json.Unmarshal(data, &n) != nil || int64(n.Due) < from.Load() {
+	got := func(line []byte) {
+		due, err := dueOf(line)
+		if err != nil || due < from.Load() {
 			return
 		}
-		took := time.Since(base) - n.Due
+		took := time.Since(base) - time.Duration(due)
 		h.record(took)
 		seen.Add(1)
 	}
 	if err := c.subscribeAll(ctx, r.o.Subscribers, got); err != nil {
 		return err
 	}
-	sender, err := c.connect(ctx)
+	sender, err := c.connect(ctx, func([]byte) {})
 	if err != nil {
 		return err
 	}
@@ -49,11 +57,10 @@ func (r *runner) fanout(ctx context.Context, c *centrifugo) error {
 	var sent, failed atomic.Int64
 	var publishing sync.WaitGroup
 	m := r.schedule(ctx, base, r.o.Rate, &from, func(due time.Duration, counts bool) {
-		data, _ := json.Marshal(note{due, text}) // cannot fail
 		publishing.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, drainMax) // the client can lose a request, and would then wait forever
+			ctx, cancel := context.WithTimeout(ctx, drainMax)
 			defer cancel()
-			switch _, err := sender.Publish(ctx, channel, data); {
+			switch err := sender.call(ctx, "publish", map[string]any{"channel": channel, "data": note{due, text}}); {
 			case !counts:
 			case err != nil:
 				failed.Add(1)
@@ -87,7 +94,11 @@ func (c *centrifugo) subscribeAll(ctx context.Context, n int, got func([]byte)) 
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
-			if err := c.subscribe(ctx, got); err != nil {
+			one, err := c.connect(ctx, got)
+			if err == nil {
+				err = one.call(ctx, "subscribe", map[string]any{"channel": channel})
+			}
+			if err != nil {
 				cancel(err)
 			}
 		})
