@@ -44,12 +44,15 @@ func (c Calibration) Measure(ctx context.Context) (plan.Figures, error) {
 		add(&f.IdleNodeMicros, s.idle(ctx))
 		add(&f.HeartbeatMicros, s.heartbeats(ctx, 2000))
 		add(&f.MarkMicros, s.marks(ctx, 1000))
-		light := s.sends(ctx, 300)
+		light := s.sends(ctx, 100) // as in the following samples, whose costs add to this one
 		f.CommitMillis = rounded(light.millis)
 		add(&f.RoundMicros, light)
 		add(&f.DeliveryCPUMicros, s.deliveries(ctx, 100))
-		add(&f.ListUpdateMicros, s.listUpdates(ctx, 100))
-		add(&f.PushMicros, s.mixed(ctx, pushesOnly(), 200))
+		add(&f.ListUpdateMicros, s.mixed(ctx, only(func(b *Behavior) { b.SendEvery = sampleEvery }), sampleActive))
+		add(&f.OpenMicros, s.mixed(ctx, only(func(b *Behavior) { b.OpenEvery = sampleEvery / 2 }), sampleActive))
+		add(&f.PushMicros, s.mixed(ctx, only(func(b *Behavior) {
+			b.SendEvery, b.Offline, b.Memberships = sampleEvery, 9, []Membership{{Count: 1, Members: 10}}
+		}), sampleActive/2))
 		// Full load comes last, because it leaves indexing and compaction to do.
 		add(&f.AppendCPUMicros, s.full(ctx, s.convs))
 		f.GroupAppendsMax = rounded(s.full(ctx, s.convs[:1]).Commands)
@@ -70,12 +73,18 @@ func (c Calibration) Measure(ctx context.Context) (plan.Figures, error) {
 	return f, err
 }
 
-// pushesOnly returns the behavior of users who do nothing but write to offline users.
-func pushesOnly() Behavior {
+// The users of a sample of the mixed workload, and how often each of them acts.
+const (
+	sampleActive = 400
+	sampleEvery  = 6 * time.Second
+)
+
+// only returns the behavior of users who do nothing but what `set` enables, and have no offline partners.
+func only(set func(*Behavior)) Behavior {
 	const never = 1000 * time.Hour
 	b := DefaultBehavior()
-	b.SendEvery, b.OpenEvery, b.ScrollEvery, b.ReconnectEvery = 10*time.Second, never, never, never
-	b.Offline, b.Memberships = 5, []Membership{{Count: 1, Members: 6}}
+	b.SendEvery, b.OpenEvery, b.ScrollEvery, b.ReconnectEvery, b.Offline = never, never, never, never, 0
+	set(&b)
 	return b
 }
 
@@ -104,8 +113,11 @@ func rounded(v float64) float64 {
 	return math.Round(v/math.Pow10(exponent)) * math.Pow10(exponent)
 }
 
-// errorMax is the factor by which a prediction may differ from the measurement.
-const errorMax = 2
+// The factors by which a prediction may differ from the measurement.
+const (
+	errorMax      = 2
+	mixedErrorMax = 1.3
+)
 
 // Check compares the model's predictions with new runs, and writes a table of the results.
 //
@@ -117,7 +129,7 @@ func (c Calibration) Check(ctx context.Context, f plan.Figures, w io.Writer) err
 	var wrong []string
 	for _, groups := range []int{8, 64} {
 		err := c.on(ctx, 3, groups, func(s *sampler) {
-			check := func(name string, m sample) {
+			check := func(name string, m sample, limit float64) {
 				if s.err != nil {
 					return
 				}
@@ -125,16 +137,16 @@ func (c Calibration) Check(ctx context.Context, f plan.Figures, w io.Writer) err
 				p := f.Predict(m.Traffic)
 				ratio, batched := (p.Store+p.Front)/m.cores, m.modeled(f)/m.cores
 				fmt.Fprintf(tw, "%s\t%d\t%.0f\t%.3f\t%.3f\t%.2f\t%.2f\n", name, groups, m.Commands, p.Store+p.Front, m.cores, ratio, batched)
-				if !(max(ratio, 1/ratio, batched, 1/batched) <= errorMax) {
-					wrong = append(wrong, fmt.Sprintf("%s with %d Raft groups", name, groups))
+				if !(max(ratio, 1/ratio, batched, 1/batched) <= limit) {
+					wrong = append(wrong, fmt.Sprintf("%s with %d Raft groups (limit: a factor of %g)", name, groups, limit))
 				}
 			}
-			check("lists", s.lists(ctx, 150))
-			check("light load", s.sends(ctx, 150))
+			check("lists", s.lists(ctx, 150), errorMax)
+			check("light load", s.sends(ctx, 150), errorMax)
 			if groups == 8 {
-				check("mixed", s.mixed(ctx, DefaultBehavior(), 500))
+				check("mixed", s.mixed(ctx, DefaultBehavior(), 2000), mixedErrorMax)
 			}
-			check("full load", s.full(ctx, s.convs))
+			check("full load", s.full(ctx, s.convs), errorMax)
 		})
 		if err != nil {
 			return errors.Join(err, tw.Flush())
@@ -143,5 +155,5 @@ func (c Calibration) Check(ctx context.Context, f plan.Figures, w io.Writer) err
 	if err := tw.Flush(); err != nil || len(wrong) == 0 {
 		return err
 	}
-	return fmt.Errorf("the model is wrong by more than a factor of %d for %s; if the machine was busy, run again", errorMax, strings.Join(wrong, ", "))
+	return fmt.Errorf("the model is wrong for %s; if the machine was busy, run again", strings.Join(wrong, ", "))
 }

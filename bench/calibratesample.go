@@ -7,8 +7,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"runtime"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -79,9 +77,10 @@ func (c Calibration) on(ctx context.Context, nodes, groups int, take func(*sampl
 // member returns the index of the user who is the nth member of a conversation.
 func member(conv, n int) int { return (conv + n) % sampleUsers }
 
+func userName(i int) string { return fmt.Sprintf("user%d", i) }
+
 // populate connects the users, and creates conversations that have one unread message each.
 func (s *sampler) populate(ctx context.Context) error {
-	name := func(i int) string { return fmt.Sprintf("user%d", i) }
 	owner, err := s.dialOne(ctx, 0, loadUser, nil)
 	if err != nil {
 		return err
@@ -90,7 +89,7 @@ func (s *sampler) populate(ctx context.Context) error {
 	members := make([][]chat.Change, sampleConvs)
 	for k := range members {
 		for n := range sampleMembers {
-			members[k] = append(members[k], chat.Change{User: chat.UserID(name(member(k, n))), Role: chat.Writer})
+			members[k] = append(members[k], chat.Change{User: chat.UserID(userName(member(k, n))), Role: chat.Writer})
 		}
 	}
 	if s.convs, err = s.conversationsOf(ctx, owner, "c", members); err != nil {
@@ -102,7 +101,7 @@ func (s *sampler) populate(ctx context.Context) error {
 		return err
 	}
 	return each(sampleUsers, atOnce, func(i int) (err error) {
-		s.users[i], err = s.dialOne(ctx, i, name(i), lean)
+		s.users[i], err = s.dialOne(ctx, i, userName(i), lean)
 		return err
 	})
 }
@@ -201,48 +200,32 @@ func (s *sampler) sends(ctx context.Context, rate float64) sample {
 	return m
 }
 
-// deliveries sends messages while every member subscribes to the conversation.
+// deliveries sends messages to a few conversations with so many subscribers that their cost stands out from the noise.
 func (s *sampler) deliveries(ctx context.Context, rate float64) sample {
-	subs := make([]*client.Subscription, sampleConvs*sampleMembers)
-	if s.failed(each(len(subs), atOnce, func(i int) (err error) {
-		k := i % sampleConvs
-		if subs[i], err = s.users[member(k, i/sampleConvs)].SubscribeFunc(s.convs[k], 0, func([]chat.Entry) {}); err != nil {
+	const convs, audience = 32, 40
+	members := make([][]chat.Change, convs)
+	for k := range members {
+		for n := 1; n < audience; n++ {
+			members[k] = append(members[k], chat.Change{User: chat.UserID(userName(n)), Role: chat.Writer})
+		}
+	}
+	ids, err := s.conversationsOf(ctx, s.users[0], "audience", members)
+	subs := make([]*client.Subscription, convs*audience)
+	if s.failed(err) || s.failed(each(len(subs), atOnce, func(i int) (err error) {
+		if subs[i], err = s.users[i%audience].SubscribeFunc(ids[i/audience], 0, func([]chat.Entry) {}); err != nil {
 			return err
 		}
 		return subs[i].Ready(ctx)
 	})) {
 		return sample{}
 	}
-	m := s.sends(ctx, rate)
-	m.Deliveries = m.Commands * sampleMembers
+	m, rate := s.drive(ctx, rate, func(i int) error {
+		_, err := s.users[i%audience].Send(ctx, client.Message{Conv: ids[i%convs], Text: s.texts[i%len(s.texts)]})
+		return err
+	})
+	m.Commands, m.Deliveries = rate, rate*audience
 	for _, sub := range subs {
 		sub.Close()
-	}
-	return m
-}
-
-// listUpdates sends messages while every user watches the conversation list.
-func (s *sampler) listUpdates(ctx context.Context, rate float64) sample {
-	watching, stop := context.WithCancel(ctx)
-	var watchers sync.WaitGroup
-	defer watchers.Wait()
-	defer stop()
-	var rows atomic.Int64
-	for _, u := range s.users {
-		watchers.Go(func() {
-			for list, err := range u.WatchFeed(watching, client.FeedQuery{}) {
-				if err != nil {
-					return // the sample counts only the updates that arrived
-				}
-				rows.Add(int64(len(list.Rows)))
-			}
-		})
-	}
-	const initial = sampleConvs * sampleMembers
-	settle(ctx, 50*time.Millisecond, func() bool { return rows.Load() >= initial })
-	m := s.sends(ctx, rate)
-	if m.ListUpdates = float64(rows.Load()-initial) / s.duration.Seconds(); m.ListUpdates <= 0 {
-		s.failed(errors.New("the watched conversation lists received no updates"))
 	}
 	return m
 }
@@ -260,6 +243,9 @@ func (s *sampler) full(ctx context.Context, convs []chat.ConvID) sample {
 func (s *sampler) mixed(ctx context.Context, b Behavior, users int) sample {
 	w := DefaultMixed()
 	w.Behavior, w.Duration = b, 2*s.duration
+	if b.Offline > 0 {
+		w.Warmup = 22 * time.Second // the nodes check each new push subscription once, after 20 seconds
+	}
 	m, res := s.of(func() (Result, error) {
 		pushes, err := startPushReceiver(s.Target.PushTLS)
 		if err != nil {
@@ -269,7 +255,12 @@ func (s *sampler) mixed(ctx context.Context, b Behavior, users int) sample {
 		return w.point(ctx, s.Run, pushes, users)
 	})
 	v := res.Values
-	m.Marks, m.Pushes, m.Lists, m.ListUpdates = v["marks_per_s"], v["pushes_per_s"], v["connects_per_s"], v["list_updates_per_s"]
+	m.Marks, m.Pushes, m.Connects, m.ListUpdates = v["marks_per_s"], v["pushes_per_s"], v["connects_per_s"], v["list_updates_per_s"]
+	m.Opens, m.Heartbeats = v["opens_per_s"], float64(users)/pingAfter.Seconds()
+	for _, in := range b.Memberships {
+		m.Conversations += float64(in.Count)
+	}
+	m.Active = m.Conversations
 	m.Deliveries, m.Online, m.entries = v["deliveries_per_s"], float64(users), v["raft_entries_per_s"]
 	return m
 }
@@ -280,6 +271,9 @@ func (s *sampler) of(run func() (Result, error)) (m sample, res Result) {
 		return m, res
 	}
 	res, err := run()
+	if res.Rate == 0 { // a sample without messages measures something else
+		delete(res.Errors, "no_deliveries")
+	}
 	if !s.failed(err) && len(res.Errors) > 0 {
 		s.failed(fmt.Errorf("the %s workload had errors: %v", res.Workload, res.Errors))
 	}

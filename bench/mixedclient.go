@@ -53,6 +53,7 @@ func (u *mixedUser) connect(ctx context.Context, due time.Duration) error {
 	tasks.Go(func() { u.followList(ctx, c, sync.OnceFunc(func() { close(listed) })) })
 	tasks.Go(func() { u.watchPresence(ctx, c, "", partners) })
 	tasks.Go(func() { u.sendMarks(ctx, c) })
+	tasks.Go(func() { u.updateList(ctx, c) })
 	<-listed
 	u.conn = c
 	u.enter(ctx)
@@ -61,11 +62,16 @@ func (u *mixedUser) connect(ctx context.Context, due time.Duration) error {
 		u.leave()     // first, because its presence watch would report the closed connection as an error
 		_ = c.Close() // never fails
 		tasks.Wait()
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		for _, r := range u.rooms {
+			r.unsubscribe()
+		}
 	}
 	return ctx.Err()
 }
 
-// followList follows the conversation list, and reads the new messages of the conversations that are not open.
+// followList follows the conversation list.
 func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed func()) {
 	defer listed()
 	u.mu.Lock()
@@ -90,18 +96,16 @@ func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed fun
 			}
 		}
 		listed()
-		for _, r := range u.rooms {
-			u.refresh(ctx, c, r)
-		}
+		u.listDue.Notify()
 	}
 }
 
 // refresh reads the latest messages of a conversation if the list is ahead of them and no subscription delivers them.
 func (u *mixedUser) refresh(ctx context.Context, c *client.Client, r *room) {
 	u.mu.Lock()
-	behind, open := int(r.head)-int(r.have), r == u.open
+	behind, delivered := int(r.head)-int(r.have), r == u.open || r.sub != nil
 	u.mu.Unlock()
-	if behind > 0 && !open {
+	if behind > 0 && !delivered {
 		u.receiveLatest(ctx, c, r, u.history(ctx, c, client.Query{Conv: r.id, Limit: max(listEntries, 2*behind), Level: wire.Leader}))
 	}
 }
@@ -114,30 +118,104 @@ func (u *mixedUser) history(ctx context.Context, c *client.Client, q client.Quer
 	return page.Entries
 }
 
-// enter loads the open conversation, subscribes to it, and marks it as read.
+// enter subscribes to the open conversation, reads its settings, verifies its history, and marks it as read. Like the web client, it reads
+// a page first only if the list has not provided one.
 func (u *mixedUser) enter(ctx context.Context) {
 	c, r := u.conn, u.open
-	u.receiveLatest(ctx, c, r, u.history(ctx, c, client.Query{Conv: r.id, Limit: openEntries}))
 	u.mu.Lock()
-	from := r.have + 1
+	loaded := r.have > 0
 	u.mu.Unlock()
-	u.leave = func() {}
-	sub, err := c.SubscribeFunc(r.id, from, func(entries []chat.Entry) { u.receive(r, entries) })
+	if !loaded {
+		u.receiveLatest(ctx, c, r, u.history(ctx, c, client.Query{Conv: r.id, Limit: openEntries, Level: wire.Leader}))
+	}
+	u.receive(r, nil)
+	u.mu.Lock()
+	r.unsubscribe()
+	sub := u.subscribe(ctx, c, r)
+	u.mu.Unlock()
+	ctx, cancel := context.WithCancel(ctx)
+	var tasks sync.WaitGroup
+	u.leave = func() {
+		cancel()
+		tasks.Wait()
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		r.unsubscribe()
+	}
+	var loading sync.WaitGroup
+	defer loading.Wait()
+	loading.Go(func() { u.verify(ctx, c, r) })
+	_, err := c.InfoAt(ctx, r.id, wire.Leader)
+	if u.p.check(ctx, err) && !r.direct {
+		tasks.Go(func() { u.watchPresence(ctx, c, r.id, r.others(u)) })
+	}
+	if sub != nil {
+		u.p.check(ctx, sub.Ready(ctx))
+	}
+}
+
+// subscribe subscribes to a conversation's new entries and receipts. The caller holds u.mu.
+func (u *mixedUser) subscribe(ctx context.Context, c *client.Client, r *room) *client.Subscription {
+	u.p.actions[actSubscribe].Add(1)
+	sub, err := c.SubscribeReceiptsFunc(r.id, r.have+1, func(entries []chat.Entry) { u.receive(r, entries) }, func(marks []wire.MemberMark) {
+		u.p.actions[actReceipts].Add(1)
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		for _, m := range marks {
+			r.readBy[m.User] = max(r.readBy[m.User], m.Read)
+		}
+		u.listDue.Notify()
+	})
+	u.p.check(ctx, err)
+	r.sub = sub
+	return sub
+}
+
+// updateList keeps the latest messages of the conversations that are not open up to date. If such a message is the user's own, it subscribes
+// to the conversation until all members have read it.
+func (u *mixedUser) updateList(ctx context.Context, c *client.Client) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-u.listDue:
+		}
+		u.mu.Lock()
+		for _, r := range u.rooms {
+			unread := func(m *mixedUser) bool { return m != u && r.readBy[m.id] < r.own }
+			switch wanted := r.own == r.have && slices.ContainsFunc(r.members, unread); {
+			case r == u.open:
+			case !wanted:
+				r.unsubscribe()
+			case r.sub == nil && r.have >= r.head:
+				u.subscribe(ctx, c, r)
+			}
+		}
+		u.mu.Unlock()
+		for _, r := range u.rooms {
+			u.refresh(ctx, c, r)
+		}
+	}
+}
+
+// verify requests what the web client needs to check that a conversation's history extends the one that it saw last time.
+func (u *mixedUser) verify(ctx context.Context, c *client.Client, r *room) {
+	page, err := c.History(ctx, client.Query{Conv: r.id, Limit: 1, Level: wire.Leader})
 	if !u.p.check(ctx, err) {
 		return
 	}
-	_, err = c.Info(ctx, r.id)
-	u.p.check(ctx, err)
-	ctx, cancel := context.WithCancel(ctx)
-	var watching sync.WaitGroup
-	if !r.direct {
-		watching.Go(func() { u.watchPresence(ctx, c, r.id, r.others(u)) })
+	prove := func(req wire.ProofRequest) {
+		req.Conv, req.Size, req.Level = r.id, page.Head, wire.Leader
+		_, err := c.Proof(ctx, req)
+		u.p.check(ctx, err)
 	}
-	u.leave = func() {
-		cancel()
-		sub.Close()
-		watching.Wait()
+	var growth sync.WaitGroup
+	if known := r.verified; known > 0 && known <= page.Head {
+		growth.Go(func() { prove(wire.ProofRequest{FromSize: known}) })
 	}
+	prove(wire.ProofRequest{Seq: page.Head})
+	growth.Wait()
+	r.verified = page.Head
 }
 
 func (u *mixedUser) watchPresence(ctx context.Context, c *client.Client, conv chat.ConvID, users []chat.UserID) {
@@ -177,6 +255,9 @@ func (u *mixedUser) receive(r *room, entries []chat.Entry) {
 		}
 		r.have = e.Seq
 		due, ok := stampOf(e)
+		if ok && e.Sender == u.id {
+			r.own = e.Seq
+		}
 		if !ok || e.Sender == u.id {
 			continue
 		}

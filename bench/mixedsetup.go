@@ -52,7 +52,7 @@ func (p *mixedPoint) populate(n int) []*mixedUser {
 	for i := range users {
 		users[i] = &mixedUser{
 			p: p, index: i, id: chat.UserID(fmt.Sprintf("%s-%d", name, i)), url: urls[i%len(urls)], offline: i >= n,
-			rnd: rand.New(rand.NewPCG(p.r.Seed, 1<<32+uint64(i))), marksDue: wake.New(), disconnect: func() {},
+			rnd: rand.New(rand.NewPCG(p.r.Seed, 1<<32+uint64(i))), marksDue: wake.New(), listDue: wake.New(), disconnect: func() {},
 		}
 	}
 	rnd, groups := rand.New(rand.NewPCG(p.r.Seed, 10)), 0
@@ -74,7 +74,7 @@ func (p *mixedPoint) populate(n int) []*mixedUser {
 					continue
 				}
 				for _, u := range c.members {
-					u.rooms = append(u.rooms, &room{mixedConv: c})
+					u.rooms = append(u.rooms, &room{mixedConv: c, readBy: map[chat.UserID]chat.Seq{}})
 				}
 			}
 		}

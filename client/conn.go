@@ -404,6 +404,8 @@ func (c *Client) handle(cn *conn, frame string) error {
 			continue
 		case wire.Skip:
 			c.onSkip(&r)
+		case wire.MarksType:
+			c.onMarks(&r)
 		case wire.Unsubscribed:
 			c.onUnsubscribed(&r)
 		case wire.Bye:

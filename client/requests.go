@@ -243,7 +243,12 @@ func (c *Client) ReadAll(ctx context.Context, conv chat.ConvID, after chat.Seq, 
 
 // Info returns a conversation's settings, members and latest sequence number.
 func (c *Client) Info(ctx context.Context, conv chat.ConvID) (chat.Info, error) {
-	r, err := c.do(ctx, &wire.InfoRequest{Header: in(conv)})
+	return c.InfoAt(ctx, conv, wire.Linearizable)
+}
+
+// InfoAt is like [Client.Info], with the given read consistency.
+func (c *Client) InfoAt(ctx context.Context, conv chat.ConvID, level wire.Level) (chat.Info, error) {
+	r, err := c.do(ctx, &wire.InfoRequest{Header: in(conv), Level: level})
 	r.Info.Conv = conv
 	if err == nil && c.opens(conv) {
 		r.Info.Title, err = c.signedTitle(ctx, conv)

@@ -17,12 +17,13 @@ import (
 // subscription skips. If the client sees a gap, it resubscribes from the missing entry, and accepts the gap only if
 // the server skips the same entry again.
 type Subscription struct {
-	c       *Client
-	conv    chat.ConvID
-	live    bool
-	handler func([]chat.Entry)
-	skipped func(from, to chat.Seq)
-	opener  *opener // nil unless the conversation is private
+	c        *Client
+	conv     chat.ConvID
+	live     bool
+	handler  func([]chat.Entry)
+	skipped  func(from, to chat.Seq)
+	receipts func([]wire.MemberMark) // nil if they are not requested
+	opener   *opener                 // nil unless the conversation is private
 
 	// Guarded by Client.mu.
 	next     chat.Seq // the next entry to deliver; 0 until the server reports where "now" starts
@@ -103,7 +104,7 @@ func (s *Subscription) openLocked() {
 	if s.state == subEnded || s.paused || s.doubts > 0 {
 		return
 	}
-	k := &call{op: "subscribe", once: true, req: &wire.SubscribeRequest{Header: in(s.conv), From: s.next, Live: s.live}}
+	k := &call{op: "subscribe", once: true, req: &wire.SubscribeRequest{Header: in(s.conv), From: s.next, Live: s.live, Receipts: s.receipts != nil}}
 	k.done = func(r *wire.Reply, err error) { s.opened(k.ref, r, err) }
 	s.state, s.started = subOpening, false
 	s.c.startCall(k)

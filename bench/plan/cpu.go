@@ -13,6 +13,7 @@ type Traffic struct {
 	Pushes      float64 // push notifications
 	Lists       float64 // conversation list requests
 	ListUpdates float64 // changed rows that are sent to clients that watch their list
+	Opens       float64 // conversations that clients open
 	Deliveries  float64
 	Heartbeats  float64
 	Online      float64 // connected users; not a rate
@@ -87,7 +88,7 @@ func (f Figures) withEntries(c Cost, t Traffic, entries, busy float64) Cost {
 // withoutEntries returns the costs that do not depend on the batch size.
 func (f Figures) withoutEntries(t Traffic) Cost {
 	writes := (t.Commands*f.AppendCPUMicros + t.Marks*f.MarkMicros) * t.Replicas / measuredReplicas
-	reads := f.readMicros(t) + t.ListUpdates*f.ListUpdateMicros
+	reads := f.readMicros(t) + t.ListUpdates*f.ListUpdateMicros + t.Opens*f.OpenMicros
 	uncached := t.UncachedAppends * t.Replicas * f.UncachedAppendMicros
 	idle := t.Nodes*f.IdleNodeMicros + t.Groups*t.Replicas*f.IdleReplicaMicros + f.clusterMicros(t)
 	return Cost{

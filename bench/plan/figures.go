@@ -39,7 +39,7 @@ type Figures struct {
 	ListMicros        float64 `json:"list_cpu_us,omitempty"`          // one conversation list, without the following two costs
 	ListNodeMicros    float64 `json:"list_node_cpu_us,omitempty"`     // for each node that a list queries; also used for other small requests
 	ListGroupMicros   float64 `json:"list_group_cpu_us,omitempty"`    // for each Raft group that a list queries
-	ListUpdateMicros  float64 `json:"list_update_cpu_us,omitempty"`   // one changed row for a client that watches its list
+	ListUpdateMicros  float64 `json:"list_update_cpu_us,omitempty"`   // one changed row for a client that watches its list, and its reaction
 	IdleNodeMicros    float64 `json:"idle_node_cpu_us,omitempty"`     // each second
 	IdleReplicaMicros float64 `json:"idle_replica_cpu_us,omitempty"`  // each second, for one replica of a Raft group
 
@@ -47,6 +47,9 @@ type Figures struct {
 	TextDiskRatio  float64 `json:"text_disk_ratio,omitempty"`   // stored bytes per byte of text, after compression
 	IndexDiskRatio float64 `json:"index_disk_ratio,omitempty"`  // bytes of the search index per byte of text
 	RoundMicros    float64 `json:"raft_round_cpu_us,omitempty"` // the syncs and wake-ups that concurrent entries share; EntryMicros omits them
+
+	// Files of release 0.7.0 lack the following figure. It covers the subscription, the settings, the verification and presence.
+	OpenMicros float64 `json:"open_cpu_us,omitempty"` // opening one conversation in the web client
 
 	// chatbench scale measures the following figures. Each is for one replica, and the bytes are stored bytes without the search index.
 	UncachedAppendMicros float64 `json:"uncached_append_cpu_us,omitempty"`   // loading a conversation for a command

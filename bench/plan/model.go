@@ -24,6 +24,7 @@ type Load struct {
 	UpdatesPerSend  float64 // conversation lists that each message updates on connected clients
 	ListsPerUser    float64 // conversation list requests of each user a day
 	PushesPerUser   float64 // push notifications to each user a day
+	OpensPerUser    float64 // times that each user opens a conversation a day
 	Conversations   float64 // of each user
 	UncachedShare   float64 // of the commands, lists and push notifications: those that find none of their rows in memory
 
@@ -56,7 +57,7 @@ func DefaultLoad() Load {
 	return Load{
 		DailyUsers: 50e6, MessagesPerUser: 40, MessageBytes: 256, MembersOnline: 2, OnlineShare: 0.2,
 		DevicesPerUser: 1.2, PeakFactor: 3, CommandsPerSend: 1, Replicas: 3, RetentionDays: 365, HeartbeatSecs: 10,
-		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 10, Conversations: 50, UncachedShare: 1,
+		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 100, OpensPerUser: 40, Conversations: 50, UncachedShare: 1,
 		ActiveConversations: 7, WakesPerUser: 3, ConnectsPerUser: 10, SearchesPerUser: 1, FirstListShare: 0.1,
 		DeletedShare: 0.001, ErasedShare: 0.0001, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, BackupEvery: 24 * time.Hour, BackupCores: 32,
 		NodeCores: 32, NodeMemoryBytes: 128 << 30, NodeDiskBytes: 16e12, UtilisationMax: 0.6, NetworkBytesPerSec: 1.25e9, DiskBytesPerSec: 500e6,
@@ -99,7 +100,7 @@ func (l Load) Validate() error {
 		}
 	}
 	for key, v := range map[string]float64{
-		"read-positions": l.MarksPerSend, "list-updates": l.UpdatesPerSend, "lists": l.ListsPerUser, "pushes": l.PushesPerUser,
+		"read-positions": l.MarksPerSend, "list-updates": l.UpdatesPerSend, "lists": l.ListsPerUser, "pushes": l.PushesPerUser, "opens": l.OpensPerUser,
 		"active-conversations": l.ActiveConversations, "wakes": l.WakesPerUser, "connects": l.ConnectsPerUser, "searches": l.SearchesPerUser,
 	} {
 		if !(v >= 0) || math.IsInf(v, 0) {
@@ -307,7 +308,7 @@ func (l Load) traffic(r Row, nodes, clusters float64) Traffic {
 	return Traffic{
 		Nodes: nodes / clusters, Groups: max(groupsMin, r.Groups/clusters), Replicas: l.Replicas, Cores: nodes / clusters * l.NodeCores,
 		Commands: r.CommandsPerSec / clusters, Marks: r.MarksPerSec / clusters, Pushes: r.PushesPerSec / clusters,
-		Lists: r.ListsPerSec / clusters, ListUpdates: r.SendsPerSec * l.UpdatesPerSend / clusters,
+		Lists: r.ListsPerSec / clusters, ListUpdates: r.SendsPerSec * l.UpdatesPerSend / clusters, Opens: l.peak(l.OpensPerUser) / clusters,
 		Deliveries: r.Deliveries / clusters, Heartbeats: r.Heartbeats / clusters, Online: r.UsersOnline / clusters,
 		UncachedAppends: r.CommandsPerSec * l.UncachedShare / clusters, UncachedShare: l.UncachedShare,
 		Connects: l.peak(l.ConnectsPerUser) / clusters, FirstLists: l.peak(l.ListsPerUser+l.ConnectsPerUser) * l.FirstListShare / clusters,
@@ -355,7 +356,7 @@ func Formulas() []string {
 		"connections   = users online × devices",
 		"heartbeats/s  = connections ÷ heartbeat",
 		"positions/s   = sends/s × read-positions; list updates/s = sends/s × list-updates",
-		"lists/s       = users × lists ÷ 86,400 × peak; pushes/s = users × pushes ÷ 86,400 × peak; likewise connects, searches, wakes",
+		"lists/s       = users × lists ÷ 86,400 × peak; pushes/s = users × pushes ÷ 86,400 × peak; likewise connects, opens, searches, wakes",
 		"batch(r, t)   = r × t + exp(−r × t): requests per batch at the rate r, if a batch takes the time t",
 		"servers       = processes that serve clients",
 		"changes/s     = 2 × wakes/s: updates of the list index, which a cluster has from 17 store nodes on",
@@ -373,7 +374,9 @@ func Formulas() []string {
 		"list          = list_cpu_us + ask(active-conversations), with up to 50 more conversations for the share first-lists",
 		"connect       = list + ask(active-conversations) + (16 + hit(active-conversations, leaders)) × request; one ask less without the index",
 		"reads         = lists/s × list + connects/s × connect + searches/s × ask(conversations) + list updates/s × list_update_cpu_us",
-		"push          = pushes/s × (push_cpu_us + ask(active-conversations) − request): the index is local",
+		"                + opens/s × open_cpu_us",
+		"push          = pushes/s × (push_cpu_us + ask(active-conversations) − request): the index is local,",
+		"                and up to 20 notifications of one node and second share their requests",
 		"list index    = changes/s × (list_index_entry_cpu_us + request + replicas × (list_index_record_cpu_us + list_index_update_cpu_us)",
 		"                + online × devices × (ask(1) + request))",
 		"sessions      = servers ÷ 2 s × (leaders × request + groups × list_group_cpu_us): polls for revoked sessions",

@@ -54,11 +54,12 @@ func TestComputeByHand(t *testing.T) {
 func TestCostByHand(t *testing.T) {
 	f := Figures{
 		EntryMicros: 700, AppendCPUMicros: 100, MarkMicros: 50, PushMicros: 2000, ListMicros: 300, ListNodeMicros: 100, ListGroupMicros: 10,
-		ListUpdateMicros: 200, IdleNodeMicros: 1000, IdleReplicaMicros: 100,
+		ListUpdateMicros: 200, OpenMicros: 900, IdleNodeMicros: 1000, IdleReplicaMicros: 100,
 	}
-	load := Traffic{Nodes: 4, Groups: 10, Replicas: 3, Frontends: 6, Commands: 1000, Marks: 400, Pushes: 50, Lists: 100, ListUpdates: 30}
+	load := Traffic{Nodes: 4, Groups: 10, Replicas: 3, Frontends: 6, Commands: 1000, Marks: 400, Pushes: 50, Lists: 100, ListUpdates: 30, Opens: 7}
 	const writes, scatter, idle = 500*700 + 1000*100 + 400*50, 4*100 + 10*10, 4*1000 + 30*100
-	const want = (writes + 100*(300+scatter) + 30*200 + 50*(2000+scatter) + 3*scatter + idle) / 1e6
+	const pushes = 50*(2000+10*10) + 4*4*100 // the notifications of each node share one request to every node
+	const want = (writes + 100*(300+scatter) + 30*200 + 7*900 + pushes + 3*scatter + idle) / 1e6
 	if got := f.Cost(load, 500, 0).Store; math.Abs(got-want) > 1e-9 {
 		t.Errorf("Cost = %v cores, want %v", got, want)
 	}

@@ -6,10 +6,11 @@ import "math"
 const (
 	indexNodes     = 17 // from this size on, a cluster uses the list index, and its store nodes connect to each other on demand
 	firstPageRows  = 50
-	boards         = 3 // replicas of the meta group with which each node renews its lease on the list index
-	leasesPerSec   = 2 // with each of them
-	settlesPerSec  = 2 // commands with which a Raft group deletes the records of delivered index updates
-	changesPerWake = 2 // a conversation that wakes becomes dormant again later
+	boards         = 3  // replicas of the meta group with which each node renews its lease on the list index
+	leasesPerSec   = 2  // with each of them
+	settlesPerSec  = 2  // commands with which a Raft group deletes the records of delivered index updates
+	pushBurstMax   = 20 // the most notifications that a node starts together
+	changesPerWake = 2  // a conversation that wakes becomes dormant again later
 )
 
 // connectRequests is what the simulator counts for a connection with one subscription, beyond its lists and its follows, at any cluster size.
@@ -50,7 +51,7 @@ type Requests struct {
 	List      float64 `json:"requests_per_list"`
 	FirstList float64 `json:"requests_per_first_list"` // without a sync token
 	Search    float64 `json:"requests_per_search"`
-	Push      float64 `json:"requests_per_push"`    // without the message, and the commands that record the notification
+	Push      float64 `json:"requests_per_push"`    // sent alone; without the message, and the commands that record it
 	Connect   float64 `json:"requests_per_connect"` // including its list and its follows
 }
 
@@ -95,10 +96,11 @@ func (t Traffic) reads() []reads {
 	if t.indexed() {
 		connectPasses = 2
 	}
+	burst := min(max(t.Pushes/t.leaders(), 1), pushBurstMax) // the notifications of one second share their requests
 	return []reads{
 		{t.Lists, r.List, t.Active, 1},
 		{t.Connects, r.Connect, t.Active, connectPasses},
-		{t.Pushes, r.Push, t.Active, 1},
+		{t.Pushes, t.reach(t.Active*burst).nodes / burst, t.Active, 1},
 		{t.Searches, r.Search, t.Conversations, 1},
 		{t.indexChanges() * t.Watching, 3, 1, 1}, // a live list reads the changed index, starts or ends a follow, and reads that group
 

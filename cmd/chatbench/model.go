@@ -49,6 +49,7 @@ pass the result to --figures.`,
 	flag(f, &l.UpdatesPerSend, "list-updates", "number of connected clients whose conversation list each message updates")
 	flag(f, &l.ListsPerUser, "lists", "conversation list requests per user per day")
 	flag(f, &l.PushesPerUser, "pushes", "push notifications per user per day")
+	flag(f, &l.OpensPerUser, "opens", "conversations opened per user per day")
 	flag(f, &l.Conversations, "conversations", "conversations per user")
 	flag(f, &l.ActiveConversations, "active-conversations", "conversations per user that have changed in the last day or two, or have over 100 members")
 	flag(f, &l.WakesPerUser, "wakes", "dormant conversations that become active, per user per day")
@@ -147,8 +148,8 @@ chatbench plan --figures. The figures for disk space, memory, presence, links an
 their built-in values, as do those that chatbench scale measures.
 
 It then compares the model with separate runs: light load, full load and conversation lists with 8 and
-64 Raft groups, and the mixed workload. It fails if a prediction is wrong by more than a factor of 2.
-Run it on an idle machine. It takes about four minutes.`,
+64 Raft groups, and the mixed workload. It fails if a prediction is wrong by more than a factor of 2,
+or 1.3 for the mixed workload. Run it on an idle machine. It takes about five minutes.`,
 		Example: "  chatbench calibrate --out figures.json",
 		Args:    cobra.NoArgs,
 	}

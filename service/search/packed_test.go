@@ -68,10 +68,12 @@ func checkRead(t *testing.T, row []byte, in scope, postings []posting, terms ter
 			want[p.entry()] |= 0x11111111 << p.place()
 		}
 	}
-	if got.read(row, in, terms); got.of != want {
+	got.read(row, in, terms)
+	if got.of != want {
 		t.Fatalf("terms %x in scope %+v: found at\n%x, want\n%x", terms, in, got.of, want)
 	}
-	if got.clear(); got.of != [blockEntries]uint32{} {
+	got.clear()
+	if got.of != [blockEntries]uint32{} {
 		t.Fatalf("terms %x in scope %+v: clearing leaves\n%x", terms, in, got.of)
 	}
 }
