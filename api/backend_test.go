@@ -124,6 +124,8 @@ type tail struct {
 	moved func()
 }
 
+func (*tail) SetHead(chat.Seq) {}
+
 func (l *log) open(id chat.ConvID, _ bool, moved func()) session.Tail {
 	t := &tail{l: l, id: id, moved: moved}
 	l.mu.Lock()

@@ -44,6 +44,16 @@ func (w *Watch) Head() chat.Seq {
 	return w.a.told
 }
 
+// Watchers returns the number of the conversation's subscribers on this node.
+func (w *Watch) Watchers() (n int) {
+	w.t.mu.Lock()
+	defer w.t.mu.Unlock()
+	for _, a := range w.t.audiences {
+		n += len(a.watchers)
+	}
+	return n
+}
+
 // HeadFor returns the latest known sequence number that the user may see. The user was a member at the sequence number `since`, and has
 // received the entries up to the sequence number `after`. If a later entry removes the user, HeadFor returns that entry's sequence number.
 func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {

@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	batchGather   = 2 * time.Millisecond // how long the first read of a batch waits for others
-	batchWait     = feedWait / 4         // how long a batch waits for the slowest Raft group
+	batchGather   = 2 * time.Millisecond   // how long the first read of a batch waits for others
+	batchWait     = 100 * time.Millisecond // how long a batch waits for the slowest Raft group on a LAN
 	batchReadsMax = 512
 )
 
 // batchedReads combines the concurrent reads from leaders into one request per node. Users are notified in bursts, and a request costs more
-// than the rows that it reads. Callers repeat on their own what a batch has left unanswered, so a read that fails affects no other.
+// than the rows that it reads. Callers repeat on their own what a batch has left unanswered, so a read that fails delays the others only briefly.
 type batchedReads struct {
 	Router
 
@@ -78,5 +78,7 @@ func (r *batchedReads) run(ctx context.Context, b *readBatch) {
 		r.next = nil
 	}
 	r.mu.Unlock()
-	_ = router.ReadSome(ctx, r.Router, b.reads, batchWait) // the caller whose read has failed gets the error when it repeats the read
+	ctx, cancel := context.WithTimeout(ctx, feedWait/2) // ReadEach would keep trying if no Raft group responds
+	defer cancel()
+	_ = r.Router.ReadEach(ctx, b.reads, batchWait) // the caller whose read has failed gets the error when it repeats the read
 }

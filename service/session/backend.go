@@ -45,6 +45,8 @@ type Tail interface {
 	// SetHead reports the latest sequence number, from a linearizable read that began after AwaitStream. With 0, the buffer reads it itself.
 	// A new buffer may lack entries until one of its subscribers has called SetHead.
 	SetHead(head chat.Seq)
+	// Watchers returns the number of subscribers that share the buffer.
+	Watchers() int
 	// HeadFor returns the latest known sequence number, or 0 if none is known. If the user is removed from the conversation by an entry
 	// later than both of the sequence numbers `after` and `since`, the result does not go past that entry.
 	HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq

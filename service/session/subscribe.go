@@ -153,9 +153,12 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 		s.reply(&wire.Reply{Type: wire.Unsubscribed, Ref: ref, Conv: b.conv})
 		return
 	}
+	// The stream was requested together with the subscription, so a subscription that has been queued does not wait any longer.
+	waiting, cancel := context.WithDeadline(s.reads.ctx, at.at.Add(s.deps.Backend.RoundTrip().Timeout(s.cfg.TryWait)))
+	b.tail.AwaitStream(waiting)
+	cancel()
 	var first firstRead
 	read := func(ctx context.Context) (_ reads.Page, err error) {
-		b.tail.AwaitStream(ctx)
 		first, err = s.readFirst(ctx, b, from)
 		return first.Page, err
 	}
@@ -224,8 +227,9 @@ func (s *Session) readFirst(ctx context.Context, b *subscription, from chat.Seq)
 	if from > 0 && !b.live {
 		q.Mode, q.Seq, q.Limit, q.Bytes = reads.After, from-1, chat.PageEntriesMax, s.cfg.CatchUpBytes
 	}
+	// A crowd has no receipts, and must share its reads when it reconnects. The field `wanted` does not change until the subscription is open.
 	switch {
-	case b.receipts.wanted && s.deps.Backend.Level() >= fsm.Level8: // the field does not change until the subscription is open
+	case b.receipts.wanted && s.deps.Backend.Level() >= fsm.Level8 && b.tail.Watchers() <= rows.MarkMembersMax:
 		first.withReceipts = true
 		_, first.place, _ = b.tail.Marks(math.MaxUint64)
 		first.Opening, err = router.Ask(ctx, s.deps.Backend, reads.OpeningQuery(q))

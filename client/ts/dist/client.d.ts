@@ -7,7 +7,7 @@ import { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
 import { Outbox } from "./outbox.js";
 import { Presence, type PresenceState } from "./presence.js";
-import type { Ack, Change, FeedPage, Found, Info, Invitation, Mark, Page, Proof, Role, Settings, Welcome } from "./protocol.js";
+import type { Ack, Change, FeedPage, Found, Info, Invitation, Level, Mark, Page, Proof, Role, Settings, Welcome } from "./protocol.js";
 import type { Sealer } from "./sealer.js";
 import type { SubscribeOptions, Subscription } from "./subscription.js";
 export type { CreateOptions, Events, HistoryOptions, Options };
@@ -139,13 +139,16 @@ export declare class Client<S extends Sealer = Sealer> {
      */
     verify(conv: string, changed?: () => void): History;
     /** Reads a conversation's settings, first 500 members and latest sequence number. */
-    info(conv: string, options?: Pick<HistoryOptions, "level">): Promise<Info>;
+    info(conv: string, options?: {
+        level?: Level;
+    }): Promise<Info>;
     /** Requests a Merkle inclusion proof (`seq`) or consistency proof (`from_size`), and returns it without verifying it. */
     proof(conv: string, of: {
         seq?: number;
         from_size?: number;
         size?: number;
-    } & Pick<HistoryOptions, "level">): Promise<Proof>;
+        level?: Level;
+    }): Promise<Proof>;
     /**
      * Searches the full text of messages, most recent first. Requires the server feature `search`.
      *

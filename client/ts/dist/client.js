@@ -284,7 +284,8 @@ export class Client {
         if (this.histories.has(conv))
             throw new ChatError("exists", `${conv} is already being verified: close that History first`);
         const left = () => this.histories.delete(conv);
-        const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left);
+        const delivered = () => Math.max(0, ...this.subscriptions.of(conv).map(({ next }) => next - 1));
+        const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left, delivered);
         this.histories.set(conv, history);
         void history.start();
         return history;

@@ -32,6 +32,7 @@ export declare class History {
     private readonly key;
     private readonly changed;
     private readonly left;
+    private readonly delivered?;
     /**
      * The verification state. `broken` means that the history differs from what this device saw earlier. `unchecked` means
      * that verification could not be completed; see `error`.
@@ -53,7 +54,7 @@ export declare class History {
     private timer;
     private again;
     constructor(conv: string, source: HistorySource, storage: Storage, key: () => string, // a function, because the user may be unknown until the first connection
-    changed: (() => void) | undefined, left: () => void);
+    changed: (() => void) | undefined, left: () => void, delivered?: (() => number) | undefined);
     /** The root of all entries that have been verified. */
     get root(): Root | undefined;
     /** Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. */

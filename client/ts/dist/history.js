@@ -26,6 +26,7 @@ export class History {
     key;
     changed;
     left;
+    delivered;
     /**
      * The verification state. `broken` means that the history differs from what this device saw earlier. `unchecked` means
      * that verification could not be completed; see `error`.
@@ -47,13 +48,14 @@ export class History {
     timer; // delays saving the root
     again;
     constructor(conv, source, storage, key, // a function, because the user may be unknown until the first connection
-    changed, left) {
+    changed, left, delivered) {
         this.conv = conv;
         this.source = source;
         this.storage = storage;
         this.key = key;
         this.changed = changed;
         this.left = left;
+        this.delivered = delivered;
     }
     /** The root of all entries that have been verified. */
     get root() {
@@ -97,7 +99,8 @@ export class History {
             const stored = () => this.storage.get(this.key()).catch(() => undefined);
             const key = this.key();
             const early = stored(); // read the storage while the connection is being established
-            let [last] = await Promise.all([fromLeader(newest, Boolean), loadHashing()]);
+            const least = this.delivered?.() ?? 0;
+            let [last] = await Promise.all([fromLeader(newest, (entry) => !!entry && entry.seq >= least), loadHashing()]);
             const known = this.root ?? (await (this.key() === key ? early : stored()));
             // Another tab may have stored a later root in the meantime, or the leader may be out of date.
             if (last && known && known.size > last.seq)

@@ -12,7 +12,7 @@ import type { CreateOptions, Events, HistoryOptions, Options } from "./options.j
 import { permissions } from "./permissions.js";
 import { Outbox } from "./outbox.js";
 import { Presence, type PresenceState } from "./presence.js";
-import type { Ack, Change, Entry, FeedPage, Found, Frame, Info, Invitation, Mark, Page, Proof, Receipt, Role, Settings, Welcome } from "./protocol.js";
+import type { Ack, Change, Entry, FeedPage, Found, Frame, Info, Invitation, Level, Mark, Page, Proof, Receipt, Role, Settings, Welcome } from "./protocol.js";
 import { tell, withTimeout, type Timer } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import type { SocketClass, Write } from "./socket.js";
@@ -305,21 +305,22 @@ export class Client<S extends Sealer = Sealer> {
   verify(conv: string, changed?: () => void): History {
     if (this.histories.has(conv)) throw new ChatError("exists", `${conv} is already being verified: close that History first`);
     const left = () => this.histories.delete(conv);
-    const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left);
+    const delivered = () => Math.max(0, ...this.subscriptions.of(conv).map(({ next }) => next - 1));
+    const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left, delivered);
     this.histories.set(conv, history);
     void history.start();
     return history;
   }
 
   /** Reads a conversation's settings, first 500 members and latest sequence number. */
-  async info(conv: string, options?: Pick<HistoryOptions, "level">): Promise<Info> {
+  async info(conv: string, options?: { level?: Level }): Promise<Info> {
     const info = await this.request<Info>({ type: "info", conv, level: options?.level });
     this.histories.get(conv)?.claim({ size: info.head, root: info.root });
     return info;
   }
 
   /** Requests a Merkle inclusion proof (`seq`) or consistency proof (`from_size`), and returns it without verifying it. */
-  proof(conv: string, of: { seq?: number; from_size?: number; size?: number } & Pick<HistoryOptions, "level">): Promise<Proof> {
+  proof(conv: string, of: { seq?: number; from_size?: number; size?: number; level?: Level }): Promise<Proof> {
     return this.request({ type: "proof", conv, ...of });
   }
 

@@ -74,6 +74,7 @@ export class History {
     private readonly key: () => string, // a function, because the user may be unknown until the first connection
     private readonly changed: (() => void) | undefined,
     private readonly left: () => void,
+    private readonly delivered?: () => number, // the subscriptions deliver only later entries
   ) {}
 
   /** The root of all entries that have been verified. */
@@ -118,7 +119,8 @@ export class History {
       const stored = () => this.storage.get(this.key()).catch(() => undefined) as Promise<Known | undefined>;
       const key = this.key();
       const early = stored(); // read the storage while the connection is being established
-      let [last] = await Promise.all([fromLeader(newest, Boolean), loadHashing()]);
+      const least = this.delivered?.() ?? 0;
+      let [last] = await Promise.all([fromLeader(newest, (entry) => !!entry && entry.seq >= least), loadHashing()]);
       const known = this.root ?? (await (this.key() === key ? early : stored()));
       // Another tab may have stored a later root in the meantime, or the leader may be out of date.
       if (last && known && known.size > last.seq) last = await newest();

@@ -132,3 +132,16 @@ for (const [fault, answer] of Object.entries(outdatedLeaders)) {
     assert.deepEqual([messages.map(({ text }) => text), info.title], [["hello"], undefined]);
   });
 }
+
+test("verification covers the delivered entries although the leader lacks them", async (t) => {
+  const { ann, bob, conv, until } = await room(t);
+  const { seq } = await ann.send({ conv, text: "hello" });
+  await until(({ messages }) => messages.length);
+  const [first] = (await bob.history(conv)).entries;
+  spyOnReads(bob, ({ type }, response) => (type === "history" ? { ...response, entries: [first], head: 1 } : response));
+  const history = await new Promise((resolve) => {
+    const started = bob.verify(conv, () => started.state === "verified" && resolve(started));
+  });
+  assert.equal(history.root.size, seq);
+  history.close();
+});
