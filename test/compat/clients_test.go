@@ -80,9 +80,7 @@ var stabilized = strings.NewReplacer(`	p.prints(t, "not sent: too_large", "not s
 		p.send(t, 2)
 		p.receivesAll(t)
 	}
-	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`,
-	`	first := take(t, c, dir, dyingNode(`, `	waitEven(t, c) // after a leader change, the command would continue at another node
-	first := take(t, c, dir, dyingNode(`)
+	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`)
 
 // testBinary builds the tests of a package of the release, with the replacements in [reworded] and [stabilized].
 func testBinary(t *testing.T, old release, pkg string) string {

@@ -37,7 +37,6 @@ func TestBackupAndRestore(t *testing.T) {
 	load.await(t, len(rooms), 20)
 	before := load.acknowledged()
 	dir := filepath.Join(t.TempDir(), "backups")
-	waitEven(t, c) // after a leader change, the command would continue at another node
 	first := take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))
 	load.stop()
 	if c.Nodes[0].PID() != 0 {
