@@ -221,7 +221,7 @@ type firstRead struct {
 	place        uint64 // the position in the Tail's read receipts before the read
 }
 
-// readFirst reads all that a subscription needs to begin, with one query.
+// readFirst reads the first page of a subscription. If it can, it reads the receipts with the same query.
 func (s *Session) readFirst(ctx context.Context, b *subscription, from chat.Seq) (first firstRead, err error) {
 	q := reads.Query{Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.Latest, Limit: 1}
 	if from > 0 && !b.live {
