@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
@@ -51,9 +50,6 @@ func (v VAPID) sign(origin, site string, now time.Time) (string, error) {
 	key, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), v.secret[:])
 	if err != nil {
 		return "", err
-	}
-	if !strings.HasPrefix(site, "https:") { // RFC 8292 allows only these two schemes
-		site = "mailto:" + site
 	}
 	claims := jwt.MapClaims{"aud": origin, "exp": now.Add(vapidExpiry).Unix(), "sub": site}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodES256, claims).SignedString(key)
