@@ -1,7 +1,9 @@
 package push
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -11,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -197,5 +200,38 @@ func TestFailedReadAffectsNoOtherInItsBatch(t *testing.T) {
 			synctest.Wait()
 		}
 		readers.Wait()
+	})
+}
+
+// waitingRouter waits for a Raft group that does not respond, as the real router does.
+type waitingRouter struct{ Router }
+
+func (r waitingRouter) ReadEach(ctx context.Context, each []router.GroupRead, wait time.Duration) error {
+	err := r.Router.ReadEach(ctx, each, wait)
+	if slices.ContainsFunc(each, func(q router.GroupRead) bool { return !q.Answered }) {
+		mono.Sleep(ctx, wait)
+	}
+	return err
+}
+
+func TestSilentGroupDelaysItsBatchBriefly(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.create("tea", "ann", "bob")
+		w.set(func() { w.closed = "cake" })
+		batched := &batchedReads{Router: waitingRouter{w}}
+		ask := func(id chat.ConvID) error {
+			_, err := router.Ask(t.Context(), batched, reads.InfoQuery{Conv: id, User: "ann", Freshness: reads.Freshness{Level: wire.Leader}})
+			return err
+		}
+		var other sync.WaitGroup
+		defer other.Wait()
+		other.Go(func() { _ = ask("cake") }) // it never gets a response
+		synctest.Wait()
+		began := time.Now()
+		if err := ask("tea"); err != nil || time.Since(began) != batchGather+batchWait {
+			t.Errorf("the read from a working Raft group took %v: %v", time.Since(began), err)
+		}
 	})
 }

@@ -1,6 +1,7 @@
 package session_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -10,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -97,6 +99,32 @@ func TestSubscriptionTakesOneRead(t *testing.T) {
 			if got := readers(d.Got(), id); (got["bob"] == 1) != (id == "a") {
 				t.Errorf("subscription %d got the receipts %v", i, got)
 			}
+		}
+	})
+}
+
+// noOwnReads is a cluster that refuses a session's own reads.
+type noOwnReads struct{ *sessiontest.Cluster }
+
+func (noOwnReads) Read(context.Context, []byte) ([]byte, error) {
+	return nil, chat.E("read", chat.Forbidden, "the session made a read of its own", nil)
+}
+
+// The web client always asks for receipts. A crowd of such clients must still share its access checks when it reconnects.
+func TestCrowdSharesItsFirstRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sessiontest.New(t)
+		c.Do(t, fsm.RaiseLevel{To: fsm.Level8})
+		c.Room(t, "r", "bob")
+		deps := c.Deps()
+		sessiontest.UseBackend(deps, noOwnReads{c})
+		for range rows.MarkMembersMax {
+			t.Cleanup(c.Hub.Open("r", false, func() {}).Close)
+		}
+		d := sessiontest.Login(t, config(), deps, "bob", "d")
+		d.Send(`{"type":"subscribe","ref":1,"conv":"r","marks":true}`)
+		if r := d.Answer(1); r.Type != wire.Subscribed {
+			t.Errorf("got %+v", r)
 		}
 	})
 }

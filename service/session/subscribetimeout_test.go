@@ -4,8 +4,12 @@ import (
 	"context"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -36,5 +40,43 @@ func TestSubscriptionRetriesAfterTheLeadersTimeout(t *testing.T) {
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r","from":1}`)
 	if r := d.Answer(1); r.Type != wire.Subscribed || b.pending.Load() {
 		t.Errorf("got %+v; the timeout is still pending: %t", r, b.pending.Load())
+	}
+}
+
+// otherRegion is a cluster that reports a long round-trip time.
+type otherRegion struct{ *sessiontest.Cluster }
+
+func (otherRegion) RoundTrip() *rtt.Estimate { return rtt.Of(200 * time.Millisecond) }
+
+// lateStream is a buffer whose stream starts after a delay.
+type lateStream struct {
+	session.Tail
+	delay   time.Duration
+	awaited *atomic.Bool
+}
+
+func (l lateStream) AwaitStream(ctx context.Context) {
+	l.awaited.Store(mono.Sleep(ctx, l.delay))
+	l.Tail.AwaitStream(ctx)
+}
+
+func TestSubscriptionWaitsOneRoundTripForTheStream(t *testing.T) {
+	t.Parallel()
+	for delay, want := range map[time.Duration]bool{200 * time.Millisecond: true, time.Hour: false} {
+		synctest.Test(t, func(t *testing.T) {
+			c := sessiontest.New(t)
+			c.Room(t, "r", "bob")
+			deps := c.Deps()
+			sessiontest.UseBackend(deps, otherRegion{c})
+			var awaited atomic.Bool
+			deps.Tails = func(id chat.ConvID, live bool, moved func()) session.Tail {
+				return lateStream{c.Tails(id, live, moved), delay, &awaited}
+			}
+			d := sessiontest.Login(t, config(), deps, "bob", "d")
+			d.Send(`{"type":"subscribe","ref":1,"conv":"r","from":1}`)
+			if r := d.Answer(1); r.Type != wire.Subscribed || awaited.Load() != want {
+				t.Errorf("with the stream after %v, got %+v; waited for the stream: %t", delay, r, awaited.Load())
+			}
+		})
 	}
 }
