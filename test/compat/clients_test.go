@@ -80,7 +80,13 @@ var stabilized = strings.NewReplacer(`	p.prints(t, "not sent: too_large", "not s
 		p.send(t, 2)
 		p.receivesAll(t)
 	}
-	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`)
+	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`,
+	`	first := take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))`,
+	`	first := take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))
+	for try := 0; try < 5 && c.Nodes[0].PID() != 0; try++ { // after an election, the command continues at another node
+		dir = filepath.Join(t.TempDir(), "backups")
+		first = take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))
+	}`)
 
 // testBinary builds the tests of a package of the release, with the replacements in [reworded] and [stabilized].
 func testBinary(t *testing.T, old release, pkg string) string {

@@ -38,6 +38,10 @@ func TestBackupAndRestore(t *testing.T) {
 	before := load.acknowledged()
 	dir := filepath.Join(t.TempDir(), "backups")
 	first := take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))
+	for try := 0; try < 5 && c.Nodes[0].PID() != 0; try++ { // after an election, the command continues at another node
+		dir = filepath.Join(t.TempDir(), "backups")
+		first = take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))
+	}
 	load.stop()
 	if c.Nodes[0].PID() != 0 {
 		t.Fatal("no node was killed")
