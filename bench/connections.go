@@ -183,3 +183,21 @@ func (w Connections) speak(ctx context.Context, clients []*client.Client, convs 
 	}
 	return acks.h, errs.counts(), ctx.Err()
 }
+
+// open makes n lean connections to the first fronts addresses in turn, limit at a time, and gives how long each took. The first
+// `shared` belong to the load user. Each of the others has its own user, and follows that user's conversation list.
+func (r *Run) open(ctx context.Context, fronts, n, limit, shared int) ([]*client.Client, *Histogram, error) {
+	clients, took := make([]*client.Client, n), newSharedHist()
+	return clients, took.h, each(n, limit, func(i int) (err error) {
+		start, user := time.Now(), loadUser
+		if i >= shared {
+			user = fmt.Sprint("idle", i)
+		}
+		clients[i], err = r.dialOne(ctx, i%fronts, user, lean)
+		took.record(time.Since(start))
+		if err == nil && i >= shared {
+			_, err = clients[i].Feed(ctx, client.FeedQuery{})
+		}
+		return err
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -115,11 +116,10 @@ func stampOf(e *chat.Entry) (time.Duration, bool) {
 	return time.Duration(due), ok && err == nil
 }
 
-func (a *deliveries) deliver(shard int, entries []chat.Entry) {
+func (a *deliveries) deliver(shard int, stamps []time.Duration) {
 	seen := false
-	for i := range entries {
-		due, ok := stampOf(&entries[i])
-		if !ok || int64(due) < a.from.Load() {
+	for _, due := range stamps {
+		if int64(due) < a.from.Load() {
 			continue
 		}
 		a.hist[shard%shards].record(time.Since(a.begin) - due)
@@ -146,22 +146,21 @@ func (w Fanout) point(ctx context.Context, r *Run, n int) error {
 	for i := range a.hist {
 		a.hist[i].h = NewHistogram()
 	}
-	clients, _, err := r.open(ctx, len(r.Target.Serving()), n, 64, n)
-	defer closeAll(clients)
-	if err != nil {
-		return err
-	}
 	appends := w.appends(ctx, r, sender[0], convs[0])
-	subs := make([]*client.Subscription, len(clients))
-	for i, c := range clients {
-		if subs[i], err = c.SubscribeFunc(convs[0], 0, func(e []chat.Entry) { a.deliver(i, e) }); err != nil {
-			return err
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	reading, stop := context.WithCancel(ctx)
+	defer stop()
+	urls := r.Target.URLs()
+	if err := each(n, 64, func(i int) error {
+		s, err := r.subscribe(ctx, urls[i%len(urls)], convs[0])
+		if err == nil {
+			context.AfterFunc(reading, s.close)
+			readers.Go(func() { s.read(func(stamps []time.Duration) { a.deliver(i, stamps) }) })
 		}
-	}
-	for _, s := range subs {
-		if err := s.Ready(ctx); err != nil {
-			return err
-		}
+		return err
+	}); err != nil {
+		return err
 	}
 	offset := time.Since(a.begin)
 	a.from.Store(int64(offset + w.Warmup))
@@ -238,22 +237,4 @@ func (w Fanout) send(ctx context.Context, r *Run, c *client.Client, conv chat.Co
 			return sent, before
 		}
 	}
-}
-
-// open makes n lean connections to the first fronts addresses in turn, limit at a time, and gives how long each took. The first
-// `shared` belong to the load user. Each of the others has its own user, and follows that user's conversation list.
-func (r *Run) open(ctx context.Context, fronts, n, limit, shared int) ([]*client.Client, *Histogram, error) {
-	clients, took := make([]*client.Client, n), newSharedHist()
-	return clients, took.h, each(n, limit, func(i int) (err error) {
-		start, user := time.Now(), loadUser
-		if i >= shared {
-			user = fmt.Sprint("idle", i)
-		}
-		clients[i], err = r.dialOne(ctx, i%fronts, user, lean)
-		took.record(time.Since(start))
-		if err == nil && i >= shared {
-			_, err = clients[i].Feed(ctx, client.FeedQuery{})
-		}
-		return err
-	})
 }

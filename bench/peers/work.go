@@ -321,6 +321,7 @@ func (r *runner) schedule(ctx context.Context, base time.Time, rate int, from *a
 		}
 		send(due, due >= window)
 	}
+	mono.Sleep(ctx, window+r.o.Duration-time.Since(base)) // the last interval belongs to the window, or the rate would be too high
 	return m
 }
 
