@@ -76,10 +76,11 @@ create() {
 		record 'Creating 1,000 group conversations (s)' lower '.[0].values.create_seconds'
 }
 
+# The median of all conversations would jump between those that had the faulty leader and those that only noticed the election.
 failover() {
 	measure failover --spawn 3 --fault kill,pause --repetitions 3 --conversations 16 >"$run"
-	record 'Wait after a leader crashes, p50 (ms)' lower '.[0].latency.gap.p50_ms' <"$run"
-	record 'Wait after a leader hangs, p50 (ms)' lower '.[1].latency.gap.p50_ms' <"$run"
+	record 'Longest wait after a leader crashes, p50 (ms)' lower '.[0].latency.worst_gap.p50_ms' <"$run"
+	record 'Longest wait after a leader hangs, p50 (ms)' lower '.[1].latency.worst_gap.p50_ms' <"$run"
 }
 
 index() {
