@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -111,8 +112,10 @@ func stopAndCompare(t *testing.T, c *clustertest.Cluster) {
 		n.Kill(t)
 		args = append(args, n.Dir)
 	}
-	if out, errs, code := clustertest.Run(t, args...); code != 0 {
-		t.Fatalf("check exited with %d: %s%s", code, out, errs)
+	check := exec.CommandContext(t.Context(), clustertest.Binary(t), args...) // a large cluster can take longer than clustertest.Run waits
+	check.Env = []string{"TMPDIR=" + t.TempDir()}
+	if out, err := check.CombinedOutput(); err != nil {
+		t.Fatalf("check failed with %v: %s", err, out)
 	}
 }
 

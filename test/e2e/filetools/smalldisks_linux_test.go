@@ -42,8 +42,8 @@ const (
 	fileEvery     = 4 // rounds
 	fileBytes     = 512 << 10
 
-	// A disk is as large as the incompressible content, so its file system is too small for it.
-	diskBytes = conversations * (rounds*textBytes + rounds/fileEvery*fileBytes)
+	// A disk is as large as the incompressible content plus the space that every node keeps free, so its file system is too small for it.
+	diskBytes = conversations*(rounds*textBytes+rounds/fileEvery*fileBytes) + 40*mib
 )
 
 // TestLargerThanOneDisk restores and recovers a cluster whose history does not fit on the disk of any node.
