@@ -78,6 +78,27 @@ func TestStaleClockAfterAnOutageOfAllNodes(t *testing.T) {
 	}
 }
 
+// TestSmallDisputeAfterARestartOfAllNodes uses a difference that is too small to count as a step.
+func TestSmallDisputeAfterARestartOfAllNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := startCluster(t, 3)
+		powerOff(0, all...)
+		all[0].set(time.Minute)
+		all[0].start()
+		all[1].start()
+		for _, wait := range []time.Duration{0, 2 * time.Minute} {
+			time.Sleep(wait)
+			all[0].want(time.Minute, 0)
+			all[1].want(time.Minute, 0)
+		}
+		all[2].start()
+		settle()
+		for _, m := range all {
+			m.want(0, 0)
+		}
+	})
+}
+
 func TestAllClocksStale(t *testing.T) {
 	for _, size := range []int{1, 3} {
 		synctest.Test(t, func(t *testing.T) {

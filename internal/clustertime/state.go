@@ -58,6 +58,7 @@ type state struct {
 	atMS   int64  // the monotonic time of the latest comparison
 	system offset // the system clock at that time
 	agreed offset // the time of the majority
+	lead   offset // how far agreed may be ahead, because it is the later of two disputed clocks; ignored once the time is verified
 
 	// trusted follows agreed: gradually after a small step, and after a wait otherwise. It is never while an unknown time has no saved predecessor.
 	trusted offset
@@ -95,6 +96,9 @@ func (s *state) now(system offset) offset {
 
 func (s *state) expiry(system offset) offset {
 	earlier, _ := s.bounds(system)
+	if s.lead > 0 && !s.verified {
+		return min(earlier, s.agreed-s.lead)
+	}
 	return earlier
 }
 

@@ -91,7 +91,7 @@ func (s *state) count(c comparison) (known bool) {
 	slices.SortFunc(all, func(a, b opinion) int { return cmp.Compare(a.system, b.system) })
 	candidates := all[len(all)-majority : majority]
 	first, last := candidates[0], candidates[len(candidates)-1]
-	s.vote, s.agreed = disputed, s.expected(c.peers).nearest(candidates)
+	s.vote, s.agreed, s.lead = disputed, s.expected(c.peers).nearest(candidates), 0
 	switch {
 	case first.system.within(Tolerance, last.system):
 		// Stale clocks can agree with each other, so they verify the time only if no running node can be missing.
@@ -99,7 +99,7 @@ func (s *state) count(c comparison) (known bool) {
 		s.vote, s.verified = confirmed, s.verified || !c.impatient && (c.silent == 0 || slices.ContainsFunc(all, supports))
 	case !s.verified && first.mayBeStale && first.system.within(OutageMax, last.system):
 		// After an outage of all nodes, either clock may be right. The later one does less harm, because deletions wait for a majority.
-		s.agreed = last.system
+		s.agreed, s.lead = last.system, last.system-first.system
 		return s.known || c.impatient
 	}
 	return true
