@@ -95,6 +95,8 @@ export interface Outgoing extends Message {
     progress?: number;
     /** The attachments that `files` became. */
     uploaded?: Attachment[];
+    /** Set if the device could not store the message or its files, so that they are lost if the application closes before they are sent. */
+    volatile?: boolean;
 }
 export declare const textRunes = 99999;
 /** Throws for a message that any node would reject, before it is added to the outbox. */

@@ -9,6 +9,9 @@ export interface Item {
     message: Outgoing;
     drawn: boolean;
     stored: boolean;
+    write?: object;
+    unsaved?: boolean;
+    untried?: boolean;
     sealed?: {
         id?: string;
     };
@@ -24,6 +27,8 @@ export interface Row {
     owner: string;
     user: string;
     message: Outgoing;
+    /** The message has never been transmitted, so the user can still discard it after a restart. */
+    untried?: boolean;
 }
 export declare const prefix = "outbox/";
 /**
@@ -71,7 +76,7 @@ export declare class Outbox {
     discard(id: string): boolean;
     /** Assigns the outbox to a user, and takes over that user's stored messages from closed tabs. */
     load(user: string): Promise<void>;
-    protected adopt(key: string, message: Outgoing): void;
+    protected adopt(key: string, { message, untried }: Row): void;
     /** Discards the encrypted frames after a restore, because they refer to keys by sequence number. */
     restored(): void;
     connected(): void;
@@ -85,9 +90,13 @@ export declare class Outbox {
     protected push(item: Item): void;
     private regroup;
     protected store(item: Item): void;
+    /** Returns whether a restart would lose any part of a message. */
+    protected isVolatile(item: Item): boolean;
+    protected reportVolatile(item: Item): void;
     protected unstore(item: Item): void;
     private fillAll;
     protected fill(name: string): void;
+    private storeAsTried;
     /** Returns the message to transmit, or undefined if it is not ready. */
     protected prepared(item: Item): Outgoing | undefined;
     /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */

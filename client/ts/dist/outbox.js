@@ -132,7 +132,7 @@ export class Outbox {
         const known = new Set([...this.waiting(), ...this.failed].map((i) => i.key));
         for (const [key, row] of others)
             if (closed.has(row.owner) && !known.has(key))
-                this.adopt(key, row.message);
+                this.adopt(key, row);
         if (!this.loaded)
             this.regroup(this.waiting().sort((a, b) => (a.key < b.key ? -1 : 1)));
         for (const item of this.waiting())
@@ -141,9 +141,9 @@ export class Outbox {
         this.loaded = true;
         this.fillAll();
     }
-    adopt(key, message) {
+    adopt(key, { message, untried }) {
         const item = this.item(key, message, false);
-        item.doubt = true;
+        item.doubt = !untried;
         item.until -= Math.max(0, serviceTime() - message.time);
         const { error } = message;
         if (error)
@@ -221,7 +221,10 @@ export class Outbox {
     }
     store(item) {
         item.message.cluster ??= this.cluster(); // unknown before the first connection; load fills it in later
+        const write = (item.write = {});
         const done = () => {
+            if (write !== item.write)
+                return;
             item.stored = true;
             this.fill(this.lane(item.message));
         };
@@ -229,10 +232,27 @@ export class Outbox {
             return done();
         if (!this.user)
             return; // load stores the message once the user is known
-        const row = { owner: this.owner, user: this.user, message: plain(item.message) };
-        // Send the message even if the storage fails, as in a private window. It then only fails to survive a
-        // reload.
-        withTimeout(this.storage.set(item.key, row), storageWithin, "writing").then(done, done);
+        item.untried = (!this.online && !item.doubt) || undefined;
+        const row = { owner: this.owner, user: this.user, message: plain(item.message), untried: item.untried };
+        const settle = (saved) => {
+            if (write !== item.write)
+                return;
+            item.unsaved = !saved;
+            this.reportVolatile(item);
+        };
+        // The message is sent even if the storage fails, as in a private window. A slow write may still succeed after the timeout.
+        withTimeout(this.storage.set(item.key, row).then(() => settle(true)), storageWithin, "writing").catch(() => settle(false)).then(done, done);
+    }
+    /** Returns whether a restart would lose any part of a message. */
+    isVolatile(item) {
+        return !!item.unsaved;
+    }
+    reportVolatile(item) {
+        const { volatile = false, ...message } = item.message;
+        if (volatile === this.isVolatile(item) || !(this.lanes.get(this.lane(message))?.items.includes(item) || this.failed.includes(item)))
+            return;
+        item.message = volatile ? message : { ...message, volatile: true };
+        this.changed(item.message);
     }
     unstore(item) {
         this.storage?.delete(item.key).catch(() => { });
@@ -247,12 +267,14 @@ export class Outbox {
             return;
         while (lane.wired < Math.min(unackedMax, lane.items.length)) {
             const item = lane.items[lane.wired];
+            if (item.untried)
+                this.storeAsTried(lane);
             if (!item.stored || item.sealing)
                 return;
             const message = this.prepared(item);
             if (!message)
                 return;
-            const { time: _time, state: _state, error: _error, after, cluster, ...fields } = message;
+            const { time: _time, state: _state, error: _error, volatile: _volatile, after, cluster, ...fields } = message;
             // After a restore, the referenced seq may be a different message. Check here, because stored and retried
             // messages also pass through.
             if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster())) {
@@ -265,6 +287,12 @@ export class Outbox {
             lane.wired++;
             item.wired = true;
             this.write({ type: "send", ...(item.sealed ?? fields), after: before }, (frame) => this.answered(lane, item, frame));
+        }
+    }
+    storeAsTried(lane) {
+        for (const item of lane.items.filter(({ untried }) => untried)) {
+            item.stored = false;
+            this.store(item);
         }
     }
     /** Returns the message to transmit, or undefined if it is not ready. */
@@ -293,7 +321,8 @@ export class Outbox {
         if (frame.type === "ack") {
             lane.refusals = 0;
             const ack = frame;
-            const { error: _, cluster: _cluster, ...message } = item.message; // so that a message lost in a restore can be resent as it is
+            // Without its cluster, a message that is lost in a restore can be resent as it is.
+            const { error: _, volatile: _volatile, cluster: _cluster, ...message } = item.message;
             item.message = { ...message, conv: message.conv ?? ack.conv ?? "", state: "sent", ack };
             this.remove(item);
             this.unstore(item);
@@ -397,6 +426,6 @@ export class Outbox {
 }
 /** Converts a message to plain JSON data, which every storage can keep. */
 function plain(message) {
-    const { error, ...rest } = message;
+    const { error, volatile: _, ...rest } = message;
     return error ? { ...rest, error: { code: error.code, reason: error.reason, args: error.args, message: error.message } } : rest;
 }

@@ -1,3 +1,6 @@
+import type { Client } from "./client.js";
+import { type Noted } from "./state/entries.js";
+import type { LiveTimeline } from "./state/live-timeline.js";
 /** What a list of messages shows. */
 export interface ReadingView {
     /** The sequence numbers of the rendered rows, in ascending order. */
@@ -7,23 +10,13 @@ export interface ReadingView {
     /** Whether the list is scrolled to the newest message. */
     atEnd: boolean;
 }
-/** A list of messages whose reading is tracked. */
-export interface Reader {
-    /** Returns undefined while nobody can see the list. `read` is the read position, and `fromStart` tells whether the rows reach back to it. */
-    look(): (ReadingView & {
-        read: number;
-        fromStart: boolean;
-    }) | undefined;
-    markRead(seq: number): void;
-    /** Called while the reader stays at the end. `skipped` is true if the first unread message has not been on the screen. */
-    reachedEnd(skipped: boolean): void;
-}
-/** Reports how far a person has read, until the returned function is called. */
-export declare function trackReading(reader: Reader): () => void;
-/** Like {@link trackReading}, for a thread. Its read position is private and not known here, so it advances to the last reply that was seen. */
-export declare function trackThreadReading(look: () => ReadingView | undefined, markRead: (seq: number) => void): () => void;
+/** Returns whether a message mentions the user, directly, through a user group or with everyone else. */
+export declare function mentionsUser(client: Client, message: Noted): boolean;
 /**
- * Measures a scrolling element whose rows have their sequence number in `attribute`. Returns undefined if it is not on the screen. In an
- * `embedded` list, rows that the page clips or covers do not count.
+ * Marks what a person reads in a conversation or thread, until the returned function is called. `look` returns undefined while nobody can
+ * see the list. `lost` is called while the list is at its end although the reader has not seen where the unread messages begin, for
+ * example because they arrived in a hidden tab.
  */
-export declare function measureView(scroller: Element | null | undefined, attribute: string, hasNewest: boolean, embedded?: boolean): ReadingView | undefined;
+export declare function trackReading(timeline: LiveTimeline, look: () => ReadingView | undefined, lost?: () => void): () => void;
+/** Measures a scrolling element whose rows have their sequence number in `attribute`. What the page clips or covers is not visible. */
+export declare function measureView(scroller: Element | null | undefined, attribute: string, hasNewest: boolean): ReadingView | undefined;

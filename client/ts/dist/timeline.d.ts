@@ -1,4 +1,5 @@
 import type { Client } from "./client.js";
+import { LiveTimeline } from "./state/live-timeline.js";
 import { type TimelineMessage, type TimelineState } from "./state/snapshot.js";
 export type { TimelineMessage, TimelineState };
 /** The snapshot of a timeline that has no subscribers. */
@@ -41,6 +42,8 @@ export declare class Timeline {
     jumpToUnread(seq: number): Promise<void>;
     /** @internal Whether `jumpTo` was called since the timeline started. That takes precedence over opening at the unread messages. */
     get navigated(): boolean;
+    /** @internal Passes the mutable state to `follow`, and keeps the timeline running until the returned function is called. */
+    attach(follow: (live: LiveTimeline) => () => void): () => void;
     /** Keeps the messages around `seq` loaded, however many new ones arrive, until the returned function is called or the timeline reloads. */
     keep(seq: number): () => void;
     /** Adds a message to the snapshot's `quotes`, and reads it if it is not loaded. */

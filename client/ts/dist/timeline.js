@@ -13,8 +13,8 @@ const quotedMax = 200;
 const loadWithin = 60_000; // ms that `jumpTo` waits for the first page
 /** The snapshot of a timeline that has no subscribers. */
 export const idleTimeline = {
-    status: "loading", messages: [], hasOlder: false, loadingOlder: false, hasNewer: false, pending: [], membership: [], receipts: [], typing: [],
-    events: [], quotes: /* @__PURE__ */ new Map(), row: null, unreadFrom: null, focus: null,
+    status: "loading", messages: [], hasOlder: false, loadingOlder: false, hasNewer: false, incomplete: false, pending: [], membership: [],
+    receipts: [], typing: [], events: [], quotes: /* @__PURE__ */ new Map(), row: null, unreadFrom: null, focus: null,
 };
 const timelinesOf = /* @__PURE__ */ perClient(() => new Map());
 /**
@@ -99,6 +99,11 @@ export class Timeline {
     get navigated() {
         return this.#navigated;
     }
+    /** @internal Passes the mutable state to `follow`, and keeps the timeline running until the returned function is called. */
+    attach(follow) {
+        const stops = [this.subscribe(() => { }), follow(this.#live)];
+        return () => stops.forEach((stop) => stop());
+    }
     async #show(jump) {
         const live = this.#live;
         this.#jump = jump;
@@ -136,7 +141,7 @@ export class Timeline {
             this.#publish();
     };
     /** Marks the conversation or thread as read up to a message. It has no effect while the timeline has no subscribers. */
-    markRead = (seq) => this.#live?.markRead(seq);
+    markRead = (seq) => this.#live?.reads.mark(seq);
     /** Discards the messages and loads the latest ones again. A failed timeline also does that when the cause of the failure ends. */
     reload = () => this.#live?.reload();
     #run() {
@@ -194,6 +199,7 @@ export class Timeline {
             hasOlder: log.shown?.first === false,
             loadingOlder: !!this.#older,
             hasNewer: !log.atNewest,
+            incomplete: live.incomplete,
             pending: reuse(old.pending, live.unsent),
             membership: reuse(old.membership, log.entries.filter(isMembership)),
             events: reuse(old.events, log.entries.filter((entry) => !isMessage(entry) && !live.isNoise(entry))),
@@ -202,7 +208,7 @@ export class Timeline {
             typing: reuse(old.typing, live.typing),
             info: live.info,
             row: live.row.conv ? live.row : null,
-            unreadFrom: live.unreadFrom ?? null,
+            unreadFrom: live.reads.from ?? null,
             focus: this.#focus ?? null,
         };
         if (Object.entries(state).some(([name, value]) => value !== old[name]))

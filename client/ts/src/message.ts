@@ -99,6 +99,8 @@ export interface Outgoing extends Message {
   progress?: number;
   /** The attachments that `files` became. */
   uploaded?: Attachment[];
+  /** Set if the device could not store the message or its files, so that they are lost if the application closes before they are sent. */
+  volatile?: boolean;
 }
 
 const textBytes = 400 * 1024;

@@ -12,7 +12,10 @@ export interface Item {
   key: string; // the storage key; keys ascend in the order of the calls
   message: Outgoing;
   drawn: boolean; // the client generated the ID, and may replace it
-  stored: boolean;
+  stored: boolean; // the write has ended, even if it failed
+  write?: object; // identifies the latest write
+  unsaved?: boolean; // the latest write has failed
+  untried?: boolean; // as in its stored row
   sealed?: { id?: string }; // the encrypted frame fields of a private message; empty if its key is stale
   sealing?: boolean;
   wired: boolean; // written to the current connection and awaiting a response
@@ -27,6 +30,8 @@ export interface Row {
   owner: string;
   user: string;
   message: Outgoing;
+  /** The message has never been transmitted, so the user can still discard it after a restart. */
+  untried?: boolean;
 }
 
 /**
@@ -161,16 +166,16 @@ export class Outbox {
     const closed = await closedOwners(new Set(others.map(([, row]) => row.owner)));
     if (this.error) return;
     const known = new Set([...this.waiting(), ...this.failed].map((i) => i.key));
-    for (const [key, row] of others) if (closed.has(row.owner) && !known.has(key)) this.adopt(key, row.message);
+    for (const [key, row] of others) if (closed.has(row.owner) && !known.has(key)) this.adopt(key, row);
     if (!this.loaded) this.regroup(this.waiting().sort((a, b) => (a.key < b.key ? -1 : 1)));
     for (const item of this.waiting()) if (!item.stored || item.message.cluster === undefined) this.store(item);
     this.loaded = true;
     this.fillAll();
   }
 
-  protected adopt(key: string, message: Outgoing): void {
+  protected adopt(key: string, { message, untried }: Row): void {
     const item = this.item(key, message, false);
-    item.doubt = true;
+    item.doubt = !untried;
     item.until -= Math.max(0, serviceTime() - message.time);
     const { error } = message;
     if (error) item.message = { ...message, error: errorOf(error) };
@@ -252,16 +257,35 @@ export class Outbox {
 
   protected store(item: Item): void {
     item.message.cluster ??= this.cluster(); // unknown before the first connection; load fills it in later
+    const write = (item.write = {});
     const done = () => {
+      if (write !== item.write) return;
       item.stored = true;
       this.fill(this.lane(item.message));
     };
     if (!this.storage) return done();
     if (!this.user) return; // load stores the message once the user is known
-    const row: Row = { owner: this.owner, user: this.user, message: plain(item.message) };
-    // Send the message even if the storage fails, as in a private window. It then only fails to survive a
-    // reload.
-    withTimeout(this.storage.set(item.key, row), storageWithin, "writing").then(done, done);
+    item.untried = (!this.online && !item.doubt) || undefined;
+    const row: Row = { owner: this.owner, user: this.user, message: plain(item.message), untried: item.untried };
+    const settle = (saved: boolean) => {
+      if (write !== item.write) return;
+      item.unsaved = !saved;
+      this.reportVolatile(item);
+    };
+    // The message is sent even if the storage fails, as in a private window. A slow write may still succeed after the timeout.
+    withTimeout(this.storage.set(item.key, row).then(() => settle(true)), storageWithin, "writing").catch(() => settle(false)).then(done, done);
+  }
+
+  /** Returns whether a restart would lose any part of a message. */
+  protected isVolatile(item: Item): boolean {
+    return !!item.unsaved;
+  }
+
+  protected reportVolatile(item: Item): void {
+    const { volatile = false, ...message } = item.message;
+    if (volatile === this.isVolatile(item) || !(this.lanes.get(this.lane(message))?.items.includes(item) || this.failed.includes(item))) return;
+    item.message = volatile ? message : { ...message, volatile: true };
+    this.changed(item.message);
   }
 
   protected unstore(item: Item): void {
@@ -277,10 +301,11 @@ export class Outbox {
     if (!lane || !this.online || !this.loaded || lane.stalled) return;
     while (lane.wired < Math.min(unackedMax, lane.items.length)) {
       const item = lane.items[lane.wired]!;
+      if (item.untried) this.storeAsTried(lane);
       if (!item.stored || item.sealing) return;
       const message = this.prepared(item);
       if (!message) return;
-      const { time: _time, state: _state, error: _error, after, cluster, ...fields } = message;
+      const { time: _time, state: _state, error: _error, volatile: _volatile, after, cluster, ...fields } = message;
       // After a restore, the referenced seq may be a different message. Check here, because stored and retried
       // messages also pass through.
       if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster()!)) {
@@ -292,6 +317,13 @@ export class Outbox {
       lane.wired++;
       item.wired = true;
       this.write({ type: "send", ...(item.sealed ?? fields), after: before }, (frame) => this.answered(lane, item, frame));
+    }
+  }
+
+  private storeAsTried(lane: Lane): void {
+    for (const item of lane.items.filter(({ untried }) => untried)) {
+      item.stored = false;
+      this.store(item);
     }
   }
 
@@ -320,7 +352,8 @@ export class Outbox {
     if (frame.type === "ack") {
       lane.refusals = 0;
       const ack = frame as unknown as Ack;
-      const { error: _, cluster: _cluster, ...message } = item.message; // so that a message lost in a restore can be resent as it is
+      // Without its cluster, a message that is lost in a restore can be resent as it is.
+      const { error: _, volatile: _volatile, cluster: _cluster, ...message } = item.message;
       item.message = { ...message, conv: message.conv ?? ack.conv ?? "", state: "sent", ack };
       this.remove(item);
       this.unstore(item);
@@ -421,6 +454,6 @@ export class Outbox {
 
 /** Converts a message to plain JSON data, which every storage can keep. */
 function plain(message: Outgoing): Outgoing {
-  const { error, ...rest } = message;
+  const { error, volatile: _, ...rest } = message;
   return error ? { ...rest, error: { code: error.code, reason: error.reason, args: error.args, message: error.message } as ChatError } : rest;
 }

@@ -1,8 +1,13 @@
-// Decides when messages count as read. A read position also covers everything before it, so it advances only over messages that were on the
-// screen without a gap, or to the end while the reader stays at the newest message.
+// Decides when messages count as read. A read position also covers everything before it, so it advances over messages that were on the
+// screen without a gap. It skips to the end only for a reader who saw where the unread messages begin, and never over an unseen mention.
+import type { Client } from "./client.js";
+import { structureOf } from "./message.js";
+import { isLiving, type Noted } from "./state/entries.js";
+import type { LiveTimeline } from "./state/live-timeline.js";
+import { userGroupsOf } from "./state/user-groups.js";
 
-const seenAfter = 500; // ms that the lower end of a message must be on the screen
 const lookEvery = 250; // ms
+const looksToSee = 3; // consecutive looks, which span half a second
 const edgeSlack = 4; // px
 const bottomSlack = 48; // px
 
@@ -16,75 +21,113 @@ export interface ReadingView {
   atEnd: boolean;
 }
 
-/** A list of messages whose reading is tracked. */
-export interface Reader {
-  /** Returns undefined while nobody can see the list. `read` is the read position, and `fromStart` tells whether the rows reach back to it. */
-  look(): (ReadingView & { read: number; fromStart: boolean }) | undefined;
-  markRead(seq: number): void;
-  /** Called while the reader stays at the end. `skipped` is true if the first unread message has not been on the screen. */
-  reachedEnd(skipped: boolean): void;
-}
-
-/** Reports how far a person has read, until the returned function is called. */
-export function trackReading(reader: Reader): () => void {
-  let visibleSince = new Map<number | undefined, number>();
-  let seen = new Set<number | undefined>();
-  let atEndSince = 0;
-  const timer = setInterval(() => {
-    const now = Date.now();
-    const view = reader.look();
-    if (!view) {
-      atEndSince = 0;
-      return visibleSince.clear();
-    }
-    const unread = view.rows.filter((seq) => seq > view.read);
-    visibleSince = new Map(view.visible.map((seq) => [seq, visibleSince.get(seq) ?? now]));
-    seen = new Set(unread.filter((seq) => seen.has(seq) || now - (visibleSince.get(seq) ?? now) >= seenAfter));
-    // In a busy conversation, no message may stay on the screen for long enough.
-    atEndSince = view.atEnd ? atEndSince || now : 0;
-    if (atEndSince && now - atEndSince >= seenAfter) {
-      atEndSince = 0;
-      reader.reachedEnd(unread.length > 0 && !(view.fromStart && (seen.has(unread[0]) || visibleSince.has(unread[0]))));
-    } else if (view.fromStart && seen.has(unread[0])) {
-      const gap = unread.findIndex((seq) => !seen.has(seq));
-      reader.markRead(unread.at(gap < 0 ? -1 : gap - 1)!);
-    }
-  }, lookEvery);
-  return () => clearInterval(timer);
-}
-
-/** Like {@link trackReading}, for a thread. Its read position is private and not known here, so it advances to the last reply that was seen. */
-export function trackThreadReading(look: () => ReadingView | undefined, markRead: (seq: number) => void): () => void {
-  let previous = 0;
-  const timer = setInterval(() => {
-    const last = Math.max(0, ...(look()?.visible ?? []));
-    if (last && previous) markRead(Math.min(last, previous));
-    previous = last;
-  }, seenAfter);
-  return () => clearInterval(timer);
+/** Returns whether a message mentions the user, directly, through a user group or with everyone else. */
+export function mentionsUser(client: Client, message: Noted): boolean {
+  const { mentions, everyone } = structureOf(message);
+  return everyone === "all" || userGroupsOf(client).includeMe(mentions);
 }
 
 /**
- * Measures a scrolling element whose rows have their sequence number in `attribute`. Returns undefined if it is not on the screen. In an
- * `embedded` list, rows that the page clips or covers do not count.
+ * Marks what a person reads in a conversation or thread, until the returned function is called. `look` returns undefined while nobody can
+ * see the list. `lost` is called while the list is at its end although the reader has not seen where the unread messages begin, for
+ * example because they arrived in a hidden tab.
  */
-export function measureView(scroller: Element | null | undefined, attribute: string, hasNewest: boolean, embedded = false): ReadingView | undefined {
+export function trackReading(timeline: LiveTimeline, look: () => ReadingView | undefined, lost?: () => void): () => void {
+  const { client, log, reads } = timeline;
+  let looks = new Map<number, number>(); // for each unread message that has been on the screen, how long
+  let looksAtEnd = 0;
+  let informed = false; // the reader has been where the unread messages begin, and has been watching since
+  let watchedUpTo = Infinity; // the newest entry at the previous look
+  let opened = false;
+  let target: unknown;
+  const isSeen = ({ seq }: Noted) => looks.get(seq)! >= looksToSee;
+
+  const noticeJump = () => {
+    if (!log.target || log.target === target) return;
+    target = log.target;
+    informed = log.target.seq === reads.position! + 1;
+    looksAtEnd = 0;
+  };
+  const stopListening = log.listen(noticeJump);
+  noticeJump();
+
+  const timer = setInterval(() => {
+    noticeJump(); // the log reports a jump only when its messages have arrived
+    const read = reads.position;
+    // Measuring slows down scrolling, so it pauses while there is nothing to read.
+    if (informed && opened && read! >= log.high && !reads.skipped && !reads.owesReceipt && client.current && !globalThis.document?.hidden) return;
+    const view = read === undefined ? undefined : look();
+    const watching = !!view && client.current && timeline.status === "live";
+    if (!watching) informed = false;
+    informed ||= watching && read! >= watchedUpTo;
+    watchedUpTo = watching ? log.high : Infinity;
+    looks = countLooks(looks, view?.visible ?? [], read ?? 0);
+    looksAtEnd = view?.atEnd && log.atNewest ? looksAtEnd + 1 : 0;
+    if (!view || read === undefined) return;
+    if (watching && !opened) reads.clearFlag();
+    opened ||= watching;
+
+    const { rows, visible } = view;
+    const lastRow = rows.at(-1) ?? 0;
+    const unread = unreadIn(timeline, rows, read);
+    const loaded = reads.reached;
+    const next = unread.find((message) => !isSeen(message));
+    const showsNext = !!next && (visible.includes(next.seq) || visible.includes(rows[rows.indexOf(next.seq) - 1]!));
+    informed ||= watching && loaded && (next ? showsNext : log.atNewest);
+
+    const passed = !loaded || (!!next && next.seq < (visible[0] ?? (view.atEnd ? Infinity : 0)));
+    const hidesMention = () => (loaded ? unread.some((one) => one.seq <= lastRow && !looks.has(one.seq) && mentionsUser(client, one)) : reads.mayMentionUser);
+    const settled = looksAtEnd >= looksToSee;
+    const mayEnd = informed ? !(passed && view.atEnd && hidesMention()) : loaded && !next;
+    reads.setSkipped(passed && !mayEnd);
+    if (settled) looksAtEnd = 0;
+    if (settled && mayEnd) {
+      const onlyRows = unread.some(({ seq }) => seq > lastRow) || (timeline.crowded && !reads.count); // a join must not cause a request from everyone
+      reads.mark(onlyRows ? lastRow : log.high);
+    } else if (loaded && unread[0] && unread[0] !== next) reads.mark(unread.at(next ? unread.indexOf(next) - 1 : -1)!.seq);
+    if (settled && passed && watching && !informed) lost?.();
+  }, lookEvery);
+  return () => {
+    stopListening();
+    clearInterval(timer);
+  };
+}
+
+/** Counts one more look at the visible rows. A row that leaves the screen too early keeps its entry, but starts again from 0. */
+function countLooks(looks: Map<number, number>, visible: readonly number[], read: number): Map<number, number> {
+  const next = new Map([...looks].map(([seq, count]) => [seq, count < looksToSee ? 0 : count]));
+  for (const seq of visible) next.set(seq, (looks.get(seq) ?? 0) + 1);
+  return new Map([...next].filter(([seq]) => seq > read));
+}
+
+/** Returns the loaded messages that the reader has yet to see. Those for which the list has no row cannot be seen. */
+function unreadIn({ log }: LiveTimeline, rows: readonly number[], read: number): Noted[] {
+  const rendered = new Set(rows);
+  const hasRow = (seq: number) => rendered.has(seq) || !(rows[0]! < seq && seq < rows.at(-1)!);
+  return log.entries.filter((entry) => entry.seq > read && isLiving(entry) && !entry.unreadable && hasRow(entry.seq));
+}
+
+/** Measures a scrolling element whose rows have their sequence number in `attribute`. What the page clips or covers is not visible. */
+export function measureView(scroller: Element | null | undefined, attribute: string, hasNewest: boolean): ReadingView | undefined {
   if (!scroller?.clientHeight) return undefined;
   const box = scroller.getBoundingClientRect();
   const [top, bottom] = [Math.max(box.top, 0), Math.min(box.bottom, innerHeight) + 1];
-  if (top >= bottom || box.right <= 0 || box.left >= innerWidth) return undefined;
-  const x = (Math.max(box.left, 0) + Math.min(box.right, innerWidth)) / 2;
-  const isExposed = (y: number) => {
-    const front = embedded ? (scroller.getRootNode() as Document).elementFromPoint(x, y - edgeSlack) : scroller;
+  const [left, right] = [Math.max(box.left, 0), Math.min(box.right, innerWidth)];
+  if (top >= bottom || left >= right) return undefined;
+  // A panel may cover either side of the messages.
+  const isExposed = (y: number) => [0.25, 0.75].every((share) => {
+    const front = (scroller.getRootNode() as Document).elementFromPoint(left + share * (right - left), y - edgeSlack);
     return scroller.parentElement!.contains(front) && front!.closest("dialog") === scroller.closest("dialog"); // a message contains its dialogs
-  };
+  });
+  const isClear = [top + 2 * edgeSlack, (top + bottom) / 2, bottom].every(isExposed); // a hit test for each row would take too long
   const [rows, visible]: [number[], number[]] = [[], []];
   for (const row of scroller.querySelectorAll(`[${attribute}]`)) {
     const [seq, end] = [Number(row.getAttribute(attribute)), row.getBoundingClientRect().bottom];
     if (seq) rows.push(seq);
-    if (seq && end >= top && end <= bottom && isExposed(end)) visible.push(seq);
+    if (seq && end >= top && end <= bottom && (isClear || isExposed(end))) visible.push(seq);
   }
-  const following = box.top + scroller.scrollHeight - scroller.scrollTop - bottom < bottomSlack && isExposed(bottom);
-  if (!visible.length && !isExposed(bottom)) return undefined;
+  const showsBottom = isClear || isExposed(bottom);
+  const following = showsBottom && box.top + scroller.scrollHeight - scroller.scrollTop - bottom < bottomSlack;
+  if (!visible.length && !showsBottom) return undefined;
   return { rows, visible, atEnd: hasNewest && (following || visible.includes(rows.at(-1)!)) };
 }

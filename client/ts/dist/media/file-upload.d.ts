@@ -38,6 +38,8 @@ export declare class FileUpload {
     source: FileSource | undefined;
     /** @internal Whether later messages wait for the upload. It then fails after five minutes without progress. */
     blocking: boolean;
+    /** @internal Whether the device has no copy of the file that would survive a restart. */
+    unsaved: boolean;
     /** @internal Resolves when `source` has been copied or loaded. */
     loaded: Promise<unknown> | undefined;
     /** @internal The text from which the file's ID is derived, so that an upload without a stored record resumes after a restart. */

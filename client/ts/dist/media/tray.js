@@ -123,6 +123,8 @@ export function startUpload(client, conv, file, original, fields) {
     const upload = uploadsOf(client).create(conv, file, original, fields);
     if (upload.record.size <= storedMax)
         uploadsOf(client).store(upload);
+    else
+        upload.unsaved = true;
     upload.start();
     return upload;
 }

@@ -3,7 +3,7 @@ import { memo, useState } from "react";
 import { FlatList } from "react-native";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useConversations } from "../react/use-conversations.js";
-import { useGrants } from "../react/use-permissions.js";
+import { useGrants } from "../react/use-grants.js";
 import { useComponents } from "./config.js";
 import { ConnectionStatus } from "./connection-status.js";
 import { Bar, IconButton, MenuItem, Notice, Page } from "./controls.js";

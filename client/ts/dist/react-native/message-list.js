@@ -2,10 +2,11 @@ import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-run
 import { memo, useEffect, useRef } from "react";
 import { AccessibilityInfo, StyleSheet, View } from "react-native";
 import { useTypingText } from "../react/names.js";
-import { useConnection, useThread } from "../react/provider.js";
+import { useConnection } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useReading } from "../react/use-reading.js";
 import { useAnnouncement, useRowWindow } from "../react/use-row-window.js";
+import { useThread } from "../react/use-timeline.js";
 import { useComponents } from "./config.js";
 import { IconButton, Label, layout, MenuItem, Notice } from "./controls.js";
 import { useVisible } from "./device.js";
@@ -23,12 +24,13 @@ export function MessageList({ conv, root = 0, onOpenThread }) {
     return (_jsxs(View, { style: layout.fill, children: [!denied && _jsx(Rows, { conv: conv, root: root, onOpenThread: onOpenThread }, `${root} ${conv}`), _jsx(Notice, { error: true, text: error && format.error(denied ? { code: "not_found" } : error) }), error && !denied && _jsx(MenuItem, { color: "accent", label: format.text("retry"), onPress: reload }), _jsx(Label, { size: "small", color: "muted", numberOfLines: 1, style: styles.typing, children: typists })] }));
 }
 function Rows({ conv, root, onOpenThread }) {
-    const [format, visible, { status, info, messages, hasNewer }] = [useFormat(), useVisible(), useThread(conv, root)];
+    const [format, visible, { status, info, messages, hasNewer, incomplete }] = [useFormat(), useVisible(), useThread(conv, root)];
+    const offline = useConnection().phase !== "online";
     const scroller = useRef(null);
     const { rows, target, highlighted, atLatest, away, onPosition, toLatest } = useRowWindow(conv, root, () => scroller.current?.pin(), rowsMax);
     useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
     const renderRow = ({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, highlighted: row.seq === highlighted }, key));
-    return (_jsxs(View, { style: layout.fill, children: [_jsx(Notice, { text: !rows.length && status !== "failed" && format.text(status === "live" ? "noMessages" : "loading") }), _jsx(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), rows, target, atLatest, renderRow, onPosition }), away && _jsx(View, { style: styles.latest, children: _jsx(IconButton, { primary: true, icon: "down", label: format.text("latest"), onPress: toLatest }) }), visible && status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
+    return (_jsxs(View, { style: layout.fill, children: [_jsx(Notice, { text: !rows.length && status !== "failed" && format.text(status === "live" ? "noMessages" : "loading") }), _jsx(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), rows, target, atLatest, renderRow, onPosition }), _jsx(Notice, { text: offline && incomplete && format.text("incomplete") }), away && _jsx(View, { style: styles.latest, children: _jsx(IconButton, { primary: true, icon: "down", label: format.text("latest"), onPress: toLatest }) }), visible && status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
 }
 const Row = /* @__PURE__ */ memo(function Row({ time, message, event, newDay, firstUnread, highlighted, ...props }) {
     const { Message: Content = Message, SystemMessage: Event = SystemMessage } = useComponents();

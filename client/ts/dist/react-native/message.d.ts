@@ -8,6 +8,8 @@ export interface MessageProps {
     message: TimelineMessage | Outgoing;
     /** For the user's own message, the number of other members who have read it. */
     readBy: number;
+    /** Whether the user's own message has reached a device of every other member. */
+    delivered?: boolean;
     /** Whether the conversation has exactly two members. */
     oneToOne: boolean;
     /** The first message of the thread in which this one is displayed. */

@@ -8,6 +8,7 @@ import { webhookOf } from "../messages/author.js";
 import { useAuthor } from "../react/names.js";
 import { useChat } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
+import { useDelayed } from "../react/use-connection-status.js";
 import { useMessageActions } from "../react/use-message.js";
 import { Attachment } from "./attachment.js";
 import { ConfiguredAvatar } from "./avatar.js";
@@ -46,12 +47,15 @@ export function Message(props) {
                 onTouchEnd: (event) => overlay === "menu" && event.cancelable && event.preventDefault(), style: [styles.bubble, { backgroundColor: own ? colors.ownBubble : colors.bubble }], children: [_jsxs(LongPressContext.Provider, { value: openMenu, children: [!own && !continued && _jsx(Label, { size: "small", bold: true, children: webhook ? `${format.text("bot")} · ${webhook.name}` : name }), quotes && !!message.target && message.target !== root && !stored?.deleted && _jsx(Quoted, { conv: conv, seq: message.target, root: root }), files.map((file, i) => _jsx(File, { conv: conv, ...file, onOpen: photos.includes(file) ? open(photos.indexOf(file)) : undefined }, i)), stored?.deleted && _jsx(Label, { color: "muted", style: styles.deleted, children: format.text("deleted") }), !!message.text && _jsx(Text, { conv: conv, message: message }), cards && stored?.preview && _jsx(Card, { preview: stored.preview })] }), actions.reactions.length > 0 && _jsx(Counts, { conv: conv, reactions: actions.reactions, onToggle: (emoji) => attempt(actions.toggleReaction(emoji)) }), error && _jsx(Label, { role: "alert", size: "small", color: "danger", children: format.error(error) }), _jsxs(Footer, { ...props, children: [!!stored?.replies && openThread && _jsx(TextButton, { label: format.text("replies", { count: stored.replies }), onPress: openThread }), openMenu && (_jsx(Touchable, { "aria-label": format.text("messageActions"), hitSlop: 12, style: styles.more, onPress: openMenu, onLongPress: openMenu, children: _jsx(Label, { size: "small", color: "muted", bold: true, children: "\u00B7\u00B7\u00B7" }) }))] })] }), overlay === "menu" && stored && openMenu && _jsx(Menu, { conv, actions, attempt, openThread, message: stored, onClose: close }), typeof overlay === "number" && photos[overlay] && _jsx(Viewer, { conv: conv, photos: photos, start: overlay, onClose: close })] }));
 }
 /** The time and the state of a message. */
-function Footer({ message, readBy, oneToOne, children }) {
+function Footer({ message, readBy, delivered, oneToOne, children }) {
     const [chat, format] = [useChat(), useFormat()];
     const [stored, unsent] = "seq" in message ? [message, undefined] : [undefined, message];
     const [failed, waiting] = [unsent?.state === "failed", unsent?.state === "waiting"];
     const uploading = waiting && !!unsent?.files && !unsent.uploaded;
-    const delivery = uploading ? "uploading" : waiting ? "sending" : !readBy ? "sent" : oneToOne ? "read" : "readBy";
+    const delayed = useDelayed(unsent);
+    const [tooLate, setTooLate] = useState(false);
+    const progress = readBy ? (oneToOne ? "read" : "readBy") : delivered ? "delivered" : "sent";
+    const delivery = uploading ? "uploading" : waiting ? "sending" : progress;
     const notes = [
         format.time(message.time),
         stored?.entry && structureOf(stored.entry).forward && format.text("forwarded"),
@@ -59,7 +63,7 @@ function Footer({ message, readBy, oneToOne, children }) {
         stored?.more && format.text(stored.interrupted ? "interrupted" : "streaming"),
         !failed && (!stored || stored.sender === chat.user) && format.text(delivery, { count: readBy }),
     ];
-    return (_jsxs(_Fragment, { children: [failed && _jsx(Label, { role: "alert", size: "small", color: "danger", children: format.text("notSent", { reason: format.error(unsent?.error) }) }), _jsxs(View, { style: [layout.wrap, styles.footer], children: [_jsx(Label, { size: "small", color: "muted", children: notes.filter(Boolean).join(" · ") }), failed && _jsx(TextButton, { label: format.text("retry"), onPress: () => chat.retry(unsent.id) }), (failed || uploading) && _jsx(TextButton, { label: format.text("discard"), onPress: () => chat.discard(unsent.id) }), children] })] }));
+    return (_jsxs(_Fragment, { children: [failed && _jsx(Label, { role: "alert", size: "small", color: "danger", children: format.text("notSent", { reason: format.error(unsent?.error) }) }), delayed && unsent?.volatile && _jsx(Label, { role: "alert", size: "small", color: "danger", children: format.text("volatileWarning") }), unsent && tooLate && _jsx(Label, { role: "alert", size: "small", color: "danger", children: format.text("maybeSent") }), _jsxs(View, { style: [layout.wrap, styles.footer], children: [_jsx(Label, { size: "small", color: "muted", children: notes.filter(Boolean).join(" · ") }), failed && _jsx(TextButton, { label: format.text("retry"), onPress: () => chat.retry(unsent.id) }), (failed || delayed) && _jsx(TextButton, { label: format.text("discard"), onPress: () => setTooLate(!chat.discard(unsent.id)) }), children] })] }));
 }
 const styles = /* @__PURE__ */ StyleSheet.create({
     message: { flexDirection: "row", paddingHorizontal: 12, paddingVertical: 1 },

@@ -3,7 +3,7 @@ import { useState } from "react";
 import { groupMembersMax, startConversation } from "../conversations.js";
 import { useChat } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
-import { useGrants } from "../react/use-permissions.js";
+import { useGrants } from "../react/use-grants.js";
 import { useRequest } from "../react/use-request.js";
 import { RetryKey } from "../retry-key.js";
 import { Field, Notice, Page, SubmitButton } from "./controls.js";

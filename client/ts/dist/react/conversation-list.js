@@ -8,7 +8,7 @@ import { Icon, IconButton } from "./icon-button.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import { useConversations } from "./use-conversations.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
 const pageRows = 100;
 /** The user's conversations, with previews and unread counts. */
 export function ConversationList({ selected, onSelect, filter }) {

@@ -4,9 +4,9 @@ import { useEffect, useState } from "react";
 import { FormDialog } from "./form-dialog.js";
 import { Menu } from "./menu.js";
 import { useConversationTitle } from "./names.js";
-import { useTimeline } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useConversationActions } from "./use-conversation-actions.js";
+import { useTimeline } from "./use-timeline.js";
 export function ConversationMenu({ conv, anchor, onRequest, onLeft, onClose }) {
     const [format, { row, info }] = [useFormat(), useTimeline(conv)];
     const title = useConversationTitle(conv, row, info);

@@ -7,11 +7,12 @@ import { ConfiguredAvatar } from "./configured-avatar.js";
 import { ConversationMenu, Members, Search } from "./conversation-dialogs.js";
 import { Icon, IconButton } from "./icon-button.js";
 import { useConversationTitle } from "./names.js";
-import { useChat, useConnection, useTimeline } from "./provider.js";
+import { useChat, useConnection } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import { useConversationActions } from "./use-conversation-actions.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
 import { useRequest } from "./use-request.js";
+import { useTimeline } from "./use-timeline.js";
 /** The title of a conversation, with its search, members and menu. */
 export function Header({ conv, onBack }) {
     const { Search: Finder = Search, Members: People = Members, ConversationMenu: Options = ConversationMenu } = useComponents();

@@ -3,8 +3,8 @@
  *
  * @packageDocumentation
  */
-export { ChatProvider, useChat, useConnection, useInbox, usePerson, useThread, useTimeline } from "./provider.js";
-export type { ChatProviderProps, ConnectionProps, TimelineView } from "./provider.js";
+export { ChatProvider, useChat, useConnection, useInbox, usePerson } from "./provider.js";
+export type { ChatProviderProps, ConnectionProps } from "./provider.js";
 export { useAuthor, useConversationTitle, useName, useTypingText } from "./names.js";
 export { useConversationActions, type ConversationActions } from "./use-conversation-actions.js";
 export { useConversations, useInboxItem, type Conversations, type InboxItem } from "./use-conversations.js";
@@ -26,10 +26,13 @@ export { useMessageBlocks } from "./use-marks.js";
 export { useMessageActions, useQuote, type MessageActions, type QuoteView, type Reaction } from "./use-message.js";
 export { useSystemText } from "./use-system-text.js";
 export type { AccountPermissions, Permissions } from "../access.js";
-export { useGrants, usePermissions } from "./use-permissions.js";
+export { useGrants } from "./use-grants.js";
+export { usePermissions } from "./use-permissions.js";
 export { useTray, type TrayView } from "./use-tray.js";
 export type { MentionHint } from "../compose/hints.js";
 export { hintText } from "./composer-labels.js";
 export { useComposer, type ComposerTarget, type ComposerView } from "./use-composer.js";
 export { useDraftText } from "./use-draft.js";
 export type { Suggestion } from "./use-mentions.js";
+export type { TimelineView } from "./use-timeline.js";
+export { useThread, useTimeline } from "./use-timeline.js";

@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export { ChatProvider, useChat, useConnection, useInbox, usePerson, useThread, useTimeline } from "./provider.js";
+export { ChatProvider, useChat, useConnection, useInbox, usePerson } from "./provider.js";
 export { useAuthor, useConversationTitle, useName, useTypingText } from "./names.js";
 export { useConversationActions } from "./use-conversation-actions.js";
 export { useConversations, useInboxItem } from "./use-conversations.js";
@@ -21,8 +21,10 @@ export { useEmojiImage, useQuickReactions } from "./use-emoji.js";
 export { useMessageBlocks } from "./use-marks.js";
 export { useMessageActions, useQuote } from "./use-message.js";
 export { useSystemText } from "./use-system-text.js";
-export { useGrants, usePermissions } from "./use-permissions.js";
+export { useGrants } from "./use-grants.js";
+export { usePermissions } from "./use-permissions.js";
 export { useTray } from "./use-tray.js";
 export { hintText } from "./composer-labels.js";
 export { useComposer } from "./use-composer.js";
 export { useDraftText } from "./use-draft.js";
+export { useThread, useTimeline } from "./use-timeline.js";

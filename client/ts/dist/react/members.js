@@ -6,9 +6,9 @@ import { Dialog } from "./dialog.js";
 import { FormDialog } from "./form-dialog.js";
 import { IconButton } from "./icon-button.js";
 import { useAuthor } from "./names.js";
-import { useTimeline } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useMembers } from "./use-members.js";
+import { useTimeline } from "./use-timeline.js";
 import { GuestLabel, UserPicker } from "./user-picker.js";
 export function Members({ conv, onClose }) {
     const [format, { info }] = [useFormat(), useTimeline(conv)];

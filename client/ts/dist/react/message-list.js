@@ -6,12 +6,13 @@ import { measureView } from "../reading.js";
 import { useComponents } from "./config.js";
 import { Message } from "./message.js";
 import { useTypingText } from "./names.js";
-import { useConnection, useThread } from "./provider.js";
+import { useConnection } from "./provider.js";
 import { Scroller } from "./scroller.js";
 import { useFeature, useFormat } from "./settings.js";
 import { SystemMessage } from "./system-message.js";
 import { useReading } from "./use-reading.js";
 import { useAnnouncement, useRowWindow } from "./use-row-window.js";
+import { useThread } from "./use-timeline.js";
 /** The messages of a conversation or thread. It loads history while the user scrolls, and marks the visible messages as read. */
 export function MessageList({ conv, root = 0, onOpenThread }) {
     const format = useFormat();
@@ -22,13 +23,14 @@ export function MessageList({ conv, root = 0, onOpenThread }) {
     return (_jsxs("div", { className: "chatnode chatnode-messages", dir: format.dir, children: [!denied && _jsx(Rows, { conv: conv, root: root, onOpenThread: onOpenThread, timeline: timeline }, `${root} ${conv}`), error && (_jsxs("p", { className: "chatnode-notice", role: "alert", children: [format.error(denied ? { code: "not_found" } : error), " ", !denied && _jsx("button", { type: "button", className: "chatnode-link", onClick: reload, children: format.text("retry") })] })), _jsx(Typing, { users: root || denied ? [] : timeline.typing })] }));
 }
 function Rows({ conv, root, onOpenThread, timeline }) {
-    const { status, messages, info, hasNewer } = timeline;
+    const { status, messages, info, hasNewer, incomplete } = timeline;
+    const offline = useConnection().phase !== "online";
     const format = useFormat();
     const scroller = useRef(null);
     const list = useRef(null);
     const { rows, target, highlighted, atLatest, away, onPosition, toLatest, loadOlder } = useRowWindow(conv, root, () => scroller.current.pin());
-    useReading(conv, root, () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest, true) : undefined));
-    return (_jsxs(_Fragment, { children: [_jsxs(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), atLatest: atLatest, target: target, onPosition: onPosition, children: [_jsx("div", { className: "chatnode-older", children: loadOlder && _jsx("button", { type: "button", className: "chatnode-link", onClick: loadOlder, children: format.text("older") }) }), !rows.length && status !== "failed" && _jsx("p", { className: "chatnode-notice", children: format.text(status === "live" ? "noMessages" : "loading") }), _jsx("ol", { ref: list, children: rows.map(({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, targeted: !!row.seq && row.seq === target?.seq, highlighted: row.seq === highlighted }, key))) })] }), away && _jsx("button", { type: "button", className: "chatnode-latest", onClick: toLatest, children: format.text("latest") }), status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
+    useReading(conv, root, () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined));
+    return (_jsxs(_Fragment, { children: [_jsxs(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), atLatest: atLatest, target: target, onPosition: onPosition, children: [_jsx("div", { className: "chatnode-older", children: loadOlder && _jsx("button", { type: "button", className: "chatnode-link", onClick: loadOlder, children: format.text("older") }) }), !rows.length && status !== "failed" && _jsx("p", { className: "chatnode-notice", children: format.text(status === "live" ? "noMessages" : "loading") }), _jsx("ol", { ref: list, children: rows.map(({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, targeted: !!row.seq && row.seq === target?.seq, highlighted: row.seq === highlighted }, key))) }), offline && incomplete && atLatest && _jsx("p", { className: "chatnode-notice", children: format.text("incomplete") })] }), away && _jsx("button", { type: "button", className: "chatnode-latest", onClick: toLatest, children: format.text("latest") }), status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
 }
 /** Returns whether a person is at the page, and the list is not transparent. */
 function isWatched(list) {

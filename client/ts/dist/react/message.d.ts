@@ -8,6 +8,8 @@ export interface MessageProps {
     message: TimelineMessage | Outgoing;
     /** For the user's own message, the number of other members who have read it. */
     readBy: number;
+    /** Whether the user's own message has reached a device of every other member. */
+    delivered?: boolean;
     /** Whether the conversation has exactly two members. */
     oneToOne: boolean;
     /** Opens the thread that starts at `root`. It is not set inside a thread. */
@@ -18,4 +20,4 @@ export interface MessageProps {
     continued?: boolean;
 }
 /** One message, with its attachments, reactions, delivery state and menu. */
-export declare function Message({ conv, message, readBy, oneToOne, onOpenThread, root, continued }: MessageProps): ReactElement;
+export declare function Message({ conv, message, readBy, oneToOne, onOpenThread, root, continued, delivered }: MessageProps): ReactElement;

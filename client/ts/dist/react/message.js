@@ -16,10 +16,11 @@ import { useChat } from "./provider.js";
 import { Quote } from "./quote.js";
 import { Reactions } from "./reactions.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useDelayed } from "./use-connection-status.js";
 import { useMarks } from "./use-marks.js";
 import { useMessageActions } from "./use-message.js";
 /** One message, with its attachments, reactions, delivery state and menu. */
-export function Message({ conv, message, readBy, oneToOne, onOpenThread, root, continued }) {
+export function Message({ conv, message, readBy, oneToOne, onOpenThread, root, continued, delivered }) {
     const { Quote: Quoted = Quote, LinkCard: Card = LinkCard, Reactions: Counts = Reactions } = useComponents();
     const { user } = useChat();
     const format = useFormat();
@@ -28,7 +29,7 @@ export function Message({ conv, message, readBy, oneToOne, onOpenThread, root, c
     const stored = "seq" in message ? message : undefined;
     const own = !stored || stored.sender === user;
     const state = "seq" in message ? (readBy && receipts ? "read" : "sent") : message.state;
-    const delivery = state === "waiting" ? "sending" : state === "read" && !oneToOne ? "readBy" : state;
+    const delivery = state === "waiting" ? "sending" : state === "read" && !oneToOne ? "readBy" : state === "sent" && delivered ? "delivered" : state;
     const [hovered, setHovered] = useState(false);
     const [error, setError] = useState();
     const attempt = (action) => void action.then(() => setError(undefined), setError);
@@ -94,5 +95,7 @@ function Details({ message, children }) {
     const [stored, unsent] = "seq" in message ? [message, undefined] : [undefined, message];
     const uploading = unsent?.state === "waiting" && !!unsent.files && !unsent.uploaded;
     const failed = unsent?.state === "failed";
-    return (_jsxs(_Fragment, { children: [uploading && _jsx("progress", { "aria-label": format.text("uploading"), value: unsent.progress ?? 0 }), failed && _jsx("p", { className: "chatnode-error", role: "alert", children: format.text("notSent", { reason: format.error(unsent.error) }) }), _jsxs("div", { className: "chatnode-details", children: [_jsx("span", { children: format.time(message.time) }), stored?.entry && structureOf(stored.entry).forward && _jsx("span", { children: format.text("forwarded") }), stored?.edited && _jsx("span", { children: format.text("edited") }), stored?.more && _jsx("span", { children: format.text(stored.interrupted ? "interrupted" : "streaming") }), children, failed && _jsx("button", { type: "button", className: "chatnode-link", onClick: () => chat.retry(unsent.id), children: format.text("retry") }), (failed || uploading) && _jsx("button", { type: "button", className: "chatnode-link", onClick: () => chat.discard(unsent.id), children: format.text("discard") })] })] }));
+    const delayed = useDelayed(unsent);
+    const [tooLate, setTooLate] = useState(false);
+    return (_jsxs(_Fragment, { children: [uploading && _jsx("progress", { "aria-label": format.text("uploading"), value: unsent.progress ?? 0 }), failed && _jsx("p", { className: "chatnode-error", role: "alert", children: format.text("notSent", { reason: format.error(unsent.error) }) }), delayed && unsent?.volatile && _jsx("p", { className: "chatnode-error", role: "alert", children: format.text("volatileWarning") }), unsent && tooLate && _jsx("p", { className: "chatnode-error", role: "alert", children: format.text("maybeSent") }), _jsxs("div", { className: "chatnode-details", children: [_jsx("span", { children: format.time(message.time) }), stored?.entry && structureOf(stored.entry).forward && _jsx("span", { children: format.text("forwarded") }), stored?.edited && _jsx("span", { children: format.text("edited") }), stored?.more && _jsx("span", { children: format.text(stored.interrupted ? "interrupted" : "streaming") }), children, failed && _jsx("button", { type: "button", className: "chatnode-link", onClick: () => chat.retry(unsent.id), children: format.text("retry") }), unsent && (failed || delayed) && (_jsx("button", { type: "button", className: "chatnode-link", onClick: () => setTooLate(!chat.discard(unsent.id)), children: format.text("discard") }))] })] }));
 }

@@ -6,7 +6,6 @@ import type { Nodes } from "../nodes.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import { type InboxState } from "../state/inbox.js";
 import { type PersonState } from "../state/people.js";
-import { type Timeline, type TimelineState } from "../timeline.js";
 /** The props of a {@link ChatProvider} that creates its own client. It reads the options once, except for `url`, `user` and `token`. */
 export interface ConnectionProps extends ClientOptions {
     /** The address of a node, or several for failover. */
@@ -21,8 +20,6 @@ export type ChatProviderProps = ({
 } | ConnectionProps) & {
     children?: ReactNode;
 };
-/** A timeline's snapshot and methods. */
-export type TimelineView = Required<Omit<TimelineState, "error" | "info">> & Pick<TimelineState, "error" | "info"> & Pick<Timeline, "loadOlder" | "loadNewer" | "jumpTo" | "reload">;
 /**
  * Provides a client to the hooks and components below it, and starts it. A client that the provider created stops when it unmounts, and is
  * replaced when `url` or `user` changes. That also resets the state of the children. A `client` from the props keeps running.
@@ -41,10 +38,6 @@ export declare function useChat(): Client;
 export declare function useConnection(): State;
 /** Returns the user's conversations, with their last messages and unread counts. `filter` can be a new object in each render. */
 export declare function useInbox(filter?: InboxFilter): InboxState;
-/** Returns the messages of a conversation, with the user's unsent messages, read receipts and typing users. */
-export declare function useTimeline(conv: string): TimelineView;
-/** Like {@link useTimeline}, but returns the message `root` and its replies. */
-export declare function useThread(conv: string, root: number): TimelineView;
 /** Returns a user's profile. With `presence`, it also watches the presence: as a member of `conv`, or as a partner in a direct conversation. */
 export declare function usePerson(user: string, { presence, conv }?: {
     conv?: string | undefined;

@@ -4,7 +4,6 @@ import { reportIdleness } from "../activity.js";
 import { createClient } from "../create.js";
 import { inboxOf } from "../state/inbox.js";
 import { peopleOf } from "../state/people.js";
-import { idleTimeline, repliesOf } from "../timeline.js";
 // Hydration must see the same snapshots as the server did, even if a store has loaded in the meantime.
 const initialInbox = { status: "loading", rows: [], unread: 0 };
 const initialConnection = { phase: "connecting", since: 0 };
@@ -73,17 +72,6 @@ export function useConnection() {
 export function useInbox(filter) {
     const inbox = inboxOf(useChat(), filter);
     return useSyncExternalStore(inbox.subscribe, inbox.getSnapshot, () => initialInbox);
-}
-/** Returns the messages of a conversation, with the user's unsent messages, read receipts and typing users. */
-export function useTimeline(conv) {
-    return useThread(conv, 0);
-}
-/** Like {@link useTimeline}, but returns the message `root` and its replies. */
-export function useThread(conv, root) {
-    const timeline = repliesOf(useChat(), conv, root);
-    const state = useSyncExternalStore(timeline.subscribe, timeline.getSnapshot, () => idleTimeline);
-    const { loadOlder, loadNewer, jumpTo, reload } = timeline;
-    return useMemo(() => ({ ...state, loadOlder, loadNewer, jumpTo, reload }), [state, loadOlder, loadNewer, jumpTo, reload]);
 }
 /** Returns a user's profile. With `presence`, it also watches the presence: as a member of `conv`, or as a partner in a direct conversation. */
 export function usePerson(user, { presence = false, conv = "" } = {}) {

@@ -248,6 +248,9 @@ export declare const defaultTexts: {
     reportSentExplanation?: string | undefined;
     earlierMessage?: string | undefined;
     removePreview?: string | undefined;
+    delivered?: string | undefined;
+    volatileWarning?: string | undefined;
+    maybeSent?: string | undefined;
     bot?: string | undefined;
     code?: string | undefined;
     table?: string | undefined;
@@ -274,6 +277,9 @@ export declare const defaultTexts: {
     close?: string | undefined;
     cancel?: string | undefined;
     showMore?: string | undefined;
+    offline?: string | undefined;
+    temporarilyReadOnly?: string | undefined;
+    incomplete?: string | undefined;
     loadFailed?: string | undefined;
     formsOfYou?: string | undefined;
     savedMessages?: string | undefined;

@@ -9,12 +9,13 @@ import { sendDraft, showsTyping } from "../compose/send.js";
 import { begunMention } from "../compose/suggestions.js";
 import { structureOf } from "../message.js";
 import { repliesOf } from "../timeline.js";
-import { useChat, useThread } from "./provider.js";
+import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";
 import { useGuests } from "./use-guests.js";
 import { useAudience, useLookup, useMentionHints, useSuggestions } from "./use-mentions.js";
 import { usePermissions } from "./use-permissions.js";
+import { useThread } from "./use-timeline.js";
 import { useTray } from "./use-tray.js";
 /** Returns the state and the actions of a composer for a conversation, or for the thread that starts at `root`. */
 export function useComposer(conv, root = 0) {

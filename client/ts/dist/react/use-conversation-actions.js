@@ -2,10 +2,11 @@
 import { partnerOf } from "../names.js";
 import { mutedForever } from "../notify.js";
 import { inboxWith } from "../state/inbox.js";
-import { useChat, useTimeline } from "./provider.js";
+import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useMuted } from "./use-conversations.js";
 import { usePermissions } from "./use-permissions.js";
+import { useTimeline } from "./use-timeline.js";
 /** Returns what the user can do with a conversation as a whole. */
 export function useConversationActions(conv) {
     const [chat, { row, info, error }, may] = [useChat(), useTimeline(conv), usePermissions(conv)];

@@ -4,6 +4,7 @@ import { watchGuests } from "../compose/guests.js";
 import { isCrowded } from "../state/membership.js";
 import { useChat, usePerson } from "./provider.js";
 import { useFormat } from "./settings.js";
+import {} from "./use-timeline.js";
 /** Returns whether guests will read a draft. */
 export function useGuests(draft, timeline) {
     const chat = useChat();

@@ -2,7 +2,7 @@ import { type Audience } from "../compose/audience.js";
 import { type MentionHint, type Writing } from "../compose/hints.js";
 import type { Lookup } from "../compose/lookup.js";
 import { type MentionSuggestion } from "../compose/suggestions.js";
-import { type TimelineView } from "./provider.js";
+import { type TimelineView } from "./use-timeline.js";
 /** A completion of a mention, with the texts that describe it. */
 export interface Suggestion extends MentionSuggestion {
     /** The display name, or a word such as "@all". */

@@ -11,7 +11,8 @@ import { lookUpPeople } from "../search/people.js";
 import { peopleOf } from "../state/people.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
+import {} from "./use-timeline.js";
 import { useUserGroups } from "./use-user-groups.js";
 const nobody = /* @__PURE__ */ new Map();
 /** Asks a question while the client is online, and renders again when the answer arrives. */

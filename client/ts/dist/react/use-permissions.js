@@ -1,18 +1,12 @@
 "use client";
-import { useMemo, useSyncExternalStore } from "react";
-import { accountPermissionsOf, permissionsOf, standingOf } from "../access.js";
+import { useSyncExternalStore } from "react";
+import { permissionsOf, standingOf } from "../access.js";
 import { grantsOf } from "../state/grants.js";
 import { perClient, Store } from "../state/store.js";
 import { timelineOf } from "../timeline.js";
 import { useChat } from "./provider.js";
-const unknown = { user: "", features: [], guest: false };
+import { unknownGrants } from "./use-grants.js";
 const storesOf = /* @__PURE__ */ perClient(() => new Map());
-/** Returns what the server's features and the token allow outside of a conversation. */
-export function useGrants() {
-    const store = grantsOf(useChat());
-    const grants = useSyncExternalStore(store.subscribe, store.getSnapshot, () => unknown);
-    return useMemo(() => accountPermissionsOf(grants), [grants]);
-}
 /** Returns what the user may do in a conversation, and loads its timeline. The result is the same object until a permission changes. */
 export function usePermissions(conv) {
     const client = useChat();
@@ -25,7 +19,7 @@ export function usePermissions(conv) {
 /** All messages of a conversation share one store, so that a change is evaluated once. */
 function createStore(client, conv) {
     const [grants, timeline] = [grantsOf(client), timelineOf(client, conv)];
-    const initial = permissionsOf(unknown, standingOf(unknown, conv, {}));
+    const initial = permissionsOf(unknownGrants, standingOf(unknownGrants, conv, {}));
     let latest = initial;
     const evaluate = () => {
         const next = permissionsOf(grants.getSnapshot(), standingOf(grants.getSnapshot(), conv, timeline.getSnapshot()));

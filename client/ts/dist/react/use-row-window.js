@@ -3,9 +3,10 @@ import { useEffect, useLayoutEffect, useState } from "react";
 import { plainLine } from "../messages/blocks.js";
 import { repliesOf } from "../timeline.js";
 import { useName } from "./names.js";
-import { useChat, useConnection, useThread } from "./provider.js";
+import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useRows } from "./use-rows.js";
+import { useThread } from "./use-timeline.js";
 const slideAfter = 12; // rows that the reader can scroll before the rendered range follows
 const highlightFor = 3000; // ms
 /** Returns the rows around the reader's position, and loads history near their ends. `pin` must scroll to the end, and follow it. */

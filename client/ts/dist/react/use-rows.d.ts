@@ -1,6 +1,6 @@
 import type { Outgoing } from "../message.js";
 import type { Entry } from "../protocol.js";
-import type { TimelineMessage, TimelineState } from "../state/snapshot.js";
+import type { TimelineMessage } from "../state/snapshot.js";
 /** One row of a message list. It has either a `message` or an `event`. */
 export interface TimelineRow {
     /** Stays the same when an unsent message is stored. */
@@ -18,6 +18,8 @@ export interface TimelineRow {
     firstUnread: boolean;
     /** For the user's own message, the number of other members who have read it. */
     readBy: number;
+    /** Whether the user's own message has reached a device of every other member. */
+    delivered?: boolean;
 }
 /** The result of {@link useRows}. */
 export interface TimelineRows {
@@ -28,7 +30,5 @@ export interface TimelineRows {
         highlight: boolean;
     };
 }
-/** Returns the rows of a conversation or thread, oldest first. A conversation opens at its first unread message. */
+/** Returns the rows of a conversation or thread, oldest first. It opens at its first unread message. */
 export declare function useRows(conv: string, root?: number): TimelineRows;
-/** Returns whether the loaded messages reach back to a sequence number. */
-export declare const reaches: ({ messages, events, hasOlder }: TimelineState, seq: number) => boolean;

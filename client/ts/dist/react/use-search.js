@@ -8,7 +8,7 @@ import { peopleOf } from "../state/people.js";
 import { labelsFor } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
 import { useUserGroups } from "./use-user-groups.js";
 const conversationsMax = 8;
 function useKnownPeople() {

@@ -22,8 +22,8 @@ export interface CachedPage extends OfflinePage {
 export declare const isMember: (row: FeedRow | undefined) => row is FeedRow;
 /**
  * The cached messages of the most recently opened conversations and threads, under the keys CONV and CONV/ROOT. The conversation list shows
- * when a page is outdated: every deletion, edit and change of settings is an entry that is not a message. Such a page is deleted and then
- * read again.
+ * when a page is outdated: every deletion, edit and change of settings is an entry that is not a message. Such a page is emptied and then
+ * read again. One that only lacks new messages remains until it has been read again.
  */
 export declare class CachedPages {
     #private;
@@ -35,6 +35,8 @@ export declare class CachedPages {
     constructor(client: Client, cache: Cache, rowOf: (conv: string) => FeedRow | undefined);
     /** The conversations that are known to have a page. */
     get conversations(): string[];
+    /** Keeps pages of these conversations even if they have never been opened. It replaces the previous list. */
+    want(convs: string[]): void;
     /** Returns a page without its expired messages. */
     get(key: string): Promise<CachedPage | undefined>;
     /** Stores a page if the user belongs to its conversation, and the storage may hold its text. Returns whether it did. */

@@ -1,5 +1,5 @@
 import { type Outgoing } from "../message.js";
-import type { Entry, Info, Receipt } from "../protocol.js";
+import type { Entry, FeedRow, Info, Receipt } from "../protocol.js";
 import type { MessageLog } from "./log.js";
 /** The number of members up to which the server reports read receipts. */
 export declare const receiptsMax = 100;
@@ -17,5 +17,23 @@ export declare function withReceipts(receipts: Receipts, marks: Receipt[]): Rece
 export declare function isUnconfirmed(log: MessageLog, read: number, self: string): boolean;
 /** Returns the members who cannot see a message because they joined later. Their receipts do not apply to it. `entries` are in ascending order. */
 export declare function joinedAfter(seq: number, entries: readonly Entry[], info: Info | null | undefined): Set<string>;
+export interface Delivery {
+    state: "sent" | "delivered" | "read";
+    readers: string[];
+}
+/** What the delivery of a message depends on. `events` must include the changes of members since that message, in ascending order. */
+export interface DeliveryFacts {
+    receipts: readonly Receipt[];
+    events: readonly Entry[];
+    info?: Info | null;
+    row?: Partial<FeedRow> | null;
+}
+/**
+ * Returns how far one of the user's messages has come, and who has read it. It counts as delivered or read once that is true for all other
+ * members. In a channel, it is only ever sent.
+ */
+export declare function deliveryOf(seq: number, self: string, facts: DeliveryFacts): Delivery;
+/** Returns whether a row shows a message whose arrival on a device the server has not been told about. */
+export declare const owesDelivery: (row: FeedRow) => boolean;
 /** Returns the receipts after new entries. The author of a message has read up to it, and the server sends no receipt for that. */
 export declare function receiptsAfter(receipts: Receipts, entries: Entry[], self: string, members: number): Receipts;

@@ -1,6 +1,7 @@
 // How far messages have come: from the outbox into the log, and from there to their readers.
 import { isImported } from "../message.js";
 import { isMessage } from "./entries.js";
+import { sizeOf } from "./membership.js";
 const recentEntries = 60; // that are searched for a message whose entry arrives before its acknowledgment
 /** The number of members up to which the server reports read receipts. */
 export const receiptsMax = 100;
@@ -49,6 +50,21 @@ export function joinedAfter(seq, entries, info) {
     }
     return later;
 }
+/**
+ * Returns how far one of the user's messages has come, and who has read it. It counts as delivered or read once that is true for all other
+ * members. In a channel, it is only ever sent.
+ */
+export function deliveryOf(seq, self, facts) {
+    const later = joinedAfter(seq, facts.events, facts.info);
+    const others = facts.receipts.filter(({ user }) => user !== self && !later.has(user));
+    const readers = others.filter(({ read = 0 }) => read >= seq).map(({ user }) => user);
+    const complete = others.length > 0 && others.length >= sizeOf(facts) - 1 - later.size && facts.row?.kind !== "channel";
+    if (!complete || others.some(({ read = 0, delivered = 0 }) => Math.max(read, delivered) < seq))
+        return { state: "sent", readers };
+    return { state: readers.length === others.length ? "read" : "delivered", readers };
+}
+/** Returns whether a row shows a message whose arrival on a device the server has not been told about. */
+export const owesDelivery = (row) => (row.last?.seq ?? row.head) > Math.max(row.delivered, row.read) && row.role !== "none" && !row.deleted && sizeOf({ row }) <= receiptsMax;
 /** Returns the receipts after new entries. The author of a message has read up to it, and the server sends no receipt for that. */
 export function receiptsAfter(receipts, entries, self, members) {
     const written = members > receiptsMax ? [] : entries.filter((entry) => isMessage(entry) && entry.sender !== self && !entry.only && !isAutomatic(entry));

@@ -1,6 +1,6 @@
 import type { Uploads } from "../media/uploads.js";
 import type { Message, Outgoing } from "../message.js";
-import { Outbox, type Item } from "../outbox.js";
+import { Outbox, type Item, type Row } from "../outbox.js";
 import { type FileOutboxStorage } from "./unsent-files.js";
 /**
  * The outbox of `createClient`. It sends a message once its files are uploaded. A message from a tray brings running `uploads`, whereas those of
@@ -18,7 +18,9 @@ export declare class FileOutbox extends Outbox {
     /** Also forgets the messages that another client has taken over during a pause, and may have sent or discarded. */
     load(user: string): Promise<void>;
     retry(id: string): void;
-    protected adopt(key: string, message: Outgoing): void;
+    /** A message whose files are not uploaded has not been transmitted. */
+    protected adopt(key: string, row: Row): void;
+    protected isVolatile(item: Item): boolean;
     protected store(item: Item): void;
     protected unstore(item: Item): void;
     /** A background message has a lane of its own, so that nothing waits for it. */

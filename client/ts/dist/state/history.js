@@ -1,5 +1,6 @@
 import { applyToNote } from "../content.js";
 import { isMessage, withNotes } from "./entries.js";
+import { extendToMessage, isJoinOrLeave } from "./membership.js";
 export const pageEntries = 50;
 const membershipMax = 200; // entries of pages without a message that one result contains
 /** Reads one page with complete notes. `check` gets the entries as the server sent them. */
@@ -21,6 +22,18 @@ export async function readToMessage(read, query) {
         page = { ...page, entries: [...entries, ...page.entries.slice(-membershipMax)], from, more };
     }
     return page;
+}
+/** Extends the range of a page that has only joins and departures, so that the next page of `query` has a message. */
+export async function skipJoins(client, conv, query, page) {
+    const onlyJoins = page.more && page.to && page.entries.some(isJoinOrLeave) && !page.entries.some(isMessage);
+    const entryAt = async (seq) => (await client.history(conv, { before: seq + 1, limit: 1 })).entries[0];
+    return onlyJoins && !query.around ? extendToMessage(page, query.after ? 1 : -1, entryAt) : page;
+}
+/** Returns a conversation's retention period in milliseconds, or undefined if neither its row nor current settings tell. */
+export function retentionOf({ head, last }, info) {
+    if (info && info.head >= head)
+        return info.retention_ms ?? 0;
+    return last && (last.expires ? last.expires - last.time : 0);
 }
 const isBackward = ({ after, around }) => after === undefined && !around;
 /** Attaches the notes, and fetches the text of each edit that did not fit into the page. */

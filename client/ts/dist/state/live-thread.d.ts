@@ -4,6 +4,7 @@ import type { Entry, FeedRow } from "../protocol.js";
 import type { OfflinePage } from "./cached-pages.js";
 import { type NotedPage } from "./entries.js";
 import { LiveTimeline } from "./live-timeline.js";
+import { ThreadReadState } from "./thread-read-state.js";
 /** The timeline of a thread: its first message, followed by the replies. */
 export declare class LiveThread extends LiveTimeline {
     #private;
@@ -12,17 +13,17 @@ export declare class LiveThread extends LiveTimeline {
     root: number;
     /** Whether new replies notify the user. */
     following: boolean;
+    readonly reads: ThreadReadState;
     /** `of` is any message in the thread. */
     constructor(client: Client, conv: string, of: number);
+    get key(): string;
     /** What a new reply refers to. A member who joined after the thread began may not see its first message. */
     get target(): number;
     follow(following: boolean): Promise<void>;
-    /** The position is sent once the inbox shows unread replies. */
-    markRead(seq: number): void;
-    protected get key(): string;
+    /** The inbox does not say which thread its latest unread reply belongs to. */
+    protected get latest(): number;
     protected keeps(entry: Entry): boolean;
     protected awaits({ target }: Outgoing): boolean;
-    protected findUnread(): void;
     protected takeRow(row: FeedRow): void;
     /** A thread that is not cached starts from what the cached conversation has of it, so that the user can reply offline. */
     protected readCache(): Promise<OfflinePage | undefined>;

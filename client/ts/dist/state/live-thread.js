@@ -1,8 +1,11 @@
 import { structureOf, threadOf } from "../message.js";
-import { followThread, markThread, threadState } from "../threads.js";
-import { isLiving, isMessage } from "./entries.js";
+import { idleTimer } from "../retry.js";
+import { followThread, threadState } from "../threads.js";
+import { isMessage } from "./entries.js";
 import { LiveTimeline } from "./live-timeline.js";
+import { ThreadReadState } from "./thread-read-state.js";
 import { userGroupsOf } from "./user-groups.js";
+const retryAfter = 3000; // ms
 /** The timeline of a thread: its first message, followed by the replies. */
 export class LiveThread extends LiveTimeline {
     of;
@@ -10,10 +13,8 @@ export class LiveThread extends LiveTimeline {
     root;
     /** Whether new replies notify the user. */
     following = false;
-    #firstUnread = Infinity;
+    reads = new ThreadReadState(this);
     #pagedUpTo = 0; // the server has selected the entries up to here; deleted ones no longer name their thread
-    #seen = 0;
-    #reported = 0;
     /** `of` is any message in the thread. */
     constructor(client, conv, of) {
         super(client, conv);
@@ -26,6 +27,9 @@ export class LiveThread extends LiveTimeline {
                 this.#setFollowing(true);
         });
     }
+    get key() {
+        return `${this.id}/${this.of}`;
+    }
     /** What a new reply refers to. A member who joined after the thread began may not see its first message. */
     get target() {
         return this.log.newest?.first && !this.log.find(this.root) ? this.of : this.root;
@@ -34,16 +38,9 @@ export class LiveThread extends LiveTimeline {
         await followThread(this.client, this.id, this.of, following);
         this.#setFollowing(following);
     }
-    /** The position is sent once the inbox shows unread replies. */
-    markRead(seq) {
-        this.#seen = Math.max(this.#seen, seq);
-        if (this.#seen <= this.#reported || !this.row.answer)
-            return;
-        this.#reported = this.#seen;
-        markThread(this.client, this.id, this.#seen, this.of).catch(() => (this.#reported = 0));
-    }
-    get key() {
-        return `${this.id}/${this.of}`;
+    /** The inbox does not say which thread its latest unread reply belongs to. */
+    get latest() {
+        return 0;
     }
     keeps(entry) {
         return entry.seq <= this.#pagedUpTo || (isMessage(entry) && threadOf(entry) === this.root);
@@ -51,19 +48,12 @@ export class LiveThread extends LiveTimeline {
     awaits({ target = 0 }) {
         return target === this.root || !!this.log.find(target);
     }
-    findUnread() {
-        const { entries = [], low = 0, first = true } = this.log.newest ?? {};
-        const seq = this.#firstUnread;
-        const count = entries.filter((entry) => entry.seq >= seq && isLiving(entry)).length;
-        if (count)
-            this.unreadFrom ??= { seq, count, head: this.log.high, far: !first && low > seq };
-    }
     takeRow(row) {
         const ownChange = row.version !== this.row.version && row.head === this.row.head; // such as unfollowing on another device
         super.takeRow(row);
-        this.markRead(0);
+        this.reads.mark(0);
         if (ownChange && this.subscription)
-            void this.#readState();
+            void this.#readState(this.log.high);
     }
     /** A thread that is not cached starts from what the cached conversation has of it, so that the user can reply offline. */
     async readCache() {
@@ -80,7 +70,7 @@ export class LiveThread extends LiveTimeline {
     }
     async readNewest() {
         const page = await super.readNewest();
-        await this.#readState();
+        await this.#readState(page.head);
         return page;
     }
     begin(page, cached) {
@@ -89,16 +79,19 @@ export class LiveThread extends LiveTimeline {
         super.begin(page, cached);
     }
     clear() {
-        this.#seen = this.#reported = 0; // a restored server reuses sequence numbers
+        this.reads.reset(); // a restored server reuses sequence numbers
         super.clear();
     }
-    /** After a failure, the known state remains. */
-    async #readState() {
-        const state = this.client.has("notify") && (await threadState(this.client, this.id, this.of).catch(() => undefined));
-        if (!state)
+    /** `head` is the newest entry before the request. After a failure, the known state remains. */
+    async #readState(head) {
+        if (!this.client.has("notify"))
             return;
+        const state = await threadState(this.client, this.id, this.of).catch(() => undefined);
+        // Without a position, nothing becomes read.
+        if (!state)
+            return void idleTimer(() => this.subscription && !this.reads.position && void this.#readState(this.log.high), retryAfter);
         this.root = state.thread ?? this.root;
-        this.#firstUnread = state.unread_from ?? Infinity;
+        this.reads.take(state.unread_from ? state.unread_from - 1 : head);
         this.#setFollowing(!!state.following);
     }
     #setFollowing(following) {

@@ -1,31 +1,53 @@
 import { asChatError, Rewound } from "../errors.js";
 import { fromLeader } from "../leader-read.js";
-import { showsOutside } from "../message.js";
+import { isPrivate, showsOutside } from "../message.js";
+import { partnerOf } from "../names.js";
+import { idleTimer } from "../retry.js";
 import { isMember } from "./cached-pages.js";
-import { isUnconfirmed, receiptsAfter, receiptsMax, withoutArrived, withReceipts } from "./delivery.js";
-import { movesOthers, outdatesInfo } from "./membership.js";
+import { receiptsAfter, withoutArrived, withReceipts } from "./delivery.js";
+import { changesMessage, isMessage } from "./entries.js";
+import { pageEntries, readPage, readToMessage, retentionOf, skipJoins } from "./history.js";
+import { inboxWith } from "./inbox.js";
+import { InfoReader } from "./info-reader.js";
+import { MessageLog } from "./log.js";
+import { isCrowded, isJoinOrLeave, movesOthers, sizeOf } from "./membership.js";
+import { Observable } from "./observable.js";
 import { paced } from "./paced.js";
+import { PageWriter } from "./page-writer.js";
+import { Quotes } from "./quotes.js";
+import { ReadState } from "./read-state.js";
 import { routerOf } from "./router.js";
 import { reuse } from "./store.js";
-import { StoredTimeline } from "./stored-timeline.js";
 const behindMax = 400; // entries that a subscription replays; beyond that, the log starts again from the newest page
 const rowWithin = 1500; // ms that a timeline waits for the user's read position
-const infoPause = 300; // ms; many joins then cause one request
-const crowdPauses = { entries: 1000, marks: 10_000, info: 3000 }; // ms; thousands of clients react to each entry of a crowded conversation
-/** The number of unread messages above which the first one counts as far away. */
-export const nearUnreadMax = 200;
+const crowdPause = 1000; // ms between two batches of entries in a crowded conversation
 const lacksKey = (entry) => !!entry?.unreadable || entry?.type === "ignored";
 /**
- * The mutable state of a conversation's timeline, which follows the server while it is open. `Timeline` turns it into snapshots, and the web
- * client renders it directly.
+ * The mutable state of a conversation's timeline. It follows the server while it is open. While it is closed, it keeps its messages only
+ * until the inbox shows a newer entry. `Timeline` turns it into snapshots, and the web client renders it directly.
  */
-export class LiveTimeline extends StoredTimeline {
+export class LiveTimeline extends Observable {
+    client;
+    id;
+    log;
+    reads = new ReadState(this);
+    quotes = new Quotes((seq) => this.#readPage({ after: seq - 1, limit: 1, view: "messages" }), () => this.#update());
+    inbox;
+    opened = false;
+    /** The conversation's row in the inbox. Its `head` is 0 while there is none. */
+    row = { unread: 0, head: 0, msg_no: 0, read: 0, read_no: 0, time: 0 };
+    /** The settings and members, from the server or the cache. */
+    info;
+    receipts = new Map();
+    /** The retention period in milliseconds, or 0. */
+    retention = 0;
+    /** Whether the log comes from the cache, and has not been compared with the server since. */
+    cached = false;
     status = "loading";
     /** Why the timeline has failed. It remains during the next attempt. */
     error;
     /** The user's messages that the log does not have yet. */
     unsent = [];
-    unreadFrom;
     typing = [];
     /** Whether the server may skip entries. */
     sampling = false;
@@ -33,18 +55,62 @@ export class LiveTimeline extends StoredTimeline {
     turn = 0;
     /** Functions that get all new entries. */
     live = new Set();
-    opened = false;
+    pageSize = pageEntries;
     subscription;
+    #writer;
+    #infoReader = new InfoReader(this, (info) => this.takeInfo(info));
     #generation = 0; // identifies the current load
     #rekeys = 0;
     #subscribedAfter;
     #acknowledged = []; // sent messages whose entries have not arrived
-    #marked = 0; // since the timeline was opened
-    #confirmed = 0; // the latest mark that was sent only for its receipt
-    #infoDue = 0; // the sequence number that `info` must reflect
-    #infoTimer;
-    #incoming = paced((entries) => this.#take(entries), () => (this.crowded ? crowdPauses.entries : 0));
-    #reads = paced((seqs) => this.client.mark({ conv: this.id, read: seqs.at(-1) }), () => (this.crowded && this.opened ? crowdPauses.marks : 0));
+    #expiry;
+    #incoming = paced((entries) => this.#take(entries), () => (this.crowded ? crowdPause : 0));
+    constructor(client, id) {
+        super();
+        this.client = client;
+        this.id = id;
+        this.inbox = inboxWith(client, id);
+        this.#writer = new PageWriter(this, this.inbox.pages);
+        // Every entry of an encrypted page must be decrypted, and one page fills a screen.
+        const read = (query) => this.read({ ...query, limit: this.pageSize * (query.around && !this.private ? 2 : 1) });
+        this.log = new MessageLog(read, client.user, (entry) => this.keeps(entry));
+    }
+    get me() {
+        return this.client.user;
+    }
+    /** The key of the cached page. */
+    get key() {
+        return this.id;
+    }
+    /** Whether the conversation is end-to-end encrypted. */
+    get private() {
+        return isPrivate(this.id);
+    }
+    /** The other user of a direct conversation, or "". */
+    get other() {
+        return partnerOf(this.id, this.me);
+    }
+    get direct() {
+        return !!this.other;
+    }
+    /** The number of members, or Infinity if it is unknown. */
+    get size() {
+        const { other } = this;
+        if (other)
+            return other === this.me ? 1 : 2;
+        return sizeOf(this) || Infinity;
+    }
+    get crowded() {
+        return isCrowded(this);
+    }
+    /** Whether the inbox knows of a message that the log lacks. Without a connection, that lasts. */
+    get incomplete() {
+        return this.status !== "failed" && !!this.log.newest && this.latest > this.log.high;
+    }
+    /** Returns a quoted message, null if it is gone, or undefined while it is being read. */
+    quote(seq) {
+        return this.log.find(seq) ?? this.quotes.get(seq, this.me);
+    }
     /** Connects the timeline to the client's events, until the returned function is called. Call it before anything else. */
     attach() {
         const stopListening = this.log.listen(() => this.#update());
@@ -57,7 +123,9 @@ export class LiveTimeline extends StoredTimeline {
             },
             connected: () => this.#connected(),
             restored: () => {
-                [this.#acknowledged, this.receipts, this.#marked, this.#confirmed] = [[], new Map(), 0, 0];
+                this.#acknowledged = [];
+                this.receipts = new Map();
+                this.reads.reset();
                 if (!this.subscription)
                     this.reload(); // a subscription compares the histories first
             },
@@ -79,27 +147,55 @@ export class LiveTimeline extends StoredTimeline {
     /** Starts following the conversation. Resolves when there are messages to show, which may come from the cache, or after a failure. */
     async open() {
         this.opened = true;
-        this.#marked = 0;
+        this.reads.reset();
+        this.#maintain();
         void this.restore();
         void this.#load();
         await this.until(() => this.status !== "loading" || this.#nearlyCurrent);
         if (!this.opened || this.status !== "loading")
             return;
-        this.findUnread();
+        this.reads.locate();
         this.changed();
     }
     /** Stops following the conversation, and keeps its newest messages. */
     close() {
         this.unsubscribe();
-        this.save();
+        if (this.#following)
+            this.#writer.save();
         this.opened = false;
         this.#generation++;
-        this.#reads.flush();
-        clearTimeout(this.#infoTimer);
-        this.unreadFrom = this.#infoTimer = undefined;
+        this.reads.flush();
+        this.reads.reset();
+        this.#infoReader.stop();
         this.#acknowledged = [];
         this.log.shrink();
+        this.#dropIfOutdated();
         this.#update();
+    }
+    /** Fills in from the cache what the server has not provided yet. */
+    async restore() {
+        const { log } = this;
+        const { version } = log;
+        const page = !(log.newest && this.info) && (await this.readCache());
+        if (!page)
+            return;
+        this.info ??= page.info;
+        if (log.version !== version)
+            return;
+        this.receipts = withReceipts(this.receipts, page.receipts ?? []);
+        if (log.newest)
+            return this.changed();
+        this.retention = page.retention;
+        this.begin(page, true);
+    }
+    /** Takes the newest entries, unless the timeline reads them itself. */
+    preload(page) {
+        if (!(this.opened && this.log.newest))
+            this.begin(page);
+    }
+    /** Reads the settings and members. After a failure, the known ones remain. */
+    loadInfo() {
+        return this.#infoReader.load();
     }
     /** Discards the messages, and loads the latest ones again if the timeline is open. */
     reload() {
@@ -129,56 +225,73 @@ export class LiveTimeline extends StoredTimeline {
         this.subscribe();
         this.changed();
     }
-    /** Whether {@link markRead} has an effect even if nothing is unread, for example because the user has just been added. */
-    get owesReceipt() {
-        const { read } = this.row;
-        return read > Math.max(this.#confirmed, this.#marked) && this.size <= receiptsMax && isUnconfirmed(this.log, read, this.me);
-    }
-    /** Moves the user's read position forward. */
-    markRead(seq) {
-        const { log, row } = this;
-        if (seq <= row.read && seq > this.#confirmed && this.owesReceipt)
-            this.#reads.add([(this.#confirmed = seq)]);
-        if (seq <= Math.max(row.read, this.#marked))
-            return;
-        this.#marked = seq;
-        const msg_no = seq === row.head ? row.msg_no : (log.messagesUpTo(seq) ?? row.read_no);
-        const counted = this.behind > 0 ? msg_no : (log.messagesUpTo(log.high) ?? row.msg_no) - log.countAfter({ seq, msg_no });
-        this.inbox.noteRead({ conv: this.id, read: seq }, counted);
-        this.#reads.add([seq]);
-    }
     /** Changes the user's own settings for the conversation. */
     set(settings) {
-        this.#reads.flush();
+        this.reads.flush();
         return this.inbox.update(this.id, settings);
     }
     /** Returns whether an entry is a join or departure in a crowded conversation, unless the user has just caused it. */
     isNoise(entry) {
         return movesOthers(entry, this.me) && this.crowded && !(entry.sender === this.me && entry.seq > (this.#subscribedAfter ?? Infinity));
     }
-    get current() {
-        return this.opened && this.status !== "failed";
+    /** The newest message that the inbox knows of, or 0. */
+    get latest() {
+        return this.row.last?.seq ?? 0;
+    }
+    /** Returns whether the log keeps an entry. Edits and reactions are applied even if it does not. */
+    keeps(entry) {
+        return !entry.only && (isMessage(entry) || (entry.type !== "erased" && !changesMessage(entry)));
+    }
+    /** Called with the entries of each page, as the server sent them. */
+    check(_entries) { }
+    async readCache() {
+        return this.inbox.pages?.get(this.key);
+    }
+    /** Reads a page for the log. */
+    read(query) {
+        return readToMessage((next) => this.#readPage(next).then((page) => (this.crowded ? skipJoins(this.client, this.id, next, page) : page)), query);
+    }
+    /** Starts the log from a page of the newest entries, unless it has newer ones. */
+    begin(page, cached = false) {
+        const { log } = this;
+        if (this.cached && page.head > log.high)
+            this.receipts = new Map(); // members may have left
+        this.cached = cached;
+        log.self = this.me;
+        // The entries that the log has missed may have changed the quotes.
+        if (page.head > log.high || log.newest?.partial)
+            this.quotes.reset(page.quotes);
+        if (page.head === log.high && !page.more)
+            log.expire((page.entries[0]?.time ?? Infinity) - 1); // expiry adds no entry
+        log.begin(page);
+        this.#maintain();
+    }
+    /** Discards the messages, also those in the cache. */
+    clear() {
+        this.cached = false;
+        this.#writer.delete();
+        this.quotes.reset();
+        this.log.clear();
     }
     /** Returns whether an unsent message belongs in this timeline. */
     awaits(message) {
         return showsOutside(message);
     }
-    /** Called when the timeline first has messages, and again when it has the server's read position. */
-    findUnread() {
-        const { unread: count, read, head } = this.row;
-        const old = this.unreadFrom;
-        if (this.#marked || (old?.seq === read + 1 && old.count === count))
-            return;
-        this.unreadFrom = count ? { seq: read + 1, count, head, far: count > nearUnreadMax } : undefined;
+    takeInfo(info) {
+        if (JSON.stringify(info) !== JSON.stringify(this.info))
+            this.info = info; // a new object makes views render all messages again
+        this.retention = info.retention_ms ?? 0;
+        this.#update();
     }
     takeRow(row) {
         const renewed = row.version !== this.row.version && isMember(row);
         this.row = row;
         if (renewed)
             this.#resume(); // the conversation may be new, or the user may have been added again
-        this.maintain();
-        if (this.opened)
-            this.changed();
+        if (!this.opened)
+            return this.#dropIfOutdated();
+        this.#maintain();
+        this.changed();
     }
     /** Reads the newest page. It covers the messages on the screen, and waits briefly for the user's read position. */
     async readNewest(limit = this.pageSize + Math.min(this.pageSize, this.log.entries.length)) {
@@ -216,15 +329,21 @@ export class LiveTimeline extends StoredTimeline {
         this.sampling = false;
         this.#incoming.flush();
     }
+    /** Whether the log is being kept up to date. */
+    get #following() {
+        return this.opened && this.status !== "failed";
+    }
     /** Whether the log can catch up through a subscription. */
     get #nearlyCurrent() {
-        return this.log.high > 0 && !this.log.newest.partial && this.behind <= behindMax;
+        return this.log.high > 0 && !this.log.newest.partial && this.row.head - this.log.high <= behindMax;
     }
     /** Reads the latest messages if necessary, and subscribes. Until they arrive, the timeline keeps the messages that it has. */
     async #load() {
         const { log } = this;
         const [generation, { version, head }, resumed] = [++this.#generation, this.row, this.sampling];
         this.unsubscribe();
+        if (this.status !== "loading")
+            log.target = null; // the reader may have moved on since that jump
         this.status = "loading";
         let replayTo = 0;
         try {
@@ -237,7 +356,7 @@ export class LiveTimeline extends StoredTimeline {
                 if (rekeys !== this.#rekeys && page.entries.some(lacksKey))
                     return this.#load();
                 // The page may lack the messages to which the user has scrolled, or the first unread ones.
-                const replay = (log.reading || page.from > log.high + 1) && this.#nearlyCurrent && page.head - log.high <= behindMax;
+                const replay = (log.reading || log.target || page.from > log.high + 1) && this.#nearlyCurrent && page.head - log.high <= behindMax;
                 if (replay)
                     replayTo = page.entries.at(-1)?.seq ?? 0;
                 else
@@ -262,17 +381,38 @@ export class LiveTimeline extends StoredTimeline {
             await this.until(() => log.high >= replayTo || !this.subscription);
         if (generation !== this.#generation || !this.subscription)
             return;
-        [this.status, this.error, this.cached] = ["live", undefined, false];
+        this.status = "live";
+        this.error = undefined;
+        this.cached = false;
         if (!resumed)
-            this.findUnread();
-        this.#infoDue = log.high;
+            this.reads.locate();
         this.#update();
-        void this.loadInfo(true);
-        if (resumed && log.reading)
-            await log.show(log.reading.seq).catch(() => { }); // the sampled messages remain
+        void this.#infoReader.load(true);
+        log.refresh().catch(() => { }); // the next connection tries again
+    }
+    async #readPage(query) {
+        if (this.private)
+            await routerOf(this.client).followKeys();
+        const page = await readPage(this.client, this.id, query, (entries) => this.check(entries));
+        if (this.size === Infinity && page.more && page.entries.some(isJoinOrLeave))
+            await this.loadInfo(); // it may be crowded
+        return page;
+    }
+    /** Frees the messages of a closed timeline that has missed entries. The cache has newer ones, and none that were deleted. */
+    #dropIfOutdated() {
+        const { log } = this;
+        if (!log.newest || this.row.head <= log.high)
+            return;
+        const { reading } = log;
+        this.cached = false;
+        this.receipts = new Map();
+        this.quotes.reset();
+        log.clear();
+        log.reading = reading;
     }
     #fail(error) {
-        [this.subscription, this.sampling] = [undefined, false];
+        this.subscription = undefined;
+        this.sampling = false;
         this.#incoming.flush();
         const unwritten = error.code === "not_found" && !this.log.newest && this.direct && this.key === this.id; // the first message creates it
         [this.status, this.error] = unwritten ? ["live", undefined] : ["failed", error];
@@ -291,8 +431,10 @@ export class LiveTimeline extends StoredTimeline {
             return;
         if (this.status === "failed" && isMember(this.row))
             this.#resume();
-        if (this.subscription && (this.info?.head ?? -1) < this.#infoDue)
-            void this.loadInfo();
+        if (this.subscription)
+            this.#infoReader.catchUp();
+        if (this.status === "live")
+            this.log.refresh().catch(() => { });
         this.#update(); // the user, and so the conversation of an unsent direct message, may have been unknown
     }
     #take(entries) {
@@ -301,13 +443,7 @@ export class LiveTimeline extends StoredTimeline {
         this.log.append(entries);
         for (const take of this.live)
             take(entries);
-        if (!this.opened || !entries.some((entry) => outdatesInfo(entry, this)))
-            return;
-        this.#infoDue = this.log.high;
-        this.#infoTimer ??= setTimeout(() => {
-            this.#infoTimer = undefined;
-            void this.loadInfo();
-        }, this.crowded ? Math.random() * crowdPauses.info : infoPause);
+        this.#infoReader.notice(entries);
     }
     #takeOutgoing(message) {
         const { ack } = message;
@@ -325,9 +461,24 @@ export class LiveTimeline extends StoredTimeline {
         const waiting = withoutArrived(this.client.outbox(this.id).filter((message) => this.awaits(message)), this.log);
         this.unsent = reuse(this.unsent, [...this.#acknowledged, ...waiting]);
     }
+    /** Removes expired messages, and updates the cache soon. */
+    #maintain() {
+        const { client, log } = this;
+        const retention = (this.retention = retentionOf(this.row, this.info) ?? this.retention);
+        if (retention)
+            for (const part of [this.quotes, log])
+                part.expire(client.now() - retention);
+        clearTimeout(this.#expiry);
+        if (client.state.phase === "closed")
+            return;
+        const [oldest] = log.entries;
+        if (retention && oldest && this.#following)
+            this.#expiry = idleTimer(() => this.#maintain(), Math.max(oldest.time + retention - client.now(), 100));
+        this.#writer.update(this.#following);
+    }
     #update() {
         this.#listUnsent();
-        this.maintain();
+        this.#maintain();
         this.changed();
     }
 }

@@ -34,6 +34,10 @@ export declare class MessageLog extends Observable {
         seq: number;
         y: number;
     } | null;
+    /** The latest jump, until the reader returns to the newest messages. */
+    target: {
+        seq: number;
+    } | null;
     /** Grows with every change. */
     version: number;
     /** The maximum number of entries in a run. */
@@ -47,8 +51,13 @@ export declare class MessageLog extends Observable {
     /** The sequence number of the newest entry that the log reflects. */
     get high(): number;
     get atNewest(): boolean;
-    /** Starts from a page of the newest entries, unless the log has newer ones. */
+    /**
+     * Starts from a page of the newest entries, unless the log has newer ones. A reader who is further back keeps the shown run, which may
+     * have missed changes, until {@link refresh} replaces it.
+     */
     begin(page: NotedPage): void;
+    /** Reads the entries around the reader again if they may have missed changes. */
+    refresh(): Promise<void>;
     /** Discards all entries. */
     clear(): void;
     /** Adds live entries, in order. The type "skip" stands for the omitted entries up to its sequence number. */
@@ -68,7 +77,7 @@ export declare class MessageLog extends Observable {
     loadOlder(): Promise<void>;
     loadNewer(): Promise<void>;
     /** Shows the run around an entry. `early` may resolve to a page that was requested in advance. */
-    show(seq: number, early?: Promise<NotedPage | undefined> | false): Promise<void>;
+    show(seq: number, early?: Promise<NotedPage | undefined>): Promise<void>;
     showNewest(): void;
     /** Keeps only what a conversation needs while it is not displayed. */
     shrink(): void;

@@ -15,6 +15,8 @@ export class MessageLog extends Observable {
     newest = null;
     /** The reader's position, which keeps the entries around it. It is null while the reader follows the newest messages. */
     reading = null;
+    /** The latest jump, until the reader returns to the newest messages. */
+    target = null;
     /** Grows with every change. */
     version = 0;
     /** The maximum number of entries in a run. */
@@ -27,6 +29,7 @@ export class MessageLog extends Observable {
     #arriving = new Set(); // for each pending page, the changes that it may not reflect
     #loading = { before: false, after: false };
     #jumps = 0; // the page of an earlier jump must not replace that of a later one
+    #readingAtJump = null;
     /** Entries for which `shows` returns false are not kept, but are still applied to the messages that they change. */
     constructor(read, self, shows = Boolean) {
         super();
@@ -48,7 +51,10 @@ export class MessageLog extends Observable {
     get #runs() {
         return [...new Set([this.shown, this.newest])].filter((run) => run !== null);
     }
-    /** Starts from a page of the newest entries, unless the log has newer ones. */
+    /**
+     * Starts from a page of the newest entries, unless the log has newer ones. A reader who is further back keeps the shown run, which may
+     * have missed changes, until {@link refresh} replaces it.
+     */
     begin(page) {
         if (this.newest && this.newest.high >= page.head + Number(!!this.newest.partial))
             return;
@@ -58,14 +64,25 @@ export class MessageLog extends Observable {
         if (page.from === undefined)
             for (const entry of page.entries)
                 this.#apply(entry, [run]);
-        if (this.shown?.partial ? !this.reading : this.atNewest)
+        if (this.shown && this.#position < low)
+            this.shown.partial = true;
+        else
             this.shown = run;
         this.newest = run;
         this.#notify();
     }
+    /** Reads the entries around the reader again if they may have missed changes. */
+    async refresh() {
+        if (this.shown?.partial && !this.atNewest)
+            await this.#showAround(this.#position);
+    }
+    get #position() {
+        const hasMoved = this.reading && this.reading !== this.#readingAtJump;
+        return ((!hasMoved && this.target) || this.reading)?.seq ?? Infinity;
+    }
     /** Discards all entries. */
     clear() {
-        this.shown = this.newest = this.reading = null;
+        this.shown = this.newest = this.reading = this.target = null;
         this.#uncounted.clear();
         this.#notify();
     }
@@ -135,8 +152,10 @@ export class MessageLog extends Observable {
         });
     }
     async loadNewer() {
-        if (!this.shown || this.atNewest || this.shown.partial)
+        if (!this.shown || this.atNewest)
             return;
+        if (this.shown.partial)
+            return this.refresh();
         await this.#extend("after", this.shown.high, (run, page, entries) => {
             run.entries.push(...entries);
             run.high = page.to ?? page.entries.at(-1)?.seq ?? this.newest.low - 1;
@@ -146,7 +165,12 @@ export class MessageLog extends Observable {
         });
     }
     /** Shows the run around an entry. `early` may resolve to a page that was requested in advance. */
-    async show(seq, early) {
+    show(seq, early) {
+        this.target = { seq };
+        this.#readingAtJump = this.reading;
+        return this.#showAround(seq, early);
+    }
+    async #showAround(seq, early) {
         if (!this.shown || !this.newest)
             return;
         const jump = ++this.#jumps;
@@ -167,6 +191,7 @@ export class MessageLog extends Observable {
     }
     showNewest() {
         this.#jumps++;
+        this.target = null;
         if (this.atNewest)
             return;
         this.shown = this.newest;

@@ -1,6 +1,6 @@
 import type { Client } from "../client.js";
 import type { PresenceState } from "../presence.js";
-import { type KnownProfile } from "./profiles.js";
+import { Profiles, type KnownProfile } from "./profiles.js";
 /** A user's profile and presence. The object is replaced whenever either changes. */
 export interface PersonState extends KnownProfile {
     /** The user's ID. */
@@ -16,6 +16,8 @@ export declare const peopleOf: (client: Client) => People;
 export declare class People {
     #private;
     private readonly client;
+    /** @internal */
+    readonly profiles: Profiles;
     constructor(client: Client);
     /** Returns the tracked users by ID. The result is the same object until one of them changes. */
     readonly getSnapshot: () => ReadonlyMap<string, PersonState>;

@@ -1,21 +1,22 @@
 import { caches } from "./cache.js";
+import { keepProfiles } from "./profile-refresh.js";
 import { Profiles } from "./profiles.js";
 import { onConnected, perClient, Store } from "./store.js";
-const refreshEvery = 5000; // ms
 const watchedMax = 100; // users per conversation; the server's limit
 /** Returns the people store of a client. Every call returns the same object. */
 export const peopleOf = /* @__PURE__ */ perClient((client) => new People(client));
 /** The profiles and presence of the users that an application displays. It fetches profiles in batches. Get it from {@link peopleOf}. */
 export class People {
     client;
+    /** @internal */
+    profiles;
     #store = new Store(new Map(), () => this.#run());
-    #profiles;
     #tracked = new Set();
     #watched = new Map();
     #scheduled = false;
     constructor(client) {
         this.client = client;
-        this.#profiles = new Profiles({ caller: client, batches: () => !client.known || client.has("people"), storage: caches.get(client) });
+        this.profiles = new Profiles({ caller: client, batches: () => !client.known || client.has("people"), storage: caches.get(client) });
     }
     /** Returns the tracked users by ID. The result is the same object until one of them changes. */
     getSnapshot = () => this.#store.snapshot;
@@ -35,13 +36,10 @@ export class People {
         };
     }
     #run() {
-        const { client } = this;
-        const profiles = this.#profiles;
+        const { client, profiles } = this;
         const update = () => this.#updateSoon();
-        const timer = setInterval(() => client.state.phase === "online" && profiles.refresh(), refreshEvery);
-        timer.unref?.();
         void profiles.load();
-        return [profiles.listen(update), client.on("presence", update), onConnected(client, update), () => clearInterval(timer), update];
+        return [profiles.listen(update), client.on("presence", update), onConnected(client, update), keepProfiles(profiles, client), update];
     }
     /** Handles all changes of one render together. */
     #updateSoon() {
@@ -59,7 +57,7 @@ export class People {
         });
     }
     #personOf(user, old) {
-        const profile = this.client.state.phase === "online" ? this.#profiles.need(user) : this.#profiles.profile(user);
+        const profile = this.client.state.phase === "online" ? this.profiles.need(user) : this.profiles.profile(user);
         const person = { ...profile, user, name: profile?.name || user, presence: this.client.presenceOf(user) };
         return old && JSON.stringify(old) === JSON.stringify(person) ? old : person;
     }

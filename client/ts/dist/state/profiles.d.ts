@@ -32,7 +32,7 @@ export declare class Profiles extends Observable {
     known(): string[];
     /** Requests a profile again soon. */
     doubt(user: string): void;
-    /** Requests the profiles that are due. Call it every few seconds while profiles are shown. */
+    /** Requests the profiles that are due. profile-refresh.ts decides when. */
     refresh(): void;
     /** Replaces a profile, for example after the user has changed their own. */
     set(user: string, profile: KnownProfile): void;

@@ -47,6 +47,8 @@ export interface TimelineState {
     error?: ChatError;
     /** Whether `Timeline.jumpTo` has left the latest messages, so that `Timeline.loadNewer` finds more. */
     hasNewer?: boolean;
+    /** Whether the inbox has a newer message than the timeline. Say so while the client is offline, because `messages` then look complete. */
+    incomplete?: boolean;
     /** The user's messages that the timeline does not have yet, in the order of sending. Display them below `messages`. */
     pending?: readonly Outgoing[];
     /** The entries that added members, removed members or changed their roles, within the range of `messages`. */

@@ -28,9 +28,9 @@ export class FileOutboxStorage {
     set(key, value) {
         const row = value;
         const { files, uploads, conv } = row.message;
-        return this.#write(key, async () => {
+        const write = async () => {
             if (!this.#keeps(conv))
-                return;
+                throw new Error("the client does not store this message");
             if (uploads) {
                 this.#withUploads.add(key);
                 await this.#storage.set(uploadsPrefix + key, { ...row, message: { ...row.message, files: undefined } });
@@ -43,7 +43,8 @@ export class FileOutboxStorage {
                 await Promise.all([this.#storage.set(key, row), this.#withUploads.delete(key) && this.#storage.delete(uploadsPrefix + key)]);
             }
             this.written.add(key);
-        });
+        };
+        return this.#write(key, () => write().catch(write)); // the first attempt may have shared its transaction with a file that does not fit
     }
     delete(key) {
         return this.#write(key, async () => {

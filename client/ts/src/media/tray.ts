@@ -144,6 +144,7 @@ export class Tray extends Observable {
 export function startUpload(client: Client, conv: string, file: FileSource, original: boolean, fields?: Partial<Attachment>): FileUpload {
   const upload = uploadsOf(client).create(conv, file, original, fields);
   if (upload.record.size <= storedMax) uploadsOf(client).store(upload);
+  else upload.unsaved = true;
   upload.start();
   return upload;
 }

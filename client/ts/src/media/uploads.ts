@@ -92,7 +92,11 @@ export class Uploads extends Observable {
       const source = upload.source!;
       const encoded = async () => write(await storedFormOf(source, !!storage!.binary));
       // Safari cannot always store a Blob.
-      if (storage) await (storage.binary && !("uri" in source) ? write(source).catch(encoded) : encoded()).catch(() => {});
+      const written = storage && (storage.binary && !("uri" in source) ? write(source).catch(encoded) : encoded());
+      const unsaved = await (written?.then(() => false, () => true) ?? true);
+      if (unsaved === upload.unsaved) return;
+      upload.unsaved = unsaved;
+      this.changed();
     });
   }
 

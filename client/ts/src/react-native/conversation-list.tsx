@@ -3,7 +3,7 @@ import { FlatList } from "react-native";
 import type { FeedRow } from "../protocol.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useConversations } from "../react/use-conversations.js";
-import { useGrants } from "../react/use-permissions.js";
+import { useGrants } from "../react/use-grants.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import { useComponents } from "./config.js";
 import { ConnectionStatus } from "./connection-status.js";

@@ -2,12 +2,13 @@ import { useCallback, useEffect, useMemo, useState, type ReactElement } from "re
 import { View } from "react-native";
 import { partnerOf } from "../names.js";
 import { useConversationTitle } from "../react/names.js";
-import { useChat, useTimeline } from "../react/provider.js";
+import { useChat } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
 import { useOpenThread, useUnreadTargets, type ThreadTarget } from "../react/use-navigation.js";
-import { useGrants } from "../react/use-permissions.js";
+import { useGrants } from "../react/use-grants.js";
 import { useRequest } from "../react/use-request.js";
+import { useTimeline } from "../react/use-timeline.js";
 import { timelineOf } from "../timeline.js";
 import { ConfiguredAvatar } from "./avatar.js";
 import { Composer } from "./composer.js";

@@ -1,12 +1,12 @@
 import { useState, type ReactElement } from "react";
 import { FlatList } from "react-native";
 import { useConversationTitle, useName } from "../react/names.js";
-import { useTimeline } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
 import { useMembers, type MembersView } from "../react/use-members.js";
 import { useRequest } from "../react/use-request.js";
 import type { OfferedPerson } from "../react/use-search.js";
+import { useTimeline } from "../react/use-timeline.js";
 import { Confirmation } from "./confirmation.js";
 import { Field, IconButton, MenuItem, Notice, Page, SubmitButton, TextButton } from "./controls.js";
 import { PeoplePicker, PersonRow } from "./people.js";

@@ -1,11 +1,12 @@
 import { memo, useEffect, useRef, type ReactElement } from "react";
 import { AccessibilityInfo, StyleSheet, View } from "react-native";
 import { useTypingText } from "../react/names.js";
-import { useConnection, useThread } from "../react/provider.js";
+import { useConnection } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useReading } from "../react/use-reading.js";
 import { useAnnouncement, useRowWindow } from "../react/use-row-window.js";
 import type { TimelineRow } from "../react/use-rows.js";
+import { useThread } from "../react/use-timeline.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { useComponents } from "./config.js";
 import { IconButton, Label, layout, MenuItem, Notice } from "./controls.js";
@@ -43,7 +44,8 @@ export function MessageList({ conv, root = 0, onOpenThread }: MessageListProps):
 }
 
 function Rows({ conv, root, onOpenThread }: MessageListProps & { root: number }): ReactElement {
-  const [format, visible, { status, info, messages, hasNewer }] = [useFormat(), useVisible(), useThread(conv, root)];
+  const [format, visible, { status, info, messages, hasNewer, incomplete }] = [useFormat(), useVisible(), useThread(conv, root)];
+  const offline = useConnection().phase !== "online";
   const scroller = useRef<Scroller>(null);
   const { rows, target, highlighted, atLatest, away, onPosition, toLatest } = useRowWindow(conv, root, () => scroller.current?.pin(), rowsMax);
   useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
@@ -54,6 +56,7 @@ function Rows({ conv, root, onOpenThread }: MessageListProps & { root: number })
     <View style={layout.fill}>
       <Notice text={!rows.length && status !== "failed" && format.text(status === "live" ? "noMessages" : "loading")} />
       <Scroller ref={scroller} label={format.text(root ? "thread" : "messages")} {...{ rows, target, atLatest, renderRow, onPosition }} />
+      <Notice text={offline && incomplete && format.text("incomplete")} />
       {away && <View style={styles.latest}><IconButton primary icon="down" label={format.text("latest")} onPress={toLatest} /></View>}
       {visible && status === "live" && !hasNewer && <Announcement newest={messages.at(-1)} />}
     </View>

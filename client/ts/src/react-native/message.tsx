@@ -8,6 +8,7 @@ import { webhookOf } from "../messages/author.js";
 import { useAuthor } from "../react/names.js";
 import { useChat } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
+import { useDelayed } from "../react/use-connection-status.js";
 import { useMessageActions } from "../react/use-message.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { Attachment } from "./attachment.js";
@@ -28,6 +29,8 @@ export interface MessageProps {
   message: TimelineMessage | Outgoing;
   /** For the user's own message, the number of other members who have read it. */
   readBy: number;
+  /** Whether the user's own message has reached a device of every other member. */
+  delivered?: boolean;
   /** Whether the conversation has exactly two members. */
   oneToOne: boolean;
   /** The first message of the thread in which this one is displayed. */
@@ -95,12 +98,15 @@ export function Message(props: MessageProps): ReactElement {
 }
 
 /** The time and the state of a message. */
-function Footer({ message, readBy, oneToOne, children }: MessageProps & { children: ReactNode }): ReactElement {
+function Footer({ message, readBy, delivered, oneToOne, children }: MessageProps & { children: ReactNode }): ReactElement {
   const [chat, format] = [useChat(), useFormat()];
   const [stored, unsent] = "seq" in message ? [message, undefined] : [undefined, message];
   const [failed, waiting] = [unsent?.state === "failed", unsent?.state === "waiting"];
   const uploading = waiting && !!unsent?.files && !unsent.uploaded;
-  const delivery = uploading ? "uploading" : waiting ? "sending" : !readBy ? "sent" : oneToOne ? "read" : "readBy";
+  const delayed = useDelayed(unsent);
+  const [tooLate, setTooLate] = useState(false);
+  const progress = readBy ? (oneToOne ? "read" : "readBy") : delivered ? "delivered" : "sent";
+  const delivery = uploading ? "uploading" : waiting ? "sending" : progress;
   const notes = [
     format.time(message.time),
     stored?.entry && structureOf(stored.entry).forward && format.text("forwarded"),
@@ -111,10 +117,12 @@ function Footer({ message, readBy, oneToOne, children }: MessageProps & { childr
   return (
     <>
       {failed && <Label role="alert" size="small" color="danger">{format.text("notSent", { reason: format.error(unsent?.error) })}</Label>}
+      {delayed && unsent?.volatile && <Label role="alert" size="small" color="danger">{format.text("volatileWarning")}</Label>}
+      {unsent && tooLate && <Label role="alert" size="small" color="danger">{format.text("maybeSent")}</Label>}
       <View style={[layout.wrap, styles.footer]}>
         <Label size="small" color="muted">{notes.filter(Boolean).join(" · ")}</Label>
         {failed && <TextButton label={format.text("retry")} onPress={() => chat.retry(unsent!.id)} />}
-        {(failed || uploading) && <TextButton label={format.text("discard")} onPress={() => chat.discard(unsent!.id)} />}
+        {(failed || delayed) && <TextButton label={format.text("discard")} onPress={() => setTooLate(!chat.discard(unsent!.id))} />}
         {children}
       </View>
     </>

@@ -3,7 +3,7 @@ import { groupMembersMax, startConversation } from "../conversations.js";
 import type { FeedRow } from "../protocol.js";
 import { useChat } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
-import { useGrants } from "../react/use-permissions.js";
+import { useGrants } from "../react/use-grants.js";
 import { useRequest } from "../react/use-request.js";
 import type { OfferedPerson } from "../react/use-search.js";
 import { RetryKey } from "../retry-key.js";

@@ -8,12 +8,13 @@ import { ComposerContext } from "./composer-context.js";
 import { slowModeText } from "./composer-labels.js";
 import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
-import { useChat, useConnection, useThread } from "./provider.js";
+import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { Suggestions } from "./suggestions.js";
 import { AttachButton, Tray, VoiceButton } from "./tray.js";
 import { useComposer, type ComposerView } from "./use-composer.js";
 import type { Suggestion } from "./use-mentions.js";
+import { useThread } from "./use-timeline.js";
 
 const imeKeyCode = 229; // Safari ends a composition before the keydown event, so only this code identifies the key that confirmed it
 

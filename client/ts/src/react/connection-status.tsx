@@ -1,17 +1,17 @@
 "use client";
 import type { ReactElement } from "react";
 import { useComponents } from "./config.js";
-import { useChat, useConnection } from "./provider.js";
+import { useChat } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useConnectionNotice } from "./use-connection-status.js";
 
 /** A notice that is visible while the client is not connected. */
 export function ConnectionStatus(): ReactElement {
-  const [chat, format, { phase }] = [useChat(), useFormat(), useConnection()];
+  const [chat, format, { text, stopped }] = [useChat(), useFormat(), useConnectionNotice()];
   return (
     <div className="chatnode chatnode-status" role="status">
-      {phase === "connecting" && <p>{format.text("connecting")}</p>}
-      {phase === "stopped" && (
-        <p>{format.text("disconnected")} <button type="button" className="chatnode-link" onClick={() => chat.reconnect()}>{format.text("retry")}</button></p>
+      {text && (
+        <p>{text}{stopped && <> <button type="button" className="chatnode-link" onClick={() => chat.reconnect()}>{format.text("retry")}</button></>}</p>
       )}
     </div>
   );

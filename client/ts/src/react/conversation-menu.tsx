@@ -3,9 +3,9 @@ import { useEffect, useState, type ReactElement } from "react";
 import { FormDialog } from "./form-dialog.js";
 import { Menu } from "./menu.js";
 import { useConversationTitle } from "./names.js";
-import { useTimeline } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useConversationActions } from "./use-conversation-actions.js";
+import { useTimeline } from "./use-timeline.js";
 
 /** The props of `ConversationMenu`. */
 export interface ConversationMenuProps {

@@ -6,11 +6,12 @@ import { ConfiguredAvatar } from "./configured-avatar.js";
 import { ConversationMenu, Members, Search } from "./conversation-dialogs.js";
 import { Icon, IconButton } from "./icon-button.js";
 import { useConversationTitle } from "./names.js";
-import { useChat, useConnection, useTimeline } from "./provider.js";
+import { useChat, useConnection } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import { useConversationActions } from "./use-conversation-actions.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
 import { useRequest } from "./use-request.js";
+import { useTimeline } from "./use-timeline.js";
 
 /** The props of `Conversation` and {@link Header}. */
 export interface HeaderProps {

@@ -5,9 +5,9 @@ import { Dialog } from "./dialog.js";
 import { FormDialog } from "./form-dialog.js";
 import { IconButton } from "./icon-button.js";
 import { useAuthor } from "./names.js";
-import { useTimeline } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useMembers, type MembersView } from "./use-members.js";
+import { useTimeline } from "./use-timeline.js";
 import { GuestLabel, UserPicker, type Picked } from "./user-picker.js";
 
 /** The props of `Members`. */

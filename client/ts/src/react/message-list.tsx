@@ -6,13 +6,14 @@ import type { TimelineMessage } from "../state/snapshot.js";
 import { useComponents } from "./config.js";
 import { Message, type MessageProps } from "./message.js";
 import { useTypingText } from "./names.js";
-import { useConnection, useThread, type TimelineView } from "./provider.js";
+import { useConnection } from "./provider.js";
 import { Scroller } from "./scroller.js";
 import { useFeature, useFormat } from "./settings.js";
 import { SystemMessage } from "./system-message.js";
 import { useReading } from "./use-reading.js";
 import { useAnnouncement, useRowWindow } from "./use-row-window.js";
 import type { TimelineRow } from "./use-rows.js";
+import { useThread, type TimelineView } from "./use-timeline.js";
 
 /** The props of {@link MessageList}. */
 export interface MessageListProps {
@@ -45,12 +46,13 @@ export function MessageList({ conv, root = 0, onOpenThread }: MessageListProps):
 }
 
 function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root: number; timeline: TimelineView }): ReactElement {
-  const { status, messages, info, hasNewer } = timeline;
+  const { status, messages, info, hasNewer, incomplete } = timeline;
+  const offline = useConnection().phase !== "online";
   const format = useFormat();
   const scroller = useRef<Scroller>(null);
   const list = useRef<HTMLOListElement>(null);
   const { rows, target, highlighted, atLatest, away, onPosition, toLatest, loadOlder } = useRowWindow(conv, root, () => scroller.current!.pin());
-  useReading(conv, root, () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest, true) : undefined));
+  useReading(conv, root, () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined));
   return (
     <>
       <Scroller ref={scroller} label={format.text(root ? "thread" : "messages")} atLatest={atLatest} target={target} onPosition={onPosition}>
@@ -66,6 +68,7 @@ function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root:
             />
           ))}
         </ol>
+        {offline && incomplete && atLatest && <p className="chatnode-notice">{format.text("incomplete")}</p>}
       </Scroller>
       {away && <button type="button" className="chatnode-latest" onClick={toLatest}>{format.text("latest")}</button>}
       {status === "live" && !hasNewer && <Announcement newest={messages.at(-1)} />}

@@ -18,6 +18,7 @@ import { useChat } from "./provider.js";
 import { Quote } from "./quote.js";
 import { Reactions } from "./reactions.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useDelayed } from "./use-connection-status.js";
 import { useMarks } from "./use-marks.js";
 import { useMessageActions } from "./use-message.js";
 
@@ -28,6 +29,8 @@ export interface MessageProps {
   message: TimelineMessage | Outgoing;
   /** For the user's own message, the number of other members who have read it. */
   readBy: number;
+  /** Whether the user's own message has reached a device of every other member. */
+  delivered?: boolean;
   /** Whether the conversation has exactly two members. */
   oneToOne: boolean;
   /** Opens the thread that starts at `root`. It is not set inside a thread. */
@@ -39,7 +42,7 @@ export interface MessageProps {
 }
 
 /** One message, with its attachments, reactions, delivery state and menu. */
-export function Message({ conv, message, readBy, oneToOne, onOpenThread, root, continued }: MessageProps): ReactElement {
+export function Message({ conv, message, readBy, oneToOne, onOpenThread, root, continued, delivered }: MessageProps): ReactElement {
   const { Quote: Quoted = Quote, LinkCard: Card = LinkCard, Reactions: Counts = Reactions } = useComponents();
   const { user } = useChat();
   const format = useFormat();
@@ -48,7 +51,7 @@ export function Message({ conv, message, readBy, oneToOne, onOpenThread, root, c
   const stored = "seq" in message ? message : undefined;
   const own = !stored || stored.sender === user;
   const state = "seq" in message ? (readBy && receipts ? "read" : "sent") : message.state;
-  const delivery = state === "waiting" ? "sending" : state === "read" && !oneToOne ? "readBy" : state;
+  const delivery = state === "waiting" ? "sending" : state === "read" && !oneToOne ? "readBy" : state === "sent" && delivered ? "delivered" : state;
   const [hovered, setHovered] = useState(false);
   const [error, setError] = useState<ChatError>();
   const attempt = (action: Promise<unknown>) => void action.then(() => setError(undefined), setError);
@@ -163,10 +166,14 @@ function Details({ message, children }: Pick<MessageProps, "message"> & { childr
   const [stored, unsent] = "seq" in message ? [message, undefined] : [undefined, message];
   const uploading = unsent?.state === "waiting" && !!unsent.files && !unsent.uploaded;
   const failed = unsent?.state === "failed";
+  const delayed = useDelayed(unsent);
+  const [tooLate, setTooLate] = useState(false);
   return (
     <>
       {uploading && <progress aria-label={format.text("uploading")} value={unsent.progress ?? 0} />}
       {failed && <p className="chatnode-error" role="alert">{format.text("notSent", { reason: format.error(unsent.error) })}</p>}
+      {delayed && unsent?.volatile && <p className="chatnode-error" role="alert">{format.text("volatileWarning")}</p>}
+      {unsent && tooLate && <p className="chatnode-error" role="alert">{format.text("maybeSent")}</p>}
       <div className="chatnode-details">
         <span>{format.time(message.time)}</span>
         {stored?.entry && structureOf(stored.entry).forward && <span>{format.text("forwarded")}</span>}
@@ -174,7 +181,9 @@ function Details({ message, children }: Pick<MessageProps, "message"> & { childr
         {stored?.more && <span>{format.text(stored.interrupted ? "interrupted" : "streaming")}</span>}
         {children}
         {failed && <button type="button" className="chatnode-link" onClick={() => chat.retry(unsent.id)}>{format.text("retry")}</button>}
-        {(failed || uploading) && <button type="button" className="chatnode-link" onClick={() => chat.discard(unsent.id)}>{format.text("discard")}</button>}
+        {unsent && (failed || delayed) && (
+          <button type="button" className="chatnode-link" onClick={() => setTooLate(!chat.discard(unsent.id))}>{format.text("discard")}</button>
+        )}
       </div>
     </>
   );

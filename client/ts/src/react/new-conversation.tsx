@@ -6,7 +6,7 @@ import { RetryKey } from "../retry-key.js";
 import { FormDialog } from "./form-dialog.js";
 import { useChat } from "./provider.js";
 import { useFormat } from "./settings.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
 import { UserPicker, type Picked } from "./user-picker.js";
 
 /** The props of `NewConversation`. */

@@ -9,7 +9,6 @@ import type { Nodes } from "../nodes.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import { inboxOf, type InboxState } from "../state/inbox.js";
 import { peopleOf, type PersonState } from "../state/people.js";
-import { idleTimeline, repliesOf, type Timeline, type TimelineState } from "../timeline.js";
 
 /** The props of a {@link ChatProvider} that creates its own client. It reads the options once, except for `url`, `user` and `token`. */
 export interface ConnectionProps extends ClientOptions {
@@ -22,11 +21,6 @@ export interface ConnectionProps extends ClientOptions {
 
 /** The props of {@link ChatProvider}: either a `client`, or `url`, `user` and the other options of `createClient`. */
 export type ChatProviderProps = ({ client: Client } | ConnectionProps) & { children?: ReactNode };
-
-/** A timeline's snapshot and methods. */
-export type TimelineView = Required<Omit<TimelineState, "error" | "info">> &
-  Pick<TimelineState, "error" | "info"> &
-  Pick<Timeline, "loadOlder" | "loadNewer" | "jumpTo" | "reload">;
 
 // Hydration must see the same snapshots as the server did, even if a store has loaded in the meantime.
 const initialInbox: InboxState = { status: "loading", rows: [], unread: 0 };
@@ -99,19 +93,6 @@ export function useConnection(): State {
 export function useInbox(filter?: InboxFilter): InboxState {
   const inbox = inboxOf(useChat(), filter);
   return useSyncExternalStore(inbox.subscribe, inbox.getSnapshot, () => initialInbox);
-}
-
-/** Returns the messages of a conversation, with the user's unsent messages, read receipts and typing users. */
-export function useTimeline(conv: string): TimelineView {
-  return useThread(conv, 0);
-}
-
-/** Like {@link useTimeline}, but returns the message `root` and its replies. */
-export function useThread(conv: string, root: number): TimelineView {
-  const timeline = repliesOf(useChat(), conv, root);
-  const state = useSyncExternalStore(timeline.subscribe, timeline.getSnapshot, () => idleTimeline);
-  const { loadOlder, loadNewer, jumpTo, reload } = timeline;
-  return useMemo(() => ({ ...state, loadOlder, loadNewer, jumpTo, reload }) as TimelineView, [state, loadOlder, loadNewer, jumpTo, reload]);
 }
 
 /** Returns a user's profile. With `presence`, it also watches the presence: as a member of `conv`, or as a partner in a direct conversation. */

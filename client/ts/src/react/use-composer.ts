@@ -14,12 +14,13 @@ import { structureOf } from "../message.js";
 import type { LinkPreview } from "../protocol.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { repliesOf } from "../timeline.js";
-import { useChat, useThread, type TimelineView } from "./provider.js";
+import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";
 import { useGuests } from "./use-guests.js";
 import { useAudience, useLookup, useMentionHints, useSuggestions, type Suggestion } from "./use-mentions.js";
 import { usePermissions } from "./use-permissions.js";
+import { useThread, type TimelineView } from "./use-timeline.js";
 import { useTray } from "./use-tray.js";
 
 /** The message that is being quoted or edited. */

@@ -2,10 +2,11 @@
 import { partnerOf } from "../names.js";
 import { mutedForever } from "../notify.js";
 import { inboxWith } from "../state/inbox.js";
-import { useChat, useTimeline } from "./provider.js";
+import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useMuted } from "./use-conversations.js";
 import { usePermissions } from "./use-permissions.js";
+import { useTimeline } from "./use-timeline.js";
 
 /** The result of {@link useConversationActions}. Each function is set only if the user may call it and its feature is on. */
 export interface ConversationActions {

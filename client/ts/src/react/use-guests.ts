@@ -3,8 +3,9 @@ import { useEffect, useState } from "react";
 import type { Draft } from "../compose/draft.js";
 import { watchGuests } from "../compose/guests.js";
 import { isCrowded } from "../state/membership.js";
-import { useChat, usePerson, type TimelineView } from "./provider.js";
+import { useChat, usePerson } from "./provider.js";
 import { useFormat } from "./settings.js";
+import { type TimelineView } from "./use-timeline.js";
 
 /** Returns whether guests will read a draft. */
 export function useGuests(draft: Draft, timeline: TimelineView): boolean {

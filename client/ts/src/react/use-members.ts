@@ -7,8 +7,10 @@ import type { Role } from "../protocol.js";
 import { debounce } from "../search/debounce.js";
 import { matcherOf } from "../search/people.js";
 import { peopleOf } from "../state/people.js";
-import { useChat, useConnection, useTimeline } from "./provider.js";
-import { useGrants, usePermissions } from "./use-permissions.js";
+import { useChat, useConnection } from "./provider.js";
+import { useGrants } from "./use-grants.js";
+import { usePermissions } from "./use-permissions.js";
+import { useTimeline } from "./use-timeline.js";
 
 const pageRows = 60;
 const rowsMax = 500; // the search finds the others

@@ -11,9 +11,10 @@ import { matchesName, needsMemberSearch, suggestMentions, type MentionSuggestion
 import type { FoundPeople } from "../people.js";
 import { lookUpPeople } from "../search/people.js";
 import { peopleOf, type PersonState } from "../state/people.js";
-import { useChat, useConnection, type TimelineView } from "./provider.js";
+import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
+import { type TimelineView } from "./use-timeline.js";
 import { useUserGroups } from "./use-user-groups.js";
 
 /** A completion of a mention, with the texts that describe it. */

@@ -5,9 +5,10 @@ import type { Client } from "../client.js";
 import { threadOf } from "../message.js";
 import { threadState } from "../threads.js";
 import { repliesOf } from "../timeline.js";
-import { useChat, useTimeline } from "./provider.js";
+import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
+import { useTimeline } from "./use-timeline.js";
 
 const mentionsMax = 50;
 

@@ -1,21 +1,14 @@
 "use client";
-import { useMemo, useSyncExternalStore } from "react";
-import { accountPermissionsOf, permissionsOf, standingOf, type AccountPermissions, type Grants, type Permissions } from "../access.js";
+import { useSyncExternalStore } from "react";
+import { permissionsOf, standingOf, type Permissions } from "../access.js";
 import type { Client } from "../client.js";
 import { grantsOf } from "../state/grants.js";
 import { perClient, Store } from "../state/store.js";
 import { timelineOf } from "../timeline.js";
 import { useChat } from "./provider.js";
+import { unknownGrants } from "./use-grants.js";
 
-const unknown: Grants = { user: "", features: [], guest: false };
 const storesOf = /* @__PURE__ */ perClient(() => new Map<string, ReturnType<typeof createStore>>());
-
-/** Returns what the server's features and the token allow outside of a conversation. */
-export function useGrants(): AccountPermissions {
-  const store = grantsOf(useChat());
-  const grants = useSyncExternalStore(store.subscribe, store.getSnapshot, () => unknown);
-  return useMemo(() => accountPermissionsOf(grants), [grants]);
-}
 
 /** Returns what the user may do in a conversation, and loads its timeline. The result is the same object until a permission changes. */
 export function usePermissions(conv: string): Permissions {
@@ -29,7 +22,7 @@ export function usePermissions(conv: string): Permissions {
 /** All messages of a conversation share one store, so that a change is evaluated once. */
 function createStore(client: Client, conv: string) {
   const [grants, timeline] = [grantsOf(client), timelineOf(client, conv)];
-  const initial = permissionsOf(unknown, standingOf(unknown, conv, {}));
+  const initial = permissionsOf(unknownGrants, standingOf(unknownGrants, conv, {}));
   let latest = initial;
   const evaluate = () => {
     const next = permissionsOf(grants.getSnapshot(), standingOf(grants.getSnapshot(), conv, timeline.getSnapshot()));

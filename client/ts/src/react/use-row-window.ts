@@ -4,9 +4,10 @@ import { plainLine } from "../messages/blocks.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { repliesOf } from "../timeline.js";
 import { useName } from "./names.js";
-import { useChat, useConnection, useThread } from "./provider.js";
+import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useRows, type TimelineRow, type TimelineRows } from "./use-rows.js";
+import { useThread } from "./use-timeline.js";
 
 const slideAfter = 12; // rows that the reader can scroll before the rendered range follows
 const highlightFor = 3000; // ms

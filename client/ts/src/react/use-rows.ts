@@ -4,12 +4,15 @@ import type { Outgoing } from "../message.js";
 import { continues } from "../messages/grouping.js";
 import { gather, isSystemMessage } from "../messages/system.js";
 import type { Entry } from "../protocol.js";
-import { joinedAfter } from "../state/delivery.js";
+import { deliveryOf, type Delivery } from "../state/delivery.js";
+import { peopleOf } from "../state/people.js";
+import { followAuthors } from "../state/profile-refresh.js";
 import type { TimelineMessage, TimelineState } from "../state/snapshot.js";
 import { repliesOf } from "../timeline.js";
-import { useChat, useThread } from "./provider.js";
+import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { sameDay } from "./texts.js";
+import { useThread } from "./use-timeline.js";
 
 /** One row of a message list. It has either a `message` or an `event`. */
 export interface TimelineRow {
@@ -28,6 +31,8 @@ export interface TimelineRow {
   firstUnread: boolean;
   /** For the user's own message, the number of other members who have read it. */
   readBy: number;
+  /** Whether the user's own message has reached a device of every other member. */
+  delivered?: boolean;
 }
 
 /** The result of {@link useRows}. */
@@ -42,11 +47,11 @@ const formerFirsts = new WeakSet<object>();
 
 type Item = Pick<TimelineRow, "key" | "seq" | "time" | "message" | "event">;
 
-/** Returns the rows of a conversation or thread, oldest first. A conversation opens at its first unread message. */
+/** Returns the rows of a conversation or thread, oldest first. It opens at its first unread message. */
 export function useRows(conv: string, root = 0): TimelineRows {
   const chat = useChat();
   const timeline = repliesOf(chat, conv, root);
-  const { messages, pending, events, receipts, info, unreadFrom, focus } = useThread(conv, root);
+  const { messages, pending, events, receipts, info, row, unreadFrom, focus } = useThread(conv, root);
   const [showsEvents, showsMarker, showsReceipts] = [useFeature("systemMessages"), useFeature("unreadMarker"), useFeature("receipts")];
   const [gathered] = useState(() => new WeakMap<TimelineMessage | Entry, TimelineMessage | Entry>());
   const items = useMemo(() => {
@@ -55,7 +60,9 @@ export function useRows(conv: string, root = 0): TimelineRows {
     return keyed([...gather(stored, gathered), ...pending], chat.user);
   }, [messages, pending, events, showsEvents, root, gathered, chat.user]);
 
-  const opensAt = root ? undefined : unreadFrom?.seq;
+  useEffect(() => timeline.attach((live) => followAuthors(peopleOf(chat).profiles, live)), [chat, timeline]);
+
+  const opensAt = unreadFrom?.seq;
   useEffect(() => {
     if (opensAt && !timeline.navigated) timeline.jumpToUnread(opensAt).catch(() => {}); // useReading tries again
   }, [timeline, opensAt]);
@@ -66,16 +73,16 @@ export function useRows(conv: string, root = 0): TimelineRows {
 
   const from = showsMarker ? (focus?.unread ? focus.seq : opensAt) : undefined;
   const marker = from && reaches(timeline.getSnapshot(), from) ? messages.find(({ seq, sender }) => seq >= from && sender !== chat.user)?.seq : undefined;
-  const countReaders = useCallback((seq: number) => {
-    const later = joinedAfter(seq, events ?? [], info);
-    return showsReceipts ? receipts.filter(({ user, read = 0 }) => user !== chat.user && read >= seq && !later.has(user)).length : 0;
-  }, [chat.user, showsReceipts, receipts, events, info]);
-  const rows = useMemo(() => items.map((item, i) => rowOf(item, items[i - 1], chat.user, countReaders, marker)), [items, chat.user, countReaders, marker]);
+  const delivery = useCallback(
+    (seq: number) => deliveryOf(seq, chat.user, { receipts: showsReceipts ? receipts : [], events, info, row }),
+    [chat.user, showsReceipts, receipts, events, info, row?.kind, row?.member_count],
+  );
+  const rows = useMemo(() => items.map((item, i) => rowOf(item, items[i - 1], chat.user, delivery, marker)), [items, chat.user, delivery, marker]);
   return { rows, target };
 }
 
 /** Returns whether the loaded messages reach back to a sequence number. */
-export const reaches = ({ messages, events, hasOlder }: TimelineState, seq: number): boolean =>
+const reaches = ({ messages, events, hasOlder }: TimelineState, seq: number): boolean =>
   !hasOlder || Math.min(messages[0]?.seq ?? Infinity, events?.[0]?.seq ?? Infinity) <= seq;
 
 /** Gives each message the key that it had while it was unsent. Senders choose the IDs, so those can repeat. */
@@ -96,9 +103,10 @@ function keyed(all: (TimelineMessage | Outgoing | Entry)[], self: string): Item[
 }
 
 /** The getters limit the work to the rows that are rendered. */
-function rowOf(item: Item, previous: Item | undefined, self: string, countReaders: (seq: number) => number, marker: number | undefined): TimelineRow {
+function rowOf(item: Item, previous: Item | undefined, self: string, delivery: (seq: number) => Delivery, marker: number | undefined): TimelineRow {
   const { key, seq, time, message, event } = item;
   const firstUnread = !!marker && seq === marker;
+  const ownDelivery = () => (message && "seq" in message && message.sender === self && !message.entry?.only ? delivery(message.seq) : undefined);
   return {
     key, seq, time, message, event, firstUnread,
     get newDay() {
@@ -109,8 +117,10 @@ function rowOf(item: Item, previous: Item | undefined, self: string, countReader
       return !!message && !!previous?.message && !firstUnread && !formerFirsts.has(message) && continues(previous.message, message, self);
     },
     get readBy() {
-      if (!message || !("seq" in message) || message.sender !== self || message.entry?.only) return 0;
-      return countReaders(message.seq);
+      return ownDelivery()?.readers.length ?? 0;
+    },
+    get delivered() {
+      return (ownDelivery()?.state ?? "sent") !== "sent";
     },
   };
 }

@@ -11,7 +11,7 @@ import { labelsFor } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import type { Format } from "./texts.js";
-import { useGrants } from "./use-permissions.js";
+import { useGrants } from "./use-grants.js";
 import { useUserGroups } from "./use-user-groups.js";
 
 const conversationsMax = 8;

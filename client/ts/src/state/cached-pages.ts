@@ -4,10 +4,12 @@ import { idleTimer } from "../retry.js";
 import type { Cache } from "./cache.js";
 import { storesPlaintext } from "./device.js";
 import type { Noted, NotedPage } from "./entries.js";
-import { pageEntries, readPage } from "./history.js";
+import { pageEntries, readPage, retentionOf } from "./history.js";
+import { isCrowded } from "./membership.js";
 
 const prefix = "page/";
 const readEvery = 10_000; // ms; the minimum interval between two reads of a page
+const crowdReadEvery = 60_000; // ms; thousands of clients react to each entry of a crowded conversation
 const pageChars = 128 << 10; // of JSON
 
 /** What a timeline shows after an offline start. */
@@ -35,16 +37,20 @@ const convOf = (key: string): string => key.split("/")[0]!;
 
 /**
  * The cached messages of the most recently opened conversations and threads, under the keys CONV and CONV/ROOT. The conversation list shows
- * when a page is outdated: every deletion, edit and change of settings is an entry that is not a message. Such a page is deleted and then
- * read again.
+ * when a page is outdated: every deletion, edit and change of settings is an entry that is not a message. Such a page is emptied and then
+ * read again. One that only lacks new messages remains until it has been read again.
  */
 export class CachedPages {
   /** The pages that a timeline keeps up to date. */
   readonly live = new Set<string>();
   readonly #used = new Map<string, number>(); // of the stored pages, apart from those that other tabs have added since `checkAll`
   readonly #nextRead = new Map<string, number>(); // from performance.now
+  readonly #heads = new Map<string, number>(); // of the latest attempt to store each page, so that a full storage causes no further reads
   readonly #due = new Set<string>();
+  readonly #awaitingRead = new Set<string>();
+  #wanted = new Set<string>();
   #turn: Promise<void> = Promise.resolve();
+  #reads: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly client: Client,
@@ -57,8 +63,21 @@ export class CachedPages {
     return [...this.#used.keys()].map(convOf);
   }
 
+  /** Keeps pages of these conversations even if they have never been opened. It replaces the previous list. */
+  want(convs: string[]): void {
+    const before = this.#wanted;
+    this.#wanted = new Set(convs);
+    for (const conv of convs) if (!before.has(conv)) this.#check(conv);
+  }
+
   /** Returns a page without its expired messages. */
   async get(key: string): Promise<CachedPage | undefined> {
+    const page = await this.#stored(key);
+    return page?.head ? page : undefined;
+  }
+
+  /** Like `get`, but also returns an emptied page, whose `head` is 0. It records that the conversation belongs in the cache. */
+  async #stored(key: string): Promise<CachedPage | undefined> {
     const page = (await this.cache.get(prefix + key)) as CachedPage | undefined;
     if (!Array.isArray(page?.entries)) return undefined;
     const { entries, quotes = [], retention } = page;
@@ -72,6 +91,7 @@ export class CachedPages {
   /** Stores a page if the user belongs to its conversation, and the storage may hold its text. Returns whether it did. */
   save(key: string, page: OfflinePage, used = this.client.now()): boolean {
     const row = this.rowOf(convOf(key));
+    this.#heads.set(key, page.head);
     if (!isMember(row) || !storesPlaintext(this.client, row.conv)) return false;
     if (page.entries.some((entry) => entry.unreadable)) return false; // its key may have arrived by the next start
     let chars = JSON.stringify(page.info ?? "").length;
@@ -79,7 +99,8 @@ export class CachedPages {
     const entries = page.entries.slice(this.cache.large ? 0 : -pageEntries).reverse().filter(fits).reverse();
     const quotes = page.quotes?.filter((quote) => quote.seq < (entries[0]?.seq ?? 0) && !quote.unreadable && fits(quote));
     const more = page.more || entries.length < page.entries.length;
-    const changes = row.head <= page.head ? row.head - row.msg_no : -1;
+    const { seq = 0, msg_no = 0 } = entries.at(-1) ?? {};
+    const changes = row.head <= page.head ? row.head - row.msg_no : seq - msg_no;
     const stored: CachedPage = { ...page, entries, quotes, from: entries[0]?.seq ?? page.head + 1, more, changes, used };
     this.#used.set(key, used);
     void this.cache.set(prefix + key, stored).then(() => this.#check(key)); // the row may have changed during the write
@@ -94,6 +115,8 @@ export class CachedPages {
 
   /** Checks all pages. `complete` says that the conversation list has been read completely, so that a page without a row is obsolete. */
   async checkAll(complete: boolean): Promise<void> {
+    this.#heads.clear();
+    for (const conv of this.#wanted) this.#check(conv);
     for (const [name, page] of await this.cache.list(prefix)) {
       const key = name.slice(prefix.length);
       this.#used.set(key, this.#used.get(key) ?? (page as CachedPage | null)?.used ?? 0);
@@ -106,6 +129,7 @@ export class CachedPages {
   /** Checks the pages of a conversation whose row has changed. */
   check(conv: string): void {
     for (const key of this.#used.keys()) if (convOf(key) === conv) this.#check(key);
+    if (this.#wanted.has(conv)) this.#check(conv);
   }
 
   /** The checks run one after another. */
@@ -114,29 +138,53 @@ export class CachedPages {
     this.#due.add(key);
     this.#turn = this.#turn.then(async () => {
       this.#due.delete(key);
-      const page = this.live.has(key) ? undefined : await this.get(key);
+      const page = this.live.has(key) ? undefined : await this.#stored(key);
       const row = this.rowOf(convOf(key));
       if (!isMember(row)) return row && this.delete(key);
-      if (!page || this.live.has(key) || row.head <= page.head || row.head - row.msg_no <= page.changes) return;
-      await this.delete(key);
-      if (key === row.conv) this.#readAgain(key, page.used).catch(() => {}); // opening a timeline also stores its page
+      if (this.live.has(key) || !(page || this.#wanted.has(key)) || row.head <= (page?.head ?? 0)) return;
+      const isThread = key !== row.conv;
+      if (page?.head && row.head - row.msg_no > page.changes) {
+        if (isThread) return this.delete(key); // any reaction in the conversation would cause a request for each of its threads
+        await this.cache.set(prefix + key, { entries: [], head: 0, more: true, retention: 0, changes: 0, used: page.used } satisfies CachedPage);
+      } else if (page?.head && (isThread ? (row.answer ?? 0) : (row.last?.seq ?? row.head)) <= page.head) return;
+      this.#readSoon(key);
     });
   }
 
-  async #readAgain(conv: string, used: number): Promise<void> {
-    const wait = Math.max(0, (this.#nextRead.get(conv) ?? 0) - performance.now());
-    this.#nextRead.set(conv, performance.now() + wait + readEvery);
-    if (wait) await new Promise<void>((due) => idleTimer(due, wait));
-    if (this.live.has(conv)) return;
-    const [page, info] = await Promise.all([readPage(this.client, conv, {}), this.client.info(conv)]);
-    if (!this.live.has(conv)) this.save(conv, { ...page, info, retention: info.retention_ms ?? 0 }, used);
+  /** The pages are read one after another. After a failure, the next change or connection causes another attempt. */
+  #readSoon(key: string): void {
+    if (this.#awaitingRead.has(key)) return;
+    this.#awaitingRead.add(key);
+    const enqueue = () => (this.#reads = this.#reads.then(() => this.#read(key)).catch(() => {}));
+    const wait = (this.#nextRead.get(key) ?? 0) - performance.now();
+    if (wait > 0) idleTimer(enqueue, wait);
+    else void enqueue();
+  }
+
+  async #read(key: string): Promise<void> {
+    const { client } = this;
+    const [conv = "", root] = key.split("/");
+    const row = this.rowOf(conv);
+    this.#awaitingRead.delete(key);
+    if (!isMember(row) || client.state.phase !== "online" || !storesPlaintext(client, conv)) return;
+    if (this.live.has(key) || this.#heads.get(key)! >= row.head) return;
+    this.#nextRead.set(key, performance.now() + (isCrowded({ row }) ? crowdReadEvery : readEvery));
+    const old = await this.#stored(key);
+    const [page, info] = await Promise.all([
+      readPage(client, conv, { level: "leader", ...(root && { view: "thread", target: Number(root) }) }),
+      old && !old.head ? client.info(conv, { level: "leader" }) : old?.info,
+    ]);
+    const retention = retentionOf(this.rowOf(conv) ?? row, info) ?? 0;
+    if (!this.live.has(key)) this.save(key, { ...page, info, receipts: old?.receipts, retention }, old?.used ?? row.time);
   }
 
   #evict(): void {
     const surplus = this.#used.size - (this.cache.large ? 80 : 30);
     if (surplus <= 0) return;
-    for (const [key] of [...this.#used].filter(([one]) => !this.live.has(one)).sort(([, a], [, b]) => a - b).slice(0, surplus)) {
+    const idle = [...this.#used].filter(([key]) => !this.live.has(key) && !this.#wanted.has(key));
+    for (const [key] of idle.sort(([, a], [, b]) => a - b).slice(0, surplus)) {
       this.#nextRead.delete(key);
+      this.#heads.delete(key);
       void this.delete(key);
     }
   }

@@ -79,10 +79,14 @@ export class FileOutbox extends Outbox {
     super.retry(id);
   }
 
-  protected override adopt(key: string, message: Outgoing): void {
-    super.adopt(key, message);
-    // A message whose files are not uploaded has not been transmitted, so it can be discarded.
-    if ((message.files || message.uploads) && !message.uploaded) for (const item of this.waiting()) if (item.key === key) item.doubt = false;
+  /** A message whose files are not uploaded has not been transmitted. */
+  protected override adopt(key: string, row: Row): void {
+    const { files, uploads, uploaded } = row.message;
+    super.adopt(key, (files || uploads) && !uploaded ? { ...row, untried: true } : row);
+  }
+
+  protected override isVolatile(item: Item): boolean {
+    return super.isVolatile(item) || !!this.#followed.get(item)?.uploads.some(({ unsaved, ended, state }) => unsaved && !ended && state !== "done");
   }
 
   protected override store(item: Item): void {
@@ -143,7 +147,9 @@ export class FileOutbox extends Outbox {
 
   /** Copies the state of a message's uploads into the message, and sends, fails or discards it accordingly. */
   #update(item: Item): void {
-    const followed = this.#followed.get(item)!;
+    this.reportVolatile(item);
+    const followed = this.#followed.get(item);
+    if (!followed) return; // a listener has discarded the message
     const before = item.message;
     const uploads = followed.uploads.filter(({ ended }) => !ended);
     const records = before.uploads && reuse(before.uploads, uploads.map(({ record }) => record));

@@ -1,8 +1,9 @@
 // Reads the pages that timelines and the offline cache consist of.
 import type { Client, HistoryOptions } from "../client.js";
 import { applyToNote } from "../content.js";
-import type { Entry, Page } from "../protocol.js";
+import type { Entry, FeedRow, Info, Page } from "../protocol.js";
 import { isMessage, withNotes, type Noted, type NotedPage } from "./entries.js";
+import { extendToMessage, isJoinOrLeave } from "./membership.js";
 
 export const pageEntries = 50;
 const membershipMax = 200; // entries of pages without a message that one result contains
@@ -26,6 +27,19 @@ export async function readToMessage(read: (query: HistoryOptions) => Promise<Not
     page = { ...page, entries: [...entries, ...page.entries.slice(-membershipMax)], from, more };
   }
   return page;
+}
+
+/** Extends the range of a page that has only joins and departures, so that the next page of `query` has a message. */
+export async function skipJoins(client: Client, conv: string, query: HistoryOptions, page: NotedPage): Promise<NotedPage> {
+  const onlyJoins = page.more && page.to && page.entries.some(isJoinOrLeave) && !page.entries.some(isMessage);
+  const entryAt = async (seq: number) => (await client.history(conv, { before: seq + 1, limit: 1 })).entries[0];
+  return onlyJoins && !query.around ? extendToMessage(page, query.after ? 1 : -1, entryAt) : page;
+}
+
+/** Returns a conversation's retention period in milliseconds, or undefined if neither its row nor current settings tell. */
+export function retentionOf({ head, last }: FeedRow, info: Info | undefined): number | undefined {
+  if (info && info.head >= head) return info.retention_ms ?? 0;
+  return last && (last.expires ? last.expires - last.time : 0);
 }
 
 const isBackward = ({ after, around }: HistoryOptions): boolean => after === undefined && !around;

@@ -4,6 +4,8 @@ import type { FeedRow, Mark, Page } from "../protocol.js";
 import { idleTimer, type Timer } from "../retry.js";
 import { caches, type Cache } from "./cache.js";
 import { CachedPages } from "./cached-pages.js";
+import { owesDelivery } from "./delivery.js";
+import { devices } from "./device.js";
 import { InboxFeeds, type SavedFilter } from "./inbox-feeds.js";
 import { unfiltered, type InboxFilter } from "./inbox-filter.js";
 import { onConnected, perClient, Store } from "./store.js";
@@ -85,7 +87,14 @@ export class InboxRows {
 
   /** Stores rows, unless another list has delivered newer ones. */
   take(rows: FeedRow[], pages: Page[] = []): void {
-    for (const row of rows) if (!((this.rows.get(row.conv)?.version ?? 0) > row.version)) this.rows.set(row.conv, row);
+    for (const row of rows) {
+      const old = this.rows.get(row.conv);
+      if ((old?.version ?? 0) > row.version) continue;
+      this.rows.set(row.conv, row);
+      // Only a client with a user interface speaks for the user's device.
+      const arrived = row.msg_no > (old?.msg_no ?? 0) && devices.has(this.client);
+      if (arrived && owesDelivery(row)) this.client.mark({ conv: row.conv, delivered: row.head, ...(row.private && { private: true }) });
+    }
     this.#publish(rows.map(({ conv }) => conv), pages);
     this.#saveSoon();
   }

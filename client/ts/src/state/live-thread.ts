@@ -1,11 +1,15 @@
 import type { Client, HistoryOptions } from "../client.js";
 import { structureOf, threadOf, type Outgoing } from "../message.js";
 import type { Entry, FeedRow } from "../protocol.js";
-import { followThread, markThread, threadState } from "../threads.js";
+import { idleTimer } from "../retry.js";
+import { followThread, threadState } from "../threads.js";
 import type { OfflinePage } from "./cached-pages.js";
-import { isLiving, isMessage, type NotedPage } from "./entries.js";
+import { isMessage, type NotedPage } from "./entries.js";
 import { LiveTimeline } from "./live-timeline.js";
+import { ThreadReadState } from "./thread-read-state.js";
 import { userGroupsOf } from "./user-groups.js";
+
+const retryAfter = 3000; // ms
 
 /** The timeline of a thread: its first message, followed by the replies. */
 export class LiveThread extends LiveTimeline {
@@ -13,11 +17,9 @@ export class LiveThread extends LiveTimeline {
   root: number;
   /** Whether new replies notify the user. */
   following = false;
+  override readonly reads: ThreadReadState = new ThreadReadState(this);
 
-  #firstUnread = Infinity;
   #pagedUpTo = 0; // the server has selected the entries up to here; deleted ones no longer name their thread
-  #seen = 0;
-  #reported = 0;
 
   /** `of` is any message in the thread. */
   constructor(
@@ -34,6 +36,10 @@ export class LiveThread extends LiveTimeline {
     });
   }
 
+  override get key(): string {
+    return `${this.id}/${this.of}`;
+  }
+
   /** What a new reply refers to. A member who joined after the thread began may not see its first message. */
   get target(): number {
     return this.log.newest?.first && !this.log.find(this.root) ? this.of : this.root;
@@ -44,16 +50,9 @@ export class LiveThread extends LiveTimeline {
     this.#setFollowing(following);
   }
 
-  /** The position is sent once the inbox shows unread replies. */
-  override markRead(seq: number): void {
-    this.#seen = Math.max(this.#seen, seq);
-    if (this.#seen <= this.#reported || !this.row.answer) return;
-    this.#reported = this.#seen;
-    markThread(this.client, this.id, this.#seen, this.of).catch(() => (this.#reported = 0));
-  }
-
-  protected override get key(): string {
-    return `${this.id}/${this.of}`;
+  /** The inbox does not say which thread its latest unread reply belongs to. */
+  protected override get latest(): number {
+    return 0;
   }
 
   protected override keeps(entry: Entry): boolean {
@@ -64,18 +63,11 @@ export class LiveThread extends LiveTimeline {
     return target === this.root || !!this.log.find(target);
   }
 
-  protected override findUnread(): void {
-    const { entries = [], low = 0, first = true } = this.log.newest ?? {};
-    const seq = this.#firstUnread;
-    const count = entries.filter((entry) => entry.seq >= seq && isLiving(entry)).length;
-    if (count) this.unreadFrom ??= { seq, count, head: this.log.high, far: !first && low > seq };
-  }
-
   protected override takeRow(row: FeedRow): void {
     const ownChange = row.version !== this.row.version && row.head === this.row.head; // such as unfollowing on another device
     super.takeRow(row);
-    this.markRead(0);
-    if (ownChange && this.subscription) void this.#readState();
+    this.reads.mark(0);
+    if (ownChange && this.subscription) void this.#readState(this.log.high);
   }
 
   /** A thread that is not cached starts from what the cached conversation has of it, so that the user can reply offline. */
@@ -94,7 +86,7 @@ export class LiveThread extends LiveTimeline {
 
   protected override async readNewest(): Promise<NotedPage> {
     const page = await super.readNewest();
-    await this.#readState();
+    await this.#readState(page.head);
     return page;
   }
 
@@ -105,16 +97,18 @@ export class LiveThread extends LiveTimeline {
   }
 
   protected override clear(): void {
-    this.#seen = this.#reported = 0; // a restored server reuses sequence numbers
+    this.reads.reset(); // a restored server reuses sequence numbers
     super.clear();
   }
 
-  /** After a failure, the known state remains. */
-  async #readState(): Promise<void> {
-    const state = this.client.has("notify") && (await threadState(this.client, this.id, this.of).catch(() => undefined));
-    if (!state) return;
+  /** `head` is the newest entry before the request. After a failure, the known state remains. */
+  async #readState(head: number): Promise<void> {
+    if (!this.client.has("notify")) return;
+    const state = await threadState(this.client, this.id, this.of).catch(() => undefined);
+    // Without a position, nothing becomes read.
+    if (!state) return void idleTimer(() => this.subscription && !this.reads.position && void this.#readState(this.log.high), retryAfter);
     this.root = state.thread ?? this.root;
-    this.#firstUnread = state.unread_from ?? Infinity;
+    this.reads.take(state.unread_from ? state.unread_from - 1 : head);
     this.#setFollowing(!!state.following);
   }
 

@@ -30,6 +30,8 @@ export class MessageLog extends Observable {
   newest: Run | null = null;
   /** The reader's position, which keeps the entries around it. It is null while the reader follows the newest messages. */
   reading: { seq: number; y: number } | null = null;
+  /** The latest jump, until the reader returns to the newest messages. */
+  target: { seq: number } | null = null;
   /** Grows with every change. */
   version = 0;
   /** The maximum number of entries in a run. */
@@ -43,6 +45,7 @@ export class MessageLog extends Observable {
   readonly #arriving = new Set<Entry[]>(); // for each pending page, the changes that it may not reflect
   readonly #loading = { before: false, after: false };
   #jumps = 0; // the page of an earlier jump must not replace that of a later one
+  #readingAtJump: object | null = null;
 
   /** Entries for which `shows` returns false are not kept, but are still applied to the messages that they change. */
   constructor(
@@ -72,21 +75,35 @@ export class MessageLog extends Observable {
     return [...new Set([this.shown, this.newest])].filter((run) => run !== null);
   }
 
-  /** Starts from a page of the newest entries, unless the log has newer ones. */
+  /**
+   * Starts from a page of the newest entries, unless the log has newer ones. A reader who is further back keeps the shown run, which may
+   * have missed changes, until {@link refresh} replaces it.
+   */
   begin(page: NotedPage): void {
     if (this.newest && this.newest.high >= page.head + Number(!!this.newest.partial)) return;
     const low = page.from ?? page.entries[0]?.seq ?? page.head + 1;
     const run = { entries: this.#kept(withNotes(page)), low, high: page.head, first: !page.more };
     // A page of raw entries has no notes, but contains every change to its messages.
     if (page.from === undefined) for (const entry of page.entries) this.#apply(entry, [run]);
-    if (this.shown?.partial ? !this.reading : this.atNewest) this.shown = run;
+    if (this.shown && this.#position < low) this.shown.partial = true;
+    else this.shown = run;
     this.newest = run;
     this.#notify();
   }
 
+  /** Reads the entries around the reader again if they may have missed changes. */
+  async refresh(): Promise<void> {
+    if (this.shown?.partial && !this.atNewest) await this.#showAround(this.#position);
+  }
+
+  get #position(): number {
+    const hasMoved = this.reading && this.reading !== this.#readingAtJump;
+    return ((!hasMoved && this.target) || this.reading)?.seq ?? Infinity;
+  }
+
   /** Discards all entries. */
   clear(): void {
-    this.shown = this.newest = this.reading = null;
+    this.shown = this.newest = this.reading = this.target = null;
     this.#uncounted.clear();
     this.#notify();
   }
@@ -150,7 +167,8 @@ export class MessageLog extends Observable {
   }
 
   async loadNewer(): Promise<void> {
-    if (!this.shown || this.atNewest || this.shown.partial) return;
+    if (!this.shown || this.atNewest) return;
+    if (this.shown.partial) return this.refresh();
     await this.#extend("after", this.shown.high, (run, page, entries) => {
       run.entries.push(...entries);
       run.high = page.to ?? page.entries.at(-1)?.seq ?? this.newest!.low - 1;
@@ -160,7 +178,13 @@ export class MessageLog extends Observable {
   }
 
   /** Shows the run around an entry. `early` may resolve to a page that was requested in advance. */
-  async show(seq: number, early?: Promise<NotedPage | undefined> | false): Promise<void> {
+  show(seq: number, early?: Promise<NotedPage | undefined>): Promise<void> {
+    this.target = { seq };
+    this.#readingAtJump = this.reading;
+    return this.#showAround(seq, early);
+  }
+
+  async #showAround(seq: number, early?: Promise<NotedPage | undefined>): Promise<void> {
     if (!this.shown || !this.newest) return;
     const jump = ++this.#jumps;
     if (seq >= this.newest.low) this.shown = this.newest;
@@ -179,6 +203,7 @@ export class MessageLog extends Observable {
 
   showNewest(): void {
     this.#jumps++;
+    this.target = null;
     if (this.atNewest) return;
     this.shown = this.newest;
     this.#notify();

@@ -1,10 +1,10 @@
 import type { Client } from "../client.js";
 import type { PresenceState } from "../presence.js";
 import { caches } from "./cache.js";
+import { keepProfiles } from "./profile-refresh.js";
 import { Profiles, type KnownProfile } from "./profiles.js";
 import { onConnected, perClient, Store } from "./store.js";
 
-const refreshEvery = 5000; // ms
 const watchedMax = 100; // users per conversation; the server's limit
 
 /** A user's profile and presence. The object is replaced whenever either changes. */
@@ -27,14 +27,16 @@ export const peopleOf: (client: Client) => People = /* @__PURE__ */ perClient((c
 
 /** The profiles and presence of the users that an application displays. It fetches profiles in batches. Get it from {@link peopleOf}. */
 export class People {
+  /** @internal */
+  readonly profiles: Profiles;
+
   readonly #store = new Store<ReadonlyMap<string, PersonState>>(new Map(), () => this.#run());
-  readonly #profiles: Profiles;
   readonly #tracked = new Set<Tracked>();
   #watched = new Map<string, string[]>();
   #scheduled = false;
 
   constructor(private readonly client: Client) {
-    this.#profiles = new Profiles({ caller: client, batches: () => !client.known || client.has("people"), storage: caches.get(client) });
+    this.profiles = new Profiles({ caller: client, batches: () => !client.known || client.has("people"), storage: caches.get(client) });
   }
 
   /** Returns the tracked users by ID. The result is the same object until one of them changes. */
@@ -58,13 +60,10 @@ export class People {
   }
 
   #run(): (() => void)[] {
-    const { client } = this;
-    const profiles = this.#profiles;
+    const { client, profiles } = this;
     const update = () => this.#updateSoon();
-    const timer = setInterval(() => client.state.phase === "online" && profiles.refresh(), refreshEvery);
-    (timer as { unref?(): void }).unref?.();
     void profiles.load();
-    return [profiles.listen(update), client.on("presence", update), onConnected(client, update), () => clearInterval(timer), update];
+    return [profiles.listen(update), client.on("presence", update), onConnected(client, update), keepProfiles(profiles, client), update];
   }
 
   /** Handles all changes of one render together. */
@@ -82,7 +81,7 @@ export class People {
   }
 
   #personOf(user: string, old: PersonState | undefined): PersonState {
-    const profile = this.client.state.phase === "online" ? this.#profiles.need(user) : this.#profiles.profile(user);
+    const profile = this.client.state.phase === "online" ? this.profiles.need(user) : this.profiles.profile(user);
     const person = { ...profile, user, name: profile?.name || user, presence: this.client.presenceOf(user) };
     return old && JSON.stringify(old) === JSON.stringify(person) ? old : person;
   }

@@ -86,7 +86,7 @@ export class Profiles extends Observable {
     if (this.#asked.has(user)) this.#doubted.add(user);
   }
 
-  /** Requests the profiles that are due. Call it every few seconds while profiles are shown. */
+  /** Requests the profiles that are due. profile-refresh.ts decides when. */
   refresh(): void {
     const now = Date.now();
     if (now - this.#trustedSince > trustFor) {

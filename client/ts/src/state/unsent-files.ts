@@ -41,8 +41,8 @@ export class FileOutboxStorage implements Storage {
   set(key: string, value: unknown): Promise<void> {
     const row = value as Row;
     const { files, uploads, conv } = row.message;
-    return this.#write(key, async () => {
-      if (!this.#keeps(conv)) return;
+    const write = async () => {
+      if (!this.#keeps(conv)) throw new Error("the client does not store this message");
       if (uploads) {
         this.#withUploads.add(key);
         await this.#storage.set(uploadsPrefix + key, { ...row, message: { ...row.message, files: undefined } });
@@ -53,7 +53,8 @@ export class FileOutboxStorage implements Storage {
         await Promise.all([this.#storage.set(key, row), this.#withUploads.delete(key) && this.#storage.delete(uploadsPrefix + key)]);
       }
       this.written.add(key);
-    });
+    };
+    return this.#write(key, () => write().catch(write)); // the first attempt may have shared its transaction with a file that does not fit
   }
 
   delete(key: string): Promise<void> {

@@ -144,6 +144,9 @@ export declare const messageTexts: {
     reportSentExplanation: string;
     earlierMessage: string;
     removePreview: string;
+    delivered: string;
+    volatileWarning: string;
+    maybeSent: string;
     bot: string;
     code: string;
     table: string;

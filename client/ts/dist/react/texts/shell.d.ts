@@ -4,6 +4,9 @@ export declare const shellTexts: {
     close: string;
     cancel: string;
     showMore: string;
+    offline: string;
+    temporarilyReadOnly: string;
+    incomplete: string;
     loadFailed: string;
     /** Other grammatical forms of `you`, separated by spaces. A user with such a name is shown with their ID. */
     formsOfYou: string;

@@ -3,6 +3,9 @@ export const shellTexts = {
     close: "Close",
     cancel: "Cancel",
     showMore: "Show more",
+    offline: "Offline",
+    temporarilyReadOnly: "Temporarily read-only",
+    incomplete: "Newer messages will appear when you're back online.",
     loadFailed: "This could not be loaded.",
     /** Other grammatical forms of `you`, separated by spaces. A user with such a name is shown with their ID. */
     formsOfYou: "you",

@@ -1,0 +1,43 @@
+import type { LiveTimeline } from "./live-timeline.js";
+/** The number of unread messages above which the first one counts as far away. */
+export declare const nearUnreadMax = 200;
+/** Where the unread messages began when a timeline was opened. */
+export interface UnreadFrom {
+    /** The sequence number after the user's read position. */
+    seq: number;
+    count: number;
+}
+/** The user's position in a conversation. It lasts while the timeline is open. */
+export declare class ReadState {
+    #private;
+    protected readonly timeline: LiveTimeline;
+    from: UnreadFrom | undefined;
+    /** Whether unread messages are above what the reader sees. They stay unread until the reader returns to them. */
+    skipped: boolean;
+    /** Whether opening the conversation has removed its flag "marked as unread". */
+    wasFlagged: boolean;
+    constructor(timeline: LiveTimeline);
+    /** The sequence number up to which the user has read, or undefined if that is not known. */
+    get position(): number | undefined;
+    /** The number of unread messages. */
+    get count(): number;
+    /** Whether the shown messages begin early enough to include the first unread one. */
+    get reached(): boolean;
+    /** Whether unread messages that are not loaded may mention the user. */
+    get mayMentionUser(): boolean;
+    /** Whether the server has moved the position without a receipt, for example when the user was added. A mark then has an effect. */
+    get owesReceipt(): boolean;
+    /** Finds where the unread messages begin. The timeline calls it when it first has messages, and again when it has the server's row. */
+    locate(): void;
+    /** Moves the position forward. */
+    mark(seq: number): void;
+    /** Marks everything that is loaded as read, because the user has asked for it. */
+    markAll(): void;
+    setSkipped(skipped: boolean): void;
+    /** Removes the flag "marked as unread". After a failure, it remains. */
+    clearFlag(): void;
+    /** Passes a delayed mark to the client. */
+    flush(): void;
+    /** Forgets everything, because the timeline was closed, or a restored server reuses its sequence numbers. */
+    reset(): void;
+}

@@ -1,0 +1,115 @@
+// How far the user has read a conversation. reading.ts decides when that changes.
+import { isUnconfirmed, receiptsMax } from "./delivery.js";
+import type { LiveTimeline } from "./live-timeline.js";
+import { paced } from "./paced.js";
+
+const crowdPause = 10_000; // ms between two marks; thousands of clients react to each entry of a crowded conversation
+
+/** The number of unread messages above which the first one counts as far away. */
+export const nearUnreadMax = 200;
+
+/** Where the unread messages began when a timeline was opened. */
+export interface UnreadFrom {
+  /** The sequence number after the user's read position. */
+  seq: number;
+  count: number;
+}
+
+/** The user's position in a conversation. It lasts while the timeline is open. */
+export class ReadState {
+  from: UnreadFrom | undefined;
+  /** Whether unread messages are above what the reader sees. They stay unread until the reader returns to them. */
+  skipped = false;
+  /** Whether opening the conversation has removed its flag "marked as unread". */
+  wasFlagged = false;
+
+  #marked = 0;
+  #confirmed = 0; // the latest mark that was sent only for its receipt
+  readonly #marks = paced<number>(
+    (seqs) => this.timeline.client.mark({ conv: this.timeline.id, read: seqs.at(-1) }),
+    () => (this.timeline.crowded && this.timeline.opened ? crowdPause : 0),
+  );
+
+  constructor(protected readonly timeline: LiveTimeline) {}
+
+  /** The sequence number up to which the user has read, or undefined if that is not known. */
+  get position(): number | undefined {
+    const { head, read } = this.timeline.row;
+    return head ? Math.max(read, this.#marked) : undefined;
+  }
+
+  /** The number of unread messages. */
+  get count(): number {
+    return this.timeline.row.unread;
+  }
+
+  /** Whether the shown messages begin early enough to include the first unread one. */
+  get reached(): boolean {
+    const { log: { shown, high }, row } = this.timeline;
+    return !shown || shown.first || shown.low <= this.position! + 1 || (!row.unread && !row.answer && row.head >= high);
+  }
+
+  /** Whether unread messages that are not loaded may mention the user. */
+  get mayMentionUser(): boolean {
+    return !!this.timeline.row.mentions;
+  }
+
+  /** Whether the server has moved the position without a receipt, for example when the user was added. A mark then has an effect. */
+  get owesReceipt(): boolean {
+    const { log, row: { read }, size, me } = this.timeline;
+    return read > Math.max(this.#confirmed, this.#marked) && size <= receiptsMax && isUnconfirmed(log, read, me);
+  }
+
+  /** Finds where the unread messages begin. The timeline calls it when it first has messages, and again when it has the server's row. */
+  locate(): void {
+    const { unread: count, read } = this.timeline.row;
+    if (this.#marked || (this.from?.seq === read + 1 && this.from.count === count)) return;
+    this.from = count ? { seq: read + 1, count } : undefined;
+  }
+
+  /** Moves the position forward. */
+  mark(seq: number): void {
+    const { id, log, row, inbox } = this.timeline;
+    if (seq <= row.read && seq > this.#confirmed && this.owesReceipt) this.#marks.add([(this.#confirmed = seq)]);
+    if (seq <= Math.max(row.read, this.#marked)) return;
+    this.#marked = seq;
+    const msg_no = seq === row.head ? row.msg_no : (log.messagesUpTo(seq) ?? row.read_no);
+    const counted = row.head > log.high ? msg_no : (log.messagesUpTo(log.high) ?? row.msg_no) - log.countAfter({ seq, msg_no });
+    inbox.noteRead({ conv: id, read: seq }, counted);
+    this.#marks.add([seq]);
+  }
+
+  /** Marks everything that is loaded as read, because the user has asked for it. */
+  markAll(): void {
+    this.from = undefined;
+    this.skipped = false;
+    this.mark(this.timeline.log.high);
+    this.timeline.changed();
+  }
+
+  setSkipped(skipped: boolean): void {
+    if (skipped === this.skipped) return;
+    this.skipped = skipped;
+    this.timeline.changed();
+  }
+
+  /** Removes the flag "marked as unread". After a failure, it remains. */
+  clearFlag(): void {
+    if (!this.timeline.row.marked_unread) return;
+    this.wasFlagged = true;
+    this.timeline.set({ marked_unread: false }).catch(() => {});
+    this.timeline.changed();
+  }
+
+  /** Passes a delayed mark to the client. */
+  flush(): void {
+    this.#marks.flush();
+  }
+
+  /** Forgets everything, because the timeline was closed, or a restored server reuses its sequence numbers. */
+  reset(): void {
+    this.from = undefined;
+    this.skipped = this.wasFlagged = false;
+    this.#marked = this.#confirmed = 0;
+  }
+}
