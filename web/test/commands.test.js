@@ -34,6 +34,9 @@ test("reminders have a time before or after their note", () => {
     ["me to call Bob at 16:45", "2027-03-27T16:45"],
     ["me to call Bob tonight at 11", "2027-03-27T23:00"],
     ["me on Saturday afternoon to call Bob", "2027-04-03T15:00"],
+    ["me to call Bob on Fri at 3pm", "2027-04-02T15:00"],
+    ["me to tell everyone how it ends at 3pm", "2027-03-27T15:00", "tell everyone how it ends"],
+    ["me to look at this in 20 minutes", "2027-03-27T10:50", "look at this"],
     ["me to call Bob next week", "2027-03-29T09:00"],
     ["me to call Bob in two weeks", "2027-04-10T09:00"],
     ["me to call Bob on March 1st at noon", "2028-03-01T12:00"],
@@ -47,7 +50,15 @@ test("reminders have a time before or after their note", () => {
 
 test("an unclear time is not guessed, and no word is lost", () => {
   const times = ["soon", "every Monday", "every day at 9am", "today at 8am", "at 25:00", "on February 30", "on 2020-01-01", "in 0 minutes", "morgen"];
-  for (const note of [...times.map((time) => `call Bob ${time}`), "in 1 hour 30 minutes call Bob"]) {
+  const partly = [
+    "on 4/12", "on 12.4.", "on the 15th", "everyday", "daily", "on weekdays", "each Tuesday", "on Mondays", "next month", "this weekend", "Thurs", "tmrw",
+    "the day after tomorrow", "on Monday and Friday", "in June", "on the 3rd of May",
+  ];
+  const notes = [
+    "in 1 hour 30 minutes call Bob", "in an hour and a half call Bob", "at 2pm call Bob about the slides for Friday", "at 3pm EST call Bob",
+    "tomorrow at five call Bob", "tomorrow after lunch call Bob", "call Bob at 5 in the office tomorrow",
+  ];
+  for (const note of [...times.map((time) => `call Bob ${time}`), ...partly.map((day) => `call Bob ${day} at 3pm`), ...notes]) {
     assert.deepEqual(parseReminder(`me ${note}`, now), { note });
   }
 });

@@ -1,6 +1,6 @@
 // The chat client: who is signed in, and which address shows what.
 import "./i18n/startup.js";
-import { html, render, useEffect, useLayoutEffect, useRef, useState } from "./ui/view.js";
+import { html, render, useEffect, useMemo, useRef, useState } from "./ui/view.js";
 import { BrowserStorage, createClient, isPrivate, MemoryStorage, Nodes, Session } from "../sdk/index.js";
 import { Attachments } from "./attachments/attachment-list.js";
 import { Conversation } from "./conversation/conversation.js";
@@ -16,12 +16,13 @@ import { SystemText } from "./messages/system-messages.js";
 import { followPush } from "./notifications/push.js";
 import { ProfileCards } from "./people/profile-cards.js";
 import { keepPageSoon, showBadge } from "./pwa/installable.js";
-import { isCompact } from "./settings/appearance.js";
+import { messageLayout, suggestMessageLayout } from "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
-import { addressOf, isEmailedReset, takeLink } from "./shell/links.js";
+import { takeLink } from "./shell/links.js";
+import { here, placeOf, usePlace } from "./shell/place.js";
 import { Model } from "./state/model.js";
 import { Avatar } from "./ui/avatar.js";
-import { lazy, preloadAll, preloadWhenIdle } from "./ui/lazy.js";
+import { lazy, loadShared, preloadAll, preloadWhenIdle } from "./ui/lazy.js";
 
 const storage = new BrowserStorage();
 const memory = new MemoryStorage(); // where the browser stores nothing
@@ -29,12 +30,12 @@ const nodes = new Nodes(location.origin);
 
 const Background = lazy(() => import("./shell/background.js"), "Background", "idle");
 const MainPage = lazy(() => import("./pages/main-page.js"), "MainPage", "idle");
-const ReadAll = lazy(() => import("./pages/read-all.js"), "ReadAll", "idle");
 const SignIn = lazy(() => import("./auth/sign-in.js"), "SignIn");
 const Restored = lazy(() => import("./shell/restored.js"), "Restored");
 const Settings = lazy(() => import("./settings/settings.js"), "Settings");
 const linkDialogs = {
   join: lazy(() => import("./invitations/join-dialog.js"), "JoinDialog"),
+  unused: lazy(() => import("./auth/unused-link-dialog.js"), "UnusedLinkDialog"),
   verify: lazy(() => import("./auth/verify-dialog.js"), "VerifyDialog"),
 };
 const panels = {
@@ -48,6 +49,7 @@ const dialogs = {
   browse: lazy(() => import("./channels/browse-dialog.js"), "BrowseDialog"),
   create: lazy(() => import("./list/create-dialog.js"), "CreateDialog"),
   keys: lazy(() => import("./shell/shortcuts-dialog.js"), "ShortcutsDialog"),
+  readAll: lazy(() => import("./pages/read-all.js"), "ReadAll", "idle"),
 };
 const roomDialogs = {
   date: lazy(() => import("./search/go-to-date.js"), "GoToDate"),
@@ -56,26 +58,6 @@ const roomDialogs = {
 };
 
 const viewTitles = { mentions: t("list.filterMentions"), search: t("common.search"), threads: t("list.filterThreads"), unread: t("list.filterUnread") };
-
-// /c/ID, /c/ID/1188 (a message), /c/ID/info (a panel), /c/ID/thread/1188, /c/ID/search, /#search?q=tea, /#unread, /#settings/devices
-function placeOf(address) {
-  const { pathname, hash } = new URL(address, location.origin);
-  const [, settings, page] = hash.match(/^#(settings)(?:\/(\w+))?(?:\?.*)?$/) ?? [];
-  if (settings) return { settings: true, page };
-  const [, view, params] = hash.match(/^#(mentions|search|threads|unread)(?:\?(.*))?$/) ?? [];
-  if (view) return { view, params };
-  const [, c, id, rest, of] = pathname.split("/");
-  if (c !== "c" || !id) return {};
-  const seq = /^\d{1,15}$/.test(rest) ? Number(rest) : undefined;
-  try {
-    if (rest === "search") return { view: rest, within: decodeURIComponent(id) };
-    return { conv: decodeURIComponent(id), seq, panel: seq ? undefined : rest, of: Number(of) || 0 };
-  } catch {
-    return {}; // a broken escape
-  }
-}
-
-const here = () => location.pathname + location.hash;
 
 const storageOf = (session) => (session.stored ? storage : memory);
 
@@ -86,32 +68,18 @@ async function begin(session, left) {
   const own = scoped(kept, session.user);
   const client = createClient(nodes, { session, storage: kept, cacheStorage: own, storeDecrypted: true, sealed });
   const model = new Model(client, session, nodes, own, left);
-  await Promise.all([model.start(placeOf(here()).conv), isCompact() && MainPage.load().catch(() => {})]); // brings the styles of that layout
+  await Promise.all([model.start(placeOf(here()).conv), messageLayout() === "compact" && loadShared().catch(() => {})]); // has its styles
   return model;
 }
 
 function Chat({ model, onSignOut }) {
-  const [place, setPlace] = useState(() => placeOf(here()));
+  const { place, page, go, back, closePanel } = usePlace();
   const [over, setOver] = useState(null); // the dialog that is open
-  const [readAll, setReadAll] = useState(0); // identifies the current "Mark all as read"
   useChanges(model, model.people);
-  // `from` is the page to which the conversation's Back button leads.
-  const go = (next, from = placeOf(next).conv === placeOf(here()).conv && history.state?.from) => {
-    if (next !== here()) history.pushState({ from }, "", next);
-    setPlace(placeOf(next)); // a new one, so that the same message is shown again
-  };
-  const moved = () => setPlace({ ...placeOf(here()), returned: true });
-  const back = () => {
-    go(history.state?.from || "/", "");
-    moved();
-  };
+  useMemo(() => suggestMessageLayout(model.hasChannels), [model.hasChannels]); // before the messages are rendered
   const at = useRef(); // the ways to move through the messages
   const room = place.conv ? model.room(place.conv) : null;
-  const tell = (what) => (what === "settings" ? go("/#settings") : what === "readAll" ? setReadAll(Date.now()) : setOver(what));
-  useLayoutEffect(() => {
-    addEventListener("popstate", moved);
-    return () => removeEventListener("popstate", moved);
-  }, []);
+  const tell = (what) => (what === "settings" ? go("/#settings") : setOver(what));
   useEffect(() => followPush(model, go), [model]);
   useEffect(() => model.show(room), [room]);
   useEffect(() => {
@@ -129,17 +97,18 @@ function Chat({ model, onSignOut }) {
   // Until the list has come, the number that a push has set is the newer one.
   useEffect(() => void (model.loaded && showBadge(model.unread)), [model.loaded, model.unread]);
   const shared = { model, room, place, at, go, tell };
-  const background = html`<${Background} ...${shared} onReminded=${setReminded} />
-    ${readAll > 0 && html`<${ReadAll} key=${readAll} ...${shared} onClose=${() => setReadAll(0)} />`}`;
+  const background = html`<${Background} ...${shared} closePanel=${closePanel} onReminded=${setReminded} />`;
   if (place.settings)
     return html`${background}<${Settings} model=${model} at=${place.page} go=${go} onSignOut=${onSignOut} onClose=${() => go("/")} />`;
 
   const panel = room && !room.row.deleted && panels[place.panel];
   const dialog = dialogs[over] ?? (room && roomDialogs[over]);
-  return html`${background}<main class="app ${room || place.view ? "inside" : ""} ${panel ? "beside" : ""}"><h1 class="sr">${title}</h1>
-    <${ConversationList} open=${room} ...${shared} />
-    <${room ? Conversation : place.view ? MainPage : NoConversation} key=${room && room.id + room.turn} ...${shared} onClose=${back} />
-    ${panel && html`<${panel} key="panel ${room.id} ${room.turn} ${place.of}" ...${shared} onClose=${() => go(addressOf(room.id))} />`}
+  const panes = ["app", (room || page) && "inside", panel && "beside", room && page && "split"].filter(Boolean).join(" ");
+  return html`${background}<main class=${panes}><h1 class="sr">${title}</h1>
+    <${ConversationList} open=${room} view=${page?.view} ...${shared} />
+    ${page && html`<${MainPage} ...${shared} place=${page} onClose=${back} />`}
+    ${(room || !page) && html`<${room ? Conversation : NoConversation} key=${room && room.id + room.turn} ...${shared} onClose=${back} />`}
+    ${panel && html`<${panel} key="panel ${room.id} ${room.turn} ${place.of}" ...${shared} onClose=${closePanel} />`}
     ${model.files && html`<${Attachments} part="Overlay" ...${shared} />`}
     ${dialog && html`<${dialog} ...${shared} onClose=${() => setOver(null)} />`}
     <${ProfileCards} ...${shared} /></main>`;
@@ -158,7 +127,7 @@ function NoConversation({ model, tell }) {
 // Who signed in before, or by the link that was opened.
 async function arrive(link) {
   const saved = () => Session.saved(nodes, storage).catch(() => undefined);
-  if (isEmailedReset(link)) return {};
+  if (link?.kind === "reset") return {};
   if (link?.kind !== "ticket") return { session: await saved() };
   try {
     const { signInWithTicket } = await import("./auth/ticket.js");
@@ -175,10 +144,10 @@ function App({ taken }) {
   useChanges(model?.status);
 
   const dropLink = () => {
-    history.replaceState({ from: history.state?.from }, "");
+    history.replaceState({ ...history.state, link: undefined }, "");
     setLink(null);
   };
-  const start = async (session, left = link) => {
+  const start = async (session, left = link?.original ?? link) => {
     const next = await begin(session, () => end({ keep: false, why: t("app.signedOut") }));
     setReason(null);
     if (!linkDialogs[left?.kind]) dropLink();
@@ -202,9 +171,11 @@ function App({ taken }) {
     document.documentElement.style.setProperty("--clock", clock(new Date(2000, 0, 1, 12)).length);
     arrive(link).then(({ session, reason: why }) => {
       setReason(why);
-      if (session) start(session);
-      else setModel(null);
+      const unused = why || ["invite", "refused"].includes(link?.kind) ? { kind: "unused", original: link, reason: why } : link;
       nodes.discover();
+      if (!session) return setModel(null);
+      setLink(unused);
+      return start(session, unused);
     });
   }, []);
   useEffect(() => model && keepPageSoon(model), [model]);
@@ -216,7 +187,7 @@ function App({ taken }) {
 
   if (model === undefined || ended) return null;
   if (model === null)
-    return html`<${SignIn} nodes=${nodes} storage=${storage} onSession=${start} reason=${reason} link=${link} onClose=${() => {}} />`;
+    return html`<${SignIn} nodes=${nodes} storage=${storage} onSession=${start} reason=${reason} link=${link?.original ?? link} onClose=${() => {}} />`;
   if (model.restored) return html`<${Restored} model=${model} storage=${storageOf(model.session)} onClose=${() => start(model.session)} />`;
   return html`<${Chat} model=${model} onSignOut=${signOut} />
     ${link && html`<${linkDialogs[link.kind]} model=${model} nodes=${nodes} link=${link} onClose=${dropLink} />`}`;

@@ -5,7 +5,6 @@ import { Session } from "../../sdk/index.js";
 import { errorText } from "../i18n/error-text.js";
 import { locale, t } from "../i18n/translate.js";
 import { deviceName } from "../lib/device-name.js";
-import { isEmailedReset } from "../shell/links.js";
 import { withSecondStep } from "../two-factor/second-step.js";
 import { Field } from "../ui/field.js";
 import { emailAddress, newPassword, useForm } from "../ui/form.js";
@@ -49,7 +48,7 @@ function userOf(ticket) {
 
 /** @param {{nodes: Nodes, storage: import("../../sdk/index.js").Storage, link: {kind: string, value: string}, onSession: (session: Session) => void}} props */
 export function Reset({ nodes, storage, link, onSession }) {
-  const emailed = isEmailedReset(link);
+  const emailed = link.value.startsWith("cnp_");
   const preview = useEmailLink(nodes, emailed && link.value);
   const user = emailed ? preview.user : userOf(link.value);
   const [{ password }, bind] = useForm({ password: "" });
@@ -72,5 +71,5 @@ export function Reset({ nodes, storage, link, onSession }) {
     ${(emailed || user) && html`<${Field} id="user" label=${t("common.username")} value=${user} readonly dir="ltr" autocomplete="username" />`}
     <${Field} ...${bind("password")} label=${t("auth.newPassword")} ...${newPassword} autofocus error=${error} />
     <button class="btn main wide" disabled=${busy}>${t("auth.saveAndSignIn")}</button>
-    ${emailed && html`<button type="button" class="btn wide" onClick=${leave}>${t("common.cancel")}</button>`}<//>`;
+    <button type="button" class="btn wide" onClick=${leave}>${t("common.cancel")}</button><//>`;
 }

@@ -1,7 +1,7 @@
 import { t } from "../i18n/translate.js";
 
-// The lock is reserved for end-to-end encryption.
-const crossedEye = "M3 10c3.5-6 10.5-6 14 0-3.5 6-10.5 6-14 0zM4 4l12 12";
+// A lock alone is reserved for end-to-end encryption.
+const lockedHash = "M3 8h5.5M2 13h13M7 3.5 5 17.5M11.6 12l-.8 5.5M12 5.5h6v4h-6zM13.3 5.5V4a1.7 1.7 0 0 1 3.4 0v1.5";
 
 /**
  * Returns the icon and the label for a public or private channel, as properties of an `Icon`. Returns nothing for other conversations, and
@@ -11,5 +11,5 @@ const crossedEye = "M3 10c3.5-6 10.5-6 14 0-3.5 6-10.5 6-14 0zM4 4l12 12";
 export function visibilityOf(model, { row, info }) {
   const inRow = row.open || (row.kind && row.role !== "none" && model.loaded && model.has("last_message"));
   const { kind, open } = (inRow ? row : info) ?? {};
-  if (kind === "channel") return open ? { name: "hash", label: t("details.publicChannel") } : { name: crossedEye, label: t("details.privateChannel") };
+  if (kind === "channel") return open ? { name: "hash", label: t("details.publicChannel") } : { name: lockedHash, label: t("details.privateChannel") };
 }

@@ -10,7 +10,8 @@ const unitMs = { s: 1000, m: 60_000, h: 3_600_000 };
 const namedHours = { morning: 9, noon: 12, afternoon: 15, evening: 18, night: 20, tonight: 20, midnight: 24 };
 
 const amount = `(?<amount>\\d{1,4}(?:\\.\\d+)?|(?:${Object.keys(amounts).join("|")})(?= )) ?`;
-const month = `(?<month>${months.flatMap((name) => [name, name.slice(0, 3)]).join("|")})`;
+const monthNames = months.flatMap((name) => [name, name.slice(0, 3)]).join("|");
+const month = `(?<month>${monthNames})`;
 const dayOfMonth = "(?<date>\\d\\d?)(?:st|nd|rd|th)?";
 const partOfDay = "(?<part>morning|afternoon|evening|night)";
 
@@ -18,6 +19,7 @@ const delays = [`in ${amount}(?<unit>s|secs?|seconds?|m|mins?|minutes?|h|hrs?|ho
 const days = [
   `in ${amount}(?<unit>d|days?|w|weeks?)`,
   `(?:on |next |this )?(?<word>today|tomorrow|next week|${weekdays.join("|")})(?: ${partOfDay})?`,
+  `(?:on|next|this) (?<word>${weekdays.map((name) => name.slice(0, 3)).join("|")})(?: ${partOfDay})?`,
   "(?<part>tonight)",
   `this ${partOfDay}`,
   "(?:on )?(?<year>\\d{4})-(?<month>\\d\\d)-(?<date>\\d\\d)",
@@ -30,7 +32,19 @@ const clocks = [
   "at (?<hour>\\d\\d?)",
   "(?:at )?(?<part>noon|midnight)",
 ];
-const recurring = new RegExp(`\\bevery (?:other |\\d+ )?(?:hour|day|week|month|year|morning|evening|${weekdays.join("|")})`, "i");
+
+// Words in a note that may belong to its time. Setting the reminder without them could pick the wrong day, or drop a repetition.
+const timeWords = [
+  "every\\w*(?<!everyone|everybody|everything|everywhere)", "each", "daily", "(?:bi)?weekly", "(?:hour|month|quarter|year|night)ly", "annually",
+  "(?:week)?(?:days?|ends?)(?<!\\bends?)", "(?:hour|minute|min|week|month|year|quarter)s?", "today", "tomm?orr?ow", "tmrw?", "yesterday", "eo[dwm]", "half",
+  ...Object.keys(namedHours), ...weekdays.map((name) => `${name}s?`), "mon|tues?|wed|thur?s?|fri|sat|sun", "christmas|easter",
+  "(?:at|around|by|before|after|until) (?:\\d\\d?|one|two|three|four|five|six|seven|eight|nine|ten|eleven|twelve|breakfast|lunch|dinner|work)",
+  `(?:${monthNames})\\.? \\d\\d?`, `\\d\\d?\\.? (?:of )?(?:${monthNames})`, `in (?:${monthNames})`,
+  "\\d\\d?(?:st|nd|rd|th)", "\\d{1,4}[/.-]\\d\\d?", "\\d\\d?:\\d\\d", "\\d+ ?(?:[ap]m|m|h|d|w)", "utc|gmt|[ecmp][sd]?t|ces?t|[bi]st",
+];
+const mentionsTime = new RegExp(`\\b(?:${timeWords.join("|")})\\b`, "i");
+// In "prepare slides for Friday", the day belongs to the note.
+const endsUnfinished = /\b(?:for|by|before|after|until|till|since|from|of|about|next|last|this|the|and|or)$/i;
 
 /** @typedef {Record<string, string>} Fields the named groups that have matched, in lower case */
 
@@ -44,7 +58,7 @@ function dateOf(day, now) {
     const date = inYear(day.year ? Number(day.year) : year + Number(inYear(year) < today));
     return date.getMonth() === index ? date : new Date(NaN);
   }
-  const weekday = weekdays.indexOf(day.word === "next week" ? "monday" : day.word);
+  const weekday = weekdays.findIndex((name) => name.startsWith(day.word === "next week" ? "monday" : day.word));
   let ahead = day.word === "tomorrow" ? 1 : 0;
   if (weekday >= 0) ahead = (weekday - today.getDay() + 7) % 7 || 7;
   if (day.unit) ahead = amountOf(day) * (day.unit[0] === "w" ? 7 : 1);
@@ -77,7 +91,7 @@ const noteOf = (text) => text.replace(/^(?:to|about|that)\s+/i, "").replace(/^["
 
 /**
  * Splits "me to call Bob tomorrow" into a note and a time, which may stand before or after the note. Without a single time in the future,
- * `due` is undefined and the note keeps all words.
+ * or if the note could change its meaning, `due` is undefined and the note keeps all words.
  * @param {string} request @param {number} now @returns {{note: string, due?: number}}
  */
 export function parseReminder(request, now) {
@@ -95,6 +109,6 @@ export function parseReminder(request, now) {
   const delay = take(delays);
   const [first, clock] = delay ? [] : [take(days), take(clocks)];
   const due = delay ? Math.round(now + amountOf(delay) * unitMs[delay.unit[0]]) : timeOf(first ?? take(days), clock, now);
-  const unread = /^(?:and )?\d+ ?(?:m|min|minutes?)\b/i.test(rest); // "in 1 hour 30 minutes"
-  return due && due > now && !unread && !recurring.test(whole) ? { note: noteOf(rest), due } : { note: noteOf(whole) };
+  const unquoted = rest.replace(/["“][^"”]*["”]/g, '""');
+  return due && due > now && !mentionsTime.test(unquoted) && (delay || !endsUnfinished.test(unquoted)) ? { note: noteOf(rest), due } : { note: noteOf(whole) };
 }

@@ -26,12 +26,13 @@ const Formatting = lazy(() => import("./formatting.js"), "Formatting", "idle");
 const Hints = lazy(() => import("./hints.js"), "Hints", "idle");
 const Menu = lazy(() => import("../ui/menu.js"), "Menu", "idle");
 const ScheduleButton = lazy(() => import("../scheduled/buttons.js"), "ScheduleButton", "idle");
+const Stacking = lazy(() => import("./stacking.js"), "Stacking", "idle");
 
 const filesMax = 10; // of a message
 const touch = matchMedia("(pointer: coarse)");
 
 // The field in which a message is written or edited. It is never disabled, and keeps the focus. `onSend` gets each new message.
-export function Composer({ model, room, log = room.log, draft, label, placeholder, onSend, box, threadOnly, target }) {
+export function Composer({ model, room, log = room.log, draft, label, placeholder, onSend, box, threadOnly, target, stacked }) {
   const { edit, reply } = draft;
   const [{ sent, attempt }, draw] = useState({}); // the last message or command, until the next input
   const [suggesting, setSuggesting] = useState(false);
@@ -124,7 +125,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
       <textarea ref=${box} rows="1" dir=${text ? "auto" : null} aria-label=${label}
         placeholder=${room.slow ? t("composer.slowMode", { duration: spanName(room.slow) }) : placeholder}
         onInput=${onInput} onKeyDown=${onKeyDown} enterkeyhint=${touch.matches ? "enter" : "send"}></textarea>
-      <${Formatting} box=${box} />
+      <${Formatting} box=${box} /><${Stacking} box=${box} empty=${!text} always=${stacked} />
       ${!!sendable && !command && schedule}
       ${tray && !text && !sendable ? html`<${Attachments} part="Microphone" tray=${tray} onSend=${sendVoice}>${go}<//>` : go}
       ${emoji && html`<${Menu} label=${t("emoji.title")} verb="insert"

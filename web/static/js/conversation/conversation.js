@@ -1,6 +1,7 @@
 // The conversation that is open.
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { threadOf } from "../../sdk/index.js";
+import { isMessage } from "../../sdk/state/entries.js";
 import { loadFiles } from "../attachments/attachment-list.js";
 import { filesOf } from "../attachments/describe.js";
 import { Composer } from "../composer/composer.js";
@@ -39,38 +40,21 @@ export function Conversation({ model, room, go, tell, place, at, onClose }) {
   }, [room]);
   useEffect(() => {
     if (opened && place.seq) at.current?.go(place.seq);
-  }, [place, opened, room.cached && place.seq > room.log.high]);
-  // The flag "marked as unread" can arrive after the conversation was opened from a stored list.
-  useEffect(() => {
-    if (!opened || !room.wasMarked || place.seq) return;
-    const show = { message: (seq) => at.current?.go(seq, true), thread: (seq) => go(addressOf(room.id, "thread", seq)) };
-    import("./unread-mark.js").then(({ showUnreadMark }) => showUnreadMark(model, room, show)).catch(() => {});
-  }, [opened, room.wasMarked]);
+  }, [place, opened]);
 
   const address = addressOf(room.id);
   const { over, setFailure, ...messages } = useMessages({
     model,
     room,
     draft: room.draft,
-    from: room.unreadFrom,
+    from: room.reads.from,
     jump: (seq) => at.current.go(seq),
     openThread: (item) => go(`${address}/thread/${threadOf(item) || item.seq}`),
     leave: () => go("/"),
     onDay: model.has("search") && (() => tell("date")),
   });
   const panel = (name) => () => go(place.panel === name ? address : `${address}/${name}`);
-  const broken = room.history?.state === "broken";
-  useEffect(() => {
-    if (broken && place.panel !== "history") go(`${address}/history`);
-  }, [broken]);
-  // Links, hits and quotes of a thread-only answer open its thread.
-  const elsewhere = async (seq) => {
-    const [entry] = (await model.client.history(room.id, { after: seq - 1, limit: 1 }).catch(() => {}))?.entries ?? [];
-    if (entry?.seq !== seq || !entry.only) return false;
-    if (place.seq === seq) history.replaceState(history.state, "", `${address}/thread/${seq}`); // or Back would lead here again
-    go(`${address}/thread/${seq}`);
-    return true;
-  };
+  const elsewhere = (seq) => import("./open-reply.js").then(({ openReply }) => openReply(room, seq, place, go), () => false);
   const { threads, answer } = room.row;
   const locked = room.private && model.privacy?.locked;
   const timeline = { ...messages, elsewhere, label: t("conversation.messagesIn", { title }), start: place.seq ? { seq: place.seq } : room.start };
@@ -79,10 +63,9 @@ export function Conversation({ model, room, go, tell, place, at, onClose }) {
     <div class="stage">
       ${locked ? html`<${Encryption} part="Locked" model=${model} />` : !opened && html`<${Skeleton} />`}
       ${opened && !locked && !room.gone && html`<${Stage} model=${model} room=${room} at=${at} tell=${tell} timeline=${timeline} />`}
-      ${threads > 0 && !locked && place.panel !== "thread" && !room.unreadFrom?.far &&
-        html`<${JumpButton} part="JumpToReplies" onClick=${() => go(`${address}/thread/${answer}`)} />`}
     </div>
-    <${Activity} model=${model} room=${room} at=${at} />
+    ${threads > 0 && !locked && place.panel !== "thread" && html`<${JumpButton} part="JumpToReplies" onClick=${() => go(`${address}/thread/${answer}`)} />`}
+    <${Activity} model=${model} room=${room} place=${place} at=${at} go=${go} opened=${opened} />
     ${room.private && !locked && html`<${Encryption} part="ConversationBanners" model=${model} room=${room} />`}
     <div class="now" role="status"><${StatusLine} model=${model} room=${room} /></div>
     ${model.has("guests") && !room.asGuest && html`<${GuestNotice} model=${model} room=${room} />`}
@@ -94,17 +77,17 @@ export function Conversation({ model, room, go, tell, place, at, onClose }) {
 
 // The messages, and the buttons that float above them.
 function Stage({ model, room, at, tell, timeline }) {
-  const { log, pending, unreadFrom } = room;
+  const { log, pending, reads } = room;
   const [seen, setSeen] = useState(null); // the newest entry when the reader went up
   const moved = (left) => {
     log.reading = left;
     setSeen(left && (seen ?? log.newest.entries.at(-1)));
   };
-  const empty = log.newest?.first && !room.last && !room.ended && log.entries.length <= noticesMax;
+  const empty = log.newest?.first && log.entries.length <= noticesMax && !log.entries.some(isMessage) && !pending.length && !room.ended;
   return [
-    log.shown && html`<${Timeline} log=${log} pending=${pending} ...${timeline} home=${unreadFrom?.seq} at=${at} onMoved=${moved} />`,
+    log.shown && html`<${Timeline} log=${log} pending=${pending} ...${timeline} home=${reads.from?.seq} at=${at} onMoved=${moved} />`,
     empty && html`<${EmptyState} model=${model} room=${room} tell=${tell} />`,
-    unreadFrom?.far && html`<${JumpButton} part="JumpToUnread" room=${room} at=${at} />`,
+    reads.skipped && html`<${JumpButton} part="JumpToUnread" reads=${reads} mentioned=${room.row.mentions > 0} at=${at} />`,
     seen && html`<${JumpButton} part="JumpToLatest" newCount=${log.countAfter(seen)} onClick=${() => at.current.newest()} />`,
   ];
 }
@@ -119,7 +102,7 @@ function Foot({ model, room, opened, at, onFailure }) {
     room.send({ ...message, target: draft.reply?.seq });
     at.current?.newest();
   };
+  const label = t("conversation.messageTo", { title });
   return html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} draft=${draft}
-    label=${t("conversation.messageTo", { title })} placeholder=${room.private ? t("messages.encrypted") : t("conversation.placeholder")}
-    onSend=${send} box=${box} />`;
+    label=${label} placeholder=${room.private ? t("messages.encrypted") : label} onSend=${send} box=${box} />`;
 }

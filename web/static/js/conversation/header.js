@@ -4,6 +4,7 @@ import { visibilityOf } from "../channels/visibility.js";
 import { t } from "../i18n/translate.js";
 import { clock, day, since } from "../lib/format.js";
 import { RoomAvatar } from "../list/conversation-row.js";
+import { isAddressed } from "../list/sections.js";
 import { keyName } from "../shell/keyboard.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
@@ -18,8 +19,10 @@ export function Header({ model, room, title, open, panel, onBack }) {
   const { root, state } = room.history ?? {};
   const visibility = visibilityOf(model, room);
   const from = history.state?.from; // the page of results from which the conversation was opened
+  const waiting = !from && model.list().some((other) => other !== room && (isAddressed(other) || other.failed)); // a phone hides the list
   return html`<header class="bar">
-    <${IconButton} class="tool back${from ? " to-page" : ""}" icon="back" label=${from ? t("common.back") : t("conversation.back")} onClick=${onBack} />
+    <${IconButton} class="tool back${from ? " to-page" : waiting ? " waiting" : ""}" icon="back" label=${from ? t("common.back") : t("conversation.back")}
+      aria-description=${waiting ? t("list.newMessages") : null} onClick=${onBack} />
     <button class="who${room.info?.topic ? " with-topic" : ""}" title=${t("conversation.details")} onClick=${panel("info")}>
       <${RoomAvatar} model=${model} room=${room} size="s" />
       <span class="grow"><b class="cut" dir="auto" translate="no">${title}</b>

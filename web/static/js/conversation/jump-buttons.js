@@ -1,4 +1,4 @@
-// The buttons that float above the messages and lead to unread messages, unread replies or the latest message.
+// The buttons around the messages that lead to unread messages, unread replies or the latest message.
 import { html } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
@@ -9,14 +9,21 @@ export const JumpToLatest = ({ newCount, onClick }) =>
   html`<button class="jump" onClick=${onClick} aria-label=${t("conversation.jumpToLatest")} title=${t("conversation.jumpToLatestHint")}>
     ${newCount > 0 && html`<span class="badge">${count(newCount)}</span>`}<${Icon} name="down" /></button>`;
 
-/** @param {{room: import("../state/room.js").Room, at: {current: any}}} props */
-export function JumpToUnread({ room, at }) {
-  const markRead = t("conversation.markAllRead");
-  return html`<div class="jumpup"><button onClick=${() => at.current.go(room.unreadFrom?.seq, true)}>
-      <${Icon} name="up" s />${t("conversation.newCount", { count: room.unreadFrom?.count })}</button>
-    <button aria-label=${markRead} title=${markRead} onClick=${() => room.readAll()}><${Icon} name="check" s /></button></div>`;
+/**
+ * Leads back to the unread messages that the user has passed, or marks them as read.
+ * @param {{reads: import("../../sdk/state/read-state.js").ReadState, mentioned?: boolean, at: {current: any}}} props
+ */
+export function JumpToUnread({ reads, mentioned, at }) {
+  const markRead = t("notifications.markRead");
+  const goBack = () => {
+    reads.from = { seq: Number(reads.position) + 1, count: reads.count };
+    at.current.go(reads.from.seq, true);
+  };
+  return reads.count > 0 && html`<div class="jumpup"><button onClick=${goBack}>
+      <${Icon} name="up" s />${t("conversation.newCount", { count: reads.count })}${mentioned && html`<${Icon} name="at" s label=${t("list.mentioned")} />`}
+    </button><button aria-label=${markRead} title=${markRead} onClick=${() => reads.markAll()}><${Icon} name="check" s /></button></div>`;
 }
 
-/** @param {{onClick: () => void}} props */
+/** It has a line of its own, so that it covers no message. @param {{onClick: () => void}} props */
 export const JumpToReplies = ({ onClick }) =>
-  html`<div class="jumpup"><button onClick=${onClick}><${Icon} name="thread" s />${t("conversation.newReplies")}</button></div>`;
+  html`<div class="jumpup to-replies"><button onClick=${onClick}><${Icon} name="thread" s />${t("conversation.newReplies")}</button></div>`;

@@ -29,10 +29,12 @@ export function StatusLine({ model, room }) {
   const delayedBy = (code) => room.pending.some(({ state, error }) => state === "waiting" && error?.code === code);
   const now = model.status.now ?? (room.slow > 0 && delayedBy("rate_limited") ? "slow" : delayedBy("busy") ? "busy" : null);
   const { icon, text, queues } = states[now] ?? {};
+  const incomplete = model.status.interrupted && room.incomplete;
   if (!text && !room.typing.length && room.direct && !room.saved && model.paused(room.other))
     return html`<span><${Icon} name="mute" s /><span>${t("availability.pausedBy", { name: shortName(model.people.name(room.other)) })}</span></span>`;
   if (!text) return room.typing.length > 0 && html`<${Typing} model=${model} users=${room.typing} />`;
   return html`<span class=${now}><${Icon} name=${icon} s />
-    <span><span>${text}</span>${queues && waiting > 0 && html` <span>${t("connection.waitingCount", { count: waiting })}</span>`}</span>
+    <span><span>${text}</span>${incomplete && html` <span>${t("conversation.incomplete")}</span>`}${
+      queues && waiting > 0 && html` <span>${t("connection.waitingCount", { count: waiting })}</span>`}</span>
     ${now === "unsupported_version" && html` <button class="btn bare s" onClick=${() => location.reload()}>${t("common.reload")}</button>`}</span>`;
 }

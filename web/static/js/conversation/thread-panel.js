@@ -1,6 +1,4 @@
 // A thread beside its conversation: the message that began it, and all that answers it.
-import { isUserActive } from "../../sdk/activity.js";
-import { measureView, trackThreadReading } from "../../sdk/reading.js";
 import { LiveThread } from "../../sdk/state/live-thread.js";
 import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { threadOf } from "../../sdk/index.js";
@@ -12,21 +10,23 @@ import { rich, t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { asEntries } from "../messages/entries.js";
 import { useMessages } from "../messages/use-messages.js";
+import { addressOf } from "../shell/links.js";
 import { Panel } from "../ui/panel.js";
 import { LiveAnnouncer } from "./announcer.js";
 import { GuestNotice } from "./guest-notice.js";
-import { JumpToLatest } from "./jump-buttons.js";
+import { JumpToLatest, JumpToUnread } from "./jump-buttons.js";
 import { PanelResizer } from "./panel-resizer.js";
 import { Timeline } from "./timeline.js";
+import { useReading } from "./use-reading.js";
 
 /** @import { Model } from "../state/model.js" */
 /** @import { Room } from "../state/room.js" */
 
 /** Returns where the reader begins. @param {LiveThread} thread */
-function startOf({ of, root, log, unreadFrom }) {
+function startOf({ of, root, log, reads: { from } }) {
   // The newest unread reply is what lists and notifications link to, and it stands for all unread ones.
-  const standsForAll = unreadFrom && of === log.newest?.entries.findLast(isLiving)?.seq;
-  return of !== root && !standsForAll ? { seq: of, light: true } : unreadFrom ? { seq: unreadFrom.seq } : null;
+  const standsForAll = from && of === log.newest?.entries.findLast(isLiving)?.seq;
+  return of !== root && !standsForAll ? { seq: of, light: true } : from ? { seq: from.seq } : null;
 }
 
 /** Keeps a thread open. `start` is undefined until the server's messages have arrived. @param {Model} model @param {Room} room @param {number} of */
@@ -58,7 +58,9 @@ function useThread({ client }, room, of) {
 export function ThreadPanel({ model, room, place, go, onClose }) {
   const { thread, start } = useThread(model, room, place.of);
   useChanges(room, model.people, model.status);
-  return html`<${Panel} title=${t("thread.title")} sub=${model.title(room)} onClose=${onClose}>${
+  const conversation = html`<button class="to-conversation cut" dir="auto" title=${t("unread.openConversation")}
+    onClick=${() => go(addressOf(room.id, thread.root))}>${model.title(room)}</button>`;
+  return html`<${Panel} title=${t("thread.title")} sub=${conversation} onClose=${onClose}>${
     thread.log.shown && (start !== undefined || model.status.now)
       ? html`<${Answers} model=${model} room=${room} thread=${thread} start=${start} leave=${() => go("/")} />`
       : thread.error && html`<p class="note bad pad" role="alert">${errorText(thread.error)}</p>`
@@ -74,10 +76,9 @@ function Answers({ model, room, thread, start, leave }) {
   const own = useRef(); // the ways to move through the thread
   const box = useRef();
   useChanges(model, room, thread, log, draft, model.people, model.status);
-  const view = () => (isUserActive() ? measureView(own.current?.scroller.current, "data-seq", false) : undefined);
-  useEffect(() => trackThreadReading(view, (seq) => thread.markRead(seq)), [thread]);
+  useReading(thread, own);
   const jump = (seq) => own.current.go(seq);
-  const { over, setFailure, render, ...messages } = useMessages({ model, room, log, draft, jump, leave, thread: thread.root, from: thread.unreadFrom });
+  const { over, setFailure, render, ...messages } = useMessages({ model, room, log, draft, jump, leave, thread: thread.root, from: thread.reads.from });
   const title = html`<bdi>${model.title(room)}</bdi>`;
   const threadOnly = room.threaded && !also;
   const send = (message) => {
@@ -100,13 +101,14 @@ function Answers({ model, room, thread, start, leave }) {
   const follow = () => thread.follow(!thread.following).catch((error) => setFailure(errorText(error)));
   return html`
     <div class="stage"><${Timeline} log=${log} pending=${pending} ...${messages} render=${withNote} label=${t("thread.title")}
-      key=${start ? "placed" : "newest"} start=${start ?? null} home=${thread.unreadFrom?.seq} at=${own} onMoved=${moved} />
+      key=${start ? "placed" : "newest"} start=${start ?? null} home=${thread.reads.from?.seq} at=${own} onMoved=${moved} />
+      ${thread.reads.skipped && html`<${JumpToUnread} reads=${thread.reads} at=${own} />`}
       ${seen > 0 && html`<${JumpToLatest} newCount=${arrived()} onClick=${() => own.current.newest()} />`}</div>
     <${LiveAnnouncer} model=${model} room=${thread} log=${log} wanted=${(message) => message.only && threadOf(message) === thread.root} />
     ${writable && html`<${GuestNotice} model=${model} room=${room} draft=${draft} />`}
     ${writable && html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} log=${log} draft=${draft}
       label=${t("messages.replyInThread")} placeholder=${t("messages.replyInThread")} onSend=${send} box=${box} threadOnly=${threadOnly}
-      target=${thread.target} />`}
+      target=${thread.target} stacked />`}
     ${!writable && html`<${UnsentDraft} draft=${draft} />`}
     ${room.threaded && room.listed && html`<div class="also">
       ${writable && html`<label><input type="checkbox" checked=${also} onChange=${({ target }) => setAlso(target.checked)} />

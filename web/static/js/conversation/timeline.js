@@ -61,6 +61,7 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
 
   const rows = () => column.current.querySelectorAll(":scope > [data-key]");
   const top = (element) => element.getBoundingClientRect().top - scroller.current.getBoundingClientRect().top;
+  const below = () => scroller.current.scrollHeight - scroller.current.scrollTop - scroller.current.clientHeight;
   const hold = () => {
     if (dropped.current) return;
     const all = rows();
@@ -80,7 +81,7 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
   const slipped = () => {
     const s = scroller.current;
     if (dropped.current || Math.abs(s.scrollTop - known.current) < 1) return false;
-    pinned.current &&= s.scrollHeight - s.scrollTop - s.clientHeight < bottomSlack;
+    pinned.current &&= below() < bottomSlack;
     return true;
   };
   if (scroller.current && !target.current) {
@@ -93,12 +94,14 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
   let last = span.to === null ? entries.length : indexOf(entries, span.to + 1);
   if (first >= last) [first, last] = [Math.max(0, entries.length - 2 * page), entries.length];
   const toNewest = last === entries.length && log.atNewest;
+  pinned.current &&= log.atNewest;
   const list = arrange(entries.slice(first, last), toNewest ? pending : []);
 
   const place = () => {
     const s = scroller.current;
     if (!s) return; // another conversation is open
     if (target.current) arrive();
+    if (target.current?.seq > log.high) scrolled(s, s.scrollHeight); // it is newer than the cached messages, and on its way
     const done = target.current || scrolled(s, pinned.current ? s.scrollHeight : drift());
     dropped.current = done ? 0 : (dropped.current + 1) % retriesMax;
     if (dropped.current) requestAnimationFrame(() => again.current());
@@ -118,8 +121,8 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
     target.current = null;
     held.current = { row, key: row.dataset.key, y };
     if (scrolled(scroller.current, drift())) hold();
-    // Where everything fits, no scroll event says that the reader is at the newest message.
-    pinned.current ||= toNewest && scroller.current.scrollHeight - scroller.current.clientHeight < bottomSlack;
+    // Where nothing has moved, no scroll event says that the reader is at the newest message.
+    pinned.current = toNewest && below() < bottomSlack;
     if (!light) return;
     row.classList.add("lit");
     row.focus({ preventScroll: true });
@@ -130,22 +133,22 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
   const fill = () => {
     if (dropped.current) return;
     const s = scroller.current;
-    const below = s.scrollHeight - s.scrollTop - s.clientHeight;
+    const rest = below();
     // Many came at once below a reader who looks further up.
-    if (!pinned.current && span.to === null && last - first > keep && below > 2 * near) {
+    if (!pinned.current && span.to === null && last - first > keep && rest > 2 * near) {
       setSpan({ from: entries[first].seq, to: entries[first + keep - 1].seq });
       return;
     }
     if (s.scrollTop < near) {
       if (first > 0) {
         const from = Math.max(0, first - page);
-        const cut = last - from > keep && below > 2 * near;
+        const cut = last - from > keep && rest > 2 * near;
         setSpan({ from: entries[from].seq, to: cut ? entries[from + keep - 1].seq : span.to });
         return;
       }
       log.loadOlder().catch(() => {}); // asked again when the reader moves or a connection is there
     }
-    if (below >= near) return;
+    if (rest >= near) return;
     if (last < entries.length) {
       const to = Math.min(entries.length, last + page);
       const cut = to - first > keep && s.scrollTop > 2 * near;
@@ -166,7 +169,8 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
     if (dropped.current) return;
     slipped(); // only the reader lets go of the newest message, not a log that has become lower
     known.current = s.scrollTop;
-    pinned.current = toNewest && (pinned.current || s.scrollHeight - s.scrollTop - s.clientHeight < bottomSlack);
+    if (target.current?.seq > log.high && below() >= bottomSlack) target.current = null; // the reader has stopped waiting for it
+    pinned.current = toNewest && (pinned.current || below() < bottomSlack);
     if (!pinned.current) hold();
     const { row, y } = held.current ?? {};
     onMoved(pinned.current || !row ? null : { seq: Number(row.dataset.seq), y });
@@ -196,15 +200,13 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
       pinned.current = true;
       place();
     },
-    async go(seq, near) {
+    async go(seq, near, light = true) {
       if (!near && !log.find(seq) && (await elsewhere?.(seq))) return target.current && at.current.newest();
       await log.show(seq);
       pinned.current = false;
-      target.current = { seq, light: true };
+      target.current = { seq, light };
       setSpan(around(log.entries, indexOf(log.entries, seq)));
     },
-    // Whether the page has everything from this number on, as far as the reader has come.
-    reaches: (seq) => (first === 0 && log.shown.first) || entries[first]?.seq <= seq,
     reachesNewest: () => toNewest,
     scroller,
   };

@@ -40,14 +40,14 @@ export async function markUnread(model, room, message) {
 export async function showUnreadMark(model, room, show) {
   const marks = await load(model);
   const [, seq, inThread] = marks.find(([id]) => id === room.id) ?? [];
-  if (!seq || !room.wasMarked) return; // it may have been closed meanwhile
+  if (!seq || !room.reads.wasFlagged) return; // it may have been closed meanwhile
   store(model, marks, room.id).catch(() => {}); // the next mark replaces it
   if (inThread) return show.thread(seq);
-  if (room.unreadFrom && room.unreadFrom.seq <= seq) return;
+  if (room.reads.from && room.reads.from.seq <= seq) return;
   await room.log.show(seq);
   const message = room.log.find(seq);
   if (!message) return;
-  room.unreadFrom = { seq, head: room.row.head, count: 1 + room.log.countAfter(message), far: false };
+  room.reads.from = { seq, count: 1 + room.log.countAfter(message) };
   room.changed();
   show.message(seq);
 }

@@ -1,6 +1,7 @@
 // The messages that were pinned for all.
 import { html, useEffect, useState } from "../ui/view.js";
 import { withNotes } from "../../sdk/state/entries.js";
+import { isCovered } from "../conversation/covered.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
@@ -34,6 +35,6 @@ export function PinsPanel({ model, room, at, onClose }) {
 
 // Goes to a message, and leaves the panel where it covers the conversation.
 export function visit(at, seq, onClose) {
-  if (matchMedia("(max-width: 759px)").matches) onClose();
+  if (isCovered()) onClose();
   at.current?.go(seq);
 }

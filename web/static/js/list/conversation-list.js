@@ -59,7 +59,7 @@ function overviewOf(model) {
   };
 }
 
-export function ConversationList({ model, open, place, go, tell }) {
+export function ConversationList({ model, open, place, view, go, tell }) {
   useChanges(model, model.people, model.status);
   const [query, setQuery] = useTabState("query", "");
   const [archive, setArchive] = useState(false);
@@ -72,7 +72,7 @@ export function ConversationList({ model, open, place, go, tell }) {
   const content = () => {
     if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} setQuery=${setQuery} open=${open} go=${go} />`;
     if (rooms.length) return html`<${sidebar ? Sidebar : RecentList} model=${model} rooms=${rooms} open=${open} go=${go} filtered=${archive} />`;
-    model.rows.order = [];
+    model.rows = [];
     if (archive || overview.archived.length) return html`<div class="void"><p>${archive ? t("list.noArchived") : t("list.allArchived")}</p></div>`;
     if (!model.loaded) return html`<${Skeleton} />`;
     return html`<div class="void"><h2>${t("list.empty")}</h2><div class="slim"><${FirstSteps} model=${model} tell=${tell} /></div></div>`;
@@ -86,7 +86,7 @@ export function ConversationList({ model, open, place, go, tell }) {
         <input type="search" placeholder=${t("common.search")} aria-label=${t("list.searchLabel")}
           value=${query} onInput=${(event) => setQuery(event.target.value)} />
         <kbd dir="ltr">${keyName("Ctrl")} K</kbd></label>
-      <${Views} model=${model} overview=${overview} current=${place.view} go=${go} />
+      <${Views} model=${model} overview=${overview} current=${view} go=${go} />
       ${archive && html`<h3 class="entries"><${IconButton} icon="back" s label=${t("common.back")} onClick=${() => setArchive(false)} />
         ${t("list.filterArchived")}</h3>`}
       ${!model.session.stored && html`<p class="note">${t("list.storageBlocked")}</p>`}
@@ -123,7 +123,7 @@ function RecentList({ model, rooms, open, go }) {
   };
   const row = useRowCache(model, (room, isOpen) =>
     html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${isOpen} go=${go} tabindex="-1" />`);
-  model.rows.order = rooms;
+  model.rows = rooms;
   return html`<ul class="scroll conversations" role="list" onScroll=${onScroll}>${rooms.slice(0, shown).map((room) => row(room, room === open))}</ul>`;
 }
 

@@ -1,14 +1,12 @@
 // One conversation in the list.
-import { html, useEffect, useState } from "../ui/view.js";
+import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { notifyOf, writtenAt } from "../../sdk/index.js";
 import { plainLine } from "../../sdk/messages/blocks.js";
-import { isSystemMessage } from "../../sdk/messages/system.js";
 import { describeFiles } from "../attachments/describe.js";
 import { visibilityOf } from "../channels/visibility.js";
 import { rich, t } from "../i18n/translate.js";
 import { count, shortTime } from "../lib/format.js";
 import { inOneLine } from "../messages/markdown.js";
-import { SystemText } from "../messages/system-messages.js";
 import { shortName } from "../people/names.js";
 import { addressOf } from "../shell/links.js";
 import { Avatar, DeliveryStatus } from "../ui/avatar.js";
@@ -16,6 +14,7 @@ import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
 import { shownDraft, useRowChanges } from "./row-cache.js";
 
+const RowDelivery = lazy(() => import("./row-delivery.js"), "RowDelivery", "idle");
 const RowMenu = lazy(() => import("../notifications/conversation-menu.js"), "RowMenu", "idle");
 
 const badgeMax = 999;
@@ -28,8 +27,8 @@ export function RoomAvatar({ model, room, size }) {
 }
 
 // The line below the name: a draft, else who is typing, else the last message.
-function preview(model, room, open) {
-  const { typing, last, log } = room;
+function preview(model, room, last, open) {
+  const { typing } = room;
   const draft = shownDraft(room);
   const short = (user) => html`<bdi translate="no">${shortName(model.people.name(user))}</bdi>`;
   // The text is passed in a list, which is not isolated, so that it determines the direction of the line.
@@ -38,15 +37,26 @@ function preview(model, room, open) {
     return rich("list.draftPreview", { text, label: (label) => html`<bdi class="draft">${draft.root ? t("drafts.inThread") : label}</bdi>` });
   }
   if (typing.length) return html`<i class="typing">${rich("list.typing", { name: short(typing[0]) })}</i>`;
+  if (last?.blocked) return html`<i>${t("thread.blockedMessage")}</i>`;
   if (last) {
-    const text = [inOneLine(last)];
+    const text = [inOneLine(last) || (room.private && !last.type ? t("messages.encrypted") : "…")];
     if (last.sender === model.me) return rich("list.ownPreview", { text, label: (label) => html`<bdi>${label}</bdi>` });
     return room.direct ? text : rich("list.preview", { text, name: short(last.sender) });
   }
-  if (!log.newest) return "\u00a0"; // it is being read
-  const entry = log.newest.entries.findLast(isSystemMessage);
-  if (!entry && room.crowded) return t("common.memberCount", { count: room.size }); // its joins are hidden
-  return entry ? html`<${SystemText} entry=${entry} model=${model} />` : t("conversation.empty");
+  if (room.lacksLast) return "\u00a0"; // it is being read
+  return room.crowded ? t("common.memberCount", { count: room.size }) : t("conversation.empty");
+}
+
+/**
+ * Returns the last message. While one that the row lacks is being read, the previous one stays.
+ * @param {import("../state/model.js").Model} model @param {import("../state/room.js").Room} room
+ */
+function useLast(model, room) {
+  const { lacksLast } = room;
+  const loaded = useRef();
+  if (!lacksLast) loaded.current = room.last;
+  useEffect(() => void (lacksLast && room.loadLast().catch(() => {})), [lacksLast, room.row.head, model.status.now]); // the next change tries again
+  return (lacksLast && !room.unsent.length && loaded.current?.type && loaded.current) || room.last;
 }
 
 /** The signs of what is unread. @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room}} props */
@@ -62,23 +72,22 @@ export function Badges({ model, room }) {
 export function ConversationRow({ model, room, open, go, tabindex }) {
   const [menu, setMenu] = useState(null); // "row" or "notify"
   useRowChanges(model, room);
-  useEffect(() => model.rows.add(room), [room]);
+  const last = useLast(model, room);
   const address = addressOf(room.id);
   const onClick = (event) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return; // a tab of its own
     event.preventDefault();
-    go(address);
+    go(address, {});
   };
   const onContextMenu = (event) => {
     event.preventDefault();
     if (!room.archived) setMenu("row");
   };
-  const { last } = room;
   const notify = room.muted ? "none" : notifyOf(room.row, model.groups);
   const { unread, pinned, time } = room.row;
   const visibility = visibilityOf(model, room);
   const title = model.title(room);
-  const state = last?.sender === model.me ? (last.seq ? room.stateOf(last.seq) : last.state) : null;
+  const ticks = () => html`<${DeliveryStatus} state=${last.state ?? "sent"} />`;
   return html`<li><a class="conv" href=${address} aria-current=${open ? "page" : null} tabindex=${tabindex}
     onClick=${onClick} onContextMenu=${onContextMenu}>
     <${RoomAvatar} model=${model} room=${room} />
@@ -91,8 +100,9 @@ export function ConversationRow({ model, room, open, go, tabindex }) {
       <time class="num">${shortTime(last ? writtenAt(last) : time)}</time>
     </span>
     <span class="line2">
-      ${state && (open || !room.draft.begun) && html`<${DeliveryStatus} state=${state} />`}
-      <span class="cut" dir="auto">${room.archived ? t("list.archivedChannel") : preview(model, room, open)}</span>
+      ${last?.sender === model.me && (open || !room.draft.begun || last.state === "failed") &&
+        (last.seq ? html`<${RowDelivery} key=${last.seq} room=${room} seq=${last.seq} fallback=${ticks()} />` : ticks())}
+      <span class="cut" dir="auto">${room.archived ? t("list.archivedChannel") : preview(model, room, last, open)}</span>
       ${pinned && !unread && html`<${Icon} name="star" s label=${t("list.favorite")} />`}
       <${Badges} model=${model} room=${room} />
     </span></a>

@@ -56,7 +56,8 @@ function byTitle(model, rooms) {
 }
 
 /**
- * Returns the sections with the rows that they show, in alphabetical order. No section hides a mention or the open conversation.
+ * Returns the sections with the rows that they show, in alphabetical order. No section hides a mention, a failed message or the open
+ * conversation.
  * @param {Model} model @param {Room[]} rooms the most recently active first @param {Room | null} open
  * @param {{filtered?: boolean, whole?: string[], sorted?: Map<string, Room[]>}} [options] `whole` lists the sections that omit no inactive conversations.
  *   `sorted` remembers each section's rows between calls, for as long as no title changes.
@@ -68,7 +69,7 @@ export function arrange(model, rooms, open, { filtered = false, whole = [], sort
     const all = rooms.filter((_, i) => places[i] === section.id);
     const closed = section.closed && !filtered;
     const limit = whole.includes(section.id) ? Infinity : section.id === "direct" ? directRowsMax : rowsMax;
-    const shown = all.filter((room, i) => room === open || (closed ? isAddressed(room) : i < limit || isUnread(model, room)));
+    const shown = all.filter((room, i) => room === open || room.failed || (closed ? isAddressed(room) : i < limit || isUnread(model, room)));
     const wanted = new Set(shown);
     const kept = (sorted.get(section.id) ?? []).filter((room) => wanted.has(room));
     const rows = kept.length === shown.length ? kept : byTitle(model, new Set([...kept, ...shown]));

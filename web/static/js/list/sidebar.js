@@ -4,6 +4,7 @@ import { notifyOf } from "../../sdk/index.js";
 import { visibilityOf } from "../channels/visibility.js";
 import { t } from "../i18n/translate.js";
 import { addressOf, openHere } from "../shell/links.js";
+import { DeliveryStatus } from "../ui/avatar.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
@@ -28,7 +29,7 @@ export function Sidebar({ model, rooms, open, filtered }) {
   const sorted = useMemo(() => new Map(), [row]); // any title may have changed
   const content = useMemo(() => {
     const sections = arrange(model, rooms, open, { filtered, whole, sorted }).filter((s) => s.rows.length + s.omitted > 0 || (s.custom && !filtered));
-    model.rows.order = sections.flatMap(({ rows }) => rows);
+    model.rows = sections.flatMap(({ rows }) => rows);
     return sections.map((section, i) => html`<div key=${section.id} data-section=${section.id}>
       <${Heading} model=${model} section=${section} above=${sections[i - 1]} below=${sections[i + 1]} filtered=${filtered} onName=${setNaming} />
       <ul>${section.rows.map((room) => row(room, room === open))}
@@ -77,6 +78,7 @@ function Row({ model, room, open, onName }) {
       <span class="cut grow" dir="auto" translate="no" title=${title}>${title}</span>
       ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
       ${!open && shownDraft(room) && html`<${Icon} name="edit" s label=${t("sidebar.draft")} />`}
+      ${room.failed && html`<${DeliveryStatus} state="failed" />`}
       ${muted && html`<${Icon} name="mute" s label=${t("list.muted")} />`}
       <${Badges} model=${model} room=${room} /></a>
     ${!room.archived && html`<${IconButton} icon="more" s tabindex="-1" label=${t("sidebar.chatOptions", { name: title })}

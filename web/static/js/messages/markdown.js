@@ -38,7 +38,7 @@ function inline(node) {
       return node.view;
     case "mention":
       return html`<bdi class=${node.me ? "at me" : "at"} translate="no" title=${node.group?.name}
-        data-user=${node.group ? null : node.user}>@${node.name}</bdi>`;
+        data-user=${node.group ? null : node.user} data-group=${node.group?.handle}>@${node.name}</bdi>`;
     case "channel":
       return html`<${ChannelReference} fallback=${node.text} />`;
     case "code":

@@ -63,7 +63,7 @@ export const actionOf = (key, item, common) => actionsOf(item, common).find((act
 
 function readBy(item, { me, name, conversation: room }) {
   if (item.sender !== me || item.only || !room.receipts.size || room.direct) return "";
-  const readers = room.readers(item.seq);
+  const { readers } = room.deliveryOf(item.seq);
   const values = { read: readers.length, total: room.receipts.size, names: listOf(readers.map(name).map(isolated)) };
   return readers.length ? t("messages.readByNames", values) : t("messages.readBy", values);
 }

@@ -13,7 +13,7 @@ import { AttachmentList } from "../attachments/attachment-list.js";
 import { filesOf } from "../attachments/describe.js";
 import { t } from "../i18n/translate.js";
 import { clock, count, exactTime } from "../lib/format.js";
-import { isCompact } from "../settings/appearance.js";
+import { messageLayout } from "../settings/appearance.js";
 import { pressOnMessage, usesPointer } from "../shell/keyboard.js";
 import { Avatar, DeliveryStatus } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
@@ -29,6 +29,7 @@ const MessageMenu = lazy(() => import("./message-menu.js"), "MessageMenu", "idle
 const MessageToolbar = lazy(() => import("./message-menu.js"), "MessageToolbar", "idle");
 const Origin = lazy(() => import("./forward.js"), "Origin", "idle");
 const ReactionTooltip = lazy(() => import("./reactions.js"), "ReactionTooltip", "idle");
+const SendDelay = lazy(() => import("./send-delay.js"), "SendDelay", "idle");
 const SendFailure = lazy(() => import("./send-failure.js"), "SendFailure", "idle");
 const WebhookAuthor = lazy(() => import("./webhook-author.js"), "WebhookAuthor", "idle");
 const StreamStatus = lazy(() => import("./stream-status.js"), "StreamStatus", "idle");
@@ -62,8 +63,12 @@ export function Message({ item, first, last, again, state, room }) {
   const unfinished = !erased && isUnfinished(item);
   const mine = item.sender === room.me;
   const bot = item.device === "!hook";
-  const compact = isCompact();
-  const faced = room.faces && !mine && !compact;
+  const layout = messageLayout();
+  const compact = layout === "compact";
+  const roomy = layout === "rows";
+  const flat = compact || roomy;
+  const faced = room.faces && !mine && !flat;
+  const delayed = state === "waiting" || (state === "sending" && (item.error || (item.volatile && item.uploads)));
   const active = near || menu;
   const isOwn = (emoji) => hasReaction(ownReactions(item.note), emoji);
   const toggle = (emoji) => room.react(item, emoji);
@@ -72,7 +77,9 @@ export function Message({ item, first, last, again, state, room }) {
   const copied = !erased && (item.forward ?? structureOf(item).forward); // of one that is on its way, and in the log
   const classes = {
     msg: true,
+    flat,
     compact,
+    roomy,
     mine,
     first,
     last,
@@ -81,7 +88,7 @@ export function Message({ item, first, last, again, state, room }) {
     gone: erased,
     visual: files.some(isVisual),
     textless: !text && files.length > 0,
-    frameless: !compact && !text && files.length > 0 && files.every(isVisual), // the time overlays the image
+    frameless: !flat && !text && files.length > 0 && files.every(isVisual), // the time overlays the image
     edited,
     block: unfinished || preview?.url || (typeOf(item) === "text/markdown" && endsWithBlock(text)), // the time then stands below it
     tall: !erased && isLong(text),
@@ -117,7 +124,7 @@ export function Message({ item, first, last, again, state, room }) {
   };
   const name = room.name(item.sender);
   const className = Object.keys(classes).filter((key) => classes[key]).join(" ");
-  const author = bot ? html`<${WebhookAuthor} item=${item} room=${room} />` : compact || (faced && first)
+  const author = bot ? html`<${WebhookAuthor} item=${item} room=${room} />` : compact || ((faced || roomy) && first)
     ? html`<div class="name g${colorOf(item.sender)}" dir="auto" translate="no" data-user=${item.sender}>${room.sender(item.sender)}
         ${room.isGuest(item.sender) && html`<span class="guest-label">${t("people.guest")}</span>`}</div>`
     : html`<span class="sr">${name}: </span>`;
@@ -126,26 +133,28 @@ export function Message({ item, first, last, again, state, room }) {
   const meta = html`<span class="meta">
     ${classes.pinned && html`<${Icon} name="pin" label=${t("messages.pinned")} />`}${edited && [t("messages.edited"), " "]}
     ${unfinished && html`<${StreamStatus} updated=${updated || item.time} client=${room.model.client} />`}
-    ${!compact && sent}${mine && html`<${DeliveryStatus} state=${state} />`}</span>`;
+    ${!flat && sent}${mine && html`<${DeliveryStatus} state=${state} />`}</span>`;
+  const avatar = html`<${Avatar} id=${item.sender} name=${roomy ? room.fullName(item.sender) : name} size=${roomy ? "" : "s"} opens=${!bot} />`;
   return html`<li class=${className} data-key=${keyOf(item)} data-seq=${item.seq} tabindex="-1" ...${events}>
-    ${faced && (first ? html`<${Avatar} id=${item.sender} name=${name} size="s" opens=${!bot} />` : html`<span></span>`)}
-    ${compact && [sent, author]}
+    ${faced && (first ? avatar : html`<span></span>`)}
+    ${roomy && (first || bot) ? [avatar, html`<div class="byline">${author}${sent}</div>`] : flat && [sent, author]}
     <div class="stack"><div class="bubble" dir=${directionOf(text, (all) => room.mentions(item, all))}
       style=${edited ? { "--edited": JSON.stringify(t("messages.edited")) } : null}>
-        ${!compact && author}
+        ${!flat && author}
         ${item.target > 0 && item.target !== room.thread && !again && !erased && html`<${Quote} seq=${item.target} room=${room} />`}
         ${copied && html`<${Origin} item=${item} room=${room} />`}
         ${erased ? html`<p>${t("messages.deleted")}</p>` : html`<${Content} item=${item} room=${room} long=${classes.tall} />`}
         ${preview?.url && html`<${LinkCard} item=${item} preview=${preview} room=${room} />`}
-        ${!compact && meta}
+        ${!flat && meta}
         ${active && item.seq &&
           html`<${MessageToolbar} item=${item} menu=${menu} setMenu=${setMenu}
             react=${react} common=${room} />`}</div>
       ${reactions?.length > 0 && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
         ${foldReactions(reactions).map((r) => reaction(r, isOwn(r.text), toggle, room, near && item))}</ul>`}
       ${(replies > 0 || drafted) && room.openThread && html`<${Replies} item=${item} room=${room} drafted=${drafted} />`}
+      ${delayed && html`<${SendDelay} item=${item} room=${room} />`}
       ${state === "failed" && html`<${SendFailure} item=${item} room=${room} />`}</div>
-    ${compact && meta}
+    ${flat && meta}
     ${menu && html`<${MessageMenu} key=${menu} item=${item} room=${room} all=${menu === "more"} onEmoji=${react} onClose=${() => setMenu(null)} />`}
   </li>`;
 }

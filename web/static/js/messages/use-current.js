@@ -17,8 +17,8 @@ export function useCurrent(model, room, log, opened) {
   const [fetched, setFetched] = useState(null);
   const read = () => readPage(model.client, room.id, { view: "messages", after: opened.seq - 1, limit: 1 });
   const load = useMemo(() => newestOf(read, ({ entries }) => setFetched(entries.find(({ seq }) => seq === opened.seq))), []);
-  useEffect(() => void (room.isOpen || load().catch(() => {})), [room.row.head]); // after a failure, the known version stays
+  useEffect(() => void (room.opened || load().catch(() => {})), [room.row.head]); // after a failure, the known version stays
   const latest = useRef(opened);
-  latest.current = (room.isOpen ? log.find(opened.seq) : fetched) ?? latest.current;
+  latest.current = (room.opened ? log.find(opened.seq) : fetched) ?? latest.current;
   return { item: latest.current, obstacle: isErased(latest.current) && t("error.messageDeleted") };
 }

@@ -16,6 +16,7 @@ import { Encryption } from "../encryption/loader.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
+import { messageLayout } from "../settings/appearance.js";
 import { lazy } from "../ui/lazy.js";
 import { DaySeparator, Message, UnreadSeparator, SystemMessage } from "./message.js";
 import { keyOf } from "./unsent.js";
@@ -67,13 +68,13 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
       isMessage(item)
         ? html`<${Message} key=${keyOf(item)} item=${item} room=${common} state=${stateOf(item, model, room)}
             first=${isFirstNew || !joined(before, item)} last=${beforeNew || !joined(item, after)}
-            again=${joined(before, item) && before.target === item.target} />`
+            again=${(quoted || joined(before, item)) && before?.target === item.target} />`
         : !item.run && html`<${SystemMessage} key=${keyOf(item)} item=${item} model=${model} />`,
     ];
   };
   const version = useMemo(
     () => ({}),
-    [common, from?.seq, status.now, room.receipts, room.info?.policy, room.quotes.all, room.draftedThreads.join()],
+    [common, from?.seq, status.now, room.receipts, room.info?.policy, room.quotes.all, room.draftedThreads.join(), messageLayout()],
   );
   const over = [
     failure &&
@@ -89,7 +90,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
 // The state of an own message; null for those of others.
 function stateOf(item, model, room) {
   if (item.sender !== model.me) return null;
-  if (item.seq) return item.only ? "sent" : room.stateOf(item.seq); // receipts say nothing of threads
+  if (item.seq) return item.only ? "sent" : room.deliveryOf(item.seq).state; // receipts say nothing of threads
   if (item.state === "sent") return "sent";
   if (item.state === "failed") return "failed";
   return model.status.now && model.status.now !== "back" ? "waiting" : "sending";
@@ -114,7 +115,7 @@ function shared({ model, room, draft, setFailure, setDialog, leave, targetOf }) 
     openDialog,
     faces: !room.direct,
     name,
-    sender: (user) => (room.private && model.privacy?.nameWithID(user)) || name(user),
+    sender: (user) => (room.private && model.privacy?.nameWithID(user)) || (messageLayout() === "rows" ? people.name(user) : name(user)),
     fullName: (user) => people.name(user),
     mentions(item, text) {
       if (!/[@＠]/.test(text)) return []; // most messages then need no parsing of their metadata

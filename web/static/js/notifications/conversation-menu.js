@@ -85,7 +85,7 @@ export function RowMenu({ model, room, open, onOpen, placement }) {
   const { pinned, archived } = row;
   const set = (icon, text, settings) => ({ icon, text, run: () => room.set(settings).catch(() => {}) });
   const readAll = () => {
-    room.markRead(row.head); // shows at once, and offline too
+    room.reads.mark(row.head); // shows at once, and offline too
     markConversationsRead(model.client, [row]); // after a failure, the row goes on showing its threads
   };
   const quiet = settingOf(model, room) !== "all";

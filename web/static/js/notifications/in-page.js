@@ -1,7 +1,8 @@
-// Notifies of messages while the page is open but not in front, by the rules of push and without any push service.
+// Notifies of messages while the page is open, by the rules of push and without any push service. The conversation in front stays silent.
 // It also closes notifications, pushed ones too, once their messages have been read on any device.
 import { isImported, notifyOf, threadOf, wantedOf } from "../../sdk/index.js";
 import { doNotDisturb } from "../../sdk/availability.js";
+import { isCovered } from "../conversation/covered.js";
 import { t } from "../i18n/translate.js";
 import { inOneLine } from "../messages/markdown.js";
 import { workers } from "../pwa/workers.js";
@@ -110,16 +111,15 @@ export class InPageNotifications {
     }
     const mentioned = (row) => notifyOf(row, this.#model.groups) === "mentions" && gainedMention(row, before.get(row.conv));
     const grown = moved.filter((row) => row.msg_no > (before.get(row.conv)?.msg_no ?? 0) || mentioned(row)).sort((a, b) => a.time - b.time);
-    if (inFront()) {
-      for (const row of grown) claimRow(row); // it is quicker than the other tabs, and keeps them quiet
-      return;
-    }
     const model = this.#model;
-    if (grown.length && Date.now() - this.#groupsRead > groupsEvery) {
+    const watched = grown.find((row) => inFront() && row.conv === model.open?.id && !isCovered());
+    if (watched) claimRow(watched); // this tab is quicker than the others, and keeps them quiet
+    const elsewhere = grown.filter((row) => row !== watched);
+    if (elsewhere.length && Date.now() - this.#groupsRead > groupsEvery) {
       this.#groupsRead = Date.now();
       await model.loadGroups().catch(() => {}); // a hidden page does not read it by itself
     }
-    for (const row of grown.filter((one) => isNews(one, model.groups)).slice(-atOnceMax)) {
+    for (const row of elsewhere.filter((one) => isNews(one, model.groups)).slice(-atOnceMax)) {
       await this.#announce(row, mentioned(row) ? (row.read ?? 0) : (before.get(row.conv)?.head ?? 0)).catch(() => {}); // the list shows it anyway
     }
   }
@@ -157,6 +157,7 @@ export class InPageNotifications {
     const unread = row.unread + (row.threads ?? 0);
     const choices = await this.#choices();
     const message = choices.tab && (await claimRow(row)) && (await this.#message(row, after));
+    if (message?.only && inFront() && conv === this.#model.open?.id) return; // probably in the thread that covers its conversation
     // A tab that looks later has a newer row, and may find the same mention in it.
     if (!message || !(await claim(`${conv} seq ${message.seq}`))) return;
     if (this.#model.has("availability") && (await doNotDisturb(this.#model.session)).active) return;

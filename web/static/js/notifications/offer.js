@@ -25,7 +25,7 @@ export function NotificationOffer({ model }) {
   }, []);
   useEffect(() => {
     if (state !== "waiting" || !askable) return undefined;
-    const look = () => (model.unread > 0 || [...model.recent].some((room) => room.last?.sender === model.me)) && keep("due");
+    const look = () => (model.unread > 0 || model.open?.last?.sender === model.me) && keep("due");
     look();
     return model.listen(look);
   }, [state, askable]);

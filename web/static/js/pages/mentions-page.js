@@ -2,11 +2,12 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { withNotes } from "../../sdk/state/entries.js";
 import { t } from "../i18n/translate.js";
-import { SearchResults } from "../search/results.js";
+import { keyOfHit, SearchResults } from "../search/results.js";
 import { useFound } from "../search/use-found.js";
 import { caveatOf, says } from "../search/use-search.js";
 import { addressOf } from "../shell/links.js";
-import { EmptyPage, isOffline, Page, Problem } from "./page.js";
+import { EmptyPage, Page, Problem } from "./page.js";
+import { useStableOrder } from "./use-stable-order.js";
 
 const roomsMax = 20; // whose answers are read, the newest first; the others follow as these are read
 const hitsMax = 20; // of one private conversation
@@ -36,22 +37,22 @@ async function withPrivate(model, page) {
 }
 
 /** @param {import("./page.js").PageProps} props */
-export function MentionsPage({ model, place, go, open }) {
+export function MentionsPage({ model, place, go, open, selected }) {
   const rooms = model.list();
   // An answer in a thread may mention the user, too, and is not counted in `mentions`.
   const news = rooms.reduce((sum, { row }) => sum + (row.mentions ?? 0) + (row.answer ?? 0), 0);
   const read = (before) => model.client.mentions({ before }).then((page) => (before ? page : withPrivate(model, page)));
   const [found, more, retry] = useFound(model, read, "mentions", { news, remember: "mentions" });
-  const answers = useAnswers(model);
+  const answers = useStableOrder(useAnswers(model), keyOfHit, { hold: !!selected, keep: true });
   const hits = found?.hits.filter((hit) => !answers.some(({ conv, seq }) => conv === hit.conv && seq === hit.seq)) ?? [];
   const problem = found && caveatOf(found);
-  const list = (entries, onMore) =>
-    html`<${SearchResults} model=${model} entries=${entries} where onPick=${({ conv, seq }) => open(addressOf(conv, seq))} onMore=${onMore} />`;
-  return html`<${Page} model=${model} place=${place} title=${t("list.filterMentions")} onClose=${() => go("/")}>
+  const onPick = (hit) => open(hit.only ? addressOf(hit.conv, "thread", hit.seq) : addressOf(hit.conv, hit.seq), keyOfHit(hit));
+  const list = (entries, onMore) => html`<${SearchResults} where ...${{ model, entries, selected, onPick, onMore }} />`;
+  return html`<${Page} model=${model} place=${place} selected=${selected} title=${t("list.filterMentions")} onClose=${() => go("/")}>
     <${Problem} text=${problem} onRetry=${retry} />
     ${rooms.some((room) => room.private) && html`<p class="soft scope-note">${t("pages.encryptedMentions")}</p>`}
     ${answers.length > 0 && html`<h3>${t("conversation.newReplies")}</h3>${list(answers)}${hits.length > 0 && html`<h3>${t("list.filterMentions")}</h3>`}`}
     ${(hits.length > 0 || more) && list(hits, more)}
-    ${!hits.length && !answers.length && !problem && !isOffline(model) &&
+    ${!hits.length && !answers.length && !problem && !model.status.interrupted &&
       html`<${EmptyPage} icon="at" text=${found ? says(found, t("list.noMentions")) : t("common.loading")} />`}<//>`;
 }

@@ -1,5 +1,5 @@
 // The frame of a page in the main area: its header, its keyboard focus and its scroll position.
-import { html, useLayoutEffect, useRef } from "../ui/view.js";
+import { html, useEffect, useLayoutEffect, useRef } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
@@ -11,15 +11,17 @@ import { memoryOf } from "./memory.js";
  * @property {Model} model
  * @property {{view: string, params?: string, within?: string, returned?: boolean}} place `within` is the conversation from which a search
  *   was started, and `returned` is set after Back or Forward
- * @property {(address: string, from?: string) => void} go
- * @property {(address: string) => void} open like `go`, but the conversation's Back button returns to this page
+ * @property {(address: string, origin?: import("../shell/place.js").Origin) => void} go
+ * @property {(address: string, item?: string) => void} open like `go`, but Back returns to this page. In a wide window, the page stays
+ *   beside what opens, if `item` names its element with `data-item`.
+ * @property {string} [selected] the item that is open beside the page
  * @property {(action: string) => void} tell
  */
 
 const stops = ".seek input, .values button, [data-item] > button, .unread-title, .msg"; // of the arrow keys
 
-/** @param {Model} model */
-export const isOffline = (model) => model.status.now === "offline" || model.status.now === "reconnecting";
+/** @param {any} scroller @param {string} [key] */
+const itemOf = (scroller, key) => (key ? scroller.querySelector(`[data-item="${CSS.escape(key)}"]`) : null);
 
 /**
  * When the user returns from an element with `data-item`, puts it back where it was and focuses it. If it is gone, its successor takes its
@@ -32,7 +34,7 @@ function useReturnToItem(model, scroller, returned) {
   const clicked = useRef(null);
   useLayoutEffect(() => {
     const restore = () => {
-      const item = left.current?.keys.map((key) => scroller.current.querySelector(`[data-item="${CSS.escape(key)}"]`)).find(Boolean);
+      const item = left.current?.keys.map((key) => itemOf(scroller.current, key)).find(Boolean);
       if (!item) return;
       scroller.current.scrollTop += item.getBoundingClientRect().top - left.current.top;
       if (scroller.current.parentElement.contains(document.activeElement)) item.querySelector("button").focus({ preventScroll: true });
@@ -72,19 +74,26 @@ function handleKey(event, onClose) {
 
 /**
  * `action` is shown in the header, and `form` between the header and the scrolling content.
- * @param {{model: Model, place: PageProps["place"], title: string, sub?: string, action?: any, form?: any, onClose: () => void, children: any}} props
+ * @param {Pick<PageProps, "model" | "place" | "selected"> & {title: string, sub?: string, action?: any, form?: any, onClose: () => void, children: any}} props
  */
-export function Page({ model, place, title, sub, action, form, onClose, children }) {
+export function Page({ model, place, selected, title, sub, action, form, onClose, children }) {
   const heading = useRef();
   const scroller = useRef();
-  useLayoutEffect(() => heading.current.focus(), [place]);
+  useLayoutEffect(() => void (selected || heading.current.focus()), [place]);
   useReturnToItem(model, scroller, place.returned);
+  const previous = useRef();
+  useEffect(() => {
+    const item = itemOf(scroller.current, selected ?? previous.current);
+    item?.scrollIntoView({ block: "nearest" }); // the page has changed its width
+    if (!selected) item?.querySelector("button").focus();
+    previous.current = selected;
+  }, [selected]);
   return html`<section class="talk main-page" aria-label=${title} onKeyDown=${(event) => handleKey(event, onClose)}>
     <header class="bar"><${IconButton} class="tool back" icon="back" label=${t("common.back")} onClick=${onClose} />
       <div class="grow"><h2 class="cut" ref=${heading} tabindex="-1">${title}</h2>${sub && html`<p class="soft cut" dir="auto">${sub}</p>`}</div>
       ${action}<${IconButton} class="tool shut" icon="close" label=${t("common.close")} hint="Esc" onClick=${onClose} /></header>
     ${form}<div class="scroll" ref=${scroller}><div class="page-content">
-      ${isOffline(model) && html`<p class="note warn" role="status">${t("pages.offline")}</p>`}${children}</div></div></section>`;
+      ${model.status.interrupted && html`<p class="note warn" role="status">${t("pages.offline")}</p>`}${children}</div></div></section>`;
 }
 
 /** What a page shows instead of items. @param {{icon: string, text: string}} props */

@@ -1,39 +1,40 @@
-import { html, useEffect, useLayoutEffect, useState } from "../ui/view.js";
-import { markAllRead, markConversationsRead } from "../../sdk/state/mark-read.js";
-import { errorText } from "../i18n/error-text.js";
+import { html, useState } from "../ui/view.js";
+import { hasUnread, markConversationsRead } from "../../sdk/state/mark-read.js";
 import { t } from "../i18n/translate.js";
-import { IconButton } from "../ui/icon-button.js";
+import { count } from "../lib/format.js";
+import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { memoryOf } from "./memory.js";
 
-const confirmationMs = 4000;
+/** @import { FeedRow } from "../../sdk/index.js" */
+
+/** @type {[label: string, numberIn: (row: FeedRow) => number | boolean | undefined][]} */
+const kinds = [
+  [t("list.label"), () => 1],
+  [t("unread.messages"), (row) => row.unread],
+  [t("list.filterMentions"), (row) => row.mentions],
+  [t("unread.threads"), (row) => row.threads],
+  [t("list.markedUnread"), (row) => row.marked_unread],
+];
 
 /**
- * Marks everything as read when it appears, and reports the outcome.
- * @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room | null, onClose: () => void}} props
+ * Says what is unread, and asks before it marks that as read, which cannot be undone. What arrives meanwhile stays unread.
+ * @param {{model: import("../state/model.js").Model, onClose: () => void}} props
  */
-export function ReadAll({ model, room, onClose }) {
-  const { client } = model;
-  const [outcome, setOutcome] = useState(null);
-  const { failed, error } = outcome ?? {};
-  const run = () => {
-    setOutcome(null);
-    (failed ? markConversationsRead(client, failed) : markAllRead(client)).then(setOutcome, (cause) => setOutcome({ error: cause }));
-  };
-  useLayoutEffect(() => {
-    run();
-    room?.readAll(); // also removes its line of new messages
-  }, []);
-  useLayoutEffect(() => {
-    memoryOf(model).markingAll = !outcome;
+export function ReadAll({ model, onClose }) {
+  const [rows] = useState(() => model.list().map(({ row }) => row).filter(hasUnread));
+  const setMarking = (/** @type {boolean} */ marking) => {
+    memoryOf(model).markingAll = marking;
     model.changed();
-  }, [outcome]);
-  useEffect(() => {
-    const timer = outcome && !error ? setTimeout(onClose, confirmationMs) : undefined;
-    return () => clearTimeout(timer);
-  }, [outcome]);
-  if (!error) return html`<p class="note read-all" role="status">${outcome ? t("unread.marked") : t("unread.marking")}</p>`;
-  return html`<p key="failure" class="note bad read-all" role="alert">
-    <span class="grow">${failed && t("unread.failed", { number: failed.length })} ${errorText(error)}</span>
-    <button class="btn s" onClick=${run}>${t("common.retry")}</button>
-    <${IconButton} icon="close" s label=${t("common.close")} onClick=${onClose} /></p>`;
+  };
+  const run = async () => {
+    setMarking(true);
+    const { error } = await markConversationsRead(model.client, rows);
+    setMarking(false);
+    if (error) throw error;
+  };
+  if (!rows.length) return html`<${InfoDialog} title=${t("list.noUnread")} onClose=${onClose} />`;
+  const totals = kinds.map(([label, numberIn]) => ({ label, total: rows.reduce((sum, row) => sum + Number(numberIn(row) ?? 0), 0) }));
+  return html`<${FormDialog} title=${t("unread.markAllTitle")} button=${t("unread.markAll")} run=${run} onClose=${onClose}>
+    <dl class="totals">${totals.map(({ label, total }) => total > 0 && html`<dt>${label}</dt><dd class="num">${count(total)}</dd>`)}</dl>
+    <p class="soft">${t("unread.markAllWarning")}</p><//>`;
 }

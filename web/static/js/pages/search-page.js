@@ -5,11 +5,12 @@ import { isQuery, searchPause } from "../../sdk/search/messages.js";
 import { day, finished, fromUser, namesConversation } from "../../sdk/search/operators.js";
 import { locale, t } from "../i18n/translate.js";
 import { useTabState } from "../lib/tab-state.js";
-import { SearchResults } from "../search/results.js";
+import { keyOfHit, SearchResults } from "../search/results.js";
 import { blankForm, ScopeNotes, searchAddress, useEncryptedForm } from "../search/scope.js";
 import { OperatorHints, OperatorValues } from "../search/suggestions.js";
 import { caveatOf, says, useSearch } from "../search/use-search.js";
 import { addressOf } from "../shell/links.js";
+import { origin } from "../shell/place.js";
 import { Icon } from "../ui/icons.js";
 import { Page } from "./page.js";
 
@@ -33,7 +34,10 @@ function useAddressForm(place) {
   const form = edited?.initial === initial ? edited.form : initial;
   useLayoutEffect(() => {
     if (form === initial) return undefined;
-    const timer = setTimeout(() => history.replaceState(history.state, "", searchAddress(form)), searchPause); // browsers limit the rate
+    const timer = setTimeout(() => {
+      if (origin().from) history.replaceState({ ...origin(), from: searchAddress(form) }, ""); // the address is that of a result
+      else history.replaceState(history.state, "", searchAddress(form));
+    }, searchPause); // browsers limit the rate
     return () => clearTimeout(timer);
   }, [form]);
   return [form, (next) => setEdited({ initial, form: next })];
@@ -49,7 +53,7 @@ function useSenders({ people, me }, room, chosen) {
 }
 
 /** @param {PageProps} props */
-export function SearchPage({ model, place, go, open }) {
+export function SearchPage({ model, place, go, open, selected }) {
   const room = place.within ? model.room(place.within) : null;
   // What is typed in an encrypted conversation stays in this tab's memory, also when the search is widened.
   const encrypted = room ? room.private : place.params === "encrypted";
@@ -65,6 +69,7 @@ export function SearchPage({ model, place, go, open }) {
   const senders = useSenders(model, here ? room : null, from);
   const box = useRef();
   useLayoutEffect(() => {
+    if (selected) return; // the focus belongs to the result that is open
     box.current.focus();
     box.current.select();
   }, [place]);
@@ -82,10 +87,11 @@ export function SearchPage({ model, place, go, open }) {
       <${Select} label=${t("search.period")} value=${days} options=${spans} onPick=${set("days")} /></div>
     <div class="search-status"><p class="soft" role="status">${found ? says(found) : words.trim() && t("search.keepTyping")}</p>
       ${found && caveatOf(found) && html`<button class="btn s" onClick=${retry}>${t("common.retry")}</button>`}</div></div>`;
-  const onClose = () => go(room ? addressOf(room.id) : "/");
-  return html`<${Page} model=${model} place=${place} title=${t("common.search")} sub=${scope} form=${fields} onClose=${onClose}>
+  const onClose = () => go(room ? addressOf(room.id) : "/", {});
+  const onPick = (hit) => open(addressOf(hit.conv, hit.seq), keyOfHit(hit));
+  return html`<${Page} model=${model} place=${place} selected=${selected} title=${t("common.search")} sub=${scope} form=${fields} onClose=${onClose}>
     ${encrypted ? html`<p class="soft scope-note">${t("search.onDevice")}</p>` : !here && html`<${ScopeNotes} model=${model} form=${form} go=${go} />`}
     ${found?.hits.length > 0 || more
-      ? html`<${SearchResults} entries=${found.hits} model=${model} where=${!here} onPick=${({ conv, seq }) => open(addressOf(conv, seq))} onMore=${more} />`
+      ? html`<${SearchResults} entries=${found.hits} model=${model} where=${!here} selected=${selected} onPick=${onPick} onMore=${more} />`
       : html`<${OperatorHints} ...${suggestions} />`}<//>`;
 }

@@ -1,6 +1,7 @@
 // The threads that the user follows, and those with a draft.
-import { html, useEffect, useState } from "../ui/view.js";
+import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { plainLine } from "../../sdk/messages/blocks.js";
+import { mentionsUser } from "../../sdk/reading.js";
 import { followThread, markThread } from "../../sdk/threads.js";
 import { withNotes } from "../../sdk/state/entries.js";
 import { errorText } from "../i18n/error-text.js";
@@ -14,11 +15,16 @@ import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { FollowedThreads, keyOf } from "./followed-threads.js";
 import { memoryOf } from "./memory.js";
-import { EmptyPage, isOffline, Page, Problem } from "./page.js";
+import { EmptyPage, Page, Problem } from "./page.js";
+import { readUnreadReplies } from "./unread-replies.js";
+import { useStableOrder } from "./use-stable-order.js";
 
 /** @import { Excerpt, FollowedThread } from "../../sdk/threads.js" */
 /** @import { Model } from "../state/model.js" */
 /** @import { Room } from "../state/room.js" */
+/** @import { PageProps } from "./page.js" */
+
+const countedMax = 100; // unread replies of a thread
 
 /** Returns the decrypted message for an excerpt from an encrypted conversation. @param {Model} model @param {Room} room @param {number} seq */
 function useDecrypted(model, room, seq) {
@@ -40,50 +46,72 @@ function Preview({ model, room, excerpt }) {
   return rich("list.preview", { text: [inOneLine(message)], name: html`<bdi translate="no">${shortName(model.people.name(message.sender))}</bdi>` });
 }
 
-/** @param {{model: Model, thread: FollowedThread, go: (path: string) => void, onChange: (request: Promise<void>) => void}} props */
-function ThreadRow({ model, thread, go, onChange }) {
+/** Returns the unread replies of a thread once they are loaded. @param {Model} model @param {FollowedThread} thread */
+function useUnreadReplies({ client }, { conv, latest, unread }) {
+  const [replies, setReplies] = useState(null);
+  useEffect(() => {
+    let current = true;
+    if (unread) readUnreadReplies(client, conv, latest.seq, countedMax).then((found) => current && setReplies(found), () => {}); // the badge has no number
+    return () => (current = false);
+  }, [unread, latest.seq]);
+  return unread ? replies : null;
+}
+
+/** @param {Pick<PageProps, "model" | "open" | "selected"> & {thread: FollowedThread, onChange: (request: Promise<void>) => void}} props */
+function ThreadRow({ model, thread, open, selected, onChange }) {
   const { conv, root, latest, replies, unread } = thread;
   const room = model.room(conv);
+  const item = keyOf(thread);
+  const fresh = useUnreadReplies(model, thread);
+  const counted = fresh && !fresh.more;
   const preview = (excerpt) => html`<${Preview} key=${excerpt.seq} model=${model} room=${room} excerpt=${excerpt} />`;
-  return html`<li class=${unread ? "fresh" : null} data-item=${keyOf(thread)}>
-    <button class="summary" onClick=${() => go(addressOf(conv, "thread", (root ?? latest).seq))}>
+  return html`<li class=${unread ? "fresh" : null} data-item=${item}>
+    <button class="summary" aria-current=${item === selected || null} onClick=${() => open(addressOf(conv, "thread", (root ?? latest).seq), item)}>
       <span class="line1"><b class="cut" dir="auto" translate="no">${model.title(room)}</b>
         ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}<time class="num">${shortTime(latest.time_ms)}</time></span>
       <span class="cut soft" dir="auto">${root ? preview(root) : html`<i>${t("thread.rootUnavailable")}</i>`}</span>
       <span class="cut latest" dir="auto">${preview(latest)}</span></button>
-    <footer>${unread && html`<span class="badge">${t("conversation.newReplies")}</span>`}
+    <footer>${fresh?.entries.some((reply) => mentionsUser(model.client, reply)) &&
+        html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
+      ${unread && html`<span class="badge">${counted ? t("conversation.newCount", { count: fresh.entries.length }) : t("conversation.newReplies")}</span>`}
       <span class="grow soft">${replies && t("messages.replyCount", { count: replies })}</span>
-      ${unread && html`<${IconButton} icon="check" s label=${t("notifications.markRead")}
-        onClick=${() => onChange(markThread(model.client, conv, latest.seq, latest.seq))} />`}
+      ${counted && html`<${IconButton} icon="check" s label=${t("notifications.markRead")}
+        onClick=${() => onChange(markThread(model.client, conv, fresh.upTo, latest.seq))} />`}
       <${IconButton} icon="mute" s label=${t("thread.unfollowHint")} onClick=${() => onChange(followThread(model.client, conv, latest.seq, false))} />
     </footer></li>`;
 }
 
-/** A reply that the user has begun. Its thread may have no replies yet, or be one that they do not follow. */
-const DraftRow = ({ model, room, root, go }) => html`<li data-item="draft ${room.id} ${root}">
-  <button class="summary" onClick=${() => go(addressOf(room.id, "thread", root))}>
+/**
+ * A reply that the user has begun. Its thread may have no replies yet, or be one that they do not follow.
+ * @param {Pick<PageProps, "open" | "selected"> & {model: Model, room: Room, root: number, item: string}} props
+ */
+const DraftRow = ({ model, room, root, item, open, selected }) => html`<li data-item=${item}>
+  <button class="summary" aria-current=${item === selected || null} onClick=${() => open(addressOf(room.id, "thread", root), item)}>
   <span class="line1"><b class="cut" dir="auto" translate="no">${model.title(room)}</b></span>
   <span class="cut" dir="auto">${rich("list.draftPreview", {
     text: [plainLine(room.threadDraft(root).text, "text/markdown")], label: (label) => html`<bdi class="draft">${label}</bdi>`,
   })}</span></button></li>`;
 
-/** @param {import("./page.js").PageProps} props */
-export function ThreadsPage({ model, place, go, open }) {
+/** @param {PageProps} props */
+export function ThreadsPage({ model, place, go, open, selected }) {
   const list = (memoryOf(model).threads ??= new FollowedThreads(model));
   const [failure, setFailure] = useState("");
-  const offline = isOffline(model);
+  const offline = model.status.interrupted;
   useChanges(list);
   useEffect(() => list.start(), [list, offline]);
   const onChange = (request) => {
     setFailure("");
     request.then(() => list.load(), (error) => setFailure(errorText(error)));
   };
-  const threads = list.threads?.filter(({ conv }) => model.room(conv).listed) ?? [];
-  const drafts = model.list().flatMap((room) =>
-    room.draftedThreads.map((root) => html`<${DraftRow} key="draft ${room.id} ${root}" model=${model} room=${room} root=${root} go=${open} />`));
+  const threads = useStableOrder(list.threads?.filter(({ conv }) => model.room(conv).listed) ?? [], keyOf, { hold: !!selected });
+  // A reply that is being written beside the list must not push the list down.
+  const drafted = useRef([]);
+  const begun = model.list().flatMap((room) => room.draftedThreads.map((root) => ({ room, root, item: `draft ${room.id} ${root}` })));
+  drafted.current = selected ? drafted.current.filter(({ item }) => item === selected || begun.some((one) => one.item === item)) : begun;
+  const drafts = drafted.current.map((draft) => html`<${DraftRow} key=${draft.item} ...${{ ...draft, model, open, selected }} />`);
   const problem = list.error || (list.partial && t("thread.partial"));
-  const row = (thread) => html`<${ThreadRow} key=${keyOf(thread)} model=${model} thread=${thread} go=${open} onChange=${onChange} />`;
-  return html`<${Page} model=${model} place=${place} title=${t("list.filterThreads")} onClose=${() => go("/")}>
+  const row = (thread) => html`<${ThreadRow} key=${keyOf(thread)} model=${model} thread=${thread} open=${open} selected=${selected} onChange=${onChange} />`;
+  return html`<${Page} model=${model} place=${place} selected=${selected} title=${t("list.filterThreads")} onClose=${() => go("/")}>
     <${Problem} text=${failure} /><${Problem} text=${!offline && problem} onRetry=${() => list.load()} />
     ${drafts.length + threads.length > 0
       ? html`<ol class="threads">${drafts}${threads.map(row)}</ol>`

@@ -6,20 +6,11 @@ import { useRowCache } from "../list/row-cache.js";
 import { isAddressed, isUnread } from "../list/sections.js";
 import { dialogs } from "../messages/use-messages.js";
 import { memoryOf } from "./memory.js";
-import { EmptyPage, isOffline, Page } from "./page.js";
+import { EmptyPage, Page } from "./page.js";
 import { UnreadGroup } from "./unread-group.js";
-
-/** @import { Room } from "../state/room.js" */
+import { useStableOrder } from "./use-stable-order.js";
 
 const groupsMore = 10; // conversations whose messages are loaded at a time
-
-/** Begins with what is meant for the user personally. Later arrivals go to the end, so that nothing moves while it is read. @param {Room[]} rooms */
-function useStableOrder(rooms) {
-  const order = useRef([]);
-  const current = new Set(rooms);
-  order.current = [...new Set([...order.current.filter((room) => current.has(room)), ...rooms.filter(isAddressed), ...rooms])];
-  return order.current;
-}
 
 /** @param {import("./page.js").PageProps} props */
 export function UnreadPage({ model, place, go, open, tell }) {
@@ -28,11 +19,12 @@ export function UnreadPage({ model, place, go, open, tell }) {
   memory.unread = extent;
   const [dialog, setDialog] = useState(null); // outlives its conversation's group, which another device can remove by reading it
   const all = model.list().filter(({ row }) => hasUnread(row));
-  const rooms = useStableOrder(extent.muted ? all : all.filter((room) => isUnread(model, room)));
+  const wanted = extent.muted ? all : all.filter((room) => isUnread(model, room));
+  const rooms = useStableOrder([...wanted.filter(isAddressed), ...wanted], ({ id }) => id, { hold: true }); // what is meant for the user comes first
   const group = useRowCache(model, (room) => html`<${UnreadGroup} key=${room.id} model=${model} room=${room} open=${open}
     onDialog=${(opened) => setDialog({ ...opened, room })} />`);
   // Each conversation that is marked would make room for another one, whose messages would be loaded only to disappear.
-  const marking = memory.markingAll && !isOffline(model);
+  const marking = memory.markingAll && !model.status.interrupted;
   const list = useRef();
   const firstAdded = useRef();
   useLayoutEffect(() => list.current?.children[firstAdded.current]?.querySelector("button").focus(), [extent]);
@@ -50,7 +42,7 @@ export function UnreadPage({ model, place, go, open, tell }) {
   return html`<${Page} model=${model} place=${place} title=${t("list.filterUnread")} action=${action} onClose=${() => go("/")}>
     ${rooms.length
       ? html`<ol class="unread-groups" ref=${list}>${!marking && rooms.slice(0, extent.groups).map((room) => group(room, false))}</ol>`
-      : html`<${EmptyPage} icon="check" text=${model.loaded || isOffline(model) ? t("list.noUnread") : t("common.loading")} />`}
+      : html`<${EmptyPage} icon="check" text=${model.loaded || model.status.interrupted ? t("list.noUnread") : t("common.loading")} />`}
     ${!marking && all.length > Math.min(rooms.length, extent.groups) && more()}
     ${dialog && html`<div key="${dialog.kind} ${dialog.room.id} ${dialog.item.seq}" data-conv=${dialog.room.id}>
       <${dialogs[dialog.kind]} ...${dialog} model=${model} log=${dialog.room.log} onClose=${() => setDialog(null)} /></div>`}<//>`;

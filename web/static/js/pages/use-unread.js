@@ -5,7 +5,7 @@ import { isLiving } from "../../sdk/state/entries.js";
 import { readPage } from "../../sdk/state/history.js";
 import { markedMessage } from "../conversation/unread-mark.js";
 import { errorText } from "../i18n/error-text.js";
-import { isOffline } from "./page.js";
+import { readUnreadReplies } from "./unread-replies.js";
 
 /** @import { Noted } from "../../sdk/state/entries.js" */
 /** @import { Model } from "../state/model.js" */
@@ -14,7 +14,7 @@ import { isOffline } from "./page.js";
  * @typedef {object} Unread
  * @property {Room["row"]} row the row for which the messages were read
  * @property {Noted[]} messages
- * @property {Noted[]} replies the latest unread reply of each followed thread
+ * @property {import("./unread-replies.js").UnreadReplies[]} threads
  * @property {Noted[]} quoted the messages that those refer to
  * @property {boolean} more
  * @property {string} [error]
@@ -40,12 +40,17 @@ async function readUnread(model, { id, row }, limit) {
     found.push(...page.entries.filter(isLiving));
     [after, more] = [page.to ?? page.entries.at(-1)?.seq ?? page.head, page.more];
   }
-  const answers = row.threads ? (await read({ view: "answers", limit: undefined })).entries.filter((entry) => entry.only && isLiving(entry)) : [];
-  const [messages, replies] = [found.slice(0, limit), answers.slice(0, limit)];
-  const targets = new Set([...messages, ...replies].map(({ target }) => target).filter(Boolean));
+  const answers = row.threads ? (await read({ view: "answers", limit: undefined })).entries : [];
+  const messages = found.slice(0, limit);
+  const repliesOf = async ({ seq }) => {
+    const replies = await readUnreadReplies(model.client, id, seq, limit);
+    return { ...replies, entries: replies.entries.filter((reply) => !messages.some((message) => message.seq === reply.seq)) };
+  };
+  const threads = await Promise.all(answers.slice(0, limit).map(repliesOf));
+  const targets = new Set([...messages, ...threads.flatMap(({ entries }) => entries)].map(({ target }) => target).filter(Boolean));
   const quote = async (seq) => found.find((entry) => entry.seq === seq) ?? (await read({ after: seq - 1, limit: 1, view: "messages" })).entries;
   const quoted = (await Promise.all([...targets].map(quote))).flat();
-  return { row, messages, replies, quoted, more: more || found.length > limit || answers.length > limit };
+  return { row, messages, threads, quoted, more: more || found.length > limit || answers.length > limit || threads.some((one) => one.more) };
 }
 
 /** Returns the unread messages that this device has stored. @param {Room} room @param {number} limit @returns {Promise<Unread>} */
@@ -54,7 +59,7 @@ async function storedUnread(room, limit) {
   const { row, log } = room;
   const stored = log.newest?.entries ?? [];
   const messages = stored.filter((entry) => isLiving(entry) && entry.seq > row.read).slice(0, limit);
-  return { row, messages, replies: [], quoted: stored, more: messages.length < row.unread };
+  return { row, messages, threads: [], quoted: stored, more: messages.length < row.unread };
 }
 
 /**
@@ -63,8 +68,8 @@ async function storedUnread(room, limit) {
  */
 export function useUnread(model, room, limit) {
   const [loaded, setLoaded] = useState(null);
-  const offline = isOffline(model);
-  const version = () => [room.row.head, room.row.read, room.row.unread, room.row.threads, limit, offline, model.privacy?.locked].join();
+  const offline = model.status.interrupted;
+  const version = () => [room.row.head, room.row.read, room.row.unread, room.row.threads, room.row.answer, limit, offline, model.privacy?.locked].join();
   const outdated = loaded?.version !== version();
   const load = async () => {
     const asked = { version: version(), limit };

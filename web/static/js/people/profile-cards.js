@@ -1,7 +1,8 @@
-// Opens a person's card. Any element does that with data-user="ID".
+// Opens the card of a person or user group. Any element does that with data-user="ID" or data-group="HANDLE".
 import { html, useLayoutEffect, useState } from "../ui/view.js";
 import { lazy } from "../ui/lazy.js";
 
+const GroupCard = lazy(() => import("./group-card.js"), "GroupCard");
 const ProfileCard = lazy(() => import("./profile-card.js"), "ProfileCard");
 
 let show;
@@ -14,13 +15,13 @@ export function ProfileCards(props) {
   const [shown, setShown] = useState(null);
   useLayoutEffect(() => {
     const clicked = ({ target }) => {
-      const beside = target.closest?.("[data-user]");
-      if (beside) showProfile(beside.dataset.user, beside);
+      const beside = target.closest?.("[data-user], .at[data-group]");
+      if (beside) setShown({ ...beside.dataset, beside });
     };
     show = setShown;
     setShown(null);
     addEventListener("click", clicked);
     return () => removeEventListener("click", clicked);
   }, [props.place]);
-  return shown && html`<${ProfileCard} key=${shown.user} ...${props} ...${shown} onClose=${() => setShown(null)} />`;
+  return shown && html`<${shown.user ? ProfileCard : GroupCard} key=${shown.user ?? shown.group} ...${props} ...${shown} onClose=${() => setShown(null)} />`;
 }

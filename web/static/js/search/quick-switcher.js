@@ -8,7 +8,6 @@ import { fold } from "../../sdk/searchtext.js";
 import { queryMax, useChannels } from "../channels/directory.js";
 import { t } from "../i18n/translate.js";
 import { ConversationRow } from "../list/conversation-row.js";
-import { isOffline } from "../pages/page.js";
 import { Person, usePeople } from "../people/user-search.js";
 import { addressOf } from "../shell/links.js";
 import { Avatar } from "../ui/avatar.js";
@@ -48,7 +47,7 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const unjoined = [...directory.channels, ...archive.channels].filter(({ conv, title }) => !all.includes(model.rooms.get(conv)) && matches(title || conv));
   const channels = ranked(unjoined, rankOfChannel, roomsMax);
   const noNames = !rooms.length && !others.length && !channels.length && !remote.waiting && !directory.waiting;
-  const offline = isOffline(model);
+  const offline = model.status.interrupted;
   const nothing = noNames && !found?.hits.length && !offline;
   const incomplete = [directory, archive].some(({ error, partial }) => error || partial);
   const caveat = offline ? t("pages.offline") : (found && !nothing && caveatOf(found)) || (incomplete && t("search.channelsPartial"));

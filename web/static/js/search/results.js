@@ -12,9 +12,16 @@ function marked({ text, marks = [] }) {
   return weave(blanked, marks, ({ from, to }) => html`<mark>${bare(blanked.slice(from, to))}</mark>`, bare);
 }
 
-// Messages as a list, of which one is visited by a press. With `where` each names its conversation.
-export function SearchResults({ model, entries, where, onPick, onMore }) {
-  const hit = (entry) => html`<li key="${entry.conv} ${entry.seq}" data-item="${entry.conv} ${entry.seq}"><button onClick=${() => onPick(entry)}>
+/** @param {{conv: string, seq: number}} hit */
+export const keyOfHit = ({ conv, seq }) => `${conv} ${seq}`;
+
+/**
+ * A list of messages, of which a press opens one.
+ * @param {Record<string, any>} props with `where`, each names its conversation; `selected` is the key of the one that is open
+ */
+export function SearchResults({ model, entries, where, selected, onPick, onMore }) {
+  const hit = (entry) => html`<li key=${keyOfHit(entry)} data-item=${keyOfHit(entry)}>
+    <button aria-current=${keyOfHit(entry) === selected || null} onClick=${() => onPick(entry)}>
     <span class="line"><b class="cut" dir="auto" translate="no">${model.people.name(entry.sender)}</b>
       ${where && html`<span class="soft cut grow" dir="auto">${model.titleOf(entry.type ? { conv: entry.conv } : entry)}</span>`}
       <time class="soft num">${since(entry.original_time ?? writtenAt(entry))}</time></span>

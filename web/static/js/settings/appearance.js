@@ -1,7 +1,8 @@
 // How the pages look on this device.
 const key = "chatnode look";
-// An empty language follows the browser.
-const standard = { theme: "system", density: "normal", messages: "bubbles", language: "", workspace: { name: "", logo: "" } };
+// An empty language follows the browser, and an empty message layout the workspace.
+const standard = { theme: "system", density: "normal", messages: "", language: "", workspace: { name: "", logo: "" } };
+let usualMessages = "bubbles";
 
 export function appearance() {
   try {
@@ -26,11 +27,17 @@ function apply({ theme, density, messages }) {
   const { dataset } = document.documentElement;
   dataset.theme = theme;
   dataset.density = density;
-  dataset.messages = messages;
+  dataset.messages = messages || usualMessages;
 }
 
-/** Whether messages are rows instead of bubbles. */
-export const isCompact = () => document.documentElement.dataset.messages === "compact";
+/** Returns "bubbles", "rows" or "compact". */
+export const messageLayout = () => document.documentElement.dataset.messages;
+
+/** Chooses the message layout for a user who has not. @param {boolean} hasChannels whether the workspace has channels */
+export function suggestMessageLayout(hasChannels) {
+  usualMessages = hasChannels ? "rows" : "bubbles";
+  apply(appearance());
+}
 
 apply(appearance());
 

@@ -20,7 +20,7 @@ import { newPassword, oldPassword, useForm } from "../ui/form.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { Addresses } from "./addresses.js";
-import { appearance, setAppearance } from "./appearance.js";
+import { appearance, messageLayout, setAppearance } from "./appearance.js";
 import { BlockedUsers } from "./blocked.js";
 import { Availability } from "./availability.js";
 import { Discoverability } from "./discoverability.js";
@@ -180,6 +180,8 @@ function Password({ model }) {
     ${optional && !first && !revoked && html`<${OwnWebhooks} model=${model} revoke=${revoke} onToggle=${setRevoke} />`}</${Form}>`;
 }
 
+const messageLayouts = { rows: t("settings.messagesRows"), bubbles: t("settings.messagesBubbles"), compact: t("settings.densityCompact") };
+
 function Look({ model }) {
   useChanges(model);
   const [now, setNow] = useState(appearance());
@@ -194,7 +196,7 @@ function Look({ model }) {
   const setLayout = (value) => sidebarSettings(model).change({ layout: value });
   return html`<div class="cards">
     ${local(t("settings.theme"), "theme", { system: t("settings.themeSystem"), light: t("settings.themeLight"), dark: t("settings.themeDark") })}
-    ${local(t("settings.messages"), "messages", { bubbles: t("settings.messagesBubbles"), compact: t("settings.densityCompact") })}
+    ${line(t("settings.messages"), messageLayout(), messageLayouts, (messages) => setNow(setAppearance({ messages })))}
     ${line(t("settings.layout"), layout, { list: t("settings.layoutList"), sidebar: t("settings.layoutSidebar") }, setLayout, t("settings.layoutHint"))}
     ${layout === "list" && local(t("settings.chatList"), "density", { normal: t("settings.densityNormal"), compact: t("settings.densityCompact") })}</div>
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}

@@ -41,12 +41,23 @@ async function showWorkspace(model) {
   model.changed();
 }
 
+/** Makes the browser ask before the page closes with a message that it could not store. @param {import("../../sdk/index.js").Client} client */
+function guardUnsaved(client) {
+  const ask = (/** @type {Event} */ event) => event.preventDefault();
+  // A page with this listener may lose the back/forward cache, so it exists only when it is needed.
+  const update = () => (client.outbox().some((message) => message.volatile) ? addEventListener : removeEventListener)("beforeunload", ask);
+  const stops = [client.on("outbox", update), client.on("discarded", update), () => removeEventListener("beforeunload", ask)];
+  update();
+  return () => stops.forEach((stop) => stop());
+}
+
 /** @param {import("./shortcuts.js").Props & {onReminded: (reminded: boolean) => void}} props */
 export function Background(props) {
   useLayoutEffect(() => listenForShortcuts(props), [props.room, props.place]);
   useLayoutEffect(() => references.follow(props.model, props.room), [props.model, props.room]);
   useLayoutEffect(() => keepFocus({ home: ".talk textarea", onMove: chooseFocused }), []);
   useEffect(() => sidebarSettings(props.model).start(), [props.model]);
+  useEffect(() => guardUnsaved(props.model.client), [props.model]);
   useEffect(() => watchClock(props.model), [props.model]);
   useEffect(() => {
     const ended = new AbortController();

@@ -18,15 +18,12 @@ export function takeLink() {
   }
 }
 
-/** An emailed password link also works for a user who is still signed in. @param {{kind: string, value: string} | null} link */
-export const isEmailedReset = (link) => link?.kind === "reset" && link.value.startsWith("cnp_");
-
 // The address of a conversation, or of a message or panel in it.
 export const addressOf = (conv, ...rest) => ["/c", encodeURIComponent(conv), ...rest].join("/");
 
 /** Shows an address of this site. @param {string} address */
 export function navigate(address) {
-  if (address !== location.pathname + location.hash) history.pushState(null, "", address);
+  history[address === location.pathname + location.hash ? "replaceState" : "pushState"](null, "", address);
   dispatchEvent(new Event("popstate"));
 }
 

@@ -9,6 +9,7 @@ import { addressOf } from "./links.js";
  * @property {import("../state/room.js").Room} room the open conversation, if any
  * @property {{panel?: string}} place
  * @property {(path: string) => void} go
+ * @property {() => void} closePanel
  * @property {(dialog: string) => void} tell
  */
 
@@ -25,16 +26,22 @@ function focusSearch() {
  * @param {Props["model"]} model @param {Props["room"]} open @param {number} step 1 or -1 @param {boolean} unread
  */
 function adjacent(model, open, step, unread) {
-  const rooms = step > 0 ? model.rows.order : [...model.rows.order].reverse();
+  const rooms = step > 0 ? model.rows : [...model.rows].reverse();
   const ahead = rooms.slice(rooms.indexOf(open) + 1);
   if (!unread) return ahead[0];
   return [...ahead, ...rooms, ...model.list().filter(({ row }) => !row.archived)].find((room) => room !== open && isUnread(model, room));
 }
 
+/** Returns the item below or above the one that is open beside its page, or false if none is. @param {number} step 1 or -1 */
+function adjacentItem(step) {
+  const items = [...document.querySelectorAll(".split [data-item]")];
+  return items.length > 0 && items[items.findIndex((item) => item.querySelector("[aria-current]")) + step];
+}
+
 /** Returns a function that removes the listener. @param {Props} props */
-export function listenForShortcuts({ model, room, place, go, tell }) {
+export function listenForShortcuts({ model, room, place, go, closePanel, tell }) {
   const escape = () => {
-    if (place.panel && room) go(addressOf(room.id));
+    if (place.panel && room) closePanel();
     if (place.panel && !usesPointer()) return; // ui/focus-keeper.js returns to what opened the panel
     document.querySelector(".composer")?.querySelector("textarea")?.focus();
   };
@@ -46,6 +53,8 @@ export function listenForShortcuts({ model, room, place, go, tell }) {
     if (command === "g" && searchable) return () => tell("date");
     const step = altKey && { ArrowDown: 1, ArrowUp: -1 }[key];
     if (!step) return null;
+    const item = !shiftKey && adjacentItem(step);
+    if (item !== false) return () => item?.querySelector("button")?.click();
     const next = adjacent(model, room, step, shiftKey);
     return () => next && go(addressOf(next.id));
   };
@@ -60,7 +69,8 @@ export function listenForShortcuts({ model, room, place, go, tell }) {
     const command = (event.ctrlKey || event.metaKey) && !event.altKey && letterOf(event); // Windows reports AltGr as Ctrl Alt
     let act = shortcut(event, !event.shiftKey && command);
     if (!target.closest?.(`${fields}, .menu`)) {
-      const box = target.closest?.(".side")?.querySelector(".box textarea") ?? document.querySelector(".box textarea");
+      const box = target.closest?.(".side")?.querySelector(".box textarea") ?? document.querySelector(".split .side textarea") ??
+        document.querySelector(".box textarea");
       if (/^[?؟]$/.test(key) && !(usesPointer() && box)) act = () => tell("keys");
       else if (command ? command === "v" : /^(\S|Dead|Process)$/u.test(key)) box?.focus(); // the browser then types it there
     }

@@ -1,6 +1,6 @@
 import { syncDrafts } from "../../sdk/compose/draft-sync.js";
+import { keepProfiles } from "../../sdk/state/profile-refresh.js";
 import { startEmoji } from "../emoji/custom.js";
-import { LastMessages } from "../list/last-messages.js";
 import { startPolling } from "./polling.js";
 
 const againAfter = 2000; // ms; twice as long each time
@@ -39,15 +39,13 @@ function keepPrepared(model) {
 /** @param {import("./model.js").Model} model */
 function startDraftSync(model) {
   const sync = syncDrafts(model.client);
-  sync.sources.add((conv) => model.room(conv).log.newest?.entries);
+  sync.sources.add((conv) => model.room(conv).log.newest?.entries ?? [{ type: "message", ...model.room(conv).last }]);
   return model.listen(() => sync.dropSent());
 }
 
 /** Starts the background work that needs a connection. It runs until the model is closed. @param {import("./model.js").Model} model */
 export function startDeviceSync(model) {
   if (model.client.state.phase === "closed") return;
-  const ends = [
-    startDraftSync(model), startEmoji(model), keepPrepared(model), startPolling(model), new LastMessages(model).start(),
-  ];
+  const ends = [startDraftSync(model), startEmoji(model), keepPrepared(model), startPolling(model), keepProfiles(model.people, model.client)];
   model.client.on("state", ({ phase }) => phase === "closed" && ends.forEach((end) => end()));
 }

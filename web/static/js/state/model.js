@@ -5,6 +5,7 @@ import { printable, titleOf } from "../../sdk/names.js";
 import { badgeOf } from "../../sdk/notify.js";
 import { withTimeout } from "../../sdk/retry.js";
 import { caches } from "../../sdk/state/cache.js";
+import { ConnectionStatus } from "../../sdk/state/connection-status.js";
 import { newestOf } from "../../sdk/state/paced.js";
 import { isMessage } from "../../sdk/state/entries.js";
 import { loadFiles } from "../attachments/attachment-list.js";
@@ -12,9 +13,7 @@ import { t } from "../i18n/translate.js";
 import { Observable } from "../lib/observable.js";
 import { onTabMessage } from "../lib/tabs.js";
 import { loadLayout, noteChannels } from "../list/layout.js";
-import { RenderedRows } from "../list/rendered-rows.js";
 import { appearance } from "../settings/appearance.js";
-import { ConnectionStatus } from "./connection-status.js";
 import { migrateCache } from "./old-cache.js";
 import { People } from "./people.js";
 import { Room } from "./room.js";
@@ -22,7 +21,7 @@ import { Room } from "./room.js";
 const previews = 20; // conversations whose newest messages come with the list
 const previewEntries = 30;
 const watchedMax = 100; // users of direct conversations, and contacts
-const recentMax = 50; // conversations that are kept up to date, and on the device, even while no row shows them
+const recentMax = 50; // conversations that are kept on the device even if they have not been opened
 const storageWithin = 10_000; // ms; a storage that hangs must not keep the page empty
 
 /**
@@ -46,11 +45,10 @@ export class Model extends Observable {
   #digests = new Map();
   #watched = "";
   #contacts = [];
-  /** @type {Room | null} */
-  #open = null; // the room that is shown
   #held = false; // the list keeps its order
   #following = false; // what the user's devices share
   #stopDrafts;
+  #stopStatus;
   #deaf; // ends what it hears of other tabs
   /** @type {import("../encryption/privacy.js").Privacy | undefined} */
   privacy; // once the code for private conversations is loaded
@@ -60,8 +58,10 @@ export class Model extends Observable {
   version = 0; // grows with every change but the activity in a conversation, drafts and presence
   hasChannels = false; // see list/layout.js
   rooms = new Map();
-  /** @type {Set<Room>} */
-  recent = new Set(); // the first conversations of the list
+  /** @type {Room | null} */
+  open = null; // the room that is shown
+  /** @type {Room[]} the conversations in their order on the screen, including those that the list renders once the user scrolls */
+  rows = [];
   /** @type {import("../../sdk/index.js").Notify | undefined} */
   groups; // the setting that says what notifies in groups without a choice of their own
   /** @type {{values: Record<string, any>, pending?: Record<string, any>}} the layout and the sections; see list/sidebar-settings.js */
@@ -87,7 +87,7 @@ export class Model extends Observable {
     this.#inbox = inboxOf(client);
     this.people = new People(this);
     this.status = new ConnectionStatus(client);
-    this.rows = new RenderedRows(this);
+    this.#stopStatus = this.status.start();
     client.on("state", () => this.keepsFiles && loadFiles(this));
     client.on("outbox", (message) => this.room(conversationOf(message, this.me)).changed());
     client.on("presence", () => super.changed());
@@ -112,7 +112,7 @@ export class Model extends Observable {
   // open is the conversation that is shown first, if any.
   async start(open) {
     this.#deaf = onTabMessage(({ user, left }) => user === this.me && left && this.left());
-    this.#stopDrafts = draftsOf(this.client).subscribe(() => (this.#open ? this.#open.changed() : super.changed()));
+    this.#stopDrafts = draftsOf(this.client).subscribe(() => (this.open ? this.open.changed() : super.changed()));
     const { client, cache } = this;
     const briefly = (reading) => withTimeout(reading, storageWithin, "the storage").catch(() => {});
     await briefly(migrateCache(this.storage));
@@ -136,7 +136,6 @@ export class Model extends Observable {
     if (this.loaded) return;
     queueMicrotask(() => {
       this.loaded = true;
-      this.#open?.unmark(); // it was opened before its row had come
       this.changed();
     });
   }
@@ -167,14 +166,14 @@ export class Model extends Observable {
     this.#stopDrafts();
     this.files?.close();
     this.client.close();
-    this.status.close();
+    this.#stopStatus();
   }
 
   room(id) {
     let room = this.rooms.get(id);
     if (!room) {
       room = new Room(this.client, id);
-      const sending = () => [room.listed, room.unsent.at(-1)?.time].join(); // a send changes these before the row arrives
+      const sending = () => [room.listed, room.failed, room.unsent.at(-1)?.time].join(); // a send changes these before the row arrives
       let before = sending();
       room.listen(() => {
         if (sending() !== before) this.#sorted = false;
@@ -209,7 +208,7 @@ export class Model extends Observable {
 
   // How a user's avatar tells of the presence: on, idle or not at all, as without a connection.
   presence(user) {
-    if (["offline", "reconnecting"].includes(this.status.now ?? "") || this.people.disabled(user)) return undefined;
+    if (this.status.interrupted || this.people.disabled(user)) return undefined;
     return { online: "on", idle: "idle" }[this.client.presenceOf(user).state];
   }
 
@@ -256,7 +255,7 @@ export class Model extends Observable {
 
   /** @param {Room | null} room the one that is open now */
   show(room) {
-    this.#open = room;
+    this.open = room;
     this.#watch();
   }
 
@@ -296,17 +295,15 @@ export class Model extends Observable {
       if (room.listed && !room.direct && !room.info && (!row.kind || (row.kind === "group" && !row.title && !row.others))) room.loadInfo();
     }
     // These pages have all entries, and reactions may have pushed the last message out.
-    for (const page of pages) if (!page.more || page.entries.some((e) => isMessage(e) && !e.only)) this.room(page.conv).preview(page);
-    const before = this.recent;
-    this.recent = new Set(this.list().slice(0, recentMax));
-    for (const room of [...before, ...this.recent]) room.setRecent(this.recent.has(room));
+    for (const page of pages) if (!page.more || page.entries.some((e) => isMessage(e) && !e.only)) this.room(page.conv).preload(page);
+    this.#inbox.pages?.want(this.list().slice(0, recentMax).map(({ id }) => id));
     this.#watch();
     super.changed();
   }
 
   // Follows the presence of those with whom there is a direct conversation, and of contacts.
   #watch() {
-    const direct = (this.#open ? [this.#open, ...this.list()] : this.list()).filter((room) => room.direct);
+    const direct = (this.open ? [this.open, ...this.list()] : this.list()).filter((room) => room.direct);
     const users = [...new Set([...direct.map((room) => room.other), ...this.#contacts])].slice(0, watchedMax).sort();
     // The service leaves strangers out, so it is asked again when somebody stops being one.
     const known = new Set(direct.map((room) => room.row.head > 0 && room.other));

@@ -1,4 +1,4 @@
-// Reloads the data whose changes the server does not push: profiles, contacts and the notification setting.
+// Reloads the data whose changes the server does not push: the contacts and the notification setting.
 const tickEvery = 1000; // ms
 const reloadEvery = 300_000; // ms; other clients may change the contacts and the setting
 
@@ -13,7 +13,6 @@ export function startPolling(model) {
   let loadedAt = 0;
   const timer = setInterval(() => {
     if (document.hidden || !model.client.current) return;
-    model.people.refresh();
     if (Date.now() - loadedAt <= reloadEvery) return;
     loadedAt = Date.now();
     Promise.allSettled([loadContacts(model), model.loadGroups()]);

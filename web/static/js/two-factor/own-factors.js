@@ -14,6 +14,10 @@ import { kindNames } from "./setup-dialog.js";
 /** @import { Session } from "../../sdk/index.js" */
 /** @import { Factor, FactorKind, TwoFactorStatus } from "../../sdk/two-factor.js" */
 
+/** Says why passkeys are not offered. On this machine, another name for the same server helps. */
+const noPasskeys = () =>
+  location.hostname === "127.0.0.1" ? t("twoFactor.useLocalhost", { address: location.origin.replace("127.0.0.1", "localhost") }) : t("error.passkeyNeedsHost");
+
 /** Nodes of earlier releases lack the route. @param {any} error */
 const explain = (error) => (error.code === "not_found" ? t("error.upgradeRequired") : errorText(error));
 
@@ -68,7 +72,7 @@ export function OwnFactors({ session }) {
   return html`<div class="factors">
     <div role="status"><p class=${on && "on"}><b>${on ? t("twoFactor.on") : t("twoFactor.off")}</b></p>
       <p class="soft">${required ? t("twoFactor.required") : t("twoFactor.purpose")}</p></div>${problem}
-    <${Section} icon="key" title=${t("twoFactor.passkeys")} hint=${passkeysSupported() ? t("twoFactor.passkeyHint") : t("error.passkeyNeedsHost")}
+    <${Section} icon="key" title=${t("twoFactor.passkeys")} hint=${passkeysSupported() ? t("twoFactor.passkeyHint") : noPasskeys()}
       button=${passkeysSupported() && t("twoFactor.addPasskey")} onClick=${() => add("passkey")}>${list("passkey")}<//>
     <${Section} icon="phone" title=${kindNames.totp} hint=${t("twoFactor.appPurpose")} button=${hasApp ? t("twoFactor.replaceApp") : t("twoFactor.addApp")}
       onClick=${() => add("totp", hasApp ? t("twoFactor.replaceEffect") : "")}>${list("totp")}<//>

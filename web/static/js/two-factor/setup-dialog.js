@@ -14,11 +14,12 @@ import { codeFields, usePasskeyPrompt } from "./inputs.js";
 /** The name of each kind of factor. */
 export const kindNames = { totp: t("twoFactor.app"), passkey: t("twoFactor.passkey") };
 
-/** @param {{secret: string, qr: string[]}} props */
-const AppSecret = ({ secret, qr }) => html`<p>${t("twoFactor.scan")}</p>
+/** @param {{secret: string, uri: string, qr: string[]}} props */
+const AppSecret = ({ secret, uri, qr }) => html`<p>${t("twoFactor.scan")}</p>
   <div class="factor-secret"><${QRImage} grid=${qr.map((row) => [...row].map(Number))} label=${t("twoFactor.qrCode")} />
     <p><code class="mono" dir="ltr" translate="no">${secret.replace(/.{4}(?=.)/g, "$& ")}</code>
-      <${CopyButton} text=${secret} label=${t("twoFactor.copyKey")} /></p></div>`;
+      <${CopyButton} text=${secret} label=${t("twoFactor.copyKey")} /></p></div>
+  ${matchMedia("(pointer: coarse)").matches && uri.startsWith("otpauth:") && html`<a class="btn wide" href=${uri}>${t("twoFactor.openApp")}</a>`}`;
 
 /**
  * Adds an authenticator app or a passkey.
