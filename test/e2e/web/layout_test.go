@@ -49,19 +49,19 @@ func resizableThread(w writer) {
 	w.load("")
 	w.clicks(".talk .msg .meta")
 	w.clicks(`.acts [aria-label="Reply in thread"]`)
-	w.expects(".side", "e.offsetWidth", "344")
+	w.expects(".side", "e.offsetWidth", "440")
 	w.expects(".side textarea", "e === document.activeElement", "true") // or it would take the focus from the resizer later
 	x := run[float64](w.person, `document.querySelector(".resizer").getBoundingClientRect().x + 4`)
 	for _, event := range []input.DispatchMouseEventParams{{Type: "mousePressed", X: x}, {Type: "mouseMoved", X: x - 100}, {Type: "mouseReleased", X: x - 100}} {
 		event.Y, event.Button = 300, "left"
 		command(w.person, input.DispatchMouseEvent, event)
 	}
-	w.expects(".side", "e.offsetWidth", "444")
+	w.expects(".side", "e.offsetWidth", "540")
 	call[bool](w.person, "focus", ".resizer")
 	w.presses("ArrowRight")
-	w.expects(".side", "e.offsetWidth", "412")
+	w.expects(".side", "e.offsetWidth", "508")
 	w.load("/thread/2")
-	w.expects(".side", "e.offsetWidth", "412")
+	w.expects(".side", "e.offsetWidth", "508")
 }
 
 func messageToSeveral(w writer) {

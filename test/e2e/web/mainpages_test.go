@@ -64,6 +64,7 @@ func unreadPage(w writer) {
 	w.expects(texts, "text(e)", "direct")
 	w.expects(":focus", "e.textContent", "Mark as read: bob") // the name is for screen readers
 	w.stroke(input.DispatchKeyEventParams{Key: "Escape", Code: "Escape", Modifiers: shift})
+	call[bool](w.person, "press", "dialog button", "Mark all as read")
 	call[string](w.person, "says", ".main-page", "No unread conversations")
 	w.receives("later")
 	w.expects(texts, "text(e)", "later")
@@ -101,12 +102,12 @@ func TestUnreadBacklog(t *testing.T) {
 	call[bool](w.person, "press", ".page-content > .btn", "Show more")
 	w.expects(groups+":nth-child(11) :focus", "e.className", "unread-title")
 
-	run[bool](w.person, `new MutationObserver(() => {
-		if (person.find(".read-all", "Marking")) window.whileMarking = document.querySelectorAll("`+groups+`").length;
-	}).observe(document.body, { childList: true, subtree: true }), true`)
 	call[bool](w.person, "press", ".main-page .bar .btn", "Mark all as read")
+	call[bool](w.person, "hold", `"type":"mark`)
+	call[bool](w.person, "press", "dialog button", "Mark all as read")
+	call[bool](w.person, "gone", groups) // the page does not load those that are about to disappear
+	run[bool](w.person, "void person.answer(), true")
 	call[string](w.person, "says", ".main-page", "No unread conversations")
-	w.expects("body", "window.whileMarking", "0")
 }
 
 func searchPage(w writer) {

@@ -161,10 +161,11 @@ func answersStay(ann *subscriber, say func(client.Message) chat.Seq) {
 	call[bool](ann.person, "writeIn", ".side", "Bring it")
 	call[bool](ann.person, "press", ".also input", "")
 	call[bool](ann.person, "writeIn", ".side", "Tea at five")
-	call[string](ann.person, "says", ".talk .msg[data-seq]", "Tea at five")
 	call[string](ann.person, "says", ".side .system", "Also sent to tea")
-	call[string](ann.person, "says", ".replies", "3 replies")
 	ann.holds(`!driver.all(".talk .msg", "Bring it").length && !document.querySelector(".also input").checked`)
+	ann.visit(fmt.Sprintf("%s/c/tea/thread/%d", ann.n.URL(), root)) // beside its conversation instead of the mentions
+	call[string](ann.person, "says", ".talk .msg[data-seq]", "Tea at five")
+	call[string](ann.person, "says", ".replies", "3 replies")
 	accessible(ann.person)
 	ann.shot("notify-thread")
 	ann.resize(window{width: 360, height: 740, dark: true})

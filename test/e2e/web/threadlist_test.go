@@ -29,7 +29,7 @@ func threadsView(w writer) {
 	w.clicks(".threads .fresh .summary")
 	call[string](w.person, "says", ".side .msg", "thanks")
 	w.expects(threadsLink+" .news", "e.role", "")
-	w.clicks(".to-page")
+	w.clicks(".side .shut")
 	listed(" pizza| thanks")
 
 	w.clicks(`.threads li:last-child [aria-label="Unfollow thread"]`)

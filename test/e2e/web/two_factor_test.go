@@ -138,7 +138,7 @@ func TestAuthenticatorCodes(t *testing.T) {
 }
 
 func (u factorUser) addAppOverBadNetwork() (secret string, recoveryCodes []string) {
-	u.goTo("/#settings/security", "error.passkeyNeedsHost")
+	u.goTo("/#settings/security", "twoFactor.useLocalhost")
 	u.disturb("ageSession", "/challenge")
 	u.show("twoFactor.addApp", "twoFactor.confirmTitle")
 	u.enterCode("#current_password", "correct horse", `#totp[dir="ltr"][autocomplete="one-time-code"]`)

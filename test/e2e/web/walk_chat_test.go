@@ -97,6 +97,7 @@ func tourList(s screen) {
 	s.show(mentionsLink, ".hits button")
 	s.goTo("/#threads", ".threads li")
 	s.goTo("/#unread", ".unread-groups .msg")
+	s.dialog(".main-page .bar .btn", "unread.markAllTitle")
 	s.goTo("/", ".conv")
 	call[bool](s.person, "rightClick", `.conv[href="/c/x3"]`)
 	s.see(".menu button")
