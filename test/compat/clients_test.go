@@ -86,15 +86,21 @@ var stabilized = strings.NewReplacer(`	p.prints(t, "not sent: too_large", "not s
 	for try := 0; try < 5 && c.Nodes[0].PID() != 0; try++ { // after an election, the command continues at another node
 		dir = filepath.Join(t.TempDir(), "backups")
 		first = take(t, c, dir, dyingNode(t, c, admin.BackupPath+"/2"))
-	}`)
+	}`,
+	`func (n *Node) Signal(tb testing.TB, s os.Signal) {`,
+	`func (n *Node) Signal(tb testing.TB, s os.Signal) {
+	defer n.awaitSuspension(tb, s)`)
 
 // testBinary builds the tests of a package of the release, with the replacements in [reworded] and [stabilized].
 func testBinary(t *testing.T, old release, pkg string) string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
 	noError(t, err)
-	dir, replace, sum := t.TempDir(), map[string]string{}, crc32.NewIEEE()
-	for _, file := range files {
+	harness := filepath.Join(old.tree, "test/e2e/clustertest")
+	suspend, err := filepath.Abs("../e2e/clustertest/suspend.go")
+	noError(t, err)
+	dir, replace, sum := t.TempDir(), map[string]string{filepath.Join(harness, "suspend.go"): suspend}, crc32.NewIEEE()
+	for _, file := range append(files, filepath.Join(harness, "process.go")) {
 		source, err := os.ReadFile(file)
 		noError(t, err)
 		if changed := strings.NewReplacer(reworded...).Replace(stabilized.Replace(string(source))); changed != string(source) {

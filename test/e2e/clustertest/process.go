@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -124,23 +121,8 @@ func (n *Node) Signal(tb testing.TB, s os.Signal) {
 	if err := n.process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		tb.Fatalf("signal %v to %s: %v", s, n.ID, err)
 	}
-	if s == syscall.SIGSTOP {
-		Until(tb, n.ID+" is suspended", n.suspended)
-	}
+	n.awaitSuspension(tb, s)
 }
-
-// suspended returns an error if a thread of the process can still run. It knows that only on Linux.
-func (n *Node) suspended() error {
-	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", n.PID()))
-	for _, thread := range threads {
-		if status, err := os.ReadFile(thread); err == nil && runnable.Match(status) { // an error means that the thread has exited
-			return fmt.Errorf("%s is not stopped", thread)
-		}
-	}
-	return err
-}
-
-var runnable = regexp.MustCompile(`(?m)^State:\s+[RSD]`)
 
 // Kill ends the process as a crash would and waits for its end.
 func (n *Node) Kill(tb testing.TB) {
