@@ -80,7 +80,8 @@ func unseenDirect(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID
 const AcquaintancesMax = wire.KeyLogsMax
 
 // AcquaintancesQuery asks a Raft group for the tie between User and each of Others in the conversations that User is a member of. A former
-// member counts only if User can read a part of their membership, and so may have to display their name or verify their signature.
+// member counts only if User can read a part of their membership, and so may have to display their name or verify their signature. An author
+// who is no member, such as the application, counts as a former member if User can read one of their entries.
 type AcquaintancesQuery struct {
 	User   chat.UserID
 	Others []chat.UserID
@@ -110,38 +111,88 @@ func answerAcquaintances(dst []byte, r fsm.Reader, group uint32, req []byte) ([]
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	var own []chat.ConvID
-	err := EachConversation(r, group, q.User, func(conv []byte) { own = append(own, chat.ConvID(conv)) })
 	ties := make([]Tie, len(q.Others))
-	for i := 0; i < len(own) && err == nil; i++ {
-		err = q.strengthen(ties, r, group, own[i])
+	var err error
+	for i := 0; i < len(ties) && err == nil; i++ {
+		ties[i], err = strongestTie(r, group, q.User, q.Others[i])
 	}
 	return flat.Encode(dst, func(c *flat.Codec) { walkTies(&ties, c) }), err
 }
 
-// strengthen raises the ties to those in one conversation.
-func (q *AcquaintancesQuery) strengthen(ties []Tie, r fsm.Reader, group uint32, conv chat.ConvID) error {
-	if unseen, err := unseenDirect(r, group, conv, q.User); err != nil || unseen {
-		return err
+func strongestTie(r fsm.Reader, group uint32, user, other chat.UserID) (Tie, error) {
+	tie := NoTie
+	search := func(list rows.ListByUser, enough Tie) error {
+		return rows.EachShared(r, group, user, other, list, func(conv chat.ConvID) (bool, error) {
+			found, err := tieIn(r, group, conv, user, other)
+			tie = max(tie, found)
+			return tie < enough, err
+		})
 	}
-	in, err := open(opMembers, r, group, conv, q.User, false)
+	err := search(rows.MarkedBy, CurrentTie)
+	if err == nil && tie == NoTie { // every current member has a read state row
+		err = search(rows.AuthoredBy, FormerTie)
+	}
+	return tie, err
+}
+
+// tieIn returns the tie between two users in one conversation.
+func tieIn(r fsm.Reader, group uint32, conv chat.ConvID, user, other chat.UserID) (Tie, error) {
+	if mark, _, err := rows.ReadMark(r, group, user, conv); err != nil || mark.Role == chat.NoRole {
+		return NoTie, err
+	}
+	if unseen, err := unseenDirect(r, group, conv, user); err != nil || unseen {
+		return NoTie, err
+	}
+	in, err := open(opMembers, r, group, conv, user, false)
 	if chat.CodeOf(err) == chat.NotFound { // the conversation has been deleted
-		return nil
+		return NoTie, nil
+	} else if err != nil {
+		return NoTie, err
 	}
-	for i := 0; i < len(ties) && err == nil; i++ {
-		if ties[i] == CurrentTie {
-			continue
+	member, known, err := rows.ReadMember(r, &in.prefix, other)
+	switch {
+	case err != nil:
+		return NoTie, err
+	case member.Role != chat.NoRole:
+		return CurrentTie, nil
+	case known && (chat.IsPrivate(conv) || in.seesAnyOf(member.Intervals)): // every member reads all keys of an encrypted conversation
+		return FormerTie, nil
+	case known:
+		return NoTie, nil
+	}
+	seen, err := in.seesEntryOf(other)
+	if !seen {
+		return NoTie, err
+	}
+	return FormerTie, err
+}
+
+// authorScanMax is the number of entries in which seesEntryOf looks for an author. It covers those that the sender index lacks.
+const authorScanMax = 2 * rows.SegmentEntries
+
+// seesEntryOf reports whether the reader can read an entry of an author who is listed in the conversation.
+func (in *reading) seesEntryOf(author chat.UserID) (seen bool, err error) {
+	left := authorScanMax
+	visit := func(e *rows.Stored) (bool, error) {
+		seen, left = string(e.Sender) == string(author), left-1
+		return !seen && left > 0, nil
+	}
+	for _, see := range in.see.Intervals {
+		if see.From <= 1 && see.To == 0 {
+			return true, nil
 		}
-		var other rows.Member
-		var known bool
-		switch other, known, err = rows.ReadMember(r, &in.prefix, q.Others[i]); {
-		case other.Role != chat.NoRole:
-			ties[i] = CurrentTie
-		case known && (chat.IsPrivate(conv) || in.seesAnyOf(other.Intervals)): // every member reads all keys of an encrypted conversation
-			ties[i] = FormerTie
+		last := cmp.Or(see.To, in.head.Seq)
+		for after := see.From - 1; after < last && !seen && left > 0; {
+			next, err := rows.NextSent(in.r, &in.prefix, author, after)
+			if after = min(next.To, last); err == nil && next.From <= after {
+				err = rows.ScanEntries(in.r, &in.prefix, next.From, after, false, visit)
+			}
+			if err != nil {
+				return false, err
+			}
 		}
 	}
-	return err
+	return seen, nil
 }
 
 // seesAnyOf reports whether the reader can read an entry in one of the closed intervals.

@@ -137,16 +137,14 @@ func answerCommon(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, e
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	var own []chat.ConvID
-	err := EachConversation(r, group, q.User, func(conv []byte) {
-		if id := chat.ConvID(conv); !rows.IsDirect(id) {
-			own = append(own, id)
-		}
-	})
 	var list []Common
-	for i := 0; err == nil && i < len(own) && len(list) < CommonMax; i++ {
-		list, err = appendIfMember(list, r, group, own[i], q.Other)
-	}
+	err := rows.EachShared(r, group, q.User, q.Other, rows.MarkedBy, func(conv chat.ConvID) (more bool, err error) {
+		mark, _, err := rows.ReadMark(r, group, q.User, conv)
+		if err == nil && mark.Role != chat.NoRole && !rows.IsDirect(conv) {
+			list, err = appendIfMember(list, r, group, conv, q.Other)
+		}
+		return len(list) < CommonMax, err
+	})
 	return flat.Encode(dst, func(c *flat.Codec) { walkCommon(&list, c) }), err
 }
 

@@ -35,6 +35,34 @@ func MarkedBy(r fsm.Reader, group uint32, user chat.UserID, after chat.ConvID, m
 	return listed(r, MarkKey(nil, group, user, after+"\x00"), MarkKey(nil, group, user, "\xff"), most)
 }
 
+// ListByUser is [AuthoredBy] or [MarkedBy].
+type ListByUser func(r fsm.Reader, group uint32, user chat.UserID, after chat.ConvID, most int) ([]chat.ConvID, error)
+
+// EachShared calls fn, until it returns false, for each conversation in which `user` has a read state row and that `list` has for `other`.
+// Each list skips ahead to the other's position, so the work depends on the shorter one.
+func EachShared(r fsm.Reader, group uint32, user, other chat.UserID, list ListByUser, fn func(chat.ConvID) (more bool, err error)) error {
+	for after := chat.ConvID(""); ; {
+		theirs, err := list(r, group, other, after, 1)
+		if err != nil || len(theirs) == 0 {
+			return err
+		}
+		own, err := listed(r, MarkKey(nil, group, user, theirs[0]), MarkKey(nil, group, user, "\xff"), 1)
+		if err != nil || len(own) == 0 {
+			return err
+		}
+		if after = own[0]; after != theirs[0] {
+			after = justBefore(after)
+		} else if more, err := fn(after); err != nil || !more {
+			return err
+		}
+	}
+}
+
+// justBefore returns a position that precedes id, and follows every smaller conversation ID. IDs are valid UTF-8, which has no byte 0xff.
+func justBefore(id chat.ConvID) chat.ConvID {
+	return id[:len(id)-1] + chat.ConvID([]byte{id[len(id)-1] - 1, 0xff})
+}
+
 // AuthorBackfill is the progress of completing the [KindAuthor] rows in a Raft group. Without this row, the work starts at the beginning.
 type AuthorBackfill struct {
 	Done  bool
